@@ -202,7 +202,7 @@ export interface NativeSession {
   releaseInput: (viewer: string) => void
   /** Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before. */
   setPadsOnly: (viewers: readonly string[]) => void
-  /** Feeds one binary input message as if it had come from `viewer` (tests and the native viewer). False = refused as malformed. */
+  /** Feeds one binary input message as if it had come from `viewer` (for tests). False = refused as malformed. */
   injectInput: (viewer: string, message: Uint8Array) => boolean
   /** Replaces encoder pipeline and webrtcbin; the producer (and the game) go on. A new offer follows. */
   restartEncoder: (encoder: NativeEncoder) => Promise<void>

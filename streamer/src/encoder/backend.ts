@@ -3,30 +3,11 @@
 // process and runs at most one session.
 
 import type { StreamStats } from '@nestri/protocol'
-import type {
-  Capabilities,
-  CommandBody,
-  EncoderEvent,
-  Failure,
-  ProbedEncoder,
-  SessionRequest,
-  Started,
-} from './contract.ts'
+import type { Failure } from '../child/contract.ts'
+import type { Capabilities, CommandBody, EncoderEvent, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 
 /** The body of one command. */
 export type CommandOf<T extends CommandBody['type']> = Extract<CommandBody, { type: T }>
-
-/** A command that cannot be carried out, for a reason that is no fault of the program. */
-export class CommandError extends Error {
-  override readonly name = 'CommandError'
-  readonly code: string
-
-  /** @param code stable code of the reply, e.g. `not-started` */
-  constructor(code: string, message: string) {
-    super(message)
-    this.code = code
-  }
-}
 
 /** Methods throw or reject with CommandError or NestriError. */
 export interface EncoderBackend extends AsyncDisposable {

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseCommandLine, parseOutputLine } from './contract-parser.ts'
-import { MAX_LINE_BYTES } from './contract.ts'
-import { LineSplitter } from './line-splitter.ts'
+import { MAX_LINE_BYTES } from '../child/contract.ts'
+import { LineSplitter } from '../child/line-splitter.ts'
 
 const BROKEN: readonly [line: string, id: number | null, code: string][] = [
   ['{', null, 'invalid-json'],

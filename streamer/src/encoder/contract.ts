@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The contract between the host and the encoder process: one JSON object per line on the encoder's standard input and
-// output. A command has an `id` and gets exactly one reply with it; everything else that comes out is an event. Anything
-// that cannot be read is answered and the loop goes on. Standard error is free text. Parsing is in contract-parser.ts.
+// What the host and the encoder process say to each other, in the form of ../child/contract.ts. Parsing is in
+// contract-parser.ts.
 
-import { MAX_MESSAGE_BYTES } from '@nestri/protocol'
 import type { EncoderFacts, StreamStats, VideoCodec } from '@nestri/protocol'
 import type { NativeInput, NativePads, NativeSource } from '../native.ts'
 import type { EncoderWish } from '../pipeline/choose.ts'
@@ -13,12 +11,6 @@ import type { Stage } from './stall-ladder.ts'
 
 /** Version of this file's messages; an encoder answers another one with `version-mismatch`. */
 export const ENCODER_CONTRACT_VERSION = 1
-
-/** Longest line in either direction, in bytes: an offer with room to spare. Checked before JSON.parse. */
-export const MAX_LINE_BYTES: number = MAX_MESSAGE_BYTES
-
-/** Bytes that may wait in the encoder's standard input; above that input commands are dropped. */
-export const MAX_PENDING_BYTES: number = 64 * 1024
 
 /** Everything that a session is started with. */
 export interface SessionRequest {
@@ -52,7 +44,7 @@ export type CommandBody =
   /** Half the frames, each with twice the bits: the player wants it sharp. */
   | { type: 'halved'; halved: boolean }
   | { type: 'keyframe'; reason: 'join' | 'request' | 'drop' }
-  /** For tests and the native viewer, base64: in a room, input goes from the data channel to the injector without us. */
+  /** For tests, base64: in a room, input goes from the data channel to the injector without us. */
   | { type: 'input'; viewer: string; message: string }
   | { type: 'input-stream'; viewer: string; channel: 'input' | 'motion'; streamId: number }
   | { type: 'input-stream-closed'; streamId: number }
@@ -112,17 +104,6 @@ export interface ProbedEncoder {
   bitrateUnitsPerKbps: number
 }
 
-/** Why a command was refused or failed: a code of protocol/src/errors.ts or of `BrokenCommand`. */
-export interface Failure {
-  code: string
-  message: string
-}
-
-export type Reply =
-  | { type: 'reply'; id: number; ok: true; result?: unknown }
-  /** `id` is null where the line was so broken that it could not be read. */
-  | { type: 'reply'; id: number | null; ok: false; error: Failure }
-
 export type EncoderEvent =
   /** `ready` = both pipelines play, `streaming` = the relay gets media, `stopped` = the last event of a process. */
   | { type: 'status'; state: 'starting' | 'ready' | 'streaming' | 'stopped'; reason: string }
@@ -138,10 +119,3 @@ export type EncoderEvent =
   | { type: 'input-ready'; streamId: number }
   /** The session cannot go on; the process ends after it. `encoder` = the candidate that failed, empty where none did. */
   | { type: 'error'; code: string; message: string; encoder: string }
-
-/** A line that is no command, and what to answer. */
-export interface BrokenCommand {
-  id: number | null
-  code: 'invalid-json' | 'invalid-command' | 'unknown-command' | 'missing-field' | 'line-too-long'
-  message: string
-}

@@ -6,15 +6,14 @@
 
 import { parseArgs } from 'node:util'
 import { messageOf } from '@nestri/runtime'
+import { serve, writeEvent } from '../child/serve.ts'
 import { ADDON_PATH, loadAddon } from '../native.ts'
 import type { BackendEvents, EncoderBackend } from './backend.ts'
-import { CommandLoop } from './command-loop.ts'
-import type { EncoderEvent } from './contract.ts'
+import { ENCODER_CONTRACT_VERSION, type EncoderEvent } from './contract.ts'
+import { parseCommandLine } from './contract-parser.ts'
 import { GstreamerBackend } from './gstreamer-backend.ts'
+import { runCommand } from './run-command.ts'
 import { openStubBackend } from './stub-backend.ts'
-
-/** Time for closing the session; a driver that hangs must not keep the process. The host kills a little later. */
-const CLOSE_DEADLINE_MS = 1_200
 
 const { values } = parseArgs({
   options: {
@@ -39,23 +38,7 @@ function openBackend(events: BackendEvents): EncoderBackend {
   }
 }
 
-let ending = false
-
-/** Closes the session and ends the process with `status`; the reason is its last event. */
-function end(status: number, reason: string): void {
-  if (ending) return
-  ending = true
-  const exit = (): never => {
-    write({ type: 'status', state: 'stopped', reason })
-    process.exit(status)
-  }
-  setTimeout(exit, CLOSE_DEADLINE_MS)
-  backend[Symbol.asyncDispose]().then(exit, exit)
-}
-
-function write(event: EncoderEvent): void {
-  process.stdout.write(`${JSON.stringify(event)}\n`)
-}
+const write: (event: EncoderEvent) => void = writeEvent
 
 const backend = openBackend({
   emit: write,
@@ -65,22 +48,10 @@ const backend = openBackend({
   },
 })
 
-const loop = new CommandLoop({
-  backend,
-  write: (line) => process.stdout.write(`${line}\n`),
-  onStop: () => end(0, ''),
-})
-
-process.stdin.on('data', (chunk: Buffer) => loop.push(chunk))
-process.stdin.on('end', () => loop.end())
-process.stdin.on('error', () => loop.end())
-// The host is gone or reads no more.
-process.stdout.on('error', () => process.exit(1))
-process.on('SIGTERM', () => end(0, 'received SIGTERM'))
-// A terminal's Ctrl-C reaches the whole group; the host decides what happens.
-process.on('SIGINT', () => undefined)
-process.on('uncaughtException', (error) => {
-  process.stderr.write(`${error.stack ?? error.message}\n`)
-  write({ type: 'error', code: 'ERR_INTERNAL', message: error.message, encoder: '' })
-  process.exit(1)
+const end = serve({
+  version: ENCODER_CONTRACT_VERSION,
+  parse: parseCommandLine,
+  run: async (command) => await runCommand(backend, command),
+  close: async () => await backend[Symbol.asyncDispose](),
+  onCrash: ({ message }) => write({ type: 'error', code: 'ERR_INTERNAL', message, encoder: '' }),
 })

@@ -3,7 +3,7 @@
 // the reason, so that nobody waits for a picture that cannot come.
 
 import { NestriError } from '@nestri/protocol'
-import { CommandError } from './backend.ts'
+import { CommandError } from '../child/contract.ts'
 import type { EncoderBackend } from './backend.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities } from './contract.ts'

@@ -4,33 +4,42 @@
 
 import { NestriError } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
-import { CommandError } from './backend.ts'
-import type { EncoderBackend } from './backend.ts'
-import { ENCODER_CONTRACT_VERSION, MAX_LINE_BYTES } from './contract.ts'
-import type { Command, Failure, Reply } from './contract.ts'
-import { lineTooLong, parseCommandLine } from './contract-parser.ts'
+import { CommandError, MAX_LINE_BYTES } from './contract.ts'
+import type { Failure, Reply } from './contract.ts'
+import { type CommandParser, lineTooLong } from './line-parser.ts'
 import { LineSplitter } from './line-splitter.ts'
 
 /** Commands that may wait for the one before; a host that sends more does not read its replies. */
 const MAX_WAITING = 256
 
-export interface CommandLoopOptions {
-  backend: EncoderBackend
+/** What all commands have; `version` is that of `hello`. */
+export interface AnyCommand {
+  id: number
+  type: string
+  version?: number
+}
+
+export interface CommandLoopOptions<Command> {
+  /** Of the contract. */
+  version: number
+  parse: CommandParser<Command>
+  /** Gives the result, or a promise of it. */
+  run: (command: Command) => unknown
   /** Writes one line. */
   write: (line: string) => void
   /** `stop` came, or the input ended. Called once. */
   onStop: () => void
 }
 
-export class CommandLoop {
-  readonly #options: CommandLoopOptions
+export class CommandLoop<Command extends AnyCommand> {
+  readonly #options: CommandLoopOptions<Command>
   readonly #splitter = new LineSplitter(MAX_LINE_BYTES)
   #tail: Promise<void> = Promise.resolve()
   #waiting = 0
   #greeted = false
   #stopped = false
 
-  constructor(options: CommandLoopOptions) {
+  constructor(options: CommandLoopOptions<Command>) {
     this.#options = options
   }
 
@@ -48,7 +57,7 @@ export class CommandLoop {
   }
 
   #onLine(line: string): void {
-    const parsed = parseCommandLine(line)
+    const parsed = this.#options.parse(line)
     if ('broken' in parsed) {
       this.#refuse(parsed.broken)
       return
@@ -65,60 +74,27 @@ export class CommandLoop {
     }
   }
 
-  async #handle(command: Exclude<Command, { type: 'stop' }>): Promise<void> {
+  async #handle(command: Command): Promise<void> {
     this.#waiting -= 1
     if (this.#stopped) return
     try {
-      if (!this.#greeted && command.type !== 'hello')
-        throw new CommandError('hello-expected', 'the first command is hello')
-      const result = await this.#run(command)
+      if (command.type === 'hello') this.#greet(command)
+      if (!this.#greeted) throw new CommandError('hello-expected', 'the first command is hello')
+      const result = await this.#options.run(command)
       this.#reply({ type: 'reply', id: command.id, ok: true, ...(result === undefined ? {} : { result }) })
     } catch (error) {
       this.#refuse({ id: command.id, ...failureOf(error) })
     }
   }
 
-  async #run(command: Exclude<Command, { type: 'stop' }>): Promise<unknown> {
-    const { backend } = this.#options
-    switch (command.type) {
-      case 'hello':
-        if (command.version !== ENCODER_CONTRACT_VERSION) {
-          throw new CommandError(
-            'version-mismatch',
-            `version ${command.version} is not supported, only ${ENCODER_CONTRACT_VERSION} is`,
-          )
-        }
-        this.#greeted = true
-        return backend.capabilities()
-      case 'start':
-        return await backend.start(command.session)
-      case 'probe':
-        return await backend.probe(command)
-      case 'answer':
-        return await backend.answer(command.sdp)
-      case 'bitrate':
-        return backend.setBitrate(command.bitrateKbps)
-      case 'watched':
-        return backend.setWatched(command.watched)
-      case 'halved':
-        return backend.setHalved(command.halved)
-      case 'keyframe':
-        return backend.requestKeyFrame(command.reason)
-      case 'input':
-        return backend.input(command.viewer, Buffer.from(command.message, 'base64'))
-      case 'input-stream':
-        return backend.addInputStream(command)
-      case 'input-stream-closed':
-        return backend.removeInputStream(command.streamId)
-      case 'release':
-        return backend.release(command.viewer)
-      case 'pads-only':
-        return backend.setPadsOnly(command.viewers)
-      case 'restart-encoder':
-        return await backend.restartEncoder(command.overlap === true)
-      case 'stats':
-        return backend.stats()
+  #greet({ version }: Command): void {
+    if (version !== this.#options.version) {
+      throw new CommandError(
+        'version-mismatch',
+        `version ${version} is not supported, only ${this.#options.version} is`,
+      )
     }
+    this.#greeted = true
   }
 
   #refuse({ id, ...error }: Failure & { id: number | null }): void {

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// When frames count as stalled, in which stage, and when the next cure is due. Which cures there are is the matter of
+// encoder and window. Pure.
+
+/** Age of the stalled stage at which each rung is reached, in ms. */
+export const STALL_RUNGS_MS: readonly number[] = [2_500, 5_000, 8_000, 12_000, 16_000, 20_000]
+
+/** A stage whose newest frame is younger than this flows. */
+const FLOWS_BELOW_MS = 1_000
+
+export interface Stalls<Stage extends string> {
+  /** When each stage last had a new frame, or when it could first have had one; in the order in which frames pass them. */
+  lastMs: Readonly<Record<Stage, number>>
+  /** Rungs that have been taken; 0 = all stages flow. */
+  rung: number
+}
+
+/** `attempt` counts the rungs from 1. */
+export interface Stalled<Stage> {
+  stage: Stage
+  stalledMs: number
+  attempt: number
+}
+
+/** When a stage last had a frame, by the age of its newest one; -1 = none yet. */
+export function lastFrameMs(ageMs: number, beforeMs: number, nowMs: number): number {
+  return ageMs < 0 ? beforeMs : Math.max(beforeMs, nowMs - ageMs)
+}
+
+/** The rung after this moment, and what is new. The stage that is named is the first one in which frames stop. */
+export function climb<Stage extends string>(
+  { lastMs, rung }: Stalls<Stage>,
+  nowMs: number,
+): { state: Stalls<Stage>; news?: Stalled<Stage> | 'recovered' } {
+  const stages = (Object.keys(lastMs) as Stage[]).map((stage) => {
+    const stalledMs = Math.round(nowMs - lastMs[stage])
+    return { stage, stalledMs, attempt: STALL_RUNGS_MS.filter((limit) => stalledMs >= limit).length }
+  })
+  const stalled = stages.find(({ attempt }) => attempt > 0)
+  if (stalled !== undefined && stalled.attempt > rung)
+    return { state: { lastMs, rung: stalled.attempt }, news: stalled }
+  const flows = stages.every(({ stalledMs }) => stalledMs < FLOWS_BELOW_MS)
+  return rung > 0 && flows ? { state: { lastMs, rung: 0 }, news: 'recovered' } : { state: { lastMs, rung } }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which method of the backend each command is.
+
+import type { EncoderBackend } from './backend.ts'
+import type { Command } from './contract.ts'
+
+export async function runCommand(backend: EncoderBackend, command: Command): Promise<unknown> {
+  switch (command.type) {
+    case 'stop':
+      return undefined
+    case 'hello':
+      return backend.capabilities()
+    case 'start':
+      return await backend.start(command.session)
+    case 'probe':
+      return await backend.probe(command)
+    case 'answer':
+      return await backend.answer(command.sdp)
+    case 'bitrate':
+      return backend.setBitrate(command.bitrateKbps)
+    case 'watched':
+      return backend.setWatched(command.watched)
+    case 'halved':
+      return backend.setHalved(command.halved)
+    case 'keyframe':
+      return backend.requestKeyFrame(command.reason)
+    case 'input':
+      return backend.input(command.viewer, Buffer.from(command.message, 'base64'))
+    case 'input-stream':
+      return backend.addInputStream(command)
+    case 'input-stream-closed':
+      return backend.removeInputStream(command.streamId)
+    case 'release':
+      return backend.release(command.viewer)
+    case 'pads-only':
+      return backend.setPadsOnly(command.viewers)
+    case 'restart-encoder':
+      return await backend.restartEncoder(command.overlap === true)
+    case 'stats':
+      return backend.stats()
+  }
+}
