@@ -4,8 +4,8 @@
 import './styles/game.css'
 import './styles/menu.css'
 import './styles/pad.css'
+import { readLink } from '@nestri/protocol/viewer'
 import { NO_ROOM, publishDiagnostics } from './diagnostics.ts'
-import { readLink } from './link.ts'
 import { openRoomList } from './room-list.ts'
 import { RoomPage } from './room-page.ts'
 

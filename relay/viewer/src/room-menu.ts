@@ -2,6 +2,7 @@
 // The panel behind "More" and what it switches: name, invitations, pictures, clipboard and microphone.
 
 import { MAX_NAME_CHARS, type Quality, type RelayToViewer, type Role, type StreamStats } from '@nestri/protocol'
+import { cleanName } from '@nestri/protocol/viewer'
 import { copyText } from './copy-text.ts'
 import { el } from './dom.ts'
 import { roomHref } from './link.ts'
@@ -10,7 +11,6 @@ import { Microphone } from './microphone.ts'
 import { clock, type PlayControl } from './play-control.ts'
 import { SharedClipboard } from './shared-clipboard.ts'
 import { remember, remembered } from './storage.ts'
-import { cleanName } from './viewer-name.ts'
 
 export interface RoomMenuOptions {
   room: string

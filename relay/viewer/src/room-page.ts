@@ -3,13 +3,18 @@
 // here; what is shown follows from it in `#render`.
 
 import type { IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
-import { SignalLink } from './connect.ts'
-import type { Connection, Refusal } from './connection.ts'
+import {
+  type SignalLink,
+  type Connection,
+  type Refusal,
+  type GameNews,
+  gameNews,
+  type Link,
+} from '@nestri/protocol/viewer'
+import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
 import { el } from './dom.ts'
-import { type GameNews, gameNews } from './game-words.ts'
 import { icon } from './icons.ts'
-import type { Link } from './link.ts'
 import { iceServersOf, type MediaConnection } from './media.ts'
 import { MediaPath } from './media-path.ts'
 import { Notes } from './notes.ts'
@@ -87,7 +92,7 @@ export class RoomPage {
       this.#page.addEventListener(type, () => this.#onActivity(), { passive: true })
     }
     this.#seats.bar.requests.after(el('div', { class: 'asks' }, this.#menu.clipboard.question))
-    this.#signal = new SignalLink(link, {
+    this.#signal = signalLinkOfPage(link, {
       person: () => ({ ...this.#menu.person, takesSeat: !this.#control.isTouchDevice }),
       onMessage: (message) => this.#onMessage(message),
       onConnection: (connection) => this.#onConnection(connection),

@@ -3,9 +3,7 @@
 // says what is going on, what will happen next, and what the reader can do.
 
 import type { Role, RoomState, ViewerOutlook } from '@nestri/protocol'
-import type { Connection, Refusal } from './connection.ts'
-import { type GameNews, gameWords } from './game-words.ts'
-import { outlookWords } from './outlook-words.ts'
+import { type Connection, type Refusal, type GameNews, gameWords, outlookWords } from '@nestri/protocol/viewer'
 
 /** The media connection as the screens see it. */
 export type MediaState =

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows who plays, lets a player ask for the seat, and lets the holder hand it over or give it up.
 
+import type { Borrower, SeatOffer, SeatRequest } from '@nestri/protocol/viewer'
 import { button, el, setText } from './dom.ts'
-import type { Borrower, SeatOffer, SeatRequest } from './seats.ts'
 
 export interface SeatBarHandlers {
   onAsk(seat: number): void

@@ -2,8 +2,8 @@
 // What this page knows of the room's seats, and its requests about them.
 
 import type { RelayToViewer, Role, ViewerMessage } from '@nestri/protocol'
+import { type SeatOffer, seatOffer, type SeatView } from '@nestri/protocol/viewer'
 import { SeatBar } from './seat-bar.ts'
-import { type SeatOffer, seatOffer, type SeatView } from './seats.ts'
 
 export interface SeatKeeperOptions {
   send: (message: ViewerMessage) => void

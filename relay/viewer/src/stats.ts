@@ -3,7 +3,7 @@
 // Collecting only; what figures mean is in sample.ts, latency.ts and lag.ts.
 
 import type { EncoderFacts, FrameEcho, StreamStats } from '@nestri/protocol'
-import { type Lag, lagCause, type LagFigures } from './lag.ts'
+import { type Lag, lagCause, type LagFigures } from '@nestri/protocol/viewer'
 import { type CaptureReport, LatencyJoin, percentile } from './latency.ts'
 import { Refresh } from './refresh.ts'
 import { figuresBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerFigures } from './sample.ts'

@@ -4,13 +4,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RoomFacts } from '@nestri/protocol'
-import { pastedHref, readLink, roomHref, roomOfToken } from './link.ts'
+import { readLink, roomOfToken, seatOffer, type SeatView, viewerName } from '@nestri/protocol/viewer'
+import { pastedHref, roomHref } from './link.ts'
 import { Progress, RESTART_AFTER_MS } from './progress.ts'
 import { roomWords } from './room-words.ts'
 import { hasDataChannels, refusedVideoCodec, withStereo } from './sdp.ts'
-import { seatOffer, type SeatView } from './seats.ts'
 import { sparkPaths } from './sparkline.ts'
-import { viewerName } from './viewer-name.ts'
 
 const TOKEN = `eyJhbGciOiJFZERTQSJ9.${btoa(JSON.stringify({ use: 'invite', room: 'games.doom' })).replace(/=+$/, '')}.c2ln`
 const BASE = new URL('https://relay.example:8088/play/')

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { GameFacts } from '@nestri/protocol'
+import type { GameFacts } from '../facts.ts'
 import { gameNews, gameWords } from './game-words.ts'
 
 const facts = (state: GameFacts['state'], againInMs = 0, reason = ''): GameFacts => ({ state, reason, againInMs })

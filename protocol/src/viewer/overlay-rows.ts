@@ -1,8 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the stats overlay says: from a sample to rows of words and figures, in the order in which a player asks. Pure.
 
-import type { EncoderFacts } from '@nestri/protocol'
-import type { Latency, ViewerSample } from './stats.ts'
+import type { EncoderFacts, StreamStats } from '../facts.ts'
+
+/** In milliseconds. */
+interface Latency {
+  p50: number
+  p95: number
+}
+
+/** What a viewer knows of the last second. */
+export interface ShownFigures
+  extends Record<
+      | 'fps'
+      | 'width'
+      | 'height'
+      | 'bitrateKbps'
+      | 'rttMs'
+      | 'lossPercent'
+      | 'jitterBufferMs'
+      | 'jitterMs'
+      | 'decodeMs'
+      | 'framesDropped'
+      | 'keyFrames',
+      number | undefined
+    >,
+    Record<'codec' | 'decoder' | 'protocol', string | undefined> {
+  room: { encoder: EncoderFacts | null; stats: StreamStats | null } | undefined
+  glassToGlassMs: Latency | undefined
+  inputToPhotonMs: Latency | undefined
+  /** This machine's clock beside that of the relay. */
+  clock: { aheadMs: number; uncertaintyMs: number } | undefined
+}
 
 /** One line of the overlay. */
 export interface OverlayRow {
@@ -18,7 +47,7 @@ export interface OverlayRow {
 export const GRAPHS: readonly {
   label: string
   ceiling: number
-  value: (sample: ViewerSample) => number | undefined
+  value: (sample: ShownFigures) => number | undefined
 }[] = [
   { label: 'Frames', ceiling: 60, value: (sample) => sample.fps },
   { label: 'Bitrate', ceiling: 2_000, value: (sample) => sample.bitrateKbps },
@@ -27,10 +56,11 @@ export const GRAPHS: readonly {
   { label: 'Input to photon', ceiling: 60, value: (sample) => sample.inputToPhotonMs?.p50 },
 ]
 
-const UNKNOWN = '–'
+/** Stands for a figure that is not known. */
+export const UNKNOWN = '–'
 
 /** Rows for a sample. */
-export function overlayRows(sample: ViewerSample): OverlayRow[] {
+export function overlayRows(sample: ShownFigures): OverlayRow[] {
   const stats = sample.room?.stats
   const encoder = sample.room?.encoder
   return [
@@ -60,7 +90,7 @@ export function overlayRows(sample: ViewerSample): OverlayRow[] {
 }
 
 /** How the capture time of another machine was brought to the local clock. */
-export function clockNote(sample: ViewerSample): string {
+export function clockNote(sample: ShownFigures): string {
   const { clock } = sample
   if (sample.glassToGlassMs === undefined) return 'This browser does not report the capture time'
   if (clock === undefined) return 'Capture to screen, if the clocks of both machines agree'
@@ -80,7 +110,7 @@ function copiesNote({ renderer, copies = [] }: EncoderFacts): string {
   return renderer === 'software' ? way : `${renderer}. ${way}`
 }
 
-function encoderReason(sample: ViewerSample): string {
+function encoderReason(sample: ShownFigures): string {
   const encoder = sample.room?.encoder
   if (encoder == null) return 'The room has not reported its encoder yet'
   if (encoder.fallbackReason !== '') return encoder.fallbackReason
@@ -89,7 +119,7 @@ function encoderReason(sample: ViewerSample): string {
   return first.reason.includes(first.name) ? first.reason : `${first.name}: ${first.reason}`
 }
 
-function picture(sample: ViewerSample): string {
+function picture(sample: ShownFigures): string {
   if (sample.width === undefined || sample.height === undefined) return UNKNOWN
   return `${sample.width}×${sample.height} ${sample.codec ?? ''}`.trim()
 }

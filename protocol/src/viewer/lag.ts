@@ -102,7 +102,7 @@ function roundTrip(now: Medians): Lag | undefined {
 
 function inputBacklog(now: Medians): Lag | undefined {
   if (!above(now.inputBacklogBytes, LAG_LIMITS.inputBacklogBytes)) return undefined
-  return lag('input', 'Your input waits in this browser: the upload is full or interrupted.')
+  return lag('input', 'Your input waits on this device: the upload is full or interrupted.')
 }
 
 function slowDecoder(now: Medians): Lag | undefined {

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the page and `nestri view` have in common: how they stay in a room, and what they say about it.
+
+export * from './connection.ts'
+export * from './game-words.ts'
+export * from './lag.ts'
+export * from './link.ts'
+export * from './outlook-words.ts'
+export * from './overlay-rows.ts'
+export * from './seats.ts'
+export * from './signal-link.ts'
+export * from './viewer-name.ts'

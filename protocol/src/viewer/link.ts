@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the links that ../links.ts writes. Pure.
+
+import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '../limits.ts'
+import type { Role } from '../tokens.ts'
+
+interface Parameters {
+  get: (name: string) => string | null
+}
+
+// Node and browsers both have these; the types of neither are loaded here.
+declare const URLSearchParams: new (text: string) => Parameters
+declare const atob: (base64: string) => string
+
+/** What an address says. */
+export interface Link {
+  room: string | undefined
+  token: string | undefined
+  /** Place that is asked for; counts only where the relay runs without tokens. */
+  role: Role | undefined
+}
+
+/** Reads `/?room=NAME&role=player#token=...`. A fragment without a name is taken for the token itself. */
+export function readLink(url: { hash: string; searchParams: Parameters }): Link {
+  const fragment = url.hash.slice(1)
+  const named = new URLSearchParams(fragment).get('token')
+  const token = cleanToken(named ?? (fragment.includes('=') ? undefined : fragment))
+  const role = url.searchParams.get('role')
+  return {
+    room: cleanRoom(url.searchParams.get('room')) ?? roomOfToken(token),
+    token,
+    role: role === 'player' || role === 'spectator' ? role : undefined,
+  }
+}
+
+/** The room that a token is for. Read without verifying: the relay does that, the page only needs a name to ask for. */
+export function roomOfToken(token: string | undefined): string | undefined {
+  const payload = token?.split('.')[1]
+  if (payload === undefined) return undefined
+  try {
+    const claims: unknown = JSON.parse(atob(payload.replaceAll('-', '+').replaceAll('_', '/')))
+    if (typeof claims !== 'object' || claims === null || !('room' in claims)) return undefined
+    return typeof claims.room === 'string' ? cleanRoom(claims.room) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+export function cleanToken(text: string | null | undefined): string | undefined {
+  if (text === null || text === undefined || text === '' || text.length > MAX_TOKEN_CHARS) return undefined
+  return /^[\w-]+(\.[\w-]+)*$/.test(text) ? text : undefined
+}
+
+export function cleanRoom(text: string | null): string | undefined {
+  if (text === null || text.length > MAX_ROOM_CHARS) return undefined
+  return /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?$/.test(text) ? text : undefined
+}

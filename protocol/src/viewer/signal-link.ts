@@ -1,0 +1,363 @@
+// SPDX-License-Identifier: Apache-2.0
+// The signalling socket of a viewer: dials, says hello, keeps the resume token, notices a dead line and dials again. What
+// to do when is decided by connection.ts; this file owns the timers, and the sockets that it is given.
+
+import { parseMessage } from '../message.ts'
+import { type Quality, type RelayToViewer, relayToViewer, SIGNALING_VERSION, type ViewerMessage } from '../signaling.ts'
+import {
+  type Connection,
+  type ConnectionEffect,
+  type ConnectionEvent,
+  firstDial,
+  nextConnection,
+  type Refusal,
+} from './connection.ts'
+import type { Link } from './link.ts'
+
+// Node and browsers both have these; the types of neither are loaded here.
+declare const setTimeout: (callback: () => void, ms: number) => object
+declare const setInterval: typeof setTimeout
+declare const clearTimeout: (timer: object | undefined) => void
+declare const clearInterval: typeof clearTimeout
+declare const performance: { now: () => number }
+
+/** As much of a WebSocket as is used. */
+export interface SignalSocket {
+  readonly readyState: number
+  onopen: (() => void) | null
+  onmessage: ((event: { data: unknown }) => void) | null
+  onclose: (() => void) | null
+  send(text: string): void
+  close(code?: number): void
+}
+const OPEN = 1
+
+/** What differs between a page and a program. */
+export interface SignalPlatform {
+  /** The relay of the link, with the path that a proxy may have put before it. */
+  relay: string
+  open(url: string): SignalSocket
+  /** Why that relay takes no socket; undefined = nobody knows. */
+  whyClosed(): Promise<Refusal | undefined>
+  /** Keeps the resume token for a page that is loaded anew. */
+  resume?: { kept: string | undefined; keep(token: string | undefined): void }
+}
+
+/** A dial that has not been welcomed by then is given up. */
+const WELCOME_TIMEOUT_MS = 8_000
+/** The page's own heartbeat; a line on which this many answers are missing is dead even if TCP does not know it yet. */
+const PING_MS = 2_000
+const MISSED_PONGS = 3
+
+/** What the page says of the person in front of it. */
+export interface Person {
+  /** What others see; undefined = a name that is made up. */
+  name: string | undefined
+  /** Whether a free seat is taken without a word: on a phone it waits for the wish to play. */
+  takesSeat: boolean
+  quality: Quality
+}
+
+export interface SignalHandlers {
+  person(): Person
+  /** A message other than `pong`, valid by its schema. */
+  onMessage(message: RelayToViewer): void
+  onConnection(connection: Connection): void
+  /** A request of ours was refused; the connection stays. */
+  onNotice(refusal: Refusal): void
+}
+
+/** Close code of a page that is left (RFC 6455 §7.4.1): the relay frees the seat at once. */
+const GOODBYE = 1000
+
+/** A relay that we were sent away from is left when its picture has surely been replaced; until then it goes on. */
+const LEAVE_MS = 5_000
+
+/** One viewer's connection to its room, over as many sockets and relays as it takes. */
+export class SignalLink {
+  readonly #link: Link & { room: string }
+  readonly #handlers: SignalHandlers
+  readonly #platform: SignalPlatform
+  #state: Connection
+  #resume: string | undefined
+  #socket: SignalSocket | undefined
+  /** Relays that may take us in, the one that had us last first. */
+  #relays: readonly string[]
+  /** The relay that the socket is for. */
+  #relay: string
+  /** On its way to a relay that we were sent to. */
+  #next: SignalSocket | undefined
+  #timer: ReturnType<typeof setTimeout> | undefined
+  #heartbeat: ReturnType<typeof setInterval> | undefined
+  #missed = 0
+  #rttMs: number | undefined
+
+  constructor(link: Link & { room: string }, handlers: SignalHandlers, platform: SignalPlatform) {
+    this.#link = link
+    this.#handlers = handlers
+    this.#platform = platform
+    this.#relay = platform.relay
+    this.#relays = [platform.relay]
+    this.#resume = platform.resume?.kept
+    this.#state = firstDial(this.#resume !== undefined)
+  }
+
+  get connection(): Connection {
+    return this.#state
+  }
+
+  /** Round trip of the signalling socket, milliseconds. */
+  get rttMs(): number | undefined {
+    return this.#rttMs
+  }
+
+  /** Starts dialling; call once. */
+  start(): void {
+    this.#dial()
+  }
+
+  /** The person leaves: nobody has to wait for a connection that was lost. */
+  leave(): void {
+    this.#drop(GOODBYE)
+  }
+
+  /** Socket and timers are long gone, whatever it was doing. */
+  revive(): void {
+    this.#lost()
+    this.hurry()
+  }
+
+  /** Dials at once where a pause or a refusal would have waited. */
+  dialNow(): void {
+    this.#step({ type: 'dial', canResume: this.#resume !== undefined })
+  }
+
+  /** Ends a pause. Who was refused stays away: the seat may be another tab's by now. */
+  hurry(): void {
+    if (this.#state.kind === 'waiting') this.dialNow()
+  }
+
+  /** Sends a message; false while there is no joined connection. */
+  send(message: ViewerMessage): boolean {
+    if (this.#state.kind !== 'joined' || this.#socket?.readyState !== OPEN) return false
+    this.#socket.send(JSON.stringify(message))
+    return true
+  }
+
+  #dial(): void {
+    this.#drop()
+    const attempt = this.#state.kind === 'dialing' ? this.#state.attempt : 0
+    this.#relay = this.#relays[Math.max(0, attempt - 1) % this.#relays.length] ?? this.#platform.relay
+    const socket = this.#platform.open(signalUrl(this.#relay))
+    this.#socket = socket
+    this.#timer = setTimeout(() => this.#lost(), WELCOME_TIMEOUT_MS)
+    socket.onopen = () => {
+      socket.onclose = () => this.#lost()
+      socket.send(JSON.stringify(this.#hello()))
+    }
+    socket.onmessage = (event) => this.#receive(event.data)
+    socket.onclose = () => {
+      this.#lost()
+      if (attempt > 0) void this.#explain()
+    }
+  }
+
+  /** A browser does not say why a socket stays closed: the relay does, where a request gets through to it. */
+  async #explain(): Promise<void> {
+    if (this.#relay !== this.#platform.relay) return
+    const refusal = await this.#platform.whyClosed()
+    if (refusal !== undefined) this.#step({ type: 'explained', refusal })
+  }
+
+  /** Says hello anew, under the picture that goes on: the person has another name. */
+  introduce(): void {
+    if (this.#state.kind === 'joined') this.#join(this.#relay)
+  }
+
+  #migrate(relay: string): void {
+    if (relay !== this.#relay) this.#join(relay)
+  }
+
+  /** Joins at a relay and leaves the one before when it has welcomed us; what fails leaves everything as it is. */
+  #join(relay: string): void {
+    if (this.#next !== undefined || !this.#isUsable(relay)) return
+    const socket = this.#platform.open(signalUrl(relay))
+    this.#next = socket
+    const giveUp = (): void => {
+      if (this.#next === socket) this.#next = undefined
+      letGo(socket)
+    }
+    const timer = setTimeout(giveUp, WELCOME_TIMEOUT_MS)
+    socket.onopen = () => socket.send(JSON.stringify(this.#hello()))
+    socket.onclose = giveUp
+    socket.onmessage = (event) => {
+      const message = typeof event.data === 'string' ? parse(event.data) : undefined
+      if (message?.type === 'error') giveUp()
+      if (message?.type !== 'welcome' || this.#next !== socket) return
+      clearTimeout(timer)
+      this.#next = undefined
+      this.#leaveLater()
+      this.#socket = socket
+      this.#relay = relay
+      this.#relays = [relay, ...this.#relays.filter((other) => other !== relay)]
+      socket.onmessage = (next) => this.#receive(next.data)
+      socket.onclose = () => this.#lost()
+      this.#keepResume(message.resume)
+      this.#startHeartbeat()
+      this.#handlers.onMessage(message)
+    }
+  }
+
+  /** The old relay's picture is shown until the new one's first frame is there. */
+  #leaveLater(): void {
+    const old = this.#socket
+    if (old === undefined) return
+    old.onmessage = null
+    old.onclose = null
+    setTimeout(() => letGo(old), LEAVE_MS)
+  }
+
+  #hello(): ViewerMessage {
+    const { room, token, role } = this.#link
+    const resume = this.#state.kind !== 'dialing' || this.#state.resume ? this.#resume : undefined
+    const { name, takesSeat, quality } = this.#handlers.person()
+    return {
+      type: 'hello',
+      version: SIGNALING_VERSION,
+      room,
+      ...(token === undefined ? {} : { token }),
+      ...(resume === undefined ? {} : { resume }),
+      ...(role === undefined ? {} : { role }),
+      ...(name === undefined ? {} : { name }),
+      ...(takesSeat ? {} : { takesSeat }),
+      ...(quality === 'automatic' ? {} : { quality }),
+    }
+  }
+
+  #receive(data: unknown): void {
+    const message = typeof data === 'string' ? parse(data) : undefined
+    if (message === undefined) return
+    switch (message.type) {
+      case 'pong':
+        this.#missed = 0
+        this.#rttMs = performance.now() - message.at
+        return
+      case 'welcome':
+        this.#keepResume(message.resume)
+        clearTimeout(this.#timer)
+        this.#step({ type: 'welcome', nowMs: performance.now() })
+        this.#startHeartbeat()
+        break
+      case 'resume-token':
+        this.#keepResume(message.resume)
+        break
+      case 'relays':
+        this.#relays = [this.#relay, ...message.urls.filter((url) => url !== this.#relay && this.#isUsable(url))]
+        return
+      case 'migrate':
+        this.#migrate(message.url)
+        return
+      case 'error':
+        if (!message.final && this.#state.kind === 'joined') this.#handlers.onNotice(message)
+        this.#step({ type: 'error', refusal: pick(message), final: message.final })
+        return
+      default:
+        break
+    }
+    this.#handlers.onMessage(message)
+    if (message.type === 'room-state' && message.state === 'ended') this.#step({ type: 'ended' })
+  }
+
+  #startHeartbeat(): void {
+    this.#missed = 0
+    clearInterval(this.#heartbeat)
+    this.#heartbeat = setInterval(() => {
+      if (this.#missed >= MISSED_PONGS) {
+        this.#lost()
+        return
+      }
+      this.#missed += 1
+      this.send({ type: 'ping', at: performance.now() })
+    }, PING_MS)
+  }
+
+  #lost(): void {
+    this.#drop()
+    const canResume = this.#resume !== undefined
+    const relays = this.#relays.length
+    this.#step({ type: 'closed', nowMs: performance.now(), jitter: Math.random(), canResume, relays })
+  }
+
+  #step(event: ConnectionEvent): void {
+    const { next, effect } = nextConnection(this.#state, event)
+    if (next === this.#state && effect === 'none') return
+    this.#state = next
+    this.#run(effect)
+    this.#handlers.onConnection(this.#state)
+  }
+
+  #run(effect: ConnectionEffect): void {
+    switch (effect) {
+      case 'none':
+        return
+      case 'forget-and-dial':
+        this.#keepResume(undefined)
+        this.#dial()
+        return
+      case 'dial':
+        this.#dial()
+        return
+      case 'close':
+        this.#drop()
+        return
+      case 'wait':
+        if (this.#state.kind === 'waiting') {
+          this.#timer = setTimeout(() => this.dialNow(), this.#state.untilMs - performance.now())
+        }
+    }
+  }
+
+  /** Lets go of the socket without waiting for its closing handshake: on a dead line it would never end. */
+  #drop(code?: number): void {
+    clearTimeout(this.#timer)
+    clearInterval(this.#heartbeat)
+    for (const socket of [this.#socket, this.#next]) if (socket !== undefined) letGo(socket, code)
+    this.#socket = undefined
+    this.#next = undefined
+  }
+
+  #keepResume(resume: string | undefined): void {
+    this.#resume = resume
+    this.#platform.resume?.keep(resume)
+  }
+
+  /** Who came over HTTPS does not go on without it. */
+  #isUsable(relay: string): boolean {
+    return !this.#platform.relay.startsWith('https:') || relay.startsWith('https:')
+  }
+}
+
+function signalUrl(relay: string): string {
+  return `${relay.replace(/^http/, 'ws').replace(/\/$/, '')}/signal`
+}
+
+/** Without a `code` the relay takes it for a lost connection and keeps the seat. */
+function letGo(socket: SignalSocket, code?: number): void {
+  socket.onopen = null
+  socket.onmessage = null
+  socket.onclose = null
+  socket.close(code)
+}
+
+function parse(data: string): RelayToViewer | undefined {
+  try {
+    return parseMessage(relayToViewer, data)
+  } catch {
+    // A newer relay may say things that this viewer does not know; they are no reason to stop playing.
+    return undefined
+  }
+}
+
+function pick(refusal: Refusal): Refusal {
+  return { code: refusal.code, message: refusal.message, hint: refusal.hint }
+}
