@@ -2,6 +2,7 @@
 #include "av1_payloader.h"
 
 #include "gst_ptr.h"
+#include "leb128.h"
 
 #include <gst/rtp/rtp.h>
 
@@ -30,25 +31,6 @@ int typeOf(uint8_t header) {
   return header >> 3 & 0x0F;
 }
 
-/// A number of seven bits a byte, the lowest first.
-std::optional<uint64_t> readSize(std::span<const uint8_t>& bytes) {
-  uint64_t value = 0;
-  for (int shift = 0; shift < 56 && !bytes.empty(); shift += 7) {
-    const uint8_t byte = bytes.front();
-    bytes = bytes.subspan(1);
-    value |= uint64_t{byte & 0x7FU} << shift;
-    if ((byte & 0x80) == 0)
-      return value;
-  }
-  return std::nullopt;
-}
-
-void writeSize(std::vector<uint8_t>& target, size_t value) {
-  for (; value >= 0x80; value >>= 7)
-    target.push_back(static_cast<uint8_t>(value | 0x80));
-  target.push_back(static_cast<uint8_t>(value));
-}
-
 /// The OBUs that receivers want, without their sizes. Nothing where the unit cannot be read.
 std::vector<std::vector<uint8_t>> obusOf(std::span<const uint8_t> unit) {
   std::vector<std::vector<uint8_t>> obus;
@@ -62,7 +44,7 @@ std::vector<std::vector<uint8_t>> obusOf(std::span<const uint8_t> unit) {
     unit = unit.subspan(headerBytes);
     uint64_t size = unit.size();
     if ((header & kHasSize) != 0) {
-      const auto told = readSize(unit);
+      const auto told = readLeb128(unit);
       if (!told || *told > unit.size())
         return {};
       size = *told;
@@ -95,7 +77,7 @@ std::vector<std::vector<uint8_t>> av1Payloads(std::span<const uint8_t> unit, siz
       if (payload.size() > 1 && payload.size() + kSizeBytes + 8 > capacity)
         finish(false);
       const size_t bytes = std::min(left.size(), capacity - payload.size() - kSizeBytes);
-      writeSize(payload, bytes);
+      writeLeb128(payload, bytes);
       payload.insert(payload.end(), left.begin(), left.begin() + static_cast<ptrdiff_t>(bytes));
       left = left.subspan(bytes);
       if (!left.empty())

@@ -17,6 +17,8 @@ if doctest.found() and x11.found() and xext.found()
     'input_letterbox_test.cpp',
     'input_pointer_test.cpp',
     'input_x11_test.cpp',
+    'view_test.cpp',
+    '../view/input_sender.cpp',
     include_directories: include_directories('..'),
     dependencies: [core, doctest],
     cpp_args: ['-fexceptions', '-Wno-restrict'],

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the window of `nestri view` sends, as the room reads it, and the frames that it puts together.
+#include "core/av1_payloader.h"
+#include "view/av1_units.h"
+#include "view/fingers.h"
+#include "view/h264_units.h"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <random>
+
+namespace nestri::view {
+namespace {
+
+using Octets = std::vector<uint8_t>;
+
+struct Player {
+  bool isOpen = true;
+  std::string said;
+  InputSender sender{[this](Channel channel, std::span<const uint8_t> bytes) {
+    const auto message = decodeInput(bytes);
+    REQUIRE(message);
+    if (isOpen)
+      said += (channel == Channel::motion ? "~" : "") + wordsOf(*message) + "; ";
+    return isOpen;
+  }};
+  Fingers fingers{sender};
+
+  /// What was sent since the last call; `~` marks the channel that may lose it.
+  std::string sent() { return std::exchange(said, {}); }
+
+  static std::string wordsOf(const InputMessage& message) {
+    const std::string xy = std::to_string(message.x) + "," + std::to_string(message.y);
+    switch (message.type) {
+      case InputType::relative:
+        return "by " + xy;
+      case InputType::absolute:
+        return "to " + xy;
+      case InputType::total:
+        return "total " + xy;
+      case InputType::wheel:
+        return "wheel " + xy;
+      case InputType::held:
+        return "held " + std::to_string(message.heldCodes[0]);
+      case InputType::pad:
+        return "pad " + std::to_string(message.pad.buttons) + " " + std::to_string(message.pad.axes[0]);
+      default:
+        return (message.pressed ? "down " : "up ") + std::to_string(message.code);
+    }
+  }
+};
+
+TEST_CASE_FIXTURE(Player, "view: movements are summed, and a press brings along those that may be lost") {
+  sender.moveBy(3, -4);
+  sender.tick(1000);
+  sender.moveBy(1, 1);
+  sender.moveBy(1, 1);
+  CHECK(sender.tick(1001) == 3);
+  sender.press(BTN_LEFT, true);
+  CHECK(sent() == "total 0,0; ~by 3,-4; by 2,2; total 5,-2; down 272; ");
+}
+
+TEST_CASE_FIXTURE(Player, "view: what is held is repeated until it is let go, and what was never sent is not held") {
+  isOpen = false;
+  sender.press(KEY_Q, true);
+  isOpen = true;
+  sender.press(KEY_W, true);
+  sender.tick(1000);
+  sender.releaseAll();
+  sender.tick(2000);
+  CHECK(sent() == "down 17; held 17; up 17; ");
+}
+
+TEST_CASE_FIXTURE(Player, "view: a fine wheel loses no fraction") {
+  sender.wheel(0, 7.5);
+  sender.wheel(0, 7.5);
+  CHECK(sent() == "wheel 0,7; wheel 0,8; ");
+}
+
+TEST_CASE_FIXTURE(Player, "view: a pad's shortest press and last place arrive for sure, and at rest it is silent") {
+  sender.pad(0, {.buttons = 1});
+  sender.pad(0, {});
+  sender.pad(0, {.sticks = {900}});
+  sender.tick(1000);
+  sender.pad(0, {});
+  for (int nowMs = 1010; nowMs < 3000; nowMs += 10)
+    sender.tick(nowMs);
+  CHECK(sent() == "pad 1 0; pad 0 0; ~pad 0 900; ~pad 0 0; pad 0 0; ");
+  sender.pad(0, {.buttons = 1});
+  sender.tick(3300);
+  CHECK(sent() == "pad 1 0; pad 1 0; ");
+}
+
+TEST_CASE_FIXTURE(Player, "view: fingers") {
+  fingers.down(1, 0, 1, 0);
+  SUBCASE("a tap clicks") {
+    fingers.up(1, 100);
+    fingers.tick(150);
+    CHECK(sent() == "to 0,65535; down 272; up 272; ");
+  }
+  SUBCASE("a long press is the right button") {
+    fingers.tick(500);
+    fingers.up(1, 600);
+    CHECK(sent() == "to 0,65535; down 273; up 273; ");
+  }
+  SUBCASE("one that moves drags") {
+    fingers.move(1, 1, 0);
+    fingers.up(1, 100);
+    CHECK(sent() == "to 0,65535; down 272; to 65535,0; up 272; ");
+  }
+  SUBCASE("two scroll") {
+    fingers.down(2, .1, 1, 10);
+    fingers.move(2, .1, .75);
+    fingers.up(1, 100);
+    fingers.up(2, 100);
+    CHECK(sent() == "to 0,65535; wheel 0,300; ");
+  }
+}
+
+TEST_CASE("view: a key frame with parameter sets before each slice is one frame, and its second half alone is no key") {
+  const Octets set{0, 0, 0, 1, 0x67, 1}, upper{0, 0, 0, 1, 0x65, 0x88}, lower{0, 0, 0, 1, 0x65, 0x01};
+  H264Units units;
+  for (const Octets& nal : {set, upper, set})
+    CHECK_FALSE(units.take(nal, false));
+  const auto whole = units.take(lower, true).value();
+  CHECK(whole.isKeyFrame);
+  CHECK(whole.bytes.size() == 18);
+  units.take(set, false);
+  CHECK_FALSE(units.take(lower, true).value().isKeyFrame);
+}
+
+TEST_CASE("view: AV1 is put together as it was taken apart, whatever came before") {
+  Octets unit{0x12, 0, 0x0A, 2, 7, 7, 0x32, 0xE8, 0x07};
+  unit.resize(unit.size() + 1000, 9);
+  const auto payloads = av1Payloads(unit, 300, true);
+  Av1Units units;
+  std::minstd_rand random;
+  for (int i = 1; i <= 20'000; ++i) {
+    Octets noise(random() % 12);
+    std::ranges::generate(noise, [&] { return static_cast<uint8_t>(random() % (random() % 2 ? 5 : 256)); });
+    units.take(noise, i % 2 == 0);
+  }
+  CHECK_FALSE(units.take(payloads.back(), true));
+  std::optional<Av1Units::Unit> whole;
+  for (const Octets& payload : payloads)
+    whole = units.take(payload, &payload == &payloads.back());
+  CHECK(whole.value().isKeyFrame);
+  CHECK(whole.value().bytes == unit);
+}
+
+}  // namespace
+}  // namespace nestri::view

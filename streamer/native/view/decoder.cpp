@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "decoder.h"
+
+#include <gst/video/video.h>
+
+namespace nestri::view {
+namespace {
+
+/// As many come at once after a gap was waited for; with more, a key frame is the quicker way to the present.
+constexpr guint64 kMostWaitingFrames = 20;
+
+/// Says that planes may lie as they like, which saves the decoder a copy of each picture.
+GstPadProbeReturn allowAnyStride(GstPad*, GstPadProbeInfo* info, gpointer) {
+  GstQuery* query = GST_PAD_PROBE_INFO_QUERY(info);
+  if (GST_QUERY_TYPE(query) != GST_QUERY_ALLOCATION)
+    return GST_PAD_PROBE_OK;
+  gst_query_add_allocation_meta(query, GST_VIDEO_META_API_TYPE, nullptr);
+  return GST_PAD_PROBE_HANDLED;
+}
+
+}  // namespace
+
+Result<void> Decoder::start(const std::string& launch, OnSample onPicture, OnError onError) {
+  const std::string text = "appsrc name=in is-live=true format=time max-bytes=0 caps=" + launch +
+                           " ! videoconvert ! video/x-raw,format={I420,NV12}" + kOutlet;
+  if (auto parsed = pipeline_.parse(text, std::move(onError)); !parsed)
+    return parsed;
+  source_ = elementOf(pipeline_.get(), "in");
+  listenTo(pipeline_.get(), std::move(onPicture));
+  gst_pad_add_probe(staticPad(elementOf(pipeline_.get(), "out").get(), "sink").get(),
+                    GST_PAD_PROBE_TYPE_QUERY_DOWNSTREAM, allowAnyStride, nullptr, nullptr);
+  return pipeline_.play();
+}
+
+bool Decoder::push(GstBuffer* frame, int64_t arrivedNs) {
+  needsKeyFrame_ = isBehind() || (needsKeyFrame_ && !isKeyFrame(frame));
+  if (!needsKeyFrame_)
+    pushAt(source_.get(), frame, arrivedNs);
+  return !needsKeyFrame_;
+}
+
+bool Decoder::isBehind() const {
+  return gst_app_src_get_current_level_buffers(GST_APP_SRC(source_.get())) > kMostWaitingFrames;
+}
+
+Result<void> Decoder::trial(const std::string& launch, Bytes keyFrame) {
+  bool hasPicture = false;
+  std::string reason;
+  Decoder decoder;
+  const auto started = decoder.start(
+      launch, [&](SamplePtr) { hasPicture = true; }, [&](std::string error) { reason = std::move(error); });
+  if (started) {
+    decoder.push(BufferPtr(gst_buffer_new_memdup(keyFrame.data(), keyFrame.size())).get(), 0);
+    decoder.pipeline_.drain(5 * GST_SECOND);
+  }
+  decoder.pipeline_.stop();
+  if (hasPicture)
+    return {};
+  if (reason.empty())
+    reason = started ? "it starts, but gives no picture" : started.error().message;
+  return fail("ERR_DECODER", reason);
+}
+
+}  // namespace nestri::view

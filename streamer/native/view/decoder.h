@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// One decoder in a pipeline of its own, so that it can be replaced while connection and sound go on.
+#pragma once
+
+#include "pipeline.h"
+
+namespace nestri::view {
+
+class Decoder {
+ public:
+  /// `launch` is gst-launch text that begins with the caps of the frames. Pictures are I420 or NV12, in system memory.
+  Result<void> start(const std::string& launch, OnSample onPicture, OnError onError);
+  /// False = it is of no use without a key frame before it. One thread at a time.
+  bool push(GstBuffer* frame, int64_t arrivedNs);
+  /// Whether it has so much to do that a frame would be late.
+  [[nodiscard]] bool isBehind() const;
+
+  /// Whether a picture comes of `keyFrame`. Blocks.
+  static Result<void> trial(const std::string& launch, Bytes keyFrame);
+
+ private:
+  Pipeline pipeline_;
+  ObjectPtr<GstElement> source_;
+  bool needsKeyFrame_ = true;
+};
+
+}  // namespace nestri::view

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns what the player does into the messages of protocol/src/input.ts: sums motion, puts the pointer's place before
+// each press, and repeats what is held. Time and channels are handed in. One thread.
+#pragma once
+
+#include "core/input_decoder.h"
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+namespace nestri::view {
+
+enum class Channel { input, motion };
+
+/// As protocol/src/pad.ts has it.
+struct PadState {
+  uint16_t buttons = 0;
+  std::array<int16_t, 4> sticks{};
+  std::array<uint8_t, 2> triggers{};
+  bool operator==(const PadState&) const = default;
+};
+
+class InputSender {
+ public:
+  /// False = not taken.
+  using Send = std::function<bool(Channel, std::span<const uint8_t>)>;
+  explicit InputSender(Send send) : send_(std::move(send)) {}
+
+  /// A key or a button of the mouse, by its evdev code.
+  void press(uint16_t code, bool isDown);
+  void locks(bool caps, bool num);
+  /// In 1/120 notch; fractions are carried over.
+  void wheel(double x, double y);
+  void moveBy(int dx, int dy);
+  /// 0..1 over the picture.
+  void moveTo(double x, double y);
+  void pad(uint8_t index, const PadState& state);
+  void unplug(uint8_t index);
+  void clipboard(std::string_view text);
+  void voice(std::string_view packet);
+  /// Lets go of keys and buttons.
+  void releaseAll();
+  /// The room knows nothing of what was sent before: the seat or the connection is new.
+  void beginAnew();
+
+  /// Sends what is due, and says in how many milliseconds it wants to be called again.
+  int tick(int64_t nowMs);
+
+ private:
+  using Point = std::array<int64_t, 2>;
+  struct Pad {
+    PadState state;
+    bool hasMoved = true;
+    /// When it is told on the reliable channel, because motion may get lost; 0 = at once.
+    int64_t repeatAtMs = 0;
+  };
+
+  bool send(Channel channel, InputType type, int small, size_t large, std::string_view body = {});
+  bool sendPad(Channel channel, uint8_t index, const PadState& state);
+  void flushPointer(Channel channel);
+  void settle();
+
+  Send send_;
+  uint32_t seq_ = 0;
+  std::set<uint16_t> held_;
+  std::map<uint8_t, Pad> pads_;
+  std::optional<int> locks_;
+  std::array<double, 2> wheel_{};
+  /// Where the pointer is while it is told by places; else the movement that waits, and the sum of what was sent.
+  std::optional<Point> place_;
+  Point movement_{};
+  std::optional<Point> total_;
+  bool hasMoved_ = false;
+  /// Motion may be lost or late: the next press brings it along.
+  bool isUnsettled_ = false;
+  int64_t motionAtMs_ = 0;
+  int64_t heldAtMs_ = 0;
+};
+
+}  // namespace nestri::view

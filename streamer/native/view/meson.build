@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: Apache-2.0
+# Builds nestri_view.node, the native code of `nestri view`. A project of its own: who only views needs nothing that
+# captures, and runners need no SDL. It is built by compilers that we have not seen, so warnings are no errors.
+project(
+  'nestri-view',
+  'cpp',
+  meson_version: '>=1.0.0',
+  default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=7'],
+)
+add_project_arguments(
+  ['-std=c++2b', '-O2', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-DGST_USE_UNSTABLE_API'],
+  language: 'cpp',
+)
+
+gstreamer = []
+foreach part : ['', '-app', '-video', '-rtp', '-sdp', '-webrtc']
+  gstreamer += dependency('gstreamer' + part + '-1.0', version: '>=1.22')
+endforeach
+node_modules = meson.project_source_root() / '../../../node_modules'
+
+shared_module(
+  'nestri_view',
+  '../binding/event_queue.cpp',
+  '../core/ice_agent.cpp',
+  'addon.cpp',
+  'connection.cpp',
+  'controls.cpp',
+  'decoder.cpp',
+  'gamepads.cpp',
+  'input_sender.cpp',
+  'panel.cpp',
+  'recorder.cpp',
+  'screen.cpp',
+  'sound.cpp',
+  'stream.cpp',
+  'window.cpp',
+  name_prefix: '',
+  name_suffix: 'node',
+  include_directories: include_directories('..'),
+  cpp_args: [
+    '-DNAPI_VERSION=9',
+    '-DNAPI_DISABLE_CPP_EXCEPTIONS',
+    '-isystem' + node_modules / 'node-addon-api',
+    '-isystem' + node_modules / 'node-api-headers/include',
+  ],
+  link_args: ['-Wl,-z,nodelete'],
+  dependencies: [
+    gstreamer,
+    dependency('threads'),
+    dependency('nice'),
+    dependency('pangocairo'),
+    dependency('sdl2', version: '>=2.26'),
+  ],
+  gnu_symbol_visibility: 'hidden',
+  override_options: ['b_lundef=false'],
+)
+
+# Packages come without them.
+if import('fs').is_dir('tests')
+  subdir('tests')
+endif

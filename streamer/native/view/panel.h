@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// Text on a dark plate, in any script. It is never read as markup.
+#pragma once
+
+#include "core/gst_ptr.h"
+
+#include <SDL.h>
+
+namespace nestri::view {
+
+using SurfacePtr = CPtr<SDL_Surface, &SDL_FreeSurface>;
+
+/// `notice`: in the middle, under a title; `note`: at the bottom; `table`: in the corner, two columns apart by a tab.
+enum class PanelKind { notice, note, table };
+
+/// For a window of that many pixels.
+SurfacePtr drawPanel(PanelKind kind, const std::string& text, SDL_Point window);
+SDL_Rect placeOf(PanelKind kind, const SDL_Surface& panel, SDL_Point window);
+
+}  // namespace nestri::view

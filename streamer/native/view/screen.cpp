@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "screen.h"
+
+#include <algorithm>
+
+namespace nestri::view {
+namespace {
+
+std::string openGlName() {
+  constexpr unsigned glRenderer = 0x1F01;
+  const auto getString = SDL_GL_GetCurrentContext()
+                             ? reinterpret_cast<const char* (*)(unsigned)>(SDL_GL_GetProcAddress("glGetString"))
+                             : nullptr;
+  const char* name = getString != nullptr ? getString(glRenderer) : nullptr;
+  return name != nullptr ? name : "";
+}
+
+Uint32 pixelFormatOf(const GstVideoInfo& format) {
+  return GST_VIDEO_INFO_FORMAT(&format) == GST_VIDEO_FORMAT_NV12 ? SDL_PIXELFORMAT_NV12 : SDL_PIXELFORMAT_IYUV;
+}
+
+}  // namespace
+
+Result<std::string> Screen::open(const ScreenOptions& options) {
+  const auto create = [&] {
+    window_.reset();
+    window_.reset(SDL_CreateWindow("Nestri", SDL_WINDOWPOS_CENTERED, SDL_WINDOWPOS_CENTERED, options.widthPx,
+                                   options.heightPx,
+                                   SDL_WINDOW_HIDDEN | SDL_WINDOW_RESIZABLE | SDL_WINDOW_ALLOW_HIGHDPI));
+    return window_ != nullptr;
+  };
+  if (!create())
+    return fail("ERR_WINDOW", SDL_GetError());
+  const std::string system = SDL_GetCurrentVideoDriver();
+  renderer_.reset(
+      SDL_CreateRenderer(window(), -1, SDL_RENDERER_ACCELERATED | (options.vsync ? SDL_RENDERER_PRESENTVSYNC : 0)));
+  const std::string name = renderer_ ? openGlName() : "";
+  const bool isGpu = renderer_ && !name.starts_with("llvmpipe") && !name.starts_with("softpipe");
+  if (renderer_ && (isGpu || system != "x11"))
+    return system + ", OpenGL on " + name;
+  renderer_.reset();
+  SDL_SetHint(SDL_HINT_FRAMEBUFFER_ACCELERATION, "0");
+  if (!create() || SDL_GetWindowSurface(window()) == nullptr)
+    return fail("ERR_WINDOW", system + " has neither OpenGL nor shared memory: " + SDL_GetError());
+  return system + ", the processor";
+}
+
+void Screen::setSurface(Surface surface) {
+  SDL_SetWindowTitle(window(), surface.title.c_str());
+  if (surface.isFullscreen != surface_.isFullscreen)
+    SDL_SetWindowFullscreen(window(), surface.isFullscreen ? SDL_WINDOW_FULLSCREEN_DESKTOP : 0);
+  // Once: a window that was put away stays away.
+  if (surface_.title.empty())
+    SDL_ShowWindow(window());
+  for (size_t i = 0; i < panels_.size(); ++i) {
+    if (surface.panels[i] != surface_.panels[i])
+      panels_[i] = {};
+  }
+  surface_ = std::move(surface);
+}
+
+bool Screen::setPicture(SamplePtr picture) {
+  GstCaps* caps = gst_sample_get_caps(picture.get());
+  const bool isNew = !picture_ || !gst_caps_is_equal(caps, gst_sample_get_caps(picture_.get()));
+  picture_ = std::move(picture);
+  if (!isNew)
+    return false;
+  gst_video_info_from_caps(&format_, caps);
+  const GstVideoColorimetry& colours = format_.colorimetry;
+  SDL_SetYUVConversionMode(colours.range == GST_VIDEO_COLOR_RANGE_0_255     ? SDL_YUV_CONVERSION_JPEG
+                           : colours.matrix == GST_VIDEO_COLOR_MATRIX_BT601 ? SDL_YUV_CONVERSION_BT601
+                                                                            : SDL_YUV_CONVERSION_BT709);
+  texture_.reset();
+  scaler_.reset();
+  return true;
+}
+
+void Screen::resize(SDL_Point size) {
+  if (size.x == size_.x && size.y == size_.y)
+    return;
+  size_ = size;
+  panels_ = {};
+  scaler_.reset();
+}
+
+SDL_Rect Screen::pictureRect() const {
+  if (!picture_)
+    return {};
+  // Colours come for two pixels by two.
+  const int width = std::min(size_.x, size_.y * format_.width / format_.height) & ~1;
+  const int height = std::min(size_.y, size_.x * format_.height / format_.width) & ~1;
+  return {(size_.x - width) / 2, (size_.y - height) / 2, width, height};
+}
+
+std::pair<double, double> Screen::inPicture(double x, double y) const {
+  const SDL_Rect rect = pictureRect();
+  if (SDL_RectEmpty(&rect))
+    return {x, y};
+  return {(x * size_.x - rect.x) / rect.w, (y * size_.y - rect.y) / rect.h};
+}
+
+bool Screen::draw() {
+  SDL_Surface* target = renderer_ ? nullptr : SDL_GetWindowSurface(window());
+  SDL_Point size{};
+  if (target != nullptr)
+    size = {target->w, target->h};
+  else if (SDL_GetRendererOutputSize(renderer_.get(), &size.x, &size.y) != 0)
+    return false;
+  resize(size);
+  const SDL_Rect rect = pictureRect();
+  if (renderer_)
+    SDL_RenderClear(renderer_.get());
+  else if (rect.w < size.x || rect.h < size.y)
+    SDL_FillRect(target, nullptr, 0);
+  bool isDrawn = SDL_RectEmpty(&rect);
+  GstVideoFrame frame;
+  if (!isDrawn && gst_video_frame_map(&frame, &format_, gst_sample_get_buffer(picture()), GST_MAP_READ)) {
+    isDrawn = renderer_ ? drawByGpu(frame) : drawByProcessor(frame, *target);
+    gst_video_frame_unmap(&frame);
+  }
+  drawPanels(target);
+  if (!renderer_)
+    return SDL_UpdateWindowSurface(window()) == 0 && isDrawn;
+  SDL_RenderPresent(renderer_.get());
+  return isDrawn;
+}
+
+bool Screen::drawByGpu(const GstVideoFrame& frame) {
+  const Uint32 format = pixelFormatOf(format_);
+  if (!texture_)
+    texture_.reset(
+        SDL_CreateTexture(renderer_.get(), format, SDL_TEXTUREACCESS_STREAMING, format_.width, format_.height));
+  const auto plane = [&](int i) { return static_cast<const Uint8*>(frame.data[i]); };
+  const gint* stride = frame.info.stride;
+  const int status = format == SDL_PIXELFORMAT_NV12
+                         ? SDL_UpdateNVTexture(texture_.get(), nullptr, plane(0), stride[0], plane(1), stride[1])
+                         : SDL_UpdateYUVTexture(texture_.get(), nullptr, plane(0), stride[0], plane(1), stride[1],
+                                                plane(2), stride[2]);
+  const SDL_Rect rect = pictureRect();
+  return status == 0 && SDL_RenderCopy(renderer_.get(), texture_.get(), nullptr, &rect) == 0;
+}
+
+bool Screen::drawByProcessor(const GstVideoFrame& frame, SDL_Surface& target) {
+  const SDL_Rect rect = pictureRect();
+  // SDL wants the planes one behind the other, and those of colour half as wide.
+  GstVideoInfo packed;
+  gst_video_info_set_format(&packed, GST_VIDEO_INFO_FORMAT(&format_), GST_ROUND_UP_8(rect.w), rect.h);
+  packed.width = rect.w;
+  packed.colorimetry = format_.colorimetry;
+  packed.chroma_site = format_.chroma_site;
+  packed.fps_n = format_.fps_n;
+  packed.fps_d = format_.fps_d;
+  if (!scaler_) {
+    GstStructure* bilinear =
+        gst_structure_new("scaler", GST_VIDEO_CONVERTER_OPT_RESAMPLER_METHOD, GST_TYPE_VIDEO_RESAMPLER_METHOD,
+                          GST_VIDEO_RESAMPLER_METHOD_LINEAR, GST_VIDEO_RESAMPLER_OPT_MAX_TAPS, G_TYPE_INT, 2, nullptr);
+    scaler_.reset(gst_video_converter_new(&format_, &packed, bilinear));
+    scaled_.reset(gst_buffer_new_and_alloc(packed.size));
+  }
+  GstVideoFrame scaled;
+  if (!scaler_ || !gst_video_frame_map(&scaled, &packed, scaled_.get(), GST_MAP_WRITE))
+    return false;
+  gst_video_converter_frame(scaler_.get(), &frame, &scaled);
+  uint8_t* corner =
+      static_cast<uint8_t*>(target.pixels) + rect.y * target.pitch + rect.x * target.format->BytesPerPixel;
+  const int status = SDL_ConvertPixels(rect.w, rect.h, pixelFormatOf(format_), scaled.data[0], packed.stride[0],
+                                       target.format->format, corner, target.pitch);
+  gst_video_frame_unmap(&scaled);
+  return status == 0;
+}
+
+void Screen::drawPanels(SDL_Surface* target) {
+  for (size_t i = 0; i < panels_.size(); ++i) {
+    const auto kind = static_cast<PanelKind>(i);
+    auto& [pixels, texture] = panels_[i];
+    if (!pixels && !surface_.panels[i].empty())
+      pixels = drawPanel(kind, surface_.panels[i], size_);
+    if (!pixels)
+      continue;
+    SDL_Rect place = placeOf(kind, *pixels, size_);
+    if (target != nullptr) {
+      SDL_BlitSurface(pixels.get(), nullptr, target, &place);
+      continue;
+    }
+    if (!texture)
+      texture.reset(SDL_CreateTextureFromSurface(renderer_.get(), pixels.get()));
+    SDL_RenderCopy(renderer_.get(), texture.get(), nullptr, &place);
+  }
+}
+
+}  // namespace nestri::view

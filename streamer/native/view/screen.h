@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws picture and panels into a window: by OpenGL where a GPU does it, else straight into the X server's shared
+// memory, which costs a fraction of OpenGL on the processor. The window's thread.
+#pragma once
+
+#include "core/error.h"
+#include "panel.h"
+
+#include <gst/video/video.h>
+
+#include <array>
+
+namespace nestri::view {
+
+struct ScreenOptions {
+  int widthPx = 0;
+  int heightPx = 0;
+  bool vsync = false;
+};
+
+/// What the window looks like, beside the picture.
+struct Surface {
+  std::string title;
+  bool isFullscreen = false;
+  /// By PanelKind; empty = none.
+  std::array<std::string, 3> panels;
+};
+
+class Screen {
+ public:
+  /// Says what draws. The window stays hidden until it has a surface.
+  Result<std::string> open(const ScreenOptions& options);
+  void setSurface(Surface surface);
+  /// True = it has another size or format than the one before.
+  bool setPicture(SamplePtr picture);
+  /// False = it could not be drawn.
+  bool draw();
+
+  [[nodiscard]] SDL_Window* window() const { return window_.get(); }
+  [[nodiscard]] GstSample* picture() const { return picture_.get(); }
+  [[nodiscard]] const GstVideoInfo& format() const { return format_; }
+  [[nodiscard]] bool isFullscreen() const { return surface_.isFullscreen; }
+  /// From 0..1 over the window to 0..1 over the picture.
+  [[nodiscard]] std::pair<double, double> inPicture(double x, double y) const;
+
+ private:
+  using TexturePtr = CPtr<SDL_Texture, &SDL_DestroyTexture>;
+  struct Panel {
+    SurfacePtr pixels;
+    TexturePtr texture;
+  };
+
+  void resize(SDL_Point size);
+  [[nodiscard]] SDL_Rect pictureRect() const;
+  bool drawByGpu(const GstVideoFrame& frame);
+  bool drawByProcessor(const GstVideoFrame& frame, SDL_Surface& target);
+  void drawPanels(SDL_Surface* target);
+
+  CPtr<SDL_Window, &SDL_DestroyWindow> window_;
+  CPtr<SDL_Renderer, &SDL_DestroyRenderer> renderer_;
+  TexturePtr texture_;
+  std::array<Panel, 3> panels_;
+  Surface surface_;
+  SDL_Point size_{1, 1};
+  SamplePtr picture_;
+  GstVideoInfo format_{};
+  /// Without a GPU: the picture at the window's size, before its colours are converted.
+  CPtr<GstVideoConverter, &gst_video_converter_free> scaler_;
+  BufferPtr scaled_;
+};
+
+}  // namespace nestri::view

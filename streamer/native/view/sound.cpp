@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sound.h"
+
+#include <algorithm>
+
+namespace nestri::view {
+namespace {
+
+constexpr int kRateHz = 48'000;
+constexpr uint32_t kBytesPerMs = kRateHz / 1000 * 4;
+/// If so much has waited all through kWatchedPackets, one of them is left out.
+constexpr uint32_t kSpareBytes = 20 * kBytesPerMs;
+constexpr int kWatchedPackets = 100;
+constexpr uint32_t kMostQueuedBytes = 120 * kBytesPerMs;
+
+}  // namespace
+
+Result<void> Speaker::open() {
+  const SDL_AudioSpec wanted{.freq = kRateHz, .format = AUDIO_S16LSB, .channels = 2, .samples = 512};
+  if (SDL_InitSubSystem(SDL_INIT_AUDIO) == 0)
+    device_ = SDL_OpenAudioDevice(nullptr, SDL_FALSE, &wanted, nullptr, 0);
+  if (device_ == 0)
+    return fail("ERR_SOUND", SDL_GetError());
+  SDL_PauseAudioDevice(device_, SDL_FALSE);
+  return {};
+}
+
+void Speaker::play(Bytes samples) {
+  if (device_ == 0 || isMuted)
+    return;
+  const uint32_t waiting = SDL_GetQueuedAudioSize(device_);
+  if (waiting > kMostQueuedBytes)
+    SDL_ClearQueuedAudio(device_);
+  leastBytes_ = std::min(leastBytes_, waiting);
+  packets_ = (packets_ + 1) % kWatchedPackets;
+  if (packets_ == 0 && std::exchange(leastBytes_, UINT32_MAX) > kSpareBytes)
+    return;
+  SDL_QueueAudio(device_, samples.data(), static_cast<Uint32>(samples.size()));
+}
+
+Microphone::~Microphone() {
+  if (device_ != 0)
+    SDL_CloseAudioDevice(device_);
+}
+
+Result<void> Microphone::open(std::function<void(Bytes)> onPacket, OnError onError) {
+  const std::string text = "appsrc name=in is-live=true format=time do-timestamp=true "
+                           "caps=audio/x-raw,format=S16LE,rate=48000,channels=1,layout=interleaved ! opusenc "
+                           "audio-type=voice bitrate=32000 frame-size=20";
+  if (auto parsed = pipeline_.parse(text + kOutlet, std::move(onError)); !parsed)
+    return parsed;
+  source_ = elementOf(pipeline_.get(), "in");
+  listenTo(pipeline_.get(), [onPacket](SamplePtr sample) {
+    GstBuffer* packet = gst_sample_get_buffer(sample.get());
+    if (!GST_BUFFER_FLAG_IS_SET(packet, GST_BUFFER_FLAG_HEADER))
+      withBytes(packet, onPacket);
+  });
+  SDL_AudioSpec wanted{
+      .freq = kRateHz, .format = AUDIO_S16LSB, .channels = 1, .samples = 960, .userdata = source_.get()};
+  wanted.callback = [](void* source, Uint8* bytes, int length) {
+    gst_app_src_push_buffer(GST_APP_SRC(source), gst_buffer_new_memdup(bytes, static_cast<gsize>(length)));
+  };
+  device_ = SDL_OpenAudioDevice(nullptr, SDL_TRUE, &wanted, nullptr, 0);
+  if (device_ == 0)
+    return fail("ERR_SOUND", SDL_GetError());
+  const auto playing = pipeline_.play();
+  SDL_PauseAudioDevice(device_, SDL_FALSE);
+  return playing;
+}
+
+}  // namespace nestri::view
