@@ -10,7 +10,7 @@ import { MEDIA, stepsFor } from './test/phases.mjs'
 
 /** Each with the steps of the set-up whose results it uses, beside packages. */
 const BUILDS = {
-  latency: MEDIA,
+  latency: [...MEDIA, 'window'],
   encoders: ['addon'],
   desktops: MEDIA,
   fanout: MEDIA,

@@ -43,6 +43,24 @@ export const startPackages = {
   openssl: 'makes the certificate of `npm start --lan`',
 }
 
+/** For `nestri view`, on a machine that needs nothing of a server. Ubuntu and Raspberry Pi OS have the same names. */
+export const viewPackages = {
+  'g++': "compiles the window's addon",
+  meson: 'its build system',
+  'ninja-build': 'runs the build',
+  pkgconf: 'finds libraries for it',
+  'libgstreamer1.0-dev': 'pipelines',
+  'libgstreamer-plugins-base1.0-dev': 'RTP, SDP and video helpers of GStreamer',
+  'libnice-dev': 'settings of ICE inside webrtcbin',
+  'libpango1.0-dev': 'text in the window',
+  'libsdl2-dev': 'window, sound and gamepads',
+  'gstreamer1.0-plugins-base': 'conversion, Opus',
+  'gstreamer1.0-plugins-good': 'RTP, VP8, recordings and screenshots',
+  'gstreamer1.0-plugins-bad': 'webrtcbin, hardware decoders, AV1',
+  'gstreamer1.0-libav': 'the fastest decoder of H.264 without a GPU',
+  'gstreamer1.0-nice': 'ICE for webrtcbin',
+}
+
 /** For 32-bit programs on PCs of 64 bits, in addition to `testPackages` and where the machine has a GPU. */
 export const smallPackages = {
   'gcc-multilib': 'compiles what old games and many of Windows load to find gamepads',
@@ -82,6 +100,9 @@ export const testPackages = {
   'libsdl2-tests': 'reads them as most games do',
   gxmessage: 'a program of GTK that takes text',
   xterm: 'one without any toolkit',
+  xdotool: 'presses keys and moves the mouse in the window of `nestri view`',
+  weston: 'shows that window by Wayland',
+  'gstreamer1.0-tools': 'plays its recordings',
   xclip: 'copies and pastes in a script',
   'x11-utils': 'programs with windows that tell what reaches them',
   'x11-xserver-utils': 'changes the resolution as games do',

@@ -51,6 +51,16 @@ const parts = [
     },
   },
   {
+    name: 'view',
+    what: 'nestri view with certificates, other codecs, a mesh, bad lines and bad decoders, and on the machine with a GPU',
+    deadlineMs: 60 * MINUTE_MS,
+    tests: {
+      files: ['e2e/local/view-troubles.test.ts', 'e2e/gpu-machine/view.test.ts'],
+      timeoutMs: 30 * MINUTE_MS,
+      fileDeadlineMs: 45 * MINUTE_MS,
+    },
+  },
+  {
     name: 'tools',
     what: 'an older Helm, checkers of manifests, and what enforces network policies',
     deadlineMs: 20 * MINUTE_MS,

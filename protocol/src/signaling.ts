@@ -73,7 +73,7 @@ export const viewerMessage = v.variant('type', [
 export type ViewerMessage = v.InferOutput<typeof viewerMessage>
 
 /** A STUN or TURN server as `RTCIceServer` has it: URLs of RFC 7064 and RFC 7065. */
-const iceServer = v.object({
+export const iceServer = v.object({
   urls: v.pipe(v.array(text), v.minLength(1), v.maxLength(8)),
   username: v.exactOptional(shortText),
   credential: v.exactOptional(shortText),

@@ -40,7 +40,7 @@ export async function makeContext(image, folder) {
   }
   if (parts.includes('native')) {
     const native = join(folder, 'native')
-    await copyTree(join(root, 'streamer', 'native'), native, (path) => !path.startsWith('build'))
+    await copyTree(join(root, 'streamer', 'native'), native, (path) => !/^(build|view)/.test(path))
     for (const name of ['node-addon-api', 'node-api-headers']) {
       await copyTree(join(root, 'node_modules', name), join(native, 'node_modules', name), () => true)
     }

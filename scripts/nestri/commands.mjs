@@ -8,6 +8,7 @@ export const commands = {
     what: 'runs a game on this machine and prints links to play it',
     script: 'start.mjs',
   },
+  view: { takes: 'LINK', what: 'plays a room in a window, without a browser', script: 'view.mjs' },
   doctor: { takes: '', what: 'shows what draws and encodes on this machine', script: 'doctor.mjs' },
   relay: {
     takes: '',

@@ -26,7 +26,7 @@ const NATIVE = 'streamer/native'
 const TEST = /\.test\.[cm]?[jt]s$/
 const WORKER_TEST = 'relay/test/worker-smoke.test.js'
 /** What of scripts/ an installed program runs. */
-const SCRIPTS = /^((setup|start|doctor|serve|up|cluster|images|packages)(\.mjs)?|nestri)$/
+const SCRIPTS = /^((setup|start|view|doctor|serve|up|cluster|images|packages)(\.mjs)?|nestri)$/
 
 async function writeJson(file, value) {
   await mkdir(dirname(file), { recursive: true })

@@ -1,38 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the streamer's addon, what shows games their gamepads, and for tests the X11 program that they stream.
+// Builds the native code: of the streamer, with what shows games their gamepads, and of `nestri view`.
 
 import { join } from 'node:path'
+import { viewPackages } from '../packages.mjs'
 import { run } from './command.mjs'
 import { isConfigured, prepareBuild, surroundings, workFor } from './meson.mjs'
 import { root } from './paths.mjs'
 
-const source = join(root, 'streamer', 'native')
-const build = join(source, 'build')
 const BUILD_WITHIN_MS = 15 * 60_000
 
-/** What is needed of the build; the addon's own tests are built with sanitizers elsewhere. */
-function targetsFor(goal) {
-  return ['nestri_streamer.node', 'gamepads', ...(goal === 'test' ? ['nestri-x11-clock'] : [])]
-}
-
-/** ninja itself knows what is up to date; a build that was interrupted is not. */
-export async function addonIsReady(goal) {
-  return (await isConfigured(build, await surroundings(source))) && workFor(build, targetsFor(goal)) === 'nothing'
-}
-
 /**
- * Builds what a goal needs.
- * @param {import('./steps.mjs').Goal} goal
- * @param {import('./progress.mjs').Progress} progress
+ * The work of a step that builds a project of meson.
+ * @returns {Pick<import('./steps.mjs').Step, 'isDone' | 'run'>}
  */
-export async function buildAddon(goal, progress) {
-  const options = { cwd: source, log: 'addon', timeoutMs: BUILD_WITHIN_MS, nice: true }
-  const targets = targetsFor(goal)
-  progress.update('configuring')
-  await prepareBuild({ source, build, targets, now: await surroundings(source) }, options)
-  const onLine = (line) => {
-    const count = /^\[(\d+\/\d+)\]/.exec(line)?.[1]
-    if (count) progress.update(`compiling ${count}`)
+function building({ folder, log, targets: always, forTests, packages }) {
+  const source = join(root, folder)
+  const build = join(source, 'build')
+  const targetsFor = (goal) => [...always, ...(goal === 'test' ? forTests : [])]
+  return {
+    // ninja itself knows what is up to date; a build that was interrupted is not.
+    async isDone(goal) {
+      return (
+        (await isConfigured(build, await surroundings(source, packages))) &&
+        workFor(build, targetsFor(goal)) === 'nothing'
+      )
+    },
+    async run(goal, progress) {
+      const options = { cwd: source, log, timeoutMs: BUILD_WITHIN_MS, nice: true }
+      const targets = targetsFor(goal)
+      progress.update('configuring')
+      await prepareBuild({ source, build, targets, now: await surroundings(source, packages) }, options)
+      const onLine = (line) => {
+        const count = /^\[(\d+\/\d+)\]/.exec(line)?.[1]
+        if (count) progress.update(`compiling ${count}`)
+      }
+      await run('ninja', [...targets, '-C', build], { ...options, onLine })
+    },
   }
-  await run('ninja', [...targets, '-C', build], { ...options, onLine })
 }
+
+/** The addon's own tests are built with sanitizers elsewhere. */
+export const streamerAddon = building({
+  folder: 'streamer/native',
+  log: 'addon',
+  targets: ['nestri_streamer.node', 'gamepads'],
+  forTests: ['nestri-x11-clock'],
+})
+
+export const windowAddon = building({
+  folder: 'streamer/native/view',
+  log: 'window',
+  targets: ['nestri_view.node'],
+  forTests: ['tests/libgstfaultydecoders.so'],
+  packages: [viewPackages],
+})

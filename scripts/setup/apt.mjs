@@ -32,6 +32,11 @@ export async function debianRelease() {
   })
 }
 
+/** Whether this system is Debian or one of its kin. */
+export function hasApt() {
+  return existsSync('/etc/debian_version')
+}
+
 /**
  * Those of `names` that are not installed.
  * @param {string[]} names

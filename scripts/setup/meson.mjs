@@ -8,7 +8,7 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isForBuilding, smallPackages, startPackages, testPackages } from '../packages.mjs'
-import { missingPackages } from './apt.mjs'
+import { hasApt, missingPackages } from './apt.mjs'
 import { plainEnvironment, run } from './command.mjs'
 import { cacheRoot, readIfThere, root } from './paths.mjs'
 
@@ -21,13 +21,14 @@ const STAMP = 'nestri-configured-on.json'
  * What a build folder that is configured now will remember: where the sources lie, the system's release, and which packages
  * it cannot find.
  * @param {string} source
+ * @param {Record<string, string>[]} [lists] of the packages that it looks for
  * @returns {Promise<string>}
  */
-export async function surroundings(source) {
+export async function surroundings(source, lists = [startPackages, smallPackages, testPackages]) {
   const release = /^VERSION_CODENAME=(.*)$/m.exec((await readIfThere('/etc/os-release')) ?? '')?.[1] ?? ''
-  const listed = [startPackages, smallPackages, testPackages].flatMap((list) => Object.keys(list)).filter(isForBuilding)
+  const listed = lists.flatMap((list) => Object.keys(list)).filter(isForBuilding)
   // Whoever brings the packages himself may have no dpkg.
-  const missing = process.env.NESTRI_SKIP_PACKAGES ? [] : missingPackages(listed)
+  const missing = process.env.NESTRI_SKIP_PACKAGES || !hasApt() ? [] : missingPackages(listed)
   return `${JSON.stringify({ source, release, missing }, null, 2)}\n`
 }
 
@@ -55,6 +56,8 @@ export function workFor(build, targets) {
 async function webrtcHeaders(how) {
   const names = ['gstreamer-webrtc-1.0', 'gstreamer-sctp-1.0']
   if (spawnSync('pkg-config', ['--exists', ...names], { env: plainEnvironment() }).status === 0) return []
+  // meson says what is missing.
+  if (!hasApt()) return []
   const version = (await run('dpkg-query', ['-W', '-f=${Version}', 'libgstreamer-plugins-bad1.0-0'], how)).trim()
   const folder = join(cacheRoot(), 'gstreamer-headers', `${version}-${arch()}`)
   if (!existsSync(folder)) {

@@ -6,16 +6,23 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { join } from 'node:path'
-import { clusterPackages, gpuPackagesFor, smallPackagesFor, startPackages, testPackages } from '../packages.mjs'
-import { addonIsReady, buildAddon } from './addon.mjs'
-import { debianRelease, fetchPackages, installCommand, installPackages, missingPackages } from './apt.mjs'
+import {
+  clusterPackages,
+  gpuPackagesFor,
+  smallPackagesFor,
+  startPackages,
+  testPackages,
+  viewPackages,
+} from '../packages.mjs'
+import { streamerAddon, windowAddon } from './addon.mjs'
+import { debianRelease, fetchPackages, hasApt, installCommand, installPackages, missingPackages } from './apt.mjs'
 import { run } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { installNpmPackages, npmRecordMatches } from './npm.mjs'
 import { hashOf, node24, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
 import { provideWorker, workerIsReady } from './worker.mjs'
 
-/** @typedef {'node' | 'start' | 'images' | 'test' | 'cluster'} Goal */
+/** @typedef {'node' | 'start' | 'view' | 'images' | 'test' | 'cluster'} Goal */
 
 /**
  * @typedef {object} Step
@@ -39,17 +46,20 @@ export const stepsOf = {
   /** The npm packages and Node 24, for whoever only asks something: nothing is installed on the system. */
   node: ['npm', 'node'],
   start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer'],
+  view: ['npm', 'node', 'packages', 'window'],
   images: ['npm', 'node', 'packages', 'worker', 'viewer'],
-  test: ['npm', 'node', 'packages', 'go-modules', 'worker', 'addon', 'viewer', 'api-server'],
+  test: ['npm', 'node', 'packages', 'go-modules', 'worker', 'addon', 'viewer', 'window', 'api-server'],
   /** What streams comes in images. */
   cluster: ['npm', 'node', 'packages'],
 }
 
 async function packagesFor(goal) {
+  if (goal === 'view') return Object.keys(viewPackages)
   const { codename } = await debianRelease()
   if (goal === 'cluster') return Object.keys(clusterPackages)
   const ofGpu = goal !== 'images' && (await hasGpu()) ? gpuPackagesFor({ codename, arch: arch() }) : []
-  const ofTests = goal === 'test' ? [...Object.keys(testPackages), ...smallPackagesFor(arch())] : []
+  const ofTests =
+    goal === 'test' ? [...Object.keys({ ...testPackages, ...viewPackages }), ...smallPackagesFor(arch())] : []
   return [...new Set([...Object.keys(startPackages), ...ofGpu, ...ofTests])]
 }
 
@@ -67,6 +77,8 @@ const systemPackages = {
   whatToDo: 'Check the network and the sources in /etc/apt, then run the command again.',
   async isDone(goal) {
     if (process.env.NESTRI_SKIP_PACKAGES) return true
+    // On other systems people install them by hand.
+    if (goal === 'view' && !hasApt()) return true
     const missing = missingPackages(await packagesFor(goal))
     if (missing.length === 0 || process.getuid() === 0) return missing.length === 0
     // Said at once: nobody shall wait for other steps first.
@@ -135,8 +147,17 @@ const addon = {
   undoneBy: ['packages', 'npm'],
   why: 'it captures, encodes and publishes',
   whatToDo: "The log has the compiler's output.",
-  isDone: addonIsReady,
-  run: buildAddon,
+  ...streamerAddon,
+}
+
+/** @type {Step} */
+const window = {
+  name: 'window',
+  title: 'window addon',
+  undoneBy: ['packages', 'npm'],
+  why: '`nestri view` receives, decodes and shows with it',
+  whatToDo: 'Install the packages that docs/view.md lists for your system, then run the command again.',
+  ...windowAddon,
 }
 
 const viewerFolder = join(root, 'relay', 'viewer')
@@ -218,4 +239,4 @@ const apiServer = {
  * npm's packages come first: with them a program of ours can refuse what it was told before anything is installed on the system.
  * @type {Step[]}
  */
-export const steps = [npmPackages, node, systemPackages, goModules, worker, addon, viewer, apiServer]
+export const steps = [npmPackages, node, systemPackages, goModules, worker, addon, viewer, window, apiServer]

@@ -120,8 +120,8 @@ export const phases = [
   {
     name: 'process',
     what: 'tests with real GStreamer, mediasoup and Chromium',
-    deadlineMs: 35 * MINUTE_MS,
-    builds: MEDIA,
+    deadlineMs: 40 * MINUTE_MS,
+    builds: [...MEDIA, 'window'],
     tests: {
       files: ['{protocol,runtime,streamer,relay,local,bench}/test/**/*.test.ts', 'e2e/local/**/*.test.ts'],
       except: [...WITHOUT_PICTURES, BESIDE_A_CLUSTER],

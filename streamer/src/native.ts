@@ -228,19 +228,26 @@ export interface NativeAddon {
 
 export const NATIVE_INTERFACE_VERSION = 6
 
-/** Where the build puts the addon, seen from this file as source or as it was built (dist/src). */
-export const ADDON_PATH: string = fileURLToPath(
-  new URL(`${isInDist(import.meta.url) ? '../..' : '..'}/native/build/nestri_streamer.node`, import.meta.url),
-)
+/** A file below streamer/native, seen from this one as source or as it was built (dist/src). */
+export function nativePath(file: string): string {
+  return fileURLToPath(new URL(`${isInDist(import.meta.url) ? '../..' : '..'}/native/${file}`, import.meta.url))
+}
+
+export const ADDON_PATH: string = nativePath('build/nestri_streamer.node')
 
 /**
  * Loads the addon.
  * @throws {Error} when it is missing, lacks a library or is of another version; the caller falls back to the stub.
  */
 export function loadAddon(path: string = ADDON_PATH): NativeAddon {
-  const addon = createRequire(import.meta.url)(path) as NativeAddon
-  if (addon.interfaceVersion !== NATIVE_INTERFACE_VERSION) {
-    throw new Error(`${path} speaks interface ${addon.interfaceVersion}, this program ${NATIVE_INTERFACE_VERSION}`)
+  return loadNative(path, NATIVE_INTERFACE_VERSION)
+}
+
+/** The same for any addon of ours. */
+export function loadNative<Addon extends { interfaceVersion: number }>(path: string, version: number): Addon {
+  const addon = createRequire(import.meta.url)(path) as Addon
+  if (addon.interfaceVersion !== version) {
+    throw new Error(`${path} speaks interface ${addon.interfaceVersion}, this program ${version}`)
   }
   return addon
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { glassToGlassMs, LatencyJoin, percentile, rtpDistanceMs } from './latency.ts'
+import { percentile } from '@nestri/protocol/viewer'
+import { glassToGlassMs, LatencyJoin, rtpDistanceMs } from './latency.ts'
 
 const NTP_MS = 2_208_988_800_000
 const CLOCKS = { unixOffsetMs: 1_700_000_000_000 }

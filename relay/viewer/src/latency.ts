@@ -155,12 +155,6 @@ function shows(frame: PresentedFrame, echo: FrameEcho): boolean {
   return laterMs >= 0 && laterMs < MAX_JUMP_MS
 }
 
-/** The value below which `fraction` (0..1) of `values` lie, or undefined without values. */
-export function percentile(values: readonly number[], fraction: number): number | undefined {
-  const sorted = values.toSorted((a, b) => a - b)
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))]
-}
-
 function remember<T>(list: T[], item: T): void {
   list.push(item)
   if (list.length > REMEMBERED) list.shift()

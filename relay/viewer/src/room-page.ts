@@ -3,14 +3,8 @@
 // here; what is shown follows from it in `#render`.
 
 import type { IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
-import {
-  type SignalLink,
-  type Connection,
-  type Refusal,
-  type GameNews,
-  gameNews,
-  type Link,
-} from '@nestri/protocol/viewer'
+import { gameNews } from '@nestri/protocol/viewer'
+import type { Connection, GameNews, Link, Refusal, SignalLink } from '@nestri/protocol/viewer'
 import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
 import { el } from './dom.ts'

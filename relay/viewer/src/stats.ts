@@ -3,8 +3,8 @@
 // Collecting only; what figures mean is in sample.ts, latency.ts and lag.ts.
 
 import type { EncoderFacts, FrameEcho, StreamStats } from '@nestri/protocol'
-import { type Lag, lagCause, type LagFigures } from '@nestri/protocol/viewer'
-import { type CaptureReport, LatencyJoin, percentile } from './latency.ts'
+import { type Lag, lagCause, type LagFigures, percentile } from '@nestri/protocol/viewer'
+import { type CaptureReport, LatencyJoin } from './latency.ts'
 import { Refresh } from './refresh.ts'
 import { figuresBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerFigures } from './sample.ts'
 import { ScreenPhase } from './screen-phase.ts'

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+// The command line of `nestri view`, and the variables that it knows from OpenNOW. A flag goes before a variable.
+
+import { homedir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { type Environment, type Quality, quality } from '@nestri/protocol'
+import { cleanName } from '@nestri/protocol/viewer'
+import { ExitError, messageOf, printable } from '@nestri/runtime'
+import type { WindowRequest } from '../window/contract.ts'
+import { DECODERS, FAMILIES } from '../window/decoders.ts'
+import { findLink, type RoomLink } from './room-link.ts'
+import { shortcutLines } from './shortcuts.ts'
+
+export const USAGE: string = `Usage: nestri view [options] 'LINK'
+
+Plays a room in a window. Without a link, it waits for one on the clipboard.
+
+  --fullscreen         the default on a television; --no-fullscreen for a window
+  --size WxH           of the window (1280x720)
+  --name NAME          what other players see
+  --watch              leave free seats alone
+  --mouse MODE         game (movements) or desktop (places)
+  --quality WISH       automatic, sharper or smoother
+  --mute, --stats      begin without sound, or with statistics
+  --clipboard          copy and paste between this machine and the room
+  --microphone         speak into the room
+  --record FILE.mkv    save picture and sound as they arrive
+  --decoder NAME       auto, ${FAMILIES.join(', ')}, or one that --doctor lists
+  --max-fps N          show at most N pictures a second
+  --vsync              wait for the screen: later, but nothing tears
+  --trust SHA256       fingerprint of the certificate of a room with --lan
+  --doctor             show what draws and decodes here
+  --install-desktop    add it to the desktop's menu, and open nestri: links
+  --verbose            log what the window reports
+
+${shortcutLines()
+  .map((line) => `  ${line.replace('\t', ' '.repeat(11))}`)
+  .join('\n')}
+`
+
+/** What shortcuts switch on and off. */
+export type Switches = Record<'fullscreen' | 'stats' | 'mouse' | 'mute' | 'clipboard' | 'microphone' | 'help', boolean>
+
+export interface ViewConfig {
+  task: 'play' | 'help' | 'doctor' | 'install-desktop'
+  link: RoomLink | undefined
+  person: { name: string | undefined; takesSeat: boolean; quality: Quality }
+  window: WindowRequest
+  /** `mouse`: that of games. `fullscreen` is undefined where the screen decides. */
+  switches: Omit<Switches, 'fullscreen'> & { fullscreen: boolean | undefined }
+  backend: string
+  /** In capitals, without colons. */
+  trust: string | undefined
+  verbose: boolean
+  /** XDG_DATA_HOME. */
+  dataFolder: string
+  /** Of the window process, and of other programs. */
+  env: Readonly<Record<string, string>>
+}
+
+const OFF = { type: 'boolean', default: false } as const
+const TEXT = { type: 'string' } as const
+const OPTIONS = {
+  fullscreen: { type: 'boolean' },
+  size: { ...TEXT, default: '1280x720' },
+  name: { ...TEXT, default: '' },
+  mouse: { ...TEXT, default: 'game' },
+  quality: { ...TEXT, default: 'automatic' },
+  record: TEXT,
+  decoder: TEXT,
+  'max-fps': TEXT,
+  trust: TEXT,
+  watch: OFF,
+  mute: OFF,
+  stats: OFF,
+  clipboard: OFF,
+  microphone: OFF,
+  vsync: OFF,
+  doctor: OFF,
+  'install-desktop': OFF,
+  verbose: OFF,
+  help: { ...OFF, short: 'h' },
+} as const
+
+/** A value with the name under which it was given. */
+type Given = readonly [name: string, value: string]
+
+/** @throws {ExitError} with the value that is wrong and what is expected */
+export function readConfig(args: string[], env: Environment = process.env): ViewConfig {
+  const { values, positionals } = parse(args)
+  const given = (flag: 'decoder' | 'max-fps', ...variables: string[]): Given => {
+    const all = [[`--${flag}`, values[flag]], ...variables.map((name) => [name, env[name]])]
+    const [name = '', value = 'auto'] = all.find(([, text]) => text) ?? []
+    return [name, value.trim().toLowerCase()]
+  }
+  const { fullscreen, stats, mute, clipboard, microphone, vsync, verbose } = values
+  return {
+    task: (['help', 'doctor', 'install-desktop'] as const).find((task) => values[task]) ?? 'play',
+    link: linkOf(positionals.join(' ')),
+    person: {
+      name: cleanName(values.name) || undefined,
+      takesSeat: !values.watch,
+      quality: oneOf(['--quality', values.quality], quality.options),
+    },
+    window: {
+      ...sizeOf(values.size),
+      vsync,
+      maxFps: limitOf(given('max-fps', 'OPENNOW_NATIVE_PRESENT_MAX_FPS')),
+      decoder: decoderOf(given('decoder', 'OPENNOW_NATIVE_VIDEO_API', 'OPENNOW_NATIVE_VIDEO_BACKEND')),
+      excluded: [],
+      record: values.record === undefined ? '' : resolve(env['INIT_CWD'] ?? '.', recordingOf(values.record)),
+    },
+    switches: {
+      fullscreen,
+      stats,
+      mute,
+      clipboard,
+      microphone,
+      help: false,
+      mouse: oneOf(['--mouse', values.mouse], ['game', 'desktop']) === 'game',
+    },
+    backend: env['OPENNOW_NATIVE_STREAMER_BACKEND']?.toLowerCase().replace(/^auto$/, '') || 'gstreamer',
+    trust: values.trust === undefined ? undefined : fingerprintOf(values.trust),
+    verbose,
+    dataFolder: env['XDG_DATA_HOME'] || join(homedir(), '.local', 'share'),
+    env: windowEnv(env),
+  }
+}
+
+function parse(args: string[]): ReturnType<typeof parseArgs<{ options: typeof OPTIONS; allowPositionals: true }>> {
+  try {
+    return parseArgs({ args, options: OPTIONS, allowPositionals: true, allowNegative: true })
+  } catch (error) {
+    throw new ExitError(64, `${messageOf(error).replace(/\. .*/s, '')}. nestri view --help lists the options.`)
+  }
+}
+
+function refuse([name, value]: Given, expected: string): never {
+  throw new ExitError(64, `${name} is "${printable(value).slice(0, 100)}"; expected ${expected}.`)
+}
+
+function oneOf<const T extends string>(given: Given, known: readonly T[]): T {
+  return known.find((one) => one === given[1].toLowerCase()) ?? refuse(given, `one of ${known.join(', ')}`)
+}
+
+function linkOf(text: string): RoomLink | undefined {
+  if (text === '') return undefined
+  return findLink(text) ?? refuse(['The link', text], "all of it, in quotes, like 'https://host/?room=doom#token=...'")
+}
+
+function sizeOf(text: string): { widthPx: number; heightPx: number } {
+  const [widthPx = 0, heightPx = 0] = /^(\d+)\s*[x×]\s*(\d+)$/i.exec(text)?.slice(1).map(Number) ?? []
+  const fits = [widthPx, heightPx].every((px) => px >= 160 && px <= 8192)
+  return fits ? { widthPx, heightPx } : refuse(['--size', text], 'width and height from 160 to 8192, like 1280x720')
+}
+
+function limitOf(given: Given): number {
+  if (['auto', 'off'].includes(given[1])) return 0
+  return /^\d{1,3}$/.test(given[1]) ? Number(given[1]) : refuse(given, 'a whole number below 1000, or 0 for no limit')
+}
+
+function decoderOf([name, value]: Given): string {
+  if (DECODERS.some(({ element }) => element === value)) return value
+  return oneOf([name, value.replace(/^vaapi$/, 'va').replace(/^nvdec$/, 'nvidia')], ['auto', ...FAMILIES])
+}
+
+function recordingOf(file: string): string {
+  return /\.mkv$/i.test(file) ? file : refuse(['--record', file], 'a name that ends in .mkv')
+}
+
+function fingerprintOf(text: string): string {
+  const digits = text.replaceAll(/[:\s]/g, '').toUpperCase()
+  return /^[\dA-F]{64}$/.test(digits)
+    ? digits
+    : refuse(['--trust', text], 'the SHA-256 fingerprint that the room printed')
+}
+
+function windowEnv(env: Environment): Record<string, string> {
+  // Mesa and NVIDIA then let a screen with a variable rate refresh when a picture comes.
+  const isVariable = !/^(0|false|off|disabled)$/i.test(env['OPENNOW_NATIVE_CLOUD_GSYNC'] ?? '')
+  return {
+    adaptive_sync: String(isVariable),
+    __GL_VRR_ALLOWED: isVariable ? '1' : '0',
+    SDL_VIDEO_X11_WMCLASS: 'nestri-view',
+    SDL_VIDEO_WAYLAND_WMCLASS: 'nestri-view',
+    ...Object.fromEntries(Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]))),
+  }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// `nestri view`: plays a room without a browser. This process talks to the relay; picture, sound and input are the
+// matter of its child, ../window/main.ts.
+
+import { ExitError, isExpectedError, runApp, sentenceOf, standardOutput } from '@nestri/runtime'
+import { readConfig, USAGE } from './config.ts'
+import { installDesktopEntry, offerBrowser } from './desktop.ts'
+import { examine } from './doctor.ts'
+import { play } from './play.ts'
+
+function say(line: string): void {
+  standardOutput.write(`${line}\n`)
+}
+
+await runApp({ name: 'view', logLevel: 'warn' }, async (app) => {
+  const config = readConfig(process.argv.slice(2))
+  if (config.verbose) app.log.level = 'debug'
+  switch (config.task) {
+    case 'help':
+      return say(USAGE.trimEnd())
+    case 'install-desktop':
+      return say(`Nestri is in the menu of your desktop: ${await installDesktopEntry(config)}`)
+    case 'doctor':
+      if (await examine(config, app.log, say)) return undefined
+      throw new ExitError(1, 'Rooms cannot be shown like this. docs/view.md says what is needed.')
+    case 'play':
+      return await play(config, app, say).catch(async (error: unknown) => {
+        const isStub = isExpectedError(error) && error.code === 'ERR_BACKEND'
+        if (!isStub || config.link === undefined || !(await offerBrowser(config.link.href, sentenceOf(error))))
+          throw error
+      })
+  }
+})

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// The window's statistics: the rows and the cause of lag that the page shows, and what was done about stalls.
+
+import { lagCause, type LagFigures, overlayRows, UNKNOWN } from '@nestri/protocol/viewer'
+import type { WindowEvent, WindowStats } from '../window/contract.ts'
+import { stallWords, type Told } from './words.ts'
+
+const KEPT_SECONDS = 60
+const KEPT_STALLS = 6
+
+export class Statistics {
+  room: Told<'room-stats'> | undefined
+  readonly #stream = { codec: '', decoder: '', format: '' }
+  #last: WindowStats | undefined
+  #history: LagFigures[] = []
+  #stalls: string[] = []
+  #roomDrops: number | undefined
+
+  take(event: WindowEvent, rttMs: number | undefined): void {
+    if (event.type === 'video-transition') this.#stream[event.stage] = event.after
+    if (event.type === 'video-stall') this.#stalls = [...this.#stalls, stallWords(event)].slice(-KEPT_STALLS)
+    if (event.type !== 'stats') return
+    const { stats } = event
+    // A player who rests still wants to read it.
+    this.#last = { ...stats, inputToPhotonMs: stats.inputToPhotonMs ?? this.#last?.inputToPhotonMs ?? null }
+    const second = {
+      ...stats,
+      ...this.#ofRoom(),
+      hidden: false,
+      rttMs,
+      jitterBufferMs: undefined,
+      decodeMs: stats.decodeMs?.p50,
+    }
+    this.#history = [...this.#history, second].slice(-KEPT_SECONDS)
+  }
+
+  /** With a tab between name and figure. `output` is what draws the window. */
+  lines(output: string): string[] {
+    const [last, second] = [this.#last, this.#history.at(-1)]
+    const lag = lagCause(this.#history).text
+    if (last === undefined || second === undefined) return [lag]
+    const [width, height] = this.#stream.format.match(/\d+/g)?.map(Number) ?? []
+    const rows = overlayRows({
+      ...last,
+      ...second,
+      ...this.#stream,
+      width,
+      height,
+      room: this.room,
+      protocol: undefined,
+      clock: undefined,
+      glassToGlassMs: last.glassToGlassMs ?? undefined,
+      inputToPhotonMs: last.inputToPhotonMs ?? undefined,
+    })
+    return [
+      lag,
+      ...rows.filter(({ value }) => value !== UNKNOWN).map(({ label, value }) => `${label}\t${value}`),
+      `Decoder\t${this.#stream.decoder}`,
+      `Window\t${last.shownFps.toFixed(0)} fps, ${output.replace(/ \(.*/, '')}`,
+      ...this.#stalls,
+    ]
+  }
+
+  #ofRoom(): Pick<LagFigures, 'sentFps' | 'encodeMsP50' | 'encoderDropsFps' | 'targetBitrateKbps'> {
+    const { framesPerSecond: sentFps, encodeMsP50, targetBitrateKbps, drops } = this.room?.stats ?? {}
+    const before = this.#roomDrops
+    this.#roomDrops = drops === undefined ? undefined : drops.queue + drops.encoder
+    const encoderDropsFps = before === undefined ? undefined : Math.max(0, (this.#roomDrops ?? 0) - before)
+    return { sentFps, encodeMsP50, targetBitrateKbps, encoderDropsFps }
+  }
+}

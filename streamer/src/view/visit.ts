@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+// One stay in a room: passes offers from the relay to the window, keeps the seat, and says how things stand.
+
+import { join } from 'node:path'
+import type { IceServer, RelayToViewer } from '@nestri/protocol'
+import {
+  type Connection,
+  type Person,
+  type Refusal,
+  seatOffer,
+  type SeatView,
+  SignalLink,
+  type SignalPlatform,
+} from '@nestri/protocol/viewer'
+import { ExpectedError, makeFolder, messageOf, printable } from '@nestri/runtime'
+import type { WindowEvent } from '../window/contract.ts'
+import { freeName } from '../window/free-name.ts'
+import { picturesFolder } from './desktop.ts'
+import type { Content, Face } from './face.ts'
+import { failure } from './failure.ts'
+import type { KeptWindow } from './kept-window.ts'
+import type { RoomLink } from './room-link.ts'
+import { Statistics } from './statistics.ts'
+import { noticeOf, seatWords, stallWords, type Told } from './words.ts'
+
+/** A link that has never worked is given up after so many dials. One that has is tried for as long as the window is open. */
+const FIRST_DIALS = 3
+const STALL_CODES = { network: 'ERR_NO_MEDIA', frames: 'ERR_NO_MEDIA', decoder: 'ERR_DECODER', window: 'ERR_STALLED' }
+
+export interface VisitOptions {
+  link: RoomLink
+  person: Person
+  sockets: SignalPlatform
+  window: KeptWindow
+  face: Face
+}
+
+export class Visit implements Disposable {
+  readonly #options: VisitOptions
+  readonly #signal: SignalLink
+  readonly #statistics = new Statistics()
+  readonly #end = Promise.withResolvers<void>()
+  #seats: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
+  #seatWords = ''
+  #iceServers: readonly IceServer[] = []
+  #state: Told<'room-state'> | undefined
+  #offer: Told<'offer'> | undefined
+  #hasPicture = false
+  #isStalled = false
+  /** First the runner has gone and now the relay, which is how `nestri start` ends. */
+  #isPackingUp = false
+
+  constructor(options: VisitOptions) {
+    this.#options = options
+    const { link, person, sockets, window, face } = options
+    this.#signal = new SignalLink(
+      link,
+      {
+        person: () => person,
+        onMessage: (message) => this.#onMessage(message),
+        onConnection: (connection) => this.#onConnection(connection),
+        onNotice: (refusal) => this.#onNotice(refusal),
+      },
+      sockets,
+    )
+    window.on('event', (event) => this.#onWindow(event))
+    window.on('reopened', () => {
+      face.note('The window had ended unexpectedly, and is open again.')
+      this.#reconnect('the window was opened again')
+    })
+  }
+
+  /** Resolves when the room has ended. */
+  async stay(): Promise<void> {
+    this.#signal.start()
+    this.#show()
+    await this.#end.promise
+  }
+
+  [Symbol.dispose](): void {
+    this.#signal.leave()
+  }
+
+  #onConnection(connection: Connection): void {
+    if (connection.kind === 'finished') return this.#end.resolve()
+    if (connection.kind === 'refused') {
+      const { code, message, hint } = connection.refusal
+      return this.#end.reject(
+        new ExpectedError({ code: printable(code), message: printable(message), hint: printable(hint) }),
+      )
+    }
+    if (connection.kind === 'joined') this.#isPackingUp = false
+    if (connection.kind === 'waiting' && connection.attempt >= FIRST_DIALS && connection.refusal === undefined) {
+      const { sockets } = this.#options
+      if (this.#isPackingUp) this.#end.resolve()
+      else if (this.#state === undefined) void sockets.whyClosed().then(this.#end.reject)
+    }
+    return this.#show()
+  }
+
+  #onNotice({ code, message }: Refusal): void {
+    if (code === 'ERR_CONNECT_TIMEOUT') this.#reconnect(message)
+    else if (code !== 'ERR_DRAINING') this.#options.face.note(message)
+    else this.#isPackingUp = this.#hasPicture && this.#state?.state === 'waiting' && this.#state.outlook === undefined
+  }
+
+  #onMessage(message: RelayToViewer): void {
+    switch (message.type) {
+      case 'welcome':
+        this.#seats = { ...this.#seats, viewer: message.viewer, role: message.role }
+        this.#iceServers = message.iceServers
+        break
+      case 'room-state':
+        // Who starts this program wants to play. A room that falls asleep later is left alone.
+        if (
+          this.#state === undefined &&
+          message.outlook?.state === 'asleep' &&
+          this.#seats.role === 'player' &&
+          this.#options.person.takesSeat
+        )
+          this.#signal.send({ type: 'wake' })
+        this.#state = message
+        break
+      case 'seats':
+        this.#onSeats(message)
+        break
+      case 'room-stats':
+        this.#statistics.room = message
+        break
+      case 'offer':
+        this.#answer(message).catch(this.#end.reject)
+        break
+      default:
+    }
+    this.#show()
+  }
+
+  #onSeats({ seats, asks }: Told<'seats'>): void {
+    this.#seats = { ...this.#seats, seats, asks }
+    const words = seatWords(seatOffer(this.#seats))
+    if (seats.length > 0 && words !== this.#seatWords) this.#options.face.note(words)
+    this.#seatWords = words
+  }
+
+  async #answer(offer: Told<'offer'>): Promise<void> {
+    this.#offer = offer
+    const { fresh, negotiation, echoStreamId } = offer
+    // One way for every change: a new connection costs a few round trips, after a runner that took seconds.
+    if (!fresh) return this.#reconnect('the stream has changed')
+    const sdp = await this.#options.window.ask({
+      type: 'offer',
+      sdp: offer.sdp,
+      echoStreamId,
+      iceServers: this.#iceServers,
+    })
+    if (sdp !== undefined && this.#offer === offer) this.#signal.send({ type: 'answer', negotiation, sdp })
+    return undefined
+  }
+
+  #reconnect(reason: string): void {
+    this.#signal.send({ type: 'restart', reason: reason.slice(0, 500) })
+  }
+
+  #onWindow(event: WindowEvent): void {
+    const { face } = this.#options
+    this.#statistics.take(event, this.#signal.rttMs)
+    if (event.type === 'happened' && event.what === 'shortcut') this.#onShortcut(event.text)
+    if (event.type === 'status' && event.state === 'streaming') {
+      if (this.#isStalled) face.note('The picture is back.')
+      this.#hasPicture = true
+      this.#isStalled = false
+    }
+    if (event.type === 'video-stall') {
+      const message = stallWords(event)
+      this.#isStalled = true
+      if (event.cure === 'give-up') this.#end.reject(failure({ code: STALL_CODES[event.stage], message }))
+      else face.note(`${message}.`)
+      if (event.cure === 'connection') this.#reconnect(message)
+    }
+    this.#show()
+  }
+
+  #onShortcut(name: string): void {
+    const {
+      mine,
+      ask,
+      others,
+      requests: [request],
+    } = seatOffer(this.#seats)
+    const signal = this.#signal
+    if (name === 'screenshot') void this.#screenshot()
+    if (name === 'join' && this.#state?.outlook?.state === 'asleep') signal.send({ type: 'wake' })
+    if (name === 'join' && ask !== undefined) signal.send({ type: 'seat-ask', seat: ask.seat })
+    if (name === 'give' && mine !== undefined) {
+      signal.send(
+        request === undefined
+          ? { type: 'seat-release', seat: mine }
+          : { type: 'seat-grant', seat: mine, to: request.viewer },
+      )
+    }
+    if (name === 'lend' && others.length > 0) {
+      const lent = !others.some((other) => other.lent)
+      for (const { seat } of others) signal.send({ type: 'seat-lend', seat, lent })
+      this.#options.face.note(lent ? 'All players have keyboard and mouse.' : 'Keyboard and mouse are yours alone.')
+    }
+  }
+
+  async #screenshot(): Promise<void> {
+    const { window, face, link } = this.#options
+    try {
+      const folder = picturesFolder()
+      await makeFolder(folder)
+      const path = freeName(join(folder, `${link.room}.png`))
+      if ((await window.ask({ type: 'screenshot', path })) !== undefined) face.note(`Saved ${path}`)
+    } catch (error) {
+      face.note(`No screenshot was saved: ${messageOf(error)}`)
+    }
+  }
+
+  #show(): void {
+    const {
+      window,
+      face,
+      link: { room },
+    } = this.#options
+    const { connection, rttMs = 0 } = this.#signal
+    if (connection.kind === 'finished' || connection.kind === 'refused' || this.#state?.state === 'ended') return
+    const stats = this.#statistics.room?.stats ?? null
+    face.show({
+      title: `${room} - Nestri`,
+      notice: noticeOf({
+        room,
+        connection,
+        stats,
+        state: this.#state,
+        isPlayer: this.#seats.role === 'player',
+        hasPicture: this.#hasPicture,
+      }),
+      statistics: this.#statistics.lines(window.output),
+      rights: this.#rights(stats?.shares),
+    })
+    const pictures = connection.kind === 'joined' && this.#state?.state === 'live'
+    window.set({ type: 'expect', pictures, rttMs: 20 * Math.round(rttMs / 20) })
+  }
+
+  #rights(shares = { clipboard: false, microphone: false }): Content['rights'] {
+    const { mine, hasKeys } = seatOffer(this.#seats)
+    const seated = mine !== undefined
+    const keys = seated && hasKeys
+    return {
+      viewer: this.#seats.viewer ?? '',
+      seated,
+      keys,
+      clipboard: keys && shares.clipboard,
+      microphone: seated && shares.microphone,
+    }
+  }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the window says. Pure.
+
+import type { RelayToViewer } from '@nestri/protocol'
+import { type Connection, gameNews, gameWords, outlookWords, type SeatOffer } from '@nestri/protocol/viewer'
+import type { Happening } from '../window/contract.ts'
+import type { Cure, Stage } from '../window/ladder.ts'
+import { keysOf } from './shortcuts.ts'
+
+export type Told<T> = Extract<RelayToViewer, { type: T }>
+
+export interface Situation {
+  room: string
+  connection: Connection
+  state: Told<'room-state'> | undefined
+  stats: Told<'room-stats'>['stats']
+  isPlayer: boolean
+  hasPicture: boolean
+}
+
+/** A title and more lines, for the middle of the window; none while the game plays. */
+export function noticeOf({ room, connection, state, stats, isPlayer, hasPicture }: Situation): string[] {
+  if (connection.kind !== 'joined' || state === undefined) {
+    const title = state === undefined ? `Joining ${room}` : 'The relay is lost; trying again'
+    return [title, 'refusal' in connection ? connection.refusal.message : '']
+  }
+  if (state.outlook !== undefined) {
+    const { title, text, wakes } = outlookWords(room, state.outlook, isPlayer)
+    return [title, wakes ? `Press ${keysOf('join')} or Start to wake it.` : text]
+  }
+  if (state.state !== 'live') return [`Waiting for ${room}`, state.reason]
+  const news = gameNews(undefined, stats?.game, 0)
+  if (news === undefined) return hasPicture ? [] : [`Joining ${room}`]
+  const { title, text, hint } = gameWords(news, 0)
+  return [title, text, hint]
+}
+
+export function seatWords({ text, ask, requests: [request] }: SeatOffer): string {
+  if (request !== undefined) return `${request.name} asks for your seat. ${keysOf('give')} gives it.`
+  return ask === undefined ? `${text}.` : `${text}. ${keysOf('join')} or Start ${ask.free ? 'takes' : 'asks for'} it.`
+}
+
+const STALLS: Readonly<Record<Stage, string>> = {
+  network: 'No packets come from the relay',
+  frames: 'Too many packets are lost for a whole picture',
+  decoder: 'The decoder gives no pictures',
+  window: 'The window draws no pictures',
+}
+const CURES: Readonly<Record<Cure, string>> = {
+  'key-frame': 'asking for a key frame',
+  latency: 'waiting longer for lost packets',
+  flush: 'starting the decoder again',
+  decoder: 'trying another decoder',
+  connection: 'making a new connection',
+  'give-up': 'nothing has helped',
+}
+
+export function stallWords({ stage, cure, reason }: { stage: Stage; cure: Cure; reason: string }): string {
+  return `${STALLS[stage]}${reason === '' ? '' : ` (${reason})`}: ${CURES[cure]}`
+}
+
+/** Undefined = it is not worth a word. */
+export function happeningWords(what: Happening, text: string): string | undefined {
+  const words: Partial<Record<Happening, string>> = {
+    captured: `${keysOf('let-go')} gives mouse and keyboard back. ${keysOf('help')} lists all keys.`,
+    pad: `Gamepad: ${text}`,
+    'pad-unknown': `The buttons of ${text} are not known. SDL_GAMECONTROLLERCONFIG can name them.`,
+    'paste-too-long': 'The text is too long to paste into the room: the limit is 128 KB.',
+    'sound-error': `There is no sound: ${text}`,
+    'microphone-error': `The microphone cannot be used: ${text}`,
+    recording: `Recording to ${text}`,
+    'record-error': `The recording has stopped: ${text}`,
+  }
+  return words[what]
+}

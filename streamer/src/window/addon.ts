@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// The native code of the window (native/view). A process has one window. Promises are settled one after the other.
+
+import { loadNative, nativePath } from '../native.ts'
+import type { Happening, InputRules, Surface, WindowRequest } from './contract.ts'
+import type { Stage } from './ladder.ts'
+
+export type NativeEvent =
+  | Happening
+  | 'connection'
+  | 'candidate'
+  | 'format'
+  | 'copied'
+  | 'network-error'
+  | 'decoder-error'
+
+export interface NativeOffer {
+  sdp: string
+  depayloader: string
+  iceServers: string[]
+  videoSsrc: number
+  hasInput: boolean
+  /** -1 = there is none. */
+  echoStreamId: number
+  captureTimeId: number
+}
+
+/** Counts since the start, `missedPackets` since that of the connection; times of each frame since the last call. */
+export type Counts = Record<
+  | 'packets'
+  | 'frames'
+  | 'decoded'
+  | 'shown'
+  | 'bytes'
+  | 'keyFrames'
+  | 'missedPackets'
+  | 'inputBacklogBytes'
+  | 'jitterMs',
+  number
+> &
+  Record<'decodeMs' | 'glassMs' | 'photonMs', Float64Array>
+
+export interface WindowAddon {
+  interfaceVersion: number
+  gstreamer: string
+  hasElement: (name: string) => boolean
+  /** Rejects with the reason where no picture comes of the frame. */
+  tryDecoder: (launch: string, keyFrame: Uint8Array) => Promise<void>
+  /** Says what draws the window. All that follows needs it. */
+  open: (request: WindowRequest, onEvent: (type: NativeEvent, bytes: Buffer) => void) => Promise<string>
+  setSurface: (surface: Surface) => void
+  setInput: (rules: InputRules) => void
+  setClipboard: (text: string) => void
+  clipboard: () => Promise<string>
+  screenshot: (path: string) => Promise<void>
+  /** Replaces the decoder and drops all that waits for it. */
+  decodeWith: (launch: string) => Promise<void>
+  /** Gives the answer. The connection before it goes on until this one has a key frame. */
+  connect: (offer: NativeOffer) => Promise<string>
+  /** Ends connections, decoder and recording. */
+  disconnect: () => Promise<void>
+  record: (recording: { path: string; launch: string; hasSound: boolean }) => Promise<void>
+  /** How long a lost packet is waited for. */
+  setPatience: (ms: number) => void
+  requestKeyFrame: () => void
+  /** Of the newest thing that has passed each stage, in ms; -1 = none yet. */
+  ages: () => Record<Stage, number>
+  counts: () => Counts
+  close: () => Promise<void>
+}
+
+/** One element of each plugin that every room needs, with the part of GStreamer that has it. */
+const NEEDED = {
+  opusdec: 'base',
+  rtpbin: 'good',
+  webrtcbin: 'bad',
+  srtpdec: 'bad',
+  dtlsdec: 'bad',
+  sctpdec: 'bad',
+  nicesrc: 'libnice',
+}
+
+/** @throws {Error} with what is missing */
+export function loadWindowAddon(): WindowAddon {
+  const addon = loadNative<WindowAddon>(nativePath('view/build/nestri_view.node'), 1)
+  const missing = Object.entries(NEEDED).find(([element]) => !addon.hasElement(element))
+  if (missing !== undefined) throw new Error(`GStreamer lacks ${missing[0]}, one of its "${missing[1]}" plugins`)
+  return addon
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// The decoders that are known, the order in which they are tried, and the trial.
+
+import { messageOf } from '@nestri/runtime'
+import type { WindowAddon } from './addon.ts'
+import { type Codec, CODECS } from './codecs.ts'
+
+export const FAMILIES = ['nvidia', 'va', 'v4l2', 'software'] as const
+type Family = (typeof FAMILIES)[number]
+
+export interface Decoder {
+  element: string
+  codec: Codec
+  family: Family
+  /** gst-launch text from whole frames to pictures. */
+  launch: string
+}
+
+/** Threads that take a frame each would hold back as many. */
+const SOFTWARE: Readonly<Record<Codec, readonly string[]>> = {
+  H264: ['avdec_h264 thread-type=slice', 'openh264dec'],
+  AV1: ['dav1ddec max-frame-delay=1', 'av1dec'],
+  VP8: ['vp8dec', 'avdec_vp8 thread-type=slice'],
+  VP9: ['vp9dec', 'avdec_vp9 thread-type=slice'],
+}
+
+const WHY_ABSENT: Readonly<Record<Family, string>> = {
+  nvidia: 'no NVIDIA card with its driver offers it',
+  va: 'no Intel or AMD GPU with its VA driver offers it',
+  v4l2: 'no device in /dev/video* offers it',
+  software: 'its GStreamer plugin is not installed',
+}
+
+/** Best first. `wish` is `auto`, a family or an element; `arch` as Node names it. */
+export function decodersFor(codec: Codec, wish = 'auto', arch: string = process.arch): Decoder[] {
+  const name = codec.toLowerCase()
+  const elements = {
+    nvidia: [`nv${name}dec`],
+    va: [`va${name}dec`],
+    v4l2: [`v4l2sl${name}dec`, `v4l2${name}dec`],
+    software: SOFTWARE[codec],
+  }
+  const order: readonly Family[] = arch.startsWith('arm') ? ['v4l2', 'nvidia', 'va', 'software'] : FAMILIES
+  return order
+    .flatMap((family) =>
+      elements[family].map((text) => ({
+        element: text.replace(/ .*/, ''),
+        codec,
+        family,
+        launch: `${CODECS[codec].frames} ! ${text}`,
+      })),
+    )
+    .filter(({ element, family }) => ['auto', element, family].includes(wish))
+}
+
+export const DECODERS: readonly Decoder[] = (Object.keys(CODECS) as Codec[]).flatMap((codec) => decodersFor(codec))
+
+/** Why it is of no use; empty after it has decoded a picture. */
+export async function tryDecoder(addon: WindowAddon, { element, codec, family, launch }: Decoder): Promise<string> {
+  if (!addon.hasElement(element)) return WHY_ABSENT[family]
+  return await addon.tryDecoder(launch, Buffer.from(CODECS[codec].sample, 'base64')).then(() => '', messageOf)
+}

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps a picture in the window: chooses the decoder for each offer, watches that pictures flow, and cures them if not.
+
+import { CopiedText } from '@nestri/protocol'
+import { messageOf } from '@nestri/runtime'
+import { CommandError } from '../child/contract.ts'
+import type { NativeEvent, WindowAddon } from './addon.ts'
+import { type Codec, CODECS } from './codecs.ts'
+import type { Offer, WindowEvent, WindowRequest } from './contract.ts'
+import { type Decoder, decodersFor, tryDecoder } from './decoders.ts'
+import { figuresOf } from './figures.ts'
+import { freeName } from './free-name.ts'
+import { type Cure, Ladder, type Stage } from './ladder.ts'
+import { readOffer } from './offer.ts'
+
+const LOOK_MS = 250
+/** A lost packet is waited for so long, and two round trips. */
+const PATIENCE_MS = 100
+const MOST_PATIENCE_MS = 1_000
+
+export class Playback {
+  readonly #addon: WindowAddon
+  readonly #request: WindowRequest
+  readonly #emit: (event: WindowEvent) => void
+  readonly #ladder = new Ladder()
+  readonly #copied = new CopiedText()
+  /** Why, by element. */
+  readonly #refused: Map<string, string>
+  readonly #now = { codec: '', decoder: '', format: '' }
+  #decoder: Decoder | undefined
+  #broken: NodeJS.Timeout | undefined
+  #hasSound = false
+  #expects = false
+  #isAnswered = false
+  #isStreaming = false
+  #rttMs = 0
+  #patienceFactor = 1
+
+  constructor(addon: WindowAddon, request: WindowRequest, emit: (event: WindowEvent) => void) {
+    this.#addon = addon
+    this.#request = request
+    this.#emit = emit
+    this.#refused = new Map(request.excluded.map((element) => [element, 'it has crashed the window']))
+  }
+
+  /** Opens the window and says what draws it. */
+  async start(): Promise<string> {
+    const output = await this.#addon
+      .open(this.#request, (type, bytes) => this.#onNative(type, bytes))
+      .catch((error: unknown) => {
+        throw new CommandError('ERR_WINDOW', `no window can be opened: ${messageOf(error)}`)
+      })
+    this.#setPatience()
+    let before = { counts: this.#addon.counts(), atMs: performance.now() }
+    setInterval(() => {
+      const now = { counts: this.#addon.counts(), atMs: performance.now() }
+      this.#emit({ type: 'stats', stats: figuresOf(before.counts, now.counts, now.atMs - before.atMs) })
+      before = now
+    }, 1_000)
+    setInterval(() => this.#look(), LOOK_MS)
+    return output
+  }
+
+  async answer(given: Offer): Promise<string> {
+    const offer = readOffer(given)
+    const { codec, hasSound } = offer
+    if (codec !== this.#decoder?.codec || hasSound !== this.#hasSound) {
+      this.#hasSound = hasSound
+      await this.#addon.disconnect()
+      this.#transition('codec', codec)
+      await this.#use(await this.#choose(codec))
+      await this.#record(codec)
+    }
+    const answer = await this.#addon.connect(offer)
+    clearTimeout(this.#broken)
+    this.#isAnswered = true
+    return answer
+  }
+
+  expect(pictures: boolean, rttMs: number): void {
+    this.#expects = pictures
+    this.#rttMs = rttMs
+    this.#setPatience()
+    if (pictures) return
+    this.#ladder.rest()
+    this.#isStreaming = false
+  }
+
+  async #choose(codec: Codec): Promise<Decoder> {
+    const wish = this.#request.decoder
+    const reasons: string[] = []
+    for (const decoder of decodersFor(codec, wish)) {
+      this.#emit({ type: 'probing', name: decoder.element })
+      const reason = this.#refused.get(decoder.element) ?? (await tryDecoder(this.#addon, decoder))
+      if (reason === '') return decoder
+      this.#refused.set(decoder.element, reason)
+      reasons.push(`${decoder.element}: ${reason}`)
+    }
+    const who = wish === 'auto' ? 'no decoder can show' : `the decoder ${wish} cannot show`
+    throw new CommandError(
+      'ERR_DECODER',
+      `${who} the room's ${codec} (${reasons.join('; ') || 'it is for another codec'})`,
+    )
+  }
+
+  async #use(decoder: Decoder | undefined): Promise<void> {
+    if (decoder === undefined) return
+    this.#decoder = decoder
+    await this.#addon.decodeWith(decoder.launch)
+    this.#transition('decoder', decoder.element)
+  }
+
+  async #record(codec: Codec): Promise<void> {
+    if (this.#request.record === '') return
+    const path = freeName(this.#request.record)
+    await this.#addon.record({ path, launch: CODECS[codec].stored, hasSound: this.#hasSound }).then(
+      () => this.#emit({ type: 'happened', what: 'recording', text: path }),
+      (error: unknown) => this.#emit({ type: 'happened', what: 'record-error', text: messageOf(error) }),
+    )
+  }
+
+  #look(): void {
+    if (!this.#expects || !this.#isAnswered) return
+    const ages = this.#addon.ages()
+    const due = this.#ladder.look(ages, performance.now())
+    if (typeof due === 'object') return this.#treat(due.stage, due.cure, '')
+    if (this.#isStreaming || ages.window < 0 || ages.window > LOOK_MS) return
+    this.#isStreaming = true
+    this.#emit({ type: 'status', state: 'streaming', reason: '' })
+  }
+
+  #treat(stage: Stage, cure: Cure, reason: string): void {
+    this.#isStreaming = false
+    this.#emit({ type: 'video-stall', stage, cure, reason })
+    this.#cure(stage, cure, reason).catch((error: unknown) =>
+      this.#emit({ type: 'error', code: 'ERR_DECODER', message: messageOf(error) }),
+    )
+  }
+
+  async #cure(stage: Stage, cure: Cure, reason: string): Promise<void> {
+    const decoder = this.#decoder
+    if (cure === 'latency') {
+      this.#patienceFactor *= 2
+      this.#setPatience()
+    } else if (cure === 'decoder' && decoder !== undefined) {
+      this.#refused.set(decoder.element, reason || 'it has stopped giving pictures')
+      const other = this.#choose(decoder.codec)
+      // The last one stays for the cures that are left, unless the player has named it.
+      await this.#use(await (this.#request.decoder === 'auto' ? other.catch(() => decoder) : other))
+    } else if (cure === 'flush' || (cure === 'connection' && stage === 'decoder')) {
+      await this.#use(decoder)
+    }
+    this.#addon.requestKeyFrame()
+  }
+
+  #setPatience(): void {
+    this.#addon.setPatience(Math.min(MOST_PATIENCE_MS, (PATIENCE_MS + 2 * this.#rttMs) * this.#patienceFactor))
+  }
+
+  #transition(stage: 'codec' | 'decoder' | 'format', after: string): void {
+    const before = this.#now[stage]
+    this.#now[stage] = after
+    if (before !== after) this.#emit({ type: 'video-transition', stage, before, after })
+  }
+
+  /** A relay also breaks a connection that it replaces: then its offer is on the way. */
+  #onBrokenConnection(reason: string): void {
+    this.#broken = setTimeout(
+      () => {
+        if (this.#expects) this.#treat('network', this.#ladder.onError('network', performance.now()), reason)
+      },
+      2 * (LOOK_MS + this.#rttMs),
+    )
+  }
+
+  #onNative(type: NativeEvent, bytes: Buffer): void {
+    const text = bytes.toString()
+    switch (type) {
+      case 'copied': {
+        const copied = this.#copied.take(bytes)
+        return copied === undefined ? undefined : this.#addon.setClipboard(copied)
+      }
+      case 'network-error':
+        return this.#onBrokenConnection(text)
+      case 'decoder-error':
+        return this.#treat('decoder', this.#ladder.onError('decoder', performance.now()), text)
+      case 'format':
+        this.#transition(type, text)
+        return this.#look()
+      case 'connection':
+        return this.#emit({ type, state: text })
+      case 'candidate':
+        return this.#emit({ type, line: text })
+      default:
+        return this.#emit({ type: 'happened', what: type, text })
+    }
+  }
+}
