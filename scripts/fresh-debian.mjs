@@ -69,6 +69,14 @@ async function play(machine, line) {
   if (status !== 0) throw room.fail(`ended with ${status} after Ctrl-C`)
 }
 
+/** Builds the window and lets it decode. It ends with 1, because there is no screen. */
+async function view(machine, command) {
+  const line = `${command} --doctor`
+  await installAsTold(machine, line)
+  const output = await machine.type(line, { status: 1 })
+  if (output.match(/ chosen/g)?.length !== 4) throw new SetupError(`${line} lacks a decoder`, { tail: output })
+}
+
 async function tryMachine(release, who, progress) {
   const inOrder = async (what, work) => {
     progress.start(`${release}, ${who}: ${what}`)
@@ -83,6 +91,12 @@ async function tryMachine(release, who, progress) {
   }
   const machine = await inOrder('a fresh system', () => makeMachine(release, who, progress))
   try {
+    if (who === 'root') {
+      await inOrder('npm run view, without a server', async () => {
+        await view(machine, 'npm run view --')
+        await machine.type('! command -v Xvfb && ! test -e streamer/native/build')
+      })
+    }
     await inOrder('npm start', async () => {
       await installAsTold(machine, 'npm start')
       await play(machine, 'npm start')
@@ -90,6 +104,7 @@ async function tryMachine(release, who, progress) {
     if (who === 'user') {
       await inOrder('nestri, from a package', () => installCommand(machine))
       await inOrder('nestri start', () => play(machine, '~/programs/bin/nestri start'))
+      await inOrder('nestri view', () => view(machine, '~/programs/bin/nestri view'))
     }
     for (const [index, line] of TESTS[who].entries()) {
       await inOrder(line, async () => {

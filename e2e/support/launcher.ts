@@ -47,13 +47,17 @@ ${spec}`
 }
 
 /** Starts the launcher with a room file's text, and `env` beside the base environment, and waits for its links. */
-export async function openLauncher(roomFile: string, env: Readonly<Record<string, string>> = {}): Promise<Launcher> {
+export async function openLauncher(
+  roomFile: string,
+  env: Readonly<Record<string, string>> = {},
+  args: readonly string[] = [],
+): Promise<Launcher> {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-e2e-room-'))
   const file = join(folder, 'room.yaml')
   await writeFile(file, roomFile)
   const port = await freePorts(6)
   const ports = { METRICS_PORT: String(port + 5) }
-  const program = startOurs('local/src/main.ts', { ...ports, ...env }, [file, '--port', String(port)])
+  const program = startOurs('local/src/main.ts', { ...ports, ...env }, [file, '--port', String(port), ...args])
   const links = (): string[] => program.lines.join('\n').match(/https?:\/\/\S+#token=\S+/g) ?? []
   await waitFor(
     () => {
@@ -92,7 +96,7 @@ interface Process {
 }
 
 /** Living descendants of `root` whose command line matches, by pid. */
-function descendants(root: number, pattern: RegExp): number[] {
+export function descendants(root: number, pattern: RegExp): number[] {
   const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? readProcess(Number(name)) : []))
   const ours = new Set([root])
   for (let size = 0; size !== ours.size; ) {
