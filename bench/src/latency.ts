@@ -22,6 +22,7 @@ import { percentiles } from './stats.ts'
 import { buildNativePrograms } from './support/native-programs.ts'
 import { Receivers } from './support/receivers.ts'
 import { progress, runBench } from './support/run-bench.ts'
+import { compareViewers } from './viewers.ts'
 
 const PARTS = ['720p60', '720p30', 'input', 'pad', 'join', 'pli', 'bitrate-step', 'lines', 'pace'] as const
 const PLIS_PER_START = 20
@@ -153,6 +154,6 @@ async function compareWithPeers(save: (rows: Row[]) => Promise<void>): Promise<R
   return pairRows(pairs)
 }
 
-await (options.peers.length > 0
-  ? runBench('rooms', options, compareWithPeers)
-  : runBench('latency', options, measureAlone))
+if (options.native) await runBench('viewers', options, async (save) => await compareViewers(options, save))
+else if (options.peers.length > 0) await runBench('rooms', options, compareWithPeers)
+else await runBench('latency', options, measureAlone)

@@ -18,6 +18,8 @@ export interface BenchOptions {
   peers: readonly string[]
   /** Viewers of each server beside peers; undefined = as the bench has it. */
   viewers: number | undefined
+  /** `nestri view` beside Chromium, and nothing else. */
+  native?: true
   /** Does it run, not how fast. */
   quick: boolean
   /** The options as one line for the report. */
@@ -53,9 +55,12 @@ export function readOptions(
     peers.length === 0
       ? ''
       : `  --peer NAME    compare only with ${peers.join(' or ')}; may be repeated\n  --viewers N    with --peer: viewers of each server\n`
-  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}parts: ${parts.join(', ')}\n`
+  const viewerUsage = bench === 'latency' ? '  --viewer native  compare only nestri view with Chromium\n' : ''
+  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}${viewerUsage}parts: ${parts.join(', ')}\n`
   try {
     const options = parseOptions(parts, defaults, argv, peers)
+    if (options !== 'help' && options.native && viewerUsage === '')
+      throw new RangeError('--viewer belongs to bench:latency')
     if (options !== 'help') return options
     process.stdout.write(usage)
   } catch (error) {
@@ -83,6 +88,7 @@ export function parseOptions(
       only: { type: 'string' },
       peer: { type: 'string', multiple: true, default: [] },
       viewers: { type: 'string' },
+      viewer: { type: 'string', multiple: true, default: [] },
       quick: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -97,13 +103,32 @@ export function parseOptions(
   if (peers.length > 0 && only.length > 0) throw new RangeError('--peer and --only exclude each other')
   if (peers.length === 0 && values.viewers !== undefined) throw new RangeError('--viewers belongs to --peer')
   const viewers = values.viewers === undefined ? undefined : count('viewers', values.viewers, 0, 1)
+  const native = nativeOf(values.viewer, [...only, ...peers])
   const more = [
+    ...values.viewer.map((viewer) => ` --viewer ${viewer}`),
     ...only.slice(0, 1).map(() => ` --only ${only.join(',')}`),
     ...peers.map((peer) => ` --peer ${peer}`),
     viewers === undefined ? '' : ` --viewers ${viewers}`,
   ]
   const text = `--starts ${starts} --seconds ${seconds} --warmup ${warmUpSeconds}${more.join('')}`
-  return { json: values.json, starts, seconds, warmUpSeconds, only, peers, viewers, quick: values.quick, text }
+  return {
+    json: values.json,
+    starts,
+    seconds,
+    warmUpSeconds,
+    only,
+    peers,
+    viewers,
+    quick: values.quick,
+    text,
+    ...native,
+  }
+}
+
+function nativeOf(names: readonly string[], others: readonly string[]): Pick<BenchOptions, 'native'> {
+  if (chosen('viewer', names, ['native']).length === 0) return {}
+  if (others.length > 0) throw new RangeError('--viewer excludes --peer and --only')
+  return { native: true }
 }
 
 /** Whether a part is asked for. */

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+// `nestri view` beside Chromium. Each plays the same room in full screen on the same X server, whose pixels are read from
+// outside: neither is asked when it has shown a frame.
+
+import { setTimeout as wait } from 'node:timers/promises'
+import {
+  BROWSER_ARGS,
+  baseEnv,
+  CHROMIUM,
+  openRelay,
+  openRunner,
+  openScreen,
+  type Screen,
+  startOurs,
+  VIEW,
+  X11_CLOCK,
+} from '@nestri/e2e'
+import { clockAgeMs } from '@nestri/protocol'
+import { chromium } from 'playwright-core'
+import { browserProcesses, treeOf } from './latency/scene.ts'
+import type { BenchOptions } from './options.ts'
+import { cpuMsBetween, memoryMib, type ProcessFacts } from './processes.ts'
+import { distributionRow, type Row, valueRow } from './report.ts'
+import { percentiles } from './stats.ts'
+import { progress } from './support/run-bench.ts'
+
+const ROOM = 'viewers'
+const NAMES = ['native', 'chromium'] as const
+
+interface Viewer extends AsyncDisposable {
+  processes: () => ProcessFacts[]
+}
+
+interface Seen {
+  glassMs: number[]
+  shown: number
+  cpu: number
+  memory: number
+}
+type Pair = Record<(typeof NAMES)[number], Seen>
+
+async function openNative(link: string, { env }: Screen): Promise<Viewer> {
+  const program = startOurs(VIEW, env, ['--fullscreen', link])
+  return { ...program, processes: () => treeOf(program) }
+}
+
+async function openChromium(link: string, { env }: Screen): Promise<Viewer> {
+  // Where there is no GPU, this is its cheapest way to draw.
+  const args = [...BROWSER_ARGS, '--disable-gpu']
+  const browser = await chromium.launch({
+    executablePath: CHROMIUM,
+    headless: false,
+    args,
+    env: { ...baseEnv(), ...env },
+  })
+  const page = await browser.newPage({ viewport: null })
+  await page.goto(link)
+  await page.locator('.play').click()
+  const session = await page.context().newCDPSession(page)
+  const { windowId } = await session.send('Browser.getWindowForTarget')
+  await session.send('Browser.setWindowBounds', { windowId, bounds: { windowState: 'fullscreen' } })
+  // The picture alone, without the page's bars around it.
+  await page.evaluate(async () => await document.querySelector('video')?.parentElement?.requestFullscreen())
+  return {
+    processes: browserProcesses,
+    [Symbol.asyncDispose]: async () => {
+      // Gives up the seat.
+      await page.goto('about:blank')
+      await browser.close()
+    },
+  }
+}
+
+async function watch(viewer: Viewer, screen: Screen, { seconds, warmUpSeconds }: BenchOptions): Promise<Seen> {
+  await screen.showsNewPicture()
+  await wait(1_000 * warmUpSeconds)
+  const processes = (): ProcessFacts[] => [...viewer.processes(), ...treeOf(screen.server)]
+  const [before, startMs] = [processes(), performance.now()]
+  const glassMs: number[] = []
+  for (let last = screen.clock(); performance.now() - startMs < 1_000 * seconds; await wait(1)) {
+    const clock = screen.clock()
+    if (clock === undefined || clock === last) continue
+    glassMs.push(clockAgeMs(clock, performance.timeOrigin + performance.now()))
+    last = clock
+  }
+  const cpu = (100 * cpuMsBetween(before, processes())) / (performance.now() - startMs)
+  return { glassMs, cpu, shown: glassMs.length / seconds, memory: memoryMib(viewer.processes()) }
+}
+
+async function measurePair(index: number, options: BenchOptions): Promise<Pair> {
+  await using screen = await openScreen()
+  await using relay = await openRelay()
+  // At 59 frames a second the game passes through every phase of the other clocks.
+  const env = { VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '6000' }
+  await using _runner = await openRunner(relay, { room: ROOM, game: `${X11_CLOCK} --fps 59`, env })
+  const measure = async (name: keyof Pair): Promise<Seen> => {
+    await using viewer = await (name === 'native' ? openNative : openChromium)(await relay.link(ROOM, 'player'), screen)
+    const seen = await watch(viewer, screen, options)
+    const { p50, p99 } = percentiles(seen.glassMs)
+    progress(`${name}: ${p50.toFixed(1)} / ${p99.toFixed(1)} ms, ${seen.cpu.toFixed(0)} % of a core`)
+    return seen
+  }
+  return index % 2 === 0
+    ? { native: await measure('native'), chromium: await measure('chromium') }
+    : { chromium: await measure('chromium'), native: await measure('native') }
+}
+
+function rowsOf(pairs: readonly Pair[]): Row[] {
+  const units = [
+    ['shown', 'frames/s'],
+    ['cpu', '% of a core'],
+    ['memory', 'MiB'],
+  ] as const
+  const ratio = (row: string, value: number, of: (seen: Seen) => number): Row =>
+    valueRow(
+      { name: `ratio ${row} native/chromium`, unit: 'x', target: { value } },
+      pairs.map((pair) => of(pair.native) / of(pair.chromium)),
+    )
+  return [
+    ...NAMES.flatMap((name) => [
+      distributionRow(
+        { name: `glass-to-glass ${name}`, unit: 'ms' },
+        pairs.map((pair) => pair[name].glassMs),
+      ),
+      ...units.map(([row, unit]) =>
+        valueRow(
+          { name: `${row} ${name}`, unit },
+          pairs.map((pair) => pair[name][row]),
+        ),
+      ),
+    ]),
+    ratio('glass-to-glass p50', 0.7, ({ glassMs }) => percentiles(glassMs).p50),
+    ratio('glass-to-glass p99', 0.7, ({ glassMs }) => percentiles(glassMs).p99),
+    ratio('cpu', 0.5, ({ cpu }) => cpu),
+  ]
+}
+
+export async function compareViewers(options: BenchOptions, save: (rows: Row[]) => Promise<void>): Promise<Row[]> {
+  const pairs: Pair[] = []
+  for (let i = 0; i < options.starts; i++) {
+    progress(`pair ${i + 1} of ${options.starts}`)
+    pairs.push(await measurePair(i, options))
+    await save(rowsOf(pairs))
+  }
+  return rowsOf(pairs)
+}
