@@ -2,7 +2,7 @@
 // `nestri uninstall`: removes what nestri has made outside its package. Saved games are in their players' own folders.
 
 import { existsSync, rmSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { cacheRoot } from '../setup/paths.mjs'
 import { copiesFolder, isClone, isInUse } from './home.mjs'
 
@@ -21,6 +21,7 @@ export function uninstall(args) {
   if (isInUse(copiesFolder())) return ['a room is still running: end it first, with Ctrl-C where you started it', 1]
   const folders = [data, ...(args.includes('--keep-cache') ? [] : [cacheRoot()])].filter((path) => existsSync(path))
   for (const folder of folders) rmSync(folder, { recursive: true, force: true })
+  rmSync(join(dirname(data), 'applications', 'nestri-view.desktop'), { force: true })
   const removed = folders.length === 0 ? 'There was nothing to remove.' : `Removed ${folders.join(' and ')}.`
   const rest = isClone
     ? 'This clone is yours to delete.'
