@@ -54,6 +54,7 @@ export const viewPackages = {
   'libnice-dev': 'settings of ICE inside webrtcbin',
   'libpango1.0-dev': 'text in the window',
   'libsdl2-dev': 'window, sound and gamepads',
+  'libyuv-dev': 'size and colours of the picture without a GPU',
   'gstreamer1.0-plugins-base': 'conversion, Opus',
   'gstreamer1.0-plugins-good': 'RTP, VP8, recordings and screenshots',
   'gstreamer1.0-plugins-bad': 'webrtcbin, hardware decoders, AV1',

@@ -66,3 +66,18 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     is_parallel: false,
   )
 endif
+
+sdl = dependency('sdl2', required: false)
+yuv = compiler.find_library('yuv', required: false)
+if doctest.found() and sdl.found() and yuv.found()
+  pixel_tests = executable(
+    'pixel-tests',
+    'input_main.cpp',
+    'view_pixels_test.cpp',
+    '../view/pixel_writer.cpp',
+    include_directories: include_directories('..'),
+    dependencies: [core, doctest, sdl, yuv],
+    cpp_args: ['-fexceptions', '-Wno-restrict'],
+  )
+  test('pixels', pixel_tests)
+endif

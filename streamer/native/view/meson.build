@@ -5,7 +5,7 @@ project(
   'nestri-view',
   'cpp',
   meson_version: '>=1.0.0',
-  default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=7'],
+  default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=8'],
 )
 add_project_arguments(
   ['-std=c++2b', '-O2', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-DGST_USE_UNSTABLE_API'],
@@ -29,6 +29,7 @@ shared_module(
   'gamepads.cpp',
   'input_sender.cpp',
   'panel.cpp',
+  'pixel_writer.cpp',
   'recorder.cpp',
   'screen.cpp',
   'sound.cpp',
@@ -50,6 +51,7 @@ shared_module(
     dependency('nice'),
     dependency('pangocairo'),
     dependency('sdl2', version: '>=2.26'),
+    meson.get_compiler('cpp').find_library('yuv', has_headers: 'libyuv.h'),
   ],
   gnu_symbol_visibility: 'hidden',
   override_options: ['b_lundef=false'],

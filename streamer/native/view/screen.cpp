@@ -66,12 +66,8 @@ bool Screen::setPicture(SamplePtr picture) {
   if (!isNew)
     return false;
   gst_video_info_from_caps(&format_, caps);
-  const GstVideoColorimetry& colours = format_.colorimetry;
-  SDL_SetYUVConversionMode(colours.range == GST_VIDEO_COLOR_RANGE_0_255     ? SDL_YUV_CONVERSION_JPEG
-                           : colours.matrix == GST_VIDEO_COLOR_MATRIX_BT601 ? SDL_YUV_CONVERSION_BT601
-                                                                            : SDL_YUV_CONVERSION_BT709);
+  SDL_SetYUVConversionMode(coloursOf(format_));
   texture_.reset();
-  scaler_.reset();
   return true;
 }
 
@@ -80,7 +76,6 @@ void Screen::resize(SDL_Point size) {
     return;
   size_ = size;
   panels_ = {};
-  scaler_.reset();
 }
 
 SDL_Rect Screen::pictureRect() const {
@@ -115,7 +110,7 @@ bool Screen::draw() {
   bool isDrawn = SDL_RectEmpty(&rect);
   GstVideoFrame frame;
   if (!isDrawn && gst_video_frame_map(&frame, &format_, gst_sample_get_buffer(picture()), GST_MAP_READ)) {
-    isDrawn = renderer_ ? drawByGpu(frame) : drawByProcessor(frame, *target);
+    isDrawn = renderer_ ? drawByGpu(frame) : writer_.write(frame, *target, rect);
     gst_video_frame_unmap(&frame);
   }
   drawPanels(target);
@@ -138,35 +133,6 @@ bool Screen::drawByGpu(const GstVideoFrame& frame) {
                                                 plane(2), stride[2]);
   const SDL_Rect rect = pictureRect();
   return status == 0 && SDL_RenderCopy(renderer_.get(), texture_.get(), nullptr, &rect) == 0;
-}
-
-bool Screen::drawByProcessor(const GstVideoFrame& frame, SDL_Surface& target) {
-  const SDL_Rect rect = pictureRect();
-  // SDL wants the planes one behind the other, and those of colour half as wide.
-  GstVideoInfo packed;
-  gst_video_info_set_format(&packed, GST_VIDEO_INFO_FORMAT(&format_), GST_ROUND_UP_8(rect.w), rect.h);
-  packed.width = rect.w;
-  packed.colorimetry = format_.colorimetry;
-  packed.chroma_site = format_.chroma_site;
-  packed.fps_n = format_.fps_n;
-  packed.fps_d = format_.fps_d;
-  if (!scaler_) {
-    GstStructure* bilinear =
-        gst_structure_new("scaler", GST_VIDEO_CONVERTER_OPT_RESAMPLER_METHOD, GST_TYPE_VIDEO_RESAMPLER_METHOD,
-                          GST_VIDEO_RESAMPLER_METHOD_LINEAR, GST_VIDEO_RESAMPLER_OPT_MAX_TAPS, G_TYPE_INT, 2, nullptr);
-    scaler_.reset(gst_video_converter_new(&format_, &packed, bilinear));
-    scaled_.reset(gst_buffer_new_and_alloc(packed.size));
-  }
-  GstVideoFrame scaled;
-  if (!scaler_ || !gst_video_frame_map(&scaled, &packed, scaled_.get(), GST_MAP_WRITE))
-    return false;
-  gst_video_converter_frame(scaler_.get(), &frame, &scaled);
-  uint8_t* corner =
-      static_cast<uint8_t*>(target.pixels) + rect.y * target.pitch + rect.x * target.format->BytesPerPixel;
-  const int status = SDL_ConvertPixels(rect.w, rect.h, pixelFormatOf(format_), scaled.data[0], packed.stride[0],
-                                       target.format->format, corner, target.pitch);
-  gst_video_frame_unmap(&scaled);
-  return status == 0;
 }
 
 void Screen::drawPanels(SDL_Surface* target) {

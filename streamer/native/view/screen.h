@@ -5,6 +5,7 @@
 
 #include "core/error.h"
 #include "panel.h"
+#include "pixel_writer.h"
 
 #include <gst/video/video.h>
 
@@ -53,7 +54,6 @@ class Screen {
   void resize(SDL_Point size);
   [[nodiscard]] SDL_Rect pictureRect() const;
   bool drawByGpu(const GstVideoFrame& frame);
-  bool drawByProcessor(const GstVideoFrame& frame, SDL_Surface& target);
   void drawPanels(SDL_Surface* target);
 
   CPtr<SDL_Window, &SDL_DestroyWindow> window_;
@@ -64,9 +64,7 @@ class Screen {
   SDL_Point size_{1, 1};
   SamplePtr picture_;
   GstVideoInfo format_{};
-  /// Without a GPU: the picture at the window's size, before its colours are converted.
-  CPtr<GstVideoConverter, &gst_video_converter_free> scaler_;
-  BufferPtr scaled_;
+  PixelWriter writer_;
 };
 
 }  // namespace nestri::view

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// The colours that the window of `nestri view` shows without a GPU.
+#include "core/gst_ptr.h"
+#include "view/pixel_writer.h"
+
+#include <doctest/doctest.h>
+
+#include <array>
+#include <cstdlib>
+
+namespace nestri::view {
+namespace {
+
+using Colour = std::array<uint8_t, 3>;
+
+constexpr Colour kOrange{220, 120, 40};
+/// The same as Y, Cb and Cr, by the formulas of each standard. The last is BT.601 in full range.
+constexpr std::pair<const char*, Colour> kCoded[] = {
+    {"bt709", {132, 83, 175}}, {"bt601", {137, 78, 178}}, {"1:4:0:0", {141, 71, 185}}};
+
+/// In one colour. Its lines are longer in memory than they are wide.
+struct Picture {
+  Picture(GstVideoFormat format, const char* colorimetry, Colour colour) {
+    gst_video_info_set_format(&frame.info, format, 70, 40);
+    REQUIRE(gst_video_colorimetry_from_string(&frame.info.colorimetry, colorimetry));
+    bytes.resize(frame.info.size);
+    for (guint i = 0; i < GST_VIDEO_FRAME_N_PLANES(&frame); ++i)
+      frame.data[i] = bytes.data() + frame.info.offset[i];
+    for (int part = 0; part < 3; ++part) {
+      for (int y = 0; y < GST_VIDEO_FRAME_COMP_HEIGHT(&frame, part); ++y) {
+        uint8_t* line = GST_VIDEO_FRAME_COMP_DATA(&frame, part) + y * GST_VIDEO_FRAME_COMP_STRIDE(&frame, part);
+        for (int x = 0; x < GST_VIDEO_FRAME_COMP_WIDTH(&frame, part); ++x)
+          line[x * GST_VIDEO_FRAME_COMP_PSTRIDE(&frame, part)] = colour[part];
+      }
+    }
+  }
+
+  GstVideoFrame frame{};
+  std::vector<uint8_t> bytes;
+};
+
+/// The largest distance of any pixel from orange within `rect`, and from black around it.
+int worstOf(const Picture& picture, Uint32 screenFormat, SDL_Rect rect) {
+  const CPtr<SDL_Surface, &SDL_FreeSurface> screen(SDL_CreateRGBSurfaceWithFormat(0, 128, 72, 32, screenFormat));
+  REQUIRE(PixelWriter().write(picture.frame, *screen, rect));
+  int worst = 0;
+  for (int i = 0; i < screen->w * screen->h; ++i) {
+    const SDL_Point point{i % screen->w, i / screen->w};
+    const Colour wanted = SDL_PointInRect(&point, &rect) ? kOrange : Colour{};
+    Colour seen;
+    SDL_GetRGB(static_cast<const Uint32*>(screen->pixels)[i], screen->format, &seen[0], &seen[1], &seen[2]);
+    for (size_t part = 0; part < seen.size(); ++part)
+      worst = std::max(worst, std::abs(seen[part] - wanted[part]));
+  }
+  return worst;
+}
+
+TEST_CASE("a picture keeps its colour in each format and size, and stays in its place") {
+  for (const GstVideoFormat format : {GST_VIDEO_FORMAT_I420, GST_VIDEO_FORMAT_NV12}) {
+    for (const auto& [colorimetry, colour] : kCoded) {
+      const Picture picture(format, colorimetry, colour);
+      for (const SDL_Rect rect : {SDL_Rect{3, 5, 70, 40}, SDL_Rect{1, 0, 126, 72}, SDL_Rect{94, 52, 34, 20}}) {
+        // libyuv rounds the factor for blue in BT.709 from 2.11 to 2. A wrong standard is off by 8 or more.
+        CHECK(worstOf(picture, SDL_PIXELFORMAT_XRGB8888, rect) <= 5);
+        CHECK(worstOf(picture, SDL_PIXELFORMAT_XBGR8888, rect) <= 5);
+      }
+    }
+  }
+}
+
+}  // namespace
+}  // namespace nestri::view

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes a decoded picture into a window's pixels, where no GPU does it: in one pass if the sizes agree.
+#pragma once
+
+#include <SDL.h>
+#include <gst/video/video.h>
+
+#include <vector>
+
+namespace nestri::view {
+
+class PixelWriter {
+ public:
+  /// `frame` is I420 or NV12; `rect` lies within `target` and has even sides.
+  bool write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rect rect);
+
+ private:
+  std::vector<uint8_t> scaled_;
+  /// For screens whose pixels are not blue, green, red and a spare byte.
+  std::vector<uint8_t> converted_;
+};
+
+/// The nearest to what the stream says.
+SDL_YUV_CONVERSION_MODE coloursOf(const GstVideoInfo& format);
+
+}  // namespace nestri::view
