@@ -81,8 +81,9 @@ const x264: EncoderRecord = {
     setting('mb-tree=false', NO_LOOKAHEAD),
     setting('dct8x8=false', 'constrained baseline has none'),
     setting('aud=false', 'RTP marks the end of a frame'),
-    // The buffer alone bounds what is spent: to make up for earlier seconds costs quality now.
-    setting('option-string=scenecut=0:ratetol=inf', ON_DEMAND),
+    // The buffer alone bounds what is spent: to make up for earlier seconds costs quality now. With larger steps of the
+    // quantizer, a picture at rest gets sharp sooner.
+    setting('option-string=scenecut=0:ratetol=inf:qpstep=12', ON_DEMAND),
   ],
   highQuality: () => [setting('speed-preset=veryfast', 'quality goes first'), setting('ref=2', 'quality goes first')],
   rateControl: {
