@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gathers the datagrams that a socket sends to one destination while the loop handles what it has just read, and hands
 // them to the kernel as one message that it cuts up again (UDP_SEGMENT, udp(7)). A frame of 17 packets for 50 viewers
-// takes 50 system calls instead of 850. Order per destination is kept; no datagram waits longer than a millisecond.
+// takes 50 system calls instead of 850. Order per destination is kept; no datagram waits longer than 4 ms.
 #ifndef NESTRI_UDP_BATCH_HPP
 #define NESTRI_UDP_BATCH_HPP
 

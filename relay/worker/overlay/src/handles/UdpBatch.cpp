@@ -16,8 +16,9 @@ static constexpr size_t MaxSegments{ 64 };
 static constexpr size_t MaxBytes{ 65000 };
 // No path carries larger ones unfragmented, and fragments cannot be segments.
 static constexpr size_t MaxSegmentLen{ 1472 };
-// A burst from the origin is read within this time; what takes longer goes out in parts.
-static constexpr uint64_t MaxAgeNs{ 1000000 };
+// A frame is prepared for 50 viewers within this time; what takes longer goes out in parts. Each part costs a system
+// call for each viewer, and so delays the frame's end, before which nobody sees it.
+static constexpr uint64_t MaxAgeNs{ 4000000 };
 // One destination behind a small MTU fails now and then between others that work. A kernel or a network card that
 // cannot do it always fails.
 static constexpr size_t MaxFailuresInARow{ 16 };
