@@ -154,6 +154,7 @@ one CPU, publisher and receivers on the other.`,
         'The same for a loop that only encrypts the packets with OpenSSL and calls `sendto` for each.',
       'segmented-gcm-limit': 'The same with one `sendmsg` for all packets of a frame to one viewer (UDP_SEGMENT).',
       'relay-cpu-over-limit': '`relay-cpu-per-packet` divided by `sendto-gcm-limit`.',
+      'relay-cpu-over-segmented-limit': '`relay-cpu-per-packet` divided by `segmented-gcm-limit`.',
       delivered: 'Packets that arrived.',
       'player-forward-latency':
         'From the publisher sending a frame’s last packet to the player receiving it. The relay may use both CPUs.',

@@ -135,13 +135,10 @@ function rowsOf(pairs: readonly Pair[]): Row[] {
       name: 'segmented-gcm-limit',
     },
   )
-  add(
-    some(({ cpuUs, limitUs }) => (cpuUs === undefined || limitUs === undefined ? undefined : cpuUs / limitUs)),
-    {
-      name: 'relay-cpu-over-limit',
-      unit: 'x',
-    },
-  )
+  const over = (limit: 'limitUs' | 'segmentedLimitUs'): number[] =>
+    some(({ cpuUs, [limit]: us }) => (cpuUs === undefined || us === undefined ? undefined : cpuUs / us))
+  add(over('limitUs'), { name: 'relay-cpu-over-limit', unit: 'x' })
+  add(over('segmentedLimitUs'), { name: 'relay-cpu-over-segmented-limit', unit: 'x', target: { value: 1.8 } })
   add(
     some(({ delivered }) => delivered),
     { name: 'delivered 50 viewers', unit: '%', target: { atLeast: 99 } },

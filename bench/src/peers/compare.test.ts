@@ -13,7 +13,7 @@ test('servers are compared within each round, and only the others have a ratio',
   const rows = new Map(roundRows([round(4, 10), round(6, 10), round(10, 20)]).map((row) => [row.name, row]))
   assert.equal(rows.get('relay-cpu-per-packet ours')?.value, 6)
   assert.equal(rows.get('relay-cpu-per-packet janus')?.value, 10)
-  assert.deepEqual([rows.get('ratio ours/janus')?.value, rows.get('ratio ours/janus')?.ok], [0.5, true])
+  assert.deepEqual([rows.get('ratio ours/janus')?.value, rows.get('ratio ours/janus')?.ok], [0.5, false])
   assert.equal(rows.has('ratio ours/ours'), false)
 })
 

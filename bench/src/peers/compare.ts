@@ -25,7 +25,7 @@ interface Peer {
 const peers: Readonly<Record<string, Peer>> = {
   janus: {
     open: openJanus,
-    targetRatio: 0.6,
+    targetRatio: 0.4,
   },
   livekit: {
     open: openLivekit,
