@@ -63,10 +63,11 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
     log,
     others: () => others,
   }
+  // First: a relay that says it is ready can be scraped.
+  if (settings.metrics) await serveMetrics(doors)
   const { port, tls } = await openDoors(doors)
   const host = await mesh.open(port, stack)
   if (host !== undefined) others = joinRooms({ host, registry, exposure, config, port, tls, log }, stack)
-  if (settings.metrics) await serveMetrics(doors)
   if (exposure.current === undefined) {
     log.warn({ port, file: settings.exposureFile, reason: exposure.problem }, 'relay waits for its exposure file')
     await Promise.race([exposure.known, untilAborted(signal)])
