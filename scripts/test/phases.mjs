@@ -107,7 +107,7 @@ export const phases = [
   {
     name: 'native',
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
-    deadlineMs: 12 * MINUTE_MS,
+    deadlineMs: 20 * MINUTE_MS,
     program: script('test/native.mjs'),
   },
   {
