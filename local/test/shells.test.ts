@@ -113,7 +113,8 @@ test('the caretaker clears up when its launcher is killed', async () => {
        await makeRunFolder(${JSON.stringify(parent)}, '${RUN}')
        startCaretaker(${JSON.stringify(parent)}, ${JSON.stringify(PATH)})
        spawn('sleep', ['60'], { detached: true, env: { NESTRI_RUN_ID: '${RUN}-game', PATH: ${JSON.stringify(PATH)} } })
-       console.log('ready')
+       // The caretaker starts within this turn of the loop.
+       setImmediate(() => console.log('ready'))
        setInterval(() => {}, 1000)`,
     ],
     env: { PATH },
