@@ -16,6 +16,8 @@ add_project_arguments(
   compiler.get_supported_arguments('-fno-exceptions', '-Wshadow', '-Wnon-virtual-dtor', '-Wno-missing-field-initializers'),
   language: 'cpp',
 )
+# GCC takes the unused alternatives of a std::variant that is moved for uninitialised, wherever it inlines the move.
+add_project_arguments(compiler.get_supported_arguments('-Wno-maybe-uninitialized'), language: 'cpp')
 
 gst_version = '>=1.22'
 core_dependencies = [
@@ -35,6 +37,10 @@ core_dependencies = [
   dependency('xkbcommon'),
 ]
 add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
+
+# Most of a file's time goes into its headers: ten files at a time take half as long. So no two files of one target may
+# give the same name to something of their own.
+in_units = ['unity=on', 'unity_size=10']
 
 subdir('pads')
 subdir('core')
@@ -62,7 +68,7 @@ addon = shared_module(
   link_args: ['-Wl,-z,nodelete'],
   dependencies: core,
   gnu_symbol_visibility: 'hidden',
-  override_options: ['b_lundef=false'],
+  override_options: ['b_lundef=false'] + in_units,
 )
 
 # What only tests and benchmarks need; a machine that plays needs neither these programs nor their libraries.

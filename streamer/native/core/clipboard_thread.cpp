@@ -11,7 +11,7 @@ namespace nestri {
 namespace {
 
 constexpr std::chrono::milliseconds kPatience{200};
-constexpr std::chrono::seconds kReconnect{1};
+constexpr std::chrono::seconds kOpenAgain{1};
 
 }  // namespace
 
@@ -28,7 +28,7 @@ void ClipboardThread::start() {
       serve();
       // A text that waits for the desktop must not hurry it.
       std::unique_lock lock(mutex_);
-      changed_.wait_for(lock, kReconnect, [this] { return closing(); });
+      changed_.wait_for(lock, kOpenAgain, [this] { return closing(); });
     }
   });
 }

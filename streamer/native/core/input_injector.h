@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <string_view>
@@ -12,6 +13,11 @@ namespace nestri {
 
 class InputInjector {
  public:
+  /// Units of a wheel in one notch.
+  static constexpr int kNotch = 120;
+  /// How long after a try a desktop that is gone is tried again.
+  static constexpr std::chrono::seconds kReconnect{1};
+
   virtual ~InputInjector() = default;
   /// A keyboard key by its Linux evdev code (KEY_*).
   virtual void key(uint16_t evdevCode, bool pressed) = 0;

@@ -21,8 +21,8 @@ namespace {
 
 constexpr char kNodes[] = "/dev/input/";
 /// udev gives a new node its group a moment after it is there.
-constexpr int64_t kPatienceMs = 1'000;
-constexpr int64_t kAgainMs = 20;
+constexpr int64_t kNodePatienceMs = 1'000;
+constexpr int64_t kLookAgainMs = 20;
 /// event* and js*.
 constexpr size_t kNodesOfPad = 2;
 
@@ -166,7 +166,7 @@ class KernelPad : public PluggedPad {
     hear(nowMs);
     for (const int socket : {folder_.watches, device_})
       sockets.push_back({socket, POLLIN, 0});
-    return lacksNodes(nowMs) ? nowMs + kAgainMs : INT64_MAX;
+    return lacksNodes(nowMs) ? nowMs + kLookAgainMs : INT64_MAX;
   }
 
   [[nodiscard]] int readers() const {
@@ -184,7 +184,7 @@ class KernelPad : public PluggedPad {
   };
 
   [[nodiscard]] bool lacksNodes(int64_t nowMs) const {
-    return nodes_.size() < kNodesOfPad && nowMs < madeAtMs_ + kPatienceMs;
+    return nodes_.size() < kNodesOfPad && nowMs < madeAtMs_ + kNodePatienceMs;
   }
 
   /// Shows games the nodes that they can open by now.
@@ -249,8 +249,8 @@ Result<void> tryOut() {
   if (device < 0)
     return fail("ERR_GAMEPADS", std::string("/dev/uinput: ") + std::strerror(errno));
   std::string reason = "the kernel's pads do not appear in /dev/input";
-  for (const int64_t endsAt = monotonicMs() + kPatienceMs; monotonicMs() < endsAt && !reason.empty();
-       usleep(kAgainMs * 1'000)) {
+  for (const int64_t endsAt = monotonicMs() + kNodePatienceMs; monotonicMs() < endsAt && !reason.empty();
+       usleep(kLookAgainMs * 1'000)) {
     for (const std::string& node : nodesOf(device)) {
       if (!node.starts_with("event"))
         continue;

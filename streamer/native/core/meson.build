@@ -63,6 +63,7 @@ core_library = static_library(
   include_directories: include_directories('..'),
   gnu_symbol_visibility: 'hidden',
   pic: true,
+  override_options: in_units,
 )
 core = declare_dependency(
   link_with: core_library,

@@ -18,7 +18,7 @@ using EglDisplay = void*;
 constexpr unsigned kPlatformGbm = 0x31D7;
 constexpr unsigned kOpenGlEs = 0x30A0;
 constexpr int32_t kContextVersion = 0x3098;
-constexpr int32_t kNone = 0x3038;
+constexpr int32_t kEndOfAttributes = 0x3038;
 constexpr unsigned kRenderer = 0x1F01;
 
 }  // namespace
@@ -53,7 +53,7 @@ Result<std::string> tryRenderNode(const std::string& path) {
     return fail("ERR_GPU", "no driver for " + path + " draws (EGL)");
 
   symbol<unsigned(unsigned)>(egl, "eglBindAPI")(kOpenGlEs);
-  const int32_t attributes[] = {kContextVersion, 2, kNone};
+  const int32_t attributes[] = {kContextVersion, 2, kEndOfAttributes};
   auto* createContext = symbol<void*(EglDisplay, void*, void*, const int32_t*)>(egl, "eglCreateContext");
   auto* makeCurrent = symbol<unsigned(EglDisplay, void*, void*, void*)>(egl, "eglMakeCurrent");
   void* context = createContext(display, nullptr, nullptr, attributes);

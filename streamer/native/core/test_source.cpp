@@ -29,9 +29,8 @@ void TestSource::stop() {
 }
 
 void TestSource::run() {
-  using Clock = std::chrono::steady_clock;
   const auto period = std::chrono::nanoseconds(1'000'000'000LL / context_.options.framerateFps);
-  auto next = Clock::now();
+  auto next = std::chrono::steady_clock::now();
   int64_t putAt = 0;
   std::unique_lock lock(mutex_);
   while (!wake_.wait_until(lock, next, [this] { return stopping_; })) {
@@ -54,7 +53,7 @@ void TestSource::run() {
     }
     next += period;
     // A machine that was asleep or overloaded does not paint what it missed.
-    if (const auto now = Clock::now(); next < now)
+    if (const auto now = std::chrono::steady_clock::now(); next < now)
       next = now;
     lock.lock();
   }

@@ -20,13 +20,11 @@
 namespace nestri {
 namespace {
 
-constexpr int kNotch = 120;
 /// How far a notch scrolls, as libinput has it.
 constexpr int kNotchLength = 15;
 constexpr uint32_t kExtent = 65535;
 /// Characters that stay on spare keys: each change of the map makes all programs read it anew.
 constexpr size_t kTypingKeys = 16;
-constexpr std::chrono::seconds kReconnect{1};
 
 uint32_t nowMs() {
   return static_cast<uint32_t>(monotonicMs());

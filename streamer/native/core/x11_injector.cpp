@@ -18,8 +18,6 @@
 namespace nestri {
 namespace {
 
-constexpr int kNotch = 120;
-constexpr std::chrono::seconds kReconnect{1};
 /// Time that programs get to read a key before it types something else.
 constexpr std::chrono::milliseconds kReading{200};
 

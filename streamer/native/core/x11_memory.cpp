@@ -19,7 +19,7 @@ namespace nestri {
 namespace {
 
 /// The server's file begins as a window dump, X11/XWDFile.h: 25 numbers, the most significant byte first.
-constexpr size_t kHeaderBytes = 100;
+constexpr size_t kDumpHeaderBytes = 100;
 constexpr uint32_t kVersion = 7;
 constexpr size_t kColourBytes = 12;
 enum class Field { headerBytes = 0, version = 1, bitsPerPixel = 11, strideBytes = 12, colours = 19 };
@@ -75,7 +75,7 @@ std::unique_ptr<X11Framebuffer> X11Framebuffer::find(xcb_connection_t* connectio
     return nullptr;
   struct stat facts {};
   void* mapped = MAP_FAILED;
-  if (fstat(file, &facts) == 0 && facts.st_size > static_cast<off_t>(kHeaderBytes))
+  if (fstat(file, &facts) == 0 && facts.st_size > static_cast<off_t>(kDumpHeaderBytes))
     mapped = mmap(nullptr, static_cast<size_t>(facts.st_size), PROT_READ, MAP_SHARED, file, 0);
   close(file);
   if (mapped == MAP_FAILED)
