@@ -58,6 +58,8 @@ export async function provideGo(config: ToolsConfig, { log, signal }: ProvideOpt
 /** The environment in which the go command builds: caches of ours, nothing that changes what is built, go.sum decides. */
 export function goEnvironment({ env, cacheRoot }: ToolsConfig): Record<string, string> {
   return {
+    // The compiler is a Go program too: collecting less often spares a fifth of its time.
+    GOGC: '400',
     ...env,
     GOMODCACHE: join(cacheRoot, 'go', 'mod'),
     GOCACHE: join(cacheRoot, 'go', 'build'),
