@@ -43,7 +43,7 @@ const TARGETS: readonly Target[] = [
     share: 0.4,
     answers: ['welcome', 'offer', 'seats', 'pong'],
   },
-  // One message in a hundred is an offer that is right: enough of them for an answer or two on the busiest machine.
+  // One message in a hundred is an offer that is right.
   { name: 'WS /runner', fuzz: fuzzRunners, messages: 1_200, share: 0.4, answers: ['admitted', 'answer', 'ERR_SDP'] },
   { name: 'HTTP', fuzz: fuzzRequests, messages: 300, share: 0.2, answers: ['101', '200', '404'] },
   { name: 'first bytes', fuzz: fuzzFirstBytes, messages: 240, share: 0.25, answers: ['TLS', 'multistream', 'HTTP'] },

@@ -4,7 +4,7 @@
 import { readFile } from 'node:fs/promises'
 import { parseMessage, relayToRunner, relayToViewer } from '@nestri/protocol'
 import type { RunnerMessage, ViewerMessage } from '@nestri/protocol'
-import { withDeadline } from '@nestri/runtime'
+import { waitFor, withDeadline } from '@nestri/runtime'
 import type { GenericSchema } from 'valibot'
 import { WebSocket } from 'ws'
 import { announceText, helloText } from '../ask.ts'
@@ -36,6 +36,8 @@ interface Talk {
   first: readonly Buffer[]
   /** What may be said after that; `negotiation` is the relay's newest. */
   next: (negotiation: number) => readonly Buffer[]
+  /** Those of them whose answer takes longer than the next wrong message, which would end the conversation first. */
+  offers?: readonly Buffer[]
 }
 
 /** Viewers of the room that is played and of rooms that are not there. */
@@ -82,15 +84,12 @@ export async function fuzzRunners({ relay, plainUrl }: Scene, work: Work): Promi
   ]
   const next = messages.map((message) => Buffer.from(JSON.stringify(message)))
   const url = `${plainUrl.replace('http:', 'ws:')}/runner`
-  await shareOut(
-    work,
-    CLIENTS,
-    async (share) => await converse({ url, schema: relayToRunner, first, next: () => next }, share),
-  )
+  const talk = { url, schema: relayToRunner, first, next: () => next, offers: next.slice(0, offers.length) }
+  await shareOut(work, CLIENTS, async (share) => await converse(talk, share))
 }
 
 /** One connection, until the relay ends it or enough was said. */
-async function converse({ url, schema, first, next }: Talk, share: Share): Promise<void> {
+async function converse({ url, schema, first, next, offers = [] }: Talk, share: Share): Promise<void> {
   const { random, tally, client } = share
   let negotiation = 1
   using line = await Line.open(url, addressOf(client), (text) => {
@@ -102,7 +101,10 @@ async function converse({ url, schema, first, next }: Talk, share: Share): Promi
   const say = async (message: Buffer): Promise<void> => share.count(await line.say(message, random.chance(0.01)))
   await say(mutate(random, random.pick(random.chance(0.97) ? first : all), all, 0.7))
   for (let left = LONGEST_TALK; left > 0 && line.isOpen && share.more(); left--) {
-    await say(mutate(random, random.pick(next(negotiation)), all))
+    const message = mutate(random, random.pick(next(negotiation)), all)
+    await say(message)
+    if (!offers.some((offer) => offer.equals(message))) continue
+    await waitFor(() => !line.isOpen || tally.times('answer') > 0, { what: 'a first answer', deadlineMs: 10_000 })
   }
 }
 
