@@ -16,8 +16,8 @@ export interface Snapshot {
 }
 
 const WATCHED = /node|Xvfb|pulseaudio|pipewire|wireplumber|mediasoup|chocolate-doom|nestri|x11-clock/
-/** Compilers of a build that goes on beside the tests have our folders in their command lines. */
-const COMPILERS = /ccache|c\+\+|cc1plus|ninja/
+/** Of sched(7). `.ci/run` builds with it beside the tests, by programs that have our folders in their command lines. */
+const SCHED_IDLE = '5'
 
 export function takeSnapshot(): Snapshot {
   return { processes: processes(), sockets: sockets(), sharedMemory: sharedMemory(), files: files() }
@@ -45,11 +45,17 @@ function processes(): string[] {
     .flatMap((pid) => {
       try {
         const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim()
-        return WATCHED.test(command) && !COMPILERS.test(command) ? [`${pid} ${command}`] : []
+        return WATCHED.test(command) && policyOf(pid) !== SCHED_IDLE ? [`${pid} ${command}`] : []
       } catch {
         return []
       }
     })
+}
+
+/** Field 41 of proc_pid_stat(5); the second one is a name that may have spaces. */
+function policyOf(pid: string): string | undefined {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+  return stat.slice(stat.lastIndexOf(')')).split(' ')[39]
 }
 
 function sockets(): string[] {
