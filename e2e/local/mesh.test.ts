@@ -52,7 +52,8 @@ describe('a room on a mesh of three relays', () => {
     const peers = { ...MESH, NESTRI_MESH_PEERS: `127.0.0.1:${first.port}` }
     relays.push(...(await Promise.all([openRelay(peers, first.keys), openRelay(peers, first.keys)])))
     await untilWhole(relays)
-    runner = await openRunner(first, { room: ROOM })
+    // Just wide enough for its clock, because three pages decode it on the cores that encode it.
+    runner = await openRunner(first, { room: ROOM, env: { RESOLUTION: '800x450', FRAMERATE: '30' } })
     browser = await openBrowser()
   })
   after(async () => {
