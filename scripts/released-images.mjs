@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { cacheRoot, root } from './setup/paths.mjs'
+import { expectedBinary } from './setup/worker.mjs'
 
 const COMMIT = '7869ea6'
 const folder = join(cacheRoot(), `images-of-${COMMIT}`)
@@ -16,8 +17,13 @@ function build() {
   const clone = join(work, 'clone')
   rmSync(clone, { recursive: true, force: true })
   mkdirSync(clone, { recursive: true })
-  // A cache of its own: each build of images clears away those of other sources.
-  const env = { ...process.env, NESTRI_CACHE: join(work, 'cache') }
+  const env = {
+    // Today's worker is of the same mediasoup and stores nothing; that release needs ten minutes to compile its own.
+    MEDIASOUP_WORKER_BIN: expectedBinary,
+    ...process.env,
+    // A cache of its own: each build of images clears away those of other sources.
+    NESTRI_CACHE: join(work, 'cache'),
+  }
   const run = (program, ...args) =>
     execFileSync(program, args, { cwd: clone, env, stdio: ['ignore', 'pipe', 'inherit'] })
   run('git', 'clone', '--quiet', '--no-checkout', root, '.')

@@ -17,7 +17,7 @@ import { buildWorker, neededPatches, recipeFolder } from './worker-recipe.mjs'
 
 const packageFolder = join(root, 'node_modules', 'mediasoup')
 /** Where mediasoup looks for its worker when nothing else is said. */
-const expectedBinary = join(packageFolder, 'worker', 'out', 'Release', 'mediasoup-worker')
+export const expectedBinary = join(packageFolder, 'worker', 'out', 'Release', 'mediasoup-worker')
 const ownStamp = join(stampFolder, 'own-worker')
 
 async function mediasoupVersion() {
