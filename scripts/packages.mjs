@@ -108,6 +108,7 @@ export const testPackages = {
   'x11-utils': 'programs with windows that tell what reaches them',
   'x11-xserver-utils': 'changes the resolution as games do',
   coturn: 'the TURN server through which browsers play where nothing else gets through',
+  'python3-venv': 'holds clients of others that are written in Python',
   git: 'lists the files of the project',
   nginx: 'stands in front of the relay as on many hosts',
   'apache2-bin': 'the same',

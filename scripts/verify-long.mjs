@@ -7,7 +7,7 @@ import { node24, ownProgram, root } from './setup/paths.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 
 const MINUTE_MS = 60_000
-const TOOLS = ['helm3', 'kubeconform', 'kube-score', 'kube-router']
+const TOOLS = ['helm3', 'kubeconform', 'kube-linter', 'kube-score', 'kube-router']
 const program = (name, ...args) => [process.execPath, join(root, 'scripts', name), ...args]
 
 /** @type {import('./test/phases.mjs').Phase[]} */
@@ -49,6 +49,12 @@ const parts = [
       timeoutMs: 30 * MINUTE_MS,
       fileDeadlineMs: 45 * MINUTE_MS,
     },
+  },
+  {
+    name: 'clients',
+    what: 'aiortc, pion and ffmpeg play and publish rooms',
+    deadlineMs: 30 * MINUTE_MS,
+    tests: { files: ['e2e/local/clients.test.ts'], timeoutMs: 15 * MINUTE_MS, fileDeadlineMs: 25 * MINUTE_MS },
   },
   {
     name: 'view',

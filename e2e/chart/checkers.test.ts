@@ -68,6 +68,13 @@ describe('checkers of manifests', { skip: !LONG && 'they are compiled for npm ru
     assert.match(await check('kubeconform', args, text.replace('livenessProbe', 'livelinessProbe')), /livelinessProbe/)
   })
 
+  test('kube-linter finds nothing, and would find a root that can be written', async () => {
+    const text = textOf(await render(await helmFor(), { set: ['networkPolicy.enabled=true'] }))
+    assert.match(await check('kube-linter', ['lint', '-'], text), /No lint errors found/)
+    const writable = text.replace('readOnlyRootFilesystem: true', 'readOnlyRootFilesystem: false')
+    assert.match(await check('kube-linter', ['lint', '-'], writable), /no-read-only-root-fs/)
+  })
+
   test('kube-score finds nothing but what is meant, with the values that its policy asks for', async () => {
     const resources = ['limits.cpu=1', 'limits.ephemeral-storage=1Gi', 'requests.ephemeral-storage=64Mi']
     const set = [

@@ -4,6 +4,7 @@
 export * from './browser.ts'
 export * from './config.ts'
 export * from './debian13.ts'
+export * from './foreign-programs.ts'
 export * from './frames.ts'
 export * from './gamepad.ts'
 export * from './keys.ts'

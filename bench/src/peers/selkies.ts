@@ -2,27 +2,21 @@
 // Selkies, which streams a desktop to one player: its release from PyPI on an X server like that of our rooms, with a
 // setting for each thing that ours has too. Whatever is not named is as Selkies has it.
 
-import { execFile } from 'node:child_process'
-import { access, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { readToolsConfig } from '@nestri/cluster'
-import { baseEnv, startProgram, X11_CLOCK } from '@nestri/e2e'
+import { pythonWith, startProgram, X11_CLOCK } from '@nestri/e2e'
 import type { Program } from '@nestri/e2e'
 import { freePorts, waitFor } from '@nestri/runtime'
 import { listProcesses, processTree } from '../processes.ts'
-import { progress } from '../support/run-bench.ts'
 import type { OpenRoom } from './rooms.ts'
 
-const run = promisify(execFile)
 const VERSION = '2.1.0'
-const INSTALL_MS = 300_000
 const READY_MS = 30_000
 
 /** Starts an X server, Selkies and the game. */
 export const openSelkies: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps }) => {
-  const selkies = await provideSelkies()
+  const selkies = join(await pythonWith(`selkies==${VERSION}`), 'selkies')
   await using stack = new AsyncDisposableStack()
   const folder = await mkdtemp(join(tmpdir(), 'nestri-selkies-'))
   stack.defer(async () => await rm(folder, { recursive: true, force: true }))
@@ -58,30 +52,6 @@ export const openSelkies: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps
     },
     [Symbol.asyncDispose]: async () => await opened.disposeAsync(),
   }
-}
-
-/** Installs it the first time, into a folder of the cache that nobody but the bench sees. */
-async function provideSelkies(): Promise<string> {
-  const parent = join(readToolsConfig().cacheRoot, 'python')
-  const folder = join(parent, `selkies-${VERSION}`)
-  const program = join(folder, 'bin', 'selkies')
-  const isThere = async (): Promise<boolean> =>
-    await access(join(folder, 'installed')).then(
-      () => true,
-      () => false,
-    )
-  if (await isThere()) return program
-  progress(`installing Selkies ${VERSION} into ${folder}`)
-  await mkdir(parent, { recursive: true })
-  // Its programs name their interpreter by its path, so that the folder cannot be made elsewhere and moved.
-  await rm(folder, { recursive: true, force: true })
-  const options = { env: baseEnv(), timeout: INSTALL_MS }
-  await run('/usr/bin/python3', ['-m', 'venv', folder], options).catch((error: unknown) => {
-    throw new Error(`Python cannot make an environment; as root: apt-get install python3-venv\n${String(error)}`)
-  })
-  await run(join(folder, 'bin', 'pip'), ['install', '--quiet', `selkies==${VERSION}`], options)
-  await writeFile(join(folder, 'installed'), '')
-  return program
 }
 
 /** The same work as our room has: size, rate, bitrate, no sound, no login. */

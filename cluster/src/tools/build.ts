@@ -2,6 +2,7 @@
 // Builds one family of tools into its folder of the cache, which is whole or not there. Go's own caches make an
 // interrupted build go on where it ended.
 
+import { existsSync } from 'node:fs'
 import { access, constants, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { join } from 'node:path'
@@ -39,7 +40,9 @@ export async function place(family: Family, { cacheRoot, modulesFolder }: ToolsC
   const [goMod, goSum] = await Promise.all(
     ['go.mod', 'go.sum'].map((file) => readFile(join(modulesFolder, family.module, file), 'utf8')),
   )
-  const sources = { goMod: goMod ?? '', goSum: goSum ?? '', goVersion: GO_VERSION, arch: arch() }
+  const own = join(modulesFolder, family.module, 'main.go')
+  const main = existsSync(own) ? await readFile(own, 'utf8') : undefined
+  const sources = { goMod: goMod ?? '', goSum: goSum ?? '', goVersion: GO_VERSION, arch: arch(), main }
   return {
     family,
     version: requiredVersion(sources.goMod, family.versionOf),

@@ -19,9 +19,11 @@ export type FamilyName =
   | 'helm3'
   | 'oras'
   | 'kubeconform'
+  | 'kube-linter'
   | 'kube-score'
   | 'kube-router'
   | 'livekit'
+  | 'pion'
 
 /** One family. */
 export interface Family {
@@ -163,6 +165,12 @@ export const families: readonly Family[] = [
     programs: { kubeconform: 'github.com/yannh/kubeconform/cmd/kubeconform' },
   },
   {
+    name: 'kube-linter',
+    module: 'kube-linter',
+    versionOf: 'golang.stackrox.io/kube-linter',
+    programs: { 'kube-linter': 'golang.stackrox.io/kube-linter/cmd/kube-linter' },
+  },
+  {
     name: 'kube-score',
     module: 'kube-score',
     versionOf: 'github.com/zegl/kube-score',
@@ -181,6 +189,13 @@ export const families: readonly Family[] = [
     module: 'livekit',
     versionOf: 'github.com/livekit/livekit-server',
     programs: { 'livekit-server': 'github.com/livekit/livekit-server/cmd/server' },
+  },
+  {
+    // Nor is this: a client of WHIP and WHEP on the library that most programs in Go use.
+    name: 'pion',
+    module: 'pion',
+    versionOf: 'github.com/pion/webrtc/v4',
+    programs: { 'pion-client': 'nestri.io/tools/pion' },
   },
 ]
 
@@ -243,6 +258,8 @@ export function listArguments(family: Family): string[] {
 export interface FamilySources {
   goMod: string
   goSum: string
+  /** The text of main.go, where the module has a program of its own. */
+  main?: string | undefined
   /** The toolchain, such as `1.26.8`. */
   goVersion: string
   /** Node's name of the processor. */
@@ -250,7 +267,7 @@ export interface FamilySources {
 }
 
 /** The name of a family's folder in the cache: a different source, flag, toolchain or processor is a different folder. */
-export function cacheKey(family: Family, { goMod, goSum, goVersion, arch }: FamilySources): string {
+export function cacheKey(family: Family, { goMod, goSum, goVersion, arch, main }: FamilySources): string {
   const version = requiredVersion(goMod, family.versionOf)
   const parts = [
     goMod,
@@ -261,6 +278,7 @@ export function cacheKey(family: Family, { goMod, goSum, goVersion, arch }: Fami
     family.tags ?? '',
     String(family.cgo ?? false),
     ...Object.entries(family.programs).flat(),
+    ...(main === undefined ? [] : [main]),
   ]
   const hash = createHash('sha256').update(JSON.stringify(parts)).digest('hex')
   return `${family.name}-${hash.slice(0, 12)}`

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// Programs of others play rooms by WHEP and publish them by WHIP, as they come. What they publish is decoded by Chromium.
+
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { ensureTools } from '@nestri/cluster'
+import { waitFor } from '@nestri/runtime'
+import type { Browser } from 'playwright-core'
+import {
+  condaWith,
+  inboundStats,
+  inviteClaims,
+  LONG,
+  openBrowser,
+  openPage,
+  openRelay,
+  openRunner,
+  pythonWith,
+  ROOT,
+  roomIsLive,
+  runnerClaims,
+  startProgram,
+} from '../support/index.ts'
+import type { Program, Relay } from '../support/index.ts'
+
+const CLIENTS = `${ROOT}e2e/support/clients`
+/** Of every picture that is published here. */
+const WIDTH_PX = 640
+const withoutConda = spawnSync('micromamba', ['--version']).status !== 0 && 'micromamba is not installed'
+
+describe('programs of others', { skip: !LONG && 'they are installed for npm run verify:long' }, () => {
+  let relay: Relay
+  let browser: Browser
+  let folder: string
+  let python: string
+  let pion: string
+  const stack = new AsyncDisposableStack()
+
+  before(async () => {
+    python = join(await pythonWith('aiortc==1.17.2', 'av==18.1.1'), 'python')
+    pion = (await ensureTools(['pion'])).bin('pion-client')
+    folder = await mkdtemp(join(tmpdir(), 'nestri-clients-'))
+    stack.defer(async () => await rm(folder, { recursive: true, force: true }))
+    relay = stack.use(await openRelay())
+    browser = stack.use(await openBrowser())
+  })
+  after(async () => await stack.disposeAsync())
+
+  const start = (command: string, args: string[], env = {}): Program =>
+    startProgram({ name: 'client', command, args, env })
+
+  /** Starts a publisher, sees its picture in a page, and ends it. */
+  async function isSeen(room: string, publish: (url: string, token: string) => Program): Promise<void> {
+    await using publisher = publish(`${relay.url}/whip/${room}`, await relay.keys.sign(runnerClaims(room)))
+    await roomIsLive(relay, room, publisher)
+    await using page = await openPage(browser, await relay.link(room, 'spectator'))
+    const isMoving = async (): Promise<boolean> => ((await inboundStats(page))?.framesDecoded ?? 0) > 60
+    await waitFor(isMoving, { what: `the picture of ${room}`, deadlineMs: 30_000, everyMs: 200 })
+    assert.equal((await inboundStats(page))?.frameWidth, WIDTH_PX)
+    await publisher.child.stop({ graceMs: 10_000 })
+    assert.match((await relay.room(room))?.reason ?? '', /goodbye|closed its connection/, publisher.lines.join('\n'))
+  }
+
+  for (const codec of ['h264', 'vp8']) {
+    test(`aiortc and pion get picture and sound of a room in ${codec}, by their own offers`, async () => {
+      const env = { VIDEO_CODEC: codec, FRAMERATE: '30', AUDIO_CAPTURE_METHOD: 'pulseaudio' }
+      await using _runner = await openRunner(relay, { room: codec, env })
+      const words = ['whep', `${relay.url}/whep/${codec}`, await relay.keys.sign(inviteClaims(codec, 'spectator'))]
+      for (const play of [() => start(python, [`${CLIENTS}/aiortc_client.py`, ...words]), () => start(pion, words)]) {
+        await using player = play()
+        const hasBoth = (): boolean => player.lines.length >= 2 || player.child.status !== undefined
+        await waitFor(hasBoth, { what: 'picture and sound', deadlineMs: 30_000 })
+        await player.child.stop({ graceMs: 10_000 })
+        assert.deepEqual(player.lines.toSorted(), ['audio', 'video'])
+      }
+    })
+  }
+
+  for (const codec of ['H264', 'VP8']) {
+    test(`aiortc publishes ${codec}`, async () => {
+      const script = `${CLIENTS}/aiortc_client.py`
+      const room = `aiortc-${codec.toLowerCase()}`
+      await isSeen(room, (url, token) => start(python, [script, 'whip', url, token, `video/${codec}`]))
+    })
+  }
+
+  test('pion publishes a file', async () => {
+    const file = join(folder, 'film.ivf')
+    const film = `videotestsrc num-buffers=30 ! video/x-raw,width=${WIDTH_PX},height=480 ! vp8enc deadline=1 ! avmux_ivf`
+    execFileSync('gst-launch-1.0', ['--quiet', ...film.split(' '), '!', 'filesink', `location=${file}`])
+    await isSeen('pion', (url, token) => start(pion, ['whip', url, token, file]))
+  })
+
+  test('FFmpeg with GnuTLS publishes, although its certificate is on a curve that OpenSSL does not offer', async () => {
+    await isSeen('gnutls', (url, token) => start(python, [`${CLIENTS}/pyav_client.py`, url, token]))
+  })
+
+  test('ffmpeg publishes by the command of the documents', { skip: withoutConda }, async () => {
+    const programs = await condaWith('ffmpeg=8.1.2=gpl*')
+    const sources = ['-f', 'lavfi', '-i', `testsrc2=size=${WIDTH_PX}x480:rate=30`, '-f', 'lavfi', '-i', 'sine']
+    const film = [...sources, '-t', '40', '-preset', 'ultrafast', join(folder, 'game.mkv')]
+    execFileSync(join(programs, 'ffmpeg'), ['-loglevel', 'error', ...film])
+    const page = await readFile(`${ROOT}docs/protocol-whip-whep.md`, 'utf8')
+    const [command = ''] = /^ffmpeg (.*\\\n)*.*/m.exec(page) ?? []
+    const typed = `cd "$FOLDER" && exec ${command.replace(/https:\S+/, '"$URL"')}`
+    const env = { FOLDER: folder, PATH: `${programs}:/usr/bin:/bin` }
+    await isSeen('ffmpeg', (url, token) => start('/bin/sh', ['-c', typed], { ...env, URL: url, TOKEN: token }))
+  })
+})
