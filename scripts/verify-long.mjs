@@ -42,10 +42,10 @@ const parts = [
   },
   {
     name: 'rooms',
-    what: "10,000 clicks and taps, other sizes and codecs, long lines, upstream's media worker, and nestri from git",
+    what: "10,000 clicks and taps, a phone in the demo, other sizes and codecs, long lines, upstream's media worker, and nestri from git",
     deadlineMs: 90 * MINUTE_MS,
     tests: {
-      files: ['e2e/local/{far,pointer,sizes,upstream-worker}.test.ts', 'local/test/installed.test.ts'],
+      files: ['e2e/local/{far,phone,pointer,sizes,upstream-worker}.test.ts', 'local/test/installed.test.ts'],
       timeoutMs: 30 * MINUTE_MS,
       fileDeadlineMs: 45 * MINUTE_MS,
     },
