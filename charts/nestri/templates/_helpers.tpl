@@ -131,3 +131,8 @@ seccompProfile: {type: RuntimeDefault}
   resources: [events]
   verbs: [create, patch]
 {{- end }}
+
+{{/* Tells kube-linter why pods with operator.resources may have no limit of CPU. */}}
+{{- define "nestri.withoutCpuLimit" -}}
+ignore-check.kube-linter.io/unset-cpu-requirements: a limit would only slow it down; operator.resources can set one
+{{- end -}}

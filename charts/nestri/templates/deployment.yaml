@@ -5,6 +5,9 @@ metadata:
   name: {{ include "nestri.operatorName" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "nestri.labels" . | nindent 4 }}
+  annotations:
+    ignore-check.kube-linter.io/no-anti-affinity: topologySpreadConstraints keep the replicas apart
+    {{- include "nestri.withoutCpuLimit" . | nindent 4 }}
 spec:
   replicas: {{ .Values.operator.replicas }}
   selector:
