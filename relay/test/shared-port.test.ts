@@ -191,7 +191,7 @@ test('a relay with open connections of every kind ends in order', async () => {
   await publisher.flowing()
   process.kill(relay.child.pid ?? 0, 'SIGTERM')
   const { code } = await withDeadline(relay.child.exited, 10_000, 'the end')
-  assert.equal(code, 0)
+  assert.equal(code, 0, relay.log.slice(-5).join('\n'))
   assert.ok(!relay.log.some((line) => line.includes('closing took too long')))
   assert.equal(await publisher.closed, 1001)
 })

@@ -8,6 +8,7 @@ import type { Producer, Router, RouterRtpCodecCapability, RtpCapabilities } from
 import type { MediaSource } from './media-source.ts'
 import type { WorkerSlot } from './media-workers.ts'
 import type { RtpCodecParameters } from './media-types.ts'
+import { pipeRouters } from './router-pipe.ts'
 
 /** Payload types that an offer prescribes; undefined = it takes none of this kind. */
 export interface Dialect {
@@ -97,7 +98,7 @@ export class DialectRouters {
   async #pipe(producer: Producer, router: Router): Promise<string> {
     const home = await this.#home()
     // Both routers may be of one worker, which knows each id once.
-    const { pipeProducer } = await home.pipeToRouter({ producerId: producer.id, router, keepId: false })
+    const { pipeProducer } = await pipeRouters(home, { producerId: producer.id, router, keepId: false })
     if (pipeProducer === undefined) throw new Error('nothing was piped')
     return pipeProducer.id
   }

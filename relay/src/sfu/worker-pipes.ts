@@ -4,6 +4,7 @@
 
 import type { PipeToRouterResult, Producer, Router } from 'mediasoup/types'
 import type { WorkerSlot } from './media-workers.ts'
+import { pipeRouters } from './router-pipe.ts'
 
 export interface WorkerPipesOptions {
   home: WorkerSlot
@@ -83,7 +84,7 @@ export class WorkerPipes {
     const { home, router } = this.#options
     const [from, to] = await Promise.all([router(home), router(slot)])
     // Pipe producers keep keyFrameRequestDelay 0: only the origin throttles, delays of two hops would add up.
-    const ends = await from.pipeToRouter({ producerId: producer.id, router: to })
+    const ends = await pipeRouters(from, { producerId: producer.id, router: to })
     if (!this.#isHeard(slot)) await stop(ends)
     return ends
   }
