@@ -17,7 +17,7 @@ test('a worker that ends while its pipe is being paused does not end the relay w
   })
   const options = { mediaCodecs: [{ kind: 'audio' as const, ...OPUS }] }
   const [from, router] = await Promise.all([near.createRouter(options), far.createRouter(options)])
-  const transport = await from.createDirectTransport()
+  const transport = await from.createPlainTransport({ listenInfo: { protocol: 'udp', ip: '127.0.0.1' } })
   const rtpParameters = { codecs: [{ ...OPUS, payloadType: 111 }], encodings: [{ ssrc: 1 }] }
   const { id } = await transport.produce({ kind: 'audio', rtpParameters })
   const { pipeConsumer, pipeProducer } = await pipeRouters(from, { producerId: id, router })
