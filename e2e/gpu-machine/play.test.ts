@@ -108,7 +108,14 @@ describe('a machine with a GPU', () => {
     await page.keyboard.press('KeyW')
     await waitFor(async () => (await receivedInput(page))?.code === 17, { what: 'the key W', deadlineMs: 30_000 })
     const { renderer = '', capture, memory, copies } = (await relay.room('clock'))?.encoder ?? {}
-    assert.match(renderer, /^virgl/)
+    assert.match(
+      renderer,
+      /^virgl/,
+      `${renderer} draws: ${job
+        .output()
+        .match(/"warn".*/g)
+        ?.join('\n')}`,
+    )
     // The GPU draws, captures and converts; it has no encoder, so that one copy remains.
     assert.deepEqual([capture, memory, copies], ['wayland', 'GLMemory', ['encoder']])
     const mode = '--output HEADLESS-1 --custom-mode 640x360'

@@ -4,10 +4,14 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { mkdtempDisposable, readdir } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { waitFor } from '@nestri/runtime'
+import { tryRenderNode } from '../src/gpu/render-trial.ts'
 import { loadAddon } from '../src/native.ts'
 import { ordinaryEnv } from './support/environment.ts'
 import { sessionOptions, startSession } from './support/native-session.ts'
@@ -144,4 +148,11 @@ test('probes run side by side, and one that hangs answers in its time', async ()
   assert.deepEqual([works.ok, works.reason, works.framesOut], [true, '', 5])
   assert.deepEqual([fails.ok, /^bad: .*Failed after iterations/.test(fails.reason)], [false, true])
   assert.deepEqual([hangs.ok, hangs.reason], [false, 'no answer within 300 ms'])
+})
+
+test("the trial of a GPU does not wait for GStreamer's plugins to be listed", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-trial-'))
+  const { reason } = await tryRenderNode('/dev/dri/none', { GST_REGISTRY_1_0: join(folder.path, 'plugins.bin') })
+  assert.match(reason, /^\/dev\/dri\/none cannot be opened/)
+  assert.deepEqual(await readdir(folder.path), [])
 })

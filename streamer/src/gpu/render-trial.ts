@@ -15,7 +15,7 @@ const answer = v.object({ renderer: v.string(), reason: v.string() })
 /** Makes an OpenGL ES context on a render node, e.g. `/dev/dri/renderD128`. */
 export async function tryRenderNode(node: string, env: Readonly<Record<string, string>>): Promise<RenderTrial> {
   return await new Promise((resolve) => {
-    const options = { env: { ...env, ...QUICK }, timeout: TRIAL_MS, killSignal: 'SIGKILL' as const }
+    const options = { env: { ...env, ...WITHOUT_PLUGINS }, timeout: TRIAL_MS, killSignal: 'SIGKILL' as const }
     const args = [...encoderEntry(), `--try-render-node=${node}`]
     execFile(process.execPath, args, options, (error, stdout) => {
       if (error !== null) {
@@ -29,5 +29,8 @@ export async function tryRenderNode(node: string, env: Readonly<Record<string, s
   })
 }
 
-/** The addon starts GStreamer, whose plugins would ask every GPU what it can do. */
-const QUICK = { GST_REGISTRY_UPDATE: 'no' }
+/**
+ * The addon starts GStreamer, whose plugins would ask every GPU what it can do. GST_REGISTRY_UPDATE does not keep it from
+ * that where it finds no list of them.
+ */
+const WITHOUT_PLUGINS = { GST_REGISTRY_DISABLE: 'yes' }
