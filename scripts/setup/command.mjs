@@ -8,6 +8,7 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { SetupError } from './errors.mjs'
+import { passOnIdleness } from './idleness.mjs'
 import { cacheRoot, logFolder, root } from './paths.mjs'
 
 const TAIL_LINES = 25
@@ -81,6 +82,7 @@ function start(line, { cwd, env, finish, nice }) {
   // In a process group of its own, so that Ctrl-C ends programs in our order and not in the terminal's.
   const options = { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] }
   const child = spawn(line[0], line.slice(1), options)
+  passOnIdleness(child)
   child.finish = finish
   running.add(child)
   return child

@@ -6,6 +6,7 @@ import { mkdir, readFile, rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { passOnIdleness } from '../setup/idleness.mjs'
 import { compileCache, logFolder, node24, root } from '../setup/paths.mjs'
 
 const reporter = fileURLToPath(new URL('./reporter.mjs', import.meta.url))
@@ -34,6 +35,7 @@ function kill(child, signal) {
 async function runCommand([command, ...args], env, deadlineAtMs, output) {
   const out = output === undefined ? 'inherit' : 'pipe'
   const child = spawn(command, args, { cwd: root, env, stdio: ['ignore', out, out], detached: true })
+  passOnIdleness(child)
   running.add(child)
   for (const stream of output === undefined ? [] : [child.stdout, child.stderr]) {
     stream.on('data', (chunk) => output.push(chunk))
