@@ -14,13 +14,13 @@ function isTest({ type, data }) {
 
 /**
  * What a test failed by, in a line: logs of a run are often cut, and the table at its end is what remains. The last line
- * of a command that failed says why.
+ * of a command that failed says why; a first line that ends with a colon says nothing without the next ones.
  */
 function reasonOf({ error }) {
   const text = String(error?.cause?.message ?? error?.cause ?? error?.message ?? '').trim()
   const [first, ...rest] = text.split('\n')
   const last = first.startsWith('Command failed') ? rest.at(-1) : undefined
-  return (last ?? first).slice(0, LONGEST_REASON)
+  return (last ?? (first.endsWith(':') ? text.replaceAll(/\s+/g, ' ') : first)).slice(0, LONGEST_REASON)
 }
 
 export default async function* report(events) {
