@@ -4,6 +4,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import {
+  FULL_RATE,
   openBrowser,
   openPage,
   openRelay,
@@ -44,7 +45,11 @@ const options = readOptions('desktops', DESKTOPS, { starts: 3, seconds: 20, warm
 
 async function measure(relay: Relay, desktop: Desktop): Promise<Cost> {
   const room = desktop.toLowerCase()
-  const env = { NESTRI_CAPTURE: CAPTURE[desktop], NESTRI_LAUNCH_CMD: `streamer/native/build/${GAME} --fps 59` }
+  const env = {
+    ...FULL_RATE,
+    NESTRI_CAPTURE: CAPTURE[desktop],
+    NESTRI_LAUNCH_CMD: `streamer/native/build/${GAME} --fps 59`,
+  }
   await using runner = await startOursInDebian13('streamer/src/runner/main.ts', await runnerEnv(relay, { room, env }))
   await roomIsLive(relay, room, runner, 60_000)
   await wait(options.warmUpSeconds * 1_000)

@@ -4,6 +4,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import {
+  FULL_RATE,
   inviteClaims,
   longestPauseMs,
   openBrowser,
@@ -139,7 +140,7 @@ async function blackMs(place: 0 | 1, end: (carrier: Relay) => Promise<void>): Pr
   await using stack = new AsyncDisposableStack()
   const relays = (await openMesh(3, stack)) as [Relay, Relay, Relay]
   const [carrier, edge] = relays
-  stack.use(await openStreamer(carrier, { room: ROOM }))
+  stack.use(await openStreamer(carrier, { room: ROOM, env: FULL_RATE }))
   await untilListed(edge)
   const browser = await openBrowser()
   stack.defer(async () => await browser.close())

@@ -4,9 +4,10 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import {
-  BROWSER_ARGS,
   baseEnv,
+  BROWSER_ARGS,
   CHROMIUM,
+  FULL_RATE,
   openRelay,
   openRunner,
   openScreen,
@@ -91,7 +92,7 @@ async function measurePair(index: number, options: BenchOptions): Promise<Pair> 
   await using screen = await openScreen()
   await using relay = await openRelay()
   // At 59 frames a second the game passes through every phase of the other clocks.
-  const env = { VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '6000' }
+  const env = { ...FULL_RATE, VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '6000' }
   await using _runner = await openRunner(relay, { room: ROOM, game: `${X11_CLOCK} --fps 59`, env })
   const measure = async (name: keyof Pair): Promise<Seen> => {
     await using viewer = await (name === 'native' ? openNative : openChromium)(await relay.link(ROOM, 'player'), screen)

@@ -7,6 +7,7 @@ import { pause, waitFor } from '@nestri/runtime'
 import type { Browser } from 'playwright-core'
 import {
   countFrames,
+  FULL_RATE,
   inboundStats,
   type MediaProxies,
   openBrowser,
@@ -29,7 +30,7 @@ describe('a room whose viewers have links of their own', () => {
 
   before(async () => {
     relay = await openRelay()
-    streamer = await openStreamer(relay, { room: ROOM, env: RANGE })
+    streamer = await openStreamer(relay, { room: ROOM, env: { ...FULL_RATE, ...RANGE } })
     browser = await openBrowser()
     line = await openMediaProxies(relay, ROOM)
   })

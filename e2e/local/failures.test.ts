@@ -14,7 +14,8 @@ import {
   openLauncher,
   openPage,
   PROCESS,
-  pictureAgeMs,
+  showsNewPictures,
+  SMALL_WINDOW,
   type Snapshot,
   takeSnapshot,
 } from '../support/index.ts'
@@ -35,8 +36,8 @@ describe('npm start with a viewer that plays', () => {
   before(async () => {
     browser = await openBrowser()
     atRest = takeSnapshot()
-    room = await openLauncher(clockRoom('failures'))
-    page = await openPage(browser, room.player)
+    room = await openLauncher(clockRoom('failures', '  display: { framerate: 30 }\n'))
+    page = await openPage(browser, room.player, SMALL_WINDOW)
     await picture('a picture', 30_000)
     viewer = (await diagnostics()).viewer
     assert.equal((await diagnostics()).seat, 0, 'the first player sits in seat 0')
@@ -52,18 +53,10 @@ describe('npm start with a viewer that plays', () => {
       return { state, viewer, seat }
     })
 
-  /** Waits until the page shows pictures that were drawn a moment ago, five times in a row; returns the time that it took in ms. */
+  /** Waits until the page plays; returns the time that it took in ms. */
   const picture = async (what: string, deadlineMs = 15_000): Promise<number> => {
     const startedAt = performance.now()
-    let fresh = 0
-    await waitFor(
-      async () => {
-        const ageMs = (await pictureAgeMs(page)) ?? Number.POSITIVE_INFINITY
-        fresh = ageMs < 300 ? fresh + 1 : 0
-        return fresh >= 5
-      },
-      { what, deadlineMs, everyMs: 60 },
-    ).catch(async (error: unknown) => {
+    await showsNewPictures(page, what, deadlineMs).catch(async (error: unknown) => {
       throw new Error(
         `${String(error)}\n${JSON.stringify(await diagnostics())}\n${room.program.lines.slice(-20).join('\n')}`,
       )

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import {
+  FULL_RATE,
   inboundStats,
   inviteClaims,
   openBrowser,
@@ -85,7 +86,7 @@ test("a 30 s profile of the relay's main thread shows no callback per packet", a
   const folder = await mkdtemp(join(tmpdir(), 'nestri-e2e-profile-'))
   t.after(async () => await rm(folder, { recursive: true, force: true }))
   await using relay = await openRelay({ NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${folder}` })
-  await using _streamer = await openStreamer(relay, { room: ROOM })
+  await using _streamer = await openStreamer(relay, { room: ROOM, env: FULL_RATE })
   using receiver = openReceiver({
     url: relay.url,
     room: ROOM,

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { pause } from '@nestri/runtime'
 import {
+  FULL_RATE,
   glassToGlassMs,
   LONG,
   openBrowser,
@@ -30,7 +31,7 @@ const BUSY_MS = 200
 
 test('over a line with delay and loss the picture comes as late as the line makes it, and little more', async (t) => {
   await using relay = await openRelay()
-  await using _streamer = await openStreamer(relay, { room: ROOM })
+  await using _streamer = await openStreamer(relay, { room: ROOM, env: FULL_RATE })
   await using line = await openMediaProxies(relay, ROOM)
   const browser = await openBrowser()
   t.after(async () => await browser.close())

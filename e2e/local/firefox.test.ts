@@ -34,10 +34,14 @@ const BROWSERS = [
 /** VP8, because Firefox would have to download H.264; a game that is heard once a second. */
 const ROOM = clockRoom(
   'browsers',
-  `  display: { widthPixels: 960, heightPixels: 540, framerate: 30 }
-  video: { codec: vp8, bitrateKbps: 3000 }
+  `  display: { widthPixels: 800, heightPixels: 450, framerate: 15 }
+  video: { codec: vp8, bitrateKbps: 1500 }
 `,
-  ['sh', '-c', `${X11_CLOCK} --fps 30 --flash | ${NODE} --conditions=source ${ROOT}e2e/support/tone-client.ts`],
+  [
+    'sh',
+    '-c',
+    `${X11_CLOCK} --static --fps 15 --flash | ${NODE} --conditions=source ${ROOT}e2e/support/tone-client.ts`,
+  ],
 )
 
 /** Codes of linux/input-event-codes.h. */

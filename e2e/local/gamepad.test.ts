@@ -45,7 +45,9 @@ describe('two players with a gamepad each', () => {
     const read = (pad: number): string =>
       `(until [ -e /dev/input/event${pad} ]; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event${pad} > ${folder}/pad${pad}) &`
     const shake = `(until [ -e ${folder}/shake ]; do sleep 0.1; done; (echo 4; sleep 1; echo -1) | fftest /dev/input/event1) &`
-    await writeFile(game, ['#!/bin/sh', read(0), read(1), shake, `exec ${X11_CLOCK}`, ''].join('\n'), { mode: 0o755 })
+    await writeFile(game, ['#!/bin/sh', read(0), read(1), shake, `exec ${X11_CLOCK} --fps 20`, ''].join('\n'), {
+      mode: 0o755,
+    })
     relay = await openRelay()
     const token = await relay.keys.sign({ ...runnerClaims(ROOM, 1), seats: SEATS })
     runner = await openRunner(relay, { room: ROOM, game, env: { NESTRI_TOKEN: token } })

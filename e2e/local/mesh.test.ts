@@ -13,9 +13,10 @@ import {
   openRelay,
   openRunner,
   operatorClaims,
-  pictureAgeMs,
   type Program,
   type Relay,
+  showsNewPictures,
+  SMALL_WINDOW,
 } from '../support/index.ts'
 
 const ROOM = 'mesh'
@@ -53,7 +54,7 @@ describe('a room on a mesh of three relays', () => {
     relays.push(...(await Promise.all([openRelay(peers, first.keys), openRelay(peers, first.keys)])))
     await untilWhole(relays)
     // Just wide enough for its clock, because three pages decode it on the cores that encode it.
-    runner = await openRunner(first, { room: ROOM, env: { RESOLUTION: '800x450', FRAMERATE: '30' } })
+    runner = await openRunner(first, { room: ROOM, env: { RESOLUTION: '800x450' } })
     browser = await openBrowser()
   })
   after(async () => {
@@ -68,16 +69,8 @@ describe('a room on a mesh of three relays', () => {
       return { state, seat, lastEcho }
     })
 
-  /** Waits until the page shows pictures that were drawn a moment ago, five times in a row. */
-  const picture = async (page: Page, deadlineMs = 20_000): Promise<void> => {
-    let fresh = 0
-    await waitFor(
-      async () => {
-        fresh = ((await pictureAgeMs(page)) ?? Number.POSITIVE_INFINITY) < 300 ? fresh + 1 : 0
-        return fresh >= 5
-      },
-      { what: 'a fresh picture', deadlineMs, everyMs: 60 },
-    ).catch(async (error: unknown) => {
+  const picture = async (page: Page): Promise<void> => {
+    await showsNewPictures(page, 'a new picture', 30_000).catch(async (error: unknown) => {
       const words = relays.map(({ program }) => program.lines.slice(-12).join('\n')).join('\n\n')
       throw new Error(`${String(error)}\n${JSON.stringify(await diagnostics(page))}\n${words}`)
     })
@@ -101,8 +94,8 @@ describe('a room on a mesh of three relays', () => {
 
   test('is played from another relay than its own: a key comes back as a picture', async () => {
     const [, second, third] = relays as [Relay, Relay, Relay]
-    player = await openPage(browser, await second.link(ROOM, 'player'))
-    spectator = await openPage(browser, await third.link(ROOM, 'spectator'))
+    player = await openPage(browser, await second.link(ROOM, 'player'), SMALL_WINDOW)
+    spectator = await openPage(browser, await third.link(ROOM, 'spectator'), SMALL_WINDOW)
     await Promise.all([picture(player), picture(spectator)])
     await seated(player)
     await player.locator('.stage').click()
@@ -117,7 +110,7 @@ describe('a room on a mesh of three relays', () => {
 
   test('goes on while its relay is emptied, and so does everybody who watches', async (t) => {
     const [first] = relays as [Relay, Relay, Relay]
-    const guest = await openPage(browser, await first.link(ROOM, 'spectator'))
+    const guest = await openPage(browser, await first.link(ROOM, 'spectator'), SMALL_WINDOW)
     await picture(guest)
     const pages = { player, spectator, guest }
     for (const page of Object.values(pages)) await longestPauseMs(page)

@@ -8,7 +8,7 @@ import { waitFor } from '@nestri/runtime'
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { openBrowser, openPage } from '../support/browser.ts'
 import { openMediaProxies } from '../support/media-proxies.ts'
-import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
+import { FULL_RATE, openRelay, openStreamer, type Relay } from '../support/programs.ts'
 
 const ROOM = 'page'
 const KEY_W = 17
@@ -247,7 +247,7 @@ describe('the page of a room', () => {
   })
 
   test('a player who wants it sharper gets half the frames, and all again when he does not', async () => {
-    await using _streamer = await openStreamer(relay, { room: 'quality' })
+    await using _streamer = await openStreamer(relay, { room: 'quality', env: { ...FULL_RATE, RESOLUTION: '640x360' } })
     const page = await watchedPage(browser, await relay.link('quality', 'player'))
     await shows(page, 'preview')
     await page.mouse.click(640, 360)

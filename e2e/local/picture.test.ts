@@ -8,6 +8,7 @@ import { pause, waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
 import {
   countFrames,
+  FULL_RATE,
   glassToGlassMs,
   inboundStats,
   inviteClaims,
@@ -33,7 +34,7 @@ describe('a room with the test picture at 720p60', () => {
 
   before(async () => {
     relay = await openRelay()
-    streamer = await openStreamer(relay, { room: ROOM })
+    streamer = await openStreamer(relay, { room: ROOM, env: FULL_RATE })
     browser = await openBrowser()
     page = await openPage(browser, await relay.link(ROOM, 'player'))
     await waitFor(async () => ((await inboundStats(page))?.framesDecoded ?? 0) > 30, {

@@ -8,12 +8,12 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import { chromium, type Page } from 'playwright-core'
-import { BROWSER_ARGS } from '../support/browser.ts'
+import { BROWSER_ARGS, SMALL_WINDOW } from '../support/browser.ts'
 import { CHROMIUM } from '../support/config.ts'
 import { inboundStats, NODE, openBrowser, openPage, openRelay, openRunner, ROOT, X11_CLOCK } from '../support/index.ts'
 
 const ROOM = 'sound'
-/** A white flash covers the middle of the picture; the scene is dark. */
+/** A white flash covers the picture; the scene is dark. */
 const WHITE = 200
 
 interface Onsets {
@@ -28,12 +28,13 @@ test('a tone is heard within 80 ms of its flash', async (t) => {
   const tone = `${NODE} --conditions=source ${ROOT}e2e/support/tone-client.ts`
   await using _runner = await openRunner(relay, {
     room: ROOM,
-    env: { AUDIO_CAPTURE_METHOD: 'pulseaudio' },
-    game: `sh -c '${X11_CLOCK} --static --flash | ${tone}'`,
+    // Small, because a picture that waits for the processor comes after its tone.
+    env: { AUDIO_CAPTURE_METHOD: 'pulseaudio', RESOLUTION: '800x450', FRAMERATE: '30' },
+    game: `sh -c '${X11_CLOCK} --static --fps 30 --flash | ${tone}'`,
   })
   const browser = await openBrowser()
   t.after(async () => await browser.close())
-  const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, bypassCSP: true })
+  const context = await browser.newContext({ viewport: SMALL_WINDOW, bypassCSP: true })
   await context.addInitScript(listenToPackets)
   const page = await context.newPage()
   await page.goto(await relay.link(ROOM, 'player'))
@@ -90,7 +91,7 @@ test("a program in the room hears a player's microphone, once it is switched on"
   await using _runner = await openRunner(relay, {
     room: 'microphone',
     env: { AUDIO_CAPTURE_METHOD: 'pulseaudio', NESTRI_MICROPHONE: 'true' },
-    game: `sh -c '${record} & exec ${X11_CLOCK}'`,
+    game: `sh -c '${record} & exec ${X11_CLOCK} --fps 20'`,
   })
   // Its microphone beeps.
   const args = [...BROWSER_ARGS, '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream']
@@ -170,7 +171,7 @@ async function watch(page: Page): Promise<void> {
     let wasWhite = true
     const onFrame = (): void => {
       const at = performance.timeOrigin + performance.now()
-      context.drawImage(video, 600, 400, 8, 8, 0, 0, 1, 1)
+      context.drawImage(video, 200, 300, 8, 8, 0, 0, 1, 1)
       const isWhite = (context.getImageData(0, 0, 1, 1).data[1] ?? 0) > white
       if (isWhite && !wasWhite) holder.onsets.flashes.push(at)
       wasWhite = isWhite

@@ -17,13 +17,14 @@ import {
   openPage,
   openRelay,
   openScreen,
-  pictureAgeMs,
   plugInPad,
   pressPad,
   type Program,
   type Relay,
   rumblesOf,
   type Screen,
+  showsNewPictures,
+  SMALL_WINDOW,
   startProgram,
   startView,
   tiltPad,
@@ -80,7 +81,10 @@ describe('nestri view', () => {
       await openListeningRoom(relay, screen.folder, { room: 'game', env: { ...SOUND, NESTRI_MICROPHONE: 'true' } }),
     )
     home = stack.use(
-      await openListeningRoom(relay, screen.folder, { room: 'home', env: { ...SOUND, RESOLUTION: '768x240' } }),
+      await openListeningRoom(relay, screen.folder, {
+        room: 'home',
+        env: { ...SOUND, RESOLUTION: '768x240', FRAMERATE: '5' },
+      }),
     )
     writeFileSync(file('user-dirs.dirs'), `XDG_PICTURES_DIR="${screen.folder}"\n`)
     const env = {
@@ -151,7 +155,7 @@ describe('nestri view', () => {
 
   test('a gamepad that is plugged in plays and rumbles, while a friend watches in Chromium', async () => {
     await using browser = await openBrowser()
-    const hand = await browser.newPage()
+    const hand = await browser.newPage({ viewport: SMALL_WINDOW })
     await hand.addInitScript(plugInPad)
     await hand.goto(await relay.link('home', 'player'))
     await pressPad(hand, 3, true)
@@ -172,11 +176,8 @@ describe('nestri view', () => {
       what: 'a rumble',
       ...WITHIN,
     })
-    const friend = await openPage(browser, await relay.link('game', 'spectator'))
-    await waitFor(async () => ((await pictureAgeMs(friend)) ?? Infinity) < 1_000, {
-      what: "the friend's picture",
-      ...WITHIN,
-    })
+    const friend = await openPage(browser, await relay.link('game', 'spectator'), SMALL_WINDOW)
+    await showsNewPictures(friend, "the friend's picture", 40_000)
     await friend.getByText('Zoë plays').first().waitFor({ state: 'attached' })
   })
 

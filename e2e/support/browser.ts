@@ -3,7 +3,7 @@
 // that they are given.
 
 import { waitFor } from '@nestri/runtime'
-import { type Browser, chromium, type Page } from 'playwright-core'
+import { type Browser, chromium, type Page, type ViewportSize } from 'playwright-core'
 // The newest playwright-core speaks to the newest Firefox alone: this one knows Debian's, which is up to a year older.
 import { firefox } from 'playwright-esr'
 import { CHROMIUM, FIREFOX, VERBOSE } from './config.ts'
@@ -55,9 +55,16 @@ export async function openFirefox(preferences: Preferences = {}): Promise<Browse
   return browser as Browser
 }
 
+/** The processor draws these pages, and pays for each of their pixels with each frame: a window for who only looks on. */
+export const SMALL_WINDOW = { width: 480, height: 270 } as const
+
 /** Opens a viewer's link in a page of its own session. */
-export async function openPage(browser: Browser, link: string): Promise<Page> {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
+export async function openPage(
+  browser: Browser,
+  link: string,
+  viewport: ViewportSize = { width: 1280, height: 720 },
+): Promise<Page> {
+  const context = await browser.newContext({ viewport })
   await watchPauses(context)
   const page = await context.newPage()
   if (VERBOSE) page.on('console', (message) => process.stderr.write(`[page] ${message.text()}\n`))

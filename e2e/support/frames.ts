@@ -2,6 +2,7 @@
 // Reads the frame clock out of the page's video, frame by frame, as the browser presents it.
 
 import { CELLS, CELL_PX, CLOCK_ROW, clockAgeMs, decodeRow } from '@nestri/protocol'
+import { waitFor } from '@nestri/runtime'
 import type { BrowserContext, Page } from 'playwright-core'
 
 /** One presented frame: when the page got it, and the brightness of the cells of its first rows. */
@@ -90,6 +91,21 @@ export async function pictureAgeMs(page: Page): Promise<number | undefined> {
   const now = await rowsNow(page)
   const clock = now?.rows[CLOCK_ROW]
   return now === undefined || clock === undefined ? undefined : clockAgeMs(clock, now.atUnixMs)
+}
+
+/**
+ * Waits until the page plays: twice in a row it shows a picture of this second that was drawn after the look before. A
+ * picture that stands still never does, however young it is; one that a busy machine brings late does.
+ */
+export async function showsNewPictures(page: Page, what: string, deadlineMs: number): Promise<void> {
+  for (let round = 0; round < 2; round++) {
+    const sinceUnixMs = Date.now()
+    const isNew = async (): Promise<boolean> => {
+      const mostMs = Math.min(1_000, Date.now() - sinceUnixMs)
+      return ((await pictureAgeMs(page)) ?? Number.POSITIVE_INFINITY) < mostMs
+    }
+    await waitFor(isNew, { what, deadlineMs, everyMs: 100 })
+  }
 }
 
 /** What has reached the X11 test program, which draws it into its picture. */

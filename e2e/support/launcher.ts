@@ -34,7 +34,7 @@ export const PROCESS: Readonly<Record<'relay' | 'runner' | 'host' | 'encoder' | 
   }
 
 /** A room file with the X11 test program as its game, unless `command` is another one. */
-export function clockRoom(name: string, spec = '', command: readonly string[] = [X11_CLOCK]): string {
+export function clockRoom(name: string, spec = '', command: readonly string[] = [X11_CLOCK, '--fps', '20']): string {
   return `apiVersion: nestri.io/v1alpha1
 kind: NestriRoom
 metadata: { name: ${name} }

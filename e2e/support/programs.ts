@@ -146,7 +146,11 @@ export interface StreamerOptions {
   env?: Readonly<Record<string, string>>
 }
 
-/** Environment of a runner for a room on `relay`: the test source at 720p60 without sound, unless `env` says more. */
+/** With one page that decodes it, this fills two slow cores: it is for what is about rates, and for benches. */
+export const FULL_RATE = { FRAMERATE: '60' } as const
+const FRAMERATE = '20'
+
+/** Environment of a runner for a room on `relay`: the test source at 720p20 without sound, unless `env` says more. */
 export async function runnerEnv(
   relay: Relay,
   { room, epoch = 1, env = {} }: StreamerOptions,
@@ -160,7 +164,7 @@ export async function runnerEnv(
     AUDIO_CAPTURE_METHOD: 'none',
     VIDEO_ENCODER_TYPE: 'software',
     RESOLUTION: '1280x720',
-    FRAMERATE: '60',
+    FRAMERATE,
     ...env,
   }
 }
@@ -174,7 +178,8 @@ export async function openStreamer(relay: Relay, options: StreamerOptions): Prom
 
 /** Starts the supervisor of a room's processes and waits until the room is live. `game` is the launch command. */
 export async function openRunner(relay: Relay, options: StreamerOptions & { game?: string }): Promise<Program> {
-  const env = { NESTRI_CAPTURE: 'x11', NESTRI_LAUNCH_CMD: options.game ?? X11_CLOCK, ...options.env }
+  const game = options.game ?? `${X11_CLOCK} --fps ${options.env?.['FRAMERATE'] ?? FRAMERATE}`
+  const env = { NESTRI_CAPTURE: 'x11', NESTRI_LAUNCH_CMD: game, ...options.env }
   const runner = startOurs('streamer/src/runner/main.ts', await runnerEnv(relay, { ...options, env }))
   await roomIsLive(relay, options.room, runner)
   return runner

@@ -68,7 +68,7 @@ export async function openListeningRoom(
   const file = join(folder, options.room)
   writeFileSync(file, '')
   const game = `sh -c 'env -0 > ${file}.env; exec ${X11_CLOCK} --static --fps 20 --events > ${file}'`
-  const runner = await openRunner(relay, { ...options, game, env: { FRAMERATE: '20', ...options.env } })
+  const runner = await openRunner(relay, { ...options, game })
   let at = 0
   const hears: ListeningRoom['hears'] = async (pattern, again) => {
     const rest = (): string => readFileSync(file, 'utf8').slice(at)
