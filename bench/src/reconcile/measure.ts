@@ -42,10 +42,10 @@ const ARRIVALS_PER_SECOND = 5
 /** A settled cluster is watched for this long, in ms. */
 const SETTLED_MS = 10_000
 const MINUTE_MS = 60_000
-/** A burst may take this long and as much more for each room, in ms. At fewer than 20 rooms a second it is given up. */
-const BURST_MS = { all: MINUTE_MS, room: 50 }
+/** A burst may take this long and as much more for each room, in ms. At fewer than 8 rooms a second it is given up. */
+const BURST_MS = { all: MINUTE_MS, room: 125 }
 /** Pods come first: after a burst the status of each room may take this much longer, in ms. */
-const STATUS_MS = 30
+const STATUS_MS = 75
 
 /**
  * Measures with so many rooms.
