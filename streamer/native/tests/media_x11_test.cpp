@@ -23,6 +23,10 @@ using namespace nestri::test;
 
 namespace {
 
+/// A screen for the clock and little else: under sanitizers, a slow machine draws no 60 whole pictures a second.
+constexpr int kStripPx = 96;
+constexpr const char* kStrip = "1280x96";
+
 /// Reads row 0 of the frame clock from the brightness of a picture.
 std::optional<uint64_t> readClock(const uint8_t* pixels) {
   std::array<bool, kClockCells> seen{};
@@ -62,10 +66,10 @@ struct Rig {
   EventSink events = log.sink();
   std::unique_ptr<Producer> producer;
 
-  explicit Rig(const std::string& display) {
+  explicit Rig(const std::string& display, int heightPx = 720) {
     options.source = {.kind = SourceOptions::Kind::x11, .display = display};
     options.widthPx = 1280;
-    options.heightPx = 720;
+    options.heightPx = heightPx;
     options.framerateFps = 60;
     producer = makeProducer({options, timeline, slot, phase, counters, events});
   }
@@ -77,10 +81,10 @@ struct Rig {
 TEST_CASE("an X display is captured at the frame rate, soon after each drawing") {
   const char* program = std::getenv("NESTRI_X11_CLOCK");
   REQUIRE_MESSAGE(program != nullptr, "NESTRI_X11_CLOCK must name the program nestri-x11-clock; meson test sets it");
-  const Display display("1280x720");
-  const Process painter({program, "--display", display.name(), "--fps", "60", "--size", "1280x720"});
+  const Display display(kStrip);
+  const Process painter({program, "--display", display.name(), "--fps", "60", "--size", kStrip});
   REQUIRE(painter.line().starts_with("ready"));
-  Rig rig(display.name());
+  Rig rig(display.name(), kStripPx);
   const auto started = rig.producer->start();
   REQUIRE_MESSAGE(started, (started ? "" : started.error().message));
 
@@ -121,10 +125,10 @@ TEST_CASE("an X display is captured at the frame rate, soon after each drawing")
 }
 
 TEST_CASE("of a program that draws faster than the stream no more is taken, and the moments can be moved") {
-  const Display display("1280x720");
+  const Display display(kStrip);
   const Process painter({std::getenv("NESTRI_X11_CLOCK"), "--display", display.name(), "--fps", "144"});
   REQUIRE(painter.line().starts_with("ready"));
-  Rig rig(display.name());
+  Rig rig(display.name(), kStripPx);
   REQUIRE(rig.producer->start());
   constexpr double kFrameMs = 1000.0 / 60;
   int64_t first = 0;
