@@ -128,9 +128,9 @@ class WatchingInformer<T extends KubeObject> implements RunnableInformer<T> {
 
   #prepare(object: T): T {
     const { transform, deepFreeze = false } = this.#options
-    // They are a third of an object's bytes and of no use to controllers. `delete` would turn the rest into a hash table.
-    const { managedFields: _, ...metadata } = object.metadata
-    object.metadata = metadata
+    // A list by pages still has them. `delete` would turn the rest into a hash table.
+    const { managedFields, ...metadata } = object.metadata
+    if (managedFields !== undefined) object.metadata = metadata
     const stored = transform === undefined ? object : transform(object)
     return deepFreeze ? frozen(stored) : frozenOutside(stored)
   }

@@ -5,6 +5,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ApiError, ConnectionError } from './errors.ts'
 import type { StatusBody } from './errors.ts'
+import { textWithoutManagedFields } from './managed-fields.ts'
 import type { KubeObject } from './objects.ts'
 
 /** What a watch tells (metav1.WatchEvent), without ERROR, which is thrown. */
@@ -20,7 +21,7 @@ const SLICE_MS = 8
 const NEWLINE = 0x0a
 
 /**
- * Events of the chunks of a watch.
+ * Events of the chunks of a watch. Their objects come without `managedFields`.
  * @throws {ApiError} on an ERROR event, 410 among them
  * @throws {ConnectionError} TRUNCATED where a line is cut or cannot be read
  */
@@ -61,7 +62,7 @@ export class Slice {
 function toEvent<T extends KubeObject>(line: Buffer): WatchEvent<T> {
   let event: { type?: string; object?: unknown }
   try {
-    event = JSON.parse(line.toString()) as { type?: string; object?: unknown }
+    event = JSON.parse(textWithoutManagedFields(line)) as { type?: string; object?: unknown }
   } catch (error) {
     throw truncated('a line is not JSON', error)
   }
