@@ -11,17 +11,33 @@ export function statusChange<Status extends object>(
   withoutFigures: (status: Status) => object,
 ): StatusChange {
   if (before === undefined) return 'hard'
-  if (canonical(before) === canonical(now)) return 'none'
-  return canonical(withoutFigures(before)) === canonical(withoutFigures(now)) ? 'soft' : 'hard'
+  if (isSame(before, now)) return 'none'
+  return isSame(withoutFigures(before), withoutFigures(now)) ? 'soft' : 'hard'
 }
 
-/** JSON with sorted keys, conditions by type; the server may keep them in another order. */
-function canonical(value: object): string {
-  return JSON.stringify(value, (key, inner: unknown) => {
-    if (key === 'conditions' && Array.isArray(inner)) {
-      return inner.toSorted((a: { type: string }, b: { type: string }) => (a.type < b.type ? -1 : 1)) as unknown
-    }
-    if (typeof inner !== 'object' || inner === null || Array.isArray(inner)) return inner
-    return Object.fromEntries(Object.entries(inner).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-  })
+type Fields = Readonly<Record<string, unknown>>
+
+/** Whether both are stored alike: a field that is undefined is none. */
+function isSame(one: unknown, other: unknown): boolean {
+  if (one === other) return true
+  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return false
+  if (Array.isArray(one) && Array.isArray(other)) {
+    return one.length === other.length && one.every((item, index) => isSame(item, other[index]))
+  }
+  return Array.isArray(one) === Array.isArray(other) && haveSameFields(one as Fields, other as Fields)
+}
+
+function haveSameFields(one: Fields, other: Fields): boolean {
+  for (const name in other) if (one[name] === undefined && other[name] !== undefined) return false
+  for (const name in one) {
+    const same = name === 'conditions' ? isSame(byType(one[name]), byType(other[name])) : isSame(one[name], other[name])
+    if (!same) return false
+  }
+  return true
+}
+
+/** The server may keep conditions in another order. */
+function byType(conditions: unknown): unknown {
+  if (!Array.isArray(conditions)) return conditions
+  return conditions.toSorted((a: { type: string }, b: { type: string }) => (a.type < b.type ? -1 : 1))
 }
