@@ -12,16 +12,16 @@ import { observeRooms } from './metrics.ts'
 
 const DOCS = new URL('../../../docs/metrics.md', import.meta.url)
 
-/** A cache of these rooms, and what tells its handlers. */
-function cacheOf(rooms: readonly Room[]): { informer: Informer<Room>; tell: ChangeHandler<Room> } {
+/** A cache, and what tells its handlers. */
+function emptyCache(): { informer: Informer<Room>; tell: ChangeHandler<Room> } {
   const handlers: ChangeHandler<Room>[] = []
   return {
     informer: {
       type: ROOMS,
       hasSynced: true,
-      size: rooms.length,
+      size: 0,
       get: () => undefined,
-      list: () => rooms,
+      list: () => [],
       byIndex: () => [],
       countByIndex: () => 0,
       onChange: (handler) => void handlers.push(handler),
@@ -32,8 +32,9 @@ function cacheOf(rooms: readonly Room[]): { informer: Informer<Room>; tell: Chan
   }
 }
 
-function withStatus(status: object): Room {
-  return aRoom({}, status as RoomStatus)
+function withStatus(status: object, uid = 'a'): Room {
+  const room = aRoom({}, status as RoomStatus)
+  return { ...room, metadata: { ...room.metadata, uid } }
 }
 
 const condition = (type: string, status: string, reason: string): object => ({
@@ -44,16 +45,34 @@ const condition = (type: string, status: string, reason: string): object => ({
 test('rooms are counted by phase, and those that wait for a GPU by what they wait for', async () => {
   const registry = new Registry()
   const waiting = { phase: 'Queued', queue: { position: 1 }, gpu: { resource: 'nvidia.com/gpu' } }
-  observeRooms(registry, cacheOf([withStatus({ phase: 'Streaming' }), withStatus(waiting), aRoom()]).informer)
+  const { informer, tell } = emptyCache()
+  observeRooms(registry, informer)
+  for (const [uid, status] of Object.entries({ a: { phase: 'Streaming' }, b: waiting, c: {} })) {
+    tell(undefined, withStatus(status, uid))
+  }
   const text = await registry.metrics()
   assert.match(text, /nestri_rooms\{namespace="play",phase="Streaming",flavor="demo"\} 1/)
   assert.match(text, /nestri_rooms\{namespace="play",phase="Pending",flavor="demo"\} 1/)
   assert.match(text, /nestri_room_queue_length\{gpu="nvidia.com\/gpu"\} 1/)
 })
 
+test('a room counts where it is now, and nowhere once it is gone, whatever its last state was', async () => {
+  const registry = new Registry()
+  const { informer, tell } = emptyCache()
+  observeRooms(registry, informer)
+  const series = async (): Promise<string[]> => (await registry.metrics()).match(/^nestri_room(s|_queue).*/gm) ?? []
+  const queued = withStatus({ phase: 'Queued', queue: { position: 1 } })
+  tell(undefined, queued)
+  tell(undefined, withStatus({ phase: 'Starting' }, 'b'))
+  tell(queued, withStatus({ phase: 'Starting' }))
+  assert.deepEqual(await series(), ['nestri_rooms{namespace="play",phase="Starting",flavor="demo"} 2'])
+  for (const uid of ['a', 'b']) tell(withStatus({ phase: 'Failed' }, uid), undefined)
+  assert.deepEqual(await series(), [])
+})
+
 test('a start is timed once, when the picture comes', async () => {
   const registry = new Registry()
-  const { informer, tell } = cacheOf([])
+  const { informer, tell } = emptyCache()
   observeRooms(registry, informer)
   const timestamps = { startedAt: '2026-05-01T12:00:05Z' }
   const before = withStatus({ phase: 'Starting', timestamps, conditions: [condition('Streaming', 'False', 'None')] })
@@ -66,7 +85,7 @@ test('a start is timed once, when the picture comes', async () => {
 
 test('a room that is given up counts once, by its reason', async () => {
   const registry = new Registry()
-  const { informer, tell } = cacheOf([])
+  const { informer, tell } = emptyCache()
   observeRooms(registry, informer)
   const conditions = [
     condition('Accepted', 'True', 'Accepted'),
@@ -81,7 +100,7 @@ test('a room that is given up counts once, by its reason', async () => {
 
 test('docs/metrics.md lists every metric of the rooms with its kind and help', async () => {
   const registry = new Registry()
-  observeRooms(registry, cacheOf([]).informer)
+  observeRooms(registry, emptyCache().informer)
   const metrics = await registry.getMetricsAsJSON()
   const rows = metrics.map(({ name, type, help }) => `| \`${name}\` | ${type} | ${help} |`).toSorted()
   const docs = (await readFile(DOCS, 'utf8')).split('\n')

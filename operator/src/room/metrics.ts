@@ -13,6 +13,14 @@ const START_BUCKETS_SECONDS = [1, 2, 3, 5, 8, 13, 20, 30, 60, 120, 300, 600]
 /** Declares the metrics and fills them from the rooms' cache, on every replica. */
 export function observeRooms(registry: Registry, rooms: Informer<Room>): void {
   const registers = [registry]
+  // None of the three can hold a slash.
+  const byKind = countedBy(
+    rooms,
+    ({ metadata, spec, status }) => `${metadata.namespace ?? ''}/${status?.phase ?? 'Pending'}/${spec.flavor}`,
+  )
+  const byQueue = countedBy(rooms, ({ status }) =>
+    status?.queue === undefined ? undefined : (status.gpu?.resource ?? ''),
+  )
   const count = new Gauge({
     name: 'nestri_rooms',
     help: 'Rooms by namespace, phase and flavor',
@@ -20,11 +28,8 @@ export function observeRooms(registry: Registry, rooms: Informer<Room>): void {
     registers,
     collect: () => {
       count.reset()
-      const counted = countedBy(rooms.list(), ({ metadata, spec, status }) =>
-        JSON.stringify([metadata.namespace ?? '', status?.phase ?? 'Pending', spec.flavor]),
-      )
-      for (const [text, rooms] of counted) {
-        const [namespace = '', phase = '', flavor = ''] = JSON.parse(text) as string[]
+      for (const [text, rooms] of byKind) {
+        const [namespace = '', phase = '', flavor = ''] = text.split('/')
         count.set({ namespace, phase, flavor }, rooms)
       }
     },
@@ -36,10 +41,7 @@ export function observeRooms(registry: Registry, rooms: Informer<Room>): void {
     registers,
     collect: () => {
       queue.reset()
-      const counted = countedBy(rooms.list(), ({ status }) =>
-        status?.queue === undefined ? undefined : (status.gpu?.resource ?? ''),
-      )
-      for (const [gpu, rooms] of counted) queue.set({ gpu }, rooms)
+      for (const [gpu, rooms] of byQueue) queue.set({ gpu }, rooms)
     },
   })
   const started = new Histogram({
@@ -66,13 +68,25 @@ export function observeRooms(registry: Registry, rooms: Informer<Room>): void {
   })
 }
 
-/** How many rooms `textOf` says the same of. A label of prom-client costs much more than this, and rooms are many. */
-function countedBy(rooms: Iterable<Room>, textOf: (room: Room) => string | undefined): Map<string, number> {
+/** How many rooms `textOf` says the same of. Follows their changes, so that a scrape costs the same for any number of rooms. */
+function countedBy(rooms: Informer<Room>, textOf: (room: Room) => string | undefined): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
-  for (const room of rooms) {
-    const text = textOf(room)
-    if (text !== undefined) counts.set(text, (counts.get(text) ?? 0) + 1)
+  // By uid. A room that is deleted is told in its last state, which may be one that was never counted.
+  const counted = new Map<string, string>()
+  const add = (text: string | undefined, step: number): void => {
+    if (text === undefined) return
+    const count = (counts.get(text) ?? 0) + step
+    if (count === 0) counts.delete(text)
+    else counts.set(text, count)
   }
+  rooms.onChange((before, now) => {
+    const uid = (now ?? before)?.metadata.uid ?? ''
+    const text = now && textOf(now)
+    add(counted.get(uid), -1)
+    add(text, 1)
+    if (text === undefined) counted.delete(uid)
+    else counted.set(uid, text)
+  })
   return counts
 }
 
