@@ -243,6 +243,7 @@ machine.`,
       'event-loop-lag':
         '99th percentile of the operator’s event loop delay. The measurement itself causes 10 ms of it.',
       'restart-in-sync': 'From starting the operator until it has checked every room.',
+      'restart-floor': 'What the API server needs to send all rooms and pods to a client that throws them away.',
       'writes-on-restart': 'Writes of a restarted operator.',
       'writes-when-settled': 'Writes in 10 quiet seconds.',
     },

@@ -8,11 +8,12 @@ import { openEmptyRelay, ROOT, startOperator } from '@nestri/e2e'
 import type { OperatorProcess } from '@nestri/e2e'
 import { pause, waitFor } from '@nestri/runtime'
 import { progress } from '../support/run-bench.ts'
+import { bareStateSeconds } from './bare-watch.ts'
 import { concurrently, created } from './clients.ts'
 import { CpuMeter } from './cpu-meter.ts'
 import type { CpuOfRoom } from './cpu-meter.ts'
 import { operatorWrites, rankCorrelation } from './figures.ts'
-import { barePod, CAPACITY, NODES, PODS_PATH, RELAYS_PATH, relayObject } from './objects.ts'
+import { barePod, CAPACITY, NODES, PODS_PATH, RELAYS_PATH, relayObject, ROOMS_PATH } from './objects.ts'
 import { watchPods } from './pod-watch.ts'
 import { Rooms } from './rooms.ts'
 import type { RoomTimes } from './rooms.ts'
@@ -33,6 +34,8 @@ export interface Figures {
   /** Event loop delay, p99 in ms, over the burst. */
   loopLagMs: number
   restart: { seconds: number; writes: number }
+  /** What the API server needs to send all rooms and pods, in s: no restart can be faster. */
+  bareStateSeconds: number
   settledWrites: number
 }
 
@@ -78,6 +81,8 @@ export async function measurePopulation(
   progress('a restart')
   await operator.kill()
   await tell({ restart: await measureRestart(api, kubeconfig, rooms + ARRIVALS) })
+  progress('rooms and pods for a client that does nothing, the floor')
+  await tell({ bareStateSeconds: await bareStateSeconds(api, [ROOMS_PATH, PODS_PATH]) })
 }
 
 interface World {

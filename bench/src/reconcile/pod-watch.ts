@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sees pods appear: one watch on the API server, as any client has it.
 
-import { once } from 'node:events'
-import { request } from 'node:https'
-import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import type { ApiServer } from '@nestri/cluster'
+import { openWatch } from './bare-watch.ts'
 import { PODS_PATH } from './objects.ts'
 
 export interface PodWatch extends Disposable {
@@ -15,18 +13,10 @@ export interface PodWatch extends Disposable {
 
 /** Watches the runner pods that come from now on. */
 export async function watchPods(api: ApiServer): Promise<PodWatch> {
-  const { server, caPem, credentials } = api.adminConfig
   const selector = encodeURIComponent('app.kubernetes.io/name=nestri-runner')
-  const call = request(`${server}${PODS_PATH}?watch=1&labelSelector=${selector}`, {
-    ca: caPem,
-    cert: credentials.certificatePem,
-    key: credentials.keyPem,
-    // Tables leave the spec out: parsing must not be what is measured.
-    headers: { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
-  })
-  call.end()
-  const [response] = (await once(call, 'response')) as [IncomingMessage]
-  if (response.statusCode !== 200) throw new Error(`the watch on pods was answered ${response.statusCode}`)
+  // Tables leave the spec out: parsing must not be what is measured.
+  const headers = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' }
+  const response = await openWatch(api, `${PODS_PATH}?watch=1&labelSelector=${selector}`, headers)
   const seenMs = new Map<string, number>()
   const lines = createInterface(response)
   lines.on('line', (line) => {
@@ -35,7 +25,7 @@ export async function watchPods(api: ApiServer): Promise<PodWatch> {
   })
   // The end of the bench cuts it off.
   lines.on('error', () => undefined)
-  return { seenMs, [Symbol.dispose]: () => call.destroy() }
+  return { seenMs, [Symbol.dispose]: () => response.destroy() }
 }
 
 interface TableEvent {

@@ -87,6 +87,7 @@ const QUIET: readonly RowPlan[] = [
     targets: { '10k': { value: 4 } },
     read: ({ restart }) => restart?.seconds,
   },
+  { name: 'restart-floor', unit: 's', read: ({ bareStateSeconds }) => bareStateSeconds },
   { name: 'writes-on-restart', unit: '', target: { value: 0 }, read: ({ restart }) => restart?.writes },
   {
     name: 'writes-when-settled',
