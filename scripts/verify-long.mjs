@@ -52,9 +52,13 @@ const parts = [
   },
   {
     name: 'clients',
-    what: 'aiortc, pion and ffmpeg play and publish rooms',
-    deadlineMs: 30 * MINUTE_MS,
-    tests: { files: ['e2e/local/clients.test.ts'], timeoutMs: 15 * MINUTE_MS, fileDeadlineMs: 25 * MINUTE_MS },
+    what: 'aiortc, pion, ffmpeg and GStreamer play and publish rooms; Caddy and Traefik (with cargo and micromamba)',
+    deadlineMs: 60 * MINUTE_MS,
+    tests: {
+      files: ['e2e/local/{clients,proxies}.test.ts'],
+      timeoutMs: 25 * MINUTE_MS,
+      fileDeadlineMs: 45 * MINUTE_MS,
+    },
   },
   {
     name: 'view',

@@ -2,7 +2,7 @@
 // Programs of others play rooms by WHEP and publish them by WHIP, as they come. What they publish is decoded by Chromium.
 
 import assert from 'node:assert/strict'
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,6 +12,7 @@ import { waitFor } from '@nestri/runtime'
 import type { Browser } from 'playwright-core'
 import {
   condaWith,
+  gstreamerWebrtcPlugin,
   inboundStats,
   inviteClaims,
   LONG,
@@ -24,13 +25,21 @@ import {
   roomIsLive,
   runnerClaims,
   startProgram,
+  without,
 } from '../support/index.ts'
 import type { Program, Relay } from '../support/index.ts'
 
 const CLIENTS = `${ROOT}e2e/support/clients`
 /** Of every picture that is published here. */
 const WIDTH_PX = 640
-const withoutConda = spawnSync('micromamba', ['--version']).status !== 0 && 'micromamba is not installed'
+
+/** The command of the documents that has these words, for a shell in which URL and TOKEN are set. */
+async function documented(words: string): Promise<string> {
+  const page = await readFile(`${ROOT}docs/protocol-whip-whep.md`, 'utf8')
+  const command = page.match(/^(ffmpeg|gst-launch-1\.0) (.*\\\n)*.*/gm)?.find((one) => one.includes(words))
+  assert.ok(command !== undefined, `no command has ${words}`)
+  return `exec ${command.replace(/https:\S+/, '"$URL"')}`
+}
 
 describe('programs of others', { skip: !LONG && 'they are installed for npm run verify:long' }, () => {
   let relay: Relay
@@ -54,14 +63,19 @@ describe('programs of others', { skip: !LONG && 'they are installed for npm run 
     startProgram({ name: 'client', command, args, env })
 
   /** Starts a publisher, sees its picture in a page, and ends it. */
-  async function isSeen(room: string, publish: (url: string, token: string) => Program): Promise<void> {
+  async function isSeen(
+    room: string,
+    publish: (url: string, token: string) => Program,
+    end: NodeJS.Signals = 'SIGTERM',
+  ): Promise<void> {
     await using publisher = publish(`${relay.url}/whip/${room}`, await relay.keys.sign(runnerClaims(room)))
     await roomIsLive(relay, room, publisher)
     await using page = await openPage(browser, await relay.link(room, 'spectator'))
     const isMoving = async (): Promise<boolean> => ((await inboundStats(page))?.framesDecoded ?? 0) > 60
     await waitFor(isMoving, { what: `the picture of ${room}`, deadlineMs: 30_000, everyMs: 200 })
     assert.equal((await inboundStats(page))?.frameWidth, WIDTH_PX)
-    await publisher.child.stop({ graceMs: 10_000 })
+    publisher.child.signal(end)
+    await waitFor(() => publisher.child.status, { what: 'the end of the publisher', deadlineMs: 10_000 })
     assert.match((await relay.room(room))?.reason ?? '', /goodbye|closed its connection/, publisher.lines.join('\n'))
   }
 
@@ -99,15 +113,40 @@ describe('programs of others', { skip: !LONG && 'they are installed for npm run 
     await isSeen('gnutls', (url, token) => start(python, [`${CLIENTS}/pyav_client.py`, url, token]))
   })
 
-  test('ffmpeg publishes by the command of the documents', { skip: withoutConda }, async () => {
+  test('ffmpeg publishes by the command of the documents', { skip: without('micromamba') }, async () => {
     const programs = await condaWith('ffmpeg=8.1.2=gpl*')
     const sources = ['-f', 'lavfi', '-i', `testsrc2=size=${WIDTH_PX}x480:rate=30`, '-f', 'lavfi', '-i', 'sine']
     const film = [...sources, '-t', '40', '-preset', 'ultrafast', join(folder, 'game.mkv')]
     execFileSync(join(programs, 'ffmpeg'), ['-loglevel', 'error', ...film])
-    const page = await readFile(`${ROOT}docs/protocol-whip-whep.md`, 'utf8')
-    const [command = ''] = /^ffmpeg (.*\\\n)*.*/m.exec(page) ?? []
-    const typed = `cd "$FOLDER" && exec ${command.replace(/https:\S+/, '"$URL"')}`
+    const typed = `cd "$FOLDER" && ${await documented('-f whip')}`
     const env = { FOLDER: folder, PATH: `${programs}:/usr/bin:/bin` }
     await isSeen('ffmpeg', (url, token) => start('/bin/sh', ['-c', typed], { ...env, URL: url, TOKEN: token }))
+  })
+
+  /** Types a line of the documents where GStreamer has its plugins in Rust. */
+  async function withGstreamer(line: string): Promise<(url: string, token: string) => Program> {
+    const plugins = await gstreamerWebrtcPlugin('0.15.4')
+    const env = { GST_PLUGIN_PATH: plugins, GST_REGISTRY: join(folder, 'registry'), PATH: '/usr/bin:/bin' }
+    // As they come, they ask a server on the internet for their address.
+    const typed = line.replace(/wh[ie]pclient\w+/, '$& stun-server=NULL')
+    return (url, token) => start('/bin/sh', ['-c', typed], { ...env, URL: url, TOKEN: token })
+  }
+
+  test('GStreamer publishes by the command of the documents', { skip: without('cargo') }, async () => {
+    const line = (await documented('whipclientsink')).replace('width=1280', `width=${WIDTH_PX}`)
+    // It says goodbye at Ctrl-C alone.
+    await isSeen('gstreamer', await withGstreamer(line), 'SIGINT')
+  })
+
+  test('GStreamer plays by the command of the documents', { skip: without('cargo') }, async () => {
+    const line = await documented('whepclientsrc')
+    const play = await withGstreamer(line.replaceAll(/auto(video|audio)sink/g, 'fakesink name=$1 silent=false -v'))
+    await using _runner = await openRunner(relay, { room: 'watched', env: { AUDIO_CAPTURE_METHOD: 'pulseaudio' } })
+    await using player = play(`${relay.url}/whep/watched`, await relay.keys.sign(inviteClaims('watched', 'spectator')))
+    const decoded = (kind: string): number => player.lines.filter((one) => one.includes(`(${kind}:sink) (`)).length
+    const hasBoth = (): boolean => decoded('video') > 60 && decoded('audio') > 60
+    await waitFor(hasBoth, { what: 'picture and sound', deadlineMs: 30_000, everyMs: 200 }).catch((error: unknown) =>
+      assert.fail(`${String(error)}: ${player.lines.slice(-20).join('\n')}`),
+    )
   })
 })

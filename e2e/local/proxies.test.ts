@@ -8,12 +8,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import type { RoomFacts, RoomList } from '@nestri/protocol'
-import { freePorts, spawnChild, waitFor } from '@nestri/runtime'
+import { freePorts, pause, spawnChild, waitFor } from '@nestri/runtime'
 import type { Browser } from 'playwright-core'
 import { openBrowser, openPage } from '../support/browser.ts'
+import { LONG } from '../support/config.ts'
+import { condaWith, without } from '../support/foreign-programs.ts'
 import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
 
 const ROOM = 'behind'
+const TRAEFIK_READS_MS = 2_000
 const DOCS = new URL('../../docs/install.md', import.meta.url)
 /** A room as a relay lists it. */
 const LISTED: RoomFacts = {
@@ -43,17 +46,28 @@ interface Proxy extends AsyncDisposable {
   origin: string
 }
 
+interface Configuration {
+  text: string
+  /** Of the program. */
+  args: string[]
+}
+
 /** Starts a program in a folder of its own, with a configuration for the port that it gets. */
-async function startProxy(command: string, configure: (port: number) => string): Promise<Proxy> {
+async function startProxy(
+  command: string,
+  configure: (place: { port: number; folder: string; file: string }) => Configuration,
+): Promise<Proxy> {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-proxy-'))
   const port = await freePorts()
-  await writeFile(join(folder, 'proxy.conf'), configure(port))
-  const args = command === 'nginx' ? ['-p', folder, '-e', 'error.log', '-c'] : ['-X', '-d', folder, '-f']
+  // Traefik goes by the ending; the others take any.
+  const file = join(folder, 'proxy.toml')
+  const { text, args } = configure({ port, folder, file })
+  await writeFile(file, text)
   const program = spawnChild({
     name: command,
     command,
-    args: [...args, join(folder, 'proxy.conf')],
-    env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin` },
+    args,
+    env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin`, HOME: folder },
     stdin: 'ignore',
   })
   const origin = `http://localhost:${port}`
@@ -74,9 +88,9 @@ async function startProxy(command: string, configure: (port: number) => string):
 }
 
 async function nginx(location: string): Promise<Proxy> {
-  return await startProxy(
-    'nginx',
-    (port) => `daemon off;
+  return await startProxy('nginx', ({ port, folder, file }) => ({
+    args: ['-p', folder, '-e', 'error.log', '-c', file],
+    text: `daemon off;
 pid nginx.pid;
 events {}
 http {
@@ -84,16 +98,16 @@ http {
   client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path f; uwsgi_temp_path u; scgi_temp_path s;
   server { listen 127.0.0.1:${port}; ${location} }
 }`,
-  )
+  }))
 }
 
 async function apache(lines: string): Promise<Proxy> {
   const modules = ['mpm_event', 'authz_core', 'proxy', 'proxy_http'].map(
     (name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`,
   )
-  return await startProxy(
-    'apache2',
-    (port) => `${modules.join('\n')}
+  return await startProxy('apache2', ({ port, folder, file }) => ({
+    args: ['-X', '-d', folder, '-f', file],
+    text: `${modules.join('\n')}
 Listen 127.0.0.1:${port}
 ServerName localhost
 User nobody
@@ -103,7 +117,31 @@ ErrorLog error.log
 DefaultRuntimeDir .
 Mutex file:.
 ${lines}`,
-  )
+  }))
+}
+
+async function caddy(lines: string): Promise<Proxy> {
+  return await startProxy(join(await condaWith('caddy=2.11.2'), 'caddy'), ({ port, file }) => ({
+    args: ['run', '--adapter', 'caddyfile', '--config', file],
+    text: `{\nadmin off\n}\nhttp://localhost:${port} {\nbind 127.0.0.1\n${lines}}\n`,
+  }))
+}
+
+async function traefik(text: string): Promise<Proxy> {
+  const proxy = await startProxy(join(await condaWith('traefik=3.7.1'), 'traefik'), ({ port, file }) => ({
+    args: [
+      ...[`--entryPoints.web.address=127.0.0.1:${port}`, `--providers.file.filename=${file}`],
+      // A minute as it comes. No player may be sent away by it.
+      `--entryPoints.web.transport.respondingTimeouts.readTimeout=${TRAEFIK_READS_MS}ms`,
+      '--global.checkNewVersion=false',
+    ],
+    text,
+  }))
+  // It listens before it has read its routes.
+  const hasRoutes = async (): Promise<boolean> =>
+    (await (await fetch(`${proxy.origin}/play/`)).text()) !== '404 page not found\n'
+  await waitFor(hasRoutes, { what: 'the routes of Traefik', deadlineMs: 10_000 })
+  return proxy
 }
 
 describe('a relay behind a proxy', () => {
@@ -139,6 +177,37 @@ describe('a relay behind a proxy', () => {
     await said(`${below.origin}/play/`, /LIVE\s+behind/)
     await using second = await apache(await documented('apache', relay))
     await said(`${second.origin}/`, /LIVE\s+behind/)
+  })
+
+  const ofConda = { skip: LONG ? without('micromamba') : 'they are installed for npm run verify:long' }
+
+  test('plays with the lines that the documents have for Caddy and Traefik, also below a path', ofConda, async () => {
+    await using _streamer = await openStreamer(relay, { room: ROOM })
+    for (const [start, language] of [
+      [caddy, 'caddyfile'],
+      [traefik, 'toml'],
+    ] as const) {
+      const lines = await documented(language, relay)
+      for (const path of ['/', '/play/']) {
+        await using proxy = await start(lines.replaceAll(/(?<=[ `"])\/(?=[*`"])/g, path))
+        await said(`${proxy.origin}${path}`, /LIVE\s+behind/)
+      }
+    }
+  })
+
+  test("Traefik's limit for reading a request ends no player's connection", ofConda, async () => {
+    await using _streamer = await openStreamer(relay, { room: ROOM })
+    await using proxy = await traefik(await documented('toml', relay))
+    await using page = await browser.newPage()
+    const events: string[] = []
+    page.on('websocket', (socket) => {
+      events.push('open')
+      socket.on('close', () => events.push('close'))
+    })
+    await page.goto((await relay.link(ROOM, 'player')).replace(relay.url, proxy.origin))
+    await page.waitForFunction(() => /LIVE\s+behind/.test(document.body.innerText))
+    await pause(3 * TRAEFIK_READS_MS)
+    assert.deepEqual(events, ['open'])
   })
 
   test('a proxy that is in the way is named in the page and in the log', async () => {

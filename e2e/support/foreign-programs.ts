@@ -2,18 +2,25 @@
 // Programs of others that Debian lacks, or has in too old a version. Each is installed the first time, into a folder of
 // the cache that only tests and benches see.
 
-import { execFile } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { copyFile, cp, glob, mkdir, rm, writeFile } from 'node:fs/promises'
+import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { readToolsConfig } from '@nestri/cluster'
+import { ROOT } from './config.ts'
 
 const execute = promisify(execFile)
-const INSTALL_MS = 600_000
+const INSTALL_MS = 20 * 60_000
 
 async function run(command: string, ...args: string[]): Promise<void> {
   await execute(command, args, { timeout: INSTALL_MS })
+}
+
+/** For `skip` of a test: says that an installer is missing, which the set-up does not bring. */
+export function without(installer: 'micromamba' | 'cargo'): string | false {
+  return spawnSync(installer, ['--version']).status !== 0 && `${installer} is not installed`
 }
 
 /** Programs name their libraries and interpreters by path, so the folder cannot be made elsewhere and moved. */
@@ -49,4 +56,33 @@ export async function condaWith(...packages: string[]): Promise<string> {
   return await provide('conda', packages, async (folder) => {
     await run('micromamba', 'create', '--quiet', '--yes', '--prefix', folder, '--channel', 'conda-forge', ...packages)
   })
+}
+
+/**
+ * The folder for GST_PLUGIN_PATH with GStreamer's whipclientsink and whepclientsrc, which no Debian has. They are compiled
+ * from crates.io, with the versions that their own lock file names. Needs cargo.
+ */
+export async function gstreamerWebrtcPlugin(version: string): Promise<string> {
+  const crate = `gst-plugin-webrtc-${version}`
+  return await provide('cargo', [crate], async (folder) => {
+    const [source, headers, plugins] = [join(folder, 'source'), join(folder, 'headers'), join(folder, 'bin')]
+    for (const path of [headers, plugins]) await mkdir(path, { recursive: true })
+    // It leaves the crate unpacked in cargo's own folder.
+    await run('cargo', 'info', '--quiet', `gst-plugin-webrtc@${version}`)
+    const cargoHome = process.env['CARGO_HOME'] ?? join(homedir(), '.cargo')
+    await cp(await firstOf(join(cargoHome, 'registry', 'src', '*', crate)), source, { recursive: true })
+    await run('sh', `${ROOT}streamer/native/webrtc-headers.sh`, headers)
+    const settings = [`PKG_CONFIG_PATH=${await firstOf(join(headers, 'usr', 'lib', '*', 'pkgconfig'))}`]
+    settings.push('CARGO_PROFILE_DEV_DEBUG=false', 'CARGO_INCREMENTAL=0')
+    const features = ['--no-default-features', '--features=whip,whep,rustls-ring']
+    await run('env', `--chdir=${source}`, ...settings, 'cargo', 'build', '--quiet', '--locked', '--lib', ...features)
+    await copyFile(join(source, 'target', 'debug', 'libgstrswebrtc.so'), join(plugins, 'libgstrswebrtc.so'))
+    for (const path of [source, headers]) await rm(path, { recursive: true })
+  })
+}
+
+async function firstOf(pattern: string): Promise<string> {
+  const [path] = await Array.fromAsync(glob(pattern))
+  if (path === undefined) throw new Error(`there is no ${pattern}`)
+  return path
 }
