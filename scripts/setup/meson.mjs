@@ -52,14 +52,15 @@ export function workFor(build, targets) {
   return stdout.includes('no work to do') ? 'nothing' : 'something'
 }
 
-/** Where the headers of a library are for which Debian's package would bring 780 MB. */
+/** Where the headers are for which Debian's packages would bring too much; the script says what. */
 async function webrtcHeaders(how) {
-  const names = ['gstreamer-webrtc-1.0', 'gstreamer-sctp-1.0']
+  const names = ['gstreamer-webrtc-1.0', 'gstreamer-sctp-1.0', 'nice']
   if (spawnSync('pkg-config', ['--exists', ...names], { env: plainEnvironment() }).status === 0) return []
   // meson says what is missing.
   if (!hasApt()) return []
-  const version = (await run('dpkg-query', ['-W', '-f=${Version}', 'libgstreamer-plugins-bad1.0-0'], how)).trim()
-  const folder = join(cacheRoot(), 'gstreamer-headers', `${version}-${arch()}`)
+  const versions = await run('dpkg-query', ['-W', '-f=${Version}-', 'libgstreamer-plugins-bad1.0-0', 'libnice10'], how)
+  // A colon would end the folder's name for pkg-config.
+  const folder = join(cacheRoot(), 'gstreamer-headers', `${versions.trim().replaceAll(':', '-')}${arch()}`)
   if (!existsSync(folder)) {
     await mkdir(dirname(folder), { recursive: true })
     const making = await mkdtemp(`${folder}-`)
