@@ -38,9 +38,9 @@ core_dependencies = [
 ]
 add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
 
-# Most of a file's time goes into its headers: ten files at a time take half as long. So no two files of one target may
+# Most of a file's time goes into its headers, so the core is compiled in two halves. No two files of one target may
 # give the same name to something of their own.
-in_units = ['unity=on', 'unity_size=10']
+in_units = ['unity=on', 'unity_size=28']
 
 subdir('pads')
 subdir('core')
