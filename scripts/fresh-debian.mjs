@@ -14,10 +14,13 @@ import { makeMachine, removeOldMachines } from './test/fresh/machine.mjs'
 
 const RELEASES = ['bookworm', 'trixie']
 const WHO = ['root', 'user']
-const USAGE = `Usage: npm run test:fresh-debian -- [RELEASE] [root|user]
+const USAGE = `Usage: npm run test:fresh-debian -- [RELEASE] [root|user] [--cold]
 
 Types \`npm start\` and then \`npm test\` in a new Debian, as root and as an ordinary user. Only tests that use the native
 build run. Needs root. RELEASE is ${RELEASES.join(' or ')}; default: both.
+
+  --cold   times the first \`npm start\` alone, with nothing cached. MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 has the
+           media worker compiled where it could be downloaded.
 `
 /**
  * Those for which the addon is built: a room with the X11 program that tests stream, and the C++ under sanitizers, to which
@@ -77,7 +80,7 @@ async function view(machine, command) {
   if (output.match(/ chosen/g)?.length !== 4) throw new SetupError(`${line} lacks a decoder`, { tail: output })
 }
 
-async function tryMachine(release, who, progress) {
+async function tryMachine({ release, who, isCold }, progress) {
   const inOrder = async (what, work) => {
     progress.start(`${release}, ${who}: ${what}`)
     try {
@@ -91,7 +94,8 @@ async function tryMachine(release, who, progress) {
   }
   const machine = await inOrder('a fresh system', () => makeMachine(release, who, progress))
   try {
-    if (who === 'root') {
+    if (isCold) await machine.leaveSharedCaches()
+    else if (who === 'root') {
       await inOrder('npm run view, without a server', async () => {
         await view(machine, 'npm run view --')
         await machine.type('! command -v Xvfb && ! test -e streamer/native/build')
@@ -101,6 +105,7 @@ async function tryMachine(release, who, progress) {
       await installAsTold(machine, 'npm start')
       await play(machine, 'npm start')
     })
+    if (isCold) return
     if (who === 'user') {
       await inOrder('nestri, from a package', () => installCommand(machine))
       await inOrder('nestri start', () => play(machine, '~/programs/bin/nestri start'))
@@ -118,14 +123,15 @@ async function tryMachine(release, who, progress) {
 }
 
 function readArguments(args) {
-  const unknown = args.find((arg) => ![...RELEASES, ...WHO].includes(arg))
+  const unknown = args.find((arg) => ![...RELEASES, ...WHO, '--cold'].includes(arg))
   if (unknown !== undefined) {
     const isHelp = unknown === '--help'
     process[isHelp ? 'stdout' : 'stderr'].write(USAGE)
     process.exit(isHelp ? 0 : 64)
   }
   const chosen = (all) => (all.some((one) => args.includes(one)) ? all.filter((one) => args.includes(one)) : all)
-  return chosen(RELEASES).flatMap((release) => chosen(WHO).map((who) => [release, who]))
+  const isCold = args.includes('--cold')
+  return chosen(RELEASES).flatMap((release) => chosen(WHO).map((who) => ({ release, who, isCold })))
 }
 
 async function tryMachines(machines) {
@@ -141,7 +147,7 @@ async function tryMachines(machines) {
     await removeOldMachines()
     const missing = missingPackages(['debootstrap', 'git'])
     if (missing.length > 0) await installPackages(missing, progress)
-    for (const [release, who] of machines) await tryMachine(release, who, progress)
+    for (const machine of machines) await tryMachine(machine, progress)
   } finally {
     await lock.release()
   }

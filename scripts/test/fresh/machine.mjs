@@ -16,8 +16,8 @@ const ENTER = fileURLToPath(new URL('./enter.sh', import.meta.url))
 /** What the README asks for, and what a clone needs. */
 const INSTALLED = ['nodejs', 'npm', 'git', 'ca-certificates']
 const USER = 'player'
-/** Of our own environment only what leads to the network gets in. */
-const NETWORK = /^((https?|no)_proxy|npm_config_registry|GOPROXY|GONOSUMDB|GOSUMDB)$/i
+/** Of our own environment only what leads to the network gets in, and whether the media worker is downloaded. */
+const NETWORK = /^((https?|no)_proxy|npm_config_registry|GOPROXY|GONOSUMDB|GOSUMDB|MEDIASOUP_\w*PREBUILT\w*)$/i
 const OWN_CERTIFICATES = '/usr/local/share/ca-certificates'
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt'
 const LAST_LINES = 40
@@ -69,6 +69,8 @@ class Machine {
   #tree
   #release
   #env
+  #cache = join(shared, 'cache')
+  #archives
   #running = new Set()
 
   constructor(tree, release, user, env) {
@@ -76,6 +78,7 @@ class Machine {
     this.#release = release
     this.user = user
     this.#env = env
+    this.#archives = join(shared, `archives-${release}`)
     process.on('exit', this.#removeNow)
   }
 
@@ -89,10 +92,6 @@ class Machine {
     return `fresh-${this.#release}-${this.user}`
   }
 
-  get #archives() {
-    return join(shared, `archives-${this.#release}`)
-  }
-
   async install(progress) {
     await makeDebian(this.#release, this.#tree, { progress, log: this.#log, archives: this.#archives })
     const inside = (path) => join(this.#tree, path)
@@ -100,15 +99,26 @@ class Machine {
     if (existsSync(OWN_CERTIFICATES)) await cp(OWN_CERTIFICATES, inside(OWN_CERTIFICATES), { recursive: true })
     progress.update(`installing ${INSTALLED.join(', ')}`)
     await this.type('update-ca-certificates', { user: 'root' })
-    await this.type(`apt-get update && apt-get install -y --no-install-recommends ${INSTALLED.join(' ')}`, {
-      user: 'root',
-    })
+    // Debian's installer brings the security updates, too.
+    await this.type(
+      `apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ${INSTALLED.join(' ')}`,
+      {
+        user: 'root',
+      },
+    )
     await this.type(`useradd --create-home --shell /bin/bash ${USER}`, { user: 'root' })
     progress.update('copying the clone')
     const home = this.user === 'root' ? 'root' : `home/${USER}`
     await this.#clone(inside(`${home}/nestri`))
     // Another machine's user may have been another one.
     await this.type(`chown -R ${this.user} /cache && chown -R ${this.user} ~${this.user}/nestri`, { user: 'root' })
+  }
+
+  /** From now on it has nothing that other machines have downloaded or built. */
+  async leaveSharedCaches() {
+    this.#cache = join(this.#tree, 'cache')
+    this.#archives = join(this.#tree, 'var', 'cache', 'apt', 'archives')
+    await this.type(`apt-get clean && chown ${this.user} /cache && sync`, { user: 'root' })
   }
 
   /** A clone with the files as they are, also those that are not committed yet. */
@@ -130,7 +140,7 @@ class Machine {
     const variables = Object.entries({ ...this.#env, ...env }).map(([name, value]) => `${name}=${value}`)
     const args = ['--pdeathsig', 'KILL', 'unshare', '--mount', '--pid', '--ipc', '--uts', '--fork', '--kill-child']
     args.push('sh', ENTER)
-    args.push(this.#tree, join(shared, 'cache'), this.#archives, user, ...variables, 'sh', '-c', line)
+    args.push(this.#tree, this.#cache, this.#archives, user, ...variables, 'sh', '-c', line)
     const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] })
     this.#running.add(child)
     const log = join(logFolder, `${this.#log}.log`)
