@@ -2,8 +2,8 @@
 // Every Debian package that the project needs, with the reason. The names are the same in Debian 12 and 13; all are
 // installed without recommended packages.
 
-/** For `npm start`: building the native parts, and one room on this machine. */
-export const startPackages = {
+/** What the native parts are built with. */
+const buildPackages = {
   // Building the addon and the mediasoup worker.
   'g++': 'compiles the addon and the worker',
   meson: 'build system of both',
@@ -21,10 +21,15 @@ export const startPackages = {
   // Libraries of the addon.
   'libgstreamer1.0-dev': 'pipelines',
   'libgstreamer-plugins-base1.0-dev': 'RTP, SDP and video helpers of GStreamer',
-  'libnice-dev': 'settings of ICE inside webrtcbin',
+  'libgstreamer-plugins-bad1.0-0': "GStreamer's WebRTC library; its headers are fetched alone",
+  libnice10: 'settings of ICE inside webrtcbin; the same',
   'libwayland-dev': 'connection to a Wayland desktop',
   'libxcb1-dev': 'connection to the X display: pictures, keyboard and mouse',
   'libxkbcommon-dev': 'keyboard layouts of Wayland desktops',
+}
+
+/** What a room runs with, and no build needs. */
+export const roomPackages = {
   // Elements that the pipelines are made of.
   'gstreamer1.0-plugins-base': 'conversion, Opus',
   'gstreamer1.0-plugins-good': 'vp8enc, RTP payloaders',
@@ -43,6 +48,9 @@ export const startPackages = {
   openssl: 'makes the certificate of `npm start --lan`',
 }
 
+/** For `npm start`: building the native parts, and one room on this machine. */
+export const startPackages = { ...buildPackages, ...roomPackages }
+
 /** For `nestri view`, on a machine that needs nothing of a server. Ubuntu and Raspberry Pi OS have the same names. */
 export const viewPackages = {
   'g++': "compiles the window's addon",
@@ -51,7 +59,6 @@ export const viewPackages = {
   pkgconf: 'finds libraries for it',
   'libgstreamer1.0-dev': 'pipelines',
   'libgstreamer-plugins-base1.0-dev': 'RTP, SDP and video helpers of GStreamer',
-  'libnice-dev': 'settings of ICE inside webrtcbin',
   'libpango1.0-dev': 'text in the window',
   'libsdl2-dev': 'window, sound and gamepads',
   'libyuv-dev': 'size and colours of the picture without a GPU',

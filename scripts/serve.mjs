@@ -7,7 +7,7 @@ import { becomeProgram, forgetSetupVariables } from './setup/become.mjs'
 
 const PROGRAMS = {
   relay: { program: 'relay/src/main', needs: ['npm', 'node', 'packages', 'worker', 'viewer'] },
-  runner: { program: 'streamer/src/runner/main', needs: ['npm', 'node', 'packages', 'addon'] },
+  runner: { program: 'streamer/src/runner/main', needs: ['npm', 'node', 'packages', 'addon', 'programs'] },
 }
 
 const [name, ...args] = process.argv.slice(2)

@@ -52,33 +52,44 @@ export async function planSteps(wanted, goal) {
  * @param {import('./setup/steps.mjs').Step[]} planned
  * @param {import('./setup/steps.mjs').Goal} goal
  * @param {Progress} progress
- * @param {(step: import('./setup/steps.mjs').Step) => void} [before] called before each step that has something to do
+ * @param {(step: import('./setup/steps.mjs').Step, settle: () => Promise<void>) => unknown} [before] called before each step
+ *   that has something to do; awaits `settle` if it ends the process while packages are being installed
  */
 export async function runSteps(planned, goal, progress, before = () => undefined) {
   for (const step of planned) await step.prepare?.(goal)
-  for (const [index, step] of planned.entries()) {
-    const title = `[${index + 1}/${planned.length}] ${step.title}`
-    // Those before it left it as it was, or another set-up did it meanwhile.
-    if (await isDone(step, goal)) {
-      progress.skip(title)
-      continue
+  // The last one that goes on in the background waits for those before it.
+  const settle = async () => await planned.findLast((step) => step.settle)?.settle(progress)
+  try {
+    for (const [index, step] of planned.entries()) {
+      const title = `[${index + 1}/${planned.length}] ${step.title}`
+      // Those before it left it as it was, or another set-up did it meanwhile.
+      if (await isDone(step, goal)) {
+        progress.skip(title)
+        continue
+      }
+      await before(step, settle)
+      await runStep(step, title, goal, progress)
     }
-    before(step)
-    progress.start(title)
-    try {
-      await step.run(goal, progress)
-    } catch (error) {
-      progress.end('failed')
-      throw Object.assign(error, { step })
-    }
-    progress.end('done')
+  } finally {
+    await settle()
   }
+}
+
+async function runStep(step, title, goal, progress) {
+  progress.start(title)
+  try {
+    await step.run(goal, progress)
+  } catch (error) {
+    progress.end('failed')
+    throw Object.assign(error, { step })
+  }
+  progress.end('done')
 }
 
 /**
  * Does what is missing for a goal.
  * @param {import('./setup/steps.mjs').Goal} goal
- * @param {{only?: readonly string[], before?: (step: import('./setup/steps.mjs').Step) => void}} [options] `only`: names of
+ * @param {{only?: readonly string[], before?: Parameters<typeof runSteps>[3]}} [options] `only`: names of
  *   those of its steps that are wanted
  * @throws {SetupError} with `step` set to the step that failed
  */

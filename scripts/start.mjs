@@ -60,12 +60,13 @@ function runAsChild(command) {
 /** Once the launcher can run, it says what is wrong with the room before anything is built for it. */
 function refuseWrongRoom() {
   let isChecked = false
-  return ({ name }) => {
+  return async ({ name }, settle) => {
     if (isChecked || ['packages', 'npm', 'node'].includes(name)) return
     isChecked = true
     const { status, stderr } = spawnSync(launcher[0], [...launcher.slice(1), '--check', ...args], { encoding: 'utf8' })
     if (status === 0) return
     process.stderr.write(stderr)
+    await settle()
     process.exit(status ?? 1)
   }
 }

@@ -74,19 +74,59 @@ async function keepIdle(names) {
 
 const PATIENT = ['-q', '-y', '-o', 'Acquire::Retries=3', '-o', 'DPkg::Lock::Timeout=600', '-o', 'Dpkg::Use-Pty=0']
 
-/** Ends once archives that `fetchPackages` began with are there, or did not come; apt serves one at a time. */
-let fetching = Promise.resolve(false)
+/**
+ * Makes what reads the lines of `apt-get install` and says how far it has come.
+ * @param {(detail: string) => void} tell
+ * @returns {(line: string) => void}
+ */
+export function followingApt(tell) {
+  const stages = { 'Get:': 'downloading', 'Unpacking ': 'unpacking', 'Setting up ': 'setting up' }
+  const counts = {}
+  let all = 0
+  return (line) => {
+    const [, upgraded, added] = /^(\d+) upgraded, (\d+) newly installed/.exec(line) ?? []
+    if (added !== undefined) all = Number(upgraded) + Number(added)
+    const [, stage] = Object.entries(stages).find(([start]) => line.startsWith(start)) ?? []
+    if (stage === undefined) return
+    counts[stage] = (counts[stage] ?? 0) + 1
+    tell(`${stage} ${counts[stage]}/${Math.max(all, counts[stage])}`)
+  }
+}
 
-/** Downloads the archives of packages in the background, as root. Who installs them waits for it, and tells what fails. */
-export function fetchPackages(names) {
-  const fetch = async () => {
-    await run('apt-get', ['update', ...PATIENT], { log: 'packages' })
-    await run('apt-get', ['install', ...PATIENT, '--download-only', '--no-install-recommends', ...names], {
-      log: 'packages',
-    })
+async function install(names, tell) {
+  await keepIdle(names)
+  const args = ['install', ...PATIENT, '--no-install-recommends', ...names]
+  await run('apt-get', args, { log: 'packages', onLine: followingApt(tell), finish: true })
+}
+
+/**
+ * Ends with all that apt does in the background, where it serves one at a time, and says whether all went well.
+ * @type {Promise<boolean> | undefined}
+ */
+let background
+
+/**
+ * Begins with packages in the background, as root. What fails there is left for `installPackages` to do and to tell.
+ * @param {string[]} names
+ * @param {{onlyFetch: boolean}} options `onlyFetch`: nothing of the system is changed yet
+ * @returns {(progress?: import('./progress.mjs').Progress) => Promise<void>} waits for it
+ */
+export function beginPackages(names, { onlyFetch }) {
+  let shownIn
+  const work = async (earlier) => {
+    if (earlier === undefined) await run('apt-get', ['update', ...PATIENT], { log: 'packages' })
+    else if (!(await earlier)) return false
+    const download = ['install', ...PATIENT, '--download-only', '--no-install-recommends', ...names]
+    if (onlyFetch) await run('apt-get', download, { log: 'packages' })
+    else await install(names, (detail) => shownIn?.update(detail))
     return true
   }
-  fetching = fetch().catch(() => false)
+  const ended = work(background).catch(() => false)
+  background = ended
+  return async (progress) => {
+    shownIn = progress
+    await ended
+  }
 }
 
 /**
@@ -96,30 +136,14 @@ export function fetchPackages(names) {
  */
 export async function installPackages(names, progress) {
   const onRetry = (error, pauseMs) => progress.note(`${error.message}; again in ${pauseMs / 1000} s`)
-  progress.update('downloading')
-  if (!(await fetching)) {
+  if (!(await background)) {
     progress.update('reading the package lists')
     await withRetries(() => run('apt-get', ['update', ...PATIENT], { log: 'packages' }), onRetry).catch((error) => {
       // A foreign source of this machine may be broken; whether the lists suffice shows in the installation.
       progress.note(`the package lists could not all be read (${error.message})`)
     })
   }
-  await keepIdle(names)
-  let done = 0
-  const onLine = (line) => {
-    if (/^Get:\d+/.test(line)) progress.update(`downloading ${line.split(' ')[4] ?? ''}`)
-    if (line.startsWith('Unpacking ')) progress.update(`unpacking ${line.split(' ')[1]}`)
-    if (line.startsWith('Setting up ')) progress.update(`${++done} set up, now ${line.split(' ')[2]}`)
-  }
-  await withRetries(
-    () =>
-      run('apt-get', ['install', ...PATIENT, '--no-install-recommends', ...names], {
-        log: 'packages',
-        onLine,
-        finish: true,
-      }),
-    onRetry,
-  )
+  await withRetries(() => install(names, (detail) => progress.update(detail)), onRetry)
 }
 
 /** The `deb-src` lines for the Debian archives that this system's binary packages come from. */

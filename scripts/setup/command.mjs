@@ -13,6 +13,8 @@ import { cacheRoot, logFolder, root } from './paths.mjs'
 
 const TAIL_LINES = 25
 const running = new Set()
+/** Whether a signal has come, and only the package manager is waited for. */
+let isEnding = false
 
 /**
  * Ends the programs that run when the set-up is told to end. A program in the middle of changing the system
@@ -27,6 +29,7 @@ export function endProgramsOnSignals() {
       process.stderr.write(`\nset-up ended by ${signal}; the next run goes on from here\n`)
       process.exit(128 + number)
     }
+    isEnding = true
     process.stderr.write(`\n${signal}: the package manager is let finish first, so that it is not left half done\n`)
     for (const child of finishing) child.once('close', () => process.exit(128 + number))
   }
@@ -134,6 +137,8 @@ export async function run(command, args, options = {}) {
   clearTimeout(timer)
   running.delete(child)
   logStream?.end()
+  // It has not failed, and nothing is to be tried in its place.
+  if (isEnding) await new Promise(() => undefined)
   if (end === '') return stdout
   const how = timedOut ? `took longer than ${timeoutMs / 1000} s` : `ended with ${end}`
   const text = [`${title} ${how}`, ...reasonIn(tail)].join(': ')

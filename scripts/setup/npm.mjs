@@ -91,7 +91,13 @@ async function provideNode(progress) {
 /** Runs `npm ci` in a folder with a lock file. */
 export async function installLocked(folder, { npm, node }) {
   const args = ['ci', ...AS_LOCKED, '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
-  await run(node, [npm, ...args], { cwd: folder, log: 'npm', timeoutMs: INSTALL_WITHIN_MS, title: 'npm ci' })
+  await run(node, [npm, ...args], {
+    cwd: folder,
+    log: 'npm',
+    timeoutMs: INSTALL_WITHIN_MS,
+    title: 'npm ci',
+    nice: true,
+  })
 }
 
 /**

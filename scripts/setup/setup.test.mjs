@@ -2,7 +2,7 @@
 // The parts of the set-up that must hold on a bad day: the lock, the retries, the end of programs, and the packages.
 
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -102,6 +102,17 @@ test('a program that takes too long is ended with all that it started', async ()
   const startedMs = Date.now()
   await assert.rejects(run('sh', ['-c', 'sleep 60 & sleep 60'], { timeoutMs: 200 }), /took longer than 0.2 s/)
   assert.ok(Date.now() - startedMs < 10_000)
+})
+
+test('a signal lets the package manager finish, and nothing that it ended is tried again meanwhile', () => {
+  const program = `
+    import { endProgramsOnSignals, run, withRetries } from ${JSON.stringify(new URL('./command.mjs', import.meta.url).href)}
+    endProgramsOnSignals()
+    const onLine = (line) => (line === 'at work' ? process.kill(process.pid, 'SIGINT') : console.log(line))
+    const begin = () => run('sh', ['-c', 'echo at work; sleep 0.5; echo finished; sleep 0.1'], { finish: true, onLine })
+    await withRetries(() => run('sh', ['-c', 'echo; exec sleep 60'], { onLine: begin }), () => console.log('again'), [0])`
+  const { status, stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' })
+  assert.deepEqual([status, stdout], [130, 'finished\n'])
 })
 
 test('a program that gives way does so before programs of other sessions too', async (t) => {

@@ -3,22 +3,14 @@
 
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { join } from 'node:path'
-import {
-  clusterPackages,
-  gpuPackagesFor,
-  smallPackagesFor,
-  startPackages,
-  testPackages,
-  viewPackages,
-} from '../packages.mjs'
 import { streamerAddon, windowAddon } from './addon.mjs'
-import { debianRelease, fetchPackages, hasApt, installCommand, installPackages, missingPackages } from './apt.mjs'
 import { run } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { installNpmPackages, npmRecordMatches } from './npm.mjs'
+import { roomPrograms, systemPackages } from './package-steps.mjs'
 import { hashOf, node24, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
 import { provideWorker, workerIsReady } from './worker.mjs'
 
@@ -33,6 +25,7 @@ import { provideWorker, workerIsReady } from './worker.mjs'
  * @property {readonly string[]} [undoneBy] names of steps after which it may have something to do again
  * @property {(goal: Goal) => Promise<boolean>} isDone fast
  * @property {(goal: Goal) => Promise<void>} [prepare] what can go on in the background while the steps before it are done
+ * @property {(progress: import('./progress.mjs').Progress) => Promise<void>} [settle] waits for that, where the set-up ends early
  * @property {(goal: Goal, progress: import('./progress.mjs').Progress) => Promise<void>} run
  */
 
@@ -45,56 +38,12 @@ const KUBERNETES_WITHIN_MS = 45 * 60_000
 export const stepsOf = {
   /** The npm packages and Node 24, for whoever only asks something: nothing is installed on the system. */
   node: ['npm', 'node'],
-  start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer'],
+  start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'programs'],
   view: ['npm', 'node', 'packages', 'window'],
   images: ['npm', 'node', 'packages', 'worker', 'viewer'],
   test: ['npm', 'node', 'packages', 'go-modules', 'worker', 'addon', 'viewer', 'window', 'api-server'],
   /** What streams comes in images. */
   cluster: ['npm', 'node', 'packages'],
-}
-
-async function packagesFor(goal) {
-  if (goal === 'view') return Object.keys(viewPackages)
-  const { codename } = await debianRelease()
-  if (goal === 'cluster') return Object.keys(clusterPackages)
-  const ofGpu = goal !== 'images' && (await hasGpu()) ? gpuPackagesFor({ codename, arch: arch() }) : []
-  const ofTests =
-    goal === 'test' ? [...Object.keys({ ...testPackages, ...viewPackages }), ...smallPackagesFor(arch())] : []
-  return [...new Set([...Object.keys(startPackages), ...ofGpu, ...ofTests])]
-}
-
-/** Whether there is one that programs can draw on. */
-async function hasGpu() {
-  const names = await readdir('/dev/dri').catch(() => [])
-  return names.some((name) => name.startsWith('renderD'))
-}
-
-/** @type {Step} */
-const systemPackages = {
-  name: 'packages',
-  title: 'Debian packages',
-  why: 'compilers, GStreamer, the X display, sound, the game and what a node needs come from Debian',
-  whatToDo: 'Check the network and the sources in /etc/apt, then run the command again.',
-  async isDone(goal) {
-    if (process.env.NESTRI_SKIP_PACKAGES) return true
-    // On other systems people install them by hand.
-    if (goal === 'view' && !hasApt()) return true
-    const missing = missingPackages(await packagesFor(goal))
-    if (missing.length === 0 || process.getuid() === 0) return missing.length === 0
-    // Said at once: nobody shall wait for other steps first.
-    throw new SetupError(`${missing.length} Debian packages are missing, and installing them needs root`, {
-      whatToDo: `Run this, then the same command again:\n\n  ${installCommand(missing)}\n`,
-    })
-  },
-  async prepare(goal) {
-    fetchPackages(missingPackages(await packagesFor(goal)))
-  },
-  async run(goal, progress) {
-    const wanted = await packagesFor(goal)
-    await installPackages(missingPackages(wanted), progress)
-    const still = missingPackages(wanted)
-    if (still.length > 0) throw new SetupError(`apt-get ended well, but ${still.join(', ')} are not installed`)
-  },
 }
 
 /** @type {Step} */
@@ -236,7 +185,18 @@ const apiServer = {
 }
 
 /**
- * npm's packages come first: with them a program of ours can refuse what it was told before anything is installed on the system.
+ * npm's packages come first: with them a program of ours can refuse what it was told before anything is built.
  * @type {Step[]}
  */
-export const steps = [npmPackages, node, systemPackages, goModules, worker, addon, viewer, window, apiServer]
+export const steps = [
+  npmPackages,
+  node,
+  systemPackages,
+  goModules,
+  worker,
+  addon,
+  viewer,
+  window,
+  apiServer,
+  roomPrograms,
+]

@@ -4,8 +4,10 @@
 import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
 import test from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import { planSteps, runSteps } from '../setup.mjs'
 import { phases, stepsFor } from '../test/phases.mjs'
+import { followingApt } from './apt.mjs'
 import { Progress } from './progress.mjs'
 import { steps, stepsOf } from './steps.mjs'
 
@@ -42,6 +44,31 @@ test('a step that an earlier one may undo is counted, and said to be there where
   const { done, numbers } = await linesOf(new Set(['b']))
   assert.deepEqual(done, ['b'])
   assert.deepEqual(numbers, ['[1/2] step b', '[2/2] step d'])
+})
+
+test('a step that fails is told only when what went on beside it has ended', async () => {
+  const events = []
+  const [failing, beside] = fakeSteps(new Set(['a', 'b']))
+  failing.run = () => Promise.reject(new Error('no registry'))
+  beside.prepare = async () => void events.push('begun')
+  beside.settle = async () => void events.push(await setImmediate('ended'))
+  await assert.rejects(runSteps([failing, beside], 'start', new Progress(new PassThrough())), { step: failing })
+  assert.deepEqual(events, ['begun', 'ended'])
+})
+
+test("apt's lines say how many packages are left", () => {
+  const told = []
+  const lines = [
+    '1 upgraded, 2 newly installed, 0 to remove and 9 not upgraded.',
+    'Get:1 http://deb.debian.org/debian bookworm/main amd64 xvfb amd64 2:21.1.7-3 [3,152 kB]',
+    'Preparing to unpack .../xvfb_2%3a21.1.7-3_amd64.deb ...',
+    'Unpacking libc6:amd64 (2.36-9+deb12u15) over (2.36-9+deb12u14) ...',
+    'Setting up libc6:amd64 (2.36-9+deb12u15) ...',
+    'Unpacking xvfb (2:21.1.7-3) ...',
+  ]
+  const follow = followingApt((detail) => told.push(detail))
+  for (const line of lines) follow(line)
+  assert.deepEqual(told, ['downloading 1/3', 'unpacking 1/3', 'setting up 1/3', 'unpacking 2/3'])
 })
 
 test('a phase gets what it uses: unit tests build neither Kubernetes nor what streams', () => {

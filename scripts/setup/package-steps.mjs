@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps that install Debian's packages. dpkg uses one core, so it works in the background while npm and the compilers do.
+
+import { readdir } from 'node:fs/promises'
+import { arch } from 'node:os'
+import {
+  clusterPackages,
+  gpuPackages,
+  gpuPackagesFor,
+  roomPackages,
+  smallPackagesFor,
+  startPackages,
+  testPackages,
+  viewPackages,
+} from '../packages.mjs'
+import { beginPackages, debianRelease, hasApt, installCommand, installPackages, missingPackages } from './apt.mjs'
+import { SetupError } from './errors.mjs'
+
+async function packagesFor(goal) {
+  if (goal === 'view') return Object.keys(viewPackages)
+  const { codename } = await debianRelease()
+  if (goal === 'cluster') return Object.keys(clusterPackages)
+  const ofGpu = goal !== 'images' && (await hasGpu()) ? gpuPackagesFor({ codename, arch: arch() }) : []
+  const ofTests =
+    goal === 'test' ? [...Object.keys({ ...testPackages, ...viewPackages }), ...smallPackagesFor(arch())] : []
+  return [...new Set([...Object.keys(startPackages), ...ofGpu, ...ofTests])]
+}
+
+/** Whether there is one that programs can draw on. */
+async function hasGpu() {
+  const names = await readdir('/dev/dri').catch(() => [])
+  return names.some((name) => name.startsWith('renderD'))
+}
+
+/**
+ * The work of a step that installs some of a goal's packages.
+ * @param {(name: string, goal: import('./steps.mjs').Goal) => boolean} isOwn
+ */
+function installing(isOwn) {
+  const missingOwn = async (goal) => missingPackages(await packagesFor(goal)).filter((name) => isOwn(name, goal))
+  /** Waits for what was begun; undefined = nothing goes on. */
+  let wait
+  return {
+    whatToDo: 'Check the network and the sources in /etc/apt, then run the command again.',
+    async isDone(goal) {
+      // On other systems people install the window's by hand.
+      if (process.env.NESTRI_SKIP_PACKAGES || (goal === 'view' && !hasApt())) return true
+      // dpkg calls packages installed before it has ended.
+      if (wait !== undefined) return false
+      const missing = missingPackages(await packagesFor(goal))
+      if (missing.length === 0 || process.getuid() === 0) return !missing.some((name) => isOwn(name, goal))
+      // Said at once, and of all: nobody shall wait for other steps first, or ask root twice.
+      throw new SetupError(`${missing.length} Debian packages are missing, and installing them needs root`, {
+        whatToDo: `Run this, then the same command again:\n\n  ${installCommand(missing)}\n`,
+      })
+    },
+    async prepare(goal) {
+      // `npm run up` needs npm's packages to refuse wrong words, and changes nothing before.
+      wait = beginPackages(await missingOwn(goal), { onlyFetch: goal === 'cluster' })
+    },
+    async settle(progress) {
+      if (wait === undefined) return
+      progress.note('the package manager is let finish first, so that it is not left half done')
+      await wait()
+    },
+    async run(goal, progress) {
+      progress.update('downloading')
+      await wait?.(progress)
+      wait = undefined
+      const left = await missingOwn(goal)
+      if (left.length === 0) return
+      await installPackages(left, progress)
+      const still = await missingOwn(goal)
+      if (still.length > 0) throw new SetupError(`apt-get ended well, but ${still.join(', ')} are not installed`)
+    },
+  }
+}
+
+/** Whoever waits for a first room gets the compilers first. */
+const comesLater = (name, goal) => goal === 'start' && (name in roomPackages || name in gpuPackages)
+
+/** @type {import('./steps.mjs').Step} */
+export const systemPackages = {
+  name: 'packages',
+  title: 'Debian packages',
+  why: 'compilers, libraries and what tests and a node need come from Debian',
+  ...installing((name, goal) => !comesLater(name, goal)),
+}
+
+/** @type {import('./steps.mjs').Step} */
+export const roomPrograms = {
+  name: 'programs',
+  title: 'programs of a room',
+  why: "GStreamer's plugins, the X display, sound and the game come from Debian while the rest is built",
+  ...installing(comesLater),
+}
