@@ -44,6 +44,8 @@ const ARRIVALS = 100
 const ARRIVALS_PER_SECOND = 5
 /** A settled cluster is watched for this long, in ms. */
 const SETTLED_MS = 10_000
+/** The operator puts off writing figures for this long, in ms, and its queue does not count what is put off. */
+const SOFT_WRITE_MS = 5_000
 const MINUTE_MS = 60_000
 /** A burst may take this long and as much more for each room, in ms. At fewer than 8 rooms a second it is given up. */
 const BURST_MS = { all: MINUTE_MS, room: 125 }
@@ -74,8 +76,10 @@ export async function measurePopulation(
   await measureBurst({ api, operator, population }, rooms, tell)
   progress(`${ARRIVALS} more at ${ARRIVALS_PER_SECOND} a second`)
   await tell({ applyToPodMs: await arrivals(population, rooms) })
+  await allPodsRun(api)
   await quiet(operator, rooms)
   await tell({ memoryMib: await operator.memoryMib() })
+  await pause(SOFT_WRITE_MS)
   progress('a settled cluster')
   await tell({ settledWrites: await writesWithin(api, SETTLED_MS) })
   progress('a restart')
@@ -143,6 +147,15 @@ async function noPods(api: ApiServer): Promise<boolean> {
   return json.items.length === 0
 }
 
+/** A scheduler that is behind leaves the operator without work for a while, and then gives it some. */
+async function allPodsRun(api: ApiServer): Promise<void> {
+  const selector = encodeURIComponent('status.phase!=Running')
+  const path = `${PODS_PATH}?resourceVersion=0&labelSelector=app.kubernetes.io/name=nestri-runner&fieldSelector=${selector}`
+  const allRun = async (): Promise<boolean> =>
+    (await api.request<{ items: unknown[] }>('GET', path)).json.items.length === 0
+  await waitFor(allRun, { what: 'pods that all run', deadlineMs: 2 * MINUTE_MS, everyMs: 1_000 })
+}
+
 async function relayAvailable(api: ApiServer): Promise<void> {
   await waitFor(
     async () => {
@@ -184,7 +197,9 @@ async function arrivals(population: Rooms, before: number): Promise<number[]> {
 async function writesWithin(api: ApiServer, ms: number): Promise<number> {
   const mark = await api.auditMark()
   await pause(ms)
-  return operatorWrites(await api.auditEvents(mark)).length
+  const writes = operatorWrites(await api.auditEvents(mark))
+  for (const { verb, requestURI } of writes) progress(`the operator wrote: ${verb} ${requestURI}`)
+  return writes.length
 }
 
 /** From the start of the process until every room has been looked at and nothing is left to do. */
