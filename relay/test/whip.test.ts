@@ -89,6 +89,17 @@ describe('a relay that is asked by WHIP', () => {
     obs.close()
   })
 
+  test('a publisher whose certificate is not that of its offer is not taken for one that cannot be reached', async () => {
+    const peer = newPeer()
+    const { sdp } = await makeOffer(peer, 'SendOnly')
+    const body = sdp.replaceAll(/(?<=a=fingerprint:sha-256 )\S+/g, (own) => own.replaceAll(/\w/g, '0'))
+    peer.setRemoteDescription((await post('other-certificate', { body })).text, 'answer')
+    const isLost = async (): Promise<boolean> => (await relay.room('other-certificate'))?.code === 'runner-lost'
+    await waitFor(isLost, { what: 'the end of the room', deadlineMs: 20_000, everyMs: 100 })
+    assert.match((await relay.room('other-certificate'))?.reason ?? '', /encryption \(DTLS\) failed/)
+    peer.close()
+  })
+
   test('is found at the address that other servers have, too', async () => {
     const token = await relay.keys.sign(aRunner('turned'))
     const made = await ask(`${relay.url}/turned/whip`, { token, type: SDP, body: offer })

@@ -100,6 +100,7 @@ export class Publisher implements HttpSession {
     // Who ends its connection says so by DTLS, often before its DELETE arrives; it is heard before the room calls it lost.
     ingest.transport.prependListener('dtlsstatechange', (state) => {
       if (state === 'closed') this.#end('it closed its connection', 'runner-left')
+      if (state === 'failed') this.#end('it was reached, but its encryption (DTLS) failed', 'runner-lost')
     })
     ingest.transport.observer.once('close', () => {
       const wasThere = this.#timer !== undefined

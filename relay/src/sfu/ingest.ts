@@ -122,7 +122,8 @@ export class Ingest implements MediaSource {
       handler?.(reason)
     }
     this.transport.on('dtlsstatechange', (state) => {
-      if (state === 'failed' || state === 'closed') end('the media connection of the runner was closed')
+      if (state === 'failed') end("the encryption (DTLS) of the runner's media connection failed")
+      if (state === 'closed') end('the media connection of the runner was closed')
     })
     this.transport.on('icestatechange', (state) => {
       if (state === 'disconnected') end('the media connection of the runner was lost')

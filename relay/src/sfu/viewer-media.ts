@@ -157,7 +157,8 @@ export class ViewerMedia implements PlayerMedia {
       if (state === 'disconnected') end('the media connection was lost')
     })
     this.transport.on('dtlsstatechange', (state) => {
-      if (state === 'failed' || state === 'closed') end('the media connection was closed')
+      if (state === 'failed') end('the encryption (DTLS) of the media connection failed')
+      if (state === 'closed') end('the media connection was closed')
     })
     this.transport.on('routerclose', () => end('the media worker died'))
     this.transport.on('listenserverclose', () => end('the media worker died'))
