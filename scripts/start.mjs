@@ -5,7 +5,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { constants } from 'node:os'
 import { setupOrExit } from './setup.mjs'
-import { forgetSetupVariables } from './setup/become.mjs'
+import { forgetSetupVariables, requireNode24 } from './setup/become.mjs'
 import { compileCache, node24, ownProgram } from './setup/paths.mjs'
 import { answer } from './start/answer.mjs'
 
@@ -78,6 +78,7 @@ if (answered.text !== undefined) {
   stream.write(`${answered.text}\n`, () => process.exit(answered.status))
 } else {
   await (answered.onlyChecks ? setupOrExit('node') : setupOrExit('start', { before: refuseWrongRoom() }))
+  requireNode24()
   forgetSetupVariables()
   process.env.NODE_COMPILE_CACHE ??= compileCache
   const command = [...launcher, ...args]

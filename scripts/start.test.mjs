@@ -3,9 +3,9 @@
 // one that cannot.
 
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
@@ -50,3 +50,15 @@ for (const [kind, nodeArgs] of kinds) {
     assert.equal(code, 78, output)
   })
 }
+
+test('a set-up that is skipped before it ever ran is one sentence', async (t) => {
+  const clone = await mkdtemp(join(tmpdir(), 'nestri-bare-'))
+  t.after(() => rm(clone, { recursive: true, force: true }))
+  for (const name of ['scripts', 'package.json']) await cp(join(root, name), join(clone, name), { recursive: true })
+  for (const args of [['start.mjs'], ['serve.mjs', 'relay']]) {
+    const options = { cwd: join(clone, 'scripts'), env: { NESTRI_SKIP_SETUP: '1' }, encoding: 'utf8' }
+    const { status, stderr } = spawnSync(node24, args, options)
+    assert.match(stderr, /^\S+ is missing: run this once without NESTRI_SKIP_SETUP\n$/)
+    assert.equal(status, 1)
+  }
+})
