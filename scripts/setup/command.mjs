@@ -8,7 +8,7 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { SetupError } from './errors.mjs'
-import { passOnIdleness } from './idleness.mjs'
+import { GIVING_WAY, passOnIdleness } from './idleness.mjs'
 import { cacheRoot, logFolder, root } from './paths.mjs'
 
 const TAIL_LINES = 25
@@ -71,15 +71,9 @@ const compilerCache = {
   CCACHE_MAXSIZE: '1G',
 }
 
-/**
- * Gives way to programs of other sessions too. Where the kernel groups programs by session (sched(7), autogroup), as Debian's
- * does, `nice` alone counts only within one, and each program of ours has its own.
- */
-const GIVE_WAY = '{ echo 5 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 5 "$@"'
-
 /** Starts a program whose end the set-up sees to. */
 function start(line, { cwd, env, finish, nice }) {
-  if (nice) line.unshift('sh', '-c', GIVE_WAY, 'sh')
+  if (nice) line.unshift(...GIVING_WAY)
   // Told to end when the set-up is killed, unless it must finish.
   if (!finish) line.unshift('setpriv', '--pdeathsig', 'TERM')
   // In a process group of its own, so that Ctrl-C ends programs in our order and not in the terminal's.

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// What `chrt --idle` starts is to get only the processor time that nobody else wants. Where the kernel groups programs by
-// session (sched(7), autogroup), that holds within one session alone, and the programs that we start have their own.
+// How builds give way to other programs. Where the kernel groups programs by session (sched(7), autogroup), as Debian's does,
+// `nice` and `chrt --idle` hold within one session alone, and the programs that we start have their own.
 
 import { readFileSync, writeFileSync } from 'node:fs'
+
+/** Put before a command, it has that give way to the programs of all sessions. */
+export const GIVING_WAY = ['sh', '-c', '{ echo 5 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 5 "$@"', 'sh']
 
 const SCHED_IDLE = '5'
 const LAST = '19'
