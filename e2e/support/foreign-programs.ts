@@ -3,8 +3,8 @@
 // the cache that only tests and benches see.
 
 import { execFile, spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { copyFile, cp, glob, mkdir, rm, writeFile } from 'node:fs/promises'
+import { existsSync, globSync } from 'node:fs'
+import { copyFile, cp, mkdir, rm, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
@@ -70,9 +70,9 @@ export async function gstreamerWebrtcPlugin(version: string): Promise<string> {
     // It leaves the crate unpacked in cargo's own folder.
     await run('cargo', 'info', '--quiet', `gst-plugin-webrtc@${version}`)
     const cargoHome = process.env['CARGO_HOME'] ?? join(homedir(), '.cargo')
-    await cp(await firstOf(join(cargoHome, 'registry', 'src', '*', crate)), source, { recursive: true })
+    await cp(firstOf(join(cargoHome, 'registry', 'src', '*', crate)), source, { recursive: true })
     await run('sh', `${ROOT}streamer/native/webrtc-headers.sh`, headers)
-    const settings = [`PKG_CONFIG_PATH=${await firstOf(join(headers, 'usr', 'lib', '*', 'pkgconfig'))}`]
+    const settings = [`PKG_CONFIG_PATH=${firstOf(join(headers, 'usr', 'lib', '*', 'pkgconfig'))}`]
     settings.push('CARGO_PROFILE_DEV_DEBUG=false', 'CARGO_INCREMENTAL=0')
     const features = ['--no-default-features', '--features=whip,whep,rustls-ring']
     await run('env', `--chdir=${source}`, ...settings, 'cargo', 'build', '--quiet', '--locked', '--lib', ...features)
@@ -81,8 +81,8 @@ export async function gstreamerWebrtcPlugin(version: string): Promise<string> {
   })
 }
 
-async function firstOf(pattern: string): Promise<string> {
-  const [path] = await Array.fromAsync(glob(pattern))
+function firstOf(pattern: string): string {
+  const [path] = globSync(pattern)
   if (path === undefined) throw new Error(`there is no ${pattern}`)
   return path
 }
