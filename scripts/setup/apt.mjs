@@ -116,9 +116,11 @@ export function beginPackages(names, { onlyFetch }) {
   const work = async (earlier) => {
     if (earlier === undefined) await run('apt-get', ['update', ...PATIENT], { log: 'packages' })
     else if (!(await earlier)) return false
+    const tell = (detail) => shownIn?.update(detail)
+    // Apart, because Ctrl-C may end a download and not an installation.
     const download = ['install', ...PATIENT, '--download-only', '--no-install-recommends', ...names]
-    if (onlyFetch) await run('apt-get', download, { log: 'packages' })
-    else await install(names, (detail) => shownIn?.update(detail))
+    await run('apt-get', download, { log: 'packages', onLine: followingApt(tell) })
+    if (!onlyFetch) await install(names, tell)
     return true
   }
   const ended = work(background).catch(() => false)
