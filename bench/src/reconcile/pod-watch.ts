@@ -7,8 +7,8 @@ import { openWatch } from './bare-watch.ts'
 import { PODS_PATH } from './objects.ts'
 
 export interface PodWatch extends Disposable {
-  /** When each pod was first seen, by name, in ms of performance.now(). */
-  seenMs: ReadonlyMap<string, number>
+  /** When each pod was first seen, by name, in ms of performance.now(). Throws once the watch has ended. */
+  readonly seenMs: ReadonlyMap<string, number>
 }
 
 /** Watches the runner pods that come from now on. */
@@ -25,7 +25,14 @@ export async function watchPods(api: ApiServer): Promise<PodWatch> {
   })
   // The end of the bench cuts it off.
   lines.on('error', () => undefined)
-  return { seenMs, [Symbol.dispose]: () => response.destroy() }
+  return {
+    get seenMs() {
+      if (response.closed)
+        throw new Error('the API server ended the watch on pods, as it does where the machine is too busy')
+      return seenMs
+    },
+    [Symbol.dispose]: () => response.destroy(),
+  }
 }
 
 interface TableEvent {

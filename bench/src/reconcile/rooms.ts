@@ -52,7 +52,7 @@ export class Rooms {
     }
     const isDone = (): boolean => {
       tell()
-      return seenMs.size >= count
+      return this.#watch.seenMs.size >= count
     }
     await waitFor(isDone, { what: `${count} runner pods`, deadlineMs, everyMs: 20 })
   }
