@@ -68,6 +68,7 @@ export interface Informer<T extends KubeObject> {
   byIndex: (index: string, value: string) => readonly T[]
   /** How many these are, in constant time. */
   countByIndex: (index: string, value: string) => number
+  /** A handler that comes late is told of everything that is there. */
   onChange: (handler: ChangeHandler<T>) => void
 }
 

@@ -97,7 +97,6 @@ class WatchingInformer<T extends KubeObject> implements RunnableInformer<T> {
     return this.#store.countByIndex(index, value)
   }
 
-  /** A handler that comes late is told of everything that is there. */
   onChange(handler: ChangeHandler<T>): void {
     for (const object of this.#store.list()) handler(undefined, object)
     this.#handlers.push(handler)

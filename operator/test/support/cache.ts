@@ -39,6 +39,7 @@ export class TestCache<T extends KubeObject> implements Informer<T> {
   }
 
   onChange(handler: ChangeHandler<T>): void {
+    for (const object of this.#store.list()) handler(undefined, object)
     this.#handlers.push(handler)
   }
 

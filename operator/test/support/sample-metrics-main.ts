@@ -5,43 +5,35 @@
 import { openMetricsServer } from '@nestri/runtime'
 import { ROOMS } from '../../src/api/room.ts'
 import type { Room, RoomStatus } from '../../src/api/room.ts'
-import type { ChangeHandler, Informer } from '../../src/kube/contract.ts'
 import { declareProcessMetrics } from '../../src/kube/manager.ts'
 import { createKubeMetrics } from '../../src/kube/metrics.ts'
 import { observeRooms } from '../../src/room/metrics.ts'
+import { TestCache } from './cache.ts'
 import { aRoom } from './room-fixtures.ts'
 
 const condition = (type: string, status: string, reason: string): object => ({
   ...{ type, status, reason, message: '' },
   lastTransitionTime: '2026-05-01T12:00:09Z',
 })
-const withStatus = (status: object): Room => aRoom({}, status as RoomStatus)
+const named = (name: string, status: object): Room => aRoom({}, status as RoomStatus, { name, uid: name })
 
-const starting = withStatus({ phase: 'Starting' })
-const streaming = withStatus({
+const starting = { phase: 'Starting' }
+const streaming = {
   phase: 'Streaming',
   timestamps: { startedAt: '2026-05-01T12:00:05Z' },
   conditions: [condition('Streaming', 'True', 'Live')],
-})
-const queued = withStatus({ phase: 'Queued', queue: { position: 1 }, gpu: { resource: 'nvidia.com/gpu' } })
-const failed = withStatus({ phase: 'Failed', conditions: [condition('RunnerReady', 'False', 'CrashLoop')] })
-
-const handlers: ChangeHandler<Room>[] = []
-const rooms: Informer<Room> = {
-  type: ROOMS,
-  hasSynced: true,
-  size: 3,
-  get: () => undefined,
-  list: () => [streaming, queued, failed],
-  byIndex: () => [],
-  countByIndex: () => 0,
-  onChange: (handler) => void handlers.push(handler),
 }
+const queued = { phase: 'Queued', queue: { position: 1 }, gpu: { resource: 'nvidia.com/gpu' } }
+const failed = { phase: 'Failed', conditions: [condition('RunnerReady', 'False', 'CrashLoop')] }
+
+const rooms = new TestCache(ROOMS)
+rooms.set(named('waits', queued))
+rooms.set(named('fails', starting))
 
 const metrics = createKubeMetrics()
 declareProcessMetrics(metrics.registry, '0.0.0')
 observeRooms(metrics.registry, rooms)
-for (const handler of handlers) handler(starting, failed)
+rooms.set(named('fails', failed))
 metrics.leader.set({ name: 'nestri-operator' }, 1)
 metrics.watchConnected.set({ resource: 'nestrirooms' }, 1)
 
@@ -55,7 +47,8 @@ function work(): void {
   metrics.reconciles.inc({ controller: 'room', result: 'success' })
   metrics.reconcileErrors.inc({ controller: 'room' }, 0)
   metrics.reconcileSeconds.observe({ controller: 'room' }, 0.01)
-  for (const handler of handlers) handler(starting, streaming)
+  rooms.set(named('plays', starting))
+  rooms.set(named('plays', streaming))
 }
 work()
 setInterval(work, 200)
