@@ -102,12 +102,14 @@ void Window::handle(const SDL_Event& event) {
 
 void Window::draw(SamplePtr picture) {
   const bool isNew = picture != nullptr;
-  if (isNew && screen_->setPicture(std::move(picture))) {
+  const bool hasNewFormat = isNew && screen_->setPicture(std::move(picture));
+  if (screen_->draw() && isNew)
+    meter_.onShown(static_cast<int64_t>(GST_BUFFER_PTS(gst_sample_get_buffer(screen_->picture()))));
+  // Afterwards: who hears of it looks at once whether pictures are shown.
+  if (hasNewFormat) {
     const GstVideoInfo& format = screen_->format();
     events_("format", CharsPtr(g_strdup_printf("%dx%d %s", format.width, format.height, format.finfo->name)).get());
   }
-  if (screen_->draw() && isNew)
-    meter_.onShown(static_cast<int64_t>(GST_BUFFER_PTS(gst_sample_get_buffer(screen_->picture()))));
 }
 
 void Window::wake() {
