@@ -6,6 +6,10 @@
 
 namespace nestri {
 
+inline uint16_t loadBe16(const uint8_t* from) {
+  return static_cast<uint16_t>(from[0] << 8 | from[1]);
+}
+
 inline uint32_t loadBe32(const uint8_t* from) {
   return (static_cast<uint32_t>(from[0]) << 24) | (static_cast<uint32_t>(from[1]) << 16) |
          (static_cast<uint32_t>(from[2]) << 8) | from[3];

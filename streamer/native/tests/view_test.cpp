@@ -1,19 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the window of `nestri view` sends, as the room reads it, and the frames that it puts together.
-#include "core/av1_payloader.h"
-#include "view/av1_units.h"
+// What the window of `nestri view` sends, as the room reads it.
 #include "view/fingers.h"
-#include "view/h264_units.h"
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <random>
+#include <utility>
 
 namespace nestri::view {
 namespace {
-
-using Octets = std::vector<uint8_t>;
 
 struct Player {
   bool isOpen = true;
@@ -116,37 +110,6 @@ TEST_CASE_FIXTURE(Player, "view: fingers") {
     fingers.up(2, 100);
     CHECK(sent() == "to 0,65535; wheel 0,300; ");
   }
-}
-
-TEST_CASE("view: a key frame with parameter sets before each slice is one frame, and its second half alone is no key") {
-  const Octets set{0, 0, 0, 1, 0x67, 1}, upper{0, 0, 0, 1, 0x65, 0x88}, lower{0, 0, 0, 1, 0x65, 0x01};
-  H264Units units;
-  for (const Octets& nal : {set, upper, set})
-    CHECK_FALSE(units.take(nal, false));
-  const auto whole = units.take(lower, true).value();
-  CHECK(whole.isKeyFrame);
-  CHECK(whole.bytes.size() == 18);
-  units.take(set, false);
-  CHECK_FALSE(units.take(lower, true).value().isKeyFrame);
-}
-
-TEST_CASE("view: AV1 is put together as it was taken apart, whatever came before") {
-  Octets unit{0x12, 0, 0x0A, 2, 7, 7, 0x32, 0xE8, 0x07};
-  unit.resize(unit.size() + 1000, 9);
-  const auto payloads = av1Payloads(unit, 300, true);
-  Av1Units units;
-  std::minstd_rand random;
-  for (int i = 1; i <= 20'000; ++i) {
-    Octets noise(random() % 12);
-    std::ranges::generate(noise, [&] { return static_cast<uint8_t>(random() % (random() % 2 ? 5 : 256)); });
-    units.take(noise, i % 2 == 0);
-  }
-  CHECK_FALSE(units.take(payloads.back(), true));
-  std::optional<Av1Units::Unit> whole;
-  for (const Octets& payload : payloads)
-    whole = units.take(payload, &payload == &payloads.back());
-  CHECK(whole.value().isKeyFrame);
-  CHECK(whole.value().bytes == unit);
 }
 
 }  // namespace

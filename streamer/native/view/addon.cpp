@@ -59,11 +59,13 @@ struct Fields {
 
 Offer toOffer(const Fields& from) {
   Offer offer{.sdp = from.text("sdp"),
-              .depayloader = from.text("depayloader"),
-              .videoSsrc = static_cast<unsigned>(from.number("videoSsrc")),
+              .video = {.codec = from.text("codec"),
+                        .ssrc = static_cast<uint32_t>(from.number("videoSsrc")),
+                        .resentSsrc = static_cast<uint32_t>(from.number("resentSsrc")),
+                        .captureTimeId = from.number("captureTimeId"),
+                        .transportSeqId = from.number("transportSeqId")},
               .hasInput = from.flag("hasInput"),
-              .echoStreamId = from.number("echoStreamId"),
-              .captureTimeId = from.number("captureTimeId")};
+              .echoStreamId = from.number("echoStreamId")};
   const auto servers = from.object.Get("iceServers").As<Napi::Array>();
   for (uint32_t i = 0; i < servers.Length(); ++i)
     offer.iceServers.push_back(servers.Get(i).ToString());
@@ -99,9 +101,9 @@ Napi::Value countsOf(Napi::Env env, Meter& meter, const Connection::Figures& fig
   counts.Set("shown", meter.shown.count.load());
   counts.Set("bytes", meter.bytes.load());
   counts.Set("keyFrames", meter.keyFrames.load());
-  counts.Set("missedPackets", figures.missedPackets);
+  counts.Set("missedPackets", figures.video.missedPackets);
   counts.Set("inputBacklogBytes", figures.inputBacklogBytes);
-  counts.Set("jitterMs", figures.jitterMs);
+  counts.Set("jitterMs", figures.video.jitterMs);
   const auto set = [&](const char* name, const std::vector<double>& values) {
     auto list = Napi::Float64Array::New(env, values.size());
     std::ranges::copy(values, list.Data());

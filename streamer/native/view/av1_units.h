@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/leb128.h"
+#include "unit.h"
 
 #include <utility>
 
@@ -11,15 +12,9 @@ namespace nestri::view {
 
 class Av1Units {
  public:
-  struct Unit {
-    /// OBUs with their sizes, after a temporal delimiter.
-    std::vector<uint8_t> bytes{0x12, 0x00};
-    bool isKeyFrame = false;
-  };
-
   /// The unit, after the last of its packets. Nothing before, and where it cannot be read.
-  std::optional<Unit> take(std::span<const uint8_t> payload, bool isLast) {
-    isBroken_ = isBroken_ || !read(payload) || unit_.bytes.size() + obu_.size() > kMostBytes;
+  std::optional<Unit> take(Bytes payload, bool isLast) {
+    isBroken_ = isBroken_ || !read(payload) || unit_.bytes.size() + obu_.size() > Unit::kMostBytes;
     if (!isLast)
       return std::nullopt;
     Av1Units done = std::exchange(*this, {});
@@ -27,9 +22,7 @@ class Av1Units {
   }
 
  private:
-  static constexpr size_t kMostBytes = 16 << 20;
-
-  bool read(std::span<const uint8_t> rest) {
+  bool read(Bytes rest) {
     if (rest.empty())
       return false;
     const bool continues = (rest[0] & 0x80) != 0;
@@ -68,7 +61,8 @@ class Av1Units {
     return true;
   }
 
-  Unit unit_;
+  /// OBUs with their sizes, after a temporal delimiter.
+  Unit unit_{{0x12, 0x00}};
   std::vector<uint8_t> obu_;
   bool isBroken_ = false;
 };

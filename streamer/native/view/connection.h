@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// One WebRTC connection to a relay: answers its offer, hands on whole frames and sound, and carries input. Packets that
-// come in order never wait; only a gap is waited for, while its packets are sent again.
+// One WebRTC connection to a relay: answers its offer, hands on whole frames and sound, and carries input.
 #pragma once
 
-#include "av1_units.h"
 #include "events.h"
-#include "h264_units.h"
 #include "input_sender.h"
-#include "meter.h"
-#include "pipeline.h"
+#include "video_tap.h"
 
 #include <gst/webrtc/webrtc.h>
 
@@ -16,15 +12,12 @@ namespace nestri::view {
 
 struct Offer {
   std::string sdp;
-  /// gst-launch text from RTP to whole frames, or to NAL units of H.264; empty for AV1.
-  std::string depayloader;
   /// URLs as webrtcbin takes them.
   std::vector<std::string> iceServers;
-  unsigned videoSsrc = 0;
+  VideoTrack video;
   bool hasInput = false;
   /// -1 = there is none.
   int echoStreamId = -1;
-  int captureTimeId = -1;
 };
 
 class Connection {
@@ -41,9 +34,8 @@ class Connection {
     std::function<void(Bytes)> onMessage;
   };
   struct Figures {
-    uint64_t missedPackets = 0;
+    VideoReceiver::Figures video;
     uint64_t inputBacklogBytes = 0;
-    double jitterMs = 0;
   };
 
   Connection(Offer offer, Outlets outlets, Meter& meter);
@@ -63,32 +55,14 @@ class Connection {
 
   void listen();
   void openChannels();
-  void onBuffer(GstElement* jitterBuffer, unsigned ssrc);
-  void onTrack(GstPad* pad);
-  void onPacket(GstBuffer* packet);
-  void onNalUnit(GstBuffer* unit);
-  void onFrame(GstBuffer* frame);
+  void onSoundTrack(GstPad* pad);
 
   const Offer offer_;
   const Outlets outlets_;
-  Meter& meter_;
+  VideoTap video_;
   Pipeline pipeline_;
   ObjectPtr<GstElement> webrtc_;
   ChannelPtr input_, motion_, echo_;
-
-  std::mutex mutex_;
-  ObjectPtr<GstElement> videoBuffer_;
-  ObjectPtr<GstPad> videoPad_;
-  unsigned patienceMs_ = 0;
-
-  // Of the picture's streaming thread.
-  std::optional<uint16_t> nextSeq_;
-  std::optional<uint32_t> brokenTimestamp_;
-  FrameFacts facts_;
-  bool needsKeyFrame_ = true;
-  int64_t askedMs_ = 0;
-  Av1Units av1_;
-  H264Units h264_;
 };
 
 }  // namespace nestri::view

@@ -5,7 +5,7 @@ project(
   'nestri-view',
   'cpp',
   meson_version: '>=1.0.0',
-  default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=8'],
+  default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=9'],
 )
 add_project_arguments(
   ['-std=c++2b', '-O2', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-DGST_USE_UNSTABLE_API'],
@@ -13,7 +13,7 @@ add_project_arguments(
 )
 
 gstreamer = []
-foreach part : ['', '-app', '-video', '-rtp', '-sdp', '-webrtc']
+foreach part : ['', '-app', '-video', '-sdp', '-webrtc']
   gstreamer += dependency('gstreamer' + part + '-1.0', version: '>=1.22')
 endforeach
 node_modules = meson.project_source_root() / '../../../node_modules'
@@ -31,9 +31,12 @@ shared_module(
   'panel.cpp',
   'pixel_writer.cpp',
   'recorder.cpp',
+  'rtcp.cpp',
   'screen.cpp',
   'sound.cpp',
   'stream.cpp',
+  'video_receiver.cpp',
+  'video_tap.cpp',
   'window.cpp',
   name_prefix: '',
   name_suffix: 'node',

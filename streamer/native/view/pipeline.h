@@ -2,6 +2,7 @@
 // A pipeline from gst-launch text, with callbacks for what comes out of it. None of them runs after its destructor.
 #pragma once
 
+#include "bytes.h"
 #include "core/error.h"
 #include "core/signals.h"
 
@@ -9,11 +10,9 @@
 
 #include <atomic>
 #include <functional>
-#include <span>
 
 namespace nestri::view {
 
-using Bytes = std::span<const uint8_t>;
 using OnSample = std::function<void(SamplePtr)>;
 using OnError = std::function<void(std::string)>;
 

@@ -2,6 +2,7 @@
 // The native code of the window (native/view). A process has one window. Promises are settled one after the other.
 
 import { loadNative, nativePath } from '../native.ts'
+import type { Codec } from './codecs.ts'
 import type { Happening, InputRules, Surface, WindowRequest } from './contract.ts'
 import type { Stage } from './ladder.ts'
 
@@ -16,13 +17,16 @@ export type NativeEvent =
 
 export interface NativeOffer {
   sdp: string
-  depayloader: string
+  codec: Codec
   iceServers: string[]
   videoSsrc: number
+  /** Of packets that are sent again; 0 = there is none. */
+  resentSsrc: number
   hasInput: boolean
   /** -1 = there is none. */
   echoStreamId: number
   captureTimeId: number
+  transportSeqId: number
 }
 
 /** Counts since the start, `missedPackets` since that of the connection; times of each frame since the last call. */

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// What it takes to receive, decode and record each codec.
+// What it takes to decode and record each codec.
 
 export type Codec = 'H264' | 'AV1' | 'VP8' | 'VP9'
 
 interface CodecWay {
-  /** gst-launch text from RTP to frames, or to parts that the addon joins; empty where it does all of that. */
-  depayloader: string
-  /** Caps of those frames, and what comes before a decoder. */
+  /** Caps of its frames, and what comes before a decoder. */
   frames: string
   /** The same before a file. */
   stored: string
@@ -19,7 +17,6 @@ const AV1 = 'video/x-av1,stream-format=obu-stream,alignment=tu ! av1parse'
 
 export const CODECS: Readonly<Record<Codec, CodecWay>> = {
   H264: {
-    depayloader: 'rtph264depay ! video/x-h264,stream-format=byte-stream,alignment=nal',
     frames: `${H264} ! h264parse`,
     // With avc3 the size may change within a file.
     stored: `${H264} ! h264parse config-interval=-1 ! video/x-h264,stream-format=avc3`,
@@ -30,14 +27,12 @@ export const CODECS: Readonly<Record<Codec, CodecWay>> = {
       '11111111111111111111111111111111111111111111111111111111JXXXXXXXXXXXXXXXXXXXgA==',
   },
   AV1: {
-    depayloader: '',
     frames: AV1,
     stored: AV1,
     sample: 'EgAKDAAAAAQ8/7+BtfIAgDIjEUlIAQAAAEsXxJsjtTIWwBkPL7h5zM8Z1p8msiKxfc0tpjQ=',
   },
   // VP8 has no parser. Matroska wants a size, and players take the real one from the frames.
   VP8: {
-    depayloader: 'rtpvp8depay',
     frames: 'video/x-vp8',
     stored: 'video/x-vp8,width=1280,height=720',
     sample:
@@ -46,7 +41,6 @@ export const CODECS: Readonly<Record<Codec, CodecWay>> = {
       'OHsnOHsnOHr0AP7/TRL//FhX8WFfxYV/8WFf/PzO7cX85gA=',
   },
   VP9: {
-    depayloader: 'rtpvp9depay',
     frames: 'video/x-vp9 ! vp9parse',
     stored: 'video/x-vp9 ! vp9parse',
     sample: 'gkmDQiAT8A72ADgkHBhCAABQYfYwAABnFelv/////Ypg/////HTqKlGbqiMBBP0A',

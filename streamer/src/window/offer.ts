@@ -8,24 +8,23 @@ import { type Codec, CODECS } from './codecs.ts'
 import type { Offer } from './contract.ts'
 
 /** @throws {CommandError} ERR_DECODER where its codec is not known */
-export function readOffer({ sdp, iceServers, echoStreamId }: Offer): NativeOffer & { codec: Codec; hasSound: boolean } {
+export function readOffer({ sdp, iceServers, echoStreamId }: Offer): NativeOffer & { hasSound: boolean } {
   const section = (kind: string): string =>
     sdp.split(/^(?=m=)/m).find((text) => text.startsWith(`m=${kind} `) && !/^(m=\w+ 0 |a=inactive)/m.test(text)) ?? ''
   const video = section('video')
   const name = /^a=rtpmap:\d+ (\w+)/m.exec(video)?.[1]?.toUpperCase() ?? 'no picture'
   if (!Object.hasOwn(CODECS, name))
     throw new CommandError('ERR_DECODER', `the room sends ${name}, which this version cannot show`)
-  const codec = name as Codec
-  const extension = [...video.matchAll(/^a=extmap:(\d+) (\S+)/gm)].find(
-    (line) => line[2] === HEADER_EXTENSIONS.absCaptureTime.uri,
-  )
+  const extensions = [...video.matchAll(/^a=extmap:(\d+) (\S+)/gm)]
+  const idOf = ({ uri }: { uri: string }): number => Number(extensions.find((line) => line[2] === uri)?.[1] ?? -1)
   return {
     sdp,
-    codec,
-    depayloader: CODECS[codec].depayloader,
+    codec: name as Codec,
     iceServers: iceServers.flatMap(urlsOf),
     videoSsrc: Number(/^a=ssrc:(\d+)/m.exec(video)?.[1] ?? 0),
-    captureTimeId: Number(extension?.[1] ?? -1),
+    resentSsrc: Number(/^a=ssrc-group:FID \d+ (\d+)/m.exec(video)?.[1] ?? 0),
+    captureTimeId: idOf(HEADER_EXTENSIONS.absCaptureTime),
+    transportSeqId: idOf(HEADER_EXTENSIONS.transportWideCc),
     echoStreamId: echoStreamId ?? -1,
     hasInput: section('application') !== '',
     hasSound: section('audio') !== '',

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads an RTP packet (RFC 3550, 5.1) and its header extensions (RFC 8285). Pure.
+#pragma once
+
+#include "bytes.h"
+
+#include <optional>
+
+namespace nestri::view {
+
+/// Points into the bytes that it was read from.
+struct RtpPacket {
+  uint32_t ssrc = 0;
+  uint32_t timestamp = 0;
+  uint16_t seq = 0;
+  /// The marker: it ends a frame.
+  bool isLast = false;
+  Bytes payload;
+  Bytes extensions;
+  bool hasLongExtensions = false;
+
+  static std::optional<RtpPacket> read(Bytes bytes) {
+    if (bytes.size() < 12 || bytes[0] >> 6 != 2)
+      return std::nullopt;
+    RtpPacket packet{loadBe32(&bytes[8]), loadBe32(&bytes[4]), loadBe16(&bytes[2]), (bytes[1] & 0x80) != 0, {}, {}};
+    size_t start = 12 + 4 * (bytes[0] & 0x0F);
+    if ((bytes[0] & 0x10) != 0) {
+      if (start + 4 > bytes.size())
+        return std::nullopt;
+      const size_t size = size_t{4} * loadBe16(&bytes[start + 2]);
+      if (start + 4 + size > bytes.size())
+        return std::nullopt;
+      packet.hasLongExtensions = loadBe16(&bytes[start]) != 0xBEDE;
+      packet.extensions = bytes.subspan(start + 4, size);
+      start += 4 + size;
+    }
+    const size_t padding = (bytes[0] & 0x20) != 0 ? bytes.back() : 0;
+    if (start + padding > bytes.size())
+      return std::nullopt;
+    packet.payload = bytes.subspan(start, bytes.size() - start - padding);
+    return packet;
+  }
+
+  /// Empty where it has none of that number.
+  [[nodiscard]] Bytes extension(int id) const {
+    const size_t header = hasLongExtensions ? 2 : 1;
+    for (Bytes rest = extensions; rest.size() >= header;) {
+      if (rest[0] == 0) {
+        rest = rest.subspan(1);
+        continue;
+      }
+      const size_t size = hasLongExtensions ? rest[1] : (rest[0] & 0x0F) + 1;
+      if (header + size > rest.size())
+        break;
+      if ((hasLongExtensions ? rest[0] : rest[0] >> 4) == id)
+        return rest.subspan(header, size);
+      rest = rest.subspan(header + size);
+    }
+    return {};
+  }
+};
+
+/// The number nearest to `near` that ends in these 16 bits.
+inline int64_t unwrap(uint16_t seq, int64_t near) {
+  return near + static_cast<int16_t>(seq - static_cast<uint16_t>(near));
+}
+
+}  // namespace nestri::view

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Takes the picture's packets out of webrtcbin as soon as they are decrypted, on the thread that has read them, and
+// gives them to a VideoReceiver. Sound and data go their usual way.
+#pragma once
+
+#include "pipeline.h"
+#include "video_receiver.h"
+
+#include <thread>
+
+namespace nestri::view {
+
+/// Must outlive the running of the pipeline that it is attached to.
+class VideoTap {
+ public:
+  VideoTap(VideoTrack track, std::function<bool(const Unit&, FrameFacts)> onFrame, Meter& meter);
+
+  /// Once both descriptions are set, and before the relay has the answer.
+  Result<void> attach(GstElement* rtpbin);
+
+  /// Any thread.
+  auto use(const auto& work) {
+    const std::scoped_lock lock(mutex_);
+    return work(receiver_);
+  }
+
+ private:
+  void skipQueue(GstPad* rtpIn);
+  GstPadProbeReturn onEncrypted(GstBuffer* datagram);
+  GstPadProbeReturn onRtp(GstBuffer* packet);
+  GstPadProbeReturn onRtcp(GstBuffer* packet);
+  void sendRtcp(Bytes message);
+
+  std::mutex mutex_;
+  VideoReceiver receiver_;
+  ObjectPtr<GstPad> rtcpOut_, afterQueue_;
+  bool hasSentRtcp_ = false;
+  std::atomic<bool> isDecrypting_{false};
+  std::jthread ticker_;
+};
+
+}  // namespace nestri::view
