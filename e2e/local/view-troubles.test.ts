@@ -181,6 +181,16 @@ describe('nestri view', () => {
     }
   })
 
+  test('one decoder of H.264 shows sizes that are no whole number of blocks, one after the other', long, async () => {
+    await using view = startView([await relay.link('sizes', 'spectator')], screen.env)
+    for (const [index, height] of [540, 1080, 720].entries()) {
+      const env = { FRAMERATE: '15', RESOLUTION: `${(height * 16) / 9}x${height}` }
+      await using _room = await openStreamer(relay, { room: 'sizes', epoch: index + 1, env })
+      await screen.showsNewPicture({ scale: 720 / height })
+    }
+    assert.doesNotMatch(view.lines.join('\n'), /video-stall/)
+  })
+
   test('a room of another relay is played, and goes on when the relay of the link drains', long, async () => {
     const mesh = { NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false', NESTRI_WORKERS: '1' }
     await using origin = await openRelay(mesh)
@@ -201,7 +211,7 @@ describe('nestri view', () => {
     assert.doesNotMatch(view.lines.join('\n'), /relay is lost|video-stall/)
   })
 
-  test('lost packets are sent again, a thin line lowers the bitrate, and a dead one is told', long, async (t) => {
+  test('lost packets are sent again, the bitrate follows the line, and a dead one is told', long, async (t) => {
     await using _room = await openStreamer(relay, { room: 'far', env: { FRAMERATE: '30' } })
     await using line = await openMediaProxies(relay, 'far')
     using link = await linkThrough(line, relay, await relay.link('far', 'player'))
@@ -218,14 +228,14 @@ describe('nestri view', () => {
     assert.ok(mean(lossy, 'lossPercent') > 0.5 && mean(lossy, 'fps') > 26 && keyFrames <= 3)
     assert.equal(Math.round(mean(lossy, 'shownFps')), 10)
     line.impair({ loss: 0, rateKbps: 1_500 })
-    await waitFor(async () => ((await relay.room('far'))?.stats?.targetBitrateKbps ?? Infinity) < 1_500, {
-      what: 'a lower bitrate',
-      deadlineMs: 20_000,
-    })
+    const targetKbps = async (): Promise<number> => (await relay.room('far'))?.stats?.targetBitrateKbps ?? Number.NaN
+    await waitFor(async () => (await targetKbps()) < 1_500, { what: 'a lower bitrate', deadlineMs: 20_000 })
     await screen.showsNewPicture()
+    line.impair({ rateKbps: Infinity })
+    await waitFor(async () => (await targetKbps()) > 3_000, { what: 'a higher bitrate', deadlineMs: 60_000 })
     line.impair({ loss: 1 })
     await view.says(/^No packets come from the relay: making a new connection/)
-    line.impair({ loss: 0, rateKbps: Infinity })
+    line.impair({ loss: 0 })
     await view.says(/^The picture is back/)
     line.impair({ loss: 1 })
     await endsWith(view, /ERR_NO_MEDIA/)

@@ -5,6 +5,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 
@@ -39,20 +40,34 @@ struct Picture {
   std::vector<uint8_t> bytes;
 };
 
-/// The largest distance of any pixel from orange within `rect`, and from black around it.
-int worstOf(const Picture& picture, Uint32 screenFormat, SDL_Rect rect) {
+/// The largest distance of any pixel from orange within `rect` from `firstLine` on, and from black around it.
+int worstOf(const Picture& picture, Uint32 screenFormat, SDL_Rect rect, int firstLine = 0) {
   const CPtr<SDL_Surface, &SDL_FreeSurface> screen(SDL_CreateRGBSurfaceWithFormat(0, 128, 72, 32, screenFormat));
   REQUIRE(PixelWriter().write(picture.frame, *screen, rect));
   int worst = 0;
   for (int i = 0; i < screen->w * screen->h; ++i) {
     const SDL_Point point{i % screen->w, i / screen->w};
-    const Colour wanted = SDL_PointInRect(&point, &rect) ? kOrange : Colour{};
+    const Colour wanted = SDL_PointInRect(&point, &rect) && point.y >= firstLine ? kOrange : Colour{};
     Colour seen;
     SDL_GetRGB(static_cast<const Uint32*>(screen->pixels)[i], screen->format, &seen[0], &seen[1], &seen[2]);
     for (size_t part = 0; part < seen.size(); ++part)
       worst = std::max(worst, std::abs(seen[part] - wanted[part]));
   }
   return worst;
+}
+
+TEST_CASE("each line of a picture has its own colour, whichever thread converts it") {
+  for (const GstVideoFormat format : {GST_VIDEO_FORMAT_I420, GST_VIDEO_FORMAT_NV12}) {
+    const Picture picture(format, "bt601", {16, 128, 128});
+    const Picture orange(format, "bt601", kCoded[1].second);
+    // The last quarter of each plane.
+    for (guint plane = 0; plane < GST_VIDEO_FRAME_N_PLANES(&picture.frame); ++plane) {
+      const int size = picture.frame.info.stride[plane] * (plane == 0 ? 40 : 20);
+      std::copy_n(static_cast<const uint8_t*>(orange.frame.data[plane]), size / 4,
+                  static_cast<uint8_t*>(picture.frame.data[plane]) + size * 3 / 4);
+    }
+    CHECK(worstOf(picture, SDL_PIXELFORMAT_XRGB8888, {0, 0, 70, 40}, 30) <= 5);
+  }
 }
 
 TEST_CASE("a picture keeps its colour in each format and size, and stays in its place") {

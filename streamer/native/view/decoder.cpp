@@ -9,12 +9,50 @@ namespace {
 /// As many come at once after a gap was waited for; with more, a key frame is the quicker way to the present.
 constexpr guint64 kMostWaitingFrames = 20;
 
+/// FFmpeg's decoders keep a picture mapped for writing for as long as they refer to it, and so GStreamer copies each
+/// one before it hands it on. They have stopped writing by then. This pool's pictures count as mapped for reading, and
+/// are shared. No pool gives out memory again that somebody still holds.
+struct NestriSharingPool {
+  GstVideoBufferPool parent;
+};
+struct NestriSharingPoolClass {
+  GstVideoBufferPoolClass parent;
+};
+G_DEFINE_TYPE(NestriSharingPool, nestri_sharing_pool, GST_TYPE_VIDEO_BUFFER_POOL)
+
+gboolean mapForReading(GstVideoMeta* meta, guint plane, GstMapInfo* info, gpointer* data, gint* stride, GstMapFlags) {
+  if (gst_buffer_map(meta->buffer, info, GST_MAP_READ) == FALSE)
+    return FALSE;
+  *data = info->data + meta->offset[plane];
+  *stride = meta->stride[plane];
+  return TRUE;
+}
+
+void nestri_sharing_pool_class_init(NestriSharingPoolClass* klass) {
+  GST_BUFFER_POOL_CLASS(klass)->alloc_buffer = [](GstBufferPool* pool, GstBuffer** buffer,
+                                                  GstBufferPoolAcquireParams* params) {
+    const GstFlowReturn made =
+        GST_BUFFER_POOL_CLASS(nestri_sharing_pool_parent_class)->alloc_buffer(pool, buffer, params);
+    if (GstVideoMeta* meta = made == GST_FLOW_OK ? gst_buffer_get_video_meta(*buffer) : nullptr)
+      meta->map = mapForReading;
+    return made;
+  };
+}
+
+void nestri_sharing_pool_init(NestriSharingPool*) {}
+
 /// Says that planes may lie as they like, which saves the decoder a copy of each picture.
-GstPadProbeReturn allowAnyStride(GstPad*, GstPadProbeInfo* info, gpointer) {
+GstPadProbeReturn answerAllocation(GstPad*, GstPadProbeInfo* info, gpointer isFfmpeg) {
   GstQuery* query = GST_PAD_PROBE_INFO_QUERY(info);
   if (GST_QUERY_TYPE(query) != GST_QUERY_ALLOCATION)
     return GST_PAD_PROBE_OK;
   gst_query_add_allocation_meta(query, GST_VIDEO_META_API_TYPE, nullptr);
+  if (isFfmpeg != nullptr) {
+    const ObjectPtr<GstBufferPool> pool(
+        GST_BUFFER_POOL(gst_object_ref_sink(g_object_new(nestri_sharing_pool_get_type(), nullptr))));
+    // The decoder says the size.
+    gst_query_add_allocation_pool(query, pool.get(), 0, 0, 0);
+  }
   return GST_PAD_PROBE_HANDLED;
 }
 
@@ -28,7 +66,8 @@ Result<void> Decoder::start(const std::string& launch, OnSample onPicture, OnErr
   source_ = elementOf(pipeline_.get(), "in");
   listenTo(pipeline_.get(), std::move(onPicture));
   gst_pad_add_probe(staticPad(elementOf(pipeline_.get(), "out").get(), "sink").get(),
-                    GST_PAD_PROBE_TYPE_QUERY_DOWNSTREAM, allowAnyStride, nullptr, nullptr);
+                    GST_PAD_PROBE_TYPE_QUERY_DOWNSTREAM, answerAllocation, GINT_TO_POINTER(launch.contains("avdec_")),
+                    nullptr);
   return pipeline_.play();
 }
 

@@ -37,7 +37,7 @@ Planes scale(const Planes& from, int width, int height, std::vector<uint8_t>& me
   return {y, u, v, width, width / 2, width / 2, width, height};
 }
 
-bool convert(const Planes& from, SDL_YUV_CONVERSION_MODE colours, uint8_t* pixels, int pitch) {
+bool convertRows(const Planes& from, SDL_YUV_CONVERSION_MODE colours, uint8_t* pixels, int pitch) {
   const auto* matrix = colours == SDL_YUV_CONVERSION_JPEG    ? &libyuv::kYuvJPEGConstants
                        : colours == SDL_YUV_CONVERSION_BT601 ? &libyuv::kYuvI601Constants
                                                              : &libyuv::kYuvH709Constants;
@@ -47,7 +47,33 @@ bool convert(const Planes& from, SDL_YUV_CONVERSION_MODE colours, uint8_t* pixel
   return libyuv::I420ToARGBMatrix(y, yStride, u, uStride, v, vStride, pixels, pitch, matrix, width, height) == 0;
 }
 
+/// Hands the lower half to `helper`.
+bool convert(const Planes& from, SDL_YUV_CONVERSION_MODE colours, uint8_t* pixels, int pitch, GstTaskPool* helper) {
+  Planes upper = from, lower = from;
+  upper.height = from.height / 4 * 2;
+  lower.height -= upper.height;
+  lower.y += upper.height * from.yStride;
+  lower.u += upper.height / 2 * from.uStride;
+  if (lower.v != nullptr)
+    lower.v += upper.height / 2 * from.vStride;
+  bool isLowerDone = false;
+  auto convertLower = [&] { isLowerDone = convertRows(lower, colours, pixels + upper.height * pitch, pitch); };
+  const auto run = [](void* work) { (*static_cast<decltype(convertLower)*>(work))(); };
+  gpointer task = gst_task_pool_push(helper, run, &convertLower, nullptr);
+  const bool isUpperDone = upper.height == 0 || convertRows(upper, colours, pixels, pitch);
+  gst_task_pool_join(helper, task);
+  return isUpperDone && isLowerDone;
+}
+
 }  // namespace
+
+PixelWriter::PixelWriter() : helper_(gst_shared_task_pool_new()) {
+  gst_task_pool_prepare(helper_.get(), nullptr);
+}
+
+PixelWriter::~PixelWriter() {
+  gst_task_pool_cleanup(helper_.get());
+}
 
 SDL_YUV_CONVERSION_MODE coloursOf(const GstVideoInfo& format) {
   if (format.colorimetry.range == GST_VIDEO_COLOR_RANGE_0_255)
@@ -64,10 +90,10 @@ bool PixelWriter::write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rec
       static_cast<uint8_t*>(target.pixels) + rect.y * target.pitch + rect.x * target.format->BytesPerPixel;
   const Uint32 format = target.format->format;
   if (format == SDL_PIXELFORMAT_XRGB8888 || format == SDL_PIXELFORMAT_ARGB8888)
-    return convert(planes, coloursOf(frame.info), corner, target.pitch);
+    return convert(planes, coloursOf(frame.info), corner, target.pitch, helper_.get());
   const int pitch = 4 * rect.w;
   converted_.resize(static_cast<size_t>(pitch) * rect.h);
-  return convert(planes, coloursOf(frame.info), converted_.data(), pitch) &&
+  return convert(planes, coloursOf(frame.info), converted_.data(), pitch, helper_.get()) &&
          SDL_ConvertPixels(rect.w, rect.h, SDL_PIXELFORMAT_XRGB8888, converted_.data(), pitch, format, corner,
                            target.pitch) == 0;
 }
