@@ -2,7 +2,7 @@
 // `nestri view` beside Chromium. Each plays the same room in full screen on the same X server, whose pixels are read from
 // outside: neither is asked when it has shown a frame.
 
-import { setTimeout as wait } from 'node:timers/promises'
+import { setImmediate, setTimeout as wait } from 'node:timers/promises'
 import {
   baseEnv,
   BROWSER_ARGS,
@@ -26,6 +26,8 @@ import { percentiles } from './stats.ts'
 import { progress } from './support/run-bench.ts'
 
 const ROOM = 'viewers'
+const LOOK_MS = 1
+const LOOKS_IN_A_ROW = 100
 const NAMES = ['native', 'chromium'] as const
 
 interface Viewer extends AsyncDisposable {
@@ -72,20 +74,36 @@ async function openChromium(link: string, { env }: Screen): Promise<Viewer> {
   }
 }
 
+/** How old each new picture is when it appears, in ms. */
+async function agesOf(screen: Screen, seconds: number): Promise<number[]> {
+  const ages: number[] = []
+  const never = new Int32Array(new SharedArrayBuffer(4))
+  let [last, lookedMs] = [screen.clock(), performance.now()]
+  for (const endMs = lookedMs + 1_000 * seconds; lookedMs < endMs; ) {
+    // A timer for each look would take a tenth of a core from those who are measured.
+    for (let look = 0; look < LOOKS_IN_A_ROW; look++) {
+      Atomics.wait(never, 0, 0, LOOK_MS)
+      const [clock, nowMs] = [screen.clock(), performance.now()]
+      // It came at some moment between this look and the one before.
+      if (clock !== undefined && clock !== last)
+        ages.push(clockAgeMs(clock, performance.timeOrigin + (lookedMs + nowMs) / 2))
+      last = clock ?? last
+      lookedMs = nowMs
+    }
+    await setImmediate()
+  }
+  return ages
+}
+
 async function watch(viewer: Viewer, screen: Screen, { seconds, warmUpSeconds }: BenchOptions): Promise<Seen> {
   await screen.showsNewPicture()
   await wait(1_000 * warmUpSeconds)
   const processes = (): ProcessFacts[] => [...viewer.processes(), ...treeOf(screen.server)]
   const [before, startMs] = [processes(), performance.now()]
-  const glassMs: number[] = []
-  for (let last = screen.clock(); performance.now() - startMs < 1_000 * seconds; await wait(1)) {
-    const clock = screen.clock()
-    if (clock === undefined || clock === last) continue
-    glassMs.push(clockAgeMs(clock, performance.timeOrigin + performance.now()))
-    last = clock
-  }
-  const cpu = (100 * cpuMsBetween(before, processes())) / (performance.now() - startMs)
-  return { glassMs, cpu, shown: glassMs.length / seconds, memory: memoryMib(viewer.processes()) }
+  const glassMs = await agesOf(screen, seconds)
+  const ms = performance.now() - startMs
+  const cpu = (100 * cpuMsBetween(before, processes())) / ms
+  return { glassMs, cpu, shown: (1_000 * glassMs.length) / ms, memory: memoryMib(viewer.processes()) }
 }
 
 async function measurePair(index: number, options: BenchOptions): Promise<Pair> {

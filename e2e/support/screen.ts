@@ -62,15 +62,16 @@ export async function openScreen(system: 'x11' | 'wayland' = 'x11'): Promise<Scr
   })
   const file = stack.use(await open(join(folder, 'Xvfb_screen0')))
   const { size } = await file.stat()
-  const line = (y: number): Buffer => {
-    const pixels = Buffer.allocUnsafe(4 * SCREEN.width)
+  const line = (y: number, pixels = Buffer.allocUnsafe(4 * SCREEN.width)): Buffer => {
     // They are the end of the file.
     readSync(file.fd, pixels, { position: size - (SCREEN.height - Math.round(y)) * pixels.length })
     return pixels
   }
+  // A bench reads it thousands of times a second.
+  const clockLine = Buffer.alloc(4 * SCREEN.width)
   const clock = (scale = 1): number | undefined => {
     const middle = (cell: number): number => Math.round((cell + 0.5) * CELL_PX * scale)
-    const pixels = line(middle(CLOCK_ROW))
+    const pixels = line(middle(CLOCK_ROW), clockLine)
     return decodeRow(Array.from({ length: CELLS }, (_, cell) => pixels.readUInt8(4 * middle(cell) + 1)))
   }
   const opened = stack.move()
