@@ -17,6 +17,10 @@ foreach part : ['', '-app', '-video', '-sdp', '-webrtc']
   gstreamer += dependency('gstreamer' + part + '-1.0', version: '>=1.22')
 endforeach
 node_modules = meson.project_source_root() / '../../../node_modules'
+sdl = dependency('sdl2', version: '>=2.26')
+
+# Apart from the rest, which is compiled together: it includes Xlib, whose macros take names such as None and Status.
+alarm = static_library('alarm', 'alarm.cpp', dependencies: sdl, gnu_symbol_visibility: 'hidden')
 
 shared_module(
   'nestri_view',
@@ -47,13 +51,14 @@ shared_module(
     '-isystem' + node_modules / 'node-addon-api',
     '-isystem' + node_modules / 'node-api-headers/include',
   ],
+  link_with: alarm,
   link_args: ['-Wl,-z,nodelete'],
   dependencies: [
     gstreamer,
     dependency('threads'),
     dependency('nice'),
     dependency('pangocairo'),
-    dependency('sdl2', version: '>=2.26'),
+    sdl,
     meson.get_compiler('cpp').find_library('yuv', has_headers: 'libyuv.h'),
   ],
   gnu_symbol_visibility: 'hidden',

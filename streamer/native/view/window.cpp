@@ -42,6 +42,7 @@ Result<std::string> Window::open(ScreenOptions options, int maxFps) {
       SDL_SetHint(name, value);
     const auto output = SDL_Init(SDL_INIT_VIDEO) == 0 ? screen_->open(options) : fail("ERR_WINDOW", SDL_GetError());
     if (output) {
+      alarm_.listenTo(screen_->window());
       // An input method would keep keys for itself.
       SDL_StopTextInput();
       SDL_InitSubSystem(SDL_INIT_GAMECONTROLLER);
@@ -72,11 +73,10 @@ void Window::run(int maxFps) {
   int64_t dueNs = 0;
   int waitMs = 0;
   while (isOpen_) {
-    SDL_Event event;
-    for (int has = SDL_WaitEventTimeout(&event, waitMs); has != 0; has = SDL_PollEvent(&event))
+    alarm_.sleep(waitMs);
+    for (SDL_Event event; SDL_PollEvent(&event) != 0;)
       handle(event);
     std::unique_lock lock(mutex_);
-    isWoken_ = false;
     auto tasks = std::exchange(tasks_, {});
     const int64_t nowNs = monotonicNs();
     SamplePtr picture = nowNs >= dueNs ? std::move(waiting_) : nullptr;
@@ -113,9 +113,8 @@ void Window::draw(SamplePtr picture) {
 }
 
 void Window::wake() {
-  SDL_Event event{.type = SDL_USEREVENT};
-  if (isOpen_ && !std::exchange(isWoken_, true))
-    SDL_PushEvent(&event);
+  if (isOpen_)
+    alarm_.ring();
 }
 
 void Window::post(Task task) {

@@ -3,6 +3,7 @@
 // at once. Its methods are for other threads, after open().
 #pragma once
 
+#include "alarm.h"
 #include "controls.h"
 #include "gamepads.h"
 #include "meter.h"
@@ -59,7 +60,7 @@ class Window {
 
   std::mutex mutex_;
   std::atomic<bool> isOpen_{false};
-  bool isWoken_ = false;
+  Alarm alarm_;
   std::vector<Task> tasks_;
   SamplePtr waiting_;
 

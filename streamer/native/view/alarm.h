@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lets the window's thread sleep until SDL has an event or another thread rings. SDL can do that itself, but it rings
+// by way of the X server, and with a gamepad it hears nothing for a millisecond at a time.
+#pragma once
+
+#include <SDL.h>
+
+#include <atomic>
+
+namespace nestri::view {
+
+class Alarm {
+ public:
+  Alarm();
+  ~Alarm();
+  Alarm(const Alarm&) = delete;
+  Alarm& operator=(const Alarm&) = delete;
+
+  void listenTo(SDL_Window* window);
+  /// For `ms` at most, and not at all if it has rung since the last time. Leaves events in SDL's queue.
+  void sleep(int ms);
+  /// Any thread.
+  void ring();
+
+ private:
+  const int bell_;
+  int xServer_ = -1;
+  std::atomic<bool> hasRung_{false};
+  std::atomic<bool> sleepsInSdl_{false};
+};
+
+}  // namespace nestri::view
