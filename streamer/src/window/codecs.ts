@@ -4,8 +4,10 @@
 export type Codec = 'H264' | 'AV1' | 'VP8' | 'VP9'
 
 interface CodecWay {
-  /** Caps of its frames, and what comes before a decoder. */
+  /** Caps of its frames. */
   frames: string
+  /** The same, and what comes before most decoders. */
+  parsed: string
   /** The same before a file. */
   stored: string
   /** A blue key frame of 320×240, large enough for GPUs, in base64. */
@@ -13,11 +15,12 @@ interface CodecWay {
 }
 
 const H264 = 'video/x-h264,stream-format=byte-stream,alignment=au'
-const AV1 = 'video/x-av1,stream-format=obu-stream,alignment=tu ! av1parse'
+const AV1 = 'video/x-av1,stream-format=obu-stream,alignment=tu'
 
 export const CODECS: Readonly<Record<Codec, CodecWay>> = {
   H264: {
-    frames: `${H264} ! h264parse`,
+    frames: H264,
+    parsed: `${H264} ! h264parse`,
     // With avc3 the size may change within a file.
     stored: `${H264} ! h264parse config-interval=-1 ! video/x-h264,stream-format=avc3`,
     sample:
@@ -28,12 +31,14 @@ export const CODECS: Readonly<Record<Codec, CodecWay>> = {
   },
   AV1: {
     frames: AV1,
-    stored: AV1,
+    parsed: `${AV1} ! av1parse`,
+    stored: `${AV1} ! av1parse`,
     sample: 'EgAKDAAAAAQ8/7+BtfIAgDIjEUlIAQAAAEsXxJsjtTIWwBkPL7h5zM8Z1p8msiKxfc0tpjQ=',
   },
   // VP8 has no parser. Matroska wants a size, and players take the real one from the frames.
   VP8: {
     frames: 'video/x-vp8',
+    parsed: 'video/x-vp8',
     stored: 'video/x-vp8,width=1280,height=720',
     sample:
       '0BIAnQEqQAHwAABHCIWFiIWEiAICAnWqA/gCBoaE9waBZJ9r25snOHsnOHsnOHsnOHsnOHsnOHsnOHsnOHsnOHsnOHsnOHsnOHsn' +
@@ -41,7 +46,8 @@ export const CODECS: Readonly<Record<Codec, CodecWay>> = {
       'OHsnOHsnOHr0AP7/TRL//FhX8WFfxYV/8WFf/PzO7cX85gA=',
   },
   VP9: {
-    frames: 'video/x-vp9 ! vp9parse',
+    frames: 'video/x-vp9',
+    parsed: 'video/x-vp9 ! vp9parse',
     stored: 'video/x-vp9 ! vp9parse',
     sample: 'gkmDQiAT8A72ADgkHBhCAABQYfYwAABnFelv/////Ypg/////HTqKlGbqiMBBP0A',
   },

@@ -47,7 +47,8 @@ export function decodersFor(codec: Codec, wish = 'auto', arch: string = process.
         element: text.replace(/ .*/, ''),
         codec,
         family,
-        launch: `${CODECS[codec].frames} ! ${text}`,
+        // FFmpeg reads the headers itself.
+        launch: `${CODECS[codec][text.startsWith('avdec_') ? 'frames' : 'parsed']} ! ${text}`,
       })),
     )
     .filter(({ element, family }) => ['auto', element, family].includes(wish))
