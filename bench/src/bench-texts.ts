@@ -101,7 +101,7 @@ frames. Half way, the bitrate falls from 6 to 2 Mbit/s.`,
     about: `[nestri view](view.md) and Chromium play the same room in turns, in full screen on the same X server: 720p60 in H.264 at
 6 Mbit/s, without sound. Both decode and draw on the processor. The bench reads the server's pixels every millisecond, and
 dates a new picture midway between two readings. That server has no refresh: a picture counts as soon as it is drawn.
-Most of either time passes in the room. Chromium's part grows with the load of the machine, so single turns differ.`,
+Chromium slows down more than the window does, so the ratios are better on a slower or busier machine.`,
     rows: {
       'glass-to-glass': 'From drawing a frame in the program to finding it on the screen.',
       shown: 'Different frames on the screen. The program draws 59 a second.',
