@@ -67,7 +67,7 @@ export async function openScreen(system: 'x11' | 'wayland' = 'x11'): Promise<Scr
     readSync(file.fd, pixels, { position: size - (SCREEN.height - Math.round(y)) * pixels.length })
     return pixels
   }
-  // A bench reads it thousands of times a second.
+  // A bench reads it every millisecond.
   const clockLine = Buffer.alloc(4 * SCREEN.width)
   const clock = (scale = 1): number | undefined => {
     const middle = (cell: number): number => Math.round((cell + 0.5) * CELL_PX * scale)
