@@ -24,6 +24,7 @@ const buildPackages = {
   'libgstreamer-plugins-bad1.0-0': "GStreamer's WebRTC library; its headers are fetched alone",
   libnice10: 'settings of ICE inside webrtcbin; the same',
   'libwayland-dev': 'connection to a Wayland desktop',
+  'libx264-dev': 'the encoder of rooms without a GPU',
   'libxcb1-dev': 'connection to the X display: pictures, keyboard and mouse',
   'libxkbcommon-dev': 'keyboard layouts of Wayland desktops',
 }

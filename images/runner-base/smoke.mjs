@@ -14,7 +14,7 @@ export async function smoke({ start, say }) {
   assert.equal(capabilities.backend, 'gstreamer')
   const working = encoders.filter(({ works }) => works).map(({ name, encodeMs }) => `${name} ${encodeMs.toFixed(1)} ms`)
   assert.ok(
-    working.some((text) => text.startsWith('x264enc')),
+    ['nestrix264enc', 'x264enc'].every((name) => working.some((text) => text.startsWith(name))),
     working.join(', '),
   )
   say(`encoders: ${working.join(', ')}`)

@@ -44,6 +44,7 @@ in_units = ['unity=on', 'unity_size=28']
 
 subdir('pads')
 subdir('core')
+subdir('x264')
 
 node_modules = meson.project_source_root() / get_option('node_modules')
 if get_option('node_modules').startswith('/')

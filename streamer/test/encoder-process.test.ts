@@ -94,7 +94,7 @@ test('the encoders of this machine work and lack no setting', async () => {
   await encoder.process.hello()
   const { video, wish } = aRequest()
   const found = await encoder.process.probe({ video, wish, codecs: ['h264', 'vp8'] })
-  for (const name of ['x264enc', 'openh264enc', 'vp8enc']) {
+  for (const name of ['nestrix264enc', 'x264enc', 'openh264enc', 'vp8enc']) {
     const one = found.find((candidate) => candidate.name === name)
     assert.ok(one?.works, `${name}: ${one?.reason ?? 'not found'}`)
     assert.deepEqual(one.missing, [])
@@ -108,7 +108,7 @@ test('a session captures, offers, offers again after an encoder restart, and end
   await using encoder = startEncoder()
   await encoder.process.hello()
   const started = await encoder.process.start(aRequest())
-  assert.equal(started.encoder.name, 'x264enc')
+  assert.equal(started.encoder.name, 'nestrix264enc')
   assert.deepEqual(started.missing, [])
   const { sdp } = await encoder.next('offer')
   assert.match(sdp, /a=rtpmap:96 H264\/90000/)
@@ -134,7 +134,7 @@ test('an encoder that is registered but fails its first buffer is rejected with 
   await using encoder = startEncoder()
   await encoder.process.hello()
   const { encoder: facts } = await encoder.process.start(aRequest({ ...large, wish: { element: 'openh264enc' } }))
-  assert.equal(facts.name, 'x264enc')
+  assert.equal(facts.name, 'nestrix264enc')
   assert.match(facts.fallbackReason, /^openh264enc does not work here: openh264enc: \S/)
   assert.ok(facts.rejected.some(({ name, reason }) => name === 'openh264enc' && reason !== ''))
 })

@@ -106,6 +106,7 @@ function mean(stats: readonly StreamStats[]): number {
 }
 
 const ENCODERS: readonly [element: string, codec: VideoCodec][] = [
+  ['nestrix264enc', 'h264'],
   ['x264enc', 'h264'],
   ['openh264enc', 'h264'],
   ['vp8enc', 'vp8'],

@@ -140,13 +140,9 @@ static void nestri_av1_pay_class_init(NestriAv1PayClass* klass) {
   GstElementClass* element = GST_ELEMENT_CLASS(klass);
   gst_element_class_set_static_metadata(element, "RTP AV1 payloader", "Codec/Payloader/Network/RTP",
                                         "AV1 in RTP packets", "Nestri on Kubernetes");
-  const auto add = [element](const char* name, GstPadDirection direction, const char* text) {
-    GstCaps* caps = gst_caps_from_string(text);
-    gst_element_class_add_pad_template(element, gst_pad_template_new(name, direction, GST_PAD_ALWAYS, caps));
-    gst_caps_unref(caps);
-  };
-  add("sink", GST_PAD_SINK, "video/x-av1,stream-format=obu-stream,alignment=tu");
-  add("src", GST_PAD_SRC, "application/x-rtp,media=video,encoding-name=AV1,clock-rate=90000,payload=[96,127]");
+  nestri::addPadTemplate(element, GST_PAD_SINK, "video/x-av1,stream-format=obu-stream,alignment=tu");
+  nestri::addPadTemplate(element, GST_PAD_SRC,
+                         "application/x-rtp,media=video,encoding-name=AV1,clock-rate=90000,payload=[96,127]");
   GstRTPBasePayloadClass* payload = GST_RTP_BASE_PAYLOAD_CLASS(klass);
   payload->set_caps = &setCaps;
   payload->handle_buffer = &handleBuffer;

@@ -131,6 +131,9 @@ class EncoderPipeline {
   // Touched by the video's streaming thread only.
   CapsPtr sourceCaps_;
   CapsPtr pictureCaps_;
+  /// Of the parts of a frame that have left the encoder so far.
+  uint64_t frameBytes_ = 0;
+  bool isKeyFrame_ = false;
   uint32_t lastRtpTimestamp_ = 0;
   bool anyPacket_ = false;
   std::string encodedCaps_;

@@ -3,6 +3,7 @@
 #include "bytes.h"
 #include "caps_edit.h"
 #include "encoder_pipeline.h"
+#include "frame_parts.h"
 
 #include <gst/rtp/rtp.h>
 #include <gst/video/video.h>
@@ -76,18 +77,23 @@ GstPadProbeReturn EncoderPipeline::encoderOutputProbe(GstPad* pad, GstPadProbeIn
 }
 
 void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
-  const int64_t now = context_.timeline->now();
-  const int64_t capturedAt = runningTimeOf(pad, buffer);
-  const auto encoded = ledger_.leftEncoder(capturedAt, now, gst_buffer_get_size(const_cast<GstBuffer*>(buffer)));
-  const bool isKeyFrame = !GST_BUFFER_FLAG_IS_SET(buffer, GST_BUFFER_FLAG_DELTA_UNIT);
-  context_.keyFrames.cameOut(isKeyFrame, encoded.enteredAt);
-  if (isKeyFrame)
-    context_.slot.setAwaited(false);
+  const CapsPtr caps(gst_pad_get_current_caps(pad));
+  // With the first part: webrtcbin keeps it, and so the others, until it is connected.
   if (!firstFrameTold_.exchange(true)) {
-    const CapsPtr caps(gst_pad_get_current_caps(pad));
     noteCaps("encoder", encodedCaps_, caps.get());
     context_.events(FirstFrameEvent{});
   }
+  // GStreamer says it of the first part alone.
+  if (frameBytes_ == 0)
+    isKeyFrame_ = !GST_BUFFER_FLAG_IS_SET(buffer, GST_BUFFER_FLAG_DELTA_UNIT);
+  frameBytes_ += gst_buffer_get_size(const_cast<GstBuffer*>(buffer));
+  if (!endsFrame(caps.get(), buffer))
+    return;
+  const int64_t capturedAt = runningTimeOf(pad, buffer);
+  const auto encoded = ledger_.leftEncoder(capturedAt, context_.timeline->now(), std::exchange(frameBytes_, 0));
+  context_.keyFrames.cameOut(isKeyFrame_, encoded.enteredAt);
+  if (isKeyFrame_)
+    context_.slot.setAwaited(false);
 }
 
 GstPadProbeReturn EncoderPipeline::payloadProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {

@@ -71,6 +71,13 @@ template <typename T>
   return ObjectPtr<GstPad>(gst_element_get_static_pad(element, name));
 }
 
+/// Gives the elements of a class a pad that they always have, named as is usual.
+inline void addPadTemplate(GstElementClass* element, GstPadDirection direction, const char* caps) {
+  const CapsPtr parsed(gst_caps_from_string(caps));
+  const char* name = direction == GST_PAD_SINK ? "sink" : "src";
+  gst_element_class_add_pad_template(element, gst_pad_template_new(name, direction, GST_PAD_ALWAYS, parsed.get()));
+}
+
 /// Caps as text; empty for null.
 [[nodiscard]] inline std::string capsText(const GstCaps* caps) {
   if (caps == nullptr)

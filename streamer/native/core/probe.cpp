@@ -2,6 +2,7 @@
 #include "probe.h"
 
 #include "bus_watch.h"
+#include "frame_parts.h"
 #include "gpu_pictures.h"
 #include "gst_ptr.h"
 #include "painter.h"
@@ -168,11 +169,14 @@ class ProbePipeline {
   }
 
   bool pull(ProbeResult& result, std::chrono::nanoseconds wait) {
-    const SamplePtr sample(gst_app_sink_try_pull_sample(sink_.get(), static_cast<GstClockTime>(wait.count())));
-    if (!sample)
-      return false;
+    SamplePtr sample;
+    do {
+      sample.reset(gst_app_sink_try_pull_sample(sink_.get(), static_cast<GstClockTime>(wait.count())));
+      if (!sample)
+        return false;
+      result.bytes += gst_buffer_get_size(gst_sample_get_buffer(sample.get()));
+    } while (!endsFrame(gst_sample_get_caps(sample.get()), gst_sample_get_buffer(sample.get())));
     ++result.framesOut;
-    result.bytes += gst_buffer_get_size(gst_sample_get_buffer(sample.get()));
     if (result.caps.empty()) {
       const CapsPtr caps(gst_pad_get_current_caps(staticPad(encoder_.get(), "src").get()));
       result.caps = capsText(caps.get());

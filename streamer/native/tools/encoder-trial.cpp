@@ -4,6 +4,7 @@
 // benchmarks.
 
 #include "core/bus_watch.h"
+#include "core/frame_parts.h"
 #include "core/gst_start.h"
 #include "core/painter.h"
 
@@ -114,12 +115,17 @@ std::vector<Encoded> encode(const Trial& trial, CapsPtr& caps) {
   std::vector<Encoded> frames;
   std::vector<Clock::time_point> pushed;
   size_t behind = 0;
+  BufferPtr parts;
   const auto take = [&](GstClockTime patience) {
-    const SamplePtr sample = way.pull(patience);
-    if (!sample)
-      return false;
+    SamplePtr sample;
+    do {
+      if (!(sample = way.pull(patience)))
+        return false;
+      GstBuffer* part = gst_buffer_ref(gst_sample_get_buffer(sample.get()));
+      parts.reset(parts ? gst_buffer_append(parts.release(), part) : part);
+    } while (!endsFrame(gst_sample_get_caps(sample.get()), gst_sample_get_buffer(sample.get())));
     const std::chrono::duration<double, std::milli> took = Clock::now() - pushed[frames.size()];
-    frames.push_back({took.count(), BufferPtr(gst_buffer_ref(gst_sample_get_buffer(sample.get())))});
+    frames.push_back({took.count(), std::move(parts)});
     if (!caps)
       caps = share(gst_sample_get_caps(sample.get()));
     return true;

@@ -9,6 +9,7 @@ import {
   qsv126,
   software,
   va,
+  withOurX264,
   withoutFirmware,
 } from '../../test/support/fake-registries.ts'
 import { listCandidates } from './choose.ts'
@@ -62,6 +63,7 @@ function matchesGolden(t: TestContext, name: string, value: Readonly<Record<stri
 }
 
 const GOLDEN: readonly [file: string, registry: Registry, name: string, frameMemory?: 'DMABuf'][] = [
+  ['nestrix264enc', withOurX264, 'nestrix264enc'],
   ['x264enc', software, 'x264enc'],
   ['openh264enc', software, 'openh264enc'],
   ['vp8enc', software, 'vp8enc'],
@@ -109,6 +111,13 @@ test('the bitrate is in the unit of each encoder', () => {
   assert.equal(value(launchOf(software, 'vp8enc'), 'target-bitrate'), '6000000')
   assert.equal(value(launchOf(nvidia126, 'nvh264enc (system)'), 'bitrate'), '6000')
   assert.equal(value(launchOf(va, 'vah264enc (system)'), 'bitrate'), '6000')
+})
+
+test('our x264 has one thread where a second would only take the core of the game', () => {
+  const threads = (changes: Partial<VideoSettings>) => value(launchOf(withOurX264, 'nestrix264enc', changes), 'threads')
+  assert.equal(threads({ cores: 2 }), '1')
+  assert.equal(threads({ cores: 2, widthPx: 1920, heightPx: 1080 }), '2')
+  assert.equal(threads({ cores: 16 }), '4')
 })
 
 test('the rate-control buffer is 1.5 frames in the unit of each encoder', () => {

@@ -194,7 +194,7 @@ function payloaderOf(codec: VideoCodec, encoder: string): string {
     case 'h264':
       // x264 sends parameter sets with each key frame. The payloader would repeat them before each of its slices, which
       // GStreamer's receivers take for the start of another frame.
-      return `rtph264pay ${tail} config-interval=${encoder === 'x264enc' ? 0 : -1} aggregate-mode=zero-latency`
+      return `rtph264pay ${tail} config-interval=${encoder.endsWith('x264enc') ? 0 : -1} aggregate-mode=zero-latency`
     case 'h265':
       return `rtph265pay ${tail} config-interval=-1 aggregate-mode=zero-latency`
     case 'vp8':

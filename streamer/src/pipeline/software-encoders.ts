@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records of the encoders that run on the processor. Every value here was measured on 720p60 with GStreamer 1.22 and
-// 1.26: x264enc is the only one that leaves room for a game on two cores, vp8enc is the choice without H.264's licence.
+// 1.26: x264 is the only one that leaves room for a game on two cores, vp8enc is the choice without H.264's licence.
 
 import { setting } from './encoder-record.ts'
 import type { EncoderRecord, MemoryPath, PictureFacts } from './encoder-record.ts'
@@ -104,6 +104,42 @@ const x264: EncoderRecord = {
     'shifts timestamps by 1000 h: compare running times, never raw ones',
     'spends less than asked on easy content',
   ],
+}
+
+/** Pixels a second for which one thread needs about a fifth of its time. */
+const PIXELS_OF_A_THREAD = 1280 * 720 * 60
+
+/** With a game on the other core, a second thread gains no time and costs a quarter more. */
+function sliceThreads(picture: PictureFacts): number {
+  const { cores, widthPx, heightPx, framerateFps } = picture
+  return cores <= 2 && widthPx * heightPx * framerateFps <= PIXELS_OF_A_THREAD ? 1 : threads(picture)
+}
+
+/** Ours, in native/x264: docs/adr/0013-x264-without-its-look-ahead.md. */
+const nestriX264: EncoderRecord = {
+  element: 'nestrix264enc',
+  codec: 'h264',
+  type: 'software',
+  vendors: [],
+  rank: 40,
+  paths: [FROM_OPENGL, converted('I420')],
+  bitrate: { property: 'bitrate', unit: 'kbit' },
+  buffers: [],
+  restingShare: 1.25,
+  keyFrameDistance: { property: 'key-int-max', infinite: 0 },
+  lowLatency: (picture) => [setting(`threads=${sliceThreads(picture)}`, PARALLEL)],
+  highQuality: (picture) => [
+    setting('high-quality=true', 'quality goes first'),
+    setting(`threads=${threads(picture)}`, PARALLEL),
+  ],
+  rateControl: {
+    cbr: () => [],
+    vbr: ({ quantizer }) => [setting(`min-quantizer=${quantizer}`, 'capped quality')],
+    cqp: ({ quantizer }) => [setting(`quantizer=${quantizer}`, 'constant quantizer')],
+  },
+  outputCaps: 'video/x-h264,profile=constrained-baseline,stream-format=byte-stream,alignment=nal',
+  liveBitrate: 'smooth',
+  quirks: ['spends three quarters of the bitrate, so that a frame can be larger than forecast'],
 }
 
 const openh264: EncoderRecord = {
@@ -298,4 +334,4 @@ const svtAv1: EncoderRecord = {
 }
 
 /** All software encoders. */
-export const SOFTWARE_ENCODERS: readonly EncoderRecord[] = [x264, openh264, vp8, x265, av1, svtAv1]
+export const SOFTWARE_ENCODERS: readonly EncoderRecord[] = [nestriX264, x264, openh264, vp8, x265, av1, svtAv1]

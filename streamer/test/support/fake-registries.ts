@@ -62,6 +62,19 @@ const QSV = 'video/x-raw(memory:VAMemory),format=NV12; video/x-raw,format=NV12'
 /** No GPU. */
 export const software: Registry = registryOf(...SOFTWARE)
 
+/** The same where the addon was built with x264's header. */
+export const withOurX264: Registry = registryOf(
+  ...SOFTWARE,
+  element('nestrix264enc', 'video/x-raw', {
+    bitrate: '1..2147483647',
+    'min-quantizer': '11..51',
+    quantizer: '0..51',
+    threads: '1..16',
+    'key-int-max': '0..2147483647',
+    'high-quality': 'boolean',
+  }),
+)
+
 /** An NVIDIA GPU under GStreamer 1.22. */
 export const nvidia122: Registry = registryOf(
   ...SOFTWARE,
