@@ -5,11 +5,17 @@
 #define DOCTEST_CONFIG_IMPLEMENT
 #include <doctest/doctest.h>
 
+#include "gst_ptr.h"
 #include "gst_start.h"
+
+#include <cstdlib>
 
 int main(int argc, char** argv) {
   if (!nestri::startGStreamer())
     return 1;
+  // Not by GST_PLUGIN_PATH: the program that looks at plugins there has no sanitizers.
+  if (const char* path = std::getenv("NESTRI_X264_PLUGIN"))
+    const nestri::ObjectPtr<GstPlugin> plugin(gst_plugin_load_file(path, nullptr));
   doctest::Context context(argc, argv);
   return context.run();
 }

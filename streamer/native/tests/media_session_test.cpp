@@ -87,6 +87,7 @@ TEST_CASE("the first offer has H.264 with RTX, Opus without, data, all extension
 TEST_CASE("media flows, every video packet is stamped, and nothing is lost behind the encoder") {
   SessionOptions options = smallSession();
   options.audio = tone();
+  options.encoder = nestriX264(2000);
   Link link(std::move(options));
   link.start();
   REQUIRE(eventually([&] { return link.peer->videoFrames > 60 && link.peer->audioPackets > 100; }));
@@ -95,6 +96,7 @@ TEST_CASE("media flows, every video packet is stamped, and nothing is lost behin
   CHECK(stats.drops.encoder == 0);
   CHECK(stats.drops.send == 0);
   CHECK(stats.framesEncoded > 60);
+  CHECK(stats.framesEncoded <= stats.framesCaptured);
   CHECK(stats.encodeMsP50 > 0);
   CHECK(stats.captureToSendMsP50 > stats.encodeMsP50);
   CHECK(stats.ages.sent >= 0);
@@ -115,7 +117,12 @@ TEST_CASE("VP8 flows as well") {
 }
 
 TEST_CASE("a PLI of the relay makes one key frame and is counted as such, a request counts as its reason") {
-  Link link(smallSession());
+  SessionOptions options = smallSession();
+  SUBCASE("of whole frames") {}
+  SUBCASE("of slices") {
+    options.encoder = nestriX264(2000);
+  }
+  Link link(std::move(options));
   link.start();
   link.peer->requestKeyFrame();
   CHECK(eventually([&] { return link.keyFrames(KeyFrameReason::pli) == 1; }));

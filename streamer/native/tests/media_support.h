@@ -71,6 +71,13 @@ inline EncoderOptions x264(int bitrateKbps) {
                      "level-asymmetry-allowed=(string)1"};
 }
 
+/// Hands on its frames slice by slice.
+inline EncoderOptions nestriX264(int bitrateKbps) {
+  EncoderOptions options = x264(bitrateKbps);
+  options.launch = "videoconvert ! nestrix264enc name=encoder bitrate=" + std::to_string(bitrateKbps);
+  return options;
+}
+
 inline EncoderOptions vp8(int bitrateKbps) {
   return {.codec = "vp8",
           .launch = "videoconvert ! vp8enc name=encoder deadline=1 cpu-used=-16 end-usage=cbr keyframe-mode=disabled "

@@ -51,6 +51,8 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     'media_voices_test.cpp',
     'media_x11_test.cpp',
     'view_payloaders_test.cpp',
+    'view_slices_test.cpp',
+    '../view/decoder.cpp',
     include_directories: include_directories('..'),
     dependencies: [core, doctest, check],
     cpp_args: ['-fexceptions', '-Wno-restrict'],
@@ -64,11 +66,24 @@ if doctest.found() and check.found() and x11.found() and xext.found()
       'ASAN_OPTIONS': 'fast_unwind_on_malloc=0:malloc_context_size=12',
       'LSAN_OPTIONS': 'suppressions=' + meson.current_source_dir() / 'lsan.supp',
       'NESTRI_X11_CLOCK': x11_clock.full_path(),
+      'NESTRI_X264_PLUGIN': x264_plugin.full_path(),
     },
-    depends: x11_clock,
+    depends: [x11_clock, x264_plugin],
     timeout: 300,
     is_parallel: false,
   )
+endif
+
+if doctest.found() and x264.found()
+  x264_tests = executable(
+    'x264-tests',
+    'input_main.cpp',
+    'x264_test.cpp',
+    x264_sources,
+    dependencies: [core, doctest, x264],
+    cpp_args: ['-fexceptions', '-Wno-restrict'],
+  )
+  test('x264', x264_tests, timeout: 120)
 endif
 
 sdl = dependency('sdl2', required: false)

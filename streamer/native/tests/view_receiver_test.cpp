@@ -46,6 +46,7 @@ struct Line {
                     said += (unit.isKeyFrame ? "key " : "frame ") + std::to_string(facts.rtpTimestamp) + "; ";
                     return true;
                   },
+                  [this](Bytes slices, FrameFacts) { said += "slices " + hexOf(slices) + "; "; },
                   [this](Bytes message) { hear(message); }},
                  meter) {
     receiver.setPatience(100);
@@ -124,6 +125,27 @@ struct Line {
   std::string said, reports, arrivals;
   VideoReceiver receiver;
 };
+
+TEST_CASE_FIXTURE(Line, "view: slices are told as they come where they come apart, and never after a gap") {
+  const Octets lower{0x41, 0x01};
+  int seq = 0;
+  const auto frame = [&](int timestamp, int64_t apartUs) {
+    send(++seq, timestamp, kSlice, false);
+    nowUs += apartUs;
+    send(++seq, timestamp, {0x5C, 0x81, 0x01}, false);
+    send(++seq, timestamp, {0x5C, 0x41, 0x02}, false);
+    send(++seq, timestamp, lower);
+    return heard();
+  };
+  send(seq, 1, kKeyFrame);
+  CHECK(frame(2, 2000) == "key 1; frame 2; ");
+  CHECK(frame(3, 100) == "slices 000000014188; slices 00000001418800000001410102; frame 3; ");
+  CHECK(frame(4, 2000) == "frame 4; ");
+  ++seq;
+  frame(5, 2000);
+  wait(5);
+  CHECK_FALSE(heard().contains("slices"));
+}
 
 TEST_CASE_FIXTURE(Line, "view: frames that come in order never wait, and sound is left to others") {
   send(65535, 1, kKeyFrame);

@@ -53,9 +53,10 @@ uint64_t backlogOf(GstWebRTCDataChannel* channel) {
 
 Connection::Connection(Offer offer, Outlets outlets, Meter& meter)
     : offer_(std::move(offer)), outlets_(std::move(outlets)),
-      video_(
-          offer_.video,
-          [this](const Unit& unit, FrameFacts facts) { return outlets_.onFrame(frameOf(unit).get(), facts); }, meter) {}
+      video_(offer_.video,
+             {[this](const Unit& unit, FrameFacts facts) { return outlets_.onFrame(frameOf(unit).get(), facts); },
+              outlets_.onSlices},
+             meter) {}
 
 Connection::~Connection() {
   pipeline_.stop();

@@ -27,6 +27,8 @@ class Connection {
     Events events;
     /// A frame that can be decoded after those before it. False = it was of no use, and a key frame is wanted.
     std::function<bool(GstBuffer*, FrameFacts)> onFrame;
+    /// The beginning of such a frame, while the rest is on its way.
+    std::function<void(Bytes, FrameFacts)> onSlices;
     std::function<void(GstBuffer*)> onOpus;
     /// 48 kHz, stereo, 16 bits.
     std::function<void(Bytes)> onSound;

@@ -3,6 +3,8 @@
 
 #include <gst/video/video.h>
 
+#include <utility>
+
 namespace nestri::view {
 namespace {
 
@@ -56,6 +58,12 @@ GstPadProbeReturn answerAllocation(GstPad*, GstPadProbeInfo* info, gpointer isFf
   return GST_PAD_PROBE_HANDLED;
 }
 
+BufferPtr partOf(Bytes bytes) {
+  BufferPtr part(gst_buffer_new_memdup(bytes.data(), bytes.size()));
+  GST_BUFFER_FLAG_SET(part.get(), GST_BUFFER_FLAG_DELTA_UNIT);
+  return part;
+}
+
 }  // namespace
 
 Result<void> Decoder::start(const std::string& launch, OnSample onPicture, OnError onError) {
@@ -64,6 +72,7 @@ Result<void> Decoder::start(const std::string& launch, OnSample onPicture, OnErr
   if (auto parsed = pipeline_.parse(text, std::move(onError)); !parsed)
     return parsed;
   source_ = elementOf(pipeline_.get(), "in");
+  takesSlices_ = launch.contains("alignment=nal");
   listenTo(pipeline_.get(), std::move(onPicture));
   gst_pad_add_probe(staticPad(elementOf(pipeline_.get(), "out").get(), "sink").get(),
                     GST_PAD_PROBE_TYPE_QUERY_DOWNSTREAM, answerAllocation, GINT_TO_POINTER(launch.contains("avdec_")),
@@ -71,15 +80,49 @@ Result<void> Decoder::start(const std::string& launch, OnSample onPicture, OnErr
   return pipeline_.play();
 }
 
-bool Decoder::push(GstBuffer* frame, int64_t arrivedNs) {
+bool Decoder::push(GstBuffer* frame, uint32_t rtpTimestamp, int64_t arrivedNs) {
+  turnTo(rtpTimestamp);
+  // Two frames under one timestamp are nothing that a room sends, but a relay hands on what it gets.
+  if (isKeyFrame(frame) || begun_.bytes >= gst_buffer_get_size(frame))
+    turnTo(~rtpTimestamp);
   needsKeyFrame_ = isBehind() || (needsKeyFrame_ && !isKeyFrame(frame));
-  if (!needsKeyFrame_)
-    pushAt(source_.get(), frame, arrivedNs);
-  return !needsKeyFrame_;
+  if (needsKeyFrame_)
+    return false;
+  const Begun begun = std::exchange(begun_, {});
+  const BufferPtr rest(gst_buffer_copy_region(frame, GST_BUFFER_COPY_ALL, begun.bytes, -1));
+  GST_BUFFER_FLAG_SET(rest.get(), GST_BUFFER_FLAG_MARKER);
+  pushAt(source_.get(), rest.get(), begun.bytes > 0 ? begun.atNs : arrivedNs);
+  return true;
+}
+
+void Decoder::begin(Bytes slices, uint32_t rtpTimestamp, int64_t arrivedNs) {
+  turnTo(rtpTimestamp);
+  // A decoder that has something to do gets more at once later, for its threads.
+  if (!takesSlices_ || needsKeyFrame_ || slices.size() <= begun_.bytes || waiting() > 0)
+    return;
+  const Bytes more = slices.subspan(begun_.bytes);
+  begun_ = {rtpTimestamp, slices.size(), begun_.bytes > 0 ? begun_.atNs : arrivedNs};
+  pushAt(source_.get(), partOf(more).get(), begun_.atNs);
+}
+
+void Decoder::turnTo(uint32_t rtpTimestamp) {
+  if (begun_.bytes == 0 || begun_.rtpTimestamp == rtpTimestamp)
+    return;
+  constexpr uint8_t kFiller[] = {0, 0, 0, 1, 12, 0x80};
+  const BufferPtr end = partOf(kFiller);
+  GST_BUFFER_FLAG_SET(end.get(), GST_BUFFER_FLAG_MARKER);
+  pushAt(source_.get(), end.get(), std::exchange(begun_, {}).atNs);
+  // FFmpeg would take all slices to come for those that this picture lacks. With a new stream it forgets everything.
+  gst_element_send_event(source_.get(), gst_event_new_stream_start("after-loss"));
+  needsKeyFrame_ = true;
+}
+
+guint64 Decoder::waiting() const {
+  return gst_app_src_get_current_level_buffers(GST_APP_SRC(source_.get()));
 }
 
 bool Decoder::isBehind() const {
-  return gst_app_src_get_current_level_buffers(GST_APP_SRC(source_.get())) > kMostWaitingFrames;
+  return waiting() > kMostWaitingFrames;
 }
 
 Result<void> Decoder::trial(const std::string& launch, Bytes keyFrame) {
@@ -89,7 +132,7 @@ Result<void> Decoder::trial(const std::string& launch, Bytes keyFrame) {
   const auto started = decoder.start(
       launch, [&](SamplePtr) { hasPicture = true; }, [&](std::string error) { reason = std::move(error); });
   if (started) {
-    decoder.push(BufferPtr(gst_buffer_new_memdup(keyFrame.data(), keyFrame.size())).get(), 0);
+    decoder.push(BufferPtr(gst_buffer_new_memdup(keyFrame.data(), keyFrame.size())).get(), 0, 0);
     decoder.pipeline_.drain(5 * GST_SECOND);
   }
   decoder.pipeline_.stop();

@@ -20,6 +20,11 @@ class H264Units {
     return done.isBroken_ || done.isInFragments_ ? std::nullopt : std::optional(std::move(done.unit_));
   }
 
+  /// The slices of a unit that is not complete yet. Empty within a slice, and of a key frame.
+  [[nodiscard]] Bytes slices() const {
+    return hasSlice_ && !isBroken_ && !isInFragments_ && !hasSequenceSet_ ? Bytes(unit_.bytes) : Bytes();
+  }
+
  private:
   // H.264, table 7-1, and RFC 6184, table 1.
   enum Type : uint8_t { slice = 1, keySlice = 5, sequenceSet = 7, pictureSet = 8, aggregate = 24, fragment = 28 };

@@ -4,6 +4,7 @@
 
 #include "core/monotonic.h"
 
+#include <algorithm>
 #include <atomic>
 #include <deque>
 #include <mutex>
@@ -43,10 +44,12 @@ class Meter {
     keep(frames_, {arrivedNs, facts});
   }
 
-  void onDecoded(int64_t arrivedNs) {
+  /// `begunNs`: when the frame arrived, or the first of its slices. The time until the last one is not the decoder's.
+  void onDecoded(int64_t begunNs) {
     decoded.pass();
     const std::scoped_lock lock(mutex_);
-    keep(times_.decodeMs, msSince(arrivedNs));
+    const auto frame = std::ranges::lower_bound(frames_, begunNs, {}, [](const auto& known) { return known.first; });
+    keep(times_.decodeMs, msSince(frame != frames_.end() ? frame->first : begunNs));
   }
 
   void onPress(uint32_t seq) {

@@ -32,6 +32,11 @@ Connection::Outlets Stream::outletsOf(int number) {
       outlets_.events(type, std::move(text));
   };
   const auto frame = [this, number](GstBuffer* buffer, FrameFacts facts) { return onFrame(number, buffer, facts); };
+  const auto slices = [this, number](Bytes soFar, FrameFacts facts) {
+    const std::scoped_lock lock(mutex_);
+    if (number == seen_ && decoder_)
+      decoder_->begin(soFar, facts.rtpTimestamp, monotonicNs());
+  };
   const auto opus = [this, number](GstBuffer* packet) {
     const std::scoped_lock lock(mutex_);
     heard_ = std::max(heard_, number);
@@ -43,7 +48,7 @@ Connection::Outlets Stream::outletsOf(int number) {
     if (number == heard_)
       outlets_.onSound(samples);
   };
-  return {events, frame, opus, sound, outlets_.onMessage};
+  return {events, frame, slices, opus, sound, outlets_.onMessage};
 }
 
 bool Stream::onFrame(int number, GstBuffer* frame, FrameFacts facts) {
@@ -59,7 +64,7 @@ bool Stream::onFrame(int number, GstBuffer* frame, FrameFacts facts) {
   if (recorder_)
     recorder_->addFrame(frame, nowNs);
   // Everybody in the room pays for a key frame: none is asked for before the decoder can take it.
-  return decoder_->push(frame, nowNs) || decoder_->isBehind();
+  return decoder_->push(frame, facts.rtpTimestamp, nowNs) || decoder_->isBehind();
 }
 
 Result<void> Stream::decodeWith(const std::string& launch) {

@@ -10,6 +10,8 @@ constexpr uint32_t kProbeSsrc = 1234;
 constexpr unsigned kTicksPerArrivals = 2;
 constexpr unsigned kTicksPerReport = 40;
 constexpr int64_t kKeyFrameEveryMs = 250;
+/// Slices that come closer together are decoded together: a decoder has threads for that.
+constexpr int64_t kSlicesApartUs = 1000;
 constexpr double kNtpToUnixSeconds = 2'208'988'800;
 
 }  // namespace
@@ -30,6 +32,7 @@ bool VideoReceiver::takeRtp(Bytes bytes, int64_t nowUs) {
   if (!packet || (packet->ssrc != track_.ssrc && packet->ssrc != track_.resentSsrc && packet->ssrc != kProbeSsrc))
     return false;
   nowMs_ = nowUs / 1000;
+  packetUs_ = nowUs;
   if (const Bytes number = packet->extension(track_.transportSeqId); number.size() >= 2)
     arrivals_.take(loadBe16(number.data()), nowUs);
   if (packet->ssrc == track_.ssrc) {
@@ -81,6 +84,7 @@ void VideoReceiver::onPacket(const RtpPacket& packet, bool isAfterGap) {
   if (packet.timestamp != facts_.rtpTimestamp) {
     facts_ = {packet.timestamp};
     isFrameBroken_ = false;
+    firstSliceUs_.reset();
     std::visit([](auto& units) { units = {}; }, units_);
   } else {
     isFrameBroken_ |= isAfterGap;
@@ -91,6 +95,8 @@ void VideoReceiver::onPacket(const RtpPacket& packet, bool isAfterGap) {
     return;
   if (const auto unit = std::visit([&](auto& units) { return units.take(packet.payload, packet.isLast); }, units_))
     onUnit(*unit);
+  else if (const auto* h264 = std::get_if<H264Units>(&units_))
+    onSlices(h264->slices());
   // Not within a frame: it may be the one.
   if (packet.isLast && needsKeyFrame_ && nowMs_ >= nextKeyFrameMs_) {
     nextKeyFrameMs_ = nowMs_ + kKeyFrameEveryMs;
@@ -98,7 +104,16 @@ void VideoReceiver::onPacket(const RtpPacket& packet, bool isAfterGap) {
   }
 }
 
+void VideoReceiver::onSlices(Bytes slices) {
+  if (slices.empty() || needsKeyFrame_)
+    return;
+  firstSliceUs_ = firstSliceUs_.value_or(packetUs_);
+  if (areSlicesApart_)
+    outlets_.onSlices(slices, facts_);
+}
+
 void VideoReceiver::onUnit(const Unit& unit) {
+  areSlicesApart_ = firstSliceUs_ && packetUs_ - *firstSliceUs_ >= kSlicesApartUs;
   if (unit.isKeyFrame && !isFrameBroken_)
     needsKeyFrame_ = false;
   needsKeyFrame_ = needsKeyFrame_ || !outlets_.onFrame(unit, facts_);

@@ -34,6 +34,8 @@ class VideoReceiver {
   struct Outlets {
     /// A frame that can be decoded after those before it. False = it was of no use, and a key frame is wanted.
     std::function<bool(const Unit&, FrameFacts)> onFrame;
+    /// All that is there of such a frame, in whole slices, while the rest is on its way. That may never come.
+    std::function<void(Bytes, FrameFacts)> onSlices;
     std::function<void(Bytes)> sendRtcp;
   };
   struct Figures {
@@ -58,6 +60,7 @@ class VideoReceiver {
   void askFor(std::span<const uint16_t> missing);
   void onPacket(const RtpPacket& packet, bool isAfterGap);
   void onUnit(const Unit& unit);
+  void onSlices(Bytes slices);
 
   const VideoTrack track_;
   const Outlets outlets_;
@@ -70,6 +73,11 @@ class VideoReceiver {
   unsigned patienceMs_ = 0;
   unsigned ticks_ = 0;
   int64_t nowMs_ = 0;
+  /// When the last packet came, and the first whole slice of its frame.
+  int64_t packetUs_ = 0;
+  std::optional<int64_t> firstSliceUs_;
+  /// Whether the last frame's slices came one after the other.
+  bool areSlicesApart_ = false;
   /// Packets within this frame were given up. One that lacks its beginning is no key frame to `units_`.
   bool isFrameBroken_ = false;
   bool needsKeyFrame_ = true;

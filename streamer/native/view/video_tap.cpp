@@ -22,8 +22,9 @@ void watchBuffers(GstPad* pad, VideoTap* tap) {
 
 }  // namespace
 
-VideoTap::VideoTap(VideoTrack track, std::function<bool(const Unit&, FrameFacts)> onFrame, Meter& meter)
-    : receiver_(std::move(track), {std::move(onFrame), std::bind_front(&VideoTap::sendRtcp, this)}, meter) {}
+VideoTap::VideoTap(VideoTrack track, VideoReceiver::Outlets outlets, Meter& meter)
+    : receiver_(std::move(track), {outlets.onFrame, outlets.onSlices, std::bind_front(&VideoTap::sendRtcp, this)},
+                meter) {}
 
 Result<void> VideoTap::attach(GstElement* rtpbin) {
   // All tracks are bundled into the first session.

@@ -13,7 +13,8 @@ namespace nestri::view {
 /// Must outlive the running of the pipeline that it is attached to.
 class VideoTap {
  public:
-  VideoTap(VideoTrack track, std::function<bool(const Unit&, FrameFacts)> onFrame, Meter& meter);
+  /// What `outlets` has for RTCP is not used.
+  VideoTap(VideoTrack track, VideoReceiver::Outlets outlets, Meter& meter);
 
   /// Once both descriptions are set, and before the relay has the answer.
   Result<void> attach(GstElement* rtpbin);

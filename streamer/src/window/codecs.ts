@@ -4,9 +4,9 @@
 export type Codec = 'H264' | 'AV1' | 'VP8' | 'VP9'
 
 interface CodecWay {
-  /** Caps of its frames. */
-  frames: string
-  /** The same, and what comes before most decoders. */
+  /** Caps for a decoder that reads the headers itself. With `alignment=nal` it gets slices as they come. */
+  unparsed: string
+  /** Caps of whole frames, and what comes before most decoders. */
   parsed: string
   /** The same before a file. */
   stored: string
@@ -19,7 +19,7 @@ const AV1 = 'video/x-av1,stream-format=obu-stream,alignment=tu'
 
 export const CODECS: Readonly<Record<Codec, CodecWay>> = {
   H264: {
-    frames: H264,
+    unparsed: 'video/x-h264,stream-format=byte-stream,alignment=nal',
     parsed: `${H264} ! h264parse`,
     // With avc3 the size may change within a file.
     stored: `${H264} ! h264parse config-interval=-1 ! video/x-h264,stream-format=avc3`,
@@ -30,14 +30,14 @@ export const CODECS: Readonly<Record<Codec, CodecWay>> = {
       '11111111111111111111111111111111111111111111111111111111JXXXXXXXXXXXXXXXXXXXgA==',
   },
   AV1: {
-    frames: AV1,
+    unparsed: AV1,
     parsed: `${AV1} ! av1parse`,
     stored: `${AV1} ! av1parse`,
     sample: 'EgAKDAAAAAQ8/7+BtfIAgDIjEUlIAQAAAEsXxJsjtTIWwBkPL7h5zM8Z1p8msiKxfc0tpjQ=',
   },
   // VP8 has no parser. Matroska wants a size, and players take the real one from the frames.
   VP8: {
-    frames: 'video/x-vp8',
+    unparsed: 'video/x-vp8',
     parsed: 'video/x-vp8',
     stored: 'video/x-vp8,width=1280,height=720',
     sample:
@@ -46,7 +46,7 @@ export const CODECS: Readonly<Record<Codec, CodecWay>> = {
       'OHsnOHsnOHr0AP7/TRL//FhX8WFfxYV/8WFf/PzO7cX85gA=',
   },
   VP9: {
-    frames: 'video/x-vp9',
+    unparsed: 'video/x-vp9',
     parsed: 'video/x-vp9 ! vp9parse',
     stored: 'video/x-vp9 ! vp9parse',
     sample: 'gkmDQiAT8A72ADgkHBhCAABQYfYwAABnFelv/////Ypg/////HTqKlGbqiMBBP0A',

@@ -48,7 +48,7 @@ export function decodersFor(codec: Codec, wish = 'auto', arch: string = process.
         codec,
         family,
         // FFmpeg reads the headers itself.
-        launch: `${CODECS[codec][text.startsWith('avdec_') ? 'frames' : 'parsed']} ! ${text}`,
+        launch: `${CODECS[codec][text.startsWith('avdec_') ? 'unparsed' : 'parsed']} ! ${text}`,
       })),
     )
     .filter(({ element, family }) => ['auto', element, family].includes(wish))
