@@ -7,8 +7,9 @@ import { VIDEO_CODECS } from '@nestri/protocol'
 import { measureSteps, type Step } from './latency/bitrate-step.ts'
 import { measureJoins } from './latency/joins.ts'
 import { measureLines } from './latency/lines.ts'
+import { watchInChromium } from './latency/on-screen.ts'
 import { measurePads } from './latency/pads.ts'
-import { GAME_RATES, latencyRows, LINES } from './latency/rows.ts'
+import { GAMES, gapRow, latencyRows, LINES } from './latency/rows.ts'
 import type { Line, Measured } from './latency/rows.ts'
 import { startRecording, takeRecording } from './latency/page-reader.ts'
 import { openScene, ROOM, type Scene } from './latency/scene.ts'
@@ -40,6 +41,8 @@ const BUSY_PERCENT = 25
 const share = options.seconds < 10 ? 0.2 : 1
 /** For what is measured many times. */
 const SHORT_MS = Math.min(10, options.seconds) * 1_000
+/** Until a browser has finished starting, and its notices have gone. */
+const SETTLE_SECONDS = Math.min(8, options.warmUpSeconds)
 /** They open scenes of their own. */
 const ELSEWHERE: ReadonlySet<string> = new Set(['720p30', 'lines', 'pace'])
 
@@ -71,15 +74,20 @@ async function measure720p30(measured: Measured): Promise<void> {
 
 /** How evenly a game comes that draws faster or slower than the stream. */
 async function measurePace(measured: Measured): Promise<void> {
-  for (const fps of GAME_RATES) {
-    await using scene = await openScene(60, fps)
+  for (const game of GAMES) {
+    const keep = (hasRefresh: boolean, gapsMs: number[]): void => {
+      progress(`${gapRow(game, hasRefresh)}: ${percentiles(gapsMs).p99.toFixed(1)} ms (p99)`)
+      ;(measured.gapsMs[gapRow(game, hasRefresh)] ??= []).push(gapsMs)
+    }
+    await using scene = await openScene(60, `--fps ${game.fps}${game.isUneven ? ' --uneven' : ''}`)
     await startRecording(scene.page)
-    await wait(SHORT_MS)
+    await wait(SETTLE_SECONDS * 1_000)
     await takeRecording(scene.page)
     await wait(SHORT_MS)
-    const gapsMs = gapsBetween((await takeRecording(scene.page)).frames)
-    progress(`a game of ${fps} frames/s: gaps of ${percentiles(gapsMs).p99.toFixed(1)} ms (p99)`)
-    ;(measured.gapsMs[fps] ??= []).push(gapsMs)
+    keep(true, gapsBetween((await takeRecording(scene.page)).frames))
+    await scene.page.goto('about:blank')
+    const link = await scene.relay.link(ROOM, 'player')
+    keep(false, (await watchInChromium(link, SHORT_MS / 1_000, SETTLE_SECONDS)).gapsMs)
   }
 }
 

@@ -2,22 +2,9 @@
 // `nestri view` beside Chromium. Each plays the same room in full screen on the same X server, whose pixels are read from
 // outside: neither is asked when it has shown a frame.
 
-import { setImmediate, setTimeout as wait } from 'node:timers/promises'
-import {
-  baseEnv,
-  BROWSER_ARGS,
-  CHROMIUM,
-  FULL_RATE,
-  openRelay,
-  openRunner,
-  openScreen,
-  type Screen,
-  startOurs,
-  VIEW,
-  X11_CLOCK,
-} from '@nestri/e2e'
-import { clockAgeMs } from '@nestri/protocol'
-import { chromium } from 'playwright-core'
+import { setTimeout as wait } from 'node:timers/promises'
+import { FULL_RATE, openRelay, openRunner, openScreen, type Screen, startOurs, VIEW, X11_CLOCK } from '@nestri/e2e'
+import { openChromiumOn, watchScreen } from './latency/on-screen.ts'
 import { browserProcesses, treeOf } from './latency/scene.ts'
 import type { BenchOptions } from './options.ts'
 import { cpuMsBetween, memoryMib, type ProcessFacts } from './processes.ts'
@@ -26,8 +13,6 @@ import { percentiles } from './stats.ts'
 import { progress } from './support/run-bench.ts'
 
 const ROOM = 'viewers'
-const LOOK_MS = 1
-const LOOKS_IN_A_ROW = 100
 const NAMES = ['native', 'chromium'] as const
 
 interface Viewer extends AsyncDisposable {
@@ -47,52 +32,9 @@ async function openNative(link: string, { env }: Screen): Promise<Viewer> {
   return { ...program, processes: () => treeOf(program) }
 }
 
-async function openChromium(link: string, { env }: Screen): Promise<Viewer> {
-  // Where there is no GPU, this is its cheapest way to draw.
-  const args = [...BROWSER_ARGS, '--disable-gpu']
-  const browser = await chromium.launch({
-    executablePath: CHROMIUM,
-    headless: false,
-    args,
-    env: { ...baseEnv(), ...env },
-  })
-  const page = await browser.newPage({ viewport: null })
-  await page.goto(link)
-  await page.locator('.play').click()
-  const session = await page.context().newCDPSession(page)
-  const { windowId } = await session.send('Browser.getWindowForTarget')
-  await session.send('Browser.setWindowBounds', { windowId, bounds: { windowState: 'fullscreen' } })
-  // The picture alone, without the page's bars around it.
-  await page.evaluate(async () => await document.querySelector('video')?.parentElement?.requestFullscreen())
-  return {
-    processes: browserProcesses,
-    [Symbol.asyncDispose]: async () => {
-      // Gives up the seat.
-      await page.goto('about:blank')
-      await browser.close()
-    },
-  }
-}
-
-/** How old each new picture is when it appears, in ms. */
-async function agesOf(screen: Screen, seconds: number): Promise<number[]> {
-  const ages: number[] = []
-  const never = new Int32Array(new SharedArrayBuffer(4))
-  let [last, lookedMs] = [screen.clock(), performance.now()]
-  for (const endMs = lookedMs + 1_000 * seconds; lookedMs < endMs; ) {
-    // A timer for each look would take a tenth of a core from those who are measured.
-    for (let look = 0; look < LOOKS_IN_A_ROW; look++) {
-      Atomics.wait(never, 0, 0, LOOK_MS)
-      const [clock, nowMs] = [screen.clock(), performance.now()]
-      // It came at some moment between this look and the one before.
-      if (clock !== undefined && clock !== last)
-        ages.push(clockAgeMs(clock, performance.timeOrigin + (lookedMs + nowMs) / 2))
-      last = clock ?? last
-      lookedMs = nowMs
-    }
-    await setImmediate()
-  }
-  return ages
+async function openChromium(link: string, screen: Screen): Promise<Viewer> {
+  const browser = await openChromiumOn(link, screen)
+  return { processes: browserProcesses, [Symbol.asyncDispose]: async () => await browser[Symbol.asyncDispose]() }
 }
 
 async function watch(viewer: Viewer, screen: Screen, { seconds, warmUpSeconds }: BenchOptions): Promise<Seen> {
@@ -100,7 +42,7 @@ async function watch(viewer: Viewer, screen: Screen, { seconds, warmUpSeconds }:
   await wait(1_000 * warmUpSeconds)
   const processes = (): ProcessFacts[] => [...viewer.processes(), ...treeOf(screen.server)]
   const [before, startMs] = [processes(), performance.now()]
-  const glassMs = await agesOf(screen, seconds)
+  const { agesMs: glassMs } = await watchScreen(screen, seconds)
   const ms = performance.now() - startMs
   const cpu = (100 * cpuMsBetween(before, processes())) / ms
   return { glassMs, cpu, shown: (1_000 * glassMs.length) / ms, memory: memoryMib(viewer.processes()) }

@@ -28,6 +28,8 @@ interface RawFrame {
   received: number | undefined
   processing: number | undefined
   rtp: number | undefined
+  /** By how much the frame that was read is newer than the one that was presented. */
+  aheadMs: number
   levels: number[]
 }
 
@@ -37,6 +39,7 @@ interface Recorder {
 }
 
 const ROWS = 2
+const CLOCK_TICKS_PER_MS = 10
 
 /** Starts recording. Call it once per page, when it shows a picture. */
 export async function startRecording(page: Page): Promise<void> {
@@ -53,8 +56,9 @@ export async function startRecording(page: Page): Promise<void> {
           const [y, x] = [Math.floor(i / cells), i % cells].map((at) => at * cellPx + cellPx / 2) as [number, number]
           return bytes[y * stride + (/^(I4|NV)/.test(format) ? x : 4 * x + 1)] ?? 128
         })
-      const read = async (entry: RawFrame): Promise<void> => {
+      const read = async (entry: RawFrame, mediaTime: number): Promise<void> => {
         const frame = new VideoFrame(video)
+        entry.aheadMs = frame.timestamp / 1000 - mediaTime * 1000
         try {
           const rect = { x: 0, y: 0, width: cells * cellPx, height: rows * cellPx }
           const bytes = new Uint8Array(frame.allocationSize({ rect }))
@@ -74,10 +78,11 @@ export async function startRecording(page: Page): Promise<void> {
           received: receiveTime === undefined ? undefined : wall(receiveTime),
           processing: processingDuration === undefined ? undefined : processingDuration * 1000,
           rtp: rtpTimestamp,
+          aheadMs: 0,
           levels: [],
         }
         recorder.frames.push(entry)
-        read(entry).catch(() => undefined)
+        read(entry, metadata.mediaTime).catch(() => undefined)
         video.requestVideoFrameCallback(onFrame)
       }
       video.requestVideoFrameCallback(onFrame)
@@ -96,14 +101,20 @@ export async function takeRecording(page: Page): Promise<{ frames: PresentedFram
   return { frames: frames.map(decodeFrame), keysMs: keys }
 }
 
-function decodeFrame({ at, composed, received, processing, rtp, levels }: RawFrame): PresentedFrame {
+/**
+ * With WebRTC, the next frame can replace the presented one before the callback runs. Its pixels would make the presented
+ * one look newer than it was, and the next one like a repetition.
+ */
+function decodeFrame({ at, composed, received, processing, rtp, aheadMs, levels }: RawFrame): PresentedFrame {
+  const clock = decodeRow(levels.slice(0, CELLS))
+  const isReplaced = aheadMs > 1
   return {
     presentedMs: at,
     composedMs: composed,
     receivedMs: received,
     processingMs: processing,
     rtpTimestamp: rtp,
-    clock: decodeRow(levels.slice(0, CELLS)),
-    input: decodeRow(levels.slice(CELLS, 2 * CELLS)),
+    clock: isReplaced && clock !== undefined ? clock - Math.round(aheadMs * CLOCK_TICKS_PER_MS) : clock,
+    input: isReplaced ? undefined : decodeRow(levels.slice(CELLS, 2 * CELLS)),
   }
 }

@@ -24,12 +24,25 @@ export interface Measured {
   padMs: number[][]
   /** Glass to glass by line. */
   linesMs: Partial<Record<Line, number[][]>>
-  /** Times between different frames, by what the game draws in a second. */
-  gapsMs: Partial<Record<number, number[][]>>
+  /** Times between different frames, by the name of the row. */
+  gapsMs: Partial<Record<string, number[][]>>
+}
+
+export interface Game {
+  fps: number
+  isUneven: boolean
 }
 
 /** What games draw, in frames a second; the stream has 60. */
-export const GAME_RATES: readonly number[] = [30, 59, 60, 75, 144]
+export const GAMES: readonly Game[] = [
+  ...[30, 59, 60, 75, 144].map((fps) => ({ fps, isUneven: false })),
+  { fps: 60, isUneven: true },
+]
+
+export function gapRow({ fps, isUneven }: Game, hasRefresh: boolean): string {
+  return `gap ${hasRefresh ? '' : 'without refresh '}of a game with ${isUneven ? 'uneven ' : ''}${fps} fps`
+}
+
 const STREAM_FPS = 60
 /** Longest time between two frames that differ, in intervals of the slower of game and stream. */
 const EVEN = 1.5
@@ -96,14 +109,16 @@ const FAR: readonly Distribution[] = (Object.keys(LINES) as Line[]).map((name) =
   starts: ({ linesMs }) => linesMs[name] ?? [],
 }))
 
-const EVENNESS: readonly Distribution[] = GAME_RATES.map((fps) => ({
-  row: {
-    name: `gap of a game with ${fps} fps`,
-    unit: 'ms',
-    target: { p99: significant((EVEN * 1_000) / Math.min(fps, STREAM_FPS)) },
-  },
-  starts: ({ gapsMs }) => gapsMs[fps] ?? [],
-}))
+const EVENNESS: readonly Distribution[] = [false, true].flatMap((hasRefresh) =>
+  GAMES.map((game) => ({
+    row: {
+      name: gapRow(game, hasRefresh),
+      unit: 'ms',
+      target: { p99: significant((EVEN * 1_000) / Math.min(game.fps, STREAM_FPS)) },
+    },
+    starts: ({ gapsMs }) => gapsMs[gapRow(game, hasRefresh)] ?? [],
+  })),
+)
 
 const REQUESTS: readonly Distribution[] = [
   {

@@ -22,15 +22,15 @@ export interface Scene extends AsyncDisposable {
   tap: Tap
 }
 
-/** Starts everything and waits until the page shows the room. `gameFps`: what the program draws, where that is not the same. */
-export async function openScene(framerateFps: number, gameFps: number = framerateFps): Promise<Scene> {
+/** Starts everything and waits until the page shows the room. `gameFlags`: how the program draws. */
+export async function openScene(framerateFps: number, gameFlags = `--fps ${framerateFps}`): Promise<Scene> {
   await using stack = new AsyncDisposableStack()
   const relay = stack.use(await openRelay({ NESTRI_WORKERS: String(WORKERS) }))
   const proxy = stack.use(await openTargetProxy(relay.port))
   const runner = stack.use(
     await openRunner(relay, {
       room: ROOM,
-      game: `${X11_CLOCK} --fps ${gameFps}`,
+      game: `${X11_CLOCK} ${gameFlags}`,
       env: {
         RELAY_URL: `ws://127.0.0.1:${proxy.port}`,
         FRAMERATE: String(framerateFps),

@@ -7,6 +7,7 @@ import { openBrowser, openRelay, openRunner, X11_CLOCK } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { measureJoins } from '../latency/joins.ts'
+import { type Pictures, watchInChromium } from '../latency/on-screen.ts'
 import { startRecording, takeRecording } from '../latency/page-reader.ts'
 import { gapsBetween, glassToGlassMs, inputToPhotonMs } from '../latency/samples.ts'
 import { runnerParts, treeOf } from '../latency/scene.ts'
@@ -79,6 +80,8 @@ export interface Played {
   shown: number
   /** Times between two of them. */
   gapsMs: number[]
+  /** What a screen without a refresh shows. */
+  unpaced: Pictures
   /** Likeness of a picture to the game's after a second at rest, in dB. */
   restDb: number
   /** From the socket to the first picture of another viewer. */
@@ -103,7 +106,10 @@ export async function measurePair(names: readonly string[], index: number, times
   const pair = new Map<string, Played>()
   for (const name of index % 2 === 0 ? order : order.toReversed()) {
     await using room = await (rooms[name] ?? openOurs)(WORK)
-    const played = await play(room, times)
+    const played = {
+      ...(await play(room, times)),
+      unpaced: await watchInChromium(room.link, times.seconds, times.warmUpSeconds),
+    }
     const { p50, p95, p99 } = percentiles(played.glassMs)
     const latency = [p50, p95, p99].map((ms) => ms.toFixed(1)).join(' / ')
     progress(`${name}: ${latency} ms, ${played.shown.toFixed(1)} frames/s, ${played.cpu.toFixed(0)} % of a core`)
@@ -112,10 +118,12 @@ export async function measurePair(names: readonly string[], index: number, times
   return pair
 }
 
-async function play(room: Room, { seconds, warmUpSeconds }: RoomTimes): Promise<Played> {
+async function play(room: Room, { seconds, warmUpSeconds }: RoomTimes): Promise<Omit<Played, 'unpaced'>> {
   await using browser = await openBrowser()
   const page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
   await page.goto(room.link)
+  // Gives up the seat.
+  await using _leaving = { [Symbol.asyncDispose]: async () => void (await page.goto('about:blank')) }
   const hasPicture = async (): Promise<boolean> =>
     await page.evaluate(() => [...document.querySelectorAll('video')].some(({ videoWidth }) => videoWidth > 0))
   await waitFor(hasPicture, { what: `a picture of ${room.link}`, deadlineMs: PICTURE_MS, everyMs: 200 })
@@ -140,13 +148,17 @@ async function play(room: Room, { seconds, warmUpSeconds }: RoomTimes): Promise<
   return {
     glassMs: glassToGlassMs(frames),
     photonMs,
-    shown: (1_000 * gapsMs.length) / gapsMs.reduce((sum, gap) => sum + gap, 0),
+    shown: rateOf(gapsMs),
     gapsMs,
     restDb: median(rests),
     joinsMs: await measureJoins(browser, room.spectatorLink, JOINS),
     cpu: (100 * cpuMsBetween(before, after)) / ms,
     memoryMib: memoryMib(runnerParts(room.processes()).runner),
   }
+}
+
+function rateOf(gapsMs: readonly number[]): number {
+  return (1_000 * gapsMs.length) / gapsMs.reduce((sum, gap) => sum + gap, 0)
 }
 
 async function pressAndSee(page: Page, seconds: number): Promise<number[]> {
@@ -168,9 +180,11 @@ export function pairRows(pairs: readonly Pair[]): Row[] {
     { row: 'input-to-photon', of: ({ photonMs }: Played) => photonMs },
     { row: 'join', of: ({ joinsMs }: Played) => joinsMs },
     { row: 'gap', of: ({ gapsMs }: Played) => gapsMs },
+    { row: 'gap without refresh', of: ({ unpaced }: Played) => unpaced.gapsMs },
   ]
   const values = [
     { row: 'shown', unit: 'frames/s', of: ({ shown }: Played) => shown },
+    { row: 'shown without refresh', unit: 'frames/s', of: ({ unpaced }: Played) => rateOf(unpaced.gapsMs) },
     { row: 'rest', unit: 'dB', of: ({ restDb }: Played) => restDb },
     { row: 'cpu', unit: '% of a core', of: ({ cpu }: Played) => cpu },
     { row: 'memory', unit: 'MiB', of: ({ memoryMib }: Played) => memoryMib },
@@ -181,7 +195,7 @@ export function pairRows(pairs: readonly Pair[]): Row[] {
   ])
   const compared = [
     ...times
-      .filter(({ row }) => row !== 'gap')
+      .filter(({ row }) => !row.startsWith('gap'))
       .flatMap(({ row, of }) =>
         (['p50', 'p95', 'p99'] as const).map((part) => ({
           row: `${row} ${part}`,

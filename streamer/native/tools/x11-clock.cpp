@@ -17,6 +17,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <optional>
+#include <random>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,9 +32,10 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr const char* kUsage =
-    "usage: nestri-x11-clock [--display NAME] [--fps 1..240] [--size WxH] [--static] [--flash] [--events]\n"
+    "usage: nestri-x11-clock [--display NAME] [--fps 1..240] [--uneven] [--size WxH] [--static] [--flash] [--events]\n"
     "  --display NAME  X display (default: DISPLAY)\n"
     "  --fps N         frames per second (default 60)\n"
+    "  --uneven        each frame takes between 70 and 130 % of its time, by chance\n"
     "  --size WxH      size of the window (default: the screen), at least 768x64\n"
     "  --static        the scene stands still; the clock and the input rows do not\n"
     "  --flash         white for 100 ms at each whole second of the wall clock, and a line `flash VALUE` on standard\n"
@@ -53,6 +55,7 @@ struct Options {
   int fps = 60;
   int widthPx = 0;
   int heightPx = 0;
+  bool uneven = false;
   bool still = false;
   bool flash = false;
   bool events = false;
@@ -89,6 +92,8 @@ Options parse(int count, char** words) {
     const std::string_view value = i + 1 < count ? words[i + 1] : "";
     if (word == "--static") {
       options.still = true;
+    } else if (word == "--uneven") {
+      options.uneven = true;
     } else if (word == "--flash") {
       options.flash = true;
     } else if (word == "--events") {
@@ -164,12 +169,13 @@ class Program {
     const Clock::time_point start = Clock::now();
     const Clock::duration period = std::chrono::duration_cast<Clock::duration>(std::chrono::seconds(1)) / options_.fps;
     Clock::time_point due = start;
+    std::minstd_rand chance;
     for (;;) {
       waitUntil(due);
       const Clock::time_point now = Clock::now();
       if (now < due)
         continue;
-      due += period;
+      due += options_.uneven ? period * static_cast<int>(70 + chance() % 61) / 100 : period;
       if (due < now)
         due = now + period;  // the machine was busy: do not catch up
       const double seconds = options_.still ? 0 : std::chrono::duration<double>(now - start).count();
