@@ -113,13 +113,6 @@ test('the bitrate is in the unit of each encoder', () => {
   assert.equal(value(launchOf(va, 'vah264enc (system)'), 'bitrate'), '6000')
 })
 
-test('our x264 has one thread where a second would only take the core of the game', () => {
-  const threads = (changes: Partial<VideoSettings>) => value(launchOf(withOurX264, 'nestrix264enc', changes), 'threads')
-  assert.equal(threads({ cores: 2 }), '1')
-  assert.equal(threads({ cores: 2, widthPx: 1920, heightPx: 1080 }), '2')
-  assert.equal(threads({ cores: 16 }), '4')
-})
-
 test('the rate-control buffer is 1.5 frames in the unit of each encoder', () => {
   assert.equal(value(launchOf(software, 'x264enc'), 'vbv-buf-capacity'), '25')
   assert.equal(value(launchOf(software, 'x264enc', { framerateFps: 240 }), 'vbv-buf-capacity'), '7')

@@ -106,15 +106,6 @@ const x264: EncoderRecord = {
   ],
 }
 
-/** Pixels a second for which one thread needs about a fifth of its time. */
-const PIXELS_OF_A_THREAD = 1280 * 720 * 60
-
-/** With a game on the other core, a second thread gains no time and costs a quarter more. */
-function sliceThreads(picture: PictureFacts): number {
-  const { cores, widthPx, heightPx, framerateFps } = picture
-  return cores <= 2 && widthPx * heightPx * framerateFps <= PIXELS_OF_A_THREAD ? 1 : threads(picture)
-}
-
 /** Ours, in native/x264: docs/adr/0013-x264-without-its-look-ahead.md. */
 const nestriX264: EncoderRecord = {
   element: 'nestrix264enc',
@@ -127,11 +118,8 @@ const nestriX264: EncoderRecord = {
   buffers: [],
   restingShare: 1.25,
   keyFrameDistance: { property: 'key-int-max', infinite: 0 },
-  lowLatency: (picture) => [setting(`threads=${sliceThreads(picture)}`, PARALLEL)],
-  highQuality: (picture) => [
-    setting('high-quality=true', 'quality goes first'),
-    setting(`threads=${threads(picture)}`, PARALLEL),
-  ],
+  lowLatency: (picture) => [setting(`threads=${threads(picture)}`, PARALLEL)],
+  highQuality: () => [setting('high-quality=true', 'quality goes first')],
   rateControl: {
     cbr: () => [],
     vbr: ({ quantizer }) => [setting(`min-quantizer=${quantizer}`, 'capped quality')],
