@@ -11,6 +11,7 @@
 
 #include <gst/app/gstappsink.h>
 #include <gst/app/gstappsrc.h>
+#include <malloc.h>
 
 #include <chrono>
 #include <condition_variable>
@@ -226,6 +227,10 @@ ProbeHandle startProbe(ProbeOptions options, std::function<void(ProbeResult)> do
   auto state = std::make_shared<ProbeHandle::State>(std::move(options));
   std::thread([state] {
     ProbeResult result = ProbePipeline(state->options).run([&state] { return state->isCancelled(); });
+#ifdef __GLIBC__
+    // The trial's pictures would stay with the process for as long as the room runs.
+    malloc_trim(0);
+#endif
     state->finish(std::move(result));
   }).detach();
   state->watcher = std::thread([state, done = std::move(done)] {
