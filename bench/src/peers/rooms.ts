@@ -128,9 +128,10 @@ async function play(room: Room, { seconds, warmUpSeconds }: RoomTimes): Promise<
     await page.evaluate(() => [...document.querySelectorAll('video')].some(({ videoWidth }) => videoWidth > 0))
   await waitFor(hasPicture, { what: `a picture of ${room.link}`, deadlineMs: PICTURE_MS, everyMs: 200 })
   await startRecording(page)
-  await wait(warmUpSeconds * 1_000)
-  // Only now: the first pictures come before the way for input is open.
+  await wait(warmUpSeconds * 500)
+  // Only now: the first pictures come before the way for input is open. What a page says to it has gone afterwards.
   await page.mouse.click(POINTER.x, POINTER.y)
+  await wait(warmUpSeconds * 500)
   await takeRecording(page)
   const server = (): ProcessFacts[] => {
     const { runner, xServer } = runnerParts(room.processes())
