@@ -26,8 +26,8 @@ class StillBlocks {
 
   /// For each block: 1 where it stays as it is, else 0.
   [[nodiscard]] std::span<uint8_t> kept() { return kept_; }
-  /// The picture in which kept blocks that are coarser than `quantizer` are those of `reference`: in them an encoder
-  /// finds nothing to do. Valid until the next call.
+  /// For an encoder that will look at all blocks: the picture in which kept ones that are coarser than `quantizer` are
+  /// those of `reference`, so that it finds nothing to do there. Valid until the next call.
   Planes withKept(const Planes& picture, const Planes& reference, int quantizer);
 
  private:
