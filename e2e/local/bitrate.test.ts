@@ -73,9 +73,10 @@ describe('a room whose viewers have links of their own', () => {
     await pause(3_000)
     const { packets, dropped } = proxy.counts()
     assert.ok(dropped < packets * 0.05, `${dropped} packets beside ${packets} are lost on the thin link`)
-    assert.ok((await encodedKbps()) <= 2_600, `the encoder still makes ${await encodedKbps()} kbit/s`)
+    assert.ok((await encodedKbps()) <= 2_100, `the encoder still makes ${await encodedKbps()} kbit/s`)
     const held = await targetKbps()
-    assert.ok(held >= 700 && held <= 2_300, `the target is ${held} kbit/s on a link of 2000`)
+    // It climbs until the link is full, and x264 spends three quarters of it.
+    assert.ok(held >= 700 && held <= 2_000 / 0.75, `the target is ${held} kbit/s on a link of 2000`)
     proxy.impair({ rateKbps: Number.POSITIVE_INFINITY })
     await waitFor(async () => (await targetKbps()) >= before * 0.8, {
       what: 'the old target',
