@@ -229,7 +229,10 @@ describe('nestri view', () => {
     assert.equal(Math.round(mean(lossy, 'shownFps')), 10)
     line.impair({ loss: 0, rateKbps: 1_500 })
     const targetKbps = async (): Promise<number> => (await relay.room('far'))?.stats?.targetBitrateKbps ?? Number.NaN
-    await waitFor(async () => (await targetKbps()) < 1_500, { what: 'a lower bitrate', deadlineMs: 20_000 })
+    // x264 spends three quarters of the target, so one above the line's rate may fit.
+    const fits = async (): Promise<boolean> =>
+      (await targetKbps()) < 1_500 / 0.75 && ((await relay.room('far'))?.stats?.bitrateKbps ?? Number.NaN) < 1_500
+    await waitFor(fits, { what: 'a lower bitrate', deadlineMs: 20_000 })
     await screen.showsNewPicture()
     line.impair({ rateKbps: Infinity })
     await waitFor(async () => (await targetKbps()) > 3_000, { what: 'a higher bitrate', deadlineMs: 60_000 })
