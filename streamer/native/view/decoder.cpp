@@ -81,10 +81,9 @@ Result<void> Decoder::start(const std::string& launch, OnSample onPicture, OnErr
 }
 
 bool Decoder::push(GstBuffer* frame, uint32_t rtpTimestamp, int64_t arrivedNs) {
-  turnTo(rtpTimestamp);
   // Two frames under one timestamp are nothing that a room sends, but a relay hands on what it gets.
-  if (isKeyFrame(frame) || begun_.bytes >= gst_buffer_get_size(frame))
-    turnTo(~rtpTimestamp);
+  if (begun_.rtpTimestamp != rtpTimestamp || isKeyFrame(frame) || begun_.bytes >= gst_buffer_get_size(frame))
+    abandon();
   needsKeyFrame_ = isBehind() || (needsKeyFrame_ && !isKeyFrame(frame));
   if (needsKeyFrame_)
     return false;
@@ -96,7 +95,8 @@ bool Decoder::push(GstBuffer* frame, uint32_t rtpTimestamp, int64_t arrivedNs) {
 }
 
 void Decoder::begin(Bytes slices, uint32_t rtpTimestamp, int64_t arrivedNs) {
-  turnTo(rtpTimestamp);
+  if (begun_.rtpTimestamp != rtpTimestamp)
+    abandon();
   // A decoder that has something to do gets more at once later, for its threads.
   if (!takesSlices_ || needsKeyFrame_ || slices.size() <= begun_.bytes || waiting() > 0)
     return;
@@ -105,8 +105,8 @@ void Decoder::begin(Bytes slices, uint32_t rtpTimestamp, int64_t arrivedNs) {
   pushAt(source_.get(), partOf(more).get(), begun_.atNs);
 }
 
-void Decoder::turnTo(uint32_t rtpTimestamp) {
-  if (begun_.bytes == 0 || begun_.rtpTimestamp == rtpTimestamp)
+void Decoder::abandon() {
+  if (begun_.bytes == 0)
     return;
   constexpr uint8_t kFiller[] = {0, 0, 0, 1, 12, 0x80};
   const BufferPtr end = partOf(kFiller);

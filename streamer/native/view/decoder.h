@@ -28,8 +28,8 @@ class Decoder {
     int64_t atNs = 0;
   };
 
-  /// Ends a frame that was begun and is not this one.
-  void turnTo(uint32_t rtpTimestamp);
+  /// Gives up the frame that was begun, if there is one.
+  void abandon();
   [[nodiscard]] guint64 waiting() const;
 
   Pipeline pipeline_;
