@@ -64,7 +64,7 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
       bufferProperty: buffer?.property ?? '',
       bufferSeconds: buffer === undefined ? 0 : bufferSeconds(buffer, video),
       restingShare: record.restingShare ?? 1,
-      payloader: payloaderOf(codec, candidate.element),
+      payloader: payloaderOf(record),
       rtpCaps: rtpCapsOf(codec),
     },
   }
@@ -188,13 +188,13 @@ function quotedValue(value: string): string {
 /** Largest RTP packet without the IP and UDP headers: fits every path, tunnels included. */
 const MTU_BYTES = 1200
 
-function payloaderOf(codec: VideoCodec, encoder: string): string {
+function payloaderOf({ codec, sendsParameterSets }: Candidate['record']): string {
   const tail = `name=videopay mtu=${MTU_BYTES} pt=${VIDEO_CODECS[codec].payloadType}`
   switch (codec) {
     case 'h264':
       // x264 sends parameter sets with each key frame. The payloader would repeat them before each of its slices, which
       // GStreamer's receivers take for the start of another frame.
-      return `rtph264pay ${tail} config-interval=${encoder.endsWith('x264enc') ? 0 : -1} aggregate-mode=zero-latency`
+      return `rtph264pay ${tail} config-interval=${sendsParameterSets === true ? 0 : -1} aggregate-mode=zero-latency`
     case 'h265':
       return `rtph265pay ${tail} config-interval=-1 aggregate-mode=zero-latency`
     case 'vp8':

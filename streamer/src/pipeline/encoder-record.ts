@@ -120,6 +120,8 @@ export interface EncoderRecord {
   /** Settings that replace those of the same property when quality goes first. Never reordering: latency stays bounded. */
   highQuality: (picture: PictureFacts) => readonly Setting[]
   rateControl: Readonly<Record<RateControl, (rate: RateSettings) => readonly Setting[]>>
+  /** It is known to put the parameter sets before each key frame itself. */
+  sendsParameterSets?: true
   /** Caps after the encoder. */
   outputCaps: string
   liveBitrate: LiveBitrate | ((facts: NativeElement) => LiveBitrate)

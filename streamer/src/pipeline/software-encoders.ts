@@ -67,6 +67,7 @@ const x264: EncoderRecord = {
   buffers: [{ property: 'vbv-buf-capacity', unit: 'ms', frames: VBV_FRAMES }],
   // Measured with 6 Mbit/s: 5.2 to 5.6 of them are spent so, and 3.4 to 3.8 without it.
   restingShare: 1.5,
+  sendsParameterSets: true,
   keyFrameDistance: { property: 'key-int-max', infinite: NEVER },
   lowLatency: (picture) => [
     setting('tune=zerolatency', 'a frame goes out before the next one comes in'),
@@ -117,6 +118,7 @@ const nestriX264: EncoderRecord = {
   bitrate: { property: 'bitrate', unit: 'kbit' },
   buffers: [],
   restingShare: 1.25,
+  sendsParameterSets: true,
   keyFrameDistance: { property: 'key-int-max', infinite: 0 },
   lowLatency: (picture) => [setting(`threads=${threads(picture)}`, PARALLEL)],
   highQuality: () => [setting('high-quality=true', 'quality goes first')],
