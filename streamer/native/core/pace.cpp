@@ -2,6 +2,7 @@
 #include "pace.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 namespace nestri {
@@ -37,9 +38,12 @@ void Pace::drawn(int64_t at) {
   drawnAt_ = at;
   drawings_ = std::min(drawings_ + 1, kRemembered);
   betweenNs_ += (betweenNs - betweenNs_) / drawings_;
+  spreadNs_ += (std::abs(betweenNs - betweenNs_) - spreadNs_) / drawings_;
+  // The mean of a program whose pictures take different times is low now and then, by chance.
+  const int64_t surelyNs = betweenNs_ + (isChosen_ ? 0 : spreadNs_ * 3 / 4);
   // A program that is a few percent faster than the stream would wait ever longer for its turn, up to a whole frame.
   const bool isKnown = drawings_ == kRemembered;
-  const bool wasChosen = std::exchange(isChosen_, betweenNs_ < periodNs_ * (isKnown && isChosen_ ? 97 : 94) / 100);
+  const bool wasChosen = std::exchange(isChosen_, surelyNs < periodNs_ * (isKnown && isChosen_ ? 97 : 94) / 100);
   if (wasChosen && !isChosen_)
     evenAt_ = dueAt_ = at;
 }

@@ -33,8 +33,9 @@ class Pace {
   const int64_t fullPeriodNs_;
   int64_t periodNs_;
   std::optional<int64_t> drawnAt_;
-  /// Mean time between two drawings, and of how many.
+  /// Mean time between two drawings, how far from it they are on average, and of how many.
   int64_t betweenNs_ = 0;
+  int64_t spreadNs_ = 0;
   int64_t drawings_ = 0;
   bool isChosen_ = true;
   int64_t shiftNs_ = 0;

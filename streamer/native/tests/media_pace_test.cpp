@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <random>
 #include <vector>
 
 #include "pace.h"
@@ -76,6 +77,24 @@ TEST_CASE("a program whose timer is uneven is not taken for a fast one") {
   CHECK_FALSE(pace.isChosen());
   CHECK(longestWait(taken) == 0);
   CHECK(taken.size() >= 595);
+}
+
+TEST_CASE("nor is one whose pictures take 70 to 130 % of their time by chance, unless it is faster") {
+  std::mt19937 chance(1);
+  Pace pace(60);
+  int64_t at = 0;
+  const auto chosenOf = [&](int drawings, int fps) {
+    int chosen = 0;
+    for (int i = 0; i < drawings; ++i) {
+      pace.drawn(at += kSecond / fps * static_cast<int64_t>(70 + chance() % 61) / 100);
+      chosen += pace.isChosen() ? 1 : 0;
+    }
+    return chosen;
+  };
+  chosenOf(120, 60);
+  CHECK(chosenOf(3600, 60) == 0);
+  chosenOf(75, 75);
+  CHECK(chosenOf(3600, 75) == 3600);
 }
 
 TEST_CASE("a program that draws a picture in several steps costs no more frames than any other") {
