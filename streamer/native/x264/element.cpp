@@ -156,7 +156,7 @@ void installProperties(GObjectClass* object) {
     g_object_class_install_property(object, id, g_param_spec_int(name, nullptr, meaning, least, most, usual, kFlags));
   };
   number(kBitrate, "bitrate", "What the line carries, in kbit/s", 1, G_MAXINT, 6000);
-  number(kFinest, "min-quantizer", "No picture gets a finer quantizer", kFinestQuantizer, kQuantizers - 1, 12);
+  number(kFinest, "min-quantizer", "No picture gets a finer quantizer", kFinestQuantizer, kQuantizers - 1, 11);
   number(kConstant, "quantizer", "Of all pictures, whatever the bitrate; 0 = by the bitrate", 0, kQuantizers - 1, 0);
   number(kThreads, "threads", "Threads that encode a picture together", 1, 16, 1);
   number(kKeyFrameDistance, "key-int-max", "Frames from one key frame to the next; 0 = on request", 0, G_MAXINT, 0);
