@@ -37,11 +37,12 @@ uint32_t mix(uint32_t under, uint32_t over) {
 
 }  // namespace
 
-const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y) {
+const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y,
+                                      int thread) {
   const bool isCovered = overlay && y >= overlay->y && y < overlay->y + overlay->heightPx;
   if (screen.format == GST_VIDEO_FORMAT_BGRx && !isCovered)
     return screen.first + static_cast<ptrdiff_t>(y) * screen.strideBytes;
-  uint32_t* row = rows_.data() + static_cast<ptrdiff_t>(y % 2) * screen.widthPx;
+  uint32_t* row = rows_.data() + static_cast<ptrdiff_t>(2 * thread + y % 2) * screen.widthPx;
   readRow(screen, y, row);
   if (isCovered) {
     const uint32_t* over = overlay->pixels + static_cast<ptrdiff_t>(y - overlay->y) * overlay->widthPx;
@@ -56,22 +57,24 @@ BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::option
   const auto& [format, first, strideBytes, widthPx, heightPx] = screen;
   if (!pictures_ || pictures_->info().width != widthPx || pictures_->info().height != heightPx) {
     pictures_.emplace(widthPx, heightPx, framerateFps_);
-    rows_.resize(static_cast<size_t>(widthPx) * 2);
+    rows_.resize(static_cast<size_t>(widthPx) * 4);
   }
   BufferPtr picture = pictures_->take();
   GstVideoFrame video;
   if (!picture || gst_video_frame_map(&video, &pictures_->info(), picture.get(), GST_MAP_WRITE) == FALSE)
     return nullptr;
-  for (int y = 0; y < heightPx; y += 2) {
-    const int next = std::min(y + 1, heightPx - 1);
-    convertRows_({.upper = rowOf(screen, overlay, y),
-                  .lower = rowOf(screen, overlay, next),
-                  .widthPx = widthPx,
-                  .upperLuma = nestri::rowOf(video, 0, y),
-                  .lowerLuma = nestri::rowOf(video, 0, next),
-                  .cb = nestri::rowOf(video, 1, y / 2),
-                  .cr = nestri::rowOf(video, 2, y / 2)});
-  }
+  threads_.share(heightPx, [&](int firstRow, int rows, int thread) {
+    for (int y = firstRow; y < firstRow + rows; y += 2) {
+      const int next = std::min(y + 1, screen.heightPx - 1);
+      convertRows_({.upper = rowOf(screen, overlay, y, thread),
+                    .lower = rowOf(screen, overlay, next, thread),
+                    .widthPx = screen.widthPx,
+                    .upperLuma = nestri::rowOf(video, 0, y),
+                    .lowerLuma = nestri::rowOf(video, 0, next),
+                    .cb = nestri::rowOf(video, 1, y / 2),
+                    .cr = nestri::rowOf(video, 2, y / 2)});
+    }
+  });
   gst_video_frame_unmap(&video);
   return picture;
 }

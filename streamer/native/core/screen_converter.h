@@ -4,6 +4,7 @@
 
 #include "colour_rows.h"
 #include "picture_pool.h"
+#include "two_threads.h"
 
 #include <cstdint>
 #include <optional>
@@ -40,13 +41,14 @@ class ScreenConverter {
   [[nodiscard]] GstCaps* caps() const { return pictures_ ? pictures_->caps() : nullptr; }
 
  private:
-  const uint8_t* rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y);
+  const uint8_t* rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y, int thread);
 
   const int framerateFps_;
   const ConvertRows convertRows_ = fastestConversion();
   std::optional<PicturePool> pictures_;
-  /// Two rows for what cannot be read where it lies.
+  /// Two rows for each thread, for what cannot be read where it lies.
   std::vector<uint32_t> rows_;
+  TwoThreads threads_;
 };
 
 }  // namespace nestri

@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include <array>
+#include <atomic>
 #include <random>
 #include <vector>
 
@@ -128,4 +129,20 @@ TEST_CASE("a pointer covers what is under it as far as it is opaque, and may sta
   CHECK(atEdge.at(0, 1, 15) == 16);
   const Video outside(converter, screen, ScreenOverlay{14, -1, 4, 1, pointer.data()});
   CHECK(outside.at(0, 15, 0) == 16);
+}
+
+TEST_CASE("two threads do each row once, in bands that begin at even rows, and none after the call") {
+  TwoThreads threads;
+  for (int rows = 0; rows < 400; ++rows) {
+    std::vector<int> done(static_cast<size_t>(rows));
+    std::atomic<int> odd{0};
+    threads.share(rows, [&](int first, int count, int /*thread*/) {
+      odd += first % 2;
+      std::this_thread::yield();
+      for (int row = first; row < first + count; ++row)
+        ++done[static_cast<size_t>(row)];
+    });
+    CHECK(odd == 0);
+    CHECK(done == std::vector<int>(static_cast<size_t>(rows), 1));
+  }
 }

@@ -3,6 +3,8 @@
 
 #include <libyuv.h>
 
+#include <atomic>
+
 namespace nestri::view {
 namespace {
 
@@ -47,33 +49,22 @@ bool convertRows(const Planes& from, SDL_YUV_CONVERSION_MODE colours, uint8_t* p
   return libyuv::I420ToARGBMatrix(y, yStride, u, uStride, v, vStride, pixels, pitch, matrix, width, height) == 0;
 }
 
-/// Hands the lower half to `helper`.
-bool convert(const Planes& from, SDL_YUV_CONVERSION_MODE colours, uint8_t* pixels, int pitch, GstTaskPool* helper) {
-  Planes upper = from, lower = from;
-  upper.height = from.height / 4 * 2;
-  lower.height -= upper.height;
-  lower.y += upper.height * from.yStride;
-  lower.u += upper.height / 2 * from.uStride;
-  if (lower.v != nullptr)
-    lower.v += upper.height / 2 * from.vStride;
-  bool isLowerDone = false;
-  auto convertLower = [&] { isLowerDone = convertRows(lower, colours, pixels + upper.height * pitch, pitch); };
-  const auto run = [](void* work) { (*static_cast<decltype(convertLower)*>(work))(); };
-  gpointer task = gst_task_pool_push(helper, run, &convertLower, nullptr);
-  const bool isUpperDone = upper.height == 0 || convertRows(upper, colours, pixels, pitch);
-  gst_task_pool_join(helper, task);
-  return isUpperDone && isLowerDone;
+bool convert(const Planes& from, SDL_YUV_CONVERSION_MODE colours, uint8_t* pixels, int pitch, TwoThreads& threads) {
+  std::atomic<bool> isDone{true};
+  threads.share(from.height, [&](int first, int rows, int /*thread*/) {
+    Planes band = from;
+    band.height = rows;
+    band.y += first * from.yStride;
+    band.u += first / 2 * from.uStride;
+    if (band.v != nullptr)
+      band.v += first / 2 * from.vStride;
+    if (!convertRows(band, colours, pixels + first * pitch, pitch))
+      isDone = false;
+  });
+  return isDone;
 }
 
 }  // namespace
-
-PixelWriter::PixelWriter() : helper_(gst_shared_task_pool_new()) {
-  gst_task_pool_prepare(helper_.get(), nullptr);
-}
-
-PixelWriter::~PixelWriter() {
-  gst_task_pool_cleanup(helper_.get());
-}
 
 SDL_YUV_CONVERSION_MODE coloursOf(const GstVideoInfo& format) {
   if (format.colorimetry.range == GST_VIDEO_COLOR_RANGE_0_255)
@@ -90,10 +81,10 @@ bool PixelWriter::write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rec
       static_cast<uint8_t*>(target.pixels) + rect.y * target.pitch + rect.x * target.format->BytesPerPixel;
   const Uint32 format = target.format->format;
   if (format == SDL_PIXELFORMAT_XRGB8888 || format == SDL_PIXELFORMAT_ARGB8888)
-    return convert(planes, coloursOf(frame.info), corner, target.pitch, helper_.get());
+    return convert(planes, coloursOf(frame.info), corner, target.pitch, threads_);
   const int pitch = 4 * rect.w;
   converted_.resize(static_cast<size_t>(pitch) * rect.h);
-  return convert(planes, coloursOf(frame.info), converted_.data(), pitch, helper_.get()) &&
+  return convert(planes, coloursOf(frame.info), converted_.data(), pitch, threads_) &&
          SDL_ConvertPixels(rect.w, rect.h, SDL_PIXELFORMAT_XRGB8888, converted_.data(), pitch, format, corner,
                            target.pitch) == 0;
 }

@@ -2,7 +2,7 @@
 // Writes a decoded picture into a window's pixels, where no GPU does it: in one pass if the sizes agree.
 #pragma once
 
-#include "core/gst_ptr.h"
+#include "core/two_threads.h"
 
 #include <SDL.h>
 #include <gst/video/video.h>
@@ -13,15 +13,11 @@ namespace nestri::view {
 
 class PixelWriter {
  public:
-  PixelWriter();
-  ~PixelWriter();
-
   /// `frame` is I420 or NV12; `rect` lies within `target` and has even sides.
   bool write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rect rect);
 
  private:
-  /// A second thread for the colours.
-  ObjectPtr<GstTaskPool> helper_;
+  TwoThreads threads_;
   std::vector<uint8_t> scaled_;
   /// For screens whose pixels are not blue, green, red and a spare byte.
   std::vector<uint8_t> converted_;
