@@ -16,7 +16,7 @@ const buildPackages = {
   'libabsl-dev': 'containers, and congestion control of libwebrtc',
   'libflatbuffers-dev': 'messages between Node and the worker',
   'libsrtp2-dev': 'SRTP where libsrtp cannot be built with OpenSSL; says which version to build',
-  'libssl-dev': 'DTLS and the ciphers of SRTP',
+  'libssl-dev': 'DTLS and the ciphers of SRTP; the addon needs these too',
   'libuv1-dev': 'event loop and sockets',
   // Libraries of the addon.
   'libgstreamer1.0-dev': 'pipelines',
@@ -62,6 +62,7 @@ export const viewPackages = {
   'libgstreamer-plugins-base1.0-dev': 'RTP, SDP and video helpers of GStreamer',
   'libpango1.0-dev': 'text in the window',
   'libsdl2-dev': 'window, sound and gamepads',
+  'libssl-dev': "decrypts the picture's packets",
   'libyuv-dev': 'size and colours of the picture without a GPU',
   'gstreamer1.0-plugins-base': 'conversion, Opus',
   'gstreamer1.0-plugins-good': 'RTP, VP8, recordings and screenshots',

@@ -31,6 +31,7 @@ core_dependencies = [
   dependency('gstreamer-sdp-1.0', version: gst_version),
   dependency('gstreamer-webrtc-1.0', version: gst_version),
   dependency('gstreamer-sctp-1.0', version: gst_version),
+  dependency('libcrypto', version: '>=3.0'),
   dependency('nice', version: '>=0.1.18'),
   dependency('wayland-client', version: '>=1.20'),
   dependency('xcb'),
@@ -40,7 +41,7 @@ add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
 
 # Most of a file's time goes into its headers, so the core is compiled in two halves. No two files of one target may
 # give the same name to something of their own.
-in_units = ['unity=on', 'unity_size=28']
+in_units = ['unity=on', 'unity_size=30']
 
 subdir('pads')
 subdir('core')

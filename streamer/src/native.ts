@@ -97,9 +97,9 @@ export interface NativeEncoder {
   bufferSeconds: number
   /** What `encoder` is told of the bitrate while the picture rests, as a share: 1 = all of it. */
   restingShare: number
-  /** gst-launch text of the payloader and its caps, e.g. `rtph264pay name=videopay config-interval=-1 aggregate-mode=zero-latency mtu=1200 pt=96`. */
+  /** gst-launch text of the payloader. Empty: `launch` gives a byte stream of H.264 with its parameter sets, which the addon cuts itself. */
   payloader: string
-  /** Caps of the payloader's output with packetization-mode and profile-level-id, without extmaps (the addon adds them). */
+  /** The format as it is offered, without source and extensions: the addon adds them. */
   rtpCaps: string
 }
 
@@ -136,7 +136,7 @@ export interface SessionOptions {
   /** STUN server for webrtcbin as `stun://host:port`, or empty. */
   stunServer: string
   /** Ids of the RTP header extensions that are put on every video packet (protocol/src/codecs.ts). */
-  extensions: { absCaptureTime: number; playoutDelay: number; transportWideCc: number; mid: number }
+  extensions: { absCaptureTime: number; playoutDelay: number; mid: number }
   /** SCTP stream id of the frame echo channel, opened negotiated at start. */
   echoStreamId: number
 }

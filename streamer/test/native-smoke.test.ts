@@ -34,18 +34,17 @@ async function run(how: string): Promise<{ code: number | null; signal: NodeJS.S
   return { code, signal, stderr }
 }
 
-test('a session offers H.264 with RTX, Opus, data and the four extensions, and closes', async () => {
+test('a session offers H.264, Opus, data and the three extensions, and closes', async () => {
   const { session, events, offer } = await startSession(addon)
   const sdp = await offer
   for (const line of [
-    'm=video 9 UDP/TLS/RTP/SAVPF 96 97',
+    'm=video 9 UDP/TLS/RTP/SAVPF 96\r',
     'a=rtpmap:96 H264/90000',
-    'a=rtpmap:97 rtx/90000',
+    'a=rtcp-fb:96 nack\r',
     'a=rtpmap:111 OPUS/48000/2',
     'm=application',
     'a=extmap:7 http://www.webrtc.org/experiments/rtp-hdrext/abs-capture-time',
     'a=extmap:8 http://www.webrtc.org/experiments/rtp-hdrext/playout-delay',
-    'a=extmap:5 http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01',
     'a=extmap:1 urn:ietf:params:rtp-hdrext:sdes:mid',
   ]) {
     assert.ok(sdp.includes(line), `the offer has ${line}`)

@@ -130,7 +130,6 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
   options.stunServer = text(from, "stunServer");
   options.extensions = {.absCaptureTime = static_cast<unsigned>(number(extensions, "absCaptureTime")),
                         .playoutDelay = static_cast<unsigned>(number(extensions, "playoutDelay")),
-                        .transportWideCc = static_cast<unsigned>(number(extensions, "transportWideCc")),
                         .mid = static_cast<unsigned>(number(extensions, "mid"))};
   options.echoStreamId = number(from, "echoStreamId");
   return options;

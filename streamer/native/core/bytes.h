@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Integers in wire order at any address. (GStreamer's macros assume that unaligned access is harmless.)
+// Bytes, and integers in wire order at any address. (GStreamer's macros assume that unaligned access is harmless.)
 #pragma once
 
 #include <cstdint>
+#include <span>
 
 namespace nestri {
+
+/// They belong to somebody else.
+using Bytes = std::span<const uint8_t>;
 
 inline uint16_t loadBe16(const uint8_t* from) {
   return static_cast<uint16_t>(from[0] << 8 | from[1]);
@@ -25,9 +29,11 @@ inline void storeLe32(uint8_t* to, uint32_t value) {
     to[i] = static_cast<uint8_t>(value >> (8 * i));
 }
 
-inline void storeBe64(uint8_t* to, uint64_t value) {
-  for (int i = 0; i < 8; ++i)
-    to[i] = static_cast<uint8_t>(value >> (8 * (7 - i)));
+/// The lowest `bytes` of the value.
+template <int bytes>
+void storeBe(uint8_t* to, uint64_t value) {
+  for (int i = 0; i < bytes; ++i)
+    to[i] = static_cast<uint8_t>(value >> (8 * (bytes - 1 - i)));
 }
 
 }  // namespace nestri

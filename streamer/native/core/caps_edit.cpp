@@ -9,20 +9,24 @@ CapsPtr withFramerate(const GstCaps* caps, int framerateFps) {
   return edited;
 }
 
-CapsPtr rtpCapsForOffer(const GstCaps* actual, const GstCaps* wanted, const std::string& mid) {
-  CapsPtr edited(gst_caps_copy(actual));
-  GstStructure* target = gst_caps_get_structure(edited.get(), 0);
-  if (wanted != nullptr && gst_caps_get_size(wanted) > 0) {
-    const auto copyField = [](GQuark field, const GValue* value, gpointer data) -> gboolean {
-      gst_structure_id_set_value(static_cast<GstStructure*>(data), field, value);
-      return TRUE;
-    };
-    gst_structure_foreach(gst_caps_get_structure(wanted, 0), copyField, target);
-  }
-  // GStreamer's SDP code turns `profile` into a second level-asymmetry-allowed.
-  gst_structure_remove_fields(target, "sprop-parameter-sets", "profile", nullptr);
-  gst_structure_set(target, "a-mid", G_TYPE_STRING, mid.c_str(), nullptr);
-  return edited;
+CapsPtr offeredCaps(const std::string& text, uint32_t ssrc, const std::string& mid) {
+  CapsPtr caps(gst_caps_from_string(text.c_str()));
+  if (!caps || gst_caps_get_size(caps.get()) != 1)
+    return nullptr;
+  gst_caps_set_simple(caps.get(), "ssrc", G_TYPE_UINT, ssrc, "a-mid", G_TYPE_STRING, mid.c_str(), nullptr);
+  return caps;
+}
+
+void offerExtensions(GstCaps* caps, const ExtensionIds& ids) {
+  const auto offer = [caps](unsigned id, const char* uri) {
+    gst_caps_set_simple(caps, ("extmap-" + std::to_string(id)).c_str(), G_TYPE_STRING, uri, nullptr);
+  };
+  offer(ids.absCaptureTime, "http://www.webrtc.org/experiments/rtp-hdrext/abs-capture-time");
+  offer(ids.playoutDelay, "http://www.webrtc.org/experiments/rtp-hdrext/playout-delay");
+  offer(ids.mid, "urn:ietf:params:rtp-hdrext:sdes:mid");
+  // Without numbers for it the relay sends no transport-wide feedback, which nobody would read.
+  gst_caps_set_simple(caps, "rtcp-fb-nack", G_TYPE_BOOLEAN, TRUE, "rtcp-fb-transport-cc", G_TYPE_BOOLEAN, FALSE,
+                      nullptr);
 }
 
 }  // namespace nestri

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "gst_ptr.h"
+#include "media_types.h"
 
 #include <string>
 
@@ -11,9 +12,10 @@ namespace nestri {
 /// `caps` with the frame rate `framerateFps`/1: a source that polls faster must not mislead the rate control.
 CapsPtr withFramerate(const GstCaps* caps, int framerateFps);
 
-/// The payloader's real output caps, with what `wanted` says laid over them, without the parameter sets (they travel in
-/// band) and with `mid` as the section's name. An offer then has packetization-mode and profile-level-id as promised to
-/// browsers, whatever level the encoder worked out for itself.
-CapsPtr rtpCapsForOffer(const GstCaps* actual, const GstCaps* wanted, const std::string& mid);
+/// What webrtcbin makes a section of its offer from. Null where `text` is not the caps of one format.
+CapsPtr offeredCaps(const std::string& text, uint32_t ssrc, const std::string& mid);
+
+/// Adds what a VideoSender puts on packets, and the feedback that it takes.
+void offerExtensions(GstCaps* caps, const ExtensionIds& ids);
 
 }  // namespace nestri

@@ -2,7 +2,6 @@
 #include "encoder_pipeline.h"
 
 #include "caps_edit.h"
-#include "rtp_extensions.h"
 
 #include <gst/rtp/rtp.h>
 #include <gst/video/video.h>
@@ -52,8 +51,10 @@ void EncoderPipeline::stop() {
   stopped_ = true;
   if (publisher_)
     publisher_->retire();
-  // First wake the streaming thread that may be waiting for a frame, then stop it.
+  // First wake the streaming thread that may be waiting for a frame or for the connection, then stop it.
   context_.slot.interrupt(taker_);
+  if (uplink_)
+    uplink_->close();
   gst_element_set_state(pipeline_.get(), GST_STATE_NULL);
   // Not destroyed: a game that rumbles or copies just now speaks to it from another thread.
   if (dataChannels_)
@@ -81,12 +82,7 @@ Result<void> EncoderPipeline::build() {
   auto publisher =
       Publisher::create(pipeline_.get(), {.stunServer = context_.options.stunServer,
                                           .events = context_.events,
-                                          .onConnection = [this](bool connected) { onConnection(connected); },
-                                          .onSent =
-                                              [this](uint32_t rtpTimestamp, unsigned payloadType) {
-                                                if (payloadType == videoPayloadType_)
-                                                  ledger_.sent(rtpTimestamp, context_.timeline->now());
-                                              }});
+                                          .onConnection = [this](bool connected) { onConnection(connected); }});
   if (!publisher)
     return std::unexpected(publisher.error());
   publisher_ = std::move(*publisher);
@@ -109,19 +105,14 @@ Result<void> EncoderPipeline::linkVideo() {
   if (!source)
     return fail("ERR_PLUGIN", "appsrc is not installed");
   // Parsed as one text: caps may stand between the two.
-  auto bin = parseBin(encoderOptions_.launch + " ! " + encoderOptions_.payloader, "encoder-bin");
+  const std::string& payloader = encoderOptions_.payloader;
+  auto bin = parseBin(encoderOptions_.launch + (payloader.empty() ? "" : " ! " + payloader), "encoder-bin");
   if (!bin)
     return std::unexpected(bin.error());
   encoderBin_ = std::move(*bin);
   encoder_.reset(gst_bin_get_by_name(GST_BIN(encoderBin_.get()), "encoder"));
-  payloader_ = elementBehind(encoderBin_.get(), "src");
   if (!encoder_)
     return fail("ERR_PIPELINE", "no element is named encoder");
-  if (!payloader_ || !GST_IS_RTP_BASE_PAYLOAD(payloader_.get()))
-    return fail("ERR_PIPELINE", "the payloader text does not end in a payloader");
-  if (auto added = addExtensions(payloader_.get(), context_.options.extensions, *context_.timeline, kVideoMid); !added)
-    return added;
-  videoPayloadType_ = GST_RTP_BASE_PAYLOAD_PT(payloader_.get());
 
   g_object_set(source.get(), "is-live", TRUE, "format", GST_FORMAT_TIME, nullptr);
   videoSource_ = share(GST_APP_SRC(source.get()));
@@ -131,11 +122,47 @@ Result<void> EncoderPipeline::linkVideo() {
   gst_bin_add(GST_BIN(pipeline_.get()), source.get());
   if (auto linked = linkSource(source.get()); !linked)
     return linked;
-  auto input = publisher_->addInput(kVideoStream, true);
+  return linkOutlet();
+}
+
+/// The picture leaves the pipeline behind its encoder. To webrtcbin it is a section of the offer.
+Result<void> EncoderPipeline::linkOutlet() {
+  if (!encoderOptions_.payloader.empty()) {
+    const ObjectPtr<GstElement> payloader = elementBehind(encoderBin_.get(), "src");
+    if (!payloader || !GST_IS_RTP_BASE_PAYLOAD(payloader.get()))
+      return fail("ERR_PIPELINE", "the payloader text does not end in a payloader");
+    g_object_set(payloader.get(), "mtu", gst_rtp_buffer_calc_packet_len(VideoSender::kMostPayloadBytes, 0, 0), nullptr);
+  }
+  const ObjectPtr<GstElement> sink = makeElement("fakesink", "outlet");
+  if (!sink)
+    return fail("ERR_PLUGIN", "fakesink is not installed");
+  g_object_set(sink.get(), "async", FALSE, nullptr);
+  gst_bin_add(GST_BIN(pipeline_.get()), sink.get());
+  if (gst_element_link(encoderBin_.get(), sink.get()) == FALSE)
+    return fail("ERR_PIPELINE", "nothing comes out of the encoder's text");
+
+  uint32_t ssrc = 0;
+  // Sound is encrypted with the same key, and a source of its own is all that keeps the two apart.
+  while (ssrc == 0 || ssrc == context_.audioSsrc)
+    ssrc = g_random_int();
+  videoCaps_ = offeredCaps(encoderOptions_.rtpCaps, ssrc, kVideoMid);
+  int payloadType = 0;
+  if (!videoCaps_ ||
+      gst_structure_get_int(gst_caps_get_structure(videoCaps_.get(), 0), "payload", &payloadType) == FALSE)
+    return fail("ERR_PIPELINE", "video: the RTP caps cannot be read");
+  offerExtensions(videoCaps_.get(), context_.options.extensions);
+  uplink_.emplace(VideoStream{.ssrc = ssrc,
+                              .payloadType = static_cast<uint8_t>(payloadType),
+                              .mid = kVideoMid,
+                              .extensions = context_.options.extensions,
+                              // SRTP cannot count a roll-over that comes before the first packet that arrives.
+                              .firstSeq = static_cast<uint16_t>(g_random_int_range(0, 0x8000)),
+                              .firstTimestamp = g_random_int()},
+                  *context_.timeline, [this] { requestKeyFrame(KeyFrameReason::pli); });
+  auto input = publisher_->addInput(kVideoStream);
   if (!input)
     return std::unexpected(input.error());
-  if (gst_pad_link(staticPad(encoderBin_.get(), "src").get(), input->get()) != GST_PAD_LINK_OK)
-    return fail("ERR_PIPELINE", "payloader and webrtcbin cannot be linked");
+  videoInput_ = std::move(*input);
   return {};
 }
 
@@ -168,17 +195,15 @@ Result<void> EncoderPipeline::linkAudio() {
   const ObjectPtr<GstElement> source = makeElement("appsrc", "audio-packets");
   if (!source)
     return fail("ERR_PLUGIN", "appsrc is not installed");
-  const CapsPtr parsed(gst_caps_from_string(context_.options.audio->rtpCaps.c_str()));
-  if (!parsed)
+  const CapsPtr caps = offeredCaps(context_.options.audio->rtpCaps, context_.audioSsrc, kAudioMid);
+  if (!caps)
     return fail("ERR_PIPELINE", "audio: the RTP caps cannot be read");
-  const CapsPtr caps = rtpCapsForOffer(parsed.get(), nullptr, kAudioMid);
-  gst_caps_set_simple(caps.get(), "ssrc", G_TYPE_UINT, context_.audioSsrc, nullptr);
   g_object_set(source.get(), "is-live", TRUE, "format", GST_FORMAT_TIME, "caps", caps.get(), "max-buffers",
                kAudioQueuePackets, "max-bytes", G_GUINT64_CONSTANT(0), "max-time", G_GUINT64_CONSTANT(0), nullptr);
   gst_util_set_object_arg(G_OBJECT(source.get()), "leaky-type", "downstream");
   audioSource_ = share(GST_APP_SRC(source.get()));
   gst_bin_add(GST_BIN(pipeline_.get()), source.get());
-  auto input = publisher_->addInput(kAudioStream, false);
+  auto input = publisher_->addInput(kAudioStream);
   if (!input)
     return std::unexpected(input.error());
   if (gst_pad_link(staticPad(source.get(), "src").get(), input->get()) != GST_PAD_LINK_OK)
@@ -187,15 +212,12 @@ Result<void> EncoderPipeline::linkAudio() {
 }
 
 void EncoderPipeline::addProbes() {
-  constexpr auto packets = static_cast<GstPadProbeType>(GST_PAD_PROBE_TYPE_BUFFER | GST_PAD_PROBE_TYPE_BUFFER_LIST |
-                                                        GST_PAD_PROBE_TYPE_EVENT_DOWNSTREAM);
+  constexpr auto packets = static_cast<GstPadProbeType>(GST_PAD_PROBE_TYPE_BUFFER | GST_PAD_PROBE_TYPE_BUFFER_LIST);
   const ObjectPtr<GstPad> encoded = staticPad(encoder_.get(), "src");
-  const ObjectPtr<GstPad> packetsOut = staticPad(encoderBin_.get(), "src");
   gst_pad_add_probe(staticPad(encoder_.get(), "sink").get(), GST_PAD_PROBE_TYPE_BUFFER, &encoderInputProbe, this,
                     nullptr);
   gst_pad_add_probe(encoded.get(), GST_PAD_PROBE_TYPE_BUFFER, &encoderOutputProbe, this, nullptr);
-  gst_pad_add_probe(packetsOut.get(), packets, &payloadProbe, this, nullptr);
-  gst_pad_add_probe(packetsOut.get(), GST_PAD_PROBE_TYPE_EVENT_UPSTREAM, &upstreamProbe, this, nullptr);
+  gst_pad_add_probe(staticPad(encoderBin_.get(), "src").get(), packets, &outletProbe, this, nullptr);
 }
 
 Result<void> EncoderPipeline::start() {
@@ -250,14 +272,10 @@ void EncoderPipeline::applyBitrate() {
 }
 
 void EncoderPipeline::requestKeyFrame(KeyFrameReason reason) {
-  noteKeyFrame(reason);
+  context_.keyFrames.ask(reason, context_.timeline->now());
   gst_pad_send_event(staticPad(encoder_.get(), "src").get(),
                      gst_video_event_new_upstream_force_key_unit(GST_CLOCK_TIME_NONE, TRUE, 0));
-}
-
-/// A key frame can only be made of a frame, and a picture at rest has few.
-void EncoderPipeline::noteKeyFrame(KeyFrameReason reason) {
-  context_.keyFrames.ask(reason, context_.timeline->now());
+  // A key frame can only be made of a frame, and a picture at rest has few.
   context_.slot.setAwaited(true);
 }
 
@@ -271,6 +289,8 @@ void EncoderPipeline::onConnection(bool connected) {
   connected_.store(connected);
   if (connected) {
     ledger_.timeFrom(context_.timeline->now());
+    if (const auto opened = uplink_->open(publisher_->element()); !opened)
+      context_.events(ErrorEvent{"encoder", "webrtcbin", opened.error().message});
   } else if (!retired_.load()) {
     context_.hub->releaseAll();
   }

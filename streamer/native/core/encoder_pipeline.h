@@ -16,6 +16,7 @@
 #include "publisher.h"
 #include "screen_phase.h"
 #include "timeline.h"
+#include "video_uplink.h"
 
 #include <gst/app/gstappsrc.h>
 
@@ -78,24 +79,22 @@ class EncoderPipeline {
   Result<ObjectPtr<GstElement>> parseBin(const std::string& text, const char* name);
   Result<void> linkVideo();
   Result<void> linkSource(GstElement* source);
+  Result<void> linkOutlet();
   Result<void> linkAudio();
   void addProbes();
 
-  void noteKeyFrame(KeyFrameReason reason);
   void noteRest(bool isResting);
   void applyBitrate();
   void onNeedData();
   void onEncoded(GstPad* pad, const GstBuffer* buffer);
-  void onPacket(GstPad* pad, GstBuffer* first);
+  void send(GstPad* pad, std::span<GstBuffer* const> buffers);
+  void offerVideo();
   void onConnection(bool connected);
-  void rewriteCaps(GstPadProbeInfo* info);
   void noteSize(GstPad* encoderInput);
-  void noteCaps(const char* stage, std::string& current, const GstCaps* caps);
 
   static GstPadProbeReturn encoderInputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self);
   static GstPadProbeReturn encoderOutputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self);
-  static GstPadProbeReturn payloadProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self);
-  static GstPadProbeReturn upstreamProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self);
+  static GstPadProbeReturn outletProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self);
 
   // webrtcbin's own pattern; given to it, so that the MID extension can be filled before the offer exists.
   static constexpr const char* kVideoMid = "video0";
@@ -104,6 +103,8 @@ class EncoderPipeline {
   const EncoderOptions encoderOptions_;
   const Context context_;
   FrameLedger ledger_;
+  /// Before the pipeline, whose threads use it.
+  std::optional<VideoUplink> uplink_;
   ObjectPtr<GstElement> pipeline_;
   std::optional<BusWatch> watch_;
   std::unique_ptr<Publisher> publisher_;
@@ -111,15 +112,16 @@ class EncoderPipeline {
   ObjectPtr<GstAppSrc> videoSource_;
   ObjectPtr<GstAppSrc> audioSource_;
   ObjectPtr<GstElement> encoder_;
-  /// Encoder and payloader.
+  /// The encoder, and its payloader if it has one.
   ObjectPtr<GstElement> encoderBin_;
-  ObjectPtr<GstElement> payloader_;
+  /// Of webrtcbin, which gets only these caps through it.
+  ObjectPtr<GstPad> videoInput_;
+  CapsPtr videoCaps_;
   bool stopped_ = false;
   std::atomic<bool> retired_{false};
   FrameSlot::Taker taker_;
   std::atomic<bool> connected_{false};
   std::atomic<bool> firstFrameTold_{false};
-  unsigned videoPayloadType_ = 0;
 
   std::mutex bitrateMutex_;
   /// As asked for.
@@ -134,10 +136,7 @@ class EncoderPipeline {
   /// Of the parts of a frame that have left the encoder so far.
   uint64_t frameBytes_ = 0;
   bool isKeyFrame_ = false;
-  uint32_t lastRtpTimestamp_ = 0;
-  bool anyPacket_ = false;
-  std::string encodedCaps_;
-  std::string sentCaps_;
+  int64_t sendingCapturedAt_ = -1;
 };
 
 }  // namespace nestri

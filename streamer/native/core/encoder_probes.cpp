@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of EncoderPipeline that runs on streaming threads, once per frame or packet.
-#include "bytes.h"
 #include "caps_edit.h"
 #include "encoder_pipeline.h"
 #include "frame_parts.h"
 
-#include <gst/rtp/rtp.h>
-#include <gst/video/video.h>
-
 #include <utility>
+#include <vector>
 
 namespace nestri {
 namespace {
@@ -31,10 +28,6 @@ std::pair<int, int> sizeOf(const GstCaps* caps) {
   gst_structure_get_int(picture, "width", &widthPx);
   gst_structure_get_int(picture, "height", &heightPx);
   return {widthPx, heightPx};
-}
-
-GstPadProbeType typeOf(const GstPadProbeInfo* info) {
-  return GST_PAD_PROBE_INFO_TYPE(info);
 }
 
 }  // namespace
@@ -78,10 +71,11 @@ GstPadProbeReturn EncoderPipeline::encoderOutputProbe(GstPad* pad, GstPadProbeIn
 
 void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
   const CapsPtr caps(gst_pad_get_current_caps(pad));
-  // With the first part: webrtcbin keeps it, and so the others, until it is connected.
+  // With the first part: it waits for the connection, and so do the others.
   if (!firstFrameTold_.exchange(true)) {
-    noteCaps("encoder", encodedCaps_, caps.get());
+    context_.events(TransitionEvent{"encoder", "", capsText(caps.get())});
     context_.events(FirstFrameEvent{});
+    offerVideo();
   }
   // GStreamer says it of the first part alone.
   if (frameBytes_ == 0)
@@ -96,62 +90,40 @@ void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
     context_.slot.setAwaited(false);
 }
 
-GstPadProbeReturn EncoderPipeline::payloadProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
-  auto& pipeline = *static_cast<EncoderPipeline*>(self);
-  if ((typeOf(info) & GST_PAD_PROBE_TYPE_EVENT_DOWNSTREAM) != 0) {
-    if (GST_EVENT_TYPE(GST_PAD_PROBE_INFO_EVENT(info)) == GST_EVENT_CAPS)
-      pipeline.rewriteCaps(info);
-  } else if ((typeOf(info) & GST_PAD_PROBE_TYPE_BUFFER_LIST) != 0) {
+/// Not before the encoder has shown that it works: webrtcbin makes its offer when it knows all formats.
+void EncoderPipeline::offerVideo() {
+  context_.events(TransitionEvent{"rtp", "", capsText(videoCaps_.get())});
+  gst_pad_send_event(videoInput_.get(), gst_event_new_stream_start("video"));
+  gst_pad_send_event(videoInput_.get(), gst_event_new_caps(videoCaps_.get()));
+}
+
+GstPadProbeReturn EncoderPipeline::outletProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
+  std::vector<GstBuffer*> buffers;
+  if ((GST_PAD_PROBE_INFO_TYPE(info) & GST_PAD_PROBE_TYPE_BUFFER_LIST) != 0) {
     GstBufferList* list = GST_PAD_PROBE_INFO_BUFFER_LIST(info);
-    if (gst_buffer_list_length(list) > 0)
-      pipeline.onPacket(pad, gst_buffer_list_get(list, 0));
+    for (guint i = 0; i < gst_buffer_list_length(list); ++i)
+      buffers.push_back(gst_buffer_list_get(list, i));
   } else {
-    pipeline.onPacket(pad, GST_PAD_PROBE_INFO_BUFFER(info));
+    buffers.push_back(GST_PAD_PROBE_INFO_BUFFER(info));
   }
-  return GST_PAD_PROBE_OK;
+  if (!buffers.empty())
+    static_cast<EncoderPipeline*>(self)->send(pad, buffers);
+  return GST_PAD_PROBE_DROP;
 }
 
-void EncoderPipeline::onPacket(GstPad* pad, GstBuffer* first) {
-  uint8_t header[8];
-  if (gst_buffer_extract(first, 0, header, sizeof(header)) != sizeof(header))
-    return;
-  const uint32_t rtpTimestamp = loadBe32(header + 4);
-  if (anyPacket_ && rtpTimestamp == lastRtpTimestamp_)
-    return;
-  anyPacket_ = true;
-  lastRtpTimestamp_ = rtpTimestamp;
-  const int64_t capturedAt = runningTimeOf(pad, first);
-  ledger_.payloaded(capturedAt, rtpTimestamp);
-  if (const auto seq = context_.echo->take(capturedAt))
-    dataChannels_->sendEcho(rtpTimestamp, *seq);
-}
-
-void EncoderPipeline::rewriteCaps(GstPadProbeInfo* info) {
-  GstEvent* event = GST_PAD_PROBE_INFO_EVENT(info);
-  GstCaps* actual = nullptr;
-  gst_event_parse_caps(event, &actual);
-  const CapsPtr wanted(gst_caps_from_string(encoderOptions_.rtpCaps.c_str()));
-  const CapsPtr edited = rtpCapsForOffer(actual, wanted.get(), kVideoMid);
-  noteCaps("rtp", sentCaps_, edited.get());
-  GstEvent* replacement = gst_event_new_caps(edited.get());
-  gst_event_set_seqnum(replacement, gst_event_get_seqnum(event));
-  GST_PAD_PROBE_INFO_DATA(info) = replacement;
-  gst_event_unref(event);
-}
-
-void EncoderPipeline::noteCaps(const char* stage, std::string& current, const GstCaps* caps) {
-  std::string text = capsText(caps);
-  if (text == current)
-    return;
-  context_.events(TransitionEvent{stage, std::exchange(current, text), text});
-}
-
-GstPadProbeReturn EncoderPipeline::upstreamProbe(GstPad* /*pad*/, GstPadProbeInfo* info, gpointer self) {
-  auto& pipeline = *static_cast<EncoderPipeline*>(self);
-  // The relay's PLI or FIR, which rtpbin turned into an event on its way to the encoder.
-  if (gst_video_event_is_force_key_unit(GST_PAD_PROBE_INFO_EVENT(info)) != FALSE)
-    pipeline.noteKeyFrame(KeyFrameReason::pli);
-  return GST_PAD_PROBE_OK;
+void EncoderPipeline::send(GstPad* pad, std::span<GstBuffer* const> buffers) {
+  const int64_t capturedAt = runningTimeOf(pad, buffers[0]);
+  if (capturedAt >= 0 && std::exchange(sendingCapturedAt_, capturedAt) != capturedAt) {
+    if (const auto seq = context_.echo->take(capturedAt))
+      dataChannels_->sendEcho(uplink_->stream().timestampAt(capturedAt), *seq);
+  }
+  const CapsPtr caps(gst_pad_get_current_caps(pad));
+  if (uplink_->send({.buffers = buffers,
+                     .arePackets = !encoderOptions_.payloader.empty(),
+                     .endsFrame = endsFrame(caps.get(), buffers[0]),
+                     .capturedAt = sendingCapturedAt_})) {
+    ledger_.sent(sendingCapturedAt_, context_.timeline->now());
+  }
 }
 
 }  // namespace nestri

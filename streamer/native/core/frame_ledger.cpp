@@ -46,30 +46,17 @@ FrameLedger::Encoded FrameLedger::leftEncoder(int64_t capturedAt, int64_t now, u
   return {entry->enteredAt};
 }
 
-void FrameLedger::payloaded(int64_t capturedAt, uint32_t rtpTimestamp) {
-  const std::scoped_lock lock(mutex_);
-  Entry* entry = find(capturedAt);
-  if (entry == nullptr)
-    return;
-  entry->payloaded = true;
-  entry->rtpTimestamp = rtpTimestamp;
-}
-
-void FrameLedger::sent(uint32_t rtpTimestamp, int64_t now) {
+void FrameLedger::sent(int64_t capturedAt, int64_t now) {
   const std::scoped_lock lock(mutex_);
   counters_.lastSentAt.store(now, std::memory_order_relaxed);
-  Entry* found = nullptr;
-  for (Entry& entry : entries_) {
-    if (entry.payloaded && !entry.sent && entry.rtpTimestamp == rtpTimestamp)
-      found = &entry;
-  }
+  Entry* found = find(capturedAt);
   if (found == nullptr)
     return;
-  found->sent = true;
   if (found->capturedAt >= timedSince_)
     counters_.captureToSendTimes.add(now - found->capturedAt);
+  *found = Entry{};
   for (Entry& entry : entries_) {
-    if (entry.payloaded && !entry.sent && entry.capturedAt < found->capturedAt) {
+    if (entry.left && entry.capturedAt < capturedAt) {
       entry = Entry{};
       counters_.droppedWhenSending.fetch_add(1, std::memory_order_relaxed);
     }

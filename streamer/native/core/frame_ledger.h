@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows each frame from the encoder's entrance to the socket: how long it took, and whether one was lost on the way.
-// A frame is known by its capture time before the payloader and by its RTP timestamp behind it. Holds the newest
-// frames only and never allocates. Thread-safe: stages may run on different threads.
+// A frame is known by its capture time. Holds the newest frames only and never allocates. Thread-safe: stages may run
+// on different threads.
 #pragma once
 
 #include "counters.h"
@@ -27,11 +27,8 @@ class FrameLedger {
   /// The encoded frame of that capture time comes out. Older frames that did not come out were dropped by the encoder.
   Encoded leftEncoder(int64_t capturedAt, int64_t now, uint64_t bytes);
 
-  /// The first packet of that frame was made.
-  void payloaded(int64_t capturedAt, uint32_t rtpTimestamp);
-
-  /// The last packet with that RTP timestamp goes to the socket.
-  void sent(uint32_t rtpTimestamp, int64_t now);
+  /// Its last packet is in the socket.
+  void sent(int64_t capturedAt, int64_t now);
 
   /// Frames captured before `since` are not timed: what waited for the connection says nothing about latency.
   void timeFrom(int64_t since);
@@ -41,9 +38,6 @@ class FrameLedger {
     int64_t capturedAt = -1;
     int64_t enteredAt = -1;
     bool left = false;
-    bool payloaded = false;
-    bool sent = false;
-    uint32_t rtpTimestamp = 0;
   };
   /// Two seconds at 60 frames a second; encoders in low-latency mode hold fewer than ten.
   static constexpr size_t kEntries = 128;

@@ -3,6 +3,8 @@
 // Each type is move-only; `get()` lends, `release()` gives the reference away (for functions marked transfer full).
 #pragma once
 
+#include "bytes.h"
+
 #include <glib-object.h>
 #include <gst/gst.h>
 
@@ -69,6 +71,33 @@ template <typename T>
 
 [[nodiscard]] inline ObjectPtr<GstPad> staticPad(GstElement* element, const char* name) {
   return ObjectPtr<GstPad>(gst_element_get_static_pad(element, name));
+}
+
+/// Null where there is no pad, or it is not linked.
+[[nodiscard]] inline ObjectPtr<GstPad> peerOf(GstPad* pad) {
+  return ObjectPtr<GstPad>(pad != nullptr ? gst_pad_get_peer(pad) : nullptr);
+}
+
+/// One of that factory, at any depth of `bin`; or null.
+[[nodiscard]] inline ObjectPtr<GstElement> elementMadeBy(GstElement* bin, const char* factory) {
+  const CPtr<GstIterator, &gst_iterator_free> all(gst_bin_iterate_all_by_element_factory_name(GST_BIN(bin), factory));
+  GValue item = G_VALUE_INIT;
+  GstIteratorResult result = GST_ITERATOR_OK;
+  while ((result = gst_iterator_next(all.get(), &item)) == GST_ITERATOR_RESYNC)
+    gst_iterator_resync(all.get());
+  if (result != GST_ITERATOR_OK)
+    return nullptr;
+  ObjectPtr<GstElement> element = share(GST_ELEMENT(g_value_get_object(&item)));
+  g_value_unset(&item);
+  return element;
+}
+
+inline void withBytes(GstBuffer* buffer, const auto& use) {
+  GstMapInfo map;
+  if (gst_buffer_map(buffer, &map, GST_MAP_READ) == FALSE)
+    return;
+  use(Bytes(map.data, map.size));
+  gst_buffer_unmap(buffer, &map);
 }
 
 /// Gives the elements of a class a pad that they always have, named as is usual.

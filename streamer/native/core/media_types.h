@@ -54,7 +54,6 @@ struct AudioOptions {
 struct ExtensionIds {
   unsigned absCaptureTime = 0;
   unsigned playoutDelay = 0;
-  unsigned transportWideCc = 0;
   unsigned mid = 0;
 };
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "publisher.h"
 
-#include "bytes.h"
 #include "ice_agent.h"
 #include "signals.h"
 #include "webrtc.h"
@@ -14,18 +13,6 @@ namespace nestri {
 namespace {
 
 constexpr std::chrono::milliseconds kAnswerTimeout{10'000};
-
-/// Calls `onSent` for an access unit's last packet on its way into the socket. SRTP leaves RTP headers in the clear.
-void noteSent(const std::function<void(uint32_t, unsigned)>& onSent, GstBuffer* buffer) {
-  uint8_t header[8];
-  if (gst_buffer_extract(buffer, 0, header, sizeof(header)) != sizeof(header))
-    return;
-  // RFC 7983: 128..191 is RTP or RTCP; RFC 5761: RTCP has packet types 192..223.
-  const bool isRtp = (header[0] & 0xC0) == 0x80 && (header[1] < 192 || header[1] > 223);
-  const bool marker = (header[1] & 0x80) != 0;
-  if (isRtp && marker)
-    onSent(loadBe32(header + 4), header[1] & 0x7F);
-}
 
 }  // namespace
 
@@ -47,37 +34,17 @@ struct Publisher::State {
   }
 
   static void onElement(GstBin*, GstBin*, GstElement* element, gpointer data);
-  static GstPadProbeReturn onPackets(GstPad*, GstPadProbeInfo* info, gpointer data);
   static void onNegotiationNeeded(GstElement* webrtc, gpointer data);
   static void onOffer(GstPromise* promise, gpointer data);
   static void onLocalDescription(GstPromise* promise, gpointer data);
   static void onConnectionState(GstElement* webrtc, GParamSpec*, gpointer data);
 };
 
-void Publisher::State::onElement(GstBin* /*bin*/, GstBin* /*parent*/, GstElement* element, gpointer data) {
+void Publisher::State::onElement(GstBin* /*bin*/, GstBin* /*parent*/, GstElement* element, gpointer /*data*/) {
   const GstElementFactory* factory = gst_element_get_factory(element);
-  const char* name = factory != nullptr ? GST_OBJECT_NAME(factory) : nullptr;
-  // Frames are sent as soon as they are encoded: no element may hold them until a clock strikes.
-  if (g_strcmp0(name, "clocksync") == 0)
+  // Sound is sent as soon as it is encoded: no element may hold it until a clock strikes.
+  if (factory != nullptr && g_strcmp0(GST_OBJECT_NAME(factory), "clocksync") == 0)
     g_object_set(element, "sync", FALSE, nullptr);
-  if (g_strcmp0(name, "nicesink") == 0) {
-    constexpr auto packets = static_cast<GstPadProbeType>(GST_PAD_PROBE_TYPE_BUFFER | GST_PAD_PROBE_TYPE_BUFFER_LIST);
-    auto shared = *static_cast<std::shared_ptr<State>*>(data);
-    gst_pad_add_probe(staticPad(element, "sink").get(), packets, &State::onPackets, shareWithC(std::move(shared)),
-                      releaseFromC<State>);
-  }
-}
-
-GstPadProbeReturn Publisher::State::onPackets(GstPad* /*pad*/, GstPadProbeInfo* info, gpointer data) {
-  const auto& onSent = fromC<State>(data).options.onSent;
-  if ((GST_PAD_PROBE_INFO_TYPE(info) & GST_PAD_PROBE_TYPE_BUFFER) != 0) {
-    noteSent(onSent, GST_PAD_PROBE_INFO_BUFFER(info));
-    return GST_PAD_PROBE_OK;
-  }
-  GstBufferList* list = GST_PAD_PROBE_INFO_BUFFER_LIST(info);
-  if (const guint length = gst_buffer_list_length(list); length > 0)
-    noteSent(onSent, gst_buffer_list_get(list, length - 1));
-  return GST_PAD_PROBE_OK;
 }
 
 void Publisher::State::onNegotiationNeeded(GstElement* webrtc, gpointer data) {
@@ -146,7 +113,7 @@ void Publisher::retire() {
   state_->retired.store(true);
 }
 
-Result<ObjectPtr<GstPad>> Publisher::addInput(const char* msid, bool nack) {
+Result<ObjectPtr<GstPad>> Publisher::addInput(const char* msid) {
   ObjectPtr<GstPad> pad(gst_element_request_pad_simple(webrtc_.get(), "sink_%u"));
   if (!pad)
     return fail("ERR_WEBRTC", "webrtcbin: no input pad");
@@ -154,8 +121,7 @@ Result<ObjectPtr<GstPad>> Publisher::addInput(const char* msid, bool nack) {
   GstWebRTCRTPTransceiver* raw = nullptr;
   g_object_get(pad.get(), "transceiver", &raw, nullptr);
   const GObjectPtr<GstWebRTCRTPTransceiver> transceiver(raw);
-  g_object_set(transceiver.get(), "direction", GST_WEBRTC_RTP_TRANSCEIVER_DIRECTION_SENDONLY, "do-nack",
-               static_cast<gboolean>(nack), nullptr);
+  g_object_set(transceiver.get(), "direction", GST_WEBRTC_RTP_TRANSCEIVER_DIRECTION_SENDONLY, nullptr);
   return pad;
 }
 

@@ -22,8 +22,6 @@ class Publisher {
     EventSink events;
     /// The transport is up, or gone for good: called on webrtcbin's thread.
     std::function<void(bool connected)> onConnection;
-    /// The last packet with that RTP timestamp and payload type goes to the socket. On streaming threads.
-    std::function<void(uint32_t rtpTimestamp, unsigned payloadType)> onSent;
   };
 
   /// Adds a webrtcbin to `pipeline`, which must outlive the publisher and must be at NULL when that goes.
@@ -33,8 +31,8 @@ class Publisher {
   Publisher& operator=(const Publisher&) = delete;
 
   /// Requests the next send-only input. `msid` names its media stream: inputs that share one are held back to play in
-  /// step, so audio and video get different ones. `nack` also makes retransmissions.
-  Result<ObjectPtr<GstPad>> addInput(const char* msid, bool nack);
+  /// step, so audio and video get different ones.
+  Result<ObjectPtr<GstPad>> addInput(const char* msid);
 
   /// Applies the relay's answer. Control thread only; waits at most ten seconds, or until `interrupt`.
   Result<void> setAnswer(const std::string& sdp, const std::shared_ptr<Interrupt>& interrupt);

@@ -70,8 +70,7 @@ TEST_CASE("frames are timed from capture to socket, and one that an encoder swal
     if (i == 2)
       continue;
     CHECK(ledger.leftEncoder(capturedAt, capturedAt + 4 * kMs, 1000).enteredAt == capturedAt + 1 * kMs);
-    ledger.payloaded(capturedAt, static_cast<uint32_t>(i) * 1440);
-    ledger.sent(static_cast<uint32_t>(i) * 1440, capturedAt + 5 * kMs);
+    ledger.sent(capturedAt, capturedAt + 5 * kMs);
   }
   CHECK(counters.framesEncoded == 3);
   CHECK(counters.bytesEncoded == 3000);
@@ -88,10 +87,9 @@ TEST_CASE("an encoded frame that never reaches the socket is counted, and waitin
   for (int i = 0; i < 3; ++i) {
     ledger.enteredEncoder(i * 16 * kMs, i * 16 * kMs);
     ledger.leftEncoder(i * 16 * kMs, i * 16 * kMs, 10);
-    ledger.payloaded(i * 16 * kMs, static_cast<uint32_t>(i));
   }
   ledger.timeFrom(40 * kMs);
-  ledger.sent(2, 90 * kMs);
+  ledger.sent(32 * kMs, 90 * kMs);
   CHECK(counters.droppedWhenSending == 2);
   CHECK(counters.captureToSendTimes.take().p50 == 0);
 }

@@ -1,142 +1,250 @@
 // SPDX-License-Identifier: Apache-2.0
-// RTP header extensions and caps, asserted on packets: an extension can be in an SDP and never be stamped.
+// The picture's packets, as others read them: GStreamer's RTP, SRTP and depayloader.
 
 #include <doctest/doctest.h>
 
 #include <gst/check/gstharness.h>
 #include <gst/rtp/rtp.h>
 
-#include <array>
-#include <map>
+#include <algorithm>
+#include <utility>
 
 #include "caps_edit.h"
-#include "rtp_extensions.h"
+#include "h264_payloads.h"
+#include "rtp_packet.h"
+#include "timeline.h"
+#include "video_sender.h"
+#include "view/srtp_reader.h"
 
 using namespace nestri;
 
 namespace {
 
-/// x264enc adds this to every timestamp.
-constexpr GstClockTime kHourShift = 1000 * 3600 * GST_SECOND;
-
 using HarnessPtr = CPtr<GstHarness, &gst_harness_teardown>;
+using Data = std::vector<uint8_t>;
 
-/// Header extensions of a packet: id to bytes (RFC 8285, one-byte headers).
-std::map<int, std::string> extensionsOf(GstBuffer* packet) {
-  GstRTPBuffer rtp = GST_RTP_BUFFER_INIT;
-  REQUIRE(gst_rtp_buffer_map(packet, GST_MAP_READ, &rtp));
-  guint16 pattern = 0;
-  gpointer data = nullptr;
-  guint words = 0;
-  std::map<int, std::string> found;
-  if (gst_rtp_buffer_get_extension_data(&rtp, &pattern, &data, &words)) {
-    CHECK(pattern == 0xBEDE);
-    const auto* bytes = static_cast<const char*>(data);
-    for (guint i = 0; i < words * 4;) {
-      const auto header = static_cast<uint8_t>(bytes[i]);
-      const size_t size = (header & 15U) + 1;
-      if (header == 0) {
-        ++i;
-        continue;
-      }
-      found[header >> 4] = std::string(bytes + i + 1, size);
-      i += 1 + size;
-    }
+constexpr uint32_t kSsrc = 0x01020304;
+
+Data masterKey() {
+  Data key(30);
+  for (size_t i = 0; i < key.size(); ++i)
+    key[i] = static_cast<uint8_t>(7 * i + 1);
+  return key;
+}
+
+SrtpCipher cipher() {
+  return SrtpCipher::open(masterKey()).value();
+}
+
+GstBuffer* bufferOf(Bytes bytes) {
+  return gst_buffer_new_memdup(bytes.data(), bytes.size());
+}
+
+Data dataOf(const BufferPtr& buffer) {
+  Data data;
+  REQUIRE(buffer);
+  withBytes(buffer.get(), [&](Bytes bytes) { data.assign(bytes.begin(), bytes.end()); });
+  return data;
+}
+
+struct Sent {
+  std::vector<Data> datagrams;
+  std::vector<size_t> batches;
+  VideoSender sender;
+
+  explicit Sent(uint16_t firstSeq)
+      : sender({kSsrc, 96, "video0", {.absCaptureTime = 7, .playoutDelay = 8, .mid = 1}, firstSeq, 1000}, cipher(),
+               [this](std::span<const Bytes> batch) {
+                 batches.push_back(batch.size());
+                 for (const Bytes datagram : batch)
+                   datagrams.emplace_back(datagram.begin(), datagram.end());
+               }) {}
+
+  /// Each payload begins with its number.
+  void frame(size_t packets, size_t bytes = 100) {
+    for (size_t i = 0; i < packets; ++i)
+      sender.add(Data{static_cast<uint8_t>(i)}, Data(bytes - 1, 0xAB), i + 1 == packets);
+    sender.flush();
   }
-  gst_rtp_buffer_unmap(&rtp);
-  return found;
+};
+
+/// libsrtp, with the same key.
+HarnessPtr srtpdec() {
+  const ObjectPtr<GstElement> element = makeElement("srtpdec");
+  HarnessPtr harness(gst_harness_new_with_element(element.get(), "rtp_sink", "rtp_src"));
+  const BufferPtr key(bufferOf(masterKey()));
+  GstCaps* caps = gst_caps_from_string("application/x-srtp,srtp-cipher=aes-128-icm,srtp-auth=hmac-sha1-80,"
+                                       "srtcp-cipher=aes-128-icm,srtcp-auth=hmac-sha1-80");
+  gst_caps_set_simple(caps, "ssrc", G_TYPE_UINT, kSsrc, "srtp-key", GST_TYPE_BUFFER, key.get(), nullptr);
+  gst_harness_set_src_caps(harness.get(), caps);
+  return harness;
 }
 
-uint64_t bigEndian64(const std::string& bytes) {
-  uint64_t value = 0;
-  for (const char byte : bytes)
-    value = (value << 8) | static_cast<uint8_t>(byte);
-  return value;
+Data feedback(uint8_t type, uint8_t format, uint32_t ssrc, const Data& rest = {}) {
+  Data message(12 + rest.size());
+  message[0] = 0x80 | format;
+  message[1] = type;
+  message[3] = static_cast<uint8_t>(2 + rest.size() / 4);
+  storeBe<4>(&message[8], ssrc);
+  std::ranges::copy(rest, message.begin() + 12);
+  return message;
 }
 
-/// A VP8 frame of so many bytes: large enough for several packets.
-GstBuffer* frameOf(size_t bytes, GstClockTime pts) {
-  GstBuffer* frame = gst_buffer_new_allocate(nullptr, bytes, nullptr);
-  gst_buffer_memset(frame, 0, 0x10, bytes);
-  // A key frame's header (RFC 6386 §9.1), so that the payloader can read it.
-  constexpr std::array<uint8_t, 10> header{0x50, 0x00, 0x00, 0x9d, 0x01, 0x2a, 0x80, 0x02, 0x70, 0x01};
-  gst_buffer_fill(frame, 0, header.data(), header.size());
-  GST_BUFFER_PTS(frame) = pts;
-  return frame;
+/// With the start code of GStreamer's depayloader. It has ones and zeros, as start codes do.
+Data nal(uint8_t header, size_t bytes) {
+  Data unit{0, 0, 0, 1, header};
+  for (size_t i = 1; i < bytes; ++i)
+    unit.push_back(i + 1 == bytes ? 0x80 : static_cast<uint8_t>(i % 3));
+  return unit;
+}
+
+Data joined(std::initializer_list<Data> parts) {
+  Data all;
+  for (const Data& part : parts)
+    all.insert(all.end(), part.begin(), part.end());
+  return all;
 }
 
 }  // namespace
 
-TEST_CASE(
-    "every packet of a frame carries playout-delay 0/0, the capture time, a transport sequence number and the MID") {
-  const Timeline timeline;
-  const HarnessPtr harness(gst_harness_new("rtpvp8pay"));
-  REQUIRE(addExtensions(harness->element, {.absCaptureTime = 7, .playoutDelay = 8, .transportWideCc = 5, .mid = 1},
-                        timeline, "video0"));
-  g_object_set(harness->element, "mtu", 1200, nullptr);
-  gst_harness_set_src_caps_str(harness.get(), "video/x-vp8");
-  // As behind x264enc: timestamps shifted by 1000 h, running time as captured.
-  GstSegment segment;
-  gst_segment_init(&segment, GST_FORMAT_TIME);
-  segment.start = segment.position = kHourShift;
-  gst_harness_push_event(harness.get(), gst_event_new_segment(&segment));
-
-  const int64_t capturedAt = timeline.now();
-  const int64_t unixUs = g_get_real_time();
-  REQUIRE(gst_harness_push(harness.get(), frameOf(5000, kHourShift + static_cast<GstClockTime>(capturedAt))) ==
-          GST_FLOW_OK);
-  const guint packets = gst_harness_buffers_in_queue(harness.get());
-  CHECK(packets >= 5);
-  for (guint i = 0; i < packets; ++i) {
-    const BufferPtr packet(gst_harness_pull(harness.get()));
-    const auto extensions = extensionsOf(packet.get());
-    REQUIRE(extensions.size() == 4);
-    CHECK(extensions.at(8) == std::string("\0\0\0", 3));
-    CHECK(extensions.at(1) == "video0");
-    CHECK(extensions.at(5).size() == 2);
-    REQUIRE(extensions.at(7).size() == 8);
-    const uint64_t ntp = bigEndian64(extensions.at(7));
-    const double seconds =
-        static_cast<double>(ntp >> 32) - 2'208'988'800.0 + static_cast<double>(ntp & 0xFFFFFFFF) / 4294967296.0;
-    CHECK(seconds * 1e3 == doctest::Approx(static_cast<double>(unixUs) / 1e3).epsilon(1e-9));
-    CHECK(std::abs(seconds * 1e3 - static_cast<double>(unixUs) / 1e3) < 5);
+TEST_CASE("libsrtp decrypts each packet, also where the numbers roll over, and each has the frame's extensions") {
+  Sent sent(65'500);
+  sent.sender.beginFrame({.ns = 2'000'000'000, .ntp = 0x1122334455667788});
+  sent.frame(70, VideoSender::kMostPayloadBytes);
+  CHECK(sent.batches == std::vector<size_t>{32, 32, 6});
+  const HarnessPtr harness = srtpdec();
+  for (size_t i = 0; i < 70; ++i) {
+    REQUIRE(gst_harness_push(harness.get(), bufferOf(sent.datagrams.at(i))) == GST_FLOW_OK);
+    const BufferPtr packet(gst_harness_try_pull(harness.get()));
+    REQUIRE(packet);
+    CHECK(gst_buffer_get_size(packet.get()) <= 1200);
+    GstRTPBuffer rtp = GST_RTP_BUFFER_INIT;
+    REQUIRE(gst_rtp_buffer_map(packet.get(), GST_MAP_READ, &rtp));
+    CHECK(gst_rtp_buffer_get_seq(&rtp) == (65'500 + i) % 65'536);
+    CHECK(gst_rtp_buffer_get_timestamp(&rtp) == 181'000);
+    CHECK(gst_rtp_buffer_get_payload_type(&rtp) == 96);
+    CHECK((gst_rtp_buffer_get_marker(&rtp) != FALSE) == (i == 69));
+    const auto extension = [&](guint8 id) {
+      gpointer data = nullptr;
+      guint size = 0;
+      REQUIRE(gst_rtp_buffer_get_extension_onebyte_header(&rtp, id, 0, &data, &size));
+      return std::string(static_cast<const char*>(data), size);
+    };
+    CHECK(extension(7) == "\x11\x22\x33\x44\x55\x66\x77\x88");
+    CHECK(extension(8) == std::string(3, 0));
+    CHECK(extension(1) == "video0");
+    CHECK(dataOf(BufferPtr(gst_rtp_buffer_get_payload_buffer(&rtp))) ==
+          joined({{static_cast<uint8_t>(i)}, Data(VideoSender::kMostPayloadBytes - 1, 0xAB)}));
+    gst_rtp_buffer_unmap(&rtp);
   }
 }
 
-TEST_CASE("the extensions stand in the payloader's caps, where webrtcbin looks for them") {
-  const Timeline timeline;
-  const HarnessPtr harness(gst_harness_new("rtpvp8pay"));
-  REQUIRE(addExtensions(harness->element, {.absCaptureTime = 7, .playoutDelay = 8, .transportWideCc = 5, .mid = 1},
-                        timeline, "video0"));
-  gst_harness_set_src_caps_str(harness.get(), "video/x-vp8");
-  REQUIRE(gst_harness_push(harness.get(), frameOf(100, 0)) == GST_FLOW_OK);
-  const CapsPtr caps(gst_pad_get_current_caps(harness->sinkpad));
-  const std::string text = capsText(caps.get());
-  CHECK(text.find(std::string("extmap-7=(string)") + kAbsCaptureTimeUri) != std::string::npos);
-  CHECK(text.find(std::string("extmap-8=(string)") + kPlayoutDelayUri) != std::string::npos);
-  CHECK(text.find("extmap-5=") != std::string::npos);
-  CHECK(text.find("extmap-1=") != std::string::npos);
+TEST_CASE("what the relay misses is sent again as it was, unless it is forgotten or was never sent") {
+  Sent sent(65'530);
+  sent.frame(20);
+  const std::vector<Data> first = std::exchange(sent.datagrams, {});
+  // 65,535 and the first and the 14th after it; the 16th is still to come.
+  const Data nack = feedback(205, 1, kSsrc, {0xFF, 0xFF, 0xA0, 0x01});
+  CHECK_FALSE(sent.sender.takeRtcp(joined({feedback(201, 0, 0), nack})));
+  CHECK(sent.datagrams == std::vector{first[5], first[6], first[19]});
+  sent.frame(2 + VideoSender::kKeptPackets);
+  sent.datagrams.clear();
+  CHECK_FALSE(sent.sender.takeRtcp(nack));
+  CHECK_FALSE(sent.sender.takeRtcp(feedback(205, 1, kSsrc + 1, {0, 100, 0, 0})));
+  CHECK(sent.datagrams.empty());
+}
+
+TEST_CASE("a key frame is wanted by a PLI and by each new FIR of this stream, and not by what is cut off") {
+  Sent sent(0);
+  const Data pli = feedback(206, 1, kSsrc);
+  CHECK(sent.sender.takeRtcp(joined({feedback(201, 0, 0), pli})));
+  CHECK_FALSE(sent.sender.takeRtcp(feedback(206, 1, kSsrc + 1)));
+  const auto fir = [](uint8_t number) { return feedback(206, 4, 0, {1, 2, 3, 4, number, 0, 0, 0}); };
+  CHECK(sent.sender.takeRtcp(fir(0)));
+  CHECK_FALSE(sent.sender.takeRtcp(fir(0)));
+  CHECK(sent.sender.takeRtcp(fir(1)));
+  for (size_t size = 0; size < pli.size(); ++size)
+    CHECK_FALSE(sent.sender.takeRtcp(Data(pli.begin(), pli.begin() + size)));
+}
+
+TEST_CASE("a sender report ties the wall clock to the timestamps, and counts what was sent") {
+  Sent sent(65'535);
+  sent.frame(3);
+  const BufferPtr report(bufferOf(sent.sender.report({.ns = 1'000'000'000, .ntp = 77})));
+  REQUIRE(gst_rtcp_buffer_validate(report.get()));
+  GstRTCPBuffer rtcp = GST_RTCP_BUFFER_INIT;
+  GstRTCPPacket packet;
+  REQUIRE(gst_rtcp_buffer_map(report.get(), GST_MAP_READ, &rtcp));
+  REQUIRE(gst_rtcp_buffer_get_first_packet(&rtcp, &packet));
+  guint64 ntp = 0;
+  guint32 ssrc = 0, timestamp = 0, packets = 0, bytes = 0;
+  gst_rtcp_packet_sr_get_sender_info(&packet, &ssrc, &ntp, &timestamp, &packets, &bytes);
+  CHECK(std::vector<uint64_t>{ssrc, ntp, timestamp, packets, bytes} ==
+        std::vector<uint64_t>{kSsrc, 77, 91'000, 3, 300});
+  gst_rtcp_buffer_unmap(&rtcp);
+}
+
+TEST_CASE("view: a packet is decrypted once, in any order, and never if it was changed") {
+  Sent sent(65'530);
+  sent.frame(20 + view::SrtpReader::kWindow);
+  view::SrtpReader reader(cipher());
+  const auto numberOf = [&](const Data& datagram) {
+    const auto packet = RtpPacket::read(reader.read(datagram));
+    return packet && packet->payload.size() == 100 && packet->payload.back() == 0xAB ? packet->payload[0] : -1;
+  };
+  for (size_t at = 0; at < sent.datagrams[8].size(); ++at) {
+    Data changed = sent.datagrams[8];
+    CHECK(numberOf({changed.begin(), changed.begin() + at}) == -1);
+    changed[at] ^= 1;
+    CHECK(numberOf(changed) == -1);
+  }
+  // The first one comes after the roll-over, the second is from before it.
+  for (const int number : {8, 2, 12, 9}) {
+    CHECK(numberOf(sent.datagrams[number]) == number);
+    CHECK(numberOf(sent.datagrams[number]) == -1);
+  }
+  CHECK(numberOf(sent.datagrams.back()) == 19);
+  CHECK(numberOf(sent.datagrams[19]) == -1);
+  CHECK(numberOf(sent.datagrams[20]) == 20);
+}
+
+TEST_CASE("H.264 of any size comes out of GStreamer's depayloader as it went in, in few packets") {
+  constexpr size_t kMost = 100;
+  const HarnessPtr harness(gst_harness_new("rtph264depay"));
+  gst_harness_set_caps_str(harness.get(), "application/x-rtp,media=video,clock-rate=90000,encoding-name=H264",
+                           "video/x-h264,stream-format=byte-stream,alignment=nal");
+  uint16_t seq = 0;
+  const auto packetsOf = [&](const Data& stream, const Data& expected) {
+    std::vector<bool> lasts;
+    cutH264(stream, kMost, [&](Bytes head, Bytes body, bool isLast) {
+      CHECK(head.size() + body.size() <= kMost);
+      lasts.push_back(isLast);
+      Data header{0x80, 96, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
+      storeBe<2>(&header[2], seq++);
+      gst_harness_push(harness.get(),
+                       bufferOf(joined({header, {head.begin(), head.end()}, {body.begin(), body.end()}})));
+    });
+    Data units;
+    while (const BufferPtr unit{gst_harness_try_pull(harness.get())})
+      units = joined({units, dataOf(unit)});
+    CHECK(units == expected);
+    CHECK(std::ranges::find(lasts, true) + (lasts.empty() ? 0 : 1) == lasts.end());
+    return lasts.size();
+  };
+  for (size_t size = 2; size < 4 * kMost; ++size)
+    CHECK(packetsOf(nal(0x41, size), nal(0x41, size)) == (size <= kMost ? 1 : (size - 1 + 97) / 98));
+  const Data fits = joined({nal(0x41, 47), nal(0x41, 48)});
+  CHECK(packetsOf(fits, fits) == 1);
+  const Data tooLong = joined({nal(0x41, 48), nal(0x41, 48), nal(0x65, 150), nal(0x65, 5)});
+  CHECK(packetsOf(tooLong, tooLong) == 5);
+  // A delimiter, a short start code, and zeros behind a unit.
+  CHECK(packetsOf({0, 0, 0, 1, 9, 0xF0, 0, 0, 1, 0x41, 0x80, 0, 0}, nal(0x41, 2)) == 1);
+  CHECK(packetsOf({0, 0, 1}, {}) == 0);
 }
 
 TEST_CASE("a moment of 1970 is a moment of NTP") {
   CHECK(ntpFromUnix(0) == 2'208'988'800ULL << 32);
   CHECK(ntpFromUnix(500'000'000) == ((2'208'988'800ULL << 32) | 0x80000000ULL));
-}
-
-TEST_CASE("the offer gets the promised profile, packetization and MID, and no parameter sets") {
-  const CapsPtr actual(gst_caps_from_string(
-      "application/x-rtp,payload=96,profile-level-id=(string)42c020,profile=(string)constrained-baseline,"
-      "sprop-parameter-sets=(string)abc,extmap-7=(string)x,ssrc=(uint)5"));
-  const CapsPtr wanted(
-      gst_caps_from_string("application/x-rtp,packetization-mode=(string)1,profile-level-id=(string)42e02a"));
-  const CapsPtr edited = rtpCapsForOffer(actual.get(), wanted.get(), "video0");
-  const std::string text = capsText(edited.get());
-  CHECK(text.find("profile-level-id=(string)42e02a") != std::string::npos);
-  CHECK(text.find("packetization-mode=(string)1") != std::string::npos);
-  CHECK(text.find("a-mid=(string)video0") != std::string::npos);
-  CHECK(text.find("extmap-7=(string)x") != std::string::npos);
-  CHECK(text.find("ssrc=(uint)5") != std::string::npos);
-  CHECK(text.find("sprop") == std::string::npos);
 }
 
 TEST_CASE("a source that polls faster is announced to the encoder at the frame rate") {

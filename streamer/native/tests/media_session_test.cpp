@@ -56,7 +56,8 @@ size_t countOf(const std::string& text, const std::string& part) {
 
 }  // namespace
 
-TEST_CASE("the first offer has H.264 with RTX, Opus without, data, all extensions and two media streams") {
+TEST_CASE(
+    "the first offer has H.264 with requests for lost packets, Opus, data, all extensions and two media streams") {
   SessionOptions options = smallSession();
   options.audio = tone();
   EventLog log;
@@ -71,16 +72,17 @@ TEST_CASE("the first offer has H.264 with RTX, Opus without, data, all extension
   CHECK(countOf(sdp, "packetization-mode=1") == 1);
   CHECK(countOf(sdp, "profile-level-id=42e02a") == 1);
   CHECK(countOf(sdp, "sprop-parameter-sets") == 0);
-  CHECK(countOf(sdp, " rtx/90000") == 1);
-  CHECK(countOf(sdp, " rtx/48000") == 0);
+  CHECK(countOf(sdp, " rtx/") == 0);
+  CHECK(countOf(sdp, "a=rtcp-fb:96 nack\r") == 1);
+  CHECK(countOf(sdp, "a=rtcp-fb:96 nack pli\r") == 1);
+  CHECK(countOf(sdp, "a=rtcp-fb:96 transport-cc") == 0);
   CHECK(countOf(sdp, "a=sendonly") == 2);
   CHECK(countOf(sdp, "a=mid:video0\r") == 1);
   CHECK(countOf(sdp, "a=mid:audio1\r") == 1);
-  CHECK(countOf(sdp, "a=extmap:5 ") == 1);
   CHECK(countOf(sdp, "a=extmap:7 ") == 1);
   CHECK(countOf(sdp, "a=extmap:8 ") == 1);
   CHECK(countOf(sdp, "a=extmap:1 ") == 1);
-  CHECK(countOf(sdp, "msid:video ") == 2);
+  CHECK(countOf(sdp, "msid:video ") == 1);
   CHECK(countOf(sdp, "msid:audio ") == 1);
 }
 

@@ -65,7 +65,7 @@ inline EncoderOptions x264(int bitrateKbps) {
           .bitrateProperty = "bitrate",
           .bitrateUnitsPerKbps = 1,
           .bitrateKbps = bitrateKbps,
-          .payloader = "rtph264pay name=videopay config-interval=-1 aggregate-mode=zero-latency mtu=1200 pt=96",
+          .payloader = "rtph264pay config-interval=-1 aggregate-mode=zero-latency",
           .rtpCaps = "application/x-rtp,media=(string)video,encoding-name=(string)H264,clock-rate=(int)90000,"
                      "payload=(int)96,packetization-mode=(string)1,profile-level-id=(string)42e02a,"
                      "level-asymmetry-allowed=(string)1"};
@@ -75,6 +75,7 @@ inline EncoderOptions x264(int bitrateKbps) {
 inline EncoderOptions nestriX264(int bitrateKbps) {
   EncoderOptions options = x264(bitrateKbps);
   options.launch = "videoconvert ! nestrix264enc name=encoder bitrate=" + std::to_string(bitrateKbps);
+  options.payloader = "";
   return options;
 }
 
@@ -86,7 +87,7 @@ inline EncoderOptions vp8(int bitrateKbps) {
           .bitrateProperty = "target-bitrate",
           .bitrateUnitsPerKbps = 1000,
           .bitrateKbps = bitrateKbps,
-          .payloader = "rtpvp8pay name=videopay picture-id-mode=15-bit mtu=1200 pt=100",
+          .payloader = "rtpvp8pay picture-id-mode=15-bit",
           .rtpCaps = "application/x-rtp,media=(string)video,encoding-name=(string)VP8,clock-rate=(int)90000,"
                      "payload=(int)100"};
 }
@@ -98,7 +99,7 @@ inline SessionOptions smallSession() {
   options.heightPx = 480;
   options.framerateFps = 30;
   options.encoder = x264(2000);
-  options.extensions = {.absCaptureTime = 7, .playoutDelay = 8, .transportWideCc = 5, .mid = 1};
+  options.extensions = {.absCaptureTime = 7, .playoutDelay = 8, .mid = 1};
   options.echoStreamId = 1;
   return options;
 }

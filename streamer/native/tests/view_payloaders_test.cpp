@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What real encoders and payloaders send, the window of `nestri view` puts together as it was.
+#include "core/rtp_packet.h"
 #include "view/h264_units.h"
 #include "view/pipeline.h"
-#include "view/rtp_packet.h"
 #include "view/vpx_units.h"
 
 #include <doctest/doctest.h>

@@ -5,7 +5,7 @@ project(
   'nestri-view',
   'cpp',
   meson_version: '>=1.0.0',
-  default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=9'],
+  default_options: ['warning_level=2', 'buildtype=plain', 'unity=on', 'unity_size=10'],
 )
 add_project_arguments(
   ['-std=c++2b', '-O2', '-fno-exceptions', '-Wshadow', '-Wno-missing-field-initializers', '-DGST_USE_UNSTABLE_API'],
@@ -26,6 +26,7 @@ shared_module(
   'nestri_view',
   '../binding/event_queue.cpp',
   '../core/ice_agent.cpp',
+  '../core/srtp_cipher.cpp',
   'addon.cpp',
   'connection.cpp',
   'controls.cpp',
@@ -56,6 +57,7 @@ shared_module(
   dependencies: [
     gstreamer,
     dependency('threads'),
+    dependency('libcrypto', version: '>=3.0'),
     dependency('nice'),
     dependency('pangocairo'),
     sdl,

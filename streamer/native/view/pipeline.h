@@ -2,7 +2,7 @@
 // A pipeline from gst-launch text, with callbacks for what comes out of it. None of them runs after its destructor.
 #pragma once
 
-#include "bytes.h"
+#include "core/bytes.h"
 #include "core/error.h"
 #include "core/signals.h"
 
@@ -33,14 +33,6 @@ inline void listenTo(GstElement* bin, OnSample onSample) {
   };
   gst_app_sink_set_callbacks(GST_APP_SINK(elementOf(bin, "out").get()), &callbacks,
                              shareWithC(std::make_shared<OnSample>(std::move(onSample))), releaseFromC<OnSample>);
-}
-
-inline void withBytes(GstBuffer* buffer, const auto& use) {
-  GstMapInfo map;
-  if (gst_buffer_map(buffer, &map, GST_MAP_READ) == FALSE)
-    return;
-  use(Bytes(map.data, map.size));
-  gst_buffer_unmap(buffer, &map);
 }
 
 inline bool isKeyFrame(GstBuffer* unit) {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rtcp.h"
 
+#include "core/rtcp_types.h"
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
 namespace nestri::view {
 namespace {
-
-enum RtcpType : uint8_t { senderReport = 200, receiverReport = 201, transportFeedback = 205, payloadFeedback = 206 };
 
 /// We send no media, so any number does that the relay does not use itself.
 constexpr uint32_t kOwnSsrc = 1;
@@ -42,11 +42,11 @@ Rtcp withLength(Rtcp message) {
 }  // namespace
 
 Rtcp pictureLoss(uint32_t ssrc) {
-  return withLength(rtcpAbout(ssrc, payloadFeedback, 1));
+  return withLength(rtcpAbout(ssrc, rtcpPayloadFeedback, rtcpPli));
 }
 
 Rtcp negativeAck(uint32_t ssrc, std::span<const uint16_t> missing) {
-  Rtcp message = rtcpAbout(ssrc, transportFeedback, 1);
+  Rtcp message = rtcpAbout(ssrc, rtcpTransportFeedback, rtcpNack);
   for (size_t i = 0; i < missing.size() && message.size() < kMostNackBytes;) {
     const uint16_t first = missing[i++];
     int following = 0;
@@ -72,7 +72,7 @@ void Reception::take(const RtpPacket& packet, int64_t nowUs) {
 bool Reception::takeRtcp(Bytes compound, int64_t nowUs) {
   constexpr size_t senderReportBytes = 28;
   for (size_t at = 0; at + senderReportBytes <= compound.size(); at += 4 + size_t{4} * loadBe16(&compound[at + 2])) {
-    if (compound[at + 1] != senderReport || loadBe32(&compound[at + 4]) != ssrc_)
+    if (compound[at + 1] != rtcpSenderReport || loadBe32(&compound[at + 4]) != ssrc_)
       continue;
     // The middle of its NTP time.
     senderTime_ = loadBe32(&compound[at + 10]);
@@ -87,7 +87,7 @@ Rtcp Reception::report(int64_t nowUs) {
   const int64_t lost = std::clamp<int64_t>(expected - received_, 0, 0x7FFFFF);
   const int64_t expectedSince = expected - std::exchange(reportedExpected_, expected);
   const int64_t lostSince = lost - std::exchange(reportedLost_, lost);
-  Rtcp message = rtcpAbout(ssrc_, receiverReport, 1);
+  Rtcp message = rtcpAbout(ssrc_, rtcpReceiverReport, 1);
   putBe(message, 1, std::clamp<int64_t>(256 * lostSince / std::max<int64_t>(1, expectedSince), 0, 255));
   putBe(message, 3, lost);
   putBe(message, 4, highest_);
@@ -120,7 +120,7 @@ Rtcp Arrivals::report(uint32_t ssrc) {
   const auto from = times_.begin() + (untold_ - first_);
   // There is one: the newest number is known because its packet has come. The reference counts 64 ms.
   const int64_t reference = **std::find_if(from, times_.end(), [](const auto& time) { return time.has_value(); }) / 256;
-  Rtcp message = rtcpAbout(ssrc, transportFeedback, 15);
+  Rtcp message = rtcpAbout(ssrc, rtcpTransportFeedback, rtcpArrivals);
   putBe(message, 2, untold_);
   putBe(message, 2, count);
   putBe(message, 3, reference);

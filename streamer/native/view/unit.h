@@ -2,7 +2,7 @@
 // An encoded frame, as a decoder takes it.
 #pragma once
 
-#include "bytes.h"
+#include "core/bytes.h"
 
 #include <optional>
 #include <vector>

@@ -27,9 +27,13 @@ VideoReceiver::VideoReceiver(VideoTrack track, Outlets outlets, Meter& meter)
     units_ = Vp9Units();
 }
 
+bool VideoReceiver::takes(uint32_t ssrc) const {
+  return ssrc == track_.ssrc || ssrc == track_.resentSsrc || ssrc == kProbeSsrc;
+}
+
 bool VideoReceiver::takeRtp(Bytes bytes, int64_t nowUs) {
   auto packet = RtpPacket::read(bytes);
-  if (!packet || (packet->ssrc != track_.ssrc && packet->ssrc != track_.resentSsrc && packet->ssrc != kProbeSsrc))
+  if (!packet || !takes(packet->ssrc))
     return false;
   nowMs_ = nowUs / 1000;
   packetUs_ = nowUs;

@@ -45,6 +45,8 @@ class VideoReceiver {
 
   VideoReceiver(VideoTrack track, Outlets outlets, Meter& meter);
 
+  /// Whether the packets of that source are for it. Any thread.
+  [[nodiscard]] bool takes(uint32_t ssrc) const;
   /// False = it belongs to another track.
   bool takeRtp(Bytes bytes, int64_t nowUs);
   void takeRtcp(Bytes compound, int64_t nowUs);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes the picture's packets out of webrtcbin as soon as they are decrypted, on the thread that has read them, and
-// gives them to a VideoReceiver. Sound and data go their usual way.
+// Takes the picture's packets out of webrtcbin on the thread that has read them, decrypts them, and gives them to a
+// VideoReceiver. Sound and data go their usual way.
 #pragma once
 
+#include "core/rtcp_pads.h"
 #include "pipeline.h"
+#include "srtp_reader.h"
 #include "video_receiver.h"
 
 #include <thread>
@@ -28,14 +30,18 @@ class VideoTap {
  private:
   void skipQueue(GstPad* rtpIn);
   GstPadProbeReturn onEncrypted(GstBuffer* datagram);
+  bool decrypt(Bytes datagram);
   GstPadProbeReturn onRtp(GstBuffer* packet);
-  GstPadProbeReturn onRtcp(GstBuffer* packet);
-  void sendRtcp(Bytes message);
 
   std::mutex mutex_;
+  RtcpPads rtcp_;
   VideoReceiver receiver_;
-  ObjectPtr<GstPad> rtcpOut_, afterQueue_;
-  bool hasSentRtcp_ = false;
+  ObjectPtr<GstPad> afterQueue_;
+  /// The part of webrtcbin that receives; weak.
+  GstElement* transport_ = nullptr;
+  // Of the thread that reads the socket.
+  std::optional<SrtpReader> srtp_;
+  bool hasAskedForKey_ = false;
   std::atomic<bool> isDecrypting_{false};
   std::jthread ticker_;
 };

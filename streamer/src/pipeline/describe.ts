@@ -185,23 +185,17 @@ function quotedValue(value: string): string {
   return `"${value.replaceAll(/["\\]/g, '\\$&')}"`
 }
 
-/** Largest RTP packet without the IP and UDP headers: fits every path, tunnels included. */
-const MTU_BYTES = 1200
-
 function payloaderOf({ codec, sendsParameterSets }: Candidate['record']): string {
-  const tail = `name=videopay mtu=${MTU_BYTES} pt=${VIDEO_CODECS[codec].payloadType}`
   switch (codec) {
     case 'h264':
-      // x264 sends parameter sets with each key frame. The payloader would repeat them before each of its slices, which
-      // GStreamer's receivers take for the start of another frame.
-      return `rtph264pay ${tail} config-interval=${sendsParameterSets === true ? 0 : -1} aggregate-mode=zero-latency`
+      return sendsParameterSets === true ? '' : 'rtph264pay config-interval=-1 aggregate-mode=zero-latency'
     case 'h265':
-      return `rtph265pay ${tail} config-interval=-1 aggregate-mode=zero-latency`
+      return 'rtph265pay config-interval=-1 aggregate-mode=zero-latency'
     case 'vp8':
-      return `rtpvp8pay ${tail} picture-id-mode=15-bit`
+      return 'rtpvp8pay picture-id-mode=15-bit'
     case 'av1':
       // Ours: Debian has none.
-      return `nestriav1pay ${tail}`
+      return 'nestriav1pay'
   }
 }
 
@@ -218,7 +212,6 @@ function rtpCapsOf(codec: VideoCodec): string {
   ].join(',')
 }
 
-/** What is asked of the sound. */
 /** A device of a sound server. */
 export interface SoundPlace {
   /** PulseAudio's, or PipeWire's that speaks like it; empty for the default one. */
@@ -226,12 +219,15 @@ export interface SoundPlace {
   device: string
 }
 
+/** What is asked of the sound. */
 export interface AudioSettings extends SoundPlace {
   bitrateKbps: number
   rateControl: 'cbr' | 'vbr'
   channels: 1 | 2
 }
 
+/** Largest RTP packet without the IP and UDP headers: fits every path, tunnels included. */
+const MTU_BYTES = 1200
 /** Opus frames of 10 ms: half of the default's latency for a few per cent more bitrate. */
 const OPUS_FRAME_MS = 10
 /** 256 samples at 48 kHz: what sound servers deliver without dropping out. */
@@ -292,7 +288,7 @@ export interface SessionParts {
 /** The addon's description of a whole session. */
 export function describeSession(parts: SessionParts): SessionOptions {
   const { source, video, encoder, audio, input, pads, sharesClipboard, microphone, stunServer } = parts
-  const { absCaptureTime, playoutDelay, transportWideCc, mid } = HEADER_EXTENSIONS
+  const { absCaptureTime, playoutDelay, mid } = HEADER_EXTENSIONS
   return {
     source,
     widthPx: video.widthPx,
@@ -308,7 +304,6 @@ export function describeSession(parts: SessionParts): SessionOptions {
     extensions: {
       absCaptureTime: absCaptureTime.id,
       playoutDelay: playoutDelay.id,
-      transportWideCc: transportWideCc.id,
       mid: mid.id,
     },
     echoStreamId: ECHO_STREAM_ID,

@@ -20,7 +20,7 @@ export function sessionOptions(): SessionOptions {
       bufferProperty: '',
       bufferSeconds: 0,
       restingShare: 1,
-      payloader: 'rtph264pay config-interval=-1 aggregate-mode=zero-latency mtu=1200 pt=96',
+      payloader: 'rtph264pay config-interval=-1 aggregate-mode=zero-latency',
       rtpCaps: `application/x-rtp,media=video,encoding-name=H264,clock-rate=90000,payload=96,packetization-mode=(string)1,profile-level-id=(string)${H264_PROFILE_LEVEL_ID}`,
     },
     audio: {
@@ -37,7 +37,6 @@ export function sessionOptions(): SessionOptions {
     extensions: {
       absCaptureTime: HEADER_EXTENSIONS.absCaptureTime.id,
       playoutDelay: HEADER_EXTENSIONS.playoutDelay.id,
-      transportWideCc: HEADER_EXTENSIONS.transportWideCc.id,
       mid: HEADER_EXTENSIONS.mid.id,
     },
     echoStreamId: 100,

@@ -6,7 +6,7 @@
 
 #include <optional>
 
-namespace nestri::view {
+namespace nestri {
 
 /// Points into the bytes that it was read from.
 struct RtpPacket {
@@ -19,20 +19,25 @@ struct RtpPacket {
   Bytes extensions;
   bool hasLongExtensions = false;
 
-  static std::optional<RtpPacket> read(Bytes bytes) {
+  /// With its extensions: what SRTP leaves in the clear.
+  static std::optional<size_t> headerBytesOf(Bytes bytes) {
     if (bytes.size() < 12 || bytes[0] >> 6 != 2)
       return std::nullopt;
+    size_t size = extensionsAt(bytes);
+    if ((bytes[0] & 0x10) != 0)
+      size += size + 4 > bytes.size() ? 4 : 4 + size_t{4} * loadBe16(&bytes[size + 2]);
+    return size <= bytes.size() ? std::optional(size) : std::nullopt;
+  }
+
+  static std::optional<RtpPacket> read(Bytes bytes) {
+    const auto headerBytes = headerBytesOf(bytes);
+    if (!headerBytes)
+      return std::nullopt;
     RtpPacket packet{loadBe32(&bytes[8]), loadBe32(&bytes[4]), loadBe16(&bytes[2]), (bytes[1] & 0x80) != 0, {}, {}};
-    size_t start = 12 + 4 * (bytes[0] & 0x0F);
-    if ((bytes[0] & 0x10) != 0) {
-      if (start + 4 > bytes.size())
-        return std::nullopt;
-      const size_t size = size_t{4} * loadBe16(&bytes[start + 2]);
-      if (start + 4 + size > bytes.size())
-        return std::nullopt;
-      packet.hasLongExtensions = loadBe16(&bytes[start]) != 0xBEDE;
-      packet.extensions = bytes.subspan(start + 4, size);
-      start += 4 + size;
+    const size_t start = *headerBytes;
+    if (const size_t at = extensionsAt(bytes); at < start) {
+      packet.hasLongExtensions = loadBe16(&bytes[at]) != 0xBEDE;
+      packet.extensions = bytes.subspan(at + 4, start - at - 4);
     }
     const size_t padding = (bytes[0] & 0x20) != 0 ? bytes.back() : 0;
     if (start + padding > bytes.size())
@@ -58,6 +63,9 @@ struct RtpPacket {
     }
     return {};
   }
+
+ private:
+  static size_t extensionsAt(Bytes bytes) { return 12 + size_t{4} * (bytes[0] & 0x0F); }
 };
 
 /// The number nearest to `near` that ends in these 16 bits.
@@ -65,4 +73,4 @@ inline int64_t unwrap(uint16_t seq, int64_t near) {
   return near + static_cast<int16_t>(seq - static_cast<uint16_t>(near));
 }
 
-}  // namespace nestri::view
+}  // namespace nestri

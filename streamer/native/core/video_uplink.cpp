@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "video_uplink.h"
+
+#include "h264_payloads.h"
+#include "rtp_packet.h"
+
+#include <nice/agent.h>
+
+namespace nestri {
+namespace {
+
+constexpr int64_t kReportIntervalNs = 1'000'000'000;
+
+VideoSender::Wire wireOf(GstElement* nicesink) {
+  NiceAgent* raw = nullptr;
+  guint stream = 0;
+  guint component = 0;
+  g_object_get(nicesink, "agent", &raw, "stream", &stream, "component", &component, nullptr);
+  return
+      [agent = std::shared_ptr<NiceAgent>(raw, g_object_unref), stream, component](std::span<const Bytes> datagrams) {
+        std::array<GOutputVector, VideoSender::kMostBatch> parts{};
+        std::array<NiceOutputMessage, VideoSender::kMostBatch> messages{};
+        for (size_t i = 0; i < datagrams.size(); ++i) {
+          parts[i] = {datagrams[i].data(), datagrams[i].size()};
+          messages[i] = {&parts[i], 1};
+        }
+        // What a full socket refuses is lost like any packet: the relay asks for it.
+        nice_agent_send_messages_nonblocking(agent.get(), stream, component, messages.data(),
+                                             static_cast<guint>(datagrams.size()), nullptr, nullptr);
+      };
+}
+
+}  // namespace
+
+VideoUplink::VideoUplink(VideoStream stream, const Timeline& timeline, std::function<void()> onPictureLoss)
+    : stream_(std::move(stream)), timeline_(timeline), onPictureLoss_(std::move(onPictureLoss)) {}
+
+Result<void> VideoUplink::open(GstElement* webrtc) {
+  const std::scoped_lock lock(mutex_);
+  if (sender_ || isClosed_)
+    return {};
+  const ObjectPtr<GstElement> socket = elementMadeBy(webrtc, "nicesink");
+  const ObjectPtr<GstElement> rtpbin = elementMadeBy(webrtc, "rtpbin");
+  if (!socket || !rtpbin || !rtcp_.attach(rtpbin.get(), std::bind_front(&VideoUplink::onRtcp, this)))
+    return fail("ERR_WEBRTC", "it has no connection for media");
+  auto cipher = SrtpCipher::forSending(webrtc);
+  if (!cipher)
+    return fail("ERR_WEBRTC",
+                "it has agreed on no key for SRTP_AES128_CM_SHA1_80, the profile that pictures are sent with");
+  sender_.emplace(stream_, std::move(*cipher), wireOf(socket.get()));
+  changed_.notify_all();
+  return {};
+}
+
+void VideoUplink::close() {
+  const std::scoped_lock lock(mutex_);
+  isClosed_ = true;
+  sender_.reset();
+  changed_.notify_all();
+}
+
+bool VideoUplink::send(const Part& part) {
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [this] { return sender_ || isClosed_; });
+  if (isClosed_)
+    return false;
+  if (std::exchange(capturedAt_, part.capturedAt) != part.capturedAt)
+    sender_->beginFrame(momentAt(part.capturedAt));
+  bool isWhole = false;
+  const auto add = [&](Bytes head, Bytes body, bool endsFrame) { sender_->add(head, body, isWhole = endsFrame); };
+  for (GstBuffer* buffer : part.buffers) {
+    withBytes(buffer, [&](Bytes bytes) {
+      if (!part.arePackets) {
+        cutH264(bytes, VideoSender::kMostPayloadBytes,
+                [&](Bytes head, Bytes body, bool isLast) { add(head, body, isLast && part.endsFrame); });
+      } else if (const auto packet = RtpPacket::read(bytes)) {
+        add({}, packet->payload, packet->isLast);
+      }
+    });
+  }
+  sender_->flush();
+  if (!isWhole || part.capturedAt < nextReportAt_)
+    return isWhole;
+  // A picture at rest is repeated each second, so reports need no timer.
+  nextReportAt_ = part.capturedAt + kReportIntervalNs;
+  const auto report = sender_->report(momentAt(timeline_.now()));
+  lock.unlock();
+  rtcp_.send(report);
+  return true;
+}
+
+void VideoUplink::onRtcp(Bytes compound) {
+  std::unique_lock lock(mutex_);
+  const bool wantsKeyFrame = sender_ && sender_->takeRtcp(compound);
+  lock.unlock();
+  if (wantsKeyFrame)
+    onPictureLoss_();
+}
+
+}  // namespace nestri
