@@ -1,10 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// A picture that is lost for longer than retransmissions reach back heals by a key frame that the browser asks for.
+// Lost packets are sent again. A picture that is lost for longer heals by a key frame that the browser asks for.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
-import { inboundStats, openBrowser, openMediaProxies, openRelay, openStreamer, pictureAgeMs } from '../support/index.ts'
+import {
+  inboundStats,
+  linkThrough,
+  openBrowser,
+  openMediaProxies,
+  openPage,
+  openRelay,
+  openStreamer,
+  pictureAgeMs,
+} from '../support/index.ts'
 
 const ROOM = 'loss'
 
@@ -28,4 +37,31 @@ test('after 3 s without any packet the picture is back at once, by a key frame',
   const after = await inboundStats(page)
   assert.ok((after?.pliCount ?? 0) > (before?.pliCount ?? 0), 'the browser asked for a key frame')
   assert.ok((after?.keyFramesDecoded ?? 0) > (before?.keyFramesDecoded ?? 0), 'and got one')
+})
+
+test('what is lost between runner and relay is sent again, and needs no key frame', async (t) => {
+  await using relay = await openRelay()
+  await using line = await openMediaProxies(relay, ROOM)
+  using proxied = await linkThrough(line, relay, `ws://127.0.0.1:${relay.port}`)
+  await using _streamer = await openStreamer(relay, { room: ROOM, env: { RELAY_URL: proxied.href } })
+  const browser = await openBrowser()
+  t.after(async () => await browser.close())
+  const page = await openPage(browser, await relay.link(ROOM, 'player'))
+  const decoded = async (): Promise<number> => (await inboundStats(page))?.framesDecoded ?? 0
+  await waitFor(async () => (await decoded()) > 30, { what: 'a picture', deadlineMs: 20_000 })
+  const before = await inboundStats(page)
+  let dropped = 0
+  line.impair({ lossToRelay: 0.03 })
+  await waitFor(
+    () => {
+      for (const proxy of line.all) dropped += proxy.counts().dropped
+      return dropped >= 30
+    },
+    { what: '30 lost packets', deadlineMs: 30_000 },
+  )
+  line.impair({ lossToRelay: 0 })
+  const atEnd = await decoded()
+  await waitFor(async () => (await decoded()) > atEnd + 20, { what: 'frames after the loss', deadlineMs: 10_000 })
+  const after = await inboundStats(page)
+  assert.equal(after?.keyFramesDecoded, before?.keyFramesDecoded)
 })

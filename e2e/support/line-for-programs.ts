@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A bad line for a viewer that is no page: its link leads to a proxy that names the media proxies in each offer.
+// A bad line for a runner, or a viewer that is no page: its link leads to a proxy that names the media proxies in each SDP.
 
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
@@ -17,8 +17,8 @@ export async function linkThrough(
     text
       .replaceAll(/a=candidate:\S+ 1 (?!udp \d+ 127\.0\.0\.1 ).*?\\n/g, '')
       .replaceAll(/\d+(?= typ host)/g, (port) => String(line.all[Number(port) - relay.mediaPort]?.port))
-  server.on('connection', (front) => {
-    const back = new WebSocket(`ws://127.0.0.1:${relay.port}/signal`)
+  server.on('connection', (front, { url }) => {
+    const back = new WebSocket(`ws://127.0.0.1:${relay.port}${url}`)
     front.pause()
     back.on('open', () => front.resume())
     front.on('message', (data: Buffer) => back.send(data.toString()))

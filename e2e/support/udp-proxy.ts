@@ -5,7 +5,7 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 
-/** What happens to packets on the way to the client; the way back is only delayed. */
+/** What happens to packets on the way to the client; the way back is only delayed, and loses `lossToRelay`. */
 export interface Impairment {
   /** Bottleneck in kbit/s; Infinity = none. */
   rateKbps: number
@@ -17,9 +17,17 @@ export interface Impairment {
   jitterMs: number
   /** Share of packets that is lost, 0..1. */
   loss: number
+  lossToRelay: number
 }
 
-export const CLEAN: Impairment = { rateKbps: Number.POSITIVE_INFINITY, queueMs: 200, delayMs: 0, jitterMs: 0, loss: 0 }
+export const CLEAN: Impairment = {
+  rateKbps: Number.POSITIVE_INFINITY,
+  queueMs: 200,
+  delayMs: 0,
+  jitterMs: 0,
+  loss: 0,
+  lossToRelay: 0,
+}
 
 export interface UdpProxy extends AsyncDisposable {
   port: number
@@ -77,7 +85,8 @@ export async function openUdpProxy(target: number, port = 0): Promise<UdpProxy> 
       backs.set(key, back)
     }
     const socket = back
-    later(now.delayMs, () => socket.send(data, target, '127.0.0.1'))
+    if (Math.random() < now.lossToRelay) counted.dropped++
+    else later(now.delayMs, () => socket.send(data, target, '127.0.0.1'))
   })
   return {
     port: front.address().port,
