@@ -81,7 +81,7 @@ bool VideoUplink::send(const Part& part) {
   sender_->flush();
   if (!isWhole || part.capturedAt < nextReportAt_)
     return isWhole;
-  // A picture at rest is repeated each second, so reports need no timer.
+  // Even a picture at rest is repeated twice a second, so reports need no timer.
   nextReportAt_ = part.capturedAt + kReportIntervalNs;
   const auto report = sender_->report(momentAt(timeline_.now()));
   lock.unlock();
