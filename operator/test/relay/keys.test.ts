@@ -148,11 +148,12 @@ test('keys that nothing has to change cost no requests', async () => {
   const world = await KeyWorld.make()
   const keys = world.operator()
   await keys.ensure(world.relay, [])
-  const before = (await server.auditEvents()).length
+  const mark = await server.auditMark()
+  // The API server asks itself things all the time.
+  const requests = async (): Promise<string[]> =>
+    (await server.auditEvents(mark)).filter(({ user }) => user.username !== 'system:apiserver').map(({ verb }) => verb)
   for (let times = 0; times < 10; times += 1) await keys.ensure(world.relay, [])
-  assert.equal((await server.auditEvents()).length, before)
-  const again = world.operator()
-  await again.ensure(world.relay, [])
-  const reads = (await server.auditEvents()).slice(before).map(({ verb }) => verb)
-  assert.deepEqual(reads, ['get', 'get'])
+  assert.deepEqual(await requests(), [])
+  await world.operator().ensure(world.relay, [])
+  assert.deepEqual(await requests(), ['get', 'get'])
 })
