@@ -13,6 +13,7 @@ import {
   type Refusal,
 } from './connection.ts'
 import type { Link } from './link.ts'
+import { QuietMove } from './quiet-move.ts'
 
 // Node and browsers both have these; the types of neither are loaded here.
 declare const setTimeout: (callback: () => void, ms: number) => object
@@ -78,6 +79,7 @@ export class SignalLink {
   readonly #link: Link & { room: string }
   readonly #handlers: SignalHandlers
   readonly #platform: SignalPlatform
+  readonly #move = new QuietMove()
   #state: Connection
   #resume: string | undefined
   #socket: SignalSocket | undefined
@@ -197,6 +199,7 @@ export class SignalLink {
       clearTimeout(timer)
       this.#next = undefined
       this.#leaveLater()
+      this.#move.begin()
       this.#socket = socket
       this.#relay = relay
       this.#relays = [relay, ...this.#relays.filter((other) => other !== relay)]
@@ -261,11 +264,14 @@ export class SignalLink {
         if (!message.final && this.#state.kind === 'joined') this.#handlers.onNotice(message)
         this.#step({ type: 'error', refusal: pick(message), final: message.final })
         return
+      case 'room-state':
+        this.#move.pass(message.state, () => this.#handlers.onMessage(message))
+        if (message.state === 'ended') this.#step({ type: 'ended' })
+        return
       default:
         break
     }
     this.#handlers.onMessage(message)
-    if (message.type === 'room-state' && message.state === 'ended') this.#step({ type: 'ended' })
   }
 
   #startHeartbeat(): void {
@@ -321,6 +327,7 @@ export class SignalLink {
   #drop(code?: number): void {
     clearTimeout(this.#timer)
     clearInterval(this.#heartbeat)
+    this.#move.drop()
     for (const socket of [this.#socket, this.#next]) if (socket !== undefined) letGo(socket, code)
     this.#socket = undefined
     this.#next = undefined

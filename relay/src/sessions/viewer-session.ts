@@ -12,6 +12,7 @@ import {
   viewerMessage,
 } from '@nestri/protocol'
 import type { RelayToViewer, SeatAction, ViewerMessage } from '@nestri/protocol'
+import { QuietMove } from '@nestri/protocol/viewer'
 import type { Logger } from '@nestri/runtime'
 import type { WebSocket } from 'ws'
 import type { Admission, ViewerGrant } from '../auth/admission.ts'
@@ -36,8 +37,6 @@ const RESUME_RENEW_MS = 240_000
 const GUEST_SECONDS = 86_400
 /** How long an old connection is kept beside the one that takes its place, in ms. */
 const CHANGE_OVER_MS = 2_000
-/** A room that has moved to another relay is not called waiting before so many ms. */
-const QUIET_MOVE_MS = 1_500
 
 export interface ViewerSessionDeps {
   /** IP address that the connection comes from. */
@@ -82,8 +81,8 @@ export class ViewerSession {
   #awaiting: number | undefined
   /** The room's media changed while an answer was awaited. */
   #stale = false
-  #movedAtMs = Number.NEGATIVE_INFINITY
-  #timers: Partial<Record<'answer' | 'resume' | 'end' | 'wait', NodeJS.Timeout>> = {}
+  readonly #move = new QuietMove()
+  #timers: Partial<Record<'answer' | 'resume' | 'end', NodeJS.Timeout>> = {}
 
   constructor(socket: WebSocket, deps: ViewerSessionDeps) {
     this.#deps = deps
@@ -192,24 +191,16 @@ export class ViewerSession {
     if (this.#joined === undefined) return
     const { viewer } = this.#joined
     this.#joined.room = room
-    this.#movedAtMs = performance.now()
+    this.#move.begin()
     this.#queue.add(async () => {
       if (this.#media !== undefined) room.linkInput(viewer, this.#media)
       await this.#negotiate()
     })
   }
 
-  /** A room that moves has a picture all the time, mostly: viewers are told to wait only where it takes longer. */
   #send(message: RelayToViewer): void {
-    if (message.type === 'room-state') {
-      clearTimeout(this.#timers.wait)
-      const leftMs = this.#movedAtMs + QUIET_MOVE_MS - performance.now()
-      if (message.state === 'waiting' && leftMs > 0) {
-        this.#timers.wait = setTimeout(() => this.#socket.send(message), leftMs)
-        return
-      }
-    }
-    this.#socket.send(message)
+    if (message.type === 'room-state') this.#move.pass(message.state, () => this.#socket.send(message))
+    else this.#socket.send(message)
   }
 
   /** What a viewer asks of the room; a refusal does not end the connection. */
@@ -370,7 +361,7 @@ export class ViewerSession {
     this.#queue.close()
     clearInterval(this.#timers.resume)
     clearTimeout(this.#timers.end)
-    clearTimeout(this.#timers.wait)
+    this.#move.drop()
     this.#old?.close()
     this.#dropMedia()
     if (this.#joined !== undefined) this.#joined.room.leave(this.#joined.viewer, end)
