@@ -3,19 +3,10 @@
 // takes to heal. Both ways are measured at the same time, from the same frames.
 
 import { setTimeout as wait } from 'node:timers/promises'
-import {
-  FULL_RATE,
-  inviteClaims,
-  longestPauseMs,
-  openBrowser,
-  openPage,
-  openRelay,
-  openStreamer,
-  pictureAgeMs,
-  type Relay,
-} from '@nestri/e2e'
+import { FULL_RATE, inviteClaims, openRelay, openScreen, openStreamer, type Relay } from '@nestri/e2e'
 import type { RoomList } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { openChromiumOn, watchScreen } from './latency/on-screen.ts'
 import { readOptions, wants } from './options.ts'
 import { distributionRow, type Row, valueRow } from './report.ts'
 import { median } from './stats.ts'
@@ -31,6 +22,9 @@ const MESH = { NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false', NESTRI_WORKERS: '1'
 /** Joins of each way, one after the other: far enough apart that no key frame serves two of them. */
 const JOINS = 5
 const JOIN_EVERY_MS = 1_000
+/** For so long the screen is watched when a relay ends, which it does a moment after the beginning. */
+const CHANGE_SECONDS = 5
+const BEFORE_CHANGE_MS = 500
 /** The relay reads its counters at most so often. */
 const COUNTERS_MS = 5_500
 /** Longer than a relay is believed to be alive without a word. */
@@ -142,17 +136,18 @@ async function blackMs(place: 0 | 1, end: (carrier: Relay) => Promise<void>): Pr
   const [carrier, edge] = relays
   stack.use(await openStreamer(carrier, { room: ROOM, env: FULL_RATE }))
   await untilListed(edge)
-  const browser = await openBrowser()
-  stack.defer(async () => await browser.close())
-  const page = await openPage(browser, await relays[place].link(ROOM, 'player'))
-  const fresh = async (): Promise<boolean> => ((await pictureAgeMs(page)) ?? Number.POSITIVE_INFINITY) < 300
-  await waitFor(fresh, { what: 'a picture', deadlineMs: 20_000 })
+  const screen = stack.use(await openScreen())
+  stack.use(await openChromiumOn(await relays[place].link(ROOM, 'player'), screen))
+  await screen.showsNewPicture()
   await wait(options.warmUpSeconds * 1000)
-  await longestPauseMs(page)
-  await end(carrier)
-  await wait(100)
-  await waitFor(fresh, { what: 'the picture from another relay', deadlineMs: 20_000, everyMs: 50 })
-  return await longestPauseMs(page)
+  // By the screen's pixels: a page that sets up a connection hears of its frames late, while they are shown on time.
+  const [{ gapsMs }] = await Promise.all([
+    watchScreen(screen, CHANGE_SECONDS),
+    wait(BEFORE_CHANGE_MS).then(async () => await end(carrier)),
+  ])
+  const unseenMs = 1_000 * CHANGE_SECONDS - gapsMs.reduce((sum, gap) => sum + gap, 0)
+  if (unseenMs > BEFORE_CHANGE_MS) throw new Error(`no picture from another relay within ${CHANGE_SECONDS} s`)
+  return Math.max(...gapsMs)
 }
 
 async function kill({ program: { child } }: Relay): Promise<void> {
@@ -189,7 +184,7 @@ const VALUES: readonly { row: Parameters<typeof valueRow>[0]; read: (start: Star
     row: {
       name: 'drain-black player',
       unit: 'ms',
-      target: { value: 100 },
+      target: { value: 50 },
     },
     read: ({ drainBlackMs }) => drainBlackMs,
   },
