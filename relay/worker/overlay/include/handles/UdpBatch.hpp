@@ -16,6 +16,10 @@ public:
 	using SendOne = std::function<void(const uint8_t* data, size_t len, const struct sockaddr* addr)>;
 
 public:
+	// Sends everything that waits at any socket of this thread.
+	static void FlushAll();
+
+public:
 	// `uvHandle` must outlive this. `sentBytes` grows by what this sends by itself, not by what `sendOne` sends.
 	UdpBatch(uv_udp_t* uvHandle, SendOne sendOne, size_t& sentBytes);
 	UdpBatch(const UdpBatch&)            = delete;
@@ -61,6 +65,8 @@ private:
 	// Where the last datagram went. A packet's fan-out visits the destinations in the same order as the one before.
 	size_t lastIndex{ 0 };
 	uint64_t oldestAtNs{ 0 };
+	// Datagrams since the oldest one.
+	size_t added{ 0 };
 	size_t failuresInARow{ 0 };
 	bool off{ false };
 };

@@ -16,12 +16,15 @@ static constexpr size_t MaxSegments{ 64 };
 static constexpr size_t MaxBytes{ 65000 };
 // No path carries larger ones unfragmented, and fragments cannot be segments.
 static constexpr size_t MaxSegmentLen{ 1472 };
-// A frame is prepared for 50 viewers within this time; what takes longer goes out in parts. Each part costs a system
-// call for each viewer, and so delays the frame's end, before which nobody sees it.
+// For a turn of the loop in which many rooms have a frame.
 static constexpr uint64_t MaxAgeNs{ 4000000 };
+static constexpr size_t AddedPerLookAtClock{ 32 };
 // One destination behind a small MTU fails now and then between others that work. A kernel or a network card that
 // cannot do it always fails.
 static constexpr size_t MaxFailuresInARow{ 16 };
+
+// Those at which something waits.
+static thread_local std::vector<UdpBatch*> WaitingBatches;
 
 static bool isSwitchedOff()
 {
@@ -57,6 +60,18 @@ static bool areEqual(const struct sockaddr* a, const struct sockaddr* b)
 	       std::memcmp(&a6->sin6_addr, &b6->sin6_addr, sizeof(a6->sin6_addr)) == 0;
 }
 
+/* Class methods. */
+
+void UdpBatch::FlushAll()
+{
+	MS_TRACE();
+
+	while (!WaitingBatches.empty())
+	{
+		WaitingBatches.back()->Flush();
+	}
+}
+
 /* Instance methods. */
 
 UdpBatch::UdpBatch(uv_udp_t* uvHandle, SendOne sendOne, size_t& sentBytes)
@@ -81,9 +96,7 @@ bool UdpBatch::Add(const uint8_t* data, size_t len, const struct sockaddr* addr)
 		return false;
 	}
 
-	const auto nowNs = uv_hrtime();
-
-	if (this->pendingCount != 0 && nowNs - this->oldestAtNs > MaxAgeNs)
+	if (this->oldestAtNs != 0 && ++this->added % AddedPerLookAtClock == 0 && uv_hrtime() - this->oldestAtNs > MaxAgeNs)
 	{
 		Flush();
 	}
@@ -108,7 +121,8 @@ bool UdpBatch::Add(const uint8_t* data, size_t len, const struct sockaddr* addr)
 
 	if (this->oldestAtNs == 0)
 	{
-		this->oldestAtNs = nowNs;
+		this->oldestAtNs = uv_hrtime();
+		WaitingBatches.push_back(this);
 		StartHandles();
 	}
 
@@ -127,9 +141,15 @@ void UdpBatch::Flush()
 		Send(this->pendings[i]);
 	}
 
+	if (this->oldestAtNs != 0)
+	{
+		std::erase(WaitingBatches, this);
+	}
+
 	this->pendingCount = 0;
 	this->lastIndex    = 0;
 	this->oldestAtNs   = 0;
+	this->added        = 0;
 
 	if (this->checkHandle)
 	{
