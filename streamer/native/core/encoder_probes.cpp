@@ -4,6 +4,7 @@
 #include "encoder_pipeline.h"
 #include "frame_parts.h"
 
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -98,28 +99,31 @@ void EncoderPipeline::offerVideo() {
 }
 
 GstPadProbeReturn EncoderPipeline::outletProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
-  std::vector<GstBuffer*> buffers;
-  if ((GST_PAD_PROBE_INFO_TYPE(info) & GST_PAD_PROBE_TYPE_BUFFER_LIST) != 0) {
-    GstBufferList* list = GST_PAD_PROBE_INFO_BUFFER_LIST(info);
-    for (guint i = 0; i < gst_buffer_list_length(list); ++i)
-      buffers.push_back(gst_buffer_list_get(list, i));
-  } else {
-    buffers.push_back(GST_PAD_PROBE_INFO_BUFFER(info));
+  auto& pipeline = *static_cast<EncoderPipeline*>(self);
+  if ((GST_PAD_PROBE_INFO_TYPE(info) & GST_PAD_PROBE_TYPE_BUFFER_LIST) == 0) {
+    pipeline.send(pad, std::array{GST_PAD_PROBE_INFO_BUFFER(info)});
+    return GST_PAD_PROBE_DROP;
   }
+  GstBufferList* list = GST_PAD_PROBE_INFO_BUFFER_LIST(info);
+  std::vector<GstBuffer*> buffers(gst_buffer_list_length(list));
+  for (guint i = 0; i < buffers.size(); ++i)
+    buffers[i] = gst_buffer_list_get(list, i);
   if (!buffers.empty())
-    static_cast<EncoderPipeline*>(self)->send(pad, buffers);
+    pipeline.send(pad, buffers);
   return GST_PAD_PROBE_DROP;
 }
 
 void EncoderPipeline::send(GstPad* pad, std::span<GstBuffer* const> buffers) {
   const int64_t capturedAt = runningTimeOf(pad, buffers[0]);
-  if (capturedAt >= 0 && std::exchange(sendingCapturedAt_, capturedAt) != capturedAt) {
+  const bool beginsFrame = capturedAt >= 0 && std::exchange(sendingCapturedAt_, capturedAt) != capturedAt;
+  if (beginsFrame) {
     if (const auto seq = context_.echo->take(capturedAt))
       dataChannels_->sendEcho(uplink_->stream().timestampAt(capturedAt), *seq);
   }
   const CapsPtr caps(gst_pad_get_current_caps(pad));
   if (uplink_->send({.buffers = buffers,
                      .arePackets = !encoderOptions_.payloader.empty(),
+                     .beginsFrame = beginsFrame,
                      .endsFrame = endsFrame(caps.get(), buffers[0]),
                      .capturedAt = sendingCapturedAt_})) {
     ledger_.sent(sendingCapturedAt_, context_.timeline->now());

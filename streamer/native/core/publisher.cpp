@@ -33,7 +33,7 @@ struct Publisher::State {
       options.events(std::move(event));
   }
 
-  static void onElement(GstBin*, GstBin*, GstElement* element, gpointer data);
+  static void onElement(GstBin*, GstBin*, GstElement* element, gpointer);
   static void onNegotiationNeeded(GstElement* webrtc, gpointer data);
   static void onOffer(GstPromise* promise, gpointer data);
   static void onLocalDescription(GstPromise* promise, gpointer data);
@@ -102,7 +102,7 @@ Result<std::unique_ptr<Publisher>> Publisher::create(GstElement* pipeline, Optio
   configureIce(webrtc.get());
   auto state = std::make_shared<State>(std::move(options));
   state->webrtc = webrtc.get();
-  connectShared(webrtc.get(), "deep-element-added", &State::onElement, state);
+  g_signal_connect(webrtc.get(), "deep-element-added", G_CALLBACK(&State::onElement), nullptr);
   connectShared(webrtc.get(), "on-negotiation-needed", &State::onNegotiationNeeded, state);
   connectShared(webrtc.get(), "notify::connection-state", &State::onConnectionState, state);
   gst_bin_add(GST_BIN(pipeline), webrtc.get());

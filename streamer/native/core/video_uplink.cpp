@@ -64,7 +64,7 @@ bool VideoUplink::send(const Part& part) {
   changed_.wait(lock, [this] { return sender_ || isClosed_; });
   if (isClosed_)
     return false;
-  if (std::exchange(capturedAt_, part.capturedAt) != part.capturedAt)
+  if (part.beginsFrame)
     sender_->beginFrame(momentAt(part.capturedAt));
   bool isWhole = false;
   const auto add = [&](Bytes head, Bytes body, bool endsFrame) { sender_->add(head, body, isWhole = endsFrame); };

@@ -20,6 +20,7 @@ class VideoUplink {
     std::span<GstBuffer* const> buffers;
     /// Of a payloader, whose headers are replaced. Otherwise they are a byte stream of H.264.
     bool arePackets;
+    bool beginsFrame;
     /// Of a byte stream; packets say it themselves.
     bool endsFrame;
     int64_t capturedAt;
@@ -50,7 +51,6 @@ class VideoUplink {
   std::condition_variable changed_;
   std::optional<VideoSender> sender_;
   bool isClosed_ = false;
-  int64_t capturedAt_ = -1;
   int64_t nextReportAt_ = 0;
 };
 
