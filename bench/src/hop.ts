@@ -33,7 +33,7 @@ const SPLIT_MS = 8_000
 const options = readOptions(
   'hop',
   ['latency', 'keyframes', 'heal', 'kill', 'drain'],
-  { starts: 5, seconds: 10, warmUpSeconds: 3 },
+  { starts: 5, seconds: 10, warmUpSeconds: 8 },
   process.argv.slice(2),
 )
 
