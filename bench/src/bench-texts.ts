@@ -209,7 +209,8 @@ server runs on one CPU, publisher and receivers on the other.`,
     bench: 'hop',
     title: 'Between relays: `npm run bench:hop`',
     about: `Two or three real relays form a mesh on one machine. One stream goes to a viewer on the room’s own relay and to one on
-another relay. Then relays freeze or are killed.`,
+another relay. Then relays freeze, drain or are killed. Black time is read from the pixels of a screen on which Chromium
+plays; a picture under a notice does not count.`,
     rows: {
       'hop-added-latency': 'How much longer the same frames take over a second relay.',
       'forward-latency own relay': 'From the publisher to a viewer on the room’s own relay.',
