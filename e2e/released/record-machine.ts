@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the files here mean on one machine: which rooms `npm start` takes, what environments set, and the certificate that
+// What the files of a release mean on one machine: which rooms `npm start` takes, what environments set, and the certificate that
 // `npm start -- --lan` keeps.
 
 import { spawnSync } from 'node:child_process'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import {
   fromRelayEnv,
   fromStreamerEnv,
@@ -19,17 +18,15 @@ import {
 import type { Environment } from '@nestri/protocol'
 import { NODE, ROOT } from '../support/config.ts'
 
-const HERE = fileURLToPath(new URL('.', import.meta.url))
-
 /** Writes `rooms.json`, `settings.json`, `variables.json` and `lan/` into `out`. */
 export async function recordMachine(out: string): Promise<void> {
-  const files = (await readdir(join(HERE, 'rooms'))).sort()
-  const taken = files.map((file): [string, boolean] => [file, isTaken(join(HERE, 'rooms', file))])
+  const files = (await readdir(join(out, 'rooms'))).sort()
+  const taken = files.map((file): [string, boolean] => [file, isTaken(join(out, 'rooms', file))])
   await write(join(out, 'rooms.json'), Object.fromEntries(taken))
 
-  const environments = (await readdir(join(HERE, 'environment'))).filter((file) => file.endsWith('.env')).sort()
+  const environments = (await readdir(join(out, 'environment'))).filter((file) => file.endsWith('.env')).sort()
   const settings = environments.map(async (file): Promise<[string, object]> => {
-    return [file, settingsOf(file, environmentOf(await readFile(join(HERE, 'environment', file), 'utf8')))]
+    return [file, settingsOf(file, environmentOf(await readFile(join(out, 'environment', file), 'utf8')))]
   })
   await write(join(out, 'settings.json'), Object.fromEntries(await Promise.all(settings)))
 

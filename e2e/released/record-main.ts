@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes down what people have of the release that is checked out: `record-main.ts FOLDER`. README.md says what it is for.
-// Operator, relays, runners and the page are the real programs; people play three rooms while it is written.
+// Operator, relays, runners and the page are the real programs; people play several rooms while it is written.
 
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { relayToRunner, relayToViewer, roomList } from '@nestri/protocol'
+import { outlookPath, relayToRunner, relayToViewer, roomList } from '@nestri/protocol'
 import { freePorts, waitFor } from '@nestri/runtime'
 import { openBrowser, openPage } from '../support/browser.ts'
 import { startOperator } from '../support/operator.ts'
 import { startOurs } from '../support/programs.ts'
 import type { Program } from '../support/programs.ts'
+import { recordFolders } from './record-folders.ts'
 import { recordMachine } from './record-machine.ts'
 import { KEPT, NAMESPACE, pathOf, PlayedCluster } from './record-cluster.ts'
 import { readSurface } from './record-surface.ts'
@@ -34,7 +35,26 @@ const ROOMS: Readonly<Record<string, object>> = {
   },
   rests: { gpu: { mode: 'none' } },
   deleted: { gpu: { mode: 'none' } },
+  sleeps: { gpu: { mode: 'none' } },
+  'ada-plays': { gpu: { mode: 'none' }, storage: { home: { name: 'ada' } } },
+  'bob-rests': { gpu: { mode: 'none' }, storage: { home: { name: 'bob', size: '5Gi' } } },
 }
+
+const OPERATOR = {
+  NESTRI_RELAY_IMAGE: 'localhost/nestri/relay:0.1.0',
+  NESTRI_RUNNER_IMAGES: ['demo', 'custom'].map((flavor) => `${flavor}=localhost/nestri/runner-${flavor}:0.1.0`).join(),
+  NESTRI_ROOM_NETWORK_POLICY: 'true',
+}
+
+/** What an operator can tell a relay of a room without a runner. */
+const OUTLOOKS = [
+  { state: 'suspended', generation: 0 },
+  { state: 'failed', generation: 0 },
+  { state: 'pending', generation: 0 },
+  { state: 'queued', generation: 0, position: 2, length: 3, latestUnixMs: 4_000_000_000_000 },
+  { state: 'starting', generation: 0 },
+  { state: 'asleep', generation: 0 },
+] as const
 
 async function write(file: string, value: unknown): Promise<void> {
   await writeFile(file, `${JSON.stringify(value, undefined, 2)}\n`)
@@ -66,13 +86,13 @@ function peerOf({ lines }: Program): string {
 }
 
 /** Takes a room from its pod to its picture; `url` leads its runner to the relay. */
-async function play(cluster: PlayedCluster, room: string, url: string): Promise<Program> {
+async function play(cluster: PlayedCluster, room: string, url: string, epoch = 1): Promise<Program> {
   await cluster.schedule(`${room}-runner`, RUNNER)
   const { token = '' } = await cluster.secret(`${room}-runner-token`)
   const runner = startOurs('streamer/src/main.ts', {
     RELAY_URL: url,
     NESTRI_ROOM: `${NAMESPACE}.${room}`,
-    NESTRI_EPOCH: '1',
+    NESTRI_EPOCH: String(epoch),
     NESTRI_TOKEN: token,
     NESTRI_CAPTURE: 'test',
     AUDIO_CAPTURE_METHOD: 'none',
@@ -84,7 +104,7 @@ async function play(cluster: PlayedCluster, room: string, url: string): Promise<
   return runner
 }
 
-/** A player in a browser, who asks for what a page can ask for. */
+/** A viewer in a browser, who asks for what a page can ask for. */
 async function playInBrowser(link: string): Promise<Said[]> {
   await using browser = await openBrowser()
   const page = await openPage(browser, 'about:blank')
@@ -98,20 +118,65 @@ async function playInBrowser(link: string): Promise<Said[]> {
   return talk
 }
 
+const linkTo = (room: string, token: string): string =>
+  `http://${FIRST}:${PORT}/?room=${NAMESPACE}.${room}#token=${token}`
+
+/** A player opens the link of a sleeping room and presses Play. */
+async function wakeInBrowser(link: string): Promise<Said[]> {
+  await using browser = await openBrowser()
+  const page = await openPage(browser, 'about:blank')
+  const talk = listenToPage(page)
+  await page.goto(link)
+  await page.getByRole('button', { name: 'Play', exact: true }).click({ timeout: SOON_MS })
+  const isHeard = (): boolean => JSON.stringify(talk).includes('"wish":"open"')
+  await waitFor(isHeard, { what: 'the relay to take the wake request', deadlineMs: SOON_MS })
+  return talk
+}
+
+/** Changes a room so that it is suspended, and ends its runner as a kubelet does. */
+async function suspend(cluster: PlayedCluster, room: string, runner: Program | undefined, spec: object): Promise<void> {
+  await cluster.ask('PATCH', pathOf('nestrirooms', room), { spec })
+  await cluster.phase(room, 'Suspending')
+  await runner?.[Symbol.asyncDispose]()
+  await cluster.remove('pods', `${room}-runner`)
+  await cluster.phase(room, 'Suspended')
+}
+
+/** Starts all rooms, and leaves them running, suspended, asleep, deleted or waiting for a home. */
+async function playRooms(cluster: PlayedCluster, stack: AsyncDisposableStack, out: string): Promise<Said[]> {
+  const url = `ws://${FIRST}:${PORT}`
+  const listener = stack.use(await listenToRunner(url))
+  const runners = new Map<string, Program>()
+  for (const [name, spec] of Object.entries(ROOMS)) {
+    await cluster.make('NestriRoom', name, spec)
+    runners.set(name, stack.use(await play(cluster, name, name === 'doom' ? listener.url : url)))
+  }
+  await cluster.make('NestriRoom', 'ada-waits', ROOMS['ada-plays'] ?? {})
+  await cluster.phase('ada-waits', 'Pending')
+  for (const room of ['rests', 'bob-rests']) await suspend(cluster, room, runners.get(room), { suspend: true })
+  await cluster.ask('DELETE', pathOf('nestrirooms', 'deleted'))
+  await cluster.remove('pods', 'deleted-runner')
+  for (const secret of ['runner-token', 'invites']) await cluster.remove('secrets', `deleted-${secret}`)
+  await cluster.remove('networkpolicies', 'deleted.runner')
+
+  await suspend(cluster, 'sleeps', runners.get('sleeps'), { session: { idleTimeoutSeconds: 5 } })
+  const { 'player-token': invite = '' } = await cluster.secret('sleeps-invites')
+  const page = await wakeInBrowser(linkTo('sleeps', invite))
+  const outlooks = OUTLOOKS.map((outlook) => outlookPath(`${NAMESPACE}.sleeps`, outlook))
+  await write(join(out, 'wake.json'), { page, outlooks })
+  // Its second session ends as the first did.
+  await suspend(cluster, 'sleeps', stack.use(await play(cluster, 'sleeps', url, 2)), {})
+  return listener.talk
+}
+
 async function main(out: string): Promise<void> {
   await using stack = new AsyncDisposableStack()
   const folder = await mkdtemp(join(tmpdir(), 'nestri-record-'))
   stack.defer(async () => await rm(folder, { recursive: true, force: true }))
   await mkdir(join(out, 'cluster'), { recursive: true })
   const cluster = stack.use(await PlayedCluster.start())
-  const images = ['demo', 'custom'].map((flavor) => `${flavor}=localhost/nestri/runner-${flavor}:0.1.0`)
   const metricsPort = String(await freePorts())
-  const settings = {
-    NESTRI_RELAY_IMAGE: 'localhost/nestri/relay:0.1.0',
-    NESTRI_RUNNER_IMAGES: images.join(),
-    METRICS_PORT: metricsPort,
-  }
-  stack.use(await startOperator(await cluster.server.kubeconfigFile(), settings))
+  stack.use(await startOperator(await cluster.server.kubeconfigFile(), { ...OPERATOR, METRICS_PORT: metricsPort }))
 
   const persistence = { enabled: true }
   await cluster.make('NestriRelay', 'main', { exposure: { type: 'NodePort' }, persistence })
@@ -125,32 +190,24 @@ async function main(out: string): Promise<void> {
     stack.use(await startRelay(join(folder, 'persist', 'first'), FIRST, keys)),
     stack.use(await startRelay(join(folder, 'persist', 'second'), SECOND, keys)),
   ]
-  const url = `ws://${FIRST}:${PORT}`
-  const listener = stack.use(await listenToRunner(url))
-  for (const [name, spec] of Object.entries(ROOMS)) {
-    await cluster.make('NestriRoom', name, spec)
-    stack.use(await play(cluster, name, name === 'doom' ? listener.url : url))
-  }
-  await cluster.ask('PATCH', pathOf('nestrirooms', 'rests'), { spec: { suspend: true } })
-  await cluster.phase('rests', 'Suspending')
-  await cluster.ask('DELETE', pathOf('nestrirooms', 'deleted'))
-  for (const room of ['rests', 'deleted']) await cluster.remove('pods', `${room}-runner`)
-  for (const secret of ['runner-token', 'invites']) await cluster.remove('secrets', `deleted-${secret}`)
-  await cluster.phase('rests', 'Suspended')
+  const runnerTalk = await playRooms(cluster, stack, out)
 
   const { 'player-token': invite = '' } = await cluster.secret('doom-invites')
-  const talk = await playInBrowser(`http://${FIRST}:${PORT}/?room=${NAMESPACE}.doom#token=${invite}`)
+  const talk = await playInBrowser(linkTo('doom', invite))
+  const { guest } = talk.find(({ message }) => message.type === 'welcome')?.message ?? { guest: '' }
+  await write(join(out, 'guest.json'), await playInBrowser(linkTo('doom', String(guest))))
   await cluster.phase('doom', 'Idle')
   await write(join(out, 'page.json'), talk)
-  await write(join(out, 'runner.json'), listener.talk)
+  await write(join(out, 'runner.json'), runnerTalk)
   const understood = { page: relayToViewer, runner: relayToRunner, operator: roomList }
   const schemas = Object.entries(understood).map(([peer, schema]) => [peer, describe(schema)])
   await write(join(out, 'understood.json'), Object.fromEntries(schemas))
   for (const plural of Object.keys(KEPT)) await write(join(out, 'cluster', `${plural}.json`), await cluster.all(plural))
   const metrics = { relay: `http://${FIRST}:3030/metrics`, operator: `http://127.0.0.1:${metricsPort}/metrics` }
   await write(join(out, 'surface.json'), await readSurface(`http://${FIRST}:${PORT}`, metrics))
-  await write(join(out, 'recorded.json'), { atUnixMs: Date.now(), peers: relays.map(peerOf) })
+  await write(join(out, 'recorded.json'), { atUnixMs: Date.now(), peers: relays.map(peerOf), operator: OPERATOR })
   await recordMachine(out)
+  await recordFolders(out)
   for (const relay of relays) await relay[Symbol.asyncDispose]()
   await cp(join(folder, 'persist'), join(out, 'persist'), { recursive: true })
 }

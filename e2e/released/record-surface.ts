@@ -20,13 +20,16 @@ export interface Surface {
 }
 
 /** Scripts of `scripts/`, with the words that their command line begins with. */
-const HELP = ['start', 'test', 'setup', 'images', 'cluster', 'up up', 'e2e', 'bench']
+const HELP = ['start', 'test', 'setup', 'images', 'cluster', 'up up', 'e2e', 'bench', 'release', 'fresh-debian']
+/** Those of the installed command. */
+const NESTRI = ['start', 'view', 'doctor', 'relay', 'runner', 'up', 'down', 'uninstall'].map((name) => `nestri ${name}`)
 const REQUESTS = [
   'GET /',
   'GET /health',
   'GET /readyz',
   'GET /api/rooms',
   'POST /api/rooms/games.doom/close',
+  'POST /api/rooms/games.doom/outlook?state=asleep&generation=1',
   'POST /api/drain',
   'DELETE /api/drain',
   'POST /whip/games.doom',
@@ -36,7 +39,9 @@ const REQUESTS = [
 /** Reads them from the programs: a relay at `relay`, and the metrics of both. */
 export async function readSurface(relay: string, metrics: Readonly<Record<string, string>>): Promise<Surface> {
   const { scripts } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as { scripts: object }
-  const help = HELP.map(async (name): Promise<[string, string[]]> => [name, await explained(name)])
+  const help = [...HELP, 'nestri', ...NESTRI].map(
+    async (name): Promise<[string, string[]]> => [name, await explained(name)],
+  )
   const requests = REQUESTS.map(async (request): Promise<[string, number]> => {
     const [method = '', path = ''] = request.split(' ')
     return [request, (await fetch(`${relay}${path}`, { method })).status]
@@ -52,15 +57,16 @@ export async function readSurface(relay: string, metrics: Readonly<Record<string
   }
 }
 
-/** Options, and what stands alone at the beginning of a line of the list. */
+/** Options, and what stands alone at the beginning of a line of the list, or after `nestri`. */
 export async function explained(line: string): Promise<string[]> {
   const env = { ...process.env, NESTRI_SKIP_SETUP: '1' }
   const [script = '', ...words] = line.split(' ')
   const args = [join(ROOT, 'scripts', `${script}.mjs`), ...words, '--help']
   const { stdout } = await promisify(execFile)(NODE, args, { env })
   const options = stdout.match(/(?<![\w-])--[a-z][a-z-]*/g) ?? []
-  const names = [...stdout.matchAll(/^ {2}([a-z][\w-]*)(?: \[[A-Z]+\])? +\S/gm)].map(([, word = '']) => word)
-  return [...new Set([...options, ...names])].sort()
+  const names = [...stdout.matchAll(/^ {2}([a-z][\w-]*)(?: \[[A-Z]+\])? +\S/gm)]
+  const commands = [...stdout.matchAll(/^ {2}nestri ([a-z]+)/gm)]
+  return [...new Set([...options, ...[...names, ...commands].map(([, word = '']) => word)])].sort()
 }
 
 /** Types of metrics by their names, of Prometheus' text format. */

@@ -110,6 +110,8 @@ export function describe(schema: Schema): object {
     case 'optional':
     case 'exact_optional':
       return schema.wrapped === undefined ? {} : describe(schema.wrapped)
+    case 'record':
+      return { type: 'object' }
     case 'literal':
       return { enum: [schema.literal] }
     case 'picklist':
