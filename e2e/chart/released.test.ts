@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The chart of an earlier release (e2e/released) is upgraded to today's with the values that people wrote for it.
+// The charts of earlier releases (e2e/released) are upgraded to today's with the values that people wrote for them.
 
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { after, before, test } from 'node:test'
 import { startApiServer, waitEstablished } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
@@ -11,12 +12,16 @@ import { ROOT } from '../support/config.ts'
 import { applyStrictly, createNamespace, helmFor, objectsOf } from './helm.ts'
 import { OLD_GATEWAY, STRANGERS } from './strangers.ts'
 
-const RELEASED = `${ROOT}e2e/released/chart`
+const RELEASED = `${ROOT}e2e/released`
+const releases = JSON.parse(readFileSync(`${RELEASED}/releases.json`, 'utf8')) as { commit: string; folder: string }[]
 /** Files of values, with what else people told helm when they upgraded. */
-const UPGRADES = [
-  { values: 'install.yaml', more: ['--reuse-values'] },
-  { values: 'every-value.yaml', more: ['-f', `${RELEASED}/every-value.yaml`] },
-] as const
+const UPGRADES = releases.flatMap(({ commit, folder }) => {
+  const chart = `${RELEASED}/${folder}/chart`
+  return [
+    { commit, chart, values: 'install.yaml', more: ['--reuse-values'] },
+    { commit, chart, values: 'every-value.yaml', more: ['-f', `${chart}/every-value.yaml`] },
+  ]
+})
 
 let api: ApiServer
 let helm: Tool
@@ -32,12 +37,12 @@ before(async () => {
 })
 after(async () => await api.stop())
 
-for (const { values, more } of UPGRADES) {
-  test(`a release with ${values} is upgraded with ${more[0]}, and has every object that it had`, async () => {
+for (const { commit, chart, values, more } of UPGRADES) {
+  test(`${commit}: a release with ${values} is upgraded with ${more[0]}, and has every object that it had`, async () => {
     const release = ['nestri', '-n', 'nestri']
     const names = async (): Promise<string[]> =>
       objectsOf(await helm.run(['get', 'manifest', ...release])).map(({ kind, metadata }) => `${kind} ${metadata.name}`)
-    await helm.run(['install', ...release, `${RELEASED}/nestri`, '--create-namespace', '-f', `${RELEASED}/${values}`])
+    await helm.run(['install', ...release, `${chart}/nestri`, '--create-namespace', '-f', `${chart}/${values}`])
     const then = await names()
     await helm.run(['upgrade', ...release, CHART, ...more])
     const now = await names()

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// A cluster as an earlier release left it (e2e/released): today's operator takes over, and people keep what they have.
+// Clusters as earlier releases left them (e2e/released): today's operator takes over, and people keep what they have.
 
 import assert from 'node:assert/strict'
 import { readdir, readFile } from 'node:fs/promises'
 import { request } from 'node:http'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { applyCrds, startApiServer } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { createLogger, systemClock, waitFor, withDeadline } from '@nestri/runtime'
-import { parse } from 'yaml'
+import { parseAllDocuments } from 'yaml'
 import { makeConfig } from '../src/config.ts'
 import type { KubeObject, Pod } from '../src/kube/objects.ts'
 import { fromKubeConfigFiles } from '../src/kube/kube-config.ts'
@@ -50,6 +50,8 @@ interface AnyObject extends KubeObject {
 
 let server: ApiServer
 let kubelet: TestKubelet
+// Those of the release that is being replayed.
+let folder: string
 let relay: RelayServer
 let operator: AsyncDisposable
 const then = new Map<string, AnyObject>()
@@ -67,27 +69,31 @@ function stored(plural: string): [name: string, object: AnyObject][] {
   return [...then].flatMap(([key, object]) => (key.startsWith(`${plural}/`) ? [[object.metadata.name, object]] : []))
 }
 
-/** Writes an object past the API server, as its own release stored it: with its uid, its age and its managers. */
-async function store(place: string, object: AnyObject): Promise<void> {
-  const encoded = (text: string): string => Buffer.from(text).toString('base64')
-  const { resourceVersion: _, ...metadata } = object.metadata
-  const key = `/registry/${place}/${NAMESPACE}/${metadata.name}`
+async function askEtcd(verb: 'put' | 'deleterange', fields: Readonly<Record<string, string>>): Promise<void> {
+  const encoded = Object.entries(fields).map(([name, text]) => [name, Buffer.from(text).toString('base64')])
   const answered = Promise.withResolvers<number>()
-  const put = request(
-    { socketPath: join(server.folder, 'etcd.sock'), path: '/v3/kv/put', method: 'POST' },
+  const asked = request(
+    { socketPath: join(server.folder, 'etcd.sock'), path: `/v3/kv/${verb}`, method: 'POST' },
     (response) => {
       response.resume()
       answered.resolve(response.statusCode ?? 0)
     },
   )
-  put.on('error', answered.reject)
-  put.end(JSON.stringify({ key: encoded(key), value: encoded(JSON.stringify({ ...object, metadata })) }))
+  asked.on('error', answered.reject)
+  asked.end(JSON.stringify(Object.fromEntries(encoded)))
   assert.equal(await withDeadline(answered.promise, SOON_MS, 'etcd'), 200)
+}
+
+/** Writes an object past the API server, as its own release stored it: with its uid, its age and its managers. */
+async function store(place: string, object: AnyObject): Promise<void> {
+  const { resourceVersion: _, ...metadata } = object.metadata
+  const key = `/registry/${place}/${NAMESPACE}/${metadata.name}`
+  await askEtcd('put', { key, value: JSON.stringify({ ...object, metadata }) })
 }
 
 async function restoreCluster(): Promise<void> {
   for (const [plural, { place }] of Object.entries(STORED)) {
-    const text = await readFile(join(RELEASED, 'cluster', `${plural}.json`), 'utf8')
+    const text = await readFile(join(folder, 'cluster', `${plural}.json`), 'utf8')
     for (const object of JSON.parse(text.replaceAll(RECORDED_IP, RELAY_IP)) as AnyObject[]) {
       await store(place, object)
       const { name } = object.metadata
@@ -110,8 +116,11 @@ async function restoreRelay(): Promise<RelayServer> {
 
 /** The whole operator, at the moment at which the cluster was written down: links and tokens of then are still good. */
 async function startOperator(): Promise<AsyncDisposable> {
-  const recorded = await readFile(join(RELEASED, 'recorded.json'), 'utf8')
-  const { atUnixMs } = JSON.parse(recorded) as { atUnixMs: number }
+  const recorded = await readFile(join(folder, 'recorded.json'), 'utf8')
+  const { atUnixMs, operator: settings } = JSON.parse(recorded) as {
+    atUnixMs: number
+    operator?: Record<string, string>
+  }
   const shiftMs = atUnixMs - Date.now()
   const images = ['demo', 'custom'].map((flavor) => `${flavor}=localhost/nestri/runner-${flavor}:0.1.0`)
   const config = makeConfig(
@@ -119,6 +128,7 @@ async function startOperator(): Promise<AsyncDisposable> {
       NESTRI_LEADER_ELECTION: 'false',
       NESTRI_RELAY_IMAGE: 'localhost/nestri/relay:0.1.0',
       NESTRI_RUNNER_IMAGES: images.join(),
+      ...settings,
       METRICS_PORT: '0',
       NESTRI_PROBE_PORT: '0',
     },
@@ -155,6 +165,12 @@ before(async () => {
   await applyCrds(server, CRDS)
   await server.request('POST', '/api/v1/namespaces', { body: { metadata: { name: NAMESPACE } } })
   await kubelet.node('node-a', { 'nvidia.com/gpu': '2' })
+})
+after(async () => await server?.stop())
+
+/** Puts a release's objects into the cluster and lets today's operator take over. */
+async function takeOver(releaseFolder: string): Promise<void> {
+  folder = join(RELEASED, releaseFolder)
   await restoreCluster()
   relay = await restoreRelay()
   operator = await startOperator()
@@ -165,15 +181,24 @@ before(async () => {
   await make('NestriRoom', 'pinned', { gpu: { mode: 'none' }, runner: { image, env }, relayRef: { name: 'main' } })
   await podOf('pinned')
   await waitFor(async () => await now('statefulsets', 'pinned'), { what: 'the other relay', deadlineMs: SOON_MS })
-})
+}
 
-after(async () => {
+/** Empties the namespace, so that the next release can use the same API server. */
+async function clear(): Promise<void> {
   await operator?.[Symbol.asyncDispose]()
   await relay?.[Symbol.asyncDispose]()
-  await server?.stop()
-})
+  for (const [plural, { place }] of Object.entries(STORED)) {
+    // The range ends at the character after the slash.
+    const prefix = `/registry/${place}/${NAMESPACE}`
+    await askEtcd('deleterange', { key: `${prefix}/`, range_end: `${prefix}0` })
+    const isEmpty = async (): Promise<boolean> =>
+      (await server.request<{ items: unknown[] }>('GET', `${pathOf(plural)}?resourceVersion=0`)).json.items.length === 0
+    await waitFor(isEmpty, { what: `no ${plural}`, deadlineMs: SOON_MS })
+  }
+  then.clear()
+}
 
-test('rooms and relays of the release go on in their pods, and nothing of theirs is made anew or removed', async () => {
+async function keepsObjects(): Promise<void> {
   for (const plural of Object.keys(STORED)) {
     for (const [name, before] of stored(plural)) {
       const found = await now(plural, name)
@@ -188,17 +213,17 @@ test('rooms and relays of the release go on in their pods, and nothing of theirs
     assert.equal(room?.status?.['epoch'], status?.['epoch'], `room ${name} was started again`)
     assert.equal(room?.status?.['phase'], status?.['phase'], `room ${name} was ${String(status?.['phase'])}`)
   }
-})
+}
 
-test('saved games outlive the upgrade: no claim belongs to something that a garbage collector could miss', async () => {
+async function keepsClaims(): Promise<void> {
   for (const [name, { metadata, spec }] of stored('persistentvolumeclaims')) {
     const claim = await now('persistentvolumeclaims', name)
     assert.deepEqual(claim?.metadata.ownerReferences, metadata.ownerReferences, `${name} has another owner`)
     assert.partialDeepStrictEqual(claim?.spec, spec, `${name} asks for another volume`)
   }
-})
+}
 
-test('links that were given out open their rooms: keys, addresses and ports are those of before', async () => {
+async function keepsLinks(): Promise<void> {
   for (const name of ['main-signing-keys', 'main-relay-keys']) {
     const { data } = then.get(`secrets/${name}`) ?? {}
     assert.partialDeepStrictEqual(
@@ -218,26 +243,31 @@ test('links that were given out open their rooms: keys, addresses and ports are 
       (ports as { port: number; nodePort?: number }[]).map(({ port, nodePort }) => [port, nodePort])
     assert.deepEqual(numbers(found['ports']), numbers(spec['ports']), `Service ${name} has other ports`)
   }
-})
+}
 
-test('a suspended room, and one that was deleted and is made again, find their saved games', async () => {
-  await make('NestriRoom', 'deleted', { gpu: { mode: 'none' } })
-  const { status, text } = await server.request('PATCH', pathOf('nestrirooms', 'rests'), {
-    body: { spec: { suspend: false } },
-  })
+async function setSuspended(room: string, suspend: boolean): Promise<void> {
+  const { status, text } = await server.request('PATCH', pathOf('nestrirooms', room), { body: { spec: { suspend } } })
   assert.equal(status, 200, text)
-  for (const room of ['deleted', 'rests']) {
-    const { spec } = await podOf(room)
-    const { volumes = [] } = spec as unknown as { volumes?: { persistentVolumeClaim?: { claimName: string } }[] }
-    const claims = volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
-    assert.deepEqual(claims, [`${room}-saves`], `room ${room} starts without the games that were saved in it`)
-    const { uid } = then.get(`persistentvolumeclaims/${room}-saves`)?.metadata ?? {}
-    assert.equal((await now('persistentvolumeclaims', `${room}-saves`))?.metadata.uid, uid)
-  }
-})
+}
 
-test('images that people built on those of the release start: they are told nothing that they do not know', async () => {
-  const known = JSON.parse(await readFile(join(RELEASED, 'variables.json'), 'utf8')) as string[]
+/** Waits for the room's pod, which must mount the claim that the release made. */
+async function assertStartsWith(room: string, claim: string): Promise<void> {
+  const { spec } = await podOf(room)
+  const { volumes = [] } = spec as unknown as { volumes?: { persistentVolumeClaim?: { claimName: string } }[] }
+  const claims = volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
+  assert.deepEqual(claims, [claim], `room ${room} starts without the games that were saved in it`)
+  const { uid } = then.get(`persistentvolumeclaims/${claim}`)?.metadata ?? assert.fail(`${claim} was not recorded`)
+  assert.equal((await now('persistentvolumeclaims', claim))?.metadata.uid, uid)
+}
+
+async function findsSaves(): Promise<void> {
+  await make('NestriRoom', 'deleted', { gpu: { mode: 'none' } })
+  await setSuspended('rests', false)
+  for (const room of ['deleted', 'rests']) await assertStartsWith(room, `${room}-saves`)
+}
+
+async function startsOldImages(): Promise<void> {
+  const known = JSON.parse(await readFile(join(folder, 'variables.json'), 'utf8')) as string[]
   const set = (await now('statefulsets', 'pinned'))?.spec as { template: { spec: unknown } }
   const told = [...variablesOf(await podOf('pinned')), ...variablesOf(set.template)]
   assert.ok(told.length > 0)
@@ -246,18 +276,71 @@ test('images that people built on those of the release start: they are told noth
     [],
     'a program of the release ends with status 78 where it meets an unknown name that begins with NESTRI_',
   )
-})
+}
 
-for (const [folder, plural] of [
-  ['rooms', 'nestrirooms'],
-  ['relays', 'nestrirelays'],
-] as const) {
-  test(`kubectl apply takes the ${folder} that were written for the release`, async () => {
-    for (const file of await readdir(join(RELEASED, folder))) {
-      const body: unknown = parse(await readFile(join(RELEASED, folder, file), 'utf8'))
-      const path = `${STORED[plural]?.api}/namespaces/default/${plural}?dryRun=All&fieldValidation=Strict`
-      const { status, text } = await server.request('POST', path, { body })
-      assert.equal(status, 201, `${folder}/${file} was valid and is refused: ${text}`)
+async function takesManifests(): Promise<void> {
+  for (const part of ['rooms', 'relays']) {
+    for (const file of await readdir(join(folder, part))) {
+      const documents = parseAllDocuments(await readFile(join(folder, part, file), 'utf8'), { version: '1.1' })
+      const ours = documents
+        .map((one) => one.toJS() as { kind: string })
+        .filter(({ kind }) => kind.startsWith('Nestri'))
+      assert.ok(ours.length > 0, file)
+      for (const body of ours) {
+        const plural = `${body.kind.toLowerCase()}s`
+        const path = `${STORED[plural]?.api}/namespaces/default/${plural}?dryRun=All&fieldValidation=Strict`
+        const { status, text } = await server.request('POST', path, { body })
+        assert.equal(status, 201, `${part}/${file} was valid and is refused: ${text}`)
+      }
     }
+  }
+}
+
+async function keepsHomes(): Promise<void> {
+  await setSuspended('bob-rests', false)
+  await assertStartsWith('bob-rests', 'bob-home')
+  assert.equal(await kubelet.pod('ada-waits-runner'), undefined, 'two rooms have one home')
+  await setSuspended('ada-plays', true)
+  const isEnding = async (): Promise<boolean> => (await podOf('ada-plays')).metadata.deletionTimestamp !== undefined
+  await waitFor(isEnding, { what: 'the end of ada-plays', deadlineMs: SOON_MS })
+  await kubelet.gone('ada-plays-runner')
+  await assertStartsWith('ada-waits', 'ada-home')
+}
+
+async function wakesRoom(): Promise<void> {
+  const waiting = { state: 'waiting', code: 'not-announced', epoch: 0, encoder: null, players: 1 } as const
+  const outlook = { state: 'asleep', generation: 0 } as const
+  relay.setRooms(facts({ room: `${NAMESPACE}.sleeps`, ...waiting, outlook, wake: true }))
+  await assertStartsWith('sleeps', 'sleeps-saves')
+}
+
+const releases = JSON.parse(await readFile(join(RELEASED, 'releases.json'), 'utf8')) as {
+  commit: string
+  folder: string
+}[]
+for (const [index, release] of releases.entries()) {
+  describe(release.commit, () => {
+    before(async () => await takeOver(release.folder))
+    after(clear)
+
+    test(
+      'rooms and relays of the release go on in their pods, and nothing of theirs is made anew or removed',
+      keepsObjects,
+    )
+    test(
+      'saved games outlive the upgrade: no claim belongs to something that a garbage collector could miss',
+      keepsClaims,
+    )
+    test('links that were given out open their rooms: keys, addresses and ports are those of before', keepsLinks)
+    test('a suspended room, and one that was deleted and is made again, find their saved games', findsSaves)
+    test(
+      'images that people built on those of the release start: they are told nothing that they do not know',
+      startsOldImages,
+    )
+    test('kubectl apply takes the rooms and relays that were written for the release', takesManifests)
+    // The first release had neither homes nor waking.
+    if (index === 0) return
+    test('homes keep their volumes, and a room that waited for a home starts when it is free', keepsHomes)
+    test('a player wakes a room that fell asleep before the upgrade, and it has its saved games', wakesRoom)
   })
 }

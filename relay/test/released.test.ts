@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Today's relay before people, pages, runners and operators of an earlier release (e2e/released), at the moment that they are
+// Today's relay before people, pages, runners and operators of earlier releases (e2e/released), at the moment that they are
 // from: links open rooms, what is said is answered, and what is answered is understood.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { after, before, describe, test } from 'node:test'
 import { roomList } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import * as v from 'valibot'
@@ -16,8 +16,8 @@ import type { TestKeys } from './support/keys.ts'
 import { untilWhole } from './support/mesh.ts'
 import { aFolder } from './support/mesh-node.ts'
 import { startPublisher } from './support/publisher.ts'
-import { clockOf, misunderstood, released, releasedPath } from './support/released.ts'
-import type { Said, Schema } from './support/released.ts'
+import { clockOf, misunderstood, releases } from './support/released.ts'
+import type { Release, Said, Schema } from './support/released.ts'
 import { startRelay } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 import { TestViewer } from './support/viewer.ts'
@@ -31,7 +31,9 @@ interface Surface {
   metrics: Record<string, Record<string, string>>
 }
 
-const stack = new AsyncDisposableStack()
+// Those of the release that is being replayed.
+let release: Release
+let stack: AsyncDisposableStack
 let relay: RelayProcess
 let keys: TestKeys
 let then: Record<string, string>
@@ -49,11 +51,16 @@ async function restoreKeys(): Promise<TestKeys> {
   return made
 }
 
-before(async () => {
-  const { atUnixMs } = await released<{ atUnixMs: number }>('recorded.json')
+/** Starts a relay with the keys and the clock of a release. */
+async function restore(chosen: Release): Promise<void> {
+  release = chosen
+  stack = new AsyncDisposableStack()
+  secrets.clear()
+  const { atUnixMs } = await release.read<{ atUnixMs: number }>('recorded.json')
   then = clockOf(atUnixMs)
-  understood = await released('understood.json')
-  const stored = await released<{ metadata: { name: string }; data: Record<string, string> }[]>('cluster/secrets.json')
+  understood = await release.read('understood.json')
+  const stored =
+    await release.read<{ metadata: { name: string }; data: Record<string, string> }[]>('cluster/secrets.json')
   for (const { metadata, data } of stored) {
     for (const [key, text] of Object.entries(data)) {
       secrets.set(`${metadata.name}/${key}`, Buffer.from(text, 'base64').toString())
@@ -61,8 +68,7 @@ before(async () => {
   }
   keys = await restoreKeys()
   relay = stack.use(await startRelay(then, undefined, keys))
-})
-after(async () => await stack.disposeAsync())
+}
 
 /** The room and the token of a link, as its page reads them. */
 function invitation(link: string): { room: string; token: string } {
@@ -113,8 +119,12 @@ class OldPeer implements Disposable {
 const saidBy = (talk: readonly Said[], from: Said['from']): Message[] =>
   talk.flatMap((one) => (one.from === from ? [one.message] : []))
 
-test('a runner of the release, whose pod outlives an upgrade, is admitted and understands everything', async () => {
-  const talk = await released<Said[]>('runner.json')
+async function operatorHeaders(): Promise<Record<string, string>> {
+  return { authorization: `Bearer ${await keys.sign({ ...anOperator(), exp: 4_000_000_000 })}` }
+}
+
+async function replayRunner(): Promise<void> {
+  const talk = await release.read<Said[]>('runner.json')
   using player = new TestViewer({ url: relay.url, ...invitation(secrets.get('doom-invites/player-link') ?? '') })
   await player.message('welcome')
   using runner = new OldPeer('/runner', understood.runner)
@@ -126,9 +136,9 @@ test('a runner of the release, whose pod outlives an upgrade, is admitted and un
   for (const type of ['seat', 'heartbeat']) await runner.hear(type)
   runner.assertContent()
   await runner.say({ type: 'bye', reason: 'the test ends' })
-})
+}
 
-test('links of the release open their room for players and spectators, and its page understands everything', async () => {
+async function replayLinks(): Promise<void> {
   const token = secrets.get('doom-runner-token/token') ?? ''
   using publisher = startPublisher({ url: relay.url, room: ROOM, token })
   await publisher.flowing()
@@ -139,7 +149,7 @@ test('links of the release open their room for players and spectators, and its p
     await viewer.playing()
   }
 
-  const talk = await released<Said[]>('page.json')
+  const talk = await release.read<Said[]>('page.json')
   using page = new OldPeer('/signal', understood.page)
   for (const message of saidBy(talk, 'peer')) {
     // Its answer is to the offer of then; ours may have another number.
@@ -158,15 +168,15 @@ test('links of the release open their room for players and spectators, and its p
     viewer,
     'a page that was open over the upgrade is somebody else now',
   )
-})
+}
 
-test('an operator of the release reads the list of rooms, and requests and metrics have the names that they had', async () => {
-  const headers = { authorization: `Bearer ${await keys.sign({ ...anOperator(), exp: 4_000_000_000 })}` }
+async function replayOperator(): Promise<void> {
+  const headers = await operatorHeaders()
   const list: unknown = await (await fetch(`${relay.url}/api/rooms`, { headers })).json()
   assert.ok(v.parse(roomList, list).rooms.length > 0)
   assert.equal(misunderstood(understood.operator, list, 'the list of rooms'), undefined)
 
-  const { requests, metrics } = await released<Surface>('surface.json')
+  const { requests, metrics } = await release.read<Surface>('surface.json')
   for (const [line, status] of Object.entries(requests)) {
     const [method = '', path = ''] = line.split(' ')
     const answer = await fetch(`${relay.url}${path}`, { method })
@@ -180,16 +190,16 @@ test('an operator of the release reads the list of rooms, and requests and metri
       `${name} (${type}) is on dashboards and in alerts, and is gone`,
     )
   }
-})
+}
 
-test('relays that ran find each other again as who they were, by what they kept alone', async () => {
-  const { peers } = await released<{ peers: string[] }>('recorded.json')
+async function replayMesh(): Promise<void> {
+  const { peers } = await release.read<{ peers: string[] }>('recorded.json')
   const folder = stack.use(await aFolder()).path
   const MESH = { ...then, NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false', NESTRI_WORKERS: '1' }
   const restart = async (name: string, other?: RelayProcess): Promise<RelayProcess> => {
     const own = join(folder, name)
     await mkdir(own)
-    await cp(releasedPath(`persist/${name}`), own, { recursive: true })
+    await cp(release.path(`persist/${name}`), own, { recursive: true })
     // The first one waits to be found; the second one finds it where this test has put it.
     const known = await readFile(join(own, 'peerstore.json'), 'utf8')
     const place = `/ip4/127.0.0.1/tcp/${other?.port}`
@@ -206,4 +216,74 @@ test('relays that ran find each other again as who they were, by what they kept 
       'a relay that kept its folder is somebody else to its mesh, and NESTRI_MESH_ALLOW of others keeps it out',
     )
   }
-})
+}
+
+async function replayTokens(): Promise<void> {
+  const [room, token = ''] = ['games.quake', secrets.get('quake-runner-token/token')]
+  using publisher = startPublisher({ url: relay.url, room, token })
+  await publisher.flowing()
+  using player = new TestViewer({ url: relay.url, room, token: secrets.get('quake-invites/player-token') ?? '' })
+  await player.playing()
+  assert.equal((await player.message('seats')).seats.length, 2)
+}
+
+async function replayGuest(): Promise<void> {
+  const talk = await release.read<Said[]>('guest.json')
+  const [hello = { type: 'hello' }] = saidBy(talk, 'peer')
+  using page = new OldPeer('/signal', understood.page)
+  await page.say(hello)
+  assert.equal((await page.hear('welcome'))['role'], 'spectator')
+  page.assertContent()
+
+  const before = saidBy(talk, 'relay').find(({ type }) => type === 'welcome')
+  using back = new TestViewer({ url: relay.url, room: ROOM, resume: String(before?.['resume']) })
+  const { role, viewer } = await back.message('welcome')
+  assert.deepEqual([role, viewer], ['spectator', before?.['viewer']])
+}
+
+async function replayWake(): Promise<void> {
+  const { page: talk, outlooks } = await release.read<{ page: Said[]; outlooks: string[] }>('wake.json')
+  const said = (type: string): Message => saidBy(talk, 'peer').find((one) => one.type === type) ?? assert.fail(type)
+  using page = new OldPeer('/signal', understood.page)
+  await page.say(said('hello'))
+  await page.hear('welcome')
+  const headers = await operatorHeaders()
+  for (const path of outlooks) {
+    const answer = await fetch(`${relay.url}${path}`, { method: 'POST', headers })
+    assert.ok(answer.ok, `${path}: ${await answer.text()}`)
+    const state = new URL(path, relay.url).searchParams.get('state')
+    const isTold = (): boolean => page.heard.some(({ outlook }) => (outlook as { state?: string })?.state === state)
+    await waitFor(isTold, { what: `the page to hear that its room is ${state}`, deadlineMs: SOON_MS })
+  }
+  await page.say(said('wake'))
+  const listed = async (): Promise<unknown> => {
+    const list: unknown = await (await fetch(`${relay.url}/api/rooms`, { headers })).json()
+    return v.parse(roomList, list).rooms.some(({ room, wake }) => room === 'games.sleeps' && wake) && list
+  }
+  const list = await waitFor(listed, { what: 'the wake request in the list of rooms', deadlineMs: SOON_MS })
+  assert.equal(misunderstood(understood.operator, list, 'the list of rooms'), undefined)
+  page.assertContent()
+}
+
+for (const [index, one] of (await releases()).entries()) {
+  describe(one.commit, () => {
+    before(async () => await restore(one))
+    after(async () => await stack.disposeAsync())
+
+    test('a runner of the release, whose pod outlives an upgrade, is admitted and understands everything', replayRunner)
+    test(
+      'links of the release open their room for players and spectators, and its page understands everything',
+      replayLinks,
+    )
+    test(
+      'an operator of the release reads the list of rooms, and requests and metrics have the names that they had',
+      replayOperator,
+    )
+    test('relays that ran find each other again as who they were, by what they kept alone', replayMesh)
+    test('runner token and invite of a raised access generation are valid', replayTokens)
+    // The first release had neither guests nor waking.
+    if (index === 0) return
+    test('a guest link and the resume token of its spectator are valid', replayGuest)
+    test('its operator tells what a room waits for, and its page wakes a sleeping room', replayWake)
+  })
+}

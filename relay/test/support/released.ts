@@ -1,18 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-// What people have of an earlier release (e2e/released): how to read it, the clock of the moment that it is from, and whether
+// What people have of earlier releases (e2e/released): how to read it, the clock of the moment that it is from, and whether
 // a program of that release would understand what is said to it today.
 
 import { readFile } from 'node:fs/promises'
 
 const FOLDER = new URL('../../../e2e/released/', import.meta.url)
 
-/** Path of a file or folder of the release. */
-export function releasedPath(name: string): string {
-  return new URL(name, FOLDER).pathname
+/** The recordings of one release. */
+export interface Release {
+  commit: string
+  /** Path of one of its files or folders. */
+  path: (name: string) => string
+  read: <T>(name: string) => Promise<T>
 }
 
-export async function released<T>(name: string): Promise<T> {
-  return JSON.parse(await readFile(new URL(name, FOLDER), 'utf8')) as T
+const readJson = async <T>(path: string): Promise<T> => JSON.parse(await readFile(path, 'utf8')) as T
+
+/** All releases, oldest first. */
+export async function releases(): Promise<Release[]> {
+  const listed = await readJson<{ commit: string; folder: string }[]>(new URL('releases.json', FOLDER).pathname)
+  return listed.map(({ commit, folder }) => {
+    const path = (name: string): string => new URL(`${folder}/${name}`, FOLDER).pathname
+    return { commit, path, read: async (name) => await readJson(path(name)) }
+  })
 }
 
 /** One message of a recorded conversation. */
