@@ -34,7 +34,8 @@ services:
     shm_size: 256m
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    stop_grace_period: 30s
+    # The game has NESTRI_GRACE seconds to save and quit, 30 by default. The runner needs 5 more.
+    stop_grace_period: 35s
     restart: unless-stopped
 volumes:
   saves:

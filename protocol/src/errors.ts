@@ -2,6 +2,8 @@
 // The catalogue of everything that can be refused or fail in words that a user sees. Codes are stable: callers match
 // on them, never on the sentence. docs/errors.md is generated from this table and compared by a test.
 
+import { gameErrors } from './game-errors.ts'
+
 export interface ErrorInfo {
   /** What went wrong, one sentence, no full stop; `{name}` is replaced by the value. */
   message: string
@@ -334,16 +336,7 @@ const catalogue = {
     hint: 'Check what openssl says, or start without --lan.',
     retry: false,
   },
-  ERR_PROGRAM_MISSING: {
-    message: 'a program is missing: {problems}',
-    hint: 'What helps: {remedy}.',
-    retry: false,
-  },
-  ERR_PROGRAM_EXIT: {
-    message: '{program} ended with {status}',
-    hint: 'Its last output is above.',
-    retry: true,
-  },
+  ...gameErrors,
   ERR_MESH_PATH: {
     message: 'relay {peer} can be reached only through a third one, which carries no media',
     hint: 'Let the relays reach each other directly, or open the room at the relay that carries it.',

@@ -17,6 +17,22 @@ export interface ProgramProblem {
 
 export const NOT_INSTALLED = 'is not installed'
 
+/**
+ * What Wine starts once for all programs of a prefix, by the names that the kernel knows. They carry the mark of whichever room
+ * came first but may serve programs outside it, and they exit by themselves after the last of those. No sweep kills them.
+ */
+export const WINE_SERVICES: readonly string[] = [
+  'wineserver',
+  'wineserver32',
+  'wineserver64',
+  'services.exe',
+  'winedevice.exe',
+  'plugplay.exe',
+  'svchost.exe',
+  'rpcss.exe',
+  'explorer.exe',
+]
+
 /** The sound servers that a room can start for itself. */
 export type SoundServer = 'pipewire' | 'pulseaudio'
 

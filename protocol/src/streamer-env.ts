@@ -7,6 +7,7 @@ import { booleanVariable, choiceVariable, enumVariable, integerVariable, textVar
 import type { EnvValues, Variable } from './env.ts'
 import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from './limits.ts'
 import { NESTRI_ROOM_DEFAULT_SPEC } from './nestri-room.gen.ts'
+import { lifecycleVariables } from './streamer-lifecycle-env.ts'
 
 const { display, video, audio, pipeline, gpu, input, session, flavor, capture } = NESTRI_ROOM_DEFAULT_SPEC
 
@@ -353,40 +354,7 @@ export const streamerEnv = {
     pattern: /^(stun:)?(\/\/)?[^\s/:]+:\d{1,5}$/,
     expected: 'HOST:PORT',
   }),
-  runId: textVariable({
-    name: 'NESTRI_RUN_ID',
-    description: 'Marks the run that started the program, so that left-over processes can be found.',
-    default: '',
-    pattern: /^[A-Za-z0-9_-]{1,64}$/,
-    expected: 'at most 64 letters and digits',
-  }),
-  runDir: textVariable<string | undefined>({
-    name: 'NESTRI_RUN_DIR',
-    description: 'Private folder for sockets and files of the run. Not set: one under the folder for temporary files.',
-    default: undefined,
-    expected: 'a path',
-  }),
-  graceSeconds: integerVariable<number | undefined>({
-    name: 'NESTRI_GRACE',
-    aliases: ['NESTRI_GRACE_SECONDS'],
-    description:
-      'How long the game may take to end after SIGTERM; in a pod, at least 5 s less than its terminationGracePeriodSeconds. Not set: 1.5 s.',
-    unit: 's',
-    default: undefined,
-    min: 0,
-    max: 3_600,
-  }),
-  terminationLog: textVariable({
-    name: 'NESTRI_TERMINATION_LOG',
-    description: 'File that gets one sentence about how the runner ended, if it exists and can be written.',
-    default: '/dev/termination-log',
-    expected: 'a path',
-  }),
-  parentStdin: booleanVariable({
-    name: 'NESTRI_PARENT_STDIN',
-    description: 'Ends the program when standard input closes, which its starter keeps open while it lives.',
-    default: false,
-  }),
+  ...lifecycleVariables,
   ...logVariables,
 }
 

@@ -27,6 +27,7 @@ export type StreamerExtras = Partial<
     | 'runId'
     | 'runDir'
     | 'graceSeconds'
+    | 'homeLock'
     | 'terminationLog'
     | 'parentStdin'
     | 'verbose'
@@ -103,7 +104,14 @@ export function toStreamerEnv(spec: NestriRoomSpec, extras: StreamerExtras = {})
 }
 
 /** Images of the first release end where they are told a name that they do not know: only rooms that ask for it need it. */
-const NEWER: ReadonlySet<Key> = new Set(['keyboardLayout', 'clipboard', 'microphone', 'uinput'])
+const NEWER: ReadonlySet<Key> = new Set([
+  'keyboardLayout',
+  'clipboard',
+  'microphone',
+  'uinput',
+  'homeLock',
+  'homeWaitSeconds',
+])
 
 /** What a runner without a token asks of an open relay; a token says it where there is one. */
 export function roomWishes({ visibility, seats, maxParticipants }: StreamSettings): {

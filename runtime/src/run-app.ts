@@ -22,11 +22,13 @@ export interface AppOptions {
   logLevel?: LogLevel
   /** End when standard input closes: the parent keeps it open as its sign of life. */
   endWithParent?: boolean
-  /** Time for closing everything before the program ends regardless, in ms. */
-  closeDeadlineMs?: number
+  /** Time for closing everything before the program ends regardless, in ms. A function is asked when closing begins. */
+  closeDeadlineMs?: number | (() => number)
+  /** Signals closer together than this count as one, in ms. */
+  sameSignalMs?: number
 }
 
-/** Signals closer together than this are one. */
+/** The default of `sameSignalMs`. */
 const SAME_SIGNAL_MS = 300
 
 /**
@@ -34,6 +36,7 @@ const SAME_SIGNAL_MS = 300
  * of the expected error, 1 for others. A second SIGINT or SIGTERM ends the program at once with 130.
  */
 export async function runApp(options: AppOptions, main: (app: App) => Promise<void>): Promise<void> {
+  const { closeDeadlineMs = 5_000, sameSignalMs = SAME_SIGNAL_MS } = options
   outliveReaders()
   const log = createLogger(options.name, options.logLevel)
   const aborter = new AbortController()
@@ -41,7 +44,7 @@ export async function runApp(options: AppOptions, main: (app: App) => Promise<vo
   let signalledAtMs: number | undefined
   const onSignal = (signal: NodeJS.Signals): void => {
     // One Ctrl-C arrives more than once: the terminal sends it to the whole group, and npm passes it on as well.
-    if (signalledAtMs !== undefined && performance.now() - signalledAtMs > SAME_SIGNAL_MS) process.exit(130)
+    if (signalledAtMs !== undefined && performance.now() - signalledAtMs > sameSignalMs) process.exit(130)
     signalledAtMs ??= performance.now()
     aborter.abort(new Error(`received ${signal}`))
   }
@@ -63,10 +66,11 @@ export async function runApp(options: AppOptions, main: (app: App) => Promise<vo
   }
   aborter.abort(new Error('the program ends'))
   const closed = stack.disposeAsync().catch((error: unknown) => log.warn({ err: error }, 'closing failed'))
+  const deadlineMs = typeof closeDeadlineMs === 'number' ? closeDeadlineMs : closeDeadlineMs()
   const late = setTimeout(() => {
-    log.warn({ deadlineMs: options.closeDeadlineMs ?? 5_000 }, 'closing took too long')
+    log.warn({ deadlineMs }, 'closing took too long')
     process.exit(process.exitCode ?? 1)
-  }, options.closeDeadlineMs ?? 5_000)
+  }, deadlineMs)
   await closed
   clearTimeout(late)
   clearInterval(keepAlive)

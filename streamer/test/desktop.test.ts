@@ -3,6 +3,8 @@
 // installed, drawn by the GPU where there is one.
 
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
 import { fromStreamerEnv } from '@nestri/protocol'
@@ -12,7 +14,7 @@ import { givenOffers } from '../src/runner/room-desktop.ts'
 import { openWayland } from '../src/runner/wayland-client.ts'
 import { ordinaryEnv } from './support/environment.ts'
 import { desktopKinds, desktopName, HEIGHT, openDesktop, WIDTH } from './support/test-desktop.ts'
-import { CLOCK } from './support/test-runner.ts'
+import { CLOCK, TestRunner } from './support/test-runner.ts'
 import type { DesktopProgram, TestDesktop } from './support/test-desktop.ts'
 
 /** Evdev codes of keys by what an American keyboard has there. */
@@ -229,4 +231,23 @@ for (const kind of await desktopKinds()) {
       )
     })
   }
+}
+
+// Both programs quit when their window is closed. SIGTERM would end the shell too, before it saves.
+for (const [kind, program] of [
+  ['Wayland', 'wev'],
+  ['X11', 'xev'],
+]) {
+  test(`labwc: a game of ${kind} that saves when its window is closed has saved after SIGTERM`, {
+    skip: !isThere('labwc'),
+  }, async () => {
+    const game = `sh -c "${program}; touch $HOME/saved"`
+    await using runner = new TestRunner({
+      env: { NESTRI_CAPTURE: 'wayland', AUDIO_CAPTURE_METHOD: 'none', NESTRI_LAUNCH_CMD: game },
+    })
+    await runner.allReady('game')
+    runner.kill('SIGTERM')
+    assert.deepEqual(await runner.exited, { code: 0, signal: null })
+    assert.ok(existsSync(join(runner.temporary, 'saved')), runner.stderr)
+  })
 }

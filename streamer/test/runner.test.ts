@@ -18,7 +18,8 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { CLOCK, environmentOf, FAIL, sharedMemory, TestRunner } from './support/test-runner.ts'
+import { environmentOf } from '@nestri/runtime'
+import { CLOCK, FAIL, sharedMemory, TestRunner } from './support/test-runner.ts'
 
 const ALL = ['desktop', 'audio', 'streamer', 'game']
 
@@ -164,7 +165,7 @@ test('a room ends when its parent closes standard input', async () => {
 
 test('a game that ignores SIGTERM and leaves its process group ends with the room all the same', async () => {
   const command = `sh -c "trap '' TERM; setsid sh -c 'trap \\"\\" TERM; while :; do sleep 1; done' & ${CLOCK} --fps 10; while :; do sleep 1; done"`
-  await using runner = await aReadyRoom({ NESTRI_LAUNCH_CMD: command })
+  await using runner = await aReadyRoom({ NESTRI_LAUNCH_CMD: command, NESTRI_GRACE: '1' })
   const traces = tracesOf(runner)
   const startMs = performance.now()
   runner.kill('SIGTERM')

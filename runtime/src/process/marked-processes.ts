@@ -4,7 +4,9 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 
-/** Fields of /proc/PID/stat behind the name: size of the memory, and where the environment begins in it. */
+/** Fields of /proc/PID/stat behind the name: threads, start time, size of the memory, and where the environment begins. */
+const THREADS_FIELD = 17
+const START_FIELD = 19
 const MEMORY_FIELD = 20
 const ENVIRONMENT_FIELD = 47
 
@@ -44,6 +46,46 @@ function isLoading(pid: number): boolean {
 /** Name of a process's program as the kernel knows it, at most 15 characters; empty where it is gone. */
 export function programOf(pid: number): string {
   return readProcess(pid, 'comm')?.trim() ?? ''
+}
+
+/** A living process. Pid and start time together name it for good (proc(5)). */
+export interface ProcessEntry {
+  pid: number
+  parent: number
+  /** In clock ticks since boot. */
+  startTime: string
+  /** Name of its program, as `programOf` gives it. */
+  program: string
+}
+
+/** Undefined where the process has ended, collected or not. */
+export function processEntry(pid: number): ProcessEntry | undefined {
+  const stat = readProcess(pid, 'stat') ?? ''
+  // The name in parentheses may hold spaces and parentheses.
+  const end = stat.lastIndexOf(')')
+  const fields = stat.slice(end + 2).split(' ')
+  // A process whose main thread has exited looks like a zombie, but its other threads still run.
+  if (end < 0 || (fields[0] === 'Z' && Number(fields[THREADS_FIELD]) <= 1)) return undefined
+  const program = stat.slice(stat.indexOf('(') + 1, end)
+  return { pid, parent: Number(fields[1]), startTime: fields[START_FIELD] ?? '', program }
+}
+
+/** All living processes that this user may see. */
+export function listProcesses(): ProcessEntry[] {
+  return readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? (processEntry(Number(name)) ?? []) : []))
+}
+
+/** The variables that a process was started with; none where it is gone or somebody else's. */
+export function environmentOf(pid: number): Record<string, string> {
+  const entries = Buffer.from(readProcess(pid, 'environ') ?? '', 'latin1')
+    .toString()
+    .split('\0')
+  return Object.fromEntries(
+    entries.flatMap((entry) => {
+      const at = entry.indexOf('=')
+      return at < 0 ? [] : [[entry.slice(0, at), entry.slice(at + 1)]]
+    }),
+  )
 }
 
 /** Sends a signal to processes that may have ended meanwhile. */

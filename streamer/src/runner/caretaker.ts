@@ -4,6 +4,7 @@
 
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { WINE_SERVICES } from '@nestri/protocol'
 import { spawnChild, startGuard } from '@nestri/runtime'
 import { SCREEN_LINK } from './display-files.ts'
 
@@ -12,13 +13,17 @@ const DISPLAYS_FILE = 'displays'
 
 /**
  * $1 = mark: kills all processes whose NESTRI_RUN_ID begins with it. They may be starting others: looks until none is
- * found, and once more. Environments that this user may not read are not of this run.
+ * found, and once more. Environments that this user may not read are not of this run. Wine's services are left to exit.
  */
 const KILL = `
 kill_marked() {
   looks=0
   for round in 1 2 3 4 5 6 7 8 9 10; do
-    found=$(grep -lzs "^NESTRI_RUN_ID=$1" /proc/[0-9]*/environ)
+    found=
+    for file in $(grep -lzs "^NESTRI_RUN_ID=$1" /proc/[0-9]*/environ); do
+      read -r program 2>/dev/null <"\${file%environ}comm"
+      case $program in ${WINE_SERVICES.join('|')}) ;; *) found="$found $file" ;; esac
+    done
     [ -n "$found" ] || looks=$((looks + 1))
     [ $looks -lt 2 ] || return 0
     for file in $found; do pid=\${file#/proc/}; kill -KILL "\${pid%/environ}" 2>/dev/null; done

@@ -25,8 +25,8 @@ export interface ProcessStepOptions {
 export interface Offspring {
   /** Resolves when nothing is left that the step lasts for. */
   gone: () => Promise<void>
-  /** Ends all processes of the step, its own ones too: SIGTERM, and SIGKILL to those that are left after `graceMs`. */
-  stop: (graceMs: number) => Promise<void>
+  /** Ends all processes of the step, its own `children` too, within a grace period of its own. */
+  stop: (children: readonly Child[]) => Promise<void>
 }
 
 /** Starts the processes of a step. */
@@ -49,7 +49,7 @@ export function startProcesses(options: ProcessStepOptions): RunningStep {
     return error === undefined ? { reason, inOrder } : { reason, inOrder, fatal: error }
   }
   const stop = async (graceMs: number): Promise<void> => {
-    await offspring?.stop(graceMs)
+    await offspring?.stop(children)
     await Promise.all(children.toReversed().map(async (child) => await child.stop({ graceMs })))
   }
   const becomeReady = async (): Promise<Offers> => {

@@ -23,6 +23,7 @@ import type { Mark } from './environments.ts'
 import { GameNews } from './game-news.ts'
 import { openGamepads, wantsKernelPads, withGamepads } from './gamepads.ts'
 import { gameGraceMs, gameStep } from './game.ts'
+import { takeHome } from './room-home.ts'
 import { roomRules } from './plan.ts'
 import type { RoomParts, StepId } from './plan.ts'
 import { makePrivateFolder } from './private-folder.ts'
@@ -34,6 +35,7 @@ import type { Step } from './step.ts'
 import { streamStep } from './stream-step.ts'
 import type { Stream } from './stream-step.ts'
 import { Supervisor } from './supervisor.ts'
+import { requireFreePrefix } from './wine-prefix.ts'
 
 export interface RoomOptions extends RunnerConfig {
   /** Makes what streams a desktop. */
@@ -55,23 +57,28 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   }
   const parts = partsOf(settings)
   const given = await givenOffers(settings, env)
-  const chosen = parts.desktop ? await chooseDesktop(settings, env, log) : { kinds: [] }
   const path = serviceEnv(env, { runId: '', folder: '' }, '')['PATH'] ?? ''
   const runId = settings.runId === '' ? 'nestri-room' : settings.runId.slice(0, 40)
   // Earlier incarnations of this very run; a run without a name cannot know its own.
   if (settings.runId !== '') await killMarked(`${runId}-`, path)
+  const markId = `${runId}-${randomBytes(6).toString('hex')}`
+  // Taken first, so that it is released last.
+  const home = stack.use(await takeHome({ settings, env, mark: markId, path, signal, onChange, log }))
+  const chosen = parts.desktop ? await chooseDesktop(settings, env, log) : { kinds: [] }
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
-  const mark: Mark = { runId: `${runId}-${randomBytes(6).toString('hex')}`, folder: folder.path }
-  const steps = makeSteps({ ...options, onChange, chosen }, news, mark, log).filter(
+  const mark: Mark = { runId: markId, folder: folder.path }
+  const steps = makeSteps({ ...options, onChange, chosen, homeLost: home.lost }, news, mark, log).filter(
     ({ id }) => id === 'streamer' || parts[id],
   )
   requirePrograms(steps)
   if (parts.desktop) requireSockets()
+  await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
   stack.use(startCaretaker(mark.runId, folder.path, path))
   stack.defer(async () => await killMarked(mark.runId, path))
   const supervisor = stack.use(new Supervisor({ rules: roomRules(parts), steps, given, onChange, log }))
   supervisor.start()
-  await Promise.race([supervisor.failed, untilAborted(signal)])
+  await Promise.race([supervisor.failed, untilAborted(signal), untilAborted(home.lost)])
+  home.lost.throwIfAborted()
 }
 
 /** Tells that a step is ready once: the streamer says so itself, each time that its relay is back. */
@@ -119,7 +126,7 @@ function ofDesktop(renderer?: string, gpu?: DrawingGpu): Pick<StreamerConfig, 'r
 }
 
 function makeSteps(
-  options: RoomOptions & { chosen: ChosenDesktop },
+  options: RoomOptions & { chosen: ChosenDesktop; homeLost: AbortSignal },
   news: GameNews,
   mark: Mark,
   log: App['log'],
@@ -168,6 +175,9 @@ function makeSteps(
       command: settings.launchCommand,
       env: (offers) => withGamepads(gameEnv(env, mark, offers), gamepads),
       graceMs: gameGraceMs(settings.graceSeconds),
+      isBorrowed: existingDesktop(settings) !== undefined,
+      kill: options.homeLost,
+      onChange,
       log,
     }),
   ]

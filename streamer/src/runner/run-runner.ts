@@ -24,13 +24,19 @@ export async function runRunner(makeOpener: (log: Logger) => OpenStream): Promis
   } catch (error) {
     problem = error
   }
-  const { debug = false, verbose = false, parentStdin = false } = config?.settings ?? {}
+  const {
+    debug = false,
+    verbose = false,
+    parentStdin = false,
+    launchCommand = [],
+    graceSeconds,
+  } = config?.settings ?? {}
   await runApp(
     {
       name: 'runner',
       logLevel: debug || verbose ? 'debug' : 'info',
       endWithParent: parentStdin,
-      closeDeadlineMs: CLOSE_MS + gameGraceMs(config?.settings.graceSeconds),
+      closeDeadlineMs: CLOSE_MS + (launchCommand.length === 0 ? 0 : gameGraceMs(graceSeconds)),
     },
     async (app) => {
       try {

@@ -2,6 +2,7 @@
 // What is open on a room's desktop, whichever kind it is.
 
 import { readFileSync } from 'node:fs'
+import { DeadlineError } from '@nestri/runtime'
 import { openWayland } from './wayland-client.ts'
 import { probeDisplay } from './x11-probe.ts'
 
@@ -19,7 +20,7 @@ export async function openScreen(env: ScreenEnv): Promise<Screen> {
   if (socket === undefined) return await openX11(env)
   const desktop = await openWayland(socket)
   return {
-    hasWindow: async () => (await desktop.windows()) > 0,
+    hasWindow: async () => (await desktop.windows()).length > 0,
     [Symbol.dispose]: () => desktop[Symbol.dispose](),
   }
 }
@@ -43,7 +44,13 @@ export async function isOnScreen(pids: readonly number[], env: ScreenEnv): Promi
   }
 }
 
-async function openX11(env: ScreenEnv): ReturnType<typeof probeDisplay> {
+/** A desktop that is slow to answer works, often for the game. That is no reason to end either. */
+export function isDesktopBusy(error: unknown): boolean {
+  return error instanceof DeadlineError || (error instanceof Error && error.cause instanceof DeadlineError)
+}
+
+/** Connects to the X display that `env` names. */
+export async function openX11(env: ScreenEnv): ReturnType<typeof probeDisplay> {
   const { DISPLAY: display = '', XAUTHORITY: authority } = env
   return await probeDisplay(display, authority === undefined ? undefined : readFileSync(authority))
 }

@@ -5,8 +5,11 @@
 import type { GameFacts } from '@nestri/protocol'
 import type { StepId } from './plan.ts'
 
-/** `ended`: by itself and in order, as a game does that is quit from its menu; `failed`: by an error or a signal. */
-export type StepWord = 'starting' | 'ready' | 'ended' | 'failed' | 'stopped'
+/**
+ * `ended`: by itself and in order, as a game does that is quit from its menu; `failed`: by an error or a signal. Only the game
+ * is ever `waiting` (for its home), `stopping` (it may be saving) or `killed` (its grace period ran out).
+ */
+export type StepWord = 'waiting' | 'starting' | 'ready' | 'ended' | 'failed' | 'stopping' | 'killed' | 'stopped'
 
 export interface StepChange {
   step: StepId
@@ -26,7 +29,7 @@ export function statusLine({ step, state, reason, againInMs }: StepChange): stri
 
 /** What viewers are told of a change; undefined = it is not about the game. */
 export function gameFactsOf({ step, state, reason, againInMs = 0 }: StepChange): GameFacts | undefined {
-  if (step !== 'game') return undefined
+  if (step !== 'game' || state === 'stopping' || state === 'killed') return undefined
   if (state === 'ended' || state === 'failed') return { state, reason, againInMs }
   // Stopped, because desktop or sound are replaced: it starts again after them.
   return { state: state === 'ready' ? 'playing' : 'starting', reason: '', againInMs: 0 }

@@ -16,7 +16,7 @@ export interface RunningStep {
   ready: Promise<Offers>
   /** Resolves when its processes are gone and what they left has been removed. */
   ended: Promise<StepEnd>
-  /** Ends it: SIGTERM, then SIGKILL. */
+  /** Asks it to end, and kills it after `graceMs`. */
   stop: (graceMs: number) => Promise<void>
 }
 
@@ -33,7 +33,7 @@ export interface StepEnd {
 
 export interface Step {
   id: StepId
-  /** Time between SIGTERM and SIGKILL, in ms. */
+  /** Time that it has to end before it is killed, in ms. */
   graceMs: number
   /** Programs that must be installed, and where they are looked for. */
   programs: readonly string[]

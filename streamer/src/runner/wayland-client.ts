@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// As much of a Wayland client as a supervisor needs: is anything shown, and how large is the output? Speaks the wire
-// protocol (Wayland, chapter 4) and two of wlroots' protocols: foreign-toplevel-management and output-management.
+// As much of a Wayland client as a supervisor needs: lists and closes windows, and sets the size of the output. Speaks the
+// wire protocol (Wayland, chapter 4) and two of wlroots' protocols: foreign-toplevel-management and output-management.
 
 import { createConnection } from 'node:net'
 import type { Socket } from 'node:net'
@@ -19,8 +19,10 @@ export interface OutputMode {
 }
 
 export interface WaylandDesktop extends Disposable {
-  /** Windows that are open, those of X11 programs included. */
-  windows: () => Promise<number>
+  /** Windows that are open, those of X11 programs included. Their ids are valid on this connection only. */
+  windows: () => Promise<number[]>
+  /** Does what the close button of a window's frame does. */
+  askToClose: (window: number) => Promise<void>
   /** Gives the output a size and a rate. Throws where the compositor refuses. */
   setMode: (mode: OutputMode) => Promise<void>
 }
@@ -50,7 +52,12 @@ export async function openWayland(path: string, answerMs: number = ANSWER_MS): P
     return {
       windows: async () => {
         await connection.roundtrip()
-        return shown.size
+        return [...shown]
+      },
+      askToClose: async (window) => {
+        // The request `close` (5). A handle stays valid after its window is gone.
+        connection.send(window, 5)
+        await connection.roundtrip()
       },
       setMode: async (mode) => await setMode(connection, globals.get('zwlr_output_manager_v1'), mode),
       [Symbol.dispose]: () => connection.close(),

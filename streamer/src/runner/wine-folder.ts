@@ -4,6 +4,7 @@
 
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { winePrefixOf } from './wine-prefix.ts'
 
 /** What Wine writes down last when it fills a folder, whether or not all files came: whose Windows this is. */
 const LAST_ENTRY = 'ProfileImagePath'
@@ -12,7 +13,7 @@ const LAST_FILE = 'drive_c/windows/win.ini'
 
 /** Lets Wine fill its folder again where it could not finish. Says which folder that is. */
 export function refillWineFolder(env: Readonly<Record<string, string>>): string | undefined {
-  const folder = env['WINEPREFIX'] || join(env['HOME'] ?? '', '.wine')
+  const folder = winePrefixOf(env)
   const note = join(folder, '.update-timestamp')
   try {
     const begun = readFileSync(note, 'utf8').trim()

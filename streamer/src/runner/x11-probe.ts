@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // As much of an X11 client as a supervisor needs: does the display answer, does it show a window, and whose are its clients?
-// Speaks the core protocol (X11R7 protocol, chapter 8 and appendix B) and X-Resource 1.2, little-endian, over a socket of its
-// own.
+// It also asks windows to close. Speaks the core protocol (X11R7 protocol, chapter 8 and appendix B) and X-Resource 1.2,
+// little-endian, over a socket of its own.
 
 import { createConnection } from 'node:net'
 import type { NetConnectOpts, Socket } from 'node:net'
@@ -15,11 +15,27 @@ const OPCODE = {
   getWindowAttributes: 3,
   getGeometry: 14,
   queryTree: 15,
+  internAtom: 16,
+  getProperty: 20,
+  sendEvent: 25,
+  getInputFocus: 43,
   getImage: 73,
   queryExtension: 98,
 } as const
 /** X-Resource: QueryClientIds, and the mask that asks for pids. */
 const CLIENT_IDS = { minor: 4, pids: 2 } as const
+
+/** Event code of ClientMessage. */
+const CLIENT_MESSAGE = 33
+/** Window managers nest a program's window in their frames, at most this deep. */
+const MAX_FRAME_DEPTH = 3
+
+/** A top-level window of a program, shown or minimized. */
+export interface X11Window {
+  id: number
+  /** Whether it takes WM_DELETE_WINDOW (ICCCM 4.2.8.1). */
+  closable: boolean
+}
 
 export interface X11Probe extends Disposable {
   /** Whether any top-level window can be seen; those of a window manager's own use lie outside of the screen. */
@@ -29,6 +45,11 @@ export interface X11Probe extends Disposable {
   hasExtension: (name: string) => Promise<boolean>
   /** Pids of the programs that are connected to the display; undefined = the server cannot tell. */
   clients: () => Promise<number[] | undefined>
+  windows: () => Promise<X11Window[]>
+  /** Pid of the program that owns a window, as the server sees it. It means nothing where `clients` cannot tell. */
+  ownerOf: (window: number) => Promise<number | undefined>
+  /** Does what the close button of a window's frame does. */
+  askToClose: (window: number) => Promise<void>
 }
 
 /**
@@ -51,7 +72,14 @@ export async function probeDisplay(display: string, authority?: Uint8Array): Pro
       hasWindow: async () => await hasWindow(socket, input, root),
       canBeSeen: async () => await hasPicture(socket, input, root),
       hasExtension: async (name) => (await queryExtension(socket, input, name)) !== undefined,
-      clients: async () => await clientPids(socket, input),
+      clients: async () => {
+        const pids = await clientPids(socket, input, 0)
+        // A server in another container, or on another machine, does not know us.
+        return pids.includes(process.pid) ? pids : undefined
+      },
+      windows: async () => await listWindows(socket, input, root),
+      ownerOf: async (window) => (await clientPids(socket, input, window))[0],
+      askToClose: async (window) => await askToClose(socket, input, window),
       [Symbol.dispose]: () => socket.destroy(),
     }
   } catch (error) {
@@ -123,15 +151,70 @@ async function setUp(socket: Socket, input: Input, cookie: Uint8Array | undefine
 }
 
 async function hasWindow(socket: Socket, input: Input, root: number): Promise<boolean> {
-  const tree = await ask(socket, input, OPCODE.queryTree, root)
-  const children = Array.from({ length: tree?.readUInt16LE(16) ?? 0 }, (_, i) => tree?.readUInt32LE(32 + 4 * i) ?? 0)
-  for (const child of children) {
-    const attributes = await ask(socket, input, OPCODE.getWindowAttributes, child)
-    if (attributes?.[26] !== VIEWABLE) continue
-    const geometry = await ask(socket, input, OPCODE.getGeometry, child)
-    if (geometry !== undefined && reachesScreen(geometry)) return true
+  for (const child of await childrenOf(socket, input, root)) {
+    if (await isVisible(socket, input, child)) return true
   }
   return false
+}
+
+async function childrenOf(socket: Socket, input: Input, window: number): Promise<number[]> {
+  const tree = await ask(socket, input, OPCODE.queryTree, window)
+  return Array.from({ length: tree?.readUInt16LE(16) ?? 0 }, (_, i) => tree?.readUInt32LE(32 + 4 * i) ?? 0)
+}
+
+async function isVisible(socket: Socket, input: Input, window: number): Promise<boolean> {
+  const attributes = await ask(socket, input, OPCODE.getWindowAttributes, window)
+  if (attributes?.[26] !== VIEWABLE) return false
+  const geometry = await ask(socket, input, OPCODE.getGeometry, window)
+  return geometry !== undefined && reachesScreen(geometry)
+}
+
+/**
+ * The windows that a window manager has marked with WM_STATE (ICCCM 4.1.3.1), and visible children of the root without such
+ * a window inside: there is no manager, or the game bypasses it.
+ */
+async function listWindows(socket: Socket, input: Input, root: number): Promise<X11Window[]> {
+  const state = await atomOf(socket, input, 'WM_STATE')
+  const protocols = await atomOf(socket, input, 'WM_PROTOCOLS')
+  const deleteWindow = await atomOf(socket, input, 'WM_DELETE_WINDOW')
+  const managed = async (window: number, depth: number): Promise<number | undefined> => {
+    // 0 is WithdrawnState.
+    if (((await propertyOf(socket, input, window, state))[0] ?? 0) !== 0) return window
+    for (const child of depth < MAX_FRAME_DEPTH ? await childrenOf(socket, input, window) : []) {
+      const found = await managed(child, depth + 1)
+      if (found !== undefined) return found
+    }
+    return undefined
+  }
+  const windows: X11Window[] = []
+  for (const child of await childrenOf(socket, input, root)) {
+    const id = (await managed(child, 0)) ?? ((await isVisible(socket, input, child)) ? child : undefined)
+    if (id === undefined) continue
+    windows.push({ id, closable: (await propertyOf(socket, input, id, protocols)).includes(deleteWindow) })
+  }
+  return windows
+}
+
+async function askToClose(socket: Socket, input: Input, window: number): Promise<void> {
+  const protocols = await atomOf(socket, input, 'WM_PROTOCOLS')
+  const deleteWindow = await atomOf(socket, input, 'WM_DELETE_WINDOW')
+  // Format 32; the data are the protocol and CurrentTime. An empty event mask sends it to the window's owner.
+  const event = words(CLIENT_MESSAGE | (32 << 8), window, protocols, deleteWindow, 0, 0, 0, 0)
+  send(socket, [OPCODE.sendEvent, 0], Buffer.concat([words(window, 0), event]))
+  // SendEvent has no reply. Where the window is gone, its error comes before the reply to this request.
+  if ((await request(socket, input, [OPCODE.getInputFocus, 0], words())) === undefined) await nextReply(input)
+}
+
+async function atomOf(socket: Socket, input: Input, name: string): Promise<number> {
+  return (await request(socket, input, [OPCODE.internAtom, 0], nameOf(name)))?.readUInt32LE(8) ?? 0
+}
+
+/** The first values of a property of format 32; none where the window or the property is missing. */
+async function propertyOf(socket: Socket, input: Input, window: number, property: number): Promise<number[]> {
+  // Any type, from offset 0, at most 32 values.
+  const reply = await request(socket, input, [OPCODE.getProperty, 0], words(window, property, 0, 0, 32))
+  if (reply?.[1] !== 32) return []
+  return Array.from({ length: reply.readUInt32LE(16) }, (_, i) => reply.readUInt32LE(32 + 4 * i))
 }
 
 function reachesScreen(geometry: Buffer): boolean {
@@ -163,41 +246,54 @@ async function queryExtension(socket: Socket, input: Input, name: string): Promi
   return extension?.[8] === 1 ? extension[9] : undefined
 }
 
-async function clientPids(socket: Socket, input: Input): Promise<number[] | undefined> {
+/** Pid of the client that owns `resource`; those of all clients for 0. */
+async function clientPids(socket: Socket, input: Input, resource: number): Promise<number[]> {
   const opcode = await queryExtension(socket, input, 'X-Resource')
-  if (opcode === undefined) return undefined
-  // One specification, that of all clients.
+  if (opcode === undefined) return []
+  // One specification.
   const asked = Buffer.alloc(12)
   asked.writeUInt32LE(1)
+  asked.writeUInt32LE(resource, 4)
   asked.writeUInt32LE(CLIENT_IDS.pids, 8)
   const reply = await request(socket, input, [opcode, CLIENT_IDS.minor], asked)
-  if (reply === undefined) return undefined
+  if (reply === undefined) return []
   const pids: number[] = []
   // Each id: client, mask, length in bytes, value.
   for (let at = 32; at + 16 <= reply.length; at += 12 + reply.readUInt32LE(at + 8)) {
     pids.push(reply.readUInt32LE(at + 12))
   }
-  // A server in another container, or on another machine, does not know us.
-  return pids.includes(process.pid) ? pids : undefined
+  return pids
 }
 
 /** The reply to a request about a window, or undefined where the window is gone. */
 async function ask(socket: Socket, input: Input, opcode: number, window: number): Promise<Buffer | undefined> {
-  const id = Buffer.alloc(4)
-  id.writeUInt32LE(window)
-  return await request(socket, input, [opcode, 0], id)
+  return await request(socket, input, [opcode, 0], words(window))
+}
+
+function words(...values: readonly number[]): Buffer {
+  const bytes = Buffer.alloc(4 * values.length)
+  for (const [i, value] of values.entries()) bytes.writeUInt32LE(value, 4 * i)
+  return bytes
+}
+
+function send(socket: Socket, [major, minor]: readonly [number, number], body: Buffer): void {
+  const head = Buffer.from([major, minor, 0, 0])
+  head.writeUInt16LE(1 + body.length / 4, 2)
+  socket.write(Buffer.concat([head, body]))
 }
 
 /** The reply to a request, or undefined where it is refused. */
 async function request(
   socket: Socket,
   input: Input,
-  [major, minor]: readonly [number, number],
+  opcode: readonly [number, number],
   body: Buffer,
 ): Promise<Buffer | undefined> {
-  const head = Buffer.from([major, minor, 0, 0])
-  head.writeUInt16LE(1 + body.length / 4, 2)
-  socket.write(Buffer.concat([head, body]))
+  send(socket, opcode, body)
+  return await nextReply(input)
+}
+
+async function nextReply(input: Input): Promise<Buffer | undefined> {
   for (;;) {
     const answer = await input.take(32)
     if (answer[0] === 0) return undefined

@@ -9,7 +9,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { waitFor } from '@nestri/runtime'
+import { environmentOf, waitFor } from '@nestri/runtime'
 
 const PROGRAM = fileURLToPath(new URL('./runner-with-fake-stream.ts', import.meta.url))
 
@@ -139,21 +139,6 @@ export class TestRunner implements AsyncDisposable {
     this.kill('SIGTERM')
     await this.exited
     rmSync(this.temporary, { recursive: true, force: true })
-  }
-}
-
-/** Variables of a process; empty where it is gone or somebody else's. */
-export function environmentOf(pid: number): Record<string, string> {
-  try {
-    const text = readFileSync(`/proc/${pid}/environ`, 'utf8')
-    return Object.fromEntries(
-      text
-        .split('\0')
-        .filter((line) => line.includes('='))
-        .map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
-    )
-  } catch {
-    return {}
   }
 }
 

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of the error catalogue (errors.ts) about a room's programs and their folders.
+
+export const gameErrors = {
+  ERR_PROGRAM_MISSING: {
+    message: 'a program is missing: {problems}',
+    hint: 'What helps: {remedy}.',
+    retry: false,
+  },
+  ERR_PROGRAM_EXIT: {
+    message: '{program} ended with {status}',
+    hint: 'Its last output is above.',
+    retry: true,
+  },
+  ERR_HOME_IN_USE: {
+    message: 'the home folder {folder} {problem}',
+    hint: 'Only one room at a time can write to a home. End the other room, or give this one a home of its own (docs/saves.md).',
+    retry: true,
+  },
+  ERR_WINE_IN_USE: {
+    message: 'the Wine prefix {prefix} is in use outside this room, by {programs}',
+    hint: 'End that program or its room first, or set spec.storage.home to give this room a Wine prefix of its own (docs/saves.md).',
+    retry: false,
+  },
+} as const
