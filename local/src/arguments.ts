@@ -28,12 +28,17 @@ export const USAGE = `Runs a game on this machine and prints a link to play it i
   FILE          the room (a NestriRoom, see docs/configuration.md); default examples/local-room.yaml
   --lan         let other devices on your network join, over HTTPS
   --port N      port of the page; media takes the ports above it (default 8088)
-  --display D   stream the existing X display D, e.g. :0, instead of a new desktop
+  --display D   stream the existing X display D, e.g. :0, instead of a new desktop;
+                this hands your real desktop, with keyboard and mouse, to every player
   --check       only check FILE and this machine
   --verbose     show everything that relay and runner log
   --help        this text
 
-Ctrl-C ends the room. You can also set the relay's variables (docs/configuration.md).`
+The game runs as you, without a sandbox: a player can do whatever your user can do on this machine.
+Give the Play link only to people you trust. For others, use a container (docs/docker.md).
+
+Ctrl-C ends the room and lets the game save; a second Ctrl-C kills it.
+You can also set the relay's variables (docs/configuration.md).`
 
 /** Reads the command line, or says in one sentence what is wrong with it. */
 export function parseArguments(

@@ -47,17 +47,19 @@ export function isWorthTelling({ name, level }: LogLine): boolean {
   return level === 'error' || (level === 'warn' && name !== 'runner')
 }
 
+const STATES = ['waiting', 'starting', 'ready', 'ended', 'failed', 'stopping', 'killed', 'stopped'] as const
+
 /** A change of one of the runner's steps (desktop, audio, streamer, game). */
 export interface StepChange {
   step: string
-  state: 'starting' | 'ready' | 'ended' | 'failed' | 'stopped'
+  state: (typeof STATES)[number]
   detail: string
 }
 
 const stepChange = v.object({
   type: v.literal('status'),
   step: v.string(),
-  state: v.picklist(['starting', 'ready', 'ended', 'failed', 'stopped']),
+  state: v.picklist(STATES),
   detail: v.string(),
 })
 
@@ -71,9 +73,10 @@ export function parseStepChange(line: string): StepChange | undefined {
   }
 }
 
-/** What the user is told of a step: that it is there, and every end that nobody asked for; undefined = nothing. */
+/** What the user is told of a step: that it is there, what it waits for, and every bad end; undefined = nothing. */
 export function stepWords({ step, state, detail }: StepChange): string | undefined {
   if (state === 'ready') return `${step} ready`
+  if (state === 'waiting' || state === 'stopping' || state === 'killed') return detail
   return state === 'ended' || state === 'failed' ? `${step} ${detail}` : undefined
 }
 

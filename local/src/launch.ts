@@ -11,9 +11,10 @@ import type { Arguments } from './arguments.ts'
 import { startCaretaker } from './caretaker.ts'
 import { openCertificate } from './certificate.ts'
 import type { Certificate } from './certificate.ts'
-import { isWorthTelling, parseLogLine, parseStepChange, stepWords } from './child-words.ts'
+import { isWorthTelling, parseLogLine, parseStepChange } from './child-words.ts'
 import { inviteClaims, operatorClaims, runnerClaims } from './claims.ts'
 import type { LaunchConfig } from './config.ts'
+import type { GameQuit } from './game-quit.ts'
 import { openHome } from './home.ts'
 import type { Home } from './home.ts'
 import { keepProgram } from './kept-child.ts'
@@ -38,7 +39,7 @@ const START_MS = 90_000
 const READY_POLL_MS = 50
 /** What takes longer than this is explained. */
 const PATIENCE_MS = 10_000
-/** Runner and relay end one after the other; together they stay below the 5 s that a user is promised. */
+/** Runner and relay end one after the other; together they stay below 5 s, beside the time that a game takes to quit. */
 const RUNNER_GRACE_MS = 3_400
 const RELAY_GRACE_MS = 1_000
 
@@ -50,6 +51,7 @@ export interface LaunchOptions {
   config: LaunchConfig
   room: RoomToRun
   screen: Screen
+  quit: GameQuit
 }
 
 /**
@@ -63,13 +65,13 @@ export async function launch(app: App, options: LaunchOptions): Promise<void> {
   const runs = config.runsFolder()
   // Before the sweep: it ends what a launcher that died left behind in the home.
   const home = await takeHome(app, options, path)
-  await sweepRuns(runs)
+  await sweepRuns(runs, (ms) => screen.step(`waiting up to ${ms / 1000} s for the game of an earlier room to quit`))
   const settings = await claimRelayPorts(relaySettings(config, args), config, args)
   const addresses = args.lan ? machineAddresses() : []
   const certificate = args.lan ? await lanCertificate(options, addresses, path) : undefined
 
   const runId = ulid().toLowerCase()
-  const folder = await makeRunFolder(runs, runId)
+  const folder = await makeRunFolder(runs, runId, options.quit.graceMs)
   // Disposed last: it clears up only where this program could not.
   app.stack.use(startCaretaker(runs, path))
   app.stack.use(folder)
@@ -87,7 +89,7 @@ export async function launch(app: App, options: LaunchOptions): Promise<void> {
     env: config.env,
   })
   screen.line(`${summary(room.room, args.display)}\n`)
-  await run(app, { ...options, room, plan, sign, runId, certificate })
+  await run(app, { ...options, room, plan, sign, runId, certificate, signal: app.signal })
 }
 
 /** The home that the room names. An existing display has its own programs, which have theirs. */
@@ -110,6 +112,8 @@ interface RunOptions extends LaunchOptions {
   sign: Sign
   runId: string
   certificate: Certificate | undefined
+  /** Aborts at the first Ctrl-C. */
+  signal: AbortSignal
 }
 
 async function run({ signal, stack }: App, options: RunOptions): Promise<void> {
@@ -130,7 +134,7 @@ async function run({ signal, stack }: App, options: RunOptions): Promise<void> {
 
   const runner = keepRunner(options, () => progress.live)
   stack.use(runner)
-  killOnSecondSignal([runner, relay])
+  killOnSecondSignal([runner, relay], options)
   const gpu = room.room.spec.gpu.mode !== 'none'
   const live = Promise.withResolvers<RoomFacts>()
   const token = await sign(operatorClaims(Date.now()))
@@ -155,10 +159,11 @@ async function run({ signal, stack }: App, options: RunOptions): Promise<void> {
   await Promise.race([failed, untilAborted(signal)])
 }
 
-function keepRelay({ plan, runId, screen, args }: RunOptions, everWorked: () => boolean): KeptChild {
+function keepRelay(options: RunOptions, everWorked: () => boolean): KeptChild {
+  const { plan, runId, screen } = options
   return keepProgram({
     name: 'the relay',
-    start: (n) => program('relay', '../../relay/src/main', plan.relayEnv(n), screen, args.verbose),
+    start: (n) => program('relay', '../../relay/src/main', plan.relayEnv(n), options),
     everWorked,
     repeatsItself: false,
     sweep: (n) => endMarkedProcesses(markOf(runId, 'relay', n), { graceMs: 0 }),
@@ -167,20 +172,21 @@ function keepRelay({ plan, runId, screen, args }: RunOptions, everWorked: () => 
   })
 }
 
-function keepRunner({ plan, runId, screen, args, sign, room }: RunOptions, everWorked: () => boolean): KeptChild {
+function keepRunner(options: RunOptions, everWorked: () => boolean): KeptChild {
+  const { plan, runId, screen, sign, room, quit } = options
   const uid = crypto.randomUUID()
   return keepProgram({
     name: 'the runner',
     start: async (incarnation) => {
       const token = await sign(runnerClaims(room.room, { uid, epoch: incarnation }))
       const env = plan.runnerEnv({ epoch: incarnation, token })
-      return program('runner', '../../streamer/src/runner/main', env, screen, args.verbose)
+      return program('runner', '../../streamer/src/runner/main', env, options)
     },
     everWorked,
     repeatsItself: true,
     sweep: (n) => endMarkedProcesses(markOf(runId, 'runner', n), { graceMs: 0 }),
     onStatus: (line) => screen.status(line),
-    graceMs: RUNNER_GRACE_MS,
+    graceMs: RUNNER_GRACE_MS + quit.graceMs,
   })
 }
 
@@ -189,8 +195,7 @@ function program(
   name: string,
   file: string,
   env: Record<string, string>,
-  screen: Screen,
-  verbose: boolean,
+  { screen, args: { verbose }, quit, signal }: RunOptions,
 ): ChildOptions {
   return {
     name,
@@ -201,7 +206,7 @@ function program(
     onStdout: (line) => {
       if (verbose) screen.line(`${name}: ${printable(line)}`)
       const change = parseStepChange(line)
-      const words = change === undefined ? undefined : stepWords(change)
+      const words = change === undefined ? undefined : quit.onChange(change, signal.aborted)
       if (words !== undefined) screen.status(words)
     },
     onStderr: (line) => {
@@ -222,7 +227,13 @@ async function showLinks(
   screen.links({
     player: links(player),
     spectator: links(spectator),
-    notes: linkNotes({ notes, fingerprint: certificate?.fingerprint, lan: args.lan, links: plan.origins.length }),
+    notes: linkNotes({
+      notes,
+      fingerprint: certificate?.fingerprint,
+      lan: args.lan,
+      links: plan.origins.length,
+      display: args.display,
+    }),
   })
 }
 
@@ -273,9 +284,12 @@ function stackSignal(stack: AsyncDisposableStack): AbortSignal {
  * The second Ctrl-C ends this process without closing anything; the groups of its children must not outlive it. However else
  * it ends, they notice and end in order, so that the game can save.
  */
-function killOnSecondSignal(children: readonly KeptChild[]): void {
+function killOnSecondSignal(children: readonly KeptChild[], { screen, quit }: RunOptions): void {
   process.once('exit', (code) => {
-    if (code === EXIT_SECOND_SIGNAL) for (const child of children) child.kill()
+    if (code !== EXIT_SECOND_SIGNAL) return
+    for (const child of children) child.kill()
+    const words = quit.killedWords()
+    if (words !== undefined) screen.status(words)
   })
 }
 

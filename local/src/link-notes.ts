@@ -10,10 +10,17 @@ export interface LinksGiven {
   lan: boolean
   /** Number of links for each person, that of this machine alone among them. */
   links: number
+  /** The existing X display that is streamed; undefined = the room has a desktop of its own. */
+  display: string | undefined
 }
 
+const NO_SANDBOX = [
+  'There is no sandbox: a player can do whatever your user can do on this machine.',
+  'Give the Play link only to people you trust. For others, use a container (docs/docker.md).',
+]
+
 /** Lines below the links. */
-export function linkNotes({ notes, fingerprint, lan, links }: LinksGiven): string[] {
+export function linkNotes({ notes, fingerprint, lan, links, display }: LinksGiven): string[] {
   return [
     ...notes.map((note) => `Note: ${note}.`),
     ...(fingerprint === undefined
@@ -24,6 +31,10 @@ export function linkNotes({ notes, fingerprint, lan, links }: LinksGiven): strin
         ]),
     ...(lan ? [] : ['Only this machine can open the links. With --lan, your network can, too.']),
     ...(lan && links === 1 ? ['This machine is not connected to a network, so nobody else can open the links.'] : []),
+    ...(lan ? NO_SANDBOX : []),
+    ...(display === undefined
+      ? []
+      : [`--display ${display} hands your real desktop, with keyboard and mouse, to whoever has the Play link.`]),
     'Ctrl-C ends the room.',
   ]
 }

@@ -20,7 +20,7 @@ export function runnerEnvironment(input: PlanInput, incarnation: Incarnation): R
 }
 
 function runnerEnvOf(
-  { room, relay, display, runId, folders, certificate, env: own }: PlanInput,
+  { room, relay, display, runId, folders, certificate, home, env: own }: PlanInput,
   { epoch, token, secure }: Incarnation,
 ): Record<string, string> {
   const spec: NestriRoomSpec = display === undefined ? room.spec : { ...room.spec, capture: 'x11' }
@@ -32,6 +32,9 @@ function runnerEnvOf(
     display,
     runId: markOf(runId, 'runner', epoch),
     runDir: folders.runner,
+    graceSeconds: spec.session.terminationGracePeriodSeconds,
+    // Rooms without a home of their own share the user's.
+    homeLock: home === undefined ? 'off' : 'on',
     parentStdin: true,
     verbose: relay.verbose,
     debug: relay.debug,

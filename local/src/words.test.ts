@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { NESTRI_ROOM_DEFAULT_SPEC, roomLink } from '@nestri/protocol'
 import type { NestriRoom, RoomFacts } from '@nestri/protocol'
 import { lanAddresses } from './addresses.ts'
+import { USAGE } from './arguments.ts'
 import { isWorthTelling, parseLogLine, parseStepChange, stepWords, tellingLines } from './child-words.ts'
 import { inviteClaims, runnerClaims } from './claims.ts'
 import { isFinal, MAX_EARLY_ENDS } from './kept-child.ts'
@@ -188,10 +189,18 @@ test('a room is described in one line', () => {
 
 test('where --lan finds no network it says so, and is silent where others can come', () => {
   const said = (lan: boolean, links: number): string =>
-    linkNotes({ notes: [], fingerprint: undefined, lan, links }).join('\n')
+    linkNotes({ notes: [], fingerprint: undefined, lan, links, display: undefined }).join('\n')
   assert.match(said(true, 1), /not connected to a network, so nobody else can open the links/)
-  assert.equal(said(true, 2), 'Ctrl-C ends the room.')
+  assert.doesNotMatch(said(true, 2), /nobody else|Only this machine/)
   assert.match(said(false, 1), /With --lan, your network can, too/)
+})
+
+test('--help and the notes under the links say that a player acts as the host and that --display is the real desktop', () => {
+  const notes = linkNotes({ notes: [], fingerprint: undefined, lan: true, links: 2, display: ':0' }).join('\n')
+  for (const text of [USAGE, notes]) {
+    assert.match(text, /a player can do whatever your user can do on this machine/)
+    assert.match(text, /hands your real desktop, with keyboard and mouse/)
+  }
 })
 
 test('a game that wipes its terminal does not wipe the links', () => {
