@@ -619,7 +619,14 @@ spec:
                       minimum: 0
                       maximum: 604800
                       default: 900
-                      description: How long a room on a cluster may have no viewers before it is suspended; 0 never suspends it.
+                      description: How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it.
+                    spectatorTimeoutSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 604800
+                      default: 0
+                      description: How long a room on a cluster may have spectators but no player before it is suspended; 0 sets no limit.
                     maxDurationSeconds:
                       type: integer
                       format: int32
@@ -682,7 +689,7 @@ spec:
                           default: 10Gi
                           description: Size of the new volume.
                         storageClassName: {type: string, maxLength: 253, description: "Storage class of the volume. If it is missing, the cluster's default is used."}
-                        retain: {type: boolean, default: true, description: "Whether the volume outlives the room."}
+                        retain: {type: boolean, default: true, description: "Whether the volume outlives the room. Switching it on keeps an existing volume; switching it off affects only a volume that is created later."}
                         mountPath:
                           type: string
                           maxLength: 256
@@ -883,6 +890,8 @@ spec:
                     startedAt: {type: string, format: date-time, description: "When the runner's container started."}
                     readyAt: {type: string, format: date-time, description: "When players could first join."}
                     lastActivityAt: {type: string, format: date-time, description: "When a viewer was last there."}
+                    spectatorsOnlyAt: {type: string, format: date-time, description: "Since when there are spectators but no player, if spectatorTimeoutSeconds is set."}
+                    nodeLostAt: {type: string, format: date-time, description: "When a node that may hold the room's volume was found lost. The start timeout begins six minutes later."}
                     suspendedAt: {type: string, format: date-time, description: "When the room was suspended."}
                 restarts: {type: integer, format: int32, minimum: 0, description: "Runners of this session that were replaced."}
                 resume: {type: string, maxLength: 63, description: "Last value of the annotation nestri.io/resume that started a session."}

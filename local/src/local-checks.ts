@@ -23,6 +23,7 @@ const CLUSTER_FIELDS: readonly string[] = [
   'gpu.resourceClaimTemplateName',
   'gpu.runtimeClassName',
   'session.idleTimeoutSeconds',
+  'session.spectatorTimeoutSeconds',
   'session.maxDurationSeconds',
   'session.startTimeoutSeconds',
   'session.maxQueueSeconds',

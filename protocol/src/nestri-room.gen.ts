@@ -103,6 +103,10 @@ export interface RoomStatusTimestamps {
   readyAt?: string
   /** When a viewer was last there. */
   lastActivityAt?: string
+  /** Since when there are spectators but no player, if spectatorTimeoutSeconds is set. */
+  spectatorsOnlyAt?: string
+  /** When a node that may hold the room's volume was found lost. The start timeout begins six minutes later. */
+  nodeLostAt?: string
   /** When the room was suspended. */
   suspendedAt?: string
 }
@@ -305,7 +309,7 @@ export interface RoomStorageSavesInput {
   size?: string
   /** Storage class of the volume. If it is missing, the cluster's default is used. Range: at most 253 characters. */
   storageClassName?: string
-  /** Whether the volume outlives the room. Default: true. */
+  /** Whether the volume outlives the room. Switching it on keeps an existing volume; switching it off affects only a volume that is created later. Default: true. */
   retain?: boolean
   /** Where it is mounted, or home in its place. Range: at most 256 characters. Default: "/home/nestri". */
   mountPath?: string
@@ -327,8 +331,10 @@ export interface RoomSessionInput {
   visibility?: 'private' | 'public'
   /** Raising it voids all earlier links. Range: 0 to 2147483647. Default: 0. */
   accessGeneration?: number
-  /** How long a room on a cluster may have no viewers before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
+  /** How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds?: number
+  /** How long a room on a cluster may have spectators but no player before it is suspended; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
+  spectatorTimeoutSeconds?: number
   /** Maximum length of one session, at least 60; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
   maxDurationSeconds?: number
   /** How long the room may take to become ready once its pod has a node. Unit: s. Range: 10 to 3600. Default: 300. */
@@ -614,7 +620,7 @@ export interface RoomStorageSaves {
   size: string
   /** Storage class of the volume. If it is missing, the cluster's default is used. Range: at most 253 characters. */
   storageClassName?: string
-  /** Whether the volume outlives the room. Default: true. */
+  /** Whether the volume outlives the room. Switching it on keeps an existing volume; switching it off affects only a volume that is created later. Default: true. */
   retain: boolean
   /** Where it is mounted, or home in its place. Range: at most 256 characters. Default: "/home/nestri". */
   mountPath: string
@@ -636,8 +642,10 @@ export interface RoomSession {
   visibility: 'private' | 'public'
   /** Raising it voids all earlier links. Range: 0 to 2147483647. Default: 0. */
   accessGeneration: number
-  /** How long a room on a cluster may have no viewers before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
+  /** How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds: number
+  /** How long a room on a cluster may have spectators but no player before it is suspended; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
+  spectatorTimeoutSeconds: number
   /** Maximum length of one session, at least 60; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
   maxDurationSeconds: number
   /** How long the room may take to become ready once its pod has a node. Unit: s. Range: 10 to 3600. Default: 300. */
@@ -894,6 +902,7 @@ export const NESTRI_ROOM_DEFAULT_SPEC: NestriRoomSpec = {
     "visibility": "private",
     "accessGeneration": 0,
     "idleTimeoutSeconds": 900,
+    "spectatorTimeoutSeconds": 0,
     "maxDurationSeconds": 0,
     "startTimeoutSeconds": 300,
     "maxQueueSeconds": 0,

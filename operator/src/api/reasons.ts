@@ -20,6 +20,9 @@ const fault = (message: string, hint: string): ReasonInfo => ({ status: 'False',
 const AGAIN =
   'Change the spec, or start it again with: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".'
 
+const OUT_OF_SERVICE =
+  'switch it off and run: kubectl taint node {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'
+
 const UNUSED_GPU =
   'Check {remedy}. The runner names the cause: kubectl logs {pod} -n {namespace}. Set spec.gpu.mode to none if the room needs no GPU.'
 
@@ -42,6 +45,7 @@ export interface RoomReasons {
     | 'InvalidSpec'
     | 'WaitingForRelay'
     | 'WaitingForOldRunner'
+    | 'OldRunnerOnLostNode'
     | 'WaitingForGPU'
     | 'NoGPUNode'
     | 'Unschedulable'
@@ -49,6 +53,7 @@ export interface RoomReasons {
     | 'AdmissionRefused'
     | 'QueueTimeout'
     | 'SaveVolumePending'
+    | 'SaveVolumeTerminating'
     | 'SaveVolumeInUse'
     | 'HomeInUse'
     | 'LibraryPending'
@@ -67,6 +72,8 @@ export interface RoomReasons {
     | 'DiskFull'
     | 'Evicted'
     | 'NodeLost'
+    | 'NodeRestarted'
+    | 'HomeLocked'
     | 'Preempted'
     | 'PodDeleted'
     | 'Suspended'
@@ -80,7 +87,14 @@ export interface RoomReasons {
     | 'ExternalRelay'
     | 'Suspended'
   GPUUsed: 'Used' | 'DrawnOnCPU' | 'EncodedOnCPU' | 'NotKnown'
-  Suspended: 'NotSuspended' | 'UserSuspended' | 'IdleTimeout' | 'MaxDuration' | 'Preempted' | 'RunnerEnded'
+  Suspended:
+    | 'NotSuspended'
+    | 'UserSuspended'
+    | 'IdleTimeout'
+    | 'SpectatorTimeout'
+    | 'MaxDuration'
+    | 'Preempted'
+    | 'RunnerEnded'
   Ready: 'Ready' | 'Failed'
 }
 
@@ -124,6 +138,10 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     InvalidSpec: wait('the runner waits until the spec can be carried out'),
     WaitingForRelay: wait('the runner waits until a relay carries the room'),
     WaitingForOldRunner: wait('the runner waits until pod {pod} of an earlier one is gone'),
+    OldRunnerOnLostNode: fault(
+      'the runner waits for pod {other}, which cannot end because node {node} does not answer',
+      `Bring the node back, or ${OUT_OF_SERVICE}. This room then starts by itself.`,
+    ),
     WaitingForGPU: fault(
       'every {resource} that fits is in use; the room is number {position} of {length} in the queue',
       'It starts by itself when one becomes free. End another room, add a node, or set spec.gpu.mode to shared or none.',
@@ -148,6 +166,10 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     SaveVolumePending: fault(
       'the volume for saved games, PersistentVolumeClaim {claim}, cannot be used yet: {detail}',
       'Run: kubectl describe pvc {claim} -n {namespace}. A claim without a storage class needs a default one. A room that keeps nothing needs no volume: set spec.storage.saves.enabled to false, without spec.storage.home.',
+    ),
+    SaveVolumeTerminating: fault(
+      'PersistentVolumeClaim {claim} is being deleted',
+      'The room continues when it is gone. If it stays, delete the pods under "Used By" in: kubectl describe pvc {claim} -n {namespace}.',
     ),
     SaveVolumeInUse: fault(
       'PersistentVolumeClaim {claim} is in use by pod {pod} and can be mounted only once',
@@ -188,7 +210,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     RunnerFailed: fault('the runner ended with {status}: {detail}', 'Run: kubectl logs {pod} -n {namespace}.'),
     DiskFull: fault(
       'the disk is full: {detail}',
-      'Enlarge spec.storage.saves.size (with a home, spec.storage.home.size), or free space on node {node}: kubectl describe node {node}.',
+      'Enlarge spec.storage.saves.size (with a home, spec.storage.home.size; for /tmp, spec.resources.limits.ephemeral-storage), or free space on node {node}: kubectl describe node {node}.',
     ),
     Evicted: fault(
       'node {node} evicted the runner: {detail}',
@@ -197,6 +219,14 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     NodeLost: fault(
       'node {node} is gone or has not answered for {seconds} s',
       'Run: kubectl describe node {node}. The runner is replaced unless spec.session.restartPolicy is Never.',
+    ),
+    NodeRestarted: fault(
+      'node {node} restarted and lost the runner: {detail}',
+      'The runner is replaced unless spec.session.restartPolicy is Never. If nobody rebooted the node, run: kubectl describe node {node}.',
+    ),
+    HomeLocked: fault(
+      'the runner cannot lock its home: {detail}',
+      'An earlier runner may still run on a node that is cut off (kubectl get nodes). Reconnect that node or switch it off. The operator retries by itself.',
     ),
     Preempted: fault(
       'the runner had to make room for a pod of higher priority',
@@ -247,6 +277,11 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     IdleTimeout: {
       status: 'True',
       message: 'nobody watched for spec.session.idleTimeoutSeconds={limit}',
+      hint: 'To continue, run: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".',
+    },
+    SpectatorTimeout: {
+      status: 'True',
+      message: 'only spectators watched for spec.session.spectatorTimeoutSeconds={limit}',
       hint: 'To continue, run: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".',
     },
     MaxDuration: {

@@ -34,6 +34,7 @@ export class ClusterView {
   readonly #options: ClusterViewOptions
   readonly #labels: readonly string[]
   readonly #queues = new GpuQueues()
+  readonly #unreadyNodes = new Set<string>()
   #gpus: ClusterGpus | undefined
   #userNamespaces: UserNamespaceNodes | undefined
 
@@ -69,6 +70,11 @@ export class ClusterView {
     return this.#userNamespaces
   }
 
+  /** Whether any node is not ready. */
+  get hasUnreadyNode(): boolean {
+    return this.#unreadyNodes.size > 0
+  }
+
   /** Place of a pod among those that wait for the same GPU. */
   place(pod: Pod): QueuePlace | undefined {
     return this.#queues.placeOf(pod)
@@ -92,6 +98,8 @@ export class ClusterView {
   #nodeChanged(before: Node | undefined, now: Node | undefined): void {
     const { onGpus, onNode } = this.#options
     const name = (now ?? before)?.metadata.name ?? ''
+    if (now !== undefined && notReadySinceMs(now) !== undefined) this.#unreadyNodes.add(name)
+    else this.#unreadyNodes.delete(name)
     if (this.#gpuText(before) !== this.#gpuText(now)) {
       this.#gpus = undefined
       onGpus(this)

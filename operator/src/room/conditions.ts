@@ -163,6 +163,7 @@ function runnerReady({ room, pod, config }: Observed, runner: Runner): Finding {
 function runnerFailed(room: Room, runner: Extract<Runner, { state: 'ended' | 'replaced' }>): Finding {
   const { reason, values } = runner.end
   const failed = say(room, 'RunnerReady', reason, values)
+  if (runner.end.kind === 'wait') return failed
   if (runner.state === 'replaced') return withSentence(failed, `Runner ${runner.restarts} of ${RESTART_LIMIT} follows.`)
   const { next } = runner
   if (next.kind === 'restart') {

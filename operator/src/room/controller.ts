@@ -9,7 +9,7 @@ import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import type { Enqueue, EventRecorder, KubeClient } from '../kube/contract.ts'
 import type { KubeMetrics } from '../kube/metrics.ts'
-import { keyOf } from '../kube/objects.ts'
+import { keyOf, keyText } from '../kube/objects.ts'
 import type { KubeObject, ObjectKey } from '../kube/objects.ts'
 import type { RelaySigners } from './access.ts'
 import { ClusterView, Places } from './cluster.ts'
@@ -79,15 +79,25 @@ function watch(controller: Controller, informers: RoomInformers, facts: RoomsAtR
     const room = roomOf(child)
     return room === undefined ? [] : [room]
   }
+  const enqueueLacking = (...reasons: string[]): void => {
+    for (const reason of reasons) {
+      for (const room of informers.rooms.byIndex(INDEX.lacks, `PodScheduled/${reason}`)) controller.enqueue(keyOf(room))
+    }
+  }
   controller.watch(informers.pods, ofRoom)
   controller.watch(informers.claims, ofRoom)
   controller.watch(informers.networkPolicies, ofRoom)
   informers.pods.onChange((before, now) => {
     // A claim that one pod holds is free for another room when that pod is gone.
     if (before === undefined || now !== undefined) return
-    for (const reason of ['SaveVolumeInUse', 'HomeInUse']) {
-      for (const room of informers.rooms.byIndex(INDEX.lacks, `PodScheduled/${reason}`)) controller.enqueue(keyOf(room))
-    }
+    enqueueLacking('SaveVolumeInUse', 'HomeInUse', 'OldRunnerOnLostNode')
+  })
+  informers.claims.onChange((before, now) => {
+    // The claim of a home names no room, so its rooms are found by what they wait for and by their pods.
+    if (before === undefined || now !== undefined) return
+    enqueueLacking('SaveVolumeTerminating')
+    for (const key of informers.pods.byIndex(INDEX.claim, keyText(keyOf(before))).flatMap(ofRoom))
+      controller.enqueue(key)
   })
   informers.rooms.onChange((before, now) => {
     // A room that leaves makes place for another one.

@@ -21,7 +21,7 @@ import { streamOf } from './stream.ts'
  */
 export function decide(observed: Observed, wokenAt?: RelayView): Plan {
   const { room } = observed
-  if (room.metadata.deletionTimestamp !== undefined) return planOfDeleted(room)
+  if (room.metadata.deletionTimestamp !== undefined) return planOfDeleted(observed)
   const wish = wanted(room, wokenAt !== undefined)
   if (wish.kind === 'failed') return planOfFailed(observed)
   if (wish.kind === 'suspended') return suspend(observed, wish.why, storedRunner(room))
@@ -42,5 +42,5 @@ export function decide(observed: Observed, wokenAt?: RelayView): Plan {
 
 function suspend(observed: Observed, why: Suspension, runner: RunnerFacts): Plan {
   const conditions = suspendedConditions(observed, why)
-  return planOfSuspended(observed, suspendedStatus(observed, runner, conditions), runner.remove)
+  return planOfSuspended(observed, suspendedStatus(observed, runner, conditions))
 }

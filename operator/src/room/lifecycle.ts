@@ -7,6 +7,7 @@ import { timeMs } from '../api/conditions.ts'
 import { RESUME_ANNOTATION } from '../api/labels.ts'
 import type { ReasonOf, ReasonValues } from '../api/reasons.ts'
 import type { Room } from '../api/room.ts'
+import { volumeFreeAtMs } from './lost-nodes.ts'
 import { isNewEpoch, isTerminal, storedCondition } from './observed.ts'
 import type { Observed } from './observed.ts'
 import { newSession, storedSession } from './runner.ts'
@@ -33,7 +34,12 @@ function hasNewWish(room: Room): boolean {
 }
 
 /** Suspensions that nobody asked for: a player may end them. */
-const ASLEEP: ReadonlySet<string> = new Set<ReasonOf<'Suspended'>>(['IdleTimeout', 'MaxDuration', 'Preempted'])
+const ASLEEP: ReadonlySet<string> = new Set<ReasonOf<'Suspended'>>([
+  'IdleTimeout',
+  'SpectatorTimeout',
+  'MaxDuration',
+  'Preempted',
+])
 
 /** Whether a room fell asleep by itself, so that its players may wake it; what its host has stopped stays as it is. */
 export function isAsleep(room: Room): boolean {
@@ -84,28 +90,59 @@ export function lifecycleOf(observed: Observed, runner: Runner, stream: Stream):
   if (isOver(readyMs)) return { kind: 'failed', by: 'startTimeout' }
   const endMs = sessionEndMs(session, timeMs(stream.timestamps.startedAt))
   if (isOver(endMs)) return suspendedFor('MaxDuration', { limit: session.maxDurationSeconds })
-  const idleMs = idleDeadlineMs(observed, stream)
+  const idleMs = idleDeadlineMs(observed, runner, stream)
   if (isOver(idleMs)) return suspendedFor('IdleTimeout', { limit: session.idleTimeoutSeconds })
-  return { kind: 'goesOn', untilMs: earliest(queueMs, readyMs, endMs, idleMs) }
+  const spectatorsMs = spectatorDeadlineMs(session, stream)
+  if (isOver(spectatorsMs)) return suspendedFor('SpectatorTimeout', { limit: session.spectatorTimeoutSeconds })
+  return { kind: 'goesOn', untilMs: earliest(queueMs, readyMs, endMs, idleMs, spectatorsMs) }
 }
 
 function suspendedFor(reason: ReasonOf<'Suspended'>, values: ReasonValues = {}): Lifecycle {
   return { kind: 'suspended', why: { reason, values } }
 }
 
-/** Since when a runner has its node and was not ready yet, as far as the operator can see. */
+/** Since when a runner has its node and its volume and was not ready yet, as far as the operator can see. */
 function startsSinceMs({ pod, relayLink }: Observed, runner: Runner, stream: Stream): number | undefined {
   if (pod === undefined || runner.pod === undefined || isTerminal(pod)) return undefined
   if (wasReady(stream.timestamps, pod)) return undefined
   const isUnseen = runner.state === 'running' && relayLink !== 'connected' && stream.state !== 'external'
-  return isUnseen ? undefined : timeMs(stream.timestamps.scheduledAt)
+  const scheduledMs = isUnseen ? undefined : timeMs(stream.timestamps.scheduledAt)
+  return scheduledMs && Math.max(scheduledMs, volumeFreeAtMs(stream.timestamps))
 }
 
-/** When a room that nobody watches is suspended; undefined where the operator does not see who watches. */
-function idleDeadlineMs({ room, relayLink }: Observed, { state, timestamps, viewers }: Stream): number | undefined {
-  if (state !== 'live' || relayLink !== 'connected') return undefined
+/** Whether somebody may be playing at a relay that the operator cannot ask. */
+function isOutOfSight({ state }: Stream): boolean {
+  return state === 'external' || state === 'unheard' || state === 'unreachable'
+}
+
+/** When a room that nobody watches, or that has nothing to watch, is suspended, in Unix ms. */
+function idleDeadlineMs(observed: Observed, runner: Runner, stream: Stream): number | undefined {
+  const { room, pod, relayLink } = observed
+  const { state, timestamps, viewers } = stream
+  // The attempts at a locked home have no limit of their own, and each of them takes the GPU.
+  if (runner.state === 'ended' && runner.end.kind === 'wait') return notLiveDeadlineMs(observed, timestamps.startedAt)
+  if (runner.state !== 'running' || isOutOfSight(stream)) return undefined
+  // With a relay to start at, the start timeout applies.
+  if (!wasReady(timestamps, pod)) {
+    return relayLink === 'connected' ? undefined : notLiveDeadlineMs(observed, timestamps.scheduledAt)
+  }
   const [readyAtMs, lastActivityMs] = [timeMs(timestamps.readyAt), timeMs(timestamps.lastActivityAt)]
-  return idleAtMs(room.spec.session, { readyAtMs, lastActivityMs, viewers })
+  const unwatchedMs = idleAtMs(room.spec.session, { readyAtMs, lastActivityMs, viewers })
+  return state === 'live' ? unwatchedMs : earliest(unwatchedMs, notLiveDeadlineMs(observed, timestamps.readyAt))
+}
+
+/** When media has not flowed for the idle timeout, counted from `notBefore` at the earliest, in Unix ms. */
+function notLiveDeadlineMs({ room, nowMs }: Observed, notBefore: string | undefined): number | undefined {
+  const streaming = storedCondition(room, 'Streaming')
+  const stoppedMs = streaming?.status === 'False' ? timeMs(streaming.lastTransitionTime) : nowMs
+  return idleAtMs(room.spec.session, { readyAtMs: timeMs(notBefore), lastActivityMs: stoppedMs, viewers: 0 })
+}
+
+/** When a room that only spectators watch is suspended, in Unix ms. */
+function spectatorDeadlineMs({ spectatorTimeoutSeconds }: SessionSpec, stream: Stream): number | undefined {
+  const sinceMs = timeMs(stream.timestamps.spectatorsOnlyAt)
+  if (sinceMs === undefined || stream.viewers === 0 || isOutOfSight(stream)) return undefined
+  return sinceMs + spectatorTimeoutSeconds * 1000
 }
 
 type SessionSpec = NestriRoomSpec['session']

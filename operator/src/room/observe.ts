@@ -63,7 +63,11 @@ export class Observer {
       room,
       pod,
       node: pod === undefined ? undefined : cluster.node(pod.spec?.nodeName ?? ''),
-      saves: await this.#saves(room, pod, signal),
+      hasUnreadyNode: cluster.hasUnreadyNode,
+      saves: {
+        ...(await this.#saves(room, pod, signal)),
+        ownClaim: informers.claims.get({ namespace, name: childNames.saves(name) }),
+      },
       homeUser: () => this.homes.otherUser(room),
       cluster: cluster.gpus,
       userNamespaces: cluster.userNamespaces,
@@ -118,16 +122,22 @@ export class Observer {
     if (name === undefined) return { claim: undefined, usedBy: undefined }
     const key = { namespace: room.metadata.namespace ?? '', name }
     let claim = informers.claims.get(key)
-    if (room.spec.storage.home !== undefined) return { claim, usedBy: undefined }
+    const other = informers.pods
+      .byIndex(INDEX.claim, `${key.namespace}/${name}`)
+      .find((one) => one.metadata.name !== childNames.pod(room.metadata.name) && !isTerminal(one))
+    const leavingUser = this.#ifLeaving(other)
+    if (room.spec.storage.home !== undefined) return { claim, usedBy: undefined, leavingUser }
     const wanted = pod === undefined && !room.spec.suspend && room.metadata.deletionTimestamp === undefined
     if (claim === undefined && wanted && room.spec.storage.saves.existingClaim !== '') {
       claim = await client.get<PersistentVolumeClaim>(resources.persistentVolumeClaims, key, signal)
     }
     const shared = claim?.spec?.accessModes?.includes('ReadWriteMany') === true
-    const other = informers.pods
-      .byIndex(INDEX.claim, `${key.namespace}/${name}`)
-      .find((one) => one.metadata.name !== childNames.pod(room.metadata.name) && !isTerminal(one))
-    return { claim, usedBy: pod === undefined && !shared ? other?.metadata.name : undefined }
+    return { claim, usedBy: pod === undefined && !shared ? other?.metadata.name : undefined, leavingUser }
+  }
+
+  #ifLeaving(pod: Pod | undefined): SavesFacts['leavingUser'] {
+    if (pod?.metadata.deletionTimestamp === undefined) return undefined
+    return { pod, node: this.#options.cluster.node(pod.spec?.nodeName ?? '') }
   }
 }
 

@@ -39,6 +39,10 @@ export interface SavesFacts {
   claim: PersistentVolumeClaim | undefined
   /** Another pod that uses it, where it can be mounted once. */
   usedBy: string | undefined
+  /** Another room's pod that mounts it and is being deleted. */
+  leavingUser?: { pod: Pod; node: NodeFacts | undefined } | undefined
+  /** The claim named after the room. It differs from `claim` when the room has moved on to a home or an existing claim. */
+  ownClaim?: PersistentVolumeClaim | undefined
 }
 
 /** Where a room stands among those that wait for the same GPU. */
@@ -63,6 +67,8 @@ export interface Observed {
   /** Whatever pod has the runner's name. */
   pod: Pod | undefined
   node: NodeFacts | undefined
+  /** Whether any node of the cluster is not ready, and so may hold volumes that it cannot release. */
+  hasUnreadyNode: boolean
   saves: SavesFacts
   /** The room that has the home of this one; asked when it is decided, because another room may be given it until then. */
   homeUser: () => string | undefined

@@ -7,11 +7,13 @@ import { ANNOTATIONS } from '../api/labels.ts'
 import type { ReasonOf, ReasonValues } from '../api/reasons.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type { Pod } from '../kube/objects.ts'
+import { isClaimLeaving } from './claim-owners.ts'
 import { chooseGpu } from './gpu.ts'
 import type { GpuChoice } from './gpu.ts'
 import type { Lifecycle } from './lifecycle.ts'
+import { nodeLostAtMs } from './lost-nodes.ts'
 import { lacksGPU, unscheduledMessage } from './observed.ts'
-import type { Observed } from './observed.ts'
+import type { Observed, SavesFacts } from './observed.ts'
 import { savesClaim } from './pod.ts'
 import { runnerURLOf } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
@@ -42,7 +44,11 @@ interface Known {
 export function placementOf(observed: Observed, { isAccepted, relay, runner, lifecycle }: Known): Placement {
   const { room, pod } = observed
   if (pod === undefined) return runner.hasFailed ? { reason: 'Scheduling' } : beforePod(observed, isAccepted, relay)
-  if (runner.state === 'blocked') return { reason: 'WaitingForOldRunner' }
+  if (runner.state === 'blocked') {
+    // A pod that this room removes by force needs nobody.
+    const leaving = runner.remove === undefined ? { pod, node: observed.node } : undefined
+    return behindPod(observed, { reason: 'WaitingForOldRunner' }, leaving)
+  }
   const node = pod.spec?.nodeName ?? ''
   if (node !== '') return { reason: 'Scheduled', values: { node } }
   if (runner.state !== 'unplaced') return { reason: 'Scheduling' }
@@ -67,26 +73,46 @@ function beforePod(observed: Observed, isAccepted: boolean, relay: RoomRelay): P
 }
 
 /** Why the saved games cannot be mounted. */
-function savesLacking({ room, saves, homeUser, nowMs, config }: Observed): Placement | undefined {
+function savesLacking(observed: Observed): Placement | undefined {
+  const { room, saves, homeUser, nowMs, config } = observed
   const claim = savesClaim(room)
   if (claim === undefined) return undefined
   // What frees a volume is told of, but for a pod that failed and is kept for its log.
   const wakeAtMs = nowMs + config.refusedRetryMs
   const { home } = room.spec.storage
-  if (home !== undefined) {
-    const other = homeUser()
-    return other === undefined ? undefined : { reason: 'HomeInUse', values: { home: home.name, other }, wakeAtMs }
+  const other = home && homeUser()
+  if (home !== undefined && other !== undefined) {
+    return behindPod(observed, { reason: 'HomeInUse', values: { home: home.name, other }, wakeAtMs }, saves.leavingUser)
   }
-  if (saves.usedBy !== undefined) return { reason: 'SaveVolumeInUse', values: { claim, pod: saves.usedBy }, wakeAtMs }
-  if (room.spec.storage.saves.existingClaim === '' || saves.claim !== undefined) return undefined
+  if (saves.usedBy !== undefined) {
+    const values = { claim, pod: saves.usedBy }
+    return behindPod(observed, { reason: 'SaveVolumeInUse', values, wakeAtMs }, saves.leavingUser)
+  }
+  if (isClaimLeaving(room, saves.claim)) return { reason: 'SaveVolumeTerminating', values: { claim }, wakeAtMs }
+  if (home !== undefined || room.spec.storage.saves.existingClaim === '' || saves.claim !== undefined) return undefined
   return { reason: 'SaveVolumePending', values: { claim, detail: 'it does not exist' }, wakeAtMs }
+}
+
+/** `usual`, unless the pod that is waited for cannot end because its node is lost. Kubernetes removes those of deleted nodes. */
+function behindPod({ config, nowMs }: Observed, usual: Placement, leaving: SavesFacts['leavingUser']): Placement {
+  if (leaving?.node?.exists !== true) return usual
+  const { pod, node } = leaving
+  const lostMs = nodeLostAtMs({ node, config }, pod)
+  if (lostMs === undefined) return usual
+  if (nowMs < lostMs) return { ...usual, wakeAtMs: Math.min(lostMs, usual.wakeAtMs ?? lostMs) }
+  const values = { other: pod.metadata.name, node: pod.spec?.nodeName ?? '' }
+  return { ...usual, reason: 'OldRunnerOnLostNode', values }
 }
 
 /** What the scheduler says of a pod without a node. */
 function beforeNode(observed: Observed, pod: Pod, sinceMs: number): Placement {
+  const { room, saves } = observed
+  if (isClaimLeaving(room, saves.claim)) {
+    return { reason: 'SaveVolumeTerminating', values: { claim: savesClaim(room) ?? '' } }
+  }
   const message = unscheduledMessage(pod)
   if (message === undefined) return { reason: 'Scheduling' }
-  return lacksGPU(pod) ? withoutGpu(observed, pod, sinceMs) : lackingBy(observed.room, message)
+  return lacksGPU(pod) ? withoutGpu(observed, pod, sinceMs) : lackingBy(room, message)
 }
 
 /** In the queue for a GPU, or for one that the cluster does not have at all. */

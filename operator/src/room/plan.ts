@@ -8,8 +8,10 @@ import type { ConditionType } from '../api/reasons.ts'
 import { childNames } from '../api/room.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type { Applied, RecordedEvent } from '../kube/contract.ts'
+import type { PersistentVolumeClaim } from '../kube/objects.ts'
 import { quantityValue } from '../kube/quantity.ts'
 import { withAppliedHash } from '../kube/server-side-apply.ts'
+import { claimToRetain } from './claim-owners.ts'
 import type { Situation } from './conditions.ts'
 import type { GpuChoice } from './gpu.ts'
 import { earliest } from './lifecycle.ts'
@@ -18,14 +20,16 @@ import { isTerminal, ownPod } from './observed.ts'
 import type { Observed } from './observed.ts'
 import { runnerURLOf, withoutPod } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
-import { removalOf } from './runner.ts'
-import type { PodRemoval } from './runner.ts'
+import { endOfPod } from './runner.ts'
+import type { PodRemoval, Runner } from './runner.ts'
 import { savesSize } from './saves.ts'
 import type { Access } from './access.ts'
 import { getsUserNamespace } from './user-namespaces.ts'
 
-/** What to do, in this order: the status, the delete, then what is made, the pod last. */
+/** What to do, in this order: keep the volume, the status, the delete, then what is made, the pod last. */
 export interface Plan {
+  /** The claim that must no longer belong to the room. */
+  retain: PersistentVolumeClaim | undefined
   /** The status that the room should have. */
   status: RoomStatus
   deletePod: PodRemoval | undefined
@@ -56,34 +60,34 @@ export interface NewPod {
 }
 
 /** For a room that is being deleted: the garbage collector ends what belongs to it, and nothing is made any more. */
-export function planOfDeleted({ status }: Room): Plan {
-  return onlyStatus({ ...status, phase: 'Terminating' })
+export function planOfDeleted(observed: Observed): Plan {
+  return basePlan(observed, { ...observed.room.status, phase: 'Terminating' })
 }
 
 /** For a room that failed earlier: it keeps what it says. Only what it holds is given back, should that have been missed. */
 export function planOfFailed(observed: Observed): Plan {
-  return { ...onlyStatus(observed.room.status ?? {}), deletePod: heldPod(observed) }
+  return { ...basePlan(observed, observed.room.status ?? {}), ...releaseOfHeldPod(observed) }
 }
 
 /** For a room that is or is being suspended: its pod goes, the volume stays, the relay is free for another room. */
-export function planOfSuspended(observed: Observed, status: RoomStatus, remove: PodRemoval | undefined): Plan {
-  const pod = ownPod(observed)
-  return { ...planOfEnd(observed, status), deletePod: pod && (removalOf(pod) ?? remove) }
+export function planOfSuspended(observed: Observed, status: RoomStatus): Plan {
+  return { ...planOfEnd(observed, status), ...releaseOfPod(observed) }
 }
 
 /** For a room that is meant to run. */
 export function planOf(observed: Observed, situation: Situation, status: RoomStatus): Plan {
   const { relay, runner, placement, stream, lifecycle } = situation
   if (lifecycle.kind !== 'goesOn') {
-    return { ...planOfEnd(observed, status), deletePod: heldPod(observed) ?? runner.remove }
+    return { ...planOfEnd(observed, status), deletePod: runner.remove, ...releaseOfHeldPod(observed) }
   }
   const create = newPodOf(observed, situation)
   const movesAtMs = relay.kind === 'waiting' && relay.lostAtMs > observed.nowMs ? relay.lostAtMs : undefined
   return {
+    retain: claimToRetain(observed),
     status,
     deletePod: runner.remove,
     access: create === undefined && observed.pod === undefined ? undefined : accessOf(relay, runner.epoch),
-    saves: areSavesWanted(observed, create !== undefined),
+    saves: areSavesWanted(observed, create !== undefined || isYetToStart(runner)),
     networkPolicy: policyOf(observed, status, create !== undefined),
     create,
     events: eventsOf(observed.room, status),
@@ -91,19 +95,33 @@ export function planOf(observed: Observed, situation: Situation, status: RoomSta
   }
 }
 
-function onlyStatus(status: RoomStatus): Plan {
+/** What is done in every phase. */
+function basePlan(observed: Observed, status: RoomStatus): Plan {
   const nothing = { deletePod: undefined, access: undefined, saves: false, create: undefined, wakeAtMs: undefined }
-  return { ...nothing, networkPolicy: undefined, status, events: [] }
+  return { ...nothing, networkPolicy: undefined, retain: claimToRetain(observed), status, events: [] }
 }
 
 function planOfEnd(observed: Observed, status: RoomStatus): Plan {
-  return { ...onlyStatus(status), saves: areSavesWanted(observed, false), events: eventsOf(observed.room, status) }
+  const events = eventsOf(observed.room, status)
+  return { ...basePlan(observed, status), saves: areSavesWanted(observed, false), events }
+}
+
+/** Deletes the room's pod, if it has one. */
+function releaseOfPod(observed: Observed): Partial<Plan> {
+  const pod = ownPod(observed)
+  if (pod === undefined) return {}
+  const { remove, wakeAtMs } = endOfPod(observed, pod)
+  return { deletePod: remove, wakeAtMs }
 }
 
 /** What a failed room holds: a pod that still waits or runs goes, one that ended stays for its log. */
-function heldPod(observed: Observed): PodRemoval | undefined {
-  const pod = ownPod(observed)
-  return pod === undefined || isTerminal(pod) ? undefined : removalOf(pod)
+function releaseOfHeldPod(observed: Observed): Partial<Plan> {
+  return observed.pod === undefined || isTerminal(observed.pod) ? {} : releaseOfPod(observed)
+}
+
+/** A pod without a node does not protect its claim, which can therefore vanish while the pod waits. */
+function isYetToStart({ state }: Runner): boolean {
+  return state === 'unplaced' || state === 'starting'
 }
 
 function newPodOf(observed: Observed, { relay, runner, placement }: Situation): NewPod | undefined {
@@ -151,10 +169,10 @@ function accessOf(relay: RoomRelay, epoch: number): Access | undefined {
 }
 
 /** Whether the claim has to be made, or grown to what the spec says now. */
-function areSavesWanted({ room, saves: { claim } }: Observed, isPodMade: boolean): boolean {
+function areSavesWanted({ room, saves: { claim } }: Observed, isAwaited: boolean): boolean {
   const size = savesSize(room)
   if (size === undefined) return false
-  if (claim === undefined) return isPodMade
+  if (claim === undefined) return isAwaited
   const has = quantityValue(claim.spec?.resources?.requests?.['storage'] ?? '') ?? 0n
   // A claim of before, or one that another room made, may be larger. None can shrink, and only those with a volume grow.
   const mayGrow = claim.status?.phase === 'Bound' && claim.metadata.deletionTimestamp === undefined

@@ -150,6 +150,8 @@ export class RoomReconciler {
 
   async #carryOut(room: Room, plan: Plan, context: ReconcileContext): Promise<ReconcileResult | 'refused'> {
     const { client } = this.#options
+    // Before the status: whoever sees the new observedGeneration may delete the room.
+    if (plan.retain !== undefined) await this.#saves.retain(room, plan.retain, context.signal)
     const written = await this.#writeStatus(room, plan, context)
     if (written === 'gone') return undefined
     for (const event of plan.events) this.#options.recorder.record(room, event)

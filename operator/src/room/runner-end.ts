@@ -76,24 +76,27 @@ export function disruptionOf(pod: Pod): { reason?: string; message?: string } | 
 export function runnerEnd(pod: Pod, limits: { memory: string }): RunnerEnd | undefined {
   const terminated = terminatedOf(pod)
   const node = pod.spec?.nodeName ?? ''
-  const told = clusterEnd(pod, node) ?? nodeEndWithoutWords(pod, node)
+  const told = clusterEnd(pod, node) ?? nodeRestart(pod, node) ?? nodeEndWithoutWords(pod, node)
   if (told === undefined && terminated?.exitCode === EXIT_STATUS.ended) return undefined
   const lines = linesOf(terminated?.message)
   const sentence = findSentence(lines)
   const words = lastWords(lines, sentence)
+  const code = sentence?.code
   const end =
     told !== undefined
       ? { ...told, kind: 'disruption' as const }
       : terminated === undefined
         ? nodeEnd(pod)
-        : byItself(terminated, words, { ...limits, node })
-  return {
-    ...end,
-    atMs: timeMs(terminated?.finishedAt) ?? disruptionMs(pod),
-    ranMs: ranMs(terminated),
-    code: sentence?.code,
-    words,
-  }
+        : byItself(terminated, words, { ...limits, node, code })
+  return { ...end, ...timesOf(pod, terminated), code, words }
+}
+
+function timesOf(pod: Pod, terminated: Terminated | undefined): Pick<RunnerEnd, 'atMs' | 'ranMs'> {
+  const atMs = timeMs(terminated?.finishedAt) ?? disruptionMs(pod)
+  // A container that the node has lost has no times of its own.
+  const startMs = terminated && timeMs(terminated.startedAt ?? pod.status?.startTime)
+  const ranMs = startMs === undefined || atMs === undefined ? 0 : Math.max(0, atMs - startMs)
+  return { atMs, ranMs }
 }
 
 function terminatedOf(pod: Pod): Terminated | undefined {
@@ -130,6 +133,21 @@ function clusterEnd(pod: Pod, node: string): Told | undefined {
   return { reason, values: { node, detail: short(message), seconds: 0 } }
 }
 
+/** What containerd and the kubelet report for a container that vanished, with exit codes that they make up. */
+const LOST_CONTAINER: ReadonlySet<string> = new Set(['Unknown', 'ContainerStatusUnknown'])
+
+/**
+ * After a reboot the container is gone, or the kubelet rejects the pod that it ran before: with UnexpectedAdmissionError if the
+ * GPU's device plugin is not back yet, or with OutOfcpu, NodeAffinity and the like. Only the cluster gives a pod such a reason.
+ */
+function nodeRestart(pod: Pod, node: string): Told | undefined {
+  const terminated = terminatedOf(pod)
+  if (terminated === undefined) return undefined
+  const { reason = '', message } = pod.status ?? {}
+  if (reason === '' && !LOST_CONTAINER.has(terminated.reason ?? '')) return undefined
+  return { reason: 'NodeRestarted', values: { node, detail: short(message ?? (reason || 'its container is gone')) } }
+}
+
 /**
  * A kubelet that evicts may tell of the container's end before it tells why: the runner was asked to end, and nobody
  * deleted its pod.
@@ -149,9 +167,10 @@ function isDiskFull(text: string): boolean {
 function byItself(
   { exitCode, signal, reason }: Terminated,
   words: string,
-  { memory, node }: { memory: string; node: string },
+  { memory, node, code }: { memory: string; node: string; code: string | undefined },
 ): Told & { kind: EndKind } {
   if (reason === 'OOMKilled') return { reason: 'OOMKilled', values: { limit: memory }, kind: 'crash' }
+  if (code === 'ERR_HOME_IN_USE') return { reason: 'HomeLocked', values: { detail: words }, kind: 'wait' }
   if (exitCode === EXIT_STATUS.config) return { reason: 'ConfigError', values: { detail: words }, kind: 'permanent' }
   if (isDiskFull(words)) return { reason: 'DiskFull', values: { node, detail: words }, kind: 'crash' }
   const status = statusWords(exitCode, signal)
@@ -170,11 +189,6 @@ function statusWords(exitCode: number, signal: number | undefined): string {
 function disruptionMs(pod: Pod): number | undefined {
   const times = (pod.status?.conditions ?? []).flatMap(({ lastTransitionTime }) => timeMs(lastTransitionTime) ?? [])
   return times.length === 0 ? undefined : Math.max(...times)
-}
-
-function ranMs(terminated: Terminated | undefined): number {
-  const [start, end] = [timeMs(terminated?.startedAt), timeMs(terminated?.finishedAt)]
-  return start === undefined || end === undefined ? 0 : Math.max(0, end - start)
 }
 
 /** What the runner said last, as one line for people: the sentence that explains its end, else its last lines. */
@@ -213,9 +227,10 @@ function short(text: string): string {
 
 /**
  * What kind of end it was. `permanent`: the same would happen again (a wrong configuration, an encoder that is not
- * there). `disruption`: the cluster took the pod away, the game is not to blame. `crash`: everything else.
+ * there). `disruption`: the cluster took the pod away, the game is not to blame. `wait`: the runner could not get or keep
+ * the lock of its home. `crash`: everything else.
  */
-export type EndKind = 'permanent' | 'disruption' | 'crash'
+export type EndKind = 'permanent' | 'disruption' | 'wait' | 'crash'
 
 /** Wait before the first replacement; it doubles from there. */
 export const BASE_MS = 10_000
@@ -224,6 +239,8 @@ export const MAX_MS = 300_000
 export const RESTART_LIMIT = 5
 /** A run at least this long counts as good: what ended it is not what ended the one before. */
 export const GOOD_RUN_MS = 600_000
+/** Wait before the next attempt at a home that is locked. */
+const HOME_RETRY_MS = 30_000
 
 export interface EndedRunner {
   policy: NestriRoomSpec['session']['restartPolicy']
@@ -242,6 +259,8 @@ export type Verdict =
 
 /** What follows from the end of a runner. */
 export function afterEnd({ policy, kind, everReady, restarts, ranMs }: EndedRunner): Verdict {
+  // Nothing has failed, so neither the policy nor the limit applies.
+  if (kind === 'wait') return { kind: 'restart', afterMs: HOME_RETRY_MS, restarts }
   const earlier = ranMs >= GOOD_RUN_MS ? 0 : restarts
   const failures = earlier + 1
   if (kind === 'permanent') return { kind: 'giveUp', because: 'permanent', failures }

@@ -7,6 +7,7 @@ import { ANNOTATIONS } from '../api/labels.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import { isOwnedBy } from '../kube/objects.ts'
 import type { Pod } from '../kube/objects.ts'
+import { nodeLostAtMs, scheduledAtMs, withLostNode, withSuspectedLostNode } from './lost-nodes.ts'
 import { epochOf, isNewEpoch, isPlaying, isRunning, isTerminal, runnerContainer } from './observed.ts'
 import type { Observed } from './observed.ts'
 import { specDigest } from './pod.ts'
@@ -154,18 +155,25 @@ function absent(room: Room, session: Session): Runner {
 }
 
 /** A pod of an earlier epoch: it has to be gone before the next one can have its name. */
-function stale({ node, nowMs, config, room }: Observed, session: Session, pod: Pod): Runner {
-  const sinceMs = nodeLostSinceMs(node, pod)
-  const lostMs = sinceMs === undefined ? undefined : sinceMs + config.nodeLostMs
-  // The epoch fences the old runner off, so that one whose node does not answer need not be waited for.
-  const isLost = lostMs !== undefined && nowMs >= lostMs && room.spec.session.restartPolicy !== 'Never'
-  const remove = removalOf(pod, isLost ? 0 : undefined)
-  const outcome = { hasFailed: false, remove, wakeAtMs: isLost ? undefined : lostMs }
-  return { ...session, ...NOWHERE, ...outcome, state: 'blocked' }
+function stale(observed: Observed, session: Session, pod: Pod): Runner {
+  const ending = endOfPod(observed, pod)
+  const isNewlyLost = ending.remove?.gracePeriodSeconds === 0 && session.timestamps.nodeLostAt === undefined
+  const timestamps = isNewlyLost ? withLostNode(observed, session.timestamps) : session.timestamps
+  return { ...session, timestamps, ...NOWHERE, ...ending, hasFailed: false, state: 'blocked' }
+}
+
+/**
+ * How a pod that has to go is deleted. A lost node is not waited for: the epoch shuts its runner out of the relay, and the lock
+ * in the home keeps the next runner from writing beside it.
+ */
+export function endOfPod(observed: Observed, pod: Pod): Pick<Outcome, 'remove' | 'wakeAtMs'> {
+  const lostMs = observed.room.spec.session.restartPolicy === 'Never' ? undefined : nodeLostAtMs(observed, pod)
+  if (lostMs !== undefined && observed.nowMs >= lostMs) return { remove: removalOf(pod, 0), wakeAtMs: undefined }
+  return { remove: removalOf(pod), wakeAtMs: lostMs }
 }
 
 /** How to delete a pod; undefined where it is on its way already. */
-export function removalOf({ metadata }: Pod, gracePeriodSeconds?: number): PodRemoval | undefined {
+function removalOf({ metadata }: Pod, gracePeriodSeconds?: number): PodRemoval | undefined {
   if (metadata.deletionTimestamp !== undefined && gracePeriodSeconds === undefined) return undefined
   return { uid: metadata.uid ?? '', gracePeriodSeconds }
 }
@@ -197,11 +205,6 @@ function placeOf(pod: Pod, { timestamps }: Session): Partial<RunnerFacts> {
   return { pod: { name, uid }, nodeName, timestamps: { ...timestamps, ...scheduledAt } }
 }
 
-function scheduledAtMs({ metadata, status }: Pod): number | undefined {
-  const condition = status?.conditions?.find(({ type, status: holds }) => type === 'PodScheduled' && holds === 'True')
-  return timeMs(condition?.lastTransitionTime) ?? timeMs(metadata.creationTimestamp)
-}
-
 function gpuOf(pod: Pod): RoomStatus['gpu'] {
   const { annotations = {} } = pod.metadata
   const allocation = annotations[ANNOTATIONS.gpuAllocation]
@@ -215,25 +218,19 @@ function gpuOf(pod: Pod): RoomStatus['gpu'] {
   }
 }
 
-/** Since when the node is lost. For one that the cache does not show the pod's own time counts. */
-function nodeLostSinceMs(node: Observed['node'], pod: Pod): number | undefined {
-  if (node === undefined || node.exists) return node?.notReadySinceMs
-  return scheduledAtMs(pod) ?? 0
-}
-
 /** When the runner counts as lost with its node, in Unix ms; undefined = it does not. */
 function nodeLostMs(observed: Observed, epoch: number, pod: Pod): number | undefined {
-  const { node, config } = observed
-  const sinceMs = nodeLostSinceMs(node, pod)
-  if (sinceMs === undefined || nodeOf(pod) === '') return undefined
+  if (nodeOf(pod) === '') return undefined
   // A node that does not answer while its room plays on has lost its kubelet alone.
-  return node?.exists === true && isPlaying(observed, epoch) ? undefined : sinceMs + config.nodeLostMs
+  return observed.node?.exists === true && isPlaying(observed, epoch) ? undefined : nodeLostAtMs(observed, pod)
 }
 
-function nodeLost({ room, nowMs }: Observed, here: RunnerFacts, pod: Pod, lostMs: number): Runner {
+function nodeLost(observed: Observed, here: RunnerFacts, pod: Pod, lostMs: number): Runner {
+  const { room, nowMs } = observed
   if (nowMs < lostMs) return { ...here, wakeAtMs: lostMs, state: 'nodeLost' }
   if (room.spec.session.restartPolicy === 'Never') return { ...here, hasFailed: true, state: 'nodeLost' }
-  return { ...replaced(here, removalOf(pod, 0)), state: 'nodeLost' }
+  const timestamps = withLostNode(observed, here.timestamps)
+  return { ...replaced(here, removalOf(pod, 0)), timestamps, state: 'nodeLost' }
 }
 
 /** Another runner follows. Where this one was stays until its pod is gone. */
@@ -247,17 +244,18 @@ function evictionOf(pod: Pod): string | undefined {
 }
 
 /** A pod with a node that has not ended. */
-function started({ nowMs }: Observed, here: RunnerFacts, pod: Pod): Runner {
+function started(observed: Observed, here: RunnerFacts, pod: Pod): Runner {
   const { running, waiting } = runnerContainer(pod)?.state ?? {}
   if (isRunning(pod)) {
-    const startedAt = here.timestamps.startedAt ?? running?.startedAt ?? timestamp(nowMs)
+    const startedAt = here.timestamps.startedAt ?? running?.startedAt ?? timestamp(observed.nowMs)
     return { ...here, timestamps: { ...here.timestamps, startedAt }, state: 'running' }
   }
   const problem = startProblem(pod)
   if (problem !== undefined) return { ...here, state: 'stuck', problem }
   // A pod whose volumes cannot be mounted says so only in events; the sandbox that is missing is all that is known here.
   const isUsual = waiting?.reason === undefined || waiting.reason === 'ContainerCreating'
-  return { ...here, state: 'starting', detail: isUsual ? '' : `: ${waiting.reason}` }
+  const timestamps = withSuspectedLostNode(observed, here.timestamps, pod)
+  return { ...here, timestamps, state: 'starting', detail: isUsual ? '' : `: ${waiting.reason}` }
 }
 
 /** A pod that ended: what kind of end it was decides whether another one follows. */

@@ -8,8 +8,9 @@ import type { Room } from '../api/room.ts'
 import type { Applied, EventRecorder, KubeClient } from '../kube/contract.ts'
 import { isAlreadyExists } from '../kube/errors.ts'
 import { Expectations } from '../kube/expectations.ts'
-import { keyText, resources } from '../kube/objects.ts'
+import { keyOf, keyText, resources } from '../kube/objects.ts'
 import type { ObjectKey, PersistentVolumeClaim } from '../kube/objects.ts'
+import { otherOwners } from './claim-owners.ts'
 import type { RoomConfig } from './config.ts'
 import type { RoomInformers } from './informers.ts'
 import { ownerOf, savesClaim } from './pod.ts'
@@ -23,7 +24,7 @@ export interface SavesOptions {
   clock: Clock
 }
 
-/** Makes the claims, and makes them larger. */
+/** Creates claims, grows them, and keeps them from the garbage collector. */
 export class Saves {
   readonly #options: SavesOptions
   readonly #claims: Expectations<PersistentVolumeClaim>
@@ -53,6 +54,27 @@ export class Saves {
     }
   }
 
+  /**
+   * Removes the room from the claim's owners. An apply could not, because a create has set them.
+   * @throws {ApiError} 409 if the claim has changed meanwhile
+   */
+  async retain(room: Room, claim: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
+    const { client, recorder } = this.#options
+    const key = keyOf(claim)
+    if (this.#claims.pending(key)) return
+    const metadata = { resourceVersion: claim.metadata.resourceVersion, ownerReferences: otherOwners(room, claim) }
+    try {
+      this.#claims.wrote(await client.mergePatch(resources.persistentVolumeClaims, key, { metadata }, signal))
+    } catch (error) {
+      // A policy that refuses the patch must not keep the room from being suspended. The next reconcile tries again.
+      const refusal = refusalOf(error, 0)
+      if (refusal === undefined) throw error
+      if (refusal === 'gone') return
+      const note = `PersistentVolumeClaim ${key.name} would still be deleted with the room: ${refusal.detail}`
+      recorder.record(room, { type: 'Warning', reason: 'VolumeNotRetained', action: 'Retain', note })
+    }
+  }
+
   /** Not every storage class lets volumes grow. That is told, and keeps nobody from playing. */
   async #grow(room: Room, key: ObjectKey, signal: AbortSignal): Promise<void> {
     const { client, recorder, clock, config } = this.#options
@@ -60,7 +82,7 @@ export class Saves {
     if (clock.monotonicMs() < (this.#growAgainMs.get(text) ?? 0)) return
     this.#growAgainMs.delete(text)
     try {
-      this.#claims.wrote(await client.apply(resources.persistentVolumeClaims, grownClaim(room), signal))
+      this.#claims.wrote(await client.mergePatch(resources.persistentVolumeClaims, key, growth(room), signal))
     } catch (error) {
       const refusal = refusalOf(error, clock.monotonicMs() + config.refusedRetryMs)
       if (refusal === undefined || refusal === 'gone') throw error
@@ -82,8 +104,12 @@ export function savesSize({ spec }: Room): string | undefined {
 function newClaim(room: Room): Applied {
   const { saves, home } = room.spec.storage
   const { storageClassName } = home ?? saves
+  const identity = identityOf(room)
+  // What is kept belongs to nobody: it outlives the room and is found again by its name.
+  const owners = home !== undefined || saves.retain ? {} : { ownerReferences: [ownerOf(room)] }
   return {
-    ...identityOf(room),
+    ...identity,
+    metadata: { ...identity.metadata, ...owners },
     spec: {
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: savesSize(room) } },
@@ -92,17 +118,14 @@ function newClaim(room: Room): Applied {
   } as Applied
 }
 
-/** What is applied to a claim that is there, to make it larger. */
-function grownClaim(room: Room): Applied {
-  const { home } = room.spec.storage
-  if (home === undefined) return newClaim(room)
-  // Everything else is as another room asked for it, or as somebody restored it.
-  return { ...identityOf(room), spec: { resources: { requests: { storage: home.size } } } } as Applied
+/** The patch that makes a claim larger. Its owners stay as they are: a retained volume must not get one by growing. */
+function growth(room: Room): object {
+  return { spec: { resources: { requests: { storage: savesSize(room) } } } }
 }
 
 function identityOf(room: Room): Applied {
   const { namespace = '', name } = room.metadata
-  const { saves, home } = room.spec.storage
+  const { home } = room.spec.storage
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
@@ -110,8 +133,6 @@ function identityOf(room: Room): Applied {
       namespace,
       name: savesClaim(room) ?? '',
       labels: home === undefined ? claimLabels(roomLabels(name)) : homeLabels(home.name),
-      // What is kept belongs to nobody: it outlives the room and is found again by its name.
-      ...(home !== undefined || saves.retain ? {} : { ownerReferences: [ownerOf(room)] }),
     },
   } as Applied
 }

@@ -33,19 +33,25 @@ type State =
 export type Stream = State &
   Pick<Session, 'timestamps' | 'viewers' | 'roomID'> & {
     encoder: RoomStatus['encoder']
+    /** Viewers who may play; undefined where the relay has not said. */
+    players?: number
     /** When to look again although nothing changed, in Unix ms. */
     wakeAtMs: number | undefined
   }
 
 /** Refusals younger than this are about the runner of now. */
 const REFUSAL_MS = 60_000
+/** Spectators who return within this time have only reconnected. */
+const RECONNECT_MS = 60_000
 const MAX_INT32 = 2_147_483_647
 
 /** Finds out what the relay says, and notes when players could join and when the last viewer left. */
 export function streamOf(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
   const stream = heard(observed, relay, runner)
   const { nowMs, pod, room } = observed
-  const timestamps = { ...stream.timestamps }
+  const { spectatorsOnlyAt: _, ...others } = stream.timestamps
+  const spectatorsOnlyAt = spectatorsOnlySince(observed, stream)
+  const timestamps = { ...others, ...(spectatorsOnlyAt !== undefined && { spectatorsOnlyAt }) }
   const isReady = stream.state === 'live' || stream.state === 'external'
   if (isReady && !wasReady(timestamps, pod)) {
     // Never before its pod was made, whatever the two clocks say.
@@ -55,6 +61,16 @@ export function streamOf(observed: Observed, relay: RoomRelay, runner: Runner): 
   const wasWatched = (room.status?.participants?.count ?? 0) > 0
   if (wasWatched && stream.viewers === 0) timestamps.lastActivityAt = timestamp(nowMs)
   return { ...stream, timestamps }
+}
+
+/** Since when the room has had spectators and no player. Only rooms that limit this time record it. */
+function spectatorsOnlySince({ room, nowMs }: Observed, { players, viewers, timestamps }: Stream): string | undefined {
+  const isLimited = room.spec.session.spectatorTimeoutSeconds > 0
+  if (!isLimited || (players ?? 0) > 0) return undefined
+  if (players === undefined || viewers === 0) return timestamps.spectatorsOnlyAt
+  const wasWatched = (room.status?.participants?.count ?? 0) > 0
+  const isSameVisit = wasWatched || nowMs - (timeMs(timestamps.lastActivityAt) ?? 0) < RECONNECT_MS
+  return (isSameVisit ? timestamps.spectatorsOnlyAt : undefined) ?? timestamp(nowMs)
 }
 
 /** Whether players could join this incarnation already. */
@@ -113,10 +129,13 @@ function refusedBy({ refusal, nowMs }: Observed, epoch: number): { refused?: str
 }
 
 /** What the relay tells. It is not trusted with more than the schema of the status takes. */
-function told(facts: RoomFacts): State & Pick<Stream, 'viewers' | 'roomID'> & { encoder?: Stream['encoder'] } {
+function told(
+  facts: RoomFacts,
+): State & Pick<Stream, 'viewers' | 'players' | 'roomID'> & { encoder?: Stream['encoder'] } {
   const figures = {
     roomID: facts.id.slice(0, 26),
     viewers: Math.min(MAX_INT32, facts.players + facts.spectators),
+    players: facts.players,
     ...(facts.encoder === null ? {} : { encoder: encoderOf(facts.encoder) }),
   }
   const detail = facts.reason === '' ? '' : `: ${facts.reason}`

@@ -270,6 +270,11 @@ const combinations: Case[] = [
       'spec.session.maxDurationSeconds: Invalid value: session.maxDurationSeconds must be 0 (no limit) or at least 60',
     ],
   },
+  {
+    title: 'the time with spectators only can be limited',
+    spec: { session: { spectatorTimeoutSeconds: 600 } },
+    refused: [],
+  },
   { title: 'a session of a minute is possible', spec: { session: { maxDurationSeconds: 60 } }, refused: [] },
   {
     title: 'a relay is named in one way',

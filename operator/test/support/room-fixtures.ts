@@ -170,6 +170,7 @@ export function observed(change: Partial<Observed> = {}): Observed {
     room: aRoom(),
     pod: undefined,
     node: undefined,
+    hasUnreadyNode: false,
     saves: { claim: undefined, usedBy: undefined },
     homeUser: () => undefined,
     cluster: { resources: new Set(), deviceClasses: new Set(), runtimeClasses: new Set(), labelValues: new Map() },

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// What only a real API server shows about volume claims: owner references that a create has set, and claims that terminate.
+
+import assert from 'node:assert/strict'
+import { after, before, test } from 'node:test'
+import { applyCrds, startApiServer } from '@nestri/cluster'
+import type { ApiServer } from '@nestri/cluster'
+import { waitFor } from '@nestri/runtime'
+import type { PersistentVolumeClaim } from '../../src/kube/objects.ts'
+import { startOperator } from '../support/operator.ts'
+import { RoomWorld } from '../support/room-world.ts'
+
+const gpu = { mode: 'none' } as const
+let server: ApiServer
+
+before(async () => {
+  server = await startApiServer()
+  await applyCrds(server, new URL('../../../crds', import.meta.url).pathname)
+})
+
+after(async () => await server.stop())
+
+async function claimAt(path: string): Promise<PersistentVolumeClaim | undefined> {
+  const { status, json } = await server.request<PersistentVolumeClaim>('GET', path)
+  return status === 200 ? json : undefined
+}
+
+test('saved games outlive a suspended room for which retain was switched on', async () => {
+  await using world = await RoomWorld.make(server, 'retain')
+  await using _ = await startOperator(server, { namespace: 'retain' })
+  const path = '/api/v1/namespaces/retain/persistentvolumeclaims/doom-saves'
+  const room = await world.apply('doom', { gpu, storage: { saves: { retain: false } } })
+  await world.untilPod('doom')
+  assert.equal((await claimAt(path))?.metadata.ownerReferences?.[0]?.uid, room.metadata.uid)
+  await world.patch('doom', { spec: { suspend: true } })
+  await world.until('doom', 'its suspension', ({ status }) => status?.phase === 'Suspended')
+
+  await world.patch('doom', { spec: { storage: { saves: { retain: true } } } })
+  await world.until('doom', 'the edit', ({ metadata, status }) => status?.observedGeneration === metadata.generation)
+  await world.deleteRoom('doom')
+  await world.kubelet.collectGarbage(room.metadata.uid ?? '')
+  const claim = await claimAt(path)
+  assert.deepEqual([claim?.metadata.name, claim?.metadata.ownerReferences], ['doom-saves', undefined])
+})
+
+test('a home whose claim is deleted gets a new one, both before and after its pod is created', async () => {
+  await using world = await RoomWorld.make(server, 'again')
+  // Longer than any wait here, so that only the claim's deletion can wake the room.
+  await using _ = await startOperator(server, { namespace: 'again', config: { refusedRetryMs: 600_000 } })
+  const path = '/api/v1/namespaces/again/persistentvolumeclaims/ada-home'
+  const spec = { gpu, storage: { home: { name: 'ada' } } }
+  const untilReplaced = async (): Promise<void> => {
+    const uid = (await claimAt(path))?.metadata.uid
+    // As the controller does that protects claims while they are in use.
+    await server.request('PATCH', path, { body: { metadata: { finalizers: null } } })
+    const isNew = async (): Promise<boolean> => ((await claimAt(path))?.metadata.uid ?? uid) !== uid
+    await waitFor(isNew, { what: 'a new claim', deadlineMs: 30_000 })
+  }
+  await world.apply('steam', spec)
+  await world.play('steam')
+  await world.apply('doom', spec)
+  await server.request('DELETE', path)
+  await world.deleteRoom('steam')
+  await world.kubelet.gone('steam-runner')
+  await world.untilReason('doom', 'PodScheduled', 'SaveVolumeTerminating')
+  await untilReplaced()
+
+  await world.untilPod('doom')
+  await server.request('DELETE', path)
+  await untilReplaced()
+})
