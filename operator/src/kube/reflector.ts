@@ -63,6 +63,8 @@ export class Reflector<T extends KubeObject> {
   /** Where to go on watching; undefined = the state must be listed first. */
   #resourceVersion: string | undefined
   #streamingList: boolean
+  /** The last streaming list failed, for whatever reason: the next list is by pages. */
+  #hasStreamFailed = false
   #failures = 0
   #lastFailureMs = -Infinity
 
@@ -91,8 +93,17 @@ export class Reflector<T extends KubeObject> {
   }
 
   async #listAndWatch(signal: AbortSignal): Promise<void> {
-    if (this.#resourceVersion === undefined && !this.#streamingList) await this.#listByPages(signal)
-    await this.#watch(signal, this.#resourceVersion === undefined)
+    if (this.#resourceVersion === undefined && (!this.#streamingList || this.#hasStreamFailed)) {
+      await this.#listByPages(signal)
+      this.#hasStreamFailed = false
+    }
+    try {
+      await this.#watch(signal, this.#resourceVersion === undefined)
+    } catch (error) {
+      // A server whose etcd cannot stream a list answers 500, and relies on clients to fall back after any error.
+      this.#hasStreamFailed = this.#resourceVersion === undefined
+      throw error
+    }
   }
 
   async #listByPages(signal: AbortSignal): Promise<void> {

@@ -66,6 +66,7 @@ async function until({ told, server }: Watching, expected: string[]): Promise<vo
 }
 
 const STATE = [line('ADDED', configMap('a', 1)), line('ADDED', configMap('b', 2)), initialEnd(5)]
+const PAGE = json(200, { metadata: { resourceVersion: '5' }, items: [configMap('a', 1), configMap('b', 2)] })
 
 test('the initial state comes as a stream and goes on as a watch', async (t) => {
   const w = await watching(t, [open(...STATE, line('MODIFIED', configMap('a', 6)), line('DELETED', configMap('b', 7)))])
@@ -177,10 +178,31 @@ test('garbage, other content, errors of the server and cut connections are got o
 })
 
 test('an initial state that breaks off is not taken for the whole', async (t) => {
-  const w = await watching(t, [ended(STATE[0] ?? ''), broken(STATE[1] ?? ''), open(...STATE)])
-  await until(w, ['+a1', '+b2'])
-  assert.equal(w.server.asked.length, 3)
+  for (const cut of [ended, broken]) {
+    const w = await watching(t, [cut(line('ADDED', configMap('x', 1))), PAGE, open()])
+    await until(w, ['+a1', '+b2'])
+  }
 })
+
+const CANNOT_STREAM = {
+  kind: 'Status',
+  code: 500,
+  reason: 'InternalError',
+  message: 'RequestWatchProgress is disabled',
+}
+for (const [how, failure] of Object.entries({
+  'an ERROR event, as with an old etcd': ended(line('ERROR', CANNOT_STREAM)),
+  'status 500': refusal(500, 'InternalError'),
+  'status 410': refusal(410, 'Expired'),
+})) {
+  test(`the cache is filled by pages when a streaming list ends in ${how}`, async (t) => {
+    const w = await watching(t, [failure, PAGE, ended(line('ERROR', { kind: 'Status', code: 410 })), open()])
+    await until(w, ['+a1', '+b2'])
+    await waitFor(() => w.server.asked.length === 4, { what: 'the next list', deadlineMs: 10_000 })
+    const streamed = w.server.asked.map(({ query }) => query.has('sendInitialEvents'))
+    assert.deepEqual(streamed, [true, false, false, true], 'the failure may pass, so a later list is a stream again')
+  })
+}
 
 for (const [status, reason] of [
   [400, 'BadRequest'],
