@@ -78,8 +78,8 @@ gpu:
     nvidia: gpu.nvidia.com
     amd: gpu.amd.com
     intel: gpu.intel.com
-  # Runtime classes of the pods, by vendor. Empty: the class nvidia for NVIDIA, if the cluster has it, and otherwise the default
-  # runtime. none: always the default runtime.
+  # Runtime classes of the pods, by vendor. Empty: the class nvidia for NVIDIA, if the cluster has it and the GPU nodes do not
+  # list their handlers without it; otherwise the default runtime. none: always the default runtime.
   runtimeClasses:
     nvidia: ""
     amd: ""

@@ -13,6 +13,7 @@ import type { ClusterGpus } from './gpu.ts'
 import { INDEX, relayPlace, relayPodText } from './informers.ts'
 import { waitsFor } from './observed.ts'
 import type { NodeFacts, QueuePlace } from './observed.ts'
+import { handlersOf, lacksHandler } from './runtime-handlers.ts'
 import { hasUserNamespaces, isRunnerNode } from './user-namespaces.ts'
 import type { UserNamespaceNodes } from './user-namespaces.ts'
 
@@ -113,11 +114,11 @@ export class ClusterView {
   #gpuText(node: Node | undefined): string {
     if (node === undefined) return ''
     const labels = this.#labels.map((label) => node.metadata.labels?.[label] ?? '')
-    return [...offeredBy(node), '|', ...labels].join(',')
+    return [...offeredBy(node), '|', ...labels, '|', ...handlersOf(node)].join(',')
   }
 
   #look(): ClusterGpus {
-    const { nodes, deviceClasses, runtimeClasses } = this.#options
+    const { nodes, deviceClasses } = this.#options
     const resources = new Set<string>()
     const labelValues = new Map<string, Set<string>>(this.#labels.map((label) => [label, new Set()]))
     for (const node of nodes.list()) {
@@ -130,9 +131,19 @@ export class ClusterView {
     return {
       resources,
       deviceClasses: namesOf(deviceClasses),
-      runtimeClasses: namesOf(runtimeClasses),
+      runtimeClasses: this.#usableRuntimeClasses(),
       labelValues,
     }
+  }
+
+  #usableRuntimeClasses(): Set<string> {
+    const { nodes, runtimeClasses, gpu } = this.#options
+    const names = namesOf(runtimeClasses)
+    for (const vendor of GPU_VENDORS) {
+      const usual = runtimeClasses.get({ namespace: '', name: gpu[vendor].usualRuntimeClass })
+      if (usual !== undefined && lacksHandler(usual, gpu[vendor], nodes.list())) names.delete(usual.metadata.name)
+    }
+    return names
   }
 }
 

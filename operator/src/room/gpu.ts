@@ -15,7 +15,7 @@ export interface ClusterGpus {
   resources: ReadonlySet<string>
   /** DeviceClasses that exist. */
   deviceClasses: ReadonlySet<string>
-  /** RuntimeClasses that exist. */
+  /** RuntimeClasses that exist, without a vendor's usual one if its GPU nodes lack the handler. */
   runtimeClasses: ReadonlySet<string>
   /** Values of node labels, by label; only the labels of GPU models and of their memory. */
   labelValues: ReadonlyMap<string, ReadonlySet<string>>

@@ -23,7 +23,7 @@ import type { RelayView } from './observed.ts'
 export const DEVICE_CLASSES: ResourceType = resourceType('resource.k8s.io/v1', 'DeviceClass', 'deviceclasses', {
   namespaced: false,
 })
-/** RuntimeClass of node.k8s.io/v1, by its name alone as well. */
+/** RuntimeClass of node.k8s.io/v1. */
 export const RUNTIME_CLASSES: ResourceType = resourceType('node.k8s.io/v1', 'RuntimeClass', 'runtimeclasses', {
   namespaced: false,
 })
