@@ -8,6 +8,7 @@ import { childNames } from '../api/room.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type { Applied } from '../kube/contract.ts'
 import type { Pod } from '../kube/objects.ts'
+import { maskedCidr } from './cidr.ts'
 import { ownerOf } from './pod.ts'
 
 interface RoomNetwork {
@@ -47,7 +48,11 @@ export function networkPolicy({ room, pod, relay, closedNetworks }: RoomNetwork)
       podSelector: { matchLabels: { [ROOM_LABEL]: name } },
       policyTypes: ['Ingress', 'Egress'],
       ...(relayName !== '' && { ingress: [{ from: [relayPods] }] }),
-      egress: [...NAME_SERVERS, ...toInternet(closedNetworks), ...(relayName === '' ? [] : [{ to: [relayPods] }])],
+      egress: [
+        ...NAME_SERVERS,
+        ...toInternet(closedNetworks.map(maskedCidr)),
+        ...(relayName === '' ? [] : [{ to: [relayPods] }]),
+      ],
     },
   } as Applied
 }

@@ -54,3 +54,14 @@ test('no game starts while its policy is refused', async () => {
   assert.match(message, /NetworkPolicy doom\.runner: .*10\.0\.0\.0\/88/)
   assert.equal(await world.kubelet.pod('doom-runner'), undefined)
 })
+
+test('a closed network that is written with a host address keeps no room from starting', async () => {
+  await using world = await RoomWorld.make(server, 'cidr')
+  const config = { networkPolicy: true, closedNetworks: ['203.0.113.7/24', '2001:db8::7/32'] }
+  await using _operator = await startOperator(server, { namespace: 'cidr', config })
+  await world.apply('doom')
+  await world.untilPod('doom')
+  const { json } = await server.request<NetworkPolicy>('GET', pathIn('cidr'))
+  const closed = json.spec?.egress?.flatMap(({ to = [] }) => to.flatMap(({ ipBlock }) => ipBlock?.except ?? []))
+  assert.deepEqual(closed, ['203.0.113.0/24', '2001:db8::/32'])
+})
