@@ -205,3 +205,12 @@ test('dollar signs reach the runner as they were written', () => {
   assert.match(text, /\$\$\$\$5 \$\$\(HOME\)/)
   assert.match(text, /\$\$\(NESTRI_ROOM\)/)
 })
+
+test("a game cannot fill its node's disk through /tmp, unless its room asks for the space", () => {
+  const limitOf = (resources: object): string | undefined =>
+    /name: tmp\s+emptyDir:\s+sizeLimit: (\w+)/.exec(rendered(aRunnerPod(aRoom({ resources }))))?.[1]
+  assert.equal(limitOf({}), '10Gi')
+  assert.equal(limitOf({ limits: { 'ephemeral-storage': '50Gi' } }), '50Gi')
+  assert.equal(limitOf({ requests: { 'ephemeral-storage': '40Gi' } }), '40Gi')
+  assert.equal(limitOf({ requests: { 'ephemeral-storage': '1Gi' } }), '10Gi')
+})

@@ -9,6 +9,7 @@ import { limitsOf, nodeSelectorOf, podAccount, podMetadata } from '../api/pod-pa
 import { childNames } from '../api/room.ts'
 import type { Room } from '../api/room.ts'
 import type { Applied } from '../kube/contract.ts'
+import { quantityValue } from '../kube/quantity.ts'
 import { affinityOf } from './affinity.ts'
 import type { RoomConfig } from './config.ts'
 import { gameVariables } from './game-env.ts'
@@ -44,6 +45,8 @@ const TOKEN_DIR = '/run/nestri'
 const REST_SECONDS = 5
 /** The desktop's, the browser's and GStreamer's shared frames. */
 const SHM_SIZE = '1Gi'
+/** Keeps a game from filling its node's disk, and is large enough for installers that unpack there. */
+const TMP_SIZE = '10Gi'
 
 /** Image of the runner; undefined where neither the room nor the operator names one. */
 export function imageOf({ spec }: Room, config: RoomConfig): string | undefined {
@@ -246,12 +249,19 @@ function mounts({ room, token }: RunnerPod): object[] {
   ]
 }
 
+function tmpSize({ spec: { resources } }: Room): string {
+  const limit = resources.limits['ephemeral-storage']
+  if (limit !== undefined) return String(limit)
+  const request = String(resources.requests['ephemeral-storage'] ?? 0)
+  return (quantityValue(request) ?? 0n) > (quantityValue(TMP_SIZE) ?? 0n) ? request : TMP_SIZE
+}
+
 function volumes({ room, token }: RunnerPod): object[] {
   const { library } = room.spec.storage
   const saves = savesClaim(room)
   return [
     { name: 'home', ...(saves === undefined ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: saves } }) },
-    { name: 'tmp', emptyDir: {} },
+    { name: 'tmp', emptyDir: { sizeLimit: tmpSize(room) } },
     { name: 'run', emptyDir: { medium: 'Memory', sizeLimit: '64Mi' } },
     { name: 'shm', emptyDir: { medium: 'Memory', sizeLimit: SHM_SIZE } },
     ...(token === undefined

@@ -229,7 +229,8 @@ spec:
       persistentVolumeClaim:
         claimName: doom-saves
     - name: tmp
-      emptyDir: {}
+      emptyDir:
+        sizeLimit: 10Gi
     - name: run
       emptyDir:
         medium: Memory

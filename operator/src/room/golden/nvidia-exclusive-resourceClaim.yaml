@@ -180,7 +180,8 @@ spec:
     - name: home
       emptyDir: {}
     - name: tmp
-      emptyDir: {}
+      emptyDir:
+        sizeLimit: 10Gi
     - name: run
       emptyDir:
         medium: Memory
