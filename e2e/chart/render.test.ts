@@ -63,6 +63,11 @@ const VARIANTS: readonly Variant[] = [
   },
   { title: 'with monitors that the cluster does not know', set: MONITORS, adds: [] },
   { title: 'with a network policy', set: ['networkPolicy.enabled=true'], adds: ['NetworkPolicy nestri-operator'] },
+  {
+    title: 'with policies for rooms',
+    set: ['networkPolicy.rooms=true'],
+    adds: ['NetworkPolicy nestri-test-pod', 'NetworkPolicy nestri-test-room'],
+  },
   { title: 'without definitions', set: ['crds.install=false'], adds: [] },
   {
     title: 'with everything of the operator set',

@@ -7,6 +7,7 @@ import { after, before, describe } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
 import { Client, ensureTools } from '@nestri/cluster'
 import type { Cluster } from '@nestri/cluster'
+import { RELEASE } from '@nestri/deploy'
 import { spawnChild, waitFor } from '@nestri/runtime'
 import {
   inRunner,
@@ -18,7 +19,7 @@ import {
   roomObject,
   setSuspended,
 } from '../support/cluster/rooms.ts'
-import { install, openNamespace, openSuite, runLocal, step } from '../support/cluster/suite.ts'
+import { install, openNamespace, openSuite, OPERATOR_NAMESPACE, runLocal, step } from '../support/cluster/suite.ts'
 import type { Suite } from '../support/cluster/suite.ts'
 import '../support/end-process.ts'
 
@@ -31,10 +32,25 @@ describe('a game behind its network policy', () => {
   let suite: Suite
   /** `host/port` by what is there. */
   let places: Record<string, string>
+  /** What `helm test` said before anything enforced policies. */
+  let unenforced: string
 
   const keep = (name: string, [command, args]: [string, string[]]): void => {
     const child = spawnChild({ name, command, args, env: { PATH: '/usr/sbin:/usr/bin' } })
     stack.defer(async () => void (await child.stop()))
+  }
+
+  /** Runs `helm test` and returns its verdict with the log of its pod. */
+  const helmTest = async (): Promise<string> => {
+    await suite.kubectl.applyObjects(OPERATOR_NAMESPACE, relayObject('tested'))
+    await relayIs(suite, OPERATOR_NAMESPACE, 'tested')
+    const args = ['test', RELEASE, '--namespace', OPERATOR_NAMESPACE, '--timeout', '240s']
+    const verdict = await suite.helm.run(args, { timeoutMs: 250_000 }).then(
+      () => 'passed',
+      () => 'failed',
+    )
+    await suite.kubectl.run(['delete', 'nrl', 'tested', '--namespace', OPERATOR_NAMESPACE])
+    return `${verdict}: ${await suite.kubectl.run(['logs', `${RELEASE}-test`, '--namespace', OPERATOR_NAMESPACE])}`
   }
 
   /** Starts what enforces policies, and a machine with a private and a public address; returns the private one. */
@@ -70,6 +86,9 @@ describe('a game behind its network policy', () => {
     assert.ok(suite.cluster, "this journey changes the node's firewall, so it needs a cluster of its own")
     await install(suite)
     stack.defer(async () => await install(suite))
+    await install(suite, ['networkPolicy.rooms=true'])
+    unenforced = await helmTest()
+    await install(suite)
     const neighbour = await openNetwork(suite.cluster)
     stack.use(await openNamespace(suite, NAMESPACE))
     const room = roomObject('doom', { relayRef: { name: 'own' } })
@@ -99,6 +118,11 @@ describe('a game behind its network policy', () => {
       assert.equal(viewer.received.lost, 0)
     },
   )
+
+  step('is checked by `helm test`, which fails on a cluster that enforces no policies', async () => {
+    assert.match(unenforced, /^failed: .*the game reached a closed port/s)
+    assert.match(await helmTest(), /^passed: .*the network policy of the room is enforced/s)
+  })
 
   step('starts and streams behind it', async () => {
     await setSuspended(suite, NAMESPACE, 'doom', true)

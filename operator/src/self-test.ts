@@ -1,22 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
-// `self-test`: what `helm test` runs. Starts a room with a test picture, waits until it streams, and deletes it.
+// `self-test`: what `helm test` runs. Starts a room with a test picture, waits until it streams, and deletes it. Where
+// rooms have network policies, its game checks that they are enforced.
 
+import { isIP } from 'node:net'
 import { parseArgs } from 'node:util'
 import { ExitError, messageOf, waitFor } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { ROOMS } from './api/room.ts'
 import type { Room } from './api/room.ts'
 import type { Applied, KubeClient } from './kube/contract.ts'
+import { PolicyProbe } from './policy-probe.ts'
 
 export interface SelfTestOptions {
   namespace: string
   /** NestriRelay of the namespace; empty = any. */
   relay: string
   timeoutSeconds: number
+  /** Address of this pod, which the room's NetworkPolicy must close to its game; empty = no check. */
+  podIP: string
+}
+
+interface Context {
+  log: Logger
+  signal: AbortSignal
 }
 
 const NAME = 'nestri-self-test'
 const GONE_WITHIN_MS = 60_000
+const ENFORCED_WITHIN_SECONDS = 45
 
 /**
  * Reads the arguments of `self-test`.
@@ -30,11 +41,14 @@ export function readSelfTestArguments(args: readonly string[]): SelfTestOptions 
         namespace: { type: 'string', default: 'default' },
         relay: { type: 'string', default: '' },
         'timeout-seconds': { type: 'string', default: '180' },
+        'pod-ip': { type: 'string', default: '' },
       },
     })
     const timeoutSeconds = Number(values['timeout-seconds'])
     if (!(timeoutSeconds >= 1)) throw new RangeError(`--timeout-seconds=${values['timeout-seconds']} is not a time`)
-    return { namespace: values.namespace, relay: values.relay, timeoutSeconds }
+    const podIP = values['pod-ip']
+    if (podIP !== '' && isIP(podIP) === 0) throw new RangeError(`--pod-ip=${podIP} is not an IP address`)
+    return { namespace: values.namespace, relay: values.relay, timeoutSeconds, podIP }
   } catch (error) {
     throw new ExitError(64, messageOf(error))
   }
@@ -42,16 +56,28 @@ export function readSelfTestArguments(args: readonly string[]): SelfTestOptions 
 
 /**
  * Plays the test.
- * @throws {ExitError} 1 with the condition that kept the room from streaming
+ * @throws {ExitError} 1 with the condition that kept the room from streaming, or with what its policy let through
  */
-export async function selfTest(
-  client: KubeClient,
-  { namespace, relay, timeoutSeconds }: SelfTestOptions,
-  { log, signal }: { log: Logger; signal: AbortSignal },
-): Promise<void> {
+export async function selfTest(client: KubeClient, options: SelfTestOptions, context: Context): Promise<void> {
+  const { namespace, relay, podIP } = options
   const key = { namespace, name: NAME }
   await remove(client, key)
-  await client.create(ROOMS, roomObject(namespace, relay), signal)
+  await using probe = podIP === '' ? undefined : await PolicyProbe.listen(podIP)
+  await client.create(ROOMS, roomObject(namespace, relay, probe?.command), context.signal)
+  try {
+    await untilStreaming(client, options, context)
+    if (probe !== undefined) await untilEnforced(probe, context)
+  } finally {
+    await remove(client, key)
+  }
+}
+
+async function untilStreaming(
+  client: KubeClient,
+  { namespace, timeoutSeconds }: SelfTestOptions,
+  { log, signal }: Context,
+): Promise<void> {
+  const key = { namespace, name: NAME }
   let told = ''
   try {
     await waitFor(
@@ -66,20 +92,28 @@ export async function selfTest(
     )
   } catch (error) {
     throw new ExitError(1, `the room does not stream after ${timeoutSeconds} s: ${told || messageOf(error)}`)
-  } finally {
-    await remove(client, key)
   }
   log.info({ room: NAME }, 'the room streamed')
 }
 
-/** The room that is started: small, without a GPU, without a volume. */
-export function roomObject(namespace: string, relay: string): Applied & { spec: object } {
+async function untilEnforced(probe: PolicyProbe, { log, signal }: Context): Promise<void> {
+  const deadlineMs = ENFORCED_WITHIN_SECONDS * 1000
+  try {
+    await waitFor(() => probe.problem === undefined, { what: 'the network policy', deadlineMs, signal })
+  } catch (error) {
+    throw new ExitError(1, `the room's network policy failed its check: ${probe.problem ?? messageOf(error)}`)
+  }
+  log.info({ room: NAME }, 'the network policy of the room is enforced')
+}
+
+/** The room that is started: small, without a GPU, without a volume. Without a command it shows a test picture. */
+export function roomObject(namespace: string, relay: string, launchCommand?: string[]): Applied & { spec: object } {
   return {
     apiVersion: 'nestri.io/v1alpha1',
     kind: 'NestriRoom',
     metadata: { name: NAME, namespace },
     spec: {
-      capture: 'test',
+      ...(launchCommand === undefined ? { capture: 'test' } : { runner: { launchCommand } }),
       display: { widthPixels: 640, heightPixels: 360, framerate: 30 },
       gpu: { mode: 'none' },
       video: { encoder: { type: 'software' } },

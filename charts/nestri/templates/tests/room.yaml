@@ -55,7 +55,11 @@ spec:
     - name: test
       image: {{ include "nestri.operatorImage" . }}
       imagePullPolicy: {{ .Values.images.pullPolicy }}
-      args: [self-test, --namespace, {{ include "nestri.roomNamespace" . | quote }}, --relay, {{ .Values.test.relay | quote }}, --timeout-seconds, {{ .Values.test.timeoutSeconds | quote }}]
+      args: [self-test, --namespace, {{ include "nestri.roomNamespace" . | quote }}, --relay, {{ .Values.test.relay | quote }}, --timeout-seconds, {{ .Values.test.timeoutSeconds | quote }}{{ if .Values.networkPolicy.rooms }}, --pod-ip, "$(POD_IP)"{{ end }}]
+      {{- if .Values.networkPolicy.rooms }}
+      env:
+        - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+      {{- end }}
       securityContext: {{- include "nestri.securityContext" . | nindent 8 }}
       {{- /* A quota or policy that wants more to be said wants it of this pod too. */}}
       {{- $own := dict "requests" (dict "cpu" "50m" "memory" "96Mi") "limits" (dict "memory" "256Mi") }}
