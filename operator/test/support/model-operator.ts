@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// The operator's real observer, decision and claim writes on a ModelCluster. A new instance is a restarted operator.
+
+import { systemClock } from '@nestri/runtime'
+import type { RoomsAtRelays } from '../../src/api/relay-facts.ts'
+import { RELAYS } from '../../src/api/relay.ts'
+import type { Room } from '../../src/api/room.ts'
+import type { KubeClient } from '../../src/kube/contract.ts'
+import { resources } from '../../src/kube/objects.ts'
+import type { ObjectKey, PersistentVolumeClaim, Pod } from '../../src/kube/objects.ts'
+import { ClusterView, Places } from '../../src/room/cluster.ts'
+import { decide } from '../../src/room/decide.ts'
+import { DEVICE_CLASSES, RUNTIME_CLASSES } from '../../src/room/informers.ts'
+import { Observer } from '../../src/room/observe.ts'
+import { renderPod } from '../../src/room/pod.ts'
+import { Saves } from '../../src/room/saves.ts'
+import { TestCache } from './cache.ts'
+import type { ModelCluster } from './model-cluster.ts'
+import { CONFIG as config, merged } from './room-fixtures.ts'
+
+const { signal } = new AbortController()
+const ignore = (): void => {}
+/** The model's rooms use a relay outside the cluster, about which the operator knows nothing. */
+const NO_FACTS: RoomsAtRelays = {
+  factsAt: () => undefined,
+  refusalAt: () => undefined,
+  places: () => [],
+  isConnected: () => false,
+  onChange: ignore,
+  closeRoom: async () => {},
+}
+
+export class ModelOperator {
+  readonly #model: ModelCluster
+  readonly #observer: Observer
+  readonly #saves: Saves
+
+  constructor(model: ModelCluster) {
+    const { rooms, pods, claims, nodes } = model
+    const informers = {
+      ...{ rooms, pods, claims, nodes },
+      relays: new TestCache(RELAYS),
+      networkPolicies: new TestCache(resources.networkPolicies),
+      deviceClasses: new TestCache(DEVICE_CLASSES),
+      runtimeClasses: new TestCache(RUNTIME_CLASSES),
+    }
+    const clock = { ...systemClock, unixMs: () => model.nowMs, monotonicMs: () => model.nowMs }
+    const cluster = new ClusterView({ ...informers, gpu: config.gpu, onGpus: ignore, onNode: ignore, onQueue: ignore })
+    const common = { client: claimClient(model), informers, config, clock }
+    this.#model = model
+    this.#observer = new Observer({ ...common, facts: NO_FACTS, cluster, places: new Places(rooms) })
+    this.#saves = new Saves({ ...common, recorder: { record: ignore } })
+  }
+
+  /** Decides, and writes in the reconciler's order. */
+  async reconcile(room: Room): Promise<void> {
+    const model = this.#model
+    const observed = await this.#observer.observe(room, undefined, signal)
+    const plan = decide(observed)
+    this.#observer.homes.decided(room, plan)
+    if (plan.retain !== undefined) await this.#saves.retain(room, plan.retain, signal)
+    model.rooms.set({ ...room, status: plan.status })
+    if (plan.deletePod && observed.pod) model.deletePod(observed.pod, plan.deletePod.gracePeriodSeconds)
+    if (plan.saves) await this.#saves.ensure(room, signal)
+    if (plan.create === undefined) return
+    const pod = renderPod({ ...plan.create, room, access: '', config }) as Pod
+    model.pods.set(model.created({ ...pod, status: { phase: 'Pending' } }))
+  }
+}
+
+/** The two requests that Saves makes as long as its cache is current. */
+function claimClient(model: ModelCluster): KubeClient {
+  const store = (claim: PersistentVolumeClaim): PersistentVolumeClaim | undefined => {
+    model.claims.set(claim)
+    return model.claims.get({ namespace: claim.metadata.namespace ?? '', name: claim.metadata.name })
+  }
+  return {
+    create: async (_: unknown, claim: PersistentVolumeClaim) => store(model.created(claim)),
+    mergePatch: async (_: unknown, key: ObjectKey, patch: object) =>
+      store(merged(model.claims.get(key) as PersistentVolumeClaim, patch)),
+  } as unknown as KubeClient
+}
