@@ -41,12 +41,32 @@ export const roomPackages = {
   // The desktop and the default game.
   xvfb: 'the headless X display',
   openbox: 'its window manager',
-  pulseaudio: "a sound server of the room's own",
   'pulseaudio-utils': 'pactl makes the null sink',
   'libasound2-plugins': 'brings the sound of programs that know ALSA alone',
   'chocolate-doom': 'the default game',
   freedoom: 'its free data',
   openssl: 'makes the certificate of `npm start --lan`',
+}
+
+/** The sound servers that a room can start for itself. It needs one of them: see `soundPackagesFor`. */
+export const soundPackages = {
+  pulseaudio: "a sound server of the room's own",
+  pipewire: 'the other one',
+  'pipewire-pulse': "speaks PulseAudio's protocol for it",
+  wireplumber: 'connects its streams',
+}
+
+/**
+ * The sound server for a machine: the one that it has. The other one would replace it, or even remove the desktop.
+ * @param {(name: string) => boolean} has whether a package is installed
+ * @returns {string[]} empty where no server can be completed without removing something
+ */
+export function soundPackagesFor(has) {
+  const pipewire = ['pipewire', 'pipewire-pulse', 'wireplumber']
+  if (has('pulseaudio') || !has('pipewire')) return ['pulseaudio']
+  if (has('wireplumber') || !has('pipewire-media-session')) return pipewire
+  // wireplumber conflicts with the older session manager, and pulseaudio with pipewire-alsa.
+  return has('pipewire-alsa') ? [] : ['pulseaudio']
 }
 
 /** For `npm start`: building the native parts, and one room on this machine. */

@@ -6,10 +6,10 @@ import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { idleServices } from '../packages.mjs'
 import { asRoot } from './as-root.mjs'
 import { plainEnvironment, run, withRetries } from './command.mjs'
 import { SetupError } from './errors.mjs'
+import { INSTALL_FLAGS, installScript } from './install-script.mjs'
 
 /** Debian releases that the set-up knows, by VERSION_CODENAME. */
 const KNOWN_RELEASES = ['bookworm', 'trixie']
@@ -57,22 +57,34 @@ export function missingPackages(names) {
   return names.filter((name) => !installed.has(name))
 }
 
-/** The command that a person types to install packages. */
+/**
+ * The command that a person types to install packages.
+ * @param {string[]} names
+ */
 export function installCommand(names) {
-  return asRoot(`apt-get update && apt-get install -y --no-install-recommends ${names.join(' ')}`)
+  return asRoot(`apt-get update && ${installScript(names)}`)
 }
 
 /**
- * Keeps services of packages that are about to come from running: a test machine is no server.
- * @param {string[]} names of packages
+ * Asks apt what installing `names` would remove. This changes nothing and needs no root.
+ * @param {string[]} names
+ * @throws {SetupError} with the packages that would be removed
  */
-async function keepIdle(names) {
-  const services = names.flatMap((name) => idleServices[name] ?? [])
-  const hasSystemd = existsSync('/run/systemd/system')
-  if (services.length > 0 && hasSystemd) await run('systemctl', ['mask', ...services], { log: 'packages' })
+export async function refuseRemovals(names) {
+  // Other failures, such as missing package lists, are reported by the installation.
+  const plan = await run('apt-get', ['--simulate', 'install', '--no-install-recommends', ...names]).catch(() => '')
+  const removed = [...plan.matchAll(/^(?:Remv|Purg) (\S+)/gm)].map(([, name]) => name)
+  if (removed.length === 0) return
+  throw new SetupError(`the missing packages conflict with installed ones: apt would remove ${removed.join(', ')}`, {
+    whatToDo: `Nothing was removed. To see the conflict, run:
+
+  apt-get --simulate install --no-install-recommends ${names.join(' ')}
+
+Resolve it yourself, or install equivalent packages and set NESTRI_SKIP_PACKAGES=1.`,
+  })
 }
 
-const PATIENT = ['-q', '-y', '-o', 'Acquire::Retries=3', '-o', 'DPkg::Lock::Timeout=600', '-o', 'Dpkg::Use-Pty=0']
+const PATIENT = ['-q', '-o', 'Acquire::Retries=3', '-o', 'DPkg::Lock::Timeout=600', '-o', 'Dpkg::Use-Pty=0']
 
 /**
  * Makes what reads the lines of `apt-get install` and says how far it has come.
@@ -94,9 +106,8 @@ export function followingApt(tell) {
 }
 
 async function install(names, tell) {
-  await keepIdle(names)
-  const args = ['install', ...PATIENT, '--no-install-recommends', ...names]
-  await run('apt-get', args, { log: 'packages', onLine: followingApt(tell), finish: true })
+  const options = { log: 'packages', onLine: followingApt(tell), finish: true, title: 'apt-get install' }
+  await run('sh', ['-c', installScript(names, { flags: PATIENT })], options)
 }
 
 /**
@@ -114,11 +125,11 @@ let background
 export function beginPackages(names, { onlyFetch }) {
   let shownIn
   const work = async (earlier) => {
-    if (earlier === undefined) await run('apt-get', ['update', ...PATIENT], { log: 'packages' })
+    if (earlier === undefined) await run('apt-get', ['update', '-y', ...PATIENT], { log: 'packages' })
     else if (!(await earlier)) return false
     const tell = (detail) => shownIn?.update(detail)
     // Apart, because Ctrl-C may end a download and not an installation.
-    const download = ['install', ...PATIENT, '--download-only', '--no-install-recommends', ...names]
+    const download = ['install', ...PATIENT, '--download-only', ...INSTALL_FLAGS, ...names]
     await run('apt-get', download, { log: 'packages', onLine: followingApt(tell) })
     if (!onlyFetch) await install(names, tell)
     return true
@@ -140,11 +151,14 @@ export async function installPackages(names, progress) {
   const onRetry = (error, pauseMs) => progress.note(`${error.message}; again in ${pauseMs / 1000} s`)
   if (!(await background)) {
     progress.update('reading the package lists')
-    await withRetries(() => run('apt-get', ['update', ...PATIENT], { log: 'packages' }), onRetry).catch((error) => {
-      // A foreign source of this machine may be broken; whether the lists suffice shows in the installation.
-      progress.note(`the package lists could not all be read (${error.message})`)
-    })
+    await withRetries(() => run('apt-get', ['update', '-y', ...PATIENT], { log: 'packages' }), onRetry).catch(
+      (error) => {
+        // A foreign source of this machine may be broken; whether the lists suffice shows in the installation.
+        progress.note(`the package lists could not all be read (${error.message})`)
+      },
+    )
   }
+  await refuseRemovals(names)
   await withRetries(() => install(names, (detail) => progress.update(detail)), onRetry)
 }
 

@@ -21,7 +21,7 @@ const BOOTSTRAP_WITHIN_MS = 15 * 60_000
  * @param {string} [options.archives] a folder that keeps what is downloaded
  */
 export async function makeDebian(release, tree, { progress, log, settings = [], archives }) {
-  const { main, security } = await mirrors()
+  const { main } = await mirrors()
   const onLine = (line) => progress.update(line.replace(/^I: /, ''))
   const args = ['--variant=minbase', '--include=ca-certificates', `--keyring=${KEYRING}`]
   if (archives !== undefined) {
@@ -42,10 +42,15 @@ export async function makeDebian(release, tree, { progress, log, settings = [], 
   await withRetries(attempt, (error, pauseMs) => progress.note(`${error.message}; again in ${pauseMs / 1000} s`))
   const lines = ['Acquire::Retries "3";', 'Acquire::Languages "none";', ...settings, ...(await aptSettings()), '']
   await writeFile(join(tree, 'etc', 'apt', 'apt.conf.d', 'lean'), lines.join('\n'))
-  await writeFile(join(tree, 'etc', 'apt', 'sources.list'), sourcesList(release, main, security))
+  await writeFile(join(tree, 'etc', 'apt', 'sources.list'), await sourcesFor(release))
 }
 
-function sourcesList(release, main, security) {
+/**
+ * A sources.list for a release, with the archives that this machine installs from.
+ * @param {string} release such as `trixie`
+ */
+export async function sourcesFor(release) {
+  const { main, security } = await mirrors()
   const lines = [`deb ${main} ${release} main`, `deb ${main} ${release}-updates main`]
   return `${[...lines, `deb ${security} ${release}-security main`].join('\n')}\n`
 }

@@ -53,7 +53,7 @@ export async function findNpm() {
     )
     if (found) return realpath(file)
   }
-  throw new SetupError('npm is not installed', { whatToDo: 'Install it, e.g. with: apt-get install npm' })
+  throw new SetupError('npm is not installed', { whatToDo: 'Install it, e.g. with: apt-get install --no-remove npm' })
 }
 
 /** Downloads the Node that the lock file names, with the checksum that it names. */

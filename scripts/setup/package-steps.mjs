@@ -9,21 +9,38 @@ import {
   gpuPackagesFor,
   roomPackages,
   smallPackagesFor,
+  soundPackages,
+  soundPackagesFor,
   startPackages,
   testPackages,
   viewPackages,
 } from '../packages.mjs'
-import { beginPackages, debianRelease, hasApt, installCommand, installPackages, missingPackages } from './apt.mjs'
+import {
+  beginPackages,
+  debianRelease,
+  hasApt,
+  installCommand,
+  installPackages,
+  missingPackages,
+  refuseRemovals,
+} from './apt.mjs'
 import { SetupError } from './errors.mjs'
 
-async function packagesFor(goal) {
+/**
+ * All packages that a goal needs on this machine, installed or not.
+ * @param {import('./steps.mjs').Goal} goal
+ * @param {{codename: string, withGpu: boolean}} [machine] another machine's, for simulations
+ * @returns {Promise<string[]>}
+ */
+export async function packagesFor(goal, machine) {
   if (goal === 'view') return Object.keys(viewPackages)
-  const { codename } = await debianRelease()
+  const { codename, withGpu } = machine ?? { ...(await debianRelease()), withGpu: await hasGpu() }
   if (goal === 'cluster') return Object.keys(clusterPackages)
-  const ofGpu = goal !== 'images' && (await hasGpu()) ? gpuPackagesFor({ codename, arch: arch() }) : []
+  const ofGpu = goal !== 'images' && withGpu ? gpuPackagesFor({ codename, arch: arch() }) : []
   const ofTests =
     goal === 'test' ? [...Object.keys({ ...testPackages, ...viewPackages }), ...smallPackagesFor(arch())] : []
-  return [...new Set([...Object.keys(startPackages), ...ofGpu, ...ofTests])]
+  const ofSound = soundPackagesFor((name) => missingPackages([name]).length === 0)
+  return [...new Set([...Object.keys(startPackages), ...ofSound, ...ofGpu, ...ofTests])]
 }
 
 /** Whether there is one that programs can draw on. */
@@ -49,6 +66,7 @@ function installing(isOwn) {
       if (wait !== undefined) return false
       const missing = missingPackages(await packagesFor(goal))
       if (missing.length === 0 || process.getuid() === 0) return !missing.some((name) => isOwn(name, goal))
+      await refuseRemovals(missing)
       // Said at once, and of all: nobody shall wait for other steps first, or ask root twice.
       throw new SetupError(`${missing.length} Debian packages are missing, and installing them needs root`, {
         whatToDo: `Run this, then the same command again:\n\n  ${installCommand(missing)}\n`,
@@ -77,7 +95,8 @@ function installing(isOwn) {
 }
 
 /** Whoever waits for a first room gets the compilers first. */
-const comesLater = (name, goal) => goal === 'start' && (name in roomPackages || name in gpuPackages)
+const comesLater = (name, goal) =>
+  goal === 'start' && [roomPackages, soundPackages, gpuPackages].some((list) => name in list)
 
 /** @type {import('./steps.mjs').Step} */
 export const systemPackages = {

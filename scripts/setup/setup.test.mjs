@@ -8,7 +8,7 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
-import { gpuPackages, gpuPackagesFor, smallPackages, startPackages, testPackages } from '../packages.mjs'
+import { gpuPackages, gpuPackagesFor, smallPackages, soundPackages, startPackages, testPackages } from '../packages.mjs'
 import { installCommand, missingPackages } from './apt.mjs'
 import { asRoot } from './as-root.mjs'
 import { plainEnvironment, run, withRetries } from './command.mjs'
@@ -173,7 +173,7 @@ test('a hash changes with a name and with a byte, and not otherwise', async (t) 
 })
 
 test('every package has a reason and stands in one list', () => {
-  const lists = [startPackages, gpuPackages, smallPackages, testPackages]
+  const lists = [startPackages, soundPackages, gpuPackages, smallPackages, testPackages]
   const names = lists.flatMap((list) => Object.keys(list))
   assert.equal(new Set(names).size, names.length)
   for (const reason of lists.flatMap((list) => Object.values(list))) assert.match(reason, /\w{3}/)
@@ -189,7 +189,7 @@ test('a machine with a GPU gets what its Debian and its processor have', () => {
 
 test('missing packages are those that dpkg does not call installed', () => {
   assert.deepEqual(missingPackages(['dpkg', 'no-such-package-of-debian']), ['no-such-package-of-debian'])
-  assert.match(installCommand(['one', 'two']), /--no-install-recommends one two'?$/)
+  assert.match(installCommand(['one', 'two']), /--no-remove --no-install-recommends one two'?$/)
 })
 
 test('a worker that does not do what a worker does is refused before it is used', async () => {

@@ -101,7 +101,7 @@ class Machine {
     await this.type('update-ca-certificates', { user: 'root' })
     // Debian's installer brings the security updates, too.
     await this.type(
-      `apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ${INSTALLED.join(' ')}`,
+      `apt-get update && apt-get upgrade -y && apt-get install -y --no-remove --no-install-recommends ${INSTALLED.join(' ')}`,
       {
         user: 'root',
       },
