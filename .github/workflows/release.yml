@@ -35,7 +35,7 @@ jobs:
     steps:
       - &programs
         name: Programs that a clone needs
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git nodejs npm
+        run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates git nodejs npm
       - &checkout
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { persist-credentials: false }

@@ -45,7 +45,7 @@ async function provide(
 export async function pythonWith(...packages: string[]): Promise<string> {
   return await provide('python', packages, async (folder) => {
     await run('/usr/bin/python3', '-m', 'venv', folder).catch((cause: unknown) => {
-      throw new Error('Python cannot make an environment; as root: apt-get install python3-venv', { cause })
+      throw new Error('Python cannot make an environment; as root: apt-get install --no-remove python3-venv', { cause })
     })
     await run(join(folder, 'bin', 'pip'), 'install', '--quiet', ...packages)
   })

@@ -40,7 +40,7 @@ export async function openEngine(wanted) {
   const what = wanted ?? 'none of docker, podman and buildah'
   throw new SetupError(`${what} ${wanted === undefined ? 'can be used' : 'cannot be used'} here`, {
     whatToDo:
-      'Start docker, or install podman, or as root: apt-get install --no-install-recommends buildah debootstrap',
+      'Start docker, or install podman, or as root: apt-get install --no-remove --no-install-recommends buildah debootstrap',
   })
 }
 

@@ -27,7 +27,7 @@ export async function pauseArchive(cache: string, architecture: 'amd64' | 'arm64
   await runProgram('gcc', ['-Os', '-static', '-s', '-o', program, source]).catch((error: unknown) => {
     throw new ClusterError(
       `the program of the pods' sandboxes cannot be compiled: ${error instanceof Error ? error.message : String(error)}`,
-      'Install a C compiler with its static library: apt-get install gcc libc6-dev.',
+      'Install a C compiler with its static library: apt-get install --no-remove gcc libc6-dev.',
     )
   })
   const content = await readFile(program)

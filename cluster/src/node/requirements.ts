@@ -58,7 +58,7 @@ export function requirePrograms(): void {
   if (missing.length === 0) return
   throw new ClusterError(
     `programs of the system are missing; they are in the packages ${missing.join(', ')}`,
-    `Run \`npm run setup -- --for cluster\`, or apt-get install ${missing.join(' ')}.`,
+    `Run \`npm run setup -- --for cluster\`, or apt-get install --no-remove ${missing.join(' ')}.`,
   )
 }
 

@@ -87,7 +87,7 @@ const BROKEN: readonly [what: string, facts: MachineFacts, problem: RegExp, reme
     'no EGL',
     machine({ gpus: [silent(AMD, 'libEGL.so.1 is not installed')], found: without('libEGL.so.1') }),
     /libEGL\.so\.1 is not installed/,
-    /apt-get install libegl1/,
+    /apt-get install --no-remove libegl1/,
   ],
   [
     'a card without its firmware',
@@ -117,7 +117,7 @@ const BROKEN: readonly [what: string, facts: MachineFacts, problem: RegExp, reme
     /allocates buffers/,
     /nvidia-container-toolkit/,
   ],
-  ['no compositor', machine({ found: without('labwc', 'Xwayland') }), /labwc and Xwayland/, /install labwc xwayland/],
+  ['no compositor', machine({ found: without('labwc', 'Xwayland') }), /labwc and Xwayland/, /--no-remove labwc xwayland/],
   [
     'Debian 12',
     machine({ found: without('labwc'), system: 'Debian GNU/Linux 12 (bookworm)' }),

@@ -47,14 +47,14 @@ function gpuFinding(gpu: GpuFacts, facts: MachineFacts): Finding | undefined {
   if (missing.length > 0) {
     return {
       problem: `${name} cannot be drawn on: ${missing.join(' and ')} is not installed`,
-      remedy: 'apt-get install libegl1 libgbm1 libgl1-mesa-dri',
+      remedy: 'apt-get install --no-remove libegl1 libgbm1 libgl1-mesa-dri',
     }
   }
   const why = isSoftware(gpu.renderer) ? `${gpu.renderer} draws on the processor instead` : gpu.reason
   return {
     problem: `${name} has no driver that draws: ${why}`,
     remedy:
-      'apt-get install libgl1-mesa-dri, and the firmware of the card: firmware-amd-graphics, or firmware-misc-nonfree for Intel.',
+      'apt-get install --no-remove libgl1-mesa-dri, and the firmware of the card: firmware-amd-graphics, or firmware-misc-nonfree for Intel.',
   }
 }
 
@@ -73,7 +73,7 @@ function nvidiaFinding(name: string, gpu: GpuFacts, { nvidia, isContainer }: Mac
   if (gpu.driver === 'nouveau' || nvidia === undefined) {
     return {
       problem: `${name} has no driver from NVIDIA`,
-      remedy: 'apt-get install nvidia-driver (Debian: contrib and non-free), and reboot.',
+      remedy: 'apt-get install --no-remove nvidia-driver (Debian: contrib and non-free), and reboot.',
     }
   }
   if (nvidia.modeset === 'N')
@@ -89,7 +89,7 @@ function nvidiaFinding(name: string, gpu: GpuFacts, { nvidia, isContainer }: Mac
     problem: `${name} cannot be drawn on: ${gpu.reason}`,
     remedy: isContainer
       ? 'Update nvidia-container-toolkit to 1.16 or later: earlier ones leave out files that a desktop needs.'
-      : 'apt-get install libnvidia-egl-gbm1 libnvidia-egl-wayland1, of the same version as the driver.',
+      : 'apt-get install --no-remove libnvidia-egl-gbm1 libnvidia-egl-wayland1, of the same version as the driver.',
   }
 }
 
@@ -100,7 +100,7 @@ function desktopFindings({ gpus, found, system }: MachineFacts): Finding[] {
   return [
     / 12\b/.test(system)
       ? { problem, remedy: 'Debian 12 has no labwc. Play in our container image, or on Debian 13.' }
-      : { problem, remedy: 'apt-get install labwc xwayland' },
+      : { problem, remedy: 'apt-get install --no-remove labwc xwayland' },
   ]
 }
 
@@ -114,7 +114,8 @@ function encoderFindings(facts: MachineFacts): Finding[] {
     return [
       {
         problem: `${problem}: its firmware HuC is not loaded`,
-        remedy: 'apt-get install firmware-misc-nonfree, set the kernel option i915.enable_guc=2, and reboot.',
+        remedy:
+          'apt-get install --no-remove firmware-misc-nonfree, set the kernel option i915.enable_guc=2, and reboot.',
       },
     ]
   }
@@ -126,7 +127,7 @@ function encoderFindings(facts: MachineFacts): Finding[] {
     return [
       {
         problem: `${problem}: there is no VA-API driver`,
-        remedy: 'apt-get install mesa-va-drivers for AMD, intel-media-va-driver for Intel.',
+        remedy: 'apt-get install --no-remove mesa-va-drivers for AMD, intel-media-va-driver for Intel.',
       },
     ]
   }
@@ -151,7 +152,7 @@ function withoutNvenc(problem: string, { gpus, found, nvidia, isContainer }: Mac
     problem: `${problem}: libnvidia-encode.so.1 is not here`,
     remedy: isContainer
       ? `Add video to NVIDIA_DRIVER_CAPABILITIES, which is "${nvidia?.capabilities ?? ''}".`
-      : 'apt-get install libnvidia-encode1, of the same version as the driver.',
+      : 'apt-get install --no-remove libnvidia-encode1, of the same version as the driver.',
   }
 }
 
@@ -163,14 +164,16 @@ function extras({ gpus, found, vulkan }: MachineFacts): Finding[] {
   const onGpu = vulkan.some((device) => !/llvmpipe|lavapipe/i.test(device))
   if (found.includes('vulkaninfo') && !onGpu) {
     const remedy =
-      drawing.vendor === 'nvidia' ? 'apt-get install nvidia-vulkan-icd' : 'apt-get install mesa-vulkan-drivers'
+      drawing.vendor === 'nvidia'
+        ? 'apt-get install --no-remove nvidia-vulkan-icd'
+        : 'apt-get install mesa-vulkan-drivers'
     findings.push({ problem: 'Vulkan, which most Windows games need, has no driver for the GPU', remedy })
   }
   if (!found.includes('32-bit OpenGL')) {
     findings.push({
       problem: 'the processor draws old games and Steam, which are 32-bit programs',
       remedy:
-        'dpkg --add-architecture i386, then apt-get install libgl1-mesa-dri:i386 mesa-vulkan-drivers:i386. You can skip this if you have none.',
+        'dpkg --add-architecture i386, then apt-get install --no-remove libgl1-mesa-dri:i386 mesa-vulkan-drivers:i386. You can skip this if you have none.',
     })
   }
   return findings
