@@ -4,8 +4,9 @@
 import { homedir, tmpdir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { relayEnv, streamerEnv, withoutServiceAddresses } from '@nestri/protocol'
 import type { Environment } from '@nestri/protocol'
-import { firstUsable } from '@nestri/runtime'
+import { firstUsable, standardOutput } from '@nestri/runtime'
 import { withNpmOptions } from './arguments.ts'
 
 export interface LaunchConfig {
@@ -28,9 +29,14 @@ export interface LaunchConfig {
 /** Root of the repository. */
 export const ROOT: string = fileURLToPath(new URL('../../', import.meta.url))
 
-/** Reads everything that the launcher takes from its surroundings. */
+/** Reads everything that the launcher takes from its surroundings, and prints a note for each variable that it ignores. */
 export function readConfig(): LaunchConfig {
-  const { env } = process
+  const { env, ignored } = withoutServiceAddresses([relayEnv, streamerEnv], process.env)
+  for (const name of ignored) {
+    standardOutput.write(
+      `Note: ${name}=${process.env[name]} is ignored, because it is the address of another service.\n`,
+    )
+  }
   const dataHome = env['XDG_DATA_HOME'] ?? ''
   return {
     args: withNpmOptions(env, process.argv.slice(2)),

@@ -203,6 +203,20 @@ function isServiceLink(name: string, env: Environment): boolean {
   return service !== undefined && env[`${service}_SERVICE_HOST`] !== undefined
 }
 
+/**
+ * Removes the `tcp://` and `udp://` values of variables that the tables read under a name without `NESTRI_`. They are meant
+ * for another program: Kubernetes and Docker set METRICS_PORT=tcp://10.0.0.1:80 for a service named `metrics`.
+ * @returns the environment without them, and their names
+ */
+export function withoutServiceAddresses(
+  tables: readonly EnvTable[],
+  env: Environment,
+): { env: Environment; ignored: string[] } {
+  const shared = new Set(tables.flatMap(variableNames).filter((name) => !name.startsWith('NESTRI_')))
+  const ignored = [...shared].filter((name) => /^(tcp|udp):\/\//.test(env[name] ?? ''))
+  return { env: Object.fromEntries(Object.entries(env).filter(([name]) => !ignored.includes(name))), ignored }
+}
+
 /** The environment that `parseEnv` reads as `values`. Values that stand for "not set" are left out. */
 export function formatEnv<const S extends EnvTable>(table: S, values: Partial<EnvValues<S>>): Record<string, string> {
   const env: Record<string, string> = {}

@@ -10,10 +10,19 @@ import {
   logVariables,
   sharedBooleanVariable,
 } from './env.ts'
-import type { EnvValues } from './env.ts'
+import type { EnvValues, Variable } from './env.ts'
 
 const ADDRESS = /^[0-9A-Za-z][0-9A-Za-z.-]*$|^[0-9A-Fa-f:]+$/
 const IP_ADDRESS = /^(\d{1,3}\.){3}\d{1,3}$|^[0-9A-Fa-f]*:[0-9A-Fa-f:.]+$/
+/** A number alone is a port without a host. */
+const STUN_SERVER = /^(stun:)?(\/\/)?([^\s/:]+:\d{1,5}|(?!\d+$)[0-9A-Za-z][0-9A-Za-z.-]*)$/
+/** RFC 8489, section 8. */
+const STUN_PORT = 3478
+
+function withStunPort(servers: Variable<readonly string[]>): Variable<readonly string[]> {
+  const complete = (server: string): string => (/:\d+$/.test(server) ? server : `${server}:${STUN_PORT}`)
+  return { ...servers, parse: (text) => servers.parse(text)?.map(complete) }
+}
 
 /** Every variable that a relay reads. */
 export const relayEnv = {
@@ -96,14 +105,16 @@ export const relayEnv = {
     pattern: IP_ADDRESS,
     expected: 'IP addresses of this machine, separated by commas',
   }),
-  stunServers: listVariable({
-    name: 'STUN_SERVER',
-    aliases: ['LOKUST_STUN'],
-    description: 'STUN servers for browsers. Not needed if WEBRTC_NAT_IPS is right.',
-    default: [],
-    pattern: /^(stun:)?(\/\/)?[^\s/:]+:\d{1,5}$/,
-    expected: 'HOST:PORT, several separated by commas',
-  }),
+  stunServers: withStunPort(
+    listVariable({
+      name: 'STUN_SERVER',
+      aliases: ['LOKUST_STUN'],
+      description: `STUN servers for browsers; the default port is ${STUN_PORT}. Not needed if WEBRTC_NAT_IPS is right.`,
+      default: [],
+      pattern: STUN_SERVER,
+      expected: 'HOST or HOST:PORT, several separated by commas',
+    }),
+  ),
   turnServers: listVariable({
     name: 'NESTRI_TURN_SERVERS',
     description:

@@ -36,3 +36,17 @@ test('a DEBUG, VERBOSE or METRICS that other programs of the shell mean keeps no
   assert.deepEqual(problems, [])
   assert.deepEqual([settings.debug, settings.verbose, settings.metrics], [false, false, false])
 })
+
+test('a STUN server without a port gets 3478, and other wrong servers stay errors', () => {
+  const { settings, problems } = fromRelayEnv({ STUN_SERVER: 'a.example.org, stun:b.example.org,192.0.2.1,stun:19302' })
+  assert.deepEqual(problems, [])
+  assert.deepEqual(settings.stunServers, [
+    'a.example.org:3478',
+    'stun:b.example.org:3478',
+    '192.0.2.1:3478',
+    'stun:19302',
+  ])
+  for (const text of ['3478', 'stun:', 'a.example.org:', 'a.example.org:port', 'a b', '"a.example.org"', 'udp://a:1']) {
+    assert.equal(fromRelayEnv({ STUN_SERVER: text }).problems.length, 1, text)
+  }
+})
