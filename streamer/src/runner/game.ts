@@ -14,7 +14,7 @@ import { isDesktopBusy, openScreen } from './screen.ts'
 import type { Screen } from './screen.ts'
 import type { StepChange } from './step-change.ts'
 import type { Offers, RunningStep, Step } from './step.ts'
-import { refillWineFolder } from './wine-folder.ts'
+import { makeWineFolder, refillWineFolder } from './wine-folder.ts'
 
 type Variables = Readonly<Record<string, string>>
 
@@ -57,6 +57,7 @@ function startGame(options: GameOptions, env: Variables): RunningStep {
   const { command, log } = options
   const { NESTRI_RUN_ID: mark = 'none' } = env
   prepareDoom(command, env)
+  makeWineFolder(env)
   const refilled = refillWineFolder(env)
   if (refilled !== undefined)
     log.info({ folder: refilled }, 'Wine was interrupted when it first started and begins anew')

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chownSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { refillWineFolder } from './wine-folder.ts'
+import { makeWineFolder, refillWineFolder } from './wine-folder.ts'
 
 const NAMED = '"ProfileImagePath"="C:\\\\users"'
 const cases = [
@@ -33,3 +33,16 @@ for (const { what, note, registry, files = true, again } of cases) {
     }
   })
 }
+
+test("Wine gets its folder in a home that is not the user's own, where it would refuse to start", {
+  skip: process.getuid?.() !== 0 && 'needs root',
+}, (t) => {
+  const home = mkdtempSync(join(tmpdir(), 'nestri-wine-'))
+  t.after(() => rmSync(home, { recursive: true }))
+  chownSync(home, 1000, 1000)
+  makeWineFolder({ HOME: home, PATH: home })
+  assert.ok(!existsSync(join(home, '.wine')), 'not without Wine')
+  writeFileSync(join(home, 'wine'), '#!/bin/sh\n', { mode: 0o755 })
+  makeWineFolder({ HOME: home, PATH: home })
+  assert.ok(existsSync(join(home, '.wine')))
+})

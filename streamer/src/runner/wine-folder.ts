@@ -2,14 +2,26 @@
 // Wine fills its folder when it first starts, which takes 10 s, and notes that before it begins. A room that is ended
 // meanwhile leaves half a Windows behind, in which no program would ever start again.
 
-import { existsSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { findProgram } from '@nestri/runtime'
 import { winePrefixOf } from './wine-prefix.ts'
 
 /** What Wine writes down last when it fills a folder, whether or not all files came: whose Windows this is. */
 const LAST_ENTRY = 'ProfileImagePath'
 /** The last of the files that every Windows has. */
 const LAST_FILE = 'drive_c/windows/win.ini'
+
+/** Wine refuses to make its folder in a home that another user owns, and the volumes of a pod belong to root. */
+export function makeWineFolder(env: Readonly<Record<string, string>>): void {
+  const folder = winePrefixOf(env)
+  try {
+    if (statSync(dirname(folder)).uid === process.getuid?.()) return
+    if (findProgram('wine', env['PATH'] ?? '') !== undefined) mkdirSync(folder)
+  } catch {
+    // It is there already, or Wine will say what is wrong with the home.
+  }
+}
 
 /** Lets Wine fill its folder again where it could not finish. Says which folder that is. */
 export function refillWineFolder(env: Readonly<Record<string, string>>): string | undefined {
