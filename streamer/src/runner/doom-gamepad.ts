@@ -2,7 +2,7 @@
 // chocolate-doom, the demo, uses a gamepad only when its settings name one. Where it has none yet they are written for the
 // pad that players have; settings of a player's own stay as they are. It looks for pads only when it starts.
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
 /** The pad as SDL numbers it: bus, a checksum of its name, maker, product, version. */
@@ -29,19 +29,28 @@ export function looksOnceForPads(command: readonly string[]): boolean {
   return basename(command[0] ?? '') === 'chocolate-doom'
 }
 
-/** Writes the settings where `command` is chocolate-doom and its home has none. */
+/** Writes the settings that the home lacks, where `command` is chocolate-doom. */
 export function prepareDoom(command: readonly string[], env: Readonly<Record<string, string>>): void {
   if (!looksOnceForPads(command)) return
   const data = env['XDG_DATA_HOME'] ?? join(env['HOME'] ?? '', '.local', 'share')
   const folder = join(data, 'chocolate-doom')
-  if (Object.keys(SETTINGS).some((name) => existsSync(join(folder, name)))) return
   try {
-    mkdirSync(folder, { recursive: true })
-    for (const [name, settings] of Object.entries(SETTINGS)) {
-      const lines = Object.entries(settings).map(([key, value]) => `${key.padEnd(30)}${value}\n`)
-      writeFileSync(join(folder, name), lines.join(''))
-    }
+    if (!Object.keys(SETTINGS).some((name) => existsSync(join(folder, name)))) writeSettings(folder)
+    skipExitScreen(join(folder, 'chocolate-doom.cfg'))
   } catch {
     // A home that cannot be written is the game's to complain of; it plays with keys.
   }
+}
+
+function writeSettings(folder: string): void {
+  mkdirSync(folder, { recursive: true })
+  for (const [name, settings] of Object.entries(SETTINGS)) {
+    const lines = Object.entries(settings).map(([key, value]) => `${key.padEnd(30)}${value}\n`)
+    writeFileSync(join(folder, name), lines.join(''))
+  }
+}
+
+/** That screen opens a window of its own and waits for a key, which adds a second to the end of the room. */
+function skipExitScreen(file: string): void {
+  if (!/^show_endoom\s/m.test(readFileSync(file, 'latin1'))) appendFileSync(file, '\nshow_endoom 0\n')
 }

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import assert from 'node:assert/strict'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { prepareDoom } from './doom-gamepad.ts'
+
+test("Doom's exit screen does not delay the end of the demo, unless the player's settings ask for it", (t) => {
+  const data = mkdtempSync(join(tmpdir(), 'nestri-doom-'))
+  t.after(() => rmSync(data, { recursive: true }))
+  const file = join(data, 'chocolate-doom', 'chocolate-doom.cfg')
+  const prepared = (before?: string): string => {
+    if (before !== undefined) writeFileSync(file, before)
+    prepareDoom(['chocolate-doom'], { XDG_DATA_HOME: data })
+    return readFileSync(file, 'utf8')
+  }
+  assert.match(prepared(), /^show_endoom 0$/m)
+  assert.match(prepared('joystick_index 0\n'), /^joystick_index 0\n+show_endoom 0\n$/)
+  assert.equal(prepared('show_endoom    1\n'), 'show_endoom    1\n')
+})
