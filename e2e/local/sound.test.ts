@@ -70,7 +70,7 @@ test('a game that plays by ALSA is heard', async () => {
   await using relay = await openRelay()
   await using _runner = await openRunner(relay, {
     room: 'alsa',
-    env: { AUDIO_CAPTURE_METHOD: 'alsa', GAME_ENV_SDL_AUDIODRIVER: 'alsa' },
+    env: { AUDIO_CAPTURE_METHOD: 'alsa', GAME_ENV_SDL_AUDIODRIVER: 'alsa', NESTRI_GRACE: '0' },
     game: 'chocolate-doom -iwad /usr/share/games/doom/freedoom1.wad -window -warp 1 1',
   })
   await using browser = await openBrowser()
