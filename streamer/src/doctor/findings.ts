@@ -166,7 +166,7 @@ function extras({ gpus, found, vulkan }: MachineFacts): Finding[] {
     const remedy =
       drawing.vendor === 'nvidia'
         ? 'apt-get install --no-remove nvidia-vulkan-icd'
-        : 'apt-get install mesa-vulkan-drivers'
+        : 'apt-get install --no-remove mesa-vulkan-drivers'
     findings.push({ problem: 'Vulkan, which most Windows games need, has no driver for the GPU', remedy })
   }
   if (!found.includes('32-bit OpenGL')) {
