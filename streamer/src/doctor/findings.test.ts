@@ -117,7 +117,12 @@ const BROKEN: readonly [what: string, facts: MachineFacts, problem: RegExp, reme
     /allocates buffers/,
     /nvidia-container-toolkit/,
   ],
-  ['no compositor', machine({ found: without('labwc', 'Xwayland') }), /labwc and Xwayland/, /--no-remove labwc xwayland/],
+  [
+    'no compositor',
+    machine({ found: without('labwc', 'Xwayland') }),
+    /labwc and Xwayland/,
+    /--no-remove labwc xwayland/,
+  ],
   [
     'Debian 12',
     machine({ found: without('labwc'), system: 'Debian GNU/Linux 12 (bookworm)' }),
