@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Process plumbing for Node programs. Nothing of the domain.
 
+export * from './batch-sender.ts'
 export * from './clock.ts'
 export * from './errors.ts'
 export * from './free-ports.ts'
@@ -18,5 +19,6 @@ export * from './process/last-sentence.ts'
 export * from './process/lock.ts'
 export * from './process/marked-processes.ts'
 export * from './process/own-program.ts'
+export * from './replace-file.ts'
 export * from './run-app.ts'
 export * from './usable-folder.ts'

@@ -7,9 +7,8 @@ import { join } from 'node:path'
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { PrivateKey } from '@libp2p/interface'
 import { NestriError } from '@nestri/protocol'
-import { messageOf } from '@nestri/runtime'
+import { messageOf, replaceFile } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
-import { replaceFile } from './replace-file.ts'
 
 /**
  * The key in `folder`, made where there is none or where `regenerate` asks for it. Where the folder cannot be written the

@@ -4,10 +4,9 @@
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { messageOf } from '@nestri/runtime'
+import { messageOf, replaceFile } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
-import { replaceFile } from './replace-file.ts'
 
 const MAX_PEERS = 64
 const MAX_ADDRESSES = 8

@@ -3,7 +3,7 @@
 
 import { open, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { makeFolder } from '@nestri/runtime'
+import { makeFolder } from './make-folder.ts'
 
 /** Puts `content` into `file`, readable by its owner alone (mode 0600). Makes the folder where it is missing. */
 export async function replaceFile(file: string, content: string | Uint8Array): Promise<void> {
