@@ -2,6 +2,7 @@
 // The catalogue of everything that can be refused or fail in words that a user sees. Codes are stable: callers match
 // on them, never on the sentence. docs/errors.md is generated from this table and compared by a test.
 
+import { accessErrors } from './access-errors.ts'
 import { gameErrors } from './game-errors.ts'
 
 export interface ErrorInfo {
@@ -16,54 +17,7 @@ export interface ErrorInfo {
 }
 
 const catalogue = {
-  ERR_TOKEN_MISSING: {
-    message: 'this relay admits only links with a token, and none was sent',
-    hint: 'Open the whole link that the room printed, including the part after #.',
-    status: 401,
-    retry: false,
-  },
-  ERR_TOKEN_MALFORMED: {
-    message: 'the token cannot be read',
-    hint: 'Copy the link again; it was probably cut.',
-    status: 401,
-    retry: false,
-  },
-  ERR_TOKEN_KEY: {
-    message: 'the token was not signed by a key of this relay',
-    hint: 'Ask for a new link from the machine or cluster that runs this relay.',
-    status: 401,
-    retry: false,
-  },
-  ERR_TOKEN_EXPIRED: {
-    message: 'the link has expired',
-    hint: 'Ask the host of the room for a new link.',
-    status: 401,
-    retry: false,
-  },
-  ERR_TOKEN_USE: {
-    message: 'the token is a {use} token and cannot be used here',
-    hint: "Open the room's link in a browser, and give the runner its runner token.",
-    status: 403,
-    retry: false,
-  },
-  ERR_TOKEN_ROOM: {
-    message: 'the token is for room {granted}, not for room {asked}',
-    hint: 'Open the link of the room that you want to join.',
-    status: 403,
-    retry: false,
-  },
-  ERR_TOKEN_GENERATION: {
-    message: 'the host of the room has voided all links of generation {generation}',
-    hint: 'Ask the host of the room for a new link.',
-    status: 403,
-    retry: false,
-  },
-  ERR_ROLE: {
-    message: 'a {role} may not do that',
-    hint: 'Join with the link for players.',
-    status: 403,
-    retry: false,
-  },
+  ...accessErrors,
   ERR_SEAT: {
     message: 'seat {seat} is not yours',
     hint: 'Ask for the seat first.',

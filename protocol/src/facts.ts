@@ -2,6 +2,7 @@
 // Facts about a running room that several messages carry: what encodes it, how it is doing, who sits where.
 
 import * as v from 'valibot'
+import { removedLinks } from './access.ts'
 import { MAX_PADS } from './pad.ts'
 import { chosenName, counter, figure, roomName, shortText, text } from './message.ts'
 
@@ -215,5 +216,7 @@ export const roomList = v.object({
   mesh: v.exactOptional(meshFacts),
   /** Told to operators only; missing from relays that do not know it. */
   reach: v.exactOptional(reachFacts),
+  /** For operators only: rooms with removed links. Missing from relays that do not serve `POST /api/access`. */
+  removals: v.exactOptional(v.array(v.object({ room: roomName, links: removedLinks }))),
 })
 export type RoomList = v.InferOutput<typeof roomList>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Contracts that two of our programs share. Browser-safe: no Node types, no I/O, one dependency (valibot).
 
+export * from './access.ts'
 export * from './clipboard.ts'
 export * from './codecs.ts'
 export * from './command-line.ts'

@@ -3,10 +3,11 @@
 // One stream for each room and pair; media and input take a way of their own, from worker to worker.
 
 import * as v from 'valibot'
+import { linkChain } from './access.ts'
 import { ERRORS, NestriError } from './errors.ts'
 import type { ErrorCode } from './errors.ts'
 import { chosenName, counter, figure, roomName, shortText, text } from './message.ts'
-import { quality, relayToViewer, seatAction } from './signaling.ts'
+import { moderation, quality, relayToViewer, seatAction } from './signaling.ts'
 
 const port = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535))
 
@@ -54,6 +55,8 @@ export const edgeMessage = v.variant('type', [
     viewer: shortText,
     role: v.picklist(['player', 'spectator']),
     generation: counter,
+    /** Missing from relays of earlier releases. */
+    link: v.exactOptional(linkChain),
     /** Seat that the viewer had, and the Unix second of the claim; 0 = from before the room came to this relay. */
     claim: v.nullable(v.object({ seat: counter, issuedAt: counter })),
     takesSeat: v.exactOptional(v.boolean()),
@@ -66,6 +69,8 @@ export const edgeMessage = v.variant('type', [
   v.object({ type: v.literal('seat-action'), viewer: shortText, action: seatAction }),
   /** A player wants the room to be woken. Only where the origin has told that it is asleep: others do not know this message. */
   v.object({ type: v.literal('wake'), viewer: shortText }),
+  /** Only if the origin's `seats` message had `canRemove`: relays of earlier releases do not know this message. */
+  v.object({ type: v.literal('moderate'), viewer: shortText, request: moderation }),
   /** A player can send input: on these streams of the pipe. */
   v.object({ type: v.literal('input'), viewer: shortText, input: sctpStream, motion: sctpStream }),
   v.object({ type: v.literal('input-closed'), viewer: shortText }),

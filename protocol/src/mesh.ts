@@ -17,6 +17,8 @@ export const MESH_PROTOCOLS = {
   directory: '/nestri-relay/dir-sync/1.0.0',
   /** One room of the relay that is asked, for viewers of the relay that asks. */
   room: '/nestri-relay/stream-request/1.0.0',
+  /** Revocations, removed links and ended sessions, sent to every member. */
+  access: '/nestri-relay/access/1.0.0',
 } as const
 
 /** Gossip. What it says is a hint: the truth about a relay's rooms is asked of that relay. */

@@ -57,6 +57,14 @@ export type SeatAction = v.InferOutput<typeof seatAction>
 const restart = v.object({ type: v.literal('restart'), reason: text })
 /** A player wants a room that is asleep to be started. */
 const wake = v.object({ type: v.literal('wake') })
+const listViewers = v.object({ type: v.literal('list-viewers') })
+/** Disconnects a viewer and refuses its link from now on. */
+const removeViewer = v.object({ type: v.literal('remove-viewer'), viewer: shortText })
+/** Requests of the player in the first seat, for relays whose `seats` message has `canRemove`. `viewers` answers both. */
+export const moderation = v.variant('type', [listViewers, removeViewer])
+export type Moderation = v.InferOutput<typeof moderation>
+/** Asks for a `resume-token` with new links, so that each friend gets a different one. For relays that sent `playAlong`. */
+const newLinks = v.object({ type: v.literal('new-links') })
 const ping = v.object({ type: v.literal('ping'), at: v.pipe(v.number(), v.finite()) })
 
 export const viewerMessage = v.variant('type', [
@@ -68,6 +76,9 @@ export const viewerMessage = v.variant('type', [
   seatLend,
   restart,
   wake,
+  listViewers,
+  removeViewer,
+  newLinks,
   ping,
 ])
 export type ViewerMessage = v.InferOutput<typeof viewerMessage>
@@ -80,22 +91,27 @@ export const iceServer = v.object({
 })
 export type IceServer = v.InferOutput<typeof iceServer>
 
+const viewerTokens = {
+  /** Replaces the invite from now on; sent again in `resume-token` when the seat changes or before it expires. */
+  resume: token,
+  /** For players whose link has not expired: lets a friend watch. Replaced as `resume` is. */
+  guest: v.exactOptional(token),
+  /** Like `guest`, but lets the friend play. */
+  playAlong: v.exactOptional(token),
+}
 const welcome = v.object({
   type: v.literal('welcome'),
   version: counter,
   room: roomName,
   viewer: shortText,
   role: v.picklist(['player', 'spectator']),
-  /** Replaces the invite from now on; sent again in `resume-token` when the seat changes or before it expires. */
-  resume: token,
-  /** For players: lets their friends watch. Replaced as `resume` is. */
-  guest: v.exactOptional(token),
+  ...viewerTokens,
   /** The STUN servers among `iceServers`, as URLs: for pages from before it. */
   stunServers: v.optional(v.pipe(v.array(shortText), v.maxLength(8)), []),
   /** Servers for the page's connection. Credentials are good for a day. */
   iceServers: v.optional(v.pipe(v.array(iceServer), v.maxLength(16)), []),
 })
-const resumeToken = v.object({ type: v.literal('resume-token'), resume: token, guest: v.exactOptional(token) })
+const resumeToken = v.object({ type: v.literal('resume-token'), ...viewerTokens })
 /** What a room without a runner waits for. */
 const viewerOutlook = v.object({
   ...v.omit(roomOutlook, ['generation']).entries,
@@ -128,6 +144,25 @@ const seats = v.object({
     v.array(v.object({ seat: counter, viewer: shortText, name: v.exactOptional(chosenName) })),
     v.maxLength(64),
   ),
+  /** Whether the relay lets the first seat remove viewers. */
+  canRemove: v.exactOptional(v.boolean()),
+})
+/** Viewers in one `viewers` message. */
+export const MAX_LISTED_VIEWERS = 100
+const listedViewer = v.object({
+  viewer: shortText,
+  name: v.exactOptional(chosenName),
+  role: v.picklist(['player', 'spectator']),
+  /** False if its link is not known, or if removing it would also remove the player who asked. */
+  removable: v.boolean(),
+  /** How many other viewers would be removed with it, because they use its link or one minted from it. */
+  others: counter,
+})
+export type ListedViewer = v.InferOutput<typeof listedViewer>
+/** The other viewers of the room, players first. */
+const viewers = v.object({
+  type: v.literal('viewers'),
+  viewers: v.pipe(v.array(listedViewer), v.maxLength(MAX_LISTED_VIEWERS)),
 })
 /** Once a second while the room is live. */
 const roomStats = v.object({
@@ -151,6 +186,7 @@ export const relayToViewer = v.variant('type', [
   roomState,
   offer,
   seats,
+  viewers,
   roomStats,
   relays,
   migrate,

@@ -3,7 +3,8 @@
 // verifying live with the programs, because they need a crypto library.
 
 import * as v from 'valibot'
-import { counter, roomName, shortText } from './message.ts'
+import { linkChain, linkId, MAX_REMOVED_LINKS } from './access.ts'
+import { counter, figure, roomName, shortText } from './message.ts'
 
 /** `iss` and `aud` of every token of ours. */
 export const TOKEN_ISSUER = 'nestri'
@@ -22,17 +23,21 @@ const invite = v.object({
   role,
   /** The room's `spec.session.accessGeneration` when it was issued. */
   generation: counter,
+  /** Makes the link differ from one that has the same claims otherwise. */
+  jti: v.exactOptional(shortText),
   exp: counter,
 })
 
-/** What a player's page gets for its friends: lets them watch. Signed by a relay, which cannot make players. */
-const guest = v.object({
-  use: v.literal('guest'),
-  room: roomName,
-  role: v.literal('spectator'),
-  generation: counter,
-  exp: counter,
-})
+/** A link that a relay mints for a player's friend. It ends with the player's own link at the latest. */
+const minted = {
+  ...v.omit(invite, ['use', 'role']).entries,
+  /** The player's link. Missing in tokens of earlier releases. */
+  parents: v.exactOptional(linkChain),
+}
+/** Lets a friend watch. */
+const guest = v.object({ ...minted, use: v.literal('guest'), role: v.literal('spectator') })
+/** Lets a friend play. */
+const playAlong = v.object({ ...minted, use: v.literal('play-along'), role: v.literal('player') })
 
 /** What a viewer gets for its invite: self-contained, so that any relay of the mesh can take the viewer back in. */
 const resume = v.object({
@@ -44,10 +49,12 @@ const resume = v.object({
   viewer: shortText,
   /** The seat that the viewer held when the token was issued. */
   seat: v.exactOptional(counter),
+  /** The link that the viewer joined with, and its expiry. Missing without a link, and in tokens of earlier releases. */
+  link: v.exactOptional(v.object({ ids: linkChain, exp: counter })),
   exp: counter,
 })
 
-/** Lets one runner publish one room. Lives as long as the room; a higher epoch takes the room over. */
+/** Lets one runner publish one room, until the room's epoch or access generation passes the token's. */
 const runner = v.object({
   use: v.literal('runner'),
   room: roomName,
@@ -60,6 +67,11 @@ const runner = v.object({
   /** Number of seats: how many players may send input at the same time. */
   seats: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(16)),
   maxViewers: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000)),
+  /** Ids of removed links, so that a relay without stored state refuses them before any media flows. */
+  removed: v.exactOptional(v.pipe(v.array(linkId), v.maxLength(MAX_REMOVED_LINKS))),
+  /** Whether an operator replaces the token before it expires. A runner with an expired one then waits for the next. */
+  renewable: v.exactOptional(v.boolean()),
+  iat: v.exactOptional(figure),
   exp: v.exactOptional(counter),
 })
 
@@ -76,11 +88,12 @@ const relay = v.object({
   exp: counter,
 })
 
-export const tokenClaims = v.variant('use', [invite, guest, resume, runner, operator, relay])
+export const tokenClaims = v.variant('use', [invite, guest, playAlong, resume, runner, operator, relay])
 export type TokenClaims = v.InferOutput<typeof tokenClaims>
 export type TokenUse = TokenClaims['use']
 export type InviteClaims = v.InferOutput<typeof invite>
 export type GuestClaims = v.InferOutput<typeof guest>
+export type PlayAlongClaims = v.InferOutput<typeof playAlong>
 export type ResumeClaims = v.InferOutput<typeof resume>
 export type RunnerClaims = v.InferOutput<typeof runner>
 export type OperatorClaims = v.InferOutput<typeof operator>

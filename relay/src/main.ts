@@ -5,6 +5,7 @@ import { NestriError, SUPERSEDED_GRACE_MS } from '@nestri/protocol'
 import { openMetricsServer, pause, runApp, untilAborted, withDeadline } from '@nestri/runtime'
 import type { App, Logger } from '@nestri/runtime'
 import type { WebSocket } from 'ws'
+import { AccessFile } from './auth/access-file.ts'
 import { Admission } from './auth/admission.ts'
 import { KeyFolder } from './auth/key-folder.ts'
 import { announcedOf, machineAddresses, readConfig } from './config.ts'
@@ -40,11 +41,14 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
   ])
   stack.use(exposure)
   const keys = stack.use(await KeyFolder.open(config.keysFolder, log))
+  const accessFile = stack.use(await AccessFile.open(settings.persistDir, log))
   const mesh = new MeshEntry({ config, keys, exposure, log })
   const workers = stack.use(await openWorkers(config, { exposure, names, log }))
   const { maxRooms, maxViewers } = settings
   const reach = new Reach({ exposure: () => exposure.current, inNumbers: (addresses) => names.inNumbers(addresses) })
-  const registry = stack.use(new RoomRegistry({ workers, log, maxRooms, maxViewers, open, reach: () => reach.facts }))
+  const registry = stack.use(
+    new RoomRegistry({ workers, access: accessFile.list, log, maxRooms, maxViewers, open, reach: () => reach.facts }),
+  )
   const metrics = new RelayMetrics()
   let closing = false
   const isClosing = (): boolean => closing
@@ -53,6 +57,7 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
     config,
     exposure,
     keys,
+    accessFile,
     workers,
     registry,
     reach,
@@ -128,6 +133,7 @@ interface Doors {
   config: RelayConfig
   exposure: ExposureFile
   keys: KeyFolder
+  accessFile: AccessFile
   workers: MediaWorkers
   registry: RoomRegistry
   reach: Reach
@@ -155,7 +161,7 @@ async function serveMetrics({ config, metrics, registry, workers, others, stack 
 async function openDoors(doors: Doors): Promise<{ port: number; tls: boolean }> {
   const { config, keys, registry, metrics, mesh, others, stack, log } = doors
   const { auth, endpointPort, listenAddress, tlsCert, tlsKey, plain } = config.settings
-  const admission = new Admission(keys, auth)
+  const admission = new Admission(keys, auth, registry.access)
   const onRefused = (code: string): void => {
     metrics.refused(code)
     log.debug({ code }, 'refused')
@@ -183,6 +189,7 @@ async function openDoors(doors: Doors): Promise<{ port: number; tls: boolean }> 
         ...gate,
         admission,
         registry,
+        flushAccess: async () => await doors.accessFile.flush(),
         media,
         files: new StaticFiles(config.viewerFolder, {
           roams: config.settings.mesh === 'on',

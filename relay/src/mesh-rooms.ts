@@ -6,6 +6,7 @@ import type { Logger } from '@nestri/runtime'
 import type { RelayConfig } from './config.ts'
 import { NO_EXPOSURE } from './exposure/exposure.ts'
 import type { ExposureFile } from './exposure/exposure.ts'
+import { AccessSync } from './mesh/access-sync.ts'
 import type { MeshFigures } from './mesh/contract.ts'
 import { RoomDirectory } from './mesh/directory/directory.ts'
 import type { DirectoryFigures } from './mesh/directory/directory.ts'
@@ -43,6 +44,7 @@ export function joinRooms(parts: MeshRoomsParts, stack: AsyncDisposableStack): M
   const { host, registry, log } = parts
   const directory = stack.use(new RoomDirectory({ host, log }))
   registry.joinMesh({ host, directory })
+  stack.use(new AccessSync(host, registry.access, log))
   host.serve(MESH_PROTOCOLS.room, (stream) => {
     new EdgeSession(stream, { find: (room) => registry.carried(room), log })
   })

@@ -184,7 +184,7 @@ describe('a relay with tokens', () => {
     await waitFor(refused, { what: 'a void invite', deadlineMs: 3_000 })
     const { resume } = await early.message('welcome')
     assert.equal((await refusal(url, '/signal', [helloText('gen', { resume })])).code, 'ERR_TOKEN_GENERATION')
-    await early.playing(10)
+    assert.equal((await early.message('error')).code, 'ERR_TOKEN_GENERATION')
     using next = new TestViewer({ url, room: 'gen', token: await invite('gen', 'player', { generation: 5 }) })
     await next.message('welcome')
   })

@@ -52,8 +52,6 @@ test('a player wakes a room that is asleep; spectators and links that are void d
   spectator.send({ type: 'wake' })
   assert.equal((await spectator.message('error')).code, 'ERR_ROLE')
   using former = await join('player', 0)
-  await former.message('welcome')
-  former.send({ type: 'wake' })
   assert.equal((await former.message('error')).code, 'ERR_TOKEN_GENERATION')
   assert.equal((await relay.room('demo'))?.wake, false)
 

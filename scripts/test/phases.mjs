@@ -36,7 +36,7 @@ export const MEDIA = ['worker', 'addon', 'viewer']
 
 /** Tests of sockets, files and processes: no picture in them has to come in time. */
 const WITHOUT_PICTURES = [
-  'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
+  'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,revocation,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
   'relay/test/mesh-{garbage,host,multicast,port,strangers}.test.ts',
   'streamer/test/{pod,relay-link,runner,stream-host}.test.ts',
   'local/test/{launch,released,shells}.test.ts',

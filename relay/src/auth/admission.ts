@@ -1,19 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who may come in: decides a viewer's hello, a runner's announce and an API call from their tokens. Rooms need not be
-// there yet; what depends on the room (its generation, its limits) is checked by the room.
+// there yet. A room checks its own limits, and sessions watch the access list for revocations.
 
+import { createHash } from 'node:crypto'
 import { NestriError } from '@nestri/protocol'
-import type { Role, RunnerClaims, RunnerMessage, ViewerMessage } from '@nestri/protocol'
+import type {
+  GuestClaims,
+  InviteClaims,
+  PlayAlongClaims,
+  ResumeClaims,
+  Role,
+  RunnerClaims,
+  RunnerMessage,
+  ViewerMessage,
+} from '@nestri/protocol'
 import { ulid } from 'ulid'
+import { AccessList } from './access-list.ts'
+import { isCurrentSession } from './access-record.ts'
+import type { Credentials } from './access-record.ts'
 import type { KeyFolder } from './key-folder.ts'
-import { verifyToken } from './tokens.ts'
+import { readToken, verifyToken } from './tokens.ts'
+
+/** What a link grants. */
+interface LinkGrant extends Credentials {
+  role: Role
+  /** When the link expires, in Unix seconds; undefined = there is no link. */
+  linkExp: number | undefined
+}
 
 /** A viewer that may join. */
-export interface ViewerGrant {
+export interface ViewerGrant extends LinkGrant {
   room: string
-  role: Role
   viewer: string
-  generation: number
   /** Claim on a seat from an earlier connection, with the second when it was put down. */
   claim: { seat: number; issuedAt: number } | undefined
   /** Whether it came back with a resume token. */
@@ -28,12 +46,17 @@ type Announce = Extract<RunnerMessage, { type: 'announce' }>
 
 /** What holds for a room whose runner has no token (NESTRI_AUTH=open) and wishes nothing. */
 const OPEN_ROOM = { public: true, seats: 1, maxViewers: 100 }
+/** A viewer without a token (NESTRI_AUTH=open) is never revoked. */
+const WITHOUT_LINK = { generation: Number.MAX_SAFE_INTEGER, link: [], linkExp: undefined }
+const LINK_USES = ['invite', 'guest', 'play-along'] as const
 
 export class Admission {
   readonly #keys: KeyFolder
   readonly #open: boolean
+  readonly #access: AccessList
 
-  constructor(keys: KeyFolder, auth: 'token' | 'open') {
+  constructor(keys: KeyFolder, auth: 'token' | 'open', access: AccessList = new AccessList()) {
+    this.#access = access
     this.#keys = keys
     this.#open = auth === 'open'
   }
@@ -46,26 +69,15 @@ export class Admission {
     const { room, resume, token, role } = hello
     if (resume !== undefined) {
       try {
-        return await this.#resumed(room, resume)
+        return await this.#resumed(room, resume, token)
       } catch (error) {
         if (token === undefined && !this.#open) throw error
       }
     }
-    if (token !== undefined) {
-      const { claims } = await verifyToken(this.#keys, token, ['invite', 'guest'])
-      assertRoom(claims.room, room)
-      return {
-        room,
-        role: claims.role,
-        viewer: ulid(),
-        generation: claims.generation,
-        claim: undefined,
-        resumed: false,
-      }
-    }
+    const newcomer = { room, viewer: ulid(), claim: undefined, resumed: false }
+    if (token !== undefined) return { ...newcomer, ...(await this.#invited(room, token)) }
     if (!this.#open) throw new NestriError('ERR_TOKEN_MISSING')
-    const generation = Number.MAX_SAFE_INTEGER
-    return { room, role: role ?? 'spectator', viewer: ulid(), generation, claim: undefined, resumed: false }
+    return { ...newcomer, role: role ?? 'spectator', ...WITHOUT_LINK }
   }
 
   /**
@@ -82,8 +94,7 @@ export class Admission {
       if (!this.#open) throw new NestriError('ERR_TOKEN_MISSING')
       return { use: 'runner', room, uid: '', epoch, generation: 0, ...(wishes ?? OPEN_ROOM) }
     }
-    const { claims } = await verifyToken(this.#keys, token, ['runner'])
-    assertRoom(claims.room, room)
+    const claims = await this.#runnerClaims(room, token)
     if (claims.epoch !== epoch) {
       throw new NestriError('ERR_TOKEN_ROOM', {
         granted: `${claims.room} in epoch ${claims.epoch}`,
@@ -98,10 +109,7 @@ export class Admission {
    * @throws {NestriError} ERR_TOKEN_*
    */
   async publisher(room: string, token: string | undefined): Promise<RunnerClaims> {
-    if (token === undefined) return await this.runner({ room, epoch: 1 })
-    const { claims } = await verifyToken(this.#keys, token, ['runner'])
-    assertRoom(claims.room, room)
-    return claims
+    return token === undefined ? await this.runner({ room, epoch: 1 }) : await this.#runnerClaims(room, token)
   }
 
   /**
@@ -110,25 +118,75 @@ export class Admission {
    */
   async caller(token: string | undefined): Promise<Caller> {
     if (token === undefined) return { kind: 'anybody' }
-    const { claims } = await verifyToken(this.#keys, token, ['operator', 'invite', 'guest', 'runner', 'resume'])
-    return claims.use === 'operator' ? { kind: 'operator' } : { kind: 'room', room: claims.room }
+    const { claims } = await verifyToken(this.#keys, token, ['operator', 'runner', 'resume', ...LINK_USES])
+    if (claims.use === 'operator') return { kind: 'operator' }
+    const { room, generation } = claims
+    if (claims.use === 'runner') this.#access.assertAdmitsRunner(claims)
+    else
+      this.#access.assertAdmits(room, {
+        generation,
+        link: claims.use === 'resume' ? (claims.link?.ids ?? []) : chainOf(claims, token),
+      })
+    return { kind: 'room', room }
   }
 
   /**
-   * Lets only an operator through.
+   * Lets only an operator through, and returns when its token was issued, in Unix seconds.
    * @throws {NestriError} ERR_TOKEN_*
    */
-  async operator(token: string | undefined): Promise<void> {
+  async operator(token: string | undefined): Promise<number> {
     if (token === undefined) throw new NestriError('ERR_TOKEN_MISSING')
-    await verifyToken(this.#keys, token, ['operator'])
+    return (await verifyToken(this.#keys, token, ['operator'])).issuedAt
   }
 
-  async #resumed(room: string, resume: string): Promise<ViewerGrant> {
+  async #invited(room: string, token: string): Promise<LinkGrant> {
+    const { claims } = await verifyToken(this.#keys, token, LINK_USES)
+    assertRoom(claims.room, room)
+    const { role, generation, exp } = claims
+    return { role, generation, link: chainOf(claims, token), linkExp: exp }
+  }
+
+  async #resumed(room: string, resume: string, token: string | undefined): Promise<ViewerGrant> {
     const { claims, issuedAt } = await verifyToken(this.#keys, resume, ['resume'])
     assertRoom(claims.room, room)
-    const { role, viewer, generation, seat } = claims
-    return { room, role, viewer, generation, claim: seat === undefined ? undefined : { seat, issuedAt }, resumed: true }
+    const { role, viewer, seat } = claims
+    const claim = seat === undefined ? undefined : { seat, issuedAt }
+    const grant = { room, role, viewer, claim, resumed: true, ...(await this.#linkBehind(claims, token)) }
+    // Checked here too, so that a new link counts in a tab whose resume token is revoked.
+    this.#access.assertAdmits(room, grant)
+    return grant
   }
+
+  /** The link that a resume token was issued for. */
+  async #linkBehind(claims: ResumeClaims, token: string | undefined): Promise<Omit<LinkGrant, 'role'>> {
+    const { room, role, generation, viewer, link, exp } = claims
+    if (link !== undefined) return { generation, link: link.ids, linkExp: link.exp }
+    if (generation === WITHOUT_LINK.generation) return WITHOUT_LINK
+    // Resume tokens of earlier releases do not name their link, but pages send the link along.
+    const sent = token === undefined ? undefined : await this.#invited(room, token).catch(() => undefined)
+    return sent?.role === role && sent.generation === generation
+      ? sent
+      : { generation, link: [idOf(viewer)], linkExp: exp }
+  }
+
+  async #runnerClaims(room: string, token: string): Promise<RunnerClaims> {
+    const { claims, isExpired } = await readToken(this.#keys, token, ['runner'])
+    assertRoom(claims.room, room)
+    // A session must be able to reconnect while its operator is away and cannot renew the token.
+    if (!isExpired || isCurrentSession(this.#access.get(room), claims)) return claims
+    throw new NestriError(claims.renewable === true ? 'ERR_TOKEN_STALE' : 'ERR_TOKEN_EXPIRED')
+  }
+}
+
+/** The ids of a link and of those that it was minted from. */
+function chainOf(claims: InviteClaims | GuestClaims | PlayAlongClaims, token: string): string[] {
+  // The signature is left out: base64url can spell the same one in several ways.
+  const id = idOf(token.slice(0, token.lastIndexOf('.')))
+  return claims.use === 'invite' ? [id] : [...(claims.parents ?? []), id]
+}
+
+function idOf(text: string): string {
+  return createHash('sha256').update(text).digest().toString('base64url', 0, 8)
 }
 
 function assertRoom(granted: string, asked: string): void {

@@ -10,7 +10,7 @@ import {
   TOKEN_SKEW_SECONDS,
   tokenClaims,
 } from '@nestri/protocol'
-import type { GuestClaims, RelayClaims, ResumeClaims, TokenClaims, TokenUse } from '@nestri/protocol'
+import type { GuestClaims, PlayAlongClaims, RelayClaims, ResumeClaims, TokenClaims, TokenUse } from '@nestri/protocol'
 import { decodeProtectedHeader, errors, jwtVerify, SignJWT } from 'jose'
 import type { JWTPayload } from 'jose'
 import * as v from 'valibot'
@@ -25,6 +25,7 @@ const KEY_USE: Readonly<Record<TokenUse, KeyUse>> = {
   runner: 'invite',
   operator: 'invite',
   guest: 'mesh',
+  'play-along': 'mesh',
   resume: 'mesh',
   relay: 'mesh',
 }
@@ -44,14 +45,28 @@ export async function verifyToken<U extends TokenUse>(
   token: string,
   uses: readonly U[],
 ): Promise<Verified<U>> {
+  const { isExpired, ...verified } = await readToken(keys, token, uses)
+  if (isExpired) throw new NestriError('ERR_TOKEN_EXPIRED')
+  return verified
+}
+
+/**
+ * Like verifyToken, but leaves the decision about an expired token to the caller.
+ * @throws {NestriError} ERR_TOKEN_MALFORMED, ERR_TOKEN_KEY or ERR_TOKEN_USE
+ */
+export async function readToken<U extends TokenUse>(
+  keys: KeyFolder,
+  token: string,
+  uses: readonly U[],
+): Promise<Verified<U> & { isExpired: boolean }> {
   const key = await keyOf(keys, token)
-  const payload = await verifySignature(token, key)
+  const { payload, isExpired } = await verifySignature(token, key)
   const parsed = v.safeParse(tokenClaims, payload)
   if (!parsed.success) throw new NestriError('ERR_TOKEN_MALFORMED')
   const claims = parsed.output
   if (KEY_USE[claims.use] !== key.use) throw new NestriError('ERR_TOKEN_KEY')
   if (!isOneOf(claims, uses)) throw new NestriError('ERR_TOKEN_USE', { use: claims.use })
-  return { claims, issuedAt: payload.iat ?? 0 }
+  return { claims, issuedAt: payload.iat ?? 0, isExpired }
 }
 
 /** Signs a resume token with the newest mesh key. */
@@ -59,8 +74,8 @@ export async function signResume(keys: KeyFolder, claims: ResumeClaims): Promise
   return await signWithMeshKey(keys, claims)
 }
 
-/** Signs a token with which a player's friends may watch, with the newest mesh key. */
-export async function signGuest(keys: KeyFolder, claims: GuestClaims): Promise<string> {
+/** Signs a token with which a player's friend may watch or play, with the newest mesh key. */
+export async function signGuest(keys: KeyFolder, claims: GuestClaims | PlayAlongClaims): Promise<string> {
   return await signWithMeshKey(keys, claims)
 }
 
@@ -69,7 +84,7 @@ export async function signRelayProof(keys: KeyFolder, claims: RelayClaims): Prom
   return await signWithMeshKey(keys, claims)
 }
 
-async function signWithMeshKey(keys: KeyFolder, claims: GuestClaims | ResumeClaims | RelayClaims): Promise<string> {
+async function signWithMeshKey(keys: KeyFolder, claims: TokenClaims): Promise<string> {
   const key = keys.signingKey('mesh')
   if (key === undefined) throw new Error('there is no mesh key')
   return await new SignJWT({ ...claims })
@@ -104,7 +119,10 @@ async function keyOf(keys: KeyFolder, token: string): Promise<VerifyKey> {
   return key
 }
 
-async function verifySignature(token: string, { publicKey }: VerifyKey): Promise<JWTPayload> {
+async function verifySignature(
+  token: string,
+  { publicKey }: VerifyKey,
+): Promise<{ payload: JWTPayload; isExpired: boolean }> {
   try {
     const { payload } = await jwtVerify(token, publicKey, {
       issuer: TOKEN_ISSUER,
@@ -112,9 +130,10 @@ async function verifySignature(token: string, { publicKey }: VerifyKey): Promise
       algorithms: ALGORITHMS,
       clockTolerance: TOKEN_SKEW_SECONDS,
     })
-    return payload
+    return { payload, isExpired: false }
   } catch (error) {
-    if (error instanceof errors.JWTExpired) throw new NestriError('ERR_TOKEN_EXPIRED')
+    // jose checks the expiry last, after signature, issuer and audience.
+    if (error instanceof errors.JWTExpired) return { payload: error.payload, isExpired: true }
     if (error instanceof errors.JWSSignatureVerificationFailed) throw new NestriError('ERR_TOKEN_KEY')
     throw new NestriError('ERR_TOKEN_MALFORMED', {}, { cause: error })
   }

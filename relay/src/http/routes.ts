@@ -7,6 +7,8 @@ import { NestriError, readOutlook } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { Admission } from '../auth/admission.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
+import { listViewers } from '../rooms/removal.ts'
+import { ACCESS_PATH, MAX_ACCESS_BYTES, removeById, updateAccess } from './access-routes.ts'
 import { LostSockets } from './lost-sockets.ts'
 import type { MediaEndpoint } from './media-endpoint.ts'
 import { isAllowedOrigin } from './origin.ts'
@@ -22,6 +24,8 @@ import type { Upgrades } from './upgrades.ts'
 export interface RouteDeps {
   admission: Admission
   registry: RoomRegistry
+  /** Resolves when the changes of the access list are on disk. */
+  flushAccess: () => Promise<void>
   /** WHIP and WHEP. */
   media: MediaEndpoint
   files: StaticFiles
@@ -41,7 +45,7 @@ export interface RouteDeps {
 }
 
 const READ = ['GET', 'HEAD']
-/** Nobody has a body to send us, except to WHIP and WHEP. */
+/** Nobody has a body to send us, except to WHIP, WHEP and ACCESS_PATH. */
 const MAX_BODY_BYTES = 1024
 
 /** Handles one request; never throws and never rejects. */
@@ -70,13 +74,7 @@ async function handle(
     if (!mayBePlain(request, deps.plain, isProgramPath(path))) throw new NestriError('ERR_PLAIN', { path })
     return await deps.media.handle(request, response, path)
   }
-  if (Number(request.headers['content-length'] ?? 0) > MAX_BODY_BYTES) {
-    throw new NestriError('ERR_MESSAGE_SIZE', {
-      size: String(request.headers['content-length']),
-      limit: MAX_BODY_BYTES,
-    })
-  }
-  request.resume()
+  limitBody(request, path)
   if (!mayBePlain(request, deps.plain, isProgramPath(path))) return refusePlain(request, response, deps.publicUrl())
   const lost = sockets.why(request, path)
   if (lost !== undefined) throw lost
@@ -98,6 +96,14 @@ async function handle(
   throw new NestriError('ERR_NOT_FOUND', { path: path.slice(0, 100) })
 }
 
+/** Refuses a body that is too large, and discards one that no route reads. */
+function limitBody(request: IncomingMessage, path: string): void {
+  const limit = path === ACCESS_PATH ? MAX_ACCESS_BYTES : MAX_BODY_BYTES
+  const size = request.headers['content-length'] ?? '0'
+  if (Number(size) > limit) throw new NestriError('ERR_MESSAGE_SIZE', { size, limit })
+  if (path !== ACCESS_PATH) request.resume()
+}
+
 /** Answers what is under /api/. False = there is no such thing and nothing was sent. */
 async function handleApi(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
   const { path, query } = locationOf(request)
@@ -112,6 +118,13 @@ async function handleApi(request: IncomingMessage, response: ServerResponse, dep
     await drain(request, response, deps)
     return true
   }
+  if (path === ACCESS_PATH) {
+    allow(request, path, ['POST'])
+    await updateAccess(request, deps.registry.access, await assertOperator(request, deps))
+    sendJson(response, 200, {})
+    return true
+  }
+  if (await handleViewers(request, response, deps)) return true
   const [, name = '', what] = /^\/api\/rooms\/([^/]+)\/(close|outlook)$/.exec(path) ?? []
   if (what === undefined) return false
   allow(request, `/api/rooms/<room>/${what}`, ['POST'])
@@ -119,6 +132,20 @@ async function handleApi(request: IncomingMessage, response: ServerResponse, dep
   if (what === 'close') deps.registry.close(roomNameOf(name), 'the room was closed by its operator')
   else deps.registry.tellOutlook(roomNameOf(name), readOutlook(query))
   sendJson(response, 200, {})
+  return true
+}
+
+/** Lists the viewers of a room, or removes one. False = the path is another one. */
+async function handleViewers(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
+  const [, name, viewer] = /^\/api\/rooms\/([^/]+)\/viewers(?:\/([^/]+))?$/.exec(locationOf(request).path) ?? []
+  if (name === undefined) return false
+  if (viewer === undefined) allow(request, '/api/rooms/<room>/viewers', READ)
+  else allow(request, '/api/rooms/<room>/viewers/<viewer>', ['DELETE'])
+  await assertOperator(request, deps)
+  const room = deps.registry.here(roomNameOf(name))
+  if (viewer !== undefined) removeById(room, viewer)
+  await deps.flushAccess()
+  sendJson(response, 200, { viewers: listViewers(room) })
   return true
 }
 
@@ -136,12 +163,13 @@ async function drain(request: IncomingMessage, response: ServerResponse, deps: R
   sendJson(response, 200, { draining: deps.registry.draining, ...deps.registry.counts() })
 }
 
-async function assertOperator(request: IncomingMessage, { admission, allowedOrigins }: RouteDeps): Promise<void> {
+/** Returns when the operator's token was issued, in Unix seconds. */
+async function assertOperator(request: IncomingMessage, { admission, allowedOrigins }: RouteDeps): Promise<number> {
   const { origin, host } = request.headers
   if (!isAllowedOrigin(origin, host, allowedOrigins())) {
     throw new NestriError('ERR_ORIGIN', { origin: String(origin).slice(0, 100) })
   }
-  await admission.operator(bearerToken(request))
+  return await admission.operator(bearerToken(request))
 }
 
 function allow(request: IncomingMessage, path: string, methods: readonly string[]): void {

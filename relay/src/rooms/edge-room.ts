@@ -3,7 +3,7 @@
 // sits where and what the room's state is comes from the origin. When the way there is lost, viewers stay and are told.
 
 import { MESH_PROTOCOLS, NestriError, unpackFailure } from '@nestri/protocol'
-import type { RelayToViewer, SeatAction, SeatFacts } from '@nestri/protocol'
+import type { Moderation, RelayToViewer, SeatAction, SeatFacts } from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { MeshHost } from '../mesh/contract.ts'
@@ -66,7 +66,8 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   #refusal: string | undefined
   #retry: NodeJS.Timeout | undefined
   #idle: NodeJS.Timeout | undefined
-  #seats: SeatFacts[] = []
+  /** The origin's last `seats` message. */
+  #seats: { seats: SeatFacts[]; canRemove?: boolean } = { seats: [] }
 
   constructor(options: EdgeRoomOptions) {
     this.#options = options
@@ -83,7 +84,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
 
   /** Who sits where, as the origin last told. */
   get seats(): SeatFacts[] {
-    return this.#seats
+    return this.#seats.seats
   }
 
   has(viewer: string): boolean {
@@ -124,6 +125,10 @@ export class EdgeRoom implements ViewerRoom, Disposable {
 
   wake({ id: viewer }: RoomViewer): void {
     this.#link?.send({ type: 'wake', viewer })
+  }
+
+  moderate({ id: viewer }: RoomViewer, request: Moderation): void {
+    if (this.#seats.canRemove === true) this.#link?.send({ type: 'moderate', viewer, request })
   }
 
   linkInput({ id }: RoomViewer, media: ViewerMedia): void {
@@ -215,10 +220,10 @@ export class EdgeRoom implements ViewerRoom, Disposable {
         this.range = { ...this.range, maxKbps: news.maxKbps }
         return
       case 'all':
-        if (news.message.type === 'seats') this.#seats = news.message.seats
+        if (news.message.type === 'seats') this.#seats = news.message
         return this.#all(news.message)
       case 'one':
-        if (news.message.type === 'seats') this.#seats = news.message.seats
+        if (news.message.type === 'seats') this.#seats = news.message
         return this.#members.get(news.viewer)?.viewer.send(news.message)
       case 'seat':
         return this.#onSeat(news.viewer, news.seat ?? undefined)
@@ -245,12 +250,12 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   }
 
   #introduce({ viewer, seat, claim }: Member): void {
-    const { id, role, generation, takesSeat, name, quality } = viewer
+    const { id, role, generation, link, takesSeat, name, quality } = viewer
     // A seat that was held here is held still, whatever the origin has forgotten.
     const held = seat === undefined ? claim : { seat, issuedAt: 0 }
     const ageMs = Math.round(performance.now() - viewer.sinceMs)
     const person = { takesSeat, quality, ...(name !== undefined && { name }) }
-    this.#link?.send({ type: 'join', viewer: id, role, generation, claim: held, ageMs, ...person })
+    this.#link?.send({ type: 'join', viewer: id, role, generation, link: [...link], claim: held, ageMs, ...person })
   }
 
   #linkInput(member: Member): void {

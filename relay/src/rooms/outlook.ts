@@ -32,11 +32,6 @@ export class Outlook implements Disposable {
     return { outlook: { ...outlook, ...(this.#wish !== undefined && { wish: this.#wish }) } }
   }
 
-  /** Links of an older access generation wake nobody. */
-  get generation(): number {
-    return this.#told?.generation ?? 0
-  }
-
   /** An operator tells what the room waits for: where that is no player any more, it has heard the wish. */
   tell(outlook: RoomOutlook): void {
     if (JSON.stringify(outlook) === JSON.stringify(this.#told)) return

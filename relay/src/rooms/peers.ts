@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a room knows of its peers: the connections behind them live elsewhere and are told here what to do.
 
-import type { NestriError, Quality, RelayToRunner, RelayToViewer, Role, SeatAction } from '@nestri/protocol'
+import type { Moderation, NestriError, Quality, RelayToRunner, RelayToViewer, Role, SeatAction } from '@nestri/protocol'
+import type { Credentials } from '../auth/access-record.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
 import type { BitrateRange } from './bitrate-control.ts'
 
 /** A viewer that joined. */
-export interface RoomViewer {
+export interface RoomViewer extends Credentials {
   readonly id: string
   readonly role: Role
-  /** Access generation of its invite. */
-  readonly generation: number
   /** When it connected, monotonic ms of this relay: of two connections of one viewer the younger one counts. */
   readonly sinceMs: number
   /** Whether it takes a free seat without asking for it. */
@@ -62,9 +61,11 @@ export interface ViewerRoom {
   seatAction: (viewer: RoomViewer, action: SeatAction) => void
   /**
    * A player wants the room to be woken.
-   * @throws {NestriError} ERR_ROLE or ERR_TOKEN_GENERATION
+   * @throws {NestriError} ERR_ROLE
    */
   wake: (viewer: RoomViewer) => void
+  /** @throws {NestriError} ERR_SEAT or ERR_REMOVE */
+  moderate: (viewer: RoomViewer, request: Moderation) => void
   /** A player's transport is open: its input may go to the runner. */
   linkInput: (viewer: RoomViewer, media: ViewerMedia) => void
   /** A viewer's connection ended. Its seat is free where it was closed, and kept for a while where it was lost. */

@@ -5,6 +5,7 @@
 import { NestriError } from '@nestri/protocol'
 import type { MeshFacts, RoomFacts, RunnerClaims } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
+import type { AccessList } from '../auth/access-list.ts'
 import type { ViewerGrant } from '../auth/admission.ts'
 import type { MeshHost } from '../mesh/contract.ts'
 import type { MeshDirectory, RoomRecord } from '../mesh/directory-contract.ts'
@@ -23,6 +24,7 @@ export interface Mesh {
 
 export interface RoomPlacesOptions {
   workers: MediaWorkers
+  access: AccessList
   log: Logger
   /** 0 sets no limit. */
   maxRooms: number
@@ -31,7 +33,7 @@ export interface RoomPlacesOptions {
 
 type Place = Room | EdgeRoom
 
-/** A room without anybody is kept this long: its seats, generation and epoch are worth a reconnect. */
+/** A room without anybody is kept this long: its seats are worth a reconnect. */
 const EMPTY_ROOM_MS = 120_000
 /** The way to a relay that carried a room stays open for so long, in ms: the room's picture still comes over it. */
 const OLD_ORIGIN_MS = 3_000
@@ -199,12 +201,12 @@ export class RoomPlaces implements Disposable {
   }
 
   #carry(room: string, media: RoomMedia, from?: EdgeRoom): Room {
-    const { log, onChange } = this.#options
+    const { access, log, onChange } = this.#options
     const changed = (): void => {
       this.#tell(room)
       onChange()
     }
-    return new Room({ room, media, log, seats: from?.seats, onChange: changed })
+    return new Room({ room, media, access, log, seats: from?.seats, onChange: changed })
   }
 
   #visit(room: string, media: RoomMedia, origin: string): EdgeRoom {

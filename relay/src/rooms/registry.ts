@@ -5,6 +5,8 @@
 import { NestriError } from '@nestri/protocol'
 import type { ReachFacts, RoomFacts, RoomList, RoomOutlook, RunnerClaims, RunnerMessage } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
+import type { AccessList } from '../auth/access-list.ts'
+import { sessionEnd } from '../auth/access-record.ts'
 import type { Caller, ViewerGrant } from '../auth/admission.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
@@ -20,6 +22,7 @@ type Announce = Extract<RunnerMessage, { type: 'announce' }>
 
 export interface RoomRegistryOptions {
   workers: MediaWorkers
+  access: AccessList
   log: Logger
   /** 0 sets no limit. */
   maxRooms: number
@@ -32,7 +35,9 @@ export interface RoomRegistryOptions {
 }
 
 export class RoomRegistry implements Disposable {
+  readonly access: AccessList
   readonly #options: RoomRegistryOptions
+  readonly #unwatchAccess: () => void
   readonly #places: RoomPlaces
   readonly #watchers = new Set<() => void>()
   readonly #refusals = new Refusals()
@@ -41,6 +46,8 @@ export class RoomRegistry implements Disposable {
 
   constructor(options: RoomRegistryOptions) {
     this.#options = options
+    this.access = options.access
+    this.#unwatchAccess = options.access.onChange((room) => this.#onAccessChange(room))
     this.#places = new RoomPlaces({ ...options, onChange: () => this.#changed() })
   }
 
@@ -134,7 +141,7 @@ export class RoomRegistry implements Disposable {
 
   /**
    * Gives a runner its room.
-   * @throws {NestriError} ERR_RELAY_FULL, ERR_DRAINING, ERR_ROOM_TAKEN or ERR_ROOM_CLOSED
+   * @throws {NestriError} ERR_RELAY_FULL, ERR_DRAINING, ERR_ROOM_TAKEN, ERR_ROOM_CLOSED or ERR_TOKEN_GENERATION
    */
   announce(
     runner: RoomRunner,
@@ -145,6 +152,12 @@ export class RoomRegistry implements Disposable {
     if (this.#draining && !this.rooms.some(({ name, life }) => name === claims.room && life.epoch >= 0)) {
       throw new NestriError('ERR_DRAINING')
     }
+    const life = this.carried(claims.room)?.life
+    // A runner that hears this ends without an error.
+    if (life?.phase.state === 'ended' && life.uid === claims.uid && claims.epoch <= life.epoch) {
+      throw new NestriError('ERR_ROOM_CLOSED', { room: claims.room })
+    }
+    this.access.assertAdmitsRunner(claims)
     const room = this.#places.take(claims)
     room.announce(runner, claims, { bitrate, encoder })
     this.#places.claim(room, claims)
@@ -157,6 +170,16 @@ export class RoomRegistry implements Disposable {
     return this.#places.carriedHere(name)
   }
 
+  /**
+   * The room of this name, also if only viewers wait for it, unless another relay carries it.
+   * @throws {NestriError} ERR_NOT_FOUND
+   */
+  here(name: string): Room {
+    const room = this.rooms.find((one) => one.name === name)
+    if (room === undefined) throw new NestriError('ERR_NOT_FOUND', { path: name })
+    return room
+  }
+
   /** What `caller` may know: an operator the rooms of this relay and who was refused, others rooms of the whole mesh. */
   list(caller: Caller): RoomList {
     const list = { rooms: this.#facts(caller), draining: this.#draining }
@@ -164,7 +187,10 @@ export class RoomRegistry implements Disposable {
     const mesh = this.#places.meshFacts()
     const reach = this.#options.reach()
     const refusals = this.#refusals.list(Date.now())
-    return { ...list, refusals, ...(mesh !== undefined && { mesh }), ...(reach !== undefined && { reach }) }
+    const removals = this.access.all
+      .filter(({ removedLinks }) => removedLinks.length > 0)
+      .map(({ room, removedLinks }) => ({ room, links: removedLinks }))
+    return { ...list, refusals, removals, ...(mesh !== undefined && { mesh }), ...(reach !== undefined && { reach }) }
   }
 
   #facts(caller: Caller): RoomFacts[] {
@@ -185,7 +211,11 @@ export class RoomRegistry implements Disposable {
    * @throws {NestriError} ERR_NOT_FOUND
    */
   close(name: string, reason: string): void {
-    this.#here(name).close(reason)
+    const room = this.here(name)
+    room.close(reason)
+    // The operator closes the room of a deleted NestriRoom, and sends no further update about it.
+    const { managed, uid } = this.access.get(name)
+    if (managed && uid === room.life.uid) this.access.merge({ room: name, epoch: room.life.epoch + 1 })
   }
 
   /**
@@ -193,7 +223,8 @@ export class RoomRegistry implements Disposable {
    * @throws {NestriError} ERR_NOT_FOUND
    */
   tellOutlook(name: string, outlook: RoomOutlook): void {
-    const room = this.#here(name)
+    const room = this.here(name)
+    this.access.merge({ room: name, generation: outlook.generation })
     if (room.runner === undefined && room.life.phase.state === 'waiting') room.outlook.tell(outlook)
   }
 
@@ -209,6 +240,7 @@ export class RoomRegistry implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#unwatchAccess()
     this.#places[Symbol.dispose]()
   }
 
@@ -217,10 +249,13 @@ export class RoomRegistry implements Disposable {
     return players + spectators
   }
 
-  #here(name: string): Room {
-    const room = this.rooms.find((one) => one.name === name)
-    if (room === undefined) throw new NestriError('ERR_NOT_FOUND', { path: name })
-    return room
+  #onAccessChange(name: string): void {
+    const room = this.carried(name)
+    if (room !== undefined && room.life.phase.state !== 'ended') {
+      const end = sessionEnd(this.access.get(name), { uid: room.life.uid ?? '', epoch: room.life.epoch })
+      if (end !== undefined) room.runner?.end(end, { final: true })
+    }
+    this.#changed()
   }
 
   #visible(facts: RoomFacts, caller: Caller): boolean {

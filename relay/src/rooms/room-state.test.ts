@@ -61,7 +61,7 @@ test('a room that was deleted and made again starts its epochs anew when the old
   const again = announced('b', { uid: 'u2', epoch: 1, generation: 0 })
   assert.throws(() => nextRoom(held, again), { code: 'ERR_ROOM_TAKEN' })
   const life = nextRoom(nextRoom(held, { type: 'runner-gone', runner: 'a', reason: 'x' }), again)
-  assert.deepEqual([life.epoch, life.generation, life.uid], [1, 0, 'u2'])
+  assert.deepEqual([life.epoch, life.uid], [1, 'u2'])
 })
 
 test('what a superseded runner says changes nothing', () => {
@@ -76,25 +76,22 @@ test('what a superseded runner says changes nothing', () => {
   }
 })
 
-test('a renewed token raises the generation and never lowers it', () => {
+test('a renewed token changes the limits, unless it is of another epoch', () => {
   const life = after(announced('a', { generation: 5 }), {
     type: 'renewed',
     runner: 'a',
     claims: claims({ generation: 7, maxViewers: 3 }),
   })
-  assert.deepEqual([life.generation, life.maxViewers], [7, 3])
-  const lower = nextRoom(life, { type: 'renewed', runner: 'a', claims: claims({ generation: 1 }) })
-  assert.equal(lower.generation, 7)
+  assert.equal(life.maxViewers, 3)
   const foreign: RoomEvent = { type: 'renewed', runner: 'a', claims: claims({ epoch: 9 }) }
   assert.throws(() => nextRoom(life, foreign), { code: 'ERR_TOKEN_ROOM' })
 })
 
-test('invites of an older generation are void, newer ones are not', () => {
-  const life = after(announced('a', { generation: 5 }))
-  assert.throws(() => assertAdmits(life, 4, 0), { code: 'ERR_TOKEN_GENERATION' })
-  assertAdmits(life, 5, 0)
-  assertAdmits(life, 6, life.maxViewers - 1)
-  assert.throws(() => assertAdmits(life, 6, life.maxViewers), { code: 'ERR_ROOM_FULL' })
+test('a room admits viewers until it is full', () => {
+  const life = after(announced('a'))
+  assertAdmits(life, 0)
+  assertAdmits(life, life.maxViewers - 1)
+  assert.throws(() => assertAdmits(life, life.maxViewers), { code: 'ERR_ROOM_FULL' })
 })
 
 test('a closed room stays closed', () => {

@@ -2,7 +2,7 @@
 // The life of a room: waiting for a runner, live, ended. Pure: a life and an event give the next life, or a refusal.
 
 import { NestriError } from '@nestri/protocol'
-import type { RoomCode, RoomState, RunnerClaims } from '@nestri/protocol'
+import type { RoomCode, RoomFacts, RoomState, RunnerClaims } from '@nestri/protocol'
 
 /** Where a room stands. `runner` is the id of the control connection that owns it. */
 export type RoomPhase =
@@ -18,8 +18,6 @@ export interface RoomLife {
   readonly uid: string | undefined
   /** Highest epoch that was admitted; -1 before the first runner. */
   readonly epoch: number
-  /** Invites of a lower access generation are void. */
-  readonly generation: number
   readonly public: boolean
   readonly seats: number
   readonly maxViewers: number
@@ -52,7 +50,6 @@ export function newRoom(room: string, lost = false): RoomLife {
     phase: { state: 'waiting', code: 'not-announced', reason: lost ? RELAY_LOST : NOT_STARTED, runner: undefined },
     uid: undefined,
     epoch: -1,
-    generation: 0,
     public: false,
     seats: 1,
     maxViewers: DEFAULT_MAX_VIEWERS,
@@ -96,19 +93,23 @@ export function codeOf({ phase }: RoomLife): RoomCode {
   return phase.state === 'live' ? 'live' : 'closed'
 }
 
+/** What the room list shows of a life. */
+export function factsOf(life: RoomLife): Pick<RoomFacts, 'room' | 'epoch' | 'state' | 'reason' | 'code' | 'public'> {
+  return { room: life.room, epoch: Math.max(0, life.epoch), ...stateOf(life), code: codeOf(life), public: life.public }
+}
+
 /** The control connection that owns the room, or undefined. */
 export function ownerOf({ phase }: RoomLife): string | undefined {
   return phase.state === 'ended' ? undefined : phase.runner
 }
 
 /**
- * Lets a viewer into the room when there is one, its token's access generation still counts, and there is place.
+ * Lets a viewer into the room when it is open and not full.
  * @param taken places that are taken
- * @throws {NestriError} ERR_ROOM_CLOSED, ERR_ROOM_FULL or ERR_TOKEN_GENERATION
+ * @throws {NestriError} ERR_ROOM_CLOSED or ERR_ROOM_FULL
  */
-export function assertAdmits({ room, phase, generation, maxViewers }: RoomLife, granted: number, taken: number): void {
+export function assertAdmits({ room, phase, maxViewers }: RoomLife, taken: number): void {
   if (phase.state === 'ended') throw new NestriError('ERR_ROOM_CLOSED', { room })
-  if (granted < generation) throw new NestriError('ERR_TOKEN_GENERATION', { generation: granted })
   if (taken >= maxViewers) throw new NestriError('ERR_ROOM_FULL', { room, limit: maxViewers })
 }
 
@@ -125,7 +126,6 @@ function announced(life: RoomLife, runner: string, claims: RunnerClaims): RoomLi
     ...grants(claims),
     uid: claims.uid,
     epoch: claims.epoch,
-    generation: sameObject ? Math.max(life.generation, claims.generation) : claims.generation,
     phase: { state: 'waiting', code: 'starting', reason, runner },
   }
 }
@@ -137,7 +137,7 @@ function renewed(life: RoomLife, claims: RunnerClaims): RoomLife {
       asked: `${life.room} in epoch ${life.epoch}`,
     })
   }
-  return { ...life, ...grants(claims), generation: Math.max(life.generation, claims.generation) }
+  return { ...life, ...grants(claims) }
 }
 
 function grants(claims: RunnerClaims): Pick<RoomLife, 'public' | 'seats' | 'maxViewers'> {

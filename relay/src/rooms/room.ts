@@ -5,6 +5,7 @@
 import { CONNECT_TIMEOUT_MS, NestriError } from '@nestri/protocol'
 import type {
   EncoderFacts,
+  Moderation,
   RelayToViewer,
   RoomFacts,
   RunnerClaims,
@@ -14,6 +15,7 @@ import type {
 } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import { ulid } from 'ulid'
+import type { AccessList } from '../auth/access-list.ts'
 import { writeIngestAnswer } from '../sdp/runner-answer.ts'
 import { readIngestOffer } from '../sdp/runner-offer.ts'
 import type { Ingest } from '../sfu/ingest.ts'
@@ -22,11 +24,13 @@ import type { RoomMedia } from '../sfu/room-media.ts'
 import { Attention } from './attention.ts'
 import { DEFAULT_RANGE } from './bitrate-control.ts'
 import type { BitrateRange } from './bitrate-control.ts'
-import { BitrateLoop } from './bitrate-loop.ts'
+import type { BitrateLoop } from './bitrate-loop.ts'
+import { followFirstSeat } from './first-seat-bitrate.ts'
 import { InputLinks } from './input-links.ts'
 import { Outlook } from './outlook.ts'
 import type { Departed, End, RoomEdge, RoomRunner, RoomViewer, ViewerRoom } from './peers.ts'
-import { assertAdmits, codeOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
+import { moderate } from './removal.ts'
+import { assertAdmits, codeOf, factsOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
 import type { RoomEvent, RoomLife } from './room-state.ts'
 import { RoomSeats } from './room-seats.ts'
 import type { SeatClaim } from './seats.ts'
@@ -40,6 +44,7 @@ export interface RoomOptions {
   media: RoomMedia
   /** Who sat where while another relay carried the room: their seats are kept for a while. Undefined = none did. */
   seats: readonly SeatFacts[] | undefined
+  access: AccessList
   log: Logger
   /** Called after anything that `facts()` shows has changed. */
   onChange: () => void
@@ -50,6 +55,7 @@ export class Room implements ViewerRoom, Disposable {
   readonly id: string = ulid()
   readonly name: string
   readonly media: RoomMedia
+  readonly access: AccessList
   readonly createdUnixMs: number = Date.now()
   /** What the room waits for while it has no runner. */
   readonly outlook: Outlook = new Outlook(() => this.#tellState())
@@ -86,6 +92,7 @@ export class Room implements ViewerRoom, Disposable {
       onNews: (message) => this.broadcast(message),
     })
     this.media = options.media
+    this.access = options.access
     this.#links = new InputLinks(this.#log)
   }
 
@@ -93,9 +100,14 @@ export class Room implements ViewerRoom, Disposable {
     return this.#life
   }
 
+  /** Viewers of all relays. */
+  get viewers(): RoomViewer[] {
+    return [...this.#viewers.values()]
+  }
+
   /** Viewers that are connected to this relay. */
   get localViewers(): RoomViewer[] {
-    return [...this.#viewers.values()].filter(({ edge }) => edge === undefined)
+    return this.viewers.filter(({ edge }) => edge === undefined)
   }
 
   get seats(): SeatFacts[] {
@@ -133,12 +145,12 @@ export class Room implements ViewerRoom, Disposable {
 
   /**
    * Takes a viewer in. Of two connections with the same id the younger one stays.
-   * @throws {NestriError} ERR_ROOM_CLOSED, ERR_ROOM_FULL or ERR_TOKEN_GENERATION
+   * @throws {NestriError} ERR_ROOM_CLOSED or ERR_ROOM_FULL
    */
   join(viewer: RoomViewer, claim: SeatClaim | undefined): void {
     const previous = this.#viewers.get(viewer.id)
     // Who is here already needs no place.
-    assertAdmits(this.#life, viewer.generation, previous === undefined ? this.#viewers.size : 0)
+    assertAdmits(this.#life, previous === undefined ? this.#viewers.size : 0)
     const isOld = previous !== undefined && previous.sinceMs > viewer.sinceMs
     if (isOld) return viewer.end(new NestriError('ERR_SUPERSEDED'))
     this.#viewers.set(viewer.id, viewer)
@@ -176,10 +188,13 @@ export class Room implements ViewerRoom, Disposable {
     this.#seats.act(viewer.id, action)
   }
 
-  wake({ role, generation }: RoomViewer): void {
+  wake({ role }: RoomViewer): void {
     if (role !== 'player') throw new NestriError('ERR_ROLE', { role })
-    if (generation < this.outlook.generation) throw new NestriError('ERR_TOKEN_GENERATION', { generation })
     this.outlook.want()
+  }
+
+  moderate(viewer: RoomViewer, request: Moderation): void {
+    moderate(this, viewer, request)
   }
 
   /**
@@ -202,6 +217,7 @@ export class Room implements ViewerRoom, Disposable {
     previous?.end(new NestriError('ERR_SUPERSEDED'), { final: true })
     this.#log.info({ epoch: claims.epoch, runner: runner.id }, 'runner admitted')
     runner.send({ type: 'admitted', room: this.name, id: this.id })
+    this.access.addRunner(claims)
     this.#attention.use(runner)
     this.#seats.resize(this.#life.seats)
     for (const { name: _, ...seat } of this.seats) runner.send({ type: 'seat', ...seat })
@@ -211,6 +227,7 @@ export class Room implements ViewerRoom, Disposable {
   /** @throws {NestriError} ERR_TOKEN_ROOM */
   renew(runner: RoomRunner, claims: RunnerClaims): void {
     this.#transition({ type: 'renewed', runner: runner.id, claims })
+    if (this.#runner === runner) this.access.addRunner(claims)
     this.#seats.resize(this.#life.seats)
   }
 
@@ -311,25 +328,13 @@ export class Room implements ViewerRoom, Disposable {
 
   /** Viewers by role. */
   counts(): { players: number; spectators: number } {
-    const players = [...this.#viewers.values()].filter(({ role }) => role === 'player').length
+    const players = this.viewers.filter(({ role }) => role === 'player').length
     return { players, spectators: this.#viewers.size - players }
   }
 
   facts(): RoomFacts {
-    const { epoch, public: isPublic } = this.#life
-    return {
-      id: this.id,
-      room: this.name,
-      epoch: Math.max(0, epoch),
-      ...stateOf(this.#life),
-      code: codeOf(this.#life),
-      public: isPublic,
-      sinceUnixMs: this.#sinceUnixMs,
-      ...this.counts(),
-      seats: this.seats,
-      encoder: this.#encoder,
-      stats: this.stats,
-    }
+    const { id, seats, encoder, stats } = this
+    return { id, ...factsOf(this.#life), sinceUnixMs: this.#sinceUnixMs, ...this.counts(), seats, encoder, stats }
   }
 
   [Symbol.dispose](): void {
@@ -341,19 +346,9 @@ export class Room implements ViewerRoom, Disposable {
     this.#links.use(undefined)
   }
 
-  /** The encoder follows the link of the player in seat 0. */
   #followPlayer(): void {
-    this.#bitrate ??= new BitrateLoop(this.range, {
-      log: this.#log,
-      player: () => {
-        const holder = this.#seats.playerOf(0)
-        const media = holder === undefined ? undefined : this.#links.mediaOf(holder)
-        return media?.connected === true && this.media.source !== undefined ? media : undefined
-      },
-      quality: () => this.#viewers.get(this.#seats.playerOf(0) ?? '')?.quality ?? 'automatic',
-      isHeld: () => this.#seats.isTaken(0),
-      tell: (message) => this.#runner?.send(message),
-    })
+    const parts = { seats: this.#seats, links: this.#links, viewers: this.#viewers, media: this.media, log: this.#log }
+    this.#bitrate ??= followFirstSeat(this.range, { ...parts, runner: () => this.#runner })
     this.#bitrate.restart(this.range)
   }
 

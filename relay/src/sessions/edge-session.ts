@@ -9,7 +9,7 @@ import { SerialQueue } from '../flow/serial-queue.ts'
 import type { MeshStream } from '../mesh/contract.ts'
 import { RelayPipe } from '../sfu/relay-pipe.ts'
 import { Heartbeat } from '../rooms/heartbeat.ts'
-import type { RoomEdge, RoomViewer } from '../rooms/peers.ts'
+import type { End, RoomEdge, RoomViewer } from '../rooms/peers.ts'
 import { RemotePlayer } from '../rooms/remote-player.ts'
 import type { Room } from '../rooms/room.ts'
 import { seatClaim } from '../rooms/seats.ts'
@@ -31,6 +31,8 @@ export class EdgeSession {
   readonly #options: EdgeSessionOptions
   readonly #queue: SerialQueue
   readonly #viewers = new Map<string, RoomViewer>()
+  /** What ends each viewer's watch on the access list. */
+  readonly #unwatch = new Map<string, () => void>()
   readonly #players = new Map<string, RemotePlayer>()
   readonly #edge: RoomEdge = {
     send: (message) => this.#send({ type: 'all', message }),
@@ -75,6 +77,8 @@ export class EdgeSession {
         return this.#act(message.viewer, (room, viewer) => room.seatAction(viewer, message.action))
       case 'wake':
         return this.#act(message.viewer, (room, viewer) => room.wake(viewer))
+      case 'moderate':
+        return this.#act(message.viewer, (room, viewer) => room.moderate(viewer, message.request))
       case 'input':
         return await this.#takeInput(message)
       case 'input-closed':
@@ -129,7 +133,18 @@ export class EdgeSession {
     }
   }
 
-  #join({ viewer: id, role, generation, claim, ageMs, takesSeat = true, name, quality = 'automatic' }: Join): void {
+  #join(join: Join): void {
+    const {
+      viewer: id,
+      role,
+      generation,
+      link = [],
+      claim,
+      ageMs,
+      takesSeat = true,
+      name,
+      quality = 'automatic',
+    } = join
     const room = this.#room
     if (room === undefined) return
     if (this.#viewers.size >= MAX_EDGE_VIEWERS) throw new NestriError('ERR_RELAY_FULL')
@@ -138,6 +153,7 @@ export class EdgeSession {
       id,
       role,
       generation,
+      link,
       sinceMs: performance.now() - ageMs,
       takesSeat,
       name,
@@ -152,12 +168,18 @@ export class EdgeSession {
       moved: () => undefined,
       end: (error) => {
         if (!isCurrent()) return
-        this.#viewers.delete(id)
+        this.#forget(id)
         this.#send({ type: 'end', viewer: id, failure: packFailure(error) })
       },
     }
     this.#viewers.set(id, viewer)
+    this.#unwatch.get(id)?.()
     try {
+      // The edge watches too, but may hear of a revocation later, or be of an earlier release.
+      this.#unwatch.set(
+        id,
+        room.access.watch(room.name, viewer, (error) => this.#onRevoked(id, error)),
+      )
       room.join(viewer, seatClaim(claim, room.createdUnixMs))
     } catch (error) {
       if (!(error instanceof NestriError)) throw error
@@ -165,11 +187,22 @@ export class EdgeSession {
     }
   }
 
-  #leave(id: string): void {
+  #onRevoked(id: string, error: NestriError): void {
+    this.#leave(id, 'closed')
+    this.#send({ type: 'end', viewer: id, failure: packFailure(error) })
+  }
+
+  #leave(id: string, end: End = 'lost'): void {
     const viewer = this.#viewers.get(id)
-    this.#viewers.delete(id)
+    this.#forget(id)
     this.#closePlayer(id)
-    if (viewer !== undefined) this.#room?.leave(viewer, 'lost')
+    if (viewer !== undefined) this.#room?.leave(viewer, end)
+  }
+
+  #forget(id: string): void {
+    this.#viewers.delete(id)
+    this.#unwatch.get(id)?.()
+    this.#unwatch.delete(id)
   }
 
   /** What a viewer asks of the room; a refusal is told to him alone. */
@@ -213,7 +246,7 @@ export class EdgeSession {
   #onGone(reason: NestriError): void {
     this.#isGone = true
     this.#send({ type: 'gone', failure: packFailure(reason) })
-    this.#viewers.clear()
+    for (const id of this.#viewers.keys()) this.#forget(id)
     setTimeout(() => this.#stream.close(reason.message), OLD_ORIGIN_MS)
   }
 

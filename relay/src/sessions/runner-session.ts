@@ -28,8 +28,13 @@ export interface RunnerSessionDeps {
 /** Silence before the announce; the hello timeout ends it earlier. */
 const QUIET_MS = 60_000
 
-/** Refusals that are not for good. */
-const PASSING: ReadonlySet<string> = new Set<ErrorCode>(['ERR_RELAY_FULL', 'ERR_DRAINING'])
+/** Refusals that are not for good. A revoked or stale token is replaced in the runner's file, up to minutes later. */
+const PASSING: ReadonlySet<string> = new Set<ErrorCode>([
+  'ERR_RELAY_FULL',
+  'ERR_DRAINING',
+  'ERR_TOKEN_GENERATION',
+  'ERR_TOKEN_STALE',
+])
 
 export class RunnerSession {
   readonly #deps: RunnerSessionDeps

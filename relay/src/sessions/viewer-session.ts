@@ -11,13 +11,14 @@ import {
   VIEWER_SILENCE_MS,
   viewerMessage,
 } from '@nestri/protocol'
-import type { RelayToViewer, SeatAction, ViewerMessage } from '@nestri/protocol'
+import type { Moderation, RelayToViewer, SeatAction, ViewerMessage } from '@nestri/protocol'
 import { QuietMove } from '@nestri/protocol/viewer'
 import type { Logger } from '@nestri/runtime'
 import type { WebSocket } from 'ws'
 import type { Admission, ViewerGrant } from '../auth/admission.ts'
 import type { KeyFolder } from '../auth/key-folder.ts'
-import { signGuest, signResume } from '../auth/tokens.ts'
+import { hasExpired, signViewerTokens } from '../auth/viewer-tokens.ts'
+import type { ViewerTokens } from '../auth/viewer-tokens.ts'
 import { CLOSE, MessageSocket } from './message-socket.ts'
 import type { IceServers } from '../exposure/ice-servers.ts'
 import { describedTo } from '../exposure/visitors.ts'
@@ -30,11 +31,8 @@ import { readViewerAnswer, writeViewerOffer } from '../sdp/viewer-offer.ts'
 import type { ViewerSection } from '../sdp/viewer-offer.ts'
 import { nextSections } from './viewer-sections.ts'
 
-/** Life of a resume token, and when it is replaced while the viewer is connected. */
-const RESUME_SECONDS = 600
+/** When a resume token is replaced while the viewer is connected. */
 const RESUME_RENEW_MS = 240_000
-/** How long a player's friends may open his link. */
-const GUEST_SECONDS = 86_400
 /** How long an old connection is kept beside the one that takes its place, in ms. */
 const CHANGE_OVER_MS = 2_000
 
@@ -70,6 +68,7 @@ export class ViewerSession {
   readonly #openedAtMs: number = performance.now()
   #greeted = false
   #joined: Joined | undefined
+  #unwatchAccess: (() => void) | undefined
   #media: ViewerMedia | undefined
   /** Shows what the room showed before it moved, for a moment. */
   #old: ViewerMedia | undefined
@@ -125,6 +124,8 @@ export class ViewerSession {
         this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason: message.reason }, 'viewer restarts its media')
         this.#dropMedia()
         return await this.#negotiate()
+      case 'new-links':
+        return await this.#renewResume()
       default:
         this.#ask(message)
     }
@@ -145,9 +146,10 @@ export class ViewerSession {
       ...viewer,
       send: (message) => void (welcomed ? viewer.send(message) : early.push(message)),
     }
+    this.#unwatchAccess = this.#deps.registry.access.watch(grant.room, grant, (error) => this.#onRevoked(error))
     const room = this.#deps.registry.join(roomViewer, grant)
     this.#joined = { grant, room, viewer: roomViewer }
-    const tokens = await this.#tokens()
+    const tokens = await this.#tokens(this.#joined)
     const iceServers = await this.#deps.ice.for(viewer.id)
     if (this.#socket.closed) return
     const { room: name, role } = grant
@@ -161,12 +163,13 @@ export class ViewerSession {
     await this.#negotiate()
   }
 
-  #asRoomViewer({ viewer, role, generation }: ViewerGrant, hello: Hello): RoomViewer {
+  #asRoomViewer({ viewer, role, generation, link }: ViewerGrant, hello: Hello): RoomViewer {
     const { takesSeat = true, name, quality = 'automatic' } = hello
     return {
       id: viewer,
       role,
       generation,
+      link,
       sinceMs: this.#openedAtMs,
       takesSeat,
       name,
@@ -184,6 +187,12 @@ export class ViewerSession {
     const end = (): void => this.#socket.refuse(error, { final: true })
     if (error.code === 'ERR_SUPERSEDED') this.#timers.end = setTimeout(end, SUPERSEDED_GRACE_MS)
     else end()
+  }
+
+  /** Leaves as `closed`, because a seat must not be reserved for a viewer who cannot return. */
+  #onRevoked(error: NestriError): void {
+    this.#joined?.room.leave(this.#joined.viewer, 'closed')
+    this.#socket.refuse(error, { final: true })
   }
 
   /** The media connection stays: what it shows is replaced when the room's media is there again. */
@@ -204,11 +213,13 @@ export class ViewerSession {
   }
 
   /** What a viewer asks of the room; a refusal does not end the connection. */
-  #ask(message: SeatAction | { type: 'wake' }): void {
+  #ask(message: SeatAction | Moderation | { type: 'wake' }): void {
     if (this.#joined === undefined) return
-    const { room, viewer } = this.#joined
+    const { grant, room, viewer } = this.#joined
     try {
+      if (message.type === 'wake' && hasExpired(grant)) throw new NestriError('ERR_TOKEN_EXPIRED')
       if (message.type === 'wake') room.wake(viewer)
+      else if (message.type === 'list-viewers' || message.type === 'remove-viewer') room.moderate(viewer, message)
       else room.seatAction(viewer, message)
     } catch (error) {
       if (!(error instanceof NestriError)) throw error
@@ -223,23 +234,11 @@ export class ViewerSession {
 
   async #renewResume(): Promise<void> {
     if (this.#joined === undefined) return
-    this.#socket.send({ type: 'resume-token', ...(await this.#tokens()) })
+    this.#socket.send({ type: 'resume-token', ...(await this.#tokens(this.#joined)) })
   }
 
-  /** What the page comes back with, and what it may give to others. */
-  async #tokens(): Promise<{ resume: string; guest?: string }> {
-    if (this.#joined === undefined) throw new Error('no viewer has joined')
-    const { keys } = this.#deps
-    const { grant, room: place } = this.#joined
-    const { room, role, generation, viewer } = grant
-    const seat = place.seatOf(viewer)
-    const held = seat === undefined ? {} : { seat }
-    const nowSeconds = Math.floor(Date.now() / 1_000)
-    const exp = nowSeconds + RESUME_SECONDS
-    const resume = await signResume(keys, { use: 'resume', room, role, generation, viewer, ...held, exp })
-    if (role !== 'player') return { resume }
-    const guest = { use: 'guest', room, role: 'spectator', generation, exp: nowSeconds + GUEST_SECONDS } as const
-    return { resume, guest: await signGuest(keys, guest) }
+  async #tokens({ grant, room }: Joined): Promise<ViewerTokens> {
+    return await signViewerTokens(this.#deps.keys, grant, room.seatOf(grant.viewer))
   }
 
   /** Offers what the room sends at the moment; on a new transport where there is none. */
@@ -359,6 +358,7 @@ export class ViewerSession {
 
   #onClosed(end: End): void {
     this.#queue.close()
+    this.#unwatchAccess?.()
     clearInterval(this.#timers.resume)
     clearTimeout(this.#timers.end)
     this.#move.drop()

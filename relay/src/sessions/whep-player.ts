@@ -49,6 +49,7 @@ export class Player implements HttpSession {
   #sections: ViewerSection[] = []
   #timer: NodeJS.Timeout | undefined
   #refusal: NestriError | undefined
+  #unwatchAccess: (() => void) | undefined
   #closed = false
 
   private constructor(options: PlayerOptions) {
@@ -58,6 +59,7 @@ export class Player implements HttpSession {
       id: options.grant.viewer,
       role: 'spectator',
       generation: options.grant.generation,
+      link: options.grant.link,
       sinceMs: performance.now(),
       takesSeat: false,
       name: undefined,
@@ -117,6 +119,7 @@ export class Player implements HttpSession {
 
   async #open(offer: PlayOffer | undefined): Promise<void> {
     const { registry, grant } = this.#options
+    this.#unwatchAccess = registry.access.watch(grant.room, grant, this.#viewer.end)
     this.#room = registry.join(this.#viewer, grant)
     const source = await this.#picture()
     if (offer !== undefined && (await this.#answerOffer(offer, source))) return
@@ -218,6 +221,7 @@ export class Player implements HttpSession {
     this.#closed = true
     clearTimeout(this.#timer)
     this.#queue.close()
+    this.#unwatchAccess?.()
     this.#media?.close()
     this.#room?.leave(this.#viewer, 'closed')
     this.#options.onClosed(reason)

@@ -117,6 +117,11 @@ export class TestViewer implements Disposable {
     found.sendMessageBinary(bytes)
   }
 
+  /** Sends on the reliable channel if it is still open. */
+  press(bytes: Uint8Array): void {
+    if (this.#input?.isOpen() === true) this.#input.sendMessageBinary(bytes)
+  }
+
   /** Ends the media connection without telling the relay over the socket. */
   dropMedia(): void {
     this.#peer?.close()
