@@ -6,7 +6,7 @@ import { after, before, describe, test } from 'node:test'
 import type { SeatFacts } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
-import { openBrowser, openPage } from '../support/browser.ts'
+import { openBrowser, openPage, SMALL_WINDOW } from '../support/browser.ts'
 import { openRelay, openStreamer, type Program, type Relay } from '../support/programs.ts'
 
 const ROOM = 'seat'
@@ -108,6 +108,39 @@ describe('the seat of a player', () => {
     assert.equal((await sits(page)).viewer, viewer)
     assert.equal((await seat())?.connected, true)
     await page.context().close()
+    await isFree('the seat')
+  })
+
+  test('lets its holder copy a different link for each friend, and remove one of them', async () => {
+    const page = await openPage(browser, link)
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+    await sits(page)
+    await page.getByRole('button', { name: 'More' }).click()
+    const links = [link]
+    const copiesNew = async (): Promise<boolean> => {
+      await page.getByRole('button', { name: 'Copy a link to play along' }).click()
+      const copied = await page.evaluate(async () => await navigator.clipboard.readText())
+      return copied !== '' && !links.includes(copied) && links.push(copied) > 0
+    }
+    for (const what of ['a link', 'another link']) await waitFor(copiesNew, { what, deadlineMs: 10_000 })
+    const [, kept = '', removed = ''] = links
+    assert.equal(new URL(kept).searchParams.get('room'), ROOM)
+    const friend = await (await browser.newContext({ viewport: SMALL_WINDOW })).newPage()
+    await friend.addInitScript(() => localStorage.setItem('nestri:name', '<b>Ann</b>'))
+    await friend.goto(removed)
+    await page.getByRole('button', { name: 'Remove <b>Ann</b>' }).click()
+    await page.getByRole('button', { name: 'Remove', exact: true }).click()
+    const refusal = friend.locator('.screen-title', { hasText: 'You were removed from the room' })
+    await refusal.waitFor()
+    await friend.reload()
+    await refusal.waitFor()
+    await friend.goto(kept)
+    await page.getByRole('button', { name: 'Give up seat' }).click()
+    await sits(friend)
+    for (const one of [friend, page]) {
+      await one.close()
+      await one.context().close()
+    }
     await isFree('the seat')
   })
 

@@ -2,13 +2,15 @@
 // The panel behind "More": what a person sets once or does now and then. Where a browser keeps something from the page, it
 // says so in place of the switch.
 
-import type { Quality } from '@nestri/protocol'
+import type { ListedViewer, Quality } from '@nestri/protocol'
 import { button, el, setText } from './dom.ts'
 import type { TouchMode } from './touch-gestures.ts'
+import { ViewerList } from './viewer-list.ts'
 
 export interface MenuHandlers {
   onName(name: string): void
   onInvite(role: 'player' | 'spectator'): void
+  onRemove(viewer: string): void
   onPicture(): void
   onQuality(quality: Quality): void
   onClipboard(shared: boolean): void
@@ -20,6 +22,8 @@ export interface MenuHandlers {
 export interface MenuState {
   /** Places for which there is a link to give away. */
   invites: readonly ('player' | 'spectator')[]
+  /** The other viewers; empty unless this page holds the first seat. */
+  viewers: readonly ListedViewer[]
   /** What the player wants more of; undefined where nobody asks him. */
   quality: Quality | undefined
   /** Whether the clipboard is shared; undefined where it cannot be. */
@@ -48,6 +52,7 @@ export class Menu {
   readonly #name: HTMLInputElement
   readonly #player: HTMLButtonElement
   readonly #spectator: HTMLButtonElement
+  readonly #viewers: ViewerList
   readonly #quality: HTMLSelectElement
   readonly #clipboard: Switch
   readonly #text: HTMLButtonElement
@@ -63,6 +68,7 @@ export class Menu {
     this.#name.addEventListener('change', () => handlers.onName(this.#name.value))
     this.#spectator = button('Copy a link to watch', () => handlers.onInvite('spectator'))
     this.#player = button('Copy a link to play along', () => handlers.onInvite('player'))
+    this.#viewers = new ViewerList((viewer) => handlers.onRemove(viewer))
     this.#quality = el(
       'select',
       { class: 'menu-name' },
@@ -84,6 +90,7 @@ export class Menu {
       el('label', { class: 'menu-row' }, 'Picture', this.#quality),
       this.#spectator,
       this.#player,
+      this.#viewers.element,
       button('Save a picture', () => handlers.onPicture()),
       this.#clipboard.element,
       this.#text,
@@ -109,6 +116,7 @@ export class Menu {
   show(state: MenuState): void {
     this.#player.hidden = !state.invites.includes('player')
     this.#spectator.hidden = !state.invites.includes('spectator')
+    this.#viewers.show(state.viewers)
     this.#quality.parentElement?.toggleAttribute('hidden', state.quality === undefined)
     if (state.quality !== undefined) this.#quality.value = state.quality
     this.#clipboard.show(state.clipboard)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The panel behind "More" and what it switches: name, invitations, pictures, clipboard and microphone.
+// The panel behind "More" and what it switches: name, invitations, other viewers, pictures, clipboard and microphone.
 
-import { MAX_NAME_CHARS, type Quality, type RelayToViewer, type Role, type StreamStats } from '@nestri/protocol'
+import { MAX_NAME_CHARS } from '@nestri/protocol'
+import type { ListedViewer, Quality, RelayToViewer, Role, StreamStats, ViewerMessage } from '@nestri/protocol'
 import { cleanName } from '@nestri/protocol/viewer'
 import { copyText } from './copy-text.ts'
 import { el } from './dom.ts'
@@ -13,7 +14,7 @@ import { SharedClipboard } from './shared-clipboard.ts'
 import { remember, remembered } from './storage.ts'
 
 export interface RoomMenuOptions {
-  room: string
+  room: () => string
   control: () => PlayControl
   role: () => Role | undefined
   /** Whether the player has a seat in a live room, and whether keyboard and mouse are in it. */
@@ -21,6 +22,7 @@ export interface RoomMenuOptions {
   /** Whether ours is the first seat, whose link the encoder follows. */
   isFirst: () => boolean
   video: () => HTMLVideoElement | undefined
+  send: (message: ViewerMessage) => void
   onNote: (text: string) => void
   /** The person has another name or wish: the relay is to know. */
   onIntroduce: () => void
@@ -29,6 +31,7 @@ export interface RoomMenuOptions {
 
 const NAME_KEY = 'nestri:name'
 const QUALITY_KEY = 'nestri:quality'
+const ROLES: readonly Role[] = ['player', 'spectator']
 
 export class RoomMenu {
   readonly #options: RoomMenuOptions
@@ -36,8 +39,10 @@ export class RoomMenu {
   readonly #menu: Menu
   readonly #microphone: Microphone
   #name = cleanName(remembered(NAME_KEY) ?? '')
-  /** Token that lets friends watch. */
-  #guest: string | undefined
+  /** Tokens for friends, by role. They come ahead of the click, because browsers allow copying only during one. */
+  #tokens: Partial<Record<Role, string | undefined>> = {}
+  #viewers: readonly ListedViewer[] = []
+  #canRemove = false
   #shares: StreamStats['shares']
 
   constructor(options: RoomMenuOptions) {
@@ -57,6 +62,7 @@ export class RoomMenu {
     this.#menu = new Menu(this.#name, MAX_NAME_CHARS, {
       onName: (name) => this.#rename(name),
       onInvite: (role) => void this.#invite(role),
+      onRemove: (viewer) => options.send({ type: 'remove-viewer', viewer }),
       onPicture: () => this.#savePicture(),
       onQuality: (quality) => this.#prefer(quality),
       onClipboard: (shared) => this.clipboard.share(shared),
@@ -81,12 +87,19 @@ export class RoomMenu {
 
   toggle(): void {
     this.#menu.isOpen = !this.#menu.isOpen
+    this.#listViewers()
     this.#options.onChange()
   }
 
   onMessage(message: RelayToViewer): void {
-    if (message.type === 'welcome' || message.type === 'resume-token') this.#guest = message.guest
-    if (message.type === 'room-stats') this.#shares = message.stats?.shares
+    if (message.type === 'welcome' || message.type === 'resume-token') {
+      this.#tokens = { spectator: message.guest, player: message.playAlong }
+    }
+    if (message.type === 'seats') this.#canRemove = message.canRemove === true
+    if (message.type === 'viewers') this.#viewers = message.viewers
+    if (message.type !== 'room-stats') return
+    this.#shares = message.stats?.shares
+    this.#listViewers()
   }
 
   show(): void {
@@ -94,11 +107,9 @@ export class RoomMenu {
     const { seated } = this.#options.plays()
     if (this.#microphone.isOn && !seated) this.#microphone.stop()
     this.#menu.show({
-      // A spectator's own link lets others watch; a player's lets them play.
-      invites: [
-        ...(isPlayer ? (['player'] as const) : []),
-        ...(isPlayer && this.#guest === undefined ? [] : (['spectator'] as const)),
-      ],
+      // A spectator passes on its own link.
+      invites: isPlayer ? ROLES.filter((role) => this.#tokens[role] !== undefined) : ['spectator'],
+      viewers: this.#options.isFirst() ? this.#viewers : [],
       quality: seated && this.#options.isFirst() ? this.#quality : undefined,
       clipboard: this.clipboard.isShared,
       hasText: this.clipboard.waiting !== undefined,
@@ -113,6 +124,10 @@ export class RoomMenu {
     return wish === 'sharper' || wish === 'smoother' ? wish : 'automatic'
   }
 
+  #listViewers(): void {
+    if (this.isOpen && this.#canRemove && this.#options.isFirst()) this.#options.send({ type: 'list-viewers' })
+  }
+
   #rename(wish: string): void {
     this.#name = cleanName(wish)
     remember(NAME_KEY, this.#name)
@@ -125,8 +140,11 @@ export class RoomMenu {
   }
 
   async #invite(role: Role): Promise<void> {
-    const isOwn = role === this.#options.role()
-    const href = isOwn ? location.href : new URL(roomHref(this.#options.room, this.#guest), document.baseURI).href
+    const token = this.#tokens[role]
+    const href =
+      token === undefined ? location.href : new URL(roomHref(this.#options.room(), token), document.baseURI).href
+    // The next friend gets another link, so that one can be removed without the other.
+    if (this.#tokens.player !== undefined) this.#options.send({ type: 'new-links' })
     const what = role === 'player' ? 'play along' : 'watch'
     const isCopied = await copyText(href)
     this.#options.onNote(isCopied ? `Copied. Whoever opens the link can ${what}.` : 'The browser refused to copy.')
@@ -146,7 +164,7 @@ export class RoomMenu {
       }
       const href = URL.createObjectURL(picture)
       const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-')
-      el('a', { attributes: { href, download: `${this.#options.room} ${time}.png` } }).click()
+      el('a', { attributes: { href, download: `${this.#options.room()} ${time}.png` } }).click()
       setTimeout(() => URL.revokeObjectURL(href), 60_000)
     })
   }

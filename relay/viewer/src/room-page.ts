@@ -323,12 +323,14 @@ export class RoomPage {
 
   #makeMenu(): RoomMenu {
     return new RoomMenu({
-      room: this.#room,
+      // The menu is made before the constructor has set the name.
+      room: () => this.#room,
       control: () => this.#control,
       role: () => this.#seats.role,
       plays: () => ({ seated: this.#permission() === 'yes', keys: this.#seats.offer.hasKeys }),
       isFirst: () => this.#seats.offer.mine === 0,
       video: () => this.#player.element,
+      send: (message) => this.#send(message),
       onNote: (text) => this.#notes.say(text),
       onIntroduce: () => this.#signal.introduce(),
       onChange: () => this.#render(),

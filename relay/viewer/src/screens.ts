@@ -274,6 +274,7 @@ const REFUSED_TITLES: Readonly<Record<string, string>> = {
   ERR_TOKEN_USE: 'This is not a link for viewers',
   ERR_TOKEN_ROOM: 'This link is for another room',
   ERR_TOKEN_GENERATION: 'You need a new link',
+  ERR_TOKEN_REMOVED: 'You were removed from the room',
   ERR_ORIGIN: 'This page may not connect here',
   ERR_WEBSOCKET: 'A proxy is in the way',
   ERR_PROTOCOL_VERSION: 'This page is out of date',
