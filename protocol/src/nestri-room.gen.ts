@@ -52,6 +52,8 @@ export interface NestriRoomStatus {
   inviteSecretName?: string
   /** The relay pod that carries the room. */
   relay?: RoomStatusRelay
+  /** The relay whose key signs the room's links. It stays while the room sleeps, and only that relay can wake it. */
+  access?: RoomStatusAccess
   /** The runner pod, once it has a node. */
   pod?: RoomStatusPod
   /** Node of the runner. Range: at most 253 characters. */
@@ -165,6 +167,25 @@ export interface RoomStatusPod {
   name?: string
   /** Its uid; tells it from an earlier pod of the same name. Range: at most 64 characters. */
   uid?: string
+}
+
+/** The relay whose key signs the room's links. It stays while the room sleeps, and only that relay can wake it. */
+export interface RoomStatusAccess {
+  /** NestriRelay. Range: at most 253 characters. */
+  relay?: string
+  /** Its namespace. Range: at most 63 characters. */
+  namespace?: string
+  /** The relay pod whose address is in the links. Range: at most 253 characters. */
+  pod?: string
+  /** Links of removed viewers. An entry is dropped when the access generation passes it. Range: at most 64 items. */
+  removedLinks?: RoomStatusAccessRemovedLinksItem[]
+}
+
+export interface RoomStatusAccessRemovedLinksItem {
+  /** Hash of the link's token. Range: at most 11 characters. */
+  id: string
+  /** Access generation of the link. Range: at least 0. */
+  generation: number
 }
 
 /** The relay pod that carries the room. */
@@ -329,7 +350,7 @@ export interface RoomSessionInput {
   seats?: number
   /** Whether the relay's room list shows the room to callers without a link. Joining needs a link in both cases. Default: "private". */
   visibility?: 'private' | 'public'
-  /** Raising it voids all earlier links. Range: 0 to 2147483647. Default: 0. */
+  /** Raising it revokes all earlier links and disconnects their viewers. Range: 0 to 2147483647. Default: 0. */
   accessGeneration?: number
   /** How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds?: number
@@ -640,7 +661,7 @@ export interface RoomSession {
   seats: number
   /** Whether the relay's room list shows the room to callers without a link. Joining needs a link in both cases. Default: "private". */
   visibility: 'private' | 'public'
-  /** Raising it voids all earlier links. Range: 0 to 2147483647. Default: 0. */
+  /** Raising it revokes all earlier links and disconnects their viewers. Range: 0 to 2147483647. Default: 0. */
   accessGeneration: number
   /** How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds: number

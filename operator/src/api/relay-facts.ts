@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What rooms and relays both know of relay pods: which one is meant, what it says of rooms, and who signs tokens. Types only.
 
-import type { RoomFacts, RunnerRefusal, TokenClaims } from '@nestri/protocol'
+import type { RemovedLink, RoomAccess, RoomFacts, RunnerRefusal, TokenClaims } from '@nestri/protocol'
 
 /** Signs one token. */
 export type Sign = (claims: TokenClaims) => Promise<string>
@@ -30,6 +30,14 @@ export interface RoomsAtRelays {
   refusalAt: (pod: RelayPodRef, roomName: string) => RunnerRefusal | undefined
   /** Every relay pod that has the room, by name. */
   places: (roomName: string) => readonly RoomAtRelay[]
+  /** The room's removed links, as the pods of one relay report them. */
+  removedLinks: (relay: Omit<RelayPodRef, 'pod'>, roomName: string) => readonly RemovedLink[]
+  /** Whether the pod is connected and serves `POST /api/access`, which relays of earlier releases do not. */
+  acceptsAccess: (pod: RelayPodRef) => boolean
+  /** Sends rooms' access to a pod (`POST /api/access`). */
+  sendAccess: (pod: RelayPodRef, rooms: readonly RoomAccess[], signal: AbortSignal) => Promise<void>
+  /** Told when the connection to a pod, its rooms, viewers or draining changed. Must only enqueue. */
+  onPodChange: (handler: (pod: RelayPodRef) => void) => void
   /** Whether the watch on this pod is open and its first list has arrived. */
   isConnected: (pod: RelayPodRef) => boolean
   /** Told when facts (figures apart), a refusal or the connection behind a room changed. Must only enqueue. */

@@ -3,7 +3,15 @@
 // not trusted: what does not fit the schema is reported and ignored, and a relay speaks only for rooms that it may carry.
 
 import { roomList } from '@nestri/protocol'
-import type { MeshFacts, ReachFacts, RoomFacts, RoomList, RunnerRefusal } from '@nestri/protocol'
+import type {
+  MeshFacts,
+  ReachFacts,
+  RemovedLink,
+  RoomAccess,
+  RoomFacts,
+  RoomList,
+  RunnerRefusal,
+} from '@nestri/protocol'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Clock, Logger } from '@nestri/runtime'
 import * as v from 'valibot'
@@ -50,8 +58,6 @@ export interface RelayPodFacts {
 export interface RelayFacts extends RoomsAtRelays {
   roomsOf: (pod: RelayPodRef) => readonly RoomFacts[]
   podFacts: (pod: RelayPodRef) => RelayPodFacts
-  /** Told when the connection to a pod, its rooms, viewers or draining changed. Must only enqueue. */
-  onPodChange: (handler: (pod: RelayPodRef) => void) => void
   /** Takes in nobody new on this pod from now on, or again. */
   drain: (pod: RelayPodRef, on: boolean, signal?: AbortSignal) => Promise<void>
   /** Keeps the watches until `signal` aborts. Call it once. */
@@ -81,6 +87,7 @@ interface Watched {
   target: RelayTarget
   aborter: AbortController
   facts: RelayPodFacts
+  acceptsAccess?: boolean
 }
 
 class WatchedFacts implements RelayFacts {
@@ -119,6 +126,18 @@ class WatchedFacts implements RelayFacts {
     return this.podFacts(pod).connected
   }
 
+  removedLinks(relay: Omit<RelayPodRef, 'pod'>, roomName: string): readonly RemovedLink[] {
+    return this.#index.removedLinks(relay, roomName)
+  }
+
+  acceptsAccess(pod: RelayPodRef): boolean {
+    return this.isConnected(pod) && this.#watched.get(podText(pod))?.acceptsAccess === true
+  }
+
+  async sendAccess(pod: RelayPodRef, rooms: readonly RoomAccess[], signal: AbortSignal): Promise<void> {
+    await this.#ask('POST', pod, '/api/access', { signal, body: { rooms } })
+  }
+
   roomsOf(pod: RelayPodRef): readonly RoomFacts[] {
     return this.#index.roomsOf(pod)
   }
@@ -136,11 +155,11 @@ class WatchedFacts implements RelayFacts {
   }
 
   async closeRoom(pod: RelayPodRef, roomName: string, signal?: AbortSignal): Promise<void> {
-    await this.#ask('POST', pod, `/api/rooms/${encodeURIComponent(roomName)}/close`, signal)
+    await this.#ask('POST', pod, `/api/rooms/${encodeURIComponent(roomName)}/close`, { signal })
   }
 
   async drain(pod: RelayPodRef, on: boolean, signal?: AbortSignal): Promise<void> {
-    await this.#ask(on ? 'POST' : 'DELETE', pod, '/api/drain', signal)
+    await this.#ask(on ? 'POST' : 'DELETE', pod, '/api/drain', { signal })
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -154,12 +173,17 @@ class WatchedFacts implements RelayFacts {
     await Promise.all(this.#tasks)
   }
 
-  async #ask(method: 'POST' | 'DELETE', pod: RelayPodRef, path: string, signal?: AbortSignal): Promise<void> {
+  async #ask(
+    method: 'POST' | 'DELETE',
+    pod: RelayPodRef,
+    path: string,
+    { signal = new AbortController().signal, body }: { signal: AbortSignal | undefined; body?: object },
+  ): Promise<void> {
     const stored = this.#options.pods.get({ namespace: pod.namespace, name: pod.pod })
     const target = stored === undefined ? undefined : targetOf(stored)
     if (target === undefined) throw new Error(`relay pod ${pod.pod} has no address`)
     const sign = await this.#options.signerOf(relayKeyOf(pod), signal)
-    await askPod(method, path, { target, sign, clock: this.#clock, signal: signal ?? new AbortController().signal })
+    await askPod(method, path, { target, sign, clock: this.#clock, signal, body })
   }
 
   #follow(pod: Pod): void {
@@ -242,7 +266,9 @@ class WatchedFacts implements RelayFacts {
     const rooms = list.rooms.filter(({ room }) => may(room))
     const refusals = list.refusals.filter(({ room }) => may(room))
     const connected = watched.facts.connected
-    const changed = this.#index.set(ref, { rooms, refusals, draining: list.draining })
+    const removals = (list.removals ?? []).filter(({ room }) => may(room))
+    const changed = this.#index.set(ref, { rooms, refusals, removals, draining: list.draining })
+    watched.acceptsAccess = list.removals !== undefined
     this.#setFacts(watched, {
       connected: true,
       rooms: rooms.filter(isInUse).length,

@@ -21,10 +21,12 @@ export interface PodRequestOptions {
   sign: Sign
   clock: Clock
   signal: AbortSignal
+  /** Sent as JSON. */
+  body?: object | undefined
 }
 
 /**
- * Sends one request without a body.
+ * Sends one request.
  * @returns the status
  * @throws {Error} for a connection that fails, a deadline, or a refusal other than 404
  */
@@ -79,6 +81,7 @@ export async function watchPod(
 
 async function open(method: string, path: string, options: PodRequestOptions): Promise<IncomingMessage> {
   const { target, sign, clock, signal } = options
+  const body = options.body === undefined ? '' : JSON.stringify(options.body)
   const token = await sign({ use: 'operator', exp: Math.floor(clock.unixMs() / 1000) + TOKEN_SECONDS })
   signal.throwIfAborted()
   return await new Promise((resolve, reject) => {
@@ -91,11 +94,14 @@ async function open(method: string, path: string, options: PodRequestOptions): P
         // Pods come and go with their addresses; a connection that is kept would be to the one before.
         agent: false,
         signal,
-        headers: { authorization: `Bearer ${token}`, ...(method === 'POST' ? { 'content-length': 0 } : {}) },
+        headers: {
+          authorization: `Bearer ${token}`,
+          ...(method === 'POST' ? { 'content-length': Buffer.byteLength(body) } : {}),
+        },
       },
       resolve,
     )
-    request.on('error', reject).end()
+    request.on('error', reject).end(body)
   })
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rooms by name over the room lists of all relay pods. No I/O.
 
-import type { RoomFacts, RoomList, RunnerRefusal } from '@nestri/protocol'
+import type { RemovedLink, RoomFacts, RoomList, RunnerRefusal } from '@nestri/protocol'
 import type { RelayPodRef, RoomAtRelay } from '../api/relay-facts.ts'
 import { podText } from './pod-ref.ts'
 
@@ -9,6 +9,7 @@ interface PodRooms {
   ref: RelayPodRef
   rooms: ReadonlyMap<string, RoomFacts>
   refusals: ReadonlyMap<string, RunnerRefusal>
+  removals: ReadonlyMap<string, { links: readonly RemovedLink[] }>
 }
 
 /** The newest list of each pod. */
@@ -20,18 +21,23 @@ export class RoomIndex {
   /** Replaces the list of a pod and returns the names of rooms that changed; figures do not count. */
   set(ref: RelayPodRef, list: RoomList): Set<string> {
     const before = this.#pods.get(podText(ref))
-    const now: PodRooms = { ref, rooms: byName(list.rooms), refusals: byName(list.refusals) }
+    const now: PodRooms = {
+      ref,
+      rooms: byName(list.rooms),
+      refusals: byName(list.refusals),
+      removals: byName(list.removals ?? []),
+    }
     const names = new Set([...namesOf(before), ...namesOf(now)])
     const changed = new Set<string>()
     for (const name of names) {
       if (essence(before, name) !== essence(now, name)) changed.add(name)
       const places = this.#places.get(name) ?? new Set()
       if (before !== undefined) places.delete(before)
-      if (now.rooms.has(name) || now.refusals.has(name)) places.add(now)
+      if (now.rooms.has(name) || now.refusals.has(name) || now.removals.has(name)) places.add(now)
       if (places.size === 0) this.#places.delete(name)
       else this.#places.set(name, places)
     }
-    if (now.rooms.size === 0 && now.refusals.size === 0) this.#pods.delete(podText(ref))
+    if (namesOf(now).length === 0) this.#pods.delete(podText(ref))
     else this.#pods.set(podText(ref), now)
     return changed
   }
@@ -56,6 +62,13 @@ export class RoomIndex {
       .toSorted((a, b) => (podText(a.pod) < podText(b.pod) ? -1 : 1))
   }
 
+  /** The room's removed links, as the pods of one relay report them. */
+  removedLinks({ namespace, relay }: Omit<RelayPodRef, 'pod'>, name: string): RemovedLink[] {
+    return [...(this.#places.get(name) ?? [])]
+      .filter(({ ref }) => ref.namespace === namespace && ref.relay === relay)
+      .flatMap(({ removals }) => removals.get(name)?.links ?? [])
+  }
+
   roomsOf(ref: RelayPodRef): readonly RoomFacts[] {
     return [...(this.#pods.get(podText(ref))?.rooms.values() ?? [])]
   }
@@ -66,10 +79,14 @@ function byName<T extends { room: string }>(items: readonly T[]): Map<string, T>
 }
 
 function namesOf(pod: PodRooms | undefined): string[] {
-  return pod === undefined ? [] : [...pod.rooms.keys(), ...pod.refusals.keys()]
+  return pod === undefined ? [] : [...pod.rooms.keys(), ...pod.refusals.keys(), ...pod.removals.keys()]
 }
 
 function essence(pod: PodRooms | undefined, name: string): string {
   const facts = pod?.rooms.get(name)
-  return JSON.stringify([facts === undefined ? null : { ...facts, stats: null }, pod?.refusals.get(name) ?? null])
+  return JSON.stringify([
+    facts === undefined ? null : { ...facts, stats: null },
+    pod?.refusals.get(name),
+    pod?.removals.get(name),
+  ])
 }

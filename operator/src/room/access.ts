@@ -16,16 +16,36 @@ import type { Applied, KubeClient } from '../kube/contract.ts'
 import { isAlreadyExists } from '../kube/errors.ts'
 import { resources } from '../kube/objects.ts'
 import type { ObjectKey, Pod, Secret } from '../kube/objects.ts'
+import { earliest } from './lifecycle.ts'
 import { ownerOf } from './pod.ts'
 import { foreign, inParallel, isManaged } from './writes.ts'
 
-/** Life of an invite, and the rest of it at which a new one is signed. */
-export const INVITE_SECONDS: number = 30 * 24 * 3600
-export const RENEW_SECONDS: number = 10 * 24 * 3600
+const DAY_SECONDS = 24 * 3600
+
+/** Each Secret's tokens, their life, and the rest of it at which new ones are signed. */
+const SECRETS = {
+  // A relay that knows the session accepts an expired token. The life only matters at one that lost its state.
+  runnerToken: {
+    tokens: runnerTokens,
+    digestOf: runnerDigest,
+    lifeSeconds: 7 * DAY_SECONDS,
+    renewSeconds: 6 * DAY_SECONDS,
+  },
+  invites: {
+    tokens: inviteTokens,
+    digestOf: inviteDigest,
+    lifeSeconds: 30 * DAY_SECONDS,
+    renewSeconds: 10 * DAY_SECONDS,
+  },
+}
+type SecretKind = 'runnerToken' | 'invites'
 
 /** What a room's tokens depend on. */
 export interface Access {
-  epoch: number
+  /** Of the runner; undefined = there is none, and only the invites are kept. */
+  epoch: number | undefined
+  /** Ids of removed links; missing = none. */
+  removed?: string[]
   /** Key that signs. */
   keyId: string
   /** Relay that the key belongs to. */
@@ -34,19 +54,19 @@ export interface Access {
   publicURL: string
 }
 
-/** What lies in a room's Secrets, as far as is known. */
-interface Known {
-  runner: string | undefined
-  invites: string | undefined
-  /** When the invites end, in Unix s. */
+/** What a Secret holds. */
+interface Written {
+  signedFor: string
+  /** When its tokens expire, in Unix s. */
   expires: number
 }
 
-/** How a Secret is written. */
-interface Writing {
+/** A room's Secrets that were read or written; undefined = there is none of the name. */
+type Known = Partial<Record<SecretKind, Written | undefined>>
+
+interface Signing {
   sign: Sign
-  /** As far as is known there is none of the name. */
-  isNew: boolean
+  expires: number
 }
 
 /** What signs the tokens of a relay's rooms. */
@@ -82,44 +102,50 @@ export class RoomAccess {
   /**
    * Sees to it that the Secrets hold what `access` says.
    * @param pod the runner pod, where there is one
+   * @returns when a token is due for renewal, in Unix ms
    * @throws {ObstacleError} where a Secret of that name is somebody else's
    */
-  async ensure(room: Room, access: Access, pod: Pod | undefined, signal: AbortSignal): Promise<void> {
+  async ensure(room: Room, access: Access, pod: Pod | undefined, signal: AbortSignal): Promise<number | undefined> {
     const uid = room.metadata.uid ?? ''
-    const nowUnix = Math.floor(this.#options.clock.unixMs() / 1000)
-    const wanted = { runner: runnerDigest(room, access), invites: inviteDigest(room, access) }
-    const known = this.#known.get(uid) ?? toldByPod(room, access, pod, nowUnix) ?? (await this.#look(room, signal))
+    const nowMs = this.#options.clock.unixMs()
+    const trustedUntilMs = this.#known.has(uid) ? 0 : podTrustedUntilMs(room, access, pod)
+    if (nowMs < trustedUntilMs) return trustedUntilMs
+    const known = this.#known.get(uid) ?? {}
     this.#known.set(uid, known)
-    const sign = async (): Promise<Sign> => await this.#options.signers.signerOf(access.relay, signal)
-    const note = (change: Partial<Known>): void => {
-      this.#known.set(uid, { ...(this.#known.get(uid) ?? known), ...change })
+    const keep = async (kind: SecretKind): Promise<number> => {
+      const { digestOf, lifeSeconds, renewSeconds, tokens } = SECRETS[kind]
+      const name = childNames[kind](room.metadata.name)
+      if (!(kind in known)) known[kind] = await this.#look(room, name, signal)
+      const signedFor = digestOf(room, access)
+      const stored = known[kind]
+      const renewAtMs = stored?.signedFor === signedFor ? (stored.expires - renewSeconds) * 1000 : 0
+      if (nowMs < renewAtMs) return renewAtMs
+      const expires = Math.floor(nowMs / 1000) + lifeSeconds
+      const data = await tokens(room, access, {
+        sign: await this.#options.signers.signerOf(access.relay, signal),
+        expires,
+      })
+      const annotations = { [SIGNED_FOR_ANNOTATION]: signedFor, [EXPIRES_ANNOTATION]: String(expires) }
+      await this.#write(room, name, { annotations, data, isNew: stored === undefined }, signal)
+      known[kind] = { signedFor, expires }
+      return (expires - renewSeconds) * 1000
     }
-    const runner = async (): Promise<void> => {
-      if (known.runner === wanted.runner) return
-      await this.#writeRunner(room, access, { sign: await sign(), isNew: known.runner === undefined }, signal)
-      note({ runner: wanted.runner })
-    }
-    const invites = async (): Promise<void> => {
-      const stale = known.invites !== wanted.invites || nowUnix > known.expires - RENEW_SECONDS
-      if (!stale || access.publicURL === '') return
-      await this.#writeInvites(room, access, { sign: await sign(), isNew: known.invites === undefined }, signal)
-      note({ invites: wanted.invites, expires: nowUnix + INVITE_SECONDS })
-    }
-    await inParallel(runner(), invites())
+    const kinds: SecretKind[] = []
+    if (access.epoch !== undefined) kinds.push('runnerToken')
+    if (access.publicURL !== '') kinds.push('invites')
+    const dueMs: number[] = []
+    await inParallel(...kinds.map(async (kind) => void dueMs.push(await keep(kind))))
+    return earliest(...dueMs)
   }
 
-  /** Asks for what an operator before this one wrote. Where none has written even a status there is nothing to ask for. */
-  async #look(room: Room, signal: AbortSignal): Promise<Known> {
-    if (room.status === undefined) return { runner: undefined, invites: undefined, expires: 0 }
-    const { name } = room.metadata
-    const [runner, invites] = await Promise.all([
-      this.#read(room, childNames.runnerToken(name), signal),
-      this.#read(room, childNames.invites(name), signal),
-    ])
+  /** Reads what an operator before this one wrote. Where none has written even a status there is nothing to read. */
+  async #look(room: Room, name: string, signal: AbortSignal): Promise<Written | undefined> {
+    const secret = room.status === undefined ? undefined : await this.#read(room, name, signal)
+    if (secret === undefined) return undefined
+    const { annotations = {} } = secret.metadata
     return {
-      runner: runner?.metadata.annotations?.[SIGNED_FOR_ANNOTATION],
-      invites: invites?.metadata.annotations?.[SIGNED_FOR_ANNOTATION],
-      expires: Number(invites?.metadata.annotations?.[EXPIRES_ANNOTATION] ?? 0),
+      signedFor: annotations[SIGNED_FOR_ANNOTATION] ?? '',
+      expires: Number(annotations[EXPIRES_ANNOTATION] ?? 0),
     }
   }
 
@@ -129,35 +155,6 @@ export class RoomAccess {
     const found = await this.#options.client.get(resources.secrets, { namespace, name }, signal)
     if (found !== undefined && !isManaged(found)) throw foreign('Secret', found)
     return found
-  }
-
-  async #writeRunner(room: Room, access: Access, { sign, isNew }: Writing, signal: AbortSignal): Promise<void> {
-    const token = await sign(runnerClaims(room, access.epoch))
-    const annotations = { [SIGNED_FOR_ANNOTATION]: runnerDigest(room, access) }
-    const name = childNames.runnerToken(room.metadata.name)
-    await this.#write(room, name, { annotations, data: { token }, isNew }, signal)
-  }
-
-  async #writeInvites(room: Room, access: Access, { sign, isNew }: Writing, signal: AbortSignal): Promise<void> {
-    const nowMs = this.#options.clock.unixMs()
-    const { name, namespace = '' } = room.metadata
-    const [player, spectator] = await Promise.all([
-      sign(inviteClaims(room, 'player', nowMs)),
-      sign(inviteClaims(room, 'spectator', nowMs)),
-    ])
-    const linkOf = (token: string): string =>
-      roomLink({ origin: access.publicURL, room: relayRoomName({ namespace, name }), token })
-    const annotations = {
-      [SIGNED_FOR_ANNOTATION]: inviteDigest(room, access),
-      [EXPIRES_ANNOTATION]: String(Math.floor(nowMs / 1000) + INVITE_SECONDS),
-    }
-    const data = {
-      'player-link': linkOf(player),
-      'spectator-link': linkOf(spectator),
-      'player-token': player,
-      'spectator-token': spectator,
-    }
-    await this.#write(room, childNames.invites(name), { annotations, data, isNew }, signal)
   }
 
   async #write(
@@ -197,13 +194,30 @@ export class RoomAccess {
   }
 }
 
-/** What the pod says it was made with, while the invites of then are fresh. */
-function toldByPod(room: Room, access: Access, pod: Pod | undefined, nowUnix: number): Known | undefined {
-  const text = pod?.metadata.annotations?.[ANNOTATIONS.access]
-  if (text === undefined || text !== accessDigest(room, access)) return undefined
-  const expires = Math.floor((timeMs(pod?.metadata.creationTimestamp) ?? 0) / 1000) + INVITE_SECONDS
-  if (nowUnix > expires - RENEW_SECONDS) return undefined
-  return { runner: runnerDigest(room, access), invites: inviteDigest(room, access), expires }
+/**
+ * Until when a pod's annotation stands in for reading the Secrets, in Unix ms. It says nothing about the tokens' age, but
+ * none was due for renewal when the pod was made, so each had days left.
+ */
+function podTrustedUntilMs(room: Room, access: Access, pod: Pod | undefined): number {
+  if (pod?.metadata.annotations?.[ANNOTATIONS.access] !== accessDigest(room, access)) return 0
+  return (timeMs(pod.metadata.creationTimestamp) ?? 0) + DAY_SECONDS * 1000
+}
+
+async function runnerTokens(room: Room, access: Access, { sign, expires }: Signing): Promise<Record<string, string>> {
+  return { token: await sign({ ...runnerClaims(room, access), renewable: true, exp: expires }) }
+}
+
+async function inviteTokens(room: Room, access: Access, { sign, expires }: Signing): Promise<Record<string, string>> {
+  const invite = async (role: Role): Promise<string> =>
+    await sign({ ...inviteClaims(room, access, role), exp: expires })
+  const [player, spectator] = await Promise.all([invite('player'), invite('spectator')])
+  const linkOf = (token: string): string => roomLink({ origin: access.publicURL, room: nameOf(room), token })
+  return {
+    'player-link': linkOf(player),
+    'spectator-link': linkOf(spectator),
+    'player-token': player,
+    'spectator-token': spectator,
+  }
 }
 
 function nameOf({ metadata }: Room): string {
@@ -211,18 +225,19 @@ function nameOf({ metadata }: Room): string {
 }
 
 /** An invite to the room. */
-export function inviteClaims(room: Room, role: Role, nowMs: number): InviteClaims {
+function inviteClaims(room: Room, { removed }: Access, role: Role): Omit<InviteClaims, 'exp'> {
   return {
     use: 'invite',
     room: nameOf(room),
     role,
     generation: room.spec.session.accessGeneration,
-    exp: Math.floor(nowMs / 1000) + INVITE_SECONDS,
+    // The removed link may be the one in the Secret, so each removal brings new ones.
+    ...(removed !== undefined && { jti: digest(removed.join()).slice(0, 8) }),
   }
 }
 
-/** The token of the room's runner. It lives as long as the room: what ends it is a higher epoch or generation. */
-export function runnerClaims(room: Room, epoch: number): RunnerClaims {
+/** The token of the room's runner. A higher epoch or generation ends it. */
+export function runnerClaims(room: Room, { epoch = 0, removed }: Access): RunnerClaims {
   const { session } = room.spec
   return {
     use: 'runner',
@@ -233,17 +248,20 @@ export function runnerClaims(room: Room, epoch: number): RunnerClaims {
     public: session.visibility === 'public',
     seats: session.seats,
     maxViewers: session.maxParticipants,
+    ...(removed !== undefined && { removed }),
   }
 }
 
 /** What the runner token was signed for: the same text = the token of then still holds. */
-export function runnerDigest(room: Room, { epoch, keyId, relay }: Access): string {
-  return digest(JSON.stringify([runnerClaims(room, epoch), keyId, relay.namespace, relay.name]))
+function runnerDigest(room: Room, access: Access): string {
+  const { keyId, relay } = access
+  return digest(JSON.stringify([runnerClaims(room, access), keyId, relay.namespace, relay.name]))
 }
 
 /** What the invites were signed for. */
-export function inviteDigest(room: Room, { keyId, relay, publicURL }: Access): string {
-  const { exp: _, ...claims } = inviteClaims(room, 'player', 0)
+function inviteDigest(room: Room, access: Access): string {
+  const { keyId, relay, publicURL } = access
+  const claims = inviteClaims(room, access, 'player')
   return digest(JSON.stringify([claims, room.metadata.uid, keyId, relay.namespace, relay.name, publicURL]))
 }
 

@@ -11,6 +11,7 @@ import type { Enqueue, EventRecorder, KubeClient } from '../kube/contract.ts'
 import type { KubeMetrics } from '../kube/metrics.ts'
 import { keyOf, keyText } from '../kube/objects.ts'
 import type { KubeObject, ObjectKey } from '../kube/objects.ts'
+import { sendAccessUpdates } from './access-updates.ts'
 import type { RelaySigners } from './access.ts'
 import { ClusterView, Places } from './cluster.ts'
 import type { RoomConfig } from './config.ts'
@@ -70,6 +71,7 @@ export function createRoomController(options: RoomControllerOptions): Controller
   const controller = createController({ name: 'room', reconcile: rooms.reconcile, metrics, log, workers, clock })
   sink.enqueue = (key, more) => controller.enqueue(key, more)
   watch(controller, informers, facts)
+  sendAccessUpdates({ rooms: informers.rooms, facts, log })
   return controller
 }
 
@@ -113,6 +115,10 @@ function watch(controller: Controller, informers: RoomInformers, facts: RoomsAtR
     if (relay === undefined) return
     const bound = `${relay.metadata.namespace ?? ''}/${relay.metadata.name}`
     for (const room of informers.rooms.byIndex(INDEX.relay, bound)) controller.enqueue(keyOf(room))
+    // A sleeping room whose relay is gone gets its links from another one of its namespace.
+    for (const room of informers.rooms.byIndex(INDEX.relay, `${relay.metadata.namespace ?? ''}/`)) {
+      controller.enqueue(keyOf(room), { priority: BACKGROUND })
+    }
     for (const room of informers.rooms.byIndex(INDEX.lacks, 'RelayAssigned')) controller.enqueue(keyOf(room))
   })
   facts.onChange((relayRoom) => {

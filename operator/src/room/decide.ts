@@ -12,6 +12,7 @@ import type { Plan } from './plan.ts'
 import { relayPodFor } from './relay-pod.ts'
 import { runnerOf, storedRunner } from './runner.ts'
 import type { RunnerFacts } from './runner.ts'
+import { withSigner } from './signer.ts'
 import { statusOf, suspendedStatus } from './status.ts'
 import { streamOf } from './stream.ts'
 
@@ -22,9 +23,13 @@ import { streamOf } from './stream.ts'
 export function decide(observed: Observed, wokenAt?: RelayView): Plan {
   const { room } = observed
   if (room.metadata.deletionTimestamp !== undefined) return planOfDeleted(observed)
-  const wish = wanted(room, wokenAt !== undefined)
+  return withSigner(observed, decideSession(observed, wokenAt))
+}
+
+function decideSession(observed: Observed, wokenAt: RelayView | undefined): Plan {
+  const wish = wanted(observed.room, wokenAt !== undefined)
   if (wish.kind === 'failed') return planOfFailed(observed)
-  if (wish.kind === 'suspended') return suspend(observed, wish.why, storedRunner(room))
+  if (wish.kind === 'suspended') return suspend(observed, wish.why, storedRunner(observed.room))
   // The player's link is good at that relay alone.
   const relay = relayPodFor(wokenAt === undefined ? observed : { ...observed, relays: [wokenAt] }, wish.session.epoch)
   const runner = runnerOf(observed, wish.session, relay)

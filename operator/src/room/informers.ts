@@ -16,7 +16,7 @@ import type {
   ResourceType,
 } from '../kube/objects.ts'
 import { SharedParts } from '../kube/shared-parts.ts'
-import { waitsFor } from './observed.ts'
+import { storedSigner, waitsFor } from './observed.ts'
 import type { RelayView } from './observed.ts'
 
 /** DeviceClass of resource.k8s.io/v1: only its name matters here. The cluster may not serve it. */
@@ -55,7 +55,7 @@ export interface RoomInformers {
 export const INDEX = {
   /** Rooms by the relay pod that carries them: `namespace/relay/pod`. */
   relayPod: 'room/relay-pod',
-  /** Rooms by their relay: `namespace/relay`. */
+  /** Rooms by their relay, also while they sleep: `namespace/relay`. Sleeping rooms are also under `namespace/`. */
   relay: 'room/relay',
   /** Rooms by the GPU resource that they have. */
   gpu: 'room/gpu',
@@ -87,8 +87,9 @@ export const ROOM_INDEXERS: Readonly<Record<string, Indexer<Room>>> = {
     return place === undefined ? [] : [place]
   },
   [INDEX.relay]: (room) => {
-    const { relay } = room.status ?? {}
-    return relay?.name === undefined || relay.name === '' ? [] : [`${relay.namespace ?? ''}/${relay.name}`]
+    const signer = storedSigner(room)
+    const sleeping = room.status?.phase === 'Suspended' ? [`${room.metadata.namespace ?? ''}/`] : []
+    return signer === undefined ? sleeping : [`${signer.namespace}/${signer.relay}`, ...sleeping]
   },
   [INDEX.gpu]: ({ status }) => {
     const { gpu, nodeName, replicas } = status ?? {}

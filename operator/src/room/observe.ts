@@ -12,10 +12,11 @@ import { resources } from '../kube/objects.ts'
 import type { PersistentVolumeClaim, Pod } from '../kube/objects.ts'
 import type { ClusterView, Places } from './cluster.ts'
 import type { RoomConfig } from './config.ts'
+import { EarlierSigners } from './earlier-signers.ts'
 import { Homes } from './homes.ts'
 import { INDEX } from './informers.ts'
 import type { RoomInformers } from './informers.ts'
-import { hasRunner, isTerminal } from './observed.ts'
+import { hasRunner, isTerminal, storedSigner } from './observed.ts'
 import type { Observed, PodRefusal, SavesFacts } from './observed.ts'
 import { savesClaim } from './pod.ts'
 
@@ -35,11 +36,13 @@ export class Observer {
   readonly #unseen = new Map<string, number>()
   /** Since when the runner of a room is at none of its relay's pods, in monotonic ms, by the room's uid. */
   readonly #roaming = new Map<string, number>()
+  readonly #earlierSigners: EarlierSigners
   /** Which rooms have which homes; told of every decision. */
   readonly homes: Homes
 
   constructor(options: ObserverOptions) {
     this.#options = options
+    this.#earlierSigners = new EarlierSigners(options.client)
     this.homes = new Homes(options.informers)
   }
 
@@ -47,11 +50,14 @@ export class Observer {
   forget(uid: string): void {
     this.#unseen.delete(uid)
     this.#roaming.delete(uid)
+    this.#earlierSigners.forget(uid)
   }
 
   async observe(room: Room, podRefusal: PodRefusal | undefined, signal: AbortSignal): Promise<Observed> {
     const { informers, facts, cluster, places, config, clock } = this.#options
     const { name, namespace = '' } = room.metadata
+    const relays = [...informers.relays.list()]
+    const signer = storedSigner(room) ?? (await this.#earlierSigners.find(room, relays, signal))
     const pod = informers.pods.get({ namespace, name: childNames.pod(name) })
     const relayRoom = relayRoomName({ namespace, name })
     const bound = relayPodOf(room)
@@ -71,7 +77,9 @@ export class Observer {
       homeUser: () => this.homes.otherUser(room),
       cluster: cluster.gpus,
       userNamespaces: cluster.userNamespaces,
-      relays: [...informers.relays.list()],
+      relays,
+      signer,
+      removedLinks: signer && facts.removedLinks(signer, relayRoom),
       boundRooms: (relay, relayPod) =>
         places.takenBesides(room, { namespace: relay.namespace, relay: relay.name, pod: relayPod }),
       ...(found === undefined ? { relayLink: 'unknown' } : this.#relayLink(room, found)),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Everything that a decision about a room rests on, gathered before it is made. Types, and readings of single objects.
 
-import type { RoomFacts, RunnerRefusal } from '@nestri/protocol'
+import type { RemovedLink, RoomFacts, RunnerRefusal } from '@nestri/protocol'
 import { conditionOf } from '../api/conditions.ts'
 import type { Condition } from '../api/conditions.ts'
 import { ANNOTATIONS } from '../api/labels.ts'
@@ -23,7 +23,14 @@ export interface RelayView {
     auth: { mode: 'token' | 'open' }
     capacity: { maxRooms: number }
   }
-  status?: { keys?: { current?: string }; pods?: readonly RelayPodStatus[] }
+  status?: { keys?: { current?: string; previous?: readonly string[] }; pods?: readonly RelayPodStatus[] }
+}
+
+/** The NestriRelay whose key signs a room's links, and the pod whose address they have. */
+export interface Signer {
+  namespace: string
+  relay: string
+  pod: string | undefined
 }
 
 /** The node of the runner. */
@@ -77,6 +84,10 @@ export interface Observed {
   /** All relays that the operator sees. */
   relays: readonly RelayView[]
   boundRooms: (relay: { namespace: string; name: string }, pod: string) => number
+  /** The relay that has signed the room's links so far. */
+  signer?: Signer | undefined
+  /** The room's removed links, as that relay reports them. */
+  removedLinks?: readonly RemovedLink[] | undefined
   /** Relay pod that the runner is connected to, or where it is waited for; of the relay that the room is bound to. */
   relayPod: string | undefined
   /**
@@ -92,6 +103,18 @@ export interface Observed {
   /** Place among the rooms that wait for the same GPU. */
   queue: QueuePlace | undefined
   podRefusal: PodRefusal | undefined
+}
+
+/** The signer in a room's status. Earlier releases stored only the relay of a running room. */
+export function storedSigner({ status = {} }: Room): Signer | undefined {
+  const { access = { ...status.relay, relay: status.relay?.name ?? '' } } = status
+  const { namespace = '', relay = '', pod } = access
+  return relay === '' ? undefined : { namespace, relay, pod }
+}
+
+/** Whether `relay` is the one that `signer` names. */
+export function isSigner({ metadata }: RelayView, signer: Signer | undefined): boolean {
+  return metadata.name === signer?.relay && metadata.namespace === signer.namespace
 }
 
 /** A condition as it is stored. */

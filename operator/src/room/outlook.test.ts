@@ -97,6 +97,18 @@ test('relays that may not carry the room wake nobody, and neither do those of an
   assert.deepEqual(waitingFor(external, [player()]), [])
 })
 
+test("another tenant's relay wakes a room only if it has signed the room's links", () => {
+  const lent = aRelay({ name: 'lent', namespace: 'other', spec: { allowedNamespaces: 'all' } })
+  const wish = { ...player('lent'), pod: { namespace: 'other', relay: 'lent', pod: 'lent-0' } }
+  const wokenOn = (change: Partial<Observed>): string | undefined =>
+    decideFor({ room: stopped('IdleTimeout'), relays: [aRelay(), lent], ...change }, wish).status.relay?.name
+  const own = { namespace: 'play', relay: 'main', pod: 'main-0' }
+  assert.equal(wokenOn({ signer: own }), undefined)
+  assert.equal(wokenOn({ signer: undefined }), undefined)
+  assert.equal(wokenOn({ signer: own, relays: [lent] }), undefined, 'while the own relay is being replaced')
+  assert.equal(wokenOn({ signer: wish.pod }), 'lent')
+})
+
 test('those who wait are told what for', () => {
   const told = (status: Room['status'], room = aRoom()): unknown => outlookOf(room, status ?? {}, never)?.state
   const asleep = stopped('IdleTimeout')

@@ -20,7 +20,7 @@ import type { RoomInformers } from './informers.ts'
 import { isAsleep, sessionEndMs } from './lifecycle.ts'
 import { hasRunner } from './observed.ts'
 import type { Observed, RelayView } from './observed.ts'
-import { relayPodFor } from './relay-pod.ts'
+import { relaysOfLinks } from './signer.ts'
 import { inParallel } from './writes.ts'
 
 /** A relay pod with viewers who wait for a room. */
@@ -30,25 +30,17 @@ export interface Waiting {
   facts: RoomFacts
 }
 
-/** Where viewers wait for the room, at relays that may carry it and that can be told of it. */
+/** Where viewers wait for the room, at the relay of its links. Other relays may claim anything, and are told nothing. */
 export function waitingFor(observed: Observed, places: readonly RoomAtRelay[]): Waiting[] {
   return places.flatMap(({ pod, facts }) => {
     const isWaitedFor = facts.wake === true || facts.players + facts.spectators > 0
     // Relays of earlier releases list no outlook, and do not know what to do with one.
     if (facts.outlook === undefined || facts.state !== 'waiting' || hasRunner(facts) || !isWaitedFor) return []
-    const relay = observed.relays.find(
+    const relay = relaysOfLinks(observed).find(
       ({ metadata }) => metadata.name === pod.relay && metadata.namespace === pod.namespace,
     )
-    return relay !== undefined && mayCarry(observed, relay) ? [{ pod, relay, facts }] : []
+    return relay === undefined ? [] : [{ pod, relay, facts }]
   })
-}
-
-/** Others may say what they like of the room, and are told nothing. */
-const FOREIGN: ReadonlySet<string> = new Set(['NoRelayAvailable', 'RelayNotFound', 'RelayNotAllowed'])
-
-function mayCarry(observed: Observed, relay: RelayView): boolean {
-  const found = relayPodFor({ ...observed, relays: [relay] }, 0)
-  return found.kind === 'none' ? !FOREIGN.has(found.refusal.reason) : found.kind !== 'external'
 }
 
 /** The relay at which a player waits who wakes the room; undefined = nobody does, or it does not sleep. */

@@ -24,6 +24,7 @@ import type { ObjectKey, Pod } from '../kube/objects.ts'
 import { accessDigest, RoomAccess } from './access.ts'
 import type { RelaySigners } from './access.ts'
 import { decide } from './decide.ts'
+import { earliest } from './lifecycle.ts'
 import { Outlooks, waitingFor, wokenAt } from './outlook.ts'
 import type { Waiting } from './outlook.ts'
 import type { Places } from './cluster.ts'
@@ -60,6 +61,8 @@ interface Remembered {
   refusal: PodRefusal | undefined
   /** When the status was written last, monotonic ms. */
   lastWriteMs: number
+  /** When a token is due for renewal, in Unix ms. */
+  renewAtMs?: number | undefined
 }
 
 /** A day: longer waits are cut, so that timers never overflow. */
@@ -158,7 +161,10 @@ export class RoomReconciler {
     if (plan.deletePod !== undefined) await this.#deletePod(room, plan.deletePod, client, context)
     const made = await this.#make(room, plan, context)
     if (made !== 'done') return made === 'refused' ? 'refused' : undefined
-    return this.#sleep(plan, typeof written === 'number' ? written : undefined)
+    return this.#sleep(
+      plan,
+      earliest(typeof written === 'number' ? written : undefined, this.#remember(room).renewAtMs),
+    )
   }
 
   /**
@@ -211,9 +217,8 @@ export class RoomReconciler {
     try {
       const key = { namespace: room.metadata.namespace ?? '', name: childNames.pod(room.metadata.name) }
       const pod = informers.pods.get(key)
-      const tasks = [this.#keepPolicy(room, plan, context)]
+      const tasks = [this.#keepPolicy(room, plan, context), this.#keepTokens(room, plan, pod, context)]
       if (plan.saves) tasks.push(this.#saves.ensure(room, context.signal))
-      if (plan.access !== undefined) tasks.push(this.#access.ensure(room, plan.access, pod, context.signal))
       await inParallel(...tasks)
       if (plan.create !== undefined) await this.#createPod(room, plan, plan.create, context)
       if (plan.create !== undefined || pod !== undefined) remembered.refusal = undefined
@@ -225,6 +230,10 @@ export class RoomReconciler {
       remembered.refusal = refusal
       return 'refused'
     }
+  }
+
+  async #keepTokens(room: Room, { access }: Plan, pod: Pod | undefined, { signal }: ReconcileContext): Promise<void> {
+    this.#remember(room).renewAtMs = access && (await this.#access.ensure(room, access, pod, signal))
   }
 
   /** No game starts without the policy that it should have. */

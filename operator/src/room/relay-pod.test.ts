@@ -62,6 +62,18 @@ test('a relay of another namespace carries the room only where it is open to all
   assert.equal(choose({ relays: [aRelay({ name: 'far', namespace: 'infra' })] }), 'NoRelayAvailable')
 })
 
+test("a room waits for its own relay instead of going to another tenant's", () => {
+  const far = aRelay({ name: 'far', namespace: 'infra', spec: { allowedNamespaces: 'all' } })
+  assert.equal(choose({ relays: [far, aRelay({ replicas: 0 })] }), 'RelayNotReady')
+  const full = { relays: [far, aRelay({ spec: { capacity: { maxRooms: 1 } } })], boundRooms: () => 1 }
+  assert.equal(choose({ ...full, signer: { namespace: 'play', relay: 'main', pod: undefined } }), 'RelayFull')
+})
+
+test('a resumed room returns to the relay of its links', () => {
+  const signer = { namespace: 'play', relay: 'other', pod: undefined }
+  assert.equal(choose({ relays: [aRelay(), aRelay({ name: 'other' })], signer }), 'other-0')
+})
+
 test('a selector chooses by labels', () => {
   const room = aRoom({ relaySelector: { matchLabels: { zone: 'b' } } })
   assert.equal(choose({ room, relays: [aRelay(), aRelay({ name: 'other', labels: { zone: 'b' } })] }), 'other-0')

@@ -5,8 +5,8 @@
 import { timeMs } from '../api/conditions.ts'
 import type { RelayPodStatus } from '../api/relay.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
-import { epochOf, isPlaying, isRunning, storedCondition } from './observed.ts'
-import type { Observed, RelayView } from './observed.ts'
+import { epochOf, isPlaying, isRunning, isSigner, storedCondition } from './observed.ts'
+import type { Observed, RelayView, Signer } from './observed.ts'
 
 /** A room's bond to a relay pod. */
 export interface Binding {
@@ -22,6 +22,8 @@ export interface RelayCandidates {
   relays: readonly RelayView[]
   /** What the room has now. */
   bound: Binding | undefined
+  /** The relay that has signed the room's links so far. */
+  signer?: Signer | undefined
   /** Since when the bound pod is not ready, as the room's own condition says, in Unix ms. */
   notReadySinceMs: number | undefined
   relayLostMs: number
@@ -61,6 +63,7 @@ export function relayPodFor(observed: Observed, epoch: number): RoomRelay {
     room,
     relays,
     bound: followed(observed, storedBinding(room.status)),
+    signer: observed.signer,
     notReadySinceMs: stored?.status === 'False' ? timeMs(stored.lastTransitionTime) : undefined,
     relayLostMs: config.relayLostMs,
     nowMs,
@@ -91,7 +94,7 @@ export function chooseRelay(from: RelayCandidates): RelayChoice {
   if ('reason' in allowed) return { kind: 'none', refusal: allowed }
   const kept = keep(from, allowed)
   if (kept?.kind === 'bound') return kept
-  const found = pick(from, allowed)
+  const found = pickOwnFirst(from, allowed)
   if (kept !== undefined && (from.nowMs < kept.lostAtMs || !('pod' in found))) return kept
   if (!('pod' in found)) return { kind: 'none', refusal: found }
   return {
@@ -105,6 +108,12 @@ export function chooseRelay(from: RelayCandidates): RelayChoice {
 
 function namespaceOf({ metadata }: { metadata: { namespace?: string } }): string {
   return metadata.namespace ?? ''
+}
+
+/** The relays that may carry the room. */
+export function allowedRelays({ room, relays }: Observed): readonly RelayView[] {
+  const allowed = room.spec.relayURL === '' ? relaysFor(room, relays) : []
+  return 'reason' in allowed ? [] : allowed
 }
 
 /** The relays that may carry the room, or why there is none. */
@@ -167,9 +176,24 @@ function bindingOf(relay: RelayView, pod: RelayPodStatus): Binding {
   return { relay: relay.metadata.name, namespace: namespaceOf(relay), pod: pod.name, url: pod.runnerURL ?? '' }
 }
 
+/**
+ * The owner of a relay can play in its rooms. So a room with a relay in its own namespace waits for that one, and goes to
+ * another tenant's only if the own one is full and has never signed its links.
+ */
+function pickOwnFirst(from: RelayCandidates, allowed: readonly RelayView[]): ReturnType<typeof pick> {
+  const own = allowed.filter((relay) => namespaceOf(relay) === namespaceOf(from.room))
+  if (own.length === 0) return pick(from, allowed)
+  const found = pick(
+    from,
+    allowed.filter((relay) => own.includes(relay) || isSigner(relay, from.signer)),
+  )
+  const overflows = 'reason' in found && found.reason === 'RelayFull' && !own.some((one) => isSigner(one, from.signer))
+  return overflows ? pick(from, allowed) : found
+}
+
 /** The best pod among those that are ready and have room. */
 function pick(
-  { node, boundRooms, room }: RelayCandidates,
+  { node, boundRooms, room, signer }: RelayCandidates,
   relays: readonly RelayView[],
 ): { relay: RelayView; pod: RelayPodStatus } | RelayRefusal {
   const usable = relays.flatMap((relay) =>
@@ -190,6 +214,8 @@ function pick(
   const rank = (one: (typeof free)[number]): (number | string)[] => [
     // A relay of the room's own namespace before one that is lent: whoever opens theirs draws no rooms away.
     namespaceOf(one.relay) === namespaceOf(room) ? 0 : 1,
+    // Links that are out are valid at this relay alone.
+    isSigner(one.relay, signer) ? 0 : 1,
     node !== undefined && one.pod.node === node ? 0 : 1,
     one.rooms,
     one.pod.viewers ?? 0,

@@ -9,7 +9,7 @@ import { mergeConditions, timestamp } from '../api/conditions.ts'
 import { relayRoomName, roomKeyOf } from '../api/labels.ts'
 import { afterEnd, GOOD_RUN_MS } from './runner-end.ts'
 import { idleAtMs, queueDeadlineMs, sessionEndMs, startDeadlineMs } from './lifecycle.ts'
-import { accessDigest, inviteClaims, INVITE_SECONDS, runnerClaims } from './access.ts'
+import { accessDigest, runnerClaims } from './access.ts'
 
 const CRASH = { policy: 'Always', kind: 'crash', everReady: true, ranMs: 1_000 } as const
 
@@ -56,7 +56,8 @@ test('deadlines follow from what is stored, and 0 is none', () => {
 
 test('tokens say the room by namespace and name, and what they were signed for is told apart', () => {
   const room = aRoom({ session: { visibility: 'public', seats: 2 } })
-  assert.deepEqual(runnerClaims(room, 4), {
+  const access = { epoch: 1, keyId: 'k', relay: { namespace: 'play', name: 'main' }, publicURL: 'http://a' }
+  assert.deepEqual(runnerClaims(room, { ...access, epoch: 4 }), {
     use: 'runner',
     room: 'play.doom',
     uid: 'room-uid',
@@ -66,11 +67,10 @@ test('tokens say the room by namespace and name, and what they were signed for i
     seats: 2,
     maxViewers: 64,
   })
-  assert.equal(inviteClaims(room, 'spectator', NOW_MS).exp, NOW_MS / 1000 + INVITE_SECONDS)
-  const access = { epoch: 1, keyId: 'k', relay: { namespace: 'play', name: 'main' }, publicURL: 'http://a' }
   const digests = [
     accessDigest(room, access),
     accessDigest(room, { ...access, epoch: 2 }),
+    accessDigest(room, { ...access, removed: ['AAAAAAAAAAA'] }),
     accessDigest(room, { ...access, keyId: 'l' }),
     accessDigest(room, { ...access, publicURL: 'http://b' }),
     accessDigest(aRoom({ session: { visibility: 'public', seats: 2, accessGeneration: 1 } }), access),

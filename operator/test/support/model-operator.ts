@@ -26,7 +26,11 @@ const NO_FACTS: RoomsAtRelays = {
   refusalAt: () => undefined,
   places: () => [],
   isConnected: () => false,
+  removedLinks: () => [],
+  acceptsAccess: () => false,
+  sendAccess: async () => {},
   onChange: ignore,
+  onPodChange: ignore,
   closeRoom: async () => {},
 }
 

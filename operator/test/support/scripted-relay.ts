@@ -6,8 +6,9 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { readOutlook, roomList, TOKEN_AUDIENCE, TOKEN_ISSUER } from '@nestri/protocol'
-import type { RoomFacts, RoomOutlook, RunnerRefusal } from '@nestri/protocol'
+import { json } from 'node:stream/consumers'
+import { accessUpdate, readOutlook, roomList, TOKEN_AUDIENCE, TOKEN_ISSUER } from '@nestri/protocol'
+import type { RemovedLink, RoomAccess, RoomFacts, RoomOutlook, RunnerRefusal } from '@nestri/protocol'
 import { systemClock } from '@nestri/runtime'
 import { importJWK, jwtVerify } from 'jose'
 import type { JWK } from 'jose'
@@ -29,11 +30,14 @@ export class ScriptedRelay implements AsyncDisposable {
   readonly closed: string[] = []
   /** What operators told of rooms, in order. */
   readonly outlooks: RoomOutlook[] = []
+  /** What operators last sent of each room's access. */
+  readonly access: Map<string, RoomAccess> = new Map()
   /** Never answers when it is told to close a room. */
   isStuck = false
   readonly #kube: Kube
   readonly #rooms = new Map<string, RoomFacts>()
   readonly #refusals = new Map<string, RunnerRefusal>()
+  readonly #removals = new Map<string, RemovedLink[]>()
   readonly #watches = new Set<ServerResponse>()
   readonly #server: Server = createServer((request, response) => void this.#serve(request, response))
   #keys: JWK[] = []
@@ -111,6 +115,18 @@ export class ScriptedRelay implements AsyncDisposable {
   setRefusal(refusal: RunnerRefusal): void {
     this.#refusals.set(refusal.room, refusal)
     this.#tell()
+  }
+
+  setRemoved(room: string, links: RemovedLink[]): void {
+    this.#removals.set(room, links)
+    this.#tell()
+  }
+
+  /** Forgets everything about access, as a pod that was replaced. */
+  restart(): void {
+    this.access.clear()
+    this.#removals.clear()
+    this.#server.closeAllConnections()
   }
 
   /** Whether an operator watches. */
@@ -193,6 +209,12 @@ export class ScriptedRelay implements AsyncDisposable {
       response.writeHead(200).end('{}')
       return
     }
+    if (path === '/api/access') {
+      const { rooms } = v.parse(accessUpdate, await json(request).catch(() => ({ rooms: [] })))
+      for (const room of rooms) this.access.set(room.room, room)
+      response.writeHead(200).end('{}')
+      return
+    }
     if (path !== '/api/rooms?watch=1') {
       response.writeHead(404).end()
       return
@@ -232,7 +254,8 @@ export class ScriptedRelay implements AsyncDisposable {
   }
 
   #event(): string {
-    const list = { rooms: [...this.#rooms.values()], draining: false, refusals: [...this.#refusals.values()] }
+    const removals = [...this.#removals].map(([room, links]) => ({ room, links }))
+    const list = { rooms: [...this.#rooms.values()], draining: false, refusals: [...this.#refusals.values()], removals }
     return `event: rooms\ndata: ${JSON.stringify(v.parse(roomList, list))}\n\n`
   }
 

@@ -612,7 +612,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: Raising it voids all earlier links.
+                      description: Raising it revokes all earlier links and disconnects their viewers.
                     idleTimeoutSeconds:
                       type: integer
                       format: int32
@@ -839,6 +839,24 @@ spec:
                     namespace: {type: string, maxLength: 63, description: "Its namespace."}
                     pod: {type: string, maxLength: 253, description: "Its pod."}
                     url: {type: string, maxLength: 512, description: "RELAY_URL of the runner."}
+                access:
+                  type: object
+                  description: The relay whose key signs the room's links. It stays while the room sleeps, and only that relay can wake it.
+                  properties:
+                    relay: {type: string, maxLength: 253, description: "NestriRelay."}
+                    namespace: {type: string, maxLength: 63, description: "Its namespace."}
+                    pod: {type: string, maxLength: 253, description: "The relay pod whose address is in the links."}
+                    removedLinks:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: Links of removed viewers. An entry is dropped when the access generation passes it.
+                      items:
+                        type: object
+                        required: [id, generation]
+                        properties:
+                          id: {type: string, maxLength: 11, pattern: "^[A-Za-z0-9_-]{11}$", description: "Hash of the link's token."}
+                          generation: {type: integer, format: int64, minimum: 0, description: "Access generation of the link."}
                 pod:
                   type: object
                   description: The runner pod, once it has a node.
