@@ -49,7 +49,7 @@ for (const { name, text } of examples()) {
       await launcher.child.exited
       await waitFor(() => launcher.err.length === 2, { what: 'the message', deadlineMs: 2_000 })
       assert.equal(launcher.err[0], `a program is missing: ${program} is not installed (ERR_PROGRAM_MISSING)`)
-      assert.match(launcher.err[1] ?? '', new RegExp(`apt-get install ${PACKAGES[program] ?? program}\\.$`))
+      assert.match(launcher.err[1] ?? '', new RegExp(`apt-get install --no-remove ${PACKAGES[program] ?? program}\\.$`))
       return
     }
     await line(launcher, /^ {2}Play /, 90_000)

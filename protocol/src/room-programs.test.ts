@@ -25,7 +25,7 @@ test('all programs that are missing are named at once, with their packages', () 
     message,
     'a program is missing: pipewire, wireplumber, pipewire-pulse, pactl and xterm are not installed',
   )
-  assert.match(hint, /apt-get install pipewire wireplumber pipewire-pulse pulseaudio-utils xterm,/)
+  assert.match(hint, /apt-get install --no-remove pipewire wireplumber pipewire-pulse pulseaudio-utils xterm,/)
   assert.match(hint, /spec\.audio\.captureMethod/)
   assert.doesNotMatch(hint, /launchCommand/)
 })

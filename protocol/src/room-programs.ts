@@ -82,7 +82,7 @@ function remedyOf(problems: readonly ProgramProblem[]): string {
   const game = problems.find(({ program, part }) => part === 'game' && packageOf(program) === undefined)
   const setting = 'spec.runner.launchCommand (NESTRI_LAUNCH_CMD)'
   return [
-    ...(packages.length > 0 ? [`apt-get install ${[...new Set(packages)].join(' ')}`] : []),
+    ...(packages.length > 0 ? [`apt-get install --no-remove ${[...new Set(packages)].join(' ')}`] : []),
     ...(game === undefined ? [] : [game.problem === NOT_INSTALLED ? `install ${game.program}` : `change ${setting}`]),
     ...(game?.problem === NOT_INSTALLED ? [`or change ${setting}`] : []),
     ...(problems.some(({ part }) => part === 'sound')

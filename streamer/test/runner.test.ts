@@ -285,7 +285,7 @@ test('where no sound server is installed all that is missing is named at once, w
     words,
     /^69\na program is missing: pipewire, wireplumber, pipewire-pulse, pactl and no-such-game are not/,
   )
-  assert.match(words, /apt-get install pipewire wireplumber pipewire-pulse pulseaudio-utils/)
+  assert.match(words, /apt-get install --no-remove pipewire wireplumber pipewire-pulse pulseaudio-utils/)
   rmSync(path, { recursive: true })
 })
 
