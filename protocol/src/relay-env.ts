@@ -11,17 +11,13 @@ import {
   sharedBooleanVariable,
 } from './env.ts'
 import type { EnvValues, Variable } from './env.ts'
+import { STUN_PORT, STUN_SERVER, withDefaultPort } from './stun.ts'
 
 const ADDRESS = /^[0-9A-Za-z][0-9A-Za-z.-]*$|^[0-9A-Fa-f:]+$/
 const IP_ADDRESS = /^(\d{1,3}\.){3}\d{1,3}$|^[0-9A-Fa-f]*:[0-9A-Fa-f:.]+$/
-/** A number alone is a port without a host. */
-const STUN_SERVER = /^(stun:)?(\/\/)?([^\s/:]+:\d{1,5}|(?!\d+$)[0-9A-Za-z][0-9A-Za-z.-]*)$/
-/** RFC 8489, section 8. */
-const STUN_PORT = 3478
 
 function withStunPort(servers: Variable<readonly string[]>): Variable<readonly string[]> {
-  const complete = (server: string): string => (/:\d+$/.test(server) ? server : `${server}:${STUN_PORT}`)
-  return { ...servers, parse: (text) => servers.parse(text)?.map(complete) }
+  return { ...servers, parse: (text) => servers.parse(text)?.map(withDefaultPort) }
 }
 
 /** Every variable that a relay reads. */

@@ -8,6 +8,7 @@ import type { EnvValues, Variable } from './env.ts'
 import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from './limits.ts'
 import { NESTRI_ROOM_DEFAULT_SPEC } from './nestri-room.gen.ts'
 import { lifecycleVariables } from './streamer-lifecycle-env.ts'
+import { STUN_PORT, STUN_SERVER } from './stun.ts'
 
 const { display, video, audio, pipeline, gpu, input, session, flavor, capture } = NESTRI_ROOM_DEFAULT_SPEC
 
@@ -349,10 +350,10 @@ export const streamerEnv = {
   stunServer: textVariable({
     name: 'STUN_SERVER',
     aliases: ['LOKUST_STUN'],
-    description: 'STUN server for the connection to the relay. Not needed if the relay can be reached directly.',
+    description: `STUN server, on port ${STUN_PORT} by default. Not needed if the relay can be reached directly.`,
     default: '',
-    pattern: /^(stun:)?(\/\/)?[^\s/:]+:\d{1,5}$/,
-    expected: 'HOST:PORT',
+    pattern: STUN_SERVER,
+    expected: 'HOST or HOST:PORT',
   }),
   ...lifecycleVariables,
   ...logVariables,

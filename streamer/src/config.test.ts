@@ -94,7 +94,7 @@ test('a restart keeps the bitrate that the relay asked for and what must not be 
 })
 
 test('the STUN server is given the scheme that webrtcbin wants, however it is written', () => {
-  for (const text of ['stun.example:3478', 'stun:stun.example:3478', 'stun://stun.example:3478']) {
+  for (const text of ['stun.example', 'stun.example:3478', 'stun:stun.example:3478', 'stun://stun.example:3478']) {
     const { settings, machine } = configOf([], { STUN_SERVER: text })
     assert.equal(sessionRequest(settings, machine).stunServer, 'stun://stun.example:3478')
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the encoder process is asked for, from what the runner is told. Pure.
 
-import { NestriError } from '@nestri/protocol'
+import { NestriError, withDefaultPort } from '@nestri/protocol'
 import type { StreamSettings } from '@nestri/protocol'
 import type { Machine } from './config.ts'
 import type { DrawingGpu } from './gpu/choose-gpu.ts'
@@ -50,7 +50,10 @@ export function sessionRequest(
     // A desktop that somebody uses keeps its clipboard to itself, unless it is the room's own.
     sharesClipboard: settings.clipboard && (change.isOwnDesktop ?? false),
     microphone: hasMicrophone(settings) ? { server: machine.pulseServer, device: MICROPHONE_SINK } : null,
-    stunServer: settings.stunServer === '' ? '' : `stun://${settings.stunServer.replace(/^(stun:)?(\/\/)?/, '')}`,
+    stunServer:
+      settings.stunServer === ''
+        ? ''
+        : `stun://${withDefaultPort(settings.stunServer).replace(/^(stun:)?(\/\/)?/, '')}`,
   }
 }
 
