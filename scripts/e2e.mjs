@@ -33,7 +33,7 @@ const ALONE = ['failures', 'gpu', 'uninstall', 'upgrade']
 /** Looks back at all others. */
 const LAST = ['rights']
 /** Build much, and leave the cluster changed: they run only by name, as `npm run verify:long` does it. */
-const BY_NAME = ['from-release', 'network']
+const BY_NAME = ['from-release', 'network', 'real-saves']
 /** Show no picture, and wait for the kubelet most of the time: run beside those that share the operator. */
 const QUIET = ['wrong-input', 'saves']
 const sharing = found.filter((name) => ![...FIRST, ...ALONE, ...LAST, ...BY_NAME].includes(name))
@@ -94,15 +94,15 @@ function parseArguments(args) {
 function phasesFor({ name, keep, long, files }) {
   const suite = process.env.NESTRI_E2E_SUITE
   const chosen = files.length === 0 ? usual.map(fileOf) : files
-  const run = (name, what, group) => ({
+  const run = (name, what, group, fileDeadlineMs = 6 * MINUTE_MS) => ({
     name,
     what,
-    deadlineMs: JOURNEYS_WITHIN_MS,
+    deadlineMs: Math.max(JOURNEYS_WITHIN_MS, fileDeadlineMs),
     tests: {
       files: group.map(fileOf).filter((file) => chosen.includes(file)),
       beside: QUIET.map(fileOf),
       timeoutMs: 4 * MINUTE_MS,
-      fileDeadlineMs: 6 * MINUTE_MS,
+      fileDeadlineMs,
     },
   })
   const prepare = (command) => [
@@ -128,7 +128,7 @@ function phasesFor({ name, keep, long, files }) {
       run('journeys', 'journeys that share an operator', sharing),
       run('changes', 'journeys that end or replace it', ALONE),
       run('rights', 'what all of them asked for', LAST),
-      run('long', 'journeys that leave the cluster changed', BY_NAME),
+      run('long', 'journeys that leave the cluster changed', BY_NAME, 45 * MINUTE_MS),
     ].filter(({ tests }) => tests.files.length > 0),
     clean: keep ? undefined : { ...clean, commands: [prepare('down')] },
   }

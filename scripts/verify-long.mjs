@@ -26,6 +26,35 @@ const parts = [
     commands: [program('fresh-debian.mjs', 'bookworm', 'user'), program('fresh-debian.mjs', 'trixie', 'root')],
   },
   {
+    name: 'desktops',
+    what: "apt's simulation of the set-up on GNOME, KDE and others, on Debian 12 and 13",
+    deadlineMs: 45 * MINUTE_MS,
+    tests: { files: ['scripts/setup/desktops.test.mjs'], timeoutMs: 30 * MINUTE_MS, fileDeadlineMs: 45 * MINUTE_MS },
+  },
+  {
+    name: 'saves',
+    what: 'Godot, Wine and LÖVE save at Ctrl-C, and Wine runs inside and outside a room',
+    deadlineMs: 40 * MINUTE_MS,
+    tests: { files: ['e2e/local/real-saves.test.ts'], timeoutMs: 25 * MINUTE_MS, fileDeadlineMs: 35 * MINUTE_MS },
+  },
+  {
+    name: 'pod-saves',
+    what: 'Godot, Wine and LÖVE save when their room on a cluster is suspended',
+    deadlineMs: 60 * MINUTE_MS,
+    commands: [program('e2e.mjs', '--long', '--name', 'long', '--only', 'real-saves')],
+  },
+  {
+    name: 'models',
+    what: 'many more random sequences against access control and the decision about a room',
+    deadlineMs: 20 * MINUTE_MS,
+    tests: {
+      files: ['relay/src/auth/access-model.test.ts', 'operator/src/room/model.test.ts'],
+      timeoutMs: 15 * MINUTE_MS,
+      fileDeadlineMs: 20 * MINUTE_MS,
+      atOnce: 2,
+    },
+  },
+  {
     name: 'relays',
     what: '5,000 simulated meshes, relays behind NATs, 20,000 wrong messages of each kind, and libsrtp',
     deadlineMs: 60 * MINUTE_MS,

@@ -39,7 +39,7 @@ const WITHOUT_PICTURES = [
   'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,revocation,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
   'relay/test/mesh-{garbage,host,multicast,port,strangers}.test.ts',
   'streamer/test/{pod,relay-link,runner,stream-host}.test.ts',
-  'local/test/{launch,released,shells}.test.ts',
+  'local/test/{foreign-variables,launch,released,shells}.test.ts',
   'deploy/test/*.test.ts',
 ]
 
