@@ -29,7 +29,7 @@ export const PROCESS: Readonly<Record<'relay' | 'runner' | 'host' | 'encoder' | 
     host: /streamer\/src\/main/,
     encoder: /streamer\/src\/encoder\/main/,
     desktop: /^Xvfb /,
-    sound: /^(\/usr\/bin\/)?pulseaudio /,
+    sound: /^(\/usr\/bin\/)?(pulseaudio|pipewire) /,
     game: /nestri-x11-clock/,
   }
 
