@@ -34,7 +34,7 @@ metadata:
   name: nestri
 spec:
   publicURL: https://play.example.org
-  # The network of the Ingress controller's pods.
-  trustedProxies: [10.42.0.0/16]
+  # Addresses of the Ingress controller's pods only. The whole pod network would also trust the runners.
+  trustedProxies: [10.42.0.8/32]
   exposure:
     type: LoadBalancer
