@@ -13,7 +13,7 @@ import type { Room } from '../api/room.ts'
 import { isTerminal, storedCondition } from './observed.ts'
 
 const SEED = Number(process.env['MODEL_SEED'] ?? 1)
-const RUNS = Number(process.env['MODEL_RUNS'] ?? 450)
+const RUNS = Number(process.env['MODEL_RUNS'] ?? (process.env['NESTRI_TEST_LONG'] === '1' ? 15_000 : 450))
 const HOME = { name: 'ada', size: '20Gi' }
 const ACTORS = ['operator', 'collector', 'protection', 'scheduler', 'kubelets'] as const
 type Actor = (typeof ACTORS)[number]
