@@ -124,7 +124,7 @@ const parts = [
 
 const USAGE = `Usage: npm run verify:long -- [--only PART[,PART]]
 
-Runs the tests that take too long for each change, as root; two to three hours on two cores, with nothing beside them.
+Runs the tests that take too long for each change, as root; three to four hours on two cores, with nothing beside them.
 
 ${parts.map(({ name, what }) => `  ${name.padEnd(10)}${what}`).join('\n')}
 `
