@@ -97,4 +97,22 @@ describe('a room that is asleep', () => {
     await patch({ suspend: false })
     await pictureMoves(player, 90_000)
   })
+
+  step('disconnects both viewers when its links are revoked, and plays on for the new link', async (t) => {
+    await patch({ session: { accessGeneration: 1 } })
+    const startedMs = performance.now()
+    await Promise.all([player, spectator].map(async (page) => await says(page, 'You need a new link')))
+    t.diagnostic(`both pages said so ${Math.round(performance.now() - startedMs)} ms after kubectl had ended`)
+    const newLink = async (): Promise<string | false> => {
+      const link = (await linksOf(suite, NAMESPACE, ROOM)).player
+      return link !== links.player && link
+    }
+    await player.goto(await waitFor(newLink, { what: 'a new link', deadlineMs: 30_000 }))
+    await waitFor(async () => (await pageState(player).catch(() => undefined))?.seat === 0, {
+      what: 'the seat',
+      deadlineMs: 30_000,
+    })
+    await pictureMoves(player, 30_000)
+    assert.equal((await roomOf(suite, NAMESPACE, ROOM)).status?.epoch, 3, 'the runner was not replaced')
+  })
 })
