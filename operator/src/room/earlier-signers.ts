@@ -30,7 +30,7 @@ export class EarlierSigners {
   /** The relay that has the key of the room's invite; undefined = none has. */
   async find(room: Room, relays: readonly RelayView[], signal: AbortSignal): Promise<Signer | undefined> {
     const { uid = '', namespace } = room.metadata
-    if (room.status?.timestamps?.suspendedAt === undefined) return undefined
+    if (room.spec.relayURL !== '' || room.status?.timestamps?.suspendedAt === undefined) return undefined
     if (!this.#invites.has(uid)) this.#invites.set(uid, await this.#read(room, signal))
     const invite = this.#invites.get(uid)
     if (invite === undefined) return undefined
