@@ -12,7 +12,8 @@ export interface BatchSenderOptions {
   onError: (error: unknown, attempt: number) => void
 }
 
-const BACKOFF = { baseMs: 200, maxMs: 30_000 }
+/** Short, because a new item also waits for the next retry. */
+const BACKOFF = { baseMs: 200, maxMs: 2_000 }
 
 export class BatchSender implements Disposable {
   readonly #options: BatchSenderOptions

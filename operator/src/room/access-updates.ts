@@ -72,7 +72,8 @@ function senderFor(pod: RelayPodRef, { rooms, facts, log }: AccessUpdatesOptions
   return new BatchSender({
     maxKeys: MAX_ACCESS_ROOMS,
     send: async (names, signal) => await facts.sendAccess(pod, names.flatMap(find).map(accessOf), signal),
-    onError: (error) => log.warn({ relay: pod, reason: messageOf(error) }, 'access update failed; retrying'),
+    onError: (error, attempt) =>
+      log[attempt === 0 ? 'warn' : 'debug']({ relay: pod, reason: messageOf(error) }, 'access update failed; retrying'),
   })
 }
 
