@@ -6,7 +6,6 @@ import { NestriError } from '@nestri/protocol'
 import type { ReachFacts, RoomFacts, RoomList, RoomOutlook, RunnerClaims, RunnerMessage } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { AccessList } from '../auth/access-list.ts'
-import { sessionEnd } from '../auth/access-record.ts'
 import type { Caller, ViewerGrant } from '../auth/admission.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
@@ -17,6 +16,7 @@ import type { Mesh } from './places.ts'
 import { Refusals } from './refusals.ts'
 import { codeOf } from './room-state.ts'
 import type { Room } from './room.ts'
+import { checkRunner } from './runner-access.ts'
 
 type Announce = Extract<RunnerMessage, { type: 'announce' }>
 
@@ -251,10 +251,7 @@ export class RoomRegistry implements Disposable {
 
   #onAccessChange(name: string): void {
     const room = this.carried(name)
-    if (room !== undefined && room.life.phase.state !== 'ended') {
-      const end = sessionEnd(this.access.get(name), { uid: room.life.uid ?? '', epoch: room.life.epoch })
-      if (end !== undefined) room.runner?.end(end, { final: true })
-    }
+    if (room !== undefined) checkRunner(room)
     this.#changed()
   }
 

@@ -18,6 +18,8 @@ export interface RoomLife {
   readonly uid: string | undefined
   /** Highest epoch that was admitted; -1 before the first runner. */
   readonly epoch: number
+  /** Access generation of the runner's token. */
+  readonly generation: number
   readonly public: boolean
   readonly seats: number
   readonly maxViewers: number
@@ -50,6 +52,7 @@ export function newRoom(room: string, lost = false): RoomLife {
     phase: { state: 'waiting', code: 'not-announced', reason: lost ? RELAY_LOST : NOT_STARTED, runner: undefined },
     uid: undefined,
     epoch: -1,
+    generation: 0,
     public: false,
     seats: 1,
     maxViewers: DEFAULT_MAX_VIEWERS,
@@ -140,6 +143,6 @@ function renewed(life: RoomLife, claims: RunnerClaims): RoomLife {
   return { ...life, ...grants(claims) }
 }
 
-function grants(claims: RunnerClaims): Pick<RoomLife, 'public' | 'seats' | 'maxViewers'> {
-  return { public: claims.public, seats: claims.seats, maxViewers: claims.maxViewers }
+function grants(claims: RunnerClaims): Pick<RoomLife, 'generation' | 'public' | 'seats' | 'maxViewers'> {
+  return { generation: claims.generation, public: claims.public, seats: claims.seats, maxViewers: claims.maxViewers }
 }
