@@ -2,22 +2,28 @@
 // A reporter for node:test that tells each test that has ended as a JSON text in a line of its own, for whoever runs tests on
 // another machine.
 
+const STDERR_LINES = 40
+
 /** What there is to say of a test; undefined for a file or a suite, which says nothing beside its tests unless it fails. */
-function newsOf({ type, data: { name, file, skip, todo, details = {} } }) {
+function newsOf({ type, data: { name, file, skip, todo, details = {} } }, stderr) {
   const isHolder = details.type === 'suite' || name === file
   if (isHolder && type === 'test:pass') return undefined
-  const { cause, message = 'it failed' } = details.error ?? {}
+  const { cause, message = 'it failed', exitCode, signal } = details.error ?? {}
+  // A file whose process died has only "test failed" as its error.
+  const crash = (signal ?? exitCode) === undefined ? [] : [`its process ended with ${signal ?? exitCode}`, ...stderr]
   return {
     name,
     skipped: (skip ?? todo) !== undefined,
-    error: type === 'test:pass' ? undefined : String(cause?.stack ?? cause ?? message),
+    error: type === 'test:pass' ? undefined : [String(cause?.stack ?? cause ?? message), ...crash].join('\n'),
     ms: Math.round(details.duration_ms ?? 0),
   }
 }
 
 export default async function* report(events) {
+  let stderr = []
   for await (const event of events) {
-    const news = event.type === 'test:pass' || event.type === 'test:fail' ? newsOf(event) : undefined
+    if (event.type === 'test:stderr') stderr = [...stderr, event.data.message.trimEnd()].slice(-STDERR_LINES)
+    const news = event.type === 'test:pass' || event.type === 'test:fail' ? newsOf(event, stderr) : undefined
     if (news !== undefined) yield `${JSON.stringify(news)}\n`
   }
 }
