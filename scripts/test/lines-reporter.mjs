@@ -4,17 +4,20 @@
 
 const STDERR_LINES = 40
 
+function errorText({ cause, message = 'it failed', exitCode, signal }, stderr) {
+  // A file whose process died has only "test failed" as its error.
+  const crash = (signal ?? exitCode) === undefined ? [] : [`its process ended with ${signal ?? exitCode}`, ...stderr]
+  return [String(cause?.stack ?? cause ?? message), ...crash].join('\n')
+}
+
 /** What there is to say of a test; undefined for a file or a suite, which says nothing beside its tests unless it fails. */
 function newsOf({ type, data: { name, file, skip, todo, details = {} } }, stderr) {
   const isHolder = details.type === 'suite' || name === file
   if (isHolder && type === 'test:pass') return undefined
-  const { cause, message = 'it failed', exitCode, signal } = details.error ?? {}
-  // A file whose process died has only "test failed" as its error.
-  const crash = (signal ?? exitCode) === undefined ? [] : [`its process ended with ${signal ?? exitCode}`, ...stderr]
   return {
     name,
     skipped: (skip ?? todo) !== undefined,
-    error: type === 'test:pass' ? undefined : [String(cause?.stack ?? cause ?? message), ...crash].join('\n'),
+    error: type === 'test:pass' ? undefined : errorText(details.error ?? {}, stderr),
     ms: Math.round(details.duration_ms ?? 0),
   }
 }
