@@ -11,7 +11,7 @@ import test from 'node:test'
 import { node24, root } from './setup/paths.mjs'
 
 const IMPORTS = 'eslint(no-restricted-imports)'
-const FOLDERS = ['cluster', 'deploy', 'e2e', 'local', 'protocol', 'relay', 'runtime', 'streamer']
+const FOLDERS = ['cluster', 'deploy', 'e2e', 'local', 'protocol', 'relay', 'runtime', 'streamer', 'web']
 const importing = (name) => `import * as x from '${name}'\nexport const y: unknown = x\n`
 const lines = (count) => 'export {}\n'.repeat(count)
 const branches = `export function f(n: number): number {\n${'  if (n > 1) n = n + 1\n'.repeat(16)}  return n\n}\n`
@@ -30,8 +30,8 @@ const cases = [
   ['cluster does not import what is put into it', 'cluster/src/a.ts', importing('@nestri/deploy'), IMPORTS],
   ['deploy does not import the operator', 'deploy/src/a.ts', importing('@nestri/operator'), IMPORTS],
   ['deploy may import cluster', 'deploy/src/b.ts', importing('@nestri/cluster')],
-  ['the viewer does not import runtime', 'relay/viewer/src/a.ts', importing('@nestri/runtime'), IMPORTS],
-  ['the viewer may import protocol', 'relay/viewer/src/b.ts', importing('@nestri/protocol')],
+  ['the viewer does not import runtime', 'web/src/a.ts', importing('@nestri/runtime'), IMPORTS],
+  ['the viewer may import protocol', 'web/src/b.ts', importing('@nestri/protocol')],
   ['nothing imports a program of ours', 'e2e/a.ts', importing('@nestri/relay'), IMPORTS],
   ['mediasoup is not for the rooms', 'relay/src/rooms/a.ts', importing('mediasoup'), IMPORTS],
   ['nor are its types', 'relay/src/rooms/b.ts', importing('mediasoup/types'), IMPORTS],

@@ -106,9 +106,12 @@ function proxyList(texts: readonly string[]): BlockList {
   }
 }
 
-/** The viewer's build, from the source tree (relay/src) and from the compiled one (relay/dist/src). */
+/** The build of the pages, from the source tree (relay/src) and from the compiled one (relay/dist/src). */
 const VIEWER_FOLDER: string = fileURLToPath(
-  new URL(import.meta.url.includes('/dist/') ? '../../viewer/dist' : '../viewer/dist', import.meta.url),
+  new URL(
+    import.meta.url.endsWith('/relay/dist/src/config.js') ? '../../../web/dist' : '../../web/dist',
+    import.meta.url,
+  ),
 )
 
 const ALL_IPV4 = '0.0.0.0'

@@ -20,7 +20,7 @@ import { scrape } from './support/scrape.ts'
 import { TestViewer } from './support/viewer.ts'
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url))
-const VIEWER_BUILD = fileURLToPath(new URL('../viewer/dist/index.html', import.meta.url))
+const VIEWER_BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
 
 interface Reply {
   status: number

@@ -18,7 +18,7 @@ import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
 import { startRelay } from './support/relay-process.ts'
 
-const BUILD = fileURLToPath(new URL('../viewer/dist/index.html', import.meta.url))
+const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
 const skip = existsSync(BUILD) ? false : 'the page is not built'
 
 interface Diagnostics {

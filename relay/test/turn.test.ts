@@ -15,7 +15,7 @@ import { startRelay } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 import { startTurnServer } from './support/turn-server.ts'
 
-const BUILD = fileURLToPath(new URL('../viewer/dist/index.html', import.meta.url))
+const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
 
 /** What a browser does on a network without UDP. */
 const WITHOUT_UDP = '--webrtc-ip-handling-policy=disable_non_proxied_udp'

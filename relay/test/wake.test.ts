@@ -20,7 +20,7 @@ import { startRelay } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 import { TestViewer } from './support/viewer.ts'
 
-const BUILD = fileURLToPath(new URL('../viewer/dist/index.html', import.meta.url))
+const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
 const ASLEEP = { state: 'asleep', generation: 1 } as const
 
 /** What the operator of the room says. */

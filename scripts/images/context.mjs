@@ -29,7 +29,7 @@ export async function makeContext(image, folder) {
   if (image.workspace !== undefined) await copyWorkspace(image.workspace, join(target, 'opt', 'nestri'))
   if (parts.includes('node')) await copyOne(await strippedNode(), join(target, 'usr', 'local', 'bin', 'node'), 0o755)
   if (parts.includes('viewer')) {
-    const viewer = join('relay', 'viewer', 'dist')
+    const viewer = join('web', 'dist')
     await copyTree(join(root, viewer), join(target, 'opt', 'nestri', viewer), () => true)
   }
   if (parts.includes('worker')) {

@@ -11,16 +11,7 @@ import { leanLock, leanManifest } from './lock.mjs'
 
 const WORKSPACES = ['protocol', 'runtime', 'streamer', 'relay', 'operator', 'local', 'cluster', 'deploy']
 /** Copied as they are. */
-const FOLDERS = [
-  'scripts',
-  'images',
-  'charts',
-  'crds',
-  'examples',
-  'relay/worker',
-  'relay/viewer/dist',
-  'cluster/modules',
-]
+const FOLDERS = ['scripts', 'images', 'charts', 'crds', 'examples', 'relay/worker', 'web/dist', 'cluster/modules']
 const NATIVE = 'streamer/native'
 /** A test by its name, and the one that the set-up itself runs. */
 const TEST = /\.test\.[cm]?[jt]s$/

@@ -109,11 +109,14 @@ const window = {
   ...windowAddon,
 }
 
-const viewerFolder = join(root, 'relay', 'viewer')
+const viewerFolder = join(root, 'web')
 const viewerStamp = join(stampFolder, 'viewer')
 
 function viewerHash() {
-  return hashOf([viewerFolder, join(root, 'protocol', 'src'), join(root, 'package-lock.json')], ['dist', 'dist-new'])
+  return hashOf(
+    [viewerFolder, join(root, 'protocol', 'src'), join(root, 'package-lock.json')],
+    ['build', 'dist', 'dist-new'],
+  )
 }
 
 /** @type {Step} */

@@ -84,7 +84,7 @@ export const phases = [
     tests: {
       files: [
         '{protocol,runtime,streamer,relay,operator,local,cluster,deploy,bench}/src/**/*.test.ts',
-        'relay/viewer/src/**/*.test.ts',
+        'web/src/**/*.test.ts',
         'e2e/{released,support}/**/*.test.ts',
         'scripts/**/*.test.{ts,mjs}',
       ],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the page into viewer/dist: one HTML file and hashed assets, no inline script or style, so that a strict
+// Builds the page into web/dist: one HTML file and hashed assets, no inline script or style, so that a strict
 // Content-Security-Policy holds. Paths are relative: the page works behind a proxy's path prefix.
 
 import { defaultClientConditions, type UserConfig } from 'vite'
