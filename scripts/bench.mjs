@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench`: prepares the machine, runs every bench, writes bench/results/ and renders docs/benchmarks.md.
+// `npm run bench`: prepares the machine, runs every bench, writes tools/bench/results/ and renders docs/benchmarks.md.
 // `npm run bench:latency` and so on: one bench with options of its own. Runs on Node 18 or newer.
 
 import { spawn } from 'node:child_process'
@@ -19,15 +19,15 @@ const BUILDS = {
   directory: MEDIA,
 }
 const BENCHES = Object.keys(BUILDS)
-const USAGE = `usage: npm run bench            run ${BENCHES.join(', ')}, write bench/results/*.json, render docs/benchmarks.md
+const USAGE = `usage: npm run bench            run ${BENCHES.join(', ')}, write tools/bench/results/*.json, render docs/benchmarks.md
        npm run bench -- --quick  check in a few minutes that all of them run; writes nothing
        npm run bench:NAME -- [--json FILE] [--help] ...
 `
 
-/** Runs a program of bench/src to its end; resolves with its exit code. */
+/** Runs a program of tools/bench/src to its end; resolves with its exit code. */
 function runProgram(file, args) {
   const env = { NODE_COMPILE_CACHE: compileCache, ...process.env }
-  const command = ['--conditions=source', join(root, 'bench', 'src', file), ...args]
+  const command = ['--conditions=source', join(root, 'tools', 'bench', 'src', file), ...args]
   const child = spawn(node24, command, { stdio: 'inherit', env })
   // The terminal's Ctrl-C reaches the bench too, which ends its programs; we only wait for it.
   process.on('SIGINT', () => undefined)
@@ -53,7 +53,7 @@ async function main([name, ...args]) {
   if (!all) return runOrExit(`${name}.ts`, options)
   const quick = options.includes('--quick')
   for (const bench of BENCHES) {
-    const json = join(root, 'bench', 'results', `${bench}.json`)
+    const json = join(root, 'tools', 'bench', 'results', `${bench}.json`)
     await runOrExit(`${bench}.ts`, quick ? options : [...options, '--json', json])
   }
   if (!quick) await runOrExit('render.ts', [])

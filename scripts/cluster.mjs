@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run cluster`: prepares the machine where a cluster is to be brought up, then becomes the cluster's program
-// (cluster/src/main.ts) on Node 24. Arguments, signals and the exit status pass through.
+// (tools/cluster/src/main.ts) on Node 24. Arguments, signals and the exit status pass through.
 
 import { existsSync } from 'node:fs'
 import { setupOrExit } from './setup.mjs'
@@ -12,4 +12,4 @@ const args = process.argv.slice(2)
 const wantsUp = args.includes('up') && !args.includes('--help') && process.getuid() === 0
 if (wantsUp) await setupOrExit('cluster')
 else if (!existsSync(node24)) await setupOrExit('node')
-becomeProgram('cluster/src/main', args, ['--disable-warning=ExperimentalWarning'])
+becomeProgram('tools/cluster/src/main', args, ['--disable-warning=ExperimentalWarning'])

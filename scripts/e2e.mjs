@@ -137,10 +137,10 @@ function phasesFor({ name, keep, long, files }) {
 /** Takes longest, and so begins first. */
 const RIGHTS = 'e2e/chart/rights.test.ts'
 /** Waits for what a node starts and ends. */
-const NODE = 'cluster/test/node/node.test.ts'
+const NODE = 'tools/cluster/test/node/node.test.ts'
 
 function toolsOf({ long }) {
-  const tools = [node24, '--conditions=source', join(root, 'cluster', 'src', 'tools', 'main.ts'), ...TOOLS]
+  const tools = [node24, '--conditions=source', join(root, 'tools', 'cluster', 'src', 'tools', 'main.ts'), ...TOOLS]
   return {
     name: 'tools',
     what: 'the programs of a Kubernetes are there',

@@ -11,7 +11,7 @@ import test from 'node:test'
 import { node24, root } from './setup/paths.mjs'
 
 const IMPORTS = 'eslint(no-restricted-imports)'
-const FOLDERS = ['cluster', 'deploy', 'e2e', 'local', 'protocol', 'relay', 'runtime', 'streamer', 'web']
+const FOLDERS = ['e2e', 'local', 'packages', 'relay', 'streamer', 'tools', 'web']
 const importing = (name) => `import * as x from '${name}'\nexport const y: unknown = x\n`
 const lines = (count) => 'export {}\n'.repeat(count)
 const branches = `export function f(n: number): number {\n${'  if (n > 1) n = n + 1\n'.repeat(16)}  return n\n}\n`
@@ -20,16 +20,16 @@ const rejecting = `async function later(): Promise<void> {}\n`
 
 /** [what it shows, file, text, rule that must fire; none when the text is allowed there] */
 const cases = [
-  ['protocol imports nothing of ours', 'protocol/src/a.ts', importing('@nestri/runtime'), IMPORTS],
-  ['runtime imports nothing of ours', 'runtime/src/a.ts', importing('@nestri/protocol'), IMPORTS],
+  ['protocol imports nothing of ours', 'packages/protocol/src/a.ts', importing('@nestri/runtime'), IMPORTS],
+  ['runtime imports nothing of ours', 'packages/runtime/src/a.ts', importing('@nestri/protocol'), IMPORTS],
   ['streamer does not import the relay', 'streamer/src/a.ts', importing('@nestri/relay'), IMPORTS],
   ['streamer may import protocol', 'streamer/src/b.ts', importing('@nestri/protocol')],
   ['relay does not import the streamer', 'relay/src/a.ts', importing('@nestri/streamer'), IMPORTS],
   ['relay may import runtime', 'relay/src/b.ts', importing('@nestri/runtime')],
   ['local does not import the relay', 'local/src/a.ts', importing('@nestri/relay'), IMPORTS],
-  ['cluster does not import what is put into it', 'cluster/src/a.ts', importing('@nestri/deploy'), IMPORTS],
-  ['deploy does not import the operator', 'deploy/src/a.ts', importing('@nestri/operator'), IMPORTS],
-  ['deploy may import cluster', 'deploy/src/b.ts', importing('@nestri/cluster')],
+  ['cluster does not import what is put into it', 'tools/cluster/src/a.ts', importing('@nestri/deploy'), IMPORTS],
+  ['deploy does not import the operator', 'tools/deploy/src/a.ts', importing('@nestri/operator'), IMPORTS],
+  ['deploy may import cluster', 'tools/deploy/src/b.ts', importing('@nestri/cluster')],
   ['the viewer does not import runtime', 'web/src/a.ts', importing('@nestri/runtime'), IMPORTS],
   ['the viewer may import protocol', 'web/src/b.ts', importing('@nestri/protocol')],
   ['nothing imports a program of ours', 'e2e/a.ts', importing('@nestri/relay'), IMPORTS],

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run up` and `npm run down`: prepares the machine where a cluster is to be brought up, then becomes the program
-// (deploy/src/main.ts) on Node 24.
+// (tools/deploy/src/main.ts) on Node 24.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { setupOrExit } from './setup.mjs'
 import { becomeProgram } from './setup/become.mjs'
 import { node24, ownProgram, root } from './setup/paths.mjs'
 
-const PROGRAM = 'deploy/src/main'
+const PROGRAM = 'tools/deploy/src/main'
 const NODE_ARGS = ['--disable-warning=ExperimentalWarning']
 const args = process.argv.slice(2)
 // The program knows nothing of this folder: it is told what builds images.

@@ -103,7 +103,9 @@ const parts = [
     name: 'tools',
     what: 'an older Helm, checkers of manifests, and what enforces network policies',
     deadlineMs: 20 * MINUTE_MS,
-    commands: [[node24, '--disable-warning=ExperimentalWarning', ...ownProgram('cluster/src/tools/main'), ...TOOLS]],
+    commands: [
+      [node24, '--disable-warning=ExperimentalWarning', ...ownProgram('tools/cluster/src/tools/main'), ...TOOLS],
+    ],
   },
   {
     name: 'chart',

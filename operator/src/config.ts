@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this operator is told: the environment by the table of protocol/src/operator-env.ts, and what the controllers make
+// What this operator is told: the environment by the table of packages/protocol/src/operator-env.ts, and what the controllers make
 // of it.
 
 import { randomBytes } from 'node:crypto'

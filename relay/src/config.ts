@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this relay is told: the environment by the table of protocol/src/relay-env.ts, and what follows from it and from
+// What this relay is told: the environment by the table of packages/protocol/src/relay-env.ts, and what follows from it and from
 // the machine.
 
 import { isIPv4, isIPv6 } from 'node:net'

@@ -20,7 +20,7 @@ const OPTIONS = {
 }
 
 /** Whether this is an installed package, in which everything is compiled. */
-const isCompiled = !existsSync(join(root, 'protocol', 'src', 'index.ts'))
+const isCompiled = !existsSync(join(root, 'packages', 'protocol', 'src', 'index.ts'))
 
 /** Where the compiled files of a workspace are. */
 export function compiledFolder(workspace) {

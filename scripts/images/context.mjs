@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { chmod, copyFile, lutimes, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { existsSync } from 'node:fs'
 import { arch } from 'node:os'
-import { dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import { run } from '../setup/command.mjs'
 import { SetupError } from '../setup/errors.mjs'
 import { cacheRoot, hashOf, root } from '../setup/paths.mjs'
@@ -54,7 +54,7 @@ async function copyWorkspace(workspace, target) {
   for (const folder of workspaces) {
     await copyOne(join(root, folder, 'package.json'), join(target, folder, 'package.json'))
     await copyTree(compiledSources(folder), join(target, folder, 'dist', 'src'), (path) => !path.endsWith('.test.js'))
-    const link = join(target, 'node_modules', '@nestri', folder)
+    const link = join(target, 'node_modules', '@nestri', basename(folder))
     await mkdir(dirname(link), { recursive: true })
     await symlink(join('..', '..', folder), link)
   }

@@ -17,7 +17,7 @@ function runCommand(...args) {
 
 test('the relay takes the packages that it imports and none of its tests', async () => {
   const { workspaces, packages } = await closureOf('relay')
-  assert.deepEqual([...workspaces].sort(), ['protocol', 'relay', 'runtime'])
+  assert.deepEqual([...workspaces].sort(), ['packages/protocol', 'packages/runtime', 'relay'])
   for (const name of ['mediasoup', 'ws', 'valibot', 'pino']) assert.ok(packages.includes(`node_modules/${name}`), name)
   for (const name of ['vite', 'playwright-core', 'typescript'])
     assert.ok(!packages.includes(`node_modules/${name}`), name)

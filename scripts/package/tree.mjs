@@ -9,9 +9,18 @@ import { hashOf, root } from '../setup/paths.mjs'
 import { BROUGHT_CHECKSUMS } from '../setup/worker-brought.mjs'
 import { leanLock, leanManifest } from './lock.mjs'
 
-const WORKSPACES = ['protocol', 'runtime', 'streamer', 'relay', 'operator', 'local', 'cluster', 'deploy']
+const WORKSPACES = [
+  'packages/protocol',
+  'packages/runtime',
+  'streamer',
+  'relay',
+  'operator',
+  'local',
+  'tools/cluster',
+  'tools/deploy',
+]
 /** Copied as they are. */
-const FOLDERS = ['scripts', 'images', 'charts', 'crds', 'examples', 'relay/worker', 'web/dist', 'cluster/modules']
+const FOLDERS = ['scripts', 'images', 'charts', 'crds', 'examples', 'relay/worker', 'web/dist', 'tools/cluster/modules']
 const NATIVE = 'streamer/native'
 /** A test by its name, and the one that the set-up itself runs. */
 const TEST = /\.test\.[cm]?[jt]s$/

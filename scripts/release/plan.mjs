@@ -35,7 +35,7 @@ async function checkTag({ manifest: { version }, progress }) {
 
 /** One of the programs that the project builds, by its name; from the cache where it is there. */
 export async function provideTool(name, progress) {
-  const args = ['--disable-warning=ExperimentalWarning', ...ownProgram('cluster/src/tools/main'), '--paths', name]
+  const args = ['--disable-warning=ExperimentalWarning', ...ownProgram('tools/cluster/src/tools/main'), '--paths', name]
   const onLine = (line) => progress.update(line)
   progress.start(`the program ${name}`)
   const output = await run(node24, args, { cwd: root, log: 'release', timeoutMs: BUILT_WITHIN_MS, onLine }).finally(

@@ -23,7 +23,7 @@ export function requireNode24() {
 /**
  * Runs one of the project's programs on Node 24 in place of this process. On a Node that cannot replace itself the
  * program runs as a child, and signals and the exit status pass through.
- * @param {string} program its path without an ending, such as `cluster/src/main`
+ * @param {string} program its path without an ending, such as `tools/cluster/src/main`
  * @param {string[]} args
  * @param {string[]} [nodeArgs] what Node itself is told
  */

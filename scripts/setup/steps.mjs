@@ -114,7 +114,7 @@ const viewerStamp = join(stampFolder, 'viewer')
 
 function viewerHash() {
   return hashOf(
-    [viewerFolder, join(root, 'protocol', 'src'), join(root, 'package-lock.json')],
+    [viewerFolder, join(root, 'packages', 'protocol', 'src'), join(root, 'package-lock.json')],
     ['build', 'dist', 'dist-new'],
   )
 }
@@ -148,7 +148,7 @@ const viewer = {
   },
 }
 
-const toolsProgram = ['--disable-warning=ExperimentalWarning', ...ownProgram('cluster/src/tools/main')]
+const toolsProgram = ['--disable-warning=ExperimentalWarning', ...ownProgram('tools/cluster/src/tools/main')]
 const controlPlane = ['etcd', 'kube-apiserver']
 
 /** Whether the API server of the tests is built or brought by the user. */

@@ -40,7 +40,7 @@ const WITHOUT_PICTURES = [
   'relay/test/mesh-{garbage,host,multicast,port,strangers}.test.ts',
   'streamer/test/{pod,relay-link,runner,stream-host}.test.ts',
   'local/test/{foreign-variables,launch,released,shells}.test.ts',
-  'deploy/test/*.test.ts',
+  'tools/deploy/test/*.test.ts',
 ]
 
 /** What `npm start` reads, beside what an API server does. */
@@ -83,7 +83,7 @@ export const phases = [
     deadlineMs: 5 * MINUTE_MS,
     tests: {
       files: [
-        '{protocol,runtime,streamer,relay,operator,local,cluster,deploy,bench}/src/**/*.test.ts',
+        '{streamer,view,relay,operator,local,packages/*,tools/*}/src/**/*.test.ts',
         'web/src/**/*.test.ts',
         'e2e/{released,support}/**/*.test.ts',
         'scripts/**/*.test.{ts,mjs}',
@@ -97,7 +97,7 @@ export const phases = [
     deadlineMs: 20 * MINUTE_MS,
     builds: ['go-modules', 'api-server'],
     tests: {
-      files: ['cluster/test/*.test.ts', 'operator/test/**/*.test.ts', BESIDE_A_CLUSTER],
+      files: ['tools/cluster/test/*.test.ts', 'operator/test/**/*.test.ts', BESIDE_A_CLUSTER],
       timeoutMs: 3 * MINUTE_MS,
       fileDeadlineMs: 6 * MINUTE_MS,
       // Half of the time they wait for a lease, a back-off or a server that starts.
@@ -123,7 +123,7 @@ export const phases = [
     deadlineMs: 40 * MINUTE_MS,
     builds: [...MEDIA, 'window'],
     tests: {
-      files: ['{protocol,runtime,streamer,relay,local,bench}/test/**/*.test.ts', 'e2e/local/**/*.test.ts'],
+      files: ['{streamer,view,relay,local,packages/*}/test/**/*.test.ts', 'e2e/local/**/*.test.ts'],
       except: [...WITHOUT_PICTURES, BESIDE_A_CLUSTER],
       timeoutMs: 5 * MINUTE_MS,
       // One by one: media at 60 frames a second does not share two cores with another test.

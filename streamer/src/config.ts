@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the streamer is told: the runner's environment (protocol/src/streamer-env.ts), the same by flags, and the machine.
+// What the streamer is told: the runner's environment (packages/protocol/src/streamer-env.ts), the same by flags, and the machine.
 // The only file here that reads process.env.
 
 import { availableParallelism } from 'node:os'

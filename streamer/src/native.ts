@@ -65,7 +65,7 @@ export interface RenderTrial {
 }
 
 export type NativeSource =
-  /** A moving picture that also draws the frame clock (protocol/src/frame-clock.ts). */
+  /** A moving picture that also draws the frame clock (packages/protocol/src/frame-clock.ts). */
   | { kind: 'test' }
   /** The screen of an X server, taken when something was drawn on it, pointer included. */
   | { kind: 'x11'; display: string }
@@ -135,7 +135,7 @@ export interface SessionOptions {
   microphone: string
   /** STUN server for webrtcbin as `stun://host:port`, or empty. */
   stunServer: string
-  /** Ids of the RTP header extensions that are put on every video packet (protocol/src/codecs.ts). */
+  /** Ids of the RTP header extensions that are put on every video packet (packages/protocol/src/codecs.ts). */
   extensions: { absCaptureTime: number; playoutDelay: number; mid: number }
   /** SCTP stream id of the frame echo channel, opened negotiated at start. */
   echoStreamId: number

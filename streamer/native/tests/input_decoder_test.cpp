@@ -18,7 +18,7 @@ namespace {
 
 Json golden() {
   const std::string here = __FILE__;
-  return test::readJson(here.substr(0, here.find_last_of('/') + 1) + "../../../protocol/src/golden/input.json");
+  return test::readJson(here.substr(0, here.find_last_of('/') + 1) + "../../../packages/protocol/src/golden/input.json");
 }
 
 void checkMessage(const InputMessage& message, const Json& expected) {
@@ -82,7 +82,7 @@ void checkMessage(const InputMessage& message, const Json& expected) {
 
 TEST_CASE("every golden message is decoded as the TypeScript decoder does it") {
   const Json vectors = golden();
-  REQUIRE_MESSAGE(vectors["valid"].list.size() > 10, "protocol/src/golden/input.json cannot be read");
+  REQUIRE_MESSAGE(vectors["valid"].list.size() > 10, "packages/protocol/src/golden/input.json cannot be read");
   for (const auto& vector : vectors["valid"].list) {
     CAPTURE(vector["name"].text);
     const auto bytes = fromHex(vector["hex"].text);

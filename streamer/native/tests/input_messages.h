@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages of a page, as protocol/src/input.ts writes them.
+// Messages of a page, as packages/protocol/src/input.ts writes them.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns what the player does into the messages of protocol/src/input.ts: sums motion, puts the pointer's place before
+// Turns what the player does into the messages of packages/protocol/src/input.ts: sums motion, puts the pointer's place before
 // each press, and repeats what is held. Time and channels are handed in. One thread.
 #pragma once
 
@@ -14,7 +14,7 @@ namespace nestri::view {
 
 enum class Channel { input, motion };
 
-/// As protocol/src/pad.ts has it.
+/// As packages/protocol/src/pad.ts has it.
 struct PadState {
   uint16_t buttons = 0;
   std::array<int16_t, 4> sticks{};

@@ -11,7 +11,7 @@ export const MAX_LINE_BYTES: number = MAX_MESSAGE_BYTES
 /** Bytes that may wait in the child's standard input; above that input commands are dropped. */
 export const MAX_PENDING_BYTES: number = 64 * 1024
 
-/** Why a command was refused or failed: a code of protocol/src/errors.ts or of `BrokenCommand`. */
+/** Why a command was refused or failed: a code of packages/protocol/src/errors.ts or of `BrokenCommand`. */
 export interface Failure {
   code: string
   message: string
