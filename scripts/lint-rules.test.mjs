@@ -11,7 +11,7 @@ import test from 'node:test'
 import { node24, root } from './setup/paths.mjs'
 
 const IMPORTS = 'eslint(no-restricted-imports)'
-const FOLDERS = ['e2e', 'local', 'packages', 'relay', 'streamer', 'tools', 'web']
+const FOLDERS = ['e2e', 'local', 'packages', 'relay', 'streamer', 'tools', 'view', 'web']
 const importing = (name) => `import * as x from '${name}'\nexport const y: unknown = x\n`
 const lines = (count) => 'export {}\n'.repeat(count)
 const branches = `export function f(n: number): number {\n${'  if (n > 1) n = n + 1\n'.repeat(16)}  return n\n}\n`
@@ -26,6 +26,10 @@ const cases = [
   ['streamer may import protocol', 'streamer/src/b.ts', importing('@nestri/protocol')],
   ['relay does not import the streamer', 'relay/src/a.ts', importing('@nestri/streamer'), IMPORTS],
   ['relay may import runtime', 'relay/src/b.ts', importing('@nestri/runtime')],
+  ['a library imports no other of its level', 'packages/room/src/a.ts', importing('@nestri/native'), IMPORTS],
+  ['view does not import the streamer', 'view/src/a.ts', importing('@nestri/streamer'), IMPORTS],
+  ['view may import native', 'view/src/b.ts', importing('@nestri/native')],
+  ['local may import room', 'local/src/b.ts', importing('@nestri/room')],
   ['local does not import the relay', 'local/src/a.ts', importing('@nestri/relay'), IMPORTS],
   ['cluster does not import what is put into it', 'tools/cluster/src/a.ts', importing('@nestri/deploy'), IMPORTS],
   ['deploy does not import the operator', 'tools/deploy/src/a.ts', importing('@nestri/operator'), IMPORTS],
@@ -86,7 +90,7 @@ const cases = [
 
 async function seedTree() {
   const tree = await mkdtemp(join(tmpdir(), 'nestri-lint-'))
-  await cp(join(root, '.oxlintrc.json'), join(tree, '.oxlintrc.json'))
+  await cp(join(root, 'oxlint.config.ts'), join(tree, 'oxlint.config.ts'))
   await symlink(join(root, 'node_modules'), join(tree, 'node_modules'))
   const compilerOptions = {
     strict: true,

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+// The linter's rules. IMPORTS says which workspaces and which confined npm packages each folder may import.
+
+import { defineConfig } from 'oxlint'
+
+/** npm packages that only one folder may import. */
+const CONFINED = {
+  mediasoup: { group: ['mediasoup', 'mediasoup/*'], message: 'Only relay/src/sfu imports mediasoup.' },
+  libp2p: {
+    group: ['libp2p', 'libp2p/*', '@libp2p/*', '@chainsafe/libp2p-*'],
+    message: 'Only relay/src/mesh imports libp2p.',
+  },
+  kubernetes: { group: ['@kubernetes/*', 'undici'], message: 'Only operator/src/kube imports the Kubernetes client.' },
+}
+type Confined = keyof typeof CONFINED
+
+const BASE = ['protocol', 'runtime']
+/** Every workspace that is not a program. Nothing imports a program. */
+const LIBRARIES = [...BASE, 'room', 'native', 'cluster', 'deploy', 'e2e']
+
+/** Files, the workspaces that they may import, and the confined packages that they may import. The last match counts. */
+const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
+  ['packages/{protocol,runtime}/**', []],
+  ['packages/{room,native}/**', BASE],
+  ['{streamer,view}/**', [...BASE, 'native']],
+  ['{operator,local}/src/**', [...BASE, 'room']],
+  ['operator/src/kube/**', ['runtime'], ['kubernetes']],
+  ['operator/test/**', [...BASE, 'room', 'cluster'], ['kubernetes']],
+  ['relay/src/**', BASE],
+  ['relay/{src/sfu,test}/**', BASE, ['mediasoup']],
+  ['relay/src/mesh/**', BASE, ['libp2p']],
+  ['web/**', ['protocol']],
+  ['tools/cluster/**', ['runtime'], ['kubernetes']],
+  ['tools/deploy/**', ['runtime', 'cluster']],
+]
+
+function allowOnly(ours: readonly string[], others: readonly string[]): ['error', object] {
+  const workspaces = {
+    group: ['@nestri/*', ...ours.map((name) => `!@nestri/${name}`)],
+    message: `This folder may import ${ours.length === 0 ? 'no workspace' : `only ${ours.join(', ')}`}.`,
+  }
+  const confined = Object.entries(CONFINED).filter(([name]) => !others.includes(name))
+  const addons = { group: ['**/*.node'], message: 'Only packages/native loads addons.' }
+  const environment = {
+    name: 'node:process',
+    importNames: ['env'],
+    message: 'Only config.ts files read the environment.',
+  }
+  return ['error', { paths: [environment], patterns: [workspaces, addons, ...confined.map(([, pattern]) => pattern)] }]
+}
+
+export default defineConfig({
+  plugins: ['typescript', 'import', 'node', 'unicorn', 'oxc', 'promise'],
+  categories: { correctness: 'error' },
+  env: { node: true, es2024: true },
+  ignorePatterns: ['**/*.gen.ts', '**/dist/**', '**/dist-new/**', '**/build/**'],
+  rules: {
+    'typescript/no-floating-promises': [
+      'error',
+      {
+        allowForKnownSafeCalls: [{ from: 'package', package: 'node:test', name: ['test', 'it', 'describe', 'suite'] }],
+      },
+    ],
+    'typescript/no-misused-promises': 'error',
+    'typescript/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
+    'typescript/await-thenable': 'error',
+    'typescript/only-throw-error': 'error',
+    'typescript/prefer-promise-reject-errors': 'error',
+    'typescript/consistent-type-imports': 'error',
+    eqeqeq: ['error', 'always', { null: 'ignore' }],
+    'unicorn/no-useless-spread': 'off',
+    'typescript/no-misused-spread': 'off',
+    'prefer-const': 'error',
+    'no-var': 'error',
+    'typescript/no-unsafe-argument': 'error',
+    'typescript/no-unsafe-assignment': 'error',
+    'typescript/no-unsafe-call': 'error',
+    'typescript/no-unsafe-member-access': 'error',
+    'typescript/no-unsafe-return': 'error',
+    'typescript/no-unsafe-enum-comparison': 'error',
+    'typescript/no-explicit-any': 'error',
+    'typescript/no-non-null-assertion': 'error',
+    'import/no-cycle': 'error',
+    'import/no-default-export': 'error',
+    'node/no-process-env': 'error',
+    'no-restricted-properties': [
+      'error',
+      {
+        property: 'createDirectTransport',
+        message: 'A DirectTransport hands packets to JavaScript; media and input go from worker to worker.',
+      },
+    ],
+    'max-lines': ['error', { max: 400 }],
+    complexity: ['error', { max: 15, variant: 'modified' }],
+    'max-lines-per-function': ['error', { max: 60, skipComments: false }],
+    'no-restricted-imports': allowOnly(LIBRARIES, []),
+  },
+  overrides: [
+    ...IMPORTS.map(([files, ours, others = []]) => ({
+      files: [files],
+      rules: { 'no-restricted-imports': allowOnly(ours, others) },
+    })),
+    { files: ['**/config.ts', 'scripts/**'], rules: { 'node/no-process-env': 'off' } },
+    {
+      files: ['{scripts,images}/**/*.mjs'],
+      rules: {
+        'typescript/no-unsafe-argument': 'off',
+        'typescript/no-unsafe-assignment': 'off',
+        'typescript/no-unsafe-call': 'off',
+        'typescript/no-unsafe-member-access': 'off',
+        'typescript/no-unsafe-return': 'off',
+        'typescript/no-floating-promises': 'off',
+        'typescript/no-misused-promises': 'off',
+        'typescript/only-throw-error': 'off',
+        'typescript/restrict-template-expressions': 'off',
+      },
+    },
+    {
+      files: ['**/vite.config.ts', 'oxlint.config.ts', 'scripts/test/{reporter,lines-reporter}.mjs'],
+      rules: { 'import/no-default-export': 'off' },
+    },
+    {
+      files: ['**/*.test.ts', '**/test/**', 'e2e/**'],
+      rules: { 'max-lines-per-function': 'off', 'node/no-process-env': 'off' },
+    },
+  ],
+})
