@@ -12,7 +12,10 @@ import { leanLock, leanManifest } from './lock.mjs'
 const WORKSPACES = [
   'packages/protocol',
   'packages/runtime',
+  'packages/room',
+  'packages/native',
   'streamer',
+  'view',
   'relay',
   'operator',
   'local',
