@@ -71,14 +71,35 @@ test('commands of npm that documents show exist', () => {
   deepEqual(problems, [])
 })
 
-test('examples of relays stand in the documents word for word', () => {
+test('networking.md links to every example of a relay', () => {
   const examples = projectFiles(/^examples\/.+-relay\.yaml$/)
   ok(examples.length > 2)
-  const install = documents.get('docs/install.md')
+  const page = documents.get('docs/networking.md')
   deepEqual(
-    examples.filter((file) => !install.includes(`\`\`\`yaml\n${read(file)}\`\`\``)),
+    examples.filter((file) => !page.includes(`](../${file})`)),
     [],
   )
+})
+
+/** Released programs, charts and CRDs cite install.md for these topics, which other pages now cover. */
+const MOVED_FROM_INSTALL = [
+  'networking.md#exposure',
+  'networking.md#https',
+  'networking.md#turn',
+  'gpu.md#clusters',
+  'operations.md#security',
+  'operations.md#network-policies',
+  'operations.md#when-nodes-are-drained',
+  'operations.md#upgrading-and-uninstalling',
+]
+
+test('install.md leads to every topic for which releases cite it', () => {
+  const page = documents.get('docs/install.md')
+  deepEqual(
+    MOVED_FROM_INSTALL.filter((link) => !page.includes(`](${link})`)),
+    [],
+  )
+  ok(anchorsOf(page).has('your-own-game'))
 })
 
 /** Whether a schema has the field; below a map every name is one. */

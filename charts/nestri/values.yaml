@@ -52,7 +52,7 @@ podSecurity:
 
 runners:
   # Which runner pods get their own user namespace (hostUsers: false). auto: those without a GPU and without an existingClaim, if
-  # every node that they may land on supports it; true: all; false: none. See docs/install.md, Security.
+  # every node that they may land on supports it; true: all; false: none. See docs/operations.md, Security.
   userNamespaces: auto
   # Localhost seccomp profile for flavors whose launcher builds its own sandbox (steam). Empty: RuntimeDefault, in which that
   # sandbox does not start. See docs/steam.md.
@@ -116,12 +116,12 @@ dashboards:
 networkPolicy:
   # Allows only scrapes and probes to reach the operator.
   enabled: false
-  # Lets games reach only name servers, their relay and the internet. See docs/install.md, Network policies.
+  # Lets games reach only name servers, their relay and the internet. See docs/operations.md, Network policies.
   rooms: false
   # Networks that games may not reach besides the private ones: public addresses of your nodes, pods and API server.
   closedNetworks: []
 
-# HTTPS for the page of one relay, through an Ingress. Media does not go this way; see docs/install.md, HTTPS.
+# HTTPS for the page of one relay, through an Ingress. Media does not go this way; see docs/networking.md, HTTPS.
 ingress:
   enabled: false
   # Name of the NestriRelay, in the release's namespace, or in the first of operator.watchNamespaces if that is not watched.
