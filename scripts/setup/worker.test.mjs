@@ -59,7 +59,12 @@ test('a slower worker, made because something could not be had for a moment, is 
 async function ask(cache, program, env = {}) {
   const file = JSON.stringify(join(root, 'scripts', 'setup', 'worker.mjs'))
   const text = `const worker = await import(${file}); ${program}`
-  const whole = plainEnvironment({ NESTRI_CACHE: cache, MEDIASOUP_WORKER_BIN: '', ...env })
+  const whole = plainEnvironment({
+    NESTRI_CACHE: cache,
+    MEDIASOUP_WORKER_BIN: '',
+    MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD: '',
+    ...env,
+  })
   return (await run(node24, ['--input-type=module', '-e', text], { env: whole })).trim()
 }
 
