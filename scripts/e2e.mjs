@@ -8,7 +8,10 @@ import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { node24, root } from './setup/paths.mjs'
 import { duration } from './setup/progress.mjs'
+import { affectedBy, changedSince } from './test/changed.mjs'
 import { endCurrent, runPhase } from './test/run-phase.mjs'
+import { narrow } from './test/select.mjs'
+import { runsInCi } from './test/slow.mjs'
 
 const MINUTE_MS = 60_000
 /** All programs of a Kubernetes are compiled in it, where none is in the cache. */
@@ -43,13 +46,15 @@ const fileOf = (journey) => `${FOLDER}/${journey}${SUFFIX}`
 /** Needs no cluster. */
 const MACHINE = 'gpu-machine'
 
-const USAGE = `Usage: npm run e2e -- [--only JOURNEY[,JOURNEY]] [--name NAME] [--keep] [--long] | --build
+const USAGE = `Usage: npm run e2e -- [--only JOURNEY[,JOURNEY] | --changed [REV] | --ci] [--name NAME] [--keep] [--long] | --build
 
 Starts a Kubernetes on this machine, as root, and runs the journeys of e2e/cluster on it. Without --only, it first tests
 the node, the images, the chart and the operator. With KUBECONFIG set, it runs the journeys on that cluster and nothing
 else. That cluster must accept images from files (npm run cluster, kind, k3d).
 
 --only JOURNEY  run only these journeys: ${[...journeys, MACHINE].join(', ')}
+--changed [REV] run only the tests that changes since REV can affect (default: origin/main)
+--ci            leave out the slow tests, as CI does
 --name NAME     the cluster's name (default e2e)
 --keep          keep the cluster at the end, for the next run
 --long          longer deadlines
@@ -60,6 +65,15 @@ else. That cluster must accept images from files (npm run cluster, kind, k3d).
 function wrong(problem) {
   process.stderr.write(`${problem}\n\n${USAGE}`)
   process.exit(64)
+}
+
+function selectChanged(revision) {
+  try {
+    return affectedBy(changedSince(revision))
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    return wrong(error.message)
+  }
 }
 
 function parseArguments(args) {
@@ -80,9 +94,10 @@ function parseArguments(args) {
     if (arg === '--help') {
       process.stdout.write(USAGE)
       process.exit(0)
-    } else if (arg === '--long') options.long = true
-    else if (arg === '--keep') options.keep = true
-    else if (arg === '--build') options.build = true
+    } else if (['--long', '--keep', '--build'].includes(arg)) options[arg.slice(2)] = true
+    else if (arg === '--ci') Object.assign(options, { ci: true, selects: runsInCi })
+    else if (arg === '--changed')
+      options.selects = selectChanged(args[index + 1]?.startsWith('-') ? undefined : args[++index])
     else if (arg === '--only') add(args[++index])
     else if (arg === '--name') options.name = args[++index] ?? wrong('--name wants a name')
     else if (arg.startsWith('-')) wrong(`${arg} is not an option`)
@@ -152,7 +167,7 @@ function toolsOf({ long }) {
 function imagesOf(what, flags) {
   const images = ['operator', 'relay', 'runner-base', 'runner-demo']
   const commands = [[node24, join(root, 'scripts', 'images.mjs'), ...flags, ...images]]
-  return { name: 'images', what, deadlineMs: PREPARE_WITHIN_MS, commands }
+  return { name: 'images', what, deadlineMs: PREPARE_WITHIN_MS, commands, covers: ['images'] }
 }
 
 /** What needs no cluster that others share. */
@@ -232,22 +247,30 @@ function report(rows, startedMs) {
 
 async function main(options) {
   const startedMs = Date.now()
-  await setupOrExit('test')
-  await setupOrExit('cluster')
+  await setupOrExit('node')
   mkdirSync(join(root, 'build'), { recursive: true })
   process.env.NESTRI_E2E_SUITE = join(root, 'build', `e2e-${options.name}.json`)
   // What was used can be compared with what was granted only where everything was run.
-  if (options.files.length === 0) process.env.NESTRI_E2E_ALL = '1'
+  if (options.files.length === 0 && options.selects === undefined) process.env.NESTRI_E2E_ALL = '1'
   const phases = phasesFor(options)
+  const select = (list) => narrow(list, options.selects ?? (() => true))
+  const [parts, onCluster] = [select(before(phases.parts, options)), select(phases.journeys)]
+  const needsCluster = onCluster.length > 0 && !options.build && !(options.machine && options.files.length === 0)
+  if (!needsCluster && parts.every(({ name }) => name === 'tools')) {
+    process.stdout.write('the change affects no test of npm run e2e\n')
+    return
+  }
+  await setupOrExit('test')
+  await setupOrExit('cluster')
   const ending = endOnSignals(phases.clean, options)
   const rows = []
   const run = async (list) => {
     for (const phase of list) if (!ending.hasBegun) await timed(phase, options, rows)
   }
-  await run(before(phases.parts, options))
-  if (options.build || (options.machine && options.files.length === 0)) process.exit(report(rows, startedMs))
+  await run(parts)
+  if (!needsCluster) process.exit(report(rows, startedMs))
   const prepared = await timed(phases.prepare, options, rows)
-  if (prepared.failed === 0) await run(phases.journeys)
+  if (prepared.failed === 0) await run(onCluster)
   if (ending.hasBegun) return await new Promise(() => undefined)
   if (phases.clean !== undefined) await timed(phases.clean, options, rows)
   process.exit(report(rows, startedMs))

@@ -1,51 +1,125 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm test`: prepares the machine, then runs every phase of the tests and ends with a table and the counts. A phase that
-// fails does not keep the others from running, and says how to repeat it alone.
+// `npm test`: prepares the machine, runs the chosen phases, and ends with a table and the counts. A phase that fails does not
+// stop the others.
 
+import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
-import { phases, stepsFor } from './test/phases.mjs'
+import { root } from './setup/paths.mjs'
+import { affectedBy, changedSince } from './test/changed.mjs'
+import { phases, SHORT_RUN, SMOKE, stepsFor } from './test/phases.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
+import { narrow } from './test/select.mjs'
+import { runsInCi } from './test/slow.mjs'
 
-const USAGE = `Usage: npm test -- [--only PHASE[,PHASE]] [--long] [FILE...]
+const isShort = ({ name }) => SHORT_RUN.includes(name)
+const list = (some) => some.map(({ name, what }) => `  ${name.padEnd(11)}${what}`).join('\n')
 
-${phases.map(({ name, what }) => `  ${name.padEnd(11)}${what}`).join('\n')}
+const USAGE = `Usage: npm test -- [--all | --changed [REV] | --ci] [--only PHASE[,PHASE]] [--long] [FILE...]
 
---only PHASE   run only these phases; FILEs replace the phase's own list of test files
---long         also run slow tests, with longer deadlines
---help         this text
+Without options it runs these phases, in a few minutes:
+
+${list(phases.filter(isShort))}
+
+With --all it runs these too:
+
+${list(phases.filter((phase) => !isShort(phase)))}
+
+--all            run every phase
+--changed [REV]  run the tests that changes since REV can affect, including those of npm run e2e (default: origin/main)
+--ci             run what CI runs after the short run: the other phases, without their slow tests
+--only PHASE     run only these phases; FILEs replace the phase's own list of test files
+--long           like --all, and also run the long tests, with longer deadlines
+--help           this text
 `
+const E2E_WITHIN_MS = 120 * 60_000
 
 function wrong(problem) {
   process.stderr.write(`${problem}\n\n${USAGE}`)
   process.exit(64)
 }
 
-function parseArguments(args) {
-  const options = { long: false, only: [], files: [] }
-  for (let index = 0; index < args.length; index += 1) {
-    const arg = args[index]
+function parseArguments([...args]) {
+  const options = { all: false, changed: false, ci: false, long: false, only: [], files: [] }
+  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
     if (arg === '--help') {
       process.stdout.write(USAGE)
       process.exit(0)
-    } else if (arg === '--long') options.long = true
-    else if (arg === '--only') options.only.push(...(args[++index] ?? '').split(','))
+    } else if (['--all', '--ci', '--long'].includes(arg)) options[arg.slice(2)] = true
+    else if (arg === '--changed') {
+      options.changed = true
+      options.revision = args[0]?.startsWith('-') ? undefined : args.shift()
+    } else if (arg === '--only') options.only.push(...(args.shift() ?? '').split(','))
     else if (arg.startsWith('--only=')) options.only.push(...arg.slice('--only='.length).split(','))
     else if (arg.startsWith('-')) wrong(`${arg} is not an option`)
     else options.files.push(arg)
   }
-  const known = phases.map(({ name }) => name)
-  const unknown = options.only.find((name) => !known.includes(name))
-  if (unknown !== undefined) wrong(`"${unknown}" is not a phase`)
-  if (options.files.length > 0 && options.only.length !== 1) wrong('FILEs need one phase: --only unit FILE...')
   return options
 }
 
+function check({ all, changed, ci, only, files }) {
+  const unknown = only.find((name) => !phases.some((phase) => phase.name === name))
+  if (unknown !== undefined) wrong(`"${unknown}" is not a phase`)
+  if (files.length > 0 && only.length !== 1) wrong('FILEs need one phase: --only unit FILE...')
+  if ([all, changed, ci].filter(Boolean).length > 1) wrong('choose one of --all, --changed and --ci')
+}
+
+function phasesNamed({ all, changed, ci, long, only }) {
+  if (only.length > 0) return phases.filter(({ name }) => only.includes(name))
+  if (ci) return phases.filter((phase) => !isShort(phase))
+  // The files of `smoke` are in `sockets` and `process` too.
+  if (all || changed || long) return phases.filter(({ name }) => name !== 'smoke')
+  return phases.filter(isShort)
+}
+
+/** The phases that a change affects, then `npm run e2e`, which makes the same choice among its own. */
+function affected(named, { revision, only }) {
+  let changed = []
+  try {
+    changed = changedSince(revision)
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    wrong(error.message)
+  }
+  process.stdout.write(`${changed.length} files have changed\n`)
+  const command = [process.execPath, join(root, 'scripts', 'e2e.mjs'), '--changed', ...(revision ? [revision] : [])]
+  const e2e = { name: 'e2e', what: 'the affected tests of npm run e2e', deadlineMs: E2E_WITHIN_MS, commands: [command] }
+  return [...narrow(named, affectedBy(changed)), ...(only.length === 0 && process.getuid() === 0 ? [e2e] : [])]
+}
+
+/** What this run leaves out, and the commands that run it. */
+function leftOut(chosen, { ci, changed, only }) {
+  if (only.length > 0) return []
+  if (ci) return ['left out: the slow tests of scripts/test/slow.mjs (npm run verify:long)']
+  const others = phases.filter(({ name }) => name !== 'smoke' && !chosen.some((phase) => phase.name === name))
+  const hasE2e = chosen.some(({ name }) => name === 'e2e')
+  return [
+    changed ? 'left out: what the change cannot affect, and' : 'left out:',
+    ...(others.length > 0 && !changed ? [`  npm test -- --all     ${others.map(({ name }) => name).join(', ')}`] : []),
+    ...(hasE2e ? [] : ['  npm run e2e           images, chart, GPU machine and cluster journeys (as root)']),
+    '  npm run verify:long   real games, other clients, new systems, scale',
+  ]
+}
+
+async function prepare(chosen) {
+  const steps = stepsFor(chosen)
+  if (!chosen.every(isShort)) return await setupOrExit('test', { only: steps })
+  // The short run takes the media worker that `npm start` has: compiling our own takes ten minutes.
+  await setupOrExit('test', { only: steps.filter((name) => name !== 'worker') })
+  if (steps.includes('worker')) await setupOrExit('start', { only: ['worker'] })
+}
+
 async function main(options) {
+  check(options)
   const startedMs = Date.now()
-  const chosen = phases.filter(({ name }) => options.only.length === 0 || options.only.includes(name))
-  await setupOrExit('test', { only: stepsFor(chosen) })
-  const again = (name) => `npm test -- --only ${name}${options.long ? ' --long' : ''}`
-  process.exit(await runInOrder(chosen, options, { startedMs, again }))
+  let chosen = phasesNamed(options)
+  // Node 24 lists the test files.
+  if (options.changed || options.ci) await setupOrExit('node')
+  if (options.changed) chosen = affected(chosen, options)
+  if (options.ci) chosen = narrow(chosen, (file) => runsInCi(file) && !SMOKE.includes(file))
+  await prepare(chosen)
+  const again = (name) =>
+    name === 'e2e' ? 'npm run e2e -- --changed' : `npm test -- --only ${name}${options.long ? ' --long' : ''}`
+  process.exit(await runInOrder(chosen, options, { startedMs, again, notes: leftOut(chosen, options) }))
 }
 
 await main(parseArguments(process.argv.slice(2)))

@@ -17,6 +17,8 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
  * @property {string[][]} [commands] run one after the other; each counts as one check
  * @property {string[]} [program] a command that counts its tests itself, and gets the file for the counts as argument
  * @property {Tests} [tests]
+ * @property {{long?: boolean}} [options] replace those of the run
+ * @property {string[]} [covers] for `--changed`: the tests that `program` or `commands` run, as files or folders
  */
 
 /**
@@ -34,17 +36,27 @@ const BASIC = ['packages', 'npm', 'node']
 /** Those whose results a room streams with. */
 export const MEDIA = ['worker', 'addon', 'viewer']
 
-/** Tests of sockets, files and processes: no picture in them has to come in time. */
-const WITHOUT_PICTURES = [
+/** Tests of sockets, files and processes. They mostly wait, and no frame in them has to arrive on time. */
+const UNTIMED = [
   'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,revocation,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
-  'relay/test/mesh-{garbage,host,multicast,port,strangers}.test.ts',
-  'streamer/test/{pod,relay-link,runner,stream-host}.test.ts',
-  'local/test/{foreign-variables,launch,released,shells}.test.ts',
+  'relay/test/{consent,game,play,seats,whep-mesh}.test.ts',
+  'relay/test/mesh-{garbage,host,hosts,multicast,port,strangers}.test.ts',
+  'streamer/test/{game-life,game-quit,home-lock,pod,relay-link,runner,stream-host}.test.ts',
+  'local/test/{foreign-variables,game-quit,homes,installed,launch,released,shells}.test.ts',
   'tools/deploy/test/*.test.ts',
 ]
 
 /** What `npm start` reads, beside what an API server does. */
 const BESIDE_A_CLUSTER = 'local/test/api-server.test.ts'
+
+/** The real journeys of the short run. */
+export const SMOKE = ['e2e/local/input.test.ts', 'relay/test/admission.test.ts']
+
+/** They run on both desktops in the system of the runner's image. */
+const DESKTOP_TESTS = ['desktop', 'gamepads', 'sources', 'sound-servers'].map((name) => `streamer/test/${name}.test.ts`)
+
+/** The phases of a plain `npm test`. They need no Go build and no image. */
+export const SHORT_RUN = ['format', 'lint', 'typecheck', 'generate', 'unit', 'smoke']
 
 /** @type {Phase[]} */
 export const phases = [
@@ -92,6 +104,13 @@ export const phases = [
     },
   },
   {
+    name: 'smoke',
+    what: 'a room plays in Chromium with input, and the relay admits only who has a token',
+    deadlineMs: 10 * MINUTE_MS,
+    builds: MEDIA,
+    tests: { files: SMOKE, timeoutMs: 3 * MINUTE_MS, fileDeadlineMs: 4 * MINUTE_MS },
+  },
+  {
     name: 'api-server',
     what: 'tests of the operator with a real etcd and kube-apiserver',
     deadlineMs: 20 * MINUTE_MS,
@@ -109,13 +128,14 @@ export const phases = [
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
     deadlineMs: 20 * MINUTE_MS,
     program: script('test/native.mjs'),
+    covers: ['streamer/native/tests', 'view/native/tests', 'packages/native/tests'],
   },
   {
     name: 'sockets',
     what: 'tests of the real relay, `npm start` and `npm run up` that do not depend on timing',
-    deadlineMs: 12 * MINUTE_MS,
+    deadlineMs: 20 * MINUTE_MS,
     builds: MEDIA,
-    tests: { files: WITHOUT_PICTURES, timeoutMs: 3 * MINUTE_MS, fileDeadlineMs: 6 * MINUTE_MS, atOnce: 2 },
+    tests: { files: UNTIMED, timeoutMs: 3 * MINUTE_MS, fileDeadlineMs: 6 * MINUTE_MS, atOnce: 2 },
   },
   {
     name: 'process',
@@ -124,7 +144,7 @@ export const phases = [
     builds: [...MEDIA, 'window'],
     tests: {
       files: ['{streamer,view,relay,local,packages/*}/test/**/*.test.ts', 'e2e/local/**/*.test.ts'],
-      except: [...WITHOUT_PICTURES, BESIDE_A_CLUSTER],
+      except: [...UNTIMED, BESIDE_A_CLUSTER],
       timeoutMs: 5 * MINUTE_MS,
       // One by one: media at 60 frames a second does not share two cores with another test.
       fileDeadlineMs: 8 * MINUTE_MS,
@@ -135,13 +155,8 @@ export const phases = [
     what: "desktops and gamepads in the system of the runner's image, because older Debians lack labwc and SDL 3",
     deadlineMs: 20 * MINUTE_MS,
     builds: ['addon'],
-    program: script(
-      'test/debian13.mjs',
-      'streamer/test/desktop.test.ts',
-      'streamer/test/gamepads.test.ts',
-      'streamer/test/sources.test.ts',
-      'streamer/test/sound-servers.test.ts',
-    ),
+    program: script('test/debian13.mjs', ...DESKTOP_TESTS),
+    covers: DESKTOP_TESTS,
   },
 ]
 

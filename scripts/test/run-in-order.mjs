@@ -40,20 +40,24 @@ function endWithSignals() {
 /**
  * Runs phases, once the set-up is done.
  * @param {import('./phases.mjs').Phase[]} chosen
- * @param {{long: boolean, files: string[]}} options
- * @param {{startedMs: number, again: (name: string) => string}} run `startedMs`: when the set-up began; `again`: the command
- *   that repeats a phase
+ * @param {Parameters<typeof runPhase>[1]} options
+ * @param {object} run
+ * @param {number} run.startedMs when the set-up began
+ * @param {(name: string) => string} run.again the command that repeats a phase
+ * @param {string[]} [run.notes] lines to print before the counts
+ * @param {(row: {name: string, ms: number, result: {failed: number}}) => void} [run.onResult] called after each phase
  * @returns {Promise<number>} exit status
  */
-export async function runInOrder(chosen, options, { startedMs, again }) {
+export async function runInOrder(chosen, options, { startedMs, again, notes = [], onResult }) {
   endWithSignals()
   const rows = [{ name: 'set-up', ms: Date.now() - startedMs, result: { passed: 1, failed: 0, skipped: 0, why: [] } }]
   for (const phase of chosen) {
     process.stdout.write(`\n== ${phase.name}: ${phase.what}\n`)
     const phaseStartedMs = Date.now()
-    const result = await runPhase(phase, options)
+    const result = await runPhase(phase, { ...options, ...phase.options })
     const ms = Date.now() - phaseStartedMs
     rows.push({ name: phase.name, ms, result })
+    onResult?.(rows.at(-1))
     process.stdout.write(`== ${phase.name} ${result.failed > 0 ? 'FAILED' : 'ok'} in ${duration(ms)}\n`)
     for (const { name, ms: testMs } of result.slowest ?? []) {
       if (testMs >= 5_000) process.stdout.write(`   ${(testMs / 1000).toFixed(1)} s ${name}\n`)
@@ -61,6 +65,7 @@ export async function runInOrder(chosen, options, { startedMs, again }) {
   }
   printTable(rows)
   printFailures(rows, again)
+  if (notes.length > 0) process.stdout.write(`\n${notes.join('\n')}\n`)
   const sum = (key) => rows.reduce((total, { result }) => total + result[key], 0)
   const skipped = sum('skipped') > 0 ? `, ${sum('skipped')} skipped` : ''
   process.stdout.write(`\nin ${duration(Date.now() - startedMs)}\n`)

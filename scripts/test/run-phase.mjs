@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs one phase of `npm test`: its commands or its tests, within its deadline, with nothing left running.
 
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { mkdir, readFile, rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { passOnIdleness } from '../setup/idleness.mjs'
 import { compileCache, logFolder, node24, root } from '../setup/paths.mjs'
+import { expand, filesOf } from './select.mjs'
+import { skipOptions } from './slow.mjs'
 
 const reporter = fileURLToPath(new URL('./reporter.mjs', import.meta.url))
 /** Between the request to end and the end by force. */
@@ -101,16 +103,9 @@ function testCommand({ tests: { timeoutMs } }, files, options, summary) {
     '--test-reporter-destination=stdout',
     `--test-reporter=${reporter}`,
     `--test-reporter-destination=${summary}`,
+    ...(options.ci ? files.flatMap(skipOptions) : []),
     ...files,
   ]
-}
-
-/** The files that globs stand for, glob by glob; Node 24 expands them, as this may be an older one. */
-function expand(globs) {
-  const program =
-    "console.log([...new Set(process.argv.slice(1).flatMap((glob) => require('node:fs').globSync(glob).sort()))].join('\\n'))"
-  const { stdout } = spawnSync(node24, ['-e', program, ...globs], { cwd: root, encoding: 'utf8' })
-  return stdout.split('\n').filter((file) => file !== '')
 }
 
 /**
@@ -119,7 +114,7 @@ function expand(globs) {
  * that fails is run once more at the end, alone, and what passes then is told as unsteady: media in real time shares its machine with
  * whatever else its host runs.
  */
-async function runEachFile(phase, globs, options, phaseDeadlineAtMs) {
+async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
   const { fileDeadlineMs, atOnce = 1, beside = [] } = phase.tests
   const runFile = async (file, title, output) => {
     const ownDeadlineAtMs = Date.now() + (options.long ? fileDeadlineMs * 4 : fileDeadlineMs)
@@ -141,9 +136,6 @@ async function runEachFile(phase, globs, options, phaseDeadlineAtMs) {
     if (second.failed === 0) unsteady.push(...first.why)
     results.set(file, second)
   }
-  // Files that somebody names are run, whichever phase they are of.
-  const left = new Set(options.files.length > 0 ? [] : expand(phase.tests.except ?? []))
-  const files = expand(globs).filter((file) => !left.has(file))
   const waiting = files.filter((file) => !beside.includes(file))
   const quiet = files.filter((file) => beside.includes(file))
   const isAlone = atOnce === 1 && quiet.length === 0
@@ -177,13 +169,18 @@ async function runCommands(phase, options, deadlineAtMs) {
 /**
  * Runs a phase.
  * @param {import('./phases.mjs').Phase} phase
- * @param {{long: boolean, files: string[]}} options
+ * @param {{long: boolean, ci?: boolean, files: string[], deadlineMs?: number}} options `ci`: without the slow tests;
+ *   `deadlineMs`: replaces the phase's
  * @returns {Promise<{passed: number, failed: number, skipped: number, why: string[], unsteady?: string[], slowest?: {name: string, ms: number}[]}>}
  */
 export function runPhase(phase, options) {
-  const deadlineAtMs = Date.now() + (options.long ? phase.deadlineMs * 6 : phase.deadlineMs)
+  const deadlineAtMs = Date.now() + (options.deadlineMs ?? (options.long ? phase.deadlineMs * 6 : phase.deadlineMs))
   if (phase.commands) return runCommands(phase, options, deadlineAtMs)
-  const files = options.files.length > 0 ? options.files : phase.tests?.files
+  // Files that are named run whichever phase they belong to.
+  const files = options.files.length > 0 ? expand(options.files) : phase.tests && filesOf(phase.tests)
+  if (files?.length === 0) {
+    return Promise.resolve({ passed: 0, failed: 1, skipped: 0, why: [`no file matches ${options.files.join(' ')}`] })
+  }
   if (phase.tests?.fileDeadlineMs) return runEachFile(phase, files, options, deadlineAtMs)
   const makeCommand = (summary) =>
     phase.program ? [...phase.program, summary] : testCommand(phase, files, options, summary)

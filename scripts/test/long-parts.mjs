@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts of `npm run verify:long`. Each takes at most 40 minutes on two slow cores; split a part that outgrows that.
+
+import { join } from 'node:path'
+import { node24, ownProgram, root } from '../setup/paths.mjs'
+import { phases } from './phases.mjs'
+import { filesOf } from './select.mjs'
+import { SLOW } from './slow.mjs'
+
+const MINUTE_MS = 60_000
+const TOOLS = ['helm3', 'kubeconform', 'kube-linter', 'kube-score', 'kube-router']
+const program = (name, ...args) => [process.execPath, join(root, 'scripts', name), ...args]
+const journeys = (names) => program('e2e.mjs', '--long', '--name', 'long', '--only', names)
+const tests = (files, atOnce = 1) => ({ files, atOnce, timeoutMs: 30 * MINUTE_MS, fileDeadlineMs: 40 * MINUTE_MS })
+
+/**
+ * @typedef {Omit<import('./phases.mjs').Phase, 'deadlineMs'> & {group?: string}} Part `group` is a second name for
+ *   `--only`, which several parts share
+ */
+
+/**
+ * A part for the files of a phase of `npm test` that have slow tests. They run as `npm test -- --all` runs them.
+ * @returns {Part}
+ */
+function slowOf(name) {
+  const phase = phases.find((one) => one.name === name)
+  return {
+    name: `slow-${name}`,
+    group: 'slow',
+    what: `the tests of the phase ${name} that CI leaves out`,
+    options: { long: false },
+    // A getter, because listing files needs the set-up and --help does not.
+    get tests() {
+      return { ...phase.tests, files: filesOf(phase.tests).filter((file) => file in SLOW) }
+    },
+  }
+}
+
+/** @type {Part[]} */
+export const parts = [
+  ...['api-server', 'sockets', 'process'].map(slowOf),
+  {
+    name: 'slow-e2e',
+    group: 'slow',
+    what: 'all of npm run e2e, with the journeys that CI leaves out',
+    options: { long: false },
+    commands: [program('e2e.mjs')],
+  },
+  {
+    name: 'models',
+    what: 'many more random sequences against access control and the decision about a room',
+    tests: tests(['relay/src/auth/access-model.test.ts', 'operator/src/room/model.test.ts'], 2),
+  },
+  {
+    name: 'relays',
+    what: '5,000 simulated meshes, relays behind NATs, 20,000 invalid messages of each kind, and libsrtp',
+    tests: tests(
+      [
+        'relay/src/mesh/directory/simulation.test.ts',
+        'relay/test/{fuzz,mesh-hosts}.test.ts',
+        'scripts/setup/worker-recipe.test.mjs',
+      ],
+      2,
+    ),
+  },
+  {
+    name: 'input',
+    group: 'rooms',
+    what: '10,000 clicks and taps, and a phone in the demo',
+    tests: tests(['e2e/local/{phone,pointer}.test.ts']),
+  },
+  {
+    name: 'video',
+    group: 'rooms',
+    what: 'other frame sizes and codecs, and long lines',
+    tests: tests(['e2e/local/{far,sizes}.test.ts']),
+  },
+  {
+    name: 'install',
+    group: 'rooms',
+    what: "upstream's media worker, and nestri from a git URL",
+    tests: tests(['e2e/local/upstream-worker.test.ts', 'local/test/installed.test.ts']),
+  },
+  {
+    name: 'saves',
+    what: 'Godot, Wine and LÖVE save at Ctrl-C, and Wine runs inside and outside a room',
+    tests: tests(['e2e/local/real-saves.test.ts']),
+  },
+  {
+    name: 'clients',
+    what: 'aiortc, pion, ffmpeg and GStreamer play and publish rooms; Caddy and Traefik (with cargo and micromamba)',
+    tests: tests(['e2e/local/{clients,proxies}.test.ts']),
+  },
+  {
+    name: 'view',
+    what: 'nestri view with certificates, other codecs, a mesh, bad lines and bad decoders, and on the GPU machine',
+    tests: tests(['e2e/local/view-troubles.test.ts', 'e2e/gpu-machine/view.test.ts']),
+  },
+  {
+    name: 'tools',
+    what: 'builds an older Helm, manifest checkers, and a network policy controller',
+    commands: [
+      [node24, '--disable-warning=ExperimentalWarning', ...ownProgram('tools/cluster/src/tools/main'), ...TOOLS],
+    ],
+  },
+  {
+    name: 'chart',
+    what: 'the chart with both Helms and the manifest checkers',
+    tests: tests(['e2e/chart/*.test.ts'], 2),
+  },
+  {
+    name: 'pod-saves',
+    what: 'Godot, Wine and LÖVE save when their room on a cluster is suspended',
+    commands: [journeys('real-saves')],
+  },
+  {
+    name: 'released-images',
+    group: 'cluster',
+    what: 'builds the images of 0.1.0',
+    commands: [program('released-images.mjs')],
+  },
+  {
+    name: 'upgrade',
+    group: 'cluster',
+    what: 'an upgrade from the images of 0.1.0 and back, and enforced network policies',
+    commands: [journeys('from-release,network')],
+  },
+  {
+    name: 'desktops',
+    what: "apt's simulation of the set-up on GNOME, KDE and others, on Debian 12 and 13",
+    tests: tests(['scripts/setup/desktops.test.mjs']),
+  },
+  {
+    name: 'debian12',
+    group: 'systems',
+    what: 'the README in a new Debian 12, as an ordinary user',
+    commands: [program('fresh-debian.mjs', 'bookworm', 'user')],
+  },
+  {
+    name: 'debian13',
+    group: 'systems',
+    what: 'the README in a new Debian 13, as root',
+    commands: [program('fresh-debian.mjs', 'trixie', 'root')],
+  },
+  {
+    name: 'operator',
+    what: 'an operator with 10,000 rooms; it measures, so the machine must be idle',
+    commands: [program('bench.mjs', 'reconcile', '--json', join(root, 'build', 'reconcile.json'))],
+  },
+]

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Remembers which parts of `npm run verify:long` have passed, so that a run resumes where the last one stopped.
+
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+
+/** @typedef {Record<string, {commit: string, date: string, ms: number}>} Passed by the name of the part */
+
+/**
+ * @param {string} file
+ * @returns {Passed} empty if the file is missing or damaged: the parts then run again
+ */
+export function readPassed(file) {
+  try {
+    return { ...JSON.parse(readFileSync(file, 'utf8')) }
+  } catch (error) {
+    if (error.code === 'ENOENT' || error instanceof SyntaxError) return {}
+    throw error
+  }
+}
+
+/**
+ * Records the result of a part. A failure removes an earlier pass.
+ * @param {string} file
+ * @param {{name: string, ms: number, result: {failed: number}}} row
+ * @param {string} commit
+ */
+export function recordResult(file, { name, ms, result }, commit) {
+  const passed = readPassed(file)
+  if (result.failed > 0) delete passed[name]
+  else passed[name] = { commit, date: new Date().toISOString().slice(0, 10), ms }
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(`${file}.new`, `${JSON.stringify(passed, null, 2)}\n`)
+  renameSync(`${file}.new`, file)
+}
+
+/**
+ * The parts that have not passed yet. After a complete round the next one starts from the first part.
+ * @template {{name: string}} Part
+ * @param {string} file
+ * @param {readonly Part[]} parts
+ * @param {{restart?: boolean}} [options] `restart`: forget all results first
+ * @returns {Part[]}
+ */
+export function remaining(file, parts, { restart = false } = {}) {
+  const passed = readPassed(file)
+  const left = parts.filter(({ name }) => !(name in passed))
+  if (!restart && left.length > 0) return left
+  rmSync(file, { force: true })
+  return [...parts]
+}

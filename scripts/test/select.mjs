@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Narrows phases down to some of their test files.
+
+import { spawnSync } from 'node:child_process'
+import { node24, root } from '../setup/paths.mjs'
+
+/**
+ * The files that globs match, glob by glob. Node 24 expands them, because this process may be an older Node.
+ * @param {readonly string[]} globs
+ * @returns {string[]}
+ */
+export function expand(globs) {
+  const program =
+    "console.log([...new Set(process.argv.slice(1).flatMap((glob) => require('node:fs').globSync(glob).sort()))].join('\\n'))"
+  const { stdout } = spawnSync(node24, ['-e', program, ...globs], { cwd: root, encoding: 'utf8' })
+  return stdout.split('\n').filter((file) => file !== '')
+}
+
+/**
+ * The test files of a phase.
+ * @param {import('./phases.mjs').Tests} tests
+ * @returns {string[]}
+ */
+export function filesOf({ files, except = [] }) {
+  const excepted = new Set(expand(except))
+  return expand(files).filter((file) => !excepted.has(file))
+}
+
+/**
+ * Keeps the test files that `keep` accepts, and drops phases that have none left. A phase that is one program is kept or
+ * dropped as a whole, by the paths that it covers. Checks cover no path and are always kept.
+ * @param {readonly import('./phases.mjs').Phase[]} phases
+ * @param {(path: string) => boolean} keep
+ * @returns {import('./phases.mjs').Phase[]}
+ */
+export function narrow(phases, keep) {
+  return phases.flatMap((phase) => {
+    if (phase.tests === undefined) return (phase.covers?.some(keep) ?? true) ? [phase] : []
+    const files = filesOf(phase.tests).filter(keep)
+    return files.length === 0 ? [] : [{ ...phase, tests: { ...phase.tests, files, except: [] } }]
+  })
+}

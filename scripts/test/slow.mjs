@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// The tests that CI leaves to `npm run verify:long`. `npm test -- --all` and `npm run e2e` run them too. Each feature keeps a
+// real test in CI; add a row only if another test there shows the same feature.
+
+/** Leaves out the whole file. */
+const ALL = 'all'
+
+/**
+ * By file: `ALL`, or parts of the titles of its slow tests.
+ * @type {Readonly<Record<string, 'all' | readonly string[]>>}
+ */
+export const SLOW = {
+  'tools/cluster/test/tools.test.ts': ['an old Go is not used'],
+  'operator/test/kube/informer.test.ts': ['whose place in history'],
+  'operator/test/kube/leader-election.test.ts': ['a replica takes over at once'],
+  'operator/test/relay/life.test.ts': ['may be killed at every write'],
+  'operator/test/room/crash.test.ts': ALL,
+  'operator/test/room/tricks.test.ts': ALL,
+
+  'local/test/example-rooms.test.ts': ALL,
+  'local/test/launch.test.ts': ['a game that ends at once again and again', 'also after Ctrl-Z'],
+  'relay/test/consent.test.ts': ALL,
+  'relay/test/fuzz.test.ts': ALL,
+  'relay/test/http.test.ts': ['clients that do not read'],
+  'relay/test/mesh-hosts.test.ts': ['that were all stopped', 'a cut cable', 'where NATs let nobody through'],
+  'relay/test/mesh-rooms.test.ts': ['of two connections of one viewer', 'a relay that ends waits'],
+  'relay/test/metrics.test.ts': ['relays of a mesh count members'],
+  'relay/test/shared-port.test.ts': ['whoever says nothing'],
+  'relay/test/whep.test.ts': ['a player that cannot follow'],
+  'relay/test/whip.test.ts': ['publishers that never connect'],
+  'streamer/test/endurance.test.ts': ALL,
+  'streamer/test/relay-media.test.ts': [
+    '^x264enc follows',
+    'openh264enc follows',
+    'vp8enc follows',
+    'too slow for its',
+  ],
+  // The phase debian13 runs these three on both desktops.
+  'streamer/test/desktop.test.ts': ALL,
+  'streamer/test/sound-servers.test.ts': ALL,
+  'streamer/test/sources.test.ts': ALL,
+
+  'e2e/local/bitrate.test.ts': ['a throttled spectator'],
+  'e2e/local/fan-out.test.ts': ALL,
+  'e2e/local/far.test.ts': ALL,
+  'e2e/local/firefox.test.ts': ['^in Chromium', 'blocks all video', 'has not downloaded its H.264'],
+  'e2e/local/loss.test.ts': ['after 3 s without any packet'],
+  'e2e/local/page.test.ts': ['where the browser refuses to start', 'a dead way for media'],
+  'e2e/local/picture.test.ts': ALL,
+  'e2e/local/pointer.test.ts': ['in Firefox, too'],
+  'e2e/local/seat.test.ts': ['is in one tab of a person', 'also on a slow device'],
+  'e2e/local/sound.test.ts': ['a tone is heard within'],
+  'e2e/local/view.test.ts': ['a decoder that stops giving'],
+
+  'e2e/chart/rights.test.ts': ALL,
+  'e2e/simulated/operator.test.ts': ['the third room on two GPUs', 'another replica takes over'],
+  'tools/cluster/test/node/node.test.ts': ALL,
+  'e2e/gpu-machine/av1.test.ts': ['svtav1enc'],
+  'e2e/gpu-machine/play.test.ts': ['a game in three dimensions', 'what games and players may', 'its kernel makes'],
+  'e2e/cluster/exposure.test.ts': ALL,
+  'e2e/cluster/failures.test.ts': ALL,
+  'e2e/cluster/install.test.ts': ALL,
+  'e2e/cluster/mesh.test.ts': ALL,
+  'e2e/cluster/security.test.ts': ALL,
+  'e2e/cluster/uninstall.test.ts': ALL,
+  'e2e/cluster/upgrade.test.ts': ALL,
+  'e2e/cluster/wrong-input.test.ts': ALL,
+}
+
+/**
+ * Whether CI runs any test of a file.
+ * @param {string} file
+ */
+export function runsInCi(file) {
+  return SLOW[file] !== ALL
+}
+
+/**
+ * The options of `node --test` that leave out the slow tests of a file.
+ * @param {string} file
+ * @returns {string[]}
+ */
+export function skipOptions(file) {
+  const titles = SLOW[file]
+  return Array.isArray(titles) ? titles.map((title) => `--test-skip-pattern=${title}`) : []
+}
