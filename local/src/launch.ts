@@ -4,7 +4,9 @@
 import { readFileSync } from 'node:fs'
 import { NestriError, roomLink } from '@nestri/protocol'
 import type { RoomFacts } from '@nestri/protocol'
-import { DeadlineError, ownProgram, pause, printable, untilAborted, withDeadline } from '@nestri/runtime'
+import { expiry, INVITE_LIFETIME_SECONDS, inviteClaims, RelayClient, runnerClaims } from '@nestri/room'
+import type { Sign, WatchOptions } from '@nestri/room'
+import { DeadlineError, ownProgram, pause, printable, systemClock, untilAborted, withDeadline } from '@nestri/runtime'
 import type { App, ChildOptions, KeptChild } from '@nestri/runtime'
 import { ulid } from 'ulid'
 import type { Arguments } from './arguments.ts'
@@ -12,7 +14,6 @@ import { startCaretaker } from './caretaker.ts'
 import { openCertificate } from './certificate.ts'
 import type { Certificate } from './certificate.ts'
 import { isWorthTelling, parseLogLine, parseStepChange } from './child-words.ts'
-import { inviteClaims, operatorClaims, runnerClaims } from './claims.ts'
 import type { LaunchConfig } from './config.ts'
 import type { GameQuit } from './game-quit.ts'
 import { openHome } from './home.ts'
@@ -20,23 +21,21 @@ import type { Home } from './home.ts'
 import { keepProgram } from './kept-child.ts'
 import { endMarkedProcesses } from './marked-processes.ts'
 import { linkNotes } from './link-notes.ts'
-import { markOf } from './plan-input.ts'
+import { LOOPBACK, markOf } from './plan-input.ts'
 import { makePlan } from './plan.ts'
 import type { Plan } from './plan.ts'
 import { claimRelayPorts, machineAddresses, relaySettings, withPrograms } from './prepare.ts'
 import type { RoomToRun } from './prepare.ts'
-import { unreadiness, watchRooms } from './relay-watch.ts'
-import type { RelayAddress } from './relay-watch.ts'
 import { makeRunFolder, sweepRuns } from './run-folder.ts'
 import type { Screen } from './screen.ts'
 import { encoderLines, statusLines } from './status-lines.ts'
 import { summary } from './summary.ts'
 import { makeInviteKey } from './tokens.ts'
-import type { Sign } from './tokens.ts'
 
 /** A start that takes longer is given up: something hangs that nobody else reports. */
 const START_MS = 90_000
 const READY_POLL_MS = 50
+const WATCH_RETRY_MS = 250
 /** What takes longer than this is explained. */
 const PATIENCE_MS = 10_000
 /** Runner and relay end one after the other; together they stay below 5 s, beside the time that a game takes to quit. */
@@ -89,7 +88,7 @@ export async function launch(app: App, options: LaunchOptions): Promise<void> {
     env: config.env,
   })
   screen.line(`${summary(room.room, args.display)}\n`)
-  await run(app, { ...options, room, plan, sign, runId, certificate, signal: app.signal })
+  await run(app, { ...options, room, plan, sign, runId, certificate, port: settings.endpointPort, signal: app.signal })
 }
 
 /** The home that the room names. An existing display has its own programs, which have theirs. */
@@ -111,6 +110,7 @@ interface RunOptions extends LaunchOptions {
   plan: Plan
   sign: Sign
   runId: string
+  port: number
   certificate: Certificate | undefined
   /** Aborts at the first Ctrl-C. */
   signal: AbortSignal
@@ -119,15 +119,19 @@ interface RunOptions extends LaunchOptions {
 async function run({ signal, stack }: App, options: RunOptions): Promise<void> {
   const { screen, plan, sign, room, certificate } = options
   const progress = { ready: false, live: false }
-  const address = {
-    origin: plan.origin,
+  const client = new RelayClient({
+    name: 'the relay',
+    host: LOOPBACK,
+    port: options.port,
+    sign,
+    clock: systemClock,
     ca: certificate === undefined ? undefined : readFileSync(certificate.certFile, 'utf8'),
-  }
+  })
   outliveCtrlZ(screen)
   const relay = keepRelay(options, () => progress.ready)
   stack.use(relay)
   const ending = AbortSignal.any([signal, stackSignal(stack)])
-  await within(Promise.race([relay.failed, untilReady(address, { signal: ending, screen })]), 'the relay is not ready')
+  await within(Promise.race([relay.failed, untilReady(client, { signal: ending, screen })]), 'the relay is not ready')
   if (signal.aborted) return
   progress.ready = true
   screen.step(`relay ready on ${plan.origin}`)
@@ -137,12 +141,10 @@ async function run({ signal, stack }: App, options: RunOptions): Promise<void> {
   killOnSecondSignal([runner, relay], options)
   const gpu = room.room.spec.gpu.mode !== 'none'
   const live = Promise.withResolvers<RoomFacts>()
-  const token = await sign(operatorClaims(Date.now()))
   let before: RoomFacts | undefined
-  void watchRooms(address, {
-    token,
+  void keepWatching(client, {
     signal: ending,
-    onRooms: (rooms) => {
+    onRooms: ({ rooms }) => {
       const after = rooms.find((facts) => facts.room === plan.room)
       if (progress.live) for (const line of statusLines(before, after, gpu)) screen.status(line)
       if (after?.state === 'live') live.resolve(after)
@@ -178,7 +180,9 @@ function keepRunner(options: RunOptions, everWorked: () => boolean): KeptChild {
   return keepProgram({
     name: 'the runner',
     start: async (incarnation) => {
-      const token = await sign(runnerClaims(room.room, { uid, epoch: incarnation }))
+      const token = await sign(
+        runnerClaims({ name: plan.room, session: room.room.spec.session }, { uid, epoch: incarnation }),
+      )
       const env = plan.runnerEnv({ epoch: incarnation, token })
       return program('runner', '../../streamer/src/runner/main', env, options)
     },
@@ -221,8 +225,10 @@ async function showLinks(
   { plan, sign, args, screen, certificate }: RunOptions,
   { room, notes }: RoomToRun,
 ): Promise<void> {
-  const player = await sign(inviteClaims(room, 'player', Date.now()))
-  const spectator = await sign(inviteClaims(room, 'spectator', Date.now()))
+  const subject = { name: plan.room, session: room.spec.session }
+  const exp = expiry(Date.now(), INVITE_LIFETIME_SECONDS)
+  const player = await sign({ ...inviteClaims(subject, 'player'), exp })
+  const spectator = await sign({ ...inviteClaims(subject, 'spectator'), exp })
   const links = (token: string): string[] => plan.origins.map((origin) => roomLink({ origin, room: plan.room, token }))
   screen.links({
     player: links(player),
@@ -245,15 +251,22 @@ async function lanCertificate(
   return await openCertificate({ folder: config.dataFolder, addresses, nowUnixMs: Date.now(), path })
 }
 
+async function keepWatching(client: RelayClient, options: WatchOptions): Promise<void> {
+  while (!options.signal.aborted) {
+    await client.watchRooms(options).catch(() => undefined)
+    await pause(WATCH_RETRY_MS, options.signal)
+  }
+}
+
 /** Waits until the relay is ready. Of one that takes long it is told why. */
 async function untilReady(
-  relay: RelayAddress,
+  relay: RelayClient,
   { signal, screen }: { signal: AbortSignal; screen: Screen },
 ): Promise<void> {
   const tellAtMs = performance.now() + PATIENCE_MS
   let isTold = false
   while (!signal.aborted) {
-    const reason = await unreadiness(relay, signal)
+    const reason = await relay.notReadyReason(signal)
     if (reason === undefined) return
     if (!isTold && performance.now() > tellAtMs) {
       screen.step(`the relay is not ready yet: ${reason}`)

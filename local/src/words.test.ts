@@ -7,7 +7,6 @@ import type { NestriRoom, RoomFacts } from '@nestri/protocol'
 import { lanAddresses } from './addresses.ts'
 import { USAGE } from './arguments.ts'
 import { isWorthTelling, parseLogLine, parseStepChange, stepWords, tellingLines } from './child-words.ts'
-import { inviteClaims, runnerClaims } from './claims.ts'
 import { isFinal, MAX_EARLY_ENDS } from './kept-child.ts'
 import type { EndedRun } from './kept-child.ts'
 import { linkNotes } from './link-notes.ts'
@@ -155,29 +154,6 @@ test('where there is IPv6 alone its addresses are listed, and nothing where ther
   const interfaces = interfacesOf({ lo: ['::1'], docker0: ['fd00::1'], eth0: ['fe80::2', '2001:db8::2', 'fd12::2'] })
   assert.deepEqual(lanAddresses(interfaces, { ...NO_ROUTES, ipv6: ROUTE_6('eth0') }), ['2001:db8::2', 'fd12::2'])
   assert.deepEqual(lanAddresses(interfacesOf({ lo: ['127.0.0.1', '::1'] }), NO_ROUTES), [])
-})
-
-test('tokens say what the room says', () => {
-  const spec = structuredClone(NESTRI_ROOM_DEFAULT_SPEC)
-  Object.assign(spec.session, { accessGeneration: 4, seats: 2, maxParticipants: 9, visibility: 'public' })
-  const room = { ...ROOM, spec }
-  assert.deepEqual(inviteClaims(room, 'player', 5_000), {
-    use: 'invite',
-    room: 'demo',
-    role: 'player',
-    generation: 4,
-    exp: 5 + 30 * 86_400,
-  })
-  assert.deepEqual(runnerClaims(room, { uid: 'u', epoch: 2 }), {
-    use: 'runner',
-    room: 'demo',
-    uid: 'u',
-    epoch: 2,
-    generation: 4,
-    public: true,
-    seats: 2,
-    maxViewers: 9,
-  })
 })
 
 test('a room is described in one line', () => {

@@ -12,7 +12,8 @@ import { networkInterfaces, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { NestriError, tokenClaims } from '@nestri/protocol'
-import { ExpectedError, markedProcesses, spawnChild, waitFor } from '@nestri/runtime'
+import { RelayClient } from '@nestri/room'
+import { ExpectedError, markedProcesses, spawnChild, systemClock, waitFor } from '@nestri/runtime'
 import type { KeptChild } from '@nestri/runtime'
 import { decodeProtectedHeader, importJWK, jwtVerify } from 'jose'
 import * as v from 'valibot'
@@ -21,7 +22,6 @@ import { openCertificate } from '../src/certificate.ts'
 import { keepProgram } from '../src/kept-child.ts'
 import { endMarkedProcesses, startTimeOf } from '../src/marked-processes.ts'
 import { claimPorts } from '../src/ports.ts'
-import { unreadiness } from '../src/relay-watch.ts'
 import { makeRunFolder, sweepRuns } from '../src/run-folder.ts'
 import { makeInviteKey } from '../src/tokens.ts'
 
@@ -212,9 +212,10 @@ test('why a relay is not ready is known: a certificate that does not fit is not 
   await using relay = createTlsServer(served, (_request, response) => response.writeHead(status).end())
   relay.listen(0, '127.0.0.1')
   await once(relay, 'listening')
-  const origin = `https://127.0.0.1:${(relay.address() as AddressInfo).port}`
+  const { port } = relay.address() as AddressInfo
+  const options = { name: 'the relay', host: '127.0.0.1', port, sign: () => assert.fail(), clock: systemClock }
   const why = async (ca: string): Promise<string | undefined> =>
-    await unreadiness({ origin, ca }, new AbortController().signal)
+    await new RelayClient({ ...options, ca }).notReadyReason(new AbortController().signal)
   assert.match((await why(other.cert)) ?? '', /certificate/)
   assert.match((await why(served.cert)) ?? '', /503/)
   status = 200

@@ -7,7 +7,7 @@ import { claimLabels } from '../api/labels.ts'
 import type { Applied } from '../kube/contract.ts'
 import type { StatefulSet } from '../kube/objects.ts'
 import type { RelayConfig } from './config.ts'
-import { ENDPOINT_PORT_NAME } from './pod-ref.ts'
+import { ENDPOINT_PORT_NAME } from '../relay-pods/pod-ref.ts'
 import { DATA_VOLUME, podTemplate } from './pod-template.ts'
 import { portName, relayPorts } from './ports.ts'
 

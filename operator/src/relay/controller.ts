@@ -10,11 +10,11 @@ import type { KubeMetrics } from '../kube/metrics.ts'
 import { keyOf } from '../kube/objects.ts'
 import type { KubeObject, Node } from '../kube/objects.ts'
 import type { RelayConfig } from './config.ts'
-import type { RelayFacts } from './facts.ts'
+import type { RelayFacts } from '../relay-pods/watcher.ts'
 import { relayOf } from './informers.ts'
 import type { RelayInformers } from './informers.ts'
 import type { RelayKeys } from './keys.ts'
-import { relayKeyOf } from './pod-ref.ts'
+import { relayKeyOf } from '../relay-pods/pod-ref.ts'
 import { RelayReconciler } from './reconcile.ts'
 
 export interface RelayControllerOptions {

@@ -3,11 +3,9 @@
 // keys and is read by the operator alone; `<relay>-relay-keys` is mounted into the relay's pods: public invite keys and
 // mesh keys, one JWK (RFC 7517) per file. Secrets are never listed; what was read is remembered in memory.
 
-import { TOKEN_AUDIENCE, TOKEN_ISSUER } from '@nestri/protocol'
+import { createSigner } from '@nestri/room'
+import type { Sign } from '@nestri/room'
 import type { Clock } from '@nestri/runtime'
-import { importJWK, SignJWT } from 'jose'
-import type { JWK } from 'jose'
-import type { Sign } from '../api/relay-facts.ts'
 import { relayNames } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
 import type { KubeClient } from '../kube/contract.ts'
@@ -115,7 +113,7 @@ class SecretKeys implements RelayKeys {
     if (secret === undefined || kid === undefined) throw new Error(`NestriRelay ${text} has no key that signs yet`)
     const known = this.#signers.get(text)
     if (known?.kid === kid) return known.sign
-    const sign = await signerOfJwk(signingJwk(secret, kid), kid)
+    const sign = await createSigner(signingJwk(secret, kid), kid)
     this.#signers.set(text, { kid, sign })
     return sign
   }
@@ -221,15 +219,4 @@ function demandOwn(relay: Relay, secret: Secret): void {
   const owner = secret.metadata.ownerReferences?.find(({ controller }) => controller === true)
   const leaving = owner?.kind === relay.kind && owner.name === relay.metadata.name
   throw new ForeignSecretError(secret.metadata.name, leaving)
-}
-
-async function signerOfJwk(jwk: JWK, kid: string): Promise<Sign> {
-  const key = await importJWK(jwk, 'EdDSA')
-  return async (claims) =>
-    await new SignJWT({ ...claims })
-      .setProtectedHeader({ alg: 'EdDSA', kid })
-      .setIssuer(TOKEN_ISSUER)
-      .setAudience(TOKEN_AUDIENCE)
-      .setIssuedAt()
-      .sign(key)
 }

@@ -5,7 +5,7 @@ import type { ChildRefusal } from '../api/child-store.ts'
 import type { Relay } from '../api/relay.ts'
 import type { ConfigMap, Node, Pod, Service, StatefulSet } from '../kube/objects.ts'
 import type { RelayConfig } from './config.ts'
-import type { RelayPodFacts } from './facts.ts'
+import type { RelayPodFacts } from '../relay-pods/watcher.ts'
 import type { KeyState } from './keys.ts'
 
 /** What keeps the keys from being ready. */

@@ -8,7 +8,7 @@ import { limitsOf, nodeSelectorOf, podAccount, podMetadata } from '../api/pod-pa
 import { headlessHost, relayLabels, relayNames, relaySelector } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
 import type { RelayConfig } from './config.ts'
-import { ENDPOINT_PORT_NAME, RELAY_CONTAINER } from './pod-ref.ts'
+import { ENDPOINT_PORT_NAME, RELAY_CONTAINER } from '../relay-pods/pod-ref.ts'
 import { portName, relayPorts } from './ports.ts'
 
 const EXPOSURE_FOLDER = '/etc/nestri/exposure'

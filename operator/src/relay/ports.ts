@@ -2,7 +2,7 @@
 // The ports of a relay pod by name, in the order in which every list has them. Pure.
 
 import type { RelaySpec } from '../api/relay.ts'
-import { ENDPOINT_PORT_NAME } from './pod-ref.ts'
+import { ENDPOINT_PORT_NAME } from '../relay-pods/pod-ref.ts'
 
 export interface RelayPort {
   /** Name for people and for status: `endpoint`, `media-0`, ... */

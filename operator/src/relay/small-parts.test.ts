@@ -9,7 +9,6 @@ import type { Condition } from '../api/conditions.ts'
 import { RELAY_CONDITION_TYPES, RELAY_REASONS } from '../api/relay-reasons.ts'
 import type { RelayStatus } from '../api/relay.ts'
 import { changeOf } from './change.ts'
-import { EventLines } from './event-lines.ts'
 import { nextKeyStep, signingKid } from './key-plan.ts'
 import type { KeysObserved, StoredKey } from './key-plan.ts'
 import type { Observed } from './observed.ts'
@@ -76,15 +75,6 @@ test('an old key goes when the overlap is over: from the relay first, then from 
   const left = { ...both, published: new Map([['new', 890]]), meshGenerations: [1] }
   assert.deepEqual(nextKeyStep(keysOf(left)), { do: 'forget', kids: ['old'] })
   assert.deepEqual(nextKeyStep(keysOf({ ...left, signing: [active] })), { do: 'wait', untilUnix: undefined })
-})
-
-test('events are read from pieces of any size, and one that is too long is refused', () => {
-  const events: string[] = []
-  const lines = new EventLines((name, data) => events.push(`${name}=${data}`), 100)
-  for (const piece of ['ev', 'ent: rooms\r\nda', 'ta: {"a":\n', 'data: 1}\n\n: still here\n\n', 'data:x\n\n'])
-    lines.push(piece)
-  assert.deepEqual(events, ['rooms={"a":\n1}', '=x'])
-  assert.throws(() => lines.push('data: '.padEnd(200, 'x')), /longer than 100/)
 })
 
 test('names of pods and Services have the relay’s name and a number', () => {

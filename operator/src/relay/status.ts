@@ -16,7 +16,7 @@ import { meshReady } from './mesh.ts'
 import { isReady } from './observed.ts'
 import type { Observed } from './observed.ts'
 import type { Plan } from './plan.ts'
-import { targetOf } from './pod-ref.ts'
+import { targetOf } from '../relay-pods/pod-ref.ts'
 import { reachable } from './reachable.ts'
 
 /** The status that the relay should have. */

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Secrets of a room: its runner's token, and the invites with their links. Secrets are never listed or watched: what
-// was written is remembered, the pod tells a new operator what it was made with, and only where that is not enough the
-// Secret itself is read, once.
+// Maintains a room's Secrets: the runner token, and the invites with their links. Secrets are never listed or watched.
+// The operator remembers what it wrote; after a restart it trusts the pod's annotation, and reads a Secret once only if
+// that is not enough.
 
 import { createHash } from 'node:crypto'
 import { roomLink } from '@nestri/protocol'
 import type { InviteClaims, Role, RunnerClaims } from '@nestri/protocol'
+import { earliest, expiry, INVITE_LIFETIME_SECONDS, inviteClaims, runnerClaims } from '@nestri/room'
+import type { Sign } from '@nestri/room'
 import type { Clock } from '@nestri/runtime'
 import { timeMs } from '../api/conditions.ts'
 import { ANNOTATIONS, EXPIRES_ANNOTATION, relayRoomName, roomLabels, SIGNED_FOR_ANNOTATION } from '../api/labels.ts'
-import type { Sign } from '../api/relay-facts.ts'
 import { childNames } from '../api/room.ts'
 import type { Room } from '../api/room.ts'
 import type { Applied, KubeClient } from '../kube/contract.ts'
 import { isAlreadyExists } from '../kube/errors.ts'
 import { resources } from '../kube/objects.ts'
 import type { ObjectKey, Pod, Secret } from '../kube/objects.ts'
-import { earliest } from './lifecycle.ts'
 import { ownerOf } from './pod.ts'
 import { foreign, inParallel, isManaged } from './writes.ts'
 
@@ -34,7 +34,7 @@ const SECRETS = {
   invites: {
     tokens: inviteTokens,
     digestOf: inviteDigest,
-    lifeSeconds: 30 * DAY_SECONDS,
+    lifeSeconds: INVITE_LIFETIME_SECONDS,
     renewSeconds: 10 * DAY_SECONDS,
   },
 }
@@ -120,7 +120,7 @@ export class RoomAccess {
       const stored = known[kind]
       const renewAtMs = stored?.signedFor === signedFor ? (stored.expires - renewSeconds) * 1000 : 0
       if (nowMs < renewAtMs) return renewAtMs
-      const expires = Math.floor(nowMs / 1000) + lifeSeconds
+      const expires = expiry(nowMs, lifeSeconds)
       const data = await tokens(room, access, {
         sign: await this.#options.signers.signerOf(access.relay, signal),
         expires,
@@ -204,12 +204,12 @@ function podTrustedUntilMs(room: Room, access: Access, pod: Pod | undefined): nu
 }
 
 async function runnerTokens(room: Room, access: Access, { sign, expires }: Signing): Promise<Record<string, string>> {
-  return { token: await sign({ ...runnerClaims(room, access), renewable: true, exp: expires }) }
+  return { token: await sign({ ...roomRunnerClaims(room, access), renewable: true, exp: expires }) }
 }
 
 async function inviteTokens(room: Room, access: Access, { sign, expires }: Signing): Promise<Record<string, string>> {
   const invite = async (role: Role): Promise<string> =>
-    await sign({ ...inviteClaims(room, access, role), exp: expires })
+    await sign({ ...roomInviteClaims(room, access, role), exp: expires })
   const [player, spectator] = await Promise.all([invite('player'), invite('spectator')])
   const linkOf = (token: string): string => roomLink({ origin: access.publicURL, room: nameOf(room), token })
   return {
@@ -225,43 +225,30 @@ function nameOf({ metadata }: Room): string {
 }
 
 /** An invite to the room. */
-function inviteClaims(room: Room, { removed }: Access, role: Role): Omit<InviteClaims, 'exp'> {
+function roomInviteClaims(room: Room, { removed }: Access, role: Role): Omit<InviteClaims, 'exp'> {
   return {
-    use: 'invite',
-    room: nameOf(room),
-    role,
-    generation: room.spec.session.accessGeneration,
+    ...inviteClaims({ name: nameOf(room), session: room.spec.session }, role),
     // The removed link may be the one in the Secret, so each removal brings new ones.
     ...(removed !== undefined && { jti: digest(removed.join()).slice(0, 8) }),
   }
 }
 
 /** The token of the room's runner. A higher epoch or generation ends it. */
-export function runnerClaims(room: Room, { epoch = 0, removed }: Access): RunnerClaims {
-  const { session } = room.spec
-  return {
-    use: 'runner',
-    room: nameOf(room),
-    uid: room.metadata.uid ?? '',
-    epoch,
-    generation: session.accessGeneration,
-    public: session.visibility === 'public',
-    seats: session.seats,
-    maxViewers: session.maxParticipants,
-    ...(removed !== undefined && { removed }),
-  }
+export function roomRunnerClaims(room: Room, { epoch = 0, removed }: Access): RunnerClaims {
+  const subject = { name: nameOf(room), session: room.spec.session }
+  return runnerClaims(subject, { uid: room.metadata.uid ?? '', epoch, removed })
 }
 
 /** What the runner token was signed for: the same text = the token of then still holds. */
 function runnerDigest(room: Room, access: Access): string {
   const { keyId, relay } = access
-  return digest(JSON.stringify([runnerClaims(room, access), keyId, relay.namespace, relay.name]))
+  return digest(JSON.stringify([roomRunnerClaims(room, access), keyId, relay.namespace, relay.name]))
 }
 
 /** What the invites were signed for. */
 function inviteDigest(room: Room, access: Access): string {
   const { keyId, relay, publicURL } = access
-  const claims = inviteClaims(room, access, 'player')
+  const claims = roomInviteClaims(room, access, 'player')
   return digest(JSON.stringify([claims, room.metadata.uid, keyId, relay.namespace, relay.name, publicURL]))
 }
 

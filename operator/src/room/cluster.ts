@@ -2,7 +2,7 @@
 // What rooms ask of the whole cluster, kept so that asking costs nothing: which GPUs the nodes offer, who waits for which,
 // and how many rooms each relay pod carries. Only what a change concerns is worked out anew.
 
-import type { RelayPodRef } from '../api/relay-facts.ts'
+import type { RelayPodRef } from '../relay-pods/contract.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type { Informer } from '../kube/contract.ts'
 import { keyOf } from '../kube/objects.ts'

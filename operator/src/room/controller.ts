@@ -4,7 +4,7 @@
 import type { Clock, Logger } from '@nestri/runtime'
 import { systemClock } from '@nestri/runtime'
 import { roomKeyOf } from '../api/labels.ts'
-import type { RoomsAtRelays } from '../api/relay-facts.ts'
+import type { RoomsAtRelays } from '../relay-pods/contract.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import type { Enqueue, EventRecorder, KubeClient } from '../kube/contract.ts'

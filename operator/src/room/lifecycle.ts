@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// When a session begins and when it is over: by the spec, by what is stored, and by the clock. The operator never writes the
-// spec, so that what it decided by itself is kept in the conditions. Pure.
+// Decides when a session starts and ends, from the spec, the stored status and the clock. The operator never writes the
+// spec, so it records its own decisions in the conditions. Pure.
 
 import type { NestriRoomSpec } from '@nestri/protocol'
+import { earliest, idleAtMs, queueDeadlineMs, sessionEndMs, startDeadlineMs } from '@nestri/room'
 import { timeMs } from '../api/conditions.ts'
 import { RESUME_ANNOTATION } from '../api/labels.ts'
 import type { ReasonOf, ReasonValues } from '../api/reasons.ts'
@@ -146,38 +147,3 @@ function spectatorDeadlineMs({ spectatorTimeoutSeconds }: SessionSpec, stream: S
 }
 
 type SessionSpec = NestriRoomSpec['session']
-
-/** When a room without viewers is suspended, in Unix ms; undefined = never. */
-export function idleAtMs(
-  { idleTimeoutSeconds }: SessionSpec,
-  {
-    readyAtMs,
-    lastActivityMs,
-    viewers,
-  }: { readyAtMs: number | undefined; lastActivityMs: number | undefined; viewers: number },
-): number | undefined {
-  if (idleTimeoutSeconds === 0 || viewers > 0) return undefined
-  if (readyAtMs === undefined && lastActivityMs === undefined) return undefined
-  return Math.max(readyAtMs ?? 0, lastActivityMs ?? 0) + idleTimeoutSeconds * 1000
-}
-
-/** When the session ends, in Unix ms; undefined = never. */
-export function sessionEndMs({ maxDurationSeconds }: SessionSpec, startedAtMs: number | undefined): number | undefined {
-  return maxDurationSeconds === 0 || startedAtMs === undefined ? undefined : startedAtMs + maxDurationSeconds * 1000
-}
-
-/** When a runner that has its node has to be ready, in Unix ms; the wait for the node is bounded by the queue's deadline. */
-export function startDeadlineMs({ startTimeoutSeconds }: SessionSpec, scheduledAtMs: number): number {
-  return scheduledAtMs + startTimeoutSeconds * 1000
-}
-
-/** When a runner that waits for its node is given up, in Unix ms; undefined = never. */
-export function queueDeadlineMs({ maxQueueSeconds }: SessionSpec, queuedSinceMs: number): number | undefined {
-  return maxQueueSeconds === 0 ? undefined : queuedSinceMs + maxQueueSeconds * 1000
-}
-
-/** The first of some instants; undefined = there is none. */
-export function earliest(...instantsMs: readonly (number | undefined)[]): number | undefined {
-  const known = instantsMs.filter((atMs) => atMs !== undefined)
-  return known.length === 0 ? undefined : Math.min(...known)
-}

@@ -4,7 +4,7 @@
 
 import type { Clock } from '@nestri/runtime'
 import { relayRoomName } from '../api/labels.ts'
-import type { RelayPodRef, RoomsAtRelays } from '../api/relay-facts.ts'
+import type { RelayPodRef, RoomsAtRelays } from '../relay-pods/contract.ts'
 import { childNames } from '../api/room.ts'
 import type { Room } from '../api/room.ts'
 import type { KubeClient } from '../kube/contract.ts'

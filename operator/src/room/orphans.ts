@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Closes rooms that relays still have and that no NestriRoom stands for: each was deleted, maybe while no operator was there.
 
-import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../api/relay-facts.ts'
+import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../relay-pods/contract.ts'
 import type { ReconcileContext, ReconcileResult } from '../kube/contract.ts'
 import { inParallel } from './writes.ts'
 

@@ -16,7 +16,7 @@ import {
   running,
 } from '../../test/support/room-fixtures.ts'
 import { timestamp } from '../api/conditions.ts'
-import type { RoomAtRelay } from '../api/relay-facts.ts'
+import type { RoomAtRelay } from '../relay-pods/contract.ts'
 import type { Room } from '../api/room.ts'
 import { decide } from './decide.ts'
 import type { Observed } from './observed.ts'

@@ -5,19 +5,20 @@
 import { isDeepStrictEqual } from 'node:util'
 import { outlookPath } from '@nestri/protocol'
 import type { RoomFacts, RoomOutlook } from '@nestri/protocol'
+import { sessionEndMs } from '@nestri/room'
 import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
 import { timeMs } from '../api/conditions.ts'
 import { relayRoomName } from '../api/labels.ts'
-import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../api/relay-facts.ts'
+import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../relay-pods/contract.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type { ReconcileContext, ReconcileResult } from '../kube/contract.ts'
-import { relayKeyOf, targetOf } from '../relay/pod-ref.ts'
-import { askPod } from '../relay/pod-requests.ts'
+import { relayKeyOf, targetOf } from '../relay-pods/pod-ref.ts'
+import { podClient } from '../relay-pods/pod-client.ts'
 import type { RelaySigners } from './access.ts'
 import { INDEX } from './informers.ts'
 import type { RoomInformers } from './informers.ts'
-import { isAsleep, sessionEndMs } from './lifecycle.ts'
+import { isAsleep } from './lifecycle.ts'
 import { hasRunner } from './observed.ts'
 import type { Observed, RelayView } from './observed.ts'
 import { relaysOfLinks } from './signer.ts'
@@ -146,7 +147,8 @@ export class Outlooks {
     this.#asked.add(textOf(pod))
     try {
       const signal = AbortSignal.any([until, AbortSignal.timeout(REQUEST_MS)])
-      await askPod('POST', path, { target, sign: await signers.signerOf(relayKeyOf(pod), signal), clock, signal })
+      const sign = await signers.signerOf(relayKeyOf(pod), signal)
+      await podClient(target, sign, clock).send('POST', path, { signal })
     } catch (error) {
       log.warn({ relay: pod, reason: messageOf(error) }, 'a relay pod was not told what a room waits for')
     } finally {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is to be done for a room now: what is written, what goes, what is made. Pure.
 
+import { earliest } from '@nestri/room'
 import { conditionOf } from '../api/conditions.ts'
 import type { Condition } from '../api/conditions.ts'
 import { ROOM_REASONS } from '../api/reasons.ts'
@@ -14,7 +15,6 @@ import { withAppliedHash } from '../kube/server-side-apply.ts'
 import { claimToRetain } from './claim-owners.ts'
 import type { Situation } from './conditions.ts'
 import type { GpuChoice } from './gpu.ts'
-import { earliest } from './lifecycle.ts'
 import { networkPolicy } from './network-policy.ts'
 import { isTerminal, ownPod } from './observed.ts'
 import type { Observed } from './observed.ts'

@@ -3,10 +3,11 @@
 // the epoch and why a pod goes), then what goes, then what is made, the pod last. Whatever is cut off is found missing by
 // the next reconcile, and the pod's fixed name makes a second one impossible.
 
+import { earliest } from '@nestri/room'
 import type { Clock } from '@nestri/runtime'
 import { ChildStore } from '../api/child-store.ts'
 import { ANNOTATIONS, MANAGED_BY_SELECTOR, relayRoomName, roomLabels } from '../api/labels.ts'
-import type { RoomsAtRelays } from '../api/relay-facts.ts'
+import type { RoomsAtRelays } from '../relay-pods/contract.ts'
 import { childNames, ROOMS } from '../api/room.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type {
@@ -24,7 +25,6 @@ import type { ObjectKey, Pod } from '../kube/objects.ts'
 import { accessDigest, RoomAccess } from './access.ts'
 import type { RelaySigners } from './access.ts'
 import { decide } from './decide.ts'
-import { earliest } from './lifecycle.ts'
 import { Outlooks, waitingFor, wokenAt } from './outlook.ts'
 import type { Waiting } from './outlook.ts'
 import type { Places } from './cluster.ts'

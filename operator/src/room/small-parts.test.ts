@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The small pure parts of the room controller: restarts, deadlines, queue, tokens, names.
+// The small pure parts of the room controller: restarts, queue, tokens, names.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -8,8 +8,7 @@ import { aRoom, NOW_MS } from '../../test/support/room-fixtures.ts'
 import { mergeConditions, timestamp } from '../api/conditions.ts'
 import { relayRoomName, roomKeyOf } from '../api/labels.ts'
 import { afterEnd, GOOD_RUN_MS } from './runner-end.ts'
-import { idleAtMs, queueDeadlineMs, sessionEndMs, startDeadlineMs } from './lifecycle.ts'
-import { accessDigest, runnerClaims } from './access.ts'
+import { accessDigest, roomRunnerClaims } from './access.ts'
 
 const CRASH = { policy: 'Always', kind: 'crash', everReady: true, ranMs: 1_000 } as const
 
@@ -38,26 +37,10 @@ test('what the policy allows depends on who is to blame', () => {
   assert.equal(kinds({ kind: 'permanent' }), 'giveUp')
 })
 
-test('deadlines follow from what is stored, and 0 is none', () => {
-  const { session } = aRoom().spec
-  assert.equal(idleAtMs(session, { readyAtMs: 1_000, lastActivityMs: undefined, viewers: 0 }), 901_000)
-  assert.equal(idleAtMs(session, { readyAtMs: 1_000, lastActivityMs: 5_000, viewers: 0 }), 905_000)
-  assert.equal(idleAtMs(session, { readyAtMs: 1_000, lastActivityMs: undefined, viewers: 1 }), undefined)
-  assert.equal(
-    idleAtMs({ ...session, idleTimeoutSeconds: 0 }, { readyAtMs: 1, lastActivityMs: 1, viewers: 0 }),
-    undefined,
-  )
-  assert.equal(sessionEndMs(session, 1_000), undefined)
-  assert.equal(sessionEndMs({ ...session, maxDurationSeconds: 60 }, 1_000), 61_000)
-  assert.equal(startDeadlineMs(session, 1_000), 301_000)
-  assert.equal(queueDeadlineMs(session, 1_000), undefined)
-  assert.equal(queueDeadlineMs({ ...session, maxQueueSeconds: 9 }, 1_000), 10_000)
-})
-
 test('tokens say the room by namespace and name, and what they were signed for is told apart', () => {
   const room = aRoom({ session: { visibility: 'public', seats: 2 } })
   const access = { epoch: 1, keyId: 'k', relay: { namespace: 'play', name: 'main' }, publicURL: 'http://a' }
-  assert.deepEqual(runnerClaims(room, { ...access, epoch: 4 }), {
+  assert.deepEqual(roomRunnerClaims(room, { ...access, epoch: 4 }), {
     use: 'runner',
     room: 'play.doom',
     uid: 'room-uid',

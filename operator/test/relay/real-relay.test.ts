@@ -13,7 +13,7 @@ import { createLogger, freePorts, spawnChild, systemClock, waitFor } from '@nest
 import type { Applied } from '../../src/kube/contract.ts'
 import { resources } from '../../src/kube/objects.ts'
 import type { Pod } from '../../src/kube/objects.ts'
-import { createRelayFacts } from '../../src/relay/facts.ts'
+import { createRelayFacts } from '../../src/relay-pods/watcher.ts'
 import { createRelayKeys } from '../../src/relay/keys.ts'
 import { connect, running } from '../kube/support.ts'
 import { RelayWorld } from '../support/relay-world.ts'

@@ -2,7 +2,7 @@
 // The operator's real observer, decision and claim writes on a ModelCluster. A new instance is a restarted operator.
 
 import { systemClock } from '@nestri/runtime'
-import type { RoomsAtRelays } from '../../src/api/relay-facts.ts'
+import type { RoomsAtRelays } from '../../src/relay-pods/contract.ts'
 import { RELAYS } from '../../src/api/relay.ts'
 import type { Room } from '../../src/api/room.ts'
 import type { KubeClient } from '../../src/kube/contract.ts'

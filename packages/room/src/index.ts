@@ -1,2 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-export const EMPTY = true
+// Room logic that the operator and the single-machine launcher share: tokens, deadlines and the relay's API.
+
+export * from './claims.ts'
+export * from './deadlines.ts'
+export * from './relay-client.ts'
+export * from './signer.ts'

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pods of relays: which one is meant, and where the operator reaches it. Pure.
+// Identifies relay pods, and finds the address at which the operator reaches one. Pure.
 
 import { RELAY_LABEL } from '../api/labels.ts'
-import type { RelayPodRef } from '../api/relay-facts.ts'
+import type { RelayPodRef } from './contract.ts'
 import type { ObjectKey, Pod } from '../kube/objects.ts'
 
 /** Where a relay pod answers inside the cluster. */

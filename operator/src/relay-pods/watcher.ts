@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What relay pods say of their rooms, kept up to date: one watch per running pod, opened again when it ends. A relay is
-// not trusted: what does not fit the schema is reported and ignored, and a relay speaks only for rooms that it may carry.
+// Keeps one watch on each running relay pod, reconnects it when it ends, and indexes the rooms that the pods report. A
+// relay is not trusted: invalid lists are logged and ignored, and so are rooms that the relay may not carry.
 
-import { roomList } from '@nestri/protocol'
 import type {
   MeshFacts,
   ReachFacts,
@@ -12,15 +11,15 @@ import type {
   RoomList,
   RunnerRefusal,
 } from '@nestri/protocol'
+import type { Sign } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Clock, Logger } from '@nestri/runtime'
-import * as v from 'valibot'
-import type { RelayPodRef, RoomAtRelay, RoomsAtRelays, Sign } from '../api/relay-facts.ts'
+import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from './contract.ts'
 import type { Informer } from '../kube/contract.ts'
 import type { ObjectKey, Pod } from '../kube/objects.ts'
 import { podText, relayKeyOf, targetOf } from './pod-ref.ts'
 import type { RelayTarget } from './pod-ref.ts'
-import { askPod, watchPod } from './pod-requests.ts'
+import { podClient } from './pod-client.ts'
 import { RoomIndex } from './room-index.ts'
 
 export interface RelayFactsOptions {
@@ -64,7 +63,6 @@ export interface RelayFacts extends RoomsAtRelays {
   run: (signal: AbortSignal) => Promise<void>
 }
 
-const SILENCE_MS = 20_000
 const BACKOFF = { baseMs: 250, maxMs: 10_000 }
 /** A watch that lasted so long was good: the next one is tried at once. */
 const GOOD_MS = 10_000
@@ -183,7 +181,7 @@ class WatchedFacts implements RelayFacts {
     const target = stored === undefined ? undefined : targetOf(stored)
     if (target === undefined) throw new Error(`relay pod ${pod.pod} has no address`)
     const sign = await this.#options.signerOf(relayKeyOf(pod), signal)
-    await askPod(method, path, { target, sign, clock: this.#clock, signal, body })
+    await podClient(target, sign, this.#clock).send(method, path, { signal, body })
   }
 
   #follow(pod: Pod): void {
@@ -237,30 +235,23 @@ class WatchedFacts implements RelayFacts {
   /** One watch, until it ends; returns the reason. */
   async #watchOnce(watched: Watched): Promise<string> {
     const { target, aborter } = watched
-    const { signerOf, silenceMs = SILENCE_MS, maxEventChars } = this.#options
-    await watchPod({
-      target,
-      sign: await signerOf(relayKeyOf(target.ref), aborter.signal),
-      clock: this.#clock,
+    const { signerOf, silenceMs, maxEventChars, log } = this.#options
+    const sign = await signerOf(relayKeyOf(target.ref), aborter.signal)
+    await podClient(target, sign, this.#clock).watchRooms({
       signal: aborter.signal,
       silenceMs,
-      ...(maxEventChars === undefined ? {} : { maxEventChars }),
-      onOpen: () => undefined,
-      onEvent: (name, data) => {
-        if (name === 'rooms' && !aborter.signal.aborted) this.#take(watched, data)
+      maxEventChars,
+      onRooms: (list) => this.#take(watched, list),
+      onInvalid: (problem) => {
+        log.warn({ relay: target.ref, problem }, 'invalid room list from relay pod')
+        this.#setFacts(watched, { ...watched.facts, problem })
       },
     })
     return 'the relay ended the watch'
   }
 
-  #take(watched: Watched, data: string): void {
+  #take(watched: Watched, list: RoomList): void {
     const { ref } = watched.target
-    const list = parseRoomList(data)
-    if (typeof list === 'string') {
-      this.#options.log.warn({ relay: ref, problem: list }, 'a relay pod sent a room list that is not one')
-      this.#setFacts(watched, { ...watched.facts, problem: list })
-      return
-    }
     const relay = relayKeyOf(ref)
     const may = (room: string): boolean => this.#options.mayCarry?.(relay, room) ?? true
     const rooms = list.rooms.filter(({ room }) => may(room))
@@ -306,18 +297,4 @@ class WatchedFacts implements RelayFacts {
 function isInUse({ state, code, players, spectators }: RoomFacts): boolean {
   const abandoned = code === 'runner-left' || code === 'not-announced'
   return state !== 'ended' && !(abandoned && players + spectators === 0)
-}
-
-/** The room list of an event, or what is wrong with it. Pure. */
-export function parseRoomList(data: string): RoomList | string {
-  let value: unknown
-  try {
-    value = JSON.parse(data)
-  } catch {
-    return 'it is not JSON'
-  }
-  const result = v.safeParse(roomList, value, { abortEarly: true })
-  if (result.success) return result.output
-  const [issue] = result.issues
-  return `${v.getDotPath(issue) ?? 'the list'}: ${issue.message}`.slice(0, 300)
 }

@@ -10,8 +10,8 @@ import { RelayServer } from '../../test/support/relay-server.ts'
 import { facts as roomFacts } from '../../test/support/room-fixtures.ts'
 import { resources } from '../kube/objects.ts'
 import type { Pod } from '../kube/objects.ts'
-import { createRelayFacts } from './facts.ts'
-import type { RelayFacts, RelayFactsOptions } from './facts.ts'
+import { createRelayFacts } from './watcher.ts'
+import type { RelayFacts, RelayFactsOptions } from './watcher.ts'
 
 interface World extends AsyncDisposable {
   relay: RelayServer

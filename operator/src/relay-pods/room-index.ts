@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rooms by name over the room lists of all relay pods. No I/O.
+// An index of rooms by name, over the room lists of all relay pods. No I/O.
 
 import type { RemovedLink, RoomFacts, RoomList, RunnerRefusal } from '@nestri/protocol'
-import type { RelayPodRef, RoomAtRelay } from '../api/relay-facts.ts'
+import type { RelayPodRef, RoomAtRelay } from './contract.ts'
 import { podText } from './pod-ref.ts'
 
 interface PodRooms {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What rooms and relays both know of relay pods: which one is meant, what it says of rooms, and who signs tokens. Types only.
+// What the room and relay controllers use to refer to relay pods and to read the rooms that these report. Types only.
 
-import type { RemovedLink, RoomAccess, RoomFacts, RunnerRefusal, TokenClaims } from '@nestri/protocol'
-
-/** Signs one token. */
-export type Sign = (claims: TokenClaims) => Promise<string>
+import type { RemovedLink, RoomAccess, RoomFacts, RunnerRefusal } from '@nestri/protocol'
 
 /** A pod of a relay. */
 export interface RelayPodRef {
