@@ -5,9 +5,9 @@ import './styles/game.css'
 import './styles/menu.css'
 import './styles/pad.css'
 import { readLink } from '@nestri/protocol/viewer'
-import { NO_ROOM, publishDiagnostics } from './diagnostics.ts'
-import { openRoomList } from './room-list.ts'
-import { RoomPage } from './room-page.ts'
+import { NO_ROOM, publishDiagnostics } from './room/diagnostics.ts'
+import { openRoomList } from './rooms/room-list.ts'
+import { RoomPage } from './room/room-page.ts'
 
 const root = document.getElementById('app') ?? document.body
 const link = readLink(new URL(location.href))

@@ -5,7 +5,7 @@
 import type { EncoderFacts, FrameEcho, StreamStats } from '@nestri/protocol'
 import { type Lag, lagCause, type LagFigures, percentile } from '@nestri/protocol/viewer'
 import { type CaptureReport, LatencyJoin } from './latency.ts'
-import { Refresh } from './refresh.ts'
+import { Refresh } from './refresh-rate.ts'
 import { figuresBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerFigures } from './sample.ts'
 import { ScreenPhase } from './screen-phase.ts'
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A small graph of the last minute: one line, its area and nothing else. Drawn as SVG so that it is sharp everywhere.
 
-import { svg } from './dom.ts'
+import { svg } from '../../shared/dom.ts'
 
 const WIDTH = 96
 const HEIGHT = 22

@@ -2,7 +2,7 @@
 // The stats overlay over the picture: figures, small graphs and the cause of lag in words. Off until it is asked for.
 
 import { GRAPHS, overlayRows } from '@nestri/protocol/viewer'
-import { el, setText } from './dom.ts'
+import { el, setText } from '../../shared/dom.ts'
 import { Sparkline } from './sparkline.ts'
 import { HISTORY_SECONDS, type ViewerSample } from './stats.ts'
 

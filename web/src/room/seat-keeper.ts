@@ -3,7 +3,7 @@
 
 import type { RelayToViewer, Role, ViewerMessage } from '@nestri/protocol'
 import { type SeatOffer, seatOffer, type SeatView } from '@nestri/protocol/viewer'
-import { SeatBar } from './seat-bar.ts'
+import { SeatBar } from './ui/seat-bar.ts'
 
 export interface SeatKeeperOptions {
   send: (message: ViewerMessage) => void

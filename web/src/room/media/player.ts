@@ -2,7 +2,7 @@
 // The picture and its sound. A new stream gets a video element of its own and replaces the old one at its first frame,
 // so that the last picture stays until there is a newer one. Plays muted until a person clicked (autoplay policy).
 
-import { el } from './dom.ts'
+import { el } from '../../shared/dom.ts'
 
 export interface PlayerHandlers {
   /** A frame was presented (`requestVideoFrameCallback`), by the refresh of the screen at `shownMs`. */

@@ -3,10 +3,10 @@
 // Ctrl+V may be crouch and throw in a game, so nothing leaves the player's machine before.
 
 import { MAX_CLIPBOARD_BYTES, MAX_TEXT_BYTES } from '@nestri/protocol'
-import { copyText } from './copy-text.ts'
-import { button, el } from './dom.ts'
+import { copyText } from '../../shared/copy-text.ts'
+import { button, el } from '../../shared/dom.ts'
 import type { Clock } from './input-sender.ts'
-import { remember, remembered } from './storage.ts'
+import { remember, remembered } from '../../shared/storage.ts'
 
 export interface SharedClipboardOptions {
   /** Whether the room shares its clipboard, and we have its keyboard. */

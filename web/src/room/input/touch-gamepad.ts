@@ -2,10 +2,10 @@
 // A gamepad on the screen, for fingers: two sticks, buttons and triggers in the standard layout (W3C Gamepad), read like any
 // other pad. It is there on touch devices while the player has a seat and no pad of his own.
 
-import { el } from './dom.ts'
+import { el } from '../../shared/dom.ts'
 import type { BrowserPad } from './gamepads.ts'
-import { PadPlaces } from './pad-places.ts'
-import { remember, remembered } from './storage.ts'
+import { PadPlaces } from './touch-gamepad-positions.ts'
+import { remember, remembered } from '../../shared/storage.ts'
 
 /** Above the numbers that browsers give to real ones. */
 const INDEX = 15

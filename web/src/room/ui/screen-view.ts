@@ -2,8 +2,8 @@
 // Puts a screen (screens.ts) over the picture and reads it to people who do not see it. Draws only what changed: a
 // countdown must not restart an animation or steal the focus from a button.
 
-import { button, el, setText, svg } from './dom.ts'
-import { playIcon } from './icons.ts'
+import { button, el, setText, svg } from '../../shared/dom.ts'
+import { playIcon } from '../../shared/icons.ts'
 import type { Screen, ScreenAction } from './screens.ts'
 
 /** The part of the page that tells what is going on. */

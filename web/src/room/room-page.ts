@@ -7,23 +7,23 @@ import { gameNews } from '@nestri/protocol/viewer'
 import type { Connection, GameNews, Link, Refusal, SignalLink } from '@nestri/protocol/viewer'
 import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
-import { el } from './dom.ts'
-import { icon } from './icons.ts'
-import { iceServersOf, type MediaConnection } from './media.ts'
-import { MediaPath } from './media-path.ts'
-import { Notes } from './notes.ts'
-import { StatsOverlay } from './overlay.ts'
+import { el } from '../shared/dom.ts'
+import { icon } from '../shared/icons.ts'
+import { iceServersOf, type MediaConnection } from './media/media.ts'
+import { MediaPath } from './media/media-path.ts'
+import { Notes } from './ui/toast.ts'
+import { StatsOverlay } from './stats/overlay.ts'
 import { type Permission, PlayControl } from './play-control.ts'
-import { Player } from './player.ts'
-import { hasKeyboardLock } from './pointer.ts'
-import { Progress } from './progress.ts'
+import { Player } from './media/player.ts'
+import { hasKeyboardLock } from './input/pointer.ts'
+import { Progress } from './media/freeze-detector.ts'
 import { RoomMenu } from './room-menu.ts'
-import { type Screen, type ScreenAction, type ScreenInput, codecOf, screenOf } from './screens.ts'
-import { ScreenView } from './screen-view.ts'
+import { type Screen, type ScreenAction, type ScreenInput, codecOf, screenOf } from './ui/screens.ts'
+import { ScreenView } from './ui/screen-view.ts'
 import { SeatKeeper } from './seat-keeper.ts'
-import { runShortcut } from './shortcuts.ts'
-import { StatsCollector, type ViewerSample } from './stats.ts'
-import { Toolbar } from './toolbar.ts'
+import { runShortcut } from './input/shortcuts.ts'
+import { StatsCollector, type ViewerSample } from './stats/stats.ts'
+import { Toolbar } from './ui/toolbar.ts'
 
 /** The screen is drawn anew at least as often: countdowns and standstills come from the clock alone. */
 const TICK_MS = 250
@@ -171,7 +171,7 @@ export class RoomPage {
       retry: () => this.#signal.dialNow(),
       restart: () => this.#media.restart('the viewer asked for it'),
       reload: () => location.reload(),
-      rooms: () => location.assign('./'),
+      rooms: () => location.assign('../'),
     }
     actions[action]()
   }

@@ -4,7 +4,16 @@
 
 import type { FrameEcho, PadRumble, IceServer, ViewerMessage } from '@nestri/protocol'
 import { MediaConnection, type Offer } from './media.ts'
-import type { MediaState } from './screens.ts'
+
+/** State of the media connection, for the status screens. */
+export type MediaState =
+  | { kind: 'none' }
+  | { kind: 'connecting' }
+  | { kind: 'connected' }
+  /** No path for media was found; `untilMs` = next try. */
+  | { kind: 'no-path'; untilMs: number }
+  /** The browser has no decoder for the room's codec. */
+  | { kind: 'undecodable'; codec: string }
 
 /** ICE and DTLS take well under a second on a path that works; the relay gives up after 15 s. */
 const CONNECT_TIMEOUT_MS = 8_000

@@ -2,7 +2,7 @@
 // Shows who plays, lets a player ask for the seat, and lets the holder hand it over or give it up.
 
 import type { Borrower, SeatOffer, SeatRequest } from '@nestri/protocol/viewer'
-import { button, el, setText } from './dom.ts'
+import { button, el, setText } from '../../shared/dom.ts'
 
 export interface SeatBarHandlers {
   onAsk(seat: number): void

@@ -2,7 +2,7 @@
 // Lets people put the parts of the gamepad on the screen where their thumbs are. Places are remembered as shares of the
 // screen, so that they hold when the phone is turned.
 
-import { remember, remembered } from './storage.ts'
+import { remember, remembered } from '../../shared/storage.ts'
 
 const KEY = 'nestri:pad-places'
 /** As far as a part may go from where it was made to stand. */

@@ -3,12 +3,12 @@
 // the members are stable, tests of other packages rely on them.
 
 import type { Role } from '@nestri/protocol'
-import type { PhotonResult } from './latency.ts'
-import type { MediaPath } from './media-path.ts'
+import type { PhotonResult } from './stats/latency.ts'
+import type { MediaPath } from './media/media-path.ts'
 import type { PlayControl } from './play-control.ts'
-import type { Screen, ScreenKind } from './screens.ts'
+import type { Screen, ScreenKind } from './ui/screens.ts'
 import type { SeatKeeper } from './seat-keeper.ts'
-import type { StatsCollector, ViewerSample } from './stats.ts'
+import type { StatsCollector, ViewerSample } from './stats/stats.ts'
 
 /** The page's diagnostics, read at the time of the access. Evaluate it in the page: `await page.evaluate(() => nestri.state)`. */
 export interface NestriDiagnostics {

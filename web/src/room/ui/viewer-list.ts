@@ -4,7 +4,7 @@
 
 import type { ListedViewer } from '@nestri/protocol'
 import { viewerName } from '@nestri/protocol/viewer'
-import { button, el } from './dom.ts'
+import { button, el } from '../../shared/dom.ts'
 
 export class ViewerList {
   readonly element: HTMLElement = el('section', {

@@ -4,16 +4,7 @@
 
 import type { Role, RoomState, ViewerOutlook } from '@nestri/protocol'
 import { type Connection, type Refusal, type GameNews, gameWords, outlookWords } from '@nestri/protocol/viewer'
-
-/** The media connection as the screens see it. */
-export type MediaState =
-  | { kind: 'none' }
-  | { kind: 'connecting' }
-  | { kind: 'connected' }
-  /** No path for media was found; `untilMs` = next try. */
-  | { kind: 'no-path'; untilMs: number }
-  /** The browser has no decoder for the room's codec. */
-  | { kind: 'undecodable'; codec: string }
+import type { MediaState } from '../media/media-path.ts'
 
 /** Everything that decides what is shown over the picture. */
 export interface ScreenInput {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The control bar under the picture and the card that comes up when the player's mouse was set free.
 
-import { button, el, setText } from './dom.ts'
-import { icon, type IconName, logo } from './icons.ts'
+import { button, el, setText } from '../../shared/dom.ts'
+import { icon, type IconName, logo } from '../../shared/icons.ts'
 
 /** How the mouse plays: `captured` = relative motion under pointer lock, `free` = the pointer's own position. */
 export type MouseMode = 'captured' | 'free'
@@ -68,7 +68,7 @@ export class Toolbar {
     this.top = el(
       'header',
       { class: 'top' },
-      el('a', { class: 'brand', attributes: { href: './', 'aria-label': 'Nestri, all rooms' } }, logo(), 'Nestri'),
+      el('a', { class: 'brand', attributes: { href: '../../', 'aria-label': 'Nestri, all rooms' } }, logo(), 'Nestri'),
       el('span', { class: 'top-live', text: 'Live' }),
       this.#room,
       this.#viewers,

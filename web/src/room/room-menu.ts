@@ -4,14 +4,14 @@
 import { MAX_NAME_CHARS } from '@nestri/protocol'
 import type { ListedViewer, Quality, RelayToViewer, Role, StreamStats, ViewerMessage } from '@nestri/protocol'
 import { cleanName } from '@nestri/protocol/viewer'
-import { copyText } from './copy-text.ts'
-import { el } from './dom.ts'
-import { roomHref } from './link.ts'
-import { Menu } from './menu.ts'
-import { Microphone } from './microphone.ts'
+import { copyText } from '../shared/copy-text.ts'
+import { el } from '../shared/dom.ts'
+import { roomHref } from '../shared/link.ts'
+import { Menu } from './ui/menu.ts'
+import { Microphone } from './media/microphone.ts'
 import { clock, type PlayControl } from './play-control.ts'
-import { SharedClipboard } from './shared-clipboard.ts'
-import { remember, remembered } from './storage.ts'
+import { SharedClipboard } from './input/shared-clipboard.ts'
+import { remember, remembered } from '../shared/storage.ts'
 
 export interface RoomMenuOptions {
   room: () => string

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A line to type or paste text for the game: in any script, with the player's own keyboard or that of his phone.
 
-import { button, el } from './dom.ts'
+import { button, el } from '../../shared/dom.ts'
 
 export interface TextBoxHandlers {
   /** The text goes to the game; `enters`: with the Enter key behind it. */

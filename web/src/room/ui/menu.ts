@@ -3,8 +3,8 @@
 // says so in place of the switch.
 
 import type { ListedViewer, Quality } from '@nestri/protocol'
-import { button, el, setText } from './dom.ts'
-import type { TouchMode } from './touch-gestures.ts'
+import { button, el, setText } from '../../shared/dom.ts'
+import type { TouchMode } from '../input/touch-gestures.ts'
 import { ViewerList } from './viewer-list.ts'
 
 export interface MenuHandlers {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Short notes to the player that go away by themselves.
 
-import { el, setText } from './dom.ts'
+import { el, setText } from '../../shared/dom.ts'
 
 const NOTE_MS = 5_000
 

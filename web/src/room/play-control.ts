@@ -3,11 +3,11 @@
 // The seat itself is the relay's; here its loss only stops what would be thrown away.
 
 import type { InputEvent } from '@nestri/protocol'
-import { el } from './dom.ts'
-import { Gamepads } from './gamepads.ts'
-import { InputCapture, type ReleaseReason } from './input-capture.ts'
-import { type Clock, InputSender } from './input-sender.ts'
-import { KEY_ENTER, KEY_ESC } from './keymap.ts'
+import { el } from '../shared/dom.ts'
+import { Gamepads } from './input/gamepads.ts'
+import { InputCapture, type ReleaseReason } from './input/input-capture.ts'
+import { type Clock, InputSender } from './input/input-sender.ts'
+import { KEY_ENTER, KEY_ESC } from './input/keymap.ts'
 import {
   canFillScreen,
   canFullscreen,
@@ -18,12 +18,12 @@ import {
   leaveFullscreen,
   lockPointer,
   unlockPointer,
-} from './pointer.ts'
-import { remember, remembered } from './storage.ts'
-import { TextBox } from './text-box.ts'
-import type { MouseMode } from './toolbar.ts'
-import type { TouchMode } from './touch-gestures.ts'
-import { TouchPad } from './touch-pad.ts'
+} from './input/pointer.ts'
+import { remember, remembered } from '../shared/storage.ts'
+import { TextBox } from './ui/text-box.ts'
+import type { MouseMode } from './ui/toolbar.ts'
+import type { TouchMode } from './input/touch-gestures.ts'
+import { TouchPad } from './input/touch-gamepad.ts'
 
 /** `yes` = seat held and connected; `paused` = it will be so again in a moment; `no` = not ours. */
 export type Permission = 'yes' | 'paused' | 'no'

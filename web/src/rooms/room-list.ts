@@ -3,10 +3,10 @@
 // to paste a link.
 
 import { MAX_ROOM_LIST_CHARS, MAX_TOKEN_CHARS, parseMessage, type RoomFacts, roomList } from '@nestri/protocol'
-import { el, setText } from './dom.ts'
-import { icon, logo } from './icons.ts'
-import { pastedHref, roomHref } from './link.ts'
-import { roomWords } from './room-words.ts'
+import { el, setText } from '../shared/dom.ts'
+import { icon, logo } from '../shared/icons.ts'
+import { pastedHref, roomHref } from '../shared/link.ts'
+import { roomWords } from './room-summary.ts'
 
 /** EventSource gives up for good on some answers; then the page asks again. */
 const RETRY_MS = 3_000
