@@ -148,7 +148,7 @@ interface Doors {
 
 async function serveMetrics({ config, metrics, registry, workers, others, stack }: Doors): Promise<void> {
   const { metricsPort, listenAddress: address } = config.settings
-  const onScrape = async (): Promise<void> => await metrics.collect(registry, workers, others())
+  const onScrape = async (): Promise<void> => await metrics.collect(registry, workers, others()?.figures())
   const opening = openMetricsServer({ port: metricsPort, address, registry: metrics.registry, onScrape })
   stack.use(
     await opening.catch((error: unknown) => {

@@ -3,7 +3,8 @@
 // relays. Everything is read before a scrape.
 
 import type { Counter, Gauge, Registry } from 'prom-client'
-import type { MeshRooms } from '../mesh-rooms.ts'
+import type { MeshFigures } from '../mesh/contract.ts'
+import type { DirectoryFigures } from '../mesh/directory/directory.ts'
 import { begin, Declaration, Growth } from './declare.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import type { StreamCounters } from '../sfu/stream-counters.ts'
@@ -11,7 +12,9 @@ import type { StreamCounters } from '../sfu/stream-counters.ts'
 const SIDES = ['origin', 'edge'] as const
 
 type PipeField = 'packets' | 'bytes' | 'packetsLost'
-type MeshFigures = ReturnType<MeshRooms['figures']>
+
+/** What the mesh metrics are read from. */
+export type MeshSample = MeshFigures & { directory: DirectoryFigures }
 
 export class MeshMetrics {
   readonly #growth = new Growth()
@@ -64,7 +67,7 @@ export class MeshMetrics {
   }
 
   /** @param figures undefined where the relay stands alone */
-  collect(rooms: RoomRegistry, figures: MeshFigures | undefined): void {
+  collect(rooms: RoomRegistry, figures: MeshSample | undefined): void {
     this.#edgeRooms.set(rooms.places.length - rooms.rooms.length)
     this.#moves.rooms.inc(this.#growth.of('rooms', rooms.moves.rooms))
     this.#moves.seats.inc(this.#growth.of('seats', rooms.moves.seats))

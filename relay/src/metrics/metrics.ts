@@ -6,9 +6,9 @@ import { ERRORS, roomStates } from '@nestri/protocol'
 import type { StreamStats } from '@nestri/protocol'
 import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { Counter, Gauge, Histogram } from 'prom-client'
-import type { MeshRooms } from '../mesh-rooms.ts'
 import { begin, Declaration, PREFIX } from './declare.ts'
 import { MeshMetrics } from './mesh.ts'
+import type { MeshSample } from './mesh.ts'
 import { RunnerMetrics } from './runner.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import { ForwardProbes } from '../sfu/forward-probe.ts'
@@ -129,9 +129,9 @@ export class RelayMetrics {
    * Reads what is not counted as it happens; called before a scrape.
    * @param mesh undefined where the relay stands alone
    */
-  async collect(rooms: RoomRegistry, workers: MediaWorkers, mesh: MeshRooms | undefined): Promise<void> {
+  async collect(rooms: RoomRegistry, workers: MediaWorkers, mesh: MeshSample | undefined): Promise<void> {
     this.#collectRooms(rooms)
-    this.#mesh.collect(rooms, mesh?.figures())
+    this.#mesh.collect(rooms, mesh)
     this.#draining.set(rooms.draining ? 1 : 0)
     this.#workerDeaths.inc(workers.deaths - this.#deaths)
     this.#deaths = workers.deaths

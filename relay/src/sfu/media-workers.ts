@@ -8,7 +8,6 @@ import { backoffMs, freePorts, pause, withDeadline } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { createWorker } from 'mediasoup'
 import type { TransportListenInfo, WebRtcServer, Worker } from 'mediasoup/types'
-import type { Exposure } from '../exposure/exposure.ts'
 import { closeLatecomers } from './latecomers.ts'
 import type { Candidate } from './media-types.ts'
 
@@ -19,6 +18,13 @@ export const SOCKET_BUFFER_BYTES: number = 4 * 1024 * 1024
 const REPLACE_DEADLINE_MS = 10_000
 
 const SHUTDOWN_RACE_MS = 30
+
+/** The relay's addresses and ports as seen from outside. */
+interface ExternalAddresses {
+  readonly addresses: readonly string[]
+  /** External port number by local port number. */
+  readonly ports: ReadonlyMap<number, number>
+}
 
 export interface MediaWorkersOptions {
   /** Number of worker processes, 1 or more. */
@@ -32,7 +38,7 @@ export interface MediaWorkersOptions {
   /** Our own addresses at the moment, at least one, best first. */
   ownAddresses: () => readonly string[]
   /** How the relay is reached from outside at the moment. */
-  exposure: () => Exposure
+  exposure: () => ExternalAddresses
   /** Ports for media between relays, one for each room and pair of relays; undefined = whatever is free. */
   pipePorts: { min: number; max: number } | undefined
   /** Path of the mediasoup-worker binary; undefined = where mediasoup's own installation put it. */
@@ -62,7 +68,7 @@ export function candidatesOf({
 }: {
   port: number
   own: readonly string[]
-  exposure: Exposure
+  exposure: ExternalAddresses
   peer: Peer
 }): Candidate[] {
   const outsidePort = exposure.ports.get(port) ?? port
