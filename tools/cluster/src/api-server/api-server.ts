@@ -63,8 +63,10 @@ export async function startApiServer(options: ApiServerOptions = {}): Promise<Ap
   // Sockets in it: their paths are limited to 107 bytes, which a long TMPDIR would use up.
   const parent = tmpdir().length > 60 ? '/tmp' : tmpdir()
   await removeAbandoned(parent, FOLDER)
+  const ca = await makeCa()
+  const admin = await credentialsFor(ca, ADMIN)
   const folder = await mkdtemp(join(parent, FOLDER))
-  const server = new ApiServer(folder, programs, options)
+  const server = new ApiServer(folder, programs, { ca, admin }, options)
   try {
     await claimFolder(folder)
     await server.prepare()
@@ -76,15 +78,20 @@ export async function startApiServer(options: ApiServerOptions = {}): Promise<Ap
   }
 }
 
+async function credentialsFor(ca: Credentials, { user, groups = [] }: Identity): Promise<Credentials> {
+  return await issue(ca, { commonName: user, organization: groups })
+}
+
 /** A running control plane. */
 export class ApiServer implements AsyncDisposable {
   /** Holds everything of this control plane; gone after `stop`. */
   readonly folder: string
   readonly #programs: { etcd: string; apiServer: string }
   readonly #options: ApiServerOptions
-  readonly #ca: Credentials = makeCa()
+  readonly #ca: Credentials
+  readonly #admin: Credentials
   readonly #clients = new Map<string, ApiClient>()
-  readonly #kubeconfigs = new Map<string, string>()
+  readonly #kubeconfigs = new Map<string, Promise<string>>()
   #etcd: Child | undefined
   #apiServer: Child | undefined
   #logs: WriteStream[] = []
@@ -94,9 +101,16 @@ export class ApiServer implements AsyncDisposable {
   #auditEnd = 0
   #stopping: Promise<void> | undefined
 
-  constructor(folder: string, programs: { etcd: string; apiServer: string }, options: ApiServerOptions) {
+  constructor(
+    folder: string,
+    programs: { etcd: string; apiServer: string },
+    { ca, admin }: { ca: Credentials; admin: Credentials },
+    options: ApiServerOptions,
+  ) {
     this.folder = folder
     this.#programs = programs
+    this.#ca = ca
+    this.#admin = admin
     this.#options = options
   }
 
@@ -112,7 +126,7 @@ export class ApiServer implements AsyncDisposable {
 
   /** Connects as a member of system:masters, who may do everything. */
   get adminConfig(): ClientConfig {
-    return this.configFor(ADMIN)
+    return { server: this.url, caPem: this.#ca.certificatePem, credentials: this.#admin }
   }
 
   /** Process ids of etcd and kube-apiserver, for faults of a test's own such as SIGSTOP. */
@@ -121,9 +135,8 @@ export class ApiServer implements AsyncDisposable {
   }
 
   /** What a client needs to be `identity`, who may do nothing before RBAC says otherwise. */
-  configFor({ user, groups = [] }: Identity): ClientConfig {
-    const credentials = issue(this.#ca, { commonName: user, organization: groups })
-    return { server: this.url, caPem: this.#ca.certificatePem, credentials }
+  async configFor(identity: Identity): Promise<ClientConfig> {
+    return { ...this.adminConfig, credentials: await credentialsFor(this.#ca, identity) }
   }
 
   /** Path of a kubeconfig file for the administrator. */
@@ -135,11 +148,14 @@ export class ApiServer implements AsyncDisposable {
   async kubeconfigFor(user: string, groups: readonly string[] = []): Promise<string> {
     const key = JSON.stringify([user, groups])
     const known = this.#kubeconfigs.get(key)
-    if (known !== undefined) return known
+    if (known !== undefined) return await known
     const file = join(this.folder, `kubeconfig-${this.#kubeconfigs.size}`)
-    this.#kubeconfigs.set(key, file)
-    await writeFile(file, kubeconfig(this.configFor({ user, groups })), { mode: 0o600 })
-    return file
+    const written = this.configFor({ user, groups }).then(async (config) => {
+      await writeFile(file, kubeconfig(config), { mode: 0o600 })
+      return file
+    })
+    this.#kubeconfigs.set(key, written)
+    return await written
   }
 
   /** One request, as the administrator unless `as` says otherwise. A refusal is an answer, not an exception. */
@@ -151,7 +167,9 @@ export class ApiServer implements AsyncDisposable {
     const key = JSON.stringify([as.user, as.groups])
     let client = this.#clients.get(key)
     if (client === undefined) {
-      client = new ApiClient(this.configFor(as))
+      const config = await this.configFor(as)
+      // A concurrent request may have created the client in the meantime.
+      client = this.#clients.get(key) ?? new ApiClient(config)
       this.#clients.set(key, client)
     }
     return await client.request<T>(method, path, options)
@@ -218,7 +236,7 @@ export class ApiServer implements AsyncDisposable {
   /** Writes the files that the programs read. `startApiServer` does it. */
   async prepare(): Promise<void> {
     const { audit } = this.#options
-    const server = issue(this.#ca, {
+    const server = await issue(this.#ca, {
       commonName: 'kube-apiserver',
       sans: ['127.0.0.1', '10.96.0.1', 'localhost', 'kubernetes', 'kubernetes.default', 'kubernetes.default.svc'],
     })

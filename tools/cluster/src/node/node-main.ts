@@ -103,7 +103,7 @@ class Node {
   async #writePki(): Promise<ClientConfig> {
     const { folder, network } = this.#spec
     const days = CERTIFICATE_DAYS
-    const ca = makeCa({ commonName: 'nestri-cluster', days })
+    const ca = await makeCa({ commonName: 'nestri-cluster', days })
     const server = `https://${network.nodeAddress}:6443`
     await mkdir(pathsOf(folder).pki, { recursive: true, mode: 0o700 })
     const write = async (name: string, text: string): Promise<void> =>
@@ -118,15 +118,15 @@ class Node {
     await write('tokens.key', tokens.keyPem)
     const names = ['localhost', 'kubernetes', 'kubernetes.default', 'kubernetes.default.svc']
     const sans = [network.nodeAddress, '127.0.0.1', network.apiService, ...names]
-    await writePair('apiserver', issue(ca, { commonName: 'kube-apiserver', sans, days }))
-    const of = (commonName: string, organization: string[]): Credentials =>
-      issue(ca, { commonName, organization, days, sans: [network.nodeAddress, NODE_NAME] })
+    await writePair('apiserver', await issue(ca, { commonName: 'kube-apiserver', sans, days }))
+    const of = async (commonName: string, organization: string[]): Promise<Credentials> =>
+      await issue(ca, { commonName, organization, days, sans: [network.nodeAddress, NODE_NAME] })
     for (const [name, [user, groups]] of Object.entries(USERS)) {
-      const credentials = of(user, groups)
+      const credentials = await of(user, groups)
       await writePair(name, credentials)
       await write(`${name}.kubeconfig`, kubeconfig({ server, caPem: ca.certificatePem, credentials }))
     }
-    const admin = { server, caPem: ca.certificatePem, credentials: of('admin', ['system:masters']) }
+    const admin = { server, caPem: ca.certificatePem, credentials: await of('admin', ['system:masters']) }
     await writeFile(pathsOf(folder).kubeconfig, kubeconfig(admin), { mode: 0o600 })
     return admin
   }
