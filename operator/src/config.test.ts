@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { ExitError } from '@nestri/runtime'
 import { aRoom, observed } from '../test/support/room-fixtures.ts'
 import { makeConfig } from './config.ts'
-import { chooseGpu } from './room/gpu.ts'
+import { chooseGpu } from './room/state/gpu.ts'
 
 test('images are told by flavor, digests included', () => {
   const { room } = makeConfig({ NESTRI_RUNNER_IMAGES: 'demo=r.example/a@sha256:ab,steam=r.example/b:1' }, 'me')

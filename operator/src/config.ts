@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this operator is told: the environment by the table of packages/protocol/src/operator-env.ts, and what the controllers make
+// What this operator is told: the environment by the table of packages/protocol/src/env/operator-env.ts, and what the controllers make
 // of it.
 
 import { randomBytes } from 'node:crypto'
@@ -10,8 +10,8 @@ import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { AccessEnvironment } from './kube/kube-config.ts'
 import { DEFAULT_RELAY_CONFIG } from './relay/config.ts'
 import type { RelayConfig } from './relay/config.ts'
-import { DEFAULT_ROOM_CONFIG, GPU_VENDORS } from './room/config.ts'
-import type { GpuConfig, GpuVendor, GpuVendorConfig, RoomConfig } from './room/config.ts'
+import { DEFAULT_ROOM_CONFIG, GPU_VENDORS } from './room/state/config.ts'
+import type { GpuConfig, GpuVendor, GpuVendorConfig, RoomConfig } from './room/state/config.ts'
 
 export interface OperatorConfig {
   settings: OperatorSettings

@@ -31,7 +31,7 @@ import {
   RUNTIME_CLASSES,
   sharingParts,
   withoutTemplate,
-} from './room/informers.ts'
+} from './room/state/informers.ts'
 import { VERSION } from './version.ts'
 
 export interface OperatorOptions {

@@ -14,8 +14,8 @@ import type { Room } from '../api/room.ts'
 import type { Informer } from '../kube/contract.ts'
 import { keyOf } from '../kube/objects.ts'
 import { podText } from '../relay-pods/pod-ref.ts'
-import { INDEX } from './informers.ts'
-import { storedCondition, storedSigner } from './observed.ts'
+import { INDEX } from './state/informers.ts'
+import { storedCondition, storedSigner } from './state/observed.ts'
 
 export interface AccessUpdatesOptions {
   rooms: Informer<Room>

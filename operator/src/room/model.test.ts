@@ -10,7 +10,7 @@ import { ModelOperator } from '../../test/support/model-operator.ts'
 import { aRoom, merged } from '../../test/support/room-fixtures.ts'
 import { childNames } from '../api/room.ts'
 import type { Room } from '../api/room.ts'
-import { isTerminal, storedCondition } from './observed.ts'
+import { isTerminal, storedCondition } from './state/observed.ts'
 
 const SEED = Number(process.env['MODEL_SEED'] ?? 1)
 const RUNS = Number(process.env['MODEL_RUNS'] ?? (process.env['NESTRI_TEST_LONG'] === '1' ? 15_000 : 450))

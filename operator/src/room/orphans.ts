@@ -3,7 +3,7 @@
 
 import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../relay-pods/contract.ts'
 import type { ReconcileContext, ReconcileResult } from '../kube/contract.ts'
-import { inParallel } from './writes.ts'
+import { inParallel } from './children/writes.ts'
 
 /** Requests to one relay pod at the same time: one that does not answer must not keep all workers busy. */
 const AT_ONCE = 2

@@ -14,7 +14,7 @@ import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 import { resources } from '../../src/kube/objects.ts'
 import { createRelayFacts } from '../../src/relay-pods/watcher.ts'
 import { createRelayKeys } from '../../src/relay/keys.ts'
-import type { RoomConfig } from '../../src/room/config.ts'
+import type { RoomConfig } from '../../src/room/state/config.ts'
 import { createRoomController } from '../../src/room/controller.ts'
 import {
   DEVICE_CLASSES,
@@ -23,7 +23,7 @@ import {
   RUNTIME_CLASSES,
   sharingParts,
   withoutTemplate,
-} from '../../src/room/informers.ts'
+} from '../../src/room/state/informers.ts'
 import { CONFIG } from './room-fixtures.ts'
 
 export interface TestOperatorOptions {

@@ -7,9 +7,9 @@ import { timestamp } from '../../src/api/conditions.ts'
 import { ANNOTATIONS } from '../../src/api/labels.ts'
 import type { Room, RoomStatus } from '../../src/api/room.ts'
 import type { Pod } from '../../src/kube/objects.ts'
-import { DEFAULT_ROOM_CONFIG } from '../../src/room/config.ts'
-import type { RoomConfig } from '../../src/room/config.ts'
-import type { Observed, RelayView } from '../../src/room/observed.ts'
+import { DEFAULT_ROOM_CONFIG } from '../../src/room/state/config.ts'
+import type { RoomConfig } from '../../src/room/state/config.ts'
+import type { Observed, RelayView } from '../../src/room/state/observed.ts'
 
 /** The instant of all fixtures. */
 export const NOW_MS: number = Date.parse('2026-05-01T12:00:00Z')

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RoomFacts } from '@nestri/protocol'
 import { ANNOTATIONS } from '../../../src/api/labels.ts'
-import type { Observed } from '../../../src/room/observed.ts'
+import type { Observed } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
 import { aPod, aRoom, aStatus, facts, merged, running } from '../../support/room-fixtures.ts'
 

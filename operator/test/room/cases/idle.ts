@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Room } from '../../../src/api/room.ts'
-import { isAsleep } from '../../../src/room/lifecycle.ts'
-import type { Observed } from '../../../src/room/observed.ts'
+import { isAsleep } from '../../../src/room/decide/lifecycle.ts'
+import type { Observed } from '../../../src/room/state/observed.ts'
 import { decide, reasons, stored } from '../../support/decisions.ts'
 import { NOW_MS, aPod, aRelay, aRoom, aStatus, facts, running } from '../../support/room-fixtures.ts'
 

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { timestamp } from '../../../src/api/conditions.ts'
-import type { Observed } from '../../../src/room/observed.ts'
+import type { Observed } from '../../../src/room/state/observed.ts'
 import { decide, reasons, stored } from '../../support/decisions.ts'
 import { NOW_MS, RUNNER_URL, aPod, aRelay, aRoom, aStatus, facts, running } from '../../support/room-fixtures.ts'
 

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { timestamp } from '../../../src/api/conditions.ts'
-import type { Observed } from '../../../src/room/observed.ts'
+import type { Observed } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
 import {
   CONFIG,

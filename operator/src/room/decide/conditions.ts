@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+// The conditions of a room, each a function of its name: what was found out, in the catalogue's words. Pure.
+
+import { withSentence } from '../../api/conditions.ts'
+import type { Condition, Finding } from '../../api/conditions.ts'
+import { finding } from '../../api/reasons.ts'
+import type { ConditionType, ReasonOf, ReasonValues } from '../../api/reasons.ts'
+import { relayNames } from '../../api/relay.ts'
+import { childNames } from '../../api/room.ts'
+import type { Room } from '../../api/room.ts'
+import type { Lifecycle, Suspension } from './lifecycle.ts'
+import { isNewEpoch, ownPod, storedCondition } from '../state/observed.ts'
+import type { Observed } from '../state/observed.ts'
+import type { Placement } from './placement.ts'
+import { imageOf } from '../children/pod.ts'
+import type { RoomRelay } from './relay-pod.ts'
+import { RESTART_LIMIT } from './runner-end.ts'
+import type { Runner } from './runner.ts'
+import type { Stream } from './stream.ts'
+
+/** The conditions of a room by type. Only rooms that have streamed with a GPU have GPUUsed. */
+export type Conditions = Readonly<Record<Exclude<ConditionType, 'GPUUsed'>, Finding> & { GPUUsed: Finding | undefined }>
+
+/** What was found out about a room that is meant to run. */
+export interface Situation {
+  /** Whether the spec can be carried out. */
+  accepted: Finding
+  relay: RoomRelay
+  runner: Runner
+  placement: Placement
+  stream: Stream
+  lifecycle: Lifecycle
+}
+
+/** The conditions of a room that is meant to run. */
+export function conditionsOf(observed: Observed, situation: Situation): Conditions {
+  const { room } = observed
+  const { accepted, relay, runner, placement, stream, lifecycle } = situation
+  const failedBy = lifecycle.kind === 'failed' ? lifecycle.by : undefined
+  const runs = runnerReady(observed, runner)
+  const connected = relayConnected(room, runner.epoch, stream)
+  const streams = streaming(room, stream)
+  const conditions = {
+    Accepted: accepted,
+    RelayAssigned: relayAssigned(room, relay),
+    PodScheduled: podScheduled(room, placement),
+    RunnerReady: failedBy === 'startTimeout' ? startTimeout(room, runner, [runs, connected, streams]) : runs,
+    RelayConnected: connected,
+    Streaming: streams,
+    GPUUsed: gpuUsed(room, runner, stream),
+    Suspended: say(room, 'Suspended', 'NotSuspended'),
+  }
+  if (failedBy === undefined) return { ...conditions, Ready: ready(room, conditions, relay.kind === 'external') }
+  const { message } = failedBy === 'queueTimeout' ? conditions.PodScheduled : conditions.RunnerReady
+  return { ...conditions, Ready: say(room, 'Ready', 'Failed', { detail: message }) }
+}
+
+/** The conditions of a room that is or is being suspended. */
+export function suspendedConditions(observed: Observed, why: Suspension): Conditions {
+  const { room } = observed
+  const because = suspended(observed, why)
+  return {
+    Accepted: accepted(observed),
+    RelayAssigned: say(room, 'RelayAssigned', 'Suspended'),
+    PodScheduled: say(room, 'PodScheduled', 'Suspended'),
+    RunnerReady: say(room, 'RunnerReady', 'Suspended'),
+    RelayConnected: say(room, 'RelayConnected', 'Suspended'),
+    Streaming: say(room, 'Streaming', 'Suspended'),
+    GPUUsed: gpuNotKnown(room),
+    Suspended: because,
+    Ready: { ...because, type: 'Ready', status: 'False' },
+  }
+}
+
+function say<Type extends ConditionType>(
+  { metadata: { name, namespace = '' } }: Room,
+  type: Type,
+  reason: ReasonOf<Type>,
+  values: ReasonValues = {},
+): Finding {
+  return finding(type, reason, { room: name, namespace, pod: childNames.pod(name), detail: '', ...values })
+}
+
+/** Whether the spec can be carried out. */
+export function accepted({ room, config }: Observed): Finding {
+  if (imageOf(room, config) === undefined) {
+    const expected = `the operator has no image for flavor ${room.spec.flavor}, so that one must be named`
+    return say(room, 'Accepted', 'InvalidSpec', { field: 'spec.runner.image', value: "''", expected })
+  }
+  const own = secretsOf(room).find(({ value }) => isOperatorsOwn(value))
+  if (own === undefined) return say(room, 'Accepted', 'Accepted')
+  const expected = 'Secrets that the operator makes are given to no game and to no relay outside the cluster'
+  return say(room, 'Accepted', 'InvalidSpec', { ...own, expected })
+}
+
+/** The Secrets that a spec names. */
+function secretsOf({ spec }: Room): { field: string; value: string }[] {
+  const env = spec.runner.env.map(({ valueFrom }) => valueFrom?.secretKeyRef?.name ?? '')
+  return [
+    { field: 'spec.relayTokenSecret.name', value: spec.relayTokenSecret.name },
+    ...env.map((value) => ({ field: 'spec.runner.env', value })),
+  ]
+}
+
+/** Whether a Secret has a name of those that hold keys and tokens of rooms and relays. */
+function isOperatorsOwn(secret: string): boolean {
+  return [childNames.runnerToken, childNames.invites, relayNames.signingKeys, relayNames.relayKeys].some((nameOf) =>
+    secret.endsWith(nameOf('')),
+  )
+}
+
+/** Which relay carries the room. */
+function relayAssigned(room: Room, relay: RoomRelay): Finding {
+  switch (relay.kind) {
+    case 'external':
+      return say(room, 'RelayAssigned', 'ExternalRelay', { url: relay.url })
+    case 'none': {
+      const { reason, ...values } = relay.refusal
+      return say(room, 'RelayAssigned', reason, values)
+    }
+    case 'waiting':
+      return say(room, 'RelayAssigned', 'RelayNotReady', { relay: relay.binding.relay })
+    case 'bound': {
+      const { pod, relay: name } = relay.binding
+      return say(room, 'RelayAssigned', relay.pod.draining === true ? 'Draining' : 'Assigned', { pod, relay: name })
+    }
+  }
+}
+
+/** Whether the runner has its node. */
+function podScheduled(room: Room, { reason, values }: Placement): Finding {
+  return say(room, 'PodScheduled', reason, values)
+}
+
+/** Whether the runner runs. */
+function runnerReady({ room, pod, config }: Observed, runner: Runner): Finding {
+  const node = pod?.spec?.nodeName ?? ''
+  const { epoch } = runner
+  switch (runner.state) {
+    case 'absent':
+      return say(room, 'RunnerReady', runner.wasDeleted ? 'PodDeleted' : 'WaitingForPod')
+    case 'starting':
+      return say(room, 'RunnerReady', 'Starting', { epoch, detail: runner.detail })
+    case 'stuck':
+      return say(room, 'RunnerReady', runner.problem.reason, runner.problem.values)
+    case 'running':
+      return say(room, 'RunnerReady', 'Running', { epoch })
+    case 'leaving':
+      return runner.eviction === undefined
+        ? say(room, 'RunnerReady', 'PodDeleted')
+        : say(room, 'RunnerReady', 'Evicted', { node, detail: runner.eviction })
+    case 'nodeLost':
+      return say(room, 'RunnerReady', 'NodeLost', { node, seconds: Math.round(config.nodeLostMs / 1000) })
+    case 'ended':
+    case 'replaced':
+      return runnerFailed(room, runner)
+    default:
+      return say(room, 'RunnerReady', 'WaitingForPod')
+  }
+}
+
+/** How the runner failed, and what follows. */
+function runnerFailed(room: Room, runner: Extract<Runner, { state: 'ended' | 'replaced' }>): Finding {
+  const { reason, values } = runner.end
+  const failed = say(room, 'RunnerReady', reason, values)
+  if (runner.end.kind === 'wait') return failed
+  if (runner.state === 'replaced') return withSentence(failed, `Runner ${runner.restarts} of ${RESTART_LIMIT} follows.`)
+  const { next } = runner
+  if (next.kind === 'restart') {
+    const wait = `${next.afterMs / 1000} s after the end`
+    return withSentence(failed, `Runner ${next.restarts} of ${RESTART_LIMIT} follows ${wait}.`)
+  }
+  if (next.because !== 'limit') return failed
+  return say(room, 'RunnerReady', 'CrashLoop', { count: next.failures, detail: failed.message.replace(/\. .*$/, '') })
+}
+
+/** The runner of a room that was not ready in time; `found` = what is known of runner, connection and stream. */
+function startTimeout(room: Room, runner: Runner, found: readonly [Finding, Finding, Finding]): Finding {
+  const limit = room.spec.session.startTimeoutSeconds
+  if (runner.state === 'stuck') return withSentence(found[0], `Given up after ${limit} s.`)
+  const lacking = found.find(({ status }) => status !== 'True')
+  return say(room, 'RunnerReady', 'StartTimeout', { limit, detail: lacking?.message ?? 'the room is not ready' })
+}
+
+/** Whether the runner is connected to its relay. */
+function relayConnected(room: Room, epoch: number, stream: Stream): Finding {
+  switch (stream.state) {
+    case 'external':
+      return say(room, 'RelayConnected', 'ExternalRelay')
+    case 'unheard':
+      return asStored(stream.connected)
+    case 'unreachable':
+      return say(room, 'RelayConnected', 'RelayUnreachable', { pod: stream.pod, namespace: stream.namespace })
+    case 'away':
+      return stream.refused === undefined
+        ? say(room, 'RelayConnected', 'WaitingForRunner', { epoch, detail: stream.detail })
+        : say(room, 'RelayConnected', 'TokenRefused', { detail: stream.refused })
+    default:
+      return say(room, 'RelayConnected', 'Connected')
+  }
+}
+
+/** Whether media flows. */
+function streaming(room: Room, stream: Stream): Finding {
+  switch (stream.state) {
+    case 'external':
+      return say(room, 'Streaming', 'ExternalRelay')
+    case 'unheard':
+      return asStored(stream.streaming)
+    case 'unreachable':
+      return say(room, 'Streaming', 'RelayUnreachable', { pod: stream.pod, namespace: stream.namespace })
+    case 'away':
+      return stream.noEncoder === undefined
+        ? say(room, 'Streaming', 'WaitingForMedia')
+        : say(room, 'Streaming', 'EncoderUnavailable', { codec: room.spec.video.codec, detail: stream.noEncoder })
+    case 'connected':
+      return say(room, 'Streaming', 'WaitingForMedia', { detail: stream.detail })
+    case 'stalled':
+      return say(room, 'Streaming', 'VideoStalled', { detail: stream.detail })
+    case 'live':
+      return say(room, 'Streaming', 'Live')
+  }
+}
+
+/** Whether the GPU that the room has reserved draws and encodes, as far as the spec asks for that. */
+function gpuUsed(room: Room, { gpu, state, epoch }: Runner, stream: Stream): Finding | undefined {
+  if (gpu === undefined || state !== 'running') return gpuNotKnown(room)
+  if (stream.state !== 'live' || stream.isHardware === undefined) {
+    // A runner keeps its GPU while it is away from its relay.
+    const stored = isNewEpoch(room, epoch) ? undefined : storedCondition(room, 'GPUUsed')
+    return stored === undefined ? gpuNotKnown(room) : asStored(stored)
+  }
+  return gpuWork(room, gpu, stream)
+}
+
+function gpuWork(room: Room, gpu: NonNullable<Runner['gpu']>, stream: Extract<Stream, { state: 'live' }>): Finding {
+  const { pipeline, video } = room.spec
+  const { renderer, name: encoder = '', fallbackReason: detail = '' } = stream.encoder ?? {}
+  const remedy =
+    gpu.vendor === 'nvidia'
+      ? "that NVIDIA's RuntimeClass brings the driver into the pod (gpu.runtimeClasses in the chart)"
+      : 'that the pod has the group of the render device (gpu.deviceGroups in the chart)'
+  const values = { resource: gpu.resource ?? 'a GPU', remedy, encoder, detail }
+  if (renderer === 'software' && !pipeline.softwareRender) return say(room, 'GPUUsed', 'DrawnOnCPU', values)
+  const fellBack = !stream.isHardware && video.encoder.type === 'hardware' && video.encoder.name !== encoder
+  return say(room, 'GPUUsed', fellBack ? 'EncodedOnCPU' : 'Used', values)
+}
+
+/** A condition that was published stays. */
+function gpuNotKnown(room: Room): Finding | undefined {
+  return storedCondition(room, 'GPUUsed') && say(room, 'GPUUsed', 'NotKnown')
+}
+
+function asStored({ type, status, reason, message = '' }: Condition): Finding {
+  return { type, status, reason, message }
+}
+
+/** Why the room is suspended, and whether its pod is gone already. */
+function suspended(observed: Observed, { reason, values }: Suspension): Finding {
+  const { room } = observed
+  const stored = storedCondition(room, 'Suspended')
+  // Reasons are told once, with the values of then: the spec may change afterwards, and a newer operator has others.
+  const message = stored?.reason === reason ? stored.message : undefined
+  const status = ownPod(observed) === undefined ? 'True' : 'False'
+  return { type: 'Suspended', status, reason, message: message ?? say(room, 'Suspended', reason, values).message }
+}
+
+/** Whether players can join, else the first thing that they lack. */
+function ready(room: Room, conditions: Omit<Conditions, 'Ready'>, isExternal: boolean): Finding {
+  // Nothing is known of the last two where the relay is outside the cluster.
+  const chain = ['Accepted', 'RelayAssigned', 'PodScheduled', 'RunnerReady', 'RelayConnected', 'Streaming'] as const
+  const needed = isExternal ? chain.slice(0, 4) : chain
+  const lacking = needed.map((type) => conditions[type]).find(({ status }) => status !== 'True')
+  if (lacking === undefined) return say(room, 'Ready', 'Ready')
+  return { type: 'Ready', status: 'False', reason: lacking.reason, message: lacking.message }
+}

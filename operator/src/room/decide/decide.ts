@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a room needs now, stage by stage. The same observation gives the same plan, and a plan that was carried out in part
+// leads to the rest of it. Pure.
+
+import { accepted, conditionsOf, suspendedConditions } from './conditions.ts'
+import { lifecycleOf, wanted } from './lifecycle.ts'
+import type { Suspension } from './lifecycle.ts'
+import type { Observed, RelayView } from '../state/observed.ts'
+import { placementOf } from './placement.ts'
+import { planOf, planOfDeleted, planOfFailed, planOfSuspended } from './plan.ts'
+import type { Plan } from './plan.ts'
+import { relayPodFor } from './relay-pod.ts'
+import { runnerOf, storedRunner } from './runner.ts'
+import type { RunnerFacts } from './runner.ts'
+import { withSigner } from './signer.ts'
+import { statusOf, suspendedStatus } from './status.ts'
+import { streamOf } from './stream.ts'
+
+/**
+ * Decides.
+ * @param wokenAt the relay at which a player waits who wakes the room
+ */
+export function decide(observed: Observed, wokenAt?: RelayView): Plan {
+  const { room } = observed
+  if (room.metadata.deletionTimestamp !== undefined) return planOfDeleted(observed)
+  return withSigner(observed, decideSession(observed, wokenAt))
+}
+
+function decideSession(observed: Observed, wokenAt: RelayView | undefined): Plan {
+  const wish = wanted(observed.room, wokenAt !== undefined)
+  if (wish.kind === 'failed') return planOfFailed(observed)
+  if (wish.kind === 'suspended') return suspend(observed, wish.why, storedRunner(observed.room))
+  // The player's link is good at that relay alone.
+  const relay = relayPodFor(wokenAt === undefined ? observed : { ...observed, relays: [wokenAt] }, wish.session.epoch)
+  const runner = runnerOf(observed, wish.session, relay)
+  const stream = streamOf(observed, relay, runner)
+  const lifecycle = lifecycleOf(observed, runner, stream)
+  if (lifecycle.kind === 'suspended') {
+    return suspend(observed, lifecycle.why, { ...runner, timestamps: stream.timestamps })
+  }
+  const spec = accepted(observed)
+  const placement = placementOf(observed, { isAccepted: spec.status === 'True', relay, runner, lifecycle })
+  const situation = { accepted: spec, relay, runner, placement, stream, lifecycle }
+  const conditions = conditionsOf(observed, situation)
+  return planOf(observed, situation, statusOf(observed, situation, conditions))
+}
+
+function suspend(observed: Observed, why: Suspension, runner: RunnerFacts): Plan {
+  const conditions = suspendedConditions(observed, why)
+  return planOfSuspended(observed, suspendedStatus(observed, runner, conditions))
+}

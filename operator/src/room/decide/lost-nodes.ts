@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runner pods on nodes that do not answer: when they are removed without the node, and how long their volume may stay
+// attached there. Pure.
+
+import { timeMs, timestamp } from '../../api/conditions.ts'
+import type { RoomStatus } from '../../api/room.ts'
+import type { Pod } from '../../kube/objects.ts'
+import type { Observed } from '../state/observed.ts'
+import { savesClaim } from '../children/pod.ts'
+
+type Timestamps = NonNullable<RoomStatus['timestamps']>
+
+/** How long Kubernetes waits for a node to unmount a volume before it detaches it by force. */
+export const FORCE_DETACH_MS = 360_000
+
+/** When the pod got its node, in Unix ms. */
+export function scheduledAtMs({ metadata, status }: Pod): number | undefined {
+  const condition = status?.conditions?.find(({ type, status: holds }) => type === 'PodScheduled' && holds === 'True')
+  return timeMs(condition?.lastTransitionTime) ?? timeMs(metadata.creationTimestamp)
+}
+
+/** When the pod's node counts as lost, in Unix ms; undefined = it answers. For a node that is not cached, the pod's age counts. */
+export function nodeLostAtMs({ node, config }: Pick<Observed, 'node' | 'config'>, pod: Pod): number | undefined {
+  const sinceMs = node === undefined || node.exists ? node?.notReadySinceMs : (scheduledAtMs(pod) ?? 0)
+  return sinceMs === undefined ? undefined : sinceMs + config.nodeLostMs
+}
+
+/** Records that the room's volume may be attached to a lost node from now on. */
+export function withLostNode({ room, nowMs }: Observed, timestamps: Timestamps): Timestamps {
+  const hasVolume = savesClaim(room) !== undefined || room.spec.storage.library.existingClaim !== ''
+  return hasVolume ? { ...timestamps, nodeLostAt: timestamp(nowMs) } : timestamps
+}
+
+/**
+ * The same for a pod whose container has not started while some node is not ready. An earlier session or another room may have
+ * left the volume there, and no object that the operator reads says so.
+ */
+export function withSuspectedLostNode(observed: Observed, timestamps: Timestamps, pod: Pod): Timestamps {
+  const isRecorded = volumeFreeAtMs(timestamps) > (timeMs(pod.metadata.creationTimestamp) ?? 0)
+  return observed.hasUnreadyNode && !isRecorded ? withLostNode(observed, timestamps) : timestamps
+}
+
+/** When a lost node has released the room's volume at the latest, in Unix ms; 0 = no node was lost. */
+export function volumeFreeAtMs({ nodeLostAt }: Timestamps): number {
+  const lostMs = timeMs(nodeLostAt)
+  return lostMs === undefined ? 0 : lostMs + FORCE_DETACH_MS
+}

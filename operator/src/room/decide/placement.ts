@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+// The place of the runner: whether its pod can be made, whether that has a node, and what is lacking, in the words of the
+// catalogue. Pure.
+
+import { timestamp } from '../../api/conditions.ts'
+import { ANNOTATIONS } from '../../api/labels.ts'
+import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
+import type { Room, RoomStatus } from '../../api/room.ts'
+import type { Pod } from '../../kube/objects.ts'
+import { isClaimLeaving } from '../children/claim-owners.ts'
+import { chooseGpu } from '../state/gpu.ts'
+import type { GpuChoice } from '../state/gpu.ts'
+import type { Lifecycle } from './lifecycle.ts'
+import { nodeLostAtMs } from './lost-nodes.ts'
+import { lacksGPU, unscheduledMessage } from '../state/observed.ts'
+import type { Observed, SavesFacts } from '../state/observed.ts'
+import { savesClaim } from '../children/pod.ts'
+import { runnerURLOf } from './relay-pod.ts'
+import type { RoomRelay } from './relay-pod.ts'
+import type { Runner } from './runner.ts'
+
+/** Whether the runner has its node (`Scheduled`), or what it lacks for one. */
+export interface Placement {
+  reason: ReasonOf<'PodScheduled'>
+  /** For the sentence. */
+  values?: ReasonValues
+  /** The GPU with which the pod can be made now. */
+  gpu?: Exclude<GpuChoice, { kind: 'missing' }>
+  /** Place among those that wait for a GPU. */
+  queue?: NonNullable<RoomStatus['queue']>
+  /** When to look again although nothing changed, in Unix ms. */
+  wakeAtMs?: number
+}
+
+interface Known {
+  /** Whether the spec can be carried out. */
+  isAccepted: boolean
+  relay: RoomRelay
+  runner: Runner
+  lifecycle: Lifecycle
+}
+
+/** Finds out where the runner is. */
+export function placementOf(observed: Observed, { isAccepted, relay, runner, lifecycle }: Known): Placement {
+  const { room, pod } = observed
+  if (pod === undefined) return runner.hasFailed ? { reason: 'Scheduling' } : beforePod(observed, isAccepted, relay)
+  if (runner.state === 'blocked') {
+    // A pod that this room removes by force needs nobody.
+    const leaving = runner.remove === undefined ? { pod, node: observed.node } : undefined
+    return behindPod(observed, { reason: 'WaitingForOldRunner' }, leaving)
+  }
+  const node = pod.spec?.nodeName ?? ''
+  if (node !== '') return { reason: 'Scheduled', values: { node } }
+  if (runner.state !== 'unplaced') return { reason: 'Scheduling' }
+  return lifecycle.kind === 'failed'
+    ? { reason: 'QueueTimeout', values: { limit: room.spec.session.maxQueueSeconds } }
+    : beforeNode(observed, pod, runner.sinceMs)
+}
+
+/** Whether the pod can be made. */
+function beforePod(observed: Observed, isAccepted: boolean, relay: RoomRelay): Placement {
+  const { room, config, cluster, podRefusal, nowMs } = observed
+  if (!isAccepted) return { reason: 'InvalidSpec' }
+  if (runnerURLOf(relay) === undefined) return { reason: 'WaitingForRelay' }
+  const lacking = savesLacking(observed)
+  if (lacking !== undefined) return lacking
+  const gpu = chooseGpu(room.spec.gpu, config.gpu, cluster)
+  if (gpu.kind === 'missing') return { reason: 'NoGPUNode', values: { wanted: gpu.wanted } }
+  if (podRefusal === undefined) return { reason: 'Scheduling', gpu }
+  // What the API server said stays until the pod is there.
+  const { reason, detail, retryAtMs } = podRefusal
+  return { reason, values: { detail }, wakeAtMs: retryAtMs, ...(nowMs >= retryAtMs && { gpu }) }
+}
+
+/** Why the saved games cannot be mounted. */
+function savesLacking(observed: Observed): Placement | undefined {
+  const { room, saves, homeUser, nowMs, config } = observed
+  const claim = savesClaim(room)
+  if (claim === undefined) return undefined
+  // What frees a volume is told of, but for a pod that failed and is kept for its log.
+  const wakeAtMs = nowMs + config.refusedRetryMs
+  const { home } = room.spec.storage
+  const other = home && homeUser()
+  if (home !== undefined && other !== undefined) {
+    return behindPod(observed, { reason: 'HomeInUse', values: { home: home.name, other }, wakeAtMs }, saves.leavingUser)
+  }
+  if (saves.usedBy !== undefined) {
+    const values = { claim, pod: saves.usedBy }
+    return behindPod(observed, { reason: 'SaveVolumeInUse', values, wakeAtMs }, saves.leavingUser)
+  }
+  if (isClaimLeaving(room, saves.claim)) return { reason: 'SaveVolumeTerminating', values: { claim }, wakeAtMs }
+  if (home !== undefined || room.spec.storage.saves.existingClaim === '' || saves.claim !== undefined) return undefined
+  return { reason: 'SaveVolumePending', values: { claim, detail: 'it does not exist' }, wakeAtMs }
+}
+
+/** `usual`, unless the pod that is waited for cannot end because its node is lost. Kubernetes removes those of deleted nodes. */
+function behindPod({ config, nowMs }: Observed, usual: Placement, leaving: SavesFacts['leavingUser']): Placement {
+  if (leaving?.node?.exists !== true) return usual
+  const { pod, node } = leaving
+  const lostMs = nodeLostAtMs({ node, config }, pod)
+  if (lostMs === undefined) return usual
+  if (nowMs < lostMs) return { ...usual, wakeAtMs: Math.min(lostMs, usual.wakeAtMs ?? lostMs) }
+  const values = { other: pod.metadata.name, node: pod.spec?.nodeName ?? '' }
+  return { ...usual, reason: 'OldRunnerOnLostNode', values }
+}
+
+/** What the scheduler says of a pod without a node. */
+function beforeNode(observed: Observed, pod: Pod, sinceMs: number): Placement {
+  const { room, saves } = observed
+  if (isClaimLeaving(room, saves.claim)) {
+    return { reason: 'SaveVolumeTerminating', values: { claim: savesClaim(room) ?? '' } }
+  }
+  const message = unscheduledMessage(pod)
+  if (message === undefined) return { reason: 'Scheduling' }
+  return lacksGPU(pod) ? withoutGpu(observed, pod, sinceMs) : lackingBy(room, message)
+}
+
+/** In the queue for a GPU, or for one that the cluster does not have at all. */
+function withoutGpu({ cluster, queue }: Observed, { metadata }: Pod, sinceMs: number): Placement {
+  const resource = metadata.annotations?.[ANNOTATIONS.gpuResource] ?? ''
+  const byPlugin = metadata.annotations?.[ANNOTATIONS.gpuAllocation] !== 'resourceClaim'
+  if (byPlugin && !cluster.resources.has(resource)) return { reason: 'NoGPUNode', values: { wanted: resource } }
+  const { position, length } = queue ?? { position: 1, length: 1 }
+  const place = { position, length, since: timestamp(sinceMs) }
+  return { reason: 'WaitingForGPU', values: { resource, position, length }, queue: place }
+}
+
+/** Everything else that the scheduler can lack. */
+function lackingBy(room: Room, message: string): Placement {
+  const claim = savesClaim(room) ?? ''
+  const detail = message.replace(/^\w*: /, '').replace(/\s*preemption: .*$/i, '')
+  if (message.startsWith('SchedulingGated')) {
+    const queue = room.spec.scheduling.queueName
+    return {
+      reason: 'QuotaExceeded',
+      values: { detail: queue === '' ? detail : `it waits in queue ${queue} of Kueue` },
+    }
+  }
+  if (/ReadWriteOncePod/.test(message)) {
+    return { reason: 'SaveVolumeInUse', values: { claim, pod: 'of another room' } }
+  }
+  if (/persistentvolumeclaim|persistent volumes|volume node affinity/i.test(message)) {
+    const library = room.spec.storage.library.existingClaim
+    const [, named = claim] = /persistentvolumeclaim "([^"]*)"/i.exec(message) ?? []
+    const isOfLibrary = library !== '' && (named === library || claim === '')
+    if (isOfLibrary) return { reason: 'LibraryPending', values: { claim: library, detail } }
+    return { reason: 'SaveVolumePending', values: { claim, detail } }
+  }
+  return { reason: /resource ?claim/i.test(message) ? 'ClaimPending' : 'Unschedulable', values: { detail } }
+}

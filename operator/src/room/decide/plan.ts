@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+// What is to be done for a room now: what is written, what goes, what is made. Pure.
+
+import { earliest } from '@nestri/room'
+import { conditionOf } from '../../api/conditions.ts'
+import type { Condition } from '../../api/conditions.ts'
+import { ROOM_REASONS } from '../../api/reasons.ts'
+import type { ConditionType } from '../../api/reasons.ts'
+import { childNames } from '../../api/room.ts'
+import type { Room, RoomStatus } from '../../api/room.ts'
+import type { Applied, RecordedEvent } from '../../kube/contract.ts'
+import type { PersistentVolumeClaim } from '../../kube/objects.ts'
+import { quantityValue } from '../../kube/quantity.ts'
+import { withAppliedHash } from '../../kube/server-side-apply.ts'
+import { claimToRetain } from '../children/claim-owners.ts'
+import type { Situation } from './conditions.ts'
+import type { GpuChoice } from '../state/gpu.ts'
+import { networkPolicy } from '../children/network-policy.ts'
+import { isTerminal, ownPod } from '../state/observed.ts'
+import type { Observed } from '../state/observed.ts'
+import { runnerURLOf, withoutPod } from './relay-pod.ts'
+import type { RoomRelay } from './relay-pod.ts'
+import { endOfPod } from './runner.ts'
+import type { PodRemoval, Runner } from './runner.ts'
+import { savesSize } from '../children/saves.ts'
+import type { Access } from '../children/access.ts'
+import { getsUserNamespace } from '../state/user-namespaces.ts'
+
+/** What to do, in this order: keep the volume, the status, the delete, then what is made, the pod last. */
+export interface Plan {
+  /** The claim that must no longer belong to the room. */
+  retain: PersistentVolumeClaim | undefined
+  /** The status that the room should have. */
+  status: RoomStatus
+  deletePod: PodRemoval | undefined
+  /** Tokens that have to be there; undefined = none. */
+  access: Access | undefined
+  /** The claim for saved games has to be made, or made larger. */
+  saves: boolean
+  /** The NetworkPolicy that has to be there; undefined = it stays as it is. */
+  networkPolicy: Applied | undefined
+  /** The pod has to be made. */
+  create: NewPod | undefined
+  events: RecordedEvent[]
+  /** When to look again although nothing changed, in Unix ms. */
+  wakeAtMs: number | undefined
+}
+
+export interface NewPod {
+  epoch: number
+  relayURL: string
+  /** Leads to any pod of the relay, for when the one of `relayURL` is gone; empty for a relay outside the cluster. */
+  relayFallback: string
+  relayNode: string | undefined
+  gpu: Exclude<GpuChoice, { kind: 'missing' }>
+  token: { secret: string; key: string } | undefined
+  inputDevice: boolean
+  /** Whether it runs in a user namespace of its own. */
+  userNamespace: boolean
+}
+
+/** For a room that is being deleted: the garbage collector ends what belongs to it, and nothing is made any more. */
+export function planOfDeleted(observed: Observed): Plan {
+  return basePlan(observed, { ...observed.room.status, phase: 'Terminating' })
+}
+
+/** For a room that failed earlier: it keeps what it says. Only what it holds is given back, should that have been missed. */
+export function planOfFailed(observed: Observed): Plan {
+  return { ...basePlan(observed, observed.room.status ?? {}), ...releaseOfHeldPod(observed) }
+}
+
+/** For a room that is or is being suspended: its pod goes, the volume stays, the relay is free for another room. */
+export function planOfSuspended(observed: Observed, status: RoomStatus): Plan {
+  return { ...planOfEnd(observed, status), ...releaseOfPod(observed) }
+}
+
+/** For a room that is meant to run. */
+export function planOf(observed: Observed, situation: Situation, status: RoomStatus): Plan {
+  const { relay, runner, placement, stream, lifecycle } = situation
+  if (lifecycle.kind !== 'goesOn') {
+    return { ...planOfEnd(observed, status), deletePod: runner.remove, ...releaseOfHeldPod(observed) }
+  }
+  const create = newPodOf(observed, situation)
+  const movesAtMs = relay.kind === 'waiting' && relay.lostAtMs > observed.nowMs ? relay.lostAtMs : undefined
+  return {
+    retain: claimToRetain(observed),
+    status,
+    deletePod: runner.remove,
+    access: create === undefined && observed.pod === undefined ? undefined : accessOf(relay, runner.epoch),
+    saves: areSavesWanted(observed, create !== undefined || isYetToStart(runner)),
+    networkPolicy: policyOf(observed, status, create !== undefined),
+    create,
+    events: eventsOf(observed.room, status),
+    wakeAtMs: earliest(lifecycle.untilMs, movesAtMs, runner.wakeAtMs, stream.wakeAtMs, placement.wakeAtMs),
+  }
+}
+
+/** What is done in every phase. */
+function basePlan(observed: Observed, status: RoomStatus): Plan {
+  const nothing = { deletePod: undefined, access: undefined, saves: false, create: undefined, wakeAtMs: undefined }
+  return { ...nothing, networkPolicy: undefined, retain: claimToRetain(observed), status, events: [] }
+}
+
+function planOfEnd(observed: Observed, status: RoomStatus): Plan {
+  const events = eventsOf(observed.room, status)
+  return { ...basePlan(observed, status), saves: areSavesWanted(observed, false), events }
+}
+
+/** Deletes the room's pod, if it has one. */
+function releaseOfPod(observed: Observed): Partial<Plan> {
+  const pod = ownPod(observed)
+  if (pod === undefined) return {}
+  const { remove, wakeAtMs } = endOfPod(observed, pod)
+  return { deletePod: remove, wakeAtMs }
+}
+
+/** What a failed room holds: a pod that still waits or runs goes, one that ended stays for its log. */
+function releaseOfHeldPod(observed: Observed): Partial<Plan> {
+  return observed.pod === undefined || isTerminal(observed.pod) ? {} : releaseOfPod(observed)
+}
+
+/** A pod without a node does not protect its claim, which can therefore vanish while the pod waits. */
+function isYetToStart({ state }: Runner): boolean {
+  return state === 'unplaced' || state === 'starting'
+}
+
+function newPodOf(observed: Observed, { relay, runner, placement }: Situation): NewPod | undefined {
+  const { room, config, cluster, userNamespaces } = observed
+  const { gpu } = placement
+  const relayURL = runnerURLOf(relay)
+  if (gpu === undefined || relayURL === undefined) return undefined
+  return {
+    epoch: runner.epoch,
+    relayURL,
+    relayFallback: relay.kind === 'external' ? '' : withoutPod(relayURL),
+    relayNode: relay.kind === 'bound' ? relay.pod.node : undefined,
+    gpu,
+    token: tokenOf(room, relay),
+    inputDevice: config.inputResource !== '' && cluster.resources.has(config.inputResource),
+    userNamespace: getsUserNamespace(config, room, { gpu, nodes: userNamespaces }),
+  }
+}
+
+function policyOf(observed: Observed, { relay }: RoomStatus, isPodMade: boolean): Applied | undefined {
+  const { room, config } = observed
+  const pod = ownPod(observed)
+  if (!config.networkPolicy || (pod === undefined && !isPodMade)) return undefined
+  return withAppliedHash(networkPolicy({ room, pod, relay, closedNetworks: config.closedNetworks }))
+}
+
+/** Where the runner finds its token; undefined = the relay wants none. */
+function tokenOf(room: Room, relay: RoomRelay): NewPod['token'] {
+  if (relay.kind === 'external') {
+    const { name, key } = room.spec.relayTokenSecret
+    return name === '' ? undefined : { secret: name, key }
+  }
+  const isOpen = relay.kind === 'bound' && relay.relay.spec.auth.mode === 'open'
+  return isOpen ? undefined : { secret: childNames.runnerToken(room.metadata.name), key: 'token' }
+}
+
+/** The tokens that the relay asks for. */
+function accessOf(relay: RoomRelay, epoch: number): Access | undefined {
+  if (relay.kind !== 'bound' || relay.relay.spec.auth.mode === 'open') return undefined
+  const { metadata, status } = relay.relay
+  const keyId = status?.keys?.current
+  if (keyId === undefined) return undefined
+  const { name, namespace = '' } = metadata
+  return { epoch, keyId, relay: { namespace, name }, publicURL: relay.pod.publicURL ?? '' }
+}
+
+/** Whether the claim has to be made, or grown to what the spec says now. */
+function areSavesWanted({ room, saves: { claim } }: Observed, isAwaited: boolean): boolean {
+  const size = savesSize(room)
+  if (size === undefined) return false
+  if (claim === undefined) return isAwaited
+  const has = quantityValue(claim.spec?.resources?.requests?.['storage'] ?? '') ?? 0n
+  // A claim of before, or one that another room made, may be larger. None can shrink, and only those with a volume grow.
+  const mayGrow = claim.status?.phase === 'Bound' && claim.metadata.deletionTimestamp === undefined
+  return mayGrow && has < (quantityValue(size) ?? 0n)
+}
+
+/** What is worth an event: a picture that came, a fault that is new, a suspension. The steps between say nothing. */
+function eventsOf(room: Room, status: RoomStatus): RecordedEvent[] {
+  return ((status.conditions ?? []) as Condition[]).flatMap((condition) => {
+    const before = conditionOf(room.status?.conditions as Condition[] | undefined, condition.type)
+    const isNews = before?.reason !== condition.reason && condition.type !== 'Ready'
+    return isNews ? (eventOf(condition, before, status) ?? []) : []
+  })
+}
+
+function eventOf(condition: Condition, before: Condition | undefined, status: RoomStatus): RecordedEvent | undefined {
+  const { type, reason, message = '' } = condition
+  if (type === 'Suspended' && reason !== 'NotSuspended') {
+    return { type: 'Normal', reason, action: 'Suspend', note: note(message) }
+  }
+  if (type === 'Suspended') {
+    const note = 'a new session begins'
+    return before === undefined ? undefined : { type: 'Normal', reason: 'Resumed', action: 'Resume', note }
+  }
+  if (type === 'Streaming' && reason === 'Live') {
+    const encoder = status.encoder?.name === undefined ? '' : `, encoded by ${status.encoder.name}`
+    return { type: 'Normal', reason: 'Streaming', action: 'Stream', note: note(`${message}${encoder}`) }
+  }
+  const needsSomebody = (ROOM_REASONS[type as ConditionType]?.[reason]?.hint ?? '') !== ''
+  return needsSomebody ? { type: 'Warning', reason, action: 'Reconcile', note: note(message) } : undefined
+}
+
+function note(text: string): string {
+  return text.slice(0, 1000)
+}

@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+// How a runner failed, in the words of the reason catalogue, and whether another one follows. Pure.
+
+import { ASKED_TO_END, EXIT_STATUS } from '@nestri/protocol'
+import type { NestriRoomSpec } from '@nestri/protocol'
+import { findSentence } from '@nestri/runtime'
+import type { LastSentence } from '@nestri/runtime'
+import { timeMs } from '../../api/conditions.ts'
+import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
+import type { Pod } from '../../kube/objects.ts'
+import { runnerContainer } from '../state/observed.ts'
+import type { ContainerStatus } from '../state/observed.ts'
+
+type Terminated = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>
+
+/** A runner that cannot start, and is tried again by the kubelet. */
+export interface StartProblem {
+  reason: ReasonOf<'RunnerReady'>
+  values: ReasonValues
+}
+
+/** A runner that ended. */
+export interface RunnerEnd {
+  reason: ReasonOf<'RunnerReady'>
+  values: ReasonValues
+  kind: EndKind
+  /** When, in Unix ms; undefined where the pod does not say. */
+  atMs: number | undefined
+  ranMs: number
+  /** Code of the error catalogue in its last words. */
+  code: string | undefined
+  /** Its last words. */
+  words: string
+}
+
+const IMAGE_REASONS = new Set([
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'InvalidImageName',
+  'ErrImageNeverPull',
+  'ImageInspectError',
+  'RegistryUnavailable',
+  'SignatureValidationFailed',
+])
+const CONFIG_REASONS = new Set([
+  'CreateContainerConfigError',
+  'CreateContainerError',
+  'RunContainerError',
+  'PreCreateHookError',
+  'PreStartHookError',
+])
+
+/** What keeps the container from starting; undefined where nothing does. */
+export function startProblem(pod: Pod): StartProblem | undefined {
+  const container = runnerContainer(pod)
+  const waiting = container?.state?.waiting
+  if (waiting?.reason === undefined) return undefined
+  const detail = waiting.message ?? waiting.reason
+  const image = container?.image ?? ''
+  if (IMAGE_REASONS.has(waiting.reason)) return { reason: 'ImagePullFailed', values: { image, detail: short(detail) } }
+  if (CONFIG_REASONS.has(waiting.reason)) return { reason: 'ConfigError', values: { detail: short(detail) } }
+  return undefined
+}
+
+/** Whether the scheduler took the pod away for one of higher priority. */
+export function isPreempted(pod: Pod): boolean {
+  return disruptionOf(pod)?.reason === 'PreemptionByScheduler'
+}
+
+/** Who took the pod away, and why, where it was not its own end. */
+export function disruptionOf(pod: Pod): { reason?: string; message?: string } | undefined {
+  return pod.status?.conditions?.find(({ type, status }) => type === 'DisruptionTarget' && status === 'True')
+}
+
+/** Why a pod of phase Failed is there; undefined = it ended in order. */
+export function runnerEnd(pod: Pod, limits: { memory: string }): RunnerEnd | undefined {
+  const terminated = terminatedOf(pod)
+  const node = pod.spec?.nodeName ?? ''
+  const told = clusterEnd(pod, node) ?? nodeRestart(pod, node) ?? nodeEndWithoutWords(pod, node)
+  if (told === undefined && terminated?.exitCode === EXIT_STATUS.ended) return undefined
+  const lines = linesOf(terminated?.message)
+  const sentence = findSentence(lines)
+  const words = lastWords(lines, sentence)
+  const code = sentence?.code
+  const end =
+    told !== undefined
+      ? { ...told, kind: 'disruption' as const }
+      : terminated === undefined
+        ? nodeEnd(pod)
+        : byItself(terminated, words, { ...limits, node, code })
+  return { ...end, ...timesOf(pod, terminated), code, words }
+}
+
+function timesOf(pod: Pod, terminated: Terminated | undefined): Pick<RunnerEnd, 'atMs' | 'ranMs'> {
+  const atMs = timeMs(terminated?.finishedAt) ?? disruptionMs(pod)
+  // A container that the node has lost has no times of its own.
+  const startMs = terminated && timeMs(terminated.startedAt ?? pod.status?.startTime)
+  const ranMs = startMs === undefined || atMs === undefined ? 0 : Math.max(0, atMs - startMs)
+  return { atMs, ranMs }
+}
+
+function terminatedOf(pod: Pod): Terminated | undefined {
+  const container = runnerContainer(pod)
+  return container?.state?.terminated ?? container?.lastState?.terminated
+}
+
+/** Ends before there was a container: the node could not give what it had promised, as a device that broke. */
+function nodeEnd({ status }: Pod): Told & { kind: EndKind } {
+  const values = { status: status?.reason ?? 'no status', detail: short(status?.message ?? 'the node did not say why') }
+  return { reason: 'RunnerFailed', values, kind: 'disruption' }
+}
+
+type Told = Pick<RunnerEnd, 'reason' | 'values'>
+
+/** Who ends a pod, by the reason of its DisruptionTarget condition or of its status. */
+const CLUSTER_ENDS: Readonly<Record<string, 'Evicted' | 'NodeLost' | 'Preempted'>> = {
+  Evicted: 'Evicted',
+  TerminationByKubelet: 'Evicted',
+  EvictionByEvictionAPI: 'Evicted',
+  NodeLost: 'NodeLost',
+  DeletionByTaintManager: 'NodeLost',
+  DeletionByPodGC: 'NodeLost',
+  PreemptionByScheduler: 'Preempted',
+}
+
+/** Ends that the cluster decided. */
+function clusterEnd(pod: Pod, node: string): Told | undefined {
+  const target = disruptionOf(pod)
+  const end = CLUSTER_ENDS[pod.status?.reason ?? ''] ?? CLUSTER_ENDS[target?.reason ?? '']
+  if (end === undefined) return undefined
+  const message = pod.status?.message ?? target?.message ?? 'no reason given'
+  const reason = end === 'Evicted' && isDiskFull(message) ? 'DiskFull' : end
+  return { reason, values: { node, detail: short(message), seconds: 0 } }
+}
+
+/** What containerd and the kubelet report for a container that vanished, with exit codes that they make up. */
+const LOST_CONTAINER: ReadonlySet<string> = new Set(['Unknown', 'ContainerStatusUnknown'])
+
+/**
+ * After a reboot the container is gone, or the kubelet rejects the pod that it ran before: with UnexpectedAdmissionError if the
+ * GPU's device plugin is not back yet, or with OutOfcpu, NodeAffinity and the like. Only the cluster gives a pod such a reason.
+ */
+function nodeRestart(pod: Pod, node: string): Told | undefined {
+  const terminated = terminatedOf(pod)
+  if (terminated === undefined) return undefined
+  const { reason = '', message } = pod.status ?? {}
+  if (reason === '' && !LOST_CONTAINER.has(terminated.reason ?? '')) return undefined
+  return { reason: 'NodeRestarted', values: { node, detail: short(message ?? (reason || 'its container is gone')) } }
+}
+
+/**
+ * A kubelet that evicts may tell of the container's end before it tells why: the runner was asked to end, and nobody
+ * deleted its pod.
+ */
+function nodeEndWithoutWords(pod: Pod, node: string): Told | undefined {
+  const { exitCode, message = '' } = terminatedOf(pod) ?? {}
+  const wasAsked = exitCode === EXIT_STATUS.ended && message.startsWith(ASKED_TO_END)
+  if (!wasAsked || pod.metadata.deletionTimestamp !== undefined) return undefined
+  return { reason: 'Evicted', values: { node, detail: 'it did not say why', seconds: 0 } }
+}
+
+function isDiskFull(text: string): boolean {
+  return /ephemeral.?(?:local.)?storage|disk ?pressure|no space left|ENOSPC|inodes|usage of EmptyDir/i.test(text)
+}
+
+/** Ends that the program decided. */
+function byItself(
+  { exitCode, signal, reason }: Terminated,
+  words: string,
+  { memory, node, code }: { memory: string; node: string; code: string | undefined },
+): Told & { kind: EndKind } {
+  if (reason === 'OOMKilled') return { reason: 'OOMKilled', values: { limit: memory }, kind: 'crash' }
+  if (code === 'ERR_HOME_IN_USE') return { reason: 'HomeLocked', values: { detail: words }, kind: 'wait' }
+  if (exitCode === EXIT_STATUS.config) return { reason: 'ConfigError', values: { detail: words }, kind: 'permanent' }
+  if (isDiskFull(words)) return { reason: 'DiskFull', values: { node, detail: words }, kind: 'crash' }
+  const status = statusWords(exitCode, signal)
+  const kind = exitCode === EXIT_STATUS.unavailable ? 'permanent' : 'crash'
+  if (reason === 'StartError' || reason === 'ContainerCannotRun') {
+    return { reason: 'ConfigError', values: { detail: words }, kind: 'permanent' }
+  }
+  return { reason: 'RunnerFailed', values: { status, detail: words }, kind }
+}
+
+function statusWords(exitCode: number, signal: number | undefined): string {
+  const number = signal ?? (exitCode > 128 ? exitCode - 128 : 0)
+  return number > 0 ? `exit code ${exitCode} (signal ${number})` : `exit code ${exitCode}`
+}
+
+function disruptionMs(pod: Pod): number | undefined {
+  const times = (pod.status?.conditions ?? []).flatMap(({ lastTransitionTime }) => timeMs(lastTransitionTime) ?? [])
+  return times.length === 0 ? undefined : Math.max(...times)
+}
+
+/** What the runner said last, as one line for people: the sentence that explains its end, else its last lines. */
+function lastWords(lines: readonly string[], sentence: LastSentence | undefined): string {
+  const telling = sentence === undefined ? lines.slice(-3).join(' | ') : `${sentence.message} (${sentence.code})`
+  return telling === '' ? 'it said nothing' : short(telling)
+}
+
+/** Lines of a termination message; log lines are reduced to what they say. */
+function linesOf(message: string | undefined): string[] {
+  return (message ?? '')
+    .split('\n')
+    .map((line) => (line.startsWith('{') ? logWords(line) : line.trim()))
+    .filter((line) => line !== '')
+}
+
+function logWords(line: string): string {
+  try {
+    const record = JSON.parse(line) as { msg?: unknown; err?: { message?: unknown } }
+    return [record.msg, record.err?.message].filter((part) => typeof part === 'string').join(': ')
+  } catch {
+    return line.trim()
+  }
+}
+
+/** What a runner said that ended in order. */
+export function farewellOf(pod: Pod): string {
+  const message = runnerContainer(pod)?.state?.terminated?.message?.trim() ?? ''
+  return message === '' ? 'it said nothing' : message.replace(/\s+/g, ' ').slice(0, 300)
+}
+
+function short(text: string): string {
+  const line = text.replace(/\s+/g, ' ').trim()
+  return line.length > 500 ? `${line.slice(0, 497)}...` : line
+}
+
+/**
+ * What kind of end it was. `permanent`: the same would happen again (a wrong configuration, an encoder that is not
+ * there). `disruption`: the cluster took the pod away, the game is not to blame. `wait`: the runner could not get or keep
+ * the lock of its home. `crash`: everything else.
+ */
+export type EndKind = 'permanent' | 'disruption' | 'wait' | 'crash'
+
+/** Wait before the first replacement; it doubles from there. */
+export const BASE_MS = 10_000
+export const MAX_MS = 300_000
+/** Failures in a row after which no replacement is made. */
+export const RESTART_LIMIT = 5
+/** A run at least this long counts as good: what ended it is not what ended the one before. */
+export const GOOD_RUN_MS = 600_000
+/** Wait before the next attempt at a home that is locked. */
+const HOME_RETRY_MS = 30_000
+
+export interface EndedRunner {
+  policy: NestriRoomSpec['session']['restartPolicy']
+  kind: EndKind
+  /** Whether the session was ever ready. */
+  everReady: boolean
+  /** Replacements in a row so far. */
+  restarts: number
+  /** How long this one ran. */
+  ranMs: number
+}
+
+export type Verdict =
+  | { kind: 'restart'; afterMs: number; restarts: number }
+  | { kind: 'giveUp'; because: 'permanent' | 'policy' | 'limit'; failures: number }
+
+/** What follows from the end of a runner. */
+export function afterEnd({ policy, kind, everReady, restarts, ranMs }: EndedRunner): Verdict {
+  // Nothing has failed, so neither the policy nor the limit applies.
+  if (kind === 'wait') return { kind: 'restart', afterMs: HOME_RETRY_MS, restarts }
+  const earlier = ranMs >= GOOD_RUN_MS ? 0 : restarts
+  const failures = earlier + 1
+  if (kind === 'permanent') return { kind: 'giveUp', because: 'permanent', failures }
+  const allowed = policy !== 'Never' && (policy === 'Always' || kind === 'disruption' || !everReady)
+  if (!allowed) return { kind: 'giveUp', because: 'policy', failures }
+  if (failures > RESTART_LIMIT) return { kind: 'giveUp', because: 'limit', failures }
+  return { kind: 'restart', afterMs: Math.min(MAX_MS, BASE_MS * 2 ** earlier), restarts: failures }
+}

@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+// The runner of a room: what its pod says, and whether another one follows. A runner that follows has a higher epoch, which
+// fences the one before off at the relay. Pure.
+
+import { timeMs, timestamp } from '../../api/conditions.ts'
+import { ANNOTATIONS } from '../../api/labels.ts'
+import type { Room, RoomStatus } from '../../api/room.ts'
+import { isOwnedBy } from '../../kube/objects.ts'
+import type { Pod } from '../../kube/objects.ts'
+import { nodeLostAtMs, scheduledAtMs, withLostNode, withSuspectedLostNode } from './lost-nodes.ts'
+import { epochOf, isNewEpoch, isPlaying, isRunning, isTerminal, runnerContainer } from '../state/observed.ts'
+import type { Observed } from '../state/observed.ts'
+import { specDigest } from '../children/pod.ts'
+import { withoutPod } from './relay-pod.ts'
+import type { RoomRelay } from './relay-pod.ts'
+import { afterEnd, disruptionOf, farewellOf, isPreempted, runnerEnd, startProblem } from './runner-end.ts'
+import type { RunnerEnd, StartProblem, Verdict } from './runner-end.ts'
+
+/** A session, from one suspension to the next; its runner may be replaced meanwhile. */
+export interface Session {
+  /** Incarnation of the runner. */
+  epoch: number
+  /** Replacements in a row. */
+  restarts: number
+  timestamps: NonNullable<RoomStatus['timestamps']>
+  viewers: number
+  roomID: string | undefined
+}
+
+/** The session that is stored; epoch 0 = there was none yet. */
+export function storedSession({ status = {} }: Room): Session {
+  const { epoch = 0, restarts = 0, timestamps = {}, participants, roomID } = status
+  return { epoch, restarts, timestamps, viewers: participants?.count ?? 0, roomID }
+}
+
+/** A session that begins. */
+export function newSession(epoch: number): Session {
+  return { epoch, restarts: 0, timestamps: {}, viewers: 0, roomID: undefined }
+}
+
+type State =
+  /** There is no pod. `wasDeleted`: there was one, and it was not the operator that deleted it. */
+  | { state: 'absent'; wasDeleted: boolean }
+  /** The pod of an earlier runner, or of an earlier room of this name, has to be gone first. */
+  | { state: 'blocked' }
+  /** The pod has no node. */
+  | { state: 'unplaced'; sinceMs: number }
+  | { state: 'starting'; detail: string }
+  /** The kubelet tries to start it again and again. */
+  | { state: 'stuck'; problem: StartProblem }
+  | { state: 'running' }
+  /** The pod is being deleted, and not by the operator; `eviction` = why. */
+  | { state: 'leaving'; eviction: string | undefined }
+  | { state: 'nodeLost' }
+  /** It failed; `next` = whether and when another one follows. */
+  | { state: 'ended'; end: RunnerEnd; next: Verdict }
+  /** It failed, and another one follows now. */
+  | { state: 'replaced'; end: RunnerEnd }
+  /** It ended in order, with these last words. */
+  | { state: 'finished'; words: string }
+  /** The scheduler took its place for a pod of higher priority. */
+  | { state: 'preempted' }
+
+/** Where the runner's pod is, as the status tells it. */
+interface Place {
+  pod: RoomStatus['pod']
+  nodeName: string | undefined
+  gpu: RoomStatus['gpu']
+}
+
+/** How to delete a pod. */
+export interface PodRemoval {
+  uid: string
+  gracePeriodSeconds: number | undefined
+}
+
+/** What follows from the state of a runner. */
+interface Outcome {
+  /** Another runner follows only when somebody acts. */
+  hasFailed: boolean
+  /** The pod has to be deleted. */
+  remove: PodRemoval | undefined
+  /** When to look again although nothing changed, in Unix ms. */
+  wakeAtMs: number | undefined
+}
+
+/** What is known of a runner in every state. */
+export type RunnerFacts = Session & Place & Outcome
+
+/** The runner, with its session as it goes on: in a higher epoch where another one follows. */
+export type Runner = State & RunnerFacts
+
+const NOWHERE: Place = { pod: undefined, nodeName: undefined, gpu: undefined }
+const STAYS: Outcome = { hasFailed: false, remove: undefined, wakeAtMs: undefined }
+
+/** The runner as it is stored. */
+export function storedRunner(room: Room): RunnerFacts {
+  const session = storedSession(room)
+  return { ...session, ...storedPlace(room, session.epoch), ...STAYS }
+}
+
+/** Finds out how the runner is and whether another one follows. */
+export function runnerOf(observed: Observed, session: Session, relay: RoomRelay): Runner {
+  const { pod, room } = observed
+  // A room that was moved just now needs a runner that is told the new address.
+  const isMoved = relay.kind === 'bound' && relay.moved && !isNewEpoch(room, session.epoch)
+  const moved = isMoved ? nextRunner(session) : session
+  if (pod === undefined) return absent(room, moved)
+  if (!isOwnedBy(pod, room)) {
+    const stored = { ...storedPlace(room, moved.epoch), nodeName: undefined }
+    return { ...moved, ...stored, ...STAYS, state: 'blocked' }
+  }
+  const isWrong = epochOf(pod) === moved.epoch && (wasToldAnotherRelay(pod, relay) || isOutdated(pod, room))
+  const wanted = isWrong ? nextRunner(moved) : moved
+  return epochOf(pod) === wanted.epoch ? current(observed, wanted, pod) : stale(observed, wanted, pod)
+}
+
+/** The same session with another runner. */
+function nextRunner<T extends Session>(session: T): T {
+  return { ...session, epoch: session.epoch + 1 }
+}
+
+/** What is stored of the runner, as far as it is still the same one. */
+function storedPlace(room: Room, epoch: number): Place {
+  const { pod, nodeName, gpu } = room.status ?? {}
+  return isNewEpoch(room, epoch) ? NOWHERE : { pod, nodeName, gpu }
+}
+
+/** Which pod of a relay the runner was told does not matter: it finds the others by itself. */
+function wasToldAnotherRelay({ metadata }: Pod, relay: RoomRelay): boolean {
+  const told = metadata.annotations?.[ANNOTATIONS.relayURL] ?? ''
+  if (relay.kind === 'external') return told !== relay.url
+  return relay.kind !== 'none' && withoutPod(told) !== withoutPod(relay.binding.url)
+}
+
+/** A runner that does not run yet is made anew when the spec changes: that may be the very cure. */
+function isOutdated(pod: Pod, room: Room): boolean {
+  const digest = pod.metadata.annotations?.[ANNOTATIONS.spec]
+  if (digest === undefined || digest === specDigest(room) || isTerminal(pod)) return false
+  return nodeOf(pod) === '' || startProblem(pod) !== undefined
+}
+
+function nodeOf({ spec }: Pod): string {
+  return spec?.nodeName ?? ''
+}
+
+/** No pod. Where there was one, somebody else than the operator has deleted it. */
+function absent(room: Room, session: Session): Runner {
+  const stored = storedPlace(room, session.epoch)
+  const wasDeleted = stored.pod?.uid !== undefined
+  const runner: Runner = { ...session, ...stored, ...STAYS, state: 'absent', wasDeleted }
+  if (!wasDeleted) return runner
+  if (room.spec.session.restartPolicy === 'Never') return { ...runner, hasFailed: true }
+  return { ...nextRunner(runner), ...NOWHERE }
+}
+
+/** A pod of an earlier epoch: it has to be gone before the next one can have its name. */
+function stale(observed: Observed, session: Session, pod: Pod): Runner {
+  const ending = endOfPod(observed, pod)
+  const isNewlyLost = ending.remove?.gracePeriodSeconds === 0 && session.timestamps.nodeLostAt === undefined
+  const timestamps = isNewlyLost ? withLostNode(observed, session.timestamps) : session.timestamps
+  return { ...session, timestamps, ...NOWHERE, ...ending, hasFailed: false, state: 'blocked' }
+}
+
+/**
+ * How a pod that has to go is deleted. A lost node is not waited for: the epoch shuts its runner out of the relay, and the lock
+ * in the home keeps the next runner from writing beside it.
+ */
+export function endOfPod(observed: Observed, pod: Pod): Pick<Outcome, 'remove' | 'wakeAtMs'> {
+  const lostMs = observed.room.spec.session.restartPolicy === 'Never' ? undefined : nodeLostAtMs(observed, pod)
+  if (lostMs !== undefined && observed.nowMs >= lostMs) return { remove: removalOf(pod, 0), wakeAtMs: undefined }
+  return { remove: removalOf(pod), wakeAtMs: lostMs }
+}
+
+/** How to delete a pod; undefined where it is on its way already. */
+function removalOf({ metadata }: Pod, gracePeriodSeconds?: number): PodRemoval | undefined {
+  if (metadata.deletionTimestamp !== undefined && gracePeriodSeconds === undefined) return undefined
+  return { uid: metadata.uid ?? '', gracePeriodSeconds }
+}
+
+/** The pod of this epoch. */
+function current(observed: Observed, session: Session, pod: Pod): Runner {
+  const { room, node, nowMs } = observed
+  const stored = { ...session, ...storedPlace(room, session.epoch), ...STAYS }
+  if (isPreempted(pod)) return { ...stored, state: 'preempted' }
+  const here = { ...stored, ...placeOf(pod, session), gpu: gpuOf(pod) }
+  if (isTerminal(pod)) return ended(observed, here, pod)
+  const lostMs = nodeLostMs(observed, session.epoch, pod)
+  // A node that the cache does not show may be newer than the cache: it has the same time to appear.
+  if (lostMs !== undefined && (node?.exists === true || nowMs >= lostMs)) return nodeLost(observed, here, pod, lostMs)
+  const waits = { ...here, wakeAtMs: lostMs }
+  if (pod.metadata.deletionTimestamp !== undefined) return { ...waits, state: 'leaving', eviction: evictionOf(pod) }
+  if (nodeOf(pod) !== '') return started(observed, waits, pod)
+  const sinceMs = timeMs(pod.metadata.creationTimestamp) ?? nowMs
+  return { ...waits, pod: undefined, nodeName: undefined, state: 'unplaced', sinceMs }
+}
+
+/** What the status notes of a pod that has its node. */
+function placeOf(pod: Pod, { timestamps }: Session): Partial<RunnerFacts> {
+  const nodeName = nodeOf(pod)
+  if (nodeName === '') return {}
+  const { name, uid = '' } = pod.metadata
+  const scheduledMs = scheduledAtMs(pod)
+  const scheduledAt = scheduledMs === undefined ? {} : { scheduledAt: timestamp(scheduledMs) }
+  return { pod: { name, uid }, nodeName, timestamps: { ...timestamps, ...scheduledAt } }
+}
+
+function gpuOf(pod: Pod): RoomStatus['gpu'] {
+  const { annotations = {} } = pod.metadata
+  const allocation = annotations[ANNOTATIONS.gpuAllocation]
+  if (allocation === undefined) return undefined
+  const claimName = pod.status?.resourceClaimStatuses?.find(({ name }) => name === 'gpu')?.resourceClaimName
+  return {
+    vendor: annotations[ANNOTATIONS.gpuVendor] ?? '',
+    resource: annotations[ANNOTATIONS.gpuResource] ?? '',
+    allocation: allocation === 'resourceClaim' ? 'resourceClaim' : 'extendedResource',
+    ...(claimName === undefined ? {} : { claimName }),
+  }
+}
+
+/** When the runner counts as lost with its node, in Unix ms; undefined = it does not. */
+function nodeLostMs(observed: Observed, epoch: number, pod: Pod): number | undefined {
+  if (nodeOf(pod) === '') return undefined
+  // A node that does not answer while its room plays on has lost its kubelet alone.
+  return observed.node?.exists === true && isPlaying(observed, epoch) ? undefined : nodeLostAtMs(observed, pod)
+}
+
+function nodeLost(observed: Observed, here: RunnerFacts, pod: Pod, lostMs: number): Runner {
+  const { room, nowMs } = observed
+  if (nowMs < lostMs) return { ...here, wakeAtMs: lostMs, state: 'nodeLost' }
+  if (room.spec.session.restartPolicy === 'Never') return { ...here, hasFailed: true, state: 'nodeLost' }
+  const timestamps = withLostNode(observed, here.timestamps)
+  return { ...replaced(here, removalOf(pod, 0)), timestamps, state: 'nodeLost' }
+}
+
+/** Another runner follows. Where this one was stays until its pod is gone. */
+function replaced(here: RunnerFacts, remove: PodRemoval | undefined): RunnerFacts {
+  return { ...nextRunner(here), pod: undefined, gpu: undefined, remove }
+}
+
+function evictionOf(pod: Pod): string | undefined {
+  const target = disruptionOf(pod)
+  return target && (target.message ?? target.reason ?? '')
+}
+
+/** A pod with a node that has not ended. */
+function started(observed: Observed, here: RunnerFacts, pod: Pod): Runner {
+  const { running, waiting } = runnerContainer(pod)?.state ?? {}
+  if (isRunning(pod)) {
+    const startedAt = here.timestamps.startedAt ?? running?.startedAt ?? timestamp(observed.nowMs)
+    return { ...here, timestamps: { ...here.timestamps, startedAt }, state: 'running' }
+  }
+  const problem = startProblem(pod)
+  if (problem !== undefined) return { ...here, state: 'stuck', problem }
+  // A pod whose volumes cannot be mounted says so only in events; the sandbox that is missing is all that is known here.
+  const isUsual = waiting?.reason === undefined || waiting.reason === 'ContainerCreating'
+  const timestamps = withSuspectedLostNode(observed, here.timestamps, pod)
+  return { ...here, timestamps, state: 'starting', detail: isUsual ? '' : `: ${waiting.reason}` }
+}
+
+/** A pod that ended: what kind of end it was decides whether another one follows. */
+function ended({ room, nowMs }: Observed, here: RunnerFacts, pod: Pod): Runner {
+  const { resources, session } = room.spec
+  const end = runnerEnd(pod, { memory: String(resources.limits['memory'] ?? 'the node has') })
+  if (end === undefined || end.code === 'ERR_ROOM_CLOSED') {
+    return { ...here, state: 'finished', words: end?.words ?? farewellOf(pod) }
+  }
+  const next = afterEnd({
+    policy: session.restartPolicy,
+    kind: end.kind,
+    everReady: here.timestamps.readyAt !== undefined,
+    restarts: here.restarts,
+    ranMs: end.ranMs,
+  })
+  if (next.kind === 'giveUp') return { ...here, hasFailed: true, state: 'ended', end, next }
+  const dueMs = (end.atMs ?? timeMs(pod.metadata.creationTimestamp) ?? nowMs) + next.afterMs
+  if (nowMs < dueMs) return { ...here, wakeAtMs: dueMs, state: 'ended', end, next }
+  return { ...replaced(here, removalOf(pod)), restarts: next.restarts, state: 'replaced', end }
+}

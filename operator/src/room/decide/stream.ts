@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the relay says of the room: whether its runner is connected, whether media flows, who watches, what encodes. Facts
+// come from the relay alone, never from the pod. Pure.
+
+import { EXIT_STATUS, exitStatusOf } from '@nestri/protocol'
+import type { RoomFacts } from '@nestri/protocol'
+import { timeMs, timestamp } from '../../api/conditions.ts'
+import type { Condition } from '../../api/conditions.ts'
+import type { Room, RoomStatus } from '../../api/room.ts'
+import type { Pod } from '../../kube/objects.ts'
+import { hasRunner, isNewEpoch, storedCondition } from '../state/observed.ts'
+import type { Observed } from '../state/observed.ts'
+import type { RoomRelay } from './relay-pod.ts'
+import type { Runner, Session } from './runner.ts'
+
+type State =
+  /** The operator has no view of a relay outside the cluster. */
+  | { state: 'external' }
+  /** The relay has no connection to the runner. `refused` = why it, or `noEncoder` = why nothing could be encoded. */
+  | { state: 'away'; detail: string; refused?: string; noEncoder?: string }
+  /** The runner is connected, and no media flows. */
+  | { state: 'connected'; detail: string }
+  /** The picture stands still. */
+  | { state: 'stalled'; detail: string }
+  /** `isHardware` = whether a GPU encodes; undefined until the runner has said it. */
+  | { state: 'live'; isHardware: boolean | undefined }
+  /** Until the relay pod has been heard, what was stored holds. */
+  | { state: 'unheard'; connected: Condition; streaming: Condition }
+  /** The operator does not reach the relay pod. */
+  | { state: 'unreachable'; pod: string; namespace: string }
+
+/** The stream, and what is known of the room because of it. */
+export type Stream = State &
+  Pick<Session, 'timestamps' | 'viewers' | 'roomID'> & {
+    encoder: RoomStatus['encoder']
+    /** Viewers who may play; undefined where the relay has not said. */
+    players?: number
+    /** When to look again although nothing changed, in Unix ms. */
+    wakeAtMs: number | undefined
+  }
+
+/** Refusals younger than this are about the runner of now. */
+const REFUSAL_MS = 60_000
+/** Spectators who return within this time have only reconnected. */
+const RECONNECT_MS = 60_000
+const MAX_INT32 = 2_147_483_647
+
+/** Finds out what the relay says, and notes when players could join and when the last viewer left. */
+export function streamOf(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
+  const stream = heard(observed, relay, runner)
+  const { nowMs, pod, room } = observed
+  const { spectatorsOnlyAt: _, ...others } = stream.timestamps
+  const spectatorsOnlyAt = spectatorsOnlySince(observed, stream)
+  const timestamps = { ...others, ...(spectatorsOnlyAt !== undefined && { spectatorsOnlyAt }) }
+  const isReady = stream.state === 'live' || stream.state === 'external'
+  if (isReady && !wasReady(timestamps, pod)) {
+    // Never before its pod was made, whatever the two clocks say.
+    timestamps.readyAt = timestamp(Math.max(nowMs, createdMs(pod)))
+  }
+  // Lost with the relay counts as well: whoever comes back has the whole idle time for it.
+  const wasWatched = (room.status?.participants?.count ?? 0) > 0
+  if (wasWatched && stream.viewers === 0) timestamps.lastActivityAt = timestamp(nowMs)
+  return { ...stream, timestamps }
+}
+
+/** Since when the room has had spectators and no player. Only rooms that limit this time record it. */
+function spectatorsOnlySince({ room, nowMs }: Observed, { players, viewers, timestamps }: Stream): string | undefined {
+  const isLimited = room.spec.session.spectatorTimeoutSeconds > 0
+  if (!isLimited || (players ?? 0) > 0) return undefined
+  if (players === undefined || viewers === 0) return timestamps.spectatorsOnlyAt
+  const wasWatched = (room.status?.participants?.count ?? 0) > 0
+  const isSameVisit = wasWatched || nowMs - (timeMs(timestamps.lastActivityAt) ?? 0) < RECONNECT_MS
+  return (isSameVisit ? timestamps.spectatorsOnlyAt : undefined) ?? timestamp(nowMs)
+}
+
+/** Whether players could join this incarnation already. */
+export function wasReady({ readyAt }: Session['timestamps'], pod: Pod | undefined): boolean {
+  const readyMs = timeMs(readyAt)
+  return readyMs !== undefined && readyMs >= createdMs(pod)
+}
+
+function createdMs(pod: Pod | undefined): number {
+  return timeMs(pod?.metadata.creationTimestamp) ?? 0
+}
+
+/** What the relay says, and what was stored where it says nothing. */
+function heard(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
+  const { room, relayLink, relayLostAtMs, facts } = observed
+  const { timestamps, viewers, roomID, epoch } = runner
+  const encoder = isNewEpoch(room, epoch) ? undefined : room.status?.encoder
+  const stored = { timestamps, viewers, roomID, encoder, wakeAtMs: undefined }
+  const nobody = { ...stored, viewers: 0 }
+  // A session that is over keeps its times.
+  if (runner.state === 'finished' || runner.state === 'preempted') return { ...stored, state: 'away', detail: '' }
+  if (runner.state !== 'running') return { ...nobody, ...notRunning(runner) }
+  if (relay.kind === 'external') return { ...nobody, state: 'external' }
+  const wakeAtMs = relayLink === 'unknown' ? relayLostAtMs : undefined
+  if (relayLink !== 'connected') {
+    // A relay pod that is away cannot say anything, and nothing plays there.
+    if (relay.kind !== 'bound') return { ...nobody, state: 'away', detail: '' }
+    const { pod, namespace } = relay.binding
+    if (relayLink === 'lost') return { ...stored, state: 'unreachable', pod, namespace }
+    const unheard = storedStream(room, epoch)
+    if (unheard !== undefined) return { ...stored, ...unheard, wakeAtMs }
+  }
+  if (facts !== undefined && facts.epoch >= epoch) return { ...stored, ...told(facts), wakeAtMs }
+  return { ...nobody, ...refusedBy(observed, epoch), wakeAtMs, state: 'away', detail: '' }
+}
+
+/** Why there is no stream, where the last words of a runner explain it. */
+function notRunning(runner: Runner): State {
+  const away = { state: 'away', detail: '' } as const
+  if (runner.state !== 'ended' && runner.state !== 'replaced') return away
+  const { code, words } = runner.end
+  if (code === 'ERR_ENCODER_UNAVAILABLE') return { ...away, noEncoder: words }
+  return code !== undefined && exitStatusOf(code) === EXIT_STATUS.refused ? { ...away, refused: words } : away
+}
+
+function storedStream(room: Room, epoch: number): State | undefined {
+  const [connected, streaming] = [storedCondition(room, 'RelayConnected'), storedCondition(room, 'Streaming')]
+  if (connected === undefined || streaming === undefined) return undefined
+  if (connected.reason === 'Suspended' || isNewEpoch(room, epoch)) return undefined
+  return { state: 'unheard', connected, streaming }
+}
+
+function refusedBy({ refusal, nowMs }: Observed, epoch: number): { refused?: string } {
+  const isOfNow = refusal !== undefined && refusal.epoch >= epoch && nowMs - refusal.atUnixMs < REFUSAL_MS
+  return isOfNow ? { refused: `${refusal.message} (${refusal.code})` } : {}
+}
+
+/** What the relay tells. It is not trusted with more than the schema of the status takes. */
+function told(
+  facts: RoomFacts,
+): State & Pick<Stream, 'viewers' | 'players' | 'roomID'> & { encoder?: Stream['encoder'] } {
+  const figures = {
+    roomID: facts.id.slice(0, 26),
+    viewers: Math.min(MAX_INT32, facts.players + facts.spectators),
+    players: facts.players,
+    ...(facts.encoder === null ? {} : { encoder: encoderOf(facts.encoder) }),
+  }
+  const detail = facts.reason === '' ? '' : `: ${facts.reason}`
+  if (!hasRunner(facts)) return { ...figures, state: 'away', detail }
+  if (facts.code === 'stalled') return { ...figures, state: 'stalled', detail: facts.reason }
+  if (facts.state !== 'live') return { ...figures, state: 'connected', detail }
+  return {
+    ...figures,
+    state: 'live',
+    isHardware: facts.encoder === null ? undefined : facts.encoder.type === 'hardware',
+  }
+}
+
+function encoderOf(encoder: NonNullable<RoomFacts['encoder']>): NonNullable<Stream['encoder']> {
+  const { name, codec, fallbackReason, copies, capture, renderer } = encoder
+  return {
+    name: name.slice(0, 64),
+    codec,
+    // Runners of earlier releases do not tell; each of them copies.
+    zeroCopy: copies?.length === 0,
+    ...(copies === undefined ? {} : { copies: copies.slice(0, 8).map((stage) => stage.slice(0, 64)) }),
+    ...(capture === undefined ? {} : { capture }),
+    ...(renderer === undefined ? {} : { renderer: renderer.slice(0, 500) }),
+    fallbackReason: fallbackReason.slice(0, 500),
+  }
+}

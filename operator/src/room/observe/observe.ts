@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gathers what a decision about a room rests on, from caches. The one thing that is asked of the API server is a claim of
+// the user's own, which no cache holds, and only before the pod is made.
+
+import type { Clock } from '@nestri/runtime'
+import { relayRoomName } from '../../api/labels.ts'
+import type { RelayPodRef, RoomsAtRelays } from '../../relay-pods/contract.ts'
+import { childNames } from '../../api/room.ts'
+import type { Room } from '../../api/room.ts'
+import type { KubeClient } from '../../kube/contract.ts'
+import { resources } from '../../kube/objects.ts'
+import type { PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
+import type { ClusterView, Places } from './cluster.ts'
+import type { RoomConfig } from '../state/config.ts'
+import { EarlierSigners } from './earlier-signers.ts'
+import { Homes } from './homes.ts'
+import { INDEX } from '../state/informers.ts'
+import type { RoomInformers } from '../state/informers.ts'
+import { hasRunner, isTerminal, storedSigner } from '../state/observed.ts'
+import type { Observed, PodRefusal, SavesFacts } from '../state/observed.ts'
+import { savesClaim } from '../children/pod.ts'
+
+export interface ObserverOptions {
+  client: KubeClient
+  informers: RoomInformers
+  facts: RoomsAtRelays
+  cluster: ClusterView
+  places: Places
+  config: RoomConfig
+  clock: Clock
+}
+
+export class Observer {
+  readonly #options: ObserverOptions
+  /** Since when the relay pod of a room was seen without a watch, in monotonic ms, by the room's uid. */
+  readonly #unseen = new Map<string, number>()
+  /** Since when the runner of a room is at none of its relay's pods, in monotonic ms, by the room's uid. */
+  readonly #roaming = new Map<string, number>()
+  readonly #earlierSigners: EarlierSigners
+  /** Which rooms have which homes; told of every decision. */
+  readonly homes: Homes
+
+  constructor(options: ObserverOptions) {
+    this.#options = options
+    this.#earlierSigners = new EarlierSigners(options.client)
+    this.homes = new Homes(options.informers)
+  }
+
+  /** Forgets a room that is gone. */
+  forget(uid: string): void {
+    this.#unseen.delete(uid)
+    this.#roaming.delete(uid)
+    this.#earlierSigners.forget(uid)
+  }
+
+  async observe(room: Room, podRefusal: PodRefusal | undefined, signal: AbortSignal): Promise<Observed> {
+    const { informers, facts, cluster, places, config, clock } = this.#options
+    const { name, namespace = '' } = room.metadata
+    const relays = [...informers.relays.list()]
+    const signer = storedSigner(room) ?? (await this.#earlierSigners.find(room, relays, signal))
+    const pod = informers.pods.get({ namespace, name: childNames.pod(name) })
+    const relayRoom = relayRoomName({ namespace, name })
+    const bound = relayPodOf(room)
+    const found = bound && findRunner(room, { bound, relayRoom }, facts)
+    const at = found?.pod
+    return {
+      nowMs: clock.unixMs(),
+      config,
+      room,
+      pod,
+      node: pod === undefined ? undefined : cluster.node(pod.spec?.nodeName ?? ''),
+      hasUnreadyNode: cluster.hasUnreadyNode,
+      saves: {
+        ...(await this.#saves(room, pod, signal)),
+        ownClaim: informers.claims.get({ namespace, name: childNames.saves(name) }),
+      },
+      homeUser: () => this.homes.otherUser(room),
+      cluster: cluster.gpus,
+      userNamespaces: cluster.userNamespaces,
+      relays,
+      signer,
+      removedLinks: signer && facts.removedLinks(signer, relayRoom),
+      boundRooms: (relay, relayPod) =>
+        places.takenBesides(room, { namespace: relay.namespace, relay: relay.name, pod: relayPod }),
+      ...(found === undefined ? { relayLink: 'unknown' } : this.#relayLink(room, found)),
+      relayPod: at?.pod,
+      facts: at && facts.factsAt(at, relayRoom),
+      refusal: at && facts.refusalAt(at, relayRoom),
+      queue: pod === undefined ? undefined : cluster.place(pod),
+      podRefusal,
+    }
+  }
+
+  #relayLink(
+    room: Room,
+    { pod: at, isThere }: ReturnType<typeof findRunner>,
+  ): Pick<Observed, 'relayLink' | 'relayLostAtMs'> {
+    const { facts, clock, config } = this.#options
+    const uid = room.metadata.uid ?? ''
+    if (isThere) this.#roaming.delete(uid)
+    if (facts.isConnected(at)) {
+      this.#unseen.delete(uid)
+      const roamsMs = isThere ? 0 : this.#leftToRoamMs(room, at)
+      if (roamsMs <= 0) return { relayLink: 'connected' }
+      return { relayLink: 'unknown', relayLostAtMs: clock.unixMs() + roamsMs }
+    }
+    const sinceMs = this.#unseen.get(uid) ?? clock.monotonicMs()
+    this.#unseen.set(uid, sinceMs)
+    const leftMs = sinceMs + config.unreachableMs - clock.monotonicMs()
+    return leftMs > 0 ? { relayLink: 'unknown', relayLostAtMs: clock.unixMs() + leftMs } : { relayLink: 'lost' }
+  }
+
+  /**
+   * Time that a runner still has to turn up at another pod of its relay, in ms: one says that it has gone before the other one
+   * says that it has come.
+   */
+  #leftToRoamMs({ metadata: { uid = '' }, status }: Room, { namespace, relay }: RelayPodRef): number {
+    const { informers, clock, config } = this.#options
+    const pods = informers.relays.get({ namespace, name: relay })?.status?.pods ?? []
+    const wasThere = status?.conditions?.some((one) => one.type === 'RelayConnected' && one.status === 'True') === true
+    if (pods.length < 2 || !wasThere) return 0
+    const sinceMs = this.#roaming.get(uid) ?? clock.monotonicMs()
+    this.#roaming.set(uid, sinceMs)
+    return sinceMs + config.roamMs - clock.monotonicMs()
+  }
+
+  async #saves(room: Room, pod: Pod | undefined, signal: AbortSignal): Promise<SavesFacts> {
+    const { informers, client } = this.#options
+    const name = savesClaim(room)
+    if (name === undefined) return { claim: undefined, usedBy: undefined }
+    const key = { namespace: room.metadata.namespace ?? '', name }
+    let claim = informers.claims.get(key)
+    const other = informers.pods
+      .byIndex(INDEX.claim, `${key.namespace}/${name}`)
+      .find((one) => one.metadata.name !== childNames.pod(room.metadata.name) && !isTerminal(one))
+    const leavingUser = this.#ifLeaving(other)
+    if (room.spec.storage.home !== undefined) return { claim, usedBy: undefined, leavingUser }
+    const wanted = pod === undefined && !room.spec.suspend && room.metadata.deletionTimestamp === undefined
+    if (claim === undefined && wanted && room.spec.storage.saves.existingClaim !== '') {
+      claim = await client.get<PersistentVolumeClaim>(resources.persistentVolumeClaims, key, signal)
+    }
+    const shared = claim?.spec?.accessModes?.includes('ReadWriteMany') === true
+    return { claim, usedBy: pod === undefined && !shared ? other?.metadata.name : undefined, leavingUser }
+  }
+
+  #ifLeaving(pod: Pod | undefined): SavesFacts['leavingUser'] {
+    if (pod?.metadata.deletionTimestamp === undefined) return undefined
+    return { pod, node: this.#options.cluster.node(pod.spec?.nodeName ?? '') }
+  }
+}
+
+/** The relay pod that a room is bound to. */
+function relayPodOf({ status }: Room): RelayPodRef | undefined {
+  const { name: relay = '', namespace = '', pod = '' } = status?.relay ?? {}
+  return pod === '' ? undefined : { namespace, relay, pod }
+}
+
+/** The relay pod that the runner of the room's epoch is connected to; `bound`, where it is there or nowhere. */
+export function findRunner(
+  { status, metadata }: Room,
+  { bound, relayRoom }: { bound: RelayPodRef; relayRoom: string },
+  relays: Pick<RoomsAtRelays, 'places' | 'isConnected'>,
+): { pod: RelayPodRef; isThere: boolean } {
+  const found = relays.places(relayRoom).filter(
+    ({ pod, facts }) =>
+      // Relays other than the room's own may say what they like of it.
+      pod.namespace === bound.namespace &&
+      pod.relay === bound.relay &&
+      facts.epoch === status?.epoch &&
+      // A room that was deleted and made again counts its epochs anew.
+      (facts.uid === undefined || facts.uid === metadata.uid) &&
+      hasRunner(facts) &&
+      relays.isConnected(pod),
+  )
+  const [place] = found.toSorted((a, b) => Number(b.pod.pod === bound.pod) - Number(a.pod.pod === bound.pod))
+  return { pod: place?.pod ?? bound, isThere: place !== undefined }
+}

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+// Everything that a decision about a room rests on, gathered before it is made. Types, and readings of single objects.
+
+import type { RemovedLink, RoomFacts, RunnerRefusal } from '@nestri/protocol'
+import { conditionOf } from '../../api/conditions.ts'
+import type { Condition } from '../../api/conditions.ts'
+import { ANNOTATIONS } from '../../api/labels.ts'
+import type { ConditionType } from '../../api/reasons.ts'
+import type { RelayPodStatus } from '../../api/relay.ts'
+import type { Room } from '../../api/room.ts'
+import { isOwnedBy } from '../../kube/objects.ts'
+import type { PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
+import type { RoomConfig } from './config.ts'
+import type { ClusterGpus } from './gpu.ts'
+import type { UserNamespaceNodes } from './user-namespaces.ts'
+
+/** The part of a NestriRelay that rooms look at. */
+export interface RelayView {
+  metadata: { name: string; namespace?: string; labels?: Record<string, string>; deletionTimestamp?: string }
+  spec: {
+    replicas: number
+    allowedNamespaces: 'same' | 'all'
+    auth: { mode: 'token' | 'open' }
+    capacity: { maxRooms: number }
+  }
+  status?: { keys?: { current?: string; previous?: readonly string[] }; pods?: readonly RelayPodStatus[] }
+}
+
+/** The NestriRelay whose key signs a room's links, and the pod whose address they have. */
+export interface Signer {
+  namespace: string
+  relay: string
+  pod: string | undefined
+}
+
+/** The node of the runner. */
+export interface NodeFacts {
+  exists: boolean
+  /** Since when it does not answer, in Unix ms; undefined = it does. */
+  notReadySinceMs: number | undefined
+}
+
+/** The volume for saved games. */
+export interface SavesFacts {
+  /** undefined = it is not there (yet). */
+  claim: PersistentVolumeClaim | undefined
+  /** Another pod that uses it, where it can be mounted once. */
+  usedBy: string | undefined
+  /** Another room's pod that mounts it and is being deleted. */
+  leavingUser?: { pod: Pod; node: NodeFacts | undefined } | undefined
+  /** The claim named after the room. It differs from `claim` when the room has moved on to a home or an existing claim. */
+  ownClaim?: PersistentVolumeClaim | undefined
+}
+
+/** Where a room stands among those that wait for the same GPU. */
+export interface QueuePlace {
+  /** 1 = next. */
+  position: number
+  length: number
+}
+
+/** The API server's last refusal of the runner pod. */
+export interface PodRefusal {
+  reason: 'QuotaExceeded' | 'AdmissionRefused'
+  detail: string
+  /** When it is tried again, in Unix ms. */
+  retryAtMs: number
+}
+
+export interface Observed {
+  nowMs: number
+  config: RoomConfig
+  room: Room
+  /** Whatever pod has the runner's name. */
+  pod: Pod | undefined
+  node: NodeFacts | undefined
+  /** Whether any node of the cluster is not ready, and so may hold volumes that it cannot release. */
+  hasUnreadyNode: boolean
+  saves: SavesFacts
+  /** The room that has the home of this one; asked when it is decided, because another room may be given it until then. */
+  homeUser: () => string | undefined
+  cluster: ClusterGpus
+  userNamespaces: UserNamespaceNodes
+  /** All relays that the operator sees. */
+  relays: readonly RelayView[]
+  boundRooms: (relay: { namespace: string; name: string }, pod: string) => number
+  /** The relay that has signed the room's links so far. */
+  signer?: Signer | undefined
+  /** The room's removed links, as that relay reports them. */
+  removedLinks?: readonly RemovedLink[] | undefined
+  /** Relay pod that the runner is connected to, or where it is waited for; of the relay that the room is bound to. */
+  relayPod: string | undefined
+  /**
+   * The operator's own connection to that pod. `unknown`: not yet, cut a moment ago, or the runner left that pod a moment ago
+   * and may turn up at another one.
+   */
+  relayLink: 'connected' | 'lost' | 'unknown'
+  /** When an unknown link counts as lost, in Unix ms. */
+  relayLostAtMs?: number
+  /** What that pod says of the room. */
+  facts: RoomFacts | undefined
+  refusal: RunnerRefusal | undefined
+  /** Place among the rooms that wait for the same GPU. */
+  queue: QueuePlace | undefined
+  podRefusal: PodRefusal | undefined
+}
+
+/** The signer in a room's status. Earlier releases stored only the relay of a running room. */
+export function storedSigner({ status = {} }: Room): Signer | undefined {
+  const { access = { ...status.relay, relay: status.relay?.name ?? '' } } = status
+  const { namespace = '', relay = '', pod } = access
+  return relay === '' ? undefined : { namespace, relay, pod }
+}
+
+/** Whether `relay` is the one that `signer` names. */
+export function isSigner({ metadata }: RelayView, signer: Signer | undefined): boolean {
+  return metadata.name === signer?.relay && metadata.namespace === signer.namespace
+}
+
+/** A condition as it is stored. */
+export function storedCondition({ status }: Room, type: ConditionType): Condition | undefined {
+  return conditionOf(status?.conditions as Condition[] | undefined, type)
+}
+
+/** Whether this incarnation of the runner begins now, so that nothing stored is true of it. */
+export function isNewEpoch({ status }: Room, epoch: number): boolean {
+  return epoch !== (status?.epoch ?? 0)
+}
+
+export type ContainerStatus = NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]
+
+/** The runner's container. */
+export function runnerContainer(pod: Pod): ContainerStatus | undefined {
+  return pod.status?.containerStatuses?.find(({ name }) => name === 'runner')
+}
+
+/** Whether the runner's container runs. */
+export function isRunning(pod: Pod): boolean {
+  return pod.status?.phase === 'Running' && runnerContainer(pod)?.state?.running !== undefined
+}
+
+/** Whether the pod is through, for good or ill. */
+export function isTerminal(pod: Pod): boolean {
+  return pod.status?.phase === 'Failed' || pod.status?.phase === 'Succeeded'
+}
+
+/** The runner's pod; undefined also where that of an earlier room has its name. */
+export function ownPod({ room, pod }: Observed): Pod | undefined {
+  return pod !== undefined && isOwnedBy(pod, room) ? pod : undefined
+}
+
+/** Incarnation of a runner pod. */
+export function epochOf(pod: Pod): number {
+  return Number(pod.metadata.annotations?.[ANNOTATIONS.epoch] ?? -1)
+}
+
+/** The GPU resource that a pod waits for; undefined where it waits for none. Index of pods by it. */
+export function waitsFor(pod: Pod): string | undefined {
+  const resource = pod.metadata.annotations?.[ANNOTATIONS.gpuResource]
+  if (resource === undefined || pod.metadata.deletionTimestamp !== undefined) return undefined
+  return pod.status?.phase === 'Pending' && lacksGPU(pod) ? resource : undefined
+}
+
+/** Whether the scheduler says that the pod's GPU is what is missing. */
+export function lacksGPU(pod: Pod): boolean {
+  const resource = pod.metadata.annotations?.[ANNOTATIONS.gpuResource]
+  const message = unscheduledMessage(pod)
+  if (resource === undefined || message === undefined) return false
+  return pod.metadata.annotations?.[ANNOTATIONS.gpuAllocation] === 'resourceClaim'
+    ? /cannot allocate all claims/.test(message)
+    : message.includes(`Insufficient ${resource}`)
+}
+
+/** What the scheduler says about a pod that it found no node for. */
+export function unscheduledMessage(pod: Pod): string | undefined {
+  const condition = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')
+  return condition?.status === 'False' ? `${condition.reason ?? ''}: ${condition.message ?? ''}` : undefined
+}
+
+/** Codes of a room at a relay that has no connection to its runner. */
+const AWAY: ReadonlySet<string> = new Set(['not-announced', 'runner-lost', 'runner-left', 'closed'])
+
+/** Whether the relay that says this is connected to a runner. */
+export function hasRunner({ state, code }: RoomFacts): boolean {
+  return state !== 'ended' && !AWAY.has(code)
+}
+
+/** Whether the relay says that the runner of this epoch plays now. */
+export function isPlaying({ relayLink, facts }: Observed, epoch: number): boolean {
+  return relayLink === 'connected' && facts?.state === 'live' && facts.epoch === epoch
+}

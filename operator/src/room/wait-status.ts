@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+// Players who wait at a relay for a room without a runner: whether one of them wakes it, and what all of them are told of it.
+// Relays have no rights in the cluster: they list the wish with their rooms, and are told what the room waits for.
+
+import { isDeepStrictEqual } from 'node:util'
+import { outlookPath } from '@nestri/protocol'
+import type { RoomFacts, RoomOutlook } from '@nestri/protocol'
+import { sessionEndMs } from '@nestri/room'
+import { messageOf } from '@nestri/runtime'
+import type { Clock } from '@nestri/runtime'
+import { timeMs } from '../api/conditions.ts'
+import { relayRoomName } from '../api/labels.ts'
+import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../relay-pods/contract.ts'
+import type { Room, RoomStatus } from '../api/room.ts'
+import type { ReconcileContext, ReconcileResult } from '../kube/contract.ts'
+import { relayKeyOf, targetOf } from '../relay-pods/pod-ref.ts'
+import { podClient } from '../relay-pods/pod-client.ts'
+import type { RelaySigners } from './children/access.ts'
+import { INDEX } from './state/informers.ts'
+import type { RoomInformers } from './state/informers.ts'
+import { isAsleep } from './decide/lifecycle.ts'
+import { hasRunner } from './state/observed.ts'
+import type { Observed, RelayView } from './state/observed.ts'
+import { relaysOfLinks } from './decide/signer.ts'
+import { inParallel } from './children/writes.ts'
+
+/** A relay pod with viewers who wait for a room. */
+export interface Waiting {
+  pod: RelayPodRef
+  relay: RelayView
+  facts: RoomFacts
+}
+
+/** Where viewers wait for the room, at the relay of its links. Other relays may claim anything, and are told nothing. */
+export function waitingFor(observed: Observed, places: readonly RoomAtRelay[]): Waiting[] {
+  return places.flatMap(({ pod, facts }) => {
+    const isWaitedFor = facts.wake === true || facts.players + facts.spectators > 0
+    // Relays of earlier releases list no outlook, and do not know what to do with one.
+    if (facts.outlook === undefined || facts.state !== 'waiting' || hasRunner(facts) || !isWaitedFor) return []
+    const relay = relaysOfLinks(observed).find(
+      ({ metadata }) => metadata.name === pod.relay && metadata.namespace === pod.namespace,
+    )
+    return relay === undefined ? [] : [{ pod, relay, facts }]
+  })
+}
+
+/** The relay at which a player waits who wakes the room; undefined = nobody does, or it does not sleep. */
+export function wokenAt(room: Room, waiting: readonly Waiting[]): RelayView | undefined {
+  return isAsleep(room) ? waiting.find(({ facts }) => facts.wake === true)?.relay : undefined
+}
+
+/**
+ * What the room waits for; undefined = for nothing, or not for long.
+ * @param turnMs when the GPU is free at the latest for the room in this place, in Unix ms
+ */
+export function outlookOf(
+  room: Room,
+  status: RoomStatus,
+  turnMs: (resource: string, position: number) => number | undefined,
+): RoomOutlook | undefined {
+  const generation = room.spec.session.accessGeneration
+  switch (status.phase) {
+    case 'Suspending':
+    case 'Suspended':
+      return { state: isAsleep({ ...room, status }) ? 'asleep' : 'suspended', generation }
+    case 'Failed':
+      return { state: 'failed', generation }
+    case 'Queued': {
+      const { position, length } = status.queue ?? {}
+      if (position === undefined || length === undefined) return { state: 'queued', generation }
+      const latestUnixMs = turnMs(status.gpu?.resource ?? '', position)
+      return { state: 'queued', generation, position, length, ...(latestUnixMs !== undefined && { latestUnixMs }) }
+    }
+    case 'Pending':
+      return { state: 'pending', generation }
+    case 'Scheduling':
+    case 'Starting':
+      return { state: 'starting', generation }
+    default:
+      return undefined
+  }
+}
+
+/**
+ * When so many of `rooms` have ended at the latest, in Unix ms. Sessions without a limit may last for ever, and one that is
+ * over its limit ends any moment: then nobody knows.
+ */
+export function freeByMs(rooms: readonly Room[], count: number, nowMs: number): number | undefined {
+  const ends = rooms.flatMap(
+    ({ spec, status }) => sessionEndMs(spec.session, timeMs(status?.timestamps?.startedAt)) ?? [],
+  )
+  const endMs = ends.toSorted((a, b) => a - b)[count - 1]
+  return endMs !== undefined && endMs > nowMs ? endMs : undefined
+}
+
+export interface OutlooksOptions {
+  informers: Pick<RoomInformers, 'rooms' | 'pods'>
+  facts: RoomsAtRelays
+  signers: RelaySigners
+  clock: Clock
+}
+
+/** For one request, in ms: a relay pod that does not answer must not keep a worker for long. */
+const REQUEST_MS = 2_000
+/** Until a relay shows what it was told, it is told again after so long, in ms. */
+const AGAIN_MS = 5_000
+
+/** Tells relays what the rooms wait for that somebody waits for there. */
+export class Outlooks {
+  readonly #options: OutlooksOptions
+  /** Relay pods that are being told something: one request at a time. */
+  readonly #asked = new Set<string>()
+
+  constructor(options: OutlooksOptions) {
+    this.#options = options
+  }
+
+  /** Tells each relay pod that shows something else. What fails is repeated; the room does not depend on it. */
+  async tell(
+    room: Room,
+    status: RoomStatus,
+    waiting: readonly Waiting[],
+    context: ReconcileContext,
+  ): Promise<ReconcileResult> {
+    if (waiting.length === 0) return undefined
+    const { informers, clock } = this.#options
+    const outlook = outlookOf(room, status, (resource, position) =>
+      freeByMs(informers.rooms.byIndex(INDEX.gpu, resource), position, clock.unixMs()),
+    )
+    if (outlook === undefined) return undefined
+    const unaware = waiting.filter(
+      ({ pod, facts }) => !isDeepStrictEqual(facts.outlook, outlook) && this.#options.facts.isConnected(pod),
+    )
+    if (unaware.length === 0) return undefined
+    const { name, namespace = '' } = room.metadata
+    const path = outlookPath(relayRoomName({ namespace, name }), outlook)
+    const free = unaware.filter(({ pod }) => !this.#asked.has(textOf(pod)))
+    await inParallel(...free.map(async ({ pod }) => await this.#ask(pod, path, context)))
+    return { requeueAfterMs: free.length < unaware.length ? AGAIN_MS / 10 : AGAIN_MS }
+  }
+
+  async #ask(pod: RelayPodRef, path: string, { signal: until, log }: ReconcileContext): Promise<void> {
+    const { informers, signers, clock } = this.#options
+    const stored = informers.pods.get({ namespace: pod.namespace, name: pod.pod })
+    const target = stored && targetOf(stored)
+    if (target === undefined) return
+    this.#asked.add(textOf(pod))
+    try {
+      const signal = AbortSignal.any([until, AbortSignal.timeout(REQUEST_MS)])
+      const sign = await signers.signerOf(relayKeyOf(pod), signal)
+      await podClient(target, sign, clock).send('POST', path, { signal })
+    } catch (error) {
+      log.warn({ relay: pod, reason: messageOf(error) }, 'a relay pod was not told what a room waits for')
+    } finally {
+      this.#asked.delete(textOf(pod))
+    }
+  }
+}
+
+function textOf({ namespace, pod }: RelayPodRef): string {
+  return `${namespace}/${pod}`
+}
