@@ -20,7 +20,7 @@ const RELAY_CRD = 'crds/nestrirelay.yaml'
 function generatedTypes(): Record<string, string> {
   const types = (source: string): string => generateTypes({ ...readCrdSchema(new URL(source, ROOT)), source })
   return {
-    'packages/protocol/src/nestri-room.gen.ts': types(ROOM_CRD),
+    'packages/protocol/src/room/nestri-room.gen.ts': types(ROOM_CRD),
     'operator/src/api/nestri-relay.gen.ts': types(RELAY_CRD),
   }
 }

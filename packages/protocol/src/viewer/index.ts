@@ -2,10 +2,10 @@
 // What the page and `nestri view` have in common: how they stay in a room, and what they say about it.
 
 export * from './connection.ts'
-export * from './game-words.ts'
+export * from './game-status.ts'
 export * from './lag.ts'
 export * from './link.ts'
-export * from './outlook-words.ts'
+export * from './wait-message.ts'
 export * from './overlay-rows.ts'
 export * from './percentile.ts'
 export * from './quiet-move.ts'

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the links that ../links.ts writes. Pure.
 
-import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '../limits.ts'
-import type { Role } from '../tokens.ts'
+import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '../messages/limits.ts'
+import type { Role } from '../messages/tokens.ts'
 
 interface Parameters {
   get: (name: string) => string | null

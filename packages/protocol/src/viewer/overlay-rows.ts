@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the stats overlay says: from a sample to rows of words and figures, in the order in which a player asks. Pure.
 
-import type { EncoderFacts, StreamStats } from '../facts.ts'
+import type { EncoderFacts, StreamStats } from '../messages/room-info.ts'
 
 /** In milliseconds. */
 interface Latency {

@@ -2,8 +2,14 @@
 // The signalling socket of a viewer: dials, says hello, keeps the resume token, notices a dead line and dials again. What
 // to do when is decided by connection.ts; this file owns the timers, and the sockets that it is given.
 
-import { parseMessage } from '../message.ts'
-import { type Quality, type RelayToViewer, relayToViewer, SIGNALING_VERSION, type ViewerMessage } from '../signaling.ts'
+import { parseMessage } from '../messages/message.ts'
+import {
+  type Quality,
+  type RelayToViewer,
+  relayToViewer,
+  SIGNALING_VERSION,
+  type ViewerMessage,
+} from '../messages/signaling.ts'
 import {
   type Connection,
   type ConnectionEffect,

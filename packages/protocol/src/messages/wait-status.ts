@@ -2,8 +2,8 @@
 // Where an operator tells a relay what a room waits for: `POST /api/rooms/<room>/outlook?state=queued&position=2...`. Such
 // requests have no body; what there is to say is short and no secret. Pure.
 
-import { roomOutlook } from './facts.ts'
-import type { RoomOutlook } from './facts.ts'
+import { roomOutlook } from './room-info.ts'
+import type { RoomOutlook } from './room-info.ts'
 import { checkMessage } from './message.ts'
 
 /** Path and query of the request. */

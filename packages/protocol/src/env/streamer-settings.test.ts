@@ -3,10 +3,10 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { parse } from 'yaml'
-import { flavorCommand } from './flavors.ts'
+import { flavorCommand } from '../room/flavors.ts'
 import { fromGameEnv, toGameEnv } from './game-env.ts'
-import { NESTRI_ROOM_DEFAULT_SPEC } from './nestri-room.gen.ts'
-import type { NestriRoomSpec } from './nestri-room.gen.ts'
+import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
+import type { NestriRoomSpec } from '../room/nestri-room.gen.ts'
 import { streamerEnv } from './streamer-env.ts'
 import type { StreamSettings } from './streamer-env.ts'
 import { fromStreamerEnv, streamSettings, toStreamerEnv } from './streamer-settings.ts'
@@ -61,7 +61,7 @@ interface Schema {
   properties?: Record<string, Schema>
 }
 
-const crd = parse(readFileSync(new URL('../../../crds/nestriroom.yaml', import.meta.url), 'utf8')) as {
+const crd = parse(readFileSync(new URL('../../../../crds/nestriroom.yaml', import.meta.url), 'utf8')) as {
   spec: { versions: { schema: { openAPIV3Schema: Schema } }[] }
 }
 

@@ -3,7 +3,7 @@
 
 import * as v from 'valibot'
 import { removedLinks } from './access.ts'
-import { MAX_PADS } from './pad.ts'
+import { MAX_PADS } from './gamepad.ts'
 import { chosenName, counter, figure, roomName, shortText, text } from './message.ts'
 
 /** What really encodes the room, and why nothing better does (NestriRoom `status.encoder`). */

@@ -15,6 +15,6 @@ test('the status of a runner tells a refusal, a missing encoder and a fault apar
 })
 
 test('every status is in the table of the lifecycles', () => {
-  const page = readFileSync(new URL('../../../docs/lifecycles.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../../docs/lifecycles.md', import.meta.url), 'utf8')
   for (const status of Object.values(EXIT_STATUS)) assert.match(page, new RegExp(`^\\| ${status} \\|`, 'm'))
 })

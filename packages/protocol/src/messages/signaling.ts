@@ -3,7 +3,7 @@
 // round trip). The first message of a viewer is `hello`; every request is answered, refusals with a code of errors.ts.
 
 import * as v from 'valibot'
-import { encoderFacts, roomOutlook, roomStates, seatFacts, streamStats } from './facts.ts'
+import { encoderFacts, roomOutlook, roomStates, seatFacts, streamStats } from './room-info.ts'
 import { MAX_OTHER_RELAYS } from './limits.ts'
 import { chosenName, counter, origin, roomName, sdp, shortText, text, token } from './message.ts'
 

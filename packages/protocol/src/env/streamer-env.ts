@@ -5,8 +5,8 @@
 import { parseCommand, quoteCommand } from './command-line.ts'
 import { booleanVariable, choiceVariable, enumVariable, integerVariable, textVariable, logVariables } from './env.ts'
 import type { EnvValues, Variable } from './env.ts'
-import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from './limits.ts'
-import { NESTRI_ROOM_DEFAULT_SPEC } from './nestri-room.gen.ts'
+import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '../messages/limits.ts'
+import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
 import { lifecycleVariables } from './streamer-lifecycle-env.ts'
 import { STUN_PORT, STUN_SERVER } from './stun.ts'
 

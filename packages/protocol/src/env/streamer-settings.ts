@@ -4,8 +4,8 @@
 
 import { formatEnv, parseEnv, variableNames } from './env.ts'
 import type { Environment, EnvProblem, Variable } from './env.ts'
-import { flavorCommand } from './flavors.ts'
-import type { NestriRoomSpec } from './nestri-room.gen.ts'
+import { flavorCommand } from '../room/flavors.ts'
+import type { NestriRoomSpec } from '../room/nestri-room.gen.ts'
 import { relayEnv } from './relay-env.ts'
 import { streamerEnv } from './streamer-env.ts'
 import type { StreamSettings } from './streamer-env.ts'

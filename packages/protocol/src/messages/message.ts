@@ -3,7 +3,7 @@
 
 import * as v from 'valibot'
 import { MAX_MESSAGE_BYTES, MAX_ROOM_CHARS, MAX_SDP_CHARS, MAX_TOKEN_CHARS } from './limits.ts'
-import { NestriError } from './errors.ts'
+import { NestriError } from '../errors/errors.ts'
 
 /** A room's name: what NestriRoom calls it, on a cluster `<namespace>.<name>`. */
 export const roomName = v.pipe(

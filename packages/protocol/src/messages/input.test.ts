@@ -5,15 +5,15 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { channelOf, decodeEcho, decodeInput, encodeEcho, encodeInput, MAX_TEXT_BYTES } from './input.ts'
 import type { InputEvent, InputMessage } from './input.ts'
-import { decodeRumble } from './pad.ts'
-import { MAX_HELD_CODES, MAX_INPUT_BYTES } from './limits.ts'
+import { decodeRumble } from './gamepad.ts'
+import { MAX_HELD_CODES, MAX_INPUT_BYTES } from '../messages/limits.ts'
 
 interface Golden {
   /** `encodes: false` = decoded to the message, but written differently by our own encoder. */
   valid: { name: string; hex: string; message: InputMessage; encodes?: boolean }[]
   malformed: { name: string; hex: string }[]
 }
-const golden = JSON.parse(readFileSync(new URL('golden/input.json', import.meta.url), 'utf8')) as Golden
+const golden = JSON.parse(readFileSync(new URL('../golden/input.json', import.meta.url), 'utf8')) as Golden
 
 for (const { name, hex, message, encodes = true } of golden.valid) {
   test(`golden: ${name}`, () => {

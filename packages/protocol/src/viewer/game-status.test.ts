@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { GameFacts } from '../facts.ts'
-import { gameNews, gameWords } from './game-words.ts'
+import type { GameFacts } from '../messages/room-info.ts'
+import { gameNews, gameWords } from './game-status.ts'
 
 const facts = (state: GameFacts['state'], againInMs = 0, reason = ''): GameFacts => ({ state, reason, againInMs })
 

@@ -4,8 +4,8 @@
 
 import * as v from 'valibot'
 import { linkChain } from './access.ts'
-import { ERRORS, NestriError } from './errors.ts'
-import type { ErrorCode } from './errors.ts'
+import { ERRORS, NestriError } from '../errors/errors.ts'
+import type { ErrorCode } from '../errors/errors.ts'
 import { chosenName, counter, figure, roomName, shortText, text } from './message.ts'
 import { moderation, quality, relayToViewer, seatAction } from './signaling.ts'
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page says of the room's program while it does not play: a desktop without a game is a black picture. Pure.
 
-import type { GameFacts } from '../facts.ts'
+import type { GameFacts } from '../messages/room-info.ts'
 
 /** A game that does not play. */
 export interface GameNews {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page says of a room that has no runner: what it waits for, and what the reader can do about it. Pure.
 
-import type { ViewerOutlook } from '../signaling.ts'
+import type { ViewerOutlook } from '../messages/signaling.ts'
 
 export interface OutlookWords {
   title: string

@@ -2,7 +2,7 @@
 // Which programs a room needs on the machine that runs it, which sound server it takes, and what is said of those that are
 // missing. Pure: whoever asks looks for the programs.
 
-import { NestriError } from './errors.ts'
+import { NestriError } from '../errors/errors.ts'
 
 /** Part of a room that needs a program. */
 export type RoomPart = 'desktop' | 'sound' | 'streamer' | 'game' | 'relay'

@@ -3,7 +3,7 @@
 // runner offers (webrtcbin) and the relay answers. The socket carries parameters and figures, never media or input.
 
 import * as v from 'valibot'
-import { encoderFacts, streamStats } from './facts.ts'
+import { encoderFacts, streamStats } from './room-info.ts'
 import { MAX_OTHER_RELAYS } from './limits.ts'
 import { counter, figure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { RoomOutlook } from './facts.ts'
-import { outlookPath, readOutlook } from './outlook.ts'
+import type { RoomOutlook } from './room-info.ts'
+import { outlookPath, readOutlook } from './wait-status.ts'
 
 test('what an operator tells of a room is what the relay reads', () => {
   const outlook: RoomOutlook = {
