@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Part of `npm run format`: wraps the paragraphs and lists of documents, so that a change of a sentence is a small
 // difference. Code, tables, headings and generated documents stay as they are.
+// Usage: wrap-documents.mjs [--check] [FILE ...]. With --check it writes nothing and fails if a file would change.
 
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { parseArgs } from 'node:util'
 import { projectFiles } from './project-files.mjs'
 import { root } from './setup/paths.mjs'
 
@@ -66,10 +68,27 @@ export function wrapDocument(text) {
   return result.join('\n')
 }
 
-if (import.meta.url === pathToFileURL(process.argv[1]).href) {
-  for (const file of projectFiles(/\.md$/)) {
-    const text = readFileSync(join(root, file), 'utf8')
+/**
+ * Wraps the files in place, or with `check` only reports them.
+ * @param {string[]} files paths, relative to the repository's root or absolute
+ * @param {{check: boolean}} options
+ * @returns {string[]} the files that were not wrapped yet
+ */
+function wrapFiles(files, { check }) {
+  return files.filter((file) => {
+    const text = readFileSync(resolve(root, file), 'utf8')
     const formatted = GENERATED.test(text) ? text : wrapDocument(text)
-    if (formatted !== text) writeFileSync(join(root, file), formatted)
+    if (formatted !== text && !check) writeFileSync(resolve(root, file), formatted)
+    return formatted !== text
+  })
+}
+
+if (import.meta.url === pathToFileURL(process.argv[1]).href) {
+  const { values, positionals } = parseArgs({ options: { check: { type: 'boolean' } }, allowPositionals: true })
+  const check = values.check === true
+  const unwrapped = wrapFiles(positionals.length > 0 ? positionals : projectFiles(/\.md$/), { check })
+  if (check && unwrapped.length > 0) {
+    console.error(`not wrapped at ${COLUMNS} columns: ${unwrapped.join(', ')}\nRun: npm run format`)
+    process.exitCode = 1
   }
 }
