@@ -1,20 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-// What docs/benchmarks.md says about each bench and row, whatever the figures are, and which rows each picture shows.
+// The fixed text of docs/benchmarks.md: the summary's rows, what each bench and row measures, and what each plot shows.
 
-import type { BenchText } from './markdown.ts'
+import type { BenchText, Headline } from './markdown.ts'
+
+export const HEADLINES: readonly Headline[] = [
+  { bench: 'latency', row: 'glass-to-glass 720p60', label: 'A drawn frame appears in the player’s page' },
+  { bench: 'latency', row: 'glass-to-glass 30ms-rtt 1%-loss', label: 'The same with a 30 ms round trip and 1 % loss' },
+  { bench: 'latency', row: 'input-to-photon 720p60', label: 'A key press shows on the screen' },
+  { bench: 'latency', row: 'join', label: 'A viewer joins a running room' },
+  { bench: 'latency', row: 'stream-bitrate 720p60', label: 'Video bandwidth for each viewer' },
+  { bench: 'latency', row: 'runner-cpu 720p60', label: 'CPU of a room, without game and desktop' },
+  { bench: 'latency', row: 'runner-pss', label: 'Memory of a room, without game and desktop' },
+  { bench: 'fanout', row: 'relay-cpu-per-packet', label: 'Relay CPU for each packet to each of 50 viewers' },
+  { bench: 'hop', row: 'relay-kill-black', label: 'The video pauses when a relay of a mesh is killed' },
+  { bench: 'reconcile', row: 'apply-to-pod 10k', label: 'A new room gets its pod, among 10,000 rooms' },
+]
 
 export const BENCH_TEXTS: readonly BenchText[] = [
   {
     bench: 'latency',
-    title: 'Latency of one room: `npm run bench:latency`',
-    about: `A real relay and a real streamer carry the picture of an X11 program into a real Chromium on the same machine. The
-program moves like a game and draws a clock into its picture, which the page reads from every frame that it shows. Keys that
-are pressed in the page come back as cells of the picture.`,
+    title: 'Latency of one room',
+    command: 'npm run bench:latency',
+    about: `A real relay and a real streamer carry the video of an X11 program into a real Chromium on the same machine. The
+program moves like a game and draws a clock into each frame, which the page reads from every frame that it shows. Keys that
+are pressed in the page come back as cells in the frame.`,
     rows: {
       'glass-to-glass 720p60': 'From drawing a frame in the program to showing it in the player’s page.',
       'glass-to-glass 720p30': 'The same at 30 frames a second.',
       'glass-to-glass 30ms':
-        'As `glass-to-glass 720p60`, with a slower line between relay and page, which a proxy simulates.',
+        'As `glass-to-glass 720p60`, with a slower link between relay and page, which a proxy simulates.',
       'input-to-photon': 'From a key press in the page to the first frame that shows it.',
       'capture-to-rtp': 'From capturing a frame to sending its last RTP packet.',
       'gap of a game': 'The same in the page, on a screen with 60 refreshes a second.',
@@ -24,19 +38,19 @@ are pressed in the page come back as cells of the picture.`,
       join: 'From opening the connection of a loaded page to showing the first frame of a running room.',
       'pad-to-game':
         'From pressing a gamepad’s button to a program in the room reading it. Up to 4 ms pass before the page looks.',
-      'pli-to-idr': 'From a viewer reporting a lost picture to the first packet of a key frame.',
+      'pli-to-idr': 'From a viewer reporting a lost frame (PLI) to the first packet of a key frame.',
       'bitrate-step': 'What the runner sends in the 500 ms after its target falls from 6 to 2 Mbit/s.',
       'bitrate-step key frames': 'Key frames that this causes.',
       'runner-cpu':
-        'All processes of the runner except desktop and game: supervisor, streamer, encoder process, sound server.',
+        'All processes of the runner except desktop and game: its main process, the encoder process and the sound server.',
       'x-server-cpu': 'Xvfb and its window manager.',
-      'game-cpu': 'The program that draws the picture.',
+      'game-cpu': 'The program that draws the frames.',
       'runner-rss': 'Resident memory of the processes in `runner-cpu`, added up.',
       'runner-pss': 'The same, with shared memory counted once.',
       'relay-cpu': 'All processes of the relay, with one viewer.',
       'browser-cpu': 'All processes of Chromium, which decodes in software.',
       'others-cpu': 'Everything else on the machine, including the bench.',
-      'stream-bitrate': 'RTP payload of the video. The picture moves as much as a game’s.',
+      'stream-bitrate': 'RTP payload of the video. The scene moves as much as a game’s.',
       'frames-decoded': 'Frames that Chromium decoded, of those that the runner sent.',
       'stage drawn to captured': 'Part of glass-to-glass: until the streamer has the frame.',
       'stage captured to sent': 'Part of glass-to-glass: until its last packet leaves for the relay.',
@@ -85,24 +99,26 @@ are pressed in the page come back as cells of the picture.`,
   },
   {
     bench: 'encoders',
-    title: 'Encoders: `npm run bench:encoders`',
-    about: `Every encoder that works on the machine gets the same moving 720p60 picture with a room’s settings, as fast as it takes the
+    title: 'Encoders',
+    command: 'npm run bench:encoders',
+    about: `Every encoder that works on the machine gets the same moving 720p60 scene with a room’s settings, as fast as it takes the
 frames. Half way, the bitrate falls from 6 to 2 Mbit/s.`,
     rows: {
       frame: 'Time to encode one frame.',
       cpu: 'CPU time to encode a second of the stream.',
       'after-step': 'Bitrate from half a second after the fall to 2 Mbit/s.',
       'key-frame': 'Size of the first frame, compared with the mean.',
-      ssim: 'Similarity in brightness after decoding; 1 is identical.',
+      ssim: 'SSIM of the luma after decoding; 1 is identical.',
     },
     plots: [],
   },
   {
     bench: 'viewers',
-    title: 'Without a browser: `npm run bench:latency -- --viewer native`',
+    title: 'Without a browser',
+    command: 'npm run bench:latency -- --viewer native',
     about: `[nestri view](view.md) and Chromium play the same room in turns, in full screen on the same X server: 720p60 in H.264 at
-6 Mbit/s, without sound. Both decode and draw on the processor. The bench reads the server's pixels every millisecond, and
-dates a new picture midway between two readings. That server has no refresh: a picture counts as soon as it is drawn.
+6 Mbit/s, without sound. Both decode and draw on the CPU. The bench reads the server's pixels every millisecond, and
+dates a new frame midway between two readings. That server has no refresh: a frame counts as soon as it is drawn.
 Chromium slows down more than the window does, so the ratios are better on a slower or busier machine.`,
     rows: {
       'glass-to-glass': 'From drawing a frame in the program to finding it on the screen.',
@@ -115,18 +131,19 @@ Chromium slows down more than the window does, so the ratios are better on a slo
   },
   {
     bench: 'rooms',
-    title: 'Beside Selkies: `npm run bench:latency -- --peer selkies`',
+    title: 'Compared with Selkies',
+    command: 'npm run bench:latency -- --peer selkies',
     about: `Selkies streams a desktop to one player without a relay, here by WebSocket, which is its faster way. Both stream the
 same program to the same Chromium, in turns: 720p60 in H.264 at 6 Mbit/s, by x264.`,
     rows: {
       'glass-to-glass': 'From drawing a frame in the program to showing it in the page.',
       'input-to-photon': 'From a key press in the page to the first frame that shows it.',
-      join: 'Until a second viewer has a picture.',
+      join: 'Until a second viewer shows a frame.',
       gap: 'Between two shown frames that differ.',
       'gap without refresh': 'The same by the pixels of a screen that shows each frame at once.',
       shown: 'Different frames that the page shows with 60 refreshes a second. The program draws 59.',
       'shown without refresh': 'The same by the pixels of a screen that shows each frame at once.',
-      rest: 'Likeness to the original of a picture that has stood still for a second.',
+      rest: 'PSNR of the luma, against the original, after the scene has stood still for a second.',
       cpu: 'The server with X server and relay.',
       memory: 'The server without X server and relay.',
       ratio: 'Ours divided by theirs, in each turn. Below 1, we need less.',
@@ -135,21 +152,23 @@ same program to the same Chromium, in turns: 720p60 in H.264 at 6 Mbit/s, by x26
   },
   {
     bench: 'desktops',
-    title: 'Desktops without a GPU: `npm run bench:desktops`',
-    about: `The same room on Xvfb and on labwc, in the system of the runner’s image. The processor draws both. A program draws 720p 59
+    title: 'Desktops without a GPU',
+    command: 'npm run bench:desktops',
+    about: `The same room on Xvfb and on labwc, in the system of the runner’s image. The CPU draws both. A program draws 720p 59
 times a second. The browser joins only after the CPU time was measured.`,
     rows: {
       room: 'CPU time of desktop, runner and game.',
       desktop: 'Of that, the desktop: X server or compositor, and the window manager.',
       game: 'Of that, the program that draws.',
-      age: 'Age of the picture that a browser shows, at random moments.',
+      age: 'Age of the frame that a browser shows, at random moments.',
       memory: 'Memory of the desktop, with shared memory counted once.',
     },
     plots: [],
   },
   {
     bench: 'fanout',
-    title: 'Fan-out of one relay: `npm run bench:fanout`',
+    title: 'Fan-out of one relay',
+    command: 'npm run bench:fanout',
     about: `A real relay gets one stream of 60 frames a second, as a 10 Mbit/s encoder sends it: 17 packets of 1200 bytes each. It
 forwards the stream to independent receivers, which decrypt every packet and send the reports of a browser. The relay runs on
 one CPU, publisher and receivers on the other.`,
@@ -186,7 +205,8 @@ one CPU, publisher and receivers on the other.`,
   },
   {
     bench: 'peers',
-    title: 'Beside other media servers: `npm run bench:fanout -- --peer janus --peer livekit`',
+    title: 'Compared with other media servers',
+    command: 'npm run bench:fanout -- --peer janus --peer livekit',
     about: `The same stream goes to 30 viewers through our relay, Debian’s Janus (streaming plugin) and LiveKit, in turns. Each
 server runs on one CPU, publisher and receivers on the other.`,
     rows: {
@@ -207,18 +227,19 @@ server runs on one CPU, publisher and receivers on the other.`,
   },
   {
     bench: 'hop',
-    title: 'Between relays: `npm run bench:hop`',
+    title: 'Between relays',
+    command: 'npm run bench:hop',
     about: `Two or three real relays form a mesh on one machine. One stream goes to a viewer on the room’s own relay and to one on
 another relay. Then relays freeze, drain or are killed. Black time is read from the pixels of a screen on which Chromium
-plays; a picture under a notice does not count.`,
+plays; a frame under a notice does not count.`,
     rows: {
       'hop-added-latency': 'How much longer the same frames take over a second relay.',
       'forward-latency own relay': 'From the publisher to a viewer on the room’s own relay.',
       'forward-latency other relay': 'From the publisher to a viewer on another relay.',
       'hop-keyframes': 'Additional key frames if 5 viewers join on another relay instead of the room’s own.',
       'directory-heal': 'From the end of a relay’s 8 s freeze until another relay lists its room again.',
-      'relay-kill-black': 'Longest time without a new picture on another relay, after `kill -9` of the room’s own.',
-      'drain-black': 'Longest time without a new picture when the player’s relay drains.',
+      'relay-kill-black': 'Longest time without a new frame on another relay, after `kill -9` of the room’s own.',
+      'drain-black': 'Longest time without a new frame when the player’s relay drains.',
     },
     plots: [
       {
@@ -231,7 +252,8 @@ plays; a picture under a notice does not count.`,
   },
   {
     bench: 'reconcile',
-    title: 'The operator: `npm run bench:reconcile`',
+    title: 'The operator',
+    command: 'npm run bench:reconcile',
     about: `A real control plane runs with 200 nodes of 60 GPUs each, whose kubelets kwok plays. 16 clients create 1,000 or 10,000 rooms at
 once, then 100 more at 5 a second. After 10 quiet seconds, the operator is killed and started again. Everything shares one
 machine.`,
@@ -264,7 +286,8 @@ machine.`,
   },
   {
     bench: 'directory',
-    title: 'The directory of the mesh: `npm run bench:directory`',
+    title: 'The directory of the mesh',
+    command: 'npm run bench:directory',
     about: `Up to 50 relays run their real directories in one process, on a simulated network where a message takes 1 to 10 ms. Time is
 virtual, CPU time is real. The viewers of each room change every 30 s. Three times, the mesh is split in two for 10 s, and every
 tenth room gets a runner on the other side.`,

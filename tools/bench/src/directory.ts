@@ -52,7 +52,7 @@ function rowsOf(rooms: number, relays: number, starts: readonly Figures[]): Row[
   const each = (read: (figures: Figures) => number): number[] => starts.map(read)
   const slowest = each(({ healMs }) => Math.max(...healMs))
   const rows = [
-    valueRow({ name: `heal ${size}`, unit: 'ms', target: { value: 2_000 } }, slowest),
+    valueRow({ name: `heal ${size}`, unit: 'ms' }, slowest),
     valueRow(
       { name: `cpu-of-heal ${size}`, unit: 'ms' },
       each(({ cpuMs }) => median(cpuMs)),

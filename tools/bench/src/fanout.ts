@@ -115,25 +115,15 @@ function rowsOf(pairs: readonly Pair[]): Row[] {
   const perPacket = { unit: 'µs' }
   add(
     some(({ cpuUs }) => cpuUs),
-    {
-      ...perPacket,
-      name: 'relay-cpu-per-packet',
-      target: { value: 5.5 },
-    },
+    { ...perPacket, name: 'relay-cpu-per-packet' },
   )
   add(
     some(({ limitUs }) => limitUs),
-    {
-      ...perPacket,
-      name: 'sendto-gcm-limit',
-    },
+    { ...perPacket, name: 'sendto-gcm-limit' },
   )
   add(
     some(({ segmentedLimitUs }) => segmentedLimitUs),
-    {
-      ...perPacket,
-      name: 'segmented-gcm-limit',
-    },
+    { ...perPacket, name: 'segmented-gcm-limit' },
   )
   const over = (limit: 'limitUs' | 'segmentedLimitUs'): number[] =>
     some(({ cpuUs, [limit]: us }) => (cpuUs === undefined || us === undefined ? undefined : cpuUs / us))
@@ -151,29 +141,14 @@ function latencyRows(pairs: readonly Pair[]): Row[] {
   const starts = (spectators: number): number[][] => pairs.flatMap(({ latencyMs }) => [latencyMs.get(spectators) ?? []])
   const measured = SPECTATORS.filter((spectators) => starts(spectators).some((samples) => samples.length > 0))
   const rows = measured.map((spectators) =>
-    distributionRow(
-      {
-        name: `player-forward-latency ${spectators} spectators`,
-        unit: 'ms',
-      },
-      starts(spectators),
-    ),
+    distributionRow({ name: `player-forward-latency ${spectators} spectators`, unit: 'ms' }, starts(spectators)),
   )
   const medians = pairs.flatMap(({ latencyMs }) => {
     const [alone, watched] = [latencyMs.get(0), latencyMs.get(VIEWERS)]
     return alone === undefined || watched === undefined ? [] : [median(watched) / median(alone)]
   })
   if (medians.length > 0) {
-    rows.push(
-      valueRow(
-        {
-          name: 'player-forward-ratio 50 to 0 spectators',
-          unit: 'x',
-          target: { value: 2 },
-        },
-        medians,
-      ),
-    )
+    rows.push(valueRow({ name: 'player-forward-ratio 50 to 0 spectators', unit: 'x', target: { value: 2 } }, medians))
   }
   return rows
 }

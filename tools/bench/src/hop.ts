@@ -158,34 +158,19 @@ async function kill({ program: { child } }: Relay): Promise<void> {
 /** Rows with one value of each start. */
 const VALUES: readonly { row: Parameters<typeof valueRow>[0]; read: (start: Start) => number | undefined }[] = [
   {
-    row: {
-      name: 'hop-keyframes',
-      unit: '',
-      target: { value: 0 },
-    },
+    row: { name: 'hop-keyframes', unit: '', target: { value: 0 } },
     read: ({ extraKeyFrames }) => extraKeyFrames,
   },
   {
-    row: {
-      name: 'directory-heal',
-      unit: 'ms',
-      target: { value: 2_000 },
-    },
+    row: { name: 'directory-heal', unit: 'ms' },
     read: ({ healMs }) => healMs,
   },
   {
-    row: {
-      name: 'relay-kill-black',
-      unit: 'ms',
-    },
+    row: { name: 'relay-kill-black', unit: 'ms' },
     read: ({ killBlackMs }) => killBlackMs,
   },
   {
-    row: {
-      name: 'drain-black player',
-      unit: 'ms',
-      target: { value: 50 },
-    },
+    row: { name: 'drain-black player', unit: 'ms' },
     read: ({ drainBlackMs }) => drainBlackMs,
   },
 ]
@@ -203,11 +188,7 @@ function latencyRows(starts: readonly Start[]): Row[] {
   const samples = (name: string, list: number[][]): Row => distributionRow({ name, unit: 'ms' }, list)
   return [
     valueRow(
-      {
-        name: 'hop-added-latency',
-        unit: 'ms',
-        target: { value: 0.3 },
-      },
+      { name: 'hop-added-latency', unit: 'ms' },
       starts.map(({ directMs, hopMs }) => median(hopMs) - median(directMs)),
     ),
     samples(

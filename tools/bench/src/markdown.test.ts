@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
-import { BENCH_TEXTS } from './bench-texts.ts'
-import { meaningOf, parseNotes, renderPage, renderPlots } from './markdown.ts'
+import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
+import { meaningOf, parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { axisTicks } from './plots.ts'
-import { readReports, RESULTS } from './render.ts'
+import { readReports, render, RESULTS } from './render.ts'
 import { distributionRow, type Report, valueRow } from './report.ts'
 
 const report: Report = {
@@ -27,8 +28,9 @@ const texts = [
   {
     bench: 'latency',
     title: 'Latency',
+    command: 'npm run bench:latency',
     about: 'about',
-    rows: { join: 'From click to picture.', 'join again': 'The same later.' },
+    rows: { join: 'From click to frame.', 'join again': 'The same later.' },
     plots: [
       { file: 'bench-join', title: 'Join & see', kind: 'distribution' as const, rows: ['join'] },
       { file: 'bench-cpu', title: 'CPU', kind: 'bars' as const, rows: ['cpu', 'gone'] },
@@ -44,17 +46,55 @@ const texts = [
   },
 ]
 
-test('a result that misses its target is bold, and the note says why', () => {
-  const page = renderPage(texts, [report], parseNotes('# introduction\nhello\n# join\nThe handshake does.\n'))
-  assert.match(page, /# Benchmarks\n\nhello/)
-  assert.match(page, /^\| join \| \*\*3 \/ .* ms\*\* \| p50 ≤ 2 \|/m)
-  assert.match(page, /^- \*\*join\.\*\* The handshake does\.$/m)
+const headlines = [
+  { bench: 'latency', row: 'join', label: 'A viewer joins' },
+  { bench: 'latency', row: 'gone', label: 'Not measured' },
+]
+
+function sources(notes = ''): Sources {
+  return { texts, headlines, reports: [report], notes: parseNotes(notes) }
+}
+
+test('the README shows a missed target in bold, with the note that explains it', () => {
+  const readme = renderReadme(sources('# join\nThe handshake does.\n'))
+  assert.match(readme, /\| join \| \*\*3 \/ .* ms\*\* \| p50 ≤ 2 \|$/m)
+  assert.match(readme, /^- \*\*join\.\*\* The handshake does\.$/m)
+  assert.match(readme, /\| cpu \| 30 % of a core \| ≤ 60 \|$/m)
+  assert.doesNotMatch(readme, /heal/)
+})
+
+test('the page starts with the summary, then the method, and shows no targets', () => {
+  const page = renderPage(sources('# introduction\nhello\n# method\n## Method\n# join\nThe handshake does.\n'))
+  assert.match(page, /# Benchmarks\n\nhello\n\n\| what \|.*\n.*\n\| A viewer joins .*\n\n## Method\n\n## Latency/)
+  assert.match(page, /^\| A viewer joins \| 3 ms \| [\d.]+ ms \| \[join\]\(#latency\) \|$/m)
   assert.match(page, /^\| cpu \| 30 % of a core \|/m)
+  assert.doesNotMatch(page, /≤|\*\*|handshake/)
+})
+
+test('the summary has ten rows, and each of them is recorded', async () => {
+  const recorded = (await readReports(RESULTS)).flatMap(({ bench, rows }) => rows.map(({ name }) => `${bench} ${name}`))
+  assert.equal(HEADLINES.filter(({ bench, row }) => recorded.includes(`${bench} ${row}`)).length, 10)
+})
+
+test('no recorded time, rate or memory size has a target', async () => {
+  const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
+  const rows = (await readReports(RESULTS)).flatMap((one) => one.rows).filter(({ unit }) => absolute.has(unit))
+  assert.ok(rows.length > 100)
+  assert.deepEqual(
+    rows.filter(({ target }) => target !== null).map(({ name }) => name),
+    [],
+  )
+})
+
+test('the committed pages and plots match the recorded results', async () => {
+  for (const [file, text] of await render()) {
+    assert.ok((await readFile(file, 'utf8')) === text, `${file} is out of date: run node tools/bench/src/render.ts`)
+  }
 })
 
 test('a row has the sentence of the longest name that fits', () => {
   const [text = assert.fail()] = texts
-  assert.equal(meaningOf(text, 'join 720p'), 'From click to picture.')
+  assert.equal(meaningOf(text, 'join 720p'), 'From click to frame.')
   assert.equal(meaningOf(text, 'join again 720p'), 'The same later.')
   assert.equal(meaningOf(text, 'cpu'), '')
 })
@@ -72,10 +112,10 @@ test('every row of the page says what it measures', async () => {
 })
 
 test('a missed target without a note says that its cause is not known', () => {
-  assert.match(renderPage(texts, [report], new Map()), /cause is not known yet/)
+  assert.match(renderReadme(sources()), /cause is not known yet/)
 })
 
-test('a picture exists for every plot that has rows, and only for those', () => {
+test('an SVG exists for every plot that has rows, and only for those', () => {
   const files = renderPlots(texts, [report])
   assert.deepEqual([...files.keys()], ['bench-join.svg', 'bench-cpu.svg', 'bench-stage.svg', 'bench-heal.svg'])
   for (const svg of files.values()) {
@@ -85,13 +125,13 @@ test('a picture exists for every plot that has rows, and only for those', () => 
   }
   assert.match(files.get('bench-join.svg') ?? '', /Join &amp; see/)
   assert.match(files.get('bench-heal.svg') ?? '', /ms over relays/)
-  const page = renderPage(texts, [report], new Map())
+  const page = renderPage(sources())
   assert.match(page, /img\/bench-cpu\.svg/)
   assert.doesNotMatch(page, /bench-none/)
 })
 
 test('rendering twice gives the same bytes', () => {
-  assert.equal(renderPage(texts, [report], new Map()), renderPage(texts, [report], new Map()))
+  assert.equal(renderPage(sources()), renderPage(sources()))
 })
 
 test('axis marks are round and cover the largest value', () => {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Text and plots of docs/benchmarks.md, from reports and hand-written notes. Pure: rendering twice gives the same bytes.
+// Renders docs/benchmarks.md, its plots and tools/bench/README.md from reports and notes. Pure and deterministic.
 
 import { barPlot, distributionPlot, type GrowthSeries, growthPlot, stagePlot } from './plots.ts'
 import { describeTarget, misses, type Report, type Row } from './report.ts'
 import { significant } from './stats.ts'
 
-/** One picture of a bench, made of the rows that it names; left out where the bench has none of them. */
+/** One plot of a bench, made of the rows that it names; left out where the bench has none of them. */
 export interface Plot {
   /** Name of the file without `.svg`. */
   file: string
@@ -17,14 +17,24 @@ export interface Plot {
 
 export interface BenchText {
   bench: string
+  /** Letters, hyphens and spaces only, because the anchor is derived from it. */
   title: string
+  command: string
   /** How it measures, in Markdown. */
   about: string
   /** What each row measures, by the beginning of its name; the longest that fits counts. */
   rows: Readonly<Record<string, string>>
-  /** Rows that the page shows, where they are so many that the pictures say more; the others stay in tools/bench/results. */
+  /** Rows that the page shows, where they are so many that the plots say more; the others stay in tools/bench/results. */
   shown?: RegExp
   plots: readonly Plot[]
+}
+
+/** A row of the summary at the top of the page. */
+export interface Headline {
+  bench: string
+  row: string
+  /** What the row means to a user. */
+  label: string
 }
 
 /** The notes file: text by heading, of which one may have several, with ` | ` between them; text before the first is dropped. */
@@ -38,49 +48,113 @@ export function parseNotes(markdown: string): Map<string, string> {
   )
 }
 
-/** The whole page. */
-export function renderPage(
-  texts: readonly BenchText[],
-  reports: readonly Report[],
-  notes: ReadonlyMap<string, string>,
-): string {
-  const parts = texts.flatMap((text) => {
+/** Everything that the pages are made from. */
+export interface Sources {
+  texts: readonly BenchText[]
+  headlines: readonly Headline[]
+  reports: readonly Report[]
+  notes: ReadonlyMap<string, string>
+}
+
+const GENERATED =
+  '<!-- Written by `npm run bench` from tools/bench/results/; edit tools/bench/results/notes.md instead. -->'
+
+/** The text of docs/benchmarks.md: the summary, the method, then every bench. */
+export function renderPage(sources: Sources): string {
+  const { notes } = sources
+  return `${paragraphs([
+    GENERATED,
+    '# Benchmarks',
+    notes.get('introduction'),
+    summary(sources),
+    notes.get('method'),
+    ...measured(sources).map(({ text, report }) => renderBench(text, report, notes)),
+    notes.get('one-off'),
+  ])}\n`
+}
+
+/** The text of tools/bench/README.md: every row that has a target, and why targets are missed. */
+export function renderReadme(sources: Sources): string {
+  const { notes } = sources
+  const rows = measured(sources).flatMap(({ text, report }) =>
+    report.rows.filter(({ target }) => target !== null).map((row) => ({ text, row })),
+  )
+  const cells = rows.map(({ text, row }) => [
+    `[${text.bench}](../../docs/benchmarks.md#${anchorOf(text)})`,
+    row.name,
+    row.ok === false ? `**${resultOf(row)}**` : resultOf(row),
+    describeTarget(row.target),
+  ])
+  const missed = rows.map(({ row }) => row).filter((row) => misses(row).length > 0)
+  return `${paragraphs([
+    GENERATED,
+    '# Benchmark tools',
+    notes.get('readme'),
+    table(['bench', 'row', 'result', 'target'], cells),
+    missedTargets(missed, notes),
+    notes.get('without targets'),
+  ])}\n`
+}
+
+function measured({ texts, reports }: Sources): { text: BenchText; report: Report }[] {
+  return texts.flatMap((text) => {
     const report = reports.find(({ bench }) => bench === text.bench)
-    return report === undefined ? [] : [renderBench(text, report, notes)]
+    return report === undefined ? [] : [{ text, report }]
   })
-  const intro = notes.get('introduction') ?? ''
-  return `<!-- Written by \`npm run bench\` from tools/bench/results/; edit tools/bench/results/notes.md instead. -->\n\n# Benchmarks\n\n${intro}\n\n${parts.join('\n\n')}\n`
+}
+
+function paragraphs(parts: readonly (string | undefined)[]): string {
+  return parts.filter((part) => part !== undefined && part !== '').join('\n\n')
+}
+
+function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
+  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
+  return [line(headings), `${'|---'.repeat(headings.length)}|`, ...rows.map(line)].join('\n')
+}
+
+function anchorOf({ title }: BenchText): string {
+  return title.toLowerCase().replaceAll(' ', '-')
+}
+
+/** Rows that a partial run has not measured are left out. */
+function summary(sources: Sources): string {
+  const benches = measured(sources)
+  const cells = sources.headlines.flatMap(({ bench, row: name, label }) => {
+    const found = benches.find(({ text }) => text.bench === bench)
+    const row = found?.report.rows.find((candidate) => candidate.name === name)
+    if (found === undefined || row === undefined) return []
+    const cell = (value: number | undefined): string => (value === undefined ? '' : `${rounded(value)} ${row.unit}`)
+    return [[label, cell(row.value ?? row.p50), cell(row.p95), `[${name}](#${anchorOf(found.text)})`]]
+  })
+  return table(['what', 'median', 'p95', 'details'], cells)
 }
 
 function renderBench(text: BenchText, report: Report, notes: ReadonlyMap<string, string>): string {
   const { cpu, cores, memoryGib, kernel, system, node, date } = report.machine
   const machine = `${cpu}, ${cores} cores, ${memoryGib} GiB, Linux ${kernel}, ${system}, Node ${node.slice(1)}`
-  const pictures = text.plots
+  const plots = text.plots
     .filter((plot) => plotRows(plot, report).length > 0)
     .map(({ file, title }) => `![${title}](img/${file}.svg)`)
-  return [
+  return paragraphs([
     `## ${text.title}`,
+    `\`\`\`\n${text.command}\n\`\`\``,
     text.about,
     `Measured ${date.slice(0, 10)} at commit \`${report.commit}\` with \`${report.settings}\` on ${machine}.`,
-    table(text, report.rows),
-    ...pictures,
-    missedTargets(report, notes),
-    notes.get(`bench ${report.bench}`) ?? '',
-  ]
-    .filter((part) => part !== '')
-    .join('\n\n')
+    resultTable(text, report.rows),
+    ...plots,
+    notes.get(`bench ${report.bench}`),
+  ])
 }
 
-function table(text: BenchText, rows: readonly Row[]): string {
+function resultTable(text: BenchText, rows: readonly Row[]): string {
   const shown = rows.filter(({ name }) => text.shown?.test(name) !== false)
   const meanings = shown.map(({ name }) => meaningOf(text, name))
-  const lines = shown.map((row, i) => {
-    const result = resultOf(row)
-    const meaning = meanings[i] === meanings[i - 1] ? 'as above' : meanings[i]
-    const cells = [row.name, row.ok === false ? `**${result}**` : result, describeTarget(row.target), meaning]
-    return `| ${cells.join(' | ')} |`
-  })
-  return ['| row | result | target | what it measures |', '|---|---|---|---|', ...lines].join('\n')
+  const cells = shown.map((row, i) => [
+    row.name,
+    resultOf(row),
+    meanings[i] === meanings[i - 1] ? 'as above' : (meanings[i] ?? ''),
+  ])
+  return table(['row', 'result', 'what it measures'], cells)
 }
 
 /** The sentence for a row; empty where it has none. */
@@ -92,20 +166,22 @@ export function meaningOf({ rows }: Pick<BenchText, 'rows'>, name: string): stri
 
 /** Percentiles 50, 95 and 99 of a distribution, as far as there are enough samples, or the one value. */
 function resultOf({ unit, p50, p95, p99, value }: Row): string {
-  const figures = value === undefined ? [p50, p95, p99] : [value]
-  const texts = figures.map((figure) => (figure === undefined ? '–' : String(significant(figure, 3))))
-  return `${texts.join(' / ')} ${unit}`.trim()
+  const values = value === undefined ? [p50, p95, p99] : [value]
+  return `${values.map(rounded).join(' / ')} ${unit}`.trim()
 }
 
-/** What takes the time where a target is missed, from the notes: rows with one cause in one line. */
-function missedTargets({ rows }: Report, notes: ReadonlyMap<string, string>): string {
-  const missed = rows.filter((row) => misses(row).length > 0)
+function rounded(value: number | undefined): string {
+  return value === undefined ? '–' : String(significant(value, 3))
+}
+
+/** The cause of each missed target, from the notes. Rows with the same cause share a line. */
+function missedTargets(missed: readonly Row[], notes: ReadonlyMap<string, string>): string {
   if (missed.length === 0) return ''
   const causes = Map.groupBy(missed, ({ name }) => notes.get(name) ?? 'The cause is not known yet.')
   const lines = [...causes].map(
     ([cause, of]) => `- **${of.map(({ name }) => name).join(', ')}.** ${cause.replaceAll('\n', ' ')}`,
   )
-  return `Why targets are missed:\n\n${lines.join('\n')}`
+  return `## Why targets are missed\n\n${lines.join('\n')}`
 }
 
 /** The SVG of each plot whose rows exist, by file name. */
@@ -141,7 +217,10 @@ function draw({ kind, title }: Plot, rows: readonly Row[]): string {
         rows.map(({ name, p50 = 0 }) => ({ name: name.replace(/^stage /, ''), value: significant(p50, 3) })),
       )
     case 'bars':
-      return barPlot(title, rows.map(barOf))
+      return barPlot(
+        title,
+        rows.map(({ name, value, p50 }) => ({ name, unit, value: value ?? p50 ?? 0 })),
+      )
     case 'growth':
       return growthPlot(title, /\d+ (\w+),/.exec(rows[0]?.name ?? '')?.[1] ?? '', unit, seriesOf(rows))
   }
@@ -151,10 +230,4 @@ function seriesOf(rows: readonly Row[]): GrowthSeries[] {
   const series = Map.groupBy(rows, ({ name }) => name.split(', ')[1] ?? '')
   const sizeOf = ({ name }: Row): number => Number(/\d+/.exec(name)?.[0])
   return [...series].map(([name, each]) => ({ name, points: each.map((row) => [sizeOf(row), row.value ?? 0]) }))
-}
-
-function barOf({ name, unit, value, p50, target }: Row): Parameters<typeof barPlot>[1][number] {
-  const limit = value === undefined ? target?.p50 : (target?.value ?? target?.atLeast)
-  const bar = { name, unit, value: value ?? p50 ?? 0 }
-  return limit === undefined ? bar : { ...bar, target: limit }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The plots of docs/benchmarks.md: distributions of several rows over one axis, bars with their targets, one stacked bar of
+// The plots of docs/benchmarks.md: distributions of several rows over one axis, bars, one stacked bar of
 // stages, and growth over the size of something. Pure: figures in, SVG text out.
 
 import { element, label, picture, polyline } from './svg.ts'
@@ -47,29 +47,24 @@ export interface Bar {
   name: string
   value: number
   unit: string
-  /** Marked on the bar; undefined = none. */
-  target?: number
 }
 
-/** Horizontal bars of one unit, each with its target as a dashed line. */
+/** Horizontal bars of one unit. */
 export function barPlot(title: string, bars: readonly Bar[]): string {
   const left = 230
   const rowHeight = 30
   const bottom = 44 + bars.length * rowHeight
   const unit = bars[0]?.unit ?? ''
-  const ticks = axisTicks(Math.max(...bars.flatMap(({ value, target }) => [value, target ?? 0])))
+  const ticks = axisTicks(Math.max(...bars.map(({ value }) => value)))
   const end = ticks.at(-1) ?? 1
   const x = (value: number): number => left + (value / end) * (WIDTH - left - 70)
   const shapes = [label(title, { x: 16, y: 22, class: 'title' }), ...xAxis(ticks, x, bottom, unit)]
-  bars.forEach(({ name, value, target }, i) => {
+  bars.forEach(({ name, value }, i) => {
     const y = 42 + i * rowHeight
     shapes.push(label(name, { x: left - 10, y: y + 15, 'text-anchor': 'end' }))
     const widthPx = Math.max(1, x(value) - left)
     shapes.push(element('rect', { x: left, y, width: widthPx, height: 20, rx: 2, class: 's0 fill' }))
-    shapes.push(label(String(value), { x: Math.max(x(value), x(target ?? 0)) + 6, y: y + 15 }))
-    if (target !== undefined) {
-      shapes.push(element('line', { x1: x(target), x2: x(target), y1: y - 4, y2: y + 24, class: 'target' }))
-    }
+    shapes.push(label(String(value), { x: x(value) + 6, y: y + 15 }))
   })
   return picture(WIDTH, bottom + 44, title, shapes)
 }

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Renders docs/benchmarks.md and its pictures from the reports and notes in tools/bench/results/, and from nothing else.
+// Writes docs/benchmarks.md, its plots and tools/bench/README.md from the reports and notes in tools/bench/results/.
 
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { BENCH_TEXTS } from './bench-texts.ts'
-import { parseNotes, renderPage, renderPlots } from './markdown.ts'
+import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
+import { parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { parseReport, type Report } from './report.ts'
 
 /** Where the committed reports and notes are. */
 export const RESULTS: string = fileURLToPath(new URL('../results/', import.meta.url))
+const README: string = fileURLToPath(new URL('../README.md', import.meta.url))
 const DOCS: string = fileURLToPath(new URL('../../../docs/', import.meta.url))
 
 /** Reads every report of a folder. */
@@ -18,20 +19,32 @@ export async function readReports(folder: string): Promise<Report[]> {
   return await Promise.all(names.map(async (name) => parseReport(await readFile(join(folder, name), 'utf8'))))
 }
 
-/** Writes the page and its pictures; returns the written files. */
-export async function render(results: string = RESULTS, docs: string = DOCS): Promise<string[]> {
-  const reports = await readReports(results)
-  const notes = parseNotes(await readFile(join(results, 'notes.md'), 'utf8'))
-  await mkdir(join(docs, 'img'), { recursive: true })
-  const page = join(docs, 'benchmarks.md')
-  await writeFile(page, renderPage(BENCH_TEXTS, reports, notes))
-  const written = [page]
-  for (const [name, svg] of renderPlots(BENCH_TEXTS, reports)) {
-    const file = join(docs, 'img', name)
-    await writeFile(file, svg)
-    written.push(file)
-  }
-  return written
+/** Rewrites the notes' relative links for a page in `folder`. */
+function rebaseLinks(notes: string, folder: string): string {
+  return notes.replaceAll(/(?<=\]\()\.\.\/[^)#]*/g, (path) => relative(folder, join(RESULTS, path)))
 }
 
-if (import.meta.main) for (const file of await render()) console.log(file)
+/** The text of every generated file, by its absolute path. */
+export async function render(): Promise<Map<string, string>> {
+  const reports = await readReports(RESULTS)
+  const notes = await readFile(join(RESULTS, 'notes.md'), 'utf8')
+  const sources = (folder: string): Sources => ({
+    texts: BENCH_TEXTS,
+    headlines: HEADLINES,
+    reports,
+    notes: parseNotes(rebaseLinks(notes, folder)),
+  })
+  const files = new Map([
+    [join(DOCS, 'benchmarks.md'), renderPage(sources(DOCS))],
+    [README, renderReadme(sources(dirname(README)))],
+  ])
+  for (const [name, svg] of renderPlots(BENCH_TEXTS, reports)) files.set(join(DOCS, 'img', name), svg)
+  return files
+}
+
+if (import.meta.main) {
+  for (const [file, text] of await render()) {
+    await writeFile(file, text)
+    console.log(file)
+  }
+}

@@ -38,13 +38,12 @@ text{font:12px system-ui,sans-serif;fill:#24292f}
 .quiet{fill:#57606a}
 .grid{stroke:#d8dee4;stroke-width:1}
 .axis{stroke:#8c959f;stroke-width:1}
-.target{stroke:#cf222e;stroke-width:1.5;stroke-dasharray:4 3}
 .s0{--c:#2f7de1}.s1{--c:#c2620e}.s2{--c:#1a8a5a}.s3{--c:#9a5bd0}.s4{--c:#b5477f}.s5{--c:#708090}
 .line{stroke:var(--c);stroke-width:2;stroke-linejoin:round}
 .thin{stroke:var(--c);stroke-width:1;opacity:.45}
 .fill{fill:var(--c)}
 @media (prefers-color-scheme:dark){
-text{fill:#e6edf3}.quiet{fill:#9198a1}.grid{stroke:#30363d}.axis{stroke:#6e7681}.target{stroke:#ff7b72}
+text{fill:#e6edf3}.quiet{fill:#9198a1}.grid{stroke:#30363d}.axis{stroke:#6e7681}
 }`
 
 /** A whole picture with a transparent background. `title` is what screen readers say. */

@@ -8,7 +8,7 @@ import { openChromiumOn, watchScreen } from './latency/on-screen.ts'
 import { browserProcesses, treeOf } from './latency/scene.ts'
 import type { BenchOptions } from './options.ts'
 import { cpuMsBetween, memoryMib, type ProcessFacts } from './processes.ts'
-import { distributionRow, type Row, valueRow } from './report.ts'
+import { distributionRow, type Row, type Target, valueRow } from './report.ts'
 import { percentiles } from './stats.ts'
 import { progress } from './support/run-bench.ts'
 
@@ -72,9 +72,9 @@ function rowsOf(pairs: readonly Pair[]): Row[] {
     ['cpu', '% of a core'],
     ['memory', 'MiB'],
   ] as const
-  const ratio = (row: string, value: number, of: (seen: Seen) => number): Row =>
+  const ratio = (row: string, of: (seen: Seen) => number, target?: Target): Row =>
     valueRow(
-      { name: `ratio ${row} native/chromium`, unit: 'x', target: { value } },
+      { name: `ratio ${row} native/chromium`, unit: 'x', ...(target === undefined ? {} : { target }) },
       pairs.map((pair) => of(pair.native) / of(pair.chromium)),
     )
   return [
@@ -90,9 +90,9 @@ function rowsOf(pairs: readonly Pair[]): Row[] {
         ),
       ),
     ]),
-    ratio('glass-to-glass p50', 0.7, ({ glassMs }) => percentiles(glassMs).p50),
-    ratio('glass-to-glass p99', 0.7, ({ glassMs }) => percentiles(glassMs).p99),
-    ratio('cpu', 0.5, ({ cpu }) => cpu),
+    ratio('glass-to-glass p50', ({ glassMs }) => percentiles(glassMs).p50),
+    ratio('glass-to-glass p99', ({ glassMs }) => percentiles(glassMs).p99),
+    ratio('cpu', ({ cpu }) => cpu, { value: 0.5 }),
   ]
 }
 

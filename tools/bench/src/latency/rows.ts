@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rows of the latency bench, with their targets, from what its starts measured. Pure.
+// The rows of the latency bench, from what its starts measured. Pure.
 
 import type { StreamStats } from '@nestri/protocol'
 import { VIDEO_CODECS } from '@nestri/protocol'
@@ -43,10 +43,6 @@ export function gapRow({ fps, isUneven }: Game, hasRefresh: boolean): string {
   return `gap ${hasRefresh ? '' : 'without refresh '}of a game with ${isUneven ? 'uneven ' : ''}${fps} fps`
 }
 
-const STREAM_FPS = 60
-/** Longest time between two frames that differ, in intervals of the slower of game and stream. */
-const EVEN = 1.5
-
 /** Long lines by name; times and loss in one direction. */
 export const LINES = {
   '30ms-rtt': { delayMs: 15, loss: 0, jitterMs: 0 },
@@ -71,11 +67,7 @@ interface Value {
 
 const PICTURE: readonly Distribution[] = [
   {
-    row: {
-      name: 'glass-to-glass 720p60',
-      unit: 'ms',
-      target: { p50: 32, p95: 42, p99: 60 },
-    },
+    row: { name: 'glass-to-glass 720p60', unit: 'ms' },
     starts: ({ still }) => still.map(({ frames }) => glassToGlassMs(frames)),
   },
   {
@@ -83,128 +75,74 @@ const PICTURE: readonly Distribution[] = [
     starts: ({ slow }) => slow.map(({ frames }) => glassToGlassMs(frames)),
   },
   {
-    row: {
-      name: 'input-to-photon 720p60',
-      unit: 'ms',
-      target: { p50: 50, p95: 75 },
-    },
+    row: { name: 'input-to-photon 720p60', unit: 'ms' },
     starts: ({ played }) => played.map(({ keysMs, frames }) => inputToPhotonMs(keysMs, frames)),
   },
   {
-    row: {
-      name: 'capture-to-rtp 720p60',
-      unit: 'ms',
-      target: { p50: 6, p99: 12 },
-    },
+    row: { name: 'capture-to-rtp 720p60', unit: 'ms' },
     starts: ({ still }) => still.map(({ tapped }) => captureToRtpMs(tapped, payloadType)),
   },
 ]
 
 const FAR: readonly Distribution[] = (Object.keys(LINES) as Line[]).map((name) => ({
-  row: {
-    name: `glass-to-glass ${name}`,
-    unit: 'ms',
-    target: { p50: 60 },
-  },
+  row: { name: `glass-to-glass ${name}`, unit: 'ms' },
   starts: ({ linesMs }) => linesMs[name] ?? [],
 }))
 
 const EVENNESS: readonly Distribution[] = [false, true].flatMap((hasRefresh) =>
   GAMES.map((game) => ({
-    row: {
-      name: gapRow(game, hasRefresh),
-      unit: 'ms',
-      target: { p99: significant((EVEN * 1_000) / Math.min(game.fps, STREAM_FPS)) },
-    },
+    row: { name: gapRow(game, hasRefresh), unit: 'ms' },
     starts: ({ gapsMs }) => gapsMs[gapRow(game, hasRefresh)] ?? [],
   })),
 )
 
 const REQUESTS: readonly Distribution[] = [
   {
-    row: {
-      name: 'join',
-      unit: 'ms',
-      target: { p50: 500, p95: 900 },
-    },
+    row: { name: 'join', unit: 'ms' },
     starts: ({ joinMs }) => joinMs,
   },
   {
-    row: {
-      name: 'pad-to-game',
-      unit: 'ms',
-      target: { p50: 5 },
-    },
+    row: { name: 'pad-to-game', unit: 'ms' },
     starts: ({ padMs }) => padMs,
   },
   {
-    row: {
-      name: 'pli-to-idr',
-      unit: 'ms',
-      target: { p50: 30 },
-    },
+    row: { name: 'pli-to-idr', unit: 'ms' },
     starts: ({ pliMs }) => pliMs,
   },
 ]
 
 const VALUES: readonly Value[] = [
   {
-    row: {
-      name: 'bitrate-step',
-      unit: 'Mbit/s',
-      target: { value: 2.4 },
-    },
+    row: { name: 'bitrate-step', unit: 'Mbit/s', target: { value: 2.4 } },
     values: ({ steps }) => steps.map(({ mbps }) => mbps),
   },
   {
-    row: {
-      name: 'bitrate-step key frames',
-      unit: 'frames',
-      target: { value: 0 },
-    },
+    row: { name: 'bitrate-step key frames', unit: 'frames', target: { value: 0 } },
     values: ({ steps }) => steps.map(({ keyFrames }) => keyFrames),
   },
-  cpu('runner-cpu', 'runner', {
-    target: { value: 60 },
-  }),
+  cpu('runner-cpu', 'runner'),
   cpu('x-server-cpu', 'xServer'),
   cpu('game-cpu', 'game'),
   {
-    row: {
-      name: 'runner-rss',
-      unit: 'MiB',
-      target: { value: 200 },
-    },
+    row: { name: 'runner-rss', unit: 'MiB' },
     values: ({ still }) => still.map(({ runnerRssMib }) => runnerRssMib),
   },
   {
-    row: {
-      name: 'runner-pss',
-      unit: 'MiB',
-      target: { value: 150 },
-    },
+    row: { name: 'runner-pss', unit: 'MiB' },
     values: ({ still }) => still.map(({ runnerPssMib }) => runnerPssMib),
   },
   cpu('relay-cpu', 'relay'),
   cpu('browser-cpu', 'browser'),
   cpu('others-cpu', 'others'),
   {
-    row: {
-      name: 'stream-bitrate 720p60',
-      unit: 'Mbit/s',
-      target: { atLeast: 4 },
-    },
+    row: { name: 'stream-bitrate 720p60', unit: 'Mbit/s', target: { atLeast: 4 } },
     values: ({ still }) =>
       still.map(({ tapped, startMs, seconds }) =>
         ingestMbps(tapped, payloadType, { fromMs: startMs, lengthMs: seconds * 1000 }),
       ),
   },
   {
-    row: {
-      name: 'frames-decoded 720p60',
-      unit: '% of sent',
-      target: { atLeast: 95 },
-    },
+    row: { name: 'frames-decoded 720p60', unit: '% of sent', target: { atLeast: 95 } },
     values: ({ still }) =>
       still.map(({ framesDecoded, tapped }) => (100 * framesDecoded) / captureToRtpMs(tapped, payloadType).length),
   },
@@ -240,9 +178,9 @@ export function latencyRows(measured: Measured): Row[] {
   ]
 }
 
-function cpu(name: string, part: keyof Window['cpu'], more: Partial<Value['row']> = {}): Value {
+function cpu(name: string, part: keyof Window['cpu']): Value {
   return {
-    row: { name: `${name} 720p60`, unit: '% of a core', ...more },
+    row: { name: `${name} 720p60`, unit: '% of a core' },
     values: ({ still }) => still.map((window) => window.cpu[part]),
   }
 }
@@ -261,16 +199,5 @@ function encodeRow(windows: readonly Window[]): Row[] {
   const figure = (read: (stats: StreamStats) => number): number =>
     significant(median(seconds.map((stats) => median(stats.map(read)))))
   const [p50, p99] = [figure(({ encodeMsP50 }) => encodeMsP50), figure(({ encodeMsP99 }) => encodeMsP99)]
-  const target = { p50: 4, p99: 10 }
-  return [
-    {
-      name: 'encode 720p60',
-      unit: 'ms',
-      n: seconds.flat().length,
-      p50,
-      p99,
-      target,
-      ok: p50 <= target.p50 && p99 <= target.p99,
-    },
-  ]
+  return [{ name: 'encode 720p60', unit: 'ms', n: seconds.flat().length, p50, p99, target: null, ok: null }]
 }

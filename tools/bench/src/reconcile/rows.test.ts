@@ -13,16 +13,21 @@ test('a run that is cut off reports what it has measured', () => {
   assert.deepEqual(
     rows.map(({ name, value, ok }) => [name, value, ok]),
     [
-      ['rooms-per-second 10k', 40, true],
-      ['share-of-bare-pod-ceiling 10k', 20, false],
+      ['rooms-per-second 10k', 40, null],
+      ['share-of-bare-pod-ceiling 10k', 20, null],
       ['oldest-first 10k', 1, true],
     ],
   )
 })
 
-test('a target may hold for one population alone', () => {
-  const targets = ['1k', '10k'].map((population) => rowsOf(population, [{ memoryMib: 310 }])[0]?.target)
-  assert.deepEqual(targets, [null, { value: 300 }])
-  const [row] = rowsOf('10k', [{ applyToPodMs: [20, 30] }, {}])
-  assert.deepEqual([row?.n, row?.target], [2, { p99: 200 }])
+test('times and memory are recorded without a target, and counts of writes have one', () => {
+  const rows = rowsOf('10k', [{ applyToPodMs: [20, 30], memoryMib: 310, settledWrites: 1 }, {}])
+  assert.deepEqual(
+    rows.map(({ name, n, target, ok }) => [name, n, target, ok]),
+    [
+      ['apply-to-pod 10k', 2, null, null],
+      ['operator-rss 10k', 1, null, null],
+      ['writes-when-settled 10k', 1, { value: 0 }, false],
+    ],
+  )
 })

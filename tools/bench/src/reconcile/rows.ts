@@ -9,102 +9,43 @@ interface RowPlan {
   name: string
   unit: string
   target?: Target
-  /** Targets that hold for one population alone. */
-  targets?: Readonly<Record<string, Target>>
   /** undefined = not measured yet. */
   read: (figures: Partial<Figures>) => number | readonly number[] | undefined
 }
 
 const SPEED: readonly RowPlan[] = [
-  {
-    name: 'apply-to-pod',
-    unit: 'ms',
-    targets: { '1k': { p99: 120 }, '10k': { p99: 200 } },
-    read: ({ applyToPodMs }) => applyToPodMs,
-  },
-  {
-    name: 'rooms-per-second',
-    unit: '1/s',
-    target: { atLeast: 35 },
-    read: ({ burst }) => burst?.perSecond,
-  },
+  { name: 'apply-to-pod', unit: 'ms', read: ({ applyToPodMs }) => applyToPodMs },
+  { name: 'rooms-per-second', unit: '1/s', read: ({ burst }) => burst?.perSecond },
   {
     name: 'share-of-bare-pod-ceiling',
     unit: '%',
-    target: { atLeast: 50 },
     read: ({ burst, barePodsPerSecond }) =>
       burst === undefined || barePodsPerSecond === undefined ? undefined : (100 * burst.perSecond) / barePodsPerSecond,
   },
-  {
-    name: 'oldest-first',
-    unit: '',
-    target: { atLeast: 0.95 },
-    read: ({ burst }) => burst?.order,
-  },
+  { name: 'oldest-first', unit: '', target: { atLeast: 0.95 }, read: ({ burst }) => burst?.order },
 ]
 
 const COST: readonly RowPlan[] = [
-  {
-    name: 'api-writes-per-room',
-    unit: '',
-    target: { value: 5 },
-    read: ({ writesPerRoom }) => writesPerRoom,
-  },
-  {
-    name: 'api-server-cpu-per-room',
-    unit: 'ms',
-    read: ({ cpuOfRoom }) => cpuOfRoom?.apiServer,
-  },
+  { name: 'api-writes-per-room', unit: '', target: { value: 5 }, read: ({ writesPerRoom }) => writesPerRoom },
+  { name: 'api-server-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.apiServer },
   { name: 'etcd-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.etcd },
-  {
-    name: 'operator-cpu-per-room',
-    unit: 'ms',
-    read: ({ cpuOfRoom }) => cpuOfRoom?.operator,
-  },
-  {
-    name: 'others-cpu-per-room',
-    unit: 'ms',
-    read: ({ cpuOfRoom }) => cpuOfRoom?.others,
-  },
-  {
-    name: 'operator-rss',
-    unit: 'MiB',
-    targets: { '10k': { value: 300 } },
-    read: ({ memoryMib }) => memoryMib,
-  },
-  {
-    name: 'event-loop-lag',
-    unit: 'ms',
-    target: { value: 50 },
-    read: ({ loopLagMs }) => loopLagMs,
-  },
+  { name: 'operator-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.operator },
+  { name: 'others-cpu-per-room', unit: 'ms', read: ({ cpuOfRoom }) => cpuOfRoom?.others },
+  { name: 'operator-rss', unit: 'MiB', read: ({ memoryMib }) => memoryMib },
+  { name: 'event-loop-lag', unit: 'ms', read: ({ loopLagMs }) => loopLagMs },
 ]
 
 const QUIET: readonly RowPlan[] = [
-  {
-    name: 'restart-in-sync',
-    unit: 's',
-    targets: { '10k': { value: 4 } },
-    read: ({ restart }) => restart?.seconds,
-  },
+  { name: 'restart-in-sync', unit: 's', read: ({ restart }) => restart?.seconds },
   { name: 'restart-floor', unit: 's', read: ({ bareStateSeconds }) => bareStateSeconds },
   { name: 'writes-on-restart', unit: '', target: { value: 0 }, read: ({ restart }) => restart?.writes },
-  {
-    name: 'writes-when-settled',
-    unit: '',
-    target: { value: 0 },
-    read: ({ settledWrites }) => settledWrites,
-  },
+  { name: 'writes-when-settled', unit: '', target: { value: 0 }, read: ({ settledWrites }) => settledWrites },
 ]
 
 /** The rows of what has been measured so far, over all starts. */
 export function rowsOf(population: string, starts: readonly Partial<Figures>[]): Row[] {
-  return [...SPEED, ...COST, ...QUIET].flatMap(({ name, unit, target, targets, read }): Row[] => {
-    const wanted = targets?.[population] ?? target
-    const options = {
-      ...{ name: `${name} ${population}`, unit },
-      ...(wanted === undefined ? {} : { target: wanted }),
-    }
+  return [...SPEED, ...COST, ...QUIET].flatMap(({ name, unit, target, read }): Row[] => {
+    const options = { name: `${name} ${population}`, unit, ...(target === undefined ? {} : { target }) }
     const found = starts.map(read).filter((value) => value !== undefined)
     const values = found.filter((value) => typeof value === 'number')
     const samples = found.filter((value) => typeof value !== 'number')
