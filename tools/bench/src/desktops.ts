@@ -17,7 +17,7 @@ import {
 import type { Relay } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
 import { cpuMsBetween, listProcesses, memoryMib, processTree } from './processes.ts'
-import type { ProcessFacts } from './processes.ts'
+import type { ProcessInfo } from './processes.ts'
 import { distributionRow, valueRow, type Row } from './report.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
@@ -29,12 +29,12 @@ const OF_DESKTOP = /(^|\/)(Xvfb|openbox|labwc|Xwayland)$/
 const GAME = X11_CLOCK.split('/').at(-1) ?? ''
 
 interface Cost {
-  /** Milliseconds of processor time in a second. */
+  /** Milliseconds of CPU time in a second. */
   desktop: number
   runner: number
   game: number
   desktopMib: number
-  /** Ages of the picture in a browser, in ms. */
+  /** Ages of the frame in a browser, in ms. */
   ages: number[]
 }
 
@@ -53,14 +53,14 @@ async function measure(relay: Relay, desktop: Desktop): Promise<Cost> {
   await using runner = await startOursInDebian13('streamer/src/runner/main.ts', await runnerEnv(relay, { room, env }))
   await roomIsLive(relay, room, runner, 60_000)
   await wait(options.warmUpSeconds * 1_000)
-  const tree = (): ProcessFacts[] => processTree(listProcesses(), runner.child.pid ?? 0)
+  const tree = (): ProcessInfo[] => processTree(listProcesses(), runner.child.pid ?? 0)
   const before = tree()
   await wait(options.seconds * 1_000)
   const after = tree()
-  const program = ({ command }: ProcessFacts): string => command.split(' ')[0] ?? ''
-  const isGame = (one: ProcessFacts): boolean => program(one).endsWith(GAME)
-  const isDesktop = (one: ProcessFacts): boolean => OF_DESKTOP.test(program(one))
-  const spent = (which: (one: ProcessFacts) => boolean): number =>
+  const program = ({ command }: ProcessInfo): string => command.split(' ')[0] ?? ''
+  const isGame = (one: ProcessInfo): boolean => program(one).endsWith(GAME)
+  const isDesktop = (one: ProcessInfo): boolean => OF_DESKTOP.test(program(one))
+  const spent = (which: (one: ProcessInfo) => boolean): number =>
     cpuMsBetween(before, after.filter(which)) / options.seconds
   const ages = await agesOf(relay, room)
   return {
@@ -77,7 +77,7 @@ async function agesOf(relay: Relay, room: string): Promise<number[]> {
   await using browser = await openBrowser()
   const page = await openPage(browser, await relay.link(room, 'player'))
   const ages: number[] = []
-  // The first pictures are those of the key frame and its decoder.
+  // The first frames are those of the key frame and its decoder.
   await wait(options.warmUpSeconds * 1_000)
   while (ages.length < AGES) {
     await wait(AGE_EVERY_MS)

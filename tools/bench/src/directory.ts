@@ -18,7 +18,7 @@ const RELAYS = [3, 10, 20, 50]
 const DEADLINE_MS = 300_000
 
 /** What the program prints. */
-interface Figures {
+interface Stats {
   /** Payload that comes in at a relay, in bytes per second: nothing happens, and viewers come and go. */
   quietBytes: number
   /** CPU time that a relay spends in a second in which nothing happens, in ms. */
@@ -36,20 +36,20 @@ const options = readOptions(
   process.argv.slice(2),
 )
 
-async function measure(rooms: number, relays: number): Promise<Figures[]> {
-  const starts: Figures[] = []
+async function measure(rooms: number, relays: number): Promise<Stats[]> {
+  const starts: Stats[] = []
   for (let seed = 1; seed <= options.starts; seed++) {
     progress(`${rooms} rooms, ${relays} relays, start ${seed} of ${options.starts}`)
     const args = ['--conditions=source', PROGRAM, ...[rooms, relays, seed, options.seconds].map(String)]
     const { stdout } = await run(process.execPath, args, { timeout: DEADLINE_MS })
-    starts.push(JSON.parse(stdout) as Figures)
+    starts.push(JSON.parse(stdout) as Stats)
   }
   return starts
 }
 
-function rowsOf(rooms: number, relays: number, starts: readonly Figures[]): Row[] {
+function rowsOf(rooms: number, relays: number, starts: readonly Stats[]): Row[] {
   const size = `${relays} relays, ${rooms} rooms`
-  const each = (read: (figures: Figures) => number): number[] => starts.map(read)
+  const each = (read: (stats: Stats) => number): number[] => starts.map(read)
   const slowest = each(({ healMs }) => Math.max(...healMs))
   const rows = [
     valueRow({ name: `heal ${size}`, unit: 'ms' }, slowest),

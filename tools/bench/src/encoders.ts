@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:encoders`: what each encoder of this machine costs, and what it makes of the same picture.
+// `npm run bench:encoders`: what each encoder of this machine costs, and the quality that it reaches on the same scene.
 
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import { progress, runBench } from './support/run-bench.ts'
 const run = promisify(execFile)
 const BUILD = join(ROOT, 'streamer', 'native', 'build')
 const PROGRAM = 'nestri-encoder-trial'
-const PICTURE = { widthPx: 1280, heightPx: 720, framerateFps: 60 }
+const VIDEO = { widthPx: 1280, heightPx: 720, framerateFps: 60 }
 const DEADLINE_MS = 300_000
 const HIGH_KBPS = 6_000
 const STEP_KBPS = 2_000
@@ -40,7 +40,7 @@ interface Trial {
 const options = readOptions('encoders', CODECS, { starts: 3, seconds: 10, warmUpSeconds: 0 }, process.argv.slice(2))
 
 async function encodersAt(bitrateKbps: number): Promise<Encoder[]> {
-  const { widthPx, heightPx, framerateFps } = PICTURE
+  const { widthPx, heightPx, framerateFps } = VIDEO
   const flags = ['--video-bitrate', bitrateKbps, '--resolution', `${widthPx}x${heightPx}`, '--framerate', framerateFps]
   const program = ['--conditions=source', join(ROOT, 'streamer', 'src', 'main.ts'), '--capabilities', '--json']
   const { stdout } = await run(process.execPath, [...program, ...flags.map(String)], { timeout: DEADLINE_MS })
@@ -49,7 +49,7 @@ async function encodersAt(bitrateKbps: number): Promise<Encoder[]> {
 }
 
 async function encode({ codec, launch }: Encoder, change: readonly string[] = []): Promise<Trial> {
-  const { widthPx, heightPx, framerateFps } = PICTURE
+  const { widthPx, heightPx, framerateFps } = VIDEO
   const numbers = [widthPx, heightPx, framerateFps, 2 * options.seconds * framerateFps].map(String)
   const args = [codec, ...numbers, launch, ...change]
   const { stdout } = await run(join(BUILD, PROGRAM), args, { timeout: DEADLINE_MS, maxBuffer: 16 * 1024 * 1024 })
@@ -57,7 +57,7 @@ async function encode({ codec, launch }: Encoder, change: readonly string[] = []
 }
 
 function rowsOf(name: string, trials: readonly Trial[]): Row[] {
-  const { framerateFps } = PICTURE
+  const { framerateFps } = VIDEO
   const each = (read: (trial: Trial) => number): number[] => trials.map(read)
   const mean = (bytes: readonly number[]): number => bytes.reduce((sum, size) => sum + size, 0) / bytes.length
   return [

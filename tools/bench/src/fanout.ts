@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run bench:fanout`: what a packet costs the relay with 50 viewers, against the limit of the machine, and how long
-// the player's frames stay in the relay while others watch. Each pair starts everything anew.
+// the player's frames stay in the relay while others watch. Each pair starts everything again.
 
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'

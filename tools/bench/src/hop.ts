@@ -128,7 +128,7 @@ async function keyFrameRequests(relay: Relay): Promise<number> {
  * A browser plays on a relay of three; the first carries the room.
  * @param place which of them the browser is connected to
  * @param end what happens to the first
- * @returns the longest time without a new picture
+ * @returns the longest time without a new frame
  */
 async function blackMs(place: 0 | 1, end: (carrier: Relay) => Promise<void>): Promise<number> {
   await using stack = new AsyncDisposableStack()
@@ -146,7 +146,7 @@ async function blackMs(place: 0 | 1, end: (carrier: Relay) => Promise<void>): Pr
     wait(BEFORE_CHANGE_MS).then(async () => await end(carrier)),
   ])
   const unseenMs = 1_000 * CHANGE_SECONDS - gapsMs.reduce((sum, gap) => sum + gap, 0)
-  if (unseenMs > BEFORE_CHANGE_MS) throw new Error(`no picture from another relay within ${CHANGE_SECONDS} s`)
+  if (unseenMs > BEFORE_CHANGE_MS) throw new Error(`no frame from another relay within ${CHANGE_SECONDS} s`)
   return Math.max(...gapsMs)
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run bench:latency`: one room from a drawn pixel to a presented frame and from a key to its picture, through the
-// real relay into a real Chromium. Each start starts everything anew, because the phases of its timers are a lottery.
+// `npm run bench:latency`: one room from a drawn pixel to a presented frame and from a key to its frame, through the
+// real relay into a real Chromium. Each start uses new processes, because the phases of their timers are random.
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { VIDEO_CODECS } from '@nestri/protocol'
@@ -8,7 +8,7 @@ import { measureSteps, type Step } from './latency/bitrate-step.ts'
 import { measureJoins } from './latency/joins.ts'
 import { measureLines } from './latency/lines.ts'
 import { watchInChromium } from './latency/on-screen.ts'
-import { measurePads } from './latency/pads.ts'
+import { measureGamepads } from './latency/gamepads.ts'
 import { GAMES, gapRow, latencyRows, LINES } from './latency/rows.ts'
 import type { Line, Measured } from './latency/rows.ts'
 import { startRecording, takeRecording } from './latency/page-reader.ts'
@@ -35,7 +35,7 @@ const BETWEEN_PLIS_MS = 700
 
 const DEFAULTS = { starts: 3, seconds: 30, warmUpSeconds: 20 }
 const options = readOptions('latency', PARTS, DEFAULTS, process.argv.slice(2), ROOM_PEERS)
-/** CPU of programs that are not ours above which a window's figures are worth little, in percent of a core. */
+/** CPU of programs that are not ours above which a window's results are unreliable, in percent of a core. */
 const BUSY_PERCENT = 25
 /** A quick run makes fewer samples of everything. */
 const share = options.seconds < 10 ? 0.2 : 1
@@ -52,7 +52,7 @@ async function measure720p60(measured: Measured): Promise<void> {
   await wait(options.warmUpSeconds * 1000)
   if (wants(options, '720p60')) measured.still.push(describe(await measureWindow(scene, options.seconds, false)))
   if (wants(options, 'input')) measured.played.push(describe(await measureWindow(scene, options.seconds, true)))
-  if (wants(options, 'pad')) measured.padMs.push(await measurePads(scene, Math.ceil(PRESSES_PER_START * share)))
+  if (wants(options, 'pad')) measured.gamepadMs.push(await measureGamepads(scene, Math.ceil(PRESSES_PER_START * share)))
   if (wants(options, 'bitrate-step')) {
     const steps = await measureSteps(scene, Math.ceil(STEPS_PER_START * share))
     progress(steps.map(describeStep).join('; '))
@@ -111,14 +111,14 @@ async function measurePlis({ relay }: Scene): Promise<number[]> {
   return times
 }
 
-/** Tells the window's main figures while the bench runs. */
+/** Logs the window's main results while the bench runs. */
 function describe(window: Window): Window {
   const { frames, framesDecoded, tapped, startMs, seconds, runnerDetails, cpu } = window
   const { p50, p95, p99 } = percentiles(glassToGlassMs(frames))
   const mbps = ingestMbps(tapped, VIDEO_CODECS.h264.payloadType, { fromMs: startMs, lengthMs: seconds * 1000 })
   const shown = `${frames.length} presented, ${framesDecoded} decoded in ${seconds.toFixed(1)} s, ${mbps.toFixed(1)} Mbit/s`
   if (cpu.others > BUSY_PERCENT)
-    progress(`others use ${cpu.others.toFixed(0)} % of a core: these figures are disturbed`)
+    progress(`others use ${cpu.others.toFixed(0)} % of a core: these results are unreliable`)
   progress(`glass to glass ${[p50, p95, p99].map((ms) => ms.toFixed(1)).join(' / ')} ms, ${shown}`)
   for (const line of runnerDetails) progress(`  ${line}`)
   return window
@@ -137,7 +137,7 @@ async function measureAlone(save: (rows: Row[]) => Promise<void>): Promise<Row[]
     steps: [],
     pliMs: [],
     joinMs: [],
-    padMs: [],
+    gamepadMs: [],
     linesMs: {},
     gapsMs: {},
   }

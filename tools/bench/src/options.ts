@@ -6,11 +6,11 @@ import { parseArgs } from 'node:util'
 export interface BenchOptions {
   /** Where the report goes besides the terminal; undefined = nowhere. */
   json: string | undefined
-  /** How often everything is started anew. */
+  /** How often everything is started again. */
   starts: number
   /** Length of a measuring window in seconds. */
   seconds: number
-  /** Time between the first picture and the first window, in seconds. */
+  /** Time between the first frame and the first window, in seconds. */
   warmUpSeconds: number
   /** Only parts whose name contains one of these; empty = all. */
   only: readonly string[]
@@ -35,7 +35,7 @@ export interface Defaults {
 const USAGE = `  --json FILE    write the report to FILE
   --starts N     start everything N times and use the medians
   --seconds N    length of a measuring window
-  --warmup N     seconds between the first picture and the first window
+  --warmup N     seconds between the first frame and the first window
   --only A,B     only these parts
   --quick        one start, 3 s windows, 3 s of warm-up: only checks that it runs
 `

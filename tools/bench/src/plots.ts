@@ -2,7 +2,7 @@
 // The plots of docs/benchmarks.md: distributions of several rows over one axis, bars, one stacked bar of
 // stages, and growth over the size of something. Pure: figures in, SVG text out.
 
-import { element, label, picture, polyline } from './svg.ts'
+import { element, label, polyline, svgDocument } from './svg.ts'
 
 const WIDTH = 760
 const LEFT = 56
@@ -40,7 +40,7 @@ export function distributionPlot(title: string, unit: string, series: readonly D
     if (starts.length > 1) shapes.push(...starts.map((values) => curve(values, 'thin')))
     shapes.push(curve(medianCurve(starts), 'line'))
   })
-  return picture(WIDTH, height, title, shapes)
+  return svgDocument(WIDTH, height, title, shapes)
 }
 
 export interface Bar {
@@ -66,7 +66,7 @@ export function barPlot(title: string, bars: readonly Bar[]): string {
     shapes.push(element('rect', { x: left, y, width: widthPx, height: 20, rx: 2, class: 's0 fill' }))
     shapes.push(label(String(value), { x: x(value) + 6, y: y + 15 }))
   })
-  return picture(WIDTH, bottom + 44, title, shapes)
+  return svgDocument(WIDTH, bottom + 44, title, shapes)
 }
 
 /** One bar made of the medians of consecutive stages. */
@@ -90,7 +90,7 @@ export function stagePlot(title: string, unit: string, stages: readonly { name: 
     shapes.push(element('rect', { x: x(from), y: top + 8, width: widthPx, height: 30, class: `s${i % COLOURS} fill` }))
     from += value
   })
-  return picture(WIDTH, top + 90, title, shapes)
+  return svgDocument(WIDTH, top + 90, title, shapes)
 }
 
 export interface GrowthSeries {
@@ -123,7 +123,7 @@ export function growthPlot(title: string, sizes: string, unit: string, series: r
     const line = each.points.map(([size, figure]) => [x(size), y(figure)] as const)
     shapes.push(polyline(line, { class: `s${i % COLOURS} line` }))
   })
-  return picture(WIDTH, height, title, shapes)
+  return svgDocument(WIDTH, height, title, shapes)
 }
 
 /** Powers of ten around all values. */

@@ -6,7 +6,7 @@ import {
   listProcesses,
   machineBusyMs,
   parseStat,
-  type ProcessFacts,
+  type ProcessInfo,
   processTree,
   proportionalMib,
 } from './processes.ts'
@@ -18,8 +18,8 @@ test('a process name with brackets and blanks does not shift the fields', () => 
 })
 
 test('a tree is its root and everything below it', () => {
-  const facts = (pid: number, parent: number): ProcessFacts => ({ pid, parent, command: '', cpuMs: 0, rssMib: 0 })
-  const all = [facts(1, 0), facts(2, 1), facts(3, 2), facts(4, 1), facts(5, 4), facts(6, 5)]
+  const info = (pid: number, parent: number): ProcessInfo => ({ pid, parent, command: '', cpuMs: 0, rssMib: 0 })
+  const all = [info(1, 0), info(2, 1), info(3, 2), info(4, 1), info(5, 4), info(6, 5)]
   assert.deepEqual(
     processTree(all, 4).map(({ pid }) => pid),
     [4, 5, 6],
@@ -28,8 +28,8 @@ test('a tree is its root and everything below it', () => {
 })
 
 test('CPU time between two listings counts what began in between', () => {
-  const facts = (pid: number, cpuMs: number): ProcessFacts => ({ pid, parent: 1, command: '', cpuMs, rssMib: 0 })
-  assert.equal(cpuMsBetween([facts(2, 100), facts(3, 50)], [facts(2, 130), facts(4, 20)]), 50)
+  const info = (pid: number, cpuMs: number): ProcessInfo => ({ pid, parent: 1, command: '', cpuMs, rssMib: 0 })
+  assert.equal(cpuMsBetween([info(2, 100), info(3, 50)], [info(2, 130), info(4, 20)]), 50)
 })
 
 test('this process is among the processes of the machine, with its memory', () => {

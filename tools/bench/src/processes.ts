@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 
 /** One process as /proc shows it. */
-export interface ProcessFacts {
+export interface ProcessInfo {
   pid: number
   parent: number
   /** Its command line, or its name in brackets for a kernel thread. */
@@ -29,7 +29,7 @@ export function parseStat(text: string): { name: string; parent: number; cpuMs: 
 }
 
 /** Every process of the machine. */
-export function listProcesses(): ProcessFacts[] {
+export function listProcesses(): ProcessInfo[] {
   return readdirSync('/proc').flatMap((name) => {
     if (!/^\d+$/.test(name)) return []
     try {
@@ -62,7 +62,7 @@ export function proportionalMib(pid: number): number {
 }
 
 /** The same of several processes together. */
-export function memoryMib(processes: readonly ProcessFacts[]): number {
+export function memoryMib(processes: readonly ProcessInfo[]): number {
   return processes.reduce((sum, { pid }) => sum + proportionalMib(pid), 0)
 }
 
@@ -74,7 +74,7 @@ export function machineBusyMs(stat: string = readFileSync('/proc/stat', 'utf8'))
 }
 
 /** `root` and everything below it, among `all`. */
-export function processTree(all: readonly ProcessFacts[], root: number): ProcessFacts[] {
+export function processTree(all: readonly ProcessInfo[], root: number): ProcessInfo[] {
   const found = all.filter(({ pid }) => pid === root)
   for (const parent of found) found.push(...all.filter((child) => child.parent === parent.pid))
   return found
@@ -84,7 +84,7 @@ export function processTree(all: readonly ProcessFacts[], root: number): Process
  * CPU time in ms that trees used between two listings. A process that ended in between is not counted; one that began
  * counts in full.
  */
-export function cpuMsBetween(before: readonly ProcessFacts[], after: readonly ProcessFacts[]): number {
+export function cpuMsBetween(before: readonly ProcessInfo[], after: readonly ProcessInfo[]): number {
   const earlier = new Map(before.map(({ pid, cpuMs }) => [pid, cpuMs]))
   return after.reduce((sum, { pid, cpuMs }) => sum + cpuMs - (earlier.get(pid) ?? 0), 0)
 }

@@ -4,7 +4,7 @@
 
 import { readOptions } from './options.ts'
 import { measurePopulation } from './reconcile/measure.ts'
-import type { Figures } from './reconcile/measure.ts'
+import type { Stats } from './reconcile/measure.ts'
 import { rowsOf } from './reconcile/rows.ts'
 import type { Row } from './report.ts'
 import { progress, runBench } from './support/run-bench.ts'
@@ -23,13 +23,13 @@ await runBench('reconcile', options, async (save) => {
   const rows: Row[] = []
   for (const [population, rooms] of Object.entries(POPULATIONS)) {
     if (!chosen.includes(population)) continue
-    const starts: Partial<Figures>[] = []
+    const starts: Partial<Stats>[] = []
     for (let i = 0; i < options.starts; i++) {
       progress(`${population}, start ${i + 1} of ${options.starts}`)
-      const figures: Partial<Figures> = {}
-      starts.push(figures)
+      const stats: Partial<Stats> = {}
+      starts.push(stats)
       await measurePopulation(rooms, async (more) => {
-        Object.assign(figures, more)
+        Object.assign(stats, more)
         await save([...rows, ...rowsOf(population, starts)])
       })
     }

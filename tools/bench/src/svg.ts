@@ -46,8 +46,8 @@ text{font:12px system-ui,sans-serif;fill:#24292f}
 text{fill:#e6edf3}.quiet{fill:#9198a1}.grid{stroke:#30363d}.axis{stroke:#6e7681}
 }`
 
-/** A whole picture with a transparent background. `title` is what screen readers say. */
-export function picture(widthPx: number, heightPx: number, title: string, children: readonly string[]): string {
+/** An SVG document with a transparent background. `title` is what screen readers say. */
+export function svgDocument(widthPx: number, heightPx: number, title: string, children: readonly string[]): string {
   const head = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${widthPx} ${heightPx}" width="${widthPx}" height="${heightPx}" role="img">`
   return `${head}\n<title>${escapeXml(title)}</title>\n<style>${STYLE}</style>\n${children.join('\n')}\n</svg>\n`
 }

@@ -7,7 +7,7 @@ import { FULL_RATE, openRelay, openRunner, openScreen, type Screen, startOurs, V
 import { openChromiumOn, watchScreen } from './latency/on-screen.ts'
 import { browserProcesses, treeOf } from './latency/scene.ts'
 import type { BenchOptions } from './options.ts'
-import { cpuMsBetween, memoryMib, type ProcessFacts } from './processes.ts'
+import { cpuMsBetween, memoryMib, type ProcessInfo } from './processes.ts'
 import { distributionRow, type Row, type Target, valueRow } from './report.ts'
 import { percentiles } from './stats.ts'
 import { progress } from './support/run-bench.ts'
@@ -16,7 +16,7 @@ const ROOM = 'viewers'
 const NAMES = ['native', 'chromium'] as const
 
 interface Viewer extends AsyncDisposable {
-  processes: () => ProcessFacts[]
+  processes: () => ProcessInfo[]
 }
 
 interface Seen {
@@ -40,7 +40,7 @@ async function openChromium(link: string, screen: Screen): Promise<Viewer> {
 async function watch(viewer: Viewer, screen: Screen, { seconds, warmUpSeconds }: BenchOptions): Promise<Seen> {
   await screen.showsNewPicture()
   await wait(1_000 * warmUpSeconds)
-  const processes = (): ProcessFacts[] => [...viewer.processes(), ...treeOf(screen.server)]
+  const processes = (): ProcessInfo[] => [...viewer.processes(), ...treeOf(screen.server)]
   const [before, startMs] = [processes(), performance.now()]
   const { agesMs: glassMs } = await watchScreen(screen, seconds)
   const ms = performance.now() - startMs

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pictures as they are on an X server's screen, whose pixels are read from outside: no viewer is asked when it has shown
+// Frames as they are on an X server's screen, whose pixels are read from outside: no viewer is asked when it has shown
 // one. That screen has no refresh, so it shows a stream as evenly as it comes.
 
 import { setImmediate, setTimeout as wait } from 'node:timers/promises'
@@ -7,11 +7,11 @@ import { baseEnv, BROWSER_ARGS, CHROMIUM, openScreen, type Screen } from '@nestr
 import { clockAgeMs } from '@nestri/protocol'
 import { chromium } from 'playwright-core'
 
-const LOOK_MS = 1
+const POLL_MS = 1
 const LOOKS_IN_A_ROW = 100
 
-/** Of each new picture, in ms. */
-export interface Pictures {
+/** Of each new frame, in ms. */
+export interface ShownFrames {
   /** How old it was when it appeared. */
   agesMs: number[]
   /** Time since the one before. */
@@ -36,19 +36,19 @@ export async function openChromiumOn(link: string, { env }: Screen): Promise<Asy
   const session = await page.context().newCDPSession(page)
   const { windowId } = await session.send('Browser.getWindowForTarget')
   await session.send('Browser.setWindowBounds', { windowId, bounds: { windowState: 'fullscreen' } })
-  // The picture alone, without the page's bars around it.
+  // The video alone, without the page's bars around it.
   await page.evaluate(async () => await document.querySelector('video')?.parentElement?.requestFullscreen())
   return stack.move()
 }
 
-export async function watchScreen(screen: Screen, seconds: number): Promise<Pictures> {
+export async function watchScreen(screen: Screen, seconds: number): Promise<ShownFrames> {
   const [agesMs, timesMs]: [number[], number[]] = [[], []]
   const never = new Int32Array(new SharedArrayBuffer(4))
   let [last, lookedMs] = [screen.clock(), performance.now()]
   for (const endMs = lookedMs + 1_000 * seconds; lookedMs < endMs; ) {
     // A timer for each look would take a tenth of a core from those who are measured.
     for (let look = 0; look < LOOKS_IN_A_ROW; look++) {
-      Atomics.wait(never, 0, 0, LOOK_MS)
+      Atomics.wait(never, 0, 0, POLL_MS)
       const [clock, nowMs] = [screen.clock(), performance.now()]
       if (clock !== undefined && clock !== last) {
         // It came at some moment between this look and the one before.
@@ -65,7 +65,7 @@ export async function watchScreen(screen: Screen, seconds: number): Promise<Pict
 }
 
 /** What Chromium shows of a page, on a screen of its own. */
-export async function watchInChromium(link: string, seconds: number, warmUpSeconds: number): Promise<Pictures> {
+export async function watchInChromium(link: string, seconds: number, warmUpSeconds: number): Promise<ShownFrames> {
   await using screen = await openScreen()
   await using _browser = await openChromiumOn(link, screen)
   await screen.showsNewPicture()

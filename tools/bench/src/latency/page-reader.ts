@@ -41,7 +41,7 @@ interface Recorder {
 const ROWS = 2
 const CLOCK_TICKS_PER_MS = 10
 
-/** Starts recording. Call it once per page, when it shows a picture. */
+/** Starts recording. Call it once per page, when it shows a frame. */
 export async function startRecording(page: Page): Promise<void> {
   await page.evaluate(
     ({ cells, cellPx, rows }) => {

@@ -21,7 +21,7 @@ export interface Measured {
   pliMs: number[][]
   joinMs: number[][]
   /** Buttons of a gamepad. */
-  padMs: number[][]
+  gamepadMs: number[][]
   /** Glass to glass by line. */
   linesMs: Partial<Record<Line, number[][]>>
   /** Times between different frames, by the name of the row. */
@@ -65,7 +65,7 @@ interface Value {
   values: (measured: Measured) => number[]
 }
 
-const PICTURE: readonly Distribution[] = [
+const VIDEO: readonly Distribution[] = [
   {
     row: { name: 'glass-to-glass 720p60', unit: 'ms' },
     starts: ({ still }) => still.map(({ frames }) => glassToGlassMs(frames)),
@@ -103,7 +103,7 @@ const REQUESTS: readonly Distribution[] = [
   },
   {
     row: { name: 'pad-to-game', unit: 'ms' },
-    starts: ({ padMs }) => padMs,
+    starts: ({ gamepadMs }) => gamepadMs,
   },
   {
     row: { name: 'pli-to-idr', unit: 'ms' },
@@ -156,7 +156,7 @@ const STAGES: readonly Distribution[] = [
   stage('decoded to presented', 'decodedToPresented'),
 ]
 
-/** Every row that there are figures for. */
+/** Every row that has measurements. */
 export function latencyRows(measured: Measured): Row[] {
   const distributions = (specs: readonly Distribution[]): Row[] =>
     specs.flatMap(({ row, starts }) => {
@@ -168,7 +168,7 @@ export function latencyRows(measured: Measured): Row[] {
     return found.length > 0 ? [valueRow(row, found)] : []
   })
   return [
-    ...distributions(PICTURE),
+    ...distributions(VIDEO),
     ...distributions(FAR),
     ...distributions(EVENNESS),
     ...encodeRow(measured.still),
@@ -192,7 +192,7 @@ function stage(name: string, part: keyof Stages): Distribution {
   }
 }
 
-/** The streamer tells percentiles of each second; a start's figures are their medians. */
+/** The streamer reports percentiles for each second; a start's result is their median. */
 function encodeRow(windows: readonly Window[]): Row[] {
   const seconds = windows.flatMap(({ stats }) => (stats.length === 0 ? [] : [stats]))
   if (seconds.length === 0) return []

@@ -5,7 +5,7 @@
 import { openBrowser, openPage, openRelay, openRunner, type Program, type Relay, X11_CLOCK } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
-import { listProcesses, type ProcessFacts, processTree } from '../processes.ts'
+import { listProcesses, type ProcessInfo, processTree } from '../processes.ts'
 import { Tap } from '../support/tap.ts'
 import { openTargetProxy, type TargetProxy } from '../support/target-proxy.ts'
 
@@ -48,7 +48,7 @@ export async function openScene(framerateFps: number, gameFlags = `--fps ${frame
   return { relay, runner, proxy, browser, page, tap, [Symbol.asyncDispose]: async () => await kept.disposeAsync() }
 }
 
-/** Waits for the picture and takes mouse and keyboard. */
+/** Waits for the first frame and takes mouse and keyboard. */
 async function play(page: Page): Promise<void> {
   await waitFor(
     async () =>
@@ -63,17 +63,17 @@ async function play(page: Page): Promise<void> {
 /** The runner's processes by what they are for. */
 export interface RunnerParts {
   /** Supervisor, streamer, encoder process, sound server: what a room costs besides its desktop and game. */
-  runner: ProcessFacts[]
+  runner: ProcessInfo[]
   /** With its window manager. */
-  xServer: ProcessFacts[]
-  game: ProcessFacts[]
+  xServer: ProcessInfo[]
+  game: ProcessInfo[]
 }
 
 /** Sorts the process tree of a runner. Pure. */
-export function runnerParts(tree: readonly ProcessFacts[]): RunnerParts {
+export function runnerParts(tree: readonly ProcessInfo[]): RunnerParts {
   // setpriv becomes the program that it starts: no process of it stays.
-  const isXServer = ({ command }: ProcessFacts): boolean => /(^|\/)(Xvfb|openbox)\b/.test(command.split(' ')[0] ?? '')
-  const isGame = ({ command }: ProcessFacts): boolean => command.startsWith(X11_CLOCK)
+  const isXServer = ({ command }: ProcessInfo): boolean => /(^|\/)(Xvfb|openbox)\b/.test(command.split(' ')[0] ?? '')
+  const isGame = ({ command }: ProcessInfo): boolean => command.startsWith(X11_CLOCK)
   return {
     runner: tree.filter((process) => !isXServer(process) && !isGame(process)),
     xServer: tree.filter(isXServer),
@@ -82,11 +82,11 @@ export function runnerParts(tree: readonly ProcessFacts[]): RunnerParts {
 }
 
 /** Everything below a program. */
-export function treeOf(program: Program): ProcessFacts[] {
+export function treeOf(program: Program): ProcessInfo[] {
   return processTree(listProcesses(), program.child.pid ?? 0)
 }
 
 /** Chromium's processes among our own children. */
-export function browserProcesses(): ProcessFacts[] {
+export function browserProcesses(): ProcessInfo[] {
   return processTree(listProcesses(), process.pid).filter(({ command }) => /chrom/.test(command.split(' ')[0] ?? ''))
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// One measuring window: frames, keys, packets, processor time and the streamer's own figures over the same seconds.
+// One measuring window: frames, keys, packets, CPU time and the streamer's own stats over the same seconds.
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { inboundStats } from '@nestri/e2e'
 import type { StreamStats } from '@nestri/protocol'
 import type { Page } from 'playwright-core'
-import { cpuMsBetween, machineBusyMs, memoryMib, type ProcessFacts } from '../processes.ts'
+import { cpuMsBetween, machineBusyMs, memoryMib, type ProcessInfo } from '../processes.ts'
 import type { TappedFrame } from '../support/tap.ts'
 import { type PresentedFrame, takeRecording } from './page-reader.ts'
 import { browserProcesses, ROOM, runnerParts, type Scene, treeOf } from './scene.ts'
@@ -16,7 +16,7 @@ export interface Window {
   frames: PresentedFrame[]
   keysMs: number[]
   tapped: TappedFrame[]
-  /** The streamer's figures of each second. */
+  /** The streamer's stats of each second. */
   stats: StreamStats[]
   /** Percent of one core. */
   cpu: { runner: number; xServer: number; game: number; relay: number; browser: number; others: number }
@@ -36,7 +36,7 @@ const KEY_HELD_MS = 40
 /** Measures for `seconds`, with keys pressed in the page or without. */
 export async function measureWindow(scene: Scene, seconds: number, withKeys: boolean): Promise<Window> {
   const { relay, page, tap } = scene
-  const parts = (): Record<string, ProcessFacts[]> => ({
+  const parts = (): Record<string, ProcessInfo[]> => ({
     ...runnerParts(treeOf(scene.runner)),
     relay: treeOf(relay.program),
     browser: browserProcesses(),
@@ -81,14 +81,14 @@ export async function measureWindow(scene: Scene, seconds: number, withKeys: boo
 }
 
 /** `12.3 % 45 MiB command` of each process. */
-function details(before: readonly ProcessFacts[], after: readonly ProcessFacts[], elapsedMs: number): string[] {
+function details(before: readonly ProcessInfo[], after: readonly ProcessInfo[], elapsedMs: number): string[] {
   return after.map((process) => {
     const share = (100 * cpuMsBetween(before, [process])) / elapsedMs
     return `${share.toFixed(1)} % ${process.rssMib.toFixed(0)} MiB ${process.command.replaceAll(/\s+/g, ' ').slice(0, 120)}`
   })
 }
 
-/** Polls the room's figures; the runner sends new ones every second. */
+/** Polls the room's stats; the runner sends new ones every second. */
 async function collectStats({ relay }: Scene, signal: AbortSignal): Promise<StreamStats[]> {
   const collected: StreamStats[] = []
   while (!signal.aborted) {

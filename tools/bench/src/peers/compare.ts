@@ -53,7 +53,7 @@ export interface Measured {
   delivered: number
 }
 
-/** Figures by `ours` and the names of the others. */
+/** Results by `ours` and the names of the others. */
 export type Round = ReadonlyMap<string, Measured>
 
 /** Measures our relay, then each of `names`. */

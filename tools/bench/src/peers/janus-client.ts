@@ -59,7 +59,7 @@ export class JanusClient implements AsyncDisposable {
     return jsep.sdp
   }
 
-  /** @throws {Error} with Janus' words where it refuses */
+  /** @throws {Error} with Janus' message if it refuses */
   async #ask(request: Record<string, unknown>): Promise<JanusMessage> {
     const transaction = String(++this.#transactions)
     const { promise, resolve } = Promise.withResolvers<JanusMessage>()

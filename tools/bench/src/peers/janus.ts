@@ -42,8 +42,8 @@ export async function openJanus({ stream, serverCpu, clientCpu }: PeerOptions): 
   const publisher = stack.use(
     new LineProgram({ name: 'publisher', command: nativeProgram('publisher'), cpu: clientCpu }),
   )
-  publisher.tell(`plain 127.0.0.1 ${port + 1} ${SSRC} ${VIDEO_CODECS.h264.payloadType}`)
-  publisher.tell(`start ${stream.framesPerSecond} ${stream.packetsPerFrame} ${stream.packetBytes}`)
+  publisher.send(`plain 127.0.0.1 ${port + 1} ${SSRC} ${VIDEO_CODECS.h264.payloadType}`)
+  publisher.send(`start ${stream.framesPerSecond} ${stream.packetsPerFrame} ${stream.packetBytes}`)
   const opened = stack.move()
   return {
     pid: janus.child.pid ?? 0,

@@ -7,18 +7,18 @@ import { openBrowser, openRelay, openRunner, X11_CLOCK } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { measureJoins } from '../latency/joins.ts'
-import { type Pictures, watchInChromium } from '../latency/on-screen.ts'
+import { type ShownFrames, watchInChromium } from '../latency/on-screen.ts'
 import { startRecording, takeRecording } from '../latency/page-reader.ts'
 import { gapsBetween, glassToGlassMs, inputToPhotonMs } from '../latency/samples.ts'
 import { runnerParts, treeOf } from '../latency/scene.ts'
 import { pressKeys } from '../latency/window.ts'
 import { cpuMsBetween, memoryMib } from '../processes.ts'
-import type { ProcessFacts } from '../processes.ts'
+import type { ProcessInfo } from '../processes.ts'
 import { distributionRow, valueRow } from '../report.ts'
 import type { Row } from '../report.ts'
 import { median, percentiles } from '../stats.ts'
 import { progress } from '../support/run-bench.ts'
-import { restingPictureDb } from './resting-picture.ts'
+import { stillFramePsnrDb } from './still-frame.ts'
 import { openSelkies } from './selkies.ts'
 
 /** At exactly the stream's rate the game would keep its phase to each timer for a whole run, and chance would decide 10 ms. */
@@ -26,7 +26,7 @@ const WORK = { framerateFps: 60, bitrateKbps: 6_000, gameFps: 59 }
 const OURS = 'ours'
 /** Most that we may take, as a share of the other. */
 const TARGET_RATIO = 0.8
-const PICTURE_MS = 60_000
+const FIRST_FRAME_MS = 60_000
 const POINTER = { x: 640, y: 400 }
 const RESTS = 3
 const JOINS = 3
@@ -38,9 +38,9 @@ export interface Room extends AsyncDisposable {
   /** Page of those who only watch. */
   spectatorLink: string
   /** All its processes, game and X server among them. */
-  processes: () => ProcessFacts[]
+  processes: () => ProcessInfo[]
   /** Those of a server between room and player, where there is one. */
-  relay?: () => ProcessFacts[]
+  relay?: () => ProcessInfo[]
 }
 
 export type OpenRoom = (work: typeof WORK) => Promise<Room>
@@ -81,10 +81,10 @@ export interface Played {
   /** Times between two of them. */
   gapsMs: number[]
   /** What a screen without a refresh shows. */
-  unpaced: Pictures
-  /** Likeness of a picture to the game's after a second at rest, in dB. */
+  unpaced: ShownFrames
+  /** PSNR of a frame that has stood still for a second, in dB. */
   restDb: number
-  /** From the socket to the first picture of another viewer. */
+  /** From the socket to the first frame of another viewer. */
   joinsMs: number[]
   /** Percent of a core that the server takes, relay and X server included, the game not. */
   cpu: number
@@ -97,7 +97,7 @@ export interface RoomTimes {
   warmUpSeconds: number
 }
 
-/** Figures by `ours` and the names of the others. */
+/** Results by `ours` and the names of the others. */
 export type Pair = ReadonlyMap<string, Played>
 
 /** Measures our room and each of `names`; every other time in the opposite order. */
@@ -124,16 +124,16 @@ async function play(room: Room, { seconds, warmUpSeconds }: RoomTimes): Promise<
   await page.goto(room.link)
   // Gives up the seat.
   await using _leaving = { [Symbol.asyncDispose]: async () => void (await page.goto('about:blank')) }
-  const hasPicture = async (): Promise<boolean> =>
+  const hasFrame = async (): Promise<boolean> =>
     await page.evaluate(() => [...document.querySelectorAll('video')].some(({ videoWidth }) => videoWidth > 0))
-  await waitFor(hasPicture, { what: `a picture of ${room.link}`, deadlineMs: PICTURE_MS, everyMs: 200 })
+  await waitFor(hasFrame, { what: `a frame of ${room.link}`, deadlineMs: FIRST_FRAME_MS, everyMs: 200 })
   await startRecording(page)
   await wait(warmUpSeconds * 500)
-  // Only now: the first pictures come before the way for input is open. What a page says to it has gone afterwards.
+  // Only now: the first frames come before the way for input is open. What a page says to it has gone afterwards.
   await page.mouse.click(POINTER.x, POINTER.y)
   await wait(warmUpSeconds * 500)
   await takeRecording(page)
-  const server = (): ProcessFacts[] => {
+  const server = (): ProcessInfo[] => {
     const { runner, xServer } = runnerParts(room.processes())
     return [...runner, ...xServer, ...(room.relay?.() ?? [])]
   }
@@ -144,7 +144,7 @@ async function play(room: Room, { seconds, warmUpSeconds }: RoomTimes): Promise<
   const photonMs = await pressAndSee(page, seconds)
   const rests: number[] = []
   const parts = runnerParts(room.processes())
-  for (let i = 0; i < RESTS; i++) rests.push(await restingPictureDb(page, parts, POINTER))
+  for (let i = 0; i < RESTS; i++) rests.push(await stillFramePsnrDb(page, parts, POINTER))
   const gapsMs = gapsBetween(frames)
   return {
     glassMs: glassToGlassMs(frames),

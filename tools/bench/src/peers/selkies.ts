@@ -33,7 +33,7 @@ export const openSelkies: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps
     })
   }
   const screen = ['-screen', '0', '1280x720x24', '-nolisten', 'tcp', '-noreset', '-s', '0', '-dpi', '96']
-  // As our rooms have it; the bench reads the picture there.
+  // As our rooms have it; the bench reads the screen there.
   const memory = await mkdtemp('/dev/shm/nestri-selkies-')
   stack.defer(async () => await rm(memory, { recursive: true, force: true }))
   const server = ['-fbdir', memory, '-displayfd', '1', ...screen]

@@ -42,5 +42,5 @@ async function skipState(chunks: AsyncIterable<Buffer>): Promise<void> {
     if (seen.includes(END_OF_STATE)) return
     tail = seen.subarray(-END_OF_STATE.length)
   }
-  throw new Error('a watch ended before it had told the whole state')
+  throw new Error('a watch ended before it had sent the initial state')
 }

@@ -7,7 +7,7 @@ import type { ApiServer } from '@nestri/cluster'
 const CLIENTS = 16
 const TIMEOUT_MS = 60_000
 
-/** Creates an object. @throws {Error} with the server's words where it is refused */
+/** Creates an object. @throws {Error} with the server's message if it is refused */
 export async function created(api: ApiServer, path: string, body: object): Promise<void> {
   const { status, text } = await api.request('POST', path, { body, timeoutMs: TIMEOUT_MS })
   if (status !== 201) throw new Error(`POST ${path} was answered ${status}: ${text.slice(0, 500)}`)

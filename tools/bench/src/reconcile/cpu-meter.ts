@@ -2,7 +2,7 @@
 // What the start of a room costs in CPU time, and whom.
 
 import { cpuMsBetween, listProcesses } from '../processes.ts'
-import type { ProcessFacts } from '../processes.ts'
+import type { ProcessInfo } from '../processes.ts'
 
 /** CPU time of one room in ms, by program. */
 export interface CpuOfRoom {
@@ -16,7 +16,7 @@ export interface CpuOfRoom {
 /** Counts from its making on. */
 export class CpuMeter {
   readonly #pids: Readonly<Record<Exclude<keyof CpuOfRoom, 'others'>, number | undefined>>
-  readonly #before: readonly ProcessFacts[] = listProcesses()
+  readonly #before: readonly ProcessInfo[] = listProcesses()
 
   constructor(pids: Readonly<Record<Exclude<keyof CpuOfRoom, 'others'>, number | undefined>>) {
     this.#pids = pids

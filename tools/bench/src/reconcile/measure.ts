@@ -12,14 +12,14 @@ import { bareStateSeconds } from './bare-watch.ts'
 import { concurrently, created } from './clients.ts'
 import { CpuMeter } from './cpu-meter.ts'
 import type { CpuOfRoom } from './cpu-meter.ts'
-import { operatorWrites, rankCorrelation } from './figures.ts'
+import { operatorWrites, rankCorrelation } from './stats.ts'
 import { barePod, CAPACITY, NODES, PODS_PATH, RELAYS_PATH, relayObject, ROOMS_PATH } from './objects.ts'
 import { watchPods } from './pod-watch.ts'
 import { Rooms } from './rooms.ts'
 import type { RoomTimes } from './rooms.ts'
 
 /** Everything measured with one population. */
-export interface Figures {
+export interface Stats {
   /** Rooms and the time that the operator needed to ask for all their pods, by the first and last request. */
   burst: { rooms: number; seconds: number; perSecond: number; order: number }
   /** Bare pods that the same clients create in the same cluster, per second. */
@@ -44,7 +44,7 @@ const ARRIVALS = 100
 const ARRIVALS_PER_SECOND = 5
 /** A settled cluster is watched for this long, in ms. */
 const SETTLED_MS = 10_000
-/** The operator puts off writing figures for this long, in ms, and its queue does not count what is put off. */
+/** The operator puts off writing stats for this long, in ms, and its queue does not count what is put off. */
 const SOFT_WRITE_MS = 5_000
 const MINUTE_MS = 60_000
 /** A burst may take this long and as much more for each room, in ms. At fewer than 8 rooms a second it is given up. */
@@ -54,11 +54,11 @@ const STATUS_MS = 75
 
 /**
  * Measures with so many rooms.
- * @param tell told of each figure as soon as it is there: a run of many rooms that is ended early leaves what it has
+ * @param report gets each result at once, so that an interrupted run keeps what it has measured
  */
 export async function measurePopulation(
   rooms: number,
-  tell: (figures: Partial<Figures>) => Promise<void>,
+  report: (stats: Partial<Stats>) => Promise<void>,
 ): Promise<void> {
   await using stack = new AsyncDisposableStack()
   progress(`${rooms} rooms: starting a control plane with ${NODES} nodes`)
@@ -67,26 +67,26 @@ export async function measurePopulation(
   const { api } = stack.use(await startSimulatedCluster(cluster))
   const relay = stack.use(await openEmptyRelay())
   progress('bare pods, the ceiling')
-  await tell({ barePodsPerSecond: await barePodRate(api) })
+  await report({ barePodsPerSecond: await barePodRate(api) })
   const kubeconfig = await api.kubeconfigFile()
   const operator = stack.use(await startOperator(kubeconfig))
   await created(api, RELAYS_PATH, relayObject(relay.port))
   await relayAvailable(api)
   const population = new Rooms(api, stack.use(await watchPods(api)))
-  await measureBurst({ api, operator, population }, rooms, tell)
+  await measureBurst({ api, operator, population }, rooms, report)
   progress(`${ARRIVALS} more at ${ARRIVALS_PER_SECOND} a second`)
-  await tell({ applyToPodMs: await arrivals(population, rooms) })
+  await report({ applyToPodMs: await arrivals(population, rooms) })
   await allPodsRun(api)
   await quiet(operator, rooms)
-  await tell({ memoryMib: await operator.memoryMib() })
+  await report({ memoryMib: await operator.memoryMib() })
   await pause(SOFT_WRITE_MS)
   progress('a settled cluster')
-  await tell({ settledWrites: await writesWithin(api, SETTLED_MS) })
+  await report({ settledWrites: await writesWithin(api, SETTLED_MS) })
   progress('a restart')
   await operator.kill()
-  await tell({ restart: await measureRestart(api, kubeconfig, rooms + ARRIVALS) })
+  await report({ restart: await measureRestart(api, kubeconfig, rooms + ARRIVALS) })
   progress('rooms and pods for a client that does nothing, the floor')
-  await tell({ bareStateSeconds: await bareStateSeconds(api, [ROOMS_PATH, PODS_PATH]) })
+  await report({ bareStateSeconds: await bareStateSeconds(api, [ROOMS_PATH, PODS_PATH]) })
 }
 
 interface World {
@@ -99,7 +99,7 @@ interface World {
 async function measureBurst(
   { api, operator, population }: World,
   rooms: number,
-  tell: (figures: Partial<Figures>) => Promise<void>,
+  report: (stats: Partial<Stats>) => Promise<void>,
 ): Promise<void> {
   progress(`a burst of ${rooms} rooms`)
   const mark = await api.auditMark()
@@ -111,14 +111,14 @@ async function measureBurst(
     population.untilPods(rooms, { deadlineMs: BURST_MS.all + rooms * BURST_MS.room, log: progress }),
   ])
   const loopLagMs = (await operator.metric('nodejs_eventloop_lag_p99_seconds')) * 1000
-  await tell({ burst: burstOf(population.times('burst')), loopLagMs })
+  await report({ burst: burstOf(population.times('burst')), loopLagMs })
   progress('all pods are there; what is left is to say that they run')
   await quiet(operator, rooms)
   const writesPerRoom = operatorWrites(await api.auditEvents(mark)).length / rooms
-  await tell({ cpuOfRoom: cpu.perRoom(rooms), writesPerRoom })
+  await report({ cpuOfRoom: cpu.perRoom(rooms), writesPerRoom })
 }
 
-function burstOf(times: readonly RoomTimes[]): Figures['burst'] {
+function burstOf(times: readonly RoomTimes[]): Stats['burst'] {
   const createdAt = times.map(({ createdMs }) => createdMs)
   const podsAt = times.map(({ podMs }) => podMs)
   const seconds = (latest(podsAt) - earliest(createdAt)) / 1000
@@ -203,7 +203,7 @@ async function writesWithin(api: ApiServer, ms: number): Promise<number> {
 }
 
 /** From the start of the process until every room has been looked at and nothing is left to do. */
-async function measureRestart(api: ApiServer, kubeconfig: string, rooms: number): Promise<Figures['restart']> {
+async function measureRestart(api: ApiServer, kubeconfig: string, rooms: number): Promise<Stats['restart']> {
   const mark = await api.auditMark()
   const startMs = performance.now()
   await using operator = await startOperator(kubeconfig)

@@ -14,7 +14,7 @@ export interface RoomTimes {
 }
 
 /** How often is said how far the pods are. */
-const TELL_MS = 15_000
+const PROGRESS_MS = 15_000
 
 export class Rooms {
   readonly #api: ApiServer
@@ -37,21 +37,21 @@ export class Rooms {
     await concurrently(names, async (name) => await this.create(name))
   }
 
-  /** Waits until so many rooms have had a pod, and tells how far they are. */
+  /** Waits until so many rooms have had a pod, and logs the progress. */
   async untilPods(
     count: number,
     { deadlineMs, log }: { deadlineMs: number; log: (text: string) => void },
   ): Promise<void> {
     const { seenMs } = this.#watch
-    let told = { atMs: performance.now(), pods: seenMs.size }
-    const tell = (): void => {
-      const seconds = (performance.now() - told.atMs) / 1000
-      if (seconds * 1000 < TELL_MS) return
-      log(`${seenMs.size} of ${count} pods, ${((seenMs.size - told.pods) / seconds).toFixed(1)} a second`)
-      told = { atMs: performance.now(), pods: seenMs.size }
+    let logged = { atMs: performance.now(), pods: seenMs.size }
+    const logProgress = (): void => {
+      const seconds = (performance.now() - logged.atMs) / 1000
+      if (seconds * 1000 < PROGRESS_MS) return
+      log(`${seenMs.size} of ${count} pods, ${((seenMs.size - logged.pods) / seconds).toFixed(1)} a second`)
+      logged = { atMs: performance.now(), pods: seenMs.size }
     }
     const isDone = (): boolean => {
-      tell()
+      logProgress()
       return this.#watch.seenMs.size >= count
     }
     await waitFor(isDone, { what: `${count} runner pods`, deadlineMs, everyMs: 20 })

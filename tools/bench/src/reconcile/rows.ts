@@ -3,14 +3,14 @@
 
 import { distributionRow, valueRow } from '../report.ts'
 import type { Row, Target } from '../report.ts'
-import type { Figures } from './measure.ts'
+import type { Stats } from './measure.ts'
 
 interface RowPlan {
   name: string
   unit: string
   target?: Target
   /** undefined = not measured yet. */
-  read: (figures: Partial<Figures>) => number | readonly number[] | undefined
+  read: (stats: Partial<Stats>) => number | readonly number[] | undefined
 }
 
 const SPEED: readonly RowPlan[] = [
@@ -43,7 +43,7 @@ const QUIET: readonly RowPlan[] = [
 ]
 
 /** The rows of what has been measured so far, over all starts. */
-export function rowsOf(population: string, starts: readonly Partial<Figures>[]): Row[] {
+export function rowsOf(population: string, starts: readonly Partial<Stats>[]): Row[] {
   return [...SPEED, ...COST, ...QUIET].flatMap(({ name, unit, target, read }): Row[] => {
     const options = { name: `${name} ${population}`, unit, ...(target === undefined ? {} : { target }) }
     const found = starts.map(read).filter((value) => value !== undefined)

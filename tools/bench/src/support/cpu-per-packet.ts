@@ -3,7 +3,7 @@
 
 import { availableParallelism } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
-import { cpuMsBetween, listProcesses, type ProcessFacts, processTree } from '../processes.ts'
+import { cpuMsBetween, listProcesses, type ProcessInfo, processTree } from '../processes.ts'
 import { pinTree } from './pinning.ts'
 import type { Receivers } from './receivers.ts'
 import { progress } from './run-bench.ts'
@@ -30,7 +30,7 @@ export interface PacketCost {
 
 /** Pins a server's processes to one CPU, lets them settle and measures. */
 export async function cpuPerPacket(pid: number, receivers: Receivers, window: Window): Promise<PacketCost> {
-  const tree = (): ProcessFacts[] => processTree(listProcesses(), pid)
+  const tree = (): ProcessInfo[] => processTree(listProcesses(), pid)
   await pinTree(pid, String(window.cpu))
   await wait(SETTLE_MS)
   receivers.resetCounts()

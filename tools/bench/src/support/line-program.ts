@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A helper program that is spoken to line by line: a command on its standard input, facts on its standard output.
+// A helper program with a line protocol: commands on its standard input, results on its standard output.
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Child, describeExit, spawnChild } from '@nestri/runtime'
@@ -38,12 +38,12 @@ export class LineProgram implements AsyncDisposable {
   }
 
   /** Sends a command. */
-  tell(line: string): void {
+  send(line: string): void {
     this.child.writeLine(line)
   }
 
   /**
-   * Takes the first line that begins with `start` and a blank, and returns the words behind it.
+   * Takes the first line that begins with `start` and a blank, and returns the remaining words.
    * @throws {Error} when the program ends first or nothing comes in time
    */
   async take(start: string, deadlineMs: number = ANSWER_MS): Promise<string[]> {
@@ -53,7 +53,7 @@ export class LineProgram implements AsyncDisposable {
 
   /** Sends a command and takes everything up to the line `end`. */
   async list(command: string): Promise<string[]> {
-    this.tell(command)
+    this.send(command)
     await this.#wait((line) => line === 'end', ANSWER_MS, command, false)
     const end = this.#lines.indexOf('end')
     return this.#lines.splice(0, end + 1).slice(0, -1)
@@ -76,14 +76,14 @@ export class LineProgram implements AsyncDisposable {
         this.#waiters.add(wake)
         const next = await Promise.race([arrived, late, ended])
         this.#waiters.delete(wake)
-        if (next !== 'line') throw new Error(`${this.#name}: no ${what}, ${next}${this.#lastWords()}`)
+        if (next !== 'line') throw new Error(`${this.#name}: no ${what}, ${next}${this.#exitMessage()}`)
       }
     } finally {
       deadline.abort()
     }
   }
 
-  #lastWords(): string {
+  #exitMessage(): string {
     const { status } = this.child
     return [status === undefined ? '' : ` with ${describeExit(status)}`, ...this.child.lastWords()].join('\n')
   }

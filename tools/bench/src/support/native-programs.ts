@@ -20,7 +20,7 @@ export function nativeProgram(name: NativeProgram): string {
 
 /**
  * Builds what is not up to date; returns at once otherwise.
- * @throws {Error} with the compiler's words
+ * @throws {Error} with the compiler's output
  */
 export async function buildNativePrograms(): Promise<void> {
   if (!existsSync(join(BUILD, 'build.ninja'))) await run('meson', ['setup', BUILD, SOURCES])

@@ -62,14 +62,14 @@ export class Publisher implements AsyncDisposable {
     socket.send({ type: 'offer', negotiation: 1, sdp: writePublisherOffer(fingerprint, 'benchpub', SSRC) })
     const { address, port, fragment, password } = readRemoteEnd((await socket.next('answer')).sdp)
     const { payloadType } = VIDEO_CODECS.h264
-    program.tell(`connect ${address} ${port} ${fragment} ${password} benchpub ${SSRC} ${payloadType}`)
+    program.send(`connect ${address} ${port} ${fragment} ${password} benchpub ${SSRC} ${payloadType}`)
     await program.take('connected')
-    program.tell(`start ${framesPerSecond} ${packetsPerFrame} ${packetBytes}`)
+    program.send(`start ${framesPerSecond} ${packetsPerFrame} ${packetBytes}`)
     return publisher
   }
 
   record(): void {
-    this.program.tell('record')
+    this.program.send('record')
   }
 
   /** When the last packet of each frame was handed to the socket, since `record` or the last call. */

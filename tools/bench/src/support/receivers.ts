@@ -52,29 +52,29 @@ export class Receivers implements AsyncDisposable {
 
   /**
    * Connects one viewer to any server and waits for its first packet of video; returns its id.
-   * @param signal tells the server of our end and returns what it says of its own
+   * @param signal sends our transport parameters to the server and returns the server's
    */
   async connect(signal: (own: OwnEnd) => Promise<OfferedVideo>): Promise<number> {
     const id = this.#next++
     const own = { fingerprint: await this.#fingerprint, fragment: `v${id}xx` }
     const { address, port, fragment, password, ssrc, transportCcId } = await signal(own)
-    this.program.tell(`add ${id} ${address} ${port} ${fragment} ${password} ${own.fragment} ${ssrc} ${transportCcId}`)
+    this.program.send(`add ${id} ${address} ${port} ${fragment} ${password} ${own.fragment} ${ssrc} ${transportCcId}`)
     await this.program.take(`media ${id}`)
     return id
   }
 
   resetCounts(): void {
-    this.program.tell('reset')
+    this.program.send('reset')
   }
 
   async counts(): Promise<ReceiverCounts> {
-    this.program.tell('count')
+    this.program.send('count')
     const [packets = 0, bytes = 0, lost = 0, forged = 0, other = 0] = (await this.program.take('count')).map(Number)
     return { packets, bytes, lost, forged, other }
   }
 
   record(id: number): void {
-    this.program.tell(`record ${id}`)
+    this.program.send(`record ${id}`)
   }
 
   /** Frames of a viewer since `record` or the last call. */
@@ -84,7 +84,7 @@ export class Receivers implements AsyncDisposable {
 
   /** Sends a picture loss indication; returns the time until the first packet of a key frame came, in ms. */
   async pliToKeyFrameMs(id: number): Promise<number> {
-    this.program.tell(`pli ${id}`)
+    this.program.send(`pli ${id}`)
     const [sent = '0'] = await this.program.take(`pli ${id}`)
     const [came = '0'] = await this.program.take(`key ${id}`)
     return Number(BigInt(came) - BigInt(sent)) / 1e6

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is left of a picture that has come to rest: the game is stopped, and what the browser shows a second later is
+// The quality of a still frame: the game is stopped, and what the browser shows a second later is
 // compared with the pixels on the X server.
 
 import { readFileSync } from 'node:fs'
@@ -7,11 +7,11 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { CELL_PX } from '@nestri/protocol'
 import type { Page } from 'playwright-core'
-import type { ProcessFacts } from '../processes.ts'
+import type { ProcessInfo } from '../processes.ts'
 
 const AT_REST_MS = 1_000
 const GOES_ON_MS = 1_500
-/** The clock's rows; the time in them may be drawn anew while the rest is not. */
+/** The clock's rows; the time in them may be drawn again while the rest is not. */
 const FIRST_ROW = 4 * CELL_PX
 /** Another system may leave the pointer to the browser. */
 const AROUND_POINTER_PX = 48
@@ -21,23 +21,23 @@ export interface Pointer {
   y: number
 }
 
-/** Brightness of a picture, row by row. */
+/** Brightness of a frame, row by row. */
 export interface Luma {
   widthPx: number
   heightPx: number
   values: Uint8Array
 }
 
-/** Stops the game for a moment; the likeness in dB. */
-export async function restingPictureDb(
+/** Stops the game for a moment; returns the PSNR in dB. */
+export async function stillFramePsnrDb(
   page: Page,
-  { game, xServer }: { game: readonly ProcessFacts[]; xServer: readonly ProcessFacts[] },
+  { game, xServer }: { game: readonly ProcessInfo[]; xServer: readonly ProcessInfo[] },
   pointer: Pointer,
 ): Promise<number> {
   for (const { pid } of game) process.kill(pid, 'SIGSTOP')
   try {
     await wait(AT_REST_MS)
-    return likenessDb(screenOf(xServer), await shownBy(page), pointer)
+    return psnrDb(screenOf(xServer), await shownBy(page), pointer)
   } finally {
     for (const { pid } of game) process.kill(pid, 'SIGCONT')
     await wait(GOES_ON_MS)
@@ -45,7 +45,7 @@ export async function restingPictureDb(
 }
 
 /** Peak signal-to-noise ratio of the brightness. Pure. */
-export function likenessDb(one: Luma, other: Luma, pointer: Pointer): number {
+export function psnrDb(one: Luma, other: Luma, pointer: Pointer): number {
   if (one.widthPx !== other.widthPx || one.heightPx !== other.heightPx) throw new RangeError('sizes differ')
   let squares = 0
   let count = 0
@@ -59,7 +59,7 @@ export function likenessDb(one: Luma, other: Luma, pointer: Pointer): number {
 }
 
 /** The screen of an Xvfb that keeps it in a file: a window dump (X11/XWDFile.h) with the most significant byte first. */
-function screenOf(xServer: readonly ProcessFacts[]): Luma {
+function screenOf(xServer: readonly ProcessInfo[]): Luma {
   const folder = xServer.map(({ command }) => /-fbdir (\S+)/.exec(command)?.[1]).find((one) => one !== undefined)
   if (folder === undefined) throw new Error('the X server has no file of its screen')
   const file = readFileSync(join(folder, 'Xvfb_screen0'))

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AuditEvent } from '@nestri/cluster'
-import { operatorWrites, rankCorrelation } from './figures.ts'
+import { operatorWrites, rankCorrelation } from './stats.ts'
 
 function event(verb: string, resource: string, name: string, second: number, more: object = {}): AuditEvent {
   return {

@@ -14,7 +14,7 @@ const BETWEEN_MS = 40
 const SPREAD_MS = 30
 
 /** Presses and releases a button `count` times. Returns the milliseconds that each took. */
-export async function measurePads({ page, runner }: Scene, count: number): Promise<number[]> {
+export async function measureGamepads({ page, runner }: Scene, count: number): Promise<number[]> {
   await page.evaluate(plugInPad)
   const [game] = runnerParts(treeOf(runner)).game
   if (game === undefined) throw new Error('the room has no game')
