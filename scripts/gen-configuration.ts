@@ -22,10 +22,11 @@ export function generateConfiguration({ room, relay }: { room: Resource; relay: 
 
 | you run | you write | sections |
 | --- | --- | --- |
-| \`npm start FILE\` | a NestriRoom | [NestriRoom](#nestriroom) |
+| [\`npm start FILE\`](local.md) | a NestriRoom | [NestriRoom](#nestriroom) |
 | a cluster | NestriRooms and NestriRelays | [NestriRoom](#nestriroom), [NestriRelay](#nestrirelay) |
 | containers, \`nestri relay\`, \`nestri runner\` | environment variables | [Runner](#runner), [Relay](#relay) |
 | the operator without its chart | environment variables | [Operator](#operator) |
+| \`nestri view\` | options and environment variables | [nestri view](#nestri-view) |
 
 \`npm start\` and a cluster turn a resource into the same environment variables, with the same values.
 
@@ -56,6 +57,17 @@ ${variables(relayEnv)}
 The chart sets these from its values.
 
 ${variables(operatorEnv)}
+
+## nestri view
+
+[The window](view.md) takes options, and also reads these variables of OpenNOW:
+
+| variable | meaning here |
+| --- | --- |
+| \`OPENNOW_NATIVE_VIDEO_API\`, \`OPENNOW_NATIVE_VIDEO_BACKEND\` | as \`--decoder\`; also \`nvdec\` and \`vaapi\` |
+| \`OPENNOW_NATIVE_PRESENT_MAX_FPS\` | as \`--max-fps\` |
+| \`OPENNOW_NATIVE_CLOUD_GSYNC\` | \`0\` asks the driver to keep the screen's refresh rate fixed |
+| \`OPENNOW_NATIVE_STREAMER_BACKEND\` | \`gstreamer\`; with any other value, the window offers the browser |
 `
 }
 
