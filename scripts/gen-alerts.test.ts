@@ -3,17 +3,29 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { DASHBOARDS } from './dashboards.ts'
-import { alertPage, ALERTS } from './gen-alerts.ts'
+import { ALERTS, generateAlerts } from './gen-alerts.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../docs/${path}`, import.meta.url), 'utf8')
 
-test('the runbook has a heading for every alert, and the pages to which installed ones link lead there', () => {
+const SECTIONS = [...read('runbook/alerts.md').matchAll(/^## (\w+)$/gm)].map(([, name = '']) => name)
+
+test('every alert links to its section of the runbook', () => {
+  assert.deepEqual(SECTIONS, Object.keys(ALERTS))
+  const links = [...generateAlerts().matchAll(/runbook_url: (.*)/g)].map(([, link]) => link)
+  assert.deepEqual(
+    links,
+    SECTIONS.map((name) => `RUNBOOK/alerts.md#${name.toLowerCase()}`),
+  )
+})
+
+test('the pages that released charts link to lead to the section of their alert', () => {
+  const released = read('../e2e/released/b27c432/chart/nestri/files/alerts.yaml')
+  const links = [...released.matchAll(/alert: (\w+)[^]*?runbook_url: RUNBOOK\/(\S+)/g)]
   const pages = readdirSync(new URL('../docs/runbook', import.meta.url)).filter((file) => file.startsWith('alert-'))
-  assert.deepEqual(pages.toSorted(), Object.keys(ALERTS).map(alertPage).toSorted())
-  const headings = [...read('runbook/alerts.md').matchAll(/^## (\w+)$/gm)].map(([, name]) => name)
-  assert.deepEqual(headings, Object.keys(ALERTS))
-  for (const name of headings) {
-    assert.match(read(`runbook/${alertPage(name ?? '')}`), new RegExp(`\\(alerts\\.md#${name?.toLowerCase()}\\)`))
+  assert.deepEqual(pages.toSorted(), links.map(([, , page = '']) => page).toSorted())
+  for (const [, name = '', page] of links) {
+    assert.ok(SECTIONS.includes(name), name)
+    assert.ok(read(`runbook/${page}`).includes(`(alerts.md#${name.toLowerCase()})`), page)
   }
 })
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The alerts, and how they are written as rules of Prometheus for charts/nestri/files/alerts.yaml. Each has a page in
-// docs/runbook. Pure.
+// The alerts, and how they are written as rules of Prometheus for charts/nestri/files/alerts.yaml. Each has a section in
+// docs/runbook/alerts.md. Pure.
 
 import { stringify } from 'yaml'
 
-interface AlertFacts {
+interface AlertRule {
   /** `critical`: somebody's game suffers now, or nothing can start. `warning`: look at it today. */
   severity: 'critical' | 'warning'
   expr: string
@@ -23,7 +23,7 @@ function growth(counter: string, within: string): string {
 }
 
 /** Alerts by name. */
-export const ALERTS: Readonly<Record<string, AlertFacts>> = {
+export const ALERTS: Readonly<Record<string, AlertRule>> = {
   NestriNoLeader: {
     severity: 'critical',
     expr: `sum by (namespace, job) (leader_election_master_status ${OURS}) < 1 or absent(nestri_build_info)`,
@@ -43,7 +43,7 @@ export const ALERTS: Readonly<Record<string, AlertFacts>> = {
     severity: 'critical',
     expr: 'time() - max by (namespace, pod, resource) (nestri_watch_last_event_timestamp_seconds) > 660',
     for: '2m',
-    summary: '{{ $labels.pod }} hears nothing about {{ $labels.resource }}',
+    summary: '{{ $labels.pod }} gets no watch events for {{ $labels.resource }}',
     description:
       'The API server sends something about every minute. Changes go unseen until the watch is opened again.',
   },
@@ -73,7 +73,7 @@ export const ALERTS: Readonly<Record<string, AlertFacts>> = {
     expr: 'sum by (namespace, pod) (increase(nestri_relay_worker_deaths_total[15m])) > 0',
     for: '0m',
     summary: 'A media worker of relay {{ $labels.pod }} died',
-    description: 'It was replaced at once; its rooms had no picture for about a second.',
+    description: 'It was replaced at once; its rooms had no video for about a second.',
   },
   NestriMediaWorkerBusy: {
     severity: 'warning',
@@ -121,12 +121,6 @@ export const ALERTS: Readonly<Record<string, AlertFacts>> = {
   },
 }
 
-/** Page of an alert in docs/runbook. */
-export function alertPage(name: string): string {
-  const words = name.replace(/^Nestri/, '').replace(/([a-z])([A-Z])/g, '$1-$2')
-  return `alert-${words.toLowerCase()}.md`
-}
-
 /** The text of charts/nestri/files/alerts.yaml. The chart puts the place of the runbook where RUNBOOK stands. */
 export function generateAlerts(): string {
   const rules = Object.entries(ALERTS).map(([name, { severity, expr, for: holds, summary, description }]) => ({
@@ -134,7 +128,7 @@ export function generateAlerts(): string {
     expr,
     for: holds,
     labels: { severity },
-    annotations: { summary, description, runbook_url: `RUNBOOK/${alertPage(name)}` },
+    annotations: { summary, description, runbook_url: `RUNBOOK/alerts.md#${name.toLowerCase()}` },
   }))
   const text = stringify({ groups: [{ name: 'nestri', rules }] }, { lineWidth: 0 })
   return `# Generated from scripts/gen-alerts.ts by npm run generate; do not edit.\n${text}`
