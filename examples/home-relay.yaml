@@ -1,7 +1,7 @@
 # A relay at home, behind a router: kubectl apply -n nestri -f examples/home-relay.yaml
 # Replace the name and the address. In the router, forward these ports to the machine, with the same numbers on both sides:
 #   30088 TCP            the page
-#   30089 UDP and TCP    picture, sound and input
+#   30089 UDP and TCP    video, sound and input
 apiVersion: nestri.io/v1alpha1
 kind: NestriRelay
 metadata:

@@ -1,6 +1,6 @@
 # HTTPS for one domain, with a certificate from cert-manager: kubectl apply -n nestri -f examples/https-relay.yaml
 # You need cert-manager, and an Ingress controller that the internet reaches on ports 80 and 443. Replace play.example.org by
-# a name that leads to it. The Ingress serves the page; picture, sound and input use the relay's own load balancer.
+# a name that leads to it. The Ingress serves the page; video, sound and input use the relay's own load balancer.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:

@@ -1,4 +1,4 @@
-# A moving test picture without a game, to test a network or a browser: npm start examples/test-pattern.yaml
+# A moving test pattern without a game, to test a network or a browser: npm start examples/test-pattern.yaml
 apiVersion: nestri.io/v1alpha1
 kind: NestriRoom
 metadata:

@@ -39,10 +39,10 @@ export function generateErrors(conditions: { room: ReasonCatalogue; relay: Reaso
 Find the code or reason that you were shown. Codes are stable, so programs can match on them; sentences may change.
 \`{name}\` stands for a value.
 
-*Status* is the HTTP status, if the refusal answers a request. *Again* says whether the same request can succeed later
+*Status* is the HTTP status, if the refusal answers a request. *Retry* says whether the same request can succeed later
 without any change.
 
-| code | what went wrong | what to do | status | again |
+| code | what went wrong | what to do | status | retry |
 | --- | --- | --- | --- | --- |
 ${rows.join('\n')}
 

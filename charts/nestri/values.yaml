@@ -8,7 +8,7 @@ images:
   tag: ""
   # For the images below. Rooms and relays with their own image also have their own pull policy.
   pullPolicy: IfNotPresent
-  # Processor that these images are built for, if your nodes have several kinds. Their pods stay on such nodes. Empty: any.
+  # CPU architecture that these images are built for, if your nodes have several kinds. Their pods stay on such nodes. Empty: any.
   architecture: ""
   # Names of Secrets with registry credentials, for operator, relays and runners.
   pullSecrets: []

@@ -132,7 +132,7 @@ seccompProfile: {type: RuntimeDefault}
   verbs: [create, patch]
 {{- end }}
 
-{{/* Tells kube-linter why pods with operator.resources may have no limit of CPU. */}}
+{{/* Tells kube-linter why pods with operator.resources may have no CPU limit. */}}
 {{- define "nestri.withoutCpuLimit" -}}
 ignore-check.kube-linter.io/unset-cpu-requirements: a limit would only slow it down; operator.resources can set one
 {{- end -}}

@@ -1,4 +1,4 @@
-# `helm test`: starts a room with a test picture and waits until it streams, then deletes it.
+# `helm test`: starts a room with a test pattern and waits until it streams, then deletes it.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
