@@ -45,15 +45,18 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
   const mesh = new MeshEntry({ config, keys, exposure, log })
   const workers = stack.use(await openWorkers(config, { exposure, names, log }))
   const { maxRooms, maxViewers } = settings
-  const reach = new Reach({ exposure: () => exposure.current, inNumbers: (addresses) => names.inNumbers(addresses) })
+  const reach = new Reach({
+    exposure: () => exposure.current,
+    toIpAddresses: (addresses) => names.toIpAddresses(addresses),
+  })
   const registry = stack.use(
-    new RoomRegistry({ workers, access: accessFile.list, log, maxRooms, maxViewers, open, reach: () => reach.facts }),
+    new RoomRegistry({ workers, access: accessFile.list, log, maxRooms, maxViewers, open, reach: () => reach.status }),
   )
   const metrics = new RelayMetrics()
   let closing = false
   const isClosing = (): boolean => closing
   let others: MeshRooms | undefined
-  const doors = {
+  const listeners = {
     config,
     exposure,
     keys,
@@ -69,8 +72,8 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
     others: () => others,
   }
   // First: a relay that says it is ready can be scraped.
-  if (settings.metrics) await serveMetrics(doors)
-  const { port, tls } = await openDoors(doors)
+  if (settings.metrics) await serveMetrics(listeners)
+  const { port, tls } = await openListeners(listeners)
   const host = await mesh.open(port, stack)
   if (host !== undefined) others = joinRooms({ host, registry, exposure, config, port, tls, log }, stack)
   if (exposure.current === undefined) {
@@ -93,10 +96,10 @@ async function openWorkers(
     firstPort: config.firstMediaPort,
     listenAddresses: config.mediaAddresses,
     pipeAddress: config.pipeAddress,
-    ownAddresses: () => names.inNumbers(announcedOf(config, machineAddresses())),
+    ownAddresses: () => names.toIpAddresses(announcedOf(config, machineAddresses())),
     exposure: () => {
       const now = exposure.current ?? NO_EXPOSURE
-      return { ...now, addresses: names.inNumbers(now.addresses) }
+      return { ...now, addresses: names.toIpAddresses(now.addresses) }
     },
     pipePorts: config.pipePorts,
     workerBin: config.workerBin,
@@ -109,7 +112,7 @@ const FOLLOW_MS = 10_000
 
 /** Takes in nobody new and waits until no room is left that a runner serves or may come back to, at most `deadlineMs`. */
 async function drained(registry: RoomRegistry, deadlineMs: number): Promise<void> {
-  registry.drainForGood()
+  registry.drainPermanently()
   await until(registry, () => registry.unfinished === 0, deadlineMs)
   if (registry.followers === 0) return
   await until(registry, () => registry.followers === 0, Math.min(deadlineMs, FOLLOW_MS))
@@ -120,16 +123,16 @@ async function drained(registry: RoomRegistry, deadlineMs: number): Promise<void
 /** Waits until `holds` of the rooms, at most `deadlineMs`. */
 async function until(registry: RoomRegistry, holds: () => boolean, deadlineMs: number): Promise<void> {
   const done = Promise.withResolvers<void>()
-  const look = (): void => {
+  const poll = (): void => {
     if (holds()) done.resolve()
   }
-  const unwatch = registry.watch(look)
-  look()
+  const unwatch = registry.watch(poll)
+  poll()
   await withDeadline(done.promise, deadlineMs, 'draining').catch(() => undefined)
   unwatch()
 }
 
-interface Doors {
+interface Listeners {
   config: RelayConfig
   exposure: ExposureFile
   keys: KeyFolder
@@ -146,9 +149,9 @@ interface Doors {
   log: Logger
 }
 
-async function serveMetrics({ config, metrics, registry, workers, others, stack }: Doors): Promise<void> {
+async function serveMetrics({ config, metrics, registry, workers, others, stack }: Listeners): Promise<void> {
   const { metricsPort, listenAddress: address } = config.settings
-  const onScrape = async (): Promise<void> => await metrics.collect(registry, workers, others()?.figures())
+  const onScrape = async (): Promise<void> => await metrics.collect(registry, workers, others()?.stats())
   const opening = openMetricsServer({ port: metricsPort, address, registry: metrics.registry, onScrape })
   stack.use(
     await opening.catch((error: unknown) => {
@@ -158,25 +161,25 @@ async function serveMetrics({ config, metrics, registry, workers, others, stack 
 }
 
 /** Opens the public port. At the end everybody is told first, then it is closed. */
-async function openDoors(doors: Doors): Promise<{ port: number; tls: boolean }> {
-  const { config, keys, registry, metrics, mesh, others, stack, log } = doors
+async function openListeners(listeners: Listeners): Promise<{ port: number; tls: boolean }> {
+  const { config, keys, registry, metrics, mesh, others, stack, log } = listeners
   const { auth, endpointPort, listenAddress, tlsCert, tlsKey, plain } = config.settings
   const admission = new Admission(keys, auth, registry.access)
   const onRefused = (code: string): void => {
     metrics.refused(code)
     log.debug({ code }, 'refused')
   }
-  const onJoined = joinedHandler(doors)
+  const onJoined = joinedHandler(listeners)
   const sessions = new Set<ViewerSession | RunnerSession>()
   const keep = (socket: WebSocket, session: ViewerSession | RunnerSession): void => {
     sessions.add(session)
     socket.once('close', () => sessions.delete(session))
   }
-  const gate = gateOf(doors)
+  const gate = gateOf(listeners)
   const ice = new IceServers(config.settings, log)
   const tls = tlsCert === undefined || tlsKey === undefined ? undefined : { cert: tlsCert, key: tlsKey }
-  const viewerRelays = (): string[] => others()?.guide.viewerRelays() ?? []
-  const runnerRelays = (): string[] => others()?.guide.runnerRelays() ?? []
+  const viewerRelays = (): string[] => others()?.redirector.viewerRelays() ?? []
+  const runnerRelays = (): string[] => others()?.redirector.runnerRelays() ?? []
   const media = stack.use(
     new MediaEndpoint({ ...gate, admission, registry, ice, viewerRelays, runnerRelays, log, onJoined }),
   )
@@ -189,7 +192,7 @@ async function openDoors(doors: Doors): Promise<{ port: number; tls: boolean }> 
         ...gate,
         admission,
         registry,
-        flushAccess: async () => await doors.accessFile.flush(),
+        flushAccess: async () => await listeners.accessFile.flush(),
         media,
         files: new StaticFiles(config.viewerFolder, {
           roams: config.settings.mesh === 'on',
@@ -219,7 +222,7 @@ async function openDoors(doors: Doors): Promise<{ port: number; tls: boolean }> 
 }
 
 /** A viewer's media is connected. */
-function joinedHandler({ metrics, reach }: Doors): ViewerSessionDeps['onJoined'] {
+function joinedHandler({ metrics, reach }: Listeners): ViewerSessionDeps['onJoined'] {
   return (ms, address, mediaAddress) => {
     metrics.joined(ms)
     reach.saw(address, mediaAddress)
@@ -228,9 +231,9 @@ function joinedHandler({ metrics, reach }: Doors): ViewerSessionDeps['onJoined']
 
 /** What everybody is asked about who comes in by HTTP. */
 function gateOf(
-  doors: Doors,
+  listeners: Listeners,
 ): Pick<RouteDeps, 'allowedOrigins' | 'publicUrl' | 'unready' | 'isClosing' | 'trustedProxies'> {
-  const { config, exposure, workers, others, isClosing } = doors
+  const { config, exposure, workers, others, isClosing } = listeners
   const publicUrl = (): string => exposure.current?.publicUrl ?? ''
   return {
     allowedOrigins: () =>

@@ -51,14 +51,14 @@ export class MeshEntry {
     const { config, keys, exposure, log } = this.#parts
     const { settings } = config
     if (this.#code === undefined) return undefined
-    const [{ openMeshHost }, { announcedPlaces }] = await this.#code
+    const [{ openMeshHost }, { announcedEndpoints }] = await this.#code
     const { listenAddress } = settings
     // Relays that one name lists share a network. Over a port of their node they would see the node's address instead of
     // the other relay's, and media goes to the address that is seen.
     const isInside = settings.meshDns !== ''
     const addresses = isInside ? config.localAddresses : config.announcedAddresses
     const exposureNow = (): Exposure => (isInside ? undefined : exposure.current) ?? NO_EXPOSURE
-    const announce = (): string[] => announcedPlaces({ port, addresses, listenAddress, exposure: exposureNow() })
+    const announce = (): string[] => announcedEndpoints({ port, addresses, listenAddress, exposure: exposureNow() })
     const host = await openMeshHost({
       persistDir: settings.persistDir,
       regenIdentity: settings.regenIdentity,

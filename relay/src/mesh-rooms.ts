@@ -7,12 +7,12 @@ import type { RelayConfig } from './config.ts'
 import { NO_EXPOSURE } from './exposure/exposure.ts'
 import type { ExposureFile } from './exposure/exposure.ts'
 import { AccessSync } from './mesh/access-sync.ts'
-import type { MeshFigures } from './mesh/contract.ts'
+import type { MeshStats } from './mesh/contract.ts'
 import { RoomDirectory } from './mesh/directory/directory.ts'
-import type { DirectoryFigures } from './mesh/directory/directory.ts'
+import type { DirectoryStats } from './mesh/directory/directory.ts'
 import type { OpenMeshHost } from './mesh/host.ts'
 import { EdgeSession } from './sessions/edge-session.ts'
-import { Guide } from './rooms/guide.ts'
+import { Redirector } from './rooms/redirector.ts'
 import { packetsOf, WORKER_PACKET_BUDGET } from './rooms/placement.ts'
 import type { RoomRegistry } from './rooms/registry.ts'
 
@@ -33,10 +33,10 @@ const MAX_ORIGINS = 1_000
 
 /** What the mesh knows of other relays, for everybody who asks for a way out. */
 export interface MeshRooms {
-  guide: Guide
+  redirector: Redirector
   /** Origins of other relays' pages, who may connect here: also of relays that are gone, whose pages look for another one. */
   origins: () => string[]
-  figures: () => MeshFigures & { directory: DirectoryFigures }
+  stats: () => MeshStats & { directory: DirectoryStats }
 }
 
 /** Lets rooms cross relays for the life of `stack`. */
@@ -71,14 +71,14 @@ export function joinRooms(parts: MeshRoomsParts, stack: AsyncDisposableStack): M
     const { packetsPerSecond, packetBudget } = loadOf(parts)
     return packetsPerSecond > packetBudget
   }
-  const guide = stack.use(new Guide({ registry, directory, isFull, log }))
+  const redirector = stack.use(new Redirector({ registry, directory, isFull, log }))
   return {
-    guide,
+    redirector,
     origins: () => {
       meet()
       return [...origins]
     },
-    figures: () => ({ ...host.figures(), directory: directory.figures() }),
+    stats: () => ({ ...host.stats(), directory: directory.stats() }),
   }
 }
 
@@ -99,7 +99,7 @@ function loadOf({ registry, config }: MeshRoomsParts): {
   packetsPerSecond: number
   packetBudget: number
 } {
-  const packets = registry.places.map((place) => packetsOf(place.localViewers.length, place.range.maxKbps))
+  const packets = registry.localRooms.map((room) => packetsOf(room.localViewers.length, room.range.maxKbps))
   return {
     draining: registry.draining,
     packetsPerSecond: packets.reduce((sum, each) => sum + each, 0),

@@ -111,17 +111,17 @@ test('an operator sees the state of each room by a stable code, and which runner
   const anybody = (await (await fetch(`${url}/api/rooms`)).json()) as RoomList
   assert.deepEqual(anybody.refusals, [], 'nobody else is told')
 
-  const facts = async (state: string, code: string): Promise<RoomList['rooms'][number]> =>
+  const status = async (state: string, code: string): Promise<RoomList['rooms'][number]> =>
     await waitFor(async () => (await list(relay)).rooms.find((room) => room.state === state && room.code === code), {
       what: `${state} ${code}`,
       deadlineMs: 10_000,
     })
   using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
-  await facts('waiting', 'not-announced')
+  await status('waiting', 'not-announced')
   using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
   await publisher.message('admitted')
   assert.deepEqual((await list(relay)).refusals, [])
-  const live = await facts('live', 'live')
+  const live = await status('live', 'live')
   assert.deepEqual([live.epoch, live.players, live.spectators, live.reason], [1, 1, 0, ''])
   assert.match(live.id, /^[0-9A-Z]{26}$/)
   const encoder: Omit<EncoderFacts, 'fallbackReason'> = {
@@ -137,11 +137,11 @@ test('an operator sees the state of each room by a stable code, and which runner
     deadlineMs: 5_000,
   })
   publisher.send({ type: 'interrupted', reason: 'no picture for 5 s (encoder)', stalled: true })
-  const stalled = await facts('waiting', 'stalled')
+  const stalled = await status('waiting', 'stalled')
   assert.equal(stalled.reason, 'no picture for 5 s (encoder)')
   publisher.send({ type: 'bye', reason: 'the game ended' })
-  await facts('waiting', 'runner-left')
+  await status('waiting', 'runner-left')
   await ask(relay, '/api/rooms/demo/close', 'POST')
-  await facts('ended', 'closed')
+  await status('ended', 'closed')
   assert.equal((await viewer.message('error')).code, 'ERR_ROOM_CLOSED')
 })

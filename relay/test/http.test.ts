@@ -143,10 +143,10 @@ test('strangers who watch the list keep no operator out', async () => {
   const watch = async (headers: Record<string, string> = {}): Promise<Response> =>
     await fetch(`${url}/api/rooms?watch=1`, { headers, signal: aborter.signal })
   // They are kept: fetch hangs up where a response is collected as garbage.
-  const strangers = await Promise.all(Array.from({ length: 257 }, async () => await watch()))
+  const anonymous = await Promise.all(Array.from({ length: 257 }, async () => await watch()))
   const operator = await watch({ authorization: `Bearer ${await keys.sign(anOperator())}` })
   assert.equal(operator.status, 200)
-  assert.equal(strangers.filter(({ status }) => status === 200).length, 256)
+  assert.equal(anonymous.filter(({ status }) => status === 200).length, 256)
   aborter.abort()
 })
 
@@ -247,7 +247,7 @@ test('with a certificate the relay serves HTTPS and wss, and takes a new one wit
   await rm(folder, { recursive: true })
 })
 
-async function run(env: Readonly<Record<string, string>>): Promise<{ status: string; words: string }> {
+async function run(env: Readonly<Record<string, string>>): Promise<{ status: string; output: string }> {
   const args = ['--conditions=source', '--disable-warning=ExperimentalWarning', MAIN]
   const base = { PATH: process.env['PATH'] ?? '', MEDIASOUP_WORKER_BIN: process.env['MEDIASOUP_WORKER_BIN'] ?? '' }
   const child = spawnChild({
@@ -258,7 +258,7 @@ async function run(env: Readonly<Record<string, string>>): Promise<{ status: str
   })
   const status = await withDeadline(child.exited, 10_000, 'the end of the relay')
   await child.stop()
-  return { status: describeExit(status), words: child.lastWords().join('\n') }
+  return { status: describeExit(status), output: child.lastWords().join('\n') }
 }
 
 test('a port in use and wrong settings are one clear sentence and an exit status', async () => {
@@ -269,21 +269,21 @@ test('a port in use and wrong settings are one clear sentence and an exit status
   const base = { PERSIST_DIR: persist, NESTRI_LISTEN_ADDRESS: '127.0.0.1', WEBRTC_UDP_MUX: '0' }
   const taken = await run({ ...base, ENDPOINT_PORT: String(port) })
   assert.equal(taken.status, 'exit code 1')
-  assert.match(taken.words, new RegExp(`port ${port} is in use by another program \\(ERR_PORT_IN_USE\\)`))
+  assert.match(taken.output, new RegExp(`port ${port} is in use by another program \\(ERR_PORT_IN_USE\\)`))
   const media = await run({ ...base, ENDPOINT_PORT: '0', WEBRTC_UDP_MUX: String(port) })
-  assert.match(media.words, /ERR_PORT_IN_USE/)
+  assert.match(media.output, /ERR_PORT_IN_USE/)
   const metrics = await run({ ...base, ENDPOINT_PORT: '0', METRICS: 'true', METRICS_PORT: String(port) })
-  assert.match(metrics.words, /ERR_PORT_IN_USE/)
+  assert.match(metrics.output, /ERR_PORT_IN_USE/)
   for (const name of ['NESTRI_LISTEN_ADDRESS', 'NESTRI_MEDIA_ADDRESSES']) {
     const foreign = await run({ ...base, ENDPOINT_PORT: '0', WEBRTC_UDP_MUX: '0', [name]: '192.0.2.77' })
-    assert.match(foreign.words, /no address 192\.0\.2\.77 to listen on \(ERR_ADDRESS\)/, name)
+    assert.match(foreign.output, /no address 192\.0\.2\.77 to listen on \(ERR_ADDRESS\)/, name)
   }
   const tls = { NESTRI_TLS_CERT: join(persist, 'no.crt'), NESTRI_TLS_KEY: join(persist, 'no.key') }
   const uncertified = await run({ ...base, ENDPOINT_PORT: '0', ...tls })
-  assert.match(uncertified.words, /^\S+no\.(crt|key) cannot be used: there is no such file or folder \(ENOENT\)$/m)
+  assert.match(uncertified.output, /^\S+no\.(crt|key) cannot be used: there is no such file or folder \(ENOENT\)$/m)
   const wrong = await run({ ...base, ENDPOINT_PORT: 'x', NESTRI_AUTH: 'no' })
   assert.equal(wrong.status, 'exit code 78')
-  assert.match(wrong.words, /ENDPOINT_PORT=x.*\n.*NESTRI_AUTH=no/)
+  assert.match(wrong.output, /ENDPOINT_PORT=x.*\n.*NESTRI_AUTH=no/)
   blocker.close()
   await rm(persist, { recursive: true })
 })

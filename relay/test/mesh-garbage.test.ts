@@ -58,7 +58,7 @@ test('a member that sends junk on every protocol does not end a relay', async ()
       }
     }
   }
-  await using friend = await startNode({ peers: [relay.place] })
+  await using friend = await startNode({ peers: [relay.endpoint] })
   await together(relay, friend)
   await waitFor(() => relay.host.peers.includes(friend.host.id), { what: 'a relay that goes on', deadlineMs: 15_000 })
 })

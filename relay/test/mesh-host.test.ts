@@ -22,7 +22,7 @@ async function aPair(): Promise<AsyncDisposable & { a: MeshNode; b: MeshNode }> 
   await using stack = new AsyncDisposableStack()
   const mesh = stack.use(await aMesh())
   const a = stack.use(await startNode({ keys: mesh.path }))
-  const b = stack.use(await startNode({ keys: mesh.path, peers: [a.place] }))
+  const b = stack.use(await startNode({ keys: mesh.path, peers: [a.endpoint] }))
   await together(a, b)
   const all = stack.move()
   return { a, b, [Symbol.asyncDispose]: async () => await all.disposeAsync() }
@@ -32,7 +32,7 @@ describe('relays find each other', () => {
   test('all of them when each is told of one', async () => {
     await using mesh = await aMesh()
     await using a = await startNode({ keys: mesh.path })
-    await using b = await startNode({ keys: mesh.path, peers: [a.place] })
+    await using b = await startNode({ keys: mesh.path, peers: [a.endpoint] })
     await together(a, b)
     const changes: [string, boolean][] = []
     a.host.onPeer((peer, connected) => changes.push([peer, connected]))
@@ -51,7 +51,7 @@ describe('relays find each other', () => {
     await using stack = new AsyncDisposableStack()
     const first = stack.use(await startNode({ keys: mesh.path }))
     const joining = Array.from({ length: 4 }, async () => {
-      return stack.use(await startNode({ keys: mesh.path, peers: [first.place] }))
+      return stack.use(await startNode({ keys: mesh.path, peers: [first.endpoint] }))
     })
     await together(first, ...(await Promise.all(joining)))
   })
@@ -60,7 +60,7 @@ describe('relays find each other', () => {
     await using mesh = await aMesh()
     await using folder = await aFolder()
     await using a = await startNode({ keys: mesh.path })
-    const first = await startNode({ keys: mesh.path, persistDir: folder.path, peers: [a.place] })
+    const first = await startNode({ keys: mesh.path, persistDir: folder.path, peers: [a.endpoint] })
     await together(a, first)
     await waitFor(async () => (await stat(join(folder.path, 'peerstore.json')).catch(() => undefined)) !== undefined, {
       what: 'the list of known relays',
@@ -77,7 +77,7 @@ describe('relays find each other', () => {
     await using folder = await aFolder()
     const options = { keys: mesh.path, persistDir: folder.path, port: await freePorts() }
     const first = await startNode(options)
-    await using b = await startNode({ keys: mesh.path, peers: [first.place] })
+    await using b = await startNode({ keys: mesh.path, peers: [first.endpoint] })
     await together(first, b)
     await first[Symbol.asyncDispose]()
     await waitFor(() => b.host.peers.length === 0, { what: 'the loss', deadlineMs: 20_000 })
@@ -101,7 +101,7 @@ describe('relays find each other', () => {
   test('through a third one, where neither can reach the other', async () => {
     await using mesh = await aMesh()
     await using hub = await startNode({ keys: mesh.path })
-    const hidden = { keys: mesh.path, peers: [hub.place], announce: () => [] }
+    const hidden = { keys: mesh.path, peers: [hub.endpoint], announce: () => [] }
     await using a = await startNode(hidden)
     await together(a, hub)
     await using b = await startNode(hidden)
@@ -127,24 +127,24 @@ describe('only members are let in', () => {
     await using mesh = await aMesh()
     await using other = await aMesh()
     await using a = await startNode({ keys: mesh.path })
-    const place = `/ip4/127.0.0.1/tcp/${a.port}/p2p/${a.host.id}`
-    await using stranger = await startNode({ keys: other.path, peers: [place] })
-    await using open = await startNode({ peers: [place] })
+    const endpoint = `/ip4/127.0.0.1/tcp/${a.port}/p2p/${a.host.id}`
+    await using outsider = await startNode({ keys: other.path, peers: [endpoint] })
+    await using open = await startNode({ peers: [endpoint] })
     a.host.serve(MESH_PROTOCOLS.room, () => assert.fail('a stranger has a stream'))
-    assert.match(await refusalOf(stranger, a), /does not belong to the mesh: .*not signed by a key/)
+    assert.match(await refusalOf(outsider, a), /does not belong to the mesh: .*not signed by a key/)
     assert.match(await refusalOf(open, a), /does not belong to the mesh: .*none was sent/)
     await using b = await startNode({ keys: mesh.path, peers: [`/ip4/127.0.0.1/tcp/${open.port}/p2p/${open.host.id}`] })
     assert.match(await refusalOf(b, open), /does not belong to the mesh/)
-    assert.deepEqual([a.host.peers, b.host.peers, stranger.host.peers, open.host.peers], [[], [], [], []])
+    assert.deepEqual([a.host.peers, b.host.peers, outsider.host.peers, open.host.peers], [[], [], [], []])
   })
 
   test('a list of peer ids keeps other members out', async () => {
     await using mesh = await aMesh()
     await using friend = await startNode({ keys: mesh.path })
-    await using a = await startNode({ keys: mesh.path, allow: [friend.host.id], peers: [friend.place] })
+    await using a = await startNode({ keys: mesh.path, allow: [friend.host.id], peers: [friend.endpoint] })
     await together(a, friend)
-    const place = `/ip4/127.0.0.1/tcp/${a.port}/p2p/${a.host.id}`
-    await using member = await startNode({ keys: mesh.path, peers: [place] })
+    const endpoint = `/ip4/127.0.0.1/tcp/${a.port}/p2p/${a.host.id}`
+    await using member = await startNode({ keys: mesh.path, peers: [endpoint] })
     assert.notEqual(await refusalOf(member, a), 'let in')
     await waitFor(() => member.host.peers.length === 0, { what: 'the refusal', deadlineMs: 15_000 })
     assert.deepEqual(a.host.peers, [friend.host.id])
@@ -170,7 +170,7 @@ describe('only members are let in', () => {
         ),
     )
     await withDeadline(Promise.all(closed), 20_000, 'the end')
-    await using b = await startNode({ peers: [a.place] })
+    await using b = await startNode({ peers: [a.endpoint] })
     await together(a, b)
   })
 })
@@ -258,8 +258,8 @@ describe('gossip', () => {
       },
     })
     b.host.subscribe(MESH_TOPICS.rooms, { accepts: () => true, onMessage: () => undefined })
-    const said = (text: string): boolean => heard.some(([from, words]) => from === b.host.id && words === text)
-    const tell = async (text: string): Promise<void> => {
+    const said = (text: string): boolean => heard.some(([from, output]) => from === b.host.id && output === text)
+    const publish = async (text: string): Promise<void> => {
       await waitFor(
         () => {
           b.host.publish(MESH_TOPICS.rooms, bytes(text))
@@ -268,18 +268,18 @@ describe('gossip', () => {
         { what: `hearing ${text}`, deadlineMs: 20_000, everyMs: 100 },
       )
     }
-    await tell('one')
+    await publish('one')
     b.host.publish(MESH_TOPICS.rooms, new Uint8Array())
     b.host.publish(MESH_TOPICS.rooms, Buffer.alloc(1_000, 0xff))
     b.host.publish(MESH_TOPICS.rooms, Buffer.alloc(70_000))
     b.host.publish(MESH_TOPICS.rooms, Buffer.alloc(64 * 1024, 'y'))
     b.host.publish('no-topic-of-ours', bytes('x'))
-    await tell('two')
-    await waitFor(() => heard.some(([, words]) => words.length === 64 * 1024), {
+    await publish('two')
+    await waitFor(() => heard.some(([, output]) => output.length === 64 * 1024), {
       what: 'the long one',
       deadlineMs: 15_000,
     })
-    assert.ok(heard.every(([, words]) => !words.includes('\ufffd')))
+    assert.ok(heard.every(([, output]) => !output.includes('\ufffd')))
   })
 })
 

@@ -72,13 +72,13 @@ test('where NATs let nobody through relays talk over a third one, and viewers ar
   using publisher = startPublisher({ url: a.url, room: 'demo', token: await a.keys.sign(aRunner('demo')) })
   await publisher.flowing()
   using viewer = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(anInvite('demo', 'player')) })
-  const isTold = ({ state, reason }: { state: string; reason: string }): boolean =>
+  const isNotified = ({ state, reason }: { state: string; reason: string }): boolean =>
     state === 'waiting' && reason.includes('only through a third one, which carries no media')
-  await viewer.message('room-state', isTold, 10_000)
+  await viewer.message('room-state', isNotified, 10_000)
   assert.ok(b.log.some((line) => line.includes('ERR_MESH_PATH')))
   assert.equal(viewer.socket.readyState, 1, 'it may stay until there is a way')
   using late = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(anInvite('demo', 'spectator')) })
-  await late.message('room-state', isTold, 10_000)
+  await late.message('room-state', isNotified, 10_000)
   assert.equal(viewer.videoPackets, 0)
 })
 

@@ -26,10 +26,10 @@ function idOf({ log }: RelayProcess): string {
 
 /** Lets relays come by TCP and by WebSocket, and a viewer beside them. */
 async function assertShared(relay: RelayProcess): Promise<void> {
-  const places = [`127.0.0.1:${relay.port}`, `/ip4/127.0.0.1/tcp/${relay.port}/ws`]
-  for (const place of places) {
-    await using node = await startNode({ keys: relay.keys.folder, peers: [place] })
-    await waitFor(() => node.host.peers.includes(idOf(relay)), { what: `the relay at ${place}`, deadlineMs: 20_000 })
+  const endpoints = [`127.0.0.1:${relay.port}`, `/ip4/127.0.0.1/tcp/${relay.port}/ws`]
+  for (const endpoint of endpoints) {
+    await using node = await startNode({ keys: relay.keys.folder, peers: [endpoint] })
+    await waitFor(() => node.host.peers.includes(idOf(relay)), { what: `the relay at ${endpoint}`, deadlineMs: 20_000 })
   }
   using viewer = new TestViewer({
     url: relay.url,

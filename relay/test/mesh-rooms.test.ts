@@ -38,8 +38,8 @@ test('a room is played from every relay: picture, sound, input, seat and frame e
   const { viewer } = await player.message('welcome')
   assert.ok(publisher.inputs.every((input) => input.viewer === viewer))
 
-  const facts = await a.room('demo')
-  assert.deepEqual([facts?.players, facts?.spectators], [1, 1], 'the relay that carries the room knows all viewers')
+  const status = await a.room('demo')
+  assert.deepEqual([status?.players, status?.spectators], [1, 1], 'the relay that carries the room knows all viewers')
   using guest = new TestViewer({ url: c.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
   await guest.playing()
   guest.send({ type: 'seat-ask', seat: 0 })

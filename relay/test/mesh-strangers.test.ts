@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLogger, waitFor } from '@nestri/runtime'
-import { forgetStrangers } from '../src/mesh/strangers.ts'
+import { forgetUnknownPeers } from '../src/mesh/unknown-peers.ts'
 import { makeBareNode } from './support/bare-node.ts'
 import { startNode } from './support/mesh-node.ts'
 
@@ -18,7 +18,7 @@ test('libp2p forgets relays that have left and those that were never there, and 
   const known = async (): Promise<string[]> => (await node.peerStore.all()).map(({ id }) => id.toString()).sort()
   assert.deepEqual(await known(), [remotePeer, nobody.peerId].map(String).sort())
 
-  using _forgetting = forgetStrangers(node, createLogger('mesh', 'silent'), 20)
+  using _forgetting = forgetUnknownPeers(node, createLogger('mesh', 'silent'), 20)
   const until = async (count: number): Promise<unknown> =>
     await waitFor(async () => (await known()).length === count, { what: 'an end of memory', deadlineMs: 15_000 })
   await until(1)

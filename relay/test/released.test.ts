@@ -252,8 +252,8 @@ async function replayWake(): Promise<void> {
     const answer = await fetch(`${relay.url}${path}`, { method: 'POST', headers })
     assert.ok(answer.ok, `${path}: ${await answer.text()}`)
     const state = new URL(path, relay.url).searchParams.get('state')
-    const isTold = (): boolean => page.heard.some(({ outlook }) => (outlook as { state?: string })?.state === state)
-    await waitFor(isTold, { what: `the page to hear that its room is ${state}`, deadlineMs: SOON_MS })
+    const isNotified = (): boolean => page.heard.some(({ outlook }) => (outlook as { state?: string })?.state === state)
+    await waitFor(isNotified, { what: `the page to hear that its room is ${state}`, deadlineMs: SOON_MS })
   }
   await page.say(said('wake'))
   const listed = async (): Promise<unknown> => {

@@ -31,15 +31,15 @@ test('a runner that wants to know is told whether anybody looks, and a page that
   const { url, keys } = relay
   using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')), rests: true })
   using older = startPublisher({ url, room: 'other', token: await keys.sign(aRunner('other')) })
-  const told = (): boolean[] => publisher.messages.flatMap((one) => (one.type === 'watched' ? [one.watched] : []))
+  const notified = (): boolean[] => publisher.messages.flatMap((one) => (one.type === 'watched' ? [one.watched] : []))
   await Promise.all([publisher.flowing(), older.flowing()])
   const token = await invite(relay, 'player')
   for (let i = 0; i < 2; i++) {
     using viewer = new TestViewer({ url, room: 'demo', token })
     await viewer.playing()
   }
-  await waitFor(() => told().includes(false), { what: 'word that nobody looks', deadlineMs: 10_000 })
-  assert.deepEqual(told(), [true, false])
+  await waitFor(() => notified().includes(false), { what: 'word that nobody looks', deadlineMs: 10_000 })
+  assert.deepEqual(notified(), [true, false])
   assert.equal(
     older.messages.some(({ type }) => type === 'watched'),
     false,
@@ -57,9 +57,9 @@ test('viewers of a runner that is killed are told within 3 s, stay, and see the 
   await Promise.all([player.playing(), spectator.playing()])
   const lostAtMs = performance.now()
   first.fallSilent()
-  const told = await player.message('room-state', ({ state }) => state === 'waiting', 4_000)
+  const notified = await player.message('room-state', ({ state }) => state === 'waiting', 4_000)
   assert.ok(performance.now() - lostAtMs < 3_000)
-  assert.match(told.reason, /nothing was heard/)
+  assert.match(notified.reason, /nothing was heard/)
 
   using second = startPublisher({ url, room: 'demo', token, audio: true })
   await second.flowing()
@@ -123,8 +123,8 @@ test('an interruption ends without an offer when frames come again', async () =>
     deadlineMs: 3_000,
   })
   await viewer.message('room-stats', ({ stats }) => stats?.framesPerSecond === 30)
-  const facts = await relay.room('demo')
-  assert.equal(facts?.stats?.encodeMsP50, STATS.encodeMsP50)
+  const status = await relay.room('demo')
+  assert.equal(status?.stats?.encodeMsP50, STATS.encodeMsP50)
 })
 
 test('seats: the first player sits, the second asks, is granted, and only the holder reaches the game', async () => {

@@ -40,7 +40,7 @@ describe('a relay with a TURN server', () => {
     const watch = { url: relay.url, room: 'demo', token: await invite(), relayOnly: true }
     const player = await startClient(browser, 'whep', watch)
     await player.flowing()
-    for (const client of [publisher, player]) assert.equal((await client.figures()).localCandidate, 'relay')
+    for (const client of [publisher, player]) assert.equal((await client.stats()).localCandidate, 'relay')
   })
 
   test('is reached through it by the page', {
@@ -70,7 +70,7 @@ describe('a relay with a TURN server', () => {
     await using office = await openBrowser([WITHOUT_UDP])
     const player = await startClient(office, 'whep', { url: relay.url, room: 'demo', token: await invite() })
     await player.flowing()
-    const { protocol, localCandidate } = await player.figures()
+    const { protocol, localCandidate } = await player.stats()
     assert.equal(protocol, 'tcp')
     assert.notEqual(localCandidate, 'relay')
   })

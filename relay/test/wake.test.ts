@@ -24,7 +24,7 @@ const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url
 const ASLEEP = { state: 'asleep', generation: 1 } as const
 
 /** What the operator of the room says. */
-async function tell({ url, keys }: RelayProcess, outlook: RoomOutlook, claims = anOperator()): Promise<number> {
+async function report({ url, keys }: RelayProcess, outlook: RoomOutlook, claims = anOperator()): Promise<number> {
   const headers = { authorization: `Bearer ${await keys.sign(claims)}` }
   return (await fetch(`${url}${outlookPath('demo', outlook)}`, { method: 'POST', headers })).status
 }
@@ -39,12 +39,12 @@ test('a player wakes a room that is asleep; spectators and links that are void d
   const { url, keys } = relay
   const join = async (role: 'player' | 'spectator', generation = 1): Promise<TestViewer> =>
     new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', role, { generation })) })
-  assert.equal(await tell(relay, ASLEEP), 404, 'nobody waits for it')
+  assert.equal(await report(relay, ASLEEP), 404, 'nobody waits for it')
   using player = await join('player')
   assert.equal((await player.message('room-state')).outlook, undefined, 'as before, where no operator says anything')
-  assert.equal(await tell(relay, ASLEEP, anInvite('demo', 'player') as never), 403)
+  assert.equal(await report(relay, ASLEEP, anInvite('demo', 'player') as never), 403)
   assert.equal((await fetch(`${url}/api/rooms/demo/outlook?state=asleep`, { method: 'POST' })).status, 401)
-  assert.equal(await tell(relay, ASLEEP), 200)
+  assert.equal(await report(relay, ASLEEP), 200)
   await player.message('room-state', ({ outlook }) => outlook?.state === 'asleep')
 
   using spectator = await join('spectator')
@@ -60,7 +60,7 @@ test('a player wakes a room that is asleep; spectators and links that are void d
   await heard(relay)
   const everybody = (await (await fetch(`${url}/api/rooms`, { headers: {} })).json()) as { rooms: object[] }
   assert.deepEqual(everybody.rooms, [])
-  await tell(relay, { state: 'queued', generation: 1, position: 2, length: 3 })
+  await report(relay, { state: 'queued', generation: 1, position: 2, length: 3 })
   const { outlook } = await player.message('room-state', (message) => message.outlook?.state === 'queued')
   assert.deepEqual(outlook, { state: 'queued', position: 2, length: 3 })
   assert.equal((await relay.room('demo'))?.wake, false, 'it was heard')
@@ -81,7 +81,7 @@ test('a room is woken from another relay than the one that had it, and comes bac
   await player.playing()
   publisher.send({ type: 'bye', reason: 'it is suspended' })
   await player.message('room-state', ({ state }) => state === 'waiting')
-  assert.equal(await tell(first, ASLEEP), 200)
+  assert.equal(await report(first, ASLEEP), 200)
   await player.message('room-state', ({ outlook }) => outlook?.state === 'asleep')
   player.send({ type: 'wake' })
   await heard(first)
@@ -93,7 +93,7 @@ test('a room is woken from another relay than the one that had it, and comes bac
 })
 
 /** The words over the picture, and the buttons below them. */
-async function words(page: Page): Promise<string[]> {
+async function output(page: Page): Promise<string[]> {
   return await page.evaluate(() =>
     ['.screen-title', '.screen-text', '.screen-actions'].map((name) => document.querySelector(name)?.textContent ?? ''),
   )
@@ -112,20 +112,20 @@ test('the page says that the room is asleep, wakes it with Play, tells the place
   }
   const [player, spectator] = [await open('player'), await open('spectator')]
   const says = async (page: Page, title: string): Promise<string[]> =>
-    await waitFor(async () => ((await words(page))[0] === title ? await words(page) : undefined), {
+    await waitFor(async () => ((await output(page))[0] === title ? await output(page) : undefined), {
       what: title,
       deadlineMs: 20_000,
     })
   await says(player, 'demo is not running yet')
-  await tell(relay, ASLEEP)
+  await report(relay, ASLEEP)
   assert.deepEqual((await says(player, 'demo is asleep')).slice(1), ['Press Play to wake it.', 'PlayAll rooms'])
   assert.equal((await says(spectator, 'demo is asleep'))[2], 'All rooms')
   await player.getByRole('button', { name: 'Play', exact: true }).click()
   await says(spectator, 'Waking demo')
   await heard(relay)
-  await tell(relay, { state: 'queued', generation: 1, position: 1, length: 4 })
+  await report(relay, { state: 'queued', generation: 1, position: 1, length: 4 })
   assert.match((await says(player, 'demo waits for its turn'))[1] ?? '', /next in line for a free GPU/)
-  await tell(relay, { state: 'suspended', generation: 1 })
+  await report(relay, { state: 'suspended', generation: 1 })
   assert.match((await says(player, 'demo is switched off'))[1] ?? '', /only the host can start it again/)
 
   using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })

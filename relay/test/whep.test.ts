@@ -25,7 +25,7 @@ test('a WHEP client of others plays a room, also after its publisher was replace
   const invite = await keys.sign(anInvite('demo', 'player'))
   const player = await startClient(browser, 'whep', { url, room: 'demo', token: invite })
   await player.flowing(20)
-  assert.ok((await player.figures()).audioPackets > 0)
+  assert.ok((await player.stats()).audioPackets > 0)
   assert.equal((await relay.room('demo'))?.seats[0]?.holder, null, 'who cannot play takes no seat')
   const again = await startClient(browser, 'whip', publish)
   await again.flowing()

@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test'
 import { MAX_SDP_CHARS } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { openBrowser, startClient } from './support/http-clients.ts'
-import { ask, makeOffer, newPeer, sendPicture } from './support/http-sessions.ts'
+import { ask, makeOffer, newPeer, sendVideo } from './support/http-sessions.ts'
 import type { Answered, Asked } from './support/http-sessions.ts'
 import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
@@ -77,7 +77,7 @@ describe('a relay that is asked by WHIP', () => {
     const { sdp, track } = await makeOffer(obs, 'SendOnly')
     const made = await post('obs', { body: sdp })
     assert.equal(made.status, 201)
-    using _picture = sendPicture(track)
+    using _video = sendVideo(track)
     obs.setRemoteDescription(made.text, 'answer')
     const token = await relay.keys.sign(anInvite('obs', 'spectator'))
     using viewer = new TestViewer({ url: relay.url, room: 'obs', token })

@@ -57,8 +57,8 @@ export class AccessFile implements AsyncDisposable {
       await replaceFile(this.#file, JSON.stringify({ version: 1, rooms: this.list.all }))
       this.#hasFailed = false
     } catch (error) {
-      const facts = { file: this.#file, reason: messageOf(error) }
-      if (!this.#hasFailed) this.#log.warn(facts, 'revocations are kept in memory only; make PERSIST_DIR writable')
+      const claims = { file: this.#file, reason: messageOf(error) }
+      if (!this.#hasFailed) this.#log.warn(claims, 'revocations are kept in memory only; make PERSIST_DIR writable')
       this.#hasFailed = true
     }
   }

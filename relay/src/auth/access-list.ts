@@ -43,8 +43,8 @@ export class AccessList {
   }
 
   /** Merges some facts about a room into its record. */
-  merge(facts: Partial<AccessRecord> & { room: string }): void {
-    this.update(facts.room, (record) => mergeRecords(record, { ...emptyRecord(facts.room), ...facts }))
+  merge(claims: Partial<AccessRecord> & { room: string }): void {
+    this.update(claims.room, (record) => mergeRecords(record, { ...emptyRecord(claims.room), ...claims }))
   }
 
   /**

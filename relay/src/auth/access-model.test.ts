@@ -140,12 +140,12 @@ class World implements AsyncDisposable {
     const visit = pick(this.#connected, n)
     const here = visit?.relay.registry.here(room)
     if (visit === undefined || here === undefined || here.runner !== undefined) return
-    here.outlook.clear()
-    visit.relay.registry.tellOutlook(room, { state: 'asleep', generation: 0 })
+    here.waitStatus.clear()
+    visit.relay.registry.setWaitStatus(room, { state: 'asleep', generation: 0 })
     await visit.socket.ask({ type: 'wake' }, 'room-state')
     const may = visit.link.role === 'player' && visit.link.exp > inSeconds(0)
     seen.add(may ? 'woken' : 'not woken')
-    assert.equal(here.outlook.facts.wake, may, 'only players with a link that has not expired wake the room')
+    assert.equal(here.waitStatus.forOperator.wake, may, 'only players with a link that has not expired wake the room')
     if (!may) return
     const session = { epoch: this.#epoch, generation: this.#generation }
     this.#runners.push({ ...session, token: await this.#keys.signer.sign(aRunner(room, { ...session, seats: 2 })) })

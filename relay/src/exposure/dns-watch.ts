@@ -30,7 +30,7 @@ export function watchDns({ name, lookUp, onChange, log }: DnsWatchOptions): Disp
   let known = new Set<string>()
   let problem = ''
   let busy = false
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     if (busy) return
     busy = true
     try {
@@ -52,7 +52,7 @@ export function watchDns({ name, lookUp, onChange, log }: DnsWatchOptions): Disp
       busy = false
     }
   }
-  void look()
-  const timer = setInterval(() => void look(), LOOK_UP_MS)
+  void poll()
+  const timer = setInterval(() => void poll(), LOOK_UP_MS)
   return { [Symbol.dispose]: () => clearInterval(timer) }
 }

@@ -20,7 +20,7 @@ test('an exposure says addresses, outside ports and the public URL; all but the 
 })
 
 test('what is wrong in an exposure is named with its place', () => {
-  for (const [text, words] of [
+  for (const [text, message] of [
     ['', /not JSON/],
     ['[]', /addresses/],
     ['{"ports":{}}', /addresses/],
@@ -31,18 +31,18 @@ test('what is wrong in an exposure is named with its place', () => {
     ['{"addresses":[],"publicURL":"https://x/path"}', /publicURL: is not an http/],
     ['{"addresses":[],"runnerURL":"http://x"}', /runnerURL: is not a ws/],
   ] as const) {
-    assert.throws(() => parseExposure(text), words, text)
+    assert.throws(() => parseExposure(text), message, text)
   }
 })
 
 test('viewers are told outside places first, runners our own; UDP comes before TCP and nothing twice', () => {
   const exposure = parseExposure('{"addresses":["203.0.113.7","10.0.0.5"],"ports":{"8089":31089}}')
-  const places = (peer: 'viewer' | 'runner'): string[] =>
+  const endpoints = (peer: 'viewer' | 'runner'): string[] =>
     candidatesOf({ port: 8089, own: ['10.0.0.5'], exposure, peer }).map((c) => `${c.protocol} ${c.address}:${c.port}`)
   const outside = ['203.0.113.7:31089', '10.0.0.5:31089']
   const both = (list: string[]): string[] => ['udp', 'tcp'].flatMap((protocol) => list.map((p) => `${protocol} ${p}`))
-  assert.deepEqual(places('viewer'), both([...outside, '10.0.0.5:8089']))
-  assert.deepEqual(places('runner'), both(['10.0.0.5:8089', ...outside]))
+  assert.deepEqual(endpoints('viewer'), both([...outside, '10.0.0.5:8089']))
+  assert.deepEqual(endpoints('runner'), both(['10.0.0.5:8089', ...outside]))
   const same = parseExposure('{"addresses":["10.0.0.5"]}')
   assert.equal(candidatesOf({ port: 8089, own: ['10.0.0.5'], exposure: same, peer: 'viewer' }).length, 2)
   assert.equal(candidatesOf({ port: 8089, own: ['10.0.0.5'], exposure: NO_EXPOSURE, peer: 'viewer' }).length, 2)

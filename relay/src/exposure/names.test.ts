@@ -10,18 +10,18 @@ function resolver(hosts: Record<string, readonly string[]>): {
   lookUp: (name: string) => Promise<readonly string[]>
   log: Logger
   warnings: string[]
-  looks: () => number
+  lookups: () => number
 } {
   const log = createLogger('test', 'silent')
   const warnings: string[] = []
   log.warn = (fields: unknown) => void warnings.push((fields as { name: string }).name)
-  let looks = 0
+  let lookups = 0
   return {
     log,
     warnings,
-    looks: () => looks,
+    lookups: () => lookups,
     lookUp: async (name) => {
-      looks++
+      lookups++
       const found = hosts[name]
       if (found === undefined) throw new Error(`getaddrinfo ENOTFOUND ${name}`)
       return await Promise.resolve(found)
@@ -35,31 +35,31 @@ test('names become the addresses of both families, in their places', async () =>
   const { lookUp, log } = resolver({ 'home.example': ['198.51.100.1', '2001:db8::1'], 'lb.example': ['203.0.113.1'] })
   using names = new OutsideNames({ log, lookUp })
   await Promise.all([names.follow('settings', ['home.example', '192.0.2.5']), names.follow('file', ['lb.example'])])
-  assert.deepEqual(names.inNumbers(['home.example', '192.0.2.5']), ['198.51.100.1', '2001:db8::1', '192.0.2.5'])
-  assert.deepEqual(names.inNumbers(['lb.example', '::1']), ['203.0.113.1', '::1'])
+  assert.deepEqual(names.toIpAddresses(['home.example', '192.0.2.5']), ['198.51.100.1', '2001:db8::1', '192.0.2.5'])
+  assert.deepEqual(names.toIpAddresses(['lb.example', '::1']), ['203.0.113.1', '::1'])
 })
 
 test('an address that changes is followed, and stays while the resolver is away', async () => {
   const hosts: Record<string, readonly string[]> = { 'home.example': ['198.51.100.1'] }
-  const { lookUp, log, warnings, looks } = resolver(hosts)
-  using names = new OutsideNames({ log, lookUp, lookAgainMs: 10 })
+  const { lookUp, log, warnings, lookups } = resolver(hosts)
+  using names = new OutsideNames({ log, lookUp, refreshMs: 10 })
   await names.follow('settings', ['home.example'])
   hosts['home.example'] = ['198.51.100.2']
-  await waitFor(() => names.inNumbers(['home.example'])[0] === '198.51.100.2', { what: 'the new address', ...at })
+  await waitFor(() => names.toIpAddresses(['home.example'])[0] === '198.51.100.2', { what: 'the new address', ...at })
   delete hosts['home.example']
   await waitFor(() => warnings.length > 0, { what: 'a warning', ...at })
-  const before = looks()
-  await waitFor(() => looks() > before + 3, { what: 'more looks', ...at })
-  assert.deepEqual([names.inNumbers(['home.example']), warnings], [['198.51.100.2'], ['home.example']])
+  const before = lookups()
+  await waitFor(() => lookups() > before + 3, { what: 'more looks', ...at })
+  assert.deepEqual([names.toIpAddresses(['home.example']), warnings], [['198.51.100.2'], ['home.example']])
 })
 
 test('a name that cannot be looked up is told once and takes nothing else away', async () => {
-  const { lookUp, log, warnings, looks } = resolver({ 'home.example': ['198.51.100.1'] })
-  using names = new OutsideNames({ log, lookUp, lookAgainMs: 10 })
+  const { lookUp, log, warnings, lookups } = resolver({ 'home.example': ['198.51.100.1'] })
+  using names = new OutsideNames({ log, lookUp, refreshMs: 10 })
   await names.follow('file', ['gone.example', 'home.example', '192.0.2.5'])
-  await waitFor(() => looks() > 8, { what: 'more looks', ...at })
+  await waitFor(() => lookups() > 8, { what: 'more looks', ...at })
   assert.deepEqual(warnings, ['gone.example'])
-  assert.deepEqual(names.inNumbers(['gone.example', 'home.example', '192.0.2.5']), [
+  assert.deepEqual(names.toIpAddresses(['gone.example', 'home.example', '192.0.2.5']), [
     'gone.example',
     '198.51.100.1',
     '192.0.2.5',
@@ -72,9 +72,9 @@ test('a resolver that never answers holds nothing up for long, and names that le
     asked.push(name)
     return await (name === 'slow.example' ? new Promise<never>(() => undefined) : Promise.resolve(['198.51.100.1']))
   }
-  using names = new OutsideNames({ log: createLogger('test', 'silent'), lookUp, lookAgainMs: 10, firstAnswersMs: 50 })
+  using names = new OutsideNames({ log: createLogger('test', 'silent'), lookUp, refreshMs: 10, firstAnswersMs: 50 })
   await names.follow('file', ['slow.example', 'home.example'])
-  assert.deepEqual(names.inNumbers(['home.example']), ['198.51.100.1'])
+  assert.deepEqual(names.toIpAddresses(['home.example']), ['198.51.100.1'])
   await waitFor(() => asked.length > 6, { what: 'more looks', ...at })
   assert.equal(asked.filter((name) => name === 'slow.example').length, 1, 'one question at a time')
   await names.follow('file', ['home.example'])

@@ -9,7 +9,7 @@ import { systemLookUp } from './dns-watch.ts'
 import type { LookUp } from './dns-watch.ts'
 
 /** How often names are looked up again, in ms: what changes its address is seldom remembered for less than a minute. */
-const LOOK_AGAIN_MS = 30_000
+const REFRESH_MS = 30_000
 /** How long is waited for the first answers, in ms; a resolver that is away takes much longer to say so. */
 const FIRST_ANSWERS_MS = 3_000
 
@@ -26,7 +26,7 @@ interface KnownName {
 export interface OutsideNamesOptions {
   log: Logger
   lookUp?: LookUp
-  lookAgainMs?: number
+  refreshMs?: number
   firstAnswersMs?: number
 }
 
@@ -38,16 +38,16 @@ export class OutsideNames implements Disposable {
   readonly #timer: NodeJS.Timeout
   readonly #wanted = new Map<NameSource, readonly string[]>()
   readonly #known = new Map<string, KnownName>()
-  readonly #looking = new Map<string, Promise<void>>()
+  readonly #pending = new Map<string, Promise<void>>()
 
   constructor(options: OutsideNamesOptions) {
-    const { log, lookUp = systemLookUp, lookAgainMs = LOOK_AGAIN_MS, firstAnswersMs = FIRST_ANSWERS_MS } = options
+    const { log, lookUp = systemLookUp, refreshMs = REFRESH_MS, firstAnswersMs = FIRST_ANSWERS_MS } = options
     this.#log = log
     this.#lookUp = lookUp
     this.#firstAnswersMs = firstAnswersMs
     this.#timer = setInterval(() => {
-      for (const name of this.#names()) void this.#look(name)
-    }, lookAgainMs)
+      for (const name of this.#names()) void this.#resolve(name)
+    }, refreshMs)
     this.#timer.unref()
   }
 
@@ -62,8 +62,8 @@ export class OutsideNames implements Disposable {
     )
     const names = this.#names()
     for (const name of this.#known.keys()) if (!names.has(name)) this.#known.delete(name)
-    const looks = [...names].filter((name) => !this.#known.has(name)).map(async (name) => await this.#look(name))
-    await withDeadline(Promise.all(looks), this.#firstAnswersMs, 'the addresses of names').catch((error: unknown) => {
+    const lookups = [...names].filter((name) => !this.#known.has(name)).map(async (name) => await this.#resolve(name))
+    await withDeadline(Promise.all(lookups), this.#firstAnswersMs, 'the addresses of names').catch((error: unknown) => {
       if (!(error instanceof DeadlineError)) throw error
     })
   }
@@ -72,7 +72,7 @@ export class OutsideNames implements Disposable {
    * `addresses` with the IP addresses of names in their places. A name that we cannot look up stays as it is: who does not
    * understand it ignores it, and a browser may know more than we do, e.g. names that end in .local.
    */
-  inNumbers(addresses: readonly string[]): string[] {
+  toIpAddresses(addresses: readonly string[]): string[] {
     return addresses.flatMap((address) => {
       const found = this.#known.get(address)?.addresses ?? []
       return found.length > 0 ? found : [address]
@@ -89,13 +89,13 @@ export class OutsideNames implements Disposable {
   }
 
   /** One look at a time: a resolver that is away is not asked more and more. */
-  async #look(name: string): Promise<void> {
-    const looking = this.#looking.get(name) ?? this.#lookNow(name).finally(() => this.#looking.delete(name))
-    this.#looking.set(name, looking)
-    await looking
+  async #resolve(name: string): Promise<void> {
+    const pending = this.#pending.get(name) ?? this.#resolveNow(name).finally(() => this.#pending.delete(name))
+    this.#pending.set(name, pending)
+    await pending
   }
 
-  async #lookNow(name: string): Promise<void> {
+  async #resolveNow(name: string): Promise<void> {
     const before = this.#known.get(name) ?? { addresses: [], problem: '' }
     try {
       const addresses = await this.#lookUp(name)

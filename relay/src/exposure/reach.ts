@@ -7,15 +7,15 @@ import { plainAddress } from '@nestri/runtime'
 import type { Exposure } from './exposure.ts'
 
 /** Addresses that are remembered. */
-const MOST_VIEWERS = 16
+const MAX_VIEWERS = 16
 /** Addresses that names may stand for. */
-const MOST_FOUND = 64
+const MAX_FOUND = 64
 
 export interface ReachOptions {
   /** How the relay is reached at the moment; undefined = not known yet. */
   exposure: () => Exposure | undefined
   /** Looks names among addresses up. */
-  inNumbers: (addresses: readonly string[]) => string[]
+  toIpAddresses: (addresses: readonly string[]) => string[]
 }
 
 export class Reach {
@@ -32,18 +32,18 @@ export class Reach {
   saw(...addresses: readonly string[]): void {
     this.#follow()
     const seen = addresses.map(plainAddress).filter((address) => address !== '')
-    this.#viewers = [...new Set([...seen, ...this.#viewers])].slice(0, MOST_VIEWERS)
+    this.#viewers = [...new Set([...seen, ...this.#viewers])].slice(0, MAX_VIEWERS)
   }
 
   /** What operators are told; undefined while the relay does not know how it is exposed. */
-  get facts(): ReachFacts | undefined {
+  get status(): ReachFacts | undefined {
     this.#follow()
     if (this.#exposure === undefined) return undefined
     const { addresses, ports } = this.#exposure
     return {
       addresses: [...addresses],
       ports: Object.fromEntries(ports),
-      found: this.#options.inNumbers(addresses).slice(0, MOST_FOUND),
+      found: this.#options.toIpAddresses(addresses).slice(0, MAX_FOUND),
       viewers: [...this.#viewers],
     }
   }

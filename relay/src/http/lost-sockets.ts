@@ -11,12 +11,12 @@ import type { Upgrades } from './upgrades.ts'
 /** Where pages and runners open WebSockets. */
 const SOCKET_PATHS: readonly string[] = ['/signal', '/runner']
 /** Different causes that are logged; each is logged once. */
-const MOST_TOLD = 20
+const MAX_LOGGED = 20
 
 export class LostSockets {
   readonly #upgrades: Pick<Upgrades, 'refusalOf'>
   readonly #log: Pick<Logger, 'warn'>
-  readonly #told = new Set<string>()
+  readonly #logged = new Set<string>()
 
   constructor(upgrades: Pick<Upgrades, 'refusalOf'>, log: Pick<Logger, 'warn'>) {
     this.#upgrades = upgrades
@@ -28,11 +28,11 @@ export class LostSockets {
     if (!SOCKET_PATHS.includes(path)) return undefined
     const refusal = this.#upgrades.refusalOf(request, path)
     if (refusal === undefined) {
-      this.#tell('a proxy in front of the relay does not pass WebSockets on', { path })
+      this.#logOnce('a proxy in front of the relay does not pass WebSockets on', { path })
       return new NestriError('ERR_WEBSOCKET', { path })
     }
     if (refusal.code === 'ERR_ORIGIN') {
-      this.#tell('pages cannot connect: a proxy replaces their Host header, or they are of another site', {
+      this.#logOnce('pages cannot connect: a proxy replaces their Host header, or they are of another site', {
         page: String(refusal.values['origin']),
         host: (request.headers.host ?? '').slice(0, 100),
       })
@@ -40,10 +40,10 @@ export class LostSockets {
     return refusal
   }
 
-  #tell(message: string, values: Readonly<Record<string, string>>): void {
+  #logOnce(message: string, values: Readonly<Record<string, string>>): void {
     const cause = JSON.stringify([message, values])
-    if (this.#told.has(cause) || this.#told.size >= MOST_TOLD) return
-    this.#told.add(cause)
+    if (this.#logged.has(cause) || this.#logged.size >= MAX_LOGGED) return
+    this.#logged.add(cause)
     this.#log.warn(values, message)
   }
 }

@@ -130,7 +130,7 @@ async function handleApi(request: IncomingMessage, response: ServerResponse, dep
   allow(request, `/api/rooms/<room>/${what}`, ['POST'])
   await assertOperator(request, deps)
   if (what === 'close') deps.registry.close(roomNameOf(name), 'the room was closed by its operator')
-  else deps.registry.tellOutlook(roomNameOf(name), readOutlook(query))
+  else deps.registry.setWaitStatus(roomNameOf(name), readOutlook(query))
   sendJson(response, 200, {})
   return true
 }

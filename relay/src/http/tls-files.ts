@@ -26,7 +26,7 @@ export async function readTls({ cert, key }: TlsFiles): Promise<{ cert: Buffer; 
 export function reloadTls(server: Server, files: TlsFiles, log: Logger): Disposable {
   let known: string | undefined
   let busy = false
-  const look = async (): Promise<void> => {
+  const reload = async (): Promise<void> => {
     const times = await Promise.all([files.cert, files.key].map((file) => stat(file)))
     const now = times.map(({ mtimeMs, size, ino }) => `${mtimeMs}/${size}/${ino}`).join()
     if (now === known) return
@@ -40,7 +40,7 @@ export function reloadTls(server: Server, files: TlsFiles, log: Logger): Disposa
   const poll = (): void => {
     if (busy) return
     busy = true
-    look()
+    reload()
       .catch((error: unknown) => log.warn({ err: error, cert: files.cert }, 'certificate could not be reloaded'))
       .finally(() => {
         busy = false

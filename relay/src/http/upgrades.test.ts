@@ -15,7 +15,10 @@ const NOBODY = networkList([])
 
 function openRelay(changes: Partial<UpgradesOptions> = {}): { upgrades: Upgrades; said: string[]; why: () => unknown } {
   const open = { allowedOrigins: () => [], isClosing: () => false, unready: () => undefined, plain: undefined }
-  const upgrades = new Upgrades({ ...open, trustedProxies: NOBODY, ...changes }, { sockets: 6, strangersPerAddress: 2 })
+  const upgrades = new Upgrades(
+    { ...open, trustedProxies: NOBODY, ...changes },
+    { sockets: 6, unauthenticatedPerAddress: 2 },
+  )
   const said: string[] = []
   const lost = new LostSockets(upgrades, { warn: (_values: unknown, text?: string) => void said.push(text ?? '') })
   return { upgrades, said, why: () => lost.why(from(PROXY), '/signal')?.code }
@@ -34,23 +37,23 @@ test('behind a proxy, where everybody has one address, more viewers come in than
     upgrades.add(viewer, PROXY)
     viewer.emit(ADMITTED)
   }
-  const strangers = [new EventEmitter(), new EventEmitter()]
-  upgrades.add(strangers[0] as EventEmitter, PROXY)
+  const unauthenticated = [new EventEmitter(), new EventEmitter()]
+  upgrades.add(unauthenticated[0] as EventEmitter, PROXY)
   assert.equal(upgrades.refusalOf(from('10.0.0.2'), '/signal')?.code, 'ERR_RELAY_FULL', 'six are all that it takes')
   viewers[0]?.emit('close')
   assert.equal(upgrades.refusalOf(from(PROXY), '/signal'), undefined)
-  upgrades.add(strangers[1] as EventEmitter, PROXY)
+  upgrades.add(unauthenticated[1] as EventEmitter, PROXY)
   viewers[1]?.emit('close')
   assert.equal(why(), 'ERR_RELAY_FULL', 'two who show no token keep a third one out')
   assert.equal(upgrades.refusalOf(from('10.0.0.2'), '/signal'), undefined, 'but nobody of another address')
-  strangers[0]?.emit('close')
+  unauthenticated[0]?.emit('close')
   assert.equal(upgrades.refusalOf(from(PROXY), '/signal'), undefined)
 })
 
 test('behind a proxy that is trusted, strangers keep out nobody but themselves', () => {
   const { upgrades } = openRelay({ trustedProxies: networkList([PROXY]) })
-  for (const stranger of [new EventEmitter(), new EventEmitter()]) {
-    upgrades.add(stranger, upgrades.addressOf(from(PROXY, '203.0.113.7')))
+  for (const anonymous of [new EventEmitter(), new EventEmitter()]) {
+    upgrades.add(anonymous, upgrades.addressOf(from(PROXY, '203.0.113.7')))
   }
   const codeFor = (request: IncomingMessage): string | undefined => upgrades.refusalOf(request, '/signal')?.code
   assert.equal(codeFor(from(PROXY, '198.51.100.1, 203.0.113.7')), 'ERR_RELAY_FULL', 'whatever he says that he is')

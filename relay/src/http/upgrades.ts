@@ -30,14 +30,14 @@ interface Counted {
  * WebSockets of all, and those of one address that have not shown a token yet. Who has is not counted by address: behind a
  * proxy that is not trusted everybody has the same.
  */
-const LIMITS = { sockets: 8_192, strangersPerAddress: 512 }
+const LIMITS = { sockets: 8_192, unauthenticatedPerAddress: 512 }
 /** Paths for relays that come by WebSocket: the one to name in a proxy, and the only one that libp2p can ask for. */
 export const MESH_PATHS: readonly string[] = ['/ws', '/']
 
 export class Upgrades {
   readonly #options: UpgradesOptions
   readonly #limits: typeof LIMITS
-  readonly #strangers = new Map<string, number>()
+  readonly #unauthenticated = new Map<string, number>()
   #open = 0
 
   constructor(options: UpgradesOptions, limits: typeof LIMITS = LIMITS) {
@@ -69,13 +69,13 @@ export class Upgrades {
   /** Counts a WebSocket until it is closed, and as a stranger's until it has shown a token. */
   add(socket: Counted, address: string): void {
     this.#open++
-    this.#strangers.set(address, (this.#strangers.get(address) ?? 0) + 1)
+    this.#unauthenticated.set(address, (this.#unauthenticated.get(address) ?? 0) + 1)
     const forget = (): void => {
       socket.off(ADMITTED, forget)
       socket.off('close', forget)
-      const left = (this.#strangers.get(address) ?? 1) - 1
-      if (left <= 0) this.#strangers.delete(address)
-      else this.#strangers.set(address, left)
+      const left = (this.#unauthenticated.get(address) ?? 1) - 1
+      if (left <= 0) this.#unauthenticated.delete(address)
+      else this.#unauthenticated.set(address, left)
     }
     socket.once(ADMITTED, forget)
     socket.once('close', forget)
@@ -83,7 +83,7 @@ export class Upgrades {
   }
 
   #isFull(address: string): boolean {
-    const { sockets, strangersPerAddress } = this.#limits
-    return this.#open >= sockets || (this.#strangers.get(address) ?? 0) >= strangersPerAddress
+    const { sockets, unauthenticatedPerAddress } = this.#limits
+    return this.#open >= sockets || (this.#unauthenticated.get(address) ?? 0) >= unauthenticatedPerAddress
   }
 }

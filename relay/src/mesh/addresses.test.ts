@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NO_EXPOSURE } from '../exposure/exposure.ts'
-import { announcedPlaces, nameToLookUp, peerOf, toMultiaddr, withAddress, withPeer } from './addresses.ts'
+import { announcedEndpoints, nameToLookUp, peerOf, toMultiaddr, withAddress, withPeer } from './addresses.ts'
 
 test('places of settings become multiaddrs', () => {
   assert.equal(toMultiaddr('192.0.2.1:8088'), '/ip4/192.0.2.1/tcp/8088')
@@ -14,10 +14,10 @@ test('places of settings become multiaddrs', () => {
 test('others are told the exposed number first, and loopback only by a relay that has nothing else', () => {
   const own = { port: 8088, addresses: ['10.0.0.5', '127.0.0.1'], listenAddress: '' }
   const exposure = { addresses: ['203.0.113.7'], ports: new Map([[8088, 31_088]]), publicUrl: '', runnerUrl: '' }
-  assert.deepEqual(announcedPlaces({ ...own, exposure }), ['/ip4/203.0.113.7/tcp/31088', '/ip4/10.0.0.5/tcp/8088'])
-  assert.deepEqual(announcedPlaces({ ...own, addresses: ['127.0.0.1'], exposure: NO_EXPOSURE }), [])
+  assert.deepEqual(announcedEndpoints({ ...own, exposure }), ['/ip4/203.0.113.7/tcp/31088', '/ip4/10.0.0.5/tcp/8088'])
+  assert.deepEqual(announcedEndpoints({ ...own, addresses: ['127.0.0.1'], exposure: NO_EXPOSURE }), [])
   const local = { ...own, addresses: ['127.0.0.1'], listenAddress: '127.0.0.1', exposure: NO_EXPOSURE }
-  assert.deepEqual(announcedPlaces(local), ['/ip4/127.0.0.1/tcp/8088'])
+  assert.deepEqual(announcedEndpoints(local), ['/ip4/127.0.0.1/tcp/8088'])
 })
 
 test('a name is looked up unless a certificate must match it', () => {

@@ -5,10 +5,10 @@ import { isIPv4, isIPv6 } from 'node:net'
 import type { Exposure } from '../exposure/exposure.ts'
 
 /** The multiaddr of `HOST:PORT`; what is one already stays. */
-export function toMultiaddr(place: string): string {
-  if (place.startsWith('/')) return place
-  const at = place.lastIndexOf(':')
-  return tcpAddress(place.slice(0, at).replace(/^\[(.*)\]$/, '$1'), Number(place.slice(at + 1)))
+export function toMultiaddr(endpoint: string): string {
+  if (endpoint.startsWith('/')) return endpoint
+  const at = endpoint.lastIndexOf(':')
+  return tcpAddress(endpoint.slice(0, at).replace(/^\[(.*)\]$/, '$1'), Number(endpoint.slice(at + 1)))
 }
 
 /** The multiaddr of a TCP port. `host` is an IP address or a name. */
@@ -17,7 +17,7 @@ export function tcpAddress(host: string, port: number): string {
   return `/${kind}/${host}/tcp/${port}`
 }
 
-export interface OwnPlaces {
+export interface OwnEndpoints {
   /** Our port, as we see it. */
   port: number
   /** Our own addresses that may be announced, best first. */
@@ -31,7 +31,7 @@ export interface OwnPlaces {
  * Where other relays are told to find us, best first: from outside with the numbers that our ports have there, then as we
  * see ourselves. Loopback only where we listen on nothing else: for another machine it would be that machine.
  */
-export function announcedPlaces({ port, addresses, listenAddress, exposure }: OwnPlaces): string[] {
+export function announcedEndpoints({ port, addresses, listenAddress, exposure }: OwnEndpoints): string[] {
   const outside = exposure.addresses.map((address) => tcpAddress(address, exposure.ports.get(port) ?? port))
   const own = addresses
     .filter((address) => !isLoopback(address) || isLoopback(listenAddress))

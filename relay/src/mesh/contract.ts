@@ -38,7 +38,7 @@ export interface GossipCounts {
 }
 
 /** The mesh in numbers. */
-export interface MeshFigures {
+export interface MeshStats {
   /** Members that are connected. */
   members: number
   /** Members that gossip reaches directly. */

@@ -50,7 +50,7 @@ export interface MeshDirectory extends AsyncDisposable {
   /** This relay carries the room from now on; its claim stands above all that are known for this uid and epoch. */
   claim: (room: string, claim: { uid: string; epoch: number }) => void
   /** What the record of a room that we carry says else. Unchanged facts cost nothing. */
-  update: (room: string, facts: Pick<RoomRecord, 'state' | 'public' | 'players' | 'spectators'>) => void
+  update: (room: string, status: Pick<RoomRecord, 'state' | 'public' | 'players' | 'spectators'>) => void
   /** This relay carries the room no more. */
   release: (room: string) => void
   /** Calls `handler` after the owner of a room has changed, or its record. Returns the undo. */

@@ -9,21 +9,21 @@ import { afterFailure, afterSuccess, freshTarget, isDue } from './targets.ts'
 import type { Target } from './targets.ts'
 
 /** Where we heard of a relay: how long it is worth looking for it. */
-const SOURCES: Readonly<Record<'told' | 'known' | 'found', Pick<Target, 'maxWaitMs' | 'patience'>>> = {
+const SOURCES: Readonly<Record<'configured' | 'known' | 'found', Pick<Target, 'maxWaitMs' | 'maxFailures'>>> = {
   /** By a setting or a name of the cluster: it must be there some day. */
-  told: { maxWaitMs: 15_000, patience: Number.POSITIVE_INFINITY },
+  configured: { maxWaitMs: 15_000, maxFailures: Number.POSITIVE_INFINITY },
   /** It was connected once. */
-  known: { maxWaitMs: 60_000, patience: Number.POSITIVE_INFINITY },
+  known: { maxWaitMs: 60_000, maxFailures: Number.POSITIVE_INFINITY },
   /** It answered on the network, or another relay spoke of it. */
-  found: { maxWaitMs: 15_000, patience: 8 },
+  found: { maxWaitMs: 15_000, maxFailures: 8 },
 }
 
-const LOOK_MS = 250
+const POLL_MS = 250
 /**
  * Two relays that hear of each other, or lose each other, at the same moment would both dial. The one with the greater peer
  * id gives the other so many ms, so that one connection comes of it.
  */
-const COURTESY_MS = 1_500
+const DIAL_DELAY_MS = 1_500
 const DIAL_MS = 10_000
 const MAX_DIALS = 16
 const MAX_TARGETS = 256
@@ -50,7 +50,7 @@ export class Finder implements Disposable {
 
   constructor(options: FinderOptions) {
     this.#options = options
-    this.#timer = setInterval(() => this.#look(), LOOK_MS)
+    this.#timer = setInterval(() => this.#poll(), POLL_MS)
   }
 
   /** Looks for a relay from now on. `key` names it: addresses that are added under the same key come before older ones. */
@@ -59,22 +59,22 @@ export class Finder implements Disposable {
     if (addresses.length === 0 || (before === undefined && this.#targets.size >= MAX_TARGETS)) return
     const peer = addresses.map(peerOf).find((id) => id !== undefined)
     const all = [...new Set([...addresses, ...(before?.addresses ?? [])])].slice(0, MAX_ADDRESSES)
-    const dueMs = source === 'found' ? this.#courtesy(peer) : 0
+    const dueMs = source === 'found' ? this.#dialDelay(peer) : 0
     this.#targets.set(key, freshTarget({ addresses: all, peer, dueMs, ...SOURCES[source] }, before))
   }
 
   /** Notes that relay `peer` is at `addresses`: a place of a setting or a name may be one of them. */
   met(peer: string, addresses: readonly string[]): void {
-    const places = new Set(addresses.map((address) => address.replace(/\/p2p\/\w+$/, '')))
+    const endpoints = new Set(addresses.map((address) => address.replace(/\/p2p\/\w+$/, '')))
     for (const [key, target] of this.#targets) {
-      const isThere = target.peer === undefined && target.addresses.some((address) => places.has(address))
+      const isThere = target.peer === undefined && target.addresses.some((address) => endpoints.has(address))
       if (isThere) this.#targets.set(key, afterSuccess(target, peer))
     }
   }
 
   /** Notes that the last connection to relay `peer` is gone. */
   lost(peer: string): void {
-    const dueMs = this.#courtesy(peer)
+    const dueMs = this.#dialDelay(peer)
     for (const [key, target] of this.#targets) if (target.peer === peer) this.#targets.set(key, { ...target, dueMs })
   }
 
@@ -93,11 +93,11 @@ export class Finder implements Disposable {
     this.#closing.abort()
   }
 
-  #courtesy(peer: string | undefined): number {
-    return peer !== undefined && this.#options.self > peer ? performance.now() + COURTESY_MS : 0
+  #dialDelay(peer: string | undefined): number {
+    return peer !== undefined && this.#options.self > peer ? performance.now() + DIAL_DELAY_MS : 0
   }
 
-  #look(): void {
+  #poll(): void {
     const nowMs = performance.now()
     for (const [key, target] of this.#targets) {
       if (this.#dialling.size >= MAX_DIALS) return

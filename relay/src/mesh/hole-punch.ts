@@ -17,21 +17,21 @@ import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
 import { withPeer } from './addresses.ts'
 import type { MeshHost, MeshStream } from './contract.ts'
-import type { Origin } from './door.ts'
+import type { Origin } from './port-transport.ts'
 import type { Node } from './node.ts'
 
 /** Attempts go on as long as the connection over the third relay is all there is. */
 const BACKOFF = { baseMs: 500, maxMs: 60_000 }
-const TALK_MS = 5_000
+const EXCHANGE_TIMEOUT_MS = 5_000
 /** How long one end knocks. The first SYN may be dropped; the kernel repeats it after 1 s. */
 const DIAL_MS = 4_000
 /** Wait between two knocks. */
-const AGAIN_MS = { min: 20, max: 120 }
+const RETRY_MS = { min: 20, max: 120 }
 const PORTS = { min: 20_000, max: 32_000 }
-const PLACE = /^\/ip[46]\/([\da-f.:]+)\/tcp\/(\d+)$/
+const ENDPOINT = /^\/ip[46]\/([\da-f.:]+)\/tcp\/(\d+)$/
 
 /** Where its sender will dial from, as the others see it. */
-const proposal = v.object({ place: v.pipe(v.string(), v.maxLength(64), v.regex(PLACE)) })
+const proposal = v.object({ place: v.pipe(v.string(), v.maxLength(64), v.regex(ENDPOINT)) })
 const start = v.object({ start: v.literal(true) })
 
 export interface HolePunchOptions {
@@ -46,7 +46,7 @@ interface Attempt {
   /** Our port. */
   port: number
   /** The other end's place. */
-  place: string
+  endpoint: string
   /** Whether the connection counts as ours once it is there: one end has to be the client. */
   isClient: boolean
 }
@@ -57,7 +57,7 @@ export class HolePunch implements Disposable {
   /** Our IP address as other relays see it. */
   readonly #seenAs = new Map<string, string>()
   /** Where each relay was dialled last. */
-  readonly #places = new Map<string, string>()
+  readonly #endpoints = new Map<string, string>()
   /** Relays that are asked again and again. */
   readonly #asked = new Set<string>()
 
@@ -79,7 +79,7 @@ export class HolePunch implements Disposable {
 
   /** Whether a connection was made here: nobody else finds a relay at its address. */
   made({ remotePeer, remoteAddr }: Pick<Connection, 'remotePeer' | 'remoteAddr'>): boolean {
-    return this.#places.get(remotePeer.toString()) === remoteAddr.toString()
+    return this.#endpoints.get(remotePeer.toString()) === remoteAddr.toString()
   }
 
   /** Takes part in another relay's attempt. */
@@ -88,10 +88,10 @@ export class HolePunch implements Disposable {
     let attempt: Attempt | undefined
     stream.onMessage((message) => {
       if (attempt === undefined) {
-        const { place } = v.parse(proposal, message)
-        const own = this.#place(peer)
-        attempt = { peer, port: own.port, place, isClient: true }
-        stream.send({ place: own.place })
+        const { place: endpoint } = v.parse(proposal, message)
+        const own = this.#endpoint(peer)
+        attempt = { peer, port: own.port, endpoint, isClient: true }
+        stream.send({ place: own.endpoint })
         return
       }
       v.parse(start, message)
@@ -122,31 +122,34 @@ export class HolePunch implements Disposable {
 
   /** Agrees with the other end on places and on a moment, which is when this returns. */
   async #agree(peer: string): Promise<Attempt> {
-    const own = this.#place(peer)
-    const stream = await this.#options.host.open(peer, MESH_PROTOCOLS.meeting, AbortSignal.timeout(TALK_MS))
+    const own = this.#endpoint(peer)
+    const stream = await this.#options.host.open(peer, MESH_PROTOCOLS.meeting, AbortSignal.timeout(EXCHANGE_TIMEOUT_MS))
     try {
       const answer = Promise.withResolvers<unknown>()
       stream.onMessage(answer.resolve)
       stream.onClosed((reason) => answer.reject(new Error(reason)))
       const askedAtMs = performance.now()
-      stream.send({ place: own.place })
-      const { place } = v.parse(proposal, await withDeadline(answer.promise, TALK_MS, 'an answer'))
+      stream.send({ place: own.endpoint })
+      const { place: endpoint } = v.parse(
+        proposal,
+        await withDeadline(answer.promise, EXCHANGE_TIMEOUT_MS, 'an answer'),
+      )
       const wayMs = (performance.now() - askedAtMs) / 2
       stream.send({ start: true })
       await pause(wayMs, this.#closing.signal)
-      return { peer, port: own.port, place, isClient: false }
+      return { peer, port: own.port, endpoint, isClient: false }
     } finally {
       stream.close()
     }
   }
 
   /** A port of ours, and how it looks from outside if the NAT keeps its number. */
-  #place(peer: string): { port: number; place: string } {
+  #endpoint(peer: string): { port: number; endpoint: string } {
     const third = /\/p2p\/(\w+)\/p2p-circuit/.exec(this.#relayed(peer)?.remoteAddr.toString() ?? '')?.[1] ?? ''
     const seenAs = this.#seenAs.get(third)
     if (seenAs === undefined) throw new Error('it is not known how we look from outside')
     const port = randomInt(PORTS.min, PORTS.max)
-    return { port, place: `${seenAs}/tcp/${port}` }
+    return { port, endpoint: `${seenAs}/tcp/${port}` }
   }
 
   /** The connection to a relay that runs over a third one. */
@@ -155,10 +158,10 @@ export class HolePunch implements Disposable {
     return all.find(({ direct, status }) => !direct && status === 'open')
   }
 
-  async #dial({ peer, port, place, isClient }: Attempt): Promise<void> {
+  async #dial({ peer, port, endpoint, isClient }: Attempt): Promise<void> {
     const { host, log, node } = this.#options
-    const address = withPeer(place, peer)
-    this.#places.set(peer, address)
+    const address = withPeer(endpoint, peer)
+    this.#endpoints.set(peer, address)
     // It must not abort later: the connection would end with it.
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(new Error('nobody answers there')), DIAL_MS)
@@ -167,7 +170,7 @@ export class HolePunch implements Disposable {
       await untilNotRefused(signal, async () => {
         if (isClient) await node.services.dialler.dial(multiaddr(address), { localPort: port, signal })
         else {
-          const [, ip = '', number] = PLACE.exec(place) ?? []
+          const [, ip = '', number] = ENDPOINT.exec(endpoint) ?? []
           const there = { address: ip, port: Number(number) }
           host.accept(await connectFrom(port, there, signal), { ...there, webSocket: false })
         }
@@ -192,7 +195,7 @@ async function untilNotRefused(signal: AbortSignal, dial: () => Promise<void>): 
     } catch (error) {
       const isRefused = error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED'
       if (!isRefused || signal.aborted) throw error
-      await pause(randomInt(AGAIN_MS.min, AGAIN_MS.max), signal)
+      await pause(randomInt(RETRY_MS.min, RETRY_MS.max), signal)
     }
   }
 }

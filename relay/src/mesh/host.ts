@@ -10,22 +10,22 @@ import { MESH_PROTOCOLS, NestriError } from '@nestri/protocol'
 import { messageOf, withDeadline } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { nameToLookUp, peerOf, tcpAddress, toMultiaddr, withAddress, withPeer } from './addresses.ts'
-import type { MeshFigures, MeshHost, MeshStream, TopicHandler } from './contract.ts'
+import type { MeshStats, MeshHost, MeshStream, TopicHandler } from './contract.ts'
 import { systemLookUp, watchDns } from '../exposure/dns-watch.ts'
 import type { LookUp } from '../exposure/dns-watch.ts'
-import { Door } from './door.ts'
-import type { Origin } from './door.ts'
+import { PortTransport } from './port-transport.ts'
+import type { Origin } from './port-transport.ts'
 import { Finder } from './finder.ts'
 import { Gossip } from './gossip.ts'
 import { HolePunch } from './hole-punch.ts'
 import { openIdentity } from './identity.ts'
-import { Introductions } from './introductions.ts'
+import { PeerExchange } from './peer-exchange.ts'
 import { JsonStream } from './json-stream.ts'
 import { KnownPeers } from './known-peers.ts'
 import type { Membership } from './membership.ts'
 import { makeNode } from './node.ts'
 import type { Node } from './node.ts'
-import { forgetStrangers } from './strangers.ts'
+import { forgetUnknownPeers } from './unknown-peers.ts'
 
 export interface MeshHostOptions {
   /** Folder for identity.key and peerstore.json. */
@@ -52,12 +52,12 @@ export interface MeshHostOptions {
 export interface OpenMeshHost extends MeshHost {
   /** Takes over a connection that speaks libp2p. */
   accept: (stream: Duplex, from: Origin) => void
-  figures: () => MeshFigures
+  stats: () => MeshStats
 }
 
 const STREAMS = { maxInboundStreams: 512, maxOutboundStreams: 512, runOnLimitedConnection: true }
 /** How often changed addresses are announced and lost gossip is looked for, in ms. */
-const TEND_MS = 5_000
+const MAINTAIN_MS = 5_000
 /** The same refusal is logged once in so many ms. */
 const REFUSAL_MS = 60_000
 const MAX_REFUSALS = 64
@@ -73,11 +73,11 @@ export async function openMeshHost(options: MeshHostOptions): Promise<OpenMeshHo
   const privateKey = await openIdentity(persistDir, regenIdentity, log)
   const self = peerIdFromPrivateKey(privateKey).toString()
   const known = await KnownPeers.open(persistDir, log)
-  const door = new Door()
+  const portTransport = new PortTransport()
   const node = await makeNode({
     privateKey,
     self,
-    door,
+    portTransport,
     announce: options.announce,
     mdns: options.mdns && options.dns === '',
     allow: options.allow,
@@ -87,7 +87,7 @@ export async function openMeshHost(options: MeshHostOptions): Promise<OpenMeshHo
     },
   })
   await using stack = new AsyncDisposableStack()
-  const host: Host = stack.use(new Host({ node, self, known, door, options }))
+  const host: Host = stack.use(new Host({ node, self, known, portTransport, options }))
   await host.start()
   stack.move()
   return host
@@ -97,7 +97,7 @@ interface HostParts {
   node: Node
   self: string
   known: KnownPeers
-  door: Door
+  portTransport: PortTransport
   options: MeshHostOptions
 }
 
@@ -105,12 +105,12 @@ class Host implements OpenMeshHost {
   readonly id: string
   readonly #node: Node
   readonly #known: KnownPeers
-  readonly #door: Door
+  readonly #portTransport: PortTransport
   readonly #options: MeshHostOptions
   readonly #log: Logger
   readonly #gossip: Gossip
   readonly #finder: Finder
-  readonly #introductions: Introductions
+  readonly #peerExchange: PeerExchange
   readonly #punch: HolePunch
   readonly #members = new Set<string>()
   readonly #watchers = new Set<(peer: string, connected: boolean) => void>()
@@ -119,11 +119,11 @@ class Host implements OpenMeshHost {
   readonly #stack = new AsyncDisposableStack()
   #announced = ''
 
-  constructor({ node, self, known, door, options }: HostParts) {
+  constructor({ node, self, known, portTransport, options }: HostParts) {
     this.id = self
     this.#node = node
     this.#known = known
-    this.#door = door
+    this.#portTransport = portTransport
     this.#options = options
     this.#log = options.log
     this.#gossip = new Gossip(node.services.gossip, (peer) => this.#members.has(peer), options.log)
@@ -134,10 +134,10 @@ class Host implements OpenMeshHost {
       isRefusal: (error) => errorsIn(error).some(({ message }) => this.#refusals.has(message)),
       log: options.log,
     })
-    this.#introductions = new Introductions({
+    this.#peerExchange = new PeerExchange({
       host: this,
       members: () => this.#membersWithAddresses(),
-      onTold: (addresses, by) => this.#onTold(addresses, by),
+      onPeerList: (addresses, by) => this.#onPeerList(addresses, by),
       log: options.log,
     })
     this.#punch = new HolePunch({ node, host: this, log: options.log })
@@ -154,21 +154,21 @@ class Host implements OpenMeshHost {
     })
     this.#listen()
     await this.#node.start()
-    const tending = setInterval(() => this.#tend(), TEND_MS)
+    const tending = setInterval(() => this.#maintain(), MAINTAIN_MS)
     this.#stack.defer(() => clearInterval(tending))
-    this.#stack.use(forgetStrangers(this.#node, log))
+    this.#stack.use(forgetUnknownPeers(this.#node, log))
     this.#stack.use(this.#finder)
-    this.#stack.use(this.#introductions)
+    this.#stack.use(this.#peerExchange)
     this.#stack.use(this.#punch)
-    this.serve(MESH_PROTOCOLS.relays, (stream) => this.#introductions.listen(stream))
+    this.serve(MESH_PROTOCOLS.relays, (stream) => this.#peerExchange.listen(stream))
     this.serve(MESH_PROTOCOLS.meeting, (stream) => this.#punch.listen(stream))
     for (const { id, addresses } of this.#known.all) this.#wantKnown(id, addresses)
-    for (const place of peers) this.#finder.want(`setting ${place}`, [toMultiaddr(place)], 'told')
+    for (const endpoint of peers) this.#finder.want(`setting ${endpoint}`, [toMultiaddr(endpoint)], 'configured')
     if (dns === '') return
     const at = dns.lastIndexOf(':')
     const port = Number(dns.slice(at + 1))
     const onChange = (address: string, there: boolean): void => {
-      if (there) this.#finder.want(`dns ${address}`, [tcpAddress(address, port)], 'told')
+      if (there) this.#finder.want(`dns ${address}`, [tcpAddress(address, port)], 'configured')
       else this.#finder.forget(`dns ${address}`)
     }
     this.#stack.use(watchDns({ name: dns.slice(0, at), lookUp, onChange, log }))
@@ -178,12 +178,12 @@ class Host implements OpenMeshHost {
     return [...this.#members]
   }
 
-  figures(): MeshFigures {
+  stats(): MeshStats {
     return { members: this.#members.size, gossipPeers: this.#gossip.peerCount, gossip: this.#gossip.counts }
   }
 
   accept(stream: Duplex, from: Origin): void {
-    this.#door.accept(stream, from)
+    this.#portTransport.accept(stream, from)
   }
 
   onPeer(handler: (peer: string, connected: boolean) => void): () => void {
@@ -239,10 +239,10 @@ class Host implements OpenMeshHost {
   }
 
   /** Looks for the relays that member `by` told of, through `by` itself where they cannot be reached otherwise. */
-  #onTold(addresses: readonly string[], by: string): void {
-    for (const [peer, places] of Map.groupBy(addresses.filter(isMultiaddr), peerOf)) {
+  #onPeerList(addresses: readonly string[], by: string): void {
+    for (const [peer, endpoints] of Map.groupBy(addresses.filter(isMultiaddr), peerOf)) {
       if (peer === undefined || peer === this.id || this.#isDirect(peer)) continue
-      const direct = places.filter((place) => place !== `/p2p/${peer}`)
+      const direct = endpoints.filter((endpoint) => endpoint !== `/p2p/${peer}`)
       this.#finder.want(`told ${peer}`, [...direct, `/p2p/${by}/p2p-circuit/p2p/${peer}`], 'found')
     }
   }
@@ -262,16 +262,16 @@ class Host implements OpenMeshHost {
     node.addEventListener('peer:connect', ({ detail }) => this.#changed(detail.toString(), true))
     node.addEventListener('peer:disconnect', ({ detail }) => this.#changed(detail.toString(), false))
     node.addEventListener('connection:open', ({ detail }) => this.#onOpen(detail))
-    node.addEventListener('connection:close', ({ detail }) => this.#identifyAgain(detail.remotePeer))
+    node.addEventListener('connection:close', ({ detail }) => this.#reidentify(detail.remotePeer))
     node.addEventListener('peer:identify', ({ detail: { peerId, connection, listenAddrs } }) => {
-      const isPlace = connection.direction === 'outbound' && connection.direct && !this.#punch.made(connection)
-      const worked = isPlace ? [connection.remoteAddr] : []
+      const isEndpoint = connection.direction === 'outbound' && connection.direct && !this.#punch.made(connection)
+      const worked = isEndpoint ? [connection.remoteAddr] : []
       const peer = peerId.toString()
       const addresses = [...worked, ...listenAddrs].map((address) => withPeer(address.toString(), peer))
       this.#known.remember(peer, addresses)
       this.#finder.met(peer, addresses)
       this.#wantKnown(peer, addresses)
-      this.#introductions.changed()
+      this.#peerExchange.changed()
     })
     node.addEventListener('peer:discovery', ({ detail: { id, multiaddrs } }) => {
       const peer = id.toString()
@@ -330,7 +330,7 @@ class Host implements OpenMeshHost {
     // Over a third relay we are there already, or could be: that is no reason not to look for a direct way.
     const peer = addresses.map(peerOf).find((id) => id !== undefined)
     const isThere = peer !== undefined && this.#members.has(peer)
-    const places = await Promise.all(
+    const endpoints = await Promise.all(
       addresses
         .filter((address) => !isThere || !address.includes('/p2p-circuit'))
         .map(async (address) => {
@@ -341,7 +341,7 @@ class Host implements OpenMeshHost {
     )
     try {
       const connection = await this.#node.dial(
-        places.flat().map((place) => multiaddr(place)),
+        endpoints.flat().map((endpoint) => multiaddr(endpoint)),
         { signal, force: isThere },
       )
       return connection.remotePeer.toString()
@@ -351,13 +351,13 @@ class Host implements OpenMeshHost {
     }
   }
 
-  #tend(): void {
+  #maintain(): void {
     const announced = this.#options.announce().join()
-    if (announced !== this.#announced) this.#door.announce()
+    if (announced !== this.#announced) this.#portTransport.announce()
     this.#announced = announced
-    this.#introductions.changed()
+    this.#peerExchange.changed()
     for (const peer of this.#members) {
-      if (!this.#gossip.reaches(peer)) this.#identifyAgain(peerIdFromString(peer))
+      if (!this.#gossip.reaches(peer)) this.#reidentify(peerIdFromString(peer))
     }
   }
 
@@ -365,7 +365,7 @@ class Host implements OpenMeshHost {
    * Gossip runs over one of the connections of a relay and is not moved to another when that one ends. It is attached
    * whenever a connection is identified, so that is done again.
    */
-  #identifyAgain(peer: PeerId): void {
+  #reidentify(peer: PeerId): void {
     const connection = this.#node.getConnections(peer).find(({ status, limits }) => status === 'open' && !limits)
     if (connection === undefined) return
     this.#node.services.identify.identify(connection).catch((error: unknown) => {

@@ -75,7 +75,7 @@ export class JsonStream implements MeshStream {
 
   onClosed(handler: (reason: string) => void): void {
     if (this.#ended === undefined) this.#onClosed = handler
-    else this.#tell(handler, this.#ended)
+    else this.#notify(handler, this.#ended)
   }
 
   close(reason = 'this relay ended the stream'): void {
@@ -107,10 +107,10 @@ export class JsonStream implements MeshStream {
   #end(reason: string): void {
     if (this.#ended !== undefined) return
     this.#ended = reason
-    if (this.#onClosed !== undefined) this.#tell(this.#onClosed, reason)
+    if (this.#onClosed !== undefined) this.#notify(this.#onClosed, reason)
   }
 
-  #tell(handler: (reason: string) => void, reason: string): void {
+  #notify(handler: (reason: string) => void, reason: string): void {
     try {
       handler(reason)
     } catch (error) {

@@ -32,11 +32,11 @@ export interface KnownPeer {
 }
 
 /** `peers` with what is new about one of them, without those that were not seen for long. Pure. */
-export function rememberPeer(peers: readonly KnownPeer[], news: KnownPeer): readonly KnownPeer[] {
-  const before = peers.find(({ id }) => id === news.id)
-  const addresses = [...new Set([...news.addresses, ...(before?.addresses ?? [])])].slice(0, MAX_ADDRESSES)
-  return [{ ...news, addresses }, ...peers.filter(({ id }) => id !== news.id)]
-    .filter(({ seenAt }) => news.seenAt - seenAt < FORGET_MS)
+export function rememberPeer(peers: readonly KnownPeer[], update: KnownPeer): readonly KnownPeer[] {
+  const before = peers.find(({ id }) => id === update.id)
+  const addresses = [...new Set([...update.addresses, ...(before?.addresses ?? [])])].slice(0, MAX_ADDRESSES)
+  return [{ ...update, addresses }, ...peers.filter(({ id }) => id !== update.id)]
+    .filter(({ seenAt }) => update.seenAt - seenAt < FORGET_MS)
     .slice(0, MAX_PEERS)
 }
 

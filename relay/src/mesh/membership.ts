@@ -42,31 +42,31 @@ export function memberNoise(options: MembershipOptions): (components: NoiseCompo
       protocol: MESH_PROTOCOLS.member,
       [Symbol.toStringTag]: '@nestri/member-noise',
       [serviceCapabilities]: ['@libp2p/connection-encryption'],
-      secureOutbound: async (connection, wishes) => {
-        const secured = await inner.secureOutbound(connection, wishes)
-        return { ...secured, connection: await introduce(secured, self, options, wishes) }
+      secureOutbound: async (connection, secureOptions) => {
+        const secured = await inner.secureOutbound(connection, secureOptions)
+        return { ...secured, connection: await initiate(secured, self, options, secureOptions) }
       },
-      secureInbound: async (connection, wishes) => {
-        const secured = await inner.secureInbound(connection, wishes)
-        return { ...secured, connection: await receive(secured, self, options, wishes) }
+      secureInbound: async (connection, secureOptions) => {
+        const secured = await inner.secureInbound(connection, secureOptions)
+        return { ...secured, connection: await receive(secured, self, options, secureOptions) }
       },
     } as ConnectionEncrypter
   }
 }
 
 /** The dialler's side: proves itself, then checks the other end, then says that it agrees. */
-async function introduce(
+async function initiate(
   { connection, remotePeer }: SecuredConnection,
   self: string,
   options: MembershipOptions,
-  wishes?: SecureConnectionOptions,
+  secureOptions?: SecureConnectionOptions,
 ): Promise<MessageStream> {
   const peer = remotePeer.toString()
-  const talk = new Talk(connection, wishes)
-  await talk.say({ proof: await options.membership.prove(self, peer) })
-  await talk.believe(peer, self, options)
-  await talk.say({ agreed: true })
-  return talk.end()
+  const handshake = new Handshake(connection, secureOptions)
+  await handshake.send({ proof: await options.membership.prove(self, peer) })
+  await handshake.verify(peer, self, options)
+  await handshake.send({ agreed: true })
+  return handshake.end()
 }
 
 /** The other side: says nothing of the mesh before the dialler has proven itself. */
@@ -74,47 +74,47 @@ async function receive(
   { connection, remotePeer }: SecuredConnection,
   self: string,
   options: MembershipOptions,
-  wishes?: SecureConnectionOptions,
+  secureOptions?: SecureConnectionOptions,
 ): Promise<MessageStream> {
   const peer = remotePeer.toString()
-  const talk = new Talk(connection, wishes)
-  await talk.believe(peer, self, options)
-  await talk.say({ proof: await options.membership.prove(self, peer) })
-  v.parse(agreement, await talk.hear())
-  return talk.end()
+  const handshake = new Handshake(connection, secureOptions)
+  await handshake.verify(peer, self, options)
+  await handshake.send({ proof: await options.membership.prove(self, peer) })
+  v.parse(agreement, await handshake.receive())
+  return handshake.end()
 }
 
 /** JSON messages on a connection that carries nothing else yet. */
-class Talk {
+class Handshake {
   readonly #stream: ReturnType<typeof lpStream<MessageStream>>
-  readonly #wishes: SecureConnectionOptions | undefined
+  readonly #options: SecureConnectionOptions | undefined
 
-  constructor(connection: MessageStream, wishes: SecureConnectionOptions | undefined) {
+  constructor(connection: MessageStream, secureOptions: SecureConnectionOptions | undefined) {
     this.#stream = lpStream(connection, { maxDataLength: MAX_BYTES })
-    this.#wishes = wishes
+    this.#options = secureOptions
   }
 
-  async say(message: object): Promise<void> {
-    await this.#stream.write(Buffer.from(JSON.stringify(message)), this.#wishes)
+  async send(message: object): Promise<void> {
+    await this.#stream.write(Buffer.from(JSON.stringify(message)), this.#options)
   }
 
-  async hear(): Promise<unknown> {
-    const bytes = await this.#stream.read(this.#wishes)
+  async receive(): Promise<unknown> {
+    const bytes = await this.#stream.read(this.#options)
     return JSON.parse(Buffer.from(bytes.subarray()).toString('utf8'))
   }
 
   /** Hears the other end's proof. It is told where the proof does not hold. */
-  async believe(peer: string, self: string, options: MembershipOptions): Promise<void> {
-    const message = v.parse(handshakeMessage, await this.hear())
+  async verify(peer: string, self: string, options: MembershipOptions): Promise<void> {
+    const message = v.parse(handshakeMessage, await this.receive())
     if ('refused' in message) {
-      throw refusal(peer, `it does not take us for a member (${wordsOf(message.refused)})`, options)
+      throw refusal(peer, `it does not take us for a member (${messageFor(message.refused)})`, options)
     }
     try {
       await options.membership.verify(message.proof, peer, self)
     } catch (error) {
       const code = error instanceof NestriError ? error.code : 'ERR_INTERNAL'
-      await this.say({ refused: code })
-      throw refusal(peer, wordsOf(code), options)
+      await this.send({ refused: code })
+      throw refusal(peer, messageFor(code), options)
     }
   }
 
@@ -131,6 +131,6 @@ function refusal(peer: string, detail: string, { onRefused }: MembershipOptions)
 }
 
 /** The sentence of a code from the other end, which may be newer than we are. */
-function wordsOf(code: string): string {
+function messageFor(code: string): string {
   return Object.hasOwn(ERRORS, code) ? errorMessage(code as ErrorCode) : code.replace(/[^\w-]/g, '')
 }

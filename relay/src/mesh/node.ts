@@ -19,8 +19,8 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { MESH_RENDEZVOUS, MESH_TOPICS } from '@nestri/protocol'
 import { createLibp2p } from 'libp2p'
 import { withPeer } from './addresses.ts'
-import { DOOR_ADDRESS } from './door.ts'
-import type { Door } from './door.ts'
+import { LISTEN_ADDRESS } from './port-transport.ts'
+import type { PortTransport } from './port-transport.ts'
 import { memberNoise } from './membership.ts'
 import type { MembershipOptions } from './membership.ts'
 
@@ -54,7 +54,7 @@ export interface NodeOptions {
   privateKey: PrivateKey
   /** Our peer id. */
   self: string
-  door: Door
+  portTransport: PortTransport
   /** Multiaddrs that others are told, without peer id. */
   announce: () => readonly string[]
   mdns: boolean
@@ -65,16 +65,16 @@ export interface NodeOptions {
 
 /** Makes libp2p, not started yet. It will listen at `door` alone. */
 export async function makeNode(options: NodeOptions): Promise<Node> {
-  const { privateKey, self, door, announce } = options
+  const { privateKey, self, portTransport, announce } = options
   return await createLibp2p({
     start: false,
     privateKey,
     addresses: {
-      listen: [DOOR_ADDRESS, '/p2p-circuit'],
+      listen: [LISTEN_ADDRESS, '/p2p-circuit'],
       // Ways through a third relay are left out: they come and go, and members tell of them by introducing each other.
       announceFilter: () => announce().map((address) => multiaddr(withPeer(address, self))),
     },
-    transports: [door.transport(), tcp(), webSockets(), circuitRelayTransport()],
+    transports: [portTransport.transport(), tcp(), webSockets(), circuitRelayTransport()],
     connectionEncrypters: [memberNoise(options.membership)],
     streamMuxers: [yamux({ maxInboundStreams: 2_048, maxOutboundStreams: 2_048 })],
     connectionGater: gaterOf(options.allow),

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { afterFailure, afterSuccess, freshTarget, isDue } from './targets.ts'
 import type { Target } from './targets.ts'
 
-const FIRST = { addresses: ['/ip4/192.0.2.1/tcp/8088'], peer: undefined, maxWaitMs: 5_000, patience: 20, dueMs: 0 }
+const FIRST = { addresses: ['/ip4/192.0.2.1/tcp/8088'], peer: undefined, maxWaitMs: 5_000, maxFailures: 20, dueMs: 0 }
 const target = freshTarget(FIRST)
 const nobody = (): boolean => false
 
@@ -36,7 +36,7 @@ test('one that is connected is not dialled, and at once when it is lost', () => 
 })
 
 test('news of a relay do not shorten its wait', () => {
-  const news = { ...FIRST, addresses: ['/ip4/192.0.2.2/tcp/8088'] }
-  const known = freshTarget(news, failTimes(3))
-  assert.deepEqual([known.addresses, known.dueMs], [news.addresses, 1_000])
+  const update = { ...FIRST, addresses: ['/ip4/192.0.2.2/tcp/8088'] }
+  const known = freshTarget(update, failTimes(3))
+  assert.deepEqual([known.addresses, known.dueMs], [update.addresses, 1_000])
 })

@@ -12,7 +12,7 @@ export interface Target {
   /** Longest wait between two attempts, in ms. */
   readonly maxWaitMs: number
   /** Failures in a row after which it is forgotten. */
-  readonly patience: number
+  readonly maxFailures: number
   readonly failures: number
   /** Not dialled before this moment, in ms. */
   readonly dueMs: number
@@ -23,9 +23,9 @@ const FIRST_WAIT_MS = 250
 const REFUSED_WAIT_MS = 15_000
 
 /** A target that was just heard of; `before` is what was known under the same key. */
-export function freshTarget(news: Omit<Target, 'failures'>, before?: Target): Target {
-  if (before === undefined) return { ...news, failures: 0 }
-  return { ...news, peer: news.peer ?? before.peer, failures: before.failures, dueMs: before.dueMs }
+export function freshTarget(update: Omit<Target, 'failures'>, before?: Target): Target {
+  if (before === undefined) return { ...update, failures: 0 }
+  return { ...update, peer: update.peer ?? before.peer, failures: before.failures, dueMs: before.dueMs }
 }
 
 /** Whether it is time to dial `target`. */
@@ -36,7 +36,7 @@ export function isDue({ peer, dueMs }: Target, connected: (peer: string) => bool
 /** `target` after a failure; undefined = it is given up. */
 export function afterFailure(target: Target, refused: boolean, nowMs: number, random: number): Target | undefined {
   const failures = target.failures + 1
-  if (failures >= target.patience) return undefined
+  if (failures >= target.maxFailures) return undefined
   const waitMs = backoffMs(target.failures, { baseMs: FIRST_WAIT_MS, maxMs: target.maxWaitMs }, random)
   return { ...target, failures, dueMs: nowMs + Math.max(waitMs, refused ? REFUSED_WAIT_MS : 0) }
 }

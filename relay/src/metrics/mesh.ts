@@ -3,8 +3,8 @@
 // relays. Everything is read before a scrape.
 
 import type { Counter, Gauge, Registry } from 'prom-client'
-import type { MeshFigures } from '../mesh/contract.ts'
-import type { DirectoryFigures } from '../mesh/directory/directory.ts'
+import type { MeshStats } from '../mesh/contract.ts'
+import type { DirectoryStats } from '../mesh/directory/directory.ts'
 import { begin, Declaration, Growth } from './declare.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import type { StreamCounters } from '../sfu/stream-counters.ts'
@@ -14,7 +14,7 @@ const SIDES = ['origin', 'edge'] as const
 type PipeField = 'packets' | 'bytes' | 'packetsLost'
 
 /** What the mesh metrics are read from. */
-export type MeshSample = MeshFigures & { directory: DirectoryFigures }
+export type MeshSample = MeshStats & { directory: DirectoryStats }
 
 export class MeshMetrics {
   readonly #growth = new Growth()
@@ -66,15 +66,15 @@ export class MeshMetrics {
     for (const counter of Object.values(this.#streams)) begin(counter, 'side', SIDES)
   }
 
-  /** @param figures undefined where the relay stands alone */
-  collect(rooms: RoomRegistry, figures: MeshSample | undefined): void {
-    this.#edgeRooms.set(rooms.places.length - rooms.rooms.length)
+  /** @param stats undefined where the relay stands alone */
+  collect(rooms: RoomRegistry, stats: MeshSample | undefined): void {
+    this.#edgeRooms.set(rooms.localRooms.length - rooms.rooms.length)
     this.#moves.rooms.inc(this.#growth.of('rooms', rooms.moves.rooms))
     this.#moves.seats.inc(this.#growth.of('seats', rooms.moves.seats))
     const pipes = rooms.media.flatMap((media) => [...media.pipes])
     for (const side of SIDES) this.#pipes.set({ side }, pipes.filter((pipe) => pipe.side === side).length)
-    if (figures === undefined) return
-    const { members, gossipPeers, gossip, directory } = figures
+    if (stats === undefined) return
+    const { members, gossipPeers, gossip, directory } = stats
     this.#members.set(members)
     this.#gossipPeers.set(gossipPeers)
     for (const [topic, counts] of gossip) {

@@ -49,7 +49,7 @@ export class RelayMetrics {
   readonly #mesh: MeshMetrics = new MeshMetrics(this.registry)
   readonly #runners: RunnerMetrics = new RunnerMetrics(this.registry)
   #probes: ForwardProbes | undefined
-  readonly #runnerFigures: Readonly<Record<RunnerFigure, Gauge<'stat'>>>
+  readonly #runnerStats: Readonly<Record<RunnerStat, Gauge<'stat'>>>
   #sampledAtMs = Number.NEGATIVE_INFINITY
   #deaths = 0
 
@@ -106,7 +106,7 @@ export class RelayMetrics {
       'Target bitrate of the encoders, over live rooms',
       'stat',
     )
-    this.#runnerFigures = runnerFigures(declare)
+    this.#runnerStats = runnerStats(declare)
     collectDefaultMetrics({ register: this.registry, prefix: PREFIX })
   }
 
@@ -170,8 +170,8 @@ export class RelayMetrics {
       live.flatMap(({ targetKbps }) => (targetKbps === undefined ? [] : [targetKbps * 1_000])),
     )
     const stats = live.flatMap((room) => room.stats ?? [])
-    for (const key of Object.keys(RUNNER_FIGURES) as RunnerFigure[]) {
-      summarize(this.#runnerFigures[key], stats.map(RUNNER_FIGURES[key]))
+    for (const key of Object.keys(RUNNER_STATS) as RunnerStat[]) {
+      summarize(this.#runnerStats[key], stats.map(RUNNER_STATS[key]))
     }
   }
 
@@ -196,21 +196,21 @@ export class RelayMetrics {
   }
 }
 
-type RunnerFigure = keyof typeof RUNNER_FIGURES
-const RUNNER_FIGURES = {
+type RunnerStat = keyof typeof RUNNER_STATS
+const RUNNER_STATS = {
   framesPerSecond: ({ framesPerSecond }: StreamStats): number => framesPerSecond,
   bitrate: ({ bitrateKbps }: StreamStats): number => bitrateKbps * 1_000,
   encode: ({ encodeMsP99 }: StreamStats): number => encodeMsP99 / 1_000,
   send: ({ captureToSendMsP99 }: StreamStats): number => captureToSendMsP99 / 1_000,
 } as const
 
-function runnerFigures(declare: Declaration): Record<RunnerFigure, Gauge<'stat'>> {
-  const figure = (name: string, help: string): Gauge<'stat'> => declare.gauge(name, help, 'stat')
+function runnerStats(declare: Declaration): Record<RunnerStat, Gauge<'stat'>> {
+  const stat = (name: string, help: string): Gauge<'stat'> => declare.gauge(name, help, 'stat')
   return {
-    framesPerSecond: figure('runner_frames_per_second', 'Frames encoded per second, over live rooms'),
-    bitrate: figure('runner_bitrate_bits_per_second', 'Bitrate of the encoders, over live rooms'),
-    encode: figure('runner_encode_p99_seconds', '99th percentile of the time that encoding takes, over live rooms'),
-    send: figure(
+    framesPerSecond: stat('runner_frames_per_second', 'Frames encoded per second, over live rooms'),
+    bitrate: stat('runner_bitrate_bits_per_second', 'Bitrate of the encoders, over live rooms'),
+    encode: stat('runner_encode_p99_seconds', '99th percentile of the time that encoding takes, over live rooms'),
+    send: stat(
       'runner_capture_to_send_p99_seconds',
       '99th percentile of the time from capture to the last packet, over live rooms',
     ),

@@ -18,10 +18,10 @@ export interface BitrateLoopOptions {
   quality: () => Quality
   /** Whether seat 0 has a holder at all, connected or not. */
   isHeld: () => boolean
-  tell: (message: Extract<RelayToRunner, { type: 'target-bitrate' }>) => void
+  send: (message: Extract<RelayToRunner, { type: 'target-bitrate' }>) => void
 }
 
-const LOOK_MS = 500
+const POLL_MS = 500
 /**
  * After a cut for loss the queue in front of the link needs about so long to drain. Then a key frame heals the picture: the
  * browser itself waits up to 3 s for retransmissions of packets that are worth nothing any more before it asks for one.
@@ -30,31 +30,31 @@ const HEAL_AFTER_MS = 700
 /** Of what the link takes, who wants it smooth gets this share: frames that are smaller are late less often. */
 const SMOOTHER_SHARE = 0.7
 /** Changes smaller than this are not worth an encoder's attention. */
-const WORTH_TELLING = 0.02
+const MIN_CHANGE = 0.02
 
 export class BitrateLoop implements Disposable {
   readonly #options: BitrateLoopOptions
   readonly #timer: NodeJS.Timeout
   #range: BitrateRange
   #state: BitrateState
-  #toldKbps: number
-  #toldQuality: Quality = 'automatic'
+  #sentKbps: number
+  #sentQuality: Quality = 'automatic'
   #media: PlayerMedia | undefined
   #unwatch: (() => void) | undefined
   #history: LinkHistory = NO_HISTORY
-  #looking = false
-  #lookedAtMs = Number.NEGATIVE_INFINITY
+  #polling = false
+  #polledAtMs = Number.NEGATIVE_INFINITY
   #healTimer: NodeJS.Timeout | undefined
 
   constructor(range: BitrateRange, options: BitrateLoopOptions) {
     this.#options = options
     this.#range = range
     this.#state = startBitrate(range.startKbps, performance.now())
-    this.#toldKbps = range.startKbps
+    this.#sentKbps = range.startKbps
     this.#timer = setInterval(() => {
       // An estimate of its own made us look a moment ago.
-      if (performance.now() - this.#lookedAtMs > LOOK_MS / 2) this.#look()
-    }, LOOK_MS)
+      if (performance.now() - this.#polledAtMs > POLL_MS / 2) this.#poll()
+    }, POLL_MS)
   }
 
   /** What the encoder is asked for, in kbit/s. */
@@ -65,11 +65,11 @@ export class BitrateLoop implements Disposable {
   /** The runner's media was connected (again): its encoder starts at `startKbps` by itself. */
   restart(range: BitrateRange): void {
     this.#range = range
-    this.#toldKbps = range.startKbps
-    this.#toldQuality = 'automatic'
+    this.#sentKbps = range.startKbps
+    this.#sentQuality = 'automatic'
     const targetKbps = Math.min(range.maxKbps, Math.max(range.minKbps, this.#state.targetKbps))
     this.#state = { ...this.#state, targetKbps }
-    this.#tell('start')
+    this.#sendTarget('start')
   }
 
   [Symbol.dispose](): void {
@@ -79,27 +79,27 @@ export class BitrateLoop implements Disposable {
     this.#media = undefined
   }
 
-  #look(): void {
+  #poll(): void {
     const media = this.#options.player()
     if (media !== this.#media) this.#follow(media)
     if (media === undefined) {
       // Nobody plays: there is no link to protect.
       if (!this.#options.isHeld() && this.#state.targetKbps !== this.#range.startKbps) {
         this.#state = startBitrate(this.#range.startKbps, performance.now())
-        this.#tell('start')
+        this.#sendTarget('start')
       }
       return
     }
-    if (this.#options.quality() !== this.#toldQuality) this.#tell('wish')
-    if (this.#looking) return
-    this.#looking = true
-    this.#lookedAtMs = performance.now()
+    if (this.#options.quality() !== this.#sentQuality) this.#sendTarget('wish')
+    if (this.#polling) return
+    this.#polling = true
+    this.#polledAtMs = performance.now()
     this.#sample(media)
       .catch((error: unknown) => {
         if (!media.closed) this.#options.log.warn({ err: error }, 'link could not be measured')
       })
       .finally(() => {
-        this.#looking = false
+        this.#polling = false
       })
   }
 
@@ -108,13 +108,13 @@ export class BitrateLoop implements Disposable {
     this.#history = NO_HISTORY
     this.#state = startBitrate(this.#state.targetKbps, performance.now())
     this.#unwatch?.()
-    this.#unwatch = media?.onEstimate(() => this.#look())
+    this.#unwatch = media?.onEstimate(() => this.#poll())
   }
 
   async #sample(media: PlayerMedia): Promise<void> {
-    const figures = await media.linkFigures()
-    if (figures === undefined || this.#media !== media) return
-    const { estimateKbps, rttMs, recentLossFraction, ...counters } = figures
+    const stats = await media.linkStats()
+    if (stats === undefined || this.#media !== media) return
+    const { estimateKbps, rttMs, recentLossFraction, ...counters } = stats
     const atMs = performance.now()
     const { history, measure } = measureLink(this.#history, { atMs, ...counters }, rttMs ?? 0)
     this.#history = history
@@ -124,7 +124,7 @@ export class BitrateLoop implements Disposable {
     this.#state = state
     if (decision === undefined) return
     if (decision.reason !== 'climb') this.#options.log.info({ ...sample, ...decision }, 'player link is full')
-    this.#tell(decision.reason)
+    this.#sendTarget(decision.reason)
     if (decision.reason === 'loss') this.#healLater(media)
   }
 
@@ -137,19 +137,19 @@ export class BitrateLoop implements Disposable {
     }, HEAL_AFTER_MS)
   }
 
-  #tell(reason: string): void {
+  #sendTarget(reason: string): void {
     const { targetKbps } = this.#state
     const { minKbps, maxKbps } = this.#range
     const quality = this.#options.quality()
     const share = quality === 'smoother' ? SMOOTHER_SHARE : 1
     const bitrateKbps = Math.max(minKbps, Math.round(targetKbps * share))
     const atBound = targetKbps === maxKbps || targetKbps === minKbps
-    const change = Math.abs(bitrateKbps - this.#toldKbps) / this.#toldKbps
-    const isWish = quality !== this.#toldQuality
-    if (!isWish && (change === 0 || (change < WORTH_TELLING && !atBound))) return
-    this.#toldKbps = bitrateKbps
-    this.#toldQuality = quality
+    const change = Math.abs(bitrateKbps - this.#sentKbps) / this.#sentKbps
+    const qualityChanged = quality !== this.#sentQuality
+    if (!qualityChanged && (change === 0 || (change < MIN_CHANGE && !atBound))) return
+    this.#sentKbps = bitrateKbps
+    this.#sentQuality = quality
     const halved = quality === 'sharper' ? { halved: true } : {}
-    this.#options.tell({ type: 'target-bitrate', bitrateKbps, reason, ...halved })
+    this.#options.send({ type: 'target-bitrate', bitrateKbps, reason, ...halved })
   }
 }

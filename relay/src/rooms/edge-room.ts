@@ -12,7 +12,7 @@ import type { ViewerMedia } from '../sfu/viewer-media.ts'
 import { DEFAULT_RANGE } from './bitrate-control.ts'
 import type { BitrateRange } from './bitrate-control.ts'
 import { OriginLink } from './origin-link.ts'
-import type { RoomNews } from './origin-link.ts'
+import type { RoomUpdate } from './origin-link.ts'
 import type { Departed, End, RoomViewer, ViewerRoom } from './peers.ts'
 
 export interface EdgeRoomOptions {
@@ -99,7 +99,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#members.set(viewer.id, member)
     previous?.viewer.end(new NestriError('ERR_SUPERSEDED'))
     this.#stay()
-    if (this.#open) this.#introduce(member)
+    if (this.#open) this.#sendJoin(member)
     else viewer.send({ type: 'room-state', state: 'waiting', reason: this.#trouble })
     this.#options.onChange()
   }
@@ -171,7 +171,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
           stream,
           log: this.#log,
           onOpen: () => this.#onOpen(),
-          onNews: (news) => this.#onNews(news),
+          onUpdate: (update) => this.#onUpdate(update),
           onMedia: (source) => {
             if (this.#departed) return
             media.use(source)
@@ -189,7 +189,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#failures = 0
     this.#log.info({ viewers: this.#members.size }, 'joined the relay that carries the room')
     for (const member of this.#members.values()) {
-      this.#introduce(member)
+      this.#sendJoin(member)
       this.#linkInput(member)
     }
     if (this.#members.size === 0) this.#link?.send({ type: 'flow', flowing: false })
@@ -214,30 +214,30 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#retry = setTimeout(() => this.#connect(), waitMs)
   }
 
-  #onNews(news: RoomNews): void {
-    switch (news.type) {
+  #onUpdate(update: RoomUpdate): void {
+    switch (update.type) {
       case 'range':
-        this.range = { ...this.range, maxKbps: news.maxKbps }
+        this.range = { ...this.range, maxKbps: update.maxKbps }
         return
       case 'all':
-        if (news.message.type === 'seats') this.#seats = news.message
-        return this.#all(news.message)
+        if (update.message.type === 'seats') this.#seats = update.message
+        return this.#all(update.message)
       case 'one':
-        if (news.message.type === 'seats') this.#seats = news.message
-        return this.#members.get(news.viewer)?.viewer.send(news.message)
+        if (update.message.type === 'seats') this.#seats = update.message
+        return this.#members.get(update.viewer)?.viewer.send(update.message)
       case 'seat':
-        return this.#onSeat(news.viewer, news.seat ?? undefined)
+        return this.#onSeat(update.viewer, update.seat ?? undefined)
       case 'end': {
-        const member = this.#members.get(news.viewer)
+        const member = this.#members.get(update.viewer)
         if (member === undefined) return
         this.#forget(member)
-        return member.viewer.end(unpackFailure(news.failure))
+        return member.viewer.end(unpackFailure(update.failure))
       }
       case 'gone':
-        if (news.failure.code === 'ERR_MESH_PATH') {
+        if (update.failure.code === 'ERR_MESH_PATH') {
           this.#refusal = new NestriError('ERR_MESH_PATH', { peer: this.origin }).message
         }
-        this.#log.info({ code: news.failure.code }, 'the relay does not take our viewers in any more')
+        this.#log.info({ code: update.failure.code }, 'the relay does not take our viewers in any more')
     }
   }
 
@@ -249,7 +249,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     member.viewer.seatChanged(seat)
   }
 
-  #introduce({ viewer, seat, claim }: Member): void {
+  #sendJoin({ viewer, seat, claim }: Member): void {
     const { id, role, generation, link, takesSeat, name, quality } = viewer
     // A seat that was held here is held still, whatever the origin has forgotten.
     const held = seat === undefined ? claim : { seat, issuedAt: 0 }

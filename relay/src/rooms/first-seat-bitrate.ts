@@ -29,6 +29,6 @@ export function followFirstSeat(range: BitrateRange, room: RoomParts): BitrateLo
     },
     quality: () => viewers.get(seats.playerOf(0) ?? '')?.quality ?? 'automatic',
     isHeld: () => seats.isTaken(0),
-    tell: (message) => runner()?.send(message),
+    send: (message) => runner()?.send(message),
   })
 }

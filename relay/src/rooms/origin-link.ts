@@ -14,7 +14,7 @@ import type { RoomMedia } from '../sfu/room-media.ts'
 import { Heartbeat } from './heartbeat.ts'
 
 /** What the origin says, but for what the link itself takes care of. */
-export type RoomNews = Exclude<OriginMessage, { type: 'pipe' | 'media' | 'heartbeat' }>
+export type RoomUpdate = Exclude<OriginMessage, { type: 'pipe' | 'media' | 'heartbeat' }>
 
 export interface OriginLinkOptions {
   room: string
@@ -23,7 +23,7 @@ export interface OriginLinkOptions {
   log: Logger
   /** Media and input can cross: players' input may be linked. */
   onOpen: () => void
-  onNews: (news: RoomNews) => void
+  onUpdate: (update: RoomUpdate) => void
   /** The origin sends this from now on; undefined = nothing. */
   onMedia: (source: MediaSource | undefined) => void
   /** Called once. */
@@ -84,10 +84,10 @@ export class OriginLink {
     let ended = false
     const report = (): void => {
       if (ended || this.#closed || media.closed) return
-      media.linkFigures().then(
-        (figures) => {
-          if (figures === undefined || ended) return
-          const { estimateKbps = null, rttMs = null, ...counters } = figures
+      media.linkStats().then(
+        (stats) => {
+          if (stats === undefined || ended) return
+          const { estimateKbps = null, rttMs = null, ...counters } = stats
           this.send({ type: 'link', viewer, figures: { ...counters, estimateKbps, rttMs } })
         },
         (error: unknown) => {
@@ -137,7 +137,7 @@ export class OriginLink {
         return this.#options.onMedia(source)
       }
       default:
-        this.#options.onNews(message)
+        this.#options.onUpdate(message)
     }
   }
 

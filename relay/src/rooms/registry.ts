@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // All rooms that this relay has to do with: found by name, made when the first runner or viewer comes, forgotten when
-// nobody is left. A room is carried here or by another relay of the mesh (places.ts); whoever watches is told of changes.
+// nobody is left. A room is carried here or by another relay of the mesh (room-locations.ts); whoever watches is told of changes.
 
 import { NestriError } from '@nestri/protocol'
 import type { ReachFacts, RoomFacts, RoomList, RoomOutlook, RunnerClaims, RunnerMessage } from '@nestri/protocol'
@@ -11,8 +11,8 @@ import type { MediaWorkers } from '../sfu/media-workers.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import { EdgeRoom } from './edge-room.ts'
 import type { RoomRunner, RoomViewer, ViewerRoom } from './peers.ts'
-import { RoomPlaces } from './places.ts'
-import type { Mesh } from './places.ts'
+import { RoomLocations } from './room-locations.ts'
+import type { Mesh } from './room-locations.ts'
 import { Refusals } from './refusals.ts'
 import { codeOf } from './room-state.ts'
 import type { Room } from './room.ts'
@@ -38,7 +38,7 @@ export class RoomRegistry implements Disposable {
   readonly access: AccessList
   readonly #options: RoomRegistryOptions
   readonly #unwatchAccess: () => void
-  readonly #places: RoomPlaces
+  readonly #locations: RoomLocations
   readonly #watchers = new Set<() => void>()
   readonly #refusals = new Refusals()
   #draining = false
@@ -48,37 +48,37 @@ export class RoomRegistry implements Disposable {
     this.#options = options
     this.access = options.access
     this.#unwatchAccess = options.access.onChange((room) => this.#onAccessChange(room))
-    this.#places = new RoomPlaces({ ...options, onChange: () => this.#changed() })
+    this.#locations = new RoomLocations({ ...options, onChange: () => this.#changed() })
   }
 
   /** From now on rooms may be carried by other relays, and ours be seen by them. */
   joinMesh(mesh: Mesh): void {
-    this.#places.joinMesh(mesh)
+    this.#locations.joinMesh(mesh)
   }
 
   /** Rooms that are carried here. */
   get rooms(): Room[] {
-    return this.#places.carried
+    return this.#locations.carried
   }
 
   /** Every room that has somebody here, also those of other relays. */
-  get places(): (Room | EdgeRoom)[] {
-    return this.#places.all
+  get localRooms(): (Room | EdgeRoom)[] {
+    return this.#locations.all
   }
 
   /** Rooms and seats that went from one relay to another under their viewers here. */
   get moves(): { rooms: number; seats: number } {
-    return this.#places.moves
+    return this.#locations.moves
   }
 
   /** What is shown on this relay, of whatever room. */
   get media(): RoomMedia[] {
-    return this.#places.all.map(({ media }) => media)
+    return this.#locations.all.map(({ media }) => media)
   }
 
   /** Viewers that are connected to this relay, by role. */
   get viewers(): { players: number; spectators: number } {
-    const all = this.#places.all.flatMap(({ localViewers }) => localViewers)
+    const all = this.#locations.all.flatMap(({ localViewers }) => localViewers)
     const players = all.filter(({ role }) => role === 'player').length
     return { players, spectators: all.length - players }
   }
@@ -96,7 +96,7 @@ export class RoomRegistry implements Disposable {
   }
 
   /** Drains and cannot be told otherwise any more: the relay ends. */
-  drainForGood(): void {
+  drainPermanently(): void {
     this.draining = true
     this.#ending = true
   }
@@ -117,7 +117,7 @@ export class RoomRegistry implements Disposable {
 
   /** Viewers here of rooms that other relays carry: they are about to follow while this relay drains. */
   get followers(): number {
-    return this.places.reduce((sum, place) => sum + (place instanceof EdgeRoom ? place.localViewers.length : 0), 0)
+    return this.localRooms.reduce((sum, local) => sum + (local instanceof EdgeRoom ? local.localViewers.length : 0), 0)
   }
 
   /** A runner was refused: operators are told. */
@@ -132,11 +132,11 @@ export class RoomRegistry implements Disposable {
    */
   join(viewer: RoomViewer, { room: name, claim, resumed }: ViewerGrant): ViewerRoom {
     const { maxViewers } = this.#options
-    const known = this.#places.get(name)
+    const known = this.#locations.get(name)
     if (this.#draining && !(resumed && known !== undefined)) throw new NestriError('ERR_DRAINING')
     const isBack = known?.has(viewer.id) === true
     if (maxViewers > 0 && this.#viewerCount >= maxViewers && !isBack) throw new NestriError('ERR_RELAY_FULL')
-    return this.#places.join(name, viewer, claim)
+    return this.#locations.join(name, viewer, claim)
   }
 
   /**
@@ -158,16 +158,16 @@ export class RoomRegistry implements Disposable {
       throw new NestriError('ERR_ROOM_CLOSED', { room: claims.room })
     }
     this.access.assertAdmitsRunner(claims)
-    const room = this.#places.take(claims)
+    const room = this.#locations.take(claims)
     room.announce(runner, claims, { bitrate, encoder })
-    this.#places.claim(room, claims)
+    this.#locations.claim(room, claims)
     this.#refusals.clear(claims.room)
     return room
   }
 
   /** The room of this name, where it is carried here. */
   carried(name: string): Room | undefined {
-    return this.#places.carriedHere(name)
+    return this.#locations.carriedHere(name)
   }
 
   /**
@@ -182,9 +182,9 @@ export class RoomRegistry implements Disposable {
 
   /** What `caller` may know: an operator the rooms of this relay and who was refused, others rooms of the whole mesh. */
   list(caller: Caller): RoomList {
-    const list = { rooms: this.#facts(caller), draining: this.#draining }
+    const list = { rooms: this.#status(caller), draining: this.#draining }
     if (caller.kind !== 'operator') return { ...list, refusals: [] }
-    const mesh = this.#places.meshFacts()
+    const mesh = this.#locations.meshStatus()
     const reach = this.#options.reach()
     const refusals = this.#refusals.list(Date.now())
     const removals = this.access.all
@@ -193,16 +193,16 @@ export class RoomRegistry implements Disposable {
     return { ...list, refusals, removals, ...(mesh !== undefined && { mesh }), ...(reach !== undefined && { reach }) }
   }
 
-  #facts(caller: Caller): RoomFacts[] {
+  #status(caller: Caller): RoomFacts[] {
     const isOperator = caller.kind === 'operator'
     const here = this.rooms.map((room) => {
       const { uid } = room.life
-      if (!isOperator) return room.facts()
-      return { ...room.facts(), ...room.outlook.facts, ...(uid !== undefined && { uid }) }
+      if (!isOperator) return room.status()
+      return { ...room.status(), ...room.waitStatus.forOperator, ...(uid !== undefined && { uid }) }
     })
-    const elsewhere = isOperator ? [] : this.#places.factsOfOthers()
+    const elsewhere = isOperator ? [] : this.#locations.remoteRoomStatuses()
     return [...here, ...elsewhere]
-      .filter((facts) => this.#visible(facts, caller))
+      .filter((status) => this.#visible(status, caller))
       .sort((a, b) => (a.room < b.room ? -1 : 1))
   }
 
@@ -222,10 +222,10 @@ export class RoomRegistry implements Disposable {
    * Takes in what a room waits for; while a runner is there, that is nothing.
    * @throws {NestriError} ERR_NOT_FOUND
    */
-  tellOutlook(name: string, outlook: RoomOutlook): void {
+  setWaitStatus(name: string, outlook: RoomOutlook): void {
     const room = this.here(name)
     this.access.merge({ room: name, generation: outlook.generation })
-    if (room.runner === undefined && room.life.phase.state === 'waiting') room.outlook.tell(outlook)
+    if (room.runner === undefined && room.life.phase.state === 'waiting') room.waitStatus.update(outlook)
   }
 
   /** Callers that watch the list. */
@@ -241,7 +241,7 @@ export class RoomRegistry implements Disposable {
 
   [Symbol.dispose](): void {
     this.#unwatchAccess()
-    this.#places[Symbol.dispose]()
+    this.#locations[Symbol.dispose]()
   }
 
   get #viewerCount(): number {
@@ -255,10 +255,10 @@ export class RoomRegistry implements Disposable {
     this.#changed()
   }
 
-  #visible(facts: RoomFacts, caller: Caller): boolean {
+  #visible(status: RoomFacts, caller: Caller): boolean {
     if (caller.kind === 'operator') return true
-    if (facts.public || this.#options.open) return true
-    return caller.kind === 'room' && caller.room === facts.room
+    if (status.public || this.#options.open) return true
+    return caller.kind === 'room' && caller.room === status.room
   }
 
   #changed(): void {

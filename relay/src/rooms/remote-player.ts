@@ -3,7 +3,7 @@
 // that relay, and what its link does is told by that relay.
 
 import type { DataProducer } from '../sfu/media-types.ts'
-import type { LinkFigures, PlayerMedia } from '../sfu/player-media.ts'
+import type { LinkStats, PlayerMedia } from '../sfu/player-media.ts'
 import type { RelayPipe } from '../sfu/relay-pipe.ts'
 
 export class RemotePlayer implements PlayerMedia {
@@ -12,7 +12,7 @@ export class RemotePlayer implements PlayerMedia {
   readonly #pipe: RelayPipe
   readonly #onClosed: (() => void)[] = []
   readonly #onEstimate = new Set<() => void>()
-  #figures: LinkFigures | undefined
+  #stats: LinkStats | undefined
   #closed = false
 
   constructor(pipe: RelayPipe, { input, motion }: { input: DataProducer; motion: DataProducer }) {
@@ -30,16 +30,16 @@ export class RemotePlayer implements PlayerMedia {
   }
 
   /** Its relay has measured the link. */
-  measured(figures: LinkFigures): void {
-    this.#figures = figures
+  measured(stats: LinkStats): void {
+    this.#stats = stats
     for (const handler of this.#onEstimate) handler()
   }
 
   /** Each measurement is given once: the same counters twice would look like a link that stands still. */
-  linkFigures(): Promise<LinkFigures | undefined> {
-    const figures = this.#figures
-    this.#figures = undefined
-    return Promise.resolve(figures)
+  linkStats(): Promise<LinkStats | undefined> {
+    const stats = this.#stats
+    this.#stats = undefined
+    return Promise.resolve(stats)
   }
 
   onEstimate(handler: () => void): () => void {

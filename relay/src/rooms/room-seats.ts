@@ -16,7 +16,7 @@ import {
   loseConnection,
   nextExpiryMs,
   resizeSeats,
-  seatFactsOf,
+  seatStatusOf,
   seatOf,
 } from './seats.ts'
 import type { SeatClaim, Seats } from './seats.ts'
@@ -30,7 +30,7 @@ export interface RoomSeatsOptions {
   /** A viewer has another seat, or none. */
   onMoved: (viewer: string, seat: number | undefined) => void
   /** What viewers are told has changed. */
-  onNews: (message: SeatsMessage) => void
+  onChange: (message: SeatsMessage) => void
 }
 
 type SeatsMessage = Extract<RelayToViewer, { type: 'seats' }>
@@ -50,13 +50,13 @@ export class RoomSeats implements Disposable {
     this.#scheduleExpiry()
   }
 
-  get facts(): SeatFacts[] {
-    return seatFactsOf(this.#state).map((seat) => ({ ...seat, ...this.#nameOf(seat.holder) }))
+  get status(): SeatFacts[] {
+    return seatStatusOf(this.#state).map((seat) => ({ ...seat, ...this.#nameOf(seat.holder) }))
   }
 
   get message(): SeatsMessage {
     const asks = this.#state.asks.map((ask) => ({ ...ask, ...this.#nameOf(ask.viewer) }))
-    return { type: 'seats', seats: this.facts, asks, canRemove: true }
+    return { type: 'seats', seats: this.status, asks, canRemove: true }
   }
 
   of(viewer: string): number | undefined {
@@ -105,13 +105,13 @@ export class RoomSeats implements Disposable {
 
   #use(next: Seats): void {
     const before = this.#state
-    const factsBefore = seatFactsOf(before)
+    const previousStatus = seatStatusOf(before)
     this.#state = next
-    const changed = changedSeats(factsBefore, seatFactsOf(next))
+    const changed = changedSeats(previousStatus, seatStatusOf(next))
     if (changed.length > 0) this.#options.onChanged(changed)
-    const affected = new Set(changed.flatMap(({ seat, holder }) => [holder, factsBefore[seat]?.holder ?? null]))
+    const affected = new Set(changed.flatMap(({ seat, holder }) => [holder, previousStatus[seat]?.holder ?? null]))
     for (const id of affected) if (id !== null) this.#options.onMoved(id, seatOf(next, id))
-    if (changed.length > 0 || before.asks !== next.asks) this.#options.onNews(this.message)
+    if (changed.length > 0 || before.asks !== next.asks) this.#options.onChange(this.message)
     this.#scheduleExpiry()
   }
 

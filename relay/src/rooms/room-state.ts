@@ -97,7 +97,7 @@ export function codeOf({ phase }: RoomLife): RoomCode {
 }
 
 /** What the room list shows of a life. */
-export function factsOf(life: RoomLife): Pick<RoomFacts, 'room' | 'epoch' | 'state' | 'reason' | 'code' | 'public'> {
+export function statusOf(life: RoomLife): Pick<RoomFacts, 'room' | 'epoch' | 'state' | 'reason' | 'code' | 'public'> {
   return { room: life.room, epoch: Math.max(0, life.epoch), ...stateOf(life), code: codeOf(life), public: life.public }
 }
 

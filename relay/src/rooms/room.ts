@@ -21,16 +21,16 @@ import { readIngestOffer } from '../sdp/runner-offer.ts'
 import type { Ingest } from '../sfu/ingest.ts'
 import type { PlayerMedia } from '../sfu/player-media.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
-import { Attention } from './attention.ts'
+import { IdleNotifier } from './idle-notifier.ts'
 import { DEFAULT_RANGE } from './bitrate-control.ts'
 import type { BitrateRange } from './bitrate-control.ts'
 import type { BitrateLoop } from './bitrate-loop.ts'
 import { followFirstSeat } from './first-seat-bitrate.ts'
 import { InputLinks } from './input-links.ts'
-import { Outlook } from './outlook.ts'
+import { WaitStatus } from './wait-status.ts'
 import type { Departed, End, RoomEdge, RoomRunner, RoomViewer, ViewerRoom } from './peers.ts'
 import { moderate } from './removal.ts'
-import { assertAdmits, codeOf, factsOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
+import { assertAdmits, codeOf, statusOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
 import type { RoomEvent, RoomLife } from './room-state.ts'
 import { RoomSeats } from './room-seats.ts'
 import type { SeatClaim } from './seats.ts'
@@ -58,7 +58,7 @@ export class Room implements ViewerRoom, Disposable {
   readonly access: AccessList
   readonly createdUnixMs: number = Date.now()
   /** What the room waits for while it has no runner. */
-  readonly outlook: Outlook = new Outlook(() => this.#tellState())
+  readonly waitStatus: WaitStatus = new WaitStatus(() => this.#broadcastState())
   range: BitrateRange = DEFAULT_RANGE
   stats: StreamStats | null = null
   readonly #options: RoomOptions
@@ -66,7 +66,7 @@ export class Room implements ViewerRoom, Disposable {
   readonly #viewers = new Map<string, RoomViewer>()
   readonly #edges = new Set<RoomEdge>()
   readonly #links: InputLinks
-  readonly #attention = new Attention(() => this.#viewers.size > 0)
+  readonly #idleNotifier = new IdleNotifier(() => this.#viewers.size > 0)
   #encoder: EncoderFacts | null = null
   #bitrate: BitrateLoop | undefined
   #life: RoomLife
@@ -89,7 +89,7 @@ export class Room implements ViewerRoom, Disposable {
         options.onChange()
       },
       onMoved: (viewer, seat) => this.#viewers.get(viewer)?.seatChanged(seat),
-      onNews: (message) => this.broadcast(message),
+      onChange: (message) => this.broadcast(message),
     })
     this.media = options.media
     this.access = options.access
@@ -111,7 +111,7 @@ export class Room implements ViewerRoom, Disposable {
   }
 
   get seats(): SeatFacts[] {
-    return this.#seats.facts
+    return this.#seats.status
   }
 
   /** Whether a viewer with this id is here. */
@@ -156,7 +156,7 @@ export class Room implements ViewerRoom, Disposable {
     this.#viewers.set(viewer.id, viewer)
     previous?.end(new NestriError('ERR_SUPERSEDED'))
     this.#log.info({ viewer: viewer.id, role: viewer.role, viewers: this.#viewers.size }, 'viewer joined')
-    this.#attention.check()
+    this.#idleNotifier.check()
     viewer.send(this.#state)
     if (viewer.role === 'player') this.#seats.join(viewer, claim)
     viewer.send(this.#seats.message)
@@ -167,7 +167,7 @@ export class Room implements ViewerRoom, Disposable {
     if (this.#viewers.get(viewer.id) !== viewer) return
     this.#viewers.delete(viewer.id)
     this.#emptySinceMs = performance.now()
-    this.#attention.check()
+    this.#idleNotifier.check()
     this.#seats.leave(viewer.id, end)
     this.#log.info({ viewer: viewer.id, viewers: this.#viewers.size, end }, 'viewer left')
     this.#options.onChange()
@@ -190,7 +190,7 @@ export class Room implements ViewerRoom, Disposable {
 
   wake({ role }: RoomViewer): void {
     if (role !== 'player') throw new NestriError('ERR_ROLE', { role })
-    this.outlook.want()
+    this.waitStatus.requestWake()
   }
 
   moderate(viewer: RoomViewer, request: Moderation): void {
@@ -218,7 +218,7 @@ export class Room implements ViewerRoom, Disposable {
     this.#log.info({ epoch: claims.epoch, runner: runner.id }, 'runner admitted')
     runner.send({ type: 'admitted', room: this.name, id: this.id })
     this.access.addRunner(claims)
-    this.#attention.use(runner)
+    this.#idleNotifier.use(runner)
     this.#seats.resize(this.#life.seats)
     for (const { name: _, ...seat } of this.seats) runner.send({ type: 'seat', ...seat })
     this.#options.onChange()
@@ -272,9 +272,9 @@ export class Room implements ViewerRoom, Disposable {
 
   /** The runner's figures of the last second. Frames on the media that is still there end an interruption. */
   report(runner: RoomRunner, stats: StreamStats): void {
-    const isNews = this.stats?.game?.state !== stats.game?.state
+    const hasChanged = this.stats?.game?.state !== stats.game?.state
     this.stats = stats
-    if (isNews) this.tellStats()
+    if (hasChanged) this.broadcastStats()
     if (stats.framesPerSecond < 1 || this.media.source?.connected !== true) return
     this.#transition({ type: 'flowing', runner: runner.id })
   }
@@ -299,7 +299,7 @@ export class Room implements ViewerRoom, Disposable {
   }
 
   /** Tells viewers how the room does, while it is live. */
-  tellStats(): void {
+  broadcastStats(): void {
     if (this.#life.phase.state !== 'live') return
     this.broadcast({ type: 'room-stats', ...this.counts(), encoder: this.#encoder, stats: this.stats })
   }
@@ -332,16 +332,16 @@ export class Room implements ViewerRoom, Disposable {
     return { players, spectators: this.#viewers.size - players }
   }
 
-  facts(): RoomFacts {
+  status(): RoomFacts {
     const { id, seats, encoder, stats } = this
-    return { id, ...factsOf(this.#life), sinceUnixMs: this.#sinceUnixMs, ...this.counts(), seats, encoder, stats }
+    return { id, ...statusOf(this.#life), sinceUnixMs: this.#sinceUnixMs, ...this.counts(), seats, encoder, stats }
   }
 
   [Symbol.dispose](): void {
     this.#seats[Symbol.dispose]()
-    this.outlook[Symbol.dispose]()
+    this.waitStatus[Symbol.dispose]()
     clearTimeout(this.#reofferTimer)
-    this.#attention[Symbol.dispose]()
+    this.#idleNotifier[Symbol.dispose]()
     this.#bitrate?.[Symbol.dispose]()
     this.#links.use(undefined)
   }
@@ -355,20 +355,20 @@ export class Room implements ViewerRoom, Disposable {
   #transition(event: RoomEvent): void {
     const before = { ...stateOf(this.#life), code: codeOf(this.#life) }
     this.#life = nextRoom(this.#life, event)
-    if (event.type === 'announced' || event.type === 'closed') this.outlook.clear()
+    if (event.type === 'announced' || event.type === 'closed') this.waitStatus.clear()
     const state = stateOf(this.#life)
     const code = codeOf(this.#life)
     if (before.state === state.state && before.reason === state.reason && before.code === code) return
     this.#sinceUnixMs = Date.now()
     this.#log.info({ ...state, code }, 'room state')
-    this.#tellState()
+    this.#broadcastState()
   }
 
   get #state(): RelayToViewer {
-    return { type: 'room-state', ...stateOf(this.#life), ...this.outlook.news }
+    return { type: 'room-state', ...stateOf(this.#life), ...this.waitStatus.forViewers }
   }
 
-  #tellState(): void {
+  #broadcastState(): void {
     this.broadcast(this.#state)
     this.#options.onChange()
   }

@@ -17,14 +17,14 @@ import {
   releaseSeat,
   RELOAD_MS,
   resizeSeats,
-  seatFactsOf,
+  seatStatusOf,
   seatOf,
 } from './seats.ts'
 import type { Seats } from './seats.ts'
 
 const join = (state: Seats, ...viewers: string[]): Seats =>
   viewers.reduce((seats, viewer) => joinSeats(seats, viewer), state)
-const holders = (state: Seats): (string | null)[] => seatFactsOf(state).map(({ holder }) => holder)
+const holders = (state: Seats): (string | null)[] => seatStatusOf(state).map(({ holder }) => holder)
 
 test('players take free seats as they come, the next ones wait', () => {
   const seats = join(freeSeats(2), 'ann', 'bob', 'cid')
@@ -71,11 +71,11 @@ test('a free seat that is asked for is given at once, and the one held before go
 
 test('a lost connection keeps the seat for its grace time', () => {
   const lost = loseConnection(join(freeSeats(1), 'ann', 'bob'), 'ann', 1_000)
-  assert.deepEqual(seatFactsOf(lost), [{ seat: 0, holder: 'ann', connected: false, keys: true }])
+  assert.deepEqual(seatStatusOf(lost), [{ seat: 0, holder: 'ann', connected: false, keys: true }])
   assert.equal(connectedHolder(lost, 0), undefined)
   assert.equal(nextExpiryMs(lost), 1_000 + SEAT_GRACE_MS)
   const back = joinSeats(lost, 'ann')
-  assert.deepEqual(seatFactsOf(back), [{ seat: 0, holder: 'ann', connected: true, keys: true }])
+  assert.deepEqual(seatStatusOf(back), [{ seat: 0, holder: 'ann', connected: true, keys: true }])
   assert.equal(nextExpiryMs(back), undefined)
 })
 
@@ -87,7 +87,7 @@ test('a seat whose holder does not come back goes to the next', () => {
 
 test('a page that was closed frees its seat at once, for whoever waits or comes', () => {
   const closed = leaveSeat(join(freeSeats(1), 'ann'), 'ann', 1_000)
-  assert.deepEqual(seatFactsOf(closed), [{ seat: 0, holder: null, connected: false, keys: false }])
+  assert.deepEqual(seatStatusOf(closed), [{ seat: 0, holder: null, connected: false, keys: false }])
   assert.deepEqual(holders(join(closed, 'ann again')), ['ann again'])
   assert.deepEqual(holders(leaveSeat(join(freeSeats(1), 'ann', 'bob'), 'ann', 1_000)), ['bob'])
 })
@@ -142,7 +142,7 @@ test('a room that gets fewer seats lets their holders wait, more seats let them 
 })
 
 test('keyboard and mouse belong to the first player, who may lend them and has them back', () => {
-  const keys = (state: Seats): boolean[] => seatFactsOf(state).map((seat) => seat.keys === true)
+  const keys = (state: Seats): boolean[] => seatStatusOf(state).map((seat) => seat.keys === true)
   const lend = (state: Seats, viewer: string, seat: number, lent: boolean): Seats =>
     actOnSeats(state, viewer, { action: { type: 'seat-lend', seat, lent }, nowMs: 0 })
   const seats = join(freeSeats(3), 'ann', 'bob')

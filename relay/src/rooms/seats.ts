@@ -55,9 +55,9 @@ export function freeSeats(count: number): Seats {
 }
 
 /** The seats of a room that comes from another relay: who had one is taken back into it until `SEAT_GRACE_MS` from `nowMs`. */
-export function keptSeats(facts: readonly SeatFacts[], count: number, nowMs: number): Seats {
-  const seats = Array.from({ length: Math.max(count, facts.length) }, (_, index): Seat => {
-    const holder = facts[index]?.holder ?? null
+export function keptSeats(status: readonly SeatFacts[], count: number, nowMs: number): Seats {
+  const seats = Array.from({ length: Math.max(count, status.length) }, (_, index): Seat => {
+    const holder = status[index]?.holder ?? null
     return holder === null ? FREE : { holder, reservedUntilMs: nowMs + SEAT_GRACE_MS, automatic: false }
   })
   return { seats, asks: [], waiting: [], left: [], lent: [] }
@@ -218,7 +218,7 @@ export function nextExpiryMs({ seats, left }: Seats): number | undefined {
 }
 
 /** What everybody may know of the seats. */
-export function seatFactsOf(state: Seats): SeatFacts[] {
+export function seatStatusOf(state: Seats): SeatFacts[] {
   const owner = ownerOfKeys(state)
   return state.seats.map(({ holder, reservedUntilMs }, seat) => ({
     seat,

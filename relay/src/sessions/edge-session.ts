@@ -84,9 +84,9 @@ export class EdgeSession {
       case 'input-closed':
         return this.#closePlayer(message.viewer)
       case 'link': {
-        const { estimateKbps, rttMs, ...figures } = message.figures
+        const { estimateKbps, rttMs, ...stats } = message.figures
         const known = { estimateKbps: estimateKbps ?? undefined, rttMs: rttMs ?? undefined }
-        return this.#players.get(message.viewer)?.measured({ ...figures, ...known })
+        return this.#players.get(message.viewer)?.measured({ ...stats, ...known })
       }
       case 'flow':
         return await this.#pipe?.flow(message.flowing)

@@ -103,9 +103,9 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
   }
 
   /** Closes in order; the peer has a second to answer before the connection is cut. `words` say why to those who stay. */
-  close(code: number, reason: string, words: string = reason): void {
+  close(code: number, reason: string, message: string = reason): void {
     if (this.#closed) return
-    this.#reason = words
+    this.#reason = message
     this.#socket.close(code, reason.slice(0, 100))
     const cut = setTimeout(() => this.#socket.terminate(), 1_000)
     cut.unref()

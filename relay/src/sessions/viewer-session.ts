@@ -21,7 +21,7 @@ import { hasExpired, signViewerTokens } from '../auth/viewer-tokens.ts'
 import type { ViewerTokens } from '../auth/viewer-tokens.ts'
 import { CLOSE, MessageSocket } from './message-socket.ts'
 import type { IceServers } from '../exposure/ice-servers.ts'
-import { describedTo } from '../exposure/visitors.ts'
+import { filterCandidates } from '../exposure/candidate-filter.ts'
 import { SerialQueue } from '../flow/serial-queue.ts'
 import type { End, RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
@@ -292,7 +292,7 @@ export class ViewerSession {
     this.#negotiation++
     this.#version++
     this.#awaiting = this.#negotiation
-    const transport = describedTo(this.#deps.address, media.description)
+    const transport = filterCandidates(this.#deps.address, media.description)
     const sdp = writeViewerOffer({
       sessionId: this.#sessionId,
       version: this.#version,

@@ -30,7 +30,7 @@ export interface PlayerOptions {
 }
 
 /** How long a request waits for the room's picture: a relay that carries the room elsewhere is asked meanwhile. */
-const PICTURE_MS = 3_000
+const VIDEO_TIMEOUT_MS = 3_000
 /** How long an offer of ours may be answered (draft-ietf-wish-whep). */
 const OFFER_MS = 30_000
 /** How long a player may take to report on a new picture; some report only every five to eight seconds. */
@@ -121,7 +121,7 @@ export class Player implements HttpSession {
     const { registry, grant } = this.#options
     this.#unwatchAccess = registry.access.watch(grant.room, grant, this.#viewer.end)
     this.#room = registry.join(this.#viewer, grant)
-    const source = await this.#picture()
+    const source = await this.#waitForVideo()
     if (offer !== undefined && (await this.#answerOffer(offer, source))) return
     await this.#use(await this.#room.media.openViewer('spectator', this.#room.range.maxKbps), source)
     this.#makeOffer()
@@ -172,14 +172,14 @@ export class Player implements HttpSession {
   }
 
   /** What the room shows, as soon as it does. */
-  async #picture(): Promise<MediaSource> {
+  async #waitForVideo(): Promise<MediaSource> {
     const find = (): MediaSource | undefined => {
       if (this.#refusal !== undefined) throw this.#refusal
       const source = this.#room?.media.source
       return source?.closed === false ? source : undefined
     }
     try {
-      return await waitFor(find, { what: 'a picture', deadlineMs: PICTURE_MS, everyMs: 20 })
+      return await waitFor(find, { what: 'a picture', deadlineMs: VIDEO_TIMEOUT_MS, everyMs: 20 })
     } catch (error) {
       if (error instanceof NestriError) throw error
       throw new NestriError('ERR_ROOM_WAITING', { room: this.#options.grant.room })
@@ -207,8 +207,8 @@ export class Player implements HttpSession {
 
   /** A player that took only the streams of its answer shows nothing now, and would wait for ever. */
   async #expectReports(): Promise<void> {
-    const figures = await this.#media?.linkFigures()
-    if (figures !== undefined && !figures.rttMs) this.#end('it did not follow to the new picture')
+    const stats = await this.#media?.linkStats()
+    if (stats !== undefined && !stats.rttMs) this.#end('it did not follow to the new picture')
   }
 
   #expect(ms: number): void {

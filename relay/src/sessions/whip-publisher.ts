@@ -22,7 +22,7 @@ export interface PublisherOptions {
   onClosed: () => void
 }
 
-const LOOK_MS = 1_000
+const POLL_MS = 1_000
 /** Without any packet for so long a publisher is gone. A still picture is sent once a second by those who save on frames. */
 const SILENCE_MS = 5_000
 
@@ -108,7 +108,7 @@ export class Publisher implements HttpSession {
     })
     ingest.onConnected(() => {
       this.#heardAtMs = performance.now()
-      this.#timer ??= setInterval(() => this.#look(ingest), LOOK_MS)
+      this.#timer ??= setInterval(() => this.#poll(ingest), POLL_MS)
     })
   }
 
@@ -117,7 +117,7 @@ export class Publisher implements HttpSession {
     if (message.type === 'close') this.#end(message.reason, 'runner-left')
   }
 
-  #look(ingest: Ingest): void {
+  #poll(ingest: Ingest): void {
     ingest.packetsReceived().then(
       (packets) => {
         if (packets !== this.#packets) this.#heardAtMs = performance.now()

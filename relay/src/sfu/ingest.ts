@@ -8,7 +8,7 @@ import type { IngestOffer, TransportDescription } from './media-types.ts'
 import type { MediaSource } from './media-source.ts'
 import type { Peer } from './media-workers.ts'
 import { openTransport } from './transport.ts'
-import type { TransportPlace } from './transport.ts'
+import type { TransportLocation } from './transport.ts'
 
 /** The one key-frame throttle (the first request passes at once): a storm of joins or losses makes 2 key frames a second. */
 export const KEY_FRAME_REQUEST_DELAY_MS = 500
@@ -31,8 +31,8 @@ export class Ingest implements MediaSource {
    * Opens the transport and producers that `offer` describes.
    * @throws {NestriError} ERR_SDP when a codec or parameter does not fit the router
    */
-  static async open(place: TransportPlace, { offer, peer }: { offer: IngestOffer; peer: Peer }): Promise<Ingest> {
-    const { transport, description } = await openTransport(place, peer, {
+  static async open(location: TransportLocation, { offer, peer }: { offer: IngestOffer; peer: Peer }): Promise<Ingest> {
+    const { transport, description } = await openTransport(location, peer, {
       enableSctp: true,
       // webrtcbin's ICE agent sends no consent checks (RFC 7675); the runner's heartbeat tells when it is gone.
       iceConsentTimeout: 0,
@@ -49,7 +49,7 @@ export class Ingest implements MediaSource {
       }
     } catch (error) {
       transport.close()
-      if (place.router.closed || error instanceof NestriError) throw error
+      if (location.router.closed || error instanceof NestriError) throw error
       const detail = error instanceof Error ? error.message : String(error)
       throw new NestriError('ERR_SDP', { detail: detail.slice(0, 200) }, { cause: error })
     }

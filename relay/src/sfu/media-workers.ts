@@ -74,12 +74,12 @@ export function candidatesOf({
   const outsidePort = exposure.ports.get(port) ?? port
   const outside = exposure.addresses.map((address) => ({ address, port: outsidePort }))
   const inside = own.map((address) => ({ address, port }))
-  const places = peer === 'viewer' ? [...outside, ...inside] : [...inside, ...outside]
-  const different = places.filter(
-    (place, index) =>
-      index === places.findIndex((other) => other.address === place.address && other.port === place.port),
+  const endpoints = peer === 'viewer' ? [...outside, ...inside] : [...inside, ...outside]
+  const different = endpoints.filter(
+    (endpoint, index) =>
+      index === endpoints.findIndex((other) => other.address === endpoint.address && other.port === endpoint.port),
   )
-  return (['udp', 'tcp'] as const).flatMap((protocol) => different.map((place) => ({ ...place, protocol })))
+  return (['udp', 'tcp'] as const).flatMap((protocol) => different.map((endpoint) => ({ ...endpoint, protocol })))
 }
 
 export class MediaWorkers implements AsyncDisposable {

@@ -4,7 +4,7 @@
 import type { DataProducer } from 'mediasoup/types'
 
 /** What is known of the way to a viewer. */
-export interface LinkFigures {
+export interface LinkStats {
   /** Bandwidth that the congestion controller believes in, in kbit/s. */
   estimateKbps: number | undefined
   /** Newest round-trip time of the receiver's reports, in ms. */
@@ -23,7 +23,7 @@ export interface PlayerMedia {
   readonly connected: boolean
   readonly closed: boolean
   /** Measures the link; undefined while no video is sent on it, or when nothing new is known. */
-  linkFigures: () => Promise<LinkFigures | undefined>
+  linkStats: () => Promise<LinkStats | undefined>
   /** Calls `handler` when the bandwidth estimate was made anew, until the returned function is called. */
   onEstimate: (handler: () => void) => () => void
   /** Asks the origin for a key frame, as the viewer itself would by PLI; the origin throttles both. */

@@ -86,7 +86,7 @@ export class RelayPipe {
    */
   async connect(address: string, { port, cryptoSuite, key }: PipeEnd): Promise<void> {
     const srtpParameters = { cryptoSuite, keyBase64: key } as SrtpParameters
-    await this.#asTold(async () => await this.#transport.connect({ ip: address, port, srtpParameters }))
+    await this.#withPeerParameters(async () => await this.#transport.connect({ ip: address, port, srtpParameters }))
   }
 
   /** Origin: sends `source` from now on (undefined = nothing), and says what the edge has to produce. */
@@ -133,7 +133,7 @@ export class RelayPipe {
   async receive({ media, echo }: PipedStreams): Promise<MediaSource> {
     const produced: Partial<Record<'video' | 'audio', Producer>> = {}
     try {
-      return await this.#asTold(async () => {
+      return await this.#withPeerParameters(async () => {
         for (const { id, kind, rtpParameters } of media) {
           // No key-frame throttle: only the origin has one, delays of two hops would add up.
           produced[kind] = await this.#transport.produce({ id, kind, rtpParameters: rtpParameters as RtpParameters })
@@ -158,7 +158,9 @@ export class RelayPipe {
    * @throws {NestriError} ERR_SDP when there can be no such stream
    */
   async receiveInput(sctpStreamParameters: SctpStreamParameters): Promise<DataProducer> {
-    return await this.#asTold(async () => await this.#transport.produceData({ sctpStreamParameters, paused: true }))
+    return await this.#withPeerParameters(
+      async () => await this.#transport.produceData({ sctpStreamParameters, paused: true }),
+    )
   }
 
   close(): void {
@@ -166,7 +168,7 @@ export class RelayPipe {
   }
 
   /** Does what the other relay's parameters say. What the worker does not take of them is that relay's mistake. */
-  async #asTold<T>(step: () => Promise<T>): Promise<T> {
+  async #withPeerParameters<T>(step: () => Promise<T>): Promise<T> {
     try {
       return await step()
     } catch (error) {

@@ -19,7 +19,7 @@ export interface OpenTransport {
 }
 
 /** A router and the worker that it is on. */
-export interface TransportPlace {
+export interface TransportLocation {
   workers: MediaWorkers
   slot: WorkerSlot
   router: Router
@@ -27,7 +27,7 @@ export interface TransportPlace {
 
 /** Opens a transport for a viewer or a runner. */
 export async function openTransport(
-  { workers, slot, router }: TransportPlace,
+  { workers, slot, router }: TransportLocation,
   peer: Peer,
   options: Omit<WebRtcTransportOptions, 'webRtcServer' | 'listenInfos' | 'listenIps'>,
 ): Promise<OpenTransport> {

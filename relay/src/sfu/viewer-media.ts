@@ -9,7 +9,7 @@ import type { Outlet } from './dialects.ts'
 import type { MediaSource } from './media-source.ts'
 import type { RemoteDtls, RtpParameters, TransportDescription } from './media-types.ts'
 import type { MediaWorkers } from './media-workers.ts'
-import type { LinkFigures, PlayerMedia } from './player-media.ts'
+import type { LinkStats, PlayerMedia } from './player-media.ts'
 import { withoutEstimate } from './router-codecs.ts'
 import { openTransport } from './transport.ts'
 import type { OpenTransport } from './transport.ts'
@@ -68,8 +68,8 @@ export class ViewerMedia implements PlayerMedia {
       ...(player ? { maxReceiveMessageSize: MAX_INPUT_BYTES } : {}),
       initialAvailableOutgoingBitrate: Math.round(maxBitrateKbps * 1_000 * ESTIMATE_HEADROOM),
     }
-    const place = { workers, slot: outlet.slot, router: await outlet.router() }
-    const opened = await openTransport(place, 'viewer', transportOptions)
+    const location = { workers, slot: outlet.slot, router: await outlet.router() }
+    const opened = await openTransport(location, 'viewer', transportOptions)
     const media = new ViewerMedia(log, outlet, { ...opened, player })
     if (player) await media.#openInput()
     return media
@@ -176,7 +176,7 @@ export class ViewerMedia implements PlayerMedia {
     return () => void this.transport.off('trace', onTrace)
   }
 
-  async linkFigures(): Promise<LinkFigures | undefined> {
+  async linkStats(): Promise<LinkStats | undefined> {
     const consumer = this.consumer('video')
     if (!this.connected || consumer === undefined || consumer.closed || consumer.paused) return undefined
     const [[transport], stats] = await Promise.all([this.transport.getStats(), consumer.getStats()])

@@ -88,11 +88,11 @@ const playedBytes = await bytesPerSecond((second) => {
 await time.pass(5_000)
 const heals = []
 for (let epoch = 1; epoch <= HEALS; epoch++) heals.push(await heal(epoch))
-const figures = {
+const stats = {
   quietBytes,
   quietCpuMs,
   playedBytes,
   healMs: heals.map(({ healMs }) => healMs),
   cpuMs: heals.map(({ cpuMs }) => cpuMs),
 }
-console.log(JSON.stringify(figures))
+console.log(JSON.stringify(stats))

@@ -4,7 +4,7 @@
 import { devNull } from 'node:os'
 import { createLogger } from '@nestri/runtime'
 import type { MeshMembership } from '../../src/auth/mesh-membership.ts'
-import { Door } from '../../src/mesh/door.ts'
+import { PortTransport } from '../../src/mesh/port-transport.ts'
 import { openIdentity } from '../../src/mesh/identity.ts'
 import { makeNode } from '../../src/mesh/node.ts'
 import type { Node } from '../../src/mesh/node.ts'
@@ -18,7 +18,7 @@ export async function makeBareNode(membership: MeshMembership = NO_MEMBERSHIP): 
     // Where nothing can be written an identity lives in memory.
     privateKey: await openIdentity(devNull, true, createLogger('mesh', 'silent')),
     self: '',
-    door: new Door(),
+    portTransport: new PortTransport(),
     announce: () => [],
     mdns: false,
     allow: [],

@@ -8,7 +8,7 @@ import type { Publisher, ReceivedInput } from './publisher.ts'
 import type { TestViewer } from './viewer.ts'
 
 const ARRIVES_MS = 10_000
-const AGAIN_MS = 100
+const RETRY_MS = 100
 let seq = 0
 
 /** Presses a key, or moves the mouse, until one arrives at the runner; returns the first that did. */
@@ -24,7 +24,7 @@ export async function drive(
     if (found === undefined) await player.input(channel, next(channel))
     return found
   }
-  return await waitFor(arrived, { what: `${channel} at the runner`, deadlineMs: ARRIVES_MS, everyMs: AGAIN_MS })
+  return await waitFor(arrived, { what: `${channel} at the runner`, deadlineMs: ARRIVES_MS, everyMs: RETRY_MS })
 }
 
 function next(channel: 'input' | 'motion'): Uint8Array {
@@ -43,5 +43,5 @@ export async function echo(runner: Publisher, player: TestViewer): Promise<void>
     runner.echo(encodeEcho({ rtpTimestamp: 7, seq }))
     return false
   }
-  await waitFor(arrived, { what: 'a frame echo', deadlineMs: ARRIVES_MS, everyMs: AGAIN_MS })
+  await waitFor(arrived, { what: 'a frame echo', deadlineMs: ARRIVES_MS, everyMs: RETRY_MS })
 }

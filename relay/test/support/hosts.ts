@@ -34,8 +34,8 @@ export function enterOwnNetwork(url: string): string | false {
   const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`, [INSIDE]: '1' }
   const trial = spawnSync('unshare', [...SPACES, TRIAL], { env, encoding: 'utf8' })
   if (trial.status !== 0) {
-    const words = trial.stderr?.trim().split('\n').at(-1) ?? trial.error?.message ?? ''
-    return `needs network namespaces, ip and nft: ${words}`
+    const output = trial.stderr?.trim().split('\n').at(-1) ?? trial.error?.message ?? ''
+    return `needs network namespaces, ip and nft: ${output}`
   }
   const program = `${QUIET}; exec setpriv --pdeathsig KILL -- "$0" "$@"`
   const command = [process.execPath, ...process.execArgv, fileURLToPath(url)]

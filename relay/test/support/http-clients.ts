@@ -29,7 +29,7 @@ interface PageState {
   client: HttpClient
 }
 
-export interface Figures {
+export interface ClientStats {
   state: string
   /** Video frames sent, or shown. */
   frames: number
@@ -41,7 +41,7 @@ export interface Figures {
 
 export interface BrowserClient {
   page: Page
-  figures: () => Promise<Figures>
+  stats: () => Promise<ClientStats>
   /** Waits for so many more frames. */
   flowing: (frames?: number) => Promise<void>
   restart: () => Promise<void>
@@ -75,13 +75,13 @@ export async function startClient(
   await page.goto(`${url}/health`)
   const source = await readFile(CLIENTS[kind], 'utf8')
   await page.evaluate(startInPage, { kind, source, url: `${url}/${kind}/${room}`, token, relayOnly, codec })
-  const figures = async (): Promise<Figures> => await page.evaluate(figuresInPage)
+  const stats = async (): Promise<ClientStats> => await page.evaluate(statsInPage)
   return {
     page,
-    figures,
+    stats,
     flowing: async (frames = 10) => {
-      const from = (await figures()).frames
-      const isFlowing = async (): Promise<boolean> => (await figures()).frames >= from + frames
+      const from = (await stats()).frames
+      const isFlowing = async (): Promise<boolean> => (await stats()).frames >= from + frames
       await waitFor(isFlowing, { what: `${frames} frames by ${kind}`, deadlineMs: 15_000, everyMs: 50 })
     },
     restart: async () => await page.evaluate(restartInPage),
@@ -130,25 +130,25 @@ async function startInPage({ kind, source, url, token, relayOnly, codec }: InPag
 }
 
 /** Runs in the page. */
-async function figuresInPage(): Promise<Figures> {
+async function statsInPage(): Promise<ClientStats> {
   const { peer } = globalThis as unknown as PageState
   // What is decoded need not be what the track shows: the element counts what it was given.
   const shown = document.querySelector('video')?.getVideoPlaybackQuality().totalVideoFrames ?? 0
-  const figures = { state: peer.connectionState, frames: shown, audioPackets: 0, protocol: '', localCandidate: '' }
+  const stats = { state: peer.connectionState, frames: shown, audioPackets: 0, protocol: '', localCandidate: '' }
   const report = (await peer.getStats()) as unknown as Map<string, Record<string, unknown>>
   for (const entry of report.values()) {
     const type = entry['type']
     if (type === 'inbound-rtp' || type === 'outbound-rtp') {
-      if (entry['kind'] === 'video') figures.frames += Number(entry['framesSent'] ?? 0)
-      else figures.audioPackets += Number(entry['packetsReceived'] ?? entry['packetsSent'] ?? 0)
+      if (entry['kind'] === 'video') stats.frames += Number(entry['framesSent'] ?? 0)
+      else stats.audioPackets += Number(entry['packetsReceived'] ?? entry['packetsSent'] ?? 0)
     }
     if (type !== 'transport') continue
     const pair = report.get(String(entry['selectedCandidatePairId']))
     const local = report.get(String(pair?.['localCandidateId']))
-    figures.protocol = String(local?.['protocol'])
-    figures.localCandidate = String(local?.['candidateType'])
+    stats.protocol = String(local?.['protocol'])
+    stats.localCandidate = String(local?.['candidateType'])
   }
-  return figures
+  return stats
 }
 
 /** Runs in the page. The client's own `restart` understands no answer with more than one candidate. */

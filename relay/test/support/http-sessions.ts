@@ -66,7 +66,7 @@ export async function makeOffer(peer: PeerConnection, direction: 'SendOnly' | 'R
 }
 
 /** Sends a made-up picture on the track of an offer, at 30 frames a second. */
-export function sendPicture(track: Track): Disposable {
+export function sendVideo(track: Track): Disposable {
   let frame = 0
   const timer = setInterval(() => {
     if (!track.isOpen()) return

@@ -19,7 +19,7 @@ export interface MeshNode extends AsyncDisposable {
   host: OpenMeshHost
   port: number
   /** Where other nodes reach it, as a setting says it. */
-  place: string
+  endpoint: string
   folder: string
 }
 
@@ -85,8 +85,8 @@ export async function startNode(options: MeshNodeOptions = {}): Promise<MeshNode
   })
   stack.use(host)
   const opened = stack.move()
-  const place = `${address}:${port}`
-  return { host, port, place, folder, [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
+  const endpoint = `${address}:${port}`
+  return { host, port, endpoint, folder, [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
 }
 
 /** Waits until each of `nodes` is connected to all others. */

@@ -46,7 +46,7 @@ export async function untilWhole(relays: readonly RelayProcess[], deadlineMs = 3
     return ids.length === relays.length && missing === ''
   }
   await waitFor(isWhole, { what: `a mesh of ${relays.length}`, deadlineMs }).catch((error: unknown) => {
-    const words = relays.map(({ log }) => log.slice(-15).join('\n')).join('\n\n')
-    throw new Error(`${String(error)}; not heard: ${missing}\n${words}`)
+    const output = relays.map(({ log }) => log.slice(-15).join('\n')).join('\n\n')
+    throw new Error(`${String(error)}; not heard: ${missing}\n${output}`)
   })
 }

@@ -10,7 +10,7 @@ import { commandLine } from './commands/config.ts'
 
 const output: Output = {
   print: (line) => process.stdout.write(`${line}\n`),
-  tell: (line) => process.stderr.write(`${line}\n`),
+  report: (line) => process.stderr.write(`${line}\n`),
 }
 
 const commands = { up, down, status, logs, kubeconfig }

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { spawnChild, waitFor } from '@nestri/runtime'
-import { buildFamily, place } from '../src/tools/build.ts'
+import { buildFamily, locate } from '../src/tools/build.ts'
 import { runCommand, withRetries } from '../src/tools/command.ts'
 import { readConfig } from '../src/tools/config.ts'
 import type { ToolsConfig } from '../src/tools/config.ts'
@@ -42,7 +42,7 @@ async function makeMachine(
   t.after(() => proxy.close())
   const goEnvFile = join(folder, 'env')
   await writeFile(goEnvFile, `GOPROXY=http://127.0.0.1:${(proxy.address() as AddressInfo).port},direct\n`)
-  return { ...readConfig({ ...env, HOME: folder }), goEnvFile, goPlaces: gos, cacheRoot: folder }
+  return { ...readConfig({ ...env, HOME: folder }), goEnvFile, goPaths: gos, cacheRoot: folder }
 }
 
 /** A program that says what a Go of some age says, and cannot fetch another. */
@@ -121,7 +121,7 @@ test('a build that is called off leaves nothing of the compiler behind', async (
   assert.ok(family !== undefined)
   const calledOff = new AbortController()
   const context = { config, log: () => undefined, signal: calledOff.signal }
-  const building = buildFamily(await place(family, config), { command, version: '1' }, Promise.resolve(1), context)
+  const building = buildFamily(await locate(family, config), { command, version: '1' }, Promise.resolve(1), context)
   const left = async (): Promise<string[]> =>
     (await readdir(folder, { recursive: true })).filter((name) => /go-build|part-/.test(name))
   await waitFor(async () => (await left()).some((name) => name.includes('go-build')), {

@@ -48,7 +48,7 @@ export async function bringUp(args: UpArguments, context: Context): Promise<void
   await wait(kubectl, relay, 'Available', RELAY_WITHIN_MS, args, context)
   await apply(room)
   const streaming = await wait(kubectl, room, 'Streaming', ROOM_WITHIN_MS, args, context)
-  await tellLinks(args, target, clients, streaming, context)
+  await printLinks(args, target, clients, streaming, context)
 }
 
 async function wait(
@@ -145,7 +145,7 @@ interface RoomObject extends Conditioned {
   status?: NonNullable<Conditioned['status']> & { inviteSecretName?: string }
 }
 
-async function tellLinks(
+async function printLinks(
   args: UpArguments,
   { kubeconfig, cluster, own }: ClusterTarget,
   { kubectl, programs }: Clients,

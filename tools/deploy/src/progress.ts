@@ -40,11 +40,11 @@ const EVERY_MS = 500
  */
 export async function untilCondition<T extends Conditioned>(kubectl: Kubectl, wait: ConditionWait): Promise<T> {
   const { namespace, object, condition, deadlineMs, log, signal } = wait
-  const told = new Map<string, string>()
+  const reported = new Map<string, string>()
   let last: T | undefined
   const check = async (): Promise<T | undefined> => {
     last = await kubectl.get<T>(namespace, [object], signal === undefined ? {} : { signal })
-    for (const line of changes(last, told)) log(`${object} ${line}`)
+    for (const line of changes(last, reported)) log(`${object} ${line}`)
     if (last?.status?.phase === 'Failed') throw failure(wait, last, 'failed')
     return isTrue(last, condition) ? last : undefined
   }
@@ -66,23 +66,23 @@ function isTrue({ metadata, status }: Conditioned = { metadata: { name: '' } }, 
 const QUIET_WHERE_FALSE: readonly string[] = ['Progressing', 'Degraded', 'Suspended', 'Ready']
 
 /** A line for each condition that says something else than before. */
-function changes(object: Conditioned | undefined, told: Map<string, string>): string[] {
+function changes(object: Conditioned | undefined, reported: Map<string, string>): string[] {
   return (object?.status?.conditions ?? []).flatMap((condition) => {
-    const line = words(condition)
-    if (told.get(condition.type) === line) return []
-    told.set(condition.type, line)
+    const line = formatCondition(condition)
+    if (reported.get(condition.type) === line) return []
+    reported.set(condition.type, line)
     return condition.status === 'False' && QUIET_WHERE_FALSE.includes(condition.type) ? [] : [line]
   })
 }
 
-function words({ type, status, reason, message = '' }: StatusCondition): string {
+function formatCondition({ type, status, reason, message = '' }: StatusCondition): string {
   const verdict = status === 'True' ? type : status === 'False' ? `not ${type}` : `${type} not known`
   return `${verdict} (${reason})${message === '' ? '' : `: ${message}`}`
 }
 
 function failure({ namespace, object }: ConditionWait, last: Conditioned | undefined, how: string): ClusterError {
   const open = (last?.status?.conditions ?? []).filter(({ status, type }) => status !== 'True' && type !== 'Suspended')
-  const lines = open.map((condition) => `  ${words(condition)}`)
+  const lines = open.map((condition) => `  ${formatCondition(condition)}`)
   const state = last === undefined ? '  it does not exist' : lines.length === 0 ? '  it has no conditions yet' : ''
   return new ClusterError(
     `${object} ${how}:\n${[...lines, state].filter((line) => line !== '').join('\n')}`,

@@ -81,10 +81,10 @@ export class Tool {
   async run(args: readonly string[], options: CallOptions = {}): Promise<string> {
     const { status, stdout, stderr } = await this.call(args, options)
     if (status === 0) return stdout.trimEnd()
-    const words = (stderr.trim() || stdout.trim()).split('\n').slice(-12).join('\n')
+    const output = (stderr.trim() || stdout.trim()).split('\n').slice(-12).join('\n')
     const name = this.#program.split('/').at(-1) ?? this.#program
     throw new ClusterError(
-      `${name} ${args.slice(0, 4).join(' ')} ended with ${status}: ${words}`,
+      `${name} ${args.slice(0, 4).join(' ')} ended with ${status}: ${output}`,
       `The cluster is the one of ${this.#kubeconfig}.`,
     )
   }

@@ -75,13 +75,13 @@ test('`up` installs the chart with images of the registry, then relay and room, 
   const chart = calls[position(calls, 'helm upgrade --install nestri ')] ?? ''
   assert.match(chart, / --namespace games .*images\.relay=registry\.example\.org\/nestri\/relay:\d/)
   const order = ['create -f -', 'helm upgrade', 'apply -n games', 'nrl/nestri', 'nr/doom', 'secret doom-invites']
-  const places = order.map((part) => position(calls, part))
+  const paths = order.map((part) => position(calls, part))
   assert.deepEqual(
-    places,
-    [...places].sort((a, b) => a - b),
+    paths,
+    [...paths].sort((a, b) => a - b),
     calls.join('\n'),
   )
-  assert.ok((places[0] ?? -1) >= 0)
+  assert.ok((paths[0] ?? -1) >= 0)
 })
 
 test('`down` deletes rooms before the operator that ends them, and then the namespace', async (t) => {
@@ -108,19 +108,20 @@ const refusal = `echo 'E1 memcache.go:265] noise' >&2; echo '${REFUSED}' >&2; ex
 const MISSING = {
   what: 'a KUBECONFIG that is not there',
   options: { config: '' },
-  told: /^KUBECONFIG is "\S+", and there is no such file .*\nSet it to /,
+  reported: /^KUBECONFIG is "\S+", and there is no such file .*\nSet it to /,
 }
 const SILENT = {
   what: 'a server that does not answer',
   options: { answers: { 'get --raw /version': refusal } },
-  told: new RegExp(`^the cluster of \\S+ does not answer: ${REFUSED} .*\\nStart it, or set KUBECONFIG `),
+  reported: new RegExp(`^the cluster of \\S+ does not answer: ${REFUSED} .*\\nStart it, or set KUBECONFIG `),
 }
 const CLOSED = {
   what: 'a cluster that takes images from a registry alone',
   options: {},
-  told: /^it is not known how the cluster of context "work" takes images .*\nPush them .* npm run up -- --registry /,
+  reported:
+    /^it is not known how the cluster of context "work" takes images .*\nPush them .* npm run up -- --registry /,
 }
-for (const [command, { what, options, told }] of [
+for (const [command, { what, options, reported }] of [
   ['up', MISSING],
   ['down', MISSING],
   ['up', SILENT],
@@ -130,7 +131,7 @@ for (const [command, { what, options, told }] of [
   test(`\`${command}\` says in two lines what to do about ${what}, and begins nothing`, async (t) => {
     const { status, stderr, calls } = await run(t, [command], options)
     assert.equal(status, 1)
-    assert.match(stderr, told)
+    assert.match(stderr, reported)
     assert.equal(stderr.trimEnd().split('\n').length, 2, stderr)
     assert.ok(
       calls.every((call) => call.startsWith('kubectl get --raw ')),

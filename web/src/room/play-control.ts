@@ -23,7 +23,7 @@ import { remember, remembered } from '../shared/storage.ts'
 import { TextBox } from './ui/text-box.ts'
 import type { MouseMode } from './ui/toolbar.ts'
 import type { TouchMode } from './input/touch-gestures.ts'
-import { TouchPad } from './input/touch-gamepad.ts'
+import { TouchGamepad } from './input/touch-gamepad.ts'
 
 /** `yes` = seat held and connected; `paused` = it will be so again in a moment; `no` = not ours. */
 export type Permission = 'yes' | 'paused' | 'no'
@@ -50,12 +50,12 @@ export interface PlayControlOptions {
 }
 
 /** A click that asked for the seat counts as the wish to play until then; browsers keep its activation as long. */
-const WISH_MS = 4_000
+const PLAY_REQUEST_MS = 4_000
 /** Control and Meta: with them a key may be one of the browser's own shortcuts. */
 const BROWSER_KEYS: readonly number[] = [29, 97, 125, 126]
 const MOUSE_MODE_KEY = 'nestri:mouse'
 const MOUSE_SPEED_KEY = 'nestri:mouse-speed'
-const TOUCH_PAD_KEY = 'nestri:touch-pad'
+const TOUCH_GAMEPAD_KEY = 'nestri:touch-pad'
 const TOUCH_MODE_KEY = 'nestri:touch'
 
 export const clock: Clock = {
@@ -78,7 +78,7 @@ export class PlayControl {
     attributes: { type: 'button', title: 'Controls', 'aria-label': 'Show or hide the controls' },
     onClick: () => this.#showBars(this.#options.page.dataset['bars'] !== 'true'),
   })
-  readonly #touchPad = new TouchPad(() => this.gamepads.start())
+  readonly #touchGamepad = new TouchGamepad(() => this.gamepads.start())
   readonly #fingers: MediaQueryList = matchMedia('(pointer: coarse)')
   /** Too small to hit anything in the picture: there the pad is shown at first. */
   readonly #small: MediaQueryList = matchMedia('(max-width: 600px), (max-height: 500px)')
@@ -88,7 +88,7 @@ export class PlayControl {
   })
   #mouseMode: MouseMode = remembered(MOUSE_MODE_KEY) === 'free' ? 'free' : 'captured'
   #mouseSpeed = Number(remembered(MOUSE_SPEED_KEY) ?? 1) || 1
-  #wishUntilMs = 0
+  #requestedUntilMs = 0
   #hasPlayed = false
   #explained = false
 
@@ -100,7 +100,7 @@ export class PlayControl {
       onSent: options.onSent,
     })
     this.gamepads = new Gamepads({
-      pads: () => [...realPads(), this.#touchPad],
+      gamepads: () => [...physicalGamepads(), this.#touchGamepad],
       sender: this.sender,
       clock,
       onJoin: options.onJoin,
@@ -124,7 +124,7 @@ export class PlayControl {
       onPaste: options.onPaste,
       onCopy: options.onCopy,
     })
-    options.page.append(this.#touchPad.element, this.#grip, this.#text.element)
+    options.page.append(this.#touchGamepad.element, this.#grip, this.#text.element)
     options.stage.addEventListener('pointerdown', () => this.#showBars(false))
     options.stage.addEventListener('click', () => {
       if (!this.#capture.engaged || !this.#holdsPointer()) this.play()
@@ -149,9 +149,9 @@ export class PlayControl {
 
   /** The player may play, but mouse and keyboard are free: `seat` = the seat is new, `free` = they were let go. */
   get released(): 'seat' | 'free' | undefined {
-    const wished = performance.now() < this.#wishUntilMs
+    const requested = performance.now() < this.#requestedUntilMs
     const { permission, hasKeys } = this.#options
-    if (this.engaged || wished || this.#text.isOpen || permission() !== 'yes' || !hasKeys()) return undefined
+    if (this.engaged || requested || this.#text.isOpen || permission() !== 'yes' || !hasKeys()) return undefined
     return this.#hasPlayed ? 'free' : 'seat'
   }
 
@@ -167,7 +167,7 @@ export class PlayControl {
 
   /** A person wants to play: takes mouse and keyboard now, or as soon as the seat is given. Needs a gesture. */
   play(): void {
-    this.#wishUntilMs = performance.now() + WISH_MS
+    this.#requestedUntilMs = performance.now() + PLAY_REQUEST_MS
     this.update()
   }
 
@@ -179,15 +179,15 @@ export class PlayControl {
     if (permission !== 'yes') this.gamepads.forget()
     const { hasKeys } = this.#options
     if (permission === 'yes' && !hasKeys()) this.#stop()
-    if (permission === 'yes' && hasKeys() && performance.now() < this.#wishUntilMs) this.#engage()
+    if (permission === 'yes' && hasKeys() && performance.now() < this.#requestedUntilMs) this.#engage()
     this.#grip.hidden = this.mouseMode === 'captured'
-    this.#touchPad.connected = permission === 'yes' && this.touchPad === true
+    this.#touchGamepad.connected = permission === 'yes' && this.touchGamepad === true
     this.gamepads.start()
     this.#options.onChange()
   }
 
   /** Gives mouse and keyboard back to the page; the seat is kept. */
-  letGo(): void {
+  releaseInput(): void {
     this.#capture.disengage()
     unlockPointer()
     this.#options.onChange()
@@ -200,14 +200,14 @@ export class PlayControl {
   }
 
   /** Whether the gamepad on the screen is wanted; undefined where there are no fingers, or a real one is there. */
-  get touchPad(): boolean | undefined {
-    if (!this.#fingers.matches || realPads().some((pad) => pad !== null)) return undefined
-    const wish = remembered(TOUCH_PAD_KEY)
-    return wish === undefined ? this.#small.matches : wish === 'shown'
+  get touchGamepad(): boolean | undefined {
+    if (!this.#fingers.matches || physicalGamepads().some((gamepad) => gamepad !== null)) return undefined
+    const preference = remembered(TOUCH_GAMEPAD_KEY)
+    return preference === undefined ? this.#small.matches : preference === 'shown'
   }
 
-  toggleTouchPad(): void {
-    remember(TOUCH_PAD_KEY, this.touchPad === true ? 'hidden' : 'shown')
+  toggleTouchGamepad(): void {
+    remember(TOUCH_GAMEPAD_KEY, this.touchGamepad === true ? 'hidden' : 'shown')
     this.update()
   }
 
@@ -243,7 +243,7 @@ export class PlayControl {
       this.#text.close()
       return
     }
-    this.letGo()
+    this.releaseInput()
     this.#text.open()
     this.#options.onChange()
   }
@@ -290,7 +290,7 @@ export class PlayControl {
   }
 
   #engage(): void {
-    this.#wishUntilMs = 0
+    this.#requestedUntilMs = 0
     this.#hasPlayed = true
     this.#capture.engage()
     this.#showBars(false)
@@ -338,6 +338,6 @@ export class PlayControl {
 }
 
 /** Pads of this device. Pages without HTTPS are shown none by some browsers, whatever their types say. */
-function realPads(): readonly (Gamepad | null)[] {
+function physicalGamepads(): readonly (Gamepad | null)[] {
   return 'getGamepads' in navigator ? navigator.getGamepads() : []
 }

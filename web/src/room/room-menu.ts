@@ -25,7 +25,7 @@ export interface RoomMenuOptions {
   send: (message: ViewerMessage) => void
   onNote: (text: string) => void
   /** The person has another name or wish: the relay is to know. */
-  onIntroduce: () => void
+  onProfileChange: () => void
   onChange: () => void
 }
 
@@ -63,11 +63,11 @@ export class RoomMenu {
       onName: (name) => this.#rename(name),
       onInvite: (role) => void this.#invite(role),
       onRemove: (viewer) => options.send({ type: 'remove-viewer', viewer }),
-      onPicture: () => this.#savePicture(),
+      onScreenshot: () => this.#saveScreenshot(),
       onQuality: (quality) => this.#prefer(quality),
       onClipboard: (shared) => this.clipboard.share(shared),
       onTakeText: () => void this.clipboard.take(),
-      onMicrophone: (on) => void this.#speak(on),
+      onMicrophone: (on) => void this.#setMicrophone(on),
       onTouchMode: (mode) => (options.control().touchMode = mode),
     })
   }
@@ -120,23 +120,23 @@ export class RoomMenu {
   }
 
   get #quality(): Quality {
-    const wish = remembered(QUALITY_KEY)
-    return wish === 'sharper' || wish === 'smoother' ? wish : 'automatic'
+    const preference = remembered(QUALITY_KEY)
+    return preference === 'sharper' || preference === 'smoother' ? preference : 'automatic'
   }
 
   #listViewers(): void {
     if (this.isOpen && this.#canRemove && this.#options.isFirst()) this.#options.send({ type: 'list-viewers' })
   }
 
-  #rename(wish: string): void {
-    this.#name = cleanName(wish)
+  #rename(name: string): void {
+    this.#name = cleanName(name)
     remember(NAME_KEY, this.#name)
-    this.#options.onIntroduce()
+    this.#options.onProfileChange()
   }
 
   #prefer(quality: Quality): void {
     remember(QUALITY_KEY, quality)
-    this.#options.onIntroduce()
+    this.#options.onProfileChange()
   }
 
   async #invite(role: Role): Promise<void> {
@@ -151,25 +151,25 @@ export class RoomMenu {
   }
 
   /** Saves what is shown now, in the size in which it came. */
-  #savePicture(): void {
+  #saveScreenshot(): void {
     const video = this.#options.video()
     const canvas = el('canvas')
     canvas.width = video?.videoWidth ?? 0
     canvas.height = video?.videoHeight ?? 0
     if (video !== undefined) canvas.getContext('2d')?.drawImage(video, 0, 0)
-    canvas.toBlob((picture) => {
-      if (picture === null) {
+    canvas.toBlob((image) => {
+      if (image === null) {
         this.#options.onNote('There is no picture to save yet.')
         return
       }
-      const href = URL.createObjectURL(picture)
+      const href = URL.createObjectURL(image)
       const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-')
       el('a', { attributes: { href, download: `${this.#options.room()} ${time}.png` } }).click()
       setTimeout(() => URL.revokeObjectURL(href), 60_000)
     })
   }
 
-  async #speak(on: boolean): Promise<void> {
+  async #setMicrophone(on: boolean): Promise<void> {
     if (!on) {
       this.#microphone.stop()
       return

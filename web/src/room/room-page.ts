@@ -11,12 +11,12 @@ import { el } from '../shared/dom.ts'
 import { icon } from '../shared/icons.ts'
 import { iceServersOf, type MediaConnection } from './media/media.ts'
 import { MediaPath } from './media/media-path.ts'
-import { Notes } from './ui/toast.ts'
+import { Toast } from './ui/toast.ts'
 import { StatsOverlay } from './stats/overlay.ts'
 import { type Permission, PlayControl } from './play-control.ts'
 import { Player } from './media/player.ts'
 import { hasKeyboardLock } from './input/pointer.ts'
-import { Progress } from './media/freeze-detector.ts'
+import { FreezeDetector } from './media/freeze-detector.ts'
 import { RoomMenu } from './room-menu.ts'
 import { type Screen, type ScreenAction, type ScreenInput, codecOf, screenOf } from './ui/screens.ts'
 import { ScreenView } from './ui/screen-view.ts'
@@ -39,7 +39,7 @@ export class RoomPage {
     attributes: { tabindex: '0', 'aria-label': 'Picture of the game' },
   })
   readonly #page: HTMLElement = el('main', { class: 'room' })
-  readonly #notes: Notes = new Notes()
+  readonly #toast: Toast = new Toast()
   readonly #screen: ScreenView = new ScreenView((action) => this.#onAction(action))
   readonly #overlay: StatsOverlay = new StatsOverlay()
   readonly #toolbar: Toolbar = this.#makeToolbar()
@@ -50,9 +50,9 @@ export class RoomPage {
   #iceServers: readonly IceServer[] = []
   readonly #player: Player = new Player(this.#stage, {
     onFrame: (metadata, shownMs) => this.#onFrame(metadata, shownMs),
-    onSilenced: () => this.#notes.say(SOUND_OFF),
+    onSilenced: () => this.#toast.show(SOUND_OFF),
   })
-  readonly #progress: Progress = new Progress()
+  readonly #freezes: FreezeDetector = new FreezeDetector()
   readonly #signal: SignalLink
   readonly #media: MediaPath = this.#makeMediaPath()
   readonly #stats: StatsCollector = this.#makeStats()
@@ -75,7 +75,7 @@ export class RoomPage {
       this.#overlay.element,
       this.#toolbar.card,
       this.#seats.bar.requests,
-      this.#notes.element,
+      this.#toast.element,
       this.#menu.element,
       el('footer', { class: 'bar' }, this.#seats.bar.element, this.#toolbar.controls),
       el('p', { class: 'rotate' }, icon('rotate'), 'Turn the phone for a larger picture.'),
@@ -156,7 +156,7 @@ export class RoomPage {
         this.#media.fail(refusal.message)
         return
       default:
-        this.#notes.say(`${refusal.message}. ${refusal.hint}`)
+        this.#toast.show(`${refusal.message}. ${refusal.hint}`)
     }
   }
 
@@ -181,8 +181,8 @@ export class RoomPage {
     if (!this.#started || this.#player.paused) {
       const muted = this.#started && this.#player.muted
       this.#started = true
-      void this.#player.start(muted).then((asWished) => {
-        if (!asWished) this.#notes.say(SOUND_OFF)
+      void this.#player.start(muted).then((asRequested) => {
+        if (!asRequested) this.#toast.show(SOUND_OFF)
         this.#render()
       })
     }
@@ -194,7 +194,7 @@ export class RoomPage {
   #end(): void {
     this.#media.close()
     this.#player.clear()
-    this.#progress.reset()
+    this.#freezes.reset()
     this.#control.update()
   }
 
@@ -217,13 +217,13 @@ export class RoomPage {
   }
 
   #onFrame(metadata: VideoFrameCallbackMetadata, shownMs: number): void {
-    this.#progress.frame(performance.now())
+    this.#freezes.frame(performance.now())
     this.#stats.addFrame(metadata, shownMs)
   }
 
   #onSample(sample: ViewerSample): void {
     // A hidden tab presents nothing, but its decoder tells that the stream lives. One that is held still is not seen either.
-    if (!this.#player.paused) this.#progress.decoded(sample.framesDecoded ?? 0, sample.atMs)
+    if (!this.#player.paused) this.#freezes.decoded(sample.framesDecoded ?? 0, sample.atMs)
     this.#overlay.update(this.#stats.history)
   }
 
@@ -236,8 +236,8 @@ export class RoomPage {
     const live = this.#signal.connection.kind === 'joined' && this.#roomState?.state === 'live'
     const waiting = live && this.#media.state.kind === 'connected' && !this.#player.paused
     const nowMs = performance.now()
-    if (this.#progress.shouldRestart(nowMs, waiting)) {
-      const seconds = Math.round(this.#progress.silenceMs(nowMs) / 1000)
+    if (this.#freezes.shouldRestart(nowMs, waiting)) {
+      const seconds = Math.round(this.#freezes.silenceMs(nowMs) / 1000)
       this.#media.restart(`no picture for ${seconds} s`)
     }
     this.#render()
@@ -251,7 +251,7 @@ export class RoomPage {
       roomState: this.#roomState,
       role: this.#seats.role,
       media: this.#media.state,
-      picture: this.#progress.picture(nowMs),
+      video: this.#freezes.state(nowMs),
       paused: this.#player.paused,
       game: this.#game,
       started: this.#started,
@@ -276,7 +276,7 @@ export class RoomPage {
       volume: this.#volume,
       mouseMode: this.#seats.role === 'player' ? this.#control.mouseMode : undefined,
       mouseSpeed: this.#control.mouseSpeed,
-      touchPad: this.#control.touchPad,
+      touchGamepad: this.#control.touchGamepad,
       plays: this.#permission() === 'yes',
       hasKeys: this.#seats.offer.hasKeys,
       stats: this.#overlay.visible,
@@ -312,7 +312,7 @@ export class RoomPage {
       onMouseMode: () => this.#control.toggleMouseMode(),
       onMouseSpeed: (speed) => (this.#control.mouseSpeed = speed),
       onText: () => this.#control.toggleText(),
-      onTouchPad: () => this.#control.toggleTouchPad(),
+      onTouchGamepad: () => this.#control.toggleTouchGamepad(),
       onStats: () => this.#toggleStats(),
       onFullscreen: () => void this.#control.toggleFullscreen(),
       onMenu: () => this.#menu.toggle(),
@@ -331,8 +331,8 @@ export class RoomPage {
       isFirst: () => this.#seats.offer.mine === 0,
       video: () => this.#player.element,
       send: (message) => this.#send(message),
-      onNote: (text) => this.#notes.say(text),
-      onIntroduce: () => this.#signal.introduce(),
+      onNote: (text) => this.#toast.show(text),
+      onProfileChange: () => this.#signal.introduce(),
       onChange: () => this.#render(),
     })
   }
@@ -383,7 +383,7 @@ export class RoomPage {
         runShortcut(code, {
           toggleStats: () => this.#toggleStats(),
           toggleMouseMode: () => this.#control.toggleMouseMode(),
-          letGo: () => this.#control.letGo(),
+          releaseInput: () => this.#control.releaseInput(),
           toggleFullscreen: () => void this.#control.toggleFullscreen(),
           toggleText: () => this.#control.toggleText(),
         }),
@@ -391,7 +391,7 @@ export class RoomPage {
       onCopy: () => this.#menu.clipboard.expect(),
       onJoin: () => this.#start(),
       onChange: () => this.#render(),
-      onNote: (text) => this.#notes.say(text),
+      onNote: (text) => this.#toast.show(text),
     })
   }
 }

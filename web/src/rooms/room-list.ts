@@ -6,7 +6,7 @@ import { MAX_ROOM_LIST_CHARS, MAX_TOKEN_CHARS, parseMessage, type RoomFacts, roo
 import { el, setText } from '../shared/dom.ts'
 import { icon, logo } from '../shared/icons.ts'
 import { pastedHref, roomHref } from '../shared/link.ts'
-import { roomWords } from './room-summary.ts'
+import { roomSummary } from './room-summary.ts'
 
 /** EventSource gives up for good on some answers; then the page asks again. */
 const RETRY_MS = 3_000
@@ -64,7 +64,7 @@ function watchRooms(onRooms: (rooms: readonly RoomFacts[] | undefined) => void):
 }
 
 function roomCard(room: RoomFacts): HTMLElement {
-  const words = roomWords(room, Date.now())
+  const summary = roomSummary(room, Date.now())
   return el(
     'li',
     {},
@@ -75,10 +75,10 @@ function roomCard(room: RoomFacts): HTMLElement {
         'span',
         { class: 'room-head' },
         el('span', { class: 'room-name', text: room.room }),
-        el('span', { class: 'room-state', text: words.state }),
+        el('span', { class: 'room-state', text: summary.state }),
       ),
-      el('span', { class: 'room-line', text: words.people }),
-      el('span', { class: 'room-line dim', text: words.picture }),
+      el('span', { class: 'room-line', text: summary.people }),
+      el('span', { class: 'room-line dim', text: summary.video }),
     ),
   )
 }

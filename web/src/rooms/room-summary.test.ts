@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RoomFacts } from '@nestri/protocol'
-import { roomWords } from './room-summary.ts'
+import { roomSummary } from './room-summary.ts'
 
 test('a room of the list says how long it runs, who is there and what makes the picture', () => {
   const room: RoomFacts = {
@@ -20,12 +20,12 @@ test('a room of the list says how long it runs, who is there and what makes the 
     encoder: { name: 'x264enc', codec: 'h264', type: 'software', memory: 'system', fallbackReason: '', rejected: [] },
     stats: null,
   }
-  assert.deepEqual(roomWords(room, 3_800_000), {
+  assert.deepEqual(roomSummary(room, 3_800_000), {
     state: 'Live for 1 h 1 min',
     people: '3 viewers, seat taken',
-    picture: 'H.264, encoded on the CPU',
+    video: 'H.264, encoded on the CPU',
   })
-  assert.equal(roomWords({ ...room, state: 'waiting', encoder: null, reason: 'no GPU' }, 0).picture, 'no GPU')
-  const elsewhere = roomWords({ ...room, sinceUnixMs: 0, seats: [], encoder: null }, 3_800_000)
-  assert.deepEqual(elsewhere, { state: 'Live', people: '3 viewers', picture: 'On another relay' })
+  assert.equal(roomSummary({ ...room, state: 'waiting', encoder: null, reason: 'no GPU' }, 0).video, 'no GPU')
+  const elsewhere = roomSummary({ ...room, sinceUnixMs: 0, seats: [], encoder: null }, 3_800_000)
+  assert.deepEqual(elsewhere, { state: 'Live', people: '3 viewers', video: 'On another relay' })
 })

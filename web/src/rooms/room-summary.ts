@@ -3,22 +3,22 @@
 
 import type { RoomFacts } from '@nestri/protocol'
 
-export interface RoomWords {
+export interface RoomSummary {
   state: string
   people: string
-  picture: string
+  video: string
 }
 
 /** Words for a room's card. */
-export function roomWords(room: RoomFacts, nowUnixMs: number): RoomWords {
+export function roomSummary(room: RoomFacts, nowUnixMs: number): RoomSummary {
   const free = room.seats.filter((seat) => seat.holder === null).length
   const viewers = room.players + room.spectators
   const people = viewers === 0 ? 'Nobody is here yet' : viewers === 1 ? '1 viewer' : `${viewers} viewers`
   const seats = room.seats.length === 0 ? '' : free === 0 ? ', seat taken' : ', seat free'
-  return { state: stateWord(room, nowUnixMs), people: people + seats, picture: pictureWords(room) }
+  return { state: formatState(room, nowUnixMs), people: people + seats, video: formatVideo(room) }
 }
 
-function stateWord(room: RoomFacts, nowUnixMs: number): string {
+function formatState(room: RoomFacts, nowUnixMs: number): string {
   switch (room.state) {
     case 'live':
       return isElsewhere(room) ? 'Live' : `Live for ${duration(nowUnixMs - room.sinceUnixMs)}`
@@ -34,7 +34,7 @@ function isElsewhere({ sinceUnixMs }: RoomFacts): boolean {
   return sinceUnixMs === 0
 }
 
-function pictureWords(room: RoomFacts): string {
+function formatVideo(room: RoomFacts): string {
   if (isElsewhere(room) && room.state === 'live') return 'On another relay'
   if (room.encoder === null) return room.reason === '' ? 'No picture yet' : room.reason
   const codec = { h264: 'H.264', h265: 'H.265', av1: 'AV1', vp8: 'VP8' }[room.encoder.codec]

@@ -40,7 +40,7 @@ export const MAX_ROOMS = 10_000
 export const MAX_RELAYS = 4_096
 
 /** Gossip of one relay that is looked at: twenty coalesced changes a second and two beats, and what a jam had held up. */
-export const NEWS_RATE: BucketRate = { perSecond: 50, burst: 250 }
+export const UPDATE_RATE: BucketRate = { perSecond: 50, burst: 250 }
 
 /** Questions of one relay that are answered: a full table is five. */
 export const REQUEST_RATE: BucketRate = { perSecond: 20, burst: 40 }

@@ -34,8 +34,8 @@ function pair() {
       request = next
     }
   }
-  const news = (base: number): DirectoryNews => ({ life: LIFE, beat: ++beat, ...changesSince(own.table, base) })
-  return { own, copy, rooms, read, news }
+  const update = (base: number): DirectoryNews => ({ life: LIFE, beat: ++beat, ...changesSince(own.table, base) })
+  return { own, copy, rooms, read, update }
 }
 
 test('a full table is read in messages that the mesh carries, each question answered by a few', () => {
@@ -56,23 +56,23 @@ test('the longest names and the ugliest uids stay below the largest message', ()
 })
 
 test('gossip that leaves something out is not merged, and makes the relay be asked', () => {
-  const { own, copy, rooms, read, news } = pair()
+  const { own, copy, rooms, read, update } = pair()
   own.claim('one', CLAIM, 0)
   read(0)
   own.claim('two', CLAIM, 0)
   own.claim('three', CLAIM, 0)
-  assert.equal(copy.hear(news(2), 0), true)
+  assert.equal(copy.hear(update(2), 0), true)
   assert.deepEqual(rooms(), ['one'])
-  assert.equal(copy.hear(news(1), 0), false)
+  assert.equal(copy.hear(update(1), 0), false)
   assert.deepEqual(rooms(), ['one', 'two', 'three'])
 })
 
 test('a table that was asked for before a change does not take the change back', () => {
-  const { own, copy, rooms, read, news } = pair()
+  const { own, copy, rooms, read, update } = pair()
   read(0)
   const late = [...partsOf({ life: LIFE, beat: 0, table: own.table }, copy.firstRequest())]
   own.claim('one', CLAIM, 0)
-  copy.hear(news(0), 0)
+  copy.hear(update(0), 0)
   for (const part of late) copy.take(part, 0)
   assert.deepEqual(rooms(), ['one'])
 })
@@ -103,10 +103,10 @@ test('closed rooms are forgotten after their time, by their relay and by the oth
 })
 
 test('a copy that is wrong is read anew, but not again and again', () => {
-  const { own, copy, read, news } = pair()
+  const { own, copy, read, update } = pair()
   own.claim('one', CLAIM, 0)
   read(0)
-  const wrong = () => ({ ...news(1), hash: 1 })
+  const wrong = () => ({ ...update(1), hash: 1 })
   assert.equal(copy.hear(wrong(), 1), false)
   assert.equal(copy.hear(wrong(), DISTRUST_MS), true)
   assert.deepEqual(copy.firstRequest(), { life: LIFE, since: 0, whole: false })

@@ -40,9 +40,9 @@ export function merge(
   index?: RoomIndex,
 ): 'merged' | 'behind' | 'wrong' {
   if (base > table.version) return 'behind'
-  for (const told of rooms) {
-    if (told.version <= table.version || told.version > version) continue
-    const entry = entryOf(told, owner)
+  for (const reported of rooms) {
+    if (reported.version <= table.version || reported.version > version) continue
+    const entry = entryOf(reported, owner)
     if (table.size >= MAX_ROOMS && table.get(keyOf(entry.record)) === undefined) continue
     const before = table.put(entry, nowMs)
     index?.replace(before, entry)
@@ -56,9 +56,9 @@ function roomOf({ record, version, closed }: Entry): DirectoryRoom {
   return { room, uid, epoch, seq, version, state: closed ? 'closed' : state, public: listed, players, spectators }
 }
 
-function entryOf(told: DirectoryRoom, owner: string): Entry {
-  const { room, uid, epoch, seq, version, public: listed, players, spectators } = told
-  const closed = told.state === 'closed'
-  const state = told.state === 'closed' ? 'waiting' : told.state
+function entryOf(reported: DirectoryRoom, owner: string): Entry {
+  const { room, uid, epoch, seq, version, public: listed, players, spectators } = reported
+  const closed = reported.state === 'closed'
+  const state = reported.state === 'closed' ? 'waiting' : reported.state
   return { record: { room, owner, uid, epoch, seq, state, public: listed, players, spectators }, version, closed }
 }

@@ -7,9 +7,9 @@ import { NO_FAULTS, SimulatedNetwork } from '../../../test/mesh/network.ts'
 import { SeededRandom } from '../../../test/mesh/random.ts'
 import { SimulatedRelays } from '../../../test/mesh/relays.ts'
 import { VirtualTime } from '../../../test/mesh/virtual-time.ts'
-import { MEMORY_MS, NEWS_RATE, TTL_MS } from './bounds.ts'
+import { MEMORY_MS, UPDATE_RATE, TTL_MS } from './bounds.ts'
 
-const FACTS = { state: 'live', public: true, players: 1, spectators: 0 } as const
+const STATUS = { state: 'live', public: true, players: 1, spectators: 0 } as const
 const REPORT = {
   publicUrl: 'https://a.example.org',
   runnerUrl: '',
@@ -31,21 +31,21 @@ async function makeMesh() {
 
 test('a room is known everywhere as soon as it is claimed, changed or released', async () => {
   const { time, a, b, ownerOf } = await makeMesh()
-  const told: string[] = []
-  b.directory.onChange((room) => told.push(room))
+  const reported: string[] = []
+  b.directory.onChange((room) => reported.push(room))
   a.directory.claim('ann', { uid: 'u', epoch: 3 })
-  a.directory.update('ann', FACTS)
+  a.directory.update('ann', STATUS)
   await time.pass(60)
-  assert.deepEqual(b.directory.ownerOf('ann'), { room: 'ann', owner: 'a', uid: 'u', epoch: 3, seq: 0, ...FACTS })
+  assert.deepEqual(b.directory.ownerOf('ann'), { room: 'ann', owner: 'a', uid: 'u', epoch: 3, seq: 0, ...STATUS })
   a.directory.release('ann')
   await time.pass(60)
   assert.deepEqual(ownerOf('ann'), [undefined, undefined, undefined])
-  assert.deepEqual(told, ['ann', 'ann'])
+  assert.deepEqual(reported, ['ann', 'ann'])
 })
 
 test('figures say how large the directory is, and for how long some relay’s rooms were not what it told', async () => {
   const { time, network, a, b } = await makeMesh()
-  assert.deepEqual(b.directory.figures(), { rooms: 0, relays: 2, behind: 0, behindMs: 0 })
+  assert.deepEqual(b.directory.stats(), { rooms: 0, relays: 2, behind: 0, behindMs: 0 })
   network.faults = { ...NO_FAULTS, lost: 1 }
   a.directory.claim('ann', { uid: 'u', epoch: 3 })
   await time.pass(60)
@@ -53,10 +53,10 @@ test('figures say how large the directory is, and for how long some relay’s ro
   let longestMs = 0
   for (let i = 0; i < 300; i++) {
     await time.pass(10)
-    longestMs = Math.max(longestMs, b.directory.figures().behindMs)
+    longestMs = Math.max(longestMs, b.directory.stats().behindMs)
   }
   assert.ok(longestMs > 0 && longestMs < 1_100, `${longestMs} ms, and not until the next beat`)
-  assert.deepEqual(b.directory.figures(), { rooms: 1, relays: 2, behind: 0, behindMs: 0 })
+  assert.deepEqual(b.directory.stats(), { rooms: 1, relays: 2, behind: 0, behindMs: 0 })
 })
 
 test('claiming a room again that we have changes nothing, claiming it back from another relay does', async () => {
@@ -150,7 +150,7 @@ test('viewers who come and go cost a message no more often than every second bea
     publish(topic, data)
   }
   for (let i = 1; i <= 200; i++) {
-    a.directory.update('ann', { ...FACTS, state: 'waiting', public: false, spectators: i })
+    a.directory.update('ann', { ...STATUS, state: 'waiting', public: false, spectators: i })
     await time.pass(50)
   }
   assert.ok(sizes.length <= 14, `${sizes.length} messages in 10 s`)
@@ -180,7 +180,7 @@ test('a member that sends nonsense, or too much, is refused and harms nobody', a
   stream.send({ since: 'yesterday' })
   await time.pass(50)
   assert.deepEqual(refused, [true])
-  for (let i = 0; i < 2 * NEWS_RATE.burst; i++) subscribe(Buffer.from('{}'))
+  for (let i = 0; i < 2 * UPDATE_RATE.burst; i++) subscribe(Buffer.from('{}'))
   a.directory.claim('ann', { uid: 'u', epoch: 0 })
   await time.pass(8_000)
   assert.equal(b.directory.ownerOf('ann')?.owner, 'a')

@@ -9,13 +9,13 @@ import { fullBucket, takeToken } from '../../flow/token-bucket.ts'
 import type { BucketRate, TokenBucket } from '../../flow/token-bucket.ts'
 import type { MeshHost } from '../contract.ts'
 import type { MeshDirectory, RelayRecord, RelayReport, RoomRecord } from '../directory-contract.ts'
-import { BEAT_MS, BEAT_SPREAD, COALESCE_MS, COUNT_BEATS, MAX_RELAYS, NEWS_RATE, REQUEST_RATE } from './bounds.ts'
+import { BEAT_MS, BEAT_SPREAD, COALESCE_MS, COUNT_BEATS, MAX_RELAYS, UPDATE_RATE, REQUEST_RATE } from './bounds.ts'
 import { changesSince } from './changes.ts'
 import type { Changes } from './changes.ts'
-import { encodeNews, topicOf } from './gossip.ts'
+import { encodeUpdate, topicOf } from './gossip.ts'
 import { OtherRelay } from './other-relay.ts'
 import { OwnRooms } from './own-rooms.ts'
-import type { RoomFacts } from './own-rooms.ts'
+import type { RoomSummary } from './own-rooms.ts'
 import { partsOf, Pulls, serveTable } from './pulls.ts'
 import { RoomIndex } from './room-index.ts'
 import { systemTimers } from './timers.ts'
@@ -30,7 +30,7 @@ export interface DirectoryOptions {
 }
 
 /** How large the directory is, and how far it agrees with what the others told last. */
-export interface DirectoryFigures {
+export interface DirectoryStats {
   /** Rooms that a live relay carries. */
   rooms: number
   /** Other relays that are alive. */
@@ -60,10 +60,10 @@ export class RoomDirectory implements MeshDirectory {
   #beat = 0
   #beats = 0
   /** Version of our table that everybody was told. */
-  #told = 0
-  #toldAtMs = Number.NEGATIVE_INFINITY
+  #published = 0
+  #publishedAtMs = Number.NEGATIVE_INFINITY
   #cancelBeat = (): void => undefined
-  #cancelNews: (() => void) | undefined
+  #cancelUpdate: (() => void) | undefined
   #cancelWatch = (): void => undefined
   #watchAtMs = Number.POSITIVE_INFINITY
   #closed = false
@@ -87,13 +87,15 @@ export class RoomDirectory implements MeshDirectory {
     serveTable(host, timers, answer, this.#limit(REQUEST_RATE))
     host.subscribe(
       MESH_TOPICS.rooms,
-      topicOf(directoryNews, host.id, this.#limit(NEWS_RATE), (from, news) => {
-        if (this.#about(from, (other, nowMs) => other.hear(news, nowMs)) === true) this.#pulls.want(from)
+      topicOf(directoryNews, host.id, this.#limit(UPDATE_RATE), (from, update) => {
+        if (this.#about(from, (other, nowMs) => other.hear(update, nowMs)) === true) this.#pulls.want(from)
       }),
     )
     host.subscribe(
       MESH_TOPICS.metrics,
-      topicOf(relayNews, host.id, this.#limit(NEWS_RATE), (from, news) => this.#others.get(from)?.hearReport(news)),
+      topicOf(relayNews, host.id, this.#limit(UPDATE_RATE), (from, update) =>
+        this.#others.get(from)?.hearReport(update),
+      ),
     )
     this.#forgetPeers = host.onPeer((peer, connected) => {
       if (connected) this.#pulls.renew(peer)
@@ -121,15 +123,15 @@ export class RoomDirectory implements MeshDirectory {
   }
 
   claim(room: string, claim: { uid: string; epoch: number }): void {
-    this.#tell(this.#own.claim(room, claim, this.#timers.monotonicMs()))
+    this.#applyOwnChanges(this.#own.claim(room, claim, this.#timers.monotonicMs()))
   }
 
-  update(room: string, facts: RoomFacts): void {
-    this.#tell(this.#own.update(room, facts, this.#timers.monotonicMs()))
+  update(room: string, status: RoomSummary): void {
+    this.#applyOwnChanges(this.#own.update(room, status, this.#timers.monotonicMs()))
   }
 
   release(room: string): void {
-    this.#tell(this.#own.release(room, this.#timers.monotonicMs()))
+    this.#applyOwnChanges(this.#own.release(room, this.#timers.monotonicMs()))
   }
 
   onChange(handler: (room: string) => void): () => void {
@@ -142,7 +144,7 @@ export class RoomDirectory implements MeshDirectory {
     return live.map(({ id, report }) => ({ ...report, relay: id }))
   }
 
-  figures(): DirectoryFigures {
+  stats(): DirectoryStats {
     const behind = [...this.#others.values()].flatMap(({ behindSinceMs }) => behindSinceMs ?? [])
     return {
       rooms: this.rooms().length,
@@ -159,11 +161,11 @@ export class RoomDirectory implements MeshDirectory {
   /** Says goodbye, so that the others need not wait until our rooms are nobody's. */
   [Symbol.asyncDispose](): Promise<void> {
     if (this.#closed) return Promise.resolve()
-    const [base, version] = [this.#told, this.#told]
+    const [base, version] = [this.#published, this.#published]
     this.#publish({ base, version, rooms: [], bye: true })
     this.#closed = true
     this.#cancelBeat()
-    this.#cancelNews?.()
+    this.#cancelUpdate?.()
     this.#cancelWatch()
     this.#forgetPeers()
     this.#pulls.close()
@@ -172,7 +174,7 @@ export class RoomDirectory implements MeshDirectory {
   }
 
   /** Lets the own view follow, and the others' too where `now` says that it cannot wait for the next beat. */
-  #tell(now: boolean): void {
+  #applyOwnChanges(now: boolean): void {
     if (now && !this.#closed) this.#publishSoon()
     this.#settle()
   }
@@ -182,34 +184,34 @@ export class RoomDirectory implements MeshDirectory {
     this.#cancelBeat = this.#timers.after(spreadMs, () => this.#onBeat())
     const nowMs = this.#timers.monotonicMs()
     this.#own.forget(nowMs)
-    if (++this.#beats % COUNT_BEATS === 0) this.#own.tellCounts(nowMs)
+    if (++this.#beats % COUNT_BEATS === 0) this.#own.publishCounts(nowMs)
     this.#publishChanges()
     if (this.#report !== undefined) {
-      const news: RelayNews = { life: this.#life, beat: this.#beat, ...this.#report }
-      this.#host.publish(MESH_TOPICS.metrics, encodeNews(news))
+      const update: RelayNews = { life: this.#life, beat: this.#beat, ...this.#report }
+      this.#host.publish(MESH_TOPICS.metrics, encodeUpdate(update))
     }
     this.#settle()
   }
 
   #publishSoon(): void {
-    const waitMs = this.#toldAtMs + COALESCE_MS - this.#timers.monotonicMs()
-    this.#cancelNews ??= this.#timers.after(Math.max(0, waitMs), () => this.#publishChanges())
+    const waitMs = this.#publishedAtMs + COALESCE_MS - this.#timers.monotonicMs()
+    this.#cancelUpdate ??= this.#timers.after(Math.max(0, waitMs), () => this.#publishChanges())
   }
 
   /** Tells what has changed since we last told something; goes on soon where one message cannot hold it. */
   #publishChanges(): void {
-    this.#cancelNews?.()
-    this.#cancelNews = undefined
-    const changes = changesSince(this.#own.table, this.#told)
+    this.#cancelUpdate?.()
+    this.#cancelUpdate = undefined
+    const changes = changesSince(this.#own.table, this.#published)
     this.#publish(changes)
-    this.#told = changes.version
-    this.#toldAtMs = this.#timers.monotonicMs()
+    this.#published = changes.version
+    this.#publishedAtMs = this.#timers.monotonicMs()
     if (changes.hash === undefined) this.#publishSoon()
   }
 
   #publish(changes: Changes & { bye?: boolean }): void {
-    const news: DirectoryNews = { life: this.#life, beat: ++this.#beat, ...changes }
-    this.#host.publish(MESH_TOPICS.rooms, encodeNews(news))
+    const update: DirectoryNews = { life: this.#life, beat: ++this.#beat, ...changes }
+    this.#host.publish(MESH_TOPICS.rooms, encodeUpdate(update))
   }
 
   /** Does something with what we know of another relay, and lets everybody know what came of it. */

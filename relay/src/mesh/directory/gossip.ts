@@ -9,8 +9,8 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
 /** A message as it is published. */
-export function encodeNews(news: object): Uint8Array {
-  return encoder.encode(JSON.stringify(news))
+export function encodeUpdate(update: object): Uint8Array {
+  return encoder.encode(JSON.stringify(update))
 }
 
 /**
@@ -22,20 +22,20 @@ export function topicOf<const S extends GenericSchema>(
   schema: S,
   self: string,
   allows: (relay: string) => boolean,
-  take: (from: string, news: InferOutput<S>) => void,
+  take: (from: string, update: InferOutput<S>) => void,
 ): TopicHandler {
   // A message is checked just before it is taken, and parsing is most of the work.
-  let last: { data: Uint8Array; news: InferOutput<S> | undefined } | undefined
+  let last: { data: Uint8Array; update: InferOutput<S> | undefined } | undefined
   const read = (data: Uint8Array): InferOutput<S> | undefined => {
-    if (last?.data !== data) last = { data, news: parse(schema, data) }
-    return last.news
+    if (last?.data !== data) last = { data, update: parse(schema, data) }
+    return last.update
   }
   return {
     accepts: (from, data) => from === self || (allows(from) && read(data) !== undefined),
     onMessage: (from, data) => {
-      const news = from === self ? undefined : read(data)
+      const update = from === self ? undefined : read(data)
       last = undefined
-      if (news !== undefined) take(from, news)
+      if (update !== undefined) take(from, update)
     },
   }
 }

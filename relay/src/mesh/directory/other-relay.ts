@@ -50,15 +50,15 @@ export class OtherRelay {
    * Takes gossip. True = the relay itself must be asked, because its life is unknown or its table does not fit onto ours.
    * An unknown life is never believed from gossip: somebody may say again what a relay signed before it ended.
    */
-  hear(news: DirectoryNews, nowMs: number): boolean {
-    if (news.life !== this.#life) {
+  hear(update: DirectoryNews, nowMs: number): boolean {
+    if (update.life !== this.#life) {
       this.#behindSinceMs ??= nowMs
       return true
     }
     if (this.#left) return false
-    if (news.beat > this.#beat) {
-      this.#beat = news.beat
-      if (news.bye === true) {
+    if (update.beat > this.#beat) {
+      this.#beat = update.beat
+      if (update.bye === true) {
         this.#left = true
         this.#heardAtMs = nowMs - TTL_MS
         this.#behindSinceMs = undefined
@@ -67,7 +67,7 @@ export class OtherRelay {
       }
       this.#alive(nowMs)
     }
-    const result = merge(this.#table, this.id, news, nowMs, this.#index)
+    const result = merge(this.#table, this.id, update, nowMs, this.#index)
     this.#behindSinceMs = result === 'merged' ? undefined : (this.#behindSinceMs ?? nowMs)
     if (result === 'wrong' && nowMs - this.#readAtMs >= DISTRUST_MS) this.#distrusted = true
     return result === 'behind' || this.#distrusted

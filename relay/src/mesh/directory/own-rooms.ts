@@ -7,7 +7,7 @@ import { ownerAmong, seqAbove } from './owner-rule.ts'
 import type { RoomIndex } from './room-index.ts'
 import { keyOf, RoomTable } from './table.ts'
 
-export type RoomFacts = Pick<RoomRecord, 'state' | 'public' | 'players' | 'spectators'>
+export type RoomSummary = Pick<RoomRecord, 'state' | 'public' | 'players' | 'spectators'>
 
 export class OwnRooms {
   readonly table: RoomTable = new RoomTable()
@@ -35,18 +35,18 @@ export class OwnRooms {
     const known = this.#index.claims(room).map(({ record }) => record)
     if (mine?.uid === uid && mine.epoch === epoch && ownerAmong(known) === mine) return false
     if (mine !== undefined && mine.uid !== uid) this.release(room, nowMs)
-    const facts: RoomFacts = mine ?? { state: 'waiting', public: false, players: 0, spectators: 0 }
-    this.#tell({ ...facts, room, owner: this.#self, uid, epoch, seq: seqAbove(known) }, nowMs)
+    const status: RoomSummary = mine ?? { state: 'waiting', public: false, players: 0, spectators: 0 }
+    this.#publish({ ...status, room, owner: this.#self, uid, epoch, seq: seqAbove(known) }, nowMs)
     return true
   }
 
-  /** Changes what a record says. True = others must hear of it at once; counts wait for `tellCounts`. */
-  update(room: string, { state, public: listed, players, spectators }: RoomFacts, nowMs: number): boolean {
+  /** Changes what a record says. True = others must hear of it at once; counts wait for `publishCounts`. */
+  update(room: string, { state, public: listed, players, spectators }: RoomSummary, nowMs: number): boolean {
     const mine = this.#carried.get(room)
     if (mine === undefined) return false
     const next: RoomRecord = { ...mine, state, public: listed, players, spectators }
     if (mine.state !== state || mine.public !== listed) {
-      this.#tell(next, nowMs)
+      this.#publish(next, nowMs)
       return true
     }
     const before = this.table.get(keyOf(mine))
@@ -70,12 +70,12 @@ export class OwnRooms {
   }
 
   /** Makes versions of the counts that changed, those that wait longest first. */
-  tellCounts(nowMs: number): void {
+  publishCounts(nowMs: number): void {
     let left = COUNTS_ROOMS
     for (const room of this.#recounted) {
       if (left-- === 0) return
       const mine = this.#carried.get(room)
-      if (mine !== undefined) this.#tell(mine, nowMs)
+      if (mine !== undefined) this.#publish(mine, nowMs)
     }
   }
 
@@ -84,7 +84,7 @@ export class OwnRooms {
     for (const entry of this.table.forget(nowMs - MEMORY_MS, MAX_ROOMS)) this.#index.replace(entry, undefined)
   }
 
-  #tell(record: RoomRecord, nowMs: number): void {
+  #publish(record: RoomRecord, nowMs: number): void {
     this.#carried.set(record.room, record)
     this.#recounted.delete(record.room)
     this.#put(record, false, nowMs)

@@ -39,11 +39,11 @@ export class RoomIndex {
   }
 
   /** Whether a relay's claims count. `told` is its table. */
-  setLive(relay: string, live: boolean, told: Iterable<Entry>): void {
+  setLive(relay: string, live: boolean, reported: Iterable<Entry>): void {
     if (this.#live.has(relay) === live) return
     if (live) this.#live.add(relay)
     else this.#live.delete(relay)
-    for (const { record } of told) this.#touched.add(record.room)
+    for (const { record } of reported) this.#touched.add(record.room)
   }
 
   isLive(relay: string): boolean {
@@ -63,13 +63,13 @@ export class RoomIndex {
     const next = ownerAmong(open.map(({ record }) => record))
     const before = this.#owners.get(room)
     if (next === undefined) return this.#owners.delete(room)
-    if (before === next || (before !== undefined && saysTheSame(before, next))) return false
+    if (before === next || (before !== undefined && isSameRecord(before, next))) return false
     this.#owners.set(room, next)
     return true
   }
 }
 
-function saysTheSame(a: RoomRecord, b: RoomRecord): boolean {
+function isSameRecord(a: RoomRecord, b: RoomRecord): boolean {
   return (
     a.owner === b.owner &&
     a.uid === b.uid &&

@@ -13,7 +13,7 @@ import type { Work } from './tally.ts'
 const CLIENTS = 16
 const ADDRESSES = 250
 /** Who began something that the relay waits to hear more of has no answer. */
-const PATIENCE_MS = 100
+const TIMEOUT_MS = 100
 const TLS_HANDSHAKE = 0x16
 const MULTISTREAM = 0x13
 
@@ -38,13 +38,13 @@ export async function fuzzFirstBytes({ relay: { port } }: Scene, work: Work): Pr
 
 type Answer = 'TLS' | 'multistream' | 'HTTP' | 'refusal' | 'nothing'
 
-async function firstAnswer(place: Parameters<typeof open>[0], bytes: Buffer): Promise<Answer> {
-  const socket = open(place)
+async function firstAnswer(endpoint: Parameters<typeof open>[0], bytes: Buffer): Promise<Answer> {
+  const socket = open(endpoint)
   const answered = Promise.withResolvers<Answer>()
   socket.once('data', (chunk: Buffer) => answered.resolve(kindOf(chunk)))
   socket.once('close', () => answered.resolve('nothing'))
   socket.write(bytes)
-  const timer = setTimeout(() => answered.resolve('nothing'), PATIENCE_MS)
+  const timer = setTimeout(() => answered.resolve('nothing'), TIMEOUT_MS)
   try {
     return await answered.promise
   } finally {

@@ -66,7 +66,7 @@ export const roomSeeds: readonly Buffer[] = messages<EdgeMessage>([
 ])
 
 /** Gossip of a relay: its `beat`-th message in `life`. */
-export function newsSeeds(topic: string, life: number, beat: number): Buffer[] {
+export function updateSeeds(topic: string, life: number, beat: number): Buffer[] {
   if (topic === MESH_TOPICS.metrics) {
     const addresses = { publicUrl: 'https://127.0.0.1:9', runnerUrl: 'ws://127.0.0.1:9' }
     return messages<RelayNews>([

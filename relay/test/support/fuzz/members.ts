@@ -12,7 +12,7 @@ import { encodeFrame, FrameDecoder } from '../../../src/mesh/frames.ts'
 import type { Node } from '../../../src/mesh/node.ts'
 import { makeBareNode } from '../bare-node.ts'
 import { scrape } from '../scrape.ts'
-import { directorySeeds, isLocal, newsSeeds, relaySeeds, roomSeeds } from './member-seeds.ts'
+import { directorySeeds, isLocal, updateSeeds, relaySeeds, roomSeeds } from './member-seeds.ts'
 import { mutate } from './mutate.ts'
 import type { Scene } from './scene.ts'
 import { shareOut } from './tally.ts'
@@ -104,7 +104,7 @@ export async function fuzzGossip(scene: Scene, work: Work): Promise<void> {
     let refused = 0
     for (let left = MESSAGES_OF_GOSSIP; left > 0 && refused < REFUSED_GOSSIP && more(); left--) {
       const topic = random.pick(topics)
-      const seeds = newsSeeds(topic, lifeOf(member.node), MESSAGES_OF_GOSSIP - left)
+      const seeds = updateSeeds(topic, lifeOf(member.node), MESSAGES_OF_GOSSIP - left)
       const message = mutate(random, random.pick(seeds), seeds, 0.65)
       const isGood = fits(topic, message)
       if (!isGood) refused++
@@ -198,8 +198,8 @@ async function join({ relay }: Scene, membership: MeshMembership, { random, tall
 }
 
 function directoryReplies(node: Node): Buffer[] {
-  return newsSeeds(MESH_TOPICS.rooms, lifeOf(node), 0).map((news) => {
-    const reply = { ...(JSON.parse(news.toString()) as object), base: 0, next: 'none' }
+  return updateSeeds(MESH_TOPICS.rooms, lifeOf(node), 0).map((update) => {
+    const reply = { ...(JSON.parse(update.toString()) as object), base: 0, next: 'none' }
     return Buffer.from(JSON.stringify(reply))
   })
 }

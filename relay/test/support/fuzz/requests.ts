@@ -16,8 +16,8 @@ import type { Share, Work } from './tally.ts'
 
 const CLIENTS = 12
 /** A request whose end does not come has no answer: nobody waits for it longer, in ms. Media takes its time to be made. */
-const PATIENCE_MS = 120
-const MEDIA_PATIENCE_MS = 500
+const TIMEOUT_MS = 120
+const MEDIA_TIMEOUT_MS = 500
 const SDP = 'application/sdp'
 const FRAGMENT = 'application/trickle-ice-sdpfrag'
 
@@ -126,13 +126,13 @@ async function useSession(share: Share, { at, path, token, offer, answer }: Sess
   const { random, tally, client } = share
   const fragment = Buffer.from('a=ice-ufrag:abcd\r\na=ice-pwd:0123456789abcdefghijkl\r\na=end-of-candidates\r\n')
   const bodies = [fragment, ...(offer === undefined ? [] : [offer])]
-  const place = { ...at, client, patienceMs: MEDIA_PATIENCE_MS }
+  const endpoint = { ...at, client, timeoutMs: MEDIA_TIMEOUT_MS }
   const ask = async (line: string, type: string, body?: Buffer, ifMatch?: string): Promise<Reply | undefined> => {
     const headers = { 'content-type': type, ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }) }
     // Lengths are right mostly, or nobody would read the body.
     const changed = body === undefined ? undefined : mutate(random, body, bodies)
     const request = requestOf(line, { token, headers, ...(changed === undefined ? {} : { body: changed }) })
-    const reply = await exchange(place, mutate(random, request, [request, ...bodies], 0.75))
+    const reply = await exchange(endpoint, mutate(random, request, [request, ...bodies], 0.75))
     tally.heard(`${line.slice(0, line.indexOf(' '))} ${reply?.status ?? 'nothing'}`)
     share.count(isGood(reply))
     return reply
@@ -146,23 +146,23 @@ async function useSession(share: Share, { at, path, token, offer, answer }: Sess
     if (answered !== undefined && random.chance(0.5)) await ask(`PATCH ${session}`, SDP, answered)
     else await ask(`PATCH ${session}`, FRAGMENT, fragment, random.pick(['*', made.headers.get('etag') ?? '"x"']))
   }
-  await exchange(place, requestOf(`DELETE ${session}`, { token }))
+  await exchange(endpoint, requestOf(`DELETE ${session}`, { token }))
 }
 
 function isGood(reply: Reply | undefined): boolean {
   return reply !== undefined && reply.status < 400
 }
 
-interface Place {
+interface Endpoint {
   port: number
   isSecure: boolean
   client: number
-  patienceMs?: number
+  timeoutMs?: number
 }
 
 /** Sends bytes on a new connection; the first answer, or undefined where there is none. */
-async function exchange(place: Place, bytes: Buffer): Promise<Reply | undefined> {
-  const socket = open(place)
+async function exchange(endpoint: Endpoint, bytes: Buffer): Promise<Reply | undefined> {
+  const socket = open(endpoint)
   let said = ''
   const answered = Promise.withResolvers<Reply | undefined>()
   socket.setEncoding('latin1').on('data', (chunk: string) => {
@@ -172,7 +172,7 @@ async function exchange(place: Place, bytes: Buffer): Promise<Reply | undefined>
   })
   socket.on('close', () => answered.resolve(readReply(said, true)))
   socket.write(bytes)
-  const timer = setTimeout(() => answered.resolve(undefined), place.patienceMs ?? PATIENCE_MS)
+  const timer = setTimeout(() => answered.resolve(undefined), endpoint.timeoutMs ?? TIMEOUT_MS)
   try {
     return await answered.promise
   } finally {
@@ -182,9 +182,9 @@ async function exchange(place: Place, bytes: Buffer): Promise<Reply | undefined>
 }
 
 /** A connection from the address of a client. */
-export function open({ port, isSecure, client }: Place): Socket {
-  const place = { port, host: '127.0.0.1', localAddress: addressOf(client) }
-  const socket = isSecure ? connectTls({ ...place, rejectUnauthorized: false }) : connect(place)
+export function open({ port, isSecure, client }: Endpoint): Socket {
+  const endpoint = { port, host: '127.0.0.1', localAddress: addressOf(client) }
+  const socket = isSecure ? connectTls({ ...endpoint, rejectUnauthorized: false }) : connect(endpoint)
   return socket.on('error', () => undefined)
 }
 

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { PeerConnection } from 'node-datachannel'
-import { ask, makeOffer, newPeer, sendPicture } from '../http-sessions.ts'
+import { ask, makeOffer, newPeer, sendVideo } from '../http-sessions.ts'
 import { anInvite, aRunner } from '../keys.ts'
 import { startRelay } from '../relay-process.ts'
 import type { RelayProcess } from '../relay-process.ts'
@@ -68,7 +68,7 @@ export async function openScene(): Promise<Scene> {
   const made = await ask(`${plainUrl}/whip/${ROOM}`, { token, type: 'application/sdp', body: sdp })
   assert.equal(made.status, 201, made.text)
   publisher.setRemoteDescription(made.text, 'answer')
-  stack.use(sendPicture(track))
+  stack.use(sendVideo(track))
   const viewer = stack.use(await watch(relay, 'player'))
   const opened = stack.move()
   return {

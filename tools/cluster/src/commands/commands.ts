@@ -17,33 +17,33 @@ export interface Output {
   /** For scripts. */
   print: (line: string) => void
   /** For people. */
-  tell: (line: string) => void
+  report: (line: string) => void
 }
 
 const seconds = (sinceMs: number): string => ((performance.now() - sinceMs) / 1000).toFixed(1)
 
 /** `up`. */
-export async function up(args: Arguments, { print, tell }: Output, signal: AbortSignal): Promise<void> {
+export async function up(args: Arguments, { print, report }: Output, signal: AbortSignal): Promise<void> {
   const startedMs = performance.now()
-  const log = (line: string): void => tell(`${seconds(startedMs).padStart(6)} s  ${line}`)
+  const log = (line: string): void => report(`${seconds(startedMs).padStart(6)} s  ${line}`)
   const { name, loadBalancer, devicePlugin, dra, audit } = args
   const owner = userOfSudo()
   const cluster = await upCluster({ name, loadBalancer, devicePlugin, dra, audit, owner, log, signal })
-  tell(`\n${name} is up; its node is ${cluster.nodeName} at ${cluster.nodeAddress}. To use it:\n`)
+  report(`\n${name} is up; its node is ${cluster.nodeName} at ${cluster.nodeAddress}. To use it:\n`)
   print(`export KUBECONFIG=${cluster.kubeconfig}`)
-  tell(
+  report(
     `\nkubectl is ${cluster.program('kubectl')}; \`npm run cluster -- down${nameOption(name)}\` removes the cluster.`,
   )
 }
 
 /** `down`. */
-export async function down(args: Arguments, { tell }: Output, signal: AbortSignal): Promise<void> {
+export async function down(args: Arguments, { report }: Output, signal: AbortSignal): Promise<void> {
   requireRoot(process.getuid?.() ?? 0)
   for (const name of await names(args)) {
     const startedMs = performance.now()
-    const onWait = (): void => tell(`somebody else is bringing ${name} up or down; waiting`)
+    const onWait = (): void => report(`somebody else is bringing ${name} up or down; waiting`)
     const found = await downCluster(name, { onWait, signal })
-    tell(found ? `${name} is gone after ${seconds(startedMs)} s` : `there is no cluster ${name}`)
+    report(found ? `${name} is gone after ${seconds(startedMs)} s` : `there is no cluster ${name}`)
   }
 }
 
@@ -56,7 +56,7 @@ export async function status(args: Arguments, { print }: Output): Promise<void> 
       (cluster) => cluster.status(),
       () => undefined,
     )
-    print(state === undefined ? `${name} is not up` : `${name} is ${words(state)}`)
+    print(state === undefined ? `${name} is not up` : `${name} is ${formatStatus(state)}`)
     for (const line of state === undefined ? [] : componentLines(state)) print(line)
     anyDown ||= state?.phase !== 'ready'
   }
@@ -64,13 +64,13 @@ export async function status(args: Arguments, { print }: Output): Promise<void> 
 }
 
 /** `logs`. */
-export async function logs(args: Arguments, { print, tell }: Output): Promise<void> {
+export async function logs(args: Arguments, { print, report }: Output): Promise<void> {
   requireRoot(process.getuid?.() ?? 0)
   const cluster = await Cluster.open(args.name)
   const known = await logNames(cluster.logs)
   if (args.component === '') {
     for (const name of known) print(name)
-    tell(`\nThey are in ${cluster.logs}.`)
+    report(`\nThey are in ${cluster.logs}.`)
     return
   }
   if (!known.includes(args.component))
@@ -88,7 +88,7 @@ async function names({ all, name }: Arguments): Promise<string[]> {
   return all ? await clusterNames() : [checkName(name)]
 }
 
-function words({ phase, problem, startedAtMs, readyAtMs }: NodeStatus): string {
+function formatStatus({ phase, problem, startedAtMs, readyAtMs }: NodeStatus): string {
   if (phase === 'failed') return `not up: ${problem}`
   if (phase === 'starting') return 'starting'
   return `up since ${new Date(readyAtMs).toISOString()}; it took ${((readyAtMs - startedAtMs) / 1000).toFixed(1)} s`
@@ -97,7 +97,8 @@ function words({ phase, problem, startedAtMs, readyAtMs }: NodeStatus): string {
 /** A line for each component: state, restarts, how it ended last. */
 function componentLines({ components }: NodeStatus): string[] {
   return components.map(({ name, state, restarts, lastEnd }) => {
-    const again = restarts === 0 ? '' : `, ended ${restarts} ${restarts === 1 ? 'time' : 'times'}, last with ${lastEnd}`
-    return `  ${name.padEnd(20)}${state}${again}`
+    const restartNote =
+      restarts === 0 ? '' : `, ended ${restarts} ${restarts === 1 ? 'time' : 'times'}, last with ${lastEnd}`
+    return `  ${name.padEnd(20)}${state}${restartNote}`
   })
 }

@@ -64,9 +64,9 @@ export async function makeCgroup({ version, mounts }: Cgroups, name: string): Pr
 
 /** Lets children of a version 2 root have the controllers that pods need. */
 async function delegate(root: string): Promise<void> {
-  const words = async (file: string): Promise<string[]> =>
+  const readList = async (file: string): Promise<string[]> =>
     (await readFile(join(root, file), 'utf8')).trim().split(/\s+/)
-  const [has, gives] = [await words('cgroup.controllers'), await words('cgroup.subtree_control')]
+  const [has, gives] = [await readList('cgroup.controllers'), await readList('cgroup.subtree_control')]
   for (const controller of CONTROLLERS) {
     if (gives.includes(controller)) continue
     const problem = has.includes(controller)

@@ -126,10 +126,10 @@ export class Cluster {
     await downCluster(this.name)
   }
 
-  async #startOptional(wish: Partial<Wanted>, component: string): Promise<void> {
+  async #startOptional(requested: Partial<Wanted>, component: string): Promise<void> {
     const { wanted } = pathsOf(this.#spec.folder)
     const before = (await readJson<Wanted>(wanted)) ?? { devicePlugin: false, dra: false }
-    await writeJson(wanted, { ...before, ...wish })
+    await writeJson(wanted, { ...before, ...requested })
     const isReady = ({ name, state }: ComponentStatus): boolean => name === component && state === 'ready'
     await waitFor(async () => (await this.status())?.components.some(isReady), {
       what: `the start of ${component}`,

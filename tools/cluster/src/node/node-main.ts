@@ -62,18 +62,18 @@ class Node {
     const { folder } = this.#spec
     try {
       mkdirSync(pathsOf(folder).logs, { recursive: true })
-      this.#tell()
+      this.#writeStatus()
       await this.#prepare()
       const client = await this.#writePki()
       await this.#startAll(client)
       this.#status.phase = 'ready'
       this.#status.readyAtMs = Date.now()
-      this.#tell()
+      this.#writeStatus()
       await this.#serve(client)
     } catch (error) {
       this.#status.phase = 'failed'
       this.#status.problem = messageOf(error)
-      this.#tell()
+      this.#writeStatus()
       throw error
     }
   }
@@ -170,7 +170,7 @@ class Node {
 
   async #start(name: ComponentName): Promise<void> {
     const supervised = new Supervised(components(this.#spec)[name], {
-      onChange: () => this.#tell(),
+      onChange: () => this.#writeStatus(),
       signal: this.#end.signal,
     })
     this.#running.set(name, supervised)
@@ -208,7 +208,7 @@ class Node {
     }
   }
 
-  #tell(): void {
+  #writeStatus(): void {
     this.#status.components = [...this.#running.values()].map(({ status }) => status)
     unlessDiskIsFull(() => writeJsonNow(pathsOf(this.#spec.folder).status, this.#status))
   }

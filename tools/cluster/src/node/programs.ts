@@ -27,11 +27,11 @@ export async function runProgram(command: string, args: readonly string[], optio
     return stdout
   } catch (error) {
     signal?.throwIfAborted()
-    throw new Error(`${command} ${args.slice(0, 4).join(' ')} failed: ${wordsOf(error)}`, { cause: error })
+    throw new Error(`${command} ${args.slice(0, 4).join(' ')} failed: ${errorOutput(error)}`, { cause: error })
   }
 }
 
-function wordsOf(error: unknown): string {
+function errorOutput(error: unknown): string {
   if (error instanceof Error && 'stderr' in error && typeof error.stderr === 'string' && error.stderr.trim() !== '')
     return error.stderr.trim().split('\n').slice(-3).join(' ')
   return error instanceof Error ? error.message : String(error)

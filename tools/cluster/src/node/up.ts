@@ -151,7 +151,7 @@ async function startNamespaces(spec: NodeSpec): Promise<number> {
   await once(child, 'spawn')
   child.unref()
   const running = async (): Promise<number | undefined> => {
-    if (child.exitCode !== null) throw await hopeless(spec, undefined, 'it ended before it began')
+    if (child.exitCode !== null) throw await startupError(spec, undefined, 'it ended before it began')
     return await initOf(folder)
   }
   const init = await waitFor(running, { what: "the node's init", deadlineMs: INIT_WITHIN_MS })
@@ -162,46 +162,48 @@ async function startNamespaces(spec: NodeSpec): Promise<number> {
 /** Waits for the node and tells each component that becomes ready. */
 async function ready(spec: NodeSpec, init: number, { log = () => undefined, signal }: UpOptions): Promise<void> {
   const startedMs = performance.now()
-  const told = new Set<string>()
+  const reported = new Set<string>()
   const seconds = (): string => ((performance.now() - startedMs) / 1000).toFixed(1)
   let last: NodeStatus | undefined
   const isReady = async (): Promise<boolean> => {
     last = (await readJson<NodeStatus>(pathsOf(spec.folder).status)) ?? last
     for (const { name, state } of last?.components ?? []) {
-      if (state !== 'ready' || told.has(name)) continue
-      told.add(name)
+      if (state !== 'ready' || reported.has(name)) continue
+      reported.add(name)
       log(`${name} is ready after ${seconds()} s`)
     }
-    await giveUpIfHopeless(spec, init, last)
+    await throwIfFailed(spec, init, last)
     return last?.phase === 'ready'
   }
   const options = { what: 'a ready node', deadlineMs: READY_WITHIN_MS, everyMs: 100, ...(signal && { signal }) }
   await waitFor(isReady, options).catch(async (error: unknown) => {
     signal?.throwIfAborted()
-    throw error instanceof ClusterError ? error : await hopeless(spec, last, 'the node did not become ready in time')
+    throw error instanceof ClusterError
+      ? error
+      : await startupError(spec, last, 'the node did not become ready in time')
   })
   log(`the node is ready after ${seconds()} s`)
 }
 
-async function giveUpIfHopeless(spec: NodeSpec, init: number, status: NodeStatus | undefined): Promise<void> {
+async function throwIfFailed(spec: NodeSpec, init: number, status: NodeStatus | undefined): Promise<void> {
   const worst = status?.components.find(({ restarts, state }) => restarts >= MANY_RESTARTS && state !== 'ready')
   if (worst !== undefined)
-    throw await hopeless(spec, status, `${worst.name} ended ${worst.restarts} times (${worst.lastEnd})`)
-  if (status?.phase === 'failed') throw await hopeless(spec, status, status.problem)
-  if (!existsSync(`/proc/${init}`)) throw await hopeless(spec, status, 'the node ended')
+    throw await startupError(spec, status, `${worst.name} ended ${worst.restarts} times (${worst.lastEnd})`)
+  if (status?.phase === 'failed') throw await startupError(spec, status, status.problem)
+  if (!existsSync(`/proc/${init}`)) throw await startupError(spec, status, 'the node ended')
 }
 
 /** The failure with the last words of the component that is to blame. */
-async function hopeless(spec: NodeSpec, status: NodeStatus | undefined, why: string): Promise<ClusterError> {
+async function startupError(spec: NodeSpec, status: NodeStatus | undefined, why: string): Promise<ClusterError> {
   const blamed = status?.components
     .filter(({ state }) => state !== 'ready')
     .toSorted((a, b) => b.restarts - a.restarts)[0]
   const { logs } = pathsOf(spec.folder)
   const component = blamed?.name ?? 'supervisor'
   const lines = await lastLines(join(logs, `${component}.log`), 12)
-  const words = lines.map((line) => `  | ${line}`).join('\n')
+  const output = lines.map((line) => `  | ${line}`).join('\n')
   return new ClusterError(
     `the cluster ${spec.name} cannot be brought up: ${why}`,
-    `The last lines of ${component}:\n${words}\nAll logs are in ${logs}; \`npm run cluster -- down --name ${spec.name}\` removes them.`,
+    `The last lines of ${component}:\n${output}\nAll logs are in ${logs}; \`npm run cluster -- down --name ${spec.name}\` removes them.`,
   )
 }

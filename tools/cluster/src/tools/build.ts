@@ -25,7 +25,7 @@ export interface BuildContext {
 }
 
 /** A family with its place in the cache. */
-export interface PlacedFamily {
+export interface CachedFamily {
   family: Family
   /** Such as `v1.37.1`. */
   version: string
@@ -33,10 +33,10 @@ export interface PlacedFamily {
 }
 
 const PROGRESS_EVERY_MS = 30_000
-const TRY_AGAIN = 'Check the network and the space on the disk, and run it again: it goes on where it ended.'
+const RETRY_HINT = 'Check the network and the space on the disk, and run it again: it goes on where it ended.'
 
 /** Finds a family's place in the cache. */
-export async function place(family: Family, { cacheRoot, modulesFolder }: ToolsConfig): Promise<PlacedFamily> {
+export async function locate(family: Family, { cacheRoot, modulesFolder }: ToolsConfig): Promise<CachedFamily> {
   const [goMod, goSum] = await Promise.all(
     ['go.mod', 'go.sum'].map((file) => readFile(join(modulesFolder, family.module, file), 'utf8')),
   )
@@ -51,7 +51,7 @@ export async function place(family: Family, { cacheRoot, modulesFolder }: ToolsC
 }
 
 /** Whether every program of a family is there. */
-export async function isBuilt({ family, folder }: PlacedFamily): Promise<boolean> {
+export async function isBuilt({ family, folder }: CachedFamily): Promise<boolean> {
   const files = Object.keys(family.programs).map((name) => access(join(folder, name), constants.X_OK))
   return await Promise.all(files).then(
     () => true,
@@ -64,7 +64,7 @@ export async function isBuilt({ family, folder }: PlacedFamily): Promise<boolean
  * @returns how many packages that is
  * @throws {ToolsError} when it fails for the third time
  */
-export async function downloadSources({ family }: PlacedFamily, go: Go, context: BuildContext): Promise<number> {
+export async function downloadSources({ family }: CachedFamily, go: Go, context: BuildContext): Promise<number> {
   const { config, log, signal } = context
   let modules = 0
   const onLine = (line: string): void => {
@@ -76,7 +76,7 @@ export async function downloadSources({ family }: PlacedFamily, go: Go, context:
       ...commandOptions(family, config, `${family.name}-download`),
       onLine,
       signal,
-      hint: TRY_AGAIN,
+      hint: RETRY_HINT,
     })
   const onFailure = (error: unknown, pauseMs: number): void => {
     log(`${family.name}: the download failed; again in ${pauseMs / 1000} s. ${messageOf(error)}`)
@@ -92,12 +92,12 @@ export async function downloadSources({ family }: PlacedFamily, go: Go, context:
  * @throws {ToolsError} with the compiler's last words
  */
 export async function buildFamily(
-  placed: PlacedFamily,
+  cached: CachedFamily,
   go: Go,
   sources: Promise<number>,
   context: BuildContext,
 ): Promise<void> {
-  const { family, folder } = placed
+  const { family, folder } = cached
   const { config, log, signal } = context
   const parent = join(config.cacheRoot, 'kube')
   await using _lock = await lockFile(join(parent, 'lock', family.name), {
@@ -106,7 +106,7 @@ export async function buildFamily(
     onWait: () => log(`${family.name}: another builder is at work on it; waiting`),
     signal,
   })
-  if (await isBuilt(placed)) return
+  if (await isBuilt(cached)) return
   await removeLeftovers(join(parent, `${family.name}.part-`))
   await rm(join(parent, 'log', `${family.name}.log`), { force: true })
   const startedMs = performance.now()
@@ -117,13 +117,13 @@ export async function buildFamily(
   // The go command removes its own folder only where it is let end by itself.
   const work = await mkdtemp(join(parent, `${family.name}.part-`))
   try {
-    const compiled = await compile(placed, go, { making, work }, total, context)
+    const compiled = await compile(cached, go, { making, work }, total, context)
     const took = duration(performance.now() - compileStartedMs)
-    const about = { version: placed.version, go: go.version, took, compiled }
+    const about = { version: cached.version, go: go.version, took, compiled }
     await writeFile(join(making, 'about.json'), `${JSON.stringify(about, null, 2)}\n`)
     await rm(folder, { recursive: true, force: true })
     await rename(making, folder)
-    log(`${family.name} ${placed.version}: built in ${took}, ${compiled} of ${total} packages compiled`)
+    log(`${family.name} ${cached.version}: built in ${took}, ${compiled} of ${total} packages compiled`)
   } finally {
     // A compiler may still write what it was about to when the go command was killed.
     for (const folder of [making, work]) await rm(folder, { recursive: true, force: true, maxRetries: 10 })
@@ -132,7 +132,7 @@ export async function buildFamily(
 
 /** Returns how many packages were compiled; the others come from Go's cache. */
 async function compile(
-  { family, version }: PlacedFamily,
+  { family, version }: CachedFamily,
   go: Go,
   { making, work }: { making: string; work: string },
   total: number,
@@ -149,7 +149,7 @@ async function compile(
       compiled += 1
     },
     signal,
-    hint: family.cgo === true ? `It needs gcc, pkg-config and libseccomp-dev. ${TRY_AGAIN}` : TRY_AGAIN,
+    hint: family.cgo === true ? `It needs gcc, pkg-config and libseccomp-dev. ${RETRY_HINT}` : RETRY_HINT,
   })
   await whileWaiting(building, () =>
     log(`${family.name}: compiling, ${Math.min(compiled, total)} of ${total} packages, ${since(startedMs)}`),

@@ -21,7 +21,7 @@ export interface CommandOptions {
 
 const TAIL_LINES = 20
 /** As in scripts/setup/command.mjs: `nice` alone counts only among the programs of one session. */
-const GIVE_WAY = '{ echo 10 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 10 "$@"'
+const LOW_PRIORITY = '{ echo 10 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 10 "$@"'
 /** Pauses before the second and third attempt of a download. */
 const PAUSES_MS = [2_000, 8_000]
 
@@ -54,7 +54,7 @@ export async function runCommand(command: string, args: readonly string[], optio
   const child = spawnChild({
     name: command,
     command: 'sh',
-    args: ['-c', GIVE_WAY, 'sh', command, ...args],
+    args: ['-c', LOW_PRIORITY, 'sh', command, ...args],
     env,
     ...(cwd !== undefined && { cwd }),
     stdin: 'ignore',
@@ -68,9 +68,9 @@ export async function runCommand(command: string, args: readonly string[], optio
   log.end()
   signal?.throwIfAborted()
   if (status.code === 0) return output.join('\n')
-  const words = tail.length > 0 ? tail : child.lastWords()
+  const lastLines = tail.length > 0 ? tail : child.lastWords()
   throw new ToolsError(
-    `${command} ${args[0] ?? ''} ended with ${describeExit(status)}:\n${words.map((line) => `  | ${line}`).join('\n')}`,
+    `${command} ${args[0] ?? ''} ended with ${describeExit(status)}:\n${lastLines.map((line) => `  | ${line}`).join('\n')}`,
     `${hint} All of its output: ${logFile}`,
   )
 }

@@ -17,7 +17,7 @@ export interface ToolsConfig {
   /** Go's settings file. */
   goEnvFile: string
   /** Where a Go may be; a name without `/` is looked up in the PATH. */
-  goPlaces: readonly string[]
+  goPaths: readonly string[]
 }
 
 /** Reads everything that the builder takes from its surroundings. */
@@ -34,6 +34,6 @@ export function readConfig(source: NodeJS.ProcessEnv = process.env): ToolsConfig
     env: { ...env, HOME: home, PATH: env['PATH'] || '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' },
     goEnvFile: env['GOENV'] || join(env['XDG_CONFIG_HOME'] || join(home, '.config'), 'go', 'env'),
     // The second is where Go's own instructions put it, which is not in everyone's PATH.
-    goPlaces: ['go', '/usr/local/go/bin/go'],
+    goPaths: ['go', '/usr/local/go/bin/go'],
   }
 }

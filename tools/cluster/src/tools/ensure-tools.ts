@@ -4,8 +4,8 @@
 
 import { join } from 'node:path'
 import { findProgram } from '@nestri/runtime'
-import { buildFamily, downloadSources, isBuilt, place } from './build.ts'
-import type { BuildContext, PlacedFamily } from './build.ts'
+import { buildFamily, downloadSources, isBuilt, locate } from './build.ts'
+import type { BuildContext, CachedFamily } from './build.ts'
 import { readConfig } from './config.ts'
 import { ToolsError } from './errors.ts'
 import { familiesOf } from './families.ts'
@@ -41,11 +41,11 @@ export async function ensureTools(names: readonly string[], options: EnsureOptio
   const config = readConfig()
   const own = options.assets === true ? assetsOf(config.assets, names) : new Map<string, string>()
   const wanted = names.filter((name) => !own.has(name))
-  const placed = await Promise.all(familiesOf(wanted).map((family) => place(family, config)))
-  await build(placed, { config, log, signal })
+  const cached = await Promise.all(familiesOf(wanted).map((family) => locate(family, config)))
+  await build(cached, { config, log, signal })
   return {
     bin: (name) => {
-      const file = own.get(name) ?? placedFile(placed, name)
+      const file = own.get(name) ?? cachedFile(cached, name)
       if (file !== undefined) return file
       throw new ToolsError(`"${name}" was not asked for`, 'Name it to ensureTools.')
     },
@@ -55,21 +55,21 @@ export async function ensureTools(names: readonly string[], options: EnsureOptio
 /** Whether all of these programs are there already; fast. */
 export async function toolsAreThere(names: readonly string[]): Promise<boolean> {
   const config = readConfig()
-  const placed = await Promise.all(familiesOf(names).map((family) => place(family, config)))
-  return (await Promise.all(placed.map(isBuilt))).every((built) => built)
+  const cached = await Promise.all(familiesOf(names).map((family) => locate(family, config)))
+  return (await Promise.all(cached.map(isBuilt))).every((built) => built)
 }
 
 /** Downloads what programs are built from, and a Go where there is none. */
 export async function downloadTools(names: readonly string[], log: (line: string) => void): Promise<void> {
   const config = readConfig()
-  const placed = await Promise.all(familiesOf(names).map((family) => place(family, config)))
+  const cached = await Promise.all(familiesOf(names).map((family) => locate(family, config)))
   const go = await provideGo(config, { log })
-  for (const one of placed) if (!(await isBuilt(one))) await downloadSources(one, go, { config, log })
+  for (const one of cached) if (!(await isBuilt(one))) await downloadSources(one, go, { config, log })
 }
 
-async function build(placed: readonly PlacedFamily[], { config, log, signal }: BuildContext): Promise<void> {
-  const missing: PlacedFamily[] = []
-  for (const one of placed) if (!(await isBuilt(one))) missing.push(one)
+async function build(cached: readonly CachedFamily[], { config, log, signal }: BuildContext): Promise<void> {
+  const missing: CachedFamily[] = []
+  for (const one of cached) if (!(await isBuilt(one))) missing.push(one)
   if (missing.length === 0) return
   const go = await provideGo(config, { log, signal })
   log(`building ${missing.map(({ family }) => family.name).join(', ')} with Go ${go.version}`)
@@ -94,8 +94,8 @@ async function build(placed: readonly PlacedFamily[], { config, log, signal }: B
   }
 }
 
-function placedFile(placed: readonly PlacedFamily[], name: string): string | undefined {
-  const one = placed.find(({ family }) => name in family.programs)
+function cachedFile(cached: readonly CachedFamily[], name: string): string | undefined {
+  const one = cached.find(({ family }) => name in family.programs)
   return one === undefined ? undefined : join(one.folder, name)
 }
 

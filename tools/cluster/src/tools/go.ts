@@ -37,14 +37,14 @@ const DOWNLOAD_WITHIN_MS = 10 * 60_000
  * @throws {ToolsError} when there is none and none can be fetched
  */
 export async function provideGo(config: ToolsConfig, { log, signal }: ProvideOptions): Promise<Go> {
-  for (const command of config.goPlaces) {
+  for (const command of config.goPaths) {
     const found = await versionOutput(command, config)
     if (chooseGo(found) === 'use') return { command, version: goVersionOf(found) ?? GO_VERSION }
   }
   const fetched = join(config.cacheRoot, 'go', `toolchain-${GO_VERSION}-${arch()}`)
   const own = join(fetched, 'bin', 'go')
   if (await isThere(own)) return { command: own, version: GO_VERSION }
-  for (const command of config.goPlaces) {
+  for (const command of config.goPaths) {
     const found = await versionOutput(command, config)
     if (chooseGo(found) !== 'switch') continue
     const switched = await successorOf(command, config)

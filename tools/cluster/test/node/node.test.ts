@@ -20,11 +20,11 @@ import { apply, hostState, inPod, kubectl, namespacesOf, processesIn, serverPod,
 
 const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url))
 /** Machines that compile at the same time are slow. */
-const PATIENCE_MS = 120_000
+const TIMEOUT_MS = 120_000
 const skip = process.getuid?.() === 0 ? false : 'a node needs root'
 const within = (what: string): { what: string; deadlineMs: number; everyMs: number } => ({
   what,
-  deadlineMs: PATIENCE_MS,
+  deadlineMs: TIMEOUT_MS,
   everyMs: 200,
 })
 
@@ -299,10 +299,10 @@ describe('what is left of a node', { skip }, () => {
       const child = spawn(process.execPath, ['--conditions=source', MAIN, 'up', '--name', name], {
         stdio: ['ignore', 'ignore', 'pipe'],
       })
-      let told = ''
-      child.stderr.on('data', (chunk: Buffer) => (told += chunk.toString()))
+      let reported = ''
+      child.stderr.on('data', (chunk: Buffer) => (reported += chunk.toString()))
       const exited = once(child, 'exit') as Promise<[number | null, string | null]>
-      await waitFor(() => told.includes('etcd is ready'), within('the start of etcd'))
+      await waitFor(() => reported.includes('etcd is ready'), within('the start of etcd'))
       child.kill(signal)
       const [code, endedBy] = await exited
       if (signal === 'SIGKILL') {

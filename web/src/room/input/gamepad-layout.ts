@@ -5,7 +5,7 @@
 import { PAD_BUTTONS, type PadButton, type PadState } from '@nestri/protocol'
 
 /** The part of a `Gamepad` that counts. */
-export interface PadReading {
+export interface GamepadReading {
   readonly mapping: string
   readonly axes: readonly number[]
   readonly buttons: readonly { readonly pressed: boolean; readonly value: number }[]
@@ -83,9 +83,9 @@ const OTHERS: Readonly<Record<string, Layout>> = {
 }
 
 /** What the pad does at the moment. One in a layout that nobody knows is taken for a standard one. */
-export function readPad(pad: PadReading): PadState {
-  const { axes, buttons } = pad
-  const layout = pad.mapping === 'standard' ? STANDARD : (OTHERS[`${buttons.length} ${axes.length}`] ?? STANDARD)
+export function readGamepad(gamepad: GamepadReading): PadState {
+  const { axes, buttons } = gamepad
+  const layout = gamepad.mapping === 'standard' ? STANDARD : (OTHERS[`${buttons.length} ${axes.length}`] ?? STANDARD)
   const axis = (index: number): number => Math.max(-1, Math.min(1, axes[index] ?? 0))
   const pressed = new Set<Control>(layout.buttons.filter((_, i) => buttons[i]?.pressed === true))
   const [x = 0, y = 0] = layout.directions?.map(axis) ?? []

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PAD_BUTTONS, type PadButton, type PadState } from '@nestri/protocol'
-import { type PadReading, readPad } from './gamepad-layout.ts'
-import { type BrowserPad, Gamepads, LOOK_EVERY_MS } from './gamepads.ts'
+import { type GamepadReading, readGamepad } from './gamepad-layout.ts'
+import { type BrowserGamepad, Gamepads, POLL_MS } from './gamepads.ts'
 
-function reading(mapping: string, buttons: number, axes: readonly number[], ...pressed: number[]): PadReading {
+function reading(mapping: string, buttons: number, axes: readonly number[], ...pressed: number[]): GamepadReading {
   return {
     mapping,
     axes,
@@ -21,14 +21,14 @@ function names({ buttons }: PadState): PadButton[] {
 }
 
 test('a pad in the standard layout', () => {
-  const state = readPad(reading('standard', 17, [-1, 0.5, 0, 1], 0, 7, 12, 16))
+  const state = readGamepad(reading('standard', 17, [-1, 0.5, 0, 1], 0, 7, 12, 16))
   assert.deepEqual(names(state), ['south', 'guide', 'up'])
   assert.deepEqual(state.sticks, [-32767, 16384, 0, 32767])
   assert.deepEqual(state.triggers, [0, 255])
 })
 
 test('pads that Linux gives in the order of their codes', () => {
-  const xbox = readPad(reading('', 11, [0, 0, 1, 0.5, -0.5, -1, 1, -1], 2, 8))
+  const xbox = readGamepad(reading('', 11, [0, 0, 1, 0.5, -0.5, -1, 1, -1], 2, 8))
   assert.deepEqual(names(xbox), ['west', 'guide', 'up', 'right'])
   assert.deepEqual(
     [xbox.sticks, xbox.triggers],
@@ -38,8 +38,8 @@ test('pads that Linux gives in the order of their codes', () => {
     ],
   )
   // Triangle is the third button of Sony's and the fourth of Microsoft's; its triggers count once.
-  assert.deepEqual(names(readPad(reading('', 13, Array(8).fill(0), 2, 6))), ['north'])
-  const nintendo = readPad(reading('', 14, [0, 0, 0, 0, -1, 0], 0, 4, 7))
+  assert.deepEqual(names(readGamepad(reading('', 13, Array(8).fill(0), 2, 6))), ['north'])
+  const nintendo = readGamepad(reading('', 14, [0, 0, 0, 0, -1, 0], 0, 4, 7))
   assert.deepEqual(
     [names(nintendo), nintendo.triggers],
     [
@@ -50,21 +50,21 @@ test('pads that Linux gives in the order of their codes', () => {
 })
 
 test('a trigger that was never touched is not half pulled', () => {
-  assert.deepEqual(readPad(reading('', 11, Array(8).fill(0))).triggers, [0, 0])
+  assert.deepEqual(readGamepad(reading('', 11, Array(8).fill(0))).triggers, [0, 0])
 })
 
 /** A player's desk with one pad, and what the room was told. */
 class Desk {
-  readonly told: string[] = []
-  readonly pad = { index: 0, connected: true, ...reading('standard', 17, [0, 0, 0, 0]) }
+  readonly sent: string[] = []
+  readonly gamepad = { index: 0, connected: true, ...reading('standard', 17, [0, 0, 0, 0]) }
   readonly axes = [0, 0, 0, 0]
-  pads: (BrowserPad | null)[] = [{ ...this.pad, axes: this.axes }]
+  connected: (BrowserGamepad | null)[] = [{ ...this.gamepad, axes: this.axes }]
   seated = true
   joins = 0
   #nowMs = 0
   #timer: { atMs: number; callback: () => void } | undefined
   readonly gamepads = new Gamepads({
-    pads: () => this.pads,
+    gamepads: () => this.connected,
     clock: {
       nowMs: () => this.#nowMs,
       after: (ms, callback) => {
@@ -73,23 +73,23 @@ class Desk {
       },
     },
     sender: {
-      pad: (pad, { buttons, sticks }, channel) => {
-        if (this.seated) this.told.push(`${channel} ${pad}: ${buttons} ${sticks[0]}`)
+      gamepad: (gamepad, { buttons, sticks }, channel) => {
+        if (this.seated) this.sent.push(`${channel} ${gamepad}: ${buttons} ${sticks[0]}`)
         return this.seated
       },
-      unplug: (pad) => void this.told.push(`${pad} gone`),
+      unplug: (gamepad) => void this.sent.push(`${gamepad} gone`),
     },
     onJoin: () => void this.joins++,
   })
 
   press(button: number, isDown: boolean): void {
-    Object.assign(this.pad.buttons[button] ?? {}, { pressed: isDown, value: isDown ? 1 : 0 })
+    Object.assign(this.gamepad.buttons[button] ?? {}, { pressed: isDown, value: isDown ? 1 : 0 })
   }
 
   /** What was told meanwhile. */
   wait(ms: number): string[] {
     const end = this.#nowMs + ms
-    const before = this.told.length
+    const before = this.sent.length
     for (; this.#timer !== undefined && this.#timer.atMs <= end; ) {
       const { atMs, callback } = this.#timer
       this.#timer = undefined
@@ -97,7 +97,7 @@ class Desk {
       callback()
     }
     this.#nowMs = end
-    return this.told.slice(before)
+    return this.sent.slice(before)
   }
 }
 
@@ -107,7 +107,7 @@ test('a press goes over the reliable channel within milliseconds, and a pad at r
   assert.deepEqual(desk.wait(1), ['input 0: 0 0'])
   assert.deepEqual(desk.wait(1_000), [])
   desk.press(0, true)
-  assert.deepEqual(desk.wait(LOOK_EVERY_MS), ['input 0: 1 0'])
+  assert.deepEqual(desk.wait(POLL_MS), ['input 0: 1 0'])
   desk.press(0, false)
   assert.deepEqual(desk.wait(2_000), ['input 0: 0 0'])
 })
@@ -117,7 +117,7 @@ test('a stick goes over the fast channel; where it ends is told for sure, and ag
   desk.gamepads.start()
   desk.wait(10)
   desk.axes[0] = 0.5
-  assert.deepEqual(desk.wait(LOOK_EVERY_MS), ['motion 0: 0 16384'])
+  assert.deepEqual(desk.wait(POLL_MS), ['motion 0: 0 16384'])
   desk.axes[0] = 1
   assert.deepEqual(desk.wait(60), ['motion 0: 0 32767', 'input 0: 0 32767'])
   assert.deepEqual(desk.wait(500), ['input 0: 0 32767', 'input 0: 0 32767'])
@@ -125,8 +125,8 @@ test('a stick goes over the fast channel; where it ends is told for sure, and ag
 
 test('a pad that tells of itself is not looked at while it rests', () => {
   const desk = new Desk()
-  const pad = { ...desk.pad, axes: desk.axes, tells: true }
-  desk.pads = [pad]
+  const gamepad = { ...desk.gamepad, axes: desk.axes, reportsChanges: true }
+  desk.connected = [gamepad]
   desk.gamepads.start()
   desk.wait(10)
   desk.press(0, true)
@@ -147,14 +147,14 @@ test('who has no seat asks for one with a button, and is heard from then on', ()
   desk.wait(100)
   assert.equal(desk.joins, 1)
   desk.seated = true
-  assert.deepEqual(desk.wait(LOOK_EVERY_MS), ['input 0: 128 0'])
+  assert.deepEqual(desk.wait(POLL_MS), ['input 0: 128 0'])
 })
 
 test('a pad that was pulled out is gone for the game, and nobody looks any more', () => {
   const desk = new Desk()
   desk.gamepads.start()
   desk.wait(10)
-  desk.pads = [null]
+  desk.connected = [null]
   assert.deepEqual(desk.wait(10), ['0 gone'])
   assert.deepEqual(desk.wait(1_000), [])
 })

@@ -3,25 +3,25 @@
 // A pad at rest sends nothing. No DOM: pads, time and the way to the room are handed in.
 
 import { MAX_PADS, type PadRumble, type PadState } from '@nestri/protocol'
-import { type PadReading, readPad } from './gamepad-layout.ts'
+import { type GamepadReading, readGamepad } from './gamepad-layout.ts'
 import { type Clock, HELD_INTERVAL_MS } from './input-sender.ts'
 
 /** Browsers read pads about as often themselves. */
-export const LOOK_EVERY_MS = 4
+export const POLL_MS = 4
 /** How often after a while in which nobody has touched any. */
-const IDLE_LOOK_MS = 16
+const IDLE_POLL_MS = 16
 const IDLE_AFTER_MS = 10_000
 /** Movement may get lost; where it ends is told again on the reliable channel after so long. */
 const SETTLED_MS = 30
 /** Longest time that browsers let a pad rumble at once. */
-const MOST_RUMBLE_MS = 5_000
+const MAX_RUMBLE_MS = 5_000
 
 /** A browser's `Gamepad`, as far as it is used. */
-export interface BrowserPad extends PadReading {
+export interface BrowserGamepad extends GamepadReading {
   readonly index: number
   readonly connected: boolean
   /** It calls `start()` itself when something has changed, so that nobody has to look. */
-  readonly tells?: boolean
+  readonly reportsChanges?: boolean
   readonly vibrationActuator?: {
     playEffect(type: string, effect: Readonly<Record<string, number>>): Promise<unknown>
     reset?(): Promise<unknown>
@@ -29,14 +29,14 @@ export interface BrowserPad extends PadReading {
 }
 
 /** Where pads are sent to. False: not taken, because the player has no seat or the channel is full. */
-export interface PadSender {
-  pad(pad: number, state: PadState, channel: 'input' | 'motion'): boolean
+export interface GamepadSender {
+  gamepad(pad: number, state: PadState, channel: 'input' | 'motion'): boolean
   unplug(pad: number): void
 }
 
 export interface GamepadsOptions {
-  pads: () => readonly (BrowserPad | null)[]
-  sender: PadSender
+  gamepads: () => readonly (BrowserGamepad | null)[]
+  sender: GamepadSender
   clock: Clock
   /** A button was pressed that nobody took: the player wants to play. */
   onJoin: () => void
@@ -54,7 +54,7 @@ export class Gamepads {
   readonly #sent = new Map<number, Sent>()
   /** Buttons that were down when somebody last looked, taken or not. */
   readonly #down = new Map<number, number>()
-  #isLooking = false
+  #isPolling = false
   #changedAtMs = 0
 
   constructor(options: GamepadsOptions) {
@@ -63,8 +63,8 @@ export class Gamepads {
 
   /** A pad is there: looks at all of them until none is left. */
   start(): void {
-    if (!this.#isLooking) this.#options.clock.after(0, () => this.#look())
-    this.#isLooking = true
+    if (!this.#isPolling) this.#options.clock.after(0, () => this.#poll())
+    this.#isPolling = true
   }
 
   /** The room has let go of the pads: what they do is told anew. */
@@ -74,10 +74,10 @@ export class Gamepads {
 
   /** The game lets a pad rumble. */
   rumble({ pad, strong, weak, lengthMs }: PadRumble): void {
-    const actuator = this.#options.pads().find((one) => one?.index === pad)?.vibrationActuator
+    const actuator = this.#options.gamepads().find((one) => one?.index === pad)?.vibrationActuator
     if (actuator === null || actuator === undefined) return
     const effect = {
-      duration: Math.min(MOST_RUMBLE_MS, lengthMs),
+      duration: Math.min(MAX_RUMBLE_MS, lengthMs),
       strongMagnitude: strong / 0xffff,
       weakMagnitude: weak / 0xffff,
     }
@@ -86,19 +86,21 @@ export class Gamepads {
     played?.catch(() => undefined)
   }
 
-  #look(): void {
-    const pads = this.#options.pads().filter((pad) => pad?.connected === true && pad.index < MAX_PADS) as BrowserPad[]
+  #poll(): void {
+    const gamepads = this.#options
+      .gamepads()
+      .filter((gamepad) => gamepad?.connected === true && gamepad.index < MAX_PADS) as BrowserGamepad[]
     for (const index of this.#sent.keys()) {
-      if (pads.some((pad) => pad.index === index)) continue
+      if (gamepads.some((gamepad) => gamepad.index === index)) continue
       this.#sent.delete(index)
       this.#down.delete(index)
       this.#options.sender.unplug(index)
     }
-    for (const pad of pads) this.#follow(pad.index, readPad(pad))
-    this.#isLooking = pads.some(({ index, tells }) => tells !== true || !this.#isAsleep(index))
+    for (const gamepad of gamepads) this.#follow(gamepad.index, readGamepad(gamepad))
+    this.#isPolling = gamepads.some(({ index, reportsChanges }) => reportsChanges !== true || !this.#isAsleep(index))
     const idleMs = this.#options.clock.nowMs() - this.#changedAtMs
-    const pauseMs = idleMs > IDLE_AFTER_MS ? IDLE_LOOK_MS : LOOK_EVERY_MS
-    if (this.#isLooking) this.#options.clock.after(pauseMs, () => this.#look())
+    const pauseMs = idleMs > IDLE_AFTER_MS ? IDLE_POLL_MS : POLL_MS
+    if (this.#isPolling) this.#options.clock.after(pauseMs, () => this.#poll())
   }
 
   /** Whether the room knows for sure that nobody touches the pad. */
@@ -111,20 +113,21 @@ export class Gamepads {
     const { sender, clock, onJoin } = this.#options
     const nowMs = clock.nowMs()
     const sent = this.#sent.get(index)
-    const isNews = sent === undefined || !isSame(sent.state, state)
+    const hasChanged = sent === undefined || !isSame(sent.state, state)
     const isPress = (state.buttons & ~(this.#down.get(index) ?? 0)) !== 0
     this.#down.set(index, state.buttons)
-    if (isNews) {
+    if (hasChanged) {
       this.#changedAtMs = nowMs
       const settled = sent?.state.buttons !== state.buttons
-      if (sender.pad(index, state, settled ? 'input' : 'motion')) this.#sent.set(index, { state, atMs: nowMs, settled })
+      if (sender.gamepad(index, state, settled ? 'input' : 'motion'))
+        this.#sent.set(index, { state, atMs: nowMs, settled })
       else if (isPress) onJoin()
       return
     }
     // While it is held somewhere the room wants to know that the player is still there.
     const isDue = nowMs - sent.atMs >= (sent.settled ? HELD_INTERVAL_MS : SETTLED_MS)
     if (!isDue || (sent.settled && isAtRest(state))) return
-    if (sender.pad(index, state, 'input')) this.#sent.set(index, { state, atMs: nowMs, settled: true })
+    if (sender.gamepad(index, state, 'input')) this.#sent.set(index, { state, atMs: nowMs, settled: true })
   }
 }
 

@@ -7,7 +7,7 @@ import type { Clock, InputSender } from './input-sender.ts'
 import { BTN_LEFT, evdevButton } from './keymap.ts'
 import { WheelCounter } from './keymap-wheel.ts'
 import { isFullscreen, isPointerLocked } from './pointer.ts'
-import { Fingers, type TouchMode } from './touch-gestures.ts'
+import { TouchGestures, type TouchMode } from './touch-gestures.ts'
 
 export interface InputCaptureOptions {
   /** Element that holds the picture, the pointer lock and the focus. */
@@ -38,7 +38,7 @@ export class InputCapture {
   readonly #options: InputCaptureOptions
   readonly #keyboard: Keyboard
   readonly #wheelCounter: WheelCounter
-  readonly #fingers: Fingers
+  readonly #fingers: TouchGestures
   readonly #isApple: boolean = /^(Mac|iP)/.test(navigator.platform)
   /** Code of the key whose press waits for the clipboard, and whether it is up again. */
   #pasting: { code: string; isUp: boolean } | undefined
@@ -50,11 +50,11 @@ export class InputCapture {
     this.#options = options
     this.#keyboard = new Keyboard(options.sender, this.#isApple)
     this.#wheelCounter = new WheelCounter(this.#isApple)
-    this.#fingers = new Fingers({
+    this.#fingers = new TouchGestures({
       sender: options.sender,
       clock: options.clock,
       mode: options.touchMode,
-      place: ({ x, y }) => this.#moveTo({ clientX: x, clientY: y, timeStamp: options.clock.nowMs() }),
+      position: ({ x, y }) => this.#moveTo({ clientX: x, clientY: y, timeStamp: options.clock.nowMs() }),
       speed: options.speed,
       onLongPress: () => 'vibrate' in navigator && navigator.vibrate(20),
     })

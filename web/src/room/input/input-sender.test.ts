@@ -177,10 +177,10 @@ test('a press, a release, a key and a turn of the wheel go where the pointer is,
   for (const [i, act] of acts.entries()) {
     sender.moveTo(i / 4, 0)
     act()
-    const [place, event] = desk.sent.filter(({ channel }) => channel === 'input').slice(-2)
-    assert.ok(place?.type === 'absolute' && event !== undefined)
-    assert.equal(place.x, Math.round((i / 4) * 65535))
-    assert.equal(event.seq, place.seq + 1)
+    const [position, event] = desk.sent.filter(({ channel }) => channel === 'input').slice(-2)
+    assert.ok(position?.type === 'absolute' && event !== undefined)
+    assert.equal(position.x, Math.round((i / 4) * 65535))
+    assert.equal(event.seq, position.seq + 1)
   }
 })
 

@@ -45,7 +45,7 @@ export class InputSender {
   #residual = { x: 0, y: 0 }
   #wheelResidual = { x: 0, y: 0 }
   /** Where the pointer is, while it is told by positions. */
-  #place: { x: number; y: number } | undefined
+  #position: { x: number; y: number } | undefined
   /** All movements sent since the room was told that their sum begins; undefined until then. */
   #total: { x: number; y: number } | undefined
   /** Motion went out that may be lost or late: the next press has to bring it along. */
@@ -102,7 +102,7 @@ export class InputSender {
   /** The pointer moved by `dx`, `dy` counts; fractions are carried over. */
   moveBy(dx: number, dy: number, atMs: number = this.#options.clock.nowMs()): void {
     if (this.#pending.kind === 'absolute') this.flush()
-    this.#place = undefined
+    this.#position = undefined
     const before = this.#pending.kind === 'relative' ? this.#pending : { dx: 0, dy: 0, atMs }
     this.#pending = { kind: 'relative', dx: before.dx + dx, dy: before.dy + dy, atMs: before.atMs }
     this.#flushSoon()
@@ -112,9 +112,9 @@ export class InputSender {
   moveTo(x: number, y: number, atMs: number = this.#options.clock.nowMs()): void {
     if (this.#pending.kind === 'relative') this.flush()
     this.#total = undefined
-    this.#place = { x: Math.round(clamp01(x) * 65535), y: Math.round(clamp01(y) * 65535) }
+    this.#position = { x: Math.round(clamp01(x) * 65535), y: Math.round(clamp01(y) * 65535) }
     this.#unsettled = true
-    this.#pending = { kind: 'absolute', ...this.#place, atMs }
+    this.#pending = { kind: 'absolute', ...this.#position, atMs }
     this.#flushSoon()
   }
 
@@ -136,7 +136,7 @@ export class InputSender {
   }
 
   /** A gamepad is as `state` says. */
-  pad(pad: number, state: PadState, channel: 'input' | 'motion'): boolean {
+  gamepad(pad: number, state: PadState, channel: 'input' | 'motion'): boolean {
     return this.#send({ type: 'pad', pad, ...state }, this.#options.clock.nowMs(), channel)
   }
 
@@ -158,8 +158,8 @@ export class InputSender {
   /** Brings the pointer's place to the room in the order of the presses, whatever becomes of the motion channel. */
   #settle(): void {
     const nowMs = this.#options.clock.nowMs()
-    if (this.#place !== undefined) {
-      if (!this.#unsettled || !this.#send({ type: 'absolute', ...this.#place }, nowMs, 'input')) return
+    if (this.#position !== undefined) {
+      if (!this.#unsettled || !this.#send({ type: 'absolute', ...this.#position }, nowMs, 'input')) return
       this.#pending = { kind: 'none' }
     } else {
       this.#flushTo('input')
@@ -203,7 +203,7 @@ export class InputSender {
     this.#pending = { kind: 'none' }
     this.#residual = { x: 0, y: 0 }
     this.#wheelResidual = { x: 0, y: 0 }
-    this.#place = undefined
+    this.#position = undefined
     this.#total = undefined
     this.#unsettled = false
     this.#locks = undefined

@@ -84,12 +84,12 @@ export function canFullscreen(): boolean {
 }
 
 /** An iPhone's way: the picture alone fills the screen, in the system's own player. */
-interface PictureOnly {
+interface WebkitVideo {
   webkitEnterFullscreen: () => void
 }
 
 /** Whether `video` can fill the screen where pages cannot. */
-export function canFillScreen(video: object | undefined): video is PictureOnly {
+export function canFillScreen(video: object | undefined): video is WebkitVideo {
   return video !== undefined && !canFullscreen() && 'webkitEnterFullscreen' in video
 }
 

@@ -18,7 +18,7 @@ export interface SharedClipboardOptions {
   onChange: () => void
 }
 
-const WISH_KEY = 'nestri:clipboard'
+const PREFERENCE_KEY = 'nestri:clipboard'
 /** Browsers tell what is pasted within a moment of the key, or never. */
 const PASTE_MS = 100
 const RETRY_MS = 20
@@ -29,7 +29,7 @@ export class SharedClipboard {
   /** Asks once; over the picture. */
   readonly question: HTMLElement
   readonly #options: SharedClipboardOptions
-  #wish = remembered(WISH_KEY)
+  #preference = remembered(PREFERENCE_KEY)
   #copiedAtMs = Number.NEGATIVE_INFINITY
   /** What was copied in the room last, as long as it is not on the player's own clipboard. */
   #waiting: string | undefined
@@ -50,7 +50,7 @@ export class SharedClipboard {
 
   /** Undefined = not asked yet, or the room shares none. */
   get isShared(): boolean | undefined {
-    return this.#options.isOpen() ? this.#wish === 'yes' : undefined
+    return this.#options.isOpen() ? this.#preference === 'yes' : undefined
   }
 
   /** Text of the room that the browser did not let us copy without a click. */
@@ -58,18 +58,18 @@ export class SharedClipboard {
     return this.isShared === true ? this.#waiting : undefined
   }
 
-  share(wish: boolean): void {
-    this.#wish = wish ? 'yes' : 'no'
-    remember(WISH_KEY, this.#wish)
+  share(enabled: boolean): void {
+    this.#preference = enabled ? 'yes' : 'no'
+    remember(PREFERENCE_KEY, this.#preference)
     this.question.hidden = true
-    if (wish && this.#waiting !== undefined) void this.take()
+    if (enabled && this.#waiting !== undefined) void this.take()
     this.#options.onChange()
   }
 
   /** The player pressed Ctrl+V: `press` does the same in the room, once it has the text. False = it is a key like any other. */
   paste(press: () => void): boolean {
     if (!this.#options.isOpen()) return false
-    if (this.#wish !== 'yes') {
+    if (this.#preference !== 'yes') {
       this.#ask()
       return false
     }
@@ -90,9 +90,9 @@ export class SharedClipboard {
 
   /** A program in the room has copied text. */
   copied(text: string): void {
-    if (!this.#options.isOpen() || this.#wish === 'no') return
+    if (!this.#options.isOpen() || this.#preference === 'no') return
     this.#waiting = text
-    if (this.#wish === 'yes') void this.take()
+    if (this.#preference === 'yes') void this.take()
     else if (this.#options.clock.nowMs() - this.#copiedAtMs < COPY_MS) this.#ask()
   }
 
@@ -104,7 +104,7 @@ export class SharedClipboard {
   }
 
   #ask(): void {
-    if (this.#wish === undefined) this.question.hidden = false
+    if (this.#preference === undefined) this.question.hidden = false
   }
 
   #onPaste(event: ClipboardEvent): void {
@@ -112,11 +112,11 @@ export class SharedClipboard {
     if (onPasted === undefined) return
     event.preventDefault()
     this.#onPasted = undefined
-    void this.#give(event.clipboardData?.getData('text/plain') ?? '').then(onPasted)
+    void this.#sendText(event.clipboardData?.getData('text/plain') ?? '').then(onPasted)
   }
 
   /** Brings a text to the room's clipboard. */
-  async #give(text: string): Promise<void> {
+  async #sendText(text: string): Promise<void> {
     const { send, onNote } = this.#options
     if (text === '') return
     if (new TextEncoder().encode(text).length > MAX_CLIPBOARD_BYTES) {

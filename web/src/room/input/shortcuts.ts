@@ -4,7 +4,7 @@
 export interface ShortcutActions {
   toggleStats: () => void
   toggleMouseMode: () => void
-  letGo: () => void
+  releaseInput: () => void
   toggleFullscreen: () => void
   toggleText: () => void
 }
@@ -12,7 +12,7 @@ export interface ShortcutActions {
 const SHORTCUTS: Readonly<Record<string, keyof ShortcutActions>> = {
   KeyS: 'toggleStats',
   KeyM: 'toggleMouseMode',
-  KeyQ: 'letGo',
+  KeyQ: 'releaseInput',
   KeyF: 'toggleFullscreen',
   KeyT: 'toggleText',
 }

@@ -6,13 +6,13 @@ import { remember, remembered } from '../../shared/storage.ts'
 
 const KEY = 'nestri:pad-places'
 /** As far as a part may go from where it was made to stand. */
-const FARTHEST = 0.6
+const MAX_OFFSET = 0.6
 
-type Places = Readonly<Record<string, readonly [x: number, y: number]>>
+type Positions = Readonly<Record<string, readonly [x: number, y: number]>>
 
-export class PadPlaces {
+export class TouchGamepadPositions {
   readonly #parts: ReadonlyMap<string, HTMLElement>
-  #places: Places = stored()
+  #positions: Positions = stored()
   #isArranging = false
 
   constructor(parts: ReadonlyMap<string, HTMLElement>) {
@@ -38,18 +38,18 @@ export class PadPlaces {
       return
     down.preventDefault()
     down.stopPropagation()
-    const [fromX, fromY] = this.#places[name] ?? [0, 0]
+    const [fromX, fromY] = this.#positions[name] ?? [0, 0]
     const ending = new AbortController()
     const { signal } = ending
     const move = ({ clientX, clientY }: PointerEvent): void => {
       const x = limited(fromX + (clientX - down.clientX) / innerWidth)
       const y = limited(fromY + (clientY - down.clientY) / innerHeight)
-      this.#places = { ...this.#places, [name]: [x, y] }
+      this.#positions = { ...this.#positions, [name]: [x, y] }
       this.#apply(name)
     }
     const end = (): void => {
       ending.abort()
-      remember(KEY, JSON.stringify(this.#places))
+      remember(KEY, JSON.stringify(this.#positions))
     }
     part.setPointerCapture(down.pointerId)
     part.addEventListener('pointermove', move, { signal })
@@ -57,22 +57,22 @@ export class PadPlaces {
   }
 
   #apply(name: string): void {
-    const [x, y] = this.#places[name] ?? [0, 0]
+    const [x, y] = this.#positions[name] ?? [0, 0]
     this.#parts.get(name)?.style.setProperty('translate', `${100 * x}vw ${100 * y}vh`)
   }
 }
 
 function limited(share: number): number {
-  return Math.max(-FARTHEST, Math.min(FARTHEST, share))
+  return Math.max(-MAX_OFFSET, Math.min(MAX_OFFSET, share))
 }
 
-function stored(): Places {
+function stored(): Positions {
   try {
-    const places: unknown = JSON.parse(remembered(KEY) ?? '{}')
-    const isPlace = (value: unknown): value is [number, number] =>
+    const positions: unknown = JSON.parse(remembered(KEY) ?? '{}')
+    const isPosition = (value: unknown): value is [number, number] =>
       Array.isArray(value) && value.length === 2 && value.every((share) => Number.isFinite(share))
     return Object.fromEntries(
-      Object.entries(places ?? {}).filter((entry): entry is [string, [number, number]] => isPlace(entry[1])),
+      Object.entries(positions ?? {}).filter((entry): entry is [string, [number, number]] => isPosition(entry[1])),
     )
   } catch {
     return {}

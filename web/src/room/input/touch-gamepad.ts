@@ -3,8 +3,8 @@
 // other pad. It is there on touch devices while the player has a seat and no pad of his own.
 
 import { el } from '../../shared/dom.ts'
-import type { BrowserPad } from './gamepads.ts'
-import { PadPlaces } from './touch-gamepad-positions.ts'
+import type { BrowserGamepad } from './gamepads.ts'
+import { TouchGamepadPositions } from './touch-gamepad-positions.ts'
 import { remember, remembered } from '../../shared/storage.ts'
 
 /** Above the numbers that browsers give to real ones. */
@@ -32,11 +32,11 @@ const BUTTONS: readonly (readonly [index: number, label: string, name: string, g
   [0, 'A', 'A', 'face'],
 ]
 
-export class TouchPad implements BrowserPad {
+export class TouchGamepad implements BrowserGamepad {
   readonly element: HTMLElement
   readonly index: number = INDEX
   readonly mapping: string = 'standard'
-  readonly tells: boolean = true
+  readonly reportsChanges: boolean = true
   readonly axes: number[] = [0, 0, 0, 0]
   readonly buttons: { pressed: boolean; value: number }[] = Array.from({ length: 17 }, () => ({
     pressed: false,
@@ -48,15 +48,15 @@ export class TouchPad implements BrowserPad {
   }
 
   readonly #onChange: () => void
-  readonly #places: PadPlaces
+  readonly #positions: TouchGamepadPositions
 
   constructor(onChange: () => void) {
     this.#onChange = onChange
     const groups = new Map<string, HTMLElement>()
     for (const [index, label, name, group] of BUTTONS) {
-      const place = groups.get(group) ?? el('div', { class: `pad-group pad-${group}` })
-      groups.set(group, place)
-      place.append(this.#button(index, label, name))
+      const position = groups.get(group) ?? el('div', { class: `pad-group pad-${group}` })
+      groups.set(group, position)
+      position.append(this.#button(index, label, name))
     }
     const sizes = el('button', {
       class: 'pad-button',
@@ -78,7 +78,7 @@ export class TouchPad implements BrowserPad {
       ...groups.values(),
       ...Object.values(sticks),
     )
-    this.#places = new PadPlaces(new Map([...groups, ...Object.entries(sticks)]))
+    this.#positions = new TouchGamepadPositions(new Map([...groups, ...Object.entries(sticks)]))
     this.element.dataset['size'] = storedSize()
     // A finger on the pad is no mouse in the game, and scrolls nothing.
     for (const type of ['pointerdown', 'touchstart', 'contextmenu']) {
@@ -159,9 +159,9 @@ export class TouchPad implements BrowserPad {
   }
 
   #arrange(button: HTMLElement): void {
-    this.#places.toggle()
-    this.element.dataset['arranging'] = String(this.#places.isArranging)
-    button.textContent = this.#places.isArranging ? 'Done' : 'Move'
+    this.#positions.toggle()
+    this.element.dataset['arranging'] = String(this.#positions.isArranging)
+    button.textContent = this.#positions.isArranging ? 'Done' : 'Move'
   }
 
   #resize(): void {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { beforeEach, test } from 'node:test'
 import { BTN_LEFT } from './keymap.ts'
-import { Fingers, type TouchMode } from './touch-gestures.ts'
+import { TouchGestures, type TouchMode } from './touch-gestures.ts'
 
 let log: string[]
 let nowMs: number
@@ -21,8 +21,8 @@ function pass(ms: number): void {
   for (const { callback } of due) callback()
 }
 
-function fingers(mode: TouchMode): Fingers {
-  return new Fingers({
+function fingers(mode: TouchMode): TouchGestures {
+  return new TouchGestures({
     sender: {
       moveBy: (x, y) => log.push(`by ${x} ${y}`),
       button: (code, isDown) => log.push(`${code === BTN_LEFT ? 'left' : 'right'} ${isDown ? 'down' : 'up'}`),
@@ -37,7 +37,7 @@ function fingers(mode: TouchMode): Fingers {
       },
     },
     mode: () => mode,
-    place: ({ x, y }) => log.push(`at ${x} ${y}`),
+    position: ({ x, y }) => log.push(`at ${x} ${y}`),
     speed: () => 2,
     onLongPress: () => log.push('felt'),
   })

@@ -9,17 +9,17 @@ import { BTN_LEFT, BTN_RIGHT } from './keymap.ts'
 export type TouchMode = 'direct' | 'trackpad'
 
 /** A finger's place on the screen, in px of the page. */
-export interface Spot {
+export interface Point {
   x: number
   y: number
 }
 
-export interface FingersOptions {
+export interface TouchGesturesOptions {
   sender: Pick<InputSender, 'moveBy' | 'button' | 'wheel'>
   clock: Clock
   mode: () => TouchMode
   /** Puts the pointer there. */
-  place: (spot: Spot) => void
+  position: (spot: Point) => void
   /** Factor of the pointer's movement on the trackpad. */
   speed: () => number
   /** Something happened that the finger should feel. */
@@ -32,14 +32,14 @@ const LONG_PRESS_MS = 500
 /** A click lasts for longer than a game takes from one look at its mouse to the next. */
 const CLICK_MS = 50
 /** A finger that is back so soon after a tap drags, on the trackpad. */
-const DRAG_AGAIN_MS = 250
+const TAP_DRAG_MS = 250
 /** Two fingers that leave within this time, without having moved, click with the right button. */
 const TWO_TAP_MS = 300
 /** Way of two fingers that turns the wheel by one notch of 120. */
 const NOTCH_PX = 40
 
-interface Finger extends Spot {
-  start: Spot
+interface Finger extends Point {
+  start: Point
 }
 
 /** `still`: one finger that may become anything; `over`: nothing more comes of this touch. */
@@ -48,8 +48,8 @@ type Gesture =
   | { kind: 'holds'; button: number }
   | { kind: 'two'; atMs: number; moved: boolean }
 
-export class Fingers {
-  readonly #options: FingersOptions
+export class TouchGestures {
+  readonly #options: TouchGesturesOptions
   readonly #fingers = new Map<number, Finger>()
   #gesture: Gesture = { kind: 'none' }
   #cancelLongPress: (() => void) | undefined
@@ -57,22 +57,22 @@ export class Fingers {
   #finishClick: (() => void) | undefined
   #tappedAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(options: FingersOptions) {
+  constructor(options: TouchGesturesOptions) {
     this.#options = options
   }
 
-  down(id: number, spot: Spot): void {
-    const { clock, mode, place } = this.#options
+  down(id: number, spot: Point): void {
+    const { clock, mode, position } = this.#options
     this.#finishClick?.()
     this.#fingers.set(id, { ...spot, start: spot })
     if (this.#fingers.size === 2) {
-      this.#letGo()
+      this.#release()
       this.#gesture = { kind: 'two', atMs: clock.nowMs(), moved: false }
     }
     if (this.#fingers.size > 1) return
     this.#gesture = { kind: 'still' }
-    if (mode() === 'direct') place(spot)
-    else if (clock.nowMs() - this.#tappedAtMs < DRAG_AGAIN_MS) {
+    if (mode() === 'direct') position(spot)
+    else if (clock.nowMs() - this.#tappedAtMs < TAP_DRAG_MS) {
       this.#hold(BTN_LEFT)
       return
     }
@@ -82,7 +82,7 @@ export class Fingers {
     })
   }
 
-  move(id: number, spot: Spot): void {
+  move(id: number, spot: Point): void {
     const finger = this.#fingers.get(id)
     if (finger === undefined) return
     const way = { x: spot.x - finger.x, y: spot.y - finger.y }
@@ -97,8 +97,8 @@ export class Fingers {
     }
     if (this.#gesture.kind === 'still') this.#begin(finger)
     if (this.#gesture.kind !== 'moves' && this.#gesture.kind !== 'holds') return
-    const { mode, place, sender, speed } = this.#options
-    if (mode() === 'direct') place(spot)
+    const { mode, position, sender, speed } = this.#options
+    if (mode() === 'direct') position(spot)
     else sender.moveBy(speed() * way.x, speed() * way.y)
   }
 
@@ -114,14 +114,14 @@ export class Fingers {
     if (gesture.kind === 'two' && !gesture.moved && this.#options.clock.nowMs() - gesture.atMs < TWO_TAP_MS) {
       this.#click(BTN_RIGHT)
     }
-    this.#letGo()
+    this.#release()
     this.#gesture = { kind: this.#fingers.size === 0 ? 'none' : 'over' }
   }
 
   /** The browser took the touch over, or the player has stopped playing. */
   cancel(): void {
     this.#finishClick?.()
-    this.#letGo()
+    this.#release()
     this.#fingers.clear()
     this.#gesture = { kind: 'none' }
   }
@@ -133,11 +133,11 @@ export class Fingers {
       this.#gesture = { kind: 'moves' }
       return
     }
-    this.#options.place(start)
+    this.#options.position(start)
     this.#hold(BTN_LEFT)
   }
 
-  #scroll(way: Spot): void {
+  #scroll(way: Point): void {
     // Both fingers tell of the same movement; the picture follows them.
     const notches = -120 / NOTCH_PX / 2
     this.#options.sender.wheel(notches * way.x, notches * way.y)
@@ -149,7 +149,7 @@ export class Fingers {
     this.#options.sender.button(button, true)
   }
 
-  #letGo(): void {
+  #release(): void {
     this.#cancelLongPress?.()
     this.#cancelLongPress = undefined
     if (this.#gesture.kind === 'holds') this.#options.sender.button(this.#gesture.button, false)

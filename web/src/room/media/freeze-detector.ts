@@ -8,7 +8,7 @@ export const FROZEN_MS = 2_000
 export const RESTART_AFTER_MS: readonly number[] = [5_000, 10_000, 20_000, 40_000]
 
 /** Watches the frames of one room. */
-export class Progress {
+export class FreezeDetector {
   #lastFrameMs: number | undefined
   #decoded = 0
   #waitingSinceMs: number | undefined
@@ -28,7 +28,7 @@ export class Progress {
   }
 
   /** `none` before the first frame. */
-  picture(nowMs: number): 'none' | 'frozen' | 'moving' {
+  state(nowMs: number): 'none' | 'frozen' | 'moving' {
     if (this.#lastFrameMs === undefined) return 'none'
     return nowMs - this.#lastFrameMs > FROZEN_MS ? 'frozen' : 'moving'
   }

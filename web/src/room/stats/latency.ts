@@ -10,7 +10,7 @@ const VIDEO_CLOCK_HZ = 90_000
 /** Milliseconds from the NTP era (1900) to the Unix epoch (RFC 5905 §6). */
 const NTP_TO_UNIX_MS = 2_208_988_800_000
 /** Frames, inputs and results that are remembered: 5 s at 120 fps. */
-const REMEMBERED = 600
+const MAX_ENTRIES = 600
 /** A jump of the timestamps by more than this is another stream; a frame later than this after an echo is not its own. */
 const MAX_JUMP_MS = 2_000
 /** A capture time further away from a frame than this says nothing about it: the stream was replaced. */
@@ -80,7 +80,7 @@ export class LatencyJoin {
   addInput(seq: number, atMs: number): void {
     this.#inputs.set(seq, atMs)
     const oldest = this.#inputs.keys().next()
-    if (this.#inputs.size > REMEMBERED && oldest.done !== true) this.#inputs.delete(oldest.value)
+    if (this.#inputs.size > MAX_ENTRIES && oldest.done !== true) this.#inputs.delete(oldest.value)
   }
 
   /** The runner says which frame shows input `seq`; it may come before or after the frame itself. */
@@ -157,5 +157,5 @@ function shows(frame: PresentedFrame, echo: FrameEcho): boolean {
 
 function remember<T>(list: T[], item: T): void {
   list.push(item)
-  if (list.length > REMEMBERED) list.shift()
+  if (list.length > MAX_ENTRIES) list.shift()
 }

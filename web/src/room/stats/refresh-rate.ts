@@ -4,7 +4,7 @@
 const SAMPLES = 30
 const EVERY_MS = 30_000
 
-export class Refresh {
+export class RefreshRate {
   #atMs = Number.NEGATIVE_INFINITY
   #periodMs: number | undefined
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { figuresBetween, type Reading, readReport, RelayClock, type StatsEntry } from './sample.ts'
+import { statsBetween, type Reading, readReport, RelayClock, type StatsEntry } from './sample.ts'
 
 function report(changes: Record<string, unknown> = {}): StatsEntry[] {
   return [
@@ -46,18 +46,18 @@ function read(entries: StatsEntry[], atMs: number): Reading {
 test('figures of a second are the differences of two readings', () => {
   const later = { framesDecoded: 660, bytesReceived: 1_500_000, packetsReceived: 1_490, packetsLost: 20 }
   const more = { jitterBufferDelay: 1.06, jitterBufferEmittedCount: 660, totalDecodeTime: 1.32, framesDropped: 5 }
-  const figures = figuresBetween(read(report(), 1_000), read(report({ ...later, ...more }), 2_000))
-  assert.equal(figures.fps, 60)
-  assert.equal(figures.bitrateKbps, 4_000)
-  assert.equal(figures.lossPercent, 2)
-  assert.equal(figures.rttMs, 12)
-  assert.equal(figures.jitterMs, 2)
-  assert.equal(figures.jitterBufferMs?.toFixed(3), '1.000')
-  assert.equal(figures.decodeMs?.toFixed(3), '2.000')
-  assert.equal(figures.droppedFps, 3)
-  assert.equal(figures.codec, 'H264')
-  assert.equal(figures.protocol, 'udp')
-  assert.equal(figures.audioEnergy, 0.5)
+  const stats = statsBetween(read(report(), 1_000), read(report({ ...later, ...more }), 2_000))
+  assert.equal(stats.fps, 60)
+  assert.equal(stats.bitrateKbps, 4_000)
+  assert.equal(stats.lossPercent, 2)
+  assert.equal(stats.rttMs, 12)
+  assert.equal(stats.jitterMs, 2)
+  assert.equal(stats.jitterBufferMs?.toFixed(3), '1.000')
+  assert.equal(stats.decodeMs?.toFixed(3), '2.000')
+  assert.equal(stats.droppedFps, 3)
+  assert.equal(stats.codec, 'H264')
+  assert.equal(stats.protocol, 'udp')
+  assert.equal(stats.audioEnergy, 0.5)
 })
 
 test('a report without the shown track is no reading', () => {
@@ -67,15 +67,15 @@ test('a report without the shown track is no reading', () => {
 
 test('what a browser leaves out is unknown, not zero', () => {
   const bare = [{ id: 'v', type: 'inbound-rtp', kind: 'video', trackIdentifier: 'track' }]
-  const figures = figuresBetween(read(bare, 0), read(bare, 1_000))
+  const stats = statsBetween(read(bare, 0), read(bare, 1_000))
   for (const name of ['fps', 'rttMs', 'lossPercent', 'jitterMs', 'jitterBufferMs', 'decodeMs', 'codec'] as const) {
-    assert.equal(figures[name], undefined, name)
+    assert.equal(stats[name], undefined, name)
   }
 })
 
 test('packets that turn up late do not make a negative loss', () => {
-  const figures = figuresBetween(read(report(), 0), read(report({ packetsLost: 4, packetsReceived: 1_100 }), 1_000))
-  assert.equal(figures.lossPercent, 0)
+  const stats = statsBetween(read(report(), 0), read(report({ packetsLost: 4, packetsReceived: 1_100 }), 1_000))
+  assert.equal(stats.lossPercent, 0)
 })
 
 test('the clock of the relay is estimated from the report that was least delayed', () => {

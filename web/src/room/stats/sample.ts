@@ -21,7 +21,7 @@ export interface Reading {
 }
 
 /** What the page measured during the last second. Rates are per second, times in milliseconds. */
-export interface ViewerFigures {
+export interface ViewerStats {
   /** Frames decoded per second. */
   fps: number | undefined
   width: number | undefined
@@ -88,7 +88,7 @@ export function readReport(
 }
 
 /** Figures of the time between two readings of the same track. */
-export function figuresBetween(before: Reading, after: Reading): ViewerFigures {
+export function statsBetween(before: Reading, after: Reading): ViewerStats {
   const seconds = Math.max(0.001, (after.atMs - before.atMs) / 1000)
   const { video } = after
   const delta = (name: string): number | undefined => difference(before.video, video, name)

@@ -38,10 +38,10 @@ test('a pace that is not that of the screen has no phase', () => {
 
 test('a wish comes after a second of frames, and the next one not before it can be seen', () => {
   const phase = new ScreenPhase()
-  const wishes: number[] = []
+  const requests: number[] = []
   for (let i = 0; i < 240; i++) {
     const shownMs = i * REFRESH_MS
-    if (phase.add({ readyMs: shownMs - 9, shownMs }, REFRESH_MS) !== undefined) wishes.push(i)
+    if (phase.add({ readyMs: shownMs - 9, shownMs }, REFRESH_MS) !== undefined) requests.push(i)
   }
-  assert.deepEqual(wishes, [59, 142, 225])
+  assert.deepEqual(requests, [59, 142, 225])
 })

@@ -7,9 +7,9 @@ const FRAMES = 60
 /** What was asked for takes so long to be seen here. */
 const SETTLE_MS = 400
 /** Below this, waits are spread over the whole refresh: the room's pace is not the screen's, and nothing can be gained. */
-const LEAST_CONCENTRATION = 0.5
+const MIN_CONCENTRATION = 0.5
 /** Least time between a picture and its refresh, at the mean. */
-const LEAST_WAIT_MS = 1.5
+const MIN_WAIT_MS = 1.5
 /**
  * The same in spreads. With more every picture is older, with less more of them miss their refresh: by the sweep in ADR 10
  * the mean age is lowest here, and nearly all are shown.
@@ -47,10 +47,10 @@ export function wantedLaterMs(waitsMs: readonly number[], refreshMs: number): nu
     waitsMs.reduce((sum, waitMs) => sum + part((2 * Math.PI * waitMs) / refreshMs), 0) / waitsMs.length
   const [x, y] = [mean(Math.cos), mean(Math.sin)]
   const concentration = Math.min(1, Math.hypot(x, y))
-  if (!(concentration > LEAST_CONCENTRATION)) return undefined
+  if (!(concentration > MIN_CONCENTRATION)) return undefined
   const turn = refreshMs / (2 * Math.PI)
   const spreadMs = turn * Math.sqrt(-2 * Math.log(concentration))
-  const wantedMs = Math.min(refreshMs / 2, Math.max(LEAST_WAIT_MS, WAIT_SPREADS * spreadMs))
+  const wantedMs = Math.min(refreshMs / 2, Math.max(MIN_WAIT_MS, WAIT_SPREADS * spreadMs))
   const laterMs = turn * Math.atan2(y, x) - wantedMs
   return laterMs - refreshMs * Math.round(laterMs / refreshMs)
 }

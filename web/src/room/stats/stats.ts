@@ -5,8 +5,8 @@
 import type { EncoderFacts, FrameEcho, StreamStats } from '@nestri/protocol'
 import { type Lag, lagCause, type LagFigures, percentile } from '@nestri/protocol/viewer'
 import { type CaptureReport, LatencyJoin } from './latency.ts'
-import { Refresh } from './refresh-rate.ts'
-import { figuresBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerFigures } from './sample.ts'
+import { RefreshRate } from './refresh-rate.ts'
+import { statsBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerStats } from './sample.ts'
 import { ScreenPhase } from './screen-phase.ts'
 
 const INTERVAL_MS = 1_000
@@ -21,7 +21,7 @@ export interface Latency {
 }
 
 /** Everything that the page knows about one second. `undefined` = not known in this browser or not yet. */
-export interface ViewerSample extends ViewerFigures {
+export interface ViewerSample extends ViewerStats {
   /** `performance.now()`. */
   atMs: number
   hidden: boolean
@@ -61,7 +61,7 @@ export class StatsCollector {
   #room: ViewerSample['room']
   #roomDrops: { at: number; count: number; perSecond: number } | undefined
   readonly #phase = new ScreenPhase()
-  readonly #refresh = new Refresh()
+  readonly #refresh = new RefreshRate()
   #glassSeen = 0
   #busy = false
 
@@ -137,16 +137,16 @@ export class StatsCollector {
       this.#reading = reading
       if (reading === undefined || before?.streamId !== reading.streamId) return
       this.#relayClock.add(reading, Date.now() - (performance.timeOrigin + performance.now()))
-      this.#publish(figuresBetween(before, reading), atMs)
+      this.#publish(statsBetween(before, reading), atMs)
     } finally {
       this.#busy = false
     }
   }
 
-  #publish(figures: ViewerFigures, atMs: number): void {
+  #publish(stats: ViewerStats, atMs: number): void {
     const { aheadMs, uncertaintyMs } = this.#relayClock
     const measured = {
-      ...figures,
+      ...stats,
       atMs,
       hidden: document.visibilityState === 'hidden',
       glassToGlassMs: latency(this.#glassSeen === 0 ? [] : this.join.glass.slice(-this.#glassSeen)),
@@ -156,14 +156,14 @@ export class StatsCollector {
       room: this.#room,
     }
     this.#glassSeen = 0
-    const history = [...this.#history.map((sample) => this.#lagFigures(sample)), this.#lagFigures(measured)]
+    const history = [...this.#history.map((sample) => this.#lagStats(sample)), this.#lagStats(measured)]
     const sample: ViewerSample = { ...measured, lag: lagCause(history) }
     this.#history.push(sample)
     if (this.#history.length > HISTORY_SECONDS) this.#history.shift()
     this.#onSample(sample)
   }
 
-  #lagFigures(sample: Omit<ViewerSample, 'lag'>): LagFigures {
+  #lagStats(sample: Omit<ViewerSample, 'lag'>): LagFigures {
     const stats = sample.room?.stats ?? undefined
     return {
       hidden: sample.hidden,

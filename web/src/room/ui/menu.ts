@@ -11,7 +11,7 @@ export interface MenuHandlers {
   onName(name: string): void
   onInvite(role: 'player' | 'spectator'): void
   onRemove(viewer: string): void
-  onPicture(): void
+  onScreenshot(): void
   onQuality(quality: Quality): void
   onClipboard(shared: boolean): void
   onTakeText(): void
@@ -91,7 +91,7 @@ export class Menu {
       this.#spectator,
       this.#player,
       this.#viewers.element,
-      button('Save a picture', () => handlers.onPicture()),
+      button('Save a picture', () => handlers.onScreenshot()),
       this.#clipboard.element,
       this.#text,
       this.#microphone.element,
@@ -129,11 +129,11 @@ export class Menu {
 /** Something that is on or off. */
 class Switch {
   readonly element: HTMLButtonElement
-  readonly #words: string
+  readonly #text: string
   readonly #label: HTMLElement = el('span')
 
-  constructor(words: string, onSwitch: (on: boolean) => void) {
-    this.#words = words
+  constructor(text: string, onSwitch: (on: boolean) => void) {
+    this.#text = text
     this.element = el(
       'button',
       {
@@ -150,7 +150,7 @@ class Switch {
   show(on: boolean | undefined, obstacle?: string): void {
     this.element.hidden = on === undefined
     this.element.disabled = obstacle !== undefined
-    setText(this.#label, obstacle === undefined ? this.#words : `${this.#words} (${obstacle})`)
+    setText(this.#label, obstacle === undefined ? this.#text : `${this.#text} (${obstacle})`)
     this.element.setAttribute('aria-checked', String(on === true))
   }
 }

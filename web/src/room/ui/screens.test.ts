@@ -16,7 +16,7 @@ function input(changes: Partial<ScreenInput> = {}): ScreenInput {
     roomState: { state: 'live', reason: '' },
     role: 'player',
     media: { kind: 'connected' },
-    picture: 'moving',
+    video: 'moving',
     paused: false,
     game: undefined,
     started: true,
@@ -30,7 +30,7 @@ function input(changes: Partial<ScreenInput> = {}): ScreenInput {
 function refused(code: string): Screen {
   const info = ERRORS[code as keyof typeof ERRORS]
   const refusal = { code, message: info.message, hint: info.hint }
-  return screenOf(input({ connection: { kind: 'refused', refusal }, picture: 'none' }))
+  return screenOf(input({ connection: { kind: 'refused', refusal }, video: 'none' }))
 }
 
 test('a playing room shows nothing but the game', () => {
@@ -49,9 +49,9 @@ test('before the first click there is a muted preview with a play button', () =>
 })
 
 test('a browser that starts no picture by itself gets a button, whatever it shows meanwhile', () => {
-  for (const picture of ['none', 'frozen'] as const) {
+  for (const video of ['none', 'frozen'] as const) {
     for (const started of [false, true]) {
-      const screen = screenOf(input({ paused: true, picture, started }))
+      const screen = screenOf(input({ paused: true, video, started }))
       assert.equal(screen.kind, 'preview')
       assert.notEqual(screen.cover, 'full')
       assert.match(screen.text, /click/)
@@ -71,7 +71,7 @@ test('a game that does not play is named over its black picture, before and afte
 
 test('a room without a runner says what will happen, with the reason of the relay', () => {
   const roomState = { state: 'waiting', reason: 'no node with a GPU is free' } as const
-  const screen = screenOf(input({ roomState, media: { kind: 'none' }, picture: 'none' }))
+  const screen = screenOf(input({ roomState, media: { kind: 'none' }, video: 'none' }))
   assert.equal(screen.kind, 'waiting')
   assert.match(screen.text, /by itself/)
   assert.equal(screen.hint, 'No node with a GPU is free.')
@@ -80,7 +80,7 @@ test('a room without a runner says what will happen, with the reason of the rela
 test('a room that is asleep has a Play button for players, and none once somebody has pressed it', () => {
   const asleep = (changes: Partial<ScreenInput>, wish?: 'open' | 'unheard'): Screen => {
     const outlook = { state: 'asleep', ...(wish !== undefined && { wish }) } as const
-    return screenOf(input({ roomState: { state: 'waiting', reason: 'x', outlook }, picture: 'none', ...changes }))
+    return screenOf(input({ roomState: { state: 'waiting', reason: 'x', outlook }, video: 'none', ...changes }))
   }
   const actions = (screen: Screen): string[] => screen.actions.map(({ action }) => action)
   const screen = asleep({})
@@ -91,12 +91,12 @@ test('a room that is asleep has a Play button for players, and none once somebod
   assert.deepEqual([asleep({}, 'open').title, actions(asleep({}, 'open'))], ['Waking doom', ['rooms']])
   assert.match(asleep({}, 'unheard').text, /Try again/)
   assert.deepEqual(actions(asleep({}, 'unheard')), ['wake', 'rooms'])
-  assert.equal(asleep({ picture: 'frozen' }).cover, 'veil', 'who watched when it fell asleep keeps the last picture')
+  assert.equal(asleep({ video: 'frozen' }).cover, 'veil', 'who watched when it fell asleep keeps the last picture')
 })
 
 test('a room without a runner says what it waits for, and offers nothing that is of no use', () => {
-  const waiting = (outlook: ViewerOutlook, picture: ScreenInput['picture'] = 'none'): Screen =>
-    screenOf(input({ roomState: { state: 'waiting', reason: '', outlook }, picture }))
+  const waiting = (outlook: ViewerOutlook, video: ScreenInput['video'] = 'none'): Screen =>
+    screenOf(input({ roomState: { state: 'waiting', reason: '', outlook }, video }))
   assert.match(waiting({ state: 'suspended' }).text, /only the host can start it/)
   assert.match(waiting({ state: 'failed' }).text, /Tell its host/)
   assert.match(waiting({ state: 'queued' }).text, /full at the moment/)
@@ -116,7 +116,7 @@ test('a room without a runner says what it waits for, and offers nothing that is
 })
 
 test('a runner that is lost keeps the last picture under the words', () => {
-  const screen = screenOf(input({ roomState: { state: 'waiting', reason: 'the runner is gone' }, picture: 'frozen' }))
+  const screen = screenOf(input({ roomState: { state: 'waiting', reason: 'the runner is gone' }, video: 'frozen' }))
   assert.equal(screen.kind, 'interrupted')
   assert.equal(screen.cover, 'veil')
 })
@@ -159,7 +159,7 @@ test('a short loss is a small notice over a picture that goes on', () => {
 
 test('a long loss counts down and says that the place is kept', () => {
   const connection: Connection = { kind: 'waiting', attempt: 6, untilMs: 13_200 }
-  const screen = screenOf(input({ connection, picture: 'frozen' }))
+  const screen = screenOf(input({ connection, video: 'frozen' }))
   assert.equal(screen.kind, 'reconnecting')
   assert.equal(screen.cover, 'veil')
   assert.match(screen.text, /in 4 s.*place is kept/)
@@ -167,36 +167,36 @@ test('a long loss counts down and says that the place is kept', () => {
 
 test('while frames still come a lost socket does not hide them', () => {
   const connection: Connection = { kind: 'waiting', attempt: 9, untilMs: 13_000 }
-  assert.equal(screenOf(input({ connection, picture: 'moving' })).cover, 'notice')
+  assert.equal(screenOf(input({ connection, video: 'moving' })).cover, 'notice')
 })
 
 test('a device without a network is told so', () => {
   const connection: Connection = { kind: 'waiting', attempt: 5, untilMs: 13_000 }
-  assert.match(screenOf(input({ connection, picture: 'none', online: false })).title, /offline/)
+  assert.match(screenOf(input({ connection, video: 'none', online: false })).title, /offline/)
 })
 
 test('a full room says why it waits and when it asks again', () => {
   const refusal = { code: 'ERR_ROOM_FULL', message: 'room doom is full: it already has 8 viewers', hint: 'Try later.' }
   const connection: Connection = { kind: 'waiting', attempt: 1, untilMs: 15_000, refusal }
-  const screen = screenOf(input({ connection, picture: 'none' }))
+  const screen = screenOf(input({ connection, video: 'none' }))
   assert.equal(screen.title, 'The room is full')
   assert.equal(screen.text, 'Room doom is full: it already has 8 viewers. Next try in 5 s.')
 })
 
 test('who waits for the picture of a publisher that answers no requests, as OBS does, is told why it takes long', () => {
-  const hintAfter = (nowMs: number): string => screenOf(input({ picture: 'none', nowMs })).hint
+  const hintAfter = (nowMs: number): string => screenOf(input({ video: 'none', nowMs })).hint
   assert.equal(hintAfter(2_000), '')
   assert.match(hintAfter(4_000), /OBS.*some seconds/)
 })
 
 test('a blocked path is told apart from a relay that does not answer', () => {
-  const screen = screenOf(input({ media: { kind: 'no-path', untilMs: 12_000 }, picture: 'none' }))
+  const screen = screenOf(input({ media: { kind: 'no-path', untilMs: 12_000 }, video: 'none' }))
   assert.equal(screen.kind, 'no-path')
   assert.match(screen.hint, /UDP/)
 })
 
 test('a browser without the decoder is named with the codec', () => {
-  const screen = screenOf(input({ media: { kind: 'undecodable', codec: 'H264' }, picture: 'none' }))
+  const screen = screenOf(input({ media: { kind: 'undecodable', codec: 'H264' }, video: 'none' }))
   assert.equal(screen.kind, 'undecodable')
   assert.match(screen.title, /H264/)
 })
@@ -204,14 +204,14 @@ test('a browser without the decoder is named with the codec', () => {
 test('a Firefox without H.264 is not told to use Firefox, but of the plugin that it lacks', () => {
   const media = { kind: 'undecodable', codec: 'H264' } as const
   for (const screen of [
-    screenOf(input({ media, firefox: true, picture: 'none' })),
-    screenOf(input({ connection: { kind: 'refused', refusal: refusalOf('h264') }, firefox: true, picture: 'none' })),
+    screenOf(input({ media, firefox: true, video: 'none' })),
+    screenOf(input({ connection: { kind: 'refused', refusal: refusalOf('h264') }, firefox: true, video: 'none' })),
   ]) {
     assert.match(screen.text, /OpenH264/)
     assert.match(screen.hint, /about:addons.*vp8/)
     assert.doesNotMatch(screen.hint, /Use a current/)
   }
-  const other = screenOf(input({ media: { ...media, codec: 'AV1' }, firefox: true, picture: 'none' }))
+  const other = screenOf(input({ media: { ...media, codec: 'AV1' }, firefox: true, video: 'none' }))
   assert.doesNotMatch(other.text, /OpenH264/)
 })
 
@@ -221,7 +221,7 @@ function refusalOf(codec: string): { code: string; message: string; hint: string
 }
 
 test('a picture that stands still is said without hiding it', () => {
-  const screen = screenOf(input({ picture: 'frozen' }))
+  const screen = screenOf(input({ video: 'frozen' }))
   assert.equal(screen.kind, 'stalled')
   assert.equal(screen.cover, 'notice')
 })
@@ -251,13 +251,13 @@ test('every combination of states has a title', () => {
   for (const connection of connections) {
     for (const media of medias) {
       for (const roomState of states) {
-        for (const picture of ['none', 'frozen', 'moving'] as const) {
+        for (const video of ['none', 'frozen', 'moving'] as const) {
           for (const [started, paused] of [
             [false, false],
             [true, false],
             [false, true],
           ] as const) {
-            const screen = screenOf(input({ connection, media, roomState, picture, started, paused }))
+            const screen = screenOf(input({ connection, media, roomState, video, started, paused }))
             assert.notEqual(screen.title, '')
             assert.ok(screen.cover !== 'none' || screen.kind === 'playing' || screen.kind === 'preview')
           }

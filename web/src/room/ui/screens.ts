@@ -16,7 +16,7 @@ export interface ScreenInput {
   role: Role | undefined
   media: MediaState
   /** `none` = no frame yet, `frozen` = an old frame stands still, `moving` = frames come. */
-  picture: 'none' | 'frozen' | 'moving'
+  video: 'none' | 'frozen' | 'moving'
   /** The browser refuses to play before a click. */
   paused: boolean
   /** What the room's program does, while it does not play. */
@@ -89,17 +89,17 @@ function joinedScreen(input: ScreenInput): Screen {
   if (roomState?.state === 'ended') return endedScreen(input)
   if (roomState?.state === 'waiting') return withoutRunner(input, roomState.outlook)
   if (media.kind === 'undecodable') return undecodableScreen(input, media.codec)
-  if (media.kind === 'no-path' && input.picture !== 'moving') return noPathScreen(input, media.untilMs)
-  if (input.paused && input.picture !== 'moving') return pausedScreen()
-  if (input.picture === 'none') return joiningScreen(input)
-  if (input.picture === 'frozen') {
+  if (media.kind === 'no-path' && input.video !== 'moving') return noPathScreen(input, media.untilMs)
+  if (input.paused && input.video !== 'moving') return pausedScreen()
+  if (input.video === 'none') return joiningScreen(input)
+  if (input.video === 'frozen') {
     return screen('stalled', {
       cover: 'notice',
       title: 'The picture stands still',
       text: media.kind === 'connected' ? 'Waiting for the next one.' : 'The media connection is being set up again.',
     })
   }
-  return pictureScreen(input)
+  return videoScreen(input)
 }
 
 function joiningScreen({ room, media, connection, nowMs }: ScreenInput): Screen {
@@ -114,15 +114,15 @@ function joiningScreen({ room, media, connection, nowMs }: ScreenInput): Screen 
 }
 
 /** The picture is there; what lies over it says only why it may show no game. */
-function pictureScreen({ room, started, game, nowMs }: ScreenInput): Screen {
+function videoScreen({ room, started, game, nowMs }: ScreenInput): Screen {
   const kind = started ? 'playing' : 'preview'
   const actions = started ? [] : [PLAY]
   if (game !== undefined) {
-    const { busy, ...words } = gameWords(game, nowMs)
-    return screen(kind, { cover: 'notice', tone: busy ? 'busy' : 'calm', actions, ...words })
+    const { busy, ...text } = gameWords(game, nowMs)
+    return screen(kind, { cover: 'notice', tone: busy ? 'busy' : 'calm', actions, ...text })
   }
-  const words = started ? { title: `Playing ${room}` } : { title: room, text: 'Muted preview' }
-  return screen(kind, { cover: 'none', tone: 'calm', actions, ...words })
+  const text = started ? { title: `Playing ${room}` } : { title: room, text: 'Muted preview' }
+  return screen(kind, { cover: 'none', tone: 'calm', actions, ...text })
 }
 
 function pausedScreen(): Screen {
@@ -136,14 +136,14 @@ function pausedScreen(): Screen {
 }
 
 function withoutRunner(input: ScreenInput, outlook: ViewerOutlook | undefined): Screen {
-  const seen = input.picture !== 'none'
+  const seen = input.video !== 'none'
   // A game that comes back where it was is not started for the first time.
   if (outlook === undefined || (seen && ['pending', 'starting'].includes(outlook.state))) {
     return seen ? interruptedScreen(input) : waitingScreen(input)
   }
-  const { wakes, busy, ...words } = outlookWords(input.room, outlook, input.role === 'player')
+  const { wakes, busy, ...text } = outlookWords(input.room, outlook, input.role === 'player')
   return screen(outlook.state === 'asleep' && !busy ? 'asleep' : 'waiting', {
-    ...words,
+    ...text,
     cover: seen ? 'veil' : 'full',
     tone: busy ? 'busy' : 'calm',
     actions: wakes ? [WAKE, ROOMS] : [ROOMS],
@@ -194,9 +194,9 @@ function awayScreen(input: ScreenInput, connection: Extract<Connection, { kind: 
       actions: [RETRY, ROOMS],
     })
   }
-  const shown = input.picture !== 'none'
+  const shown = input.video !== 'none'
   // Media does not pass through the socket that was lost: while frames come the game goes on.
-  if (shown && (connection.attempt <= QUIET_ATTEMPTS || input.picture === 'moving')) {
+  if (shown && (connection.attempt <= QUIET_ATTEMPTS || input.video === 'moving')) {
     return screen('reconnecting', { cover: 'notice', title: 'Reconnecting', text: 'Your place is kept.' })
   }
   if (!input.online) {
@@ -223,7 +223,7 @@ function nextDial(input: ScreenInput, connection: Extract<Connection, { kind: 'd
 
 function noPathScreen(input: ScreenInput, untilMs: number): Screen {
   return screen('no-path', {
-    cover: input.picture === 'none' ? 'full' : 'veil',
+    cover: input.video === 'none' ? 'full' : 'veil',
     tone: 'bad',
     title: 'No path for the picture',
     text: `The relay answers, but its media ports do not. Next try ${inSeconds(untilMs - input.nowMs)}.`,

@@ -44,8 +44,8 @@ export class SeatBar {
   #actions(offer: SeatOffer): HTMLElement[] {
     const { ask, mine } = offer
     if (ask !== undefined) {
-      const words = ask.free ? 'Take the seat' : 'Ask to play'
-      return [button(words, () => this.#handlers.onAsk(ask.seat), { class: 'button small primary' })]
+      const text = ask.free ? 'Take the seat' : 'Ask to play'
+      return [button(text, () => this.#handlers.onAsk(ask.seat), { class: 'button small primary' })]
     }
     if (offer.asked) return [el('span', { class: 'seat-note', text: 'Asked' })]
     if (mine !== undefined) {
@@ -58,8 +58,8 @@ export class SeatBar {
   }
 
   #lender(other: Borrower): HTMLElement {
-    const words = other.lent ? `Take the keys back from ${other.name}` : `Lend ${other.name} the keys`
-    return button(words, () => this.#handlers.onLend(other), {
+    const text = other.lent ? `Take the keys back from ${other.name}` : `Lend ${other.name} the keys`
+    return button(text, () => this.#handlers.onLend(other), {
       class: 'button small',
       attributes: { title: 'Keyboard and mouse are in your seat. Gamepads are in every seat.' },
     })

@@ -3,16 +3,16 @@
 
 import { el, setText } from '../../shared/dom.ts'
 
-const NOTE_MS = 5_000
+const TOAST_MS = 5_000
 
 /** One line over the picture; a new note replaces the one before. */
-export class Notes {
+export class Toast {
   readonly element: HTMLElement = el('p', { class: 'note', attributes: { role: 'status' } })
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  say(text: string): void {
+  show(text: string): void {
     setText(this.element, text)
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => setText(this.element, ''), NOTE_MS)
+    this.#timer = setTimeout(() => setText(this.element, ''), TOAST_MS)
   }
 }

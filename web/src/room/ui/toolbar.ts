@@ -13,7 +13,7 @@ export interface ToolbarHandlers {
   onMouseMode(): void
   onMouseSpeed(speed: number): void
   onText(): void
-  onTouchPad(): void
+  onTouchGamepad(): void
   onStats(): void
   onFullscreen(): void
   onMenu(): void
@@ -31,7 +31,7 @@ export interface ToolbarState {
   mouseMode: MouseMode | undefined
   mouseSpeed: number
   /** Whether the gamepad on the screen is shown; undefined where none can be. */
-  touchPad: boolean | undefined
+  touchGamepad: boolean | undefined
   /** Whether the player has a seat, and whether keyboard and mouse are in it. */
   plays: boolean
   hasKeys: boolean
@@ -55,7 +55,7 @@ export class Toolbar {
   readonly #volume: HTMLInputElement
   readonly #mouse: HTMLButtonElement
   readonly #text: HTMLButtonElement
-  readonly #touchPad: HTMLButtonElement
+  readonly #touchGamepad: HTMLButtonElement
   readonly #speed: HTMLInputElement
   readonly #stats: HTMLButtonElement
   readonly #fullscreen: HTMLButtonElement
@@ -81,7 +81,7 @@ export class Toolbar {
     this.#volume.addEventListener('input', () => handlers.onVolume(this.#volume.valueAsNumber))
     this.#mouse = tool(() => handlers.onMouseMode())
     this.#text = tool(() => handlers.onText())
-    this.#touchPad = tool(() => handlers.onTouchPad())
+    this.#touchGamepad = tool(() => handlers.onTouchGamepad())
     this.#stats = tool(() => handlers.onStats())
     this.#fullscreen = tool(() => handlers.onFullscreen())
     this.#menu = tool(() => handlers.onMenu())
@@ -91,7 +91,7 @@ export class Toolbar {
       this.#mute,
       this.#volume,
       this.#mouse,
-      this.#touchPad,
+      this.#touchGamepad,
       this.#text,
       this.#stats,
       this.#fullscreen,
@@ -132,8 +132,8 @@ export class Toolbar {
       captured ? 'Mouse: captured for games (Ctrl+Alt+M)' : 'Mouse: free for desktop programs (Ctrl+Alt+M)',
       captured,
     )
-    this.#touchPad.hidden = !state.plays || state.touchPad === undefined
-    label(this.#touchPad, 'pad', 'Gamepad on the screen', state.touchPad === true)
+    this.#touchGamepad.hidden = !state.plays || state.touchGamepad === undefined
+    label(this.#touchGamepad, 'pad', 'Gamepad on the screen', state.touchGamepad === true)
     this.#text.hidden = !state.plays || !state.hasKeys
     label(this.#text, 'keyboard', 'Type or paste text (Ctrl+Alt+T)', false)
     this.#speed.value = String(Math.log2(state.mouseSpeed))

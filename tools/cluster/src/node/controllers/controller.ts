@@ -27,14 +27,14 @@ const WATCH_SECONDS = 290
 /** Runs a controller until the signal aborts. */
 export async function runController(options: ControllerOptions): Promise<void> {
   const { signal, paths, reconcile, log } = options
-  const bell = new Bell()
-  const watches = paths.map(async (path) => await watch(path, options, bell))
+  const changes = new ChangeSignal()
+  const watches = paths.map(async (path) => await watch(path, options, changes))
   while (!signal.aborted) {
     await pause(SETTLE_MS, signal)
-    bell.reset()
+    changes.reset()
     try {
       await reconcile()
-      await bell.rung(RESYNC_MS, signal)
+      await changes.wait(RESYNC_MS, signal)
     } catch (error) {
       if (signal.aborted) break
       log(messageOf(error))
@@ -45,10 +45,10 @@ export async function runController(options: ControllerOptions): Promise<void> {
 }
 
 /** Remembers that it was rung until it is reset. */
-class Bell {
+class ChangeSignal {
   #waiter = new AbortController()
 
-  ring(): void {
+  notify(): void {
     this.#waiter.abort()
   }
 
@@ -56,13 +56,13 @@ class Bell {
     if (this.#waiter.signal.aborted) this.#waiter = new AbortController()
   }
 
-  async rung(atMostMs: number, signal: AbortSignal): Promise<void> {
+  async wait(atMostMs: number, signal: AbortSignal): Promise<void> {
     await pause(atMostMs, AbortSignal.any([signal, this.#waiter.signal]))
   }
 }
 
 /** Rings whenever the list changes. Each new watch begins with all that is there, so nothing is missed in between. */
-async function watch(path: string, { server, signal, log }: ControllerOptions, bell: Bell): Promise<void> {
+async function watch(path: string, { server, signal, log }: ControllerOptions, changes: ChangeSignal): Promise<void> {
   const { server: origin, caPem: ca, credentials } = server
   const agent = new Agent({
     connect: { ca, cert: credentials.certificatePem, key: credentials.keyPem },
@@ -73,7 +73,7 @@ async function watch(path: string, { server, signal, log }: ControllerOptions, b
       const query = `watch=1&timeoutSeconds=${WATCH_SECONDS}`
       const response = await agent.request({ origin, path: `${path}?${query}`, method: 'GET', signal })
       if (response.statusCode !== 200) throw new Error(`watch of ${path}: ${await response.body.text()}`)
-      for await (const _ of response.body) bell.ring()
+      for await (const _ of response.body) changes.notify()
     } catch (error) {
       if (!signal.aborted) log(messageOf(error))
     }

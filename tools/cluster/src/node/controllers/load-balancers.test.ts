@@ -33,8 +33,8 @@ test('services get the first free addresses, and those that have one are left al
 })
 
 test('a wanted address is given when it is free, else the service waits', () => {
-  const wish = { type: 'LoadBalancer', loadBalancerIP: '10.222.3.254' }
-  assert.deepEqual(summary([service('a', wish), service('b', wish)]), ['a 10.222.3.254'])
+  const requested = { type: 'LoadBalancer', loadBalancerIP: '10.222.3.254' }
+  assert.deepEqual(summary([service('a', requested), service('b', requested)]), ['a 10.222.3.254'])
   assert.deepEqual(summary([service('a', { type: 'LoadBalancer', loadBalancerIP: '192.0.2.1' })]), [])
 })
 

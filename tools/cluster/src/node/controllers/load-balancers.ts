@@ -45,9 +45,9 @@ export function plan(services: readonly Service[], pool: readonly string[]): Ass
     .map((service) => ({ service, address: '' }))
   for (const service of served) {
     if (has(service) !== '') continue
-    const wish = service.spec.loadBalancerIP ?? ''
+    const requested = service.spec.loadBalancerIP ?? ''
     const free = pool.filter((address) => !taken.has(address))
-    const address = wish === '' ? free[0] : free.find((one) => one === wish)
+    const address = requested === '' ? free[0] : free.find((one) => one === requested)
     // None left, or the wanted one is somebody's: it waits.
     if (address === undefined) continue
     taken.add(address)

@@ -6,10 +6,10 @@ import type { RoomRunner } from './peers.ts'
 /** A page that is loaded anew is back within this time, and so are the viewers of a room that comes from another relay. */
 const UNWATCHED_AFTER_MS = 3_000
 
-export class Attention implements Disposable {
+export class IdleNotifier implements Disposable {
   readonly #isWatched: () => boolean
   #runner: RoomRunner | undefined
-  #told: boolean | undefined
+  #lastSent: boolean | undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor(isWatched: () => boolean) {
@@ -19,25 +19,25 @@ export class Attention implements Disposable {
   /** This one publishes the room now, and takes it to be watched until it is told otherwise. */
   use(runner: RoomRunner): void {
     this.#runner = runner
-    this.#told = undefined
+    this.#lastSent = undefined
     this.check()
   }
 
   /** A viewer came or went. */
   check(): void {
     clearTimeout(this.#timer)
-    if (this.#isWatched()) this.#tell()
-    else this.#timer = setTimeout(() => this.#tell(), UNWATCHED_AFTER_MS)
+    if (this.#isWatched()) this.#notify()
+    else this.#timer = setTimeout(() => this.#notify(), UNWATCHED_AFTER_MS)
   }
 
   [Symbol.dispose](): void {
     clearTimeout(this.#timer)
   }
 
-  #tell(): void {
+  #notify(): void {
     const watched = this.#isWatched()
-    if (this.#runner?.rests !== true || watched === this.#told) return
-    this.#told = watched
+    if (this.#runner?.rests !== true || watched === this.#lastSent) return
+    this.#lastSent = watched
     this.#runner.send({ type: 'watched', watched })
   }
 }

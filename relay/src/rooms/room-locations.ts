@@ -22,7 +22,7 @@ export interface Mesh {
   directory: Omit<MeshDirectory, 'report' | typeof Symbol.asyncDispose>
 }
 
-export interface RoomPlacesOptions {
+export interface RoomLocationsOptions {
   workers: MediaWorkers
   access: AccessList
   log: Logger
@@ -31,7 +31,7 @@ export interface RoomPlacesOptions {
   onChange: () => void
 }
 
-type Place = Room | EdgeRoom
+type LocalRoom = Room | EdgeRoom
 
 /** A room without anybody is kept this long: its seats are worth a reconnect. */
 const EMPTY_ROOM_MS = 120_000
@@ -40,16 +40,16 @@ const OLD_ORIGIN_MS = 3_000
 /** A closed room is remembered this long, so that a straggling runner of the same epoch is refused. */
 const CLOSED_ROOM_MS = 600_000
 
-export class RoomPlaces implements Disposable {
-  readonly #options: RoomPlacesOptions
-  readonly #places = new Map<string, Place>()
+export class RoomLocations implements Disposable {
+  readonly #options: RoomLocationsOptions
+  readonly #rooms = new Map<string, LocalRoom>()
   readonly #timer: NodeJS.Timeout
   /** Rooms that went to or came from another relay while somebody was in them here, and seats that were taken along. */
   readonly moves: { rooms: number; seats: number } = { rooms: 0, seats: 0 }
   #mesh: Mesh | undefined
   #unwatch: (() => void) | undefined
 
-  constructor(options: RoomPlacesOptions) {
+  constructor(options: RoomLocationsOptions) {
     this.#options = options
     this.#timer = setInterval(() => this.#tick(), 1_000)
   }
@@ -59,29 +59,29 @@ export class RoomPlaces implements Disposable {
     this.#unwatch = mesh.directory.onChange((room) => this.#follow(room))
   }
 
-  get all(): Place[] {
-    return [...this.#places.values()]
+  get all(): LocalRoom[] {
+    return [...this.#rooms.values()]
   }
 
   get carried(): Room[] {
-    return this.all.filter((place) => place instanceof Room)
+    return this.all.filter((local) => local instanceof Room)
   }
 
-  get(name: string): Place | undefined {
-    return this.#places.get(name)
+  get(name: string): LocalRoom | undefined {
+    return this.#rooms.get(name)
   }
 
   /** The room of this name, where a runner has brought it here. */
   carriedHere(name: string): Room | undefined {
-    const place = this.#places.get(name)
-    return place instanceof Room && place.life.epoch >= 0 ? place : undefined
+    const local = this.#rooms.get(name)
+    return local instanceof Room && local.life.epoch >= 0 ? local : undefined
   }
 
   /** @throws {NestriError} ERR_RELAY_FULL and what Room.join throws */
   join(name: string, viewer: RoomViewer, claim: ViewerGrant['claim']): ViewerRoom {
-    const place = this.#places.get(name) ?? this.#open(name)
-    enter(place, viewer, claim)
-    return place
+    const local = this.#rooms.get(name) ?? this.#open(name)
+    enter(local, viewer, claim)
+    return local
   }
 
   /**
@@ -91,22 +91,22 @@ export class RoomPlaces implements Disposable {
   take(claims: RunnerClaims): Room {
     const { room: name, uid, epoch } = claims
     this.#assertFree(claims)
-    const place = this.#places.get(name)
-    if (place instanceof EdgeRoom) return this.#replace(place, (media) => this.#carry(name, media, place))
-    const ended = place?.life.phase.state === 'ended'
-    if (place !== undefined && ended && (epoch > place.life.epoch || uid !== place.life.uid)) this.#remove(place)
-    const known = this.#places.get(name)
+    const local = this.#rooms.get(name)
+    if (local instanceof EdgeRoom) return this.#replace(local, (media) => this.#carry(name, media, local))
+    const ended = local?.life.phase.state === 'ended'
+    if (local !== undefined && ended && (epoch > local.life.epoch || uid !== local.life.uid)) this.#remove(local)
+    const known = this.#rooms.get(name)
     return known instanceof Room ? known : this.#add(this.#carry(name, this.#newMedia(name)))
   }
 
   /** Tells the mesh that the room is here. */
   claim({ name }: Room, { uid, epoch }: RunnerClaims): void {
     this.#mesh?.directory.claim(name, { uid, epoch })
-    this.#tell(name)
+    this.#updateDirectory(name)
   }
 
   /** Who we are in the mesh, and whom we hear from. */
-  meshFacts(): MeshFacts | undefined {
+  meshStatus(): MeshFacts | undefined {
     const directory = this.#mesh?.directory
     if (directory === undefined) return undefined
     const members = directory.relays().map(({ relay }) => relay)
@@ -114,19 +114,19 @@ export class RoomPlaces implements Disposable {
   }
 
   /** Rooms of other relays in the words of the room list. */
-  factsOfOthers(): RoomFacts[] {
+  remoteRoomStatuses(): RoomFacts[] {
     const directory = this.#mesh?.directory
     if (directory === undefined) return []
     return directory
       .rooms()
       .filter(({ owner }) => owner !== directory.self)
-      .map(factsOf)
+      .map(statusOf)
   }
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer)
     this.#unwatch?.()
-    for (const place of this.all) this.#remove(place)
+    for (const local of this.all) this.#remove(local)
   }
 
   /** A relay that missed the higher epoch would let an old runner in. */
@@ -144,17 +144,17 @@ export class RoomPlaces implements Disposable {
   /** The mesh says something new of a room: goes where it is. */
   #follow(name: string): void {
     const directory = this.#mesh?.directory
-    const place = this.#places.get(name)
-    if (directory === undefined || place === undefined) return
+    const local = this.#rooms.get(name)
+    if (directory === undefined || local === undefined) return
     const record = directory.ownerOf(name)
     const owner = record?.owner === directory.self ? undefined : record?.owner
-    if (place instanceof EdgeRoom) {
-      if (owner === place.origin) return
-      if (owner === undefined) this.#replace(place, (media) => this.#carry(name, media, place))
-      else this.#replace(place, (media) => this.#visit(name, media, owner))
+    if (local instanceof EdgeRoom) {
+      if (owner === local.origin) return
+      if (owner === undefined) this.#replace(local, (media) => this.#carry(name, media, local))
+      else this.#replace(local, (media) => this.#visit(name, media, owner))
       return
     }
-    if (record !== undefined && owner !== undefined) this.#giveUp(place, record)
+    if (record !== undefined && owner !== undefined) this.#giveUp(local, record)
   }
 
   /** Another relay has the room: our runner, if there is one, is of a lower epoch or has gone there itself. */
@@ -168,21 +168,21 @@ export class RoomPlaces implements Disposable {
   }
 
   /** A new place for the viewers of `old`, who keep their connections, their seats and, until there is a newer one, their picture. */
-  #replace<P extends Place>(old: Place, make: (media: RoomMedia) => P, reason?: NestriError): P {
+  #replace<P extends LocalRoom>(old: LocalRoom, make: (media: RoomMedia) => P, reason?: NestriError): P {
     const departed = old instanceof Room ? old.depart(reason ?? new NestriError('ERR_ROOM_MOVED')) : old.depart()
     if (old instanceof Room) old[Symbol.dispose]()
     else setTimeout(() => old[Symbol.dispose](), OLD_ORIGIN_MS).unref()
-    const place = make(old.media)
-    this.#places.set(place.name, place)
+    const local = make(old.media)
+    this.#rooms.set(local.name, local)
     this.moves.rooms++
     this.moves.seats += departed.filter(({ seat }) => seat !== undefined).length
-    for (const one of departed) move(one, place)
+    for (const one of departed) move(one, local)
     this.#options.onChange()
-    return place
+    return local
   }
 
   /** @throws {NestriError} ERR_RELAY_FULL */
-  #open(name: string): Place {
+  #open(name: string): LocalRoom {
     const record = this.#mesh?.directory.ownerOf(name)
     const isElsewhere = record !== undefined && record.owner !== this.#mesh?.directory.self
     const media = this.#newMedia(name)
@@ -191,19 +191,19 @@ export class RoomPlaces implements Disposable {
 
   #newMedia(name: string): RoomMedia {
     const { maxRooms, workers, log } = this.#options
-    if (maxRooms > 0 && this.#places.size >= maxRooms && !this.#evict()) throw new NestriError('ERR_RELAY_FULL')
+    if (maxRooms > 0 && this.#rooms.size >= maxRooms && !this.#evict()) throw new NestriError('ERR_RELAY_FULL')
     return new RoomMedia(workers, log.child({ room: name }))
   }
 
-  #add<P extends Place>(place: P): P {
-    this.#places.set(place.name, place)
-    return place
+  #add<P extends LocalRoom>(local: P): P {
+    this.#rooms.set(local.name, local)
+    return local
   }
 
   #carry(room: string, media: RoomMedia, from?: EdgeRoom): Room {
     const { access, log, onChange } = this.#options
     const changed = (): void => {
-      this.#tell(room)
+      this.#updateDirectory(room)
       onChange()
     }
     return new Room({ room, media, access, log, seats: from?.seats, onChange: changed })
@@ -225,7 +225,7 @@ export class RoomPlaces implements Disposable {
   }
 
   /** Keeps the mesh's record of a room that is here true. */
-  #tell(name: string): void {
+  #updateDirectory(name: string): void {
     const room = this.carriedHere(name)
     if (room === undefined || this.#mesh === undefined) return
     const { state } = stateOf(room.life)
@@ -243,12 +243,12 @@ export class RoomPlaces implements Disposable {
     return true
   }
 
-  #remove(place: Place): void {
-    if (this.#places.get(place.name) !== place) return
-    if (this.carriedHere(place.name) !== undefined) this.#mesh?.directory.release(place.name)
-    this.#places.delete(place.name)
-    place[Symbol.dispose]()
-    place.media[Symbol.dispose]()
+  #remove(local: LocalRoom): void {
+    if (this.#rooms.get(local.name) !== local) return
+    if (this.carriedHere(local.name) !== undefined) this.#mesh?.directory.release(local.name)
+    this.#rooms.delete(local.name)
+    local[Symbol.dispose]()
+    local.media[Symbol.dispose]()
     this.#options.onChange()
   }
 
@@ -257,31 +257,31 @@ export class RoomPlaces implements Disposable {
     for (const room of this.carried) {
       const keptMs = room.life.phase.state === 'ended' ? CLOSED_ROOM_MS : EMPTY_ROOM_MS
       if (room.emptySinceMs !== undefined && nowMs - room.emptySinceMs > keptMs) this.#remove(room)
-      else room.tellStats()
+      else room.broadcastStats()
     }
   }
 }
 
 /** @throws {NestriError} what Room.join throws */
-function enter(place: Place, viewer: RoomViewer, claim: ViewerGrant['claim']): void {
-  if (place instanceof EdgeRoom) {
-    place.join(viewer, claim ?? null)
+function enter(local: LocalRoom, viewer: RoomViewer, claim: ViewerGrant['claim']): void {
+  if (local instanceof EdgeRoom) {
+    local.join(viewer, claim ?? null)
     return
   }
-  place.join(viewer, seatClaim(claim, place.createdUnixMs))
+  local.join(viewer, seatClaim(claim, local.createdUnixMs))
 }
 
-function move({ viewer, seat }: Departed, place: Place): void {
-  viewer.moved(place)
+function move({ viewer, seat }: Departed, local: LocalRoom): void {
+  viewer.moved(local)
   try {
-    enter(place, viewer, seat === undefined ? undefined : { seat, issuedAt: 0 })
+    enter(local, viewer, seat === undefined ? undefined : { seat, issuedAt: 0 })
   } catch (error) {
     if (!(error instanceof NestriError)) throw error
     viewer.end(error)
   }
 }
 
-function factsOf(record: RoomRecord): RoomFacts {
+function statusOf(record: RoomRecord): RoomFacts {
   const { room, epoch, state, public: isPublic, players, spectators } = record
   return {
     id: `${record.owner}/${record.seq}`,

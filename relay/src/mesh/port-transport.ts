@@ -20,13 +20,13 @@ export interface Origin {
 }
 
 /** The address that libp2p is told to listen on: no other transport knows the kind. */
-export const DOOR_ADDRESS = '/memory/door'
+export const LISTEN_ADDRESS = '/memory/door'
 
 /** How long the last words to a connection that was refused may take, in ms. */
-const LAST_WORDS_MS = 1_000
+const CLOSE_TIMEOUT_MS = 1_000
 
-export class Door {
-  #listener: DoorListener | undefined
+export class PortTransport {
+  #listener: PortListener | undefined
 
   /** Takes a connection over. One that comes while libp2p does not listen is ended. */
   accept(stream: Duplex, from: Origin): void {
@@ -47,16 +47,16 @@ export class Door {
       [serviceCapabilities]: ['@libp2p/transport'],
       dial: async () => await Promise.reject(new Error('nothing is dialled through the door')),
       dialFilter: () => [],
-      listenFilter: (addresses) => addresses.filter((address) => address.equals(multiaddr(DOOR_ADDRESS))),
+      listenFilter: (addresses) => addresses.filter((address) => address.equals(multiaddr(LISTEN_ADDRESS))),
       createListener: (options) => {
-        this.#listener = new DoorListener(options, logger.forComponent('nestri:door'))
+        this.#listener = new PortListener(options, logger.forComponent('nestri:door'))
         return this.#listener
       },
     })
   }
 }
 
-class DoorListener extends TypedEventEmitter<ListenerEvents> implements Listener {
+class PortListener extends TypedEventEmitter<ListenerEvents> implements Listener {
   readonly #upgrader: CreateListenerOptions['upgrader']
   readonly #log: Logger
   readonly #closing = new AbortController()
@@ -83,7 +83,7 @@ class DoorListener extends TypedEventEmitter<ListenerEvents> implements Listener
       // A refusal may still be on its way to the other end: cutting the connection would take it back.
       const reason = error instanceof Error ? error : new Error(String(error))
       connection
-        .close({ signal: AbortSignal.timeout(LAST_WORDS_MS) })
+        .close({ signal: AbortSignal.timeout(CLOSE_TIMEOUT_MS) })
         .catch(() => undefined)
         .finally(() => connection.abort(reason))
     })

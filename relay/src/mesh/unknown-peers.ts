@@ -9,24 +9,24 @@ import type { Logger } from '@nestri/runtime'
 import type { Node } from './node.ts'
 
 /** How often it is looked, in ms. Parts of libp2p still ask for a peer after it has left: it is forgotten the second time. */
-const LOOK_MS = 10_000
+const POLL_MS = 10_000
 
 /** Makes libp2p forget whoever is not connected, until it is disposed of. */
-export function forgetStrangers(
+export function forgetUnknownPeers(
   node: Pick<Node, 'peerStore' | 'getConnections'>,
   log: Logger,
-  everyMs: number = LOOK_MS,
+  everyMs: number = POLL_MS,
 ): Disposable {
   let before = new Set<string>()
-  const isStranger = (id: PeerId): boolean => node.getConnections(id).length === 0
-  const look = async (): Promise<void> => {
-    const strangers = (await node.peerStore.all()).map(({ id }) => id).filter(isStranger)
-    const old = strangers.filter((id) => before.has(id.toString()))
-    before = new Set(strangers.map(String))
-    for (const id of old) if (isStranger(id)) await node.peerStore.delete(id)
+  const isDisconnected = (id: PeerId): boolean => node.getConnections(id).length === 0
+  const poll = async (): Promise<void> => {
+    const disconnected = (await node.peerStore.all()).map(({ id }) => id).filter(isDisconnected)
+    const old = disconnected.filter((id) => before.has(id.toString()))
+    before = new Set(disconnected.map(String))
+    for (const id of old) if (isDisconnected(id)) await node.peerStore.delete(id)
   }
   const timer = setInterval(() => {
-    look().catch((error: unknown) => log.debug({ reason: messageOf(error) }, 'strangers are not forgotten'))
+    poll().catch((error: unknown) => log.debug({ reason: messageOf(error) }, 'strangers are not forgotten'))
   }, everyMs)
   return { [Symbol.dispose]: () => clearInterval(timer) }
 }

@@ -11,7 +11,7 @@ import type { TransportDescription } from '../sfu/media-types.ts'
  * By IPv6 neighbours have public addresses too, so they are told all. Pure.
  * @param visitor IP address of his connection
  */
-export function describedTo(visitor: string, description: TransportDescription): TransportDescription {
+export function filterCandidates(visitor: string, description: TransportDescription): TransportDescription {
   if (!isIPv4(plainAddress(visitor)) || privateNetworkOf(visitor) !== undefined) return description
   const candidates = description.candidates.filter(({ address }) => privateNetworkOf(address) === undefined)
   return candidates.length === 0 ? description : { ...description, candidates }

@@ -10,7 +10,7 @@ import { rankRelays } from './placement.ts'
 import type { RoomRegistry } from './registry.ts'
 import { Room } from './room.ts'
 
-export interface GuideOptions {
+export interface RedirectorOptions {
   registry: RoomRegistry
   directory: Pick<MeshDirectory, 'relays'>
   log: Logger
@@ -20,22 +20,22 @@ export interface GuideOptions {
   random?: () => number
 }
 
-const LOOK_MS = 250
+const POLL_MS = 250
 /** Who was sent away and is still here is sent again after so long, perhaps to another relay. */
-const AGAIN_MS = 5_000
+const RETRY_MS = 5_000
 /** Viewers that are sent away in one look: more at once would all ask for their key frame together. */
 const VIEWERS_AT_ONCE = 50
 
-export class Guide implements Disposable {
-  readonly #options: GuideOptions
+export class Redirector implements Disposable {
+  readonly #options: RedirectorOptions
   readonly #timer: NodeJS.Timeout
   /** When somebody was sent away, monotonic ms. */
-  readonly #sent = new WeakMap<object, number>()
-  readonly #told = new WeakMap<object, string>()
+  readonly #redirectedAtMs = new WeakMap<object, number>()
+  readonly #sentRelays = new WeakMap<object, string>()
 
-  constructor(options: GuideOptions) {
+  constructor(options: RedirectorOptions) {
     this.#options = options
-    this.#timer = setInterval(() => this.#look(), LOOK_MS)
+    this.#timer = setInterval(() => this.#poll(), POLL_MS)
   }
 
   /** Origins of pages that take a viewer in now, best first. */
@@ -52,7 +52,7 @@ export class Guide implements Disposable {
     clearInterval(this.#timer)
   }
 
-  #look(): void {
+  #poll(): void {
     const { registry, directory, isFull } = this.#options
     const relays = directory.relays()
     const known = relays
@@ -62,38 +62,38 @@ export class Guide implements Disposable {
       .join()
     const viewerUrls = () => this.#rank(relays, 'publicUrl')
     let viewers = VIEWERS_AT_ONCE
-    for (const place of registry.places) {
-      const runner = place instanceof Room ? place.runner : undefined
-      if (runner?.roams === true) this.#guide(runner, known, () => this.#rank(relays, 'runnerUrl'))
+    for (const room of registry.localRooms) {
+      const runner = room instanceof Room ? room.runner : undefined
+      if (runner?.roams === true) this.#updateRunner(runner, known, () => this.#rank(relays, 'runnerUrl'))
       const mayFollow = registry.draining && runner === undefined
-      for (const viewer of place.localViewers) {
-        const isNew = !this.#told.has(viewer)
-        this.#tell(viewer, known, viewerUrls)
-        if (isNew && viewer.role === 'spectator' && isFull()) this.#send(viewer, viewerUrls)
-        if (mayFollow && viewers > 0 && this.#send(viewer, viewerUrls)) viewers -= 1
+      for (const viewer of room.localViewers) {
+        const isNew = !this.#sentRelays.has(viewer)
+        this.#sendRelays(viewer, known, viewerUrls)
+        if (isNew && viewer.role === 'spectator' && isFull()) this.#redirect(viewer, viewerUrls)
+        if (mayFollow && viewers > 0 && this.#redirect(viewer, viewerUrls)) viewers -= 1
       }
     }
   }
 
-  #guide(runner: NonNullable<Room['runner']>, known: string, urls: () => string[]): void {
-    this.#tell(runner, known, urls)
-    if (this.#options.registry.draining) this.#send(runner, urls)
+  #updateRunner(runner: NonNullable<Room['runner']>, known: string, urls: () => string[]): void {
+    this.#sendRelays(runner, known, urls)
+    if (this.#options.registry.draining) this.#redirect(runner, urls)
   }
 
   /** The list, where it is another one than before. */
-  #tell(peer: NonNullable<Room['runner']> | RoomViewer, known: string, urls: () => string[]): void {
-    if ((this.#told.get(peer) ?? '') === known) return
-    this.#told.set(peer, known)
+  #sendRelays(peer: NonNullable<Room['runner']> | RoomViewer, known: string, urls: () => string[]): void {
+    if ((this.#sentRelays.get(peer) ?? '') === known) return
+    this.#sentRelays.set(peer, known)
     peer.send({ type: 'relays', urls: urls() })
   }
 
   /** Sends somebody to another relay; false = there is none, or that was said a moment ago. */
-  #send(peer: NonNullable<Room['runner']> | RoomViewer, urls: () => string[]): boolean {
+  #redirect(peer: NonNullable<Room['runner']> | RoomViewer, urls: () => string[]): boolean {
     const nowMs = performance.now()
-    if (nowMs - (this.#sent.get(peer) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return false
+    if (nowMs - (this.#redirectedAtMs.get(peer) ?? Number.NEGATIVE_INFINITY) < RETRY_MS) return false
     const [url] = urls()
     if (url === undefined) return false
-    this.#sent.set(peer, nowMs)
+    this.#redirectedAtMs.set(peer, nowMs)
     this.#options.log.debug({ peer: peer.id, url }, 'sent to another relay')
     peer.send({ type: 'migrate', url })
     return true

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a room without a runner waits for, as its operator tells it, and the wish of its players to wake it. A relay has no
+// rights in a cluster: it keeps the wish, operators see it in the room list, and who hears it answers with another outlook.
+
+import type { RoomFacts, RoomOutlook, ViewerOutlook } from '@nestri/protocol'
+
+/** A wish that no operator has heard is forgotten after so long, in ms. */
+const WAKE_TIMEOUT_MS = 60_000
+
+export class WaitStatus implements Disposable {
+  readonly #onChange: () => void
+  readonly #wakeTimeoutMs: number
+  #status: RoomOutlook | undefined
+  #wakeRequest: 'open' | 'unheard' | undefined
+  #timer: NodeJS.Timeout | undefined
+
+  /** @param onChange called when viewers and operators have something new to read */
+  constructor(onChange: () => void, wakeTimeoutMs: number = WAKE_TIMEOUT_MS) {
+    this.#onChange = onChange
+    this.#wakeTimeoutMs = wakeTimeoutMs
+  }
+
+  /** For operators. */
+  get forOperator(): Required<Pick<RoomFacts, 'outlook' | 'wake'>> {
+    return { outlook: this.#status ?? null, wake: this.#wakeRequest === 'open' }
+  }
+
+  /** For viewers. */
+  get forViewers(): { outlook?: ViewerOutlook } {
+    if (this.#status === undefined) return {}
+    const { generation: _, ...outlook } = this.#status
+    return { outlook: { ...outlook, ...(this.#wakeRequest !== undefined && { wish: this.#wakeRequest }) } }
+  }
+
+  /** An operator tells what the room waits for: where that is no player any more, it has heard the wish. */
+  update(outlook: RoomOutlook): void {
+    if (JSON.stringify(outlook) === JSON.stringify(this.#status)) return
+    if (outlook.state !== 'asleep') this.#cancelWake()
+    this.#status = outlook
+    this.#onChange()
+  }
+
+  /** A player wants the room to be woken. Of several wishes there is one, and none where nobody would hear it. */
+  requestWake(): void {
+    if (this.#status?.state !== 'asleep' || this.#wakeRequest === 'open') return
+    this.#wakeRequest = 'open'
+    this.#timer = setTimeout(() => {
+      this.#wakeRequest = 'unheard'
+      this.#onChange()
+    }, this.#wakeTimeoutMs)
+    this.#onChange()
+  }
+
+  /** A runner is there, or the room is over: there is nothing to wait for. */
+  clear(): void {
+    this.#cancelWake()
+    this.#status = undefined
+  }
+
+  [Symbol.dispose](): void {
+    this.#cancelWake()
+  }
+
+  #cancelWake(): void {
+    clearTimeout(this.#timer)
+    this.#wakeRequest = undefined
+  }
+}
