@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseArguments, withNpmOptions } from './arguments.ts'
+import { parseArguments, withNpmOptions } from './arguments.mjs'
 
 const NONE = {
   file: undefined,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The launcher's surroundings: the only file here that reads process.env.
+// Reads the launcher's configuration. The only file here that reads process.env.
 
 import { homedir, tmpdir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
@@ -7,13 +7,15 @@ import { fileURLToPath } from 'node:url'
 import { relayEnv, streamerEnv, withoutServiceAddresses } from '@nestri/protocol'
 import type { Environment } from '@nestri/protocol'
 import { firstUsable, standardOutput } from '@nestri/runtime'
-import { withNpmOptions } from './arguments.ts'
+import { withNpmOptions } from './arguments.mjs'
 
 export interface LaunchConfig {
   /** Command line, with what npm took for its own. */
   args: string[]
   /** Environment that the relay's variables and the children's ordinary ones are taken from. */
   env: Environment
+  /** Where programs are found. */
+  path: string
   /** Folder that a relative room file is looked for in. */
   workingFolder: string
   /**
@@ -41,6 +43,7 @@ export function readConfig(): LaunchConfig {
   return {
     args: withNpmOptions(env, process.argv.slice(2)),
     env,
+    path: env['PATH'] ?? '/usr/bin:/bin',
     // npm runs scripts in the repository's root and says where the user was.
     workingFolder: env['INIT_CWD'] ?? process.cwd(),
     runsFolder: () => firstUsable({ XDG_RUNTIME_DIR: env['XDG_RUNTIME_DIR'] ?? '', TMPDIR: tmpdir(), '/tmp': '/tmp' }),

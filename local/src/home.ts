@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The home folder of a person (`storage.home`) on this machine. One room at a time has it, as on a cluster: two launchers that
-// write to one folder break it.
+// Locks a person's home folder (`storage.home`) on this machine. As on a cluster, only one room at a time may use it,
+// because two games that write to one home corrupt it.
 
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

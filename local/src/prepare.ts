@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Everything that can be refused before a program is started: the command line, the room file, the environment, a program
-// that is missing, a port that is taken.
+// The checks that run before any program starts: command line, room file, environment, required programs and ports.
 
 import { readFileSync, statSync } from 'node:fs'
 import { availableParallelism, networkInterfaces } from 'node:os'
@@ -18,16 +17,16 @@ import {
 } from '@nestri/protocol'
 import type { Environment, NestriRoom, RelaySettings, RoomPart, SoundServer } from '@nestri/protocol'
 import { EXIT_CONFIG, ExitError, findProgram, programProblem } from '@nestri/runtime'
-import { lanAddresses } from './addresses.ts'
-import { parseArguments, USAGE } from './arguments.ts'
-import type { Arguments } from './arguments.ts'
+import { lanAddresses } from './network/addresses.ts'
+import { parseArguments, USAGE } from './arguments.mjs'
+import type { Arguments } from './arguments.mjs'
 import { ROOT } from './config.ts'
 import type { LaunchConfig } from './config.ts'
-import { localCheck } from './local-checks.ts'
-import { claimPorts } from './ports.ts'
-import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readRoom } from './room-file.ts'
-import { readText } from './room-text.ts'
-import { launchCommand } from './summary.ts'
+import { localCheck } from './room-file/local-checks.ts'
+import { claimPorts } from './network/ports.ts'
+import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readRoom } from './room-file/room-file.ts'
+import { readText } from './room-file/room-text.ts'
+import { launchCommand } from './terminal/summary.ts'
 
 const DEFAULT_FILE = 'examples/local-room.yaml'
 /** Four bytes are the longest character. */
@@ -156,8 +155,8 @@ export async function claimRelayPorts(
 }
 
 /** Where programs are looked for: Debian keeps games in folders that root's PATH leaves out. */
-function programsPath({ env }: LaunchConfig): string {
-  return `${env['PATH'] ?? '/usr/bin:/bin'}:/usr/local/games:/usr/games`
+function programsPath({ path }: LaunchConfig): string {
+  return `${path}:/usr/local/games:/usr/games`
 }
 
 /**

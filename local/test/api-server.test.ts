@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { after, before, test } from 'node:test'
 import { applyCrds, startApiServer } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
-import { crdSchemaOf, readRoom } from '../src/room-file.ts'
+import { crdSchemaOf, readRoom } from '../src/room-file/room-file.ts'
 
 const CRDS = new URL('../../crds', import.meta.url).pathname
 const SCHEMA = crdSchemaOf(readFileSync(`${CRDS}/nestriroom.yaml`, 'utf8'))

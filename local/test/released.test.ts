@@ -11,7 +11,7 @@ import { fromRelayEnv, fromStreamerEnv, operatorEnv, parseEnv } from '@nestri/pr
 import type { Environment } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { parse } from 'yaml'
-import { openCertificate } from '../src/certificate.ts'
+import { openCertificate } from '../src/network/certificate.ts'
 import { loadRoom } from '../src/prepare.ts'
 import { startLauncher } from './support/launcher.ts'
 

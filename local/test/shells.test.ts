@@ -17,12 +17,12 @@ import { ExpectedError, markedProcesses, spawnChild, systemClock, waitFor } from
 import type { KeptChild } from '@nestri/runtime'
 import { decodeProtectedHeader, importJWK, jwtVerify } from 'jose'
 import * as v from 'valibot'
-import { startCaretaker } from '../src/caretaker.ts'
-import { openCertificate } from '../src/certificate.ts'
-import { keepProgram } from '../src/kept-child.ts'
-import { endMarkedProcesses, startTimeOf } from '../src/marked-processes.ts'
-import { claimPorts } from '../src/ports.ts'
-import { makeRunFolder, sweepRuns } from '../src/run-folder.ts'
+import { startCaretaker } from '../src/process/reaper.ts'
+import { openCertificate } from '../src/network/certificate.ts'
+import { keepProgram } from '../src/process/supervise.ts'
+import { endMarkedProcesses, startTimeOf } from '../src/process/marked-processes.ts'
+import { claimPorts } from '../src/network/ports.ts'
+import { makeRunFolder, sweepRuns } from '../src/process/run-folder.ts'
 import { makeInviteKey } from '../src/tokens.ts'
 
 const PATH = process.env['PATH'] ?? '/usr/bin:/bin'
@@ -107,8 +107,8 @@ test('the caretaker clears up when its launcher is killed', async () => {
       '--conditions=source',
       '--input-type=module',
       '-e',
-      `import { makeRunFolder } from '${src}run-folder.ts'
-       import { startCaretaker } from '${src}caretaker.ts'
+      `import { makeRunFolder } from '${src}process/run-folder.ts'
+       import { startCaretaker } from '${src}process/reaper.ts'
        import { spawn } from 'node:child_process'
        await makeRunFolder(${JSON.stringify(parent)}, '${RUN}')
        startCaretaker(${JSON.stringify(parent)}, ${JSON.stringify(PATH)})

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname } from 'node:path'
 import test from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { parseArguments, USAGE, withNpmOptions } from '../../local/src/arguments.ts'
+import { parseArguments, USAGE, withNpmOptions } from '../../local/src/arguments.mjs'
 import { answer } from './answer.mjs'
 
 const THIS = fileURLToPath(import.meta.url)

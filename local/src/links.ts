@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-// Where the page is found on this machine and in its network. Pure.
-
-/** Where the page is served. IPv6 addresses are put into brackets (RFC 3986 §3.2.2). */
-export function originOf({ secure, host, port }: { secure: boolean; host: string; port: number }): string {
-  const name = host.includes(':') ? `[${host}]` : host
-  const usual = port === (secure ? 443 : 80)
-  return `${secure ? 'https' : 'http'}://${name}${usual ? '' : `:${port}`}`
-}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// The environment of the runner that the launcher starts. Pure.
+
+import { streamerEnv, toGameEnv, toStreamerEnv } from '@nestri/protocol'
+import type { NestriRoomSpec } from '@nestri/protocol'
+import { LOOPBACK, markOf } from './plan-input.ts'
+import type { RoomInput } from './plan-input.ts'
+import { ordinaryEnv } from './session-environment.ts'
+
+interface Incarnation {
+  epoch: number
+  token: string
+  /** Whether the relay serves HTTPS. */
+  secure: boolean
+}
+
+/** What a runner of the given incarnation is told. */
+export function runnerEnvironment(input: RoomInput, incarnation: Incarnation): Record<string, string> {
+  return { ...runnerBase(input), ...runnerEnvOf(input, incarnation) }
+}
+
+function runnerEnvOf(
+  { room, relay, display, runId, folders, certificate, home, env: own }: RoomInput,
+  { epoch, token, secure }: Incarnation,
+): Record<string, string> {
+  const spec: NestriRoomSpec = display === undefined ? room.spec : { ...room.spec, capture: 'x11' }
+  const env = toStreamerEnv(spec, {
+    relayUrl: `${secure ? 'wss' : 'ws'}://${LOOPBACK}:${relay.endpointPort}`,
+    room: room.metadata.name,
+    token,
+    epoch,
+    display,
+    runId: markOf(runId, 'runner', epoch),
+    runDir: folders.runner,
+    graceSeconds: spec.session.terminationGracePeriodSeconds,
+    // Rooms without a home of their own share the user's.
+    homeLock: home === undefined ? 'off' : 'on',
+    parentStdin: true,
+    verbose: relay.verbose,
+    debug: relay.debug,
+  })
+  const uinput = spec.input.uinput ? own[streamerEnv.uinput.name] : undefined
+  return {
+    ...env,
+    // The runner trusts the certificate that the relay was just given, and nothing else changes.
+    ...(certificate === undefined ? {} : { NODE_EXTRA_CA_CERTS: certificate.certFile }),
+    ...(uinput === undefined ? {} : { [streamerEnv.uinput.name]: uinput }),
+  }
+}
+
+/** What the room sets is for the game: none of its names may disturb the runner. */
+function runnerBase({ room, env, display, home }: RoomInput): Record<string, string> {
+  const own = room.spec.runner.env.map(({ name, value = '' }) => [name, value] as const)
+  const authority = display === undefined ? undefined : env['XAUTHORITY']
+  return {
+    ...(home === undefined ? ordinaryEnv(env) : withoutOwnFolders(ordinaryEnv(env))),
+    ...toGameEnv({ ...(home !== undefined && { HOME: home }), ...Object.fromEntries(own) }),
+    ...(authority === undefined ? {} : { XAUTHORITY: authority }),
+    PATH: withGames(env['PATH'] ?? '/usr/bin:/bin'),
+  }
+}
+
+/** Launchers keep logins and games in the folders that these name, which are in the home folder where nothing names them. */
+function withoutOwnFolders(env: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !/^XDG_\w+_HOME$/.test(name)))
+}
+
+/** Debian keeps games in folders that root's PATH leaves out. */
+function withGames(path: string): string {
+  const folders = path.split(':')
+  return [...folders, ...['/usr/local/games', '/usr/games'].filter((folder) => !folders.includes(folder))].join(':')
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// How the launcher starts the relay and the runner, shows their output, and limits the time that they take to start.
+
+import { NestriError } from '@nestri/protocol'
+import { DeadlineError, ownProgram, printable, withDeadline } from '@nestri/runtime'
+import type { ChildOptions } from '@nestri/runtime'
+import { isWorthTelling, parseLogLine } from '../terminal/child-output.ts'
+import type { Screen } from '../terminal/screen.ts'
+
+const ENTRY_POINTS = { relay: '../../../relay/src/main', runner: '../../../streamer/src/runner/main' }
+/** A start that takes longer hangs in a way that nothing else reports. */
+const START_MS = 90_000
+
+export interface ProgramOptions {
+  env: Record<string, string>
+  screen: Screen
+  /** Show every line of the program's output, not only its problems. */
+  verbose: boolean
+  onStdout?: (line: string) => void
+}
+
+/** The command for one of our programs. It notices when the launcher dies, and then shuts down by itself. */
+export function programCommand(
+  name: 'relay' | 'runner',
+  { env, screen, verbose, onStdout }: ProgramOptions,
+): ChildOptions {
+  const echo = (line: string): void => {
+    if (verbose) screen.line(`${name}: ${printable(line)}`)
+  }
+  return {
+    name,
+    command: process.execPath,
+    args: ['--conditions=source', ownProgram(ENTRY_POINTS[name], import.meta.url)],
+    env,
+    dieWithParent: false,
+    onStdout: (line) => {
+      echo(line)
+      onStdout?.(line)
+    },
+    onStderr: (line) => {
+      echo(line)
+      const entry = parseLogLine(line)
+      if (entry !== undefined && isWorthTelling(entry)) screen.status(`${entry.name}: ${entry.text}`)
+    },
+  }
+}
+
+/**
+ * Waits for a step of the start.
+ * @param what the state that the error reports, e.g. `the relay is not ready`
+ * @throws {NestriError} ERR_START_TIMEOUT
+ */
+export async function withStartTimeout<T>(work: Promise<T>, what: string): Promise<T> {
+  try {
+    return await withDeadline(work, START_MS, what)
+  } catch (error) {
+    if (!(error instanceof DeadlineError)) throw error
+    throw new NestriError('ERR_START_TIMEOUT', { what, seconds: START_MS / 1000 }, { cause: error })
+  }
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// Starts the reaper: a process that waits for the launcher to die and then cleans up, so that even kill -9 leaves
+// nothing behind. It waits as a small shell, and starts Node with sweep-main.ts only when needed.
+
+import { ownProgram, startGuard } from '@nestri/runtime'
+
+/** Starts the caretaker of the runs in `parent`. Disposing it ends it without clearing up. */
+export function startCaretaker(parent: string, path: string): AsyncDisposable {
+  return startGuard({
+    name: 'caretaker',
+    script: 'exec "$@"',
+    args: [process.execPath, '--conditions=source', ownProgram('./sweep-main', import.meta.url), parent],
+    path,
+  })
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// The private folder of one run. It records the pid and start time of its launcher. The folders of dead launchers are
+// removed together with their processes, after the game's grace period.
+
+import { lstatSync, readdirSync, readFileSync } from 'node:fs'
+import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { endMarkedProcesses, processesOf, startTimeOf } from './marked-processes.ts'
+
+export interface RunFolder extends AsyncDisposable {
+  path: string
+  keys: string
+  relay: string
+  runner: string
+}
+
+const OWNER_FILE = 'launcher'
+/** Time that programs of a dead launcher get to end in their own order, beside the game's, in ms. */
+const SWEEP_GRACE_MS = 3_000
+
+/**
+ * Makes the folder, readable by its owner alone. It is removed when it is disposed.
+ * @param gameGraceMs time that the run's game has to save and quit
+ */
+export async function makeRunFolder(parent: string, runId: string, gameGraceMs = 0): Promise<RunFolder> {
+  const path = folderOf(parent, runId)
+  const folder = { path, keys: join(path, 'keys'), relay: join(path, 'relay'), runner: join(path, 'runner') }
+  const remove = async (): Promise<void> => await rm(path, { recursive: true, force: true })
+  await mkdir(path, { mode: 0o700 })
+  try {
+    for (const name of [folder.keys, folder.relay, folder.runner]) await mkdir(name, { mode: 0o700 })
+    await writeFile(join(path, OWNER_FILE), `${process.pid} ${startTimeOf(process.pid) ?? ''} ${gameGraceMs}\n`)
+  } catch (error) {
+    await remove()
+    throw error
+  }
+  return { ...folder, [Symbol.asyncDispose]: remove }
+}
+
+/**
+ * Ends what launchers that died left behind, and removes their folders. Returns the ids of their runs.
+ * @param onWait told of a run whose game may still be saving, with the longest wait in ms
+ */
+export async function sweepRuns(parent: string, onWait?: (withinMs: number) => void): Promise<string[]> {
+  const swept: string[] = []
+  for (const runId of runsIn(parent)) {
+    const path = folderOf(parent, runId)
+    if (ownerLives(path)) continue
+    const gameGraceMs = gameGraceOf(path)
+    const graceMs = SWEEP_GRACE_MS + gameGraceMs
+    if (gameGraceMs > 0 && processesOf(runId).length > 0) onWait?.(graceMs)
+    await endMarkedProcesses(runId, { graceMs })
+    await rm(path, { recursive: true, force: true })
+    swept.push(runId)
+  }
+  return swept
+}
+
+function folderOf(parent: string, runId: string): string {
+  return join(parent, `${prefix()}${runId}`)
+}
+
+function prefix(): string {
+  return `nestri-${process.getuid?.() ?? 0}-`
+}
+
+/** Runs of this user; a folder of somebody else with such a name is left alone. */
+function runsIn(parent: string): string[] {
+  return readdirSync(parent)
+    .filter((name) => name.startsWith(prefix()))
+    .filter((name) => {
+      const stat = lstatSync(join(parent, name), { throwIfNoEntry: false })
+      return stat?.isDirectory() === true && stat.uid === process.getuid?.()
+    })
+    .map((name) => name.slice(prefix().length))
+    .filter((runId) => /^[a-z0-9]{26}$/.test(runId))
+}
+
+/** 0 for the folders of earlier releases, which do not say. */
+function gameGraceOf(path: string): number {
+  try {
+    return Number(readFileSync(join(path, OWNER_FILE), 'utf8').split(' ')[2]) || 0
+  } catch {
+    return 0
+  }
+}
+
+function ownerLives(path: string): boolean {
+  try {
+    const [pid = '', startTime = ''] = readFileSync(join(path, OWNER_FILE), 'utf8').trim().split(' ')
+    return startTime !== '' && startTimeOf(Number(pid)) === startTime
+  } catch {
+    // Made this moment by another launcher, or half removed: only an old one is swept.
+    const stat = lstatSync(path, { throwIfNoEntry: false })
+    return stat !== undefined && Date.now() - stat.ctimeMs < 10_000
+  }
+}

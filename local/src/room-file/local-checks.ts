@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds settings of a room that need a cluster. Those that would change the game are errors; the others get a note.
+// Pure.
+
+import { isDeepStrictEqual } from 'node:util'
+import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import type { NestriRoom } from '@nestri/protocol'
+
+/** What `npm start` has to say about a valid room. */
+export interface LocalFindings {
+  /** Sentences without a full stop; the room is not started. */
+  problems: string[]
+  /** Sentences without a full stop; the room is started. */
+  notes: string[]
+}
+
+/** Fields that speak of a cluster alone: nothing of them changes a room on one machine. */
+const CLUSTER_FIELDS: readonly string[] = [
+  'runner.imagePullPolicy',
+  'gpu.minMemoryMiB',
+  'gpu.allocation',
+  'gpu.resourceName',
+  'gpu.resourceClaimTemplateName',
+  'gpu.runtimeClassName',
+  'session.idleTimeoutSeconds',
+  'session.spectatorTimeoutSeconds',
+  'session.maxDurationSeconds',
+  'session.startTimeoutSeconds',
+  'session.maxQueueSeconds',
+  'session.restartPolicy',
+  'disruption',
+  'storage.saves',
+  'storage.library',
+  'scheduling',
+  'resources',
+]
+
+/** Compares a room with what one machine without a cluster can do. */
+export function localCheck({ spec }: NestriRoom): LocalFindings {
+  const problems: string[] = []
+  const notes: string[] = []
+  if (spec.suspend) problems.push('spec.suspend is true: the room is suspended; set it to false to start it')
+  for (const { name, valueFrom } of spec.runner.env) {
+    if (valueFrom === undefined) continue
+    problems.push(
+      `spec.runner.env ${name}: valueFrom needs a cluster; give a value, or leave it out and set ${name} yourself`,
+    )
+  }
+  if (spec.runner.image !== '') notes.push("spec.runner.image is not used: this machine's own programs run")
+  if (spec.relayURL !== '' || spec.relayRef.name !== '' || Object.keys(spec.relaySelector.matchLabels).length > 0) {
+    notes.push('the relay that the room names is not used: this command starts its own')
+  }
+  if (spec.gpu.mode === 'exclusive' && spec.gpu.count > 1) {
+    notes.push(`spec.gpu.count ${spec.gpu.count} is not used: the runner uses one GPU of this machine`)
+  }
+  const unused = CLUSTER_FIELDS.filter((path) => !isDeepStrictEqual(at(spec, path), at(NESTRI_ROOM_DEFAULT_SPEC, path)))
+  if (unused.length > 0)
+    notes.push(`${unused.map((path) => `spec.${path}`).join(', ')}: has no effect without a cluster`)
+  return { problems, notes }
+}
+
+/** The value at a dotted path. */
+function at(value: unknown, path: string): unknown {
+  return path.split('.').reduce<unknown>((part, name) => (part as Record<string, unknown>)[name], value)
+}

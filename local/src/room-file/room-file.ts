@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a NestriRoom from YAML as a cluster would: schema, defaults and CEL rules. Reports all problems at once, each
+// with its line, column and field. Pure.
+
+import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
+import type { NestriRoom } from '@nestri/protocol'
+import { Ajv } from 'ajv'
+import { isMap, isNode, parse } from 'yaml'
+import type { Document, LineCounter, YAMLMap } from 'yaml'
+import { crossCheck } from './cross-checks.ts'
+import { findings } from './schema-messages.ts'
+import { roomSchema, withoutEmpty } from './room-schema.ts'
+import type { Schema } from './room-schema.ts'
+import type { TextProblem } from './room-text.ts'
+import { addedByCopying, readDocuments } from './room-yaml.ts'
+import type { Documents, Rules } from './room-yaml.ts'
+
+/**
+ * Something wrong in a room file: a sentence without a full stop that begins with the field's path, e.g.
+ * `spec.video.codec must be one of ...`. Line and column are 1 where the whole file is meant.
+ */
+export type RoomProblem = TextProblem
+
+interface ReadRoom {
+  ok: true
+  room: NestriRoom
+  /** What its writer should know; sentences without a full stop. */
+  notes: string[]
+}
+
+export type RoomFileResult = ReadRoom | { ok: false; problems: RoomProblem[] }
+
+/** Largest room file, in characters; etcd takes no larger object either. */
+export const MAX_ROOM_FILE_CHARS = 1_000_000
+
+/** The schema of the stored version in the text of a CustomResourceDefinition. */
+export function crdSchemaOf(crdText: string): Schema {
+  const crd = parse(crdText) as { spec: { versions: { schema: { openAPIV3Schema: Schema } }[] } }
+  const version = crd.spec.versions.at(-1)
+  if (version === undefined) throw new Error('the resource definition has no version')
+  return version.schema.openAPIV3Schema
+}
+
+/**
+ * Reads a room. The result has every default filled in.
+ *
+ * What only YAML 1.2 makes a room of (`value: on` is a text there) plays here and is refused by a cluster, which a note says.
+ */
+export function readRoom(text: string, crdSchema: Schema): RoomFileResult {
+  if (text.length > MAX_ROOM_FILE_CHARS) {
+    return { ok: false, problems: [whole(`the file has more than ${MAX_ROOM_FILE_CHARS} characters`)] }
+  }
+  const validate = compile(crdSchema)
+  const result = readBy('kubectl', text, crdSchema, validate)
+  if (result.ok) return result
+  const [first = whole('the file is no room')] = result.problems
+  const other = readBy('yaml-1.2', text, crdSchema, validate)
+  if (other.ok) return { ...other, notes: [...other.notes, `a cluster refuses line ${first.line}: ${first.message}`] }
+  const added = addedByCopying(text)
+  return added === undefined ? result : { ok: false, problems: [added] }
+}
+
+function readBy(rules: Rules, text: string, crdSchema: Schema, validate: Validate): RoomFileResult {
+  const read = readDocuments(text, rules)
+  if (!read.ok) return read
+  const one = oneRoom(read)
+  if (!one.ok) return one
+  const { document, notes } = one
+  const value = withoutEmpty(one.value, crdSchema)
+  const placeOf = placesOf(document, read.lines)
+
+  const foreign = foreignResource(value)
+  if (foreign !== undefined)
+    return { ok: false, problems: [{ ...placeOf([foreign.field], false), message: foreign.message }] }
+  if (!validate(value)) {
+    const problems = findings(validate.errors ?? []).map(({ path, message, key }) => ({
+      ...placeOf(path, key),
+      message: `${pathWords(path)} ${message}`,
+    }))
+    return { ok: false, problems: inOrder(problems) }
+  }
+  const room = value as NestriRoom
+  const problems = crossCheck(crdSchema, room).map(({ path, of, message }) => ({
+    ...placeOf(path, false),
+    message: of.length === 0 ? message : `${pathWords(of)}: ${message}`,
+  }))
+  return problems.length === 0 ? { ok: true, room, notes } : { ok: false, problems: inOrder(problems) }
+}
+
+/** Nobody reads more at once, and many of them often have one cause. */
+const MOST_PROBLEMS = 20
+
+/** `FILE:LINE:COLUMN MESSAGE`, as compilers print, so that editors and terminals find the place. */
+export function formatRoomProblems(file: string, problems: readonly RoomProblem[]): string {
+  const told = problems
+    .slice(0, MOST_PROBLEMS)
+    .map(({ line, column, message }) => `${file}:${line}:${column} ${message}`)
+  return [...told, ...(told.length < problems.length ? ['...'] : [])].join('\n')
+}
+
+type OneRoom =
+  | { ok: true; document: Document.Parsed; value: unknown; notes: string[] }
+  | { ok: false; problems: RoomProblem[] }
+
+/** The room among what a file holds for a cluster. */
+function oneRoom({ documents, lines }: Documents): OneRoom {
+  const isRoom = ({ value }: { value: unknown }): boolean => (value as { kind?: unknown } | null)?.kind === 'NestriRoom'
+  const rooms = documents.filter(isRoom)
+  const [first = documents[0], second] = rooms
+  if (first === undefined) return { ok: false, problems: [whole('the file is empty')] }
+  if (second !== undefined) {
+    const { line, col } = lines.linePos(second.document.range[0])
+    return {
+      ok: false,
+      problems: [{ line, column: col, message: 'a second room starts here; give one room per file' }],
+    }
+  }
+  const others = documents.filter((one) => one !== first).map(({ value }) => kindOf(value))
+  const notes = others.length === 0 ? [] : [`only the NestriRoom of the file is used, not its ${others.join(', ')}`]
+  return { ok: true, ...first, notes }
+}
+
+function kindOf(value: unknown): string {
+  const { kind } = (value ?? {}) as { kind?: unknown }
+  return typeof kind === 'string' ? kind : 'other documents'
+}
+
+function whole(message: string): RoomProblem {
+  return { line: 1, column: 1, message }
+}
+
+/** Another resource than a NestriRoom: everything else would only be noise. */
+function foreignResource(value: unknown): { field: string; message: string } | undefined {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return { field: '', message: 'the file must hold a NestriRoom: a map with apiVersion, kind, metadata and spec' }
+  }
+  const { apiVersion, kind } = value as Record<string, unknown>
+  if (kind !== undefined && kind !== 'NestriRoom') {
+    return { field: 'kind', message: `kind must be NestriRoom, not ${JSON.stringify(kind)}` }
+  }
+  if (apiVersion !== undefined && apiVersion !== NESTRI_ROOM_API_VERSION) {
+    return {
+      field: 'apiVersion',
+      message: `apiVersion must be ${NESTRI_ROOM_API_VERSION}, not ${JSON.stringify(apiVersion)}`,
+    }
+  }
+  return undefined
+}
+
+type Validate = ReturnType<Ajv['compile']>
+
+function compile(crdSchema: Schema): Validate {
+  const ajv = new Ajv({ allErrors: true, useDefaults: true, verbose: true, strict: false, validateFormats: false })
+  return ajv.compile(roomSchema(crdSchema))
+}
+
+type Path = readonly (string | number)[]
+
+/** Finds where a value, or the name of its field, stands in the file. */
+function placesOf(document: Document, lines: LineCounter): (path: Path, key: boolean) => Omit<RoomProblem, 'message'> {
+  /** Names of each map that was asked for: a file may have thousands of unknown fields. */
+  const keys = new Map<YAMLMap, Map<unknown, number | undefined>>()
+  const offsetOfKey = (parent: unknown, name: unknown): number | undefined => {
+    if (!isMap(parent)) return undefined
+    const known =
+      keys.get(parent) ??
+      new Map(
+        parent.items.map(({ key }) => (isNode(key) ? [key.toJSON() as unknown, key.range?.[0]] : [key, undefined])),
+      )
+    keys.set(parent, known)
+    return known.get(name)
+  }
+  const offsetOf = (path: Path, key: boolean): number | undefined => {
+    const at = (inner: Path): unknown => (inner.length === 0 ? document.contents : document.getIn(inner, true))
+    if (key) return offsetOfKey(at(path.slice(0, -1)), path.at(-1))
+    const node = at(path)
+    return isNode(node) ? node.range?.[0] : undefined
+  }
+  return (path, key) => {
+    // The deepest node that is really in the file: a default that breaks a rule has no place of its own.
+    for (let length = path.length; length >= 0; length--) {
+      const offset = offsetOf(path.slice(0, length), key && length === path.length)
+      if (offset === undefined) continue
+      const { line, col } = lines.linePos(offset)
+      return { line, column: col }
+    }
+    return { line: 1, column: 1 }
+  }
+}
+
+/** `spec.runner.env[2].name`. */
+function pathWords(path: readonly (string | number)[]): string {
+  if (path.length === 0) return 'the file'
+  return path.reduce<string>((text, part) => {
+    if (typeof part === 'number') return `${text}[${part}]`
+    return text === '' ? part : `${text}.${part}`
+  }, '')
+}
+
+function inOrder(problems: readonly RoomProblem[]): RoomProblem[] {
+  return problems.toSorted((a, b) => a.line - b.line || a.column - b.column)
+}

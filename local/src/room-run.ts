@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+// One room on a host: its home, its runner, its links, and the status lines that the user sees while it runs.
+
+import { roomLink } from '@nestri/protocol'
+import type { NestriRoom, Role, RoomFacts } from '@nestri/protocol'
+import { expiry, INVITE_LIFETIME_SECONDS, inviteClaims, runnerClaims } from '@nestri/room'
+import type { TokenSubject } from '@nestri/room'
+import { untilAborted } from '@nestri/runtime'
+import type { KeptChild } from '@nestri/runtime'
+import type { Arguments } from './arguments.mjs'
+import type { LaunchConfig } from './config.ts'
+import { openHome } from './home.ts'
+import type { Home } from './home.ts'
+import type { Host } from './host.ts'
+import { markOf } from './plan/plan-input.ts'
+import { endMarkedProcesses } from './process/marked-processes.ts'
+import { programCommand, withStartTimeout } from './process/programs.ts'
+import { keepProgram } from './process/supervise.ts'
+import { parseStepChange } from './terminal/child-output.ts'
+import type { GameQuit } from './terminal/game-quit.ts'
+import { linkNotes } from './terminal/link-notes.ts'
+import type { Screen } from './terminal/screen.ts'
+import { encoderLines, statusLines } from './terminal/status-lines.ts'
+
+/** Runner and relay end one after the other. Together they take less than 5 s, plus the game's grace period. */
+const RUNNER_GRACE_MS = 3_400
+
+export interface RoomRunOptions {
+  room: NestriRoom
+  /** Shown below the links; sentences without a full stop. */
+  notes: readonly string[]
+  args: Arguments
+  screen: Screen
+  quit: GameQuit
+  /** Aborts when the user ends the room. */
+  signal: AbortSignal
+}
+
+/** Locks the home that the room names, and waits while another room has it. A room on an existing display has none. */
+export async function takeHome(
+  { room, args, screen, signal }: RoomRunOptions,
+  { dataFolder, path }: LaunchConfig,
+): Promise<Home | undefined> {
+  const name = room.spec.storage.home?.name
+  if (name === undefined || args.display !== undefined) return undefined
+  const onWait = (message: string): void => screen.step(message)
+  const home = await openHome({ name, room: room.metadata.name, dataFolder, path, signal, onWait })
+  screen.step(`home ${name} is ${home.folder}`)
+  return home
+}
+
+/** Starts the room's runner and keeps it running. Disposing of it lets the game save, and ends the runner. */
+export class RoomRun implements AsyncDisposable {
+  readonly #host: Host
+  readonly #options: RoomRunOptions
+  readonly #subject: TokenSubject
+  readonly #runner: KeptChild
+  readonly #closed = new AbortController()
+  #wasLive = false
+
+  /** @param host must be started */
+  constructor(host: Host, home: Home | undefined, options: RoomRunOptions) {
+    this.#host = host
+    this.#options = options
+    this.#subject = { name: options.room.metadata.name, session: options.room.spec.session }
+    this.#runner = this.#startRunner(home)
+  }
+
+  /**
+   * Shows the links once the room is live, and then its changes until the signal aborts. Call it once.
+   * @throws {NestriError} if the room takes too long to start, or its runner or the relay cannot be kept running
+   */
+  async follow(): Promise<void> {
+    const { room, screen, signal } = this.#options
+    const gpu = room.spec.gpu.mode !== 'none'
+    const ending = AbortSignal.any([signal, this.#closed.signal])
+    const live = Promise.withResolvers<RoomFacts>()
+    let before: RoomFacts | undefined
+    void this.#host.watchRoom(this.#subject.name, ending, (after) => {
+      if (this.#wasLive) for (const line of statusLines(before, after, gpu)) screen.status(line)
+      if (after?.state === 'live') live.resolve(after)
+      before = after
+    })
+    const ended = Promise.race([this.#host.failed, this.#runner.failed, untilAborted(ending)])
+    const info = await withStartTimeout(Promise.race([ended, live.promise]), 'the room is not live')
+    if (info === undefined) return
+    this.#wasLive = true
+    for (const line of encoderLines(undefined, info, gpu)) screen.step(line)
+    screen.step(`room live${info.encoder === null ? '' : `, encoded by ${info.encoder.name} (${info.encoder.type})`}`)
+    await this.#showLinks()
+    await ended
+  }
+
+  /** Kills the runner without waiting. */
+  kill(): void {
+    this.#runner.kill()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    try {
+      await this.#runner[Symbol.asyncDispose]()
+    } finally {
+      this.#closed.abort()
+    }
+  }
+
+  #startRunner(home: Home | undefined): KeptChild {
+    const { plan, runId, sign } = this.#host
+    const { room, args, screen, quit, signal } = this.#options
+    const uid = crypto.randomUUID()
+    const onStdout = (line: string): void => {
+      const change = parseStepChange(line)
+      const message = change && quit.onChange(change, signal.aborted)
+      if (message !== undefined) screen.status(message)
+    }
+    return keepProgram({
+      name: 'the runner',
+      start: async (epoch) => {
+        const token = await sign(runnerClaims(this.#subject, { uid, epoch }))
+        const env = plan.runnerEnv({ room, display: args.display, home: home?.folder }, { epoch, token })
+        return programCommand('runner', { env, screen, verbose: args.verbose, onStdout })
+      },
+      everWorked: () => this.#wasLive,
+      repeatsItself: true,
+      sweep: (epoch) => endMarkedProcesses(markOf(runId, 'runner', epoch), { graceMs: 0 }),
+      onStatus: (line) => screen.status(line),
+      graceMs: RUNNER_GRACE_MS + quit.graceMs,
+    })
+  }
+
+  async #showLinks(): Promise<void> {
+    const { plan, sign, fingerprint } = this.#host
+    const { notes, args, screen } = this.#options
+    // Links end with the host's key. The expiry only limits those of a host that somebody forgot to stop.
+    const exp = expiry(Date.now(), INVITE_LIFETIME_SECONDS)
+    const linksOf = async (role: Role): Promise<string[]> => {
+      const token = await sign({ ...inviteClaims(this.#subject, role), exp })
+      return plan.origins.map((origin) => roomLink({ origin, room: this.#subject.name, token }))
+    }
+    screen.links({
+      player: await linksOf('player'),
+      spectator: await linksOf('spectator'),
+      notes: linkNotes({ notes, fingerprint, lan: args.lan, links: plan.origins.length, display: args.display }),
+    })
+  }
+}

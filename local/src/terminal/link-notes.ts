@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// The notes that are printed below a room's links. Pure.
+
+export interface LinksGiven {
+  /** What the room's file is worth a word for; sentences without a full stop. */
+  notes: readonly string[]
+  /** SHA-256 of the certificate; undefined = the page comes without TLS. */
+  fingerprint: string | undefined
+  /** Whether other devices were to be let in. */
+  lan: boolean
+  /** Number of links for each person, that of this machine alone among them. */
+  links: number
+  /** The existing X display that is streamed; undefined = the room has a desktop of its own. */
+  display: string | undefined
+}
+
+const NO_SANDBOX = [
+  'There is no sandbox: a player can do whatever your user can do on this machine.',
+  'Give the Play link only to people you trust. For others, use a container (docs/docker.md).',
+]
+
+/** Lines below the links. */
+export function linkNotes({ notes, fingerprint, lan, links, display }: LinksGiven): string[] {
+  return [
+    ...notes.map((note) => `Note: ${note}.`),
+    ...(fingerprint === undefined
+      ? []
+      : [
+          `Browsers ask once whether to trust the certificate, because this machine made it. Its SHA-256 fingerprint is`,
+          fingerprint,
+        ]),
+    ...(lan ? [] : ['Only this machine can open the links. With --lan, your network can, too.']),
+    ...(lan && links === 1 ? ['This machine is not connected to a network, so nobody else can open the links.'] : []),
+    ...(lan ? NO_SANDBOX : []),
+    ...(display === undefined
+      ? []
+      : [`--display ${display} hands your real desktop, with keyboard and mouse, to whoever has the Play link.`]),
+    'Ctrl-C ends the room.',
+  ]
+}
