@@ -71,7 +71,7 @@ export async function gstreamerWebrtcPlugin(version: string): Promise<string> {
     await run('cargo', 'info', '--quiet', `gst-plugin-webrtc@${version}`)
     const cargoHome = process.env['CARGO_HOME'] ?? join(homedir(), '.cargo')
     await cp(firstOf(join(cargoHome, 'registry', 'src', '*', crate)), source, { recursive: true })
-    await run('sh', `${ROOT}streamer/native/webrtc-headers.sh`, headers)
+    await run('sh', `${ROOT}packages/native/webrtc-headers.sh`, headers)
     const settings = [`PKG_CONFIG_PATH=${firstOf(join(headers, 'usr', 'lib', '*', 'pkgconfig'))}`]
     settings.push('CARGO_PROFILE_DEV_DEBUG=false', 'CARGO_INCREMENTAL=0')
     const features = ['--no-default-features', '--features=whip,whep,rustls-ring']

@@ -40,12 +40,19 @@ export async function makeContext(image, folder) {
   }
   if (parts.includes('native')) {
     const native = join(folder, 'native')
-    await copyTree(join(root, 'streamer', 'native'), native, (path) => !/^(build|view)/.test(path))
+    for (const path of ['streamer/native', 'packages/native']) {
+      await copyTree(join(root, path), join(native, path), isNativeSource)
+    }
     for (const name of ['node-addon-api', 'node-api-headers']) {
       await copyTree(join(root, 'node_modules', name), join(native, 'node_modules', name), () => true)
     }
   }
   await settle(folder)
+}
+
+/** Whether the addon is built from this file. Other files would only invalidate the builder's cache. */
+function isNativeSource(path) {
+  return /\.(cpp|h|build|sh)$/.test(path) && !/(^|\/)(build[^/]*|tests)\//.test(path)
 }
 
 /** A workspace, the workspaces that it imports, and their packages, as they lie in the clone. */

@@ -24,7 +24,8 @@ const WORKSPACES = [
 ]
 /** Copied as they are. */
 const FOLDERS = ['scripts', 'images', 'charts', 'crds', 'examples', 'relay/worker', 'web/dist', 'tools/cluster/modules']
-const NATIVE = 'streamer/native'
+/** C++ that the set-up compiles. */
+const NATIVE = ['packages/native', 'streamer/native']
 /** A test by its name, and the one that the set-up itself runs. */
 const TEST = /\.test\.[cm]?[jt]s$/
 const WORKER_TEST = 'relay/test/worker-smoke.test.js'
@@ -71,8 +72,8 @@ export async function makeTree(target, workers) {
   for (const folder of FOLDERS) {
     await cp(join(root, folder), join(target, folder), { recursive: true, filter: isWanted })
   }
-  const isNative = (path) => isWanted(path) && !/^(build.*|tests)$/.test(basename(path))
-  await cp(join(root, NATIVE), join(target, NATIVE), { recursive: true, filter: isNative })
+  const isNative = (path) => isWanted(path) && !/^(build.*|tests|src|dist|tsconfig\..*)$/.test(basename(path))
+  for (const folder of NATIVE) await cp(join(root, folder), join(target, folder), { recursive: true, filter: isNative })
   for (const workspace of WORKSPACES) await copyWorkspace(workspace, target)
   await cp(join(compiledFolder('relay'), 'test', basename(WORKER_TEST)), join(target, WORKER_TEST))
   const { name, version, license, type, engines } = await readJson('package.json')

@@ -12,7 +12,7 @@ import { hasApt, missingPackages } from './apt.mjs'
 import { plainEnvironment, run } from './command.mjs'
 import { cacheRoot, readIfThere, root } from './paths.mjs'
 
-const HEADERS = join(root, 'streamer', 'native', 'webrtc-headers.sh')
+const HEADERS = join(root, 'packages', 'native', 'webrtc-headers.sh')
 /** Debian's names of the processors. */
 const MULTIARCH = { x64: 'x86_64-linux-gnu', arm64: 'aarch64-linux-gnu' }
 const STAMP = 'nestri-configured-on.json'

@@ -43,21 +43,29 @@ add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
 # give the same name to something of their own.
 in_units = ['unity=on', 'unity_size=30']
 
+# Sources that the window's addon shares. Their headers are included as "native/...".
+shared = '../../packages/native'
+includes = include_directories('.', '../../packages')
+shared_sources = files(
+  shared / 'input/input_decoder.cpp',
+  shared / 'rtp/av1_payloader.cpp',
+  shared / 'rtp/h264_payloads.cpp',
+  shared / 'rtp/ice_agent.cpp',
+  shared / 'rtp/srtp_cipher.cpp',
+)
+
 subdir('pads')
 subdir('core')
 subdir('x264')
 
-node_modules = meson.project_source_root() / get_option('node_modules')
-if get_option('node_modules').startswith('/')
-  node_modules = get_option('node_modules')
-endif
+node_modules = meson.project_source_root() / '../../node_modules'
 # Never unloaded (nodelete): the GObject types that it registers stay for the life of the process.
 addon = shared_module(
   'nestri_streamer',
   'binding/addon.cpp',
   'binding/convert.cpp',
-  'binding/event_queue.cpp',
   'binding/session_wrap.cpp',
+  shared / 'binding/event_queue.cpp',
   name_prefix: '',
   name_suffix: 'node',
   cpp_args: [
@@ -80,7 +88,7 @@ if x11.found() and xext.found()
   x11_clock = executable(
     'nestri-x11-clock',
     'tools/x11-clock.cpp',
-    include_directories: include_directories('.'),
+    include_directories: includes,
     dependencies: [x11, xext],
   )
   executable('nestri-encoder-trial', 'tools/encoder-trial.cpp', dependencies: core, build_by_default: false)

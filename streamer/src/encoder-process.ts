@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The host's end of the encoder process.
 
+import { entryOf, NativeProcess, type NativeProcessOptions } from '@nestri/native'
 import * as v from 'valibot'
-import { entryOf, NativeProcess, type NativeProcessOptions } from './child/native-process.ts'
 import { ENCODER_CONTRACT_VERSION } from './encoder/contract.ts'
 import type {
   Capabilities,

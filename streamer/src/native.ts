@@ -2,8 +2,8 @@
 // The addon's interface, and the only place that loads the .node file. Only the encoder process imports this: a crash
 // of native code must not take the room's supervisor with it. Options are validated before they come here.
 
-import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
+import { loadNative } from '@nestri/native'
 import { isInDist } from '@nestri/runtime'
 
 /** A GStreamer property, as introspection shows it. */
@@ -241,13 +241,4 @@ export const ADDON_PATH: string = nativePath('build/nestri_streamer.node')
  */
 export function loadAddon(path: string = ADDON_PATH): NativeAddon {
   return loadNative(path, NATIVE_INTERFACE_VERSION)
-}
-
-/** The same for any addon of ours. */
-export function loadNative<Addon extends { interfaceVersion: number }>(path: string, version: number): Addon {
-  const addon = createRequire(import.meta.url)(path) as Addon
-  if (addon.interfaceVersion !== version) {
-    throw new Error(`${path} speaks interface ${addon.interfaceVersion}, this program ${version}`)
-  }
-  return addon
 }

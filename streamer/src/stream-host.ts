@@ -2,6 +2,7 @@
 // Carries out what session.ts decides: owns the encoder process, the relay's socket and the timers. One instance runs one
 // room until it ends.
 
+import { CommandError } from '@nestri/native'
 import { ASKED_TO_END, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomWishes } from '@nestri/protocol'
 import type { GameFacts, RunnerMessage, StreamStats } from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
@@ -9,7 +10,6 @@ import type { Logger } from '@nestri/runtime'
 import { openGate, passTarget } from './bitrate-gate.ts'
 import type { BitrateGate } from './bitrate-gate.ts'
 import type { StreamerConfig } from './config.ts'
-import { CommandError } from './child/contract.ts'
 import type { CommandBody, EncoderEvent } from './encoder/contract.ts'
 import { EncoderProcess } from './encoder-process.ts'
 import { gameAt } from './known-game.ts'

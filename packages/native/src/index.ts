@@ -1,2 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-export const EMPTY = true
+// Runs an addon in a child process, so that a crash in native code does not end the program.
+
+export { CommandError } from './contract.ts'
+export type { Failure } from './contract.ts'
+export { commandParser, count, name, outputParser, sdp, words } from './line-parser.ts'
+export type { CommandParser, OutputParser } from './line-parser.ts'
+export { loadNative } from './load-addon.ts'
+export { entryOf, NativeProcess } from './native-process.ts'
+export type { NativeProcessOptions } from './native-process.ts'
+export { serve, writeEvent } from './serve.ts'
+export { climb, lastFrameMs, STALL_RUNGS_MS } from './stalls.ts'
+export type { Stalled, Stalls } from './stalls.ts'

@@ -2,8 +2,8 @@
 // What require() returns: see streamer/src/native.ts. Only conversions and lifetimes here, no media logic.
 #include "addon_data.h"
 #include "convert.h"
-#include "gst_start.h"
-#include "render_trial.h"
+#include "core/gst_start.h"
+#include "core/render_trial.h"
 #include "session_wrap.h"
 
 #include <napi.h>

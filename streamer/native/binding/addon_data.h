@@ -3,8 +3,8 @@
 // worker threads may load the addon. Freed by Node with the environment, after the cleanup hook has closed it.
 #pragma once
 
-#include "event_queue.h"
-#include "probe.h"
+#include "core/probe.h"
+#include "native/binding/event_queue.h"
 
 #include <napi.h>
 

@@ -3,9 +3,9 @@
 // the options; a field of the wrong type reads as empty or zero. JavaScript thread only.
 #pragma once
 
-#include "media_types.h"
-#include "probe.h"
-#include "registry.h"
+#include "core/media_types.h"
+#include "core/probe.h"
+#include "core/registry.h"
 
 #include <napi.h>
 

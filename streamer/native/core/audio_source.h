@@ -5,8 +5,8 @@
 
 #include "bus_watch.h"
 #include "counters.h"
-#include "error.h"
 #include "media_types.h"
+#include "native/base/error.h"
 #include "timeline.h"
 
 #include <functional>

@@ -3,8 +3,8 @@
 // and returns: it must not change the pipeline's state, which would deadlock.
 #pragma once
 
-#include "gst_ptr.h"
 #include "media_types.h"
+#include "native/base/gst_ptr.h"
 
 #include <functional>
 #include <memory>

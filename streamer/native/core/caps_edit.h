@@ -2,8 +2,8 @@
 // Small pure edits of caps.
 #pragma once
 
-#include "gst_ptr.h"
 #include "media_types.h"
+#include "native/base/gst_ptr.h"
 
 #include <string>
 

@@ -3,7 +3,7 @@
 // itself when its desktop does.
 #pragma once
 
-#include "error.h"
+#include "native/base/error.h"
 
 #include <cstddef>
 #include <functional>
@@ -12,7 +12,8 @@
 
 namespace nestri {
 
-/// Longest text that is taken in or given out, in bytes of UTF-8 (MAX_CLIPBOARD_BYTES of packages/protocol/src/clipboard.ts).
+/// Longest text that is taken in or given out, in bytes of UTF-8 (MAX_CLIPBOARD_BYTES of
+/// packages/protocol/src/clipboard.ts).
 inline constexpr size_t kMostClipboardBytes = 128 * 1024;
 
 class Clipboard {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "data_channels.h"
 
-#include "bytes.h"
-#include "signals.h"
+#include "native/base/bytes.h"
+#include "native/base/signals.h"
 
 #include <gst/sctp/sctpreceivemeta.h>
 

@@ -8,11 +8,11 @@
 #pragma once
 
 #include "echo_ledger.h"
-#include "error.h"
 #include "game_pads.h"
-#include "gst_ptr.h"
 #include "input_hub.h"
 #include "media_types.h"
+#include "native/base/error.h"
+#include "native/base/gst_ptr.h"
 #include "screen_phase.h"
 #include "timeline.h"
 

@@ -5,7 +5,7 @@
 // two overlap they take turns.
 #pragma once
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <atomic>
 #include <condition_variable>

@@ -3,7 +3,7 @@
 // Thread-safe; each has one thread, which sleeps unless games do something with a pad.
 #pragma once
 
-#include "error.h"
+#include "native/base/error.h"
 #include "pad_rack.h"
 
 #include <functional>

@@ -3,8 +3,8 @@
 // none.
 #pragma once
 
-#include "error.h"
-#include "gst_ptr.h"
+#include "native/base/error.h"
+#include "native/base/gst_ptr.h"
 
 #include <cstdint>
 #include <memory>

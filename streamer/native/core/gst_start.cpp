@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "gst_start.h"
 
-#include "av1_payloader.h"
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
+#include "native/rtp/av1_payloader.h"
 
 #include <dlfcn.h>
 

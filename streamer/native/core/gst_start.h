@@ -2,7 +2,7 @@
 // Brings GStreamer up once per process. It is never brought down: other worker threads may still use it.
 #pragma once
 
-#include "error.h"
+#include "native/base/error.h"
 
 #include <string>
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "clipboard.h"
-#include "keymap.h"
+#include "native/input/keymap.h"
 
 namespace nestri {
 namespace {

@@ -20,8 +20,8 @@
 #include <thread>
 #include <vector>
 
-#include "input_decoder.h"
 #include "input_injector.h"
+#include "native/input/input_decoder.h"
 #include "pad_rack.h"
 #include "pointer_trail.h"
 

@@ -3,7 +3,7 @@
 // which spare keys mean any characters. Not thread-safe.
 #pragma once
 
-#include "error.h"
+#include "native/base/error.h"
 
 #include <xkbcommon/xkbcommon.h>
 

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 core_sources = files(
   'audio_source.cpp',
-  'av1_payloader.cpp',
   'bus_watch.cpp',
   'caps_edit.cpp',
   'clipboard_thread.cpp',
@@ -13,9 +12,6 @@ core_sources = files(
   'frame_slot.cpp',
   'gpu_pictures.cpp',
   'gst_start.cpp',
-  'h264_payloads.cpp',
-  'ice_agent.cpp',
-  'input_decoder.cpp',
   'input_hub.cpp',
   'kernel_pads.cpp',
   'key_frames.cpp',
@@ -37,7 +33,6 @@ core_sources = files(
   'render_trial.cpp',
   'screen_converter.cpp',
   'session.cpp',
-  'srtp_cipher.cpp',
   'test_source.cpp',
   'timeline.cpp',
   'video_sender.cpp',
@@ -62,14 +57,15 @@ core_sources = files(
 core_library = static_library(
   'nestri_core',
   core_sources,
+  shared_sources,
   dependencies: core_dependencies,
-  include_directories: include_directories('..'),
+  include_directories: includes,
   gnu_symbol_visibility: 'hidden',
   pic: true,
   override_options: in_units,
 )
 core = declare_dependency(
   link_with: core_library,
-  include_directories: include_directories('.', '..'),
+  include_directories: includes,
   dependencies: core_dependencies,
 )

@@ -3,7 +3,7 @@
 // game does not mix up its players when a connection is lost. Pure but for the devices; guarded by InputHub.
 #pragma once
 
-#include "pads/pad_model.h"
+#include "native/input/pad_model.h"
 
 #include <array>
 #include <chrono>

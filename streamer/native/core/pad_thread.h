@@ -3,9 +3,9 @@
 // otherwise, hears what games do with them and lets players feel it.
 #pragma once
 
-#include "error.h"
 #include "game_pads.h"
-#include "monotonic.h"
+#include "native/base/error.h"
+#include "native/base/monotonic.h"
 #include "pad_motors.h"
 
 #include <poll.h>

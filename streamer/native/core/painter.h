@@ -4,7 +4,7 @@
 // little: the texture is made once and copied line by line. Not thread-safe; one owner.
 #pragma once
 
-#include "error.h"
+#include "native/base/error.h"
 #include "picture_pool.h"
 
 #include <cstdint>

@@ -3,7 +3,7 @@
 // memory, which GStreamer's own pools take for a reason to give it away. Pictures are taken on one thread.
 #pragma once
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <gst/video/video.h>
 

@@ -2,7 +2,7 @@
 // Brings pictures into the pixels of a capture. For probes: it takes time, and a new buffer for each picture.
 #pragma once
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <gst/video/video.h>
 

@@ -4,7 +4,7 @@
 #include "bus_watch.h"
 #include "frame_parts.h"
 #include "gpu_pictures.h"
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 #include "painter.h"
 #include "percentiles.h"
 #include "pixel_converter.h"

@@ -4,9 +4,9 @@
 #pragma once
 
 #include "counters.h"
-#include "error.h"
 #include "frame_slot.h"
 #include "media_types.h"
+#include "native/base/error.h"
 #include "screen_phase.h"
 #include "timeline.h"
 

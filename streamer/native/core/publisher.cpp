@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "publisher.h"
 
-#include "ice_agent.h"
-#include "signals.h"
-#include "webrtc.h"
+#include "native/base/signals.h"
+#include "native/rtp/ice_agent.h"
+#include "native/rtp/webrtc.h"
 
 #include <atomic>
 #include <chrono>

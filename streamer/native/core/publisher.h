@@ -4,10 +4,10 @@
 // for a webrtcbin promise would wait for ever.
 #pragma once
 
-#include "error.h"
-#include "gst_ptr.h"
 #include "interrupt.h"
 #include "media_types.h"
+#include "native/base/error.h"
+#include "native/base/gst_ptr.h"
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "registry.h"
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 namespace nestri {
 namespace {

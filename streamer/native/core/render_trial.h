@@ -4,7 +4,7 @@
 // hang or end its process: call it in one of its own.
 #pragma once
 
-#include "error.h"
+#include "native/base/error.h"
 
 #include <string>
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "colour_rows.h"
+#include "native/base/two_threads.h"
 #include "picture_pool.h"
-#include "two_threads.h"
 
 #include <cstdint>
 #include <optional>

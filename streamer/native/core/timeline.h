@@ -5,7 +5,7 @@
 // thread.
 #pragma once
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <cstdint>
 

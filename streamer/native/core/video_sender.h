@@ -4,7 +4,7 @@
 #pragma once
 
 #include "media_types.h"
-#include "srtp_cipher.h"
+#include "native/rtp/srtp_cipher.h"
 
 #include <vector>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "video_uplink.h"
 
-#include "h264_payloads.h"
-#include "rtp_packet.h"
+#include "native/rtp/h264_payloads.h"
+#include "native/rtp/rtp_packet.h"
 
 #include <nice/agent.h>
 

@@ -2,8 +2,8 @@
 // Joins a VideoSender to the connection that webrtcbin has made: to its key, its socket and its RTCP.
 #pragma once
 
-#include "error.h"
-#include "rtcp_pads.h"
+#include "native/base/error.h"
+#include "native/rtp/rtcp_pads.h"
 #include "timeline.h"
 #include "video_sender.h"
 

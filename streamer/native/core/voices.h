@@ -3,8 +3,8 @@
 // Guarded by InputHub.
 #pragma once
 
-#include "control_thread.h"
-#include "gst_ptr.h"
+#include "native/base/control_thread.h"
+#include "native/base/gst_ptr.h"
 
 #include <cstdint>
 #include <map>

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "gpu_pictures.h"
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 #include "screen_converter.h"
 
 #include <wayland-client.h>

@@ -2,7 +2,7 @@
 // A connection to a Wayland compositor and what it offers. Owner: whoever opened it; one thread at a time.
 #pragma once
 
-#include "error.h"
+#include "native/base/error.h"
 
 #include <wayland-client.h>
 

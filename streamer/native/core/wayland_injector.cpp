@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "wayland_injector.h"
 
-#include "input_decoder.h"
 #include "keyboard_layout.h"
-#include "keymap.h"
-#include "monotonic.h"
+#include "native/base/monotonic.h"
+#include "native/input/input_decoder.h"
+#include "native/input/keymap.h"
 #include "wayland_connection.h"
 #include "wayland_protocols.h"
 

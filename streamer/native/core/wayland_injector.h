@@ -3,8 +3,8 @@
 // it for real. A compositor that is gone swallows input; it is tried again once a second.
 #pragma once
 
-#include "error.h"
 #include "input_injector.h"
+#include "native/base/error.h"
 
 #include <memory>
 #include <string>

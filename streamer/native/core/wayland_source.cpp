@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "wayland_source.h"
 
-#include "monotonic.h"
+#include "native/base/monotonic.h"
 #include "wayland_protocols.h"
 
 #include <algorithm>

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "error.h"
+#include "native/base/error.h"
 
 namespace nestri {
 

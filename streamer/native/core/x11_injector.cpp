@@ -10,8 +10,8 @@
 #include <thread>
 #include <vector>
 
-#include "input_decoder.h"
-#include "keymap.h"
+#include "native/input/input_decoder.h"
+#include "native/input/keymap.h"
 #include "x11_connection.h"
 #include "x11_focus.h"
 

@@ -9,8 +9,8 @@
 #include <memory>
 #include <string>
 
-#include "error.h"
 #include "input_injector.h"
+#include "native/base/error.h"
 
 namespace nestri {
 

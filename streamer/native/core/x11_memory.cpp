@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "x11_memory.h"
 
-#include "bytes.h"
+#include "native/base/bytes.h"
 
 #include <fcntl.h>
 #include <sys/ipc.h>

@@ -3,8 +3,8 @@
 // thread.
 #pragma once
 
-#include "error.h"
-#include "gst_ptr.h"
+#include "native/base/error.h"
+#include "native/base/gst_ptr.h"
 #include "screen_converter.h"
 #include "x11_memory.h"
 #include "x11_requests.h"

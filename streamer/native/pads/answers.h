@@ -2,7 +2,7 @@
 // What a pad answers to programs that ask it by ioctl(), as the kernel would.
 #pragma once
 
-#include "pad_model.h"
+#include "native/input/pad_model.h"
 
 namespace nestri::pads {
 

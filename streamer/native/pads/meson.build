@@ -6,6 +6,7 @@ pads = [
   shared_module(
     'nestri-pads',
     pads_sources,
+    include_directories: includes,
     cpp_args: pads_args,
     link_args: ['-Wl,-z,defs'],
     gnu_symbol_visibility: 'hidden',
@@ -19,10 +20,11 @@ if host_machine.cpu_family() == 'x86_64' and compiler.links('int main() { return
   pads += custom_target(
     'nestri-pads-32',
     input: pads_sources,
-    depend_files: files('answers.h', 'pad_model.h'),
+    depend_files: files('answers.h', '..' / shared / 'input/pad_model.h'),
     output: 'libnestri-pads-32.so',
     command: compiler.cmd_array() + pads_args + [
       '-std=c++2b', '-O2', '-fPIC', '-shared', '-fno-exceptions', '-fvisibility=hidden', '-o', '@OUTPUT@', '@INPUT@',
+      '-I' + meson.project_source_root() / shared / '..',
     ] + small_args,
     build_by_default: true,
   )

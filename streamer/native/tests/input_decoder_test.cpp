@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/input_decoder.h"
 #include "input_json.h"
+#include "native/input/input_decoder.h"
 
 using namespace nestri;
 using test::fromHex;
@@ -18,7 +18,8 @@ namespace {
 
 Json golden() {
   const std::string here = __FILE__;
-  return test::readJson(here.substr(0, here.find_last_of('/') + 1) + "../../../packages/protocol/src/golden/input.json");
+  return test::readJson(here.substr(0, here.find_last_of('/') + 1) +
+                        "../../../packages/protocol/src/golden/input.json");
 }
 
 void checkMessage(const InputMessage& message, const Json& expected) {

@@ -8,8 +8,8 @@
 #include <random>
 #include <vector>
 
-#include "colour_rows.h"
-#include "screen_converter.h"
+#include "core/colour_rows.h"
+#include "core/screen_converter.h"
 
 using namespace nestri;
 

@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
-#include "echo_ledger.h"
-#include "frame_ledger.h"
-#include "key_frames.h"
+#include "core/echo_ledger.h"
+#include "core/frame_ledger.h"
+#include "core/key_frames.h"
 
 using namespace nestri;
 

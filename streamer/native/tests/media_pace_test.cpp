@@ -7,8 +7,8 @@
 #include <random>
 #include <vector>
 
-#include "pace.h"
-#include "screen_phase.h"
+#include "core/pace.h"
+#include "core/screen_phase.h"
 
 using namespace nestri;
 

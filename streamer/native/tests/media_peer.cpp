@@ -8,9 +8,9 @@
 
 #include <map>
 
-#include "bytes.h"
-#include "ice_agent.h"
 #include "media_support.h"
+#include "native/base/bytes.h"
+#include "native/rtp/ice_agent.h"
 
 namespace nestri::test {
 namespace {

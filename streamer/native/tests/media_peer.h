@@ -3,7 +3,7 @@
 // and has the same negotiated data channels. ICE, DTLS, SRTP and SCTP are real, on loopback.
 #pragma once
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <atomic>
 #include <cstdint>

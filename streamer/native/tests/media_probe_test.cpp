@@ -7,8 +7,8 @@
 #include <future>
 #include <thread>
 
-#include "probe.h"
-#include "registry.h"
+#include "core/probe.h"
+#include "core/registry.h"
 
 using namespace nestri;
 

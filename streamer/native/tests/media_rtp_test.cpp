@@ -9,12 +9,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "caps_edit.h"
-#include "h264_payloads.h"
-#include "rtp_packet.h"
-#include "timeline.h"
-#include "video_sender.h"
-#include "view/srtp_reader.h"
+#include "core/caps_edit.h"
+#include "core/timeline.h"
+#include "core/video_sender.h"
+#include "native/rtp/h264_payloads.h"
+#include "native/rtp/rtp_packet.h"
+#include "native/rtp/srtp_reader.h"
 
 using namespace nestri;
 
@@ -186,8 +186,8 @@ TEST_CASE("a sender report ties the wall clock to the timestamps, and counts wha
 
 TEST_CASE("view: a packet is decrypted once, in any order, and never if it was changed") {
   Sent sent(65'530);
-  sent.frame(20 + view::SrtpReader::kWindow);
-  view::SrtpReader reader(cipher());
+  sent.frame(20 + SrtpReader::kWindow);
+  SrtpReader reader(cipher());
   const auto numberOf = [&](const Data& datagram) {
     const auto packet = RtpPacket::read(reader.read(datagram));
     return packet && packet->payload.size() == 100 && packet->payload.back() == 0xAB ? packet->payload[0] : -1;

@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "frame_slot.h"
+#include "core/frame_slot.h"
 
 using namespace nestri;
 

@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <string>
 
-#include "voices.h"
+#include "core/voices.h"
 
 using namespace nestri;
 

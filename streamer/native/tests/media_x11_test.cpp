@@ -11,10 +11,10 @@
 #include <thread>
 #include <vector>
 
-#include "frame_clock.h"
+#include "core/frame_clock.h"
+#include "core/producer.h"
 #include "media_process.h"
 #include "media_support.h"
-#include "producer.h"
 
 #include <xcb/xcb.h>
 

@@ -22,7 +22,6 @@ if doctest.found() and x11.found() and xext.found()
     '../view/input_sender.cpp',
     '../view/rtcp.cpp',
     '../view/video_receiver.cpp',
-    include_directories: include_directories('..'),
     dependencies: [core, doctest],
     cpp_args: ['-fexceptions', '-Wno-restrict'],
   )
@@ -53,7 +52,6 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     'view_payloaders_test.cpp',
     'view_slices_test.cpp',
     '../view/decoder.cpp',
-    include_directories: include_directories('..'),
     dependencies: [core, doctest, check],
     cpp_args: ['-fexceptions', '-Wno-restrict'],
   )
@@ -64,7 +62,7 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     media_tests,
     env: {
       'ASAN_OPTIONS': 'fast_unwind_on_malloc=0:malloc_context_size=12',
-      'LSAN_OPTIONS': 'suppressions=' + meson.current_source_dir() / 'lsan.supp',
+      'LSAN_OPTIONS': 'suppressions=' + meson.project_source_root() / shared / 'lsan.supp',
       'NESTRI_X11_CLOCK': x11_clock.full_path(),
       'NESTRI_X264_PLUGIN': x264_plugin.full_path(),
     },
@@ -94,7 +92,6 @@ if doctest.found() and sdl.found() and yuv.found()
     'input_main.cpp',
     'view_pixels_test.cpp',
     '../view/pixel_writer.cpp',
-    include_directories: include_directories('..'),
     dependencies: [core, doctest, sdl, yuv],
     cpp_args: ['-fexceptions', '-Wno-restrict'],
   )

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What real encoders and payloaders send, the window of `nestri view` puts together as it was.
-#include "core/rtp_packet.h"
+#include "native/rtp/rtp_packet.h"
 #include "view/h264_units.h"
 #include "view/pipeline.h"
 #include "view/vpx_units.h"

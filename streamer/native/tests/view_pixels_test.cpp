@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The colours that the window of `nestri view` shows without a GPU.
-#include "core/gst_ptr.h"
+#include "native/base/gst_ptr.h"
 #include "view/pixel_writer.h"
 
 #include <doctest/doctest.h>

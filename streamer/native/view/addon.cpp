@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What require() returns: see streamer/src/window/addon.ts. Only conversions and lifetimes here.
-#include "binding/event_queue.h"
-#include "core/control_thread.h"
+#include "native/base/control_thread.h"
+#include "native/binding/event_queue.h"
 #include "stream.h"
 #include "window.h"
 

@@ -3,7 +3,7 @@
 // core/av1_payloader.h: distributions have no element for it. Pure.
 #pragma once
 
-#include "core/leb128.h"
+#include "native/rtp/leb128.h"
 #include "unit.h"
 
 #include <utility>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "connection.h"
 
-#include "core/ice_agent.h"
-#include "core/webrtc.h"
+#include "native/rtp/ice_agent.h"
+#include "native/rtp/webrtc.h"
 
 namespace nestri::view {
 namespace {

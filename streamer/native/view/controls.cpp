@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "controls.h"
 
-#include "core/monotonic.h"
 #include "keys.h"
+#include "native/base/monotonic.h"
 
 namespace nestri::view {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "gamepads.h"
 
-#include "core/bytes.h"
+#include "native/base/bytes.h"
 
 #include <algorithm>
 

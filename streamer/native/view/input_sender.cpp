@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "input_sender.h"
 
-#include "core/keymap.h"
+#include "native/input/keymap.h"
 
 #include <algorithm>
 #include <cmath>

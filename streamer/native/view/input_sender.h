@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns what the player does into the messages of packages/protocol/src/input.ts: sums motion, puts the pointer's place before
-// each press, and repeats what is held. Time and channels are handed in. One thread.
+// Turns what the player does into the messages of packages/protocol/src/input.ts: sums motion, puts the pointer's place
+// before each press, and repeats what is held. Time and channels are handed in. One thread.
 #pragma once
 
-#include "core/input_decoder.h"
+#include "native/input/input_decoder.h"
 
 #include <functional>
 #include <map>

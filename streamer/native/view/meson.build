@@ -17,6 +17,9 @@ foreach part : ['', '-app', '-video', '-sdp', '-webrtc']
   gstreamer += dependency('gstreamer' + part + '-1.0', version: '>=1.22')
 endforeach
 node_modules = meson.project_source_root() / '../../../node_modules'
+# Sources that the streamer's addon shares. Their headers are included as "native/...".
+shared = '../../../packages/native'
+includes = include_directories('.', '../../../packages')
 sdl = dependency('sdl2', version: '>=2.26')
 
 # Apart from the rest, which is compiled together: it includes Xlib, whose macros take names such as None and Status.
@@ -24,9 +27,9 @@ alarm = static_library('alarm', 'alarm.cpp', dependencies: sdl, gnu_symbol_visib
 
 shared_module(
   'nestri_view',
-  '../binding/event_queue.cpp',
-  '../core/ice_agent.cpp',
-  '../core/srtp_cipher.cpp',
+  shared / 'binding/event_queue.cpp',
+  shared / 'rtp/ice_agent.cpp',
+  shared / 'rtp/srtp_cipher.cpp',
   'addon.cpp',
   'connection.cpp',
   'controls.cpp',
@@ -45,7 +48,7 @@ shared_module(
   'window.cpp',
   name_prefix: '',
   name_suffix: 'node',
-  include_directories: include_directories('..'),
+  include_directories: includes,
   cpp_args: [
     '-DNAPI_VERSION=9',
     '-DNAPI_DISABLE_CPP_EXCEPTIONS',

@@ -2,7 +2,7 @@
 // What has passed each stage, when the last of it did, and how long frames and input took. Thread-safe.
 #pragma once
 
-#include "core/monotonic.h"
+#include "native/base/monotonic.h"
 
 #include <algorithm>
 #include <atomic>

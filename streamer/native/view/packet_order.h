@@ -2,7 +2,7 @@
 // Hands on the packets of one stream in order. Those that come in order never wait; only a gap is waited for. Pure.
 #pragma once
 
-#include "core/rtp_packet.h"
+#include "native/rtp/rtp_packet.h"
 
 #include <functional>
 #include <map>

@@ -2,7 +2,7 @@
 // Text on a dark plate, in any script. It is never read as markup.
 #pragma once
 
-#include "core/gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <SDL.h>
 

@@ -2,9 +2,9 @@
 // A pipeline from gst-launch text, with callbacks for what comes out of it. None of them runs after its destructor.
 #pragma once
 
-#include "core/bytes.h"
-#include "core/error.h"
-#include "core/signals.h"
+#include "native/base/bytes.h"
+#include "native/base/error.h"
+#include "native/base/signals.h"
 
 #include <gst/app/app.h>
 

@@ -2,7 +2,7 @@
 // Writes a decoded picture into a window's pixels, where no GPU does it: in one pass if the sizes agree.
 #pragma once
 
-#include "core/two_threads.h"
+#include "native/base/two_threads.h"
 
 #include <SDL.h>
 #include <gst/video/video.h>

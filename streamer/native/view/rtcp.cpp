@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rtcp.h"
 
-#include "core/rtcp_types.h"
+#include "native/rtp/rtcp_types.h"
 
 #include <algorithm>
 #include <cmath>

@@ -2,7 +2,7 @@
 // What a receiver tells the relay. Each message is sent alone (RFC 5506). Pure.
 #pragma once
 
-#include "core/rtp_packet.h"
+#include "native/rtp/rtp_packet.h"
 
 #include <deque>
 #include <vector>

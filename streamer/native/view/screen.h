@@ -3,7 +3,7 @@
 // memory, which costs a fraction of OpenGL on the processor. The window's thread.
 #pragma once
 
-#include "core/error.h"
+#include "native/base/error.h"
 #include "panel.h"
 #include "pixel_writer.h"
 

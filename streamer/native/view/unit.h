@@ -2,7 +2,7 @@
 // An encoded frame, as a decoder takes it.
 #pragma once
 
-#include "core/bytes.h"
+#include "native/base/bytes.h"
 
 #include <optional>
 #include <vector>

@@ -3,9 +3,9 @@
 // VideoReceiver. Sound and data go their usual way.
 #pragma once
 
-#include "core/rtcp_pads.h"
+#include "native/rtp/rtcp_pads.h"
+#include "native/rtp/srtp_reader.h"
 #include "pipeline.h"
-#include "srtp_reader.h"
 #include "video_receiver.h"
 
 #include <thread>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "window.h"
 
-#include "core/bytes.h"
+#include "native/base/bytes.h"
 
 namespace nestri::view {
 namespace {

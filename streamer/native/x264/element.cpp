@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The GStreamer plugin with the element `nestrix264enc`. A buffer that comes out is a slice or several, and the last
 // one of a frame has the marker flag.
-#include "core/gst_ptr.h"
 #include "frame_encoder.h"
+#include "native/base/gst_ptr.h"
 
 #include <gst/video/video.h>
 

@@ -8,7 +8,7 @@ if x264.found()
     'gstnestrix264',
     x264_sources,
     'element.cpp',
-    include_directories: include_directories('..'),
+    include_directories: includes,
     dependencies: [x264, dependency('gstreamer-video-1.0', version: gst_version)],
     gnu_symbol_visibility: 'hidden',
     override_options: ['b_lundef=false'] + in_units,

@@ -2,8 +2,8 @@
 // What the command loop drives: the addon, or a stub where the addon cannot be loaded. One backend lives as long as its
 // process and runs at most one session.
 
+import type { Failure } from '@nestri/native'
 import type { StreamStats } from '@nestri/protocol'
-import type { Failure } from '../child/contract.ts'
 import type { Capabilities, CommandBody, EncoderEvent, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 
 /** The body of one command. */

@@ -2,8 +2,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseCommandLine, parseOutputLine } from './contract-parser.ts'
-import { MAX_LINE_BYTES } from '../child/contract.ts'
-import { LineSplitter } from '../child/line-splitter.ts'
 
 const BROKEN: readonly [line: string, id: number | null, code: string][] = [
   ['{', null, 'invalid-json'],
@@ -50,24 +48,4 @@ test('output that is none of ours is told apart from replies and events', () => 
     ok: false,
     error: { code: 'c', message: 'm' },
   })
-})
-
-test('lines are cut wherever the chunks end', () => {
-  const splitter = new LineSplitter(100)
-  const text = 'one\ntwo\r\n\n  \nthrée\nrest'
-  const lines = [...Buffer.from(text)].flatMap((byte) => splitter.push(Buffer.from([byte])))
-  assert.deepEqual(lines, [{ text: 'one' }, { text: 'two\r' }, { text: 'thrée' }])
-})
-
-test('a line that is too long is told once and skipped, and the next one is read', () => {
-  const splitter = new LineSplitter(MAX_LINE_BYTES)
-  const half = Buffer.alloc(MAX_LINE_BYTES - 1, 'x')
-  assert.deepEqual(splitter.push(half), [])
-  assert.deepEqual(splitter.push(half), [{ tooLong: true }])
-  assert.deepEqual(splitter.push(half), [])
-  assert.deepEqual(splitter.push(Buffer.from('tail\nnext\n')), [{ text: 'next' }])
-  assert.deepEqual(splitter.push(Buffer.concat([half, half, Buffer.from('\nnext\n')])), [
-    { tooLong: true },
-    { text: 'next' },
-  ])
 })

@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The schemas of what the host and the encoder process say to each other.
 
+import {
+  commandParser,
+  type CommandParser,
+  count,
+  name,
+  outputParser,
+  type OutputParser,
+  sdp,
+  words,
+} from '@nestri/native'
 import { encoderFacts, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
-import { commandParser, count, name, outputParser, sdp, words } from '../child/line-parser.ts'
-import type { CommandParser, OutputParser } from '../child/line-parser.ts'
 import type { Capabilities, Command, EncoderEvent, ProbedEncoder, Started } from './contract.ts'
 
 const kbps = v.pipe(v.number(), v.finite(), v.minValue(1), v.maxValue(1_000_000))

@@ -2,6 +2,7 @@
 // Runs one session on the addon: chooses the encoder, watches that frames flow, and turns what the addon tells into
 // events of the contract. Everything here is on the JavaScript thread; media never is.
 
+import { CommandError } from '@nestri/native'
 import { NestriError } from '@nestri/protocol'
 import type { StreamStats } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
@@ -11,7 +12,6 @@ import type { Candidate, Registry } from '../pipeline/choose.ts'
 import { describeAudio, describeEncoder, describeProbe, describeSession } from '../pipeline/describe.ts'
 import type { VideoSettings } from '../pipeline/describe.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
-import { CommandError } from '../child/contract.ts'
 import type { BackendEvents, CommandOf, EncoderBackend } from './backend.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './contract.ts'

@@ -5,8 +5,8 @@
 // tells whether that GPU draws, and ends.
 
 import { parseArgs } from 'node:util'
+import { serve, writeEvent } from '@nestri/native'
 import { messageOf } from '@nestri/runtime'
-import { serve, writeEvent } from '../child/serve.ts'
 import { ADDON_PATH, loadAddon } from '../native.ts'
 import type { BackendEvents, EncoderBackend } from './backend.ts'
 import { ENCODER_CONTRACT_VERSION, type EncoderEvent } from './contract.ts'

@@ -2,7 +2,7 @@
 // What to do when no picture comes: nothing for 2.5 s, then ever stronger cures, and giving up after 20 s. Pure: time and
 // the ages of the newest frames are parameters. The stage that is named is the first one in which frames stop.
 
-import { climb, lastFrameMs, STALL_RUNGS_MS, type Stalled, type Stalls } from '../child/stalls.ts'
+import { climb, lastFrameMs, STALL_RUNGS_MS, type Stalled, type Stalls } from '@nestri/native'
 
 /** Where frames stop: nothing is captured, captured frames are not encoded, encoded frames are not sent. */
 export type Stage = 'source' | 'encoder' | 'packets'

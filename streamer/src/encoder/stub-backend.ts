@@ -2,8 +2,8 @@
 // Speaks the contract where the addon cannot be loaded: says so in its capabilities and fails every start at once with
 // the reason, so that nobody waits for a picture that cannot come.
 
+import { CommandError } from '@nestri/native'
 import { NestriError } from '@nestri/protocol'
-import { CommandError } from '../child/contract.ts'
 import type { EncoderBackend } from './backend.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities } from './contract.ts'

@@ -2,8 +2,8 @@
 // A window that comes back as it was when its process dies, without the decoder that crashed it.
 
 import { EventEmitter } from 'node:events'
+import { CommandError } from '@nestri/native'
 import type { Logger } from '@nestri/runtime'
-import { CommandError } from '../child/contract.ts'
 import type { CommandBody, WindowEvent } from '../window/contract.ts'
 import { DECODERS } from '../window/decoders.ts'
 import type { ViewConfig } from './config.ts'

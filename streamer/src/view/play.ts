@@ -3,8 +3,8 @@
 
 import { access, constants } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { CommandError } from '@nestri/native'
 import { type App, isExpectedError, pause, untilAborted } from '@nestri/runtime'
-import { CommandError } from '../child/contract.ts'
 import type { ViewConfig } from './config.ts'
 import { Face } from './face.ts'
 import { failure } from './failure.ts'

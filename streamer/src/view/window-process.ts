@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts one window process.
 
+import { entryOf, NativeProcess, type NativeProcessOptions } from '@nestri/native'
 import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
-import { entryOf, NativeProcess, type NativeProcessOptions } from '../child/native-process.ts'
 import { type Capabilities, type CommandBody, WINDOW_CONTRACT_VERSION, type WindowEvent } from '../window/contract.ts'
 import { capabilitiesResult, parseOutputLine } from '../window/contract-parser.ts'
 import type { ViewConfig } from './config.ts'

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The native code of the window (native/view). A process has one window. Promises are settled one after the other.
 
-import { loadNative, nativePath } from '../native.ts'
+import { loadNative } from '@nestri/native'
+import { nativePath } from '../native.ts'
 import type { Codec } from './codecs.ts'
 import type { Happening, InputRules, Surface, WindowRequest } from './contract.ts'
 import type { Stage } from './ladder.ts'

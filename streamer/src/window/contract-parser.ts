@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The schemas of what `nestri view` and its window process say to each other.
 
+import {
+  commandParser,
+  type CommandParser,
+  count,
+  name,
+  outputParser,
+  type OutputParser,
+  sdp,
+  words,
+} from '@nestri/native'
 import { iceServer } from '@nestri/protocol'
 import * as v from 'valibot'
-import { commandParser, count, name, outputParser, sdp, words } from '../child/line-parser.ts'
-import type { CommandParser, OutputParser } from '../child/line-parser.ts'
 import { type Capabilities, type Command, HAPPENINGS, type WindowEvent } from './contract.ts'
 import { CURES, STAGES } from './ladder.ts'
 

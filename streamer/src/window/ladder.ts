@@ -2,7 +2,7 @@
 // What the window does when no picture comes: ever stronger cures, for the first stage in which pictures stop. An error
 // on GStreamer's bus takes the next rung at once. Time is a parameter.
 
-import { climb, lastFrameMs, type Stalls } from '../child/stalls.ts'
+import { climb, lastFrameMs, type Stalls } from '@nestri/native'
 
 /** No packets come; they make no whole frames; these are not decoded; pictures are not drawn. */
 export const STAGES = ['network', 'frames', 'decoder', 'window'] as const

@@ -3,9 +3,8 @@
 // and not the seat. Driven by the contract of contract.ts. Without that code it is a stub that says why.
 
 import { parseArgs } from 'node:util'
+import { CommandError, serve, writeEvent } from '@nestri/native'
 import { messageOf } from '@nestri/runtime'
-import { CommandError } from '../child/contract.ts'
-import { serve, writeEvent } from '../child/serve.ts'
 import { loadWindowAddon, type WindowAddon } from './addon.ts'
 import { type Capabilities, type Command, WINDOW_CONTRACT_VERSION as version } from './contract.ts'
 import { parseCommandLine } from './contract-parser.ts'

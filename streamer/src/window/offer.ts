@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the native code has to know of a relay's offer. Pure.
 
+import { CommandError } from '@nestri/native'
 import { HEADER_EXTENSIONS, type IceServer } from '@nestri/protocol'
-import { CommandError } from '../child/contract.ts'
 import type { NativeOffer } from './addon.ts'
 import { type Codec, CODECS } from './codecs.ts'
 import type { Offer } from './contract.ts'

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps a picture in the window: chooses the decoder for each offer, watches that pictures flow, and cures them if not.
 
+import { CommandError } from '@nestri/native'
 import { CopiedText } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
-import { CommandError } from '../child/contract.ts'
 import type { NativeEvent, WindowAddon } from './addon.ts'
 import { type Codec, CODECS } from './codecs.ts'
 import type { Offer, WindowEvent, WindowRequest } from './contract.ts'

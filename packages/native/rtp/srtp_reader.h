@@ -2,14 +2,14 @@
 // Decrypts the RTP packets of a few streams, each packet once (RFC 3711, 3.3). Pure; for one thread.
 #pragma once
 
-#include "core/rtp_packet.h"
-#include "core/srtp_cipher.h"
+#include "rtp_packet.h"
+#include "srtp_cipher.h"
 
 #include <bitset>
 #include <map>
 #include <vector>
 
-namespace nestri::view {
+namespace nestri {
 
 class SrtpReader {
  public:
@@ -67,4 +67,4 @@ class SrtpReader {
   std::vector<uint8_t> packet_;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -2,7 +2,7 @@
 // Reads an RTP packet (RFC 3550, 5.1) and its header extensions (RFC 8285). Pure.
 #pragma once
 
-#include "bytes.h"
+#include "native/base/bytes.h"
 
 #include <optional>
 

@@ -2,7 +2,7 @@
 // RTCP in the clear, between webrtcbin's SRTP and its rtpbin: for a stream that rtpbin knows nothing of.
 #pragma once
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <functional>
 #include <utility>

@@ -2,7 +2,7 @@
 // What both ends of a connection ask of webrtcbin.
 #pragma once
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <gst/sdp/sdp.h>
 #include <gst/webrtc/webrtc.h>

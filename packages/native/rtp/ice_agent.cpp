@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ice_agent.h"
 
-#include "gst_ptr.h"
+#include "native/base/gst_ptr.h"
 
 #include <nice/agent.h>
 #include <nice/interfaces.h>

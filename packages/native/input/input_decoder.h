@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decodes the binary input messages of the data channels. The format is written down in packages/protocol/src/input.ts; the
-// golden vectors in packages/protocol/src/golden/input.json are checked against both decoders. Pure; never allocates.
+// Decodes the binary input messages of the data channels. The format is written down in packages/protocol/src/input.ts;
+// the golden vectors in packages/protocol/src/golden/input.json are checked against both decoders. Pure; never
+// allocates.
 
 #pragma once
 
-#include "pads/pad_model.h"
+#include "pad_model.h"
 
 #include <array>
 #include <cstddef>

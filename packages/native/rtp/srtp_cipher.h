@@ -3,8 +3,8 @@
 // For one thread.
 #pragma once
 
-#include "bytes.h"
-#include "gst_ptr.h"
+#include "native/base/bytes.h"
+#include "native/base/gst_ptr.h"
 
 #include <openssl/evp.h>
 

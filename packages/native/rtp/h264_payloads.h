@@ -2,7 +2,7 @@
 // Cuts a byte stream of H.264 into the payloads of RTP packets (RFC 6184, packetization mode 1). Pure.
 #pragma once
 
-#include "bytes.h"
+#include "native/base/bytes.h"
 
 #include <functional>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "av1_payloader.h"
 
-#include "gst_ptr.h"
 #include "leb128.h"
+#include "native/base/gst_ptr.h"
 
 #include <gst/rtp/rtp.h>
 
