@@ -13,4 +13,4 @@ if (!process.env.NESTRI_SKIP_SETUP && !args.includes('--help') && !args.includes
 }
 forgetSetupVariables()
 process.env.NODE_COMPILE_CACHE ??= compileCache
-becomeProgram('streamer/src/view/main', args, ['--use-system-ca'])
+becomeProgram('view/src/main', args, ['--use-system-ca'])

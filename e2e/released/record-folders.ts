@@ -61,7 +61,7 @@ export async function serveCertificate(folder: string): Promise<AsyncDisposable 
 /** Whether `nestri view` asks the player before it trusts `host`. The player agrees. */
 export async function viewAsks(host: string, dataFolder: string): Promise<boolean> {
   // The module alone, because the command needs a screen.
-  const { trustRelay } = (await import(join(ROOT, 'streamer/src/view/trust.ts'))) as {
+  const { trustRelay } = (await import(join(ROOT, 'view/src/trust.ts'))) as {
     trustRelay: (relay: string, config: object, ask: () => Promise<void>) => Promise<unknown>
   }
   let hasAsked = false

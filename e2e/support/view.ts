@@ -8,10 +8,10 @@ import { ROOT, X11_CLOCK } from './config.ts'
 import { descendants } from './launcher.ts'
 import { openRunner, type Program, type Relay, startOurs, type StreamerOptions } from './programs.ts'
 
-export const VIEW = 'streamer/src/view/main.ts'
-/** With it the machine seems to have decoders of GPUs, which fail (streamer/native/view/tests). */
+export const VIEW = 'view/src/main.ts'
+/** With it the machine seems to have decoders of GPUs, which fail (view/native/tests). */
 export const FAULTY_DECODERS: { GST_PLUGIN_PATH: string } = {
-  GST_PLUGIN_PATH: `${ROOT}streamer/native/view/build/tests`,
+  GST_PLUGIN_PATH: `${ROOT}view/native/build/tests`,
 }
 
 export interface View extends Program {

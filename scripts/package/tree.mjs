@@ -25,7 +25,7 @@ const WORKSPACES = [
 /** Copied as they are. */
 const FOLDERS = ['scripts', 'images', 'charts', 'crds', 'examples', 'relay/worker', 'web/dist', 'tools/cluster/modules']
 /** C++ that the set-up compiles. */
-const NATIVE = ['packages/native', 'streamer/native']
+const NATIVE = ['packages/native', 'streamer/native', 'view/native']
 /** A test by its name, and the one that the set-up itself runs. */
 const TEST = /\.test\.[cm]?[jt]s$/
 const WORKER_TEST = 'relay/test/worker-smoke.test.js'

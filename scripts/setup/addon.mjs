@@ -48,7 +48,7 @@ export const streamerAddon = building({
 })
 
 export const windowAddon = building({
-  folder: 'streamer/native/view',
+  folder: 'view/native',
   log: 'window',
   targets: ['nestri_view.node'],
   forTests: ['tests/libgstfaultydecoders.so'],

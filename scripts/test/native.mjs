@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the addon's core with address and undefined-behaviour sanitizers in a build folder of its own, runs its tests
-// there, and writes how many passed to the file that it is given.
+// Builds the C++ tests of both addons with address and undefined-behaviour sanitizers, in build folders of their own.
+// Runs them, and writes the counts to the file that it is given.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { testPackages, viewPackages } from '../packages.mjs'
 import { plainEnvironment } from '../setup/command.mjs'
 import { prepareBuild, surroundings } from '../setup/meson.mjs'
 import { root } from '../setup/paths.mjs'
 
-const source = join(root, 'streamer', 'native')
-const build = join(source, 'build-asan')
+const PROJECTS = [{ folder: 'streamer/native' }, { folder: 'view/native', packages: [viewPackages, testPackages] }]
 // -O1: sanitizers make the compiler slow, and at -O2 slower than all tests together.
 const OPTIONS = ['-Ddebug=true', '-Doptimization=1', '-Db_sanitize=address,undefined', '-Db_lundef=false']
 
@@ -23,13 +23,13 @@ const env = plainEnvironment({
 })
 
 function run(command, ...args) {
-  const { status, error } = spawnSync(command, args, { cwd: source, env, stdio: 'inherit' })
+  const { status, error } = spawnSync(command, args, { cwd: root, env, stdio: 'inherit' })
   if (error) process.stderr.write(`${command} cannot be started: ${error.message}\n`)
   return status ?? 1
 }
 
 /** What meson says about each test: one JSON text per line. */
-function results() {
+function results(build) {
   const log = join(build, 'meson-logs', 'testlog.json')
   if (!existsSync(log)) return []
   return readFileSync(log, 'utf8')
@@ -42,7 +42,6 @@ const ENDED_WELL = ['OK', 'EXPECTEDFAIL', 'SKIP']
 const hasFailed = ({ result }) => !ENDED_WELL.includes(result)
 
 function summarize(tests, unsteady) {
-  const file = join(source, 'tests')
   const of = (...words) => tests.filter(({ result }) => words.includes(result))
   const failures = tests.filter(hasFailed)
   return {
@@ -50,38 +49,67 @@ function summarize(tests, unsteady) {
     passed: of('OK', 'EXPECTEDFAIL').length,
     skipped: of('SKIP').length,
     failed: failures.length,
-    failures: failures.map(({ name, result }) => ({ name: `${name}: ${result}`, file, line: 0 })),
+    failures: failures.map(({ name, result, file }) => ({ name: `${name}: ${result}`, file, line: 0 })),
     slowest: tests.map(({ name, duration }) => ({ name, ms: Math.round(duration * 1000) })),
   }
 }
 
-const folder = { source, build, targets: ['meson-test-prereq'], now: await surroundings(source), options: OPTIONS }
-await prepareBuild(folder, { log: 'native-tests' }).catch(({ message, tail }) => {
-  process.stderr.write(`${message}\n${tail}\n`)
-  process.exit(1)
-})
-if (run('ninja', '-C', build, '--quiet', 'meson-test-prereq') !== 0) process.exit(1)
-/** Runs tests, all of them where none is named. */
-function runTests(...names) {
-  const status = run('meson', 'test', '-C', build, '--print-errorlogs', '--no-rebuild', ...names)
-  return { status, tests: results() }
+/**
+ * Builds a project's tests, or ends the program.
+ * @param {string} source
+ * @param {Record<string, string>[]} [packages] that its build looks for
+ * @returns {Promise<string>} the build folder
+ */
+async function buildTests(source, packages) {
+  const build = join(source, 'build-asan')
+  const now = await surroundings(source, packages)
+  const folder = { source, build, targets: ['meson-test-prereq'], now, options: OPTIONS }
+  await prepareBuild(folder, { log: 'native-tests' }).catch(({ message, tail }) => {
+    process.stderr.write(`${message}\n${tail}\n`)
+    process.exit(1)
+  })
+  if (run('ninja', '-C', build, '--quiet', 'meson-test-prereq') !== 0) process.exit(1)
+  return build
 }
 
-let { status, tests } = runTests()
-if (tests.length === 0) {
-  process.stderr.write('the build has no tests: is doctest-dev installed?\n')
-  process.exit(1)
+/**
+ * Runs the named tests, or all if none is named.
+ * @param {string} build
+ * @param {...string} names
+ */
+function runTests(build, ...names) {
+  const status = run('meson', 'test', '-C', build, '--print-errorlogs', '--no-rebuild', ...names)
+  return { status, tests: results(build) }
 }
-const unsteady = []
-const failed = tests.filter(hasFailed)
-if (failed.length > 0) {
-  // As every other test that needs frames in time: it shares the machine with whatever else that does.
-  const names = failed.map(({ name }) => name.replace(/^.*:/, ''))
+
+/**
+ * Runs all tests, and retries failed ones once: they have deadlines, and share the machine with other programs.
+ * @param {string} build
+ * @returns {{status: number, tests: object[], unsteady: string[]}}
+ */
+function runWithRetry(build) {
+  const { status, tests } = runTests(build)
+  if (tests.length === 0) {
+    process.stderr.write('the build has no tests: is doctest-dev installed?\n')
+    process.exit(1)
+  }
+  const names = tests.filter(hasFailed).map(({ name }) => name.replace(/^.*:/, ''))
+  if (names.length === 0) return { status, tests, unsteady: [] }
   process.stdout.write(`-- ${names.join(', ')}, once more\n`)
-  const again = runTests(...names)
-  status = again.status
-  unsteady.push(...again.tests.filter((one) => !hasFailed(one)).map(({ name }) => name))
-  tests = [...tests.filter((one) => !hasFailed(one)), ...again.tests]
+  const retry = runTests(build, ...names)
+  return {
+    status: retry.status,
+    tests: [...tests.filter((one) => !hasFailed(one)), ...retry.tests],
+    unsteady: retry.tests.filter((one) => !hasFailed(one)).map(({ name }) => name),
+  }
 }
-if (process.argv[2]) writeFileSync(process.argv[2], JSON.stringify(summarize(tests, unsteady)))
-process.exit(status)
+
+const all = { tests: [], unsteady: [] }
+for (const { folder, packages } of PROJECTS) {
+  const source = join(root, folder)
+  const { status, tests, unsteady } = runWithRetry(await buildTests(source, packages))
+  all.tests.push(...tests.map((one) => ({ ...one, file: join(source, 'tests') })))
+  all.unsteady.push(...unsteady)
+  if (status !== 0) process.exitCode = status
+}
+if (process.argv[2]) writeFileSync(process.argv[2], JSON.stringify(summarize(all.tests, all.unsteady)))

@@ -17,11 +17,6 @@ if doctest.found() and x11.found() and xext.found()
     'input_letterbox_test.cpp',
     'input_pointer_test.cpp',
     'input_x11_test.cpp',
-    'view_receiver_test.cpp',
-    'view_test.cpp',
-    '../view/input_sender.cpp',
-    '../view/rtcp.cpp',
-    '../view/video_receiver.cpp',
     dependencies: [core, doctest],
     cpp_args: ['-fexceptions', '-Wno-restrict'],
   )
@@ -49,9 +44,9 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     'media_slot_test.cpp',
     'media_voices_test.cpp',
     'media_x11_test.cpp',
-    'view_payloaders_test.cpp',
     'view_slices_test.cpp',
-    '../view/decoder.cpp',
+    '../../../view/native/decoder.cpp',
+    include_directories: include_directories('../../../view/native'),
     dependencies: [core, doctest, check],
     cpp_args: ['-fexceptions', '-Wno-restrict'],
   )
@@ -82,18 +77,4 @@ if doctest.found() and x264.found()
     cpp_args: ['-fexceptions', '-Wno-restrict'],
   )
   test('x264', x264_tests, timeout: 120)
-endif
-
-sdl = dependency('sdl2', required: false)
-yuv = compiler.find_library('yuv', required: false)
-if doctest.found() and sdl.found() and yuv.found()
-  pixel_tests = executable(
-    'pixel-tests',
-    'input_main.cpp',
-    'view_pixels_test.cpp',
-    '../view/pixel_writer.cpp',
-    dependencies: [core, doctest, sdl, yuv],
-    cpp_args: ['-fexceptions', '-Wno-restrict'],
-  )
-  test('pixels', pixel_tests)
 endif

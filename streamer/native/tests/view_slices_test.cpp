@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Slices from our encoder's element into the window's decoder, which is FFmpeg's.
+#include "../../../view/native/decoder.h"
 #include "media_support.h"
-#include "view/decoder.h"
 
 #include <doctest/doctest.h>
 #include <gst/video/video.h>

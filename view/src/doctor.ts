@@ -2,8 +2,8 @@
 // `nestri view --doctor`: what draws the window, and each decoder with the result of its trial.
 
 import { type Logger, messageOf } from '@nestri/runtime'
-import { type Codec, CODECS } from '../window/codecs.ts'
-import { decodersFor } from '../window/decoders.ts'
+import { type Codec, CODECS } from './window/codecs.ts'
+import { decodersFor } from './window/decoders.ts'
 import type { ViewConfig } from './config.ts'
 import { WindowProcess } from './window-process.ts'
 

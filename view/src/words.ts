@@ -3,8 +3,8 @@
 
 import type { RelayToViewer } from '@nestri/protocol'
 import { type Connection, gameNews, gameWords, outlookWords, type SeatOffer } from '@nestri/protocol/viewer'
-import type { Happening } from '../window/contract.ts'
-import type { Cure, Stage } from '../window/ladder.ts'
+import type { Happening } from './window/contract.ts'
+import type { Cure, Stage } from './window/ladder.ts'
 import { keysOf } from './shortcuts.ts'
 
 export type Told<T> = Extract<RelayToViewer, { type: T }>

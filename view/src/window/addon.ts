@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The native code of the window (native/view). A process has one window. Promises are settled one after the other.
+// The native code of the window (view/native). A process has one window. Promises are settled one after the other.
 
+import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
-import { nativePath } from '../native.ts'
+import { isInDist } from '@nestri/runtime'
 import type { Codec } from './codecs.ts'
 import type { Happening, InputRules, Surface, WindowRequest } from './contract.ts'
 import type { Stage } from './ladder.ts'
@@ -74,6 +75,10 @@ export interface WindowAddon {
   close: () => Promise<void>
 }
 
+const ADDON_PATH = fileURLToPath(
+  new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_view.node`, import.meta.url),
+)
+
 /** One element of each plugin that every room needs, with the part of GStreamer that has it. */
 const NEEDED = {
   opusdec: 'base',
@@ -87,7 +92,7 @@ const NEEDED = {
 
 /** @throws {Error} with what is missing */
 export function loadWindowAddon(): WindowAddon {
-  const addon = loadNative<WindowAddon>(nativePath('view/build/nestri_view.node'), 1)
+  const addon = loadNative<WindowAddon>(ADDON_PATH, 1)
   const missing = Object.entries(NEEDED).find(([element]) => !addon.hasElement(element))
   if (missing !== undefined) throw new Error(`GStreamer lacks ${missing[0]}, one of its "${missing[1]}" plugins`)
   return addon

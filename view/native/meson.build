@@ -16,11 +16,13 @@ gstreamer = []
 foreach part : ['', '-app', '-video', '-sdp', '-webrtc']
   gstreamer += dependency('gstreamer' + part + '-1.0', version: '>=1.22')
 endforeach
-node_modules = meson.project_source_root() / '../../../node_modules'
+node_modules = meson.project_source_root() / '../../node_modules'
 # Sources that the streamer's addon shares. Their headers are included as "native/...".
-shared = '../../../packages/native'
-includes = include_directories('.', '../../../packages')
+shared = '../../packages/native'
+includes = include_directories('.', '../../packages')
 sdl = dependency('sdl2', version: '>=2.26')
+compiler = meson.get_compiler('cpp')
+yuv = compiler.find_library('yuv', has_headers: 'libyuv.h')
 
 # Apart from the rest, which is compiled together: it includes Xlib, whose macros take names such as None and Status.
 alarm = static_library('alarm', 'alarm.cpp', dependencies: sdl, gnu_symbol_visibility: 'hidden')
@@ -64,7 +66,7 @@ shared_module(
     dependency('nice'),
     dependency('pangocairo'),
     sdl,
-    meson.get_compiler('cpp').find_library('yuv', has_headers: 'libyuv.h'),
+    yuv,
   ],
   gnu_symbol_visibility: 'hidden',
   override_options: ['b_lundef=false'],

@@ -2,7 +2,7 @@
 // The window's statistics: the rows and the cause of lag that the page shows, and what was done about stalls.
 
 import { lagCause, type LagFigures, overlayRows, UNKNOWN } from '@nestri/protocol/viewer'
-import type { WindowEvent, WindowStats } from '../window/contract.ts'
+import type { WindowEvent, WindowStats } from './window/contract.ts'
 import { stallWords, type Told } from './words.ts'
 
 const KEPT_SECONDS = 60

@@ -37,7 +37,7 @@ export async function installDesktopEntry({ dataFolder, env }: ViewConfig): Prom
   const installed = env['npm_lifecycle_event'] === 'nestri' ? findProgram('nestri', path) : undefined
   const command =
     installed === undefined
-      ? [process.execPath, fileURLToPath(new URL('../../../scripts/view.mjs', import.meta.url))]
+      ? [process.execPath, fileURLToPath(new URL('../../scripts/view.mjs', import.meta.url))]
       : [findProgram('node', path) ?? process.execPath, installed, 'view']
   await makeFolder(folder)
   await writeFile(join(folder, ENTRY), desktopEntry(command))

@@ -4,8 +4,8 @@
 import { entryOf, NativeProcess, type NativeProcessOptions } from '@nestri/native'
 import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
-import { type Capabilities, type CommandBody, WINDOW_CONTRACT_VERSION, type WindowEvent } from '../window/contract.ts'
-import { capabilitiesResult, parseOutputLine } from '../window/contract-parser.ts'
+import { type Capabilities, type CommandBody, WINDOW_CONTRACT_VERSION, type WindowEvent } from './window/contract.ts'
+import { capabilitiesResult, parseOutputLine } from './window/contract-parser.ts'
 import type { ViewConfig } from './config.ts'
 import { failure } from './failure.ts'
 
@@ -18,7 +18,7 @@ type Handlers = Pick<NativeProcessOptions<WindowEvent>, 'onEvent' | 'onEnded'>
 
 export class WindowProcess extends NativeProcess<CommandBody, WindowEvent> {
   constructor({ backend, env }: ViewConfig, log: Logger, handlers: Handlers) {
-    const args = [...entryOf('../window/main', import.meta.url), `--backend=${backend}`]
+    const args = [...entryOf('./window/main', import.meta.url), `--backend=${backend}`]
     super({ name: 'window process', parse: parseOutputLine, args, env, log, ...handlers })
   }
 

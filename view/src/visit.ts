@@ -13,8 +13,8 @@ import {
   type SignalPlatform,
 } from '@nestri/protocol/viewer'
 import { ExpectedError, makeFolder, messageOf, printable } from '@nestri/runtime'
-import type { WindowEvent } from '../window/contract.ts'
-import { freeName } from '../window/free-name.ts'
+import type { WindowEvent } from './window/contract.ts'
+import { freeName } from './window/free-name.ts'
 import { picturesFolder } from './desktop.ts'
 import type { Content, Face } from './face.ts'
 import { failure } from './failure.ts'

@@ -2,7 +2,7 @@
 // All that the player reads in the window, and the switches of its shortcuts. The terminal gets the same sentences.
 
 import { printable } from '@nestri/runtime'
-import type { InputRules } from '../window/contract.ts'
+import type { InputRules } from './window/contract.ts'
 import type { Switches } from './config.ts'
 import type { KeptWindow } from './kept-window.ts'
 import { shortcutLines, SHORTCUTS_BY_LETTER } from './shortcuts.ts'

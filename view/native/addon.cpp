@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What require() returns: see streamer/src/window/addon.ts. Only conversions and lifetimes here.
+// What require() returns: see view/src/window/addon.ts. Only conversions and lifetimes here.
 #include "native/base/control_thread.h"
 #include "native/binding/event_queue.h"
 #include "stream.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the native code of the window tells TypeScript what happens. streamer/src/window/addon.ts lists the types.
+// How the native code of the window tells TypeScript what happens. view/src/window/addon.ts lists the types.
 #pragma once
 
 #include <functional>
