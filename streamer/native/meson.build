@@ -9,7 +9,7 @@ project(
 )
 
 compiler = meson.get_compiler('cpp')
-# Exceptions stay off: core/ returns values, and an exception must never cross a C callback.
+# Exceptions stay off: errors are return values, and an exception must never cross a C callback.
 # meson 1.0 does not know the name of C++23 for every compiler.
 add_project_arguments('-std=c++2b', language: 'cpp')
 add_project_arguments(
@@ -54,8 +54,74 @@ shared_sources = files(
   shared / 'rtp/srtp_cipher.cpp',
 )
 
-subdir('pads')
-subdir('core')
+# Everything but the N-API binding, so that tests need no Node.
+core_sources = files(
+  'audio/audio_source.cpp',
+  'audio/voices.cpp',
+  'capture/colour_rows.cpp',
+  'capture/frame_slot.cpp',
+  'capture/gpu_pictures.cpp',
+  'capture/pace.cpp',
+  'capture/painter.cpp',
+  'capture/picture_feed.cpp',
+  'capture/picture_pool.cpp',
+  'capture/pixel_converter.cpp',
+  'capture/render_trial.cpp',
+  'capture/screen_converter.cpp',
+  'capture/test_source.cpp',
+  'common/bus_watch.cpp',
+  'common/caps_edit.cpp',
+  'common/timeline.cpp',
+  'encode/encoder_pipeline.cpp',
+  'encode/encoder_probes.cpp',
+  'encode/frame_ledger.cpp',
+  'encode/key_frames.cpp',
+  'encode/probe.cpp',
+  'encode/registry.cpp',
+  'gamepad/kernel_pads.cpp',
+  'gamepad/pad_motors.cpp',
+  'gamepad/pad_nodes.cpp',
+  'gamepad/pad_rack.cpp',
+  'input/clipboard_thread.cpp',
+  'input/data_channels.cpp',
+  'input/input_hub.cpp',
+  'input/keyboard_layout.cpp',
+  'input/letterbox.cpp',
+  'input/pointer_trail.cpp',
+  'publish/publisher.cpp',
+  'publish/video_sender.cpp',
+  'publish/video_uplink.cpp',
+  'session/gst_start.cpp',
+  'session/make_producer.cpp',
+  'session/session.cpp',
+  'wayland/wayland_canvas.cpp',
+  'wayland/wayland_clipboard.cpp',
+  'wayland/wayland_connection.cpp',
+  'wayland/wayland_injector.cpp',
+  'wayland/wayland_protocols.cpp',
+  'wayland/wayland_source.cpp',
+  'x11/x11_clipboard.cpp',
+  'x11/x11_connection.cpp',
+  'x11/x11_focus.cpp',
+  'x11/x11_injector.cpp',
+  'x11/x11_memory.cpp',
+  'x11/x11_requests.cpp',
+  'x11/x11_screen.cpp',
+  'x11/x11_source.cpp',
+)
+core_library = static_library(
+  'nestri_core',
+  core_sources,
+  shared_sources,
+  dependencies: core_dependencies,
+  include_directories: includes,
+  gnu_symbol_visibility: 'hidden',
+  pic: true,
+  override_options: in_units,
+)
+core = declare_dependency(link_with: core_library, include_directories: includes, dependencies: core_dependencies)
+
+subdir('preload')
 subdir('x264')
 
 node_modules = meson.project_source_root() / '../../node_modules'

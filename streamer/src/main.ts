@@ -6,12 +6,12 @@ import { ERRORS, exitStatusOf, NestriError } from '@nestri/protocol'
 import type { ErrorCode } from '@nestri/protocol'
 import { createLogger, ExitError, runApp, standardOutput } from '@nestri/runtime'
 import { capabilitiesTable } from './capabilities-table.ts'
-import { helpText, readCommandLine } from './config.ts'
-import type { CommandLine, StreamerConfig } from './config.ts'
-import { EncoderProcess } from './encoder-process.ts'
-import { sessionRequest, videoOf, wishOf } from './session-request.ts'
-import { StreamHost } from './stream-host.ts'
-import type { SessionEnd } from './session.ts'
+import { helpText, readCommandLine } from './stream/config.ts'
+import type { CommandLine, StreamerConfig } from './stream/config.ts'
+import { EncoderProcess } from './encoder/encoder-process.ts'
+import { sessionRequest, videoOf, wishOf } from './stream/session-request.ts'
+import { StreamHost } from './stream/stream-host.ts'
+import type { SessionEnd } from './stream/session.ts'
 
 /** Closing ends the encoder process, which may take its whole grace. */
 const CLOSE_DEADLINE_MS = 4_000

@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { waitFor } from '@nestri/runtime'
 import { tryRenderNode } from '../src/gpu/render-trial.ts'
-import { loadAddon } from '../src/native.ts'
+import { loadAddon } from '../src/addon/addon.ts'
 import { ordinaryEnv } from './support/environment.ts'
 import { sessionOptions, startSession } from './support/native-session.ts'
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { INGEST_VERSION } from '@nestri/protocol'
 import { createLogger } from '@nestri/runtime'
-import { RelayLink } from '../src/relay-link.ts'
+import { RelayLink } from '../src/stream/relay-link.ts'
 import { openFakeRelay } from './support/fake-relay.ts'
 
 function open(relayUrl: string, fallbackUrl: string): RelayLink {

@@ -11,7 +11,7 @@ import { SOUND_PROGRAMS } from '@nestri/protocol'
 import type { SoundServer } from '@nestri/protocol'
 import { createLogger, findProgram, waitFor } from '@nestri/runtime'
 import { audioStep } from '../src/runner/audio.ts'
-import { MICROPHONE_SINK, ROOM_MONITOR } from '../src/session-request.ts'
+import { MICROPHONE_SINK, ROOM_MONITOR } from '../src/stream/session-request.ts'
 
 const PATH = process.env['PATH'] ?? ''
 const FORMAT = ['--raw', '--format=s16le', '--rate=8000', '--channels=1']

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// What require() returns: see streamer/src/native.ts. Only conversions and lifetimes here, no media logic.
+// What require() returns: see streamer/src/addon/addon.ts. Only conversions and lifetimes here, no media logic.
 #include "addon_data.h"
+#include "capture/render_trial.h"
 #include "convert.h"
-#include "core/gst_start.h"
-#include "core/render_trial.h"
+#include "session/gst_start.h"
 #include "session_wrap.h"
 
 #include <napi.h>

@@ -3,7 +3,7 @@
 // worker threads may load the addon. Freed by Node with the environment, after the cleanup hook has closed it.
 #pragma once
 
-#include "core/probe.h"
+#include "encode/probe.h"
 #include "native/binding/event_queue.h"
 
 #include <napi.h>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plain C++ values from and to JavaScript, field by field as streamer/src/native.ts names them. The caller validated
-// the options; a field of the wrong type reads as empty or zero. JavaScript thread only.
+// Plain C++ values from and to JavaScript, field by field as streamer/src/addon/addon.ts names them. The caller
+// validated the options; a field of the wrong type reads as empty or zero. JavaScript thread only.
 #pragma once
 
-#include "core/media_types.h"
-#include "core/probe.h"
-#include "core/registry.h"
+#include "common/media_types.h"
+#include "encode/probe.h"
+#include "encode/registry.h"
 
 #include <napi.h>
 

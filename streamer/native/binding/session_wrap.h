@@ -3,9 +3,9 @@
 // lives until closed, whether or not JavaScript still holds it. JavaScript thread only.
 #pragma once
 
-#include "core/session.h"
 #include "native/base/control_thread.h"
 #include "native/binding/event_queue.h"
+#include "session/session.h"
 
 #include <napi.h>
 

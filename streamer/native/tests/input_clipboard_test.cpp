@@ -9,11 +9,11 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "core/clipboard_thread.h"
-#include "core/input_hub.h"
-#include "core/pipe_text.h"
+#include "input/clipboard_thread.h"
+#include "input/input_hub.h"
 #include "input_messages.h"
 #include "input_xvfb.h"
+#include "wayland/pipe_text.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;

@@ -8,9 +8,9 @@
 #include <optional>
 #include <thread>
 
-#include "core/frame_clock.h"
-#include "core/x11_injector.h"
+#include "capture/frame_clock.h"
 #include "input_xvfb.h"
+#include "x11/x11_injector.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;

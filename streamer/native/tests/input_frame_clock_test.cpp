@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/frame_clock.h"
+#include "capture/frame_clock.h"
 
 using namespace nestri;
 

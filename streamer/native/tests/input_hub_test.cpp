@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "core/input_hub.h"
+#include "input/input_hub.h"
 #include "input_messages.h"
 
 using namespace nestri;

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "core/letterbox.h"
+#include "input/letterbox.h"
 
 using namespace nestri;
 using Place = Letterbox::Place;

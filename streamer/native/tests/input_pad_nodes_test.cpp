@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "core/game_pads.h"
+#include "gamepad/game_pads.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;

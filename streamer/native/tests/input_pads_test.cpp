@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "core/pad_motors.h"
-#include "core/pad_rack.h"
+#include "gamepad/pad_motors.h"
+#include "gamepad/pad_rack.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;

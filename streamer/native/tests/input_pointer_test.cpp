@@ -8,7 +8,7 @@
 #include <random>
 #include <vector>
 
-#include "core/input_hub.h"
+#include "input/input_hub.h"
 #include "input_messages.h"
 
 using namespace nestri;

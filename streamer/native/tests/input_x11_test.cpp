@@ -5,9 +5,9 @@
 #include <thread>
 #include <vector>
 
-#include "core/input_hub.h"
-#include "core/x11_injector.h"
+#include "input/input_hub.h"
 #include "input_xvfb.h"
+#include "x11/x11_injector.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;

@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "core/x11_requests.h"
+#include "x11/x11_requests.h"
 
 #include <doctest/doctest.h>
 #include <fcntl.h>

@@ -8,8 +8,8 @@
 #include <random>
 #include <vector>
 
-#include "core/colour_rows.h"
-#include "core/screen_converter.h"
+#include "capture/colour_rows.h"
+#include "capture/screen_converter.h"
 
 using namespace nestri;
 

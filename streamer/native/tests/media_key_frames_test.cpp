@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
-#include "core/echo_ledger.h"
-#include "core/frame_ledger.h"
-#include "core/key_frames.h"
+#include "encode/frame_ledger.h"
+#include "encode/key_frames.h"
+#include "input/echo_ledger.h"
 
 using namespace nestri;
 

@@ -5,8 +5,8 @@
 #define DOCTEST_CONFIG_IMPLEMENT
 #include <doctest/doctest.h>
 
-#include "core/gst_start.h"
 #include "native/base/gst_ptr.h"
+#include "session/gst_start.h"
 
 #include <cstdlib>
 

@@ -7,8 +7,8 @@
 #include <random>
 #include <vector>
 
-#include "core/pace.h"
-#include "core/screen_phase.h"
+#include "capture/pace.h"
+#include "common/screen_phase.h"
 
 using namespace nestri;
 

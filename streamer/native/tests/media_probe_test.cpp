@@ -7,8 +7,8 @@
 #include <future>
 #include <thread>
 
-#include "core/probe.h"
-#include "core/registry.h"
+#include "encode/probe.h"
+#include "encode/registry.h"
 
 using namespace nestri;
 

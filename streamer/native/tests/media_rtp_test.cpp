@@ -9,12 +9,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/caps_edit.h"
-#include "core/timeline.h"
-#include "core/video_sender.h"
+#include "common/caps_edit.h"
+#include "common/timeline.h"
 #include "native/rtp/h264_payloads.h"
 #include "native/rtp/rtp_packet.h"
 #include "native/rtp/srtp_reader.h"
+#include "publish/video_sender.h"
 
 using namespace nestri;
 

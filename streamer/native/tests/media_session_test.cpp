@@ -6,9 +6,9 @@
 #include <array>
 #include <optional>
 
-#include "core/session.h"
 #include "media_peer.h"
 #include "media_support.h"
+#include "session/session.h"
 
 using namespace nestri;
 using namespace nestri::test;

@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "core/frame_slot.h"
+#include "capture/frame_slot.h"
 
 using namespace nestri;
 

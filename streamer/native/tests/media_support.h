@@ -2,7 +2,7 @@
 // What several media tests need: waiting with a deadline, events in order, and options of a small session.
 #pragma once
 
-#include "core/media_types.h"
+#include "common/media_types.h"
 
 #include <chrono>
 #include <condition_variable>

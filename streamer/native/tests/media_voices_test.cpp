@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <string>
 
-#include "core/voices.h"
+#include "audio/voices.h"
 
 using namespace nestri;
 

@@ -11,8 +11,8 @@
 #include <thread>
 #include <vector>
 
-#include "core/frame_clock.h"
-#include "core/producer.h"
+#include "capture/frame_clock.h"
+#include "capture/producer.h"
 #include "media_process.h"
 #include "media_support.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the real x264 spends under our rate control, and what is left of the picture.
-#include "core/colour_rows.h"
+#include "capture/colour_rows.h"
 #include "tools/x11-clock-scene.h"
 #include "x264/frame_encoder.h"
 

@@ -3,10 +3,10 @@
 // how large it is, what it cost the processor, and how much of the picture is left (SSIM of the brightness). For
 // benchmarks.
 
-#include "core/bus_watch.h"
-#include "core/frame_parts.h"
-#include "core/gst_start.h"
-#include "core/painter.h"
+#include "capture/painter.h"
+#include "common/bus_watch.h"
+#include "common/frame_parts.h"
+#include "session/gst_start.h"
 
 #include <gst/app/gstappsink.h>
 #include <gst/app/gstappsrc.h>

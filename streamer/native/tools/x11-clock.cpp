@@ -22,7 +22,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/frame_clock.h"
+#include "capture/frame_clock.h"
 #include "native/input/keymap.h"
 #include "x11-clock-scene.h"
 

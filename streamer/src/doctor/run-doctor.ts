@@ -2,7 +2,7 @@
 // `npm run doctor`, and `--doctor` of the images: what this machine draws and encodes with, and what keeps it from its GPU.
 
 import { runApp } from '@nestri/runtime'
-import { capabilitiesConfig } from '../config.ts'
+import { capabilitiesConfig } from '../stream/config.ts'
 import { examine } from './examine.ts'
 import { reportOf } from './report.ts'
 

@@ -3,7 +3,7 @@
 // contract-parser.ts.
 
 import type { EncoderFacts, StreamStats, VideoCodec } from '@nestri/protocol'
-import type { NativeInput, NativePads, NativeSource } from '../native.ts'
+import type { NativeInput, NativePads, NativeSource } from '../addon/addon.ts'
 import type { EncoderWish } from '../pipeline/choose.ts'
 import type { AudioSettings, SoundPlace, VideoSettings } from '../pipeline/describe.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'

@@ -7,7 +7,7 @@
 import { parseArgs } from 'node:util'
 import { serve, writeEvent } from '@nestri/native'
 import { messageOf } from '@nestri/runtime'
-import { ADDON_PATH, loadAddon } from '../native.ts'
+import { ADDON_PATH, loadAddon } from '../addon/addon.ts'
 import type { BackendEvents, EncoderBackend } from './backend.ts'
 import { ENCODER_CONTRACT_VERSION, type EncoderEvent } from './contract.ts'
 import { parseCommandLine } from './contract-parser.ts'

@@ -2,7 +2,7 @@
 // Tries every known encoder of some codecs on this machine, for reports.
 
 import { messageOf } from '@nestri/runtime'
-import type { NativeAddon } from '../native.ts'
+import type { NativeAddon } from '../addon/addon.ts'
 import { listCandidates } from '../pipeline/choose.ts'
 import type { Candidate, Registry } from '../pipeline/choose.ts'
 import { describeEncoder, unitsPerKbit } from '../pipeline/describe.ts'

@@ -3,7 +3,7 @@
 
 import { NestriError } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
-import type { NativeEvent } from '../native.ts'
+import type { NativeEvent } from '../addon/addon.ts'
 import type { SessionRequest } from './contract.ts'
 
 const PLACES = { x11: 'X display', wayland: 'Wayland display' } as const

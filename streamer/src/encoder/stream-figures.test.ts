@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { NativeStats } from '../native.ts'
+import type { NativeStats } from '../addon/addon.ts'
 import { addSample, figuresOf, openWindow } from './stream-figures.ts'
 
 const SHARES = { clipboard: true, microphone: false }

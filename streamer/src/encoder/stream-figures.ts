@@ -3,7 +3,7 @@
 // stall ladder needs the ages; its percentiles are over the frames since it was last asked. Pure.
 
 import type { StreamStats } from '@nestri/protocol'
-import type { NativeStats } from '../native.ts'
+import type { NativeStats } from '../addon/addon.ts'
 
 /** What players may share with the room's programs beside input. */
 export type Shares = NonNullable<StreamStats['shares']>

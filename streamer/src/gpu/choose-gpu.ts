@@ -3,7 +3,7 @@
 // which the caller brings.
 
 import type { StreamSettings } from '@nestri/protocol'
-import type { RenderTrial } from '../native.ts'
+import type { RenderTrial } from '../addon/addon.ts'
 import type { Gpu } from './inventory.ts'
 
 export type GpuWish = Pick<StreamSettings, 'gpuMode' | 'gpuVendor' | 'gpuName' | 'gpuIndex' | 'gpuCardPath'>

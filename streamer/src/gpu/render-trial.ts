@@ -4,8 +4,8 @@
 import { execFile } from 'node:child_process'
 import { messageOf } from '@nestri/runtime'
 import * as v from 'valibot'
-import { encoderEntry } from '../encoder-process.ts'
-import type { RenderTrial } from '../native.ts'
+import { encoderEntry } from '../encoder/encoder-process.ts'
+import type { RenderTrial } from '../addon/addon.ts'
 
 /** The first context of a driver may compile its own parts, and a machine may be slow. */
 const TRIAL_MS = 60_000

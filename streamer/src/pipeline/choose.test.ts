@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NestriError } from '@nestri/protocol'
 import { nvidia122, nvidia126, software, va, vaOnSecondNode } from '../../test/support/fake-registries.ts'
-import type { ProbeResult } from '../native.ts'
+import type { ProbeResult } from '../addon/addon.ts'
 import { chooseEncoder, listCandidates } from './choose.ts'
 import type { EncoderWish, Probe, Registry } from './choose.ts'
 

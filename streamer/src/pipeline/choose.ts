@@ -5,7 +5,7 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { EncoderFacts, VideoCodec } from '@nestri/protocol'
-import type { NativeElement, ProbeResult } from '../native.ts'
+import type { NativeElement, ProbeResult } from '../addon/addon.ts'
 import type { EncoderRecord, GpuDevice, GstreamerVersion, LiveBitrate, MemoryPath, Registry } from './encoder-record.ts'
 import { ENCODERS, encoderRecord } from './encoders.ts'
 

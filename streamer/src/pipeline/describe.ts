@@ -13,7 +13,7 @@ import type {
   NativeSource,
   ProbeOptions,
   SessionOptions,
-} from '../native.ts'
+} from '../addon/addon.ts'
 import type { Candidate } from './choose.ts'
 import type { BitrateProperty, BufferProperty, PictureFacts, RateControl, Setting } from './encoder-record.ts'
 

@@ -3,7 +3,7 @@
 // means kbit/s in one element and bit/s in the next, and a wrong unit makes a bitrate immovable without any error.
 
 import type { VideoCodec } from '@nestri/protocol'
-import type { NativeElement } from '../native.ts'
+import type { NativeElement } from '../addon/addon.ts'
 
 /** The registered element of that name, or null. */
 export type Registry = (element: string) => NativeElement | null

@@ -8,9 +8,9 @@ import { SOUND_PROGRAMS } from '@nestri/protocol'
 import type { SoundServer } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
-import { MICROPHONE_SINK, ROOM_MONITOR } from '../session-request.ts'
+import { MICROPHONE_SINK, ROOM_MONITOR } from '../stream/session-request.ts'
 import { startProcesses } from './process-step.ts'
-import { outputOf } from './step.ts'
+import { outputOf } from '../system/output-of.ts'
 import type { Offers, Step } from './step.ts'
 
 /** Name of the room's sink: the streamer records its monitor. */

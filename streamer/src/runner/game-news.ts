@@ -3,8 +3,8 @@
 // meanwhile.
 
 import type { GameFacts } from '@nestri/protocol'
-import { gameAt } from '../known-game.ts'
-import type { KnownGame } from '../known-game.ts'
+import { gameAt } from '../stream/known-game.ts'
+import type { KnownGame } from '../stream/known-game.ts'
 import { gameFactsOf } from './step-change.ts'
 import type { StepChange } from './step-change.ts'
 

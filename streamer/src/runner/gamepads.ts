@@ -8,12 +8,12 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
-import type { NativePads } from '../native.ts'
+import type { NativePads } from '../addon/addon.ts'
 import { looksOnceForPads } from './doom-gamepad.ts'
 
 const LIBRARY = 'libnestri-pads.so'
 const BUILT = fileURLToPath(
-  new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/pads/`, import.meta.url),
+  new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/preload/`, import.meta.url),
 )
 /** What the system's loader puts for `$LIB`, by the library that programs of that kind take. */
 const PLACES = {

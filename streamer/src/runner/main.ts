@@ -3,7 +3,7 @@
 // nothing else; tells its steps as JSON lines on standard output and logs on standard error. With `--doctor` it examines the
 // machine instead.
 
-import { StreamHost } from '../stream-host.ts'
+import { StreamHost } from '../stream/stream-host.ts'
 import { runDoctor } from '../doctor/run-doctor.ts'
 import { runRunner } from './run-runner.ts'
 

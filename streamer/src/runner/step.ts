@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the supervisor knows of a step: how it is started, and a running one.
 
-import { execFile } from 'node:child_process'
 import { missingPrograms, NOT_INSTALLED } from '@nestri/protocol'
 import type { RoomPart } from '@nestri/protocol'
 import { printable, programProblem } from '@nestri/runtime'
@@ -48,23 +47,6 @@ export function reasonOf(status: ExitStatus, lastWords: readonly string[]): stri
   // Who ends in order gives no reason: the last line would be any.
   const last = status.code === 0 ? undefined : lastWords.at(-1)
   return last === undefined ? how : `${how}: ${printable(last)}`
-}
-
-/**
- * Standard output of a program that ends by itself within `timeoutMs`, or undefined where it fails.
- * It is killed at the deadline.
- */
-export async function outputOf(
-  command: string,
-  args: readonly string[],
-  env: Readonly<Record<string, string>>,
-  timeoutMs = 2_000,
-): Promise<string | undefined> {
-  return await new Promise((resolve) => {
-    execFile(command, args, { env, timeout: timeoutMs, killSignal: 'SIGKILL' }, (error, stdout) => {
-      resolve(error === null ? stdout : undefined)
-    })
-  })
 }
 
 /** @throws {NestriError} ERR_PROGRAM_MISSING with all programs that cannot be run */

@@ -4,8 +4,8 @@
 import { ERRORS, exitStatusOf } from '@nestri/protocol'
 import type { ErrorCode, GameFacts } from '@nestri/protocol'
 import { isExpectedError, messageOf } from '@nestri/runtime'
-import type { SessionEnd } from '../session.ts'
-import type { StreamStatus } from '../stream-host.ts'
+import type { SessionEnd } from '../stream/session.ts'
+import type { StreamStatus } from '../stream/stream-host.ts'
 import type { Offers, Step, StepEnd } from './step.ts'
 
 /** What streams a desktop to the relay: StreamHost, or a stand-in in tests. */

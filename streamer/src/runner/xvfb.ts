@@ -11,7 +11,7 @@ import { makeScreenFolder, numberBesideStrangers, removeDisplay, removeScreenFol
 import { layoutParts } from './keyboard-layout.ts'
 import { startProcesses } from './process-step.ts'
 import type { Offers, Step } from './step.ts'
-import { outputOf } from './step.ts'
+import { outputOf } from '../system/output-of.ts'
 import { startWindowManager } from './window-manager.ts'
 import type { WindowManager } from './window-manager.ts'
 import { probeDisplay, authorityFile } from './x11-probe.ts'

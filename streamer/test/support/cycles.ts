@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { listCandidates } from '../../src/pipeline/choose.ts'
 import { describeEncoder, describeSession } from '../../src/pipeline/describe.ts'
-import { loadAddon } from '../../src/native.ts'
+import { loadAddon } from '../../src/addon/addon.ts'
 import { aRequest } from './requests.ts'
 
 const [sessions = 0, every = 1] = process.argv.slice(2).map(Number)

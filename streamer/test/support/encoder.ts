@@ -3,7 +3,7 @@
 
 import { createLogger, waitFor } from '@nestri/runtime'
 import type { EncoderEvent } from '../../src/encoder/contract.ts'
-import { EncoderProcess } from '../../src/encoder-process.ts'
+import { EncoderProcess } from '../../src/encoder/encoder-process.ts'
 import { ordinaryEnv } from './environment.ts'
 
 export interface TestEncoder extends AsyncDisposable {

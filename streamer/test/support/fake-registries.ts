@@ -4,7 +4,7 @@
 // declarations in its sources for 1.26), as far as a record of ours names them.
 
 import { readFileSync } from 'node:fs'
-import type { NativeElement, NativeProperty } from '../../src/native.ts'
+import type { NativeElement, NativeProperty } from '../../src/addon/addon.ts'
 import type { Registry } from '../../src/pipeline/choose.ts'
 
 type Version = '1.22' | '1.26'

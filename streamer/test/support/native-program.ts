@@ -2,7 +2,7 @@
 // Run as a program or a worker thread: streams, and ends in the way its argument names.
 
 import { isMainThread, parentPort, workerData } from 'node:worker_threads'
-import { loadAddon } from '../../src/native.ts'
+import { loadAddon } from '../../src/addon/addon.ts'
 import { startSession } from './native-session.ts'
 
 const how: unknown = isMainThread ? process.argv[2] : workerData

@@ -2,7 +2,7 @@
 // A session on the bare addon, without the encoder process around it: small, and with sound made by GStreamer itself.
 
 import { HEADER_EXTENSIONS, H264_PROFILE_LEVEL_ID } from '@nestri/protocol'
-import type { NativeAddon, NativeEvent, NativeSession, SessionOptions } from '../../src/native.ts'
+import type { NativeAddon, NativeEvent, NativeSession, SessionOptions } from '../../src/addon/addon.ts'
 
 export function sessionOptions(): SessionOptions {
   return {

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+// The values that cross between core/ and its user: options in, events and counters out. They mirror
+// streamer/src/addon/addon.ts, where each field is described; options were validated before they come here.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <variant>
+
+namespace nestri {
+
+struct SourceOptions {
+  enum class Kind { test, x11, wayland };
+  Kind kind = Kind::test;
+  /// X display of an x11 source, socket of a wayland source.
+  std::string display;
+  /// Render node of the GPU on which pictures stay, or empty: they come in memory of the machine.
+  std::string gpu;
+};
+
+/// The desktop that gets the input.
+struct InputOptions {
+  enum class Kind { x11, wayland };
+  Kind kind = Kind::x11;
+  std::string display;
+  /// Keyboard layout, where the desktop takes it from us.
+  std::string layout;
+  /// A click gives its window the keyboard, because the desktop leaves that to us.
+  bool focuses = false;
+};
+
+struct EncoderOptions {
+  std::string codec;
+  std::string launch;
+  std::string bitrateProperty;
+  int bitrateUnitsPerKbps = 1;
+  int bitrateKbps = 0;
+  std::string bufferProperty;
+  double bufferSeconds = 0;
+  /// What it is told of the bitrate while the picture rests, as a share.
+  double restingShare = 1;
+  std::string payloader;
+  std::string rtpCaps;
+};
+
+struct AudioOptions {
+  std::string launch;
+  std::string rtpCaps;
+};
+
+/// RTP header extension ids, 1..14.
+struct ExtensionIds {
+  unsigned absCaptureTime = 0;
+  unsigned playoutDelay = 0;
+  unsigned mid = 0;
+};
+
+struct SessionOptions {
+  SourceOptions source;
+  int widthPx = 0;
+  int heightPx = 0;
+  int framerateFps = 0;
+  EncoderOptions encoder;
+  std::optional<AudioOptions> audio;
+  std::optional<InputOptions> input;
+  /// Folder for the players' gamepads; empty = games have none. So many are there before anybody plays.
+  std::string padsFolder;
+  int padsAtStart = 0;
+  /// Whether they are devices of the machine, where it allows that.
+  bool padsByKernel = false;
+  /// Whether players paste into the room and copy out of it.
+  bool sharesClipboard = false;
+  /// Text for GStreamer that plays a player's Opus where programs record; empty = microphones are not allowed.
+  std::string microphone;
+  std::string stunServer;
+  ExtensionIds extensions;
+  int echoStreamId = 0;
+};
+
+struct OfferEvent {
+  std::string sdp;
+};
+struct ConnectionEvent {
+  /// A W3C RTCPeerConnectionState.
+  std::string state;
+};
+struct FirstFrameEvent {};
+struct InputReadyEvent {
+  int streamId;
+};
+/// A program in the room has copied text.
+struct CopiedEvent {
+  int bytes;
+};
+struct TransitionEvent {
+  std::string stage;
+  std::string before;
+  std::string after;
+};
+struct WarningEvent {
+  std::string element;
+  std::string message;
+};
+struct ErrorEvent {
+  /// producer, encoder or audio.
+  std::string part;
+  std::string element;
+  std::string message;
+};
+
+using Event = std::variant<OfferEvent, ConnectionEvent, FirstFrameEvent, InputReadyEvent, CopiedEvent, TransitionEvent,
+                           WarningEvent, ErrorEvent>;
+
+/// Takes events from any thread and never blocks.
+using EventSink = std::function<void(Event)>;
+
+enum class KeyFrameReason { start, join, pli, drop, request, unasked };
+inline constexpr int kKeyFrameReasons = 6;
+
+struct Stats {
+  uint64_t framesCaptured = 0;
+  uint64_t framesEncoded = 0;
+  uint64_t bytesEncoded = 0;
+  double encodeMsP50 = 0;
+  double encodeMsP99 = 0;
+  double captureToSendMsP50 = 0;
+  double captureToSendMsP99 = 0;
+  struct {
+    uint64_t capture = 0;
+    uint64_t queue = 0;
+    uint64_t encoder = 0;
+    uint64_t send = 0;
+  } drops;
+  /// Indexed by KeyFrameReason.
+  uint64_t keyFrames[kKeyFrameReasons] = {};
+  uint64_t largestFrameBytes = 0;
+  /// Whether pictures can be moved to suit the player's screen.
+  bool choosesMoment = false;
+  uint64_t audioPackets = 0;
+  uint64_t inputEvents = 0;
+  uint64_t inputRejected = 0;
+  /// How many times each gamepad is open in programs; -1 = not plugged in.
+  std::vector<int> padReaders;
+  struct {
+    double captured = -1;
+    double encoded = -1;
+    double sent = -1;
+  } ages;
+};
+
+}  // namespace nestri

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of EncoderPipeline that runs on streaming threads, once per frame or packet.
+#include "common/caps_edit.h"
+#include "common/frame_parts.h"
+#include "encoder_pipeline.h"
+
+#include <array>
+#include <utility>
+#include <vector>
+
+namespace nestri {
+namespace {
+
+/// A buffer's timestamp as running time, which is the Timeline's, whatever offset an element added.
+int64_t runningTimeOf(GstPad* pad, const GstBuffer* buffer) {
+  const EventPtr event(gst_pad_get_sticky_event(pad, GST_EVENT_SEGMENT, 0));
+  if (!event)
+    return -1;
+  const GstSegment* segment = nullptr;
+  gst_event_parse_segment(event.get(), &segment);
+  const guint64 runningTime = gst_segment_to_running_time(segment, GST_FORMAT_TIME, GST_BUFFER_PTS(buffer));
+  return GST_CLOCK_TIME_IS_VALID(runningTime) ? static_cast<int64_t>(runningTime) : -1;
+}
+
+std::pair<int, int> sizeOf(const GstCaps* caps) {
+  const GstStructure* picture = gst_caps_get_structure(caps, 0);
+  int widthPx = 0;
+  int heightPx = 0;
+  gst_structure_get_int(picture, "width", &widthPx);
+  gst_structure_get_int(picture, "height", &heightPx);
+  return {widthPx, heightPx};
+}
+
+}  // namespace
+
+void EncoderPipeline::onNeedData() {
+  std::optional<RawFrame> frame = context_.slot.take(taker_);
+  if (!frame)
+    return;
+  noteRest(!frame->changed);
+  if (sourceCaps_.get() != frame->caps.get()) {
+    gst_app_src_set_caps(videoSource_.get(), withFramerate(frame->caps.get(), context_.options.framerateFps).get());
+    sourceCaps_ = std::move(frame->caps);
+    const auto [widthPx, heightPx] = sizeOf(sourceCaps_.get());
+    context_.letterbox->setDesktop(widthPx, heightPx);
+  }
+  gst_app_src_push_buffer(videoSource_.get(), frame->buffer.release());
+}
+
+GstPadProbeReturn EncoderPipeline::encoderInputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
+  auto& pipeline = *static_cast<EncoderPipeline*>(self);
+  const int64_t capturedAt = runningTimeOf(pad, GST_PAD_PROBE_INFO_BUFFER(info));
+  pipeline.ledger_.enteredEncoder(capturedAt, pipeline.context_.timeline->now());
+  pipeline.noteSize(pad);
+  return GST_PAD_PROBE_OK;
+}
+
+/// Pictures come as large as the stream, or as the desktop where a GPU keeps them.
+void EncoderPipeline::noteSize(GstPad* encoderInput) {
+  CapsPtr caps(gst_pad_get_current_caps(encoderInput));
+  if (!caps || caps.get() == pictureCaps_.get())
+    return;
+  const auto [widthPx, heightPx] = sizeOf(caps.get());
+  context_.letterbox->setPicture(widthPx, heightPx);
+  pictureCaps_ = std::move(caps);
+}
+
+GstPadProbeReturn EncoderPipeline::encoderOutputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
+  static_cast<EncoderPipeline*>(self)->onEncoded(pad, GST_PAD_PROBE_INFO_BUFFER(info));
+  return GST_PAD_PROBE_OK;
+}
+
+void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
+  const CapsPtr caps(gst_pad_get_current_caps(pad));
+  // With the first part: it waits for the connection, and so do the others.
+  if (!firstFrameTold_.exchange(true)) {
+    context_.events(TransitionEvent{"encoder", "", capsText(caps.get())});
+    context_.events(FirstFrameEvent{});
+    offerVideo();
+  }
+  // GStreamer says it of the first part alone.
+  if (frameBytes_ == 0)
+    isKeyFrame_ = !GST_BUFFER_FLAG_IS_SET(buffer, GST_BUFFER_FLAG_DELTA_UNIT);
+  frameBytes_ += gst_buffer_get_size(const_cast<GstBuffer*>(buffer));
+  if (!endsFrame(caps.get(), buffer))
+    return;
+  const int64_t capturedAt = runningTimeOf(pad, buffer);
+  const auto encoded = ledger_.leftEncoder(capturedAt, context_.timeline->now(), std::exchange(frameBytes_, 0));
+  context_.keyFrames.cameOut(isKeyFrame_, encoded.enteredAt);
+  if (isKeyFrame_)
+    context_.slot.setAwaited(false);
+}
+
+/// Not before the encoder has shown that it works: webrtcbin makes its offer when it knows all formats.
+void EncoderPipeline::offerVideo() {
+  context_.events(TransitionEvent{"rtp", "", capsText(videoCaps_.get())});
+  gst_pad_send_event(videoInput_.get(), gst_event_new_stream_start("video"));
+  gst_pad_send_event(videoInput_.get(), gst_event_new_caps(videoCaps_.get()));
+}
+
+GstPadProbeReturn EncoderPipeline::outletProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
+  auto& pipeline = *static_cast<EncoderPipeline*>(self);
+  if ((GST_PAD_PROBE_INFO_TYPE(info) & GST_PAD_PROBE_TYPE_BUFFER_LIST) == 0) {
+    pipeline.send(pad, std::array{GST_PAD_PROBE_INFO_BUFFER(info)});
+    return GST_PAD_PROBE_DROP;
+  }
+  GstBufferList* list = GST_PAD_PROBE_INFO_BUFFER_LIST(info);
+  std::vector<GstBuffer*> buffers(gst_buffer_list_length(list));
+  for (guint i = 0; i < buffers.size(); ++i)
+    buffers[i] = gst_buffer_list_get(list, i);
+  if (!buffers.empty())
+    pipeline.send(pad, buffers);
+  return GST_PAD_PROBE_DROP;
+}
+
+void EncoderPipeline::send(GstPad* pad, std::span<GstBuffer* const> buffers) {
+  const int64_t capturedAt = runningTimeOf(pad, buffers[0]);
+  const bool beginsFrame = capturedAt >= 0 && std::exchange(sendingCapturedAt_, capturedAt) != capturedAt;
+  if (beginsFrame) {
+    if (const auto seq = context_.echo->take(capturedAt))
+      dataChannels_->sendEcho(uplink_->stream().timestampAt(capturedAt), *seq);
+  }
+  const CapsPtr caps(gst_pad_get_current_caps(pad));
+  if (uplink_->send({.buffers = buffers,
+                     .arePackets = !encoderOptions_.payloader.empty(),
+                     .beginsFrame = beginsFrame,
+                     .endsFrame = endsFrame(caps.get(), buffers[0]),
+                     .capturedAt = sendingCapturedAt_})) {
+    ledger_.sent(sendingCapturedAt_, context_.timeline->now());
+  }
+}
+
+}  // namespace nestri

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The `x11` source: takes pictures of an X server's screen, pointer included, at the pace of what is drawn there.
+#pragma once
+
+#include "capture/pace.h"
+#include "capture/picture_feed.h"
+#include "capture/producer.h"
+#include "x11_screen.h"
+
+#include <atomic>
+#include <memory>
+#include <thread>
+
+namespace nestri {
+
+class X11Source final : public Producer {
+ public:
+  explicit X11Source(const ProducerContext& context);
+  ~X11Source() override;
+
+  Result<void> start() override;
+  void stop() override;
+
+ private:
+  void hear();
+  bool take();
+  [[nodiscard]] int64_t dueAt() const;
+  void run();
+
+  const ProducerContext context_;
+  std::unique_ptr<X11Screen> screen_;
+  PictureFeed feed_;
+  Pace pace_;
+  /// Drawings were listened to more than once since the last picture.
+  bool hasHeardMore_ = false;
+  /// When the last picture was taken.
+  int64_t takenAt_ = 0;
+  std::thread thread_;
+  std::atomic<bool> stopping_{false};
+};
+
+}  // namespace nestri

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+// The addon's interface, and the only place that loads the .node file. Only the encoder process imports this: a crash
+// of native code must not take the room's supervisor with it. Options are validated before they come here.
+
+import { fileURLToPath } from 'node:url'
+import { loadNative } from '@nestri/native'
+import { isInDist } from '@nestri/runtime'
+
+/** A GStreamer property, as introspection shows it. */
+export interface NativeProperty {
+  name: string
+  /** GType name of the value, e.g. `gint`, `gboolean`, `GstX264EncSpeedPreset`. */
+  type: string
+  writable: boolean
+  /** Nicks of an enum's or flags' values; absent for other types. */
+  values?: string[]
+  minimum?: number
+  maximum?: number
+}
+
+/** A registered element factory. */
+export interface NativeElement {
+  name: string
+  /** Metadata class, e.g. `Codec/Encoder/Video/Hardware`. */
+  klass: string
+  properties: NativeProperty[]
+  /** Render node that it works on, where it tells one. */
+  devicePath?: string
+  /** Caps of the pad templates, as text. */
+  sinkCaps: string
+  srcCaps: string
+}
+
+export interface ProbeOptions {
+  /** Pixels as the capture gives them. */
+  format: 'BGRx' | 'I420'
+  /** Render node of the GPU on which the capture leaves them; absent: they come in memory of the machine. */
+  gpu?: string
+  /** gst-launch text from raw video to encoded video with one element named `encoder`, e.g. `videoconvert ! x264enc name=encoder tune=zerolatency`. */
+  launch: string
+  widthPx: number
+  heightPx: number
+  framerateFps: number
+  frames: number
+  timeoutMs: number
+}
+
+export interface ProbeResult {
+  ok: boolean
+  /** Why it failed, with the element's own words; empty when it worked. */
+  reason: string
+  framesOut: number
+  encodeMsP50: number
+  /** Caps on the encoder's source pad, as text. */
+  caps: string
+  /** Bytes of all encoded frames. */
+  bytes: number
+}
+
+export interface RenderTrial {
+  /** What the driver calls itself; empty where it cannot draw. */
+  renderer: string
+  /** Why it cannot. */
+  reason: string
+}
+
+export type NativeSource =
+  /** A moving picture that also draws the frame clock (packages/protocol/src/frame-clock.ts). */
+  | { kind: 'test' }
+  /** The screen of an X server, taken when something was drawn on it, pointer included. */
+  | { kind: 'x11'; display: string }
+  /**
+   * Screencopy of the first output of the compositor at this socket, pointer included. With a render node in `gpu` the
+   * pictures stay there, and the encoder's text scales them; else they come in memory of the machine.
+   */
+  | { kind: 'wayland'; display: string; gpu?: string }
+
+/** The desktop that gets the input. */
+export type NativeInput =
+  /** Through XTEST. With `focuses` a click gives its window the keyboard: the room's own window manager leaves that to us. */
+  | { kind: 'x11'; display: string; focuses?: boolean }
+  /** Through a keyboard and a mouse of the compositor's own; `layout` is XKB's name, such as `de` or `us(intl)`. */
+  | { kind: 'wayland'; display: string; layout: string }
+
+export interface NativeEncoder {
+  codec: 'h264' | 'vp8' | 'av1' | 'h265'
+  /** gst-launch text as in ProbeOptions, from raw video to encoded video; the element named `encoder` gets the key-frame events. */
+  launch: string
+  /** Property of `encoder` that takes the bitrate, and how many of its units are one kbit/s (1 or 1000). */
+  bitrateProperty: string
+  bitrateUnitsPerKbps: number
+  /** Initial bitrate in kbit/s; already in `launch` too. */
+  bitrateKbps: number
+  /** Property of `encoder` that takes the size of its buffer in kbit and is set with each bitrate, or empty. */
+  bufferProperty: string
+  /** That size in seconds of the bitrate. */
+  bufferSeconds: number
+  /** What `encoder` is told of the bitrate while the picture rests, as a share: 1 = all of it. */
+  restingShare: number
+  /** gst-launch text of the payloader. Empty: `launch` gives a byte stream of H.264 with its parameter sets, which the addon cuts itself. */
+  payloader: string
+  /** The format as it is offered, without source and extensions: the addon adds them. */
+  rtpCaps: string
+}
+
+export interface NativeAudio {
+  /** gst-launch text from capture to RTP, the payloader last, e.g. `pulsesrc ... ! opusenc ... ! rtpopuspay name=audiopay pt=111`. */
+  launch: string
+  rtpCaps: string
+}
+
+/** Where games find the players' gamepads (native/pads). */
+export interface NativePads {
+  folder: string
+  /** Pads that are there before anybody plays: some games look for them only when they start. */
+  atStart: number
+  /** Whether they are devices of the machine, where it allows that. */
+  byKernel: boolean
+}
+
+export interface SessionOptions {
+  source: NativeSource
+  widthPx: number
+  heightPx: number
+  framerateFps: number
+  encoder: NativeEncoder
+  audio: NativeAudio | null
+  /** null = input is decoded and counted but goes nowhere. */
+  input: NativeInput | null
+  /** null = games have no gamepads. */
+  pads: NativePads | null
+  /** Whether players paste into the room and copy out of it. */
+  sharesClipboard: boolean
+  /** gst-launch text that plays a player's Opus where programs record, or empty: microphones are not allowed. */
+  microphone: string
+  /** STUN server for webrtcbin as `stun://host:port`, or empty. */
+  stunServer: string
+  /** Ids of the RTP header extensions that are put on every video packet (packages/protocol/src/codecs.ts). */
+  extensions: { absCaptureTime: number; playoutDelay: number; mid: number }
+  /** SCTP stream id of the frame echo channel, opened negotiated at start. */
+  echoStreamId: number
+}
+
+/** Counters since the session was opened, and percentiles over the frames since the last call. Times in milliseconds. */
+export interface NativeStats {
+  framesCaptured: number
+  framesEncoded: number
+  bytesEncoded: number
+  encodeMsP50: number
+  encodeMsP99: number
+  captureToSendMsP50: number
+  captureToSendMsP99: number
+  drops: { capture: number; queue: number; encoder: number; send: number }
+  keyFrames: { start: number; join: number; pli: number; drop: number; request: number; unasked: number }
+  largestFrameBytes: number
+  /** Whether pictures can be moved to suit the player's screen. */
+  choosesMoment: boolean
+  audioPackets: number
+  inputEvents: number
+  inputRejected: number
+  /** Gamepads that are plugged in, and how many times programs have each open. */
+  pads: { pad: number; readers: number }[]
+  /** Age of the newest frame at each stage, in ms; -1 = none yet. The stall ladder reads these. */
+  ages: { captured: number; encoded: number; sent: number }
+  /** Events that the bounded queue to JavaScript had to drop. */
+  eventsDropped: number
+}
+
+export type NativeEvent =
+  /** webrtcbin's offer: send it to the relay. A new one comes after every encoder restart. */
+  | { type: 'offer'; sdp: string }
+  | { type: 'connection'; state: 'new' | 'connecting' | 'connected' | 'disconnected' | 'failed' | 'closed' }
+  /** The first frame came out of the encoder. */
+  | { type: 'first-frame' }
+  /** A negotiated input channel is open and receives. */
+  | { type: 'input-ready'; streamId: number }
+  /** A program in the room has copied text. */
+  | { type: 'copied'; bytes: number }
+  /** Caps, frame rate or memory of a stage changed. */
+  | { type: 'transition'; stage: string; before: string; after: string }
+  | { type: 'warning'; element: string; message: string }
+  /** The pipeline `part` cannot go on; the others still run. */
+  | { type: 'error'; part: 'producer' | 'encoder' | 'audio'; element: string; message: string }
+
+/** One room's media: capture, encoders, webrtcbin and input. All promises reject with an Error whose message names the element. */
+export interface NativeSession {
+  /** Starts capture and encoder; the offer follows as an event. Resolves when both pipelines play. */
+  start: () => Promise<void>
+  /** The relay's answer to the newest offer. */
+  setAnswer: (sdp: string) => Promise<void>
+  /** Takes effect at the next frame, without a key frame where the encoder can. */
+  setBitrate: (bitrateKbps: number) => void
+  /** Whether anybody sees the picture: without, two frames a second are encoded. */
+  setWatched: (watched: boolean) => void
+  /** Half the frames, each with twice the bits. */
+  setHalved: (halved: boolean) => void
+  requestKeyFrame: (reason: 'join' | 'request' | 'drop') => void
+  /** Opens a negotiated data channel at run time and sends what arrives on it to the injector as `channel` of `viewer`. */
+  addInputStream: (options: { viewer: string; channel: 'input' | 'motion'; streamId: number }) => void
+  removeInputStream: (streamId: number) => void
+  /** Releases every key and button that input of `viewer` holds down. */
+  releaseInput: (viewer: string) => void
+  /** Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before. */
+  setPadsOnly: (viewers: readonly string[]) => void
+  /** Feeds one binary input message as if it had come from `viewer` (for tests). False = refused as malformed. */
+  injectInput: (viewer: string, message: Uint8Array) => boolean
+  /** Replaces encoder pipeline and webrtcbin; the producer (and the game) go on. A new offer follows. */
+  restartEncoder: (encoder: NativeEncoder) => Promise<void>
+  /** The same without a gap: the old ones go on beside the new ones until `leaveOldEncoder`. */
+  replaceEncoder: (encoder: NativeEncoder) => Promise<void>
+  leaveOldEncoder: () => Promise<void>
+  stats: () => NativeStats
+  /** Ends everything, in the order: refuse calls, pipelines to NULL off the JS thread, release the event queue. Idempotent. */
+  close: () => Promise<void>
+}
+
+export interface NativeAddon {
+  /** Version of this interface; compared at load. */
+  interfaceVersion: number
+  gstreamerVersion: () => string
+  /** The factory of that name, or null where none is registered. */
+  inspectElement: (name: string) => NativeElement | null
+  probeEncoder: (options: ProbeOptions) => Promise<ProbeResult>
+  /** Makes an OpenGL ES context on a render node. A driver may hang in it: only in a process that does nothing else. */
+  tryRenderNode: (path: string) => RenderTrial
+  openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
+}
+
+export const NATIVE_INTERFACE_VERSION = 6
+
+export const ADDON_PATH: string = fileURLToPath(
+  new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),
+)
+
+/**
+ * Loads the addon.
+ * @throws {Error} when it is missing, lacks a library or is of another version; the caller falls back to the stub.
+ */
+export function loadAddon(path: string = ADDON_PATH): NativeAddon {
+  return loadNative(path, NATIVE_INTERFACE_VERSION)
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the encoder process is asked for, from what the runner is told. Pure.
+
+import { NestriError, withDefaultPort } from '@nestri/protocol'
+import type { StreamSettings } from '@nestri/protocol'
+import type { Machine } from './config.ts'
+import type { DrawingGpu } from '../gpu/choose-gpu.ts'
+import type { SessionRequest } from '../encoder/contract.ts'
+import type { NativeInput, NativePads, NativeSource } from '../addon/addon.ts'
+import type { EncoderWish, Rejection } from '../pipeline/choose.ts'
+import type { AudioSettings, VideoSettings } from '../pipeline/describe.ts'
+
+/** Source of the room's own sink, which its supervisor makes; other programs' sound is not streamed. */
+export const ROOM_MONITOR = 'nestri.monitor'
+/** Sink into which players' microphones are played; programs record its monitor. */
+export const MICROPHONE_SINK = 'nestri-microphone'
+
+/**
+ * The request of a session.
+ * @param change what the settings do not say: the bitrate that the relay asked for, encoders that must not be tried, the GPU, and
+ * whether the desktop is the room's own, where its game finds gamepads
+ * @throws {NestriError} ERR_CAPTURE or ERR_CODEC where the settings ask for what cannot be
+ */
+export function sessionRequest(
+  settings: StreamSettings,
+  machine: Machine,
+  change: {
+    bitrateKbps?: number
+    excluded?: readonly Rejection[]
+    gpu?: DrawingGpu
+    isOwnDesktop?: boolean
+    pads?: NativePads
+  } = {},
+): SessionRequest {
+  const { videoCodec } = settings
+  if (videoCodec === 'h265') {
+    throw new NestriError('ERR_ENCODER_UNAVAILABLE', { codec: videoCodec, reasons: 'relays cannot forward H.265' })
+  }
+  const source = sourceOf(settings)
+  return {
+    source,
+    video: videoOf(settings, machine, change.bitrateKbps ?? settings.videoBitrateKbps),
+    wish: {
+      ...wishOf(settings, change.excluded ?? [], change.gpu),
+      frameMemory: settings.zeroCopy && source.kind === 'wayland' && change.gpu !== undefined ? 'DMABuf' : 'system',
+    },
+    audio: audioOf(settings, machine),
+    input: inputOf(source, settings, change.isOwnDesktop ?? false),
+    pads: change.pads ?? null,
+    // A desktop that somebody uses keeps its clipboard to itself, unless it is the room's own.
+    sharesClipboard: settings.clipboard && (change.isOwnDesktop ?? false),
+    microphone: hasMicrophone(settings) ? { server: machine.pulseServer, device: MICROPHONE_SINK } : null,
+    stunServer:
+      settings.stunServer === ''
+        ? ''
+        : `stun://${withDefaultPort(settings.stunServer).replace(/^(stun:)?(\/\/)?/, '')}`,
+  }
+}
+
+/** Input goes where the picture comes from. */
+function inputOf(source: NativeSource, { keyboardLayout }: StreamSettings, isOwnDesktop: boolean): NativeInput | null {
+  if (source.kind === 'test') return null
+  return source.kind === 'x11' ? { ...source, focuses: isOwnDesktop } : { ...source, layout: keyboardLayout }
+}
+
+function sourceOf({ capture, display, waylandDisplay }: StreamSettings): NativeSource {
+  switch (capture) {
+    case 'test':
+      return { kind: 'test' }
+    case 'auto':
+    case 'x11':
+      if (display !== undefined) return { kind: 'x11', display }
+      throw new NestriError('ERR_CAPTURE', { source: capture, detail: 'DISPLAY is not set' })
+    case 'wayland':
+    case 'pipewire':
+      if (waylandDisplay !== undefined) return { kind: 'wayland', display: waylandDisplay }
+      throw new NestriError('ERR_CAPTURE', { source: capture, detail: 'WAYLAND_DISPLAY is not set' })
+  }
+}
+
+/** The picture and its encoder's settings; also what `--capabilities` probes with. */
+export function videoOf(settings: StreamSettings, { cores }: Machine, bitrateKbps: number): VideoSettings {
+  return {
+    cores,
+    ...settings.resolution,
+    framerateFps: settings.framerateFps,
+    rateControl: settings.videoRateControl,
+    bitrateKbps,
+    maxBitrateKbps: settings.videoMaxBitrateKbps,
+    quantizer: settings.videoCqp,
+    latency: settings.videoLatencyControl,
+    keyFrameSeconds: settings.keyframeIntervalSeconds,
+  }
+}
+
+/** Which encoder is wished for. */
+export function wishOf(settings: StreamSettings, excluded: readonly Rejection[], gpu?: DrawingGpu): EncoderWish {
+  return {
+    codec: settings.videoCodec,
+    element: settings.videoEncoder,
+    type: settings.videoEncoderType,
+    fallback: settings.encoderFallback,
+    bitDepth: settings.videoBitDepth,
+    gpu: {
+      mode: settings.gpuMode,
+      vendor: gpu === undefined || gpu.vendor === 'other' ? settings.gpuVendor : gpu.vendor,
+      index: gpu?.indexOfMaker ?? settings.gpuIndex,
+      cardPath: gpu?.renderNode ?? settings.gpuCardPath,
+    },
+    frameMemory: 'system',
+    excluded,
+  }
+}
+
+/** Whether players may be heard: by the room's own sound server. */
+export function hasMicrophone({ microphone, audioCaptureMethod }: StreamSettings): boolean {
+  return microphone && audioCaptureMethod !== 'none'
+}
+
+function audioOf(settings: StreamSettings, { pulseServer }: Machine): AudioSettings | null {
+  const { audioCaptureMethod, audioBitrateKbps, audioRateControl, audioChannels } = settings
+  const rate = { bitrateKbps: audioBitrateKbps, rateControl: audioRateControl, channels: audioChannels }
+  // PipeWire speaks PulseAudio's protocol on the same socket.
+  return audioCaptureMethod === 'none' ? null : { ...rate, server: pulseServer, device: ROOM_MONITOR }
+}
