@@ -2,8 +2,8 @@
 // What require() returns: see view/src/window/addon.ts. Only conversions and lifetimes here.
 #include "native/base/control_thread.h"
 #include "native/binding/event_queue.h"
-#include "stream.h"
-#include "window.h"
+#include "playback/stream.h"
+#include "window/window.h"
 
 namespace nestri::view {
 namespace {

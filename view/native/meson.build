@@ -25,7 +25,7 @@ compiler = meson.get_compiler('cpp')
 yuv = compiler.find_library('yuv', has_headers: 'libyuv.h')
 
 # Apart from the rest, which is compiled together: it includes Xlib, whose macros take names such as None and Status.
-alarm = static_library('alarm', 'alarm.cpp', dependencies: sdl, gnu_symbol_visibility: 'hidden')
+alarm = static_library('alarm', 'window/alarm.cpp', dependencies: sdl, gnu_symbol_visibility: 'hidden')
 
 shared_module(
   'nestri_view',
@@ -33,21 +33,21 @@ shared_module(
   shared / 'rtp/ice_agent.cpp',
   shared / 'rtp/srtp_cipher.cpp',
   'addon.cpp',
-  'connection.cpp',
-  'controls.cpp',
-  'decoder.cpp',
-  'gamepads.cpp',
-  'input_sender.cpp',
-  'panel.cpp',
-  'pixel_writer.cpp',
-  'recorder.cpp',
-  'rtcp.cpp',
-  'screen.cpp',
-  'sound.cpp',
-  'stream.cpp',
-  'video_receiver.cpp',
-  'video_tap.cpp',
-  'window.cpp',
+  'input/gamepads.cpp',
+  'input/input_sender.cpp',
+  'playback/decoder.cpp',
+  'playback/recorder.cpp',
+  'playback/sound.cpp',
+  'playback/stream.cpp',
+  'receive/connection.cpp',
+  'receive/rtcp.cpp',
+  'receive/video_receiver.cpp',
+  'receive/video_tap.cpp',
+  'window/controls.cpp',
+  'window/panel.cpp',
+  'window/pixel_writer.cpp',
+  'window/screen.cpp',
+  'window/window.cpp',
   name_prefix: '',
   name_suffix: 'node',
   include_directories: includes,

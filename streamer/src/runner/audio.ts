@@ -9,9 +9,9 @@ import type { SoundServer } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
 import { MICROPHONE_SINK, ROOM_MONITOR } from '../stream/session-request.ts'
-import { startProcesses } from './process-step.ts'
+import { startProcesses } from './steps/process-step.ts'
 import { outputOf } from '../system/output-of.ts'
-import type { Offers, Step } from './step.ts'
+import type { Offers, Step } from './steps/step.ts'
 
 /** Name of the room's sink: the streamer records its monitor. */
 const SINK = ROOM_MONITOR.replace('.monitor', '')

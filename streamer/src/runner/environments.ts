@@ -4,7 +4,7 @@
 
 import { fromGameEnv, isGameVariable, streamerEnv, variableNames } from '@nestri/protocol'
 import type { Environment } from '@nestri/protocol'
-import type { Offers } from './step.ts'
+import type { Offers } from './steps/step.ts'
 
 export interface Mark {
   /** NESTRI_RUN_ID of this run's processes. */

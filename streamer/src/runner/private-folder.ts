@@ -3,7 +3,7 @@
 
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { removeScreenFolder } from './display-files.ts'
+import { removeScreenFolder } from './desktop/display-files.ts'
 
 export interface PrivateFolder extends AsyncDisposable {
   path: string

@@ -11,12 +11,12 @@ import { chooseGpu } from '../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { listGpus } from '../gpu/inventory.ts'
 import { tryRenderNode } from '../gpu/render-trial.ts'
-import { desktopKinds } from './desktop.ts'
-import type { DesktopKind } from './desktop.ts'
+import { desktopKinds } from './desktop/desktop.ts'
+import type { DesktopKind } from './desktop/desktop.ts'
 import { serviceEnv } from './environments.ts'
-import type { Offers } from './step.ts'
-import { openWayland } from './wayland-client.ts'
-import { probeDisplay } from './x11-probe.ts'
+import type { Offers } from './steps/step.ts'
+import { openWayland } from './desktop/wayland-client.ts'
+import { probeDisplay } from './desktop/x11-probe.ts'
 
 /** The variables of the desktop that is there already and streamed; undefined = the room has one of its own. */
 export function existingDesktop({ capture, display, waylandDisplay }: StreamSettings): Offers | undefined {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { fromStreamerEnv } from '@nestri/protocol'
-import type { RoomParts } from './plan.ts'
+import type { RoomParts } from './steps/plan.ts'
 import { ignoredNames, partsOf } from './room.ts'
 
 const REQUIRED = { RELAY_URL: 'ws://relay:8088', NESTRI_ROOM: 'demo', NESTRI_AUTH: 'open' }

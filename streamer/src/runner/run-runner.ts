@@ -6,10 +6,10 @@ import { messageOf, runApp, sentenceOf, standardOutput } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { readConfig, terminationLog } from './config.ts'
 import type { RunnerConfig } from './config.ts'
-import { gameGraceMs } from './game.ts'
+import { gameGraceMs } from './game/game.ts'
 import { runRoom } from './room.ts'
 import type { OpenStream, RoomOptions } from './room.ts'
-import { statusLine } from './step-change.ts'
+import { statusLine } from './steps/step-change.ts'
 import { withExitStatus, writeTerminationLog } from './termination.ts'
 
 /** How long everything but the game may take to end, in ms: the steps' grace periods one after the other, and a little. */

@@ -6,7 +6,7 @@ import type { ErrorCode, GameFacts } from '@nestri/protocol'
 import { isExpectedError, messageOf } from '@nestri/runtime'
 import type { SessionEnd } from '../stream/session.ts'
 import type { StreamStatus } from '../stream/stream-host.ts'
-import type { Offers, Step, StepEnd } from './step.ts'
+import type { Offers, Step, StepEnd } from './steps/step.ts'
 
 /** What streams a desktop to the relay: StreamHost, or a stand-in in tests. */
 export interface Stream extends AsyncDisposable {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the window of `nestri view` sends, as the room reads it.
-#include "fingers.h"
+#include "input/fingers.h"
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What real encoders and payloaders send, the window of `nestri view` puts together as it was.
-#include "h264_units.h"
+#include "common/pipeline.h"
 #include "native/rtp/rtp_packet.h"
-#include "pipeline.h"
-#include "vpx_units.h"
+#include "receive/h264_units.h"
+#include "receive/vpx_units.h"
 
 #include <doctest/doctest.h>
 

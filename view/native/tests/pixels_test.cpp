@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The colours that the window of `nestri view` shows without a GPU.
 #include "native/base/gst_ptr.h"
-#include "pixel_writer.h"
+#include "window/pixel_writer.h"
 
 #include <doctest/doctest.h>
 

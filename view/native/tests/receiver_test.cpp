@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The frames that the window of `nestri view` makes of packets, and what it tells the relay.
 #include "native/rtp/av1_payloader.h"
-#include "video_receiver.h"
+#include "receive/video_receiver.h"
 
 #include <doctest/doctest.h>
 

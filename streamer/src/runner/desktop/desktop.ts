@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// The room's own desktop. On a GPU that is labwc with Xwayland, a Wayland compositor for X11 and Wayland programs alike;
+// without one Xvfb, which costs the processor less. Where one of them does not start, the next one is taken, and told.
+
+import type { Resolution } from '@nestri/protocol'
+import { findProgram, messageOf } from '@nestri/runtime'
+import type { Logger } from '@nestri/runtime'
+import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
+import { labwcStep } from './labwc.ts'
+import type { RunningStep, Step } from '../steps/step.ts'
+import { xvfbStep } from './xvfb.ts'
+
+export interface DesktopOptions {
+  resolution: Resolution
+  framerateFps: number
+  /** Layout of its keyboard, as XKB names it. */
+  keyboardLayout: string
+  /** The run's private folder. */
+  folder: string
+  env: Readonly<Record<string, string>>
+  /** Told of each X display, so that its socket is removed even if we cannot do it ourselves. */
+  onDisplay: (number: string) => void
+  /** Told what draws it: a GPU in the words of its driver, or `software`. */
+  onRenderer: (name: string) => void
+  log: Logger
+}
+
+export type DesktopKind =
+  | { kind: 'xvfb' }
+  /** `gpu` is what draws it; without one the processor does. */
+  | { kind: 'labwc'; gpu?: DrawingGpu }
+
+const PROGRAMS = { xvfb: ['Xvfb'], labwc: ['labwc', 'Xwayland'] } as const
+
+/** Which desktops a room may have, the best first. Pure but for `isThere`. */
+export function desktopKinds(
+  capture: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire',
+  gpu: DrawingGpu | undefined,
+  isThere: (program: string) => boolean,
+): { kinds: DesktopKind[]; note: string } {
+  const hasLabwc = PROGRAMS.labwc.every((program) => isThere(program))
+  const onGpu: DesktopKind[] = gpu === undefined ? [] : [{ kind: 'labwc', gpu }]
+  // A Wayland desktop that is asked for is there without a GPU too.
+  const wayland: DesktopKind[] = capture === 'wayland' ? [...onGpu, { kind: 'labwc' }] : onGpu
+  if (capture === 'x11' || wayland.length === 0) return { kinds: [{ kind: 'xvfb' }], note: '' }
+  if (hasLabwc) return { kinds: capture === 'wayland' ? wayland : [...wayland, { kind: 'xvfb' }], note: '' }
+  if (capture === 'wayland') return { kinds: wayland, note: '' }
+  const missing = PROGRAMS.labwc.filter((program) => !isThere(program)).join(' and ')
+  const note = `the game is drawn by the processor, not by ${gpu?.renderer ?? 'the GPU'}: ${missing} is not installed. Debian 13 has the packages labwc and xwayland; so have our images`
+  return { kinds: [{ kind: 'xvfb' }], note }
+}
+
+/** The first of `kinds` that starts. Offers DISPLAY, and what else its programs need. */
+export function desktopStep(kinds: readonly DesktopKind[], options: DesktopOptions): Step {
+  const { env, log } = options
+  const steps = kinds.map((kind) => (kind.kind === 'xvfb' ? xvfbStep(options) : labwcStep(options, kind.gpu)))
+  let current = 0
+  const path = env['PATH'] ?? ''
+  const missing = (kind: DesktopKind): boolean =>
+    PROGRAMS[kind.kind].some((program) => findProgram(program, path) === undefined)
+  return {
+    id: 'desktop',
+    graceMs: 400,
+    programs: kinds.every(missing) ? PROGRAMS[kinds[0]?.kind ?? 'xvfb'] : [],
+    path,
+    start: (offers) => {
+      const running = (steps[current] as Pick<Step, 'start'>).start(offers)
+      const next = kinds[current + 1]
+      if (next === undefined) return running
+      return { ...running, ready: orNext(running) }
+    },
+  }
+
+  async function orNext(running: RunningStep): ReturnType<() => RunningStep['ready']> {
+    try {
+      return await running.ready
+    } catch (error) {
+      const from = wordsOf(kinds[current])
+      current += 1
+      log.warn({ error: messageOf(error) }, `${from} does not start; ${wordsOf(kinds[current])} is taken instead`)
+      throw error
+    }
+  }
+}
+
+function wordsOf(kind: DesktopKind | undefined): string {
+  if (kind?.kind === 'xvfb') return 'Xvfb, drawn by the processor,'
+  return `labwc, drawn by ${kind?.gpu?.renderer ?? 'the processor'},`
+}

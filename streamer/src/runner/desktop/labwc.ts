@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+// A desktop on a GPU: labwc without a screen, and Xwayland in it. Its output runs at twice the stream's rate, so that a
+// picture that a game has just drawn does not wait for a whole frame of the stream.
+
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pause } from '@nestri/runtime'
+import { removeDisplay } from './display-files.ts'
+import type { DesktopOptions } from './desktop.ts'
+import { gpuEnv } from '../../gpu/choose-gpu.ts'
+import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
+import { layoutParts } from './keyboard-layout.ts'
+import { startProcesses } from '../steps/process-step.ts'
+import type { Step } from '../steps/step.ts'
+import { openWayland } from './wayland-client.ts'
+import { probeDisplay } from './x11-probe.ts'
+import type { X11Probe } from './x11-probe.ts'
+
+/** Drivers compile their shaders at the first start. Who gives up too early leaves the room without its GPU for good. */
+const READY_MS = 90_000
+const RETRY_MS = 20
+/** wlroots counts in whole milliseconds: above this rate a frame would have none. */
+const MOST_HZ = 500
+
+/** labwc; offers WAYLAND_DISPLAY and DISPLAY. */
+export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined): Pick<Step, 'start'> {
+  const { resolution, framerateFps, folder, env, onDisplay, onRenderer, log } = options
+  return {
+    start: () => {
+      const configuration = join(folder, 'labwc')
+      mkdirSync(configuration, { recursive: true, mode: 0o700 })
+      writeFileSync(join(configuration, 'rc.xml'), RC_XML)
+      const names = Promise.withResolvers<string>()
+      let number: string | undefined
+      return startProcesses({
+        programs: [
+          {
+            name: 'labwc',
+            command: 'labwc',
+            // Its first program tells where it can be reached.
+            args: ['-C', configuration, '-s', `sh -c 'echo "$WAYLAND_DISPLAY $DISPLAY"'`],
+            env: { ...env, ...labwcEnv(options, gpu) },
+            onStdout: names.resolve,
+            onStderr: (line) => log.debug({ line }, 'desktop says'),
+          },
+        ],
+        readyMs: READY_MS,
+        ready: async (_children, signal) => {
+          const [socket = '', display = ''] = (await names.promise).split(' ')
+          number = display.replace(':', '')
+          onDisplay(number)
+          const path = join(folder, socket)
+          using desktop = await openWayland(path, READY_MS)
+          const refreshHz = Math.min(MOST_HZ, 2 * framerateFps)
+          await desktop.setMode({ widthPx: resolution.widthPx, heightPx: resolution.heightPx, refreshHz })
+          // Xwayland answers: games may start.
+          using probe = await untilAnswers(display, signal)
+          // Without DRI3 its programs are drawn by the processor, whatever the compositor has.
+          const isAccelerated = gpu !== undefined && (await probe.hasExtension('DRI3'))
+          onRenderer(isAccelerated ? gpu.renderer : 'software')
+          return { WAYLAND_DISPLAY: path, DISPLAY: display, ...(gpu === undefined ? {} : gpuEnv(gpu)) }
+        },
+        cleanUp: async () => {
+          if (number !== undefined) await removeDisplay(number)
+        },
+      })
+    },
+  }
+}
+
+/** Xwayland starts with the first that asks; on a slow machine it takes longer than anybody waits for an answer. */
+async function untilAnswers(display: string, signal: AbortSignal): Promise<X11Probe> {
+  for (;;) {
+    try {
+      return await probeDisplay(display)
+    } catch (error) {
+      await pause(RETRY_MS, signal)
+      if (signal.aborted) throw error
+    }
+  }
+}
+
+/** What tells wlroots and labwc how to run. Pure. */
+export function labwcEnv(
+  { folder, keyboardLayout }: Pick<DesktopOptions, 'folder' | 'keyboardLayout'>,
+  gpu: DrawingGpu | undefined,
+): Record<string, string> {
+  const { layout, variant } = layoutParts(keyboardLayout)
+  return {
+    XDG_RUNTIME_DIR: folder,
+    HOME: folder,
+    WLR_BACKENDS: 'headless',
+    WLR_LIBINPUT_NO_DEVICES: '1',
+    XKB_DEFAULT_LAYOUT: layout,
+    XKB_DEFAULT_VARIANT: variant,
+    ...(gpu === undefined
+      ? { WLR_RENDERER: 'pixman' }
+      : {
+          // NVIDIA's driver puts no fences on what OpenGL draws; with Vulkan wlroots does.
+          WLR_RENDERER: gpu.vendor === 'nvidia' ? 'vulkan' : 'gles2',
+          WLR_RENDER_DRM_DEVICE: gpu.renderNode,
+        }),
+  }
+}
+
+/**
+ * Windows without frames, in the middle, the newest in front with the keyboard. No keys and menus of the desktop's own but
+ * Alt+Tab: everything else belongs to the game. Xwayland lives from the start, so that nothing is lost between launcher and
+ * game.
+ */
+const RC_XML = `<?xml version="1.0"?>
+<labwc_config>
+  <core>
+    <gap>0</gap>
+    <xwaylandPersistence>yes</xwaylandPersistence>
+  </core>
+  <placement><policy>center</policy></placement>
+  <focus><followMouse>no</followMouse><raiseOnFocus>yes</raiseOnFocus></focus>
+  <windowRules><windowRule identifier="*" serverDecoration="no"/></windowRules>
+  <keyboard><keybind key="A-Tab"><action name="NextWindow"/></keybind></keyboard>
+  <mouse>
+    <context name="Client">
+      <mousebind button="Left" action="Press"><action name="Focus"/><action name="Raise"/></mousebind>
+      <mousebind button="Middle" action="Press"><action name="Focus"/><action name="Raise"/></mousebind>
+      <mousebind button="Right" action="Press"><action name="Focus"/><action name="Raise"/></mousebind>
+    </context>
+  </mouse>
+</labwc_config>
+`

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Ends what carries the mark of a run (NESTRI_RUN_ID in its environment), wherever it stands in the process tree: games
+// start others and leave their process group. The caretaker does so when the runner itself has been killed.
+
+import { appendFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { WINE_SERVICES } from '@nestri/protocol'
+import { spawnChild, startGuard } from '@nestri/runtime'
+import { SCREEN_LINK } from '../desktop/display-files.ts'
+
+/** Numbers of X displays whose sockets are removed with the run, one a line. */
+const DISPLAYS_FILE = 'displays'
+
+/**
+ * $1 = mark: kills all processes whose NESTRI_RUN_ID begins with it. They may be starting others: looks until none is
+ * found, and once more. Environments that this user may not read are not of this run. Wine's services are left to exit.
+ */
+const KILL = `
+kill_marked() {
+  looks=0
+  for round in 1 2 3 4 5 6 7 8 9 10; do
+    found=
+    for file in $(grep -lzs "^NESTRI_RUN_ID=$1" /proc/[0-9]*/environ); do
+      read -r program 2>/dev/null <"\${file%environ}comm"
+      case $program in ${WINE_SERVICES.join('|')}) ;; *) found="$found $file" ;; esac
+    done
+    [ -n "$found" ] || looks=$((looks + 1))
+    [ $looks -lt 2 ] || return 0
+    for file in $found; do pid=\${file#/proc/}; kill -KILL "\${pid%/environ}" 2>/dev/null; done
+    sleep 0.05
+  done
+}
+`
+
+/** $1 = mark, $2 = folder. */
+const CLEAR = `${KILL}
+kill_marked "$1"
+while read -r number; do
+  socket=/tmp/.X11-unix/X$number
+  grep -q " $socket$" /proc/net/unix || rm -f "$socket" "/tmp/.X$number-lock" # unless another server listens there by now
+done <"$2/${DISPLAYS_FILE}"
+screen=$(readlink "$2/${SCREEN_LINK}") && rm -rf "$screen"
+rm -rf "$2"
+`
+
+/** Kills what carries a mark that begins with `mark`; resolves when it is gone. */
+export async function killMarked(mark: string, path: string): Promise<void> {
+  await spawnChild({
+    name: 'sweep',
+    command: 'sh',
+    args: ['-c', `${KILL}\nkill_marked "$1"`, 'sh', mark],
+    env: { PATH: path },
+    stdin: 'ignore',
+  }).exited
+}
+
+/** Starts a process that clears up after this one. Disposing it ends it without clearing up. */
+export function startCaretaker(mark: string, folder: string, path: string): AsyncDisposable {
+  writeFileSync(join(folder, DISPLAYS_FILE), '', { mode: 0o600 })
+  return startGuard({ name: 'caretaker', script: CLEAR, args: [mark, folder], path })
+}
+
+/** Lets the caretaker know of a display. */
+export function noteDisplay(folder: string, number: string): void {
+  appendFileSync(join(folder, DISPLAYS_FILE), `${number}\n`)
+}

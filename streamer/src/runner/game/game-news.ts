@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the stream informed of what the game does: each change as it happens, and the last one to a stream that is started
+// meanwhile.
+
+import type { GameFacts } from '@nestri/protocol'
+import { gameAt } from '../../stream/known-game.ts'
+import type { KnownGame } from '../../stream/known-game.ts'
+import { gameFactsOf } from '../steps/step-change.ts'
+import type { StepChange } from '../steps/step-change.ts'
+
+/** Longest reason that the message to the relay takes. */
+const MAX_REASON_CHARS = 500
+
+export class GameNews {
+  #known: KnownGame | undefined
+  #tellGame: (facts: GameFacts) => void = () => undefined
+
+  onChange(change: StepChange): void {
+    const facts = gameFactsOf(change)
+    if (facts === undefined) return
+    this.#known = { facts: { ...facts, reason: facts.reason.slice(0, MAX_REASON_CHARS) }, atMs: performance.now() }
+    this.#tell()
+  }
+
+  /** From now on `tellGame` leads to the stream. */
+  onStream(tellGame: (facts: GameFacts) => void): void {
+    this.#tellGame = tellGame
+    this.#tell()
+  }
+
+  #tell(): void {
+    if (this.#known !== undefined) this.#tellGame(gameAt(this.#known, performance.now()))
+  }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// One run of the game with all its processes: a launcher may end before the game that it has started, and a game may leave
+// helpers behind that nobody plays.
+
+import { lookForMarked, pause, programOf } from '@nestri/runtime'
+import type { Child } from '@nestri/runtime'
+import { endGame, endLeftovers } from './game-ending.ts'
+import type { GameEnding } from './game-ending.ts'
+import { GameTree, isHelper } from './game-tree.ts'
+import { openGameWindows } from './game-windows.ts'
+import type { GameDesktop, GameWindows } from './game-windows.ts'
+import type { Offspring } from '../steps/process-step.ts'
+import { isOnScreen } from '../desktop/screen.ts'
+import { foreignPrefixError } from './wine-prefix.ts'
+
+/** What is left may be loading, without a connection to the display, for so long. */
+const HIDDEN_MS = 30_000
+const POLL_MS = 250
+/** Who finds nobody looks again after this time: one process may have started another in the middle of the first look. */
+const SECOND_LOOK_MS = 50
+/** How often a game that has had no window yet is checked for one. */
+const WINDOW_POLL_MS = 500
+
+export interface GameProcessesOptions
+  extends GameDesktop,
+    Pick<GameEnding, 'graceMs' | 'kill' | 'onStopping' | 'onKilled'> {
+  /** NESTRI_RUN_ID of the game. */
+  mark: string
+}
+
+export class GameProcesses implements Offspring {
+  readonly #options: GameProcessesOptions
+  readonly #tree: GameTree
+  readonly #stopping = new AbortController()
+  #hadWindow = false
+  #ending: Promise<void> | undefined
+
+  constructor(options: GameProcessesOptions) {
+    this.#options = options
+    this.#tree = new GameTree(options.mark)
+    void this.#watchForWindow()
+  }
+
+  /**
+   * The game goes on while one of its processes, helpers apart, is connected to the display, or was so less than 30 s ago.
+   * Where the display cannot tell whose its clients are, any such process will do. What is left then is ended.
+   */
+  async gone(): Promise<void> {
+    const { mark, screen } = this.#options
+    let seenAtMs = performance.now()
+    let looksAtNobody = 0
+    while (this.#ending === undefined) {
+      const { pids, isAnyLoading } = lookForMarked(mark)
+      const left = pids.filter((pid) => !isHelper(programOf(pid)))
+      looksAtNobody = left.length === 0 && !isAnyLoading() ? looksAtNobody + 1 : 0
+      if (looksAtNobody === 2) break
+      if (left.length === 0 || (await isOnScreen(left, screen)) !== false) seenAtMs = performance.now()
+      else if (performance.now() - seenAtMs > HIDDEN_MS) break
+      await pause(looksAtNobody === 0 ? POLL_MS : SECOND_LOOK_MS, this.#stopping.signal)
+    }
+    this.#ending ??= endLeftovers({ ...this.#options, tree: this.#tree })
+    this.#stopping.abort()
+    await this.#ending
+  }
+
+  async stop(children: readonly Child[]): Promise<void> {
+    for (const { pid, status } of children) if (pid !== undefined && status === undefined) this.#tree.add(pid)
+    const openWindows = async (): Promise<GameWindows> => await this.#openWindows()
+    this.#ending ??= endGame({ ...this.#options, tree: this.#tree, openWindows, hadWindow: this.#hadWindow })
+    this.#stopping.abort()
+    await this.#ending
+  }
+
+  /** ERR_WINE_IN_USE where the game has joined a wineserver from outside the room. */
+  wineProblem(): Error | undefined {
+    return foreignPrefixError(this.#pids())
+  }
+
+  #pids(): number[] {
+    return this.#tree.list().map(({ pid }) => pid)
+  }
+
+  async #openWindows(): Promise<GameWindows> {
+    return await openGameWindows(this.#options, () => this.#pids())
+  }
+
+  async #watchForWindow(): Promise<void> {
+    const { signal } = this.#stopping
+    while (!signal.aborted && !this.#hadWindow) {
+      try {
+        using windows = await this.#openWindows()
+        while (!signal.aborted && (await windows.list()).length === 0) await pause(WINDOW_POLL_MS, signal)
+        this.#hadWindow = !signal.aborted
+      } catch {
+        // The desktop is busy or gone; its own step reports that.
+        await pause(WINDOW_POLL_MS, signal)
+      }
+    }
+  }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// The step that is played: any program with a window.
+
+import { existsSync } from 'node:fs'
+import { basename, resolve } from 'node:path'
+import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import { pause } from '@nestri/runtime'
+import type { ChildOptions, Logger } from '@nestri/runtime'
+import { killMarked } from './caretaker.ts'
+import { prepareDoom } from './doom-gamepad.ts'
+import { GameProcesses } from './game-processes.ts'
+import { startProcesses } from '../steps/process-step.ts'
+import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
+import type { Screen } from '../desktop/screen.ts'
+import type { StepChange } from '../steps/step-change.ts'
+import type { Offers, RunningStep, Step } from '../steps/step.ts'
+import { makeWineFolder, refillWineFolder } from './wine-folder.ts'
+
+type Variables = Readonly<Record<string, string>>
+
+export interface GameOptions {
+  command: readonly string[]
+  env: (offers: Offers) => Variables
+  /** Time that it has to save and quit, in ms. */
+  graceMs: number
+  /** Whether the desktop was there before the room. */
+  isBorrowed: boolean
+  /** Aborts when the game must not write any more: stopping it then kills it at once. */
+  kill: AbortSignal
+  /** Told when the game is asked to quit, and when it had to be killed. */
+  onChange: (change: StepChange) => void
+  log: Logger
+}
+
+/** A program that shows no window for so long is taken as ready anyway: it may be loading. */
+const WINDOW_MS = 30_000
+const POLL_MS = 200
+
+/** Time that a game has to end, in ms. */
+export function gameGraceMs(graceSeconds: number | undefined): number {
+  return (graceSeconds ?? NESTRI_ROOM_DEFAULT_SPEC.session.terminationGracePeriodSeconds) * 1_000
+}
+
+/** The game; ready when its first window is on the screen. */
+export function gameStep(options: GameOptions): Step {
+  const { command, env, graceMs } = options
+  return {
+    id: 'game',
+    graceMs,
+    programs: [command[0] ?? ''],
+    path: env({})['PATH'] ?? '',
+    start: (offers) => startGame(options, env(offers)),
+  }
+}
+
+function startGame(options: GameOptions, env: Variables): RunningStep {
+  const { command, log } = options
+  const { NESTRI_RUN_ID: mark = 'none' } = env
+  prepareDoom(command, env)
+  makeWineFolder(env)
+  const refilled = refillWineFolder(env)
+  if (refilled !== undefined)
+    log.info({ folder: refilled }, 'Wine was interrupted when it first started and begins anew')
+  const processes = new GameProcesses({ ...options, ...endingReports(options), mark, screen: env })
+  let isWithoutDesktop = false
+  let wineProblem: Error | undefined
+  const running = startProcesses({
+    programs: [programOptions(options, env)],
+    ready: async (_children, signal) => {
+      using screen = await openScreen(env).catch((error: unknown) => {
+        if (isDesktopBusy(error)) return undefined
+        isWithoutDesktop = true
+        throw error
+      })
+      if (screen !== undefined) await windowShown(screen, signal)
+      wineProblem = processes.wineProblem()
+      if (wineProblem !== undefined) throw wineProblem
+      return {}
+    },
+    offspring: processes,
+    cleanUp: async () => await killMarked(mark, env['PATH'] ?? ''),
+    fatal: () => wineProblem,
+  })
+  // Its socket may be gone while it lives, and no program finds it any more.
+  const ended = running.ended.then((end) => (isWithoutDesktop ? { ...end, lacks: 'desktop' as const } : end))
+  return { ...running, ended }
+}
+
+function programOptions({ command: [file = '', ...args], log }: GameOptions, env: Variables): ChildOptions {
+  const home = env['HOME'] ?? ''
+  return {
+    name: file,
+    // A path is meant from where the runner stands, not from the game's home.
+    command: file.includes('/') ? resolve(file) : file,
+    args,
+    env,
+    stdin: 'ignore',
+    ...(existsSync(home) ? { cwd: home } : {}),
+    onStdout: (line) => log.debug({ line }, 'game says'),
+    onStderr: (line) => log.debug({ line }, 'game says'),
+  }
+}
+
+function endingReports({ command, graceMs, onChange, log }: GameOptions): {
+  onStopping: () => void
+  onKilled: (programs: readonly string[]) => void
+} {
+  const name = basename(command[0] ?? '')
+  const seconds = graceMs / 1_000
+  return {
+    onStopping: () =>
+      onChange({ step: 'game', state: 'stopping', reason: `waiting up to ${seconds} s for ${name} to save and quit` }),
+    onKilled: (programs) => {
+      // The kernel keeps 15 characters of a name.
+      const others = programs.filter((program) => program !== name.slice(0, 15))
+      const game = others.length === 0 ? name : `${name} (${others.join(', ')})`
+      const reason = `${game} did not quit within ${seconds} s and was killed; its last save may be incomplete`
+      log.warn(reason)
+      onChange({ step: 'game', state: 'killed', reason })
+    },
+  }
+}
+
+async function windowShown(screen: Screen, signal: AbortSignal): Promise<void> {
+  const end = performance.now() + WINDOW_MS
+  const hasWindow = async (): Promise<boolean> =>
+    await screen.hasWindow().catch((error: unknown) => {
+      if (isDesktopBusy(error)) return false
+      throw error
+    })
+  while (!(await hasWindow()) && performance.now() < end) {
+    await pause(POLL_MS, signal)
+    signal.throwIfAborted()
+  }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which folder a room locks as its home, if any, and what it says while it waits for it.
+
+import { constants } from 'node:fs'
+import { access, readFile, realpath } from 'node:fs/promises'
+import { hostname } from 'node:os'
+import { fromGameEnv } from '@nestri/protocol'
+import type { Environment, StreamSettings } from '@nestri/protocol'
+import type { Logger } from '@nestri/runtime'
+import { scopeOf } from './home-claims.ts'
+import { lockHome } from './home-lock.ts'
+import type { HomeLock } from './home-lock.ts'
+import type { StepChange } from '../steps/step-change.ts'
+
+export interface RoomHomeOptions {
+  settings: StreamSettings
+  env: Environment
+  /** What NESTRI_RUN_ID of the room's processes begins with. */
+  mark: string
+  /** Where programs are found. */
+  path: string
+  signal: AbortSignal
+  onChange: (change: StepChange) => void
+  log: Logger
+}
+
+/**
+ * Locks the room's home, where it has one to itself.
+ * @throws {NestriError} ERR_HOME_IN_USE
+ */
+export async function takeHome(options: RoomHomeOptions): Promise<HomeLock> {
+  const { settings, env, mark, path, signal, onChange, log } = options
+  const folder = await folderToLock(settings.homeLock, env)
+  if (folder === undefined || !(await isWritable(folder))) {
+    return { lost: new AbortController().signal, [Symbol.asyncDispose]: async () => undefined }
+  }
+  const { room = '', homeWaitSeconds } = settings
+  const onWait = (holder: string): void => {
+    const reason = `the home folder ${folder} is in use by ${holder}; waiting up to ${homeWaitSeconds} s for it`
+    log.warn(reason)
+    onChange({ step: 'game', state: 'waiting', reason })
+  }
+  const claim = { room, host: hostname(), scope: await scopeOf(folder), mark }
+  return await lockHome({ folder, claim, waitMs: homeWaitSeconds * 1_000, onWait, path, signal })
+}
+
+async function folderToLock(mode: StreamSettings['homeLock'], env: Environment): Promise<string | undefined> {
+  const ofGame = fromGameEnv(env)['HOME'] ?? env['HOME']
+  if (mode !== 'auto') return mode === 'on' ? ofGame : undefined
+  const mounts = mountPoints(await readFile('/proc/self/mountinfo', 'utf8'))
+  // The runner's first: a room may give its game a folder inside the volume.
+  for (const home of [env['HOME'], ofGame]) {
+    const folder = await realpath(home ?? '/').catch(() => '/')
+    if (folder !== '/' && mounts.includes(folder)) return folder
+  }
+  return undefined
+}
+
+/** The fifth field of each line, in which white space is escaped in octal (proc(5)). Pure. */
+function mountPoints(mountinfo: string): string[] {
+  const unescape = (_: string, octal: string): string => String.fromCodePoint(Number.parseInt(octal, 8))
+  return mountinfo.split('\n').map((line) => (line.split(' ')[4] ?? '').replace(/\\([0-7]{3})/g, unescape))
+}
+
+/** A game cannot damage a home that is missing or read-only. */
+async function isWritable(folder: string): Promise<boolean> {
+  try {
+    await access(folder, constants.W_OK)
+    return true
+  } catch (error) {
+    if (['ENOENT', 'EROFS', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return false
+    throw error
+  }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The player's gamepads, as SDL finds and maps them. The window's thread.
+#pragma once
+
+#include "common/events.h"
+#include "input_sender.h"
+
+#include <SDL.h>
+
+namespace nestri::view {
+
+class Gamepads {
+ public:
+  Gamepads(InputSender& sender, Events events) : sender_(sender), events_(std::move(events)) {}
+
+  void handle(const SDL_Event& event);
+  /// A message of packages/protocol/src/pad.ts, which all players get.
+  void rumble(std::span<const uint8_t> message, std::string_view viewer);
+
+ private:
+  struct Pad {
+    SDL_GameController* device = nullptr;
+    SDL_JoystickID id = -1;
+    PadState state;
+  };
+
+  Pad* find(SDL_JoystickID id);
+  void plugIn(int device);
+  void onButton(Pad& pad, const SDL_ControllerButtonEvent& event);
+  [[nodiscard]] uint8_t indexOf(const Pad& pad) const { return static_cast<uint8_t>(&pad - pads_.data()); }
+
+  InputSender& sender_;
+  const Events events_;
+  std::array<Pad, pads::kMostPads> pads_;
+};
+
+}  // namespace nestri::view

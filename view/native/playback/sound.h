@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// The player's loudspeakers and microphone.
+#pragma once
+
+#include "common/pipeline.h"
+
+#include <SDL.h>
+
+namespace nestri::view {
+
+/// Plays at once. What waits grows when the network is uneven, and shrinks again when it is not.
+class Speaker {
+ public:
+  Result<void> open();
+  /// 48 kHz, stereo, 16 bits. One thread at a time.
+  void play(Bytes samples);
+  std::atomic<bool> isMuted{false};
+
+ private:
+  SDL_AudioDeviceID device_ = 0;
+  /// The least that has waited, of so many packets.
+  uint32_t leastBytes_ = 0;
+  int packets_ = 0;
+};
+
+/// Listens for as long as it exists.
+class Microphone {
+ public:
+  ~Microphone();
+  /// `onPacket` gets 20 ms of Opus, on a thread of GStreamer.
+  Result<void> open(std::function<void(Bytes)> onPacket, OnError onError);
+
+ private:
+  Pipeline pipeline_;
+  ObjectPtr<GstElement> source_;
+  SDL_AudioDeviceID device_ = 0;
+};
+
+}  // namespace nestri::view

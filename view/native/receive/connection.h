@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// One WebRTC connection to a relay: answers its offer, hands on whole frames and sound, and carries input.
+#pragma once
+
+#include "common/events.h"
+#include "input/input_sender.h"
+#include "video_tap.h"
+
+#include <gst/webrtc/webrtc.h>
+
+namespace nestri::view {
+
+struct Offer {
+  std::string sdp;
+  /// URLs as webrtcbin takes them.
+  std::vector<std::string> iceServers;
+  VideoTrack video;
+  bool hasInput = false;
+  /// -1 = there is none.
+  int echoStreamId = -1;
+};
+
+class Connection {
+ public:
+  /// Called on streaming threads.
+  struct Outlets {
+    Events events;
+    /// A frame that can be decoded after those before it. False = it was of no use, and a key frame is wanted.
+    std::function<bool(GstBuffer*, FrameFacts)> onFrame;
+    /// The beginning of such a frame, while the rest is on its way.
+    std::function<void(Bytes, FrameFacts)> onSlices;
+    std::function<void(GstBuffer*)> onOpus;
+    /// 48 kHz, stereo, 16 bits.
+    std::function<void(Bytes)> onSound;
+    /// What comes on the room's echo channel.
+    std::function<void(Bytes)> onMessage;
+  };
+  struct Figures {
+    VideoReceiver::Figures video;
+    uint64_t inputBacklogBytes = 0;
+  };
+
+  Connection(Offer offer, Outlets outlets, Meter& meter);
+  ~Connection();
+
+  /// Connects; the result is the answer. Blocks.
+  Result<std::string> answer();
+  /// How long a gap in the picture's packets is waited for.
+  void setPatience(unsigned ms);
+  void requestKeyFrame();
+  /// False = the channel is not open, or full.
+  bool send(Channel channel, Bytes message);
+  Figures figures();
+
+ private:
+  using ChannelPtr = GObjectPtr<GstWebRTCDataChannel>;
+
+  void listen();
+  void openChannels();
+  void onSoundTrack(GstPad* pad);
+
+  const Offer offer_;
+  const Outlets outlets_;
+  VideoTap video_;
+  Pipeline pipeline_;
+  ObjectPtr<GstElement> webrtc_;
+  ChannelPtr input_, motion_, echo_;
+};
+
+}  // namespace nestri::view

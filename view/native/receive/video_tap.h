@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Takes the picture's packets out of webrtcbin on the thread that has read them, decrypts them, and gives them to a
+// VideoReceiver. Sound and data go their usual way.
+#pragma once
+
+#include "common/pipeline.h"
+#include "native/rtp/rtcp_pads.h"
+#include "native/rtp/srtp_reader.h"
+#include "video_receiver.h"
+
+#include <thread>
+
+namespace nestri::view {
+
+/// Must outlive the running of the pipeline that it is attached to.
+class VideoTap {
+ public:
+  /// What `outlets` has for RTCP is not used.
+  VideoTap(VideoTrack track, VideoReceiver::Outlets outlets, Meter& meter);
+
+  /// Once both descriptions are set, and before the relay has the answer.
+  Result<void> attach(GstElement* rtpbin);
+
+  /// Any thread.
+  auto use(const auto& work) {
+    const std::scoped_lock lock(mutex_);
+    return work(receiver_);
+  }
+
+ private:
+  void skipQueue(GstPad* rtpIn);
+  GstPadProbeReturn onEncrypted(GstBuffer* datagram);
+  bool decrypt(Bytes datagram);
+  GstPadProbeReturn onRtp(GstBuffer* packet);
+
+  std::mutex mutex_;
+  RtcpPads rtcp_;
+  VideoReceiver receiver_;
+  ObjectPtr<GstPad> afterQueue_;
+  /// The part of webrtcbin that receives; weak.
+  GstElement* transport_ = nullptr;
+  // Of the thread that reads the socket.
+  std::optional<SrtpReader> srtp_;
+  bool hasAskedForKey_ = false;
+  std::atomic<bool> isDecrypting_{false};
+  std::jthread ticker_;
+};
+
+}  // namespace nestri::view
