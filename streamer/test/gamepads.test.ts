@@ -40,15 +40,15 @@ const SDL_TESTS = [
 const REST: PadState = { buttons: 0, sticks: [0, 0, 0, 0], triggers: [0, 0] }
 
 let folder: string
-let pads: Gamepads
+let gamepads: Gamepads
 let session: NativeSession
 let seq = 0
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'nestri-pads-'))
-  pads = openGamepads(folder, [])
-  assert.equal(pads.reason, '')
-  const started = await startSession(loadAddon(), { ...sessionOptions(), pads: pads.ofStream.pads ?? null })
+  gamepads = openGamepads(folder, [])
+  assert.equal(gamepads.reason, '')
+  const started = await startSession(loadAddon(), { ...sessionOptions(), gamepads: gamepads.ofStream.gamepads ?? null })
   session = started.session
 })
 
@@ -76,7 +76,7 @@ class Reader implements AsyncDisposable {
   said = ''
   readonly child: ChildProcess
 
-  constructor(command: string, args: readonly string[], env: Record<string, string> = {}, seen: Gamepads = pads) {
+  constructor(command: string, args: readonly string[], env: Record<string, string> = {}, seen: Gamepads = gamepads) {
     this.child = spawn(command, args, { env: withGamepads({ ...ordinaryEnv(), ...env }, seen) })
     for (const stream of [this.child.stdout, this.child.stderr]) {
       stream?.on('data', (text: Buffer) => {
@@ -139,17 +139,17 @@ for (const { version, program, comes, isPlayed } of SDL_TESTS) {
     await waitFor(() => reader.child.pid !== undefined, { what: 'SDL', deadlineMs: 1_000 })
     move('anna', {})
     move('ben', {})
-    await waitFor(() => session.stats().pads.filter(({ readers }) => readers > 0).length > 0, {
+    await waitFor(() => session.stats().gamepads.filter(({ readers }) => readers > 0).length > 0, {
       what: 'SDL to open a pad',
       deadlineMs: 8_000,
     })
-    assert.equal(session.stats().pads.length, 2)
+    assert.equal(session.stats().gamepads.length, 2)
     move('anna', buttons('south'))
     await reader.says(comes)
     await reader.says(isPlayed)
     unplug('anna')
     unplug('ben')
-    assert.deepEqual(session.stats().pads, [])
+    assert.deepEqual(session.stats().gamepads, [])
   })
 }
 
@@ -238,7 +238,7 @@ test('a pad that the kernel makes is the same to programs, line by line', {
   const made = openGamepads(join(folder, 'kernel'), [], true)
   const { session: other, events } = await startSession(loadAddon(), {
     ...sessionOptions(),
-    pads: made.ofStream.pads ?? null,
+    gamepads: made.ofStream.gamepads ?? null,
   })
   t.after(async () => await other.close())
   const both = (state: Partial<PadState>): void => {
@@ -263,7 +263,7 @@ test('a pad that the kernel makes is the same to programs, line by line', {
     const start = (seen: Gamepads, node = ''): Reader =>
       // Its errors among its other lines, in their order.
       new Reader('sh', ['-c', 'exec "$@" 2>&1', 'sh', 'stdbuf', '-o0', ...command, `/dev/input/${node}`], {}, seen)
-    await using own = start(pads, isOld ? 'js0' : 'event0')
+    await using own = start(gamepads, isOld ? 'js0' : 'event0')
     await using kernels = start(made, nodes[isOld ? 1 : 0])
     for (const reader of [own, kernels]) await reader.says(ready)
     both({ ...buttons('south', 'up'), sticks: [-32768, 0, 0, 12345], triggers: [0, 255] })
@@ -284,7 +284,7 @@ test('a pad that the kernel makes is the same to programs, line by line', {
 
 test('where no pad can be plugged in the reason is told, once', async () => {
   const nowhere = { folder: join(folder, 'nowhere'), atStart: 0, byKernel: false }
-  const { session: other, events } = await startSession(loadAddon(), { ...sessionOptions(), pads: nowhere })
+  const { session: other, events } = await startSession(loadAddon(), { ...sessionOptions(), gamepads: nowhere })
   const reasons = (): string[] =>
     events.flatMap((event) => (event.type === 'warning' && event.element === 'gamepads' ? [event.message] : []))
   for (const count of [1, 2]) other.injectInput('anna', encodeInput({ type: 'pad', pad: 0, ...REST, seq: count }))

@@ -8,7 +8,7 @@
 namespace nestri::view {
 namespace {
 
-constexpr int kInterfaceVersion = 1;
+constexpr int kInterfaceVersion = 2;
 using Call = const Napi::CallbackInfo&;
 
 /// A process has one, which is never destroyed: a decoder that hangs may call into it at any time.
@@ -93,7 +93,7 @@ Napi::Value agesOf(Napi::Env env, const Meter& meter) {
   return ages;
 }
 
-Napi::Value countsOf(Napi::Env env, Meter& meter, const Connection::Figures& figures) {
+Napi::Value countsOf(Napi::Env env, Meter& meter, const Connection::Stats& stats) {
   Napi::Object counts = Napi::Object::New(env);
   counts.Set("packets", meter.packets.count.load());
   counts.Set("frames", meter.frames.count.load());
@@ -101,9 +101,9 @@ Napi::Value countsOf(Napi::Env env, Meter& meter, const Connection::Figures& fig
   counts.Set("shown", meter.shown.count.load());
   counts.Set("bytes", meter.bytes.load());
   counts.Set("keyFrames", meter.keyFrames.load());
-  counts.Set("missedPackets", figures.video.missedPackets);
-  counts.Set("inputBacklogBytes", figures.inputBacklogBytes);
-  counts.Set("jitterMs", figures.video.jitterMs);
+  counts.Set("missedPackets", stats.video.missedPackets);
+  counts.Set("inputBacklogBytes", stats.inputBacklogBytes);
+  counts.Set("jitterMs", stats.video.jitterMs);
   const auto set = [&](const char* name, const std::vector<double>& values) {
     auto list = Napi::Float64Array::New(env, values.size());
     std::ranges::copy(values, list.Data());
@@ -180,10 +180,10 @@ void defineStream(Napi::Object exports, View* view) {
     const Recording recording{from.text("path"), from.text("launch"), from.flag("hasSound")};
     return view->later(call, [view, recording] { return view->stream.record(recording); });
   });
-  define(exports, "setPatience", [view](Call call) { view->stream.setPatience(call[0].ToNumber()); });
+  define(exports, "setLossTimeout", [view](Call call) { view->stream.setLossTimeout(call[0].ToNumber()); });
   define(exports, "requestKeyFrame", [view](Call) { view->stream.requestKeyFrame(); });
   define(exports, "ages", [view](Call call) { return agesOf(call.Env(), view->meter); });
-  define(exports, "counts", [view](Call call) { return countsOf(call.Env(), view->meter, view->stream.figures()); });
+  define(exports, "counts", [view](Call call) { return countsOf(call.Env(), view->meter, view->stream.stats()); });
 }
 
 Napi::Object initView(Napi::Env env, Napi::Object exports) {

@@ -63,8 +63,8 @@ export function stallWords({ stage, cure, reason }: { stage: Stage; cure: Cure; 
 export function happeningWords(what: Happening, text: string): string | undefined {
   const words: Partial<Record<Happening, string>> = {
     captured: `${keysOf('let-go')} gives mouse and keyboard back. ${keysOf('help')} lists all keys.`,
-    pad: `Gamepad: ${text}`,
-    'pad-unknown': `The buttons of ${text} are not known. SDL_GAMECONTROLLERCONFIG can name them.`,
+    gamepad: `Gamepad: ${text}`,
+    'gamepad-unknown': `The buttons of ${text} are not known. SDL_GAMECONTROLLERCONFIG can name them.`,
     'paste-too-long': 'The text is too long to paste into the room: the limit is 128 KB.',
     'sound-error': `There is no sound: ${text}`,
     'microphone-error': `The microphone cannot be used: ${text}`,

@@ -80,22 +80,22 @@ bool decodeBytes(std::span<const uint8_t> bytes, InputMessage& message) {
   return true;
 }
 
-/// Buttons in the order of pads::kButtons, then up, down, left and right; sticks; triggers.
-bool decodePad(std::span<const uint8_t> bytes, InputMessage& message) {
-  if (bytes.size() != kHeaderBytes + 10 || bytes[1] >= pads::kMostPads)
+/// Buttons in the order of gamepads::kButtons, then up, down, left and right; sticks; triggers.
+bool decodeGamepad(std::span<const uint8_t> bytes, InputMessage& message) {
+  if (bytes.size() != kHeaderBytes + 10 || bytes[1] >= gamepads::kMaxGamepads)
     return false;
-  message.padIndex = bytes[1];
+  message.gamepadIndex = bytes[1];
   const uint16_t buttons = readU16(bytes, 2);
-  const auto isDown = [&](int i) { return buttons >> (pads::kButtonCount + i) & 1; };
-  message.pad.buttons = buttons & ((1U << pads::kButtonCount) - 1);
-  message.pad.axes[0] = readI16(bytes, 8);
-  message.pad.axes[1] = readI16(bytes, 10);
-  message.pad.axes[2] = bytes[16];
-  message.pad.axes[3] = readI16(bytes, 12);
-  message.pad.axes[4] = readI16(bytes, 14);
-  message.pad.axes[5] = bytes[17];
-  message.pad.axes[6] = isDown(3) - isDown(2);
-  message.pad.axes[7] = isDown(1) - isDown(0);
+  const auto isDown = [&](int i) { return buttons >> (gamepads::kButtonCount + i) & 1; };
+  message.gamepad.buttons = buttons & ((1U << gamepads::kButtonCount) - 1);
+  message.gamepad.axes[0] = readI16(bytes, 8);
+  message.gamepad.axes[1] = readI16(bytes, 10);
+  message.gamepad.axes[2] = bytes[16];
+  message.gamepad.axes[3] = readI16(bytes, 12);
+  message.gamepad.axes[4] = readI16(bytes, 14);
+  message.gamepad.axes[5] = bytes[17];
+  message.gamepad.axes[6] = isDown(3) - isDown(2);
+  message.gamepad.axes[7] = isDown(1) - isDown(0);
   return true;
 }
 
@@ -112,11 +112,11 @@ bool decodeBody(std::span<const uint8_t> bytes, InputMessage& message) {
       return decodeTotal(bytes, message);
     case InputType::locks:
       return decodeLocks(bytes, message);
-    case InputType::pad:
-      return decodePad(bytes, message);
+    case InputType::gamepad:
+      return decodeGamepad(bytes, message);
     case InputType::unplug:
-      message.padIndex = bytes[1];
-      return bytes.size() == kHeaderBytes && message.padIndex < pads::kMostPads;
+      message.gamepadIndex = bytes[1];
+      return bytes.size() == kHeaderBytes && message.gamepadIndex < gamepads::kMaxGamepads;
     case InputType::phase:
       message.laterUs = readI16(bytes, 2);
       return bytes.size() == kHeaderBytes;

@@ -5,7 +5,7 @@
 
 #pragma once
 
-#include "pad_model.h"
+#include "gamepad_model.h"
 
 #include <array>
 #include <cstddef>
@@ -35,7 +35,7 @@ enum class InputType : uint8_t {
   relative = 0x11,
   absolute = 0x12,
   total = 0x13,
-  pad = 0x14,
+  gamepad = 0x14,
   voice = 0x15,
 };
 
@@ -54,8 +54,8 @@ struct InputMessage {
   /// phase: microseconds that pictures are wanted later.
   int16_t laterUs = 0;
   /// pad, unplug: which one of the page's.
-  uint8_t padIndex = 0;
-  pads::State pad;
+  uint8_t gamepadIndex = 0;
+  gamepads::State gamepad;
   /// locks: whether they are on at the viewer's keyboard.
   bool capsLock = false;
   bool numLock = false;

@@ -44,10 +44,10 @@ std::vector<std::vector<uint8_t>> obusOf(std::span<const uint8_t> unit) {
     unit = unit.subspan(headerBytes);
     uint64_t size = unit.size();
     if ((header & kHasSize) != 0) {
-      const auto told = readLeb128(unit);
-      if (!told || *told > unit.size())
+      const auto declared = readLeb128(unit);
+      if (!declared || *declared > unit.size())
         return {};
-      size = *told;
+      size = *declared;
     }
     obu.insert(obu.end(), unit.begin(), unit.begin() + static_cast<ptrdiff_t>(size));
     unit = unit.subspan(size);

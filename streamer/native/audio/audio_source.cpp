@@ -43,7 +43,7 @@ Result<void> AudioSource::build() {
     return fail("ERR_AUDIO", error ? error->message : "the audio pipeline cannot be built");
   pipeline_.reset(GST_ELEMENT(gst_object_ref_sink(parsed)));
   timeline_.apply(pipeline_.get());
-  watch_.emplace(pipeline_.get(), BusWatch::tell(events_, "audio"));
+  watch_.emplace(pipeline_.get(), BusWatch::forwardTo(events_, "audio"));
   const ObjectPtr<GstElement> sink(gst_bin_get_by_name(GST_BIN(pipeline_.get()), "nestriaudioout"));
   const ObjectPtr<GstPad> last(gst_pad_get_peer(staticPad(sink.get(), "sink").get()));
   const ObjectPtr<GstElement> payloader(last ? gst_pad_get_parent_element(last.get()) : nullptr);

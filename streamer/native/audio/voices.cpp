@@ -16,7 +16,7 @@ constexpr const char* kSource =
 
 }  // namespace
 
-bool Voices::hear(std::string_view viewer, std::span<const uint8_t> packet) {
+bool Voices::play(std::string_view viewer, std::span<const uint8_t> packet) {
   if (launch_.empty())
     return false;
   auto found = voices_.find(viewer);

@@ -24,7 +24,7 @@ class Voices {
   Voices& operator=(const Voices&) = delete;
 
   /// False = microphones are not allowed here, or too many speak.
-  bool hear(std::string_view viewer, std::span<const uint8_t> packet);
+  bool play(std::string_view viewer, std::span<const uint8_t> packet);
   void leave(std::string_view viewer);
   /// Returns when nobody is heard any more. For when the hub knows nothing of this object.
   void clear();

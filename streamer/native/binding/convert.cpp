@@ -66,11 +66,11 @@ SourceOptions::Kind sourceKind(const std::string& name) {
 }
 
 /// Pads that are plugged in, with their numbers.
-Napi::Array padsToJs(Napi::Env env, const std::vector<int>& readers) {
+Napi::Array gamepadsToJs(Napi::Env env, const std::vector<int>& readers) {
   Napi::Array list = Napi::Array::New(env);
-  for (size_t pad = 0; pad < readers.size(); ++pad) {
-    if (readers[pad] >= 0)
-      list.Set(list.Length(), make(env, {{"pad", js(env, pad)}, {"readers", js(env, readers[pad])}}));
+  for (size_t gamepad = 0; gamepad < readers.size(); ++gamepad) {
+    if (readers[gamepad] >= 0)
+      list.Set(list.Length(), make(env, {{"gamepad", js(env, gamepad)}, {"readers", js(env, readers[gamepad])}}));
   }
   return list;
 }
@@ -119,11 +119,11 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
         .focuses = input.Get("focuses").ToBoolean().Value(),
     };
   }
-  if (from.Get("pads").IsObject()) {
-    const Napi::Object pads = object(from, "pads");
-    options.padsFolder = text(pads, "folder");
-    options.padsAtStart = number(pads, "atStart");
-    options.padsByKernel = pads.Get("byKernel").ToBoolean().Value();
+  if (from.Get("gamepads").IsObject()) {
+    const Napi::Object gamepads = object(from, "gamepads");
+    options.gamepadsFolder = text(gamepads, "folder");
+    options.gamepadsAtStart = number(gamepads, "atStart");
+    options.gamepadsByKernel = gamepads.Get("byKernel").ToBoolean().Value();
   }
   options.sharesClipboard = from.Get("sharesClipboard").ToBoolean().Value();
   options.microphone = text(from, "microphone");
@@ -229,7 +229,7 @@ Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped) {
                     {"audioPackets", js(env, stats.audioPackets)},
                     {"inputEvents", js(env, stats.inputEvents)},
                     {"inputRejected", js(env, stats.inputRejected)},
-                    {"pads", padsToJs(env, stats.padReaders)},
+                    {"gamepads", gamepadsToJs(env, stats.gamepadReaders)},
                     {"ages", make(env, {{"captured", js(env, stats.ages.captured)},
                                         {"encoded", js(env, stats.ages.encoded)},
                                         {"sent", js(env, stats.ages.sent)}})},

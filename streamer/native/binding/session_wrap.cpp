@@ -47,7 +47,7 @@ Napi::Function SessionWrap::define(Napi::Env env) {
        InstanceMethod<&SessionWrap::addInputStream>("addInputStream"),
        InstanceMethod<&SessionWrap::removeInputStream>("removeInputStream"),
        InstanceMethod<&SessionWrap::releaseInput>("releaseInput"),
-       InstanceMethod<&SessionWrap::setPadsOnly>("setPadsOnly"),
+       InstanceMethod<&SessionWrap::setGamepadsOnly>("setGamepadsOnly"),
        InstanceMethod<&SessionWrap::injectInput>("injectInput"),
        InstanceMethod<&SessionWrap::restartEncoder>("restartEncoder"),
        InstanceMethod<&SessionWrap::replaceEncoder>("replaceEncoder"),
@@ -194,13 +194,13 @@ void SessionWrap::releaseInput(const Napi::CallbackInfo& info) {
     session_->releaseInput(firstText(info));
 }
 
-void SessionWrap::setPadsOnly(const Napi::CallbackInfo& info) {
+void SessionWrap::setGamepadsOnly(const Napi::CallbackInfo& info) {
   const auto list = info[0].As<Napi::Array>();
   std::vector<std::string> viewers(list.Length());
   for (uint32_t i = 0; i < viewers.size(); ++i)
     viewers[i] = list.Get(i).ToString().Utf8Value();
   if (!closing_)
-    session_->setPadsOnly(std::move(viewers));
+    session_->setGamepadsOnly(std::move(viewers));
 }
 
 Napi::Value SessionWrap::injectInput(const Napi::CallbackInfo& info) {

@@ -40,7 +40,7 @@ class SessionWrap : public Napi::ObjectWrap<SessionWrap> {
   void addInputStream(const Napi::CallbackInfo& info);
   void removeInputStream(const Napi::CallbackInfo& info);
   void releaseInput(const Napi::CallbackInfo& info);
-  void setPadsOnly(const Napi::CallbackInfo& info);
+  void setGamepadsOnly(const Napi::CallbackInfo& info);
   Napi::Value injectInput(const Napi::CallbackInfo& info);
   Napi::Value stats(const Napi::CallbackInfo& info);
 

@@ -66,7 +66,7 @@ struct Painter::Plane {
 };
 
 Painter::Painter(int widthPx, int heightPx, int framerateFps)
-    : pictures_(widthPx, heightPx, framerateFps), textureWidth_(widthPx + kScrollRoomPx),
+    : frames_(widthPx, heightPx, framerateFps), textureWidth_(widthPx + kScrollRoomPx),
       textureHeight_(heightPx + kScrollRoomPx), texture_(makeTexture(textureWidth_, textureHeight_)) {}
 
 void Painter::paintBackground(const Plane& luma, const Plane& u, const Plane& v) const {
@@ -103,9 +103,9 @@ void Painter::paintSprites(const Plane& luma, const Plane& u, const Plane& v) co
 }
 
 Result<BufferPtr> Painter::paint() {
-  BufferPtr buffer = pictures_.take();
+  BufferPtr buffer = frames_.take();
   GstVideoFrame mapped;
-  if (!buffer || gst_video_frame_map(&mapped, &pictures_.info(), buffer.get(), GST_MAP_WRITE) == FALSE)
+  if (!buffer || gst_video_frame_map(&mapped, &frames_.info(), buffer.get(), GST_MAP_WRITE) == FALSE)
     return fail("ERR_SOURCE", "painter: no picture memory");
   const auto plane = [&mapped](int index) {
     return Plane{static_cast<uint8_t*>(GST_VIDEO_FRAME_PLANE_DATA(&mapped, index)),

@@ -4,8 +4,8 @@
 // little: the texture is made once and copied line by line. Not thread-safe; one owner.
 #pragma once
 
+#include "frame_pool.h"
 #include "native/base/error.h"
-#include "picture_pool.h"
 
 #include <cstdint>
 #include <vector>
@@ -18,7 +18,7 @@ class Painter {
   Painter(int widthPx, int heightPx, int framerateFps);
 
   /// Caps of the pictures: video/x-raw, I420.
-  [[nodiscard]] GstCaps* caps() const { return pictures_.caps(); }
+  [[nodiscard]] GstCaps* caps() const { return frames_.caps(); }
 
   /// The next picture, without a timestamp. Its memory returns to a pool once nobody uses it any more.
   Result<BufferPtr> paint();
@@ -28,7 +28,7 @@ class Painter {
   void paintBackground(const Plane& luma, const Plane& u, const Plane& v) const;
   void paintSprites(const Plane& luma, const Plane& u, const Plane& v) const;
 
-  PicturePool pictures_;
+  FramePool frames_;
   const int textureWidth_;
   const int textureHeight_;
   /// One plane, wider and higher than the picture, for the luma; every second pixel of it for the chroma.

@@ -16,11 +16,11 @@ PixelConverter::PixelConverter(const GstCaps* from, const std::string& format) {
   converter_.reset(gst_video_converter_new(&from_, &to_, nullptr));
 }
 
-BufferPtr PixelConverter::convert(GstBuffer* picture) {
+BufferPtr PixelConverter::convert(GstBuffer* frame) {
   BufferPtr converted(gst_buffer_new_allocate(nullptr, GST_VIDEO_INFO_SIZE(&to_), nullptr));
   GstVideoFrame source;
   GstVideoFrame target;
-  if (gst_video_frame_map(&source, &from_, picture, GST_MAP_READ) == FALSE)
+  if (gst_video_frame_map(&source, &from_, frame, GST_MAP_READ) == FALSE)
     return converted;
   if (gst_video_frame_map(&target, &to_, converted.get(), GST_MAP_WRITE) != FALSE) {
     gst_video_converter_frame(converter_.get(), &source, &target);

@@ -16,7 +16,7 @@ class PixelConverter {
   PixelConverter(const GstCaps* from, const std::string& format);
 
   [[nodiscard]] GstCaps* caps() const { return caps_.get(); }
-  BufferPtr convert(GstBuffer* picture);
+  BufferPtr convert(GstBuffer* frame);
 
  private:
   GstVideoInfo from_{};

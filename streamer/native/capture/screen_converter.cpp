@@ -9,9 +9,9 @@ namespace nestri {
 namespace {
 
 /// Row `y` of a plane.
-uint8_t* rowOf(const GstVideoFrame& picture, int plane, int y) {
-  return static_cast<uint8_t*>(GST_VIDEO_FRAME_PLANE_DATA(&picture, plane)) +
-         static_cast<ptrdiff_t>(y) * GST_VIDEO_FRAME_PLANE_STRIDE(&picture, plane);
+uint8_t* rowOf(const GstVideoFrame& frame, int plane, int y) {
+  return static_cast<uint8_t*>(GST_VIDEO_FRAME_PLANE_DATA(&frame, plane)) +
+         static_cast<ptrdiff_t>(y) * GST_VIDEO_FRAME_PLANE_STRIDE(&frame, plane);
 }
 
 /// Row `y` of a screen as BGRx.
@@ -55,13 +55,13 @@ const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::opt
 
 BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
   const auto& [format, first, strideBytes, widthPx, heightPx] = screen;
-  if (!pictures_ || pictures_->info().width != widthPx || pictures_->info().height != heightPx) {
-    pictures_.emplace(widthPx, heightPx, framerateFps_);
+  if (!frames_ || frames_->info().width != widthPx || frames_->info().height != heightPx) {
+    frames_.emplace(widthPx, heightPx, framerateFps_);
     rows_.resize(static_cast<size_t>(widthPx) * 4);
   }
-  BufferPtr picture = pictures_->take();
+  BufferPtr frame = frames_->take();
   GstVideoFrame video;
-  if (!picture || gst_video_frame_map(&video, &pictures_->info(), picture.get(), GST_MAP_WRITE) == FALSE)
+  if (!frame || gst_video_frame_map(&video, &frames_->info(), frame.get(), GST_MAP_WRITE) == FALSE)
     return nullptr;
   threads_.share(heightPx, [&](int firstRow, int rows, int thread) {
     for (int y = firstRow; y < firstRow + rows; y += 2) {
@@ -76,7 +76,7 @@ BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::option
     }
   });
   gst_video_frame_unmap(&video);
-  return picture;
+  return frame;
 }
 
 }  // namespace nestri

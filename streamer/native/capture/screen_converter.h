@@ -3,8 +3,8 @@
 #pragma once
 
 #include "colour_rows.h"
+#include "frame_pool.h"
 #include "native/base/two_threads.h"
-#include "picture_pool.h"
 
 #include <cstdint>
 #include <optional>
@@ -38,14 +38,14 @@ class ScreenConverter {
   /// A picture without a timestamp; null where there is no memory.
   BufferPtr convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay = std::nullopt);
   /// Caps of the last picture.
-  [[nodiscard]] GstCaps* caps() const { return pictures_ ? pictures_->caps() : nullptr; }
+  [[nodiscard]] GstCaps* caps() const { return frames_ ? frames_->caps() : nullptr; }
 
  private:
   const uint8_t* rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y, int thread);
 
   const int framerateFps_;
   const ConvertRows convertRows_ = fastestConversion();
-  std::optional<PicturePool> pictures_;
+  std::optional<FramePool> frames_;
   /// Two rows for each thread, for what cannot be read where it lies.
   std::vector<uint32_t> rows_;
   TwoThreads threads_;

@@ -36,19 +36,19 @@ void TestSource::run() {
   while (!wake_.wait_until(lock, next, [this] { return stopping_; })) {
     lock.unlock();
     const int64_t capturedAt = context_.timeline.now();
-    auto picture = painter_.paint();
-    if (!picture) {
-      context_.events(ErrorEvent{"producer", "painter", picture.error().message});
+    auto frame = painter_.paint();
+    if (!frame) {
+      context_.events(ErrorEvent{"producer", "painter", frame.error().message});
       return;
     }
     // Without a duration, like pictures of a desktop: where frames are missing, libvpx takes one for the rate of the
     // stream and exceeds its bitrate by half.
-    GST_BUFFER_PTS(picture->get()) = static_cast<GstClockTime>(capturedAt);
+    GST_BUFFER_PTS(frame->get()) = static_cast<GstClockTime>(capturedAt);
     context_.counters.framesCaptured.fetch_add(1, std::memory_order_relaxed);
     context_.counters.lastCapturedAt.store(capturedAt, std::memory_order_relaxed);
     // Half a period of tolerance: the timer is a little early or late.
     if (capturedAt >= putAt + context_.slot.paceNs() - period.count() / 2) {
-      context_.slot.put({std::move(*picture), share(painter_.caps()), capturedAt});
+      context_.slot.put({std::move(*frame), share(painter_.caps()), capturedAt});
       putAt = capturedAt;
     }
     next += period;

@@ -28,7 +28,7 @@ std::string sourceName(GstMessage* message) {
   return source != nullptr && GST_OBJECT_NAME(source) != nullptr ? GST_OBJECT_NAME(source) : "unknown";
 }
 
-std::string words(GstMessage* message) {
+std::string errorText(GstMessage* message) {
   GError* rawError = nullptr;
   char* rawDebug = nullptr;
   if (GST_MESSAGE_TYPE(message) == GST_MESSAGE_ERROR) {
@@ -47,9 +47,9 @@ std::string words(GstMessage* message) {
 std::optional<BusReport> readMessage(GstMessage* message) {
   switch (GST_MESSAGE_TYPE(message)) {
     case GST_MESSAGE_ERROR:
-      return BusReport{BusReport::Kind::error, sourceName(message), words(message)};
+      return BusReport{BusReport::Kind::error, sourceName(message), errorText(message)};
     case GST_MESSAGE_WARNING:
-      return BusReport{BusReport::Kind::warning, sourceName(message), words(message)};
+      return BusReport{BusReport::Kind::warning, sourceName(message), errorText(message)};
     case GST_MESSAGE_EOS:
       return BusReport{BusReport::Kind::endOfStream, sourceName(message), "end of stream"};
     default:
@@ -79,7 +79,7 @@ BusWatch::~BusWatch() {
   state_->handler = nullptr;
 }
 
-BusWatch::Handler BusWatch::tell(EventSink events, std::string part) {
+BusWatch::Handler BusWatch::forwardTo(EventSink events, std::string part) {
   return [events = std::move(events), part = std::move(part)](const BusReport& report) {
     if (report.kind == BusReport::Kind::warning) {
       events(WarningEvent{report.element, report.message});

@@ -26,7 +26,7 @@ class BusWatch {
   using Handler = std::function<void(const BusReport&)>;
 
   /// Hands on what the pipeline of a session's `part` says.
-  static Handler tell(EventSink events, std::string part);
+  static Handler forwardTo(EventSink events, std::string part);
 
   /// Listens to `pipeline` until destroyed. The handler is called from any thread, one call at a time.
   BusWatch(GstElement* pipeline, Handler handler);

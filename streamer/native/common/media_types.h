@@ -66,10 +66,10 @@ struct SessionOptions {
   std::optional<AudioOptions> audio;
   std::optional<InputOptions> input;
   /// Folder for the players' gamepads; empty = games have none. So many are there before anybody plays.
-  std::string padsFolder;
-  int padsAtStart = 0;
+  std::string gamepadsFolder;
+  int gamepadsAtStart = 0;
   /// Whether they are devices of the machine, where it allows that.
-  bool padsByKernel = false;
+  bool gamepadsByKernel = false;
   /// Whether players paste into the room and copy out of it.
   bool sharesClipboard = false;
   /// Text for GStreamer that plays a player's Opus where programs record; empty = microphones are not allowed.
@@ -142,7 +142,7 @@ struct Stats {
   uint64_t inputEvents = 0;
   uint64_t inputRejected = 0;
   /// How many times each gamepad is open in programs; -1 = not plugged in.
-  std::vector<int> padReaders;
+  std::vector<int> gamepadReaders;
   struct {
     double captured = -1;
     double encoded = -1;

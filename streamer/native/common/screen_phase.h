@@ -17,12 +17,12 @@ class ScreenPhase {
   static constexpr int64_t kSilenceNs = 10'000'000'000;
 
   /// The page of `viewer` wants pictures that much later; negative = earlier.
-  void tell(std::string_view viewer, int64_t laterNs, int64_t now) {
+  void report(std::string_view viewer, int64_t laterNs, int64_t now) {
     const std::scoped_lock lock(mutex_);
-    if (viewer != viewer_ && !viewer_.empty() && now - toldAt_ < kSilenceNs)
+    if (viewer != viewer_ && !viewer_.empty() && now - reportedAt_ < kSilenceNs)
       return;
     viewer_ = viewer;
-    toldAt_ = now;
+    reportedAt_ = now;
     laterNs_ = laterNs;
   }
 
@@ -35,7 +35,7 @@ class ScreenPhase {
  private:
   std::mutex mutex_;
   std::string viewer_;
-  int64_t toldAt_ = 0;
+  int64_t reportedAt_ = 0;
   int64_t laterNs_ = 0;
 };
 

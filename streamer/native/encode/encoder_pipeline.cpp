@@ -31,7 +31,7 @@ ObjectPtr<GstElement> elementBehind(GstElement* bin, const char* name) {
 }  // namespace
 
 EncoderPipeline::EncoderPipeline(const EncoderOptions& encoder, Context context)
-    : encoderOptions_(encoder), context_(std::move(context)), ledger_(context_.counters),
+    : encoderOptions_(encoder), context_(std::move(context)), tracker_(context_.counters),
       bitrateKbps_(encoder.bitrateKbps) {}
 
 Result<std::unique_ptr<EncoderPipeline>> EncoderPipeline::create(const EncoderOptions& encoder, Context context) {
@@ -78,7 +78,7 @@ Result<void> EncoderPipeline::build() {
   context_.timeline->apply(pipeline_.get());
   // The latency of the elements is none of webrtcbin's business: nothing here plays in step with anything.
   gst_pipeline_set_latency(GST_PIPELINE(pipeline_.get()), 0);
-  watch_.emplace(pipeline_.get(), BusWatch::tell(context_.events, "encoder"));
+  watch_.emplace(pipeline_.get(), BusWatch::forwardTo(context_.events, "encoder"));
   auto publisher =
       Publisher::create(pipeline_.get(), {.stunServer = context_.options.stunServer,
                                           .events = context_.events,
@@ -288,7 +288,7 @@ void EncoderPipeline::pushAudio(GstSample* sample) {
 void EncoderPipeline::onConnection(bool connected) {
   connected_.store(connected);
   if (connected) {
-    ledger_.timeFrom(context_.timeline->now());
+    tracker_.timeFrom(context_.timeline->now());
     if (const auto opened = uplink_->open(publisher_->element()); !opened)
       context_.events(ErrorEvent{"encoder", "webrtcbin", opened.error().message});
   } else if (!retired_.load()) {

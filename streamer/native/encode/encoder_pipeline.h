@@ -10,7 +10,7 @@
 #include "common/media_types.h"
 #include "common/screen_phase.h"
 #include "common/timeline.h"
-#include "frame_ledger.h"
+#include "frame_tracker.h"
 #include "input/data_channels.h"
 #include "input/letterbox.h"
 #include "key_frames.h"
@@ -36,7 +36,7 @@ class EncoderPipeline {
     Counters& counters;
     KeyFrames& keyFrames;
     std::shared_ptr<InputHub> hub;
-    std::shared_ptr<EchoLedger> echo;
+    std::shared_ptr<EchoTracker> echo;
     std::shared_ptr<ScreenPhase> phase;
     std::shared_ptr<Letterbox> letterbox;
     EventSink events;
@@ -102,7 +102,7 @@ class EncoderPipeline {
 
   const EncoderOptions encoderOptions_;
   const Context context_;
-  FrameLedger ledger_;
+  FrameTracker tracker_;
   /// Before the pipeline, whose threads use it.
   std::optional<VideoUplink> uplink_;
   ObjectPtr<GstElement> pipeline_;
@@ -121,7 +121,7 @@ class EncoderPipeline {
   std::atomic<bool> retired_{false};
   FrameSlot::Taker taker_;
   std::atomic<bool> connected_{false};
-  std::atomic<bool> firstFrameTold_{false};
+  std::atomic<bool> firstFrameReported_{false};
 
   std::mutex bitrateMutex_;
   /// As asked for.
@@ -132,7 +132,7 @@ class EncoderPipeline {
 
   // Touched by the video's streaming thread only.
   CapsPtr sourceCaps_;
-  CapsPtr pictureCaps_;
+  CapsPtr frameCaps_;
   /// Of the parts of a frame that have left the encoder so far.
   uint64_t frameBytes_ = 0;
   bool isKeyFrame_ = false;

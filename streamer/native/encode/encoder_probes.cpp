@@ -23,11 +23,11 @@ int64_t runningTimeOf(GstPad* pad, const GstBuffer* buffer) {
 }
 
 std::pair<int, int> sizeOf(const GstCaps* caps) {
-  const GstStructure* picture = gst_caps_get_structure(caps, 0);
+  const GstStructure* frame = gst_caps_get_structure(caps, 0);
   int widthPx = 0;
   int heightPx = 0;
-  gst_structure_get_int(picture, "width", &widthPx);
-  gst_structure_get_int(picture, "height", &heightPx);
+  gst_structure_get_int(frame, "width", &widthPx);
+  gst_structure_get_int(frame, "height", &heightPx);
   return {widthPx, heightPx};
 }
 
@@ -50,7 +50,7 @@ void EncoderPipeline::onNeedData() {
 GstPadProbeReturn EncoderPipeline::encoderInputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
   auto& pipeline = *static_cast<EncoderPipeline*>(self);
   const int64_t capturedAt = runningTimeOf(pad, GST_PAD_PROBE_INFO_BUFFER(info));
-  pipeline.ledger_.enteredEncoder(capturedAt, pipeline.context_.timeline->now());
+  pipeline.tracker_.enteredEncoder(capturedAt, pipeline.context_.timeline->now());
   pipeline.noteSize(pad);
   return GST_PAD_PROBE_OK;
 }
@@ -58,11 +58,11 @@ GstPadProbeReturn EncoderPipeline::encoderInputProbe(GstPad* pad, GstPadProbeInf
 /// Pictures come as large as the stream, or as the desktop where a GPU keeps them.
 void EncoderPipeline::noteSize(GstPad* encoderInput) {
   CapsPtr caps(gst_pad_get_current_caps(encoderInput));
-  if (!caps || caps.get() == pictureCaps_.get())
+  if (!caps || caps.get() == frameCaps_.get())
     return;
   const auto [widthPx, heightPx] = sizeOf(caps.get());
-  context_.letterbox->setPicture(widthPx, heightPx);
-  pictureCaps_ = std::move(caps);
+  context_.letterbox->setFrame(widthPx, heightPx);
+  frameCaps_ = std::move(caps);
 }
 
 GstPadProbeReturn EncoderPipeline::encoderOutputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
@@ -73,7 +73,7 @@ GstPadProbeReturn EncoderPipeline::encoderOutputProbe(GstPad* pad, GstPadProbeIn
 void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
   const CapsPtr caps(gst_pad_get_current_caps(pad));
   // With the first part: it waits for the connection, and so do the others.
-  if (!firstFrameTold_.exchange(true)) {
+  if (!firstFrameReported_.exchange(true)) {
     context_.events(TransitionEvent{"encoder", "", capsText(caps.get())});
     context_.events(FirstFrameEvent{});
     offerVideo();
@@ -85,7 +85,7 @@ void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
   if (!endsFrame(caps.get(), buffer))
     return;
   const int64_t capturedAt = runningTimeOf(pad, buffer);
-  const auto encoded = ledger_.leftEncoder(capturedAt, context_.timeline->now(), std::exchange(frameBytes_, 0));
+  const auto encoded = tracker_.leftEncoder(capturedAt, context_.timeline->now(), std::exchange(frameBytes_, 0));
   context_.keyFrames.cameOut(isKeyFrame_, encoded.enteredAt);
   if (isKeyFrame_)
     context_.slot.setAwaited(false);
@@ -126,7 +126,7 @@ void EncoderPipeline::send(GstPad* pad, std::span<GstBuffer* const> buffers) {
                      .beginsFrame = beginsFrame,
                      .endsFrame = endsFrame(caps.get(), buffers[0]),
                      .capturedAt = sendingCapturedAt_})) {
-    ledger_.sent(sendingCapturedAt_, context_.timeline->now());
+    tracker_.sent(sendingCapturedAt_, context_.timeline->now());
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "probe.h"
 
-#include "capture/gpu_pictures.h"
+#include "capture/gpu_frames.h"
 #include "capture/painter.h"
 #include "capture/pixel_converter.h"
 #include "common/bus_watch.h"
@@ -122,12 +122,12 @@ class ProbePipeline {
     const auto layout = layoutFor(options_.launch, kXrgb8888);
     if (!layout)
       return std::unexpected(layout.error());
-    auto picture = (*allocator)
-                       ->make(kXrgb8888, static_cast<uint32_t>(options_.widthPx),
-                              static_cast<uint32_t>(options_.heightPx), *layout);
-    if (!picture)
-      return std::unexpected(picture.error());
-    onGpu_ = std::move(*picture);
+    auto frame = (*allocator)
+                     ->make(kXrgb8888, static_cast<uint32_t>(options_.widthPx),
+                            static_cast<uint32_t>(options_.heightPx), *layout);
+    if (!frame)
+      return std::unexpected(frame.error());
+    onGpu_ = std::move(*frame);
     return {};
   }
 
@@ -137,26 +137,26 @@ class ProbePipeline {
     return share(pixels_ ? pixels_->caps() : painter_.caps());
   }
 
-  Result<BufferPtr> nextPicture() {
+  Result<BufferPtr> nextFrame() {
     if (onGpu_)
       return onGpu_->wrap();
-    auto picture = painter_.paint();
-    if (picture && pixels_)
-      return pixels_->convert(picture->get());
-    return picture;
+    auto frame = painter_.paint();
+    if (frame && pixels_)
+      return pixels_->convert(frame->get());
+    return frame;
   }
 
   /// Encodes frame after frame, waiting for each: the time in between is what one frame costs.
   void encode(ProbeResult& result, const std::function<bool()>& cancelled, Clock::time_point deadline) {
     const GstClockTime frameTime = GST_SECOND / static_cast<guint64>(options_.framerateFps);
     for (int i = 0; i < options_.frames && !cancelled() && watch_->firstError().empty(); ++i) {
-      auto picture = nextPicture();
-      if (!picture)
+      auto frame = nextFrame();
+      if (!frame)
         return;
-      GST_BUFFER_PTS(picture->get()) = static_cast<GstClockTime>(i) * frameTime;
-      GST_BUFFER_DURATION(picture->get()) = frameTime;
+      GST_BUFFER_PTS(frame->get()) = static_cast<GstClockTime>(i) * frameTime;
+      GST_BUFFER_DURATION(frame->get()) = frameTime;
       const auto begin = Clock::now();
-      if (gst_app_src_push_buffer(source_.get(), picture->release()) != GST_FLOW_OK)
+      if (gst_app_src_push_buffer(source_.get(), frame->release()) != GST_FLOW_OK)
         return;
       // An encoder with latency gives nothing for its first frames: after a few, stop waiting for each.
       const bool awaited = result.framesOut > 0 || i < kPatientFrames;
@@ -193,7 +193,7 @@ class ProbePipeline {
   const ProbeOptions& options_;
   Painter painter_{options_.widthPx, options_.heightPx, options_.framerateFps};
   std::optional<PixelConverter> pixels_;
-  std::optional<GpuPicture> onGpu_;
+  std::optional<GpuFrame> onGpu_;
   ObjectPtr<GstElement> pipeline_;
   std::optional<BusWatch> watch_;
   ObjectPtr<GstAppSrc> source_;

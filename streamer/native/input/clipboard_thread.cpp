@@ -10,8 +10,8 @@
 namespace nestri {
 namespace {
 
-constexpr std::chrono::milliseconds kPatience{200};
-constexpr std::chrono::seconds kOpenAgain{1};
+constexpr std::chrono::milliseconds kTimeout{200};
+constexpr std::chrono::seconds kRetryDelay{1};
 
 }  // namespace
 
@@ -28,7 +28,7 @@ void ClipboardThread::start() {
       serve();
       // A text that waits for the desktop must not hurry it.
       std::unique_lock lock(mutex_);
-      changed_.wait_for(lock, kOpenAgain, [this] { return closing(); });
+      changed_.wait_for(lock, kRetryDelay, [this] { return closing(); });
     }
   });
 }
@@ -51,7 +51,7 @@ void ClipboardThread::set(std::string text) {
   text_ = std::move(text);
   isGiven_ = false;
   eventfd_write(wakeUp_, 1);
-  changed_.wait_for(lock, kPatience, [this] { return isGiven_; });
+  changed_.wait_for(lock, kTimeout, [this] { return isGiven_; });
 }
 
 std::optional<std::string> ClipboardThread::takeText() {

@@ -45,7 +45,7 @@ struct DataChannels::State {
 
   struct Input {
     std::shared_ptr<const std::string> viewer;
-    bool toldReady = false;
+    bool reportedReady = false;
   };
 
   const Context context;
@@ -66,7 +66,7 @@ struct DataChannels::State {
 
   void handle(int streamId, GstBuffer* buffer);
   void release(int streamId);
-  void tellReady();
+  void reportReady();
 };
 
 /// What one stream's pad works with.
@@ -157,7 +157,7 @@ void DataChannels::State::handle(int streamId, GstBuffer* buffer) {
   const bool accepted = !laterUs && context.hub->handle(*viewer, message);
   gst_buffer_unmap(buffer, &map);
   if (laterUs)
-    context.phase->tell(*viewer, int64_t{*laterUs} * 1'000, context.timeline->now());
+    context.phase->report(*viewer, int64_t{*laterUs} * 1'000, context.timeline->now());
   if (!accepted)
     return;
   if (const auto seq = context.hub->lastSeq())
@@ -183,17 +183,17 @@ void DataChannels::State::onAssociated(GstWebRTCDataChannel* /*channel*/, gpoint
     const std::scoped_lock lock(self.mutex);
     self.associated = true;
   }
-  self.tellReady();
+  self.reportReady();
 }
 
-void DataChannels::State::tellReady() {
+void DataChannels::State::reportReady() {
   std::vector<int> ready;
   {
     const std::scoped_lock lock(mutex);
     if (!associated)
       return;
     for (auto& [streamId, input] : inputs) {
-      if (!std::exchange(input.toldReady, true))
+      if (!std::exchange(input.reportedReady, true))
         ready.push_back(streamId);
     }
   }
@@ -284,7 +284,7 @@ void DataChannels::openInput(const std::string& viewer, int streamId) {
     const std::scoped_lock lock(state_->mutex);
     state_->inputs[streamId] = {std::make_shared<const std::string>(viewer), false};
   }
-  state_->tellReady();
+  state_->reportReady();
 }
 
 void DataChannels::closeInput(int streamId) {

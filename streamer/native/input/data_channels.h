@@ -10,8 +10,8 @@
 #include "common/media_types.h"
 #include "common/screen_phase.h"
 #include "common/timeline.h"
-#include "echo_ledger.h"
-#include "gamepad/game_pads.h"
+#include "echo_tracker.h"
+#include "gamepad/gamepads.h"
 #include "input_hub.h"
 #include "native/base/error.h"
 #include "native/base/gst_ptr.h"
@@ -29,7 +29,7 @@ class DataChannels {
  public:
   struct Context {
     std::shared_ptr<InputHub> hub;
-    std::shared_ptr<EchoLedger> echo;
+    std::shared_ptr<EchoTracker> echo;
     std::shared_ptr<ScreenPhase> phase;
     std::shared_ptr<const Timeline> timeline;
     EventSink events;

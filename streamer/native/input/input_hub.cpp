@@ -13,13 +13,14 @@ namespace {
 
 /// What may come over the unordered channel.
 bool isMotion(InputType type) {
-  return type == InputType::relative || type == InputType::absolute || type == InputType::pad ||
+  return type == InputType::relative || type == InputType::absolute || type == InputType::gamepad ||
          type == InputType::voice;
 }
 
 /// What may come from a player who has neither keyboard nor mouse.
-bool isOfPads(InputType type) {
-  return type == InputType::pad || type == InputType::unplug || type == InputType::voice || type == InputType::release;
+bool isGamepadMessage(InputType type) {
+  return type == InputType::gamepad || type == InputType::unplug || type == InputType::voice ||
+         type == InputType::release;
 }
 
 class NullInjector final : public InputInjector {
@@ -40,9 +41,9 @@ std::unique_ptr<InputInjector> nullInjector() {
   return std::make_unique<NullInjector>();
 }
 
-InputHub::InputHub(std::unique_ptr<InputInjector> injector, std::shared_ptr<PadDevices> pads, int padsAtStart,
-                   const std::function<Clock::time_point()>& now)
-    : injector_(std::move(injector)), pads_(std::move(pads), padsAtStart), now_(now ? now : &Clock::now) {
+InputHub::InputHub(std::unique_ptr<InputInjector> injector, std::shared_ptr<GamepadDevices> gamepads,
+                   int gamepadsAtStart, const std::function<Clock::time_point()>& now)
+    : injector_(std::move(injector)), gamepads_(std::move(gamepads), gamepadsAtStart), now_(now ? now : &Clock::now) {
   if (!now)
     watcher_ = std::thread([this] { watch(); });
 }
@@ -66,7 +67,7 @@ bool InputHub::handle(std::string_view viewer, std::span<const uint8_t> bytes) {
     rejected_.fetch_add(1, std::memory_order_relaxed);
     return false;
   }
-  from->heardAt = now_();
+  from->lastInputAt = now_();
   noteSeq(*from, *message);
   const bool wasIdle = !nextDeadline();
   const bool applied = apply(viewer, *from, *message);
@@ -87,10 +88,10 @@ void InputHub::use(Extras extras) {
   extras_ = std::move(extras);
 }
 
-void InputHub::setPadsOnly(std::vector<std::string> viewers) {
+void InputHub::setGamepadsOnly(std::vector<std::string> viewers) {
   const std::scoped_lock lock(mutex_);
-  padsOnly_ = std::move(viewers);
-  for (const std::string& name : padsOnly_) {
+  gamepadsOnly_ = std::move(viewers);
+  for (const std::string& name : gamepadsOnly_) {
     if (const auto found = viewers_.find(name); found != viewers_.end())
       letGo(found->second);
   }
@@ -99,7 +100,7 @@ void InputHub::setPadsOnly(std::vector<std::string> viewers) {
 
 void InputHub::release(std::string_view viewer) {
   const std::scoped_lock lock(mutex_);
-  pads_.leave(viewer, now_());
+  gamepads_.leave(viewer, now_());
   if (extras_.left)
     extras_.left(viewer);
   const auto found = viewers_.find(viewer);
@@ -114,7 +115,7 @@ void InputHub::releaseAll() {
   const std::scoped_lock lock(mutex_);
   for (auto& [name, viewer] : viewers_) {
     letGo(viewer);
-    pads_.leave(name, now_());
+    gamepads_.leave(name, now_());
   }
   viewers_.clear();
   injector_->flush();
@@ -124,10 +125,10 @@ void InputHub::releaseSilent() {
   const std::scoped_lock lock(mutex_);
   const auto now = now_();
   for (auto& [name, viewer] : viewers_) {
-    if (now - viewer.heardAt >= kSilence)
+    if (now - viewer.lastInputAt >= kSilence)
       letGo(viewer);
   }
-  pads_.releaseSilent(now);
+  gamepads_.releaseSilent(now);
   injector_->flush();
 }
 
@@ -168,7 +169,7 @@ void InputHub::noteSeq(Viewer& viewer, const InputMessage& message) {
 }
 
 bool InputHub::apply(std::string_view name, Viewer& viewer, const InputMessage& message) {
-  if (!isOfPads(message.type) && std::ranges::find(padsOnly_, name) != padsOnly_.end())
+  if (!isGamepadMessage(message.type) && std::ranges::find(gamepadsOnly_, name) != gamepadsOnly_.end())
     return false;
   switch (message.type) {
     case InputType::key:
@@ -204,10 +205,10 @@ bool InputHub::apply(std::string_view name, Viewer& viewer, const InputMessage& 
     case InputType::voice:
       return extras_.voice &&
              extras_.voice(name, {reinterpret_cast<const uint8_t*>(message.text.data()), message.text.size()});
-    case InputType::pad:
-      return pads_.set(name, message.padIndex, message.seq, message.pad, viewer.heardAt);
+    case InputType::gamepad:
+      return gamepads_.set(name, message.gamepadIndex, message.seq, message.gamepad, viewer.lastInputAt);
     case InputType::unplug:
-      pads_.unplug(name, message.padIndex);
+      gamepads_.unplug(name, message.gamepadIndex);
       return true;
     case InputType::phase:
       return false;  // it is about pictures, and whoever receives it keeps it from here
@@ -286,11 +287,11 @@ void InputHub::inject(uint16_t code, bool pressed) {
 }
 
 std::optional<InputHub::Clock::time_point> InputHub::nextDeadline() const {
-  std::optional<Clock::time_point> next = pads_.nextDeadline();
+  std::optional<Clock::time_point> next = gamepads_.nextDeadline();
   for (const auto& [name, viewer] : viewers_) {
     if (viewer.held.empty())
       continue;
-    const auto deadline = viewer.heardAt + kSilence;
+    const auto deadline = viewer.lastInputAt + kSilence;
     if (!next || deadline < *next)
       next = deadline;
   }

@@ -20,7 +20,7 @@
 #include <thread>
 #include <vector>
 
-#include "gamepad/pad_rack.h"
+#include "gamepad/gamepad_slots.h"
 #include "input_injector.h"
 #include "native/input/input_decoder.h"
 #include "pointer_trail.h"
@@ -46,8 +46,8 @@ class InputHub {
   static constexpr size_t kMaxViewers = 64;
 
   /// `now` is replaced by tests, which then call releaseSilent() themselves: no thread is started.
-  explicit InputHub(std::unique_ptr<InputInjector> injector, std::shared_ptr<PadDevices> pads = {}, int padsAtStart = 0,
-                    const std::function<Clock::time_point()>& now = {});
+  explicit InputHub(std::unique_ptr<InputInjector> injector, std::shared_ptr<GamepadDevices> gamepads = {},
+                    int gamepadsAtStart = 0, const std::function<Clock::time_point()>& now = {});
   ~InputHub();
   InputHub(const InputHub&) = delete;
   InputHub& operator=(const InputHub&) = delete;
@@ -58,7 +58,7 @@ class InputHub {
 
   void use(Extras extras);
   /// Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before.
-  void setPadsOnly(std::vector<std::string> viewers);
+  void setGamepadsOnly(std::vector<std::string> viewers);
 
   /// Lets go of everything that `viewer` holds and forgets it (also its sequence numbers): call it when one of its
   /// channels closes.
@@ -78,7 +78,7 @@ class InputHub {
  private:
   struct Viewer {
     std::vector<uint16_t> held;  // at most kMaxHeldCodes
-    Clock::time_point heardAt;
+    Clock::time_point lastInputAt;
     std::optional<uint32_t> newestSeq;
     std::optional<uint32_t> orderedSeq;
     PointerTrail pointer;
@@ -99,14 +99,14 @@ class InputHub {
   void watch();
 
   const std::unique_ptr<InputInjector> injector_;
-  PadRack pads_;
+  GamepadSlots gamepads_;
   Extras extras_;
   const std::function<Clock::time_point()> now_;
   std::mutex mutex_;
   std::condition_variable wake_;
   bool closing_ = false;
   std::map<std::string, Viewer, std::less<>> viewers_;
-  std::vector<std::string> padsOnly_;
+  std::vector<std::string> gamepadsOnly_;
   /// How many viewers hold each code: the last one to let go releases it.
   std::map<uint16_t, unsigned> holders_;
   std::atomic<uint64_t> events_{0};

@@ -40,17 +40,17 @@ class LetterboxInjector final : public InputInjector {
 
 }  // namespace
 
-Letterbox::Place Letterbox::onDesktop(Place inPicture) const {
+Letterbox::Place Letterbox::onDesktop(Place inFrame) const {
   const Size desktop = desktop_.load();
-  const Size picture = picture_.load();
+  const Size frame = frame_.load();
   // How wide each would be if both were as high as the product of their heights.
-  const int64_t desktopWidth = int64_t{desktop.widthPx} * picture.heightPx;
-  const int64_t pictureWidth = int64_t{picture.widthPx} * desktop.heightPx;
-  if (desktopWidth == pictureWidth || desktopWidth == 0 || pictureWidth == 0)
-    return inPicture;
-  const double ratio = static_cast<double>(desktopWidth) / static_cast<double>(pictureWidth);
-  return ratio < 1 ? Place{withoutBorders(inPicture.x, ratio), inPicture.y}
-                   : Place{inPicture.x, withoutBorders(inPicture.y, 1 / ratio)};
+  const int64_t desktopWidth = int64_t{desktop.widthPx} * frame.heightPx;
+  const int64_t frameWidth = int64_t{frame.widthPx} * desktop.heightPx;
+  if (desktopWidth == frameWidth || desktopWidth == 0 || frameWidth == 0)
+    return inFrame;
+  const double ratio = static_cast<double>(desktopWidth) / static_cast<double>(frameWidth);
+  return ratio < 1 ? Place{withoutBorders(inFrame.x, ratio), inFrame.y}
+                   : Place{inFrame.x, withoutBorders(inFrame.y, 1 / ratio)};
 }
 
 std::unique_ptr<InputInjector> inLetterbox(std::unique_ptr<InputInjector> desktop,

@@ -23,10 +23,10 @@ class Letterbox {
   /// Size of the desktop from now on. Until both sizes are known there are no borders.
   void setDesktop(int widthPx, int heightPx) { desktop_.store({widthPx, heightPx}); }
   /// Size of the pictures from now on.
-  void setPicture(int widthPx, int heightPx) { picture_.store({widthPx, heightPx}); }
+  void setFrame(int widthPx, int heightPx) { frame_.store({widthPx, heightPx}); }
 
   /// The place on the desktop that is shown at a place of the picture; at a border it is the edge beside it.
-  [[nodiscard]] Place onDesktop(Place inPicture) const;
+  [[nodiscard]] Place onDesktop(Place inFrame) const;
 
  private:
   struct Size {
@@ -35,7 +35,7 @@ class Letterbox {
   };
 
   std::atomic<Size> desktop_{};
-  std::atomic<Size> picture_{};
+  std::atomic<Size> frame_{};
 };
 
 /// `desktop` for players who point into the picture.

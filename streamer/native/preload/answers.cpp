@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-namespace nestri::pads {
+namespace nestri::gamepads {
 
 int refuse(int reason) {
   errno = reason;
@@ -47,47 +47,47 @@ int answer(void* to, size_t wanted, const void* bytes, size_t length) {
 class Bits {
  public:
   void set(unsigned bit) { bytes_[bit / 8] = static_cast<uint8_t>(bytes_[bit / 8] | 1U << bit % 8); }
-  int tell(void* to, size_t wanted, unsigned highest) const { return answer(to, wanted, bytes_, highest / 8 + 1); }
+  int reply(void* to, size_t wanted, unsigned highest) const { return answer(to, wanted, bytes_, highest / 8 + 1); }
 
  private:
   uint8_t bytes_[KEY_MAX / 8 + 1] = {};
 };
 
-int tellAbilities(unsigned asked, void* to, size_t wanted) {
+int replyCapabilities(unsigned asked, void* to, size_t wanted) {
   Bits bits;
   switch (asked) {
     case 0:
       for (const uint16_t type : kTypes)
         bits.set(type);
-      return bits.tell(to, wanted, EV_MAX);
+      return bits.reply(to, wanted, EV_MAX);
     case EV_KEY:
       for (const uint16_t button : kButtons)
         bits.set(button);
-      return bits.tell(to, wanted, KEY_MAX);
+      return bits.reply(to, wanted, KEY_MAX);
     case EV_ABS:
       for (const Axis& axis : kAxes)
         bits.set(axis.code);
-      return bits.tell(to, wanted, ABS_MAX);
+      return bits.reply(to, wanted, ABS_MAX);
     case EV_FF:
       for (const uint16_t effect : kEffects)
         bits.set(effect);
-      return bits.tell(to, wanted, FF_MAX);
+      return bits.reply(to, wanted, FF_MAX);
     default:
-      return bits.tell(to, wanted, KEY_MAX);
+      return bits.reply(to, wanted, KEY_MAX);
   }
 }
 
-int tellKeys(const Node& node, void* to, size_t wanted) {
+int replyKeys(const Node& node, void* to, size_t wanted) {
   Bits bits;
   const State state = stateOf(node);
   for (int i = 0; i < kButtonCount; ++i) {
     if ((state.buttons >> i & 1) != 0)
       bits.set(kButtons[i]);
   }
-  return bits.tell(to, wanted, KEY_MAX);
+  return bits.reply(to, wanted, KEY_MAX);
 }
 
-int tellAxis(const Node& node, unsigned code, void* to) {
+int replyAxis(const Node& node, unsigned code, void* to) {
   for (int i = 0; i < kAxisCount; ++i) {
     if (kAxes[i].code != code)
       continue;
@@ -114,7 +114,7 @@ int upload(int descriptor, ff_effect* effect) {
   return send(descriptor, request) ? 0 : refuse(ENODEV);
 }
 
-int tellClock(int descriptor, int clock) {
+int replyClock(int descriptor, int clock) {
   if (clock != CLOCK_REALTIME && clock != CLOCK_MONOTONIC && clock != CLOCK_BOOTTIME)
     return refuse(EINVAL);
   const Request request{Request::clock, static_cast<uint8_t>(clock), 0, 0, 0, 0, 0};
@@ -127,9 +127,9 @@ int controlEvent(int descriptor, const Node& node, unsigned long request, void* 
   const unsigned command = _IOC_NR(request);
   const size_t wanted = _IOC_SIZE(request);
   if (_IOC_DIR(request) == _IOC_READ && command >= _IOC_NR(EVIOCGBIT(0, 0)) && command < _IOC_NR(EVIOCGABS(0)))
-    return tellAbilities(command - _IOC_NR(EVIOCGBIT(0, 0)), argument, wanted);
+    return replyCapabilities(command - _IOC_NR(EVIOCGBIT(0, 0)), argument, wanted);
   if (_IOC_DIR(request) == _IOC_READ && command >= _IOC_NR(EVIOCGABS(0)) && command <= _IOC_NR(EVIOCGABS(ABS_MAX)))
-    return tellAxis(node, command - _IOC_NR(EVIOCGABS(0)), argument);
+    return replyAxis(node, command - _IOC_NR(EVIOCGABS(0)), argument);
   switch (command) {
     case _IOC_NR(EVIOCGVERSION): {
       constexpr int version = EV_VERSION;
@@ -147,12 +147,12 @@ int controlEvent(int descriptor, const Node& node, unsigned long request, void* 
     case _IOC_NR(EVIOCGUNIQ(0)):
       return refuse(ENOENT);
     case _IOC_NR(EVIOCGKEY(0)):
-      return tellKeys(node, argument, wanted);
+      return replyKeys(node, argument, wanted);
     case _IOC_NR(EVIOCGPROP(0)):
     case _IOC_NR(EVIOCGLED(0)):
     case _IOC_NR(EVIOCGSND(0)):
     case _IOC_NR(EVIOCGSW(0)):
-      return Bits().tell(argument, wanted, INPUT_PROP_MAX);
+      return Bits().reply(argument, wanted, INPUT_PROP_MAX);
     case _IOC_NR(EVIOCSFF):
       return upload(descriptor, static_cast<ff_effect*>(argument));
     case _IOC_NR(EVIOCRMFF): {
@@ -165,7 +165,7 @@ int controlEvent(int descriptor, const Node& node, unsigned long request, void* 
     case _IOC_NR(EVIOCREVOKE):
       return 0;
     case _IOC_NR(EVIOCSCLOCKID):
-      return tellClock(descriptor, *static_cast<int*>(argument));
+      return replyClock(descriptor, *static_cast<int*>(argument));
     default:
       return refuse(EINVAL);
   }
@@ -208,4 +208,4 @@ int control(int descriptor, const Node& node, unsigned long request, void* argum
   return node.isOld ? controlOld(request, argument) : controlEvent(descriptor, node, request, argument);
 }
 
-}  // namespace nestri::pads
+}  // namespace nestri::gamepads

@@ -2,9 +2,9 @@
 // What a pad answers to programs that ask it by ioctl(), as the kernel would.
 #pragma once
 
-#include "native/input/pad_model.h"
+#include "native/input/gamepad_model.h"
 
-namespace nestri::pads {
+namespace nestri::gamepads {
 
 /// One of a pad's nodes.
 struct Node {
@@ -24,4 +24,4 @@ bool send(int descriptor, const Request& request);
 /// Answers ioctl(). The requests are those of linux/input.h and linux/joystick.h.
 int control(int descriptor, const Node& node, unsigned long request, void* argument);
 
-}  // namespace nestri::pads
+}  // namespace nestri::gamepads

@@ -20,7 +20,7 @@ if host_machine.cpu_family() == 'x86_64' and compiler.links('int main() { return
   pads += custom_target(
     'nestri-pads-32',
     input: pads_sources,
-    depend_files: files('answers.h', '..' / shared / 'input/pad_model.h'),
+    depend_files: files('answers.h', '..' / shared / 'input/gamepad_model.h'),
     output: 'libnestri-pads-32.so',
     command: compiler.cmd_array() + pads_args + [
       '-std=c++2b', '-O2', '-fPIC', '-shared', '-fno-exceptions', '-fvisibility=hidden', '-o', '@OUTPUT@', '@INPUT@',

@@ -34,7 +34,7 @@
     return reinterpret_cast<decltype(&::name)>(found);                                                                 \
   }())
 
-using namespace nestri::pads;
+using namespace nestri::gamepads;
 
 namespace {
 
@@ -87,7 +87,7 @@ Node nodeAt(const char* path) {
   const char* digits = name + (node.isOld ? 2 : 5);
   char* end = nullptr;
   const long number = strtol(digits, &end, 10);
-  if (end != digits && *end == '\0' && number >= 0 && number < kMostPads)
+  if (end != digits && *end == '\0' && number >= 0 && number < kMaxGamepads)
     node.number = static_cast<int>(number);
   return node;
 }
@@ -113,7 +113,7 @@ int connectTo(const char* path, int flags) {
   strncpy(address.sun_path, path, sizeof(address.sun_path) - 1);
   const Request greeting{Request::greeting, sizeof(input_event), 0, 0, 0, 0, 0};
   if (connect(descriptor, reinterpret_cast<sockaddr*>(&address), sizeof(address)) != 0 ||
-      !nestri::pads::send(descriptor, greeting)) {
+      !nestri::gamepads::send(descriptor, greeting)) {
     close(descriptor);
     errno = ENODEV;
     return -1;

@@ -33,34 +33,34 @@ Result<void> Session::openInput() {
       return std::unexpected(opened.error());
     injector = inLetterbox(std::move(*opened), letterbox_);
   }
-  auto pads = options_.padsFolder.empty() ? nullptr : openPads();
-  auto hub = std::make_shared<InputHub>(std::move(injector), pads, options_.padsAtStart);
+  auto gamepads = options_.gamepadsFolder.empty() ? nullptr : openGamepads();
+  auto hub = std::make_shared<InputHub>(std::move(injector), gamepads, options_.gamepadsAtStart);
   hub->use(openExtras());
   const std::scoped_lock lock(mutex_);
   hub_ = std::move(hub);
-  pads_ = std::move(pads);
+  gamepads_ = std::move(gamepads);
   return {};
 }
 
-std::shared_ptr<GamePads> Session::openPads() {
-  const auto rumble = [this](const Rumble& told) {
+std::shared_ptr<Gamepads> Session::openGamepads() {
+  const auto rumble = [this](const Rumble& update) {
     if (const auto current = encoder())
-      current->dataChannels().sendRumble(told);
+      current->dataChannels().sendRumble(update);
   };
   const auto warn = [this](std::string message) { events_(WarningEvent{"gamepads", std::move(message)}); };
-  if (options_.padsByKernel) {
-    auto opened = openKernelPads(options_.padsFolder, rumble, warn);
+  if (options_.gamepadsByKernel) {
+    auto opened = openKernelGamepads(options_.gamepadsFolder, rumble, warn);
     if (opened)
       return std::move(*opened);
     warn("the machine lends the room no gamepads, it has its own: " + opened.error().message);
   }
-  return openPadNodes(options_.padsFolder, rumble, warn);
+  return openGamepadNodes(options_.gamepadsFolder, rumble, warn);
 }
 
 InputHub::Extras Session::openExtras() {
   InputHub::Extras extras;
   extras.voice = [this](std::string_view viewer, std::span<const uint8_t> packet) {
-    return voices_.hear(viewer, packet);
+    return voices_.play(viewer, packet);
   };
   extras.left = [this](std::string_view viewer) { voices_.leave(viewer); };
   if (!options_.sharesClipboard || !options_.input)
@@ -198,8 +198,8 @@ void Session::removeInputStream(int streamId) {
 }
 
 void Session::close() {
-  if (pads_)
-    pads_->stop();
+  if (gamepads_)
+    gamepads_->stop();
   stopEncoder();
   closed_ = true;
   audio_.reset();
@@ -240,10 +240,10 @@ void Session::requestKeyFrame(KeyFrameReason reason) {
     current->requestKeyFrame(reason);
 }
 
-void Session::setPadsOnly(std::vector<std::string> viewers) {
+void Session::setGamepadsOnly(std::vector<std::string> viewers) {
   const std::shared_ptr<InputHub> hub = inputHub();
   if (hub)
-    hub->setPadsOnly(std::move(viewers));
+    hub->setGamepadsOnly(std::move(viewers));
 }
 
 void Session::releaseInput(std::string_view viewer) {
@@ -301,15 +301,15 @@ Stats Session::stats() {
   stats.largestFrameBytes = counters_.largestFrameBytes.load();
   stats.choosesMoment = counters_.choosesMoment.load();
   stats.audioPackets = counters_.audioPackets.load();
-  std::shared_ptr<GamePads> pads;
+  std::shared_ptr<Gamepads> gamepads;
   {
     const std::scoped_lock lock(mutex_);
     stats.inputEvents = hub_ ? hub_->events() : lastInputEvents_;
     stats.inputRejected = hub_ ? hub_->rejected() : lastInputRejected_;
-    pads = pads_;
+    gamepads = gamepads_;
   }
-  if (pads)
-    stats.padReaders = pads->readers();
+  if (gamepads)
+    stats.gamepadReaders = gamepads->readers();
   stats.ages.captured = ageMs(counters_.lastCapturedAt, now);
   stats.ages.encoded = ageMs(counters_.lastEncodedAt, now);
   stats.ages.sent = ageMs(counters_.lastSentAt, now);

@@ -17,9 +17,9 @@
 #include "common/timeline.h"
 #include "encode/encoder_pipeline.h"
 #include "encode/key_frames.h"
-#include "gamepad/game_pads.h"
+#include "gamepad/gamepads.h"
 #include "input/clipboard.h"
-#include "input/echo_ledger.h"
+#include "input/echo_tracker.h"
 #include "input/input_hub.h"
 #include "input/letterbox.h"
 #include "native/base/error.h"
@@ -64,7 +64,7 @@ class Session {
   void removeInputStream(int streamId);
   void releaseInput(std::string_view viewer);
   /// Viewers who have neither keyboard nor mouse. Replaces the list before.
-  void setPadsOnly(std::vector<std::string> viewers);
+  void setGamepadsOnly(std::vector<std::string> viewers);
   bool injectInput(std::string_view viewer, std::span<const uint8_t> message);
   [[nodiscard]] Stats stats();
   /// Ends a wait of the control thread, because close() is next.
@@ -72,7 +72,7 @@ class Session {
 
  private:
   Result<void> openInput();
-  [[nodiscard]] std::shared_ptr<GamePads> openPads();
+  [[nodiscard]] std::shared_ptr<Gamepads> openGamepads();
   [[nodiscard]] InputHub::Extras openExtras();
   Result<void> startEncoder(const EncoderOptions& encoder);
   void stopEncoder();
@@ -83,7 +83,7 @@ class Session {
   const SessionOptions options_;
   const EventSink events_;
   const std::shared_ptr<const Timeline> timeline_ = std::make_shared<const Timeline>();
-  const std::shared_ptr<EchoLedger> echo_ = std::make_shared<EchoLedger>();
+  const std::shared_ptr<EchoTracker> echo_ = std::make_shared<EchoTracker>();
   const std::shared_ptr<ScreenPhase> phase_ = std::make_shared<ScreenPhase>();
   const std::shared_ptr<Letterbox> letterbox_ = std::make_shared<Letterbox>();
   const std::shared_ptr<Interrupt> interrupt_ = std::make_shared<Interrupt>();
@@ -98,7 +98,7 @@ class Session {
   /// Guards the pointers that callers of any thread follow, not what they point to.
   std::mutex mutex_;
   std::shared_ptr<InputHub> hub_;
-  std::shared_ptr<GamePads> pads_;
+  std::shared_ptr<Gamepads> gamepads_;
   std::unique_ptr<Clipboard> clipboard_;
   Voices voices_;
   /// The hub's counts when it was closed.

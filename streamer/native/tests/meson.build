@@ -7,8 +7,8 @@ if doctest.found() and x11.found() and xext.found()
   input_tests = executable(
     'input-tests',
     'main.cpp',
-    'input/pad_nodes_test.cpp',
-    'input/pads_test.cpp',
+    'input/gamepad_nodes_test.cpp',
+    'input/gamepads_test.cpp',
     'input/clipboard_test.cpp',
     'input/clock_test.cpp',
     'input/decoder_test.cpp',

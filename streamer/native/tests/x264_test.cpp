@@ -32,7 +32,7 @@ struct Film {
     constexpr int stride = kGrid.widthPx * 4;
     std::vector<uint8_t> pixels(stride * kGrid.heightPx);
     scene.draw(pixels.data(), stride, seconds);
-    const auto [luma, cb, cr] = planesOf(picture);
+    const auto [luma, cb, cr] = planesOf(i420);
     for (int y = 0; y < kGrid.heightPx; y += 2) {
       fastestConversion()({&pixels[y * stride], &pixels[(y + 1) * stride], kGrid.widthPx, &luma(0, y), &luma(0, y + 1),
                            &cb(0, y / 2), &cr(0, y / 2)});
@@ -44,12 +44,12 @@ struct Film {
     const Planes old = before.empty() ? Planes{} : planesOf(before);
     size_t bytes = 0;
     parts.clear();
-    REQUIRE(encoder->encode({planesOf(picture), isKeyFrame || before.empty() ? nullptr : &old, bitrateKbps},
+    REQUIRE(encoder->encode({planesOf(i420), isKeyFrame || before.empty() ? nullptr : &old, bitrateKbps},
                             [&](std::span<const uint8_t> part, bool isLast) {
                               bytes += part.size();
                               parts += isLast ? "last" : "part ";
                             }));
-    before = picture;
+    before = i420;
     return 8.0 * static_cast<double>(bytes) * kFps / (1000 * bitrateKbps);
   }
 
@@ -67,14 +67,14 @@ struct Film {
     double squares = 0;
     for (int y = box.y; y < box.y + box.heightPx; ++y) {
       for (int x = box.x; x < box.x + box.widthPx; ++x)
-        squares += std::pow(picture[y * kGrid.widthPx + x] - encoder->decoded()[0](x, y), 2);
+        squares += std::pow(i420[y * kGrid.widthPx + x] - encoder->decoded()[0](x, y), 2);
     }
     return 10 * std::log10(255.0 * 255 * box.widthPx * box.heightPx / (squares + 1));
   }
 
   const tools::Scene scene{kGrid.widthPx, kGrid.heightPx};
   std::unique_ptr<FrameEncoder> encoder;
-  std::vector<uint8_t> picture = std::vector<uint8_t>(kLumaBytes * 3 / 2);
+  std::vector<uint8_t> i420 = std::vector<uint8_t>(kLumaBytes * 3 / 2);
   std::vector<uint8_t> before;
   int bitrateKbps = 2000;
   std::string parts;
@@ -95,7 +95,7 @@ TEST_CASE("x264: a game gets three quarters of the bitrate, and no cut, rush or 
   CHECK(film.encode(true) == doctest::Approx(1.2).epsilon(0.2));
 
   // A black screen is encoded with the finest quantizer, with which a game would take a hundred frames' times.
-  std::ranges::fill(film.picture, 16);
+  std::ranges::fill(film.i420, 16);
   for (int frame = 0; frame < 10; ++frame)
     film.encode();
   REQUIRE(film.encoder->quantizer() == 12);
@@ -119,7 +119,7 @@ TEST_CASE("x264: a small part that is hard to encode keeps to the bitrate") {
   uint32_t noise = 1;
   for (int frame = 0; frame < 30; ++frame) {
     for (int pixel = 0; pixel < 48 * 48; ++pixel)
-      film.picture[(100 + pixel / 48) * kGrid.widthPx + 200 + pixel % 48] = (noise = noise * 1'664'525 + 1) >> 24;
+      film.i420[(100 + pixel / 48) * kGrid.widthPx + 200 + pixel % 48] = (noise = noise * 1'664'525 + 1) >> 24;
     sizes.push_back(film.encode());
   }
   sizes.erase(sizes.begin());
@@ -149,7 +149,7 @@ TEST_CASE("x264: what changes while the rest gets sharp is in the very next fram
     // The last row of macroblocks has half of their height.
     const Grid::Box box{frame * 16, frame % 2 == 0 ? 352 : 0, 16, 8};
     for (int y = 0; y < box.heightPx; ++y)
-      std::fill_n(&film.picture[(box.y + y) * kGrid.widthPx + box.x], box.widthPx, 235);
+      std::fill_n(&film.i420[(box.y + y) * kGrid.widthPx + box.x], box.widthPx, 235);
     film.encode();
     CHECK(film.likeness(box) > 25);
   }

@@ -29,7 +29,7 @@ namespace {
 constexpr auto kUsage = "usage: nestri-encoder-trial CODEC WIDTH HEIGHT FPS FRAMES LAUNCH [PROPERTY=VALUE]\n"
                         "PROPERTY gets the value when half of the frames are encoded.\n";
 /// An encoder that has not given a frame by then wants to see another one first.
-constexpr GstClockTime kPatience = 2 * GST_SECOND;
+constexpr GstClockTime kTimeout = 2 * GST_SECOND;
 /// Every so many frames are compared: comparing costs more than encoding.
 constexpr int kCompareEvery = 10;
 
@@ -77,8 +77,8 @@ class Way {
 
   void push(BufferPtr buffer) { gst_app_src_push_buffer(in_.get(), buffer.release()); }
   void finish() { gst_app_src_end_of_stream(in_.get()); }
-  SamplePtr pull(GstClockTime patience) {
-    SamplePtr sample(gst_app_sink_try_pull_sample(out_.get(), patience));
+  SamplePtr pull(GstClockTime timeout) {
+    SamplePtr sample(gst_app_sink_try_pull_sample(out_.get(), timeout));
     if (!sample && !watch_->firstError().empty())
       giveUp(watch_->firstError());
     return sample;
@@ -99,12 +99,12 @@ double cpuMs(clockid_t clock) {
 }
 
 BufferPtr paint(Painter& painter, int frame, int fps) {
-  auto picture = painter.paint();
-  if (!picture)
-    giveUp(picture.error().message);
-  GST_BUFFER_PTS(picture->get()) = gst_util_uint64_scale_int(GST_SECOND, frame, fps);
-  GST_BUFFER_DURATION(picture->get()) = GST_SECOND / static_cast<guint64>(fps);
-  return std::move(*picture);
+  auto buffer = painter.paint();
+  if (!buffer)
+    giveUp(buffer.error().message);
+  GST_BUFFER_PTS(buffer->get()) = gst_util_uint64_scale_int(GST_SECOND, frame, fps);
+  GST_BUFFER_DURATION(buffer->get()) = GST_SECOND / static_cast<guint64>(fps);
+  return std::move(*buffer);
 }
 
 std::vector<Encoded> encode(const Trial& trial, CapsPtr& caps) {
@@ -116,10 +116,10 @@ std::vector<Encoded> encode(const Trial& trial, CapsPtr& caps) {
   std::vector<Clock::time_point> pushed;
   size_t behind = 0;
   BufferPtr parts;
-  const auto take = [&](GstClockTime patience) {
+  const auto take = [&](GstClockTime timeout) {
     SamplePtr sample;
     do {
-      if (!(sample = way.pull(patience)))
+      if (!(sample = way.pull(timeout)))
         return false;
       GstBuffer* part = gst_buffer_ref(gst_sample_get_buffer(sample.get()));
       parts.reset(parts ? gst_buffer_append(parts.release(), part) : part);
@@ -133,16 +133,16 @@ std::vector<Encoded> encode(const Trial& trial, CapsPtr& caps) {
   for (int i = 0; i < trial.frames; ++i) {
     if (i == trial.frames / 2 && !trial.property.empty())
       gst_util_set_object_arg(G_OBJECT(encoder.get()), trial.property.c_str(), trial.value.c_str());
-    BufferPtr picture = paint(painter, i, trial.fps);
+    BufferPtr frame = paint(painter, i, trial.fps);
     pushed.push_back(Clock::now());
-    way.push(std::move(picture));
+    way.push(std::move(frame));
     while (frames.size() + behind < pushed.size()) {
-      if (!take(kPatience))
+      if (!take(kTimeout))
         ++behind;
     }
   }
   way.finish();
-  while (frames.size() < pushed.size() && take(kPatience)) {
+  while (frames.size() < pushed.size() && take(kTimeout)) {
   }
   return frames;
 }
@@ -200,8 +200,8 @@ double compare(const Trial& trial, const std::vector<Encoded>& frames, GstCaps* 
   double sum = 0;
   int compared = 0;
   int decoded = 0;
-  const auto take = [&](GstClockTime patience) {
-    const SamplePtr sample = way.pull(patience);
+  const auto take = [&](GstClockTime timeout) {
+    const SamplePtr sample = way.pull(timeout);
     if (!sample)
       return false;
     const BufferPtr original = paint(painter, decoded, trial.fps);
@@ -223,7 +223,7 @@ double compare(const Trial& trial, const std::vector<Encoded>& frames, GstCaps* 
     take(20 * GST_MSECOND);
   }
   way.finish();
-  while (take(kPatience)) {
+  while (take(kTimeout)) {
   }
   return compared == 0 ? 0 : sum / compared;
 }

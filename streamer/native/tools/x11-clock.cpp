@@ -237,7 +237,7 @@ class Program {
       XEvent event;
       XNextEvent(display_, &event);
       if (options_.events)
-        tellEvent(event);
+        printEvent(event);
       if (event.type == completion_) {
         for (auto& image : images_) {
           if (image.segment.shmseg == reinterpret_cast<XShmCompletionEvent&>(event).shmseg)
@@ -263,7 +263,7 @@ class Program {
     return isUrgent;
   }
 
-  static void tellEvent(const XEvent& event) {
+  static void printEvent(const XEvent& event) {
     static constexpr std::array kNames{"KeyPress", "KeyRelease", "ButtonPress", "ButtonRelease"};
     if (event.type < KeyPress || event.type > ButtonRelease)
       return;
@@ -310,10 +310,10 @@ class Program {
     next.isBusy = true;
     ++frame_;
     XFlush(display_);
-    tellFlash(clock);
+    printFlash(clock);
   }
 
-  void tellFlash(uint64_t clock) {
+  void printFlash(uint64_t clock) {
     const bool isWhite = clock % kSecond < kFlash;
     if (options_.flash && isWhite && !wasWhite_) {
       std::printf("flash %llu\n", static_cast<unsigned long long>(clock));

@@ -60,7 +60,7 @@ std::unique_ptr<WaylandCanvas> WaylandCanvas::inMemory(wl_shm* shm, const Canvas
   return made;
 }
 
-std::unique_ptr<WaylandCanvas> WaylandCanvas::onGpu(wl_proxy* dmabuf, const CanvasShape& shape, GpuPicture picture) {
+std::unique_ptr<WaylandCanvas> WaylandCanvas::onGpu(wl_proxy* dmabuf, const CanvasShape& shape, GpuFrame frame) {
   std::unique_ptr<WaylandCanvas> made(new WaylandCanvas(shape));
   made->request_ = wl_proxy_marshal_flags(dmabuf, linux_dmabuf::kCreateParams, &linuxBufferParamsInterface,
                                           wl_proxy_get_version(dmabuf), 0, nullptr);
@@ -68,12 +68,12 @@ std::unique_ptr<WaylandCanvas> WaylandCanvas::onGpu(wl_proxy* dmabuf, const Canv
                         reinterpret_cast<void (**)(void)>(const_cast<linux_dmabuf::ParamsListener*>(&Listener::kTaken)),
                         made.get());
   const uint32_t version = wl_proxy_get_version(made->request_);
-  wl_proxy_marshal_flags(made->request_, linux_dmabuf::kAdd, nullptr, version, 0, picture.file(), 0,
-                         picture.offsetBytes, picture.strideBytes, static_cast<uint32_t>(picture.modifier >> 32),
-                         static_cast<uint32_t>(picture.modifier));
+  wl_proxy_marshal_flags(made->request_, linux_dmabuf::kAdd, nullptr, version, 0, frame.file(), 0, frame.offsetBytes,
+                         frame.strideBytes, static_cast<uint32_t>(frame.modifier >> 32),
+                         static_cast<uint32_t>(frame.modifier));
   wl_proxy_marshal_flags(made->request_, linux_dmabuf::kCreate, nullptr, version, 0, shape.widthPx, shape.heightPx,
                          shape.format, 0);
-  made->onGpu_ = std::move(picture);
+  made->onGpu_ = std::move(frame);
   return made;
 }
 

@@ -4,7 +4,7 @@
 // pipelines may let go on theirs.
 #pragma once
 
-#include "capture/gpu_pictures.h"
+#include "capture/gpu_frames.h"
 #include "capture/screen_converter.h"
 #include "native/base/gst_ptr.h"
 
@@ -32,7 +32,7 @@ class WaylandCanvas {
   /// Null where there is no memory.
   static std::unique_ptr<WaylandCanvas> inMemory(wl_shm* shm, const CanvasShape& shape);
   /// On a GPU; `dmabuf` is the compositor's zwp_linux_dmabuf_v1, and takes the picture or refuses it later.
-  static std::unique_ptr<WaylandCanvas> onGpu(wl_proxy* dmabuf, const CanvasShape& shape, GpuPicture picture);
+  static std::unique_ptr<WaylandCanvas> onGpu(wl_proxy* dmabuf, const CanvasShape& shape, GpuFrame frame);
   ~WaylandCanvas();
   WaylandCanvas(const WaylandCanvas&) = delete;
   WaylandCanvas& operator=(const WaylandCanvas&) = delete;
@@ -44,7 +44,7 @@ class WaylandCanvas {
   [[nodiscard]] bool isFree() const;
 
   /// The picture on a GPU; null in memory of the machine.
-  [[nodiscard]] const GpuPicture* onGpu() const { return onGpu_ ? &*onGpu_ : nullptr; }
+  [[nodiscard]] const GpuFrame* onGpu() const { return onGpu_ ? &*onGpu_ : nullptr; }
   /// The picture in memory of the machine. GStreamer may have no name for its pixels.
   [[nodiscard]] ScreenPixels pixels() const;
 
@@ -54,7 +54,7 @@ class WaylandCanvas {
 
   const CanvasShape shape_;
   uint8_t* pixels_ = nullptr;
-  std::optional<GpuPicture> onGpu_;
+  std::optional<GpuFrame> onGpu_;
   wl_proxy* request_ = nullptr;
   wl_buffer* buffer_ = nullptr;
   bool refused_ = false;

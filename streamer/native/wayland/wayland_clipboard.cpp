@@ -20,7 +20,7 @@ constexpr std::array kOffered{kPlain, "text/plain", "UTF8_STRING", "STRING", "TE
 constexpr std::chrono::seconds kTransfer{1};
 
 template <typename... Arguments>
-void tell(wl_proxy* proxy, uint32_t request, Arguments... arguments) {
+void marshal(wl_proxy* proxy, uint32_t request, Arguments... arguments) {
   wl_proxy_marshal_flags(proxy, request, nullptr, wl_proxy_get_version(proxy), 0, arguments...);
 }
 
@@ -73,8 +73,8 @@ class WaylandSelection {
     };
     wl_proxy_add_listener(source_, listenerOf(kListener), this);
     for (const char* type : kOffered)
-      tell(source_, data_control::kOffer, type);
-    tell(device_, data_control::kSetSelection, source_);
+      marshal(source_, data_control::kOffer, type);
+    marshal(device_, data_control::kSetSelection, source_);
     connection_.flush();
   }
 
@@ -84,7 +84,7 @@ class WaylandSelection {
     std::array<int, 2> ends{};
     if (offer == nullptr || pipe2(ends.data(), O_CLOEXEC) != 0)
       return;
-    tell(offer, data_control::kReceive, kPlain, ends[1]);
+    marshal(offer, data_control::kReceive, kPlain, ends[1]);
     close(ends[1]);
     connection_.flush();
     std::string text = readText(ends[0], kMostClipboardBytes, kTransfer);

@@ -11,7 +11,7 @@
 namespace nestri {
 namespace {
 
-constexpr int kPatienceMs = 1000;
+constexpr int kTimeoutMs = 1000;
 
 }  // namespace
 
@@ -52,7 +52,7 @@ wl_proxy* WaylandConnection::bind(const wl_interface& interface, uint32_t versio
       wl_registry_bind(registry_, found->name, &interface, std::min(version, found->version)));
 }
 
-bool WaylandConnection::dispatch(std::chrono::nanoseconds patience, int wakeUp) {
+bool WaylandConnection::dispatch(std::chrono::nanoseconds timeout, int wakeUp) {
   while (wl_display_prepare_read(display_) != 0) {
     if (wl_display_dispatch_pending(display_) < 0)
       return false;
@@ -62,7 +62,7 @@ bool WaylandConnection::dispatch(std::chrono::nanoseconds patience, int wakeUp) 
     return false;
   }
   std::array<pollfd, 2> sockets{{{wl_display_get_fd(display_), POLLIN, 0}, {wakeUp, POLLIN, 0}}};
-  const timespec wait{patience.count() / 1'000'000'000, patience.count() % 1'000'000'000};
+  const timespec wait{timeout.count() / 1'000'000'000, timeout.count() % 1'000'000'000};
   if (ppoll(sockets.data(), sockets.size(), &wait, nullptr) > 0 && sockets[0].revents != 0) {
     if (wl_display_read_events(display_) < 0)
       return false;
@@ -77,7 +77,7 @@ bool WaylandConnection::flush() {
     if (errno != EAGAIN)
       return false;
     pollfd socket{wl_display_get_fd(display_), POLLOUT, 0};
-    if (poll(&socket, 1, kPatienceMs) <= 0)
+    if (poll(&socket, 1, kTimeoutMs) <= 0)
       return false;
   }
   return true;

@@ -27,7 +27,7 @@ class WaylandConnection {
 
   /// Sends what is waiting and calls listeners for what comes within `patience`, or until `wakeUp` can be read. False =
   /// the compositor is gone.
-  bool dispatch(std::chrono::nanoseconds patience, int wakeUp = -1);
+  bool dispatch(std::chrono::nanoseconds timeout, int wakeUp = -1);
   /// Sends what is waiting; a compositor that does not read is waited for a second. False = it is gone.
   bool flush();
   [[nodiscard]] bool isAlive() const { return wl_display_get_error(display_) == 0; }

@@ -200,12 +200,12 @@ WaylandCanvas* WaylandSource::freeCanvas() {
 std::unique_ptr<WaylandCanvas> WaylandSource::newCanvas() {
   if (!gpu_)
     return WaylandCanvas::inMemory(shm_, shape_);
-  auto picture = gpu_->make(shape_.format, shape_.widthPx, shape_.heightPx, layout_);
-  if (!picture) {
-    reason_ = picture.error().message;
+  auto frame = gpu_->make(shape_.format, shape_.widthPx, shape_.heightPx, layout_);
+  if (!frame) {
+    reason_ = frame.error().message;
     return nullptr;
   }
-  return WaylandCanvas::onGpu(dmabuf_, shape_, std::move(*picture));
+  return WaylandCanvas::onGpu(dmabuf_, shape_, std::move(*frame));
 }
 
 void WaylandSource::onReady(int64_t drawnAtNs) {
@@ -239,16 +239,16 @@ void WaylandSource::giveWhenDue() {
 
 /// False where nobody can read such pixels.
 bool WaylandSource::give(const WaylandCanvas& canvas, int64_t drawnAt) {
-  if (const GpuPicture* picture = canvas.onGpu()) {
-    picture->awaitDrawing();
-    feed_.give(picture->wrap(), picture->caps(context_.options.framerateFps).get(), drawnAt);
+  if (const GpuFrame* frame = canvas.onGpu()) {
+    frame->awaitDrawing();
+    feed_.give(frame->wrap(), frame->caps(context_.options.framerateFps).get(), drawnAt);
     return true;
   }
   const ScreenPixels pixels = canvas.pixels();
-  BufferPtr picture = pixels.format == GST_VIDEO_FORMAT_UNKNOWN ? nullptr : converter_.convert(pixels);
-  if (!picture)
+  BufferPtr frame = pixels.format == GST_VIDEO_FORMAT_UNKNOWN ? nullptr : converter_.convert(pixels);
+  if (!frame)
     return false;
-  feed_.give(std::move(picture), converter_.caps(), drawnAt);
+  feed_.give(std::move(frame), converter_.caps(), drawnAt);
   return true;
 }
 

@@ -4,9 +4,9 @@
 // for an encoder.
 #pragma once
 
-#include "capture/gpu_pictures.h"
+#include "capture/frame_feed.h"
+#include "capture/gpu_frames.h"
 #include "capture/pace.h"
-#include "capture/picture_feed.h"
 #include "wayland_canvas.h"
 #include "wayland_connection.h"
 
@@ -70,7 +70,7 @@ class WaylandSource final : public Producer {
   /// In which the encoder wants pictures of a GPU; none = any.
   std::optional<uint64_t> layout_;
   ScreenConverter converter_;
-  PictureFeed feed_;
+  FrameFeed feed_;
   int failures_ = 0;
   /// Why the last canvas could not be made.
   std::string reason_;

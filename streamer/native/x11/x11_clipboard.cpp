@@ -164,17 +164,17 @@ class X11Selection {
   }
 
   /// A program wants the text that we hold.
-  void answer(const xcb_selection_request_event_t& wish) {
-    const xcb_atom_t property = wish.property == 0 ? wish.target : wish.property;
+  void answer(const xcb_selection_request_event_t& request) {
+    const xcb_atom_t property = request.property == 0 ? request.target : request.property;
     const std::array texts{atoms_[kUtf8], atoms_[kPlain], atoms_[kText], xcb_atom_t{XCB_ATOM_STRING}};
     bool isAnswered = true;
-    if (wish.target == atoms_[kTargets]) {
+    if (request.target == atoms_[kTargets]) {
       const std::array<xcb_atom_t, 5> targets{atoms_[kTargets], texts[0], texts[1], texts[2], texts[3]};
-      xcb_change_property(connection_, XCB_PROP_MODE_REPLACE, wish.requestor, property, XCB_ATOM_ATOM, 32,
+      xcb_change_property(connection_, XCB_PROP_MODE_REPLACE, request.requestor, property, XCB_ATOM_ATOM, 32,
                           targets.size(), targets.data());
-    } else if (std::ranges::find(texts, wish.target) != texts.end()) {
-      const xcb_atom_t type = wish.target == atoms_[kText] ? atoms_[kUtf8] : wish.target;
-      xcb_change_property(connection_, XCB_PROP_MODE_REPLACE, wish.requestor, property, type, 8,
+    } else if (std::ranges::find(texts, request.target) != texts.end()) {
+      const xcb_atom_t type = request.target == atoms_[kText] ? atoms_[kUtf8] : request.target;
+      xcb_change_property(connection_, XCB_PROP_MODE_REPLACE, request.requestor, property, type, 8,
                           static_cast<uint32_t>(text_.size()), text_.data());
     } else {
       isAnswered = false;
@@ -183,12 +183,12 @@ class X11Selection {
     alignas(xcb_selection_notify_event_t) std::array<char, 32> bytes{};
     auto& notice = *reinterpret_cast<xcb_selection_notify_event_t*>(bytes.data());
     notice.response_type = XCB_SELECTION_NOTIFY;
-    notice.time = wish.time;
-    notice.requestor = wish.requestor;
-    notice.selection = wish.selection;
-    notice.target = wish.target;
+    notice.time = request.time;
+    notice.requestor = request.requestor;
+    notice.selection = request.selection;
+    notice.target = request.target;
     notice.property = isAnswered ? property : 0;
-    xcb_send_event(connection_, 0, wish.requestor, 0, bytes.data());
+    xcb_send_event(connection_, 0, request.requestor, 0, bytes.data());
   }
 
   xcb_connection_t* const connection_;

@@ -24,7 +24,7 @@ constexpr uint8_t kLatchLockStateOpcode = 5;
 /// Num Lock is the second modifier in all keymaps of xkeyboard-config.
 constexpr uint8_t kNumLockMask = XCB_MOD_MASK_2;
 /// How long a server is waited for that does not read. Then nothing is sent until it does.
-constexpr int kServerPatienceMs = 1000;
+constexpr int kServerTimeoutMs = 1000;
 
 /// XTestFakeInput of the XTEST extension, protocol version 2.2. XCB fills in the first and third field.
 struct FakeInputRequest {
@@ -183,13 +183,13 @@ void X11Connection::setLocks(bool caps, bool num) {
 }
 
 /// False where the server is gone (a write would raise SIGPIPE) or has stopped reading (a write would block the caller,
-/// who holds the hub's lock). One that is busy with drawing reads again within kServerPatienceMs: no press may be lost
+/// who holds the hub's lock). One that is busy with drawing reads again within kServerTimeoutMs: no press may be lost
 /// to it.
 bool X11Connection::canSend() {
   if (!isAlive())
     return false;
   pollfd socket{xcb_get_file_descriptor(connection_), POLLOUT, 0};
-  const int ready = poll(&socket, 1, hasStopped_ ? 0 : kServerPatienceMs);
+  const int ready = poll(&socket, 1, hasStopped_ ? 0 : kServerTimeoutMs);
   hasStopped_ = ready == 0;
   return ready == 1 && socket.revents == POLLOUT;
 }

@@ -77,14 +77,14 @@ void X11Focus::activateUnderPointer() {
   for (const xcb_window_t window : listOf(windows.get())) {
     if (topOf(window) != pointer->child)
       continue;
-    xcb_client_message_event_t wish{};
-    wish.response_type = XCB_CLIENT_MESSAGE;
-    wish.format = 32;
-    wish.window = window;
-    wish.type = activeWindow;
-    wish.data.data32[0] = kForUser;
+    xcb_client_message_event_t request{};
+    request.response_type = XCB_CLIENT_MESSAGE;
+    request.format = 32;
+    request.window = window;
+    request.type = activeWindow;
+    request.data.data32[0] = kForUser;
     xcb_send_event(connection_, 0, root_, XCB_EVENT_MASK_SUBSTRUCTURE_REDIRECT | XCB_EVENT_MASK_SUBSTRUCTURE_NOTIFY,
-                   reinterpret_cast<const char*>(&wish));
+                   reinterpret_cast<const char*>(&request));
     xcb_flush(connection_);
     return;
   }

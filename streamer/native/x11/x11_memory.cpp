@@ -34,10 +34,10 @@ std::string folderOf(xcb_connection_t* connection) {
   socklen_t bytes = sizeof(server);
   if (getsockopt(xcb_get_file_descriptor(connection), SOL_SOCKET, SO_PEERCRED, &server, &bytes) != 0 || server.pid <= 0)
     return {};
-  std::ifstream words("/proc/" + std::to_string(server.pid) + "/cmdline", std::ios::binary);
-  for (std::string word; std::getline(words, word, '\0');) {
-    if (word == "-fbdir" && std::getline(words, word, '\0'))
-      return word;
+  std::ifstream arguments("/proc/" + std::to_string(server.pid) + "/cmdline", std::ios::binary);
+  for (std::string argument; std::getline(arguments, argument, '\0');) {
+    if (argument == "-fbdir" && std::getline(arguments, argument, '\0'))
+      return argument;
   }
   return {};
 }
@@ -73,15 +73,15 @@ std::unique_ptr<X11Framebuffer> X11Framebuffer::find(xcb_connection_t* connectio
   const int file = open((folder + "/Xvfb_screen" + std::to_string(number)).c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0)
     return nullptr;
-  struct stat facts {};
+  struct stat info {};
   void* mapped = MAP_FAILED;
-  if (fstat(file, &facts) == 0 && facts.st_size > static_cast<off_t>(kDumpHeaderBytes))
-    mapped = mmap(nullptr, static_cast<size_t>(facts.st_size), PROT_READ, MAP_SHARED, file, 0);
+  if (fstat(file, &info) == 0 && info.st_size > static_cast<off_t>(kDumpHeaderBytes))
+    mapped = mmap(nullptr, static_cast<size_t>(info.st_size), PROT_READ, MAP_SHARED, file, 0);
   close(file);
   if (mapped == MAP_FAILED)
     return nullptr;
   std::unique_ptr<X11Framebuffer> found(
-      new X11Framebuffer(static_cast<const uint8_t*>(mapped), static_cast<size_t>(facts.st_size)));
+      new X11Framebuffer(static_cast<const uint8_t*>(mapped), static_cast<size_t>(info.st_size)));
   return read(found->file_, Field::version) == kVersion ? std::move(found) : nullptr;
 }
 

@@ -19,15 +19,15 @@ static_assert(sizeof(QueryVersionRequest) == 12);
 }  // namespace
 
 const xcb_query_extension_reply_t* extensionOf(xcb_connection_t* connection, xcb_extension_t& extension) {
-  const auto* facts = xcb_get_extension_data(connection, &extension);
-  return facts != nullptr && facts->present != 0 ? facts : nullptr;
+  const auto* info = xcb_get_extension_data(connection, &extension);
+  return info != nullptr && info->present != 0 ? info : nullptr;
 }
 
 const xcb_query_extension_reply_t* openExtension(xcb_connection_t* connection, xcb_extension_t& extension,
                                                  uint32_t major, uint32_t minor) {
-  const auto* facts = extensionOf(connection, extension);
+  const auto* info = extensionOf(connection, extension);
   QueryVersionRequest version{.wantedMajor = major, .wantedMinor = minor};
-  return facts != nullptr && ask<void>(connection, extension, version) ? facts : nullptr;
+  return info != nullptr && ask<void>(connection, extension, version) ? info : nullptr;
 }
 
 xcb_connection_t* connectToDisplay(const std::string& display, int* screen) {

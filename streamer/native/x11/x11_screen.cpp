@@ -187,7 +187,7 @@ void X11Screen::openExtensions() {
   DamageCreateRequest create{.damage = damage_, .drawable = root_};
   sendRequest(connection_, damageExtension, create, true);
   drawingEvent_ = damage->first_event;
-  tellsOfDrawing_ = true;
+  reportsDamage_ = true;
 }
 
 void X11Screen::openFramebuffer(int number) {
@@ -202,15 +202,15 @@ void X11Screen::openFramebuffer(int number) {
   sendRequest(connection_, fixesExtension, hide, true);
 }
 
-bool X11Screen::wait(std::chrono::nanoseconds patience) {
+bool X11Screen::wait(std::chrono::nanoseconds timeout) {
   xcb_flush(connection_);
   // Events may have come together with an answer: then the socket is silent.
   readEvents();
-  if (!hasHeard_) {
+  if (!hasDamage_) {
     pollfd socket{xcb_get_file_descriptor(connection_), POLLIN, 0};
-    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(patience);
-    const timespec timeout{seconds.count(), (patience - seconds).count()};
-    if (ppoll(&socket, 1, &timeout, nullptr) > 0)
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(timeout);
+    const timespec limit{seconds.count(), (timeout - seconds).count()};
+    if (ppoll(&socket, 1, &limit, nullptr) > 0)
       readEvents();
   }
   return xcb_connection_has_error(connection_) == 0;
@@ -219,15 +219,15 @@ bool X11Screen::wait(std::chrono::nanoseconds patience) {
 void X11Screen::readEvents() {
   while (const MallocPtr<xcb_generic_event_t> event{xcb_poll_for_event(connection_)}) {
     const int type = event->response_type & 0x7F;
-    if (tellsOfDrawing_ && type == drawingEvent_) {
-      isDrawn_ = hasHeard_ = true;
+    if (reportsDamage_ && type == drawingEvent_) {
+      isDrawn_ = hasDamage_ = true;
     } else if (type == XCB_CONFIGURE_NOTIFY) {
       const auto* configure = reinterpret_cast<const xcb_configure_notify_event_t*>(event.get());
       if (configure->window != root_)
         continue;
       widthPx_ = configure->width;
       heightPx_ = configure->height;
-      isDrawn_ = hasHeard_ = true;
+      isDrawn_ = hasDamage_ = true;
     }
   }
 }
@@ -245,7 +245,7 @@ MallocPtr<X11Screen::PointerReply> X11Screen::askForPointer() {
 }
 
 void X11Screen::listen() {
-  if (!tellsOfDrawing_)
+  if (!reportsDamage_)
     return;
   DamageSubtractRequest subtract{.damage = damage_};
   sendRequest(connection_, damageExtension, subtract, true);
@@ -257,18 +257,18 @@ BufferPtr X11Screen::take() {
   isDrawn_ = false;
   listen();
   const bool isShown = framebuffer_ && framebuffer_->holds(widthPx_, heightPx_, bitsPerPixel_);
-  BufferPtr picture = isShown ? readFramebuffer() : readCopy();
-  isDrawn_ = isDrawn_ || !picture;
-  return picture;
+  BufferPtr frame = isShown ? readFramebuffer() : readCopy();
+  isDrawn_ = isDrawn_ || !frame;
+  return frame;
 }
 
 /// Nobody draws meanwhile: else half of the picture could be the next one.
 BufferPtr X11Screen::readFramebuffer() {
   xcb_grab_server(connection_);
-  BufferPtr picture = convert(framebuffer_->pixels(), static_cast<size_t>(framebuffer_->strideBytes()));
+  BufferPtr frame = convert(framebuffer_->pixels(), static_cast<size_t>(framebuffer_->strideBytes()));
   xcb_ungrab_server(connection_);
   xcb_flush(connection_);
-  return picture;
+  return frame;
 }
 
 BufferPtr X11Screen::readCopy() {

@@ -25,11 +25,11 @@ class X11Screen {
   X11Screen& operator=(const X11Screen&) = delete;
 
   /// Waits until something is drawn, at most so long. False when the server is gone.
-  bool wait(std::chrono::nanoseconds patience);
+  bool wait(std::chrono::nanoseconds timeout);
   /// Whether something was drawn since the last picture. A server that cannot tell is taken to draw always.
-  [[nodiscard]] bool isDrawn() const { return isDrawn_ || !tellsOfDrawing_; }
+  [[nodiscard]] bool isDrawn() const { return isDrawn_ || !reportsDamage_; }
   /// Whether a drawing was told since the last call.
-  bool hasHeard() { return std::exchange(hasHeard_, false); }
+  bool takeDamage() { return std::exchange(hasDamage_, false); }
   /// Has the next drawing told too: after one the server is silent until here or with the next picture.
   void listen();
   /// Whether the pointer has moved, or looks otherwise, since the last picture.
@@ -62,9 +62,9 @@ class X11Screen {
   const int bitsPerPixel_;
   int widthPx_;
   int heightPx_;
-  bool tellsOfDrawing_ = false;
+  bool reportsDamage_ = false;
   bool isDrawn_ = true;
-  bool hasHeard_ = false;
+  bool hasDamage_ = false;
   uint8_t drawingEvent_ = 0;
   uint32_t damage_ = 0;
   bool hasPointer_ = false;

@@ -48,15 +48,15 @@ void X11Source::stop() {
 }
 
 /// Follows how often programs draw.
-void X11Source::hear() {
-  if (!screen_->hasHeard())
+void X11Source::handleDamage() {
+  if (!screen_->takeDamage())
     return;
   const int64_t now = context_.timeline.now();
   pace_.drawn(now);
   // The server is silent until it is listened to again, as with each picture.
   if (now >= dueAt())
     return;
-  if (std::exchange(hasHeardMore_, true)) {
+  if (std::exchange(hasMoreDamage_, true)) {
     // Twice in a frame's time is enough to know.
     pace_.lose();
   } else {
@@ -73,11 +73,11 @@ bool X11Source::take() {
   const int64_t now = context_.timeline.now();
   feed_.keep(pace_, now);
   takenAt_ = now;
-  hasHeardMore_ = false;
-  BufferPtr picture = screen_->take();
-  if (!picture)
+  hasMoreDamage_ = false;
+  BufferPtr frame = screen_->take();
+  if (!frame)
     return false;
-  feed_.give(std::move(picture), screen_->caps(), now);
+  feed_.give(std::move(frame), screen_->caps(), now);
   return true;
 }
 
@@ -85,7 +85,7 @@ void X11Source::run() {
   const int64_t periodNs = 1'000'000'000LL / context_.options.framerateFps;
   int64_t pointerAt = context_.timeline.now();
   while (!stopping_) {
-    hear();
+    handleDamage();
     const bool isDrawn = screen_->isDrawn();
     const int64_t now = context_.timeline.now();
     const int64_t dueIn = isDrawn ? dueAt() - now : std::min(pointerAt - now, feed_.repeatsIn());

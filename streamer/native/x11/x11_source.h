@@ -2,8 +2,8 @@
 // The `x11` source: takes pictures of an X server's screen, pointer included, at the pace of what is drawn there.
 #pragma once
 
+#include "capture/frame_feed.h"
 #include "capture/pace.h"
-#include "capture/picture_feed.h"
 #include "capture/producer.h"
 #include "x11_screen.h"
 
@@ -22,17 +22,17 @@ class X11Source final : public Producer {
   void stop() override;
 
  private:
-  void hear();
+  void handleDamage();
   bool take();
   [[nodiscard]] int64_t dueAt() const;
   void run();
 
   const ProducerContext context_;
   std::unique_ptr<X11Screen> screen_;
-  PictureFeed feed_;
+  FrameFeed feed_;
   Pace pace_;
   /// Drawings were listened to more than once since the last picture.
-  bool hasHeardMore_ = false;
+  bool hasMoreDamage_ = false;
   /// When the last picture was taken.
   int64_t takenAt_ = 0;
   std::thread thread_;

@@ -14,16 +14,16 @@ namespace {
 enum Property : guint { kBitrate = 1, kFinest, kConstant, kThreads, kKeyFrameDistance, kHighQuality, kProperties };
 
 /// A picture that can be read for as long as this lives.
-class MappedPicture {
+class MappedFrame {
  public:
-  MappedPicture(const GstVideoInfo& info, GstBuffer* buffer)
+  MappedFrame(const GstVideoInfo& info, GstBuffer* buffer)
       : isMapped_(gst_video_frame_map(&frame_, &info, buffer, GST_MAP_READ) != FALSE) {}
-  ~MappedPicture() {
+  ~MappedFrame() {
     if (isMapped_)
       gst_video_frame_unmap(&frame_);
   }
-  MappedPicture(const MappedPicture&) = delete;
-  MappedPicture& operator=(const MappedPicture&) = delete;
+  MappedFrame(const MappedFrame&) = delete;
+  MappedFrame& operator=(const MappedFrame&) = delete;
 
   [[nodiscard]] bool isMapped() const { return isMapped_; }
   [[nodiscard]] Planes planes() const {
@@ -45,7 +45,7 @@ struct State {
   GstVideoInfo info;
   std::unique_ptr<FrameEncoder> encoder;
   /// Held, so that nobody draws into it: what has changed is found by comparing.
-  std::unique_ptr<MappedPicture> before;
+  std::unique_ptr<MappedFrame> before;
   int64_t sinceKeyFrame = 0;
 };
 
@@ -107,8 +107,8 @@ gboolean setFormat(GstVideoEncoder* element, GstVideoCodecState* input) {
 GstFlowReturn handleFrame(GstVideoEncoder* element, GstVideoCodecFrame* given) {
   CPtr<GstVideoCodecFrame, &gst_video_codec_frame_unref> frame(given);
   State& state = stateOf(element);
-  auto picture = std::make_unique<MappedPicture>(state.info, frame->input_buffer);
-  if (!picture->isMapped()) {
+  auto mapped = std::make_unique<MappedFrame>(state.info, frame->input_buffer);
+  if (!mapped->isMapped()) {
     GST_ELEMENT_ERROR(element, STREAM, ENCODE, ("a picture cannot be read"), (nullptr));
     return GST_FLOW_ERROR;
   }
@@ -131,11 +131,11 @@ GstFlowReturn handleFrame(GstVideoEncoder* element, GstVideoCodecFrame* given) {
                   : gst_video_encoder_finish_subframe(element, frame.get());
   };
   const Planes before = isKeyFrame ? Planes{} : state.before->planes();
-  if (!state.encoder->encode({picture->planes(), isKeyFrame ? nullptr : &before, state.values[kBitrate]}, send)) {
+  if (!state.encoder->encode({mapped->planes(), isKeyFrame ? nullptr : &before, state.values[kBitrate]}, send)) {
     GST_ELEMENT_ERROR(element, STREAM, ENCODE, ("x264 has not encoded a picture"), (nullptr));
     return GST_FLOW_ERROR;
   }
-  state.before = std::move(picture);
+  state.before = std::move(mapped);
   return flow;
 }
 

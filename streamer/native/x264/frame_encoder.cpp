@@ -90,11 +90,11 @@ void FrameEncoder::onUnit(x264_t* x264, x264_nal_t* unit, void* self) {
 
 FrameEncoder::Plan FrameEncoder::plan(const Frame& frame) {
   const bool isKeyFrame = frame.before == nullptr;
-  const std::span<const int> changed = still_.compare(frame.picture, frame.before);
+  const std::span<const int> changed = still_.compare(frame.source, frame.before);
   if (options_.constant > 0)
     return {options_.constant, 0};
   const RateControl::Plan rate =
-      rate_.plan({.forecast = forecast_.of(changed, frame.picture, isKeyFrame ? nullptr : &decoded_),
+      rate_.plan({.forecast = forecast_.of(changed, frame.source, isKeyFrame ? nullptr : &decoded_),
                   .isKeyFrame = isKeyFrame,
                   .lineBits = 1000.0 * frame.bitrateKbps * options_.framerateDenominator / options_.framerateNumerator,
                   .finest = still_.nextRound(options_.finest)});
@@ -102,21 +102,21 @@ FrameEncoder::Plan FrameEncoder::plan(const Frame& frame) {
   still_.release(rate.quantizer, [&](int block) {
     if (stillBits >= rate.spareBits)
       return false;
-    stillBits += forecast_.ofStill(block, frame.picture, decoded_, rate.quantizer);
+    stillBits += forecast_.ofStill(block, frame.source, decoded_, rate.quantizer);
     return true;
   });
   return {rate.quantizer, stillBits};
 }
 
 bool FrameEncoder::encode(const Frame& frame, const Sink& sink) {
-  const Planes& picture = frame.picture;
+  const Planes& source = frame.source;
   const auto [quantizer, stillBits] = plan(frame);
   x264_picture_t in;
   x264_picture_init(&in);
   // x264 skips blocks that are marked as constant, unless the quantizer is finer than in the frame before.
   static_assert(X264_MBINFO_CONSTANT == 1);
   in.prop.mb_info = still_.kept().data();
-  in.img = imageOf(quantizer < quantizer_ ? still_.withKept(picture, decoded_, quantizer) : picture);
+  in.img = imageOf(quantizer < quantizer_ ? still_.withKept(source, decoded_, quantizer) : source);
   in.i_type = frame.before == nullptr ? X264_TYPE_IDR : X264_TYPE_P;
   in.i_qpplus1 = quantizer + 1;
   in.i_pts = frames_++;

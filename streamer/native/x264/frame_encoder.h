@@ -47,7 +47,7 @@ class FrameEncoder {
   /// A slice, or several; with the parameter sets before the first one of a key frame.
   using Sink = std::function<void(std::span<const uint8_t> bytes, bool isLast)>;
   struct Frame {
-    Planes picture;
+    Planes source;
     /// The picture of the last call, which must not have been written to. Null asks for a key frame.
     const Planes* before;
     int bitrateKbps;

@@ -159,8 +159,8 @@ SizeForecast::Offset SizeForecast::placeOf(int block) const {
   return {box.x + box.widthPx - kMacroblockPx, box.y + box.heightPx - kMacroblockPx};
 }
 
-SizeForecast::Match SizeForecast::search(Offset place, const Plane& picture, const Plane& reference) {
-  const Plane macroblock = picture.from(place.x, place.y);
+SizeForecast::Match SizeForecast::search(Offset place, const Plane& source, const Plane& reference) {
+  const Plane macroblock = source.from(place.x, place.y);
   Match best{{}, difference(macroblock, reference.from(place.x, place.y))};
   const auto consider = [&](Offset motion) {
     const int x = place.x + motion.x;
@@ -185,7 +185,7 @@ SizeForecast::Match SizeForecast::search(Offset place, const Plane& picture, con
   return best;
 }
 
-Forecast SizeForecast::of(std::span<const int> blocks, const Planes& picture, const Planes* reference) {
+Forecast SizeForecast::of(std::span<const int> blocks, const Planes& source, const Planes* reference) {
   if (blocks.empty())
     return {};
   const size_t sample = std::min(kSample, blocks.size());
@@ -203,15 +203,15 @@ Forecast SizeForecast::of(std::span<const int> blocks, const Planes& picture, co
     const auto quarter = static_cast<int>((index + (chance_ >> 30)) % 4);
     if (index + 1 < sample && reference != nullptr) {
       const auto [x, y] = places[index + 1];
-      prefetch(planesFrom(picture, x, y));
+      prefetch(planesFrom(source, x, y));
       prefetch(planesFrom(*reference, x, y));
     }
-    const Planes macroblock = planesFrom(picture, place.x, place.y);
+    const Planes macroblock = planesFrom(source, place.x, place.y);
     std::array<uint8_t, kMacroblockPx> flat;
     flat.fill(meanOf(macroblock[0], kMacroblockPx));
     if (reference != nullptr) {
       const Offset neighbour = lastMotion_;
-      const Match match = search(place, picture[0], (*reference)[0]);
+      const Match match = search(place, source[0], (*reference)[0]);
       if (match.difference <= difference(macroblock[0], {flat.data(), 0, 1})) {
         unusual += match.motion == neighbour ? 0 : 1;
         tally.add(macroblock, planesFrom(*reference, place.x + match.motion.x, place.y + match.motion.y), quarter,
@@ -230,10 +230,10 @@ Forecast SizeForecast::of(std::span<const int> blocks, const Planes& picture, co
   return forecast;
 }
 
-double SizeForecast::ofStill(int block, const Planes& picture, const Planes& reference, int quantizer) const {
+double SizeForecast::ofStill(int block, const Planes& source, const Planes& reference, int quantizer) const {
   const auto [x, y] = placeOf(block);
   Tally tally;
-  tally.add(planesFrom(picture, x, y), planesFrom(reference, x, y), block + quantizer, false);
+  tally.add(planesFrom(source, x, y), planesFrom(reference, x, y), block + quantizer, false);
   return tally.bits()[quantizer] + kPredictionBits;
 }
 

@@ -20,9 +20,9 @@ class SizeForecast {
   explicit SizeForecast(Grid grid);
 
   /// Of `blocks` together. `reference` is the picture before as a decoder has it; null for a key frame.
-  Forecast of(std::span<const int> blocks, const Planes& picture, const Planes* reference);
+  Forecast of(std::span<const int> blocks, const Planes& source, const Planes* reference);
   /// Of one macroblock that has not moved.
-  [[nodiscard]] double ofStill(int block, const Planes& picture, const Planes& reference, int quantizer) const;
+  [[nodiscard]] double ofStill(int block, const Planes& source, const Planes& reference, int quantizer) const;
 
  private:
   struct Offset {
@@ -38,7 +38,7 @@ class SizeForecast {
 
   /// Where a macroblock is looked at: one at the edge further inside, so that it is whole.
   [[nodiscard]] Offset placeOf(int block) const;
-  Match search(Offset place, const Plane& picture, const Plane& reference);
+  Match search(Offset place, const Plane& source, const Plane& reference);
 
   const Grid grid_;
   /// What was found last in each part of the picture, and anywhere.

@@ -59,14 +59,14 @@ void copy(const Planes& from, const Planes& to, Grid::Box box) {
 StillBlocks::StillBlocks(Grid grid)
     : grid_(grid), stride_(strideFor(grid.blocks())), kept_(grid.blocks()), quantizers_(grid.blocks()) {}
 
-std::span<const int> StillBlocks::compare(const Planes& picture, const Planes* before) {
+std::span<const int> StillBlocks::compare(const Planes& source, const Planes* before) {
   changed_.clear();
-  const bool isRepeated = before != nullptr && (*before)[0].first == picture[0].first;
+  const bool isRepeated = before != nullptr && (*before)[0].first == source[0].first;
   for (int block = 0; block < grid_.blocks(); ++block) {
     const Grid::Box box = grid_.boxOf(block);
-    const bool isStill = isRepeated || (before != nullptr && isSame<kMacroblockPx>(picture[0], (*before)[0], box) &&
-                                        isSame<kMacroblockPx / 2>(picture[1], (*before)[1], halved(box)) &&
-                                        isSame<kMacroblockPx / 2>(picture[2], (*before)[2], halved(box)));
+    const bool isStill = isRepeated || (before != nullptr && isSame<kMacroblockPx>(source[0], (*before)[0], box) &&
+                                        isSame<kMacroblockPx / 2>(source[1], (*before)[1], halved(box)) &&
+                                        isSame<kMacroblockPx / 2>(source[2], (*before)[2], halved(box)));
     kept_[block] = isStill ? 1 : 0;
     if (!isStill)
       changed_.push_back(block);
@@ -101,10 +101,10 @@ void StillBlocks::release(int quantizer, const std::function<bool(int block)>& t
   }
 }
 
-Planes StillBlocks::withKept(const Planes& picture, const Planes& reference, int quantizer) {
+Planes StillBlocks::withKept(const Planes& source, const Planes& reference, int quantizer) {
   const auto isCoarser = [&](int block) { return quantizers_[block] > quantizer; };
   if (std::ranges::max(quantizers_) <= quantizer)
-    return picture;
+    return source;
   const ptrdiff_t widthPx = grid_.widthPx;
   const ptrdiff_t lumaBytes = widthPx * grid_.heightPx;
   mixed_.resize(static_cast<size_t>(lumaBytes * 3 / 2));
@@ -117,7 +117,7 @@ Planes StillBlocks::withKept(const Planes& picture, const Planes& reference, int
     const bool isKept = isCoarser(block);
     for (++block; block % grid_.columns() != 0 && isCoarser(block) == isKept; ++block)
       run.widthPx += grid_.boxOf(block).widthPx;
-    copy(isKept ? reference : picture, mixed, run);
+    copy(isKept ? reference : source, mixed, run);
   }
   return mixed;
 }

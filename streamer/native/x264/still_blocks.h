@@ -18,7 +18,7 @@ class StillBlocks {
 
   /// Begins a frame, and returns the blocks that have changed: all where there is no picture `before`. Both pictures
   /// have the same layout.
-  std::span<const int> compare(const Planes& picture, const Planes* before);
+  std::span<const int> compare(const Planes& source, const Planes* before);
   /// The quantizer for still blocks on their way to `finest`: they get sharp in rounds, so that neighbours stay alike.
   [[nodiscard]] int nextRound(int finest) const;
   /// Settles what is encoded with `quantizer`: changed blocks, and coarser still ones for as long as `takes` agrees.
@@ -28,7 +28,7 @@ class StillBlocks {
   [[nodiscard]] std::span<uint8_t> kept() { return kept_; }
   /// For an encoder that will look at all blocks: the picture in which kept ones that are coarser than `quantizer` are
   /// those of `reference`, so that it finds nothing to do there. Valid until the next call.
-  Planes withKept(const Planes& picture, const Planes& reference, int quantizer);
+  Planes withKept(const Planes& source, const Planes& reference, int quantizer);
 
  private:
   const Grid grid_;

@@ -109,8 +109,8 @@ export interface NativeAudio {
   rtpCaps: string
 }
 
-/** Where games find the players' gamepads (native/pads). */
-export interface NativePads {
+/** Where games find the players' gamepads (native/preload). */
+export interface NativeGamepads {
   folder: string
   /** Pads that are there before anybody plays: some games look for them only when they start. */
   atStart: number
@@ -128,7 +128,7 @@ export interface SessionOptions {
   /** null = input is decoded and counted but goes nowhere. */
   input: NativeInput | null
   /** null = games have no gamepads. */
-  pads: NativePads | null
+  gamepads: NativeGamepads | null
   /** Whether players paste into the room and copy out of it. */
   sharesClipboard: boolean
   /** gst-launch text that plays a player's Opus where programs record, or empty: microphones are not allowed. */
@@ -159,7 +159,7 @@ export interface NativeStats {
   inputEvents: number
   inputRejected: number
   /** Gamepads that are plugged in, and how many times programs have each open. */
-  pads: { pad: number; readers: number }[]
+  gamepads: { gamepad: number; readers: number }[]
   /** Age of the newest frame at each stage, in ms; -1 = none yet. The stall ladder reads these. */
   ages: { captured: number; encoded: number; sent: number }
   /** Events that the bounded queue to JavaScript had to drop. */
@@ -201,7 +201,7 @@ export interface NativeSession {
   /** Releases every key and button that input of `viewer` holds down. */
   releaseInput: (viewer: string) => void
   /** Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before. */
-  setPadsOnly: (viewers: readonly string[]) => void
+  setGamepadsOnly: (viewers: readonly string[]) => void
   /** Feeds one binary input message as if it had come from `viewer` (for tests). False = refused as malformed. */
   injectInput: (viewer: string, message: Uint8Array) => boolean
   /** Replaces encoder pipeline and webrtcbin; the producer (and the game) go on. A new offer follows. */
@@ -226,7 +226,7 @@ export interface NativeAddon {
   openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
 }
 
-export const NATIVE_INTERFACE_VERSION = 6
+export const NATIVE_INTERFACE_VERSION = 7
 
 export const ADDON_PATH: string = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),

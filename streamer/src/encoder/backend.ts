@@ -24,7 +24,7 @@ export interface EncoderBackend extends AsyncDisposable {
   addInputStream: (stream: CommandOf<'input-stream'>) => void
   removeInputStream: (streamId: number) => void
   release: (viewer: string) => void
-  setPadsOnly: (viewers: readonly string[]) => void
+  setGamepadsOnly: (viewers: readonly string[]) => void
   restartEncoder: (overlap: boolean) => Promise<void>
   /** Figures of the last second. */
   stats: () => StreamStats

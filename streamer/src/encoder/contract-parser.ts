@@ -72,7 +72,7 @@ const session = v.object({
       v.object({ kind: v.literal('wayland'), display: name, layout: name }),
     ]),
   ),
-  pads: v.nullable(v.object({ folder: name, atStart: count, byKernel: v.boolean() })),
+  gamepads: v.nullable(v.object({ folder: name, atStart: count, byKernel: v.boolean() })),
   sharesClipboard: v.boolean(),
   microphone: v.nullable(v.object({ server: name, device: name })),
   stunServer: name,

@@ -3,7 +3,7 @@
 // contract-parser.ts.
 
 import type { EncoderFacts, StreamStats, VideoCodec } from '@nestri/protocol'
-import type { NativeInput, NativePads, NativeSource } from '../addon/addon.ts'
+import type { NativeInput, NativeGamepads, NativeSource } from '../addon/addon.ts'
 import type { EncoderWish } from '../pipeline/choose.ts'
 import type { AudioSettings, SoundPlace, VideoSettings } from '../pipeline/describe.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
@@ -21,7 +21,7 @@ export interface SessionRequest {
   /** The desktop that gets the input, or null. */
   input: NativeInput | null
   /** null = the game has no gamepads. */
-  pads: NativePads | null
+  gamepads: NativeGamepads | null
   /** Whether players paste into the room and copy out of it. */
   sharesClipboard: boolean
   /** Where players' microphones are heard; null = nowhere. */

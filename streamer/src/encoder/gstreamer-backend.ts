@@ -107,7 +107,7 @@ export class GstreamerBackend implements EncoderBackend {
       encoder: native,
       audio: request.audio === null ? null : describeAudio(request.audio),
       input: request.input,
-      pads: request.pads,
+      gamepads: request.gamepads,
       sharesClipboard: request.sharesClipboard,
       microphone: request.microphone,
       stunServer: request.stunServer,
@@ -230,8 +230,8 @@ export class GstreamerBackend implements EncoderBackend {
     this.#session().releaseInput(viewer)
   }
 
-  setPadsOnly(viewers: readonly string[]): void {
-    this.#session().setPadsOnly(viewers)
+  setGamepadsOnly(viewers: readonly string[]): void {
+    this.#session().setGamepadsOnly(viewers)
   }
 
   async restartEncoder(overlap: boolean): Promise<void> {

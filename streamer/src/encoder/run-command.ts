@@ -33,7 +33,7 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
     case 'release':
       return backend.release(command.viewer)
     case 'pads-only':
-      return backend.setPadsOnly(command.viewers)
+      return backend.setGamepadsOnly(command.viewers)
     case 'restart-encoder':
       return await backend.restartEncoder(command.overlap === true)
     case 'stats':

@@ -22,7 +22,7 @@ function sample(changes: Partial<NativeStats> = {}): NativeStats {
     audioPackets: 50,
     inputEvents: 6,
     inputRejected: 0,
-    pads: [],
+    gamepads: [],
     ages: { captured: 1, encoded: 2, sent: 3 },
     eventsDropped: 0,
     ...changes,

@@ -32,7 +32,7 @@ const NOTHING: NativeStats = {
   audioPackets: 0,
   inputEvents: 0,
   inputRejected: 0,
-  pads: [],
+  gamepads: [],
   ages: { captured: -1, encoded: -1, sent: -1 },
   eventsDropped: 0,
 }
@@ -76,7 +76,8 @@ export function figuresOf(
     audioPackets,
     inputEvents,
     inputRejected,
-    pads: last.pads,
+    // The relay's protocol has the short names.
+    pads: last.gamepads.map(({ gamepad, readers }) => ({ pad: gamepad, readers })),
     shares,
   }
 }

@@ -38,7 +38,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     addInputStream: notStarted,
     removeInputStream: notStarted,
     release: notStarted,
-    setPadsOnly: notStarted,
+    setGamepadsOnly: notStarted,
     restartEncoder: async () => notStarted(),
     stats: notStarted,
     [Symbol.asyncDispose]: async () => {},

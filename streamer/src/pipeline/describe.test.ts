@@ -206,7 +206,7 @@ test('a session names the extensions and the echo stream of the protocol', (t) =
       encoder: native,
       audio: null,
       input: { kind: 'x11', display: ':7' },
-      pads: null,
+      gamepads: null,
       sharesClipboard: true,
       microphone: { server: 'unix:/run/pulse', device: 'nestri-microphone' },
       stunServer: '',

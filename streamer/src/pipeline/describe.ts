@@ -9,7 +9,7 @@ import type {
   NativeElement,
   NativeEncoder,
   NativeInput,
-  NativePads,
+  NativeGamepads,
   NativeSource,
   ProbeOptions,
   SessionOptions,
@@ -278,7 +278,7 @@ export interface SessionParts {
   encoder: NativeEncoder
   audio: NativeAudio | null
   input: NativeInput | null
-  pads: NativePads | null
+  gamepads: NativeGamepads | null
   sharesClipboard: boolean
   microphone: SoundPlace | null
   /** `stun://host:port`, or empty. */
@@ -287,7 +287,7 @@ export interface SessionParts {
 
 /** The addon's description of a whole session. */
 export function describeSession(parts: SessionParts): SessionOptions {
-  const { source, video, encoder, audio, input, pads, sharesClipboard, microphone, stunServer } = parts
+  const { source, video, encoder, audio, input, gamepads, sharesClipboard, microphone, stunServer } = parts
   const { absCaptureTime, playoutDelay, mid } = HEADER_EXTENSIONS
   return {
     source,
@@ -297,7 +297,7 @@ export function describeSession(parts: SessionParts): SessionOptions {
     encoder,
     audio,
     input,
-    pads,
+    gamepads,
     sharesClipboard,
     microphone: microphone === null ? '' : describeMicrophone(microphone),
     stunServer,

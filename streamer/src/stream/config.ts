@@ -8,7 +8,7 @@ import type { Environment, StreamSettings } from '@nestri/protocol'
 import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { LogLevel } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
-import type { NativePads } from '../addon/addon.ts'
+import type { NativeGamepads } from '../addon/addon.ts'
 
 export interface StreamerConfig {
   settings: StreamSettings
@@ -19,7 +19,7 @@ export interface StreamerConfig {
   /** The GPU that was chosen for the room: it encodes, too. */
   gpu?: DrawingGpu
   /** Where players' gamepads are plugged in, for the room's own game. */
-  pads?: NativePads
+  gamepads?: NativeGamepads
   /** Environment of the encoder process: ours without what it needs not know. */
   encoderEnv: Readonly<Record<string, string>>
 }

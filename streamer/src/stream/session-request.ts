@@ -6,7 +6,7 @@ import type { StreamSettings } from '@nestri/protocol'
 import type { Machine } from './config.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import type { SessionRequest } from '../encoder/contract.ts'
-import type { NativeInput, NativePads, NativeSource } from '../addon/addon.ts'
+import type { NativeInput, NativeGamepads, NativeSource } from '../addon/addon.ts'
 import type { EncoderWish, Rejection } from '../pipeline/choose.ts'
 import type { AudioSettings, VideoSettings } from '../pipeline/describe.ts'
 
@@ -29,7 +29,7 @@ export function sessionRequest(
     excluded?: readonly Rejection[]
     gpu?: DrawingGpu
     isOwnDesktop?: boolean
-    pads?: NativePads
+    gamepads?: NativeGamepads
   } = {},
 ): SessionRequest {
   const { videoCodec } = settings
@@ -46,7 +46,7 @@ export function sessionRequest(
     },
     audio: audioOf(settings, machine),
     input: inputOf(source, settings, change.isOwnDesktop ?? false),
-    pads: change.pads ?? null,
+    gamepads: change.gamepads ?? null,
     // A desktop that somebody uses keeps its clipboard to itself, unless it is the room's own.
     sharesClipboard: settings.clipboard && (change.isOwnDesktop ?? false),
     microphone: hasMicrophone(settings) ? { server: machine.pulseServer, device: MICROPHONE_SINK } : null,

@@ -196,13 +196,13 @@ export class StreamHost implements AsyncDisposable {
     const start = async (): Promise<void> => {
       const capabilities = await encoder.hello()
       log.info({ capabilities, pid: encoder.pid }, 'encoder process started')
-      const { settings, machine, gpu, renderer, pads } = config
+      const { settings, machine, gpu, renderer, gamepads } = config
       const isOwnDesktop = renderer !== undefined
       const change = {
         bitrateKbps,
         excluded,
         isOwnDesktop,
-        ...(pads === undefined ? {} : { pads }),
+        ...(gamepads === undefined ? {} : { gamepads }),
         ...(gpu === undefined ? {} : { gpu }),
       }
       const started = await encoder.start(sessionRequest(settings, machine, change))

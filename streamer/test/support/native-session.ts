@@ -30,7 +30,7 @@ export function sessionOptions(): SessionOptions {
         'application/x-rtp,media=audio,encoding-name=OPUS,clock-rate=48000,payload=111,encoding-params=(string)2',
     },
     input: null,
-    pads: null,
+    gamepads: null,
     sharesClipboard: false,
     microphone: '',
     stunServer: '',

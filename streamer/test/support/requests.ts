@@ -40,7 +40,7 @@ export function aRequest({
     },
     audio: null,
     input: null,
-    pads: null,
+    gamepads: null,
     sharesClipboard: false,
     microphone: null,
     stunServer: '',

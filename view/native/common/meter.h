@@ -23,7 +23,7 @@ struct Stage {
 };
 
 /// What its packets say of a frame.
-struct FrameFacts {
+struct FrameInfo {
   uint32_t rtpTimestamp = 0;
   /// By the clock of the room's machine; 0 = not told.
   double capturedUnixMs = 0;
@@ -39,9 +39,9 @@ class Meter {
   std::atomic<uint64_t> bytes{0}, keyFrames{0};
 
   /// From here on a frame is known by the time of its arrival.
-  void onFrame(int64_t arrivedNs, FrameFacts facts) {
+  void onFrame(int64_t arrivedNs, FrameInfo info) {
     const std::scoped_lock lock(mutex_);
-    keep(frames_, {arrivedNs, facts});
+    keep(frames_, {arrivedNs, info});
   }
 
   /// `begunNs`: when the frame arrived, or the first of its slices. The time until the last one is not the decoder's.
@@ -73,13 +73,13 @@ class Meter {
       frames_.pop_front();
     if (frames_.empty())
       return;
-    const FrameFacts facts = frames_.front().second;
+    const FrameInfo info = frames_.front().second;
     const std::chrono::duration<double, std::milli> now = std::chrono::system_clock::now().time_since_epoch();
-    if (facts.capturedUnixMs > 0)
-      keep(times_.glassMs, now.count() - facts.capturedUnixMs);
+    if (info.capturedUnixMs > 0)
+      keep(times_.glassMs, now.count() - info.capturedUnixMs);
     std::erase_if(echoes_, [&](const auto& echo) {
       constexpr uint32_t second = 90'000;
-      const bool isShown = facts.rtpTimestamp - echo.first < second;
+      const bool isShown = info.rtpTimestamp - echo.first < second;
       if (isShown)
         keep(times_.photonMs, msSince(echo.second));
       return isShown;
@@ -103,7 +103,7 @@ class Meter {
   }
 
   std::mutex mutex_;
-  std::deque<std::pair<int64_t, FrameFacts>> frames_;
+  std::deque<std::pair<int64_t, FrameInfo>> frames_;
   std::deque<std::pair<uint32_t, int64_t>> presses_, echoes_;
   Times times_;
 };

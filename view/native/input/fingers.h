@@ -15,16 +15,16 @@ class Fingers {
 
   void down(int64_t finger, double x, double y, int64_t nowMs) {
     letGo();
-    places_[finger] = {x, y};
-    gesture_ = places_.size() == 1 ? Gesture::still : Gesture::scrolls;
+    positions_[finger] = {x, y};
+    gesture_ = positions_.size() == 1 ? Gesture::still : Gesture::scrolls;
     dueMs_ = nowMs + kLongPressMs;
     if (gesture_ == Gesture::still)
       sender_.moveTo(x, y);
   }
 
   void move(int64_t finger, double x, double y) {
-    const auto found = places_.find(finger);
-    if (found == places_.end())
+    const auto found = positions_.find(finger);
+    if (found == positions_.end())
       return;
     const auto [fromX, fromY] = found->second;
     if (gesture_ == Gesture::still) {
@@ -40,7 +40,7 @@ class Fingers {
   }
 
   void up(int64_t finger, int64_t nowMs) {
-    places_.erase(finger);
+    positions_.erase(finger);
     if (gesture_ != Gesture::still)
       return letGo();
     hold(BTN_LEFT);
@@ -78,7 +78,7 @@ class Fingers {
   }
 
   InputSender& sender_;
-  std::map<int64_t, std::pair<double, double>> places_;
+  std::map<int64_t, std::pair<double, double>> positions_;
   Gesture gesture_ = Gesture::none;
   uint16_t button_ = 0;
   int64_t dueMs_ = 0;

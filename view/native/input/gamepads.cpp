@@ -9,30 +9,30 @@ namespace nestri::view {
 namespace {
 
 /// In the order of PAD_BUTTONS.
-constexpr SDL_GameControllerButton kPadButtons[] = {SDL_CONTROLLER_BUTTON_A,
-                                                    SDL_CONTROLLER_BUTTON_B,
-                                                    SDL_CONTROLLER_BUTTON_X,
-                                                    SDL_CONTROLLER_BUTTON_Y,
-                                                    SDL_CONTROLLER_BUTTON_LEFTSHOULDER,
-                                                    SDL_CONTROLLER_BUTTON_RIGHTSHOULDER,
-                                                    SDL_CONTROLLER_BUTTON_BACK,
-                                                    SDL_CONTROLLER_BUTTON_START,
-                                                    SDL_CONTROLLER_BUTTON_GUIDE,
-                                                    SDL_CONTROLLER_BUTTON_LEFTSTICK,
-                                                    SDL_CONTROLLER_BUTTON_RIGHTSTICK,
-                                                    SDL_CONTROLLER_BUTTON_DPAD_UP,
-                                                    SDL_CONTROLLER_BUTTON_DPAD_DOWN,
-                                                    SDL_CONTROLLER_BUTTON_DPAD_LEFT,
-                                                    SDL_CONTROLLER_BUTTON_DPAD_RIGHT};
+constexpr SDL_GameControllerButton kGamepadButtons[] = {SDL_CONTROLLER_BUTTON_A,
+                                                        SDL_CONTROLLER_BUTTON_B,
+                                                        SDL_CONTROLLER_BUTTON_X,
+                                                        SDL_CONTROLLER_BUTTON_Y,
+                                                        SDL_CONTROLLER_BUTTON_LEFTSHOULDER,
+                                                        SDL_CONTROLLER_BUTTON_RIGHTSHOULDER,
+                                                        SDL_CONTROLLER_BUTTON_BACK,
+                                                        SDL_CONTROLLER_BUTTON_START,
+                                                        SDL_CONTROLLER_BUTTON_GUIDE,
+                                                        SDL_CONTROLLER_BUTTON_LEFTSTICK,
+                                                        SDL_CONTROLLER_BUTTON_RIGHTSTICK,
+                                                        SDL_CONTROLLER_BUTTON_DPAD_UP,
+                                                        SDL_CONTROLLER_BUTTON_DPAD_DOWN,
+                                                        SDL_CONTROLLER_BUTTON_DPAD_LEFT,
+                                                        SDL_CONTROLLER_BUTTON_DPAD_RIGHT};
 /// Both shoulders, Back and Start: at a television there is no keyboard.
 constexpr uint16_t kLeaveButtons = 0xF0;
 constexpr size_t kRumbleBytes = 10;
 
 }  // namespace
 
-Gamepads::Pad* Gamepads::find(SDL_JoystickID id) {
-  const auto found = std::ranges::find(pads_, id, &Pad::id);
-  return found == pads_.end() ? nullptr : &*found;
+Gamepads::Gamepad* Gamepads::find(SDL_JoystickID id) {
+  const auto found = std::ranges::find(gamepads_, id, &Gamepad::id);
+  return found == gamepads_.end() ? nullptr : &*found;
 }
 
 void Gamepads::handle(const SDL_Event& event) {
@@ -40,59 +40,59 @@ void Gamepads::handle(const SDL_Event& event) {
     return plugIn(event.cdevice.which);
   if (event.type == SDL_JOYDEVICEADDED && !SDL_IsGameController(event.jdevice.which)) {
     const char* name = SDL_JoystickNameForIndex(event.jdevice.which);
-    return events_("pad-unknown", name != nullptr ? name : "");
+    return events_("gamepad-unknown", name != nullptr ? name : "");
   }
-  const bool isOfPad = event.type >= SDL_CONTROLLERAXISMOTION && event.type <= SDL_CONTROLLERDEVICEREMOVED;
-  Pad* pad = isOfPad ? find(event.cdevice.which) : nullptr;
-  if (pad == nullptr)
+  const bool isGamepadEvent = event.type >= SDL_CONTROLLERAXISMOTION && event.type <= SDL_CONTROLLERDEVICEREMOVED;
+  Gamepad* gamepad = isGamepadEvent ? find(event.cdevice.which) : nullptr;
+  if (gamepad == nullptr)
     return;
   if (event.type == SDL_CONTROLLERDEVICEREMOVED) {
-    SDL_GameControllerClose(pad->device);
-    *pad = {};
-    return sender_.unplug(indexOf(*pad));
+    SDL_GameControllerClose(gamepad->device);
+    *gamepad = {};
+    return sender_.unplug(indexOf(*gamepad));
   }
   if (event.type != SDL_CONTROLLERAXISMOTION)
-    onButton(*pad, event.cbutton);
+    onButton(*gamepad, event.cbutton);
   else if (event.caxis.axis < SDL_CONTROLLER_AXIS_TRIGGERLEFT)
-    pad->state.sticks[event.caxis.axis] = event.caxis.value;
+    gamepad->state.sticks[event.caxis.axis] = event.caxis.value;
   else
-    pad->state.triggers[event.caxis.axis == SDL_CONTROLLER_AXIS_TRIGGERRIGHT] =
+    gamepad->state.triggers[event.caxis.axis == SDL_CONTROLLER_AXIS_TRIGGERRIGHT] =
         static_cast<uint8_t>(std::max(0, event.caxis.value >> 7));
-  sender_.pad(indexOf(*pad), pad->state);
+  sender_.gamepad(indexOf(*gamepad), gamepad->state);
 }
 
 void Gamepads::plugIn(int device) {
   const SDL_JoystickID id = SDL_JoystickGetDeviceInstanceID(device);
-  Pad* free = find(-1);
+  Gamepad* free = find(-1);
   if (free == nullptr || find(id) != nullptr)
     return;
   if (SDL_GameController* opened = SDL_GameControllerOpen(device)) {
     *free = {opened, id, {}};
-    sender_.pad(indexOf(*free), {});
+    sender_.gamepad(indexOf(*free), {});
     const char* name = SDL_GameControllerName(opened);
-    events_("pad", name != nullptr ? name : "");
+    events_("gamepad", name != nullptr ? name : "");
   }
 }
 
-void Gamepads::onButton(Pad& pad, const SDL_ControllerButtonEvent& event) {
-  const auto* found = std::ranges::find(kPadButtons, static_cast<SDL_GameControllerButton>(event.button));
-  if (found == std::end(kPadButtons))
+void Gamepads::onButton(Gamepad& gamepad, const SDL_ControllerButtonEvent& event) {
+  const auto* found = std::ranges::find(kGamepadButtons, static_cast<SDL_GameControllerButton>(event.button));
+  if (found == std::end(kGamepadButtons))
     return;
-  const int bit = 1 << (found - kPadButtons);
+  const int bit = 1 << (found - kGamepadButtons);
   const bool isDown = event.state == SDL_PRESSED;
-  pad.state.buttons = static_cast<uint16_t>(isDown ? pad.state.buttons | bit : pad.state.buttons & ~bit);
-  if (pad.state.buttons == kLeaveButtons)
+  gamepad.state.buttons = static_cast<uint16_t>(isDown ? gamepad.state.buttons | bit : gamepad.state.buttons & ~bit);
+  if (gamepad.state.buttons == kLeaveButtons)
     events_("shortcut", "leave");
   else if (isDown && *found == SDL_CONTROLLER_BUTTON_START)
     events_("shortcut", "join");
 }
 
 void Gamepads::rumble(std::span<const uint8_t> message, std::string_view viewer) {
-  if (message.size() <= kRumbleBytes || message[1] >= pads_.size() ||
+  if (message.size() <= kRumbleBytes || message[1] >= gamepads_.size() ||
       !std::ranges::equal(message.subspan(kRumbleBytes), viewer))
     return;
   const uint32_t motors = loadLe32(&message[2]);
-  if (SDL_GameController* device = pads_[message[1]].device)
+  if (SDL_GameController* device = gamepads_[message[1]].device)
     SDL_GameControllerRumble(device, motors & 0xFFFF, motors >> 16, loadLe32(&message[6]));
 }
 

@@ -18,20 +18,22 @@ class Gamepads {
   void rumble(std::span<const uint8_t> message, std::string_view viewer);
 
  private:
-  struct Pad {
+  struct Gamepad {
     SDL_GameController* device = nullptr;
     SDL_JoystickID id = -1;
-    PadState state;
+    GamepadState state;
   };
 
-  Pad* find(SDL_JoystickID id);
+  Gamepad* find(SDL_JoystickID id);
   void plugIn(int device);
-  void onButton(Pad& pad, const SDL_ControllerButtonEvent& event);
-  [[nodiscard]] uint8_t indexOf(const Pad& pad) const { return static_cast<uint8_t>(&pad - pads_.data()); }
+  void onButton(Gamepad& gamepad, const SDL_ControllerButtonEvent& event);
+  [[nodiscard]] uint8_t indexOf(const Gamepad& gamepad) const {
+    return static_cast<uint8_t>(&gamepad - gamepads_.data());
+  }
 
   InputSender& sender_;
   const Events events_;
-  std::array<Pad, pads::kMostPads> pads_;
+  std::array<Gamepad, gamepads::kMaxGamepads> gamepads_;
 };
 
 }  // namespace nestri::view

@@ -102,21 +102,21 @@ void InputSender::settle() {
   isUnsettled_ = hasMoved_ || (total_ && !send(Channel::input, InputType::total, 0, 0, littleEndian(4, *total_)));
 }
 
-bool InputSender::sendPad(Channel channel, uint8_t index, const PadState& state) {
-  return send(channel, InputType::pad, index, state.buttons,
+bool InputSender::sendGamepad(Channel channel, uint8_t index, const GamepadState& state) {
+  return send(channel, InputType::gamepad, index, state.buttons,
               littleEndian(2, state.sticks) + littleEndian(1, state.triggers));
 }
 
-void InputSender::pad(uint8_t index, const PadState& state) {
-  Pad& known = pads_[index];
+void InputSender::gamepad(uint8_t index, const GamepadState& state) {
+  Gamepad& known = gamepads_[index];
   // A short press must not be summed up with its release.
-  known.hasMoved = known.state.buttons == state.buttons || !sendPad(Channel::input, index, state);
+  known.hasMoved = known.state.buttons == state.buttons || !sendGamepad(Channel::input, index, state);
   known.state = state;
   known.repeatAtMs = std::min(known.repeatAtMs, heldAtMs_);
 }
 
 void InputSender::unplug(uint8_t index) {
-  pads_.erase(index);
+  gamepads_.erase(index);
   send(Channel::input, InputType::unplug, index, 0);
 }
 
@@ -142,13 +142,13 @@ void InputSender::releaseAll() {
   locks_.reset();
 }
 
-void InputSender::beginAnew() {
+void InputSender::resetState() {
   locks_.reset();
   total_.reset();
   movement_ = {};
   hasMoved_ = false;
   isUnsettled_ = place_.has_value();
-  for (auto& [index, known] : pads_)
+  for (auto& [index, known] : gamepads_)
     known.repeatAtMs = 0;
 }
 
@@ -164,13 +164,13 @@ int InputSender::tick(int64_t nowMs) {
       send(Channel::input, InputType::held, static_cast<int>(held_.size()), 0, littleEndian(2, held_));
   }
   int64_t nextMs = hasMoved_ ? motionAtMs_ : heldAtMs_;
-  for (auto& [index, known] : pads_) {
+  for (auto& [index, known] : gamepads_) {
     if (known.hasMoved && mayMove) {
-      sendPad(Channel::motion, index, known.state);
+      sendGamepad(Channel::motion, index, known.state);
       known = {known.state, false, nowMs + kSettledMs};
       motionAtMs_ = nowMs + kMotionMs;
     } else if (nowMs >= known.repeatAtMs) {
-      const bool rests = sendPad(Channel::input, index, known.state) && known.state == PadState{};
+      const bool rests = sendGamepad(Channel::input, index, known.state) && known.state == GamepadState{};
       known.repeatAtMs = rests ? INT64_MAX : nowMs + kHeldMs;
     }
     nextMs = std::min(nextMs, known.hasMoved ? motionAtMs_ : known.repeatAtMs);

@@ -15,11 +15,11 @@ namespace nestri::view {
 enum class Channel { input, motion };
 
 /// As packages/protocol/src/pad.ts has it.
-struct PadState {
+struct GamepadState {
   uint16_t buttons = 0;
   std::array<int16_t, 4> sticks{};
   std::array<uint8_t, 2> triggers{};
-  bool operator==(const PadState&) const = default;
+  bool operator==(const GamepadState&) const = default;
 };
 
 class InputSender {
@@ -36,36 +36,36 @@ class InputSender {
   void moveBy(int dx, int dy);
   /// 0..1 over the picture.
   void moveTo(double x, double y);
-  void pad(uint8_t index, const PadState& state);
+  void gamepad(uint8_t index, const GamepadState& state);
   void unplug(uint8_t index);
   void clipboard(std::string_view text);
   void voice(std::string_view packet);
   /// Lets go of keys and buttons.
   void releaseAll();
   /// The room knows nothing of what was sent before: the seat or the connection is new.
-  void beginAnew();
+  void resetState();
 
   /// Sends what is due, and says in how many milliseconds it wants to be called again.
   int tick(int64_t nowMs);
 
  private:
   using Point = std::array<int64_t, 2>;
-  struct Pad {
-    PadState state;
+  struct Gamepad {
+    GamepadState state;
     bool hasMoved = true;
     /// When it is told on the reliable channel, because motion may get lost; 0 = at once.
     int64_t repeatAtMs = 0;
   };
 
   bool send(Channel channel, InputType type, int small, size_t large, std::string_view body = {});
-  bool sendPad(Channel channel, uint8_t index, const PadState& state);
+  bool sendGamepad(Channel channel, uint8_t index, const GamepadState& state);
   void flushPointer(Channel channel);
   void settle();
 
   Send send_;
   uint32_t seq_ = 0;
   std::set<uint16_t> held_;
-  std::map<uint8_t, Pad> pads_;
+  std::map<uint8_t, Gamepad> gamepads_;
   std::optional<int> locks_;
   std::array<double, 2> wheel_{};
   /// Where the pointer is while it is told by places; else the movement that waits, and the sum of what was sent.

@@ -66,14 +66,14 @@ BufferPtr partOf(Bytes bytes) {
 
 }  // namespace
 
-Result<void> Decoder::start(const std::string& launch, OnSample onPicture, OnError onError) {
+Result<void> Decoder::start(const std::string& launch, OnSample onDecodedFrame, OnError onError) {
   const std::string text = "appsrc name=in is-live=true format=time max-bytes=0 caps=" + launch +
                            " ! videoconvert ! video/x-raw,format={I420,NV12}" + kOutlet;
   if (auto parsed = pipeline_.parse(text, std::move(onError)); !parsed)
     return parsed;
   source_ = elementOf(pipeline_.get(), "in");
   takesSlices_ = launch.contains("alignment=nal");
-  listenTo(pipeline_.get(), std::move(onPicture));
+  listenTo(pipeline_.get(), std::move(onDecodedFrame));
   gst_pad_add_probe(staticPad(elementOf(pipeline_.get(), "out").get(), "sink").get(),
                     GST_PAD_PROBE_TYPE_QUERY_DOWNSTREAM, answerAllocation, GINT_TO_POINTER(launch.contains("avdec_")),
                     nullptr);
@@ -126,17 +126,17 @@ bool Decoder::isBehind() const {
 }
 
 Result<void> Decoder::trial(const std::string& launch, Bytes keyFrame) {
-  bool hasPicture = false;
+  bool hasFrame = false;
   std::string reason;
   Decoder decoder;
   const auto started = decoder.start(
-      launch, [&](SamplePtr) { hasPicture = true; }, [&](std::string error) { reason = std::move(error); });
+      launch, [&](SamplePtr) { hasFrame = true; }, [&](std::string error) { reason = std::move(error); });
   if (started) {
     decoder.push(BufferPtr(gst_buffer_new_memdup(keyFrame.data(), keyFrame.size())).get(), 0, 0);
     decoder.pipeline_.drain(5 * GST_SECOND);
   }
   decoder.pipeline_.stop();
-  if (hasPicture)
+  if (hasFrame)
     return {};
   if (reason.empty())
     reason = started ? "it starts, but gives no picture" : started.error().message;

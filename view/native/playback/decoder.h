@@ -9,7 +9,7 @@ namespace nestri::view {
 class Decoder {
  public:
   /// `launch` is gst-launch text that begins with the caps of the frames. Pictures are I420 or NV12, in system memory.
-  Result<void> start(const std::string& launch, OnSample onPicture, OnError onError);
+  Result<void> start(const std::string& launch, OnSample onDecodedFrame, OnError onError);
   /// False = it is of no use without a key frame before it. One thread at a time.
   bool push(GstBuffer* frame, uint32_t rtpTimestamp, int64_t arrivedNs);
   /// Lets it begin with the slices that are there of a frame, if its caps say `alignment=nal`. The picture then has the

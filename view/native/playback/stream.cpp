@@ -17,7 +17,7 @@ std::shared_ptr<T> endingAside(T* object) {
 Result<std::string> Stream::connect(Offer offer) {
   const int number = ++connections_;
   const auto connection = endingAside(new Connection(std::move(offer), outletsOf(number), meter_));
-  connection->setPatience(patienceMs_);
+  connection->setLossTimeout(lossTimeoutMs_);
   auto answer = connection->answer();
   const std::scoped_lock lock(mutex_);
   if (seen_ == number - 1)
@@ -31,27 +31,27 @@ Connection::Outlets Stream::outletsOf(int number) {
     if (number == connections_)
       outlets_.events(type, std::move(text));
   };
-  const auto frame = [this, number](GstBuffer* buffer, FrameFacts facts) { return onFrame(number, buffer, facts); };
-  const auto slices = [this, number](Bytes soFar, FrameFacts facts) {
+  const auto frame = [this, number](GstBuffer* buffer, FrameInfo info) { return onFrame(number, buffer, info); };
+  const auto slices = [this, number](Bytes soFar, FrameInfo info) {
     const std::scoped_lock lock(mutex_);
     if (number == seen_ && decoder_)
-      decoder_->begin(soFar, facts.rtpTimestamp, monotonicNs());
+      decoder_->begin(soFar, info.rtpTimestamp, monotonicNs());
   };
   const auto opus = [this, number](GstBuffer* packet) {
     const std::scoped_lock lock(mutex_);
-    heard_ = std::max(heard_, number);
-    if (number == heard_ && recorder_)
+    audibleConnection_ = std::max(audibleConnection_, number);
+    if (number == audibleConnection_ && recorder_)
       recorder_->addOpus(packet, monotonicNs());
   };
   const auto sound = [this, number](Bytes samples) {
     const std::scoped_lock lock(mutex_);
-    if (number == heard_)
+    if (number == audibleConnection_)
       outlets_.onSound(samples);
   };
   return {events, frame, slices, opus, sound, outlets_.onMessage};
 }
 
-bool Stream::onFrame(int number, GstBuffer* frame, FrameFacts facts) {
+bool Stream::onFrame(int number, GstBuffer* frame, FrameInfo info) {
   const std::scoped_lock lock(mutex_);
   if (number < seen_ || !decoder_)
     return true;
@@ -60,27 +60,27 @@ bool Stream::onFrame(int number, GstBuffer* frame, FrameFacts facts) {
   const int64_t nowNs = monotonicNs();
   meter_.frames.pass();
   meter_.keyFrames += isKeyFrame(frame) ? 1 : 0;
-  meter_.onFrame(nowNs, facts);
+  meter_.onFrame(nowNs, info);
   if (recorder_)
     recorder_->addFrame(frame, nowNs);
   // Everybody in the room pays for a key frame: none is asked for before the decoder can take it.
-  return decoder_->push(frame, facts.rtpTimestamp, nowNs) || decoder_->isBehind();
+  return decoder_->push(frame, info.rtpTimestamp, nowNs) || decoder_->isBehind();
 }
 
 Result<void> Stream::decodeWith(const std::string& launch) {
   const int number = ++decoders_;
-  const auto onPicture = [this, number](SamplePtr picture) {
+  const auto onDecodedFrame = [this, number](SamplePtr frame) {
     if (number != decoders_)
       return;
-    meter_.onDecoded(static_cast<int64_t>(GST_BUFFER_PTS(gst_sample_get_buffer(picture.get()))));
-    outlets_.onPicture(std::move(picture));
+    meter_.onDecoded(static_cast<int64_t>(GST_BUFFER_PTS(gst_sample_get_buffer(frame.get()))));
+    outlets_.onDecodedFrame(std::move(frame));
   };
   const auto onError = [this, number](std::string error) {
     if (number == decoders_)
       outlets_.events("decoder-error", std::move(error));
   };
   const auto decoder = endingAside(new Decoder());
-  const auto started = decoder->start(launch, onPicture, onError);
+  const auto started = decoder->start(launch, onDecodedFrame, onError);
   const std::scoped_lock lock(mutex_);
   if (started)
     decoder_ = decoder;
@@ -101,7 +101,7 @@ void Stream::close() {
   std::unique_ptr<Recorder> finished;
   const std::scoped_lock lock(mutex_);
   ++decoders_;
-  seen_ = heard_ = ++connections_;
+  seen_ = audibleConnection_ = ++connections_;
   finished.swap(recorder_);
   newest_ = older_ = nullptr;
   decoder_ = nullptr;
@@ -112,10 +112,10 @@ std::shared_ptr<Connection> Stream::newest() {
   return newest_;
 }
 
-void Stream::setPatience(unsigned ms) {
+void Stream::setLossTimeout(unsigned ms) {
   const auto connection = newest();
-  if (patienceMs_.exchange(ms) != ms && connection)
-    connection->setPatience(ms);
+  if (lossTimeoutMs_.exchange(ms) != ms && connection)
+    connection->setLossTimeout(ms);
 }
 
 void Stream::requestKeyFrame() {
@@ -128,9 +128,9 @@ bool Stream::send(Channel channel, Bytes message) {
   return connection && connection->send(channel, message);
 }
 
-Connection::Figures Stream::figures() {
+Connection::Stats Stream::stats() {
   const auto connection = newest();
-  return connection ? connection->figures() : Connection::Figures{};
+  return connection ? connection->stats() : Connection::Stats{};
 }
 
 }  // namespace nestri::view

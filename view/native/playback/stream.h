@@ -13,7 +13,7 @@ class Stream {
  public:
   struct Outlets {
     Events events;
-    OnSample onPicture;
+    OnSample onDecodedFrame;
     std::function<void(Bytes)> onSound;
     std::function<void(Bytes)> onMessage;
   };
@@ -29,19 +29,19 @@ class Stream {
   void close();
 
   // Any thread.
-  void setPatience(unsigned ms);
+  void setLossTimeout(unsigned ms);
   void requestKeyFrame();
   bool send(Channel channel, Bytes message);
-  Connection::Figures figures();
+  Connection::Stats stats();
 
  private:
   Connection::Outlets outletsOf(int number);
-  bool onFrame(int number, GstBuffer* frame, FrameFacts facts);
+  bool onFrame(int number, GstBuffer* frame, FrameInfo info);
   std::shared_ptr<Connection> newest();
 
   const Outlets outlets_;
   Meter& meter_;
-  std::atomic<unsigned> patienceMs_{0};
+  std::atomic<unsigned> lossTimeoutMs_{0};
   /// How many were made. Older ones have nothing to say.
   std::atomic<int> connections_{0}, decoders_{0};
 
@@ -51,7 +51,7 @@ class Stream {
   std::unique_ptr<Recorder> recorder_;
   /// Numbers of the connections that are seen and heard.
   int seen_ = 0;
-  int heard_ = 0;
+  int audibleConnection_ = 0;
 };
 
 }  // namespace nestri::view

@@ -8,7 +8,7 @@ namespace nestri::view {
 namespace {
 
 /// Sound is not sent again, only put in order.
-constexpr unsigned kSoundPatienceMs = 20;
+constexpr unsigned kAudioLatencyMs = 20;
 
 /// Emits a signal of webrtcbin that answers by a promise, and waits.
 Result<PromisePtr> ask(GstElement* webrtc, const char* signal, gpointer argument) {
@@ -54,7 +54,7 @@ uint64_t backlogOf(GstWebRTCDataChannel* channel) {
 Connection::Connection(Offer offer, Outlets outlets, Meter& meter)
     : offer_(std::move(offer)), outlets_(std::move(outlets)),
       video_(offer_.video,
-             {[this](const Unit& unit, FrameFacts facts) { return outlets_.onFrame(frameOf(unit).get(), facts); },
+             {[this](const Unit& unit, FrameInfo info) { return outlets_.onFrame(frameOf(unit).get(), info); },
               outlets_.onSlices},
              meter) {}
 
@@ -117,7 +117,7 @@ void Connection::listen() {
   });
   on(elementOf(webrtc, "rtpbin").get(), "new-jitterbuffer", this,
      [](GstElement*, GstElement* buffer, guint, guint, Connection*) {
-       g_object_set(buffer, "latency", kSoundPatienceMs, "faststart-min-packets", 1U, "do-lost", TRUE,
+       g_object_set(buffer, "latency", kAudioLatencyMs, "faststart-min-packets", 1U, "do-lost", TRUE,
                     "do-retransmission", FALSE, nullptr);
      });
 }
@@ -169,8 +169,8 @@ void Connection::requestKeyFrame() {
   video_.use([](VideoReceiver& receiver) { receiver.requestKeyFrame(); });
 }
 
-void Connection::setPatience(unsigned ms) {
-  video_.use([ms](VideoReceiver& receiver) { receiver.setPatience(ms); });
+void Connection::setLossTimeout(unsigned ms) {
+  video_.use([ms](VideoReceiver& receiver) { receiver.setLossTimeout(ms); });
 }
 
 bool Connection::send(Channel channel, Bytes message) {
@@ -187,8 +187,8 @@ bool Connection::send(Channel channel, Bytes message) {
                                                 nullptr);
 }
 
-Connection::Figures Connection::figures() {
-  return {video_.use([](VideoReceiver& receiver) { return receiver.figures(); }), backlogOf(input_.get())};
+Connection::Stats Connection::stats() {
+  return {video_.use([](VideoReceiver& receiver) { return receiver.stats(); }), backlogOf(input_.get())};
 }
 
 }  // namespace nestri::view

@@ -26,17 +26,17 @@ class Connection {
   struct Outlets {
     Events events;
     /// A frame that can be decoded after those before it. False = it was of no use, and a key frame is wanted.
-    std::function<bool(GstBuffer*, FrameFacts)> onFrame;
+    std::function<bool(GstBuffer*, FrameInfo)> onFrame;
     /// The beginning of such a frame, while the rest is on its way.
-    std::function<void(Bytes, FrameFacts)> onSlices;
+    std::function<void(Bytes, FrameInfo)> onSlices;
     std::function<void(GstBuffer*)> onOpus;
     /// 48 kHz, stereo, 16 bits.
     std::function<void(Bytes)> onSound;
     /// What comes on the room's echo channel.
     std::function<void(Bytes)> onMessage;
   };
-  struct Figures {
-    VideoReceiver::Figures video;
+  struct Stats {
+    VideoReceiver::Stats video;
     uint64_t inputBacklogBytes = 0;
   };
 
@@ -46,11 +46,11 @@ class Connection {
   /// Connects; the result is the answer. Blocks.
   Result<std::string> answer();
   /// How long a gap in the picture's packets is waited for.
-  void setPatience(unsigned ms);
+  void setLossTimeout(unsigned ms);
   void requestKeyFrame();
   /// False = the channel is not open, or full.
   bool send(Channel channel, Bytes message);
-  Figures figures();
+  Stats stats();
 
  private:
   using ChannelPtr = GObjectPtr<GstWebRTCDataChannel>;

@@ -100,28 +100,28 @@ Rtcp Reception::report(int64_t nowUs) {
 
 void Arrivals::take(uint16_t transportSeq, int64_t nowUs) {
   const int64_t number = unwrap(transportSeq, end());
-  if (times_.empty() || std::abs(number - untold_) > kMostArrivalsApart) {
+  if (times_.empty() || std::abs(number - unreported_) > kMostArrivalsApart) {
     times_.clear();
-    first_ = untold_ = number;
+    first_ = unreported_ = number;
   }
   if (number < first_)
     return;
   times_.resize(std::max(end(), number + 1) - first_);
   if (auto& time = times_[number - first_]; !time) {
     time = nowUs / 250;
-    untold_ = std::min(untold_, number);
+    unreported_ = std::min(unreported_, number);
   }
 }
 
 Rtcp Arrivals::report(uint32_t ssrc) {
-  const int64_t count = std::min(end() - untold_, kMostArrivals);
+  const int64_t count = std::min(end() - unreported_, kMostArrivals);
   if (count == 0)
     return {};
-  const auto from = times_.begin() + (untold_ - first_);
+  const auto from = times_.begin() + (unreported_ - first_);
   // There is one: the newest number is known because its packet has come. The reference counts 64 ms.
   const int64_t reference = **std::find_if(from, times_.end(), [](const auto& time) { return time.has_value(); }) / 256;
   Rtcp message = rtcpAbout(ssrc, rtcpTransportFeedback, rtcpArrivals);
-  putBe(message, 2, untold_);
+  putBe(message, 2, unreported_);
   putBe(message, 2, count);
   putBe(message, 3, reference);
   putBe(message, 1, reports_++);
@@ -142,7 +142,7 @@ Rtcp Arrivals::report(uint32_t ssrc) {
     putBe(message, 2, chunk);
   }
   message.insert(message.end(), deltas.begin(), deltas.end());
-  for (untold_ += count; untold_ - first_ > kKeptArrivals; ++first_)
+  for (unreported_ += count; unreported_ - first_ > kKeptArrivals; ++first_)
     times_.pop_front();
   return withLength(std::move(message));
 }

@@ -58,7 +58,7 @@ class Arrivals {
   /// In quarters of a millisecond, from number `first_` on.
   std::deque<std::optional<int64_t>> times_;
   int64_t first_ = 0;
-  int64_t untold_ = 0;
+  int64_t unreported_ = 0;
   uint8_t reports_ = 0;
 };
 

@@ -61,7 +61,7 @@ void VideoReceiver::takeRtcp(Bytes compound, int64_t nowUs) {
 void VideoReceiver::tick(int64_t nowUs) {
   nowMs_ = nowUs / 1000;
   // Games draw when they like: a packet is missing when a later one is there, not when it would be time for it.
-  order_.giveUp(nowMs_ - patienceMs_);
+  order_.giveUp(nowMs_ - lossTimeoutMs_);
   askFor(order_.missing(nowMs_ - kTickMs / 2));
   if (++ticks_ % kTicksPerArrivals == 0) {
     for (Rtcp report; !(report = arrivals_.report(track_.ssrc)).empty();)
@@ -85,8 +85,8 @@ void VideoReceiver::onPacket(const RtpPacket& packet, bool isAfterGap) {
   meter_.packets.pass();
   meter_.bytes += packet.payload.size();
   needsKeyFrame_ |= isAfterGap;
-  if (packet.timestamp != facts_.rtpTimestamp) {
-    facts_ = {packet.timestamp};
+  if (packet.timestamp != info_.rtpTimestamp) {
+    info_ = {packet.timestamp};
     isFrameBroken_ = false;
     firstSliceUs_.reset();
     std::visit([](auto& units) { units = {}; }, units_);
@@ -94,7 +94,7 @@ void VideoReceiver::onPacket(const RtpPacket& packet, bool isAfterGap) {
     isFrameBroken_ |= isAfterGap;
   }
   if (const Bytes ntp = packet.extension(track_.captureTimeId); ntp.size() >= 8)
-    facts_.capturedUnixMs = 1e3 * (loadBe32(&ntp[0]) - kNtpToUnixSeconds + loadBe32(&ntp[4]) / 0x1p32);
+    info_.capturedUnixMs = 1e3 * (loadBe32(&ntp[0]) - kNtpToUnixSeconds + loadBe32(&ntp[4]) / 0x1p32);
   if (packet.payload.empty())
     return;
   if (const auto unit = std::visit([&](auto& units) { return units.take(packet.payload, packet.isLast); }, units_))
@@ -113,14 +113,14 @@ void VideoReceiver::onSlices(Bytes slices) {
     return;
   firstSliceUs_ = firstSliceUs_.value_or(packetUs_);
   if (areSlicesApart_)
-    outlets_.onSlices(slices, facts_);
+    outlets_.onSlices(slices, info_);
 }
 
 void VideoReceiver::onUnit(const Unit& unit) {
   areSlicesApart_ = firstSliceUs_ && packetUs_ - *firstSliceUs_ >= kSlicesApartUs;
   if (unit.isKeyFrame && !isFrameBroken_)
     needsKeyFrame_ = false;
-  needsKeyFrame_ = needsKeyFrame_ || !outlets_.onFrame(unit, facts_);
+  needsKeyFrame_ = needsKeyFrame_ || !outlets_.onFrame(unit, info_);
 }
 
 }  // namespace nestri::view

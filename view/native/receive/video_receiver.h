@@ -33,12 +33,12 @@ class VideoReceiver {
 
   struct Outlets {
     /// A frame that can be decoded after those before it. False = it was of no use, and a key frame is wanted.
-    std::function<bool(const Unit&, FrameFacts)> onFrame;
+    std::function<bool(const Unit&, FrameInfo)> onFrame;
     /// All that is there of such a frame, in whole slices, while the rest is on its way. That may never come.
-    std::function<void(Bytes, FrameFacts)> onSlices;
+    std::function<void(Bytes, FrameInfo)> onSlices;
     std::function<void(Bytes)> sendRtcp;
   };
-  struct Figures {
+  struct Stats {
     uint64_t missedPackets = 0;
     double jitterMs = 0;
   };
@@ -54,9 +54,9 @@ class VideoReceiver {
   void tick(int64_t nowUs);
 
   /// How long a gap is waited for.
-  void setPatience(unsigned ms) { patienceMs_ = ms; }
+  void setLossTimeout(unsigned ms) { lossTimeoutMs_ = ms; }
   void requestKeyFrame();
-  [[nodiscard]] Figures figures() const { return {order_.missed(), reception_.jitterMs()}; }
+  [[nodiscard]] Stats stats() const { return {order_.missed(), reception_.jitterMs()}; }
 
  private:
   void askFor(std::span<const uint16_t> missing);
@@ -71,8 +71,8 @@ class VideoReceiver {
   Reception reception_;
   Arrivals arrivals_;
   std::variant<H264Units, Av1Units, Vp8Units, Vp9Units> units_;
-  FrameFacts facts_;
-  unsigned patienceMs_ = 0;
+  FrameInfo info_;
+  unsigned lossTimeoutMs_ = 0;
   unsigned ticks_ = 0;
   int64_t nowMs_ = 0;
   /// When the last packet came, and the first whole slice of its frame.

@@ -21,7 +21,7 @@ G_DEFINE_TYPE(BlindDecoder, blind_decoder, faulty_decoder_get_type())
 static void blind_decoder_init(BlindDecoder*) {}
 static void blind_decoder_class_init(BlindDecoderClass*) {}
 
-static GstPadProbeReturn onPicture(GstPad*, GstPadProbeInfo*, gpointer self) {
+static GstPadProbeReturn onDecodedFrame(GstPad*, GstPadProbeInfo*, gpointer self) {
   std::string fault;
   if (const char* file = std::getenv("DECODER_FAULT"))
     std::ifstream(file) >> fault;
@@ -39,7 +39,7 @@ static void faulty_decoder_init(FaultyDecoder* self) {
     GstPad* pad = gst_element_get_static_pad(real, name);
     gst_element_add_pad(GST_ELEMENT(self), gst_ghost_pad_new(name, pad));
     if (GST_PAD_IS_SRC(pad))
-      gst_pad_add_probe(pad, GST_PAD_PROBE_TYPE_BUFFER, onPicture, self, nullptr);
+      gst_pad_add_probe(pad, GST_PAD_PROBE_TYPE_BUFFER, onDecodedFrame, self, nullptr);
     gst_object_unref(pad);
   }
 }

@@ -16,7 +16,7 @@ struct Player {
     const auto message = decodeInput(bytes);
     REQUIRE(message);
     if (isOpen)
-      said += (channel == Channel::motion ? "~" : "") + wordsOf(*message) + "; ";
+      said += (channel == Channel::motion ? "~" : "") + describe(*message) + "; ";
     return isOpen;
   }};
   Fingers fingers{sender};
@@ -24,7 +24,7 @@ struct Player {
   /// What was sent since the last call; `~` marks the channel that may lose it.
   std::string sent() { return std::exchange(said, {}); }
 
-  static std::string wordsOf(const InputMessage& message) {
+  static std::string describe(const InputMessage& message) {
     const std::string xy = std::to_string(message.x) + "," + std::to_string(message.y);
     switch (message.type) {
       case InputType::relative:
@@ -37,8 +37,8 @@ struct Player {
         return "wheel " + xy;
       case InputType::held:
         return "held " + std::to_string(message.heldCodes[0]);
-      case InputType::pad:
-        return "pad " + std::to_string(message.pad.buttons) + " " + std::to_string(message.pad.axes[0]);
+      case InputType::gamepad:
+        return "pad " + std::to_string(message.gamepad.buttons) + " " + std::to_string(message.gamepad.axes[0]);
       default:
         return (message.pressed ? "down " : "up ") + std::to_string(message.code);
     }
@@ -73,15 +73,15 @@ TEST_CASE_FIXTURE(Player, "view: a fine wheel loses no fraction") {
 }
 
 TEST_CASE_FIXTURE(Player, "view: a pad's shortest press and last place arrive for sure, and at rest it is silent") {
-  sender.pad(0, {.buttons = 1});
-  sender.pad(0, {});
-  sender.pad(0, {.sticks = {900}});
+  sender.gamepad(0, {.buttons = 1});
+  sender.gamepad(0, {});
+  sender.gamepad(0, {.sticks = {900}});
   sender.tick(1000);
-  sender.pad(0, {});
+  sender.gamepad(0, {});
   for (int nowMs = 1010; nowMs < 3000; nowMs += 10)
     sender.tick(nowMs);
   CHECK(sent() == "pad 1 0; pad 0 0; ~pad 0 900; ~pad 0 0; pad 0 0; ");
-  sender.pad(0, {.buttons = 1});
+  sender.gamepad(0, {.buttons = 1});
   sender.tick(3300);
   CHECK(sent() == "pad 1 0; pad 1 0; ");
 }

@@ -42,14 +42,14 @@ Octets noiseOf(std::minstd_rand& random, size_t mostBytes) {
 struct Line {
   explicit Line(const char* codec = "H264")
       : receiver({codec, kSsrc, kResentSsrc, 7, kTransportSeqId},
-                 {[this](const Unit& unit, FrameFacts facts) {
-                    said += (unit.isKeyFrame ? "key " : "frame ") + std::to_string(facts.rtpTimestamp) + "; ";
+                 {[this](const Unit& unit, FrameInfo info) {
+                    said += (unit.isKeyFrame ? "key " : "frame ") + std::to_string(info.rtpTimestamp) + "; ";
                     return true;
                   },
-                  [this](Bytes slices, FrameFacts) { said += "slices " + hexOf(slices) + "; "; },
+                  [this](Bytes slices, FrameInfo) { said += "slices " + hexOf(slices) + "; "; },
                   [this](Bytes message) { hear(message); }},
                  meter) {
-    receiver.setPatience(100);
+    receiver.setLossTimeout(100);
   }
 
   void hear(Bytes message) {
@@ -169,7 +169,7 @@ TEST_CASE_FIXTURE(Line, "view: a gap is asked for at once and again, and what wa
   wait(8);
   CHECK(heard() == "frame 4; frame 5; ");
   // The one that was only overtaken does not count.
-  CHECK(receiver.figures().missedPackets == 2);
+  CHECK(receiver.stats().missedPackets == 2);
 }
 
 TEST_CASE_FIXTURE(Line, "view: after a gap that stays, nothing is shown until a whole key frame has come") {

@@ -27,9 +27,9 @@ void Alarm::listenTo([[maybe_unused]] SDL_Window* window) {
 
 void Alarm::sleep(int ms) {
   // Gamepads have to be asked.
-  const bool hasPads = SDL_NumJoysticks() > 0;
+  const bool hasGamepads = SDL_NumJoysticks() > 0;
   // Said before `hasRung_` is read, as ring() does it the other way round: one of both sees the other.
-  sleepsInSdl_ = xServer_ < 0 && !hasPads;
+  sleepsInSdl_ = xServer_ < 0 && !hasGamepads;
   // Xlib may have read events while it waited for something else.
   SDL_PumpEvents();
   if (!hasRung_ && !SDL_HasEvents(SDL_FIRSTEVENT, SDL_LASTEVENT)) {
@@ -37,7 +37,7 @@ void Alarm::sleep(int ms) {
     if (sleepsInSdl_)
       SDL_WaitEventTimeout(nullptr, ms);
     else
-      poll(watched, 2, hasPads ? std::min(ms, 1) : ms);
+      poll(watched, 2, hasGamepads ? std::min(ms, 1) : ms);
   }
   eventfd_t rings = 0;
   eventfd_read(bell_, &rings);

@@ -9,7 +9,7 @@ namespace nestri::view {
 void Controls::setRules(InputRules rules) {
   const InputRules before = std::exchange(rules_, std::move(rules));
   if (rules_.isSeated != before.isSeated || rules_.hasKeys != before.hasKeys)
-    sender_.beginAnew();
+    sender_.resetState();
   if (!rules_.hasKeys)
     sender_.releaseAll();
   capture(isCaptured_ || (!before.hasKeys && screen_.isFullscreen()));
@@ -113,14 +113,14 @@ void Controls::pointAt(int x, int y) {
     return;
   SDL_Point size;
   SDL_GetWindowSize(screen_.window(), &size.x, &size.y);
-  const auto [atX, atY] = screen_.inPicture((x + .5) / size.x, (y + .5) / size.y);
+  const auto [atX, atY] = screen_.inFrame((x + .5) / size.x, (y + .5) / size.y);
   sender_.moveTo(atX, atY);
 }
 
 void Controls::onFinger(const SDL_TouchFingerEvent& event) {
   if (SDL_GetTouchDeviceType(event.touchId) != SDL_TOUCH_DEVICE_DIRECT)
     return;
-  const auto [x, y] = screen_.inPicture(event.x, event.y);
+  const auto [x, y] = screen_.inFrame(event.x, event.y);
   if (event.type == SDL_FINGERDOWN)
     fingers_.down(event.fingerId, x, y, monotonicMs());
   else

@@ -59,10 +59,10 @@ void Screen::setSurface(Surface surface) {
   surface_ = std::move(surface);
 }
 
-bool Screen::setPicture(SamplePtr picture) {
-  GstCaps* caps = gst_sample_get_caps(picture.get());
-  const bool isNew = !picture_ || !gst_caps_is_equal(caps, gst_sample_get_caps(picture_.get()));
-  picture_ = std::move(picture);
+bool Screen::setFrame(SamplePtr frame) {
+  GstCaps* caps = gst_sample_get_caps(frame.get());
+  const bool isNew = !frame_ || !gst_caps_is_equal(caps, gst_sample_get_caps(frame_.get()));
+  frame_ = std::move(frame);
   if (!isNew)
     return false;
   gst_video_info_from_caps(&format_, caps);
@@ -78,8 +78,8 @@ void Screen::resize(SDL_Point size) {
   panels_ = {};
 }
 
-SDL_Rect Screen::pictureRect() const {
-  if (!picture_)
+SDL_Rect Screen::frameRect() const {
+  if (!frame_)
     return {};
   // Colours come for two pixels by two.
   const int width = std::min(size_.x, size_.y * format_.width / format_.height) & ~1;
@@ -87,8 +87,8 @@ SDL_Rect Screen::pictureRect() const {
   return {(size_.x - width) / 2, (size_.y - height) / 2, width, height};
 }
 
-std::pair<double, double> Screen::inPicture(double x, double y) const {
-  const SDL_Rect rect = pictureRect();
+std::pair<double, double> Screen::inFrame(double x, double y) const {
+  const SDL_Rect rect = frameRect();
   if (SDL_RectEmpty(&rect))
     return {x, y};
   return {(x * size_.x - rect.x) / rect.w, (y * size_.y - rect.y) / rect.h};
@@ -102,14 +102,14 @@ bool Screen::draw() {
   else if (SDL_GetRendererOutputSize(renderer_.get(), &size.x, &size.y) != 0)
     return false;
   resize(size);
-  const SDL_Rect rect = pictureRect();
+  const SDL_Rect rect = frameRect();
   if (renderer_)
     SDL_RenderClear(renderer_.get());
   else if (rect.w < size.x || rect.h < size.y)
     SDL_FillRect(target, nullptr, 0);
   bool isDrawn = SDL_RectEmpty(&rect);
   GstVideoFrame frame;
-  if (!isDrawn && gst_video_frame_map(&frame, &format_, gst_sample_get_buffer(picture()), GST_MAP_READ)) {
+  if (!isDrawn && gst_video_frame_map(&frame, &format_, gst_sample_get_buffer(frame_.get()), GST_MAP_READ)) {
     isDrawn = renderer_ ? drawByGpu(frame) : writer_.write(frame, *target, rect);
     gst_video_frame_unmap(&frame);
   }
@@ -131,7 +131,7 @@ bool Screen::drawByGpu(const GstVideoFrame& frame) {
                          ? SDL_UpdateNVTexture(texture_.get(), nullptr, plane(0), stride[0], plane(1), stride[1])
                          : SDL_UpdateYUVTexture(texture_.get(), nullptr, plane(0), stride[0], plane(1), stride[1],
                                                 plane(2), stride[2]);
-  const SDL_Rect rect = pictureRect();
+  const SDL_Rect rect = frameRect();
   return status == 0 && SDL_RenderCopy(renderer_.get(), texture_.get(), nullptr, &rect) == 0;
 }
 

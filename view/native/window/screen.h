@@ -33,16 +33,16 @@ class Screen {
   Result<std::string> open(const ScreenOptions& options);
   void setSurface(Surface surface);
   /// True = it has another size or format than the one before.
-  bool setPicture(SamplePtr picture);
+  bool setFrame(SamplePtr frame);
   /// False = it could not be drawn.
   bool draw();
 
   [[nodiscard]] SDL_Window* window() const { return window_.get(); }
-  [[nodiscard]] GstSample* picture() const { return picture_.get(); }
+  [[nodiscard]] GstSample* frame() const { return frame_.get(); }
   [[nodiscard]] const GstVideoInfo& format() const { return format_; }
   [[nodiscard]] bool isFullscreen() const { return surface_.isFullscreen; }
   /// From 0..1 over the window to 0..1 over the picture.
-  [[nodiscard]] std::pair<double, double> inPicture(double x, double y) const;
+  [[nodiscard]] std::pair<double, double> inFrame(double x, double y) const;
 
  private:
   using TexturePtr = CPtr<SDL_Texture, &SDL_DestroyTexture>;
@@ -52,7 +52,7 @@ class Screen {
   };
 
   void resize(SDL_Point size);
-  [[nodiscard]] SDL_Rect pictureRect() const;
+  [[nodiscard]] SDL_Rect frameRect() const;
   bool drawByGpu(const GstVideoFrame& frame);
   void drawPanels(SDL_Surface* target);
 
@@ -62,7 +62,7 @@ class Screen {
   std::array<Panel, 3> panels_;
   Surface surface_;
   SDL_Point size_{1, 1};
-  SamplePtr picture_;
+  SamplePtr frame_;
   GstVideoInfo format_{};
   PixelWriter writer_;
 };

@@ -79,16 +79,16 @@ void Window::run(int maxFps) {
     std::unique_lock lock(mutex_);
     auto tasks = std::exchange(tasks_, {});
     const int64_t nowNs = monotonicNs();
-    SamplePtr picture = nowNs >= dueNs ? std::move(waiting_) : nullptr;
+    SamplePtr frame = nowNs >= dueNs ? std::move(waiting_) : nullptr;
     const int dueMs = waiting_ ? static_cast<int>((dueNs - nowNs) / 1'000'000) + 1 : INT32_MAX;
     lock.unlock();
     for (Task& task : tasks)
       task();
     waitMs = std::clamp(controls_.tick(monotonicMs()), 0, dueMs);
-    if (picture)
+    if (frame)
       dueNs = std::max(dueNs + intervalNs, nowNs + intervalNs / 2);
-    if (std::exchange(isStale_, false) || picture)
-      draw(std::move(picture));
+    if (std::exchange(isStale_, false) || frame)
+      draw(std::move(frame));
   }
 }
 
@@ -100,11 +100,11 @@ void Window::handle(const SDL_Event& event) {
   gamepads_.handle(event);
 }
 
-void Window::draw(SamplePtr picture) {
-  const bool isNew = picture != nullptr;
-  const bool hasNewFormat = isNew && screen_->setPicture(std::move(picture));
+void Window::draw(SamplePtr frame) {
+  const bool isNew = frame != nullptr;
+  const bool hasNewFormat = isNew && screen_->setFrame(std::move(frame));
   if (screen_->draw() && isNew)
-    meter_.onShown(static_cast<int64_t>(GST_BUFFER_PTS(gst_sample_get_buffer(screen_->picture()))));
+    meter_.onShown(static_cast<int64_t>(GST_BUFFER_PTS(gst_sample_get_buffer(screen_->frame()))));
   // Afterwards: who hears of it looks at once whether pictures are shown.
   if (hasNewFormat) {
     const GstVideoInfo& format = screen_->format();
@@ -123,9 +123,9 @@ void Window::post(Task task) {
   wake();
 }
 
-void Window::show(SamplePtr picture) {
+void Window::show(SamplePtr frame) {
   const std::scoped_lock lock(mutex_);
-  waiting_.swap(picture);
+  waiting_.swap(frame);
   wake();
 }
 
@@ -157,7 +157,7 @@ void Window::listen(bool wanted) {
 }
 
 void Window::onNewConnection() {
-  post([this] { sender_.beginAnew(); });
+  post([this] { sender_.resetState(); });
 }
 
 void Window::onMessage(Bytes message) {
@@ -184,13 +184,13 @@ std::string Window::clipboard() {
 }
 
 Result<void> Window::screenshot(const std::string& path) {
-  const SamplePtr picture =
-      ask([this] { return SamplePtr(screen_->picture() ? gst_sample_ref(screen_->picture()) : nullptr); });
-  if (!picture)
+  const SamplePtr frame =
+      ask([this] { return SamplePtr(screen_->frame() ? gst_sample_ref(screen_->frame()) : nullptr); });
+  if (!frame)
     return fail("ERR_SCREENSHOT", "there is no picture yet");
   GError* raw = nullptr;
   const CapsPtr caps(gst_caps_new_empty_simple("image/png"));
-  if (const SamplePtr png{gst_video_convert_sample(picture.get(), caps.get(), 5 * GST_SECOND, &raw)}) {
+  if (const SamplePtr png{gst_video_convert_sample(frame.get(), caps.get(), 5 * GST_SECOND, &raw)}) {
     withBytes(gst_sample_get_buffer(png.get()), [&](Bytes bytes) {
       g_file_set_contents(path.c_str(), reinterpret_cast<const char*>(bytes.data()), static_cast<gssize>(bytes.size()),
                           &raw);

@@ -22,7 +22,7 @@ class Window {
   Result<std::string> open(ScreenOptions options, int maxFps);
   void close();
 
-  void show(SamplePtr picture);
+  void show(SamplePtr frame);
   void setSurface(Surface surface);
   void setRules(InputRules rules);
   void onNewConnection();
@@ -40,7 +40,7 @@ class Window {
 
   void run(int maxFps);
   void handle(const SDL_Event& event);
-  void draw(SamplePtr picture);
+  void draw(SamplePtr frame);
   void listen(bool wanted);
   void post(Task task);
   /// With the mutex.

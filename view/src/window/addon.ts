@@ -67,7 +67,7 @@ export interface WindowAddon {
   disconnect: () => Promise<void>
   record: (recording: { path: string; launch: string; hasSound: boolean }) => Promise<void>
   /** How long a lost packet is waited for. */
-  setPatience: (ms: number) => void
+  setLossTimeout: (ms: number) => void
   requestKeyFrame: () => void
   /** Of the newest thing that has passed each stage, in ms; -1 = none yet. */
   ages: () => Record<Stage, number>
@@ -92,7 +92,7 @@ const NEEDED = {
 
 /** @throws {Error} with what is missing */
 export function loadWindowAddon(): WindowAddon {
-  const addon = loadNative<WindowAddon>(ADDON_PATH, 1)
+  const addon = loadNative<WindowAddon>(ADDON_PATH, 2)
   const missing = Object.entries(NEEDED).find(([element]) => !addon.hasElement(element))
   if (missing !== undefined) throw new Error(`GStreamer lacks ${missing[0]}, one of its "${missing[1]}" plugins`)
   return addon

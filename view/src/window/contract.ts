@@ -100,8 +100,8 @@ export interface WindowStats
 export const HAPPENINGS = [
   'shortcut',
   'captured',
-  'pad',
-  'pad-unknown',
+  'gamepad',
+  'gamepad-unknown',
   'paste-too-long',
   'sound-error',
   'microphone-error',

@@ -50,7 +50,7 @@ export class Playback {
       .catch((error: unknown) => {
         throw new CommandError('ERR_WINDOW', `no window can be opened: ${messageOf(error)}`)
       })
-    this.#setPatience()
+    this.#setLossTimeout()
     let before = { counts: this.#addon.counts(), atMs: performance.now() }
     setInterval(() => {
       const now = { counts: this.#addon.counts(), atMs: performance.now() }
@@ -80,7 +80,7 @@ export class Playback {
   expect(pictures: boolean, rttMs: number): void {
     this.#expects = pictures
     this.#rttMs = rttMs
-    this.#setPatience()
+    this.#setLossTimeout()
     if (pictures) return
     this.#ladder.rest()
     this.#isStreaming = false
@@ -141,7 +141,7 @@ export class Playback {
     const decoder = this.#decoder
     if (cure === 'latency') {
       this.#patienceFactor *= 2
-      this.#setPatience()
+      this.#setLossTimeout()
     } else if (cure === 'decoder' && decoder !== undefined) {
       this.#refused.set(decoder.element, reason || 'it has stopped giving pictures')
       const other = this.#choose(decoder.codec)
@@ -153,8 +153,8 @@ export class Playback {
     this.#addon.requestKeyFrame()
   }
 
-  #setPatience(): void {
-    this.#addon.setPatience(Math.min(MOST_PATIENCE_MS, (PATIENCE_MS + 2 * this.#rttMs) * this.#patienceFactor))
+  #setLossTimeout(): void {
+    this.#addon.setLossTimeout(Math.min(MOST_PATIENCE_MS, (PATIENCE_MS + 2 * this.#rttMs) * this.#patienceFactor))
   }
 
   #transition(stage: 'codec' | 'decoder' | 'format', after: string): void {

@@ -27,7 +27,7 @@ void checkMessage(const InputMessage& message, const Json& expected) {
       {"key", InputType::key},           {"button", InputType::button},     {"wheel", InputType::wheel},
       {"held", InputType::held},         {"release", InputType::release},   {"text", InputType::text},
       {"relative", InputType::relative}, {"absolute", InputType::absolute}, {"locks", InputType::locks},
-      {"phase", InputType::phase},       {"pad", InputType::pad},           {"unplug", InputType::unplug},
+      {"phase", InputType::phase},       {"pad", InputType::gamepad},       {"unplug", InputType::unplug},
       {"total", InputType::total},       {"voice", InputType::voice},       {"clipboard", InputType::clipboard}};
   CHECK(message.type == types.at(expected["type"].text));
   CHECK(message.seq == static_cast<uint32_t>(expected["seq"].number));
@@ -48,18 +48,18 @@ void checkMessage(const InputMessage& message, const Json& expected) {
     CHECK(message.numLock == expected["num"].boolean);
   }
   if (expected["pad"].kind == Json::Kind::number)
-    CHECK(message.padIndex == expected["pad"].number);
-  if (message.type == InputType::pad) {
+    CHECK(message.gamepadIndex == expected["pad"].number);
+  if (message.type == InputType::gamepad) {
     const auto buttons = static_cast<uint32_t>(expected["buttons"].number);
-    CHECK(message.pad.buttons == (buttons & 0x7FF));
-    CHECK(message.pad.axes[6] == static_cast<int>(buttons >> 14 & 1) - static_cast<int>(buttons >> 13 & 1));
-    CHECK(message.pad.axes[7] == static_cast<int>(buttons >> 12 & 1) - static_cast<int>(buttons >> 11 & 1));
+    CHECK(message.gamepad.buttons == (buttons & 0x7FF));
+    CHECK(message.gamepad.axes[6] == static_cast<int>(buttons >> 14 & 1) - static_cast<int>(buttons >> 13 & 1));
+    CHECK(message.gamepad.axes[7] == static_cast<int>(buttons >> 12 & 1) - static_cast<int>(buttons >> 11 & 1));
     const auto& sticks = expected["sticks"].list;
     const auto& triggers = expected["triggers"].list;
     const std::vector<double> axes{sticks[0].number, sticks[1].number, triggers[0].number,
                                    sticks[2].number, sticks[3].number, triggers[1].number};
     for (size_t i = 0; i < axes.size(); ++i)
-      CHECK(message.pad.axes[i] == axes[i]);
+      CHECK(message.gamepad.axes[i] == axes[i]);
   }
   if (expected["laterUs"].kind == Json::Kind::number)
     CHECK(message.laterUs == expected["laterUs"].number);

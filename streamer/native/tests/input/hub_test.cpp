@@ -90,12 +90,12 @@ TEST_CASE_FIXTURE(Fixture,
                   "a player who plays with a gamepad has neither keys nor pointer, and lets go of what he held") {
   hub.handle("a", key(17, true, 1));
   hub.handle("b", key(18, true, 1));
-  hub.setPadsOnly({"a"});
+  hub.setGamepadsOnly({"a"});
   CHECK_FALSE(hub.handle("a", key(19, true, 2)));
   CHECK_FALSE(hub.handle("a", pair(0x12, 1, 1, 3)));
   CHECK(hub.handle("a", release(4)));
   CHECK(hub.handle("b", key(18, false, 2)));
-  hub.setPadsOnly({});
+  hub.setGamepadsOnly({});
   CHECK(hub.handle("a", key(19, true, 5)));
   CHECK(log == Log{"+17", "+18", "-17", "-18", "+19"});
 }

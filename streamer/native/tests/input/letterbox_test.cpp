@@ -10,7 +10,7 @@ using Place = Letterbox::Place;
 TEST_CASE("on a 4:3 desktop in a 16:9 picture clicks land where the player points, not beside it") {
   Letterbox letterbox;
   CHECK(letterbox.onDesktop({100, 200}) == Place{100, 200});
-  letterbox.setPicture(1280, 720);
+  letterbox.setFrame(1280, 720);
   letterbox.setDesktop(1024, 768);
   CHECK(letterbox.onDesktop({32768, 200}) == Place{32768, 200});
   // The borders are an eighth of the picture each, and belong to the edges.
@@ -23,7 +23,7 @@ TEST_CASE("on a 4:3 desktop in a 16:9 picture clicks land where the player point
 
 TEST_CASE("a wide desktop has its borders above and below, and one of the picture's shape has none") {
   Letterbox letterbox;
-  letterbox.setPicture(800, 600);
+  letterbox.setFrame(800, 600);
   letterbox.setDesktop(1600, 600);
   CHECK(letterbox.onDesktop({5, 16000}) == Place{5, 0});
   CHECK(letterbox.onDesktop({5, 32768}).y / 4 == 32768 / 4);

@@ -34,15 +34,15 @@ struct Converted {
 
 /// A screen as video, open for reading.
 struct Video {
-  BufferPtr picture;
+  BufferPtr converted;
   GstVideoFrame frame{};
 
   Video(ScreenConverter& converter, const ScreenPixels& screen, std::optional<ScreenOverlay> overlay = std::nullopt)
-      : picture(converter.convert(screen, overlay)) {
+      : converted(converter.convert(screen, overlay)) {
     GstVideoInfo info;
-    REQUIRE(picture);
+    REQUIRE(converted);
     REQUIRE(gst_video_info_from_caps(&info, converter.caps()));
-    REQUIRE(gst_video_frame_map(&frame, &info, picture.get(), GST_MAP_READ));
+    REQUIRE(gst_video_frame_map(&frame, &info, converted.get(), GST_MAP_READ));
   }
   ~Video() { gst_video_frame_unmap(&frame); }
 
@@ -90,13 +90,13 @@ TEST_CASE("a screen's colours become those of BT.709 in video range") {
     std::vector<uint8_t> pixels;
     for (int i = 0; i < kWidthPx * kHeightPx; ++i)
       pixels.insert(pixels.end(), {bgr[0], bgr[1], bgr[2], 0xAA});
-    const Video picture(converter, {GST_VIDEO_FORMAT_BGRx, pixels.data(), kWidthPx * 4, kWidthPx, kHeightPx});
-    const GstVideoInfo& info = picture.frame.info;
+    const Video converted(converter, {GST_VIDEO_FORMAT_BGRx, pixels.data(), kWidthPx * 4, kWidthPx, kHeightPx});
+    const GstVideoInfo& info = converted.frame.info;
     CHECK(GST_VIDEO_INFO_FORMAT(&info) == GST_VIDEO_FORMAT_I420);
     CHECK(info.colorimetry.matrix == GST_VIDEO_COLOR_MATRIX_BT709);
-    CHECK(std::abs(picture.at(0, kWidthPx - 1, kHeightPx - 1) - video[0]) <= 1);
-    CHECK(std::abs(picture.at(1, kWidthPx / 2, kHeightPx / 2) - video[1]) <= 1);
-    CHECK(std::abs(picture.at(2, kWidthPx / 2, kHeightPx / 2) - video[2]) <= 1);
+    CHECK(std::abs(converted.at(0, kWidthPx - 1, kHeightPx - 1) - video[0]) <= 1);
+    CHECK(std::abs(converted.at(1, kWidthPx / 2, kHeightPx / 2) - video[1]) <= 1);
+    CHECK(std::abs(converted.at(2, kWidthPx / 2, kHeightPx / 2) - video[2]) <= 1);
   }
 }
 
@@ -106,9 +106,9 @@ TEST_CASE("screens with other pixels have the same colours") {
   ScreenConverter converter(60);
   for (const ScreenPixels& screen : {ScreenPixels{GST_VIDEO_FORMAT_RGB16, red16.data(), 4, 2, 2},
                                      ScreenPixels{GST_VIDEO_FORMAT_RGBx, redFirst.data(), 8, 2, 2}}) {
-    const Video picture(converter, screen);
-    CHECK(picture.at(0, 1, 1) == 63);
-    CHECK(picture.at(2, 0, 0) == 240);
+    const Video converted(converter, screen);
+    CHECK(converted.at(0, 1, 1) == 63);
+    CHECK(converted.at(2, 0, 0) == 240);
   }
 }
 

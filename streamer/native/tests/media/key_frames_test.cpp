@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
-#include "encode/frame_ledger.h"
+#include "encode/frame_tracker.h"
 #include "encode/key_frames.h"
-#include "input/echo_ledger.h"
+#include "input/echo_tracker.h"
 
 using namespace nestri;
 
@@ -62,15 +62,15 @@ TEST_CASE("a request that no key frame answered is forgotten after a second of f
 
 TEST_CASE("frames are timed from capture to socket, and one that an encoder swallows is counted") {
   Counters counters;
-  FrameLedger ledger(counters);
-  ledger.timeFrom(0);
+  FrameTracker tracker(counters);
+  tracker.timeFrom(0);
   for (int i = 0; i < 4; ++i) {
     const int64_t capturedAt = i * 16 * kMs;
-    ledger.enteredEncoder(capturedAt, capturedAt + 1 * kMs);
+    tracker.enteredEncoder(capturedAt, capturedAt + 1 * kMs);
     if (i == 2)
       continue;
-    CHECK(ledger.leftEncoder(capturedAt, capturedAt + 4 * kMs, 1000).enteredAt == capturedAt + 1 * kMs);
-    ledger.sent(capturedAt, capturedAt + 5 * kMs);
+    CHECK(tracker.leftEncoder(capturedAt, capturedAt + 4 * kMs, 1000).enteredAt == capturedAt + 1 * kMs);
+    tracker.sent(capturedAt, capturedAt + 5 * kMs);
   }
   CHECK(counters.framesEncoded == 3);
   CHECK(counters.bytesEncoded == 3000);
@@ -83,19 +83,19 @@ TEST_CASE("frames are timed from capture to socket, and one that an encoder swal
 
 TEST_CASE("an encoded frame that never reaches the socket is counted, and waiting for a connection is not timed") {
   Counters counters;
-  FrameLedger ledger(counters);
+  FrameTracker tracker(counters);
   for (int i = 0; i < 3; ++i) {
-    ledger.enteredEncoder(i * 16 * kMs, i * 16 * kMs);
-    ledger.leftEncoder(i * 16 * kMs, i * 16 * kMs, 10);
+    tracker.enteredEncoder(i * 16 * kMs, i * 16 * kMs);
+    tracker.leftEncoder(i * 16 * kMs, i * 16 * kMs, 10);
   }
-  ledger.timeFrom(40 * kMs);
-  ledger.sent(32 * kMs, 90 * kMs);
+  tracker.timeFrom(40 * kMs);
+  tracker.sent(32 * kMs, 90 * kMs);
   CHECK(counters.droppedWhenSending == 2);
   CHECK(counters.captureToSendTimes.take().p50 == 0);
 }
 
 TEST_CASE("the first frame captured after an input carries its sequence number, once") {
-  EchoLedger echo;
+  EchoTracker echo;
   echo.injected(7, 100);
   echo.injected(8, 110);
   CHECK_FALSE(echo.take(99));
@@ -106,7 +106,7 @@ TEST_CASE("the first frame captured after an input carries its sequence number, 
 }
 
 TEST_CASE("more input than the ledger holds keeps the newest") {
-  EchoLedger echo;
+  EchoTracker echo;
   for (uint32_t i = 0; i < 1000; ++i)
     echo.injected(i, i);
   CHECK(echo.take(5000) == 999);

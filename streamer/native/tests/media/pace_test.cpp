@@ -163,14 +163,14 @@ TEST_CASE("where nobody tells of drawings, pictures are taken at the frame rate"
 
 TEST_CASE("the first player's screen is served, and another one's when that has fallen silent") {
   ScreenPhase phase;
-  phase.tell("anna", 3 * kMs, 0);
-  phase.tell("ben", 9 * kMs, kSecond);
+  phase.report("anna", 3 * kMs, 0);
+  phase.report("ben", 9 * kMs, kSecond);
   CHECK(phase.take() == 3 * kMs);
   CHECK(phase.take() == 0);
-  phase.tell("anna", 1 * kMs, 5 * kSecond);
-  phase.tell("ben", 9 * kMs, 14 * kSecond);
+  phase.report("anna", 1 * kMs, 5 * kSecond);
+  phase.report("ben", 9 * kMs, 14 * kSecond);
   CHECK(phase.take() == 1 * kMs);
-  phase.tell("ben", 9 * kMs, 15 * kSecond);
+  phase.report("ben", 9 * kMs, 15 * kSecond);
   CHECK(phase.take() == 9 * kMs);
 }
 

@@ -293,7 +293,7 @@ TEST_CASE("what a game tells an encoder that was stopped meanwhile goes nowhere"
                                                               .counters = counters,
                                                               .keyFrames = keyFrames,
                                                               .hub = std::make_shared<InputHub>(nullInjector()),
-                                                              .echo = std::make_shared<EchoLedger>(),
+                                                              .echo = std::make_shared<EchoTracker>(),
                                                               .phase = std::make_shared<ScreenPhase>(),
                                                               .events = log.sink(),
                                                               .audioSsrc = 1});

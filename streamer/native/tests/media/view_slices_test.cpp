@@ -41,7 +41,7 @@ std::vector<Sliced> framesOf(const std::string& caps, const std::string& setting
 
 struct Shown {
   Shown() {
-    const auto onPicture = [this](SamplePtr sample) {
+    const auto onDecodedFrame = [this](SamplePtr sample) {
       GstVideoInfo info;
       GstVideoFrame frame;
       gst_video_info_from_caps(&info, gst_sample_get_caps(sample.get()));
@@ -50,13 +50,13 @@ struct Shown {
       for (int y = 0; y < info.height; ++y)
         luma.append(static_cast<const char*>(frame.data[0]) + y * frame.info.stride[0], info.width);
       const std::scoped_lock lock(mutex);
-      pictures.push_back(std::hash<std::string>{}(luma));
+      hashes.push_back(std::hash<std::string>{}(luma));
       times.push_back(GST_BUFFER_PTS(frame.buffer));
       size = {info.width, info.height};
       gst_video_frame_unmap(&frame);
     };
     REQUIRE(decoder.start("video/x-h264,stream-format=byte-stream,alignment=nal ! avdec_h264 thread-type=slice",
-                          onPicture, [](const std::string& error) { FAIL_CHECK(error); }));
+                          onDecodedFrame, [](const std::string& error) { FAIL_CHECK(error); }));
   }
 
   /// The frame's time is ten times its number, and that of its slices a little less.
@@ -85,11 +85,11 @@ struct Shown {
 
   size_t count() {
     const std::scoped_lock lock(mutex);
-    return pictures.size();
+    return hashes.size();
   }
 
   std::mutex mutex;
-  std::vector<size_t> pictures;
+  std::vector<size_t> hashes;
   std::vector<GstClockTime> times;
   std::pair<int, int> size;
   Decoder decoder;
@@ -101,7 +101,7 @@ TEST_CASE("view: slices that are decoded as they come give the pictures that who
   whole.play(frames, false);
   Shown sliced;
   sliced.play(frames, true);
-  CHECK(sliced.pictures == whole.pictures);
+  CHECK(sliced.hashes == whole.hashes);
   CHECK(whole.times == std::vector<GstClockTime>{10, 20, 30, 40, 50, 60});
   CHECK(sliced.times == std::vector<GstClockTime>{10, 19, 29, 40, 49, 59});
 
@@ -112,7 +112,7 @@ TEST_CASE("view: slices that are decoded as they come give the pictures that who
     broken.finish(frames[3], 4);
     broken.begin(frames[4], 5);
     broken.finish(frames[4], 5);
-    CHECK(broken.pictures == std::vector{whole.pictures[0], whole.pictures[3], whole.pictures[4]});
+    CHECK(broken.hashes == std::vector{whole.hashes[0], whole.hashes[3], whole.hashes[4]});
     CHECK(broken.times == std::vector<GstClockTime>{10, 40, 49});
   }
 }

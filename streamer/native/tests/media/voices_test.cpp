@@ -22,7 +22,7 @@ TEST_CASE("nobody waits for a sound server that takes its time, and what was sai
   REQUIRE(mkfifo(server.c_str(), 0600) == 0);
   Voices voices("filesink buffer-mode=unbuffered location=" + server);
   const std::array<uint8_t, 3> packet{'a', 'b', 'c'};
-  CHECK(voices.hear("anna", packet));
+  CHECK(voices.play("anna", packet));
   const int heard = open(server.c_str(), O_RDONLY);
   std::array<char, 8> bytes{};
   CHECK(read(heard, bytes.data(), bytes.size()) == 3);

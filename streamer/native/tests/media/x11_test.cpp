@@ -154,7 +154,7 @@ TEST_CASE("of a program that draws faster than the stream no more is taken, and 
   bool isMoved = false;
   for (int i = 0; i < 5 && !isMoved; ++i) {
     const double before = latenessMs();
-    rig.phase.tell("player", 6'000'000, 0);
+    rig.phase.report("player", 6'000'000, 0);
     latenessMs();
     isMoved = std::abs(std::remainder(latenessMs() - before - 6, kFrameMs)) < 2;
   }
@@ -199,7 +199,7 @@ TEST_CASE("a slow program is waited for: nothing is given twice between its pict
 TEST_CASE("a server that shows its memory gives the same picture, pointer included, as one that copies it") {
   char folder[] = "/dev/shm/nestri-test-XXXXXX";
   REQUIRE(mkdtemp(folder) != nullptr);
-  std::vector<std::string> pictures;
+  std::vector<std::string> frames;
   for (const std::vector<std::string>& more : {std::vector<std::string>{}, {"-fbdir", folder}}) {
     const Display display("640x480", more);
     paintRoot(display.name());
@@ -209,13 +209,13 @@ TEST_CASE("a server that shows its memory gives the same picture, pointer includ
     REQUIRE(frame);
     GstMapInfo map;
     REQUIRE(gst_buffer_map(frame->buffer.get(), &map, GST_MAP_READ));
-    pictures.emplace_back(reinterpret_cast<const char*>(map.data), map.size);
+    frames.emplace_back(reinterpret_cast<const char*>(map.data), map.size);
     gst_buffer_unmap(frame->buffer.get(), &map);
   }
-  CHECK(pictures[0].size() == 640 * 480 * 3 / 2);
-  CHECK(pictures[0] == pictures[1]);
+  CHECK(frames[0].size() == 640 * 480 * 3 / 2);
+  CHECK(frames[0] == frames[1]);
   // In the middle stands the pointer, which the server begins with.
-  const auto rowFrom = [&](size_t y, size_t x) { return pictures[1].substr(y * 640 + x, 16); };
+  const auto rowFrom = [&](size_t y, size_t x) { return frames[1].substr(y * 640 + x, 16); };
   CHECK(rowFrom(240, 312) != rowFrom(200, 312));
   CHECK(rowFrom(200, 100) == rowFrom(240, 100));
   std::remove((std::string(folder) + "/Xvfb_screen0").c_str());

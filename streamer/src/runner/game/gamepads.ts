@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
-import type { NativePads } from '../../addon/addon.ts'
+import type { NativeGamepads } from '../../addon/addon.ts'
 import { looksOnceForPads } from './doom-gamepad.ts'
 
 const LIBRARY = 'libnestri-pads.so'
@@ -25,7 +25,7 @@ const LONGEST_FOLDER = 95
 
 export interface Gamepads {
   /** What the stream is told; nothing where games can have none. */
-  ofStream: { pads?: NativePads }
+  ofStream: { gamepads?: NativeGamepads }
   /** What the game's environment needs. */
   env: Readonly<Record<string, string>>
   /** Why games have no pads; empty where they have. */
@@ -69,7 +69,7 @@ export function openGamepads(privateFolder: string, command: readonly string[], 
     SDL_JOYSTICK_DISABLE_UDEV: '1',
   }
   const atStart = looksOnceForPads(command) ? 1 : 0
-  return { ofStream: { pads: { folder, atStart, byKernel } }, env, reason: '' }
+  return { ofStream: { gamepads: { folder, atStart, byKernel } }, env, reason: '' }
 }
 
 /** The environment of a game that finds its pads. What its owner has set stays; other libraries are loaded too. Pure. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "picture_feed.h"
+#include "frame_feed.h"
 
 #include <algorithm>
 #include <utility>
@@ -18,31 +18,31 @@ constexpr int64_t kSharpenNs = 1'000'000'000;
 
 }  // namespace
 
-PictureFeed::PictureFeed(const ProducerContext& context)
+FrameFeed::FrameFeed(const ProducerContext& context)
     : context_(context), periodNs_(1'000'000'000LL / context.options.framerateFps) {}
 
-void PictureFeed::keep(Pace& pace, int64_t now) {
+void FrameFeed::keep(Pace& pace, int64_t now) {
   pace.shift(context_.phase.take());
   pace.setHalved(context_.slot.isHalved());
   pace.taken(now);
   context_.counters.choosesMoment.store(pace.isChosen(), std::memory_order_relaxed);
 }
 
-void PictureFeed::give(BufferPtr picture, GstCaps* caps, int64_t capturedAt) {
+void FrameFeed::give(BufferPtr frame, GstCaps* caps, int64_t capturedAt) {
   if (!caps_ || gst_caps_is_equal(caps_.get(), caps) == FALSE) {
     context_.events(TransitionEvent{"capture", capsText(caps_.get()), capsText(caps)});
     caps_ = share(caps);
   }
-  last_.reset(gst_buffer_copy(picture.get()));
+  last_.reset(gst_buffer_copy(frame.get()));
   const int64_t now = context_.timeline.now();
   const int64_t took = now - changedAt_;
   silenceNs_ = std::max(kSilentPeriods * periodNs_, took > kSlowestGameNs ? 0 : took * 3 / 2);
   changedAt_ = now;
   sharpAt_ = changedAt_ + kSharpenNs;
-  put(std::move(picture), capturedAt, true);
+  put(std::move(frame), capturedAt, true);
 }
 
-int64_t PictureFeed::repeatsIn() const {
+int64_t FrameFeed::repeatsIn() const {
   const int64_t now = context_.timeline.now();
   if (context_.slot.isAwaited())
     return putAt_ + periodNs_ - now;
@@ -50,19 +50,19 @@ int64_t PictureFeed::repeatsIn() const {
   return std::max(dueAt, changedAt_ + silenceNs_) - now;
 }
 
-void PictureFeed::repeat() {
+void FrameFeed::repeat() {
   // A key frame begins anew.
   if (context_.slot.isAwaited())
     sharpAt_ = context_.timeline.now() + kSharpenNs;
   put(BufferPtr(gst_buffer_copy(last_.get())), context_.timeline.now(), false);
 }
 
-void PictureFeed::put(BufferPtr picture, int64_t capturedAt, bool changed) {
-  GST_BUFFER_PTS(picture.get()) = static_cast<GstClockTime>(std::max<int64_t>(0, capturedAt));
+void FrameFeed::put(BufferPtr frame, int64_t capturedAt, bool changed) {
+  GST_BUFFER_PTS(frame.get()) = static_cast<GstClockTime>(std::max<int64_t>(0, capturedAt));
   putAt_ = context_.timeline.now();
   context_.counters.framesCaptured.fetch_add(1, std::memory_order_relaxed);
   context_.counters.lastCapturedAt.store(putAt_, std::memory_order_relaxed);
-  context_.slot.put({std::move(picture), share(caps_.get()), capturedAt, changed});
+  context_.slot.put({std::move(frame), share(caps_.get()), capturedAt, changed});
 }
 
 }  // namespace nestri

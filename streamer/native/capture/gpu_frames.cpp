@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "gpu_pictures.h"
+#include "gpu_frames.h"
 
 #include "loaded_library.h"
 
@@ -63,11 +63,11 @@ std::optional<uint64_t> layoutIn(const GValue* formats, const std::string& name)
 
 }  // namespace
 
-int GpuPicture::file() const {
+int GpuFrame::file() const {
   return gst_dmabuf_memory_get_fd(memory.get());
 }
 
-BufferPtr GpuPicture::wrap() const {
+BufferPtr GpuFrame::wrap() const {
   BufferPtr buffer(gst_buffer_new());
   gst_buffer_append_memory(buffer.get(), gst_memory_ref(memory.get()));
   gsize offsets[GST_VIDEO_MAX_PLANES] = {offsetBytes};
@@ -77,7 +77,7 @@ BufferPtr GpuPicture::wrap() const {
   return buffer;
 }
 
-CapsPtr GpuPicture::caps(int framerateFps) const {
+CapsPtr GpuFrame::caps(int framerateFps) const {
   std::string format = nameOf(fourcc);
   if (modifier != kLinearModifier)
     format.append(":").append(textOf(modifier));
@@ -90,7 +90,7 @@ CapsPtr GpuPicture::caps(int framerateFps) const {
   return caps;
 }
 
-void GpuPicture::awaitDrawing() const {
+void GpuFrame::awaitDrawing() const {
   pollfd drawn{file(), POLLIN, 0};
   poll(&drawn, 1, kDrawingMs);
 }
@@ -147,8 +147,8 @@ Result<std::unique_ptr<GpuAllocator>> GpuAllocator::open(const std::string& rend
   return std::unique_ptr<GpuAllocator>(new GpuAllocator(std::move(driver)));
 }
 
-Result<GpuPicture> GpuAllocator::make(Fourcc fourcc, uint32_t widthPx, uint32_t heightPx,
-                                      std::optional<uint64_t> modifier) {
+Result<GpuFrame> GpuAllocator::make(Fourcc fourcc, uint32_t widthPx, uint32_t heightPx,
+                                    std::optional<uint64_t> modifier) {
   void* made = driver_->allocate(fourcc, widthPx, heightPx, modifier);
   if (made == nullptr)
     return fail("ERR_GPU", "the GPU's driver has no " + nameOf(fourcc) + " picture of " + std::to_string(widthPx) +
@@ -158,7 +158,7 @@ Result<GpuPicture> GpuAllocator::make(Fourcc fourcc, uint32_t widthPx, uint32_t 
   // A second plane holds what the GPU compresses by; encoders take none.
   if (driver_->call<int(void*)>("gbm_bo_get_plane_count")(made) != 1)
     return fail("ERR_GPU", "the GPU's driver has only compressed pictures in the layout that the encoder wants");
-  GpuPicture picture{
+  GpuFrame frame{
       .fourcc = fourcc,
       .widthPx = widthPx,
       .heightPx = heightPx,
@@ -167,16 +167,16 @@ Result<GpuPicture> GpuAllocator::make(Fourcc fourcc, uint32_t widthPx, uint32_t 
       .modifier = driver_->call<uint64_t(void*)>("gbm_bo_get_modifier")(made),
       .memory = nullptr,
   };
-  if (picture.modifier == kUnknownModifier)
-    picture.modifier = kLinearModifier;
+  if (frame.modifier == kUnknownModifier)
+    frame.modifier = kLinearModifier;
   // The memory lives as long as this file, whatever becomes of the allocator.
   const int file = driver_->call<int(void*)>("gbm_bo_get_fd")(made);
   if (file < 0)
     return fail("ERR_GPU", "the GPU's driver gives its pictures to nobody");
   const off_t end = lseek(file, 0, SEEK_END);
-  const gsize bytes = end > 0 ? static_cast<gsize>(end) : gsize{picture.strideBytes} * heightPx;
-  picture.memory.reset(gst_dmabuf_allocator_alloc(driver_->files.get(), file, bytes));
-  return picture;
+  const gsize bytes = end > 0 ? static_cast<gsize>(end) : gsize{frame.strideBytes} * heightPx;
+  frame.memory.reset(gst_dmabuf_allocator_alloc(driver_->files.get(), file, bytes));
+  return frame;
 }
 
 Result<std::optional<uint64_t>> layoutFor(const std::string& launch, Fourcc fourcc) {

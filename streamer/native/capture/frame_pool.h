@@ -11,9 +11,9 @@
 
 namespace nestri {
 
-class PicturePool {
+class FramePool {
  public:
-  PicturePool(int widthPx, int heightPx, int framerateFps);
+  FramePool(int widthPx, int heightPx, int framerateFps);
 
   [[nodiscard]] GstCaps* caps() const { return caps_.get(); }
   [[nodiscard]] const GstVideoInfo& info() const { return info_; }
@@ -23,7 +23,7 @@ class PicturePool {
  private:
   CapsPtr caps_;
   GstVideoInfo info_{};
-  std::vector<MemoryPtr> pictures_;
+  std::vector<MemoryPtr> frames_;
 };
 
 }  // namespace nestri

@@ -10,7 +10,7 @@
 
 namespace nestri {
 
-class EchoLedger {
+class EchoTracker {
  public:
   /// Input with that sequence number has just been injected. `now` is a moment of the session's Timeline.
   void injected(uint32_t seq, int64_t now) {

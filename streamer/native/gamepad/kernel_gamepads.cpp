@@ -3,7 +3,7 @@
 // folder has a link to each of their nodes, which the library in pads/preload.cpp shows to games as /dev/input, so that
 // a room's games see its own pads alone.
 
-#include "pad_thread.h"
+#include "gamepad_thread.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -21,38 +21,38 @@ namespace {
 
 constexpr char kNodes[] = "/dev/input/";
 /// udev gives a new node its group a moment after it is there.
-constexpr int64_t kNodePatienceMs = 1'000;
-constexpr int64_t kLookAgainMs = 20;
+constexpr int64_t kNodeTimeoutMs = 1'000;
+constexpr int64_t kPollMs = 20;
 /// event* and js*.
-constexpr size_t kNodesOfPad = 2;
+constexpr size_t kNodesPerGamepad = 2;
 
 /// Has the kernel make a pad, which is there until the descriptor is closed. -1 = errno says why not.
-int makePad(int number) {
+int makeGamepad(int number) {
   const int device = open("/dev/uinput", O_RDWR | O_NONBLOCK | O_CLOEXEC);
   if (device < 0)
     return -1;
   bool isMade = true;
-  const auto tell = [&](unsigned long request, auto argument) {
+  const auto configure = [&](unsigned long request, auto argument) {
     isMade = isMade && ioctl(device, request, argument) >= 0;
   };
-  for (const uint16_t type : pads::kTypes)
-    tell(UI_SET_EVBIT, int{type});
-  for (const uint16_t button : pads::kButtons)
-    tell(UI_SET_KEYBIT, int{button});
-  for (const uint16_t effect : pads::kEffects)
-    tell(UI_SET_FFBIT, int{effect});
-  for (const pads::Axis& axis : pads::kAxes) {
+  for (const uint16_t type : gamepads::kTypes)
+    configure(UI_SET_EVBIT, int{type});
+  for (const uint16_t button : gamepads::kButtons)
+    configure(UI_SET_KEYBIT, int{button});
+  for (const uint16_t effect : gamepads::kEffects)
+    configure(UI_SET_FFBIT, int{effect});
+  for (const gamepads::Axis& axis : gamepads::kAxes) {
     uinput_abs_setup setup{};
     setup.code = axis.code;
     setup.absinfo = {0, axis.minimum, axis.maximum, axis.fuzz, axis.flat, 0};
-    tell(UI_ABS_SETUP, &setup);
+    configure(UI_ABS_SETUP, &setup);
   }
   const std::string place = "nestri-" + std::to_string(number) + "/input0";
-  tell(UI_SET_PHYS, place.c_str());
-  uinput_setup setup{.id = pads::kId, .name = {}, .ff_effects_max = pads::kMostEffects};
-  std::copy(std::begin(pads::kName), std::end(pads::kName), setup.name);
-  tell(UI_DEV_SETUP, &setup);
-  tell(UI_DEV_CREATE, nullptr);
+  configure(UI_SET_PHYS, place.c_str());
+  uinput_setup setup{.id = gamepads::kId, .name = {}, .ff_effects_max = gamepads::kMostEffects};
+  std::copy(std::begin(gamepads::kName), std::end(gamepads::kName), setup.name);
+  configure(UI_DEV_SETUP, &setup);
+  configure(UI_DEV_CREATE, nullptr);
   if (isMade)
     return device;
   const int reason = errno;
@@ -62,7 +62,7 @@ int makePad(int number) {
 }
 
 /// At once, also while the thread still waits for the descriptor.
-void unmakePad(int device) {
+void destroyGamepad(int device) {
   ioctl(device, UI_DEV_DESTROY);
   close(device);
 }
@@ -116,42 +116,42 @@ struct LinkFolder {
   std::map<int, int> readers;
 };
 
-class KernelPad : public PluggedPad {
+class KernelGamepad : public PluggedGamepad {
  public:
   using Folder = LinkFolder;
 
-  static Result<std::unique_ptr<KernelPad>> plugIn(Folder& folder, int number) {
-    const int device = makePad(number);
+  static Result<std::unique_ptr<KernelGamepad>> plugIn(Folder& folder, int number) {
+    const int device = makeGamepad(number);
     if (device < 0)
       return fail("ERR_GAMEPADS", std::string("by /dev/uinput: ") + std::strerror(errno));
-    return std::make_unique<KernelPad>(folder, device);
+    return std::make_unique<KernelGamepad>(folder, device);
   }
 
-  KernelPad(Folder& folder, int device) : folder_(folder), device_(device) {}
-  ~KernelPad() {
+  KernelGamepad(Folder& folder, int device) : folder_(folder), device_(device) {}
+  ~KernelGamepad() {
     for (const Node& node : nodes_) {
       unlink(node.link.c_str());
       folder_.readers.erase(node.watch);
     }
-    unmakePad(device_);
+    destroyGamepad(device_);
   }
-  KernelPad(const KernelPad&) = delete;
-  KernelPad& operator=(const KernelPad&) = delete;
+  KernelGamepad(const KernelGamepad&) = delete;
+  KernelGamepad& operator=(const KernelGamepad&) = delete;
 
-  void move(const pads::State& now) {
+  void move(const gamepads::State& now) {
     if (now == state_)
       return;
     std::vector<input_event> events;
     const auto add = [&](uint16_t type, uint16_t code, int32_t value) {
       events.push_back({.time = {}, .type = type, .code = code, .value = value});
     };
-    for (int i = 0; i < pads::kButtonCount; ++i) {
+    for (int i = 0; i < gamepads::kButtonCount; ++i) {
       if (((now.buttons ^ state_.buttons) >> i & 1) != 0)
-        add(EV_KEY, pads::kButtons[i], static_cast<int32_t>(now.buttons >> i & 1));
+        add(EV_KEY, gamepads::kButtons[i], static_cast<int32_t>(now.buttons >> i & 1));
     }
-    for (int i = 0; i < pads::kAxisCount; ++i) {
+    for (int i = 0; i < gamepads::kAxisCount; ++i) {
       if (now.axes[i] != state_.axes[i])
-        add(EV_ABS, pads::kAxes[i].code, now.axes[i]);
+        add(EV_ABS, gamepads::kAxes[i].code, now.axes[i]);
     }
     add(EV_SYN, SYN_REPORT, 0);
     state_ = now;
@@ -159,14 +159,14 @@ class KernelPad : public PluggedPad {
     [[maybe_unused]] const ssize_t written = write(device_, events.data(), events.size() * sizeof(input_event));
   }
 
-  int64_t look(int64_t nowMs, std::vector<pollfd>& sockets) {
+  int64_t service(int64_t nowMs, std::vector<pollfd>& sockets) {
     folder_.countReaders();
     if (lacksNodes(nowMs))
       link();
-    hear(nowMs);
+    handle(nowMs);
     for (const int socket : {folder_.watches, device_})
       sockets.push_back({socket, POLLIN, 0});
-    return lacksNodes(nowMs) ? nowMs + kLookAgainMs : INT64_MAX;
+    return lacksNodes(nowMs) ? nowMs + kPollMs : INT64_MAX;
   }
 
   [[nodiscard]] int readers() const {
@@ -184,7 +184,7 @@ class KernelPad : public PluggedPad {
   };
 
   [[nodiscard]] bool lacksNodes(int64_t nowMs) const {
-    return nodes_.size() < kNodesOfPad && nowMs < madeAtMs_ + kNodePatienceMs;
+    return nodes_.size() < kNodesPerGamepad && nowMs < madeAtMs_ + kNodeTimeoutMs;
   }
 
   /// Shows games the nodes that they can open by now.
@@ -204,20 +204,20 @@ class KernelPad : public PluggedPad {
   }
 
   /// What games want of its motors. A game that uploads an effect stands still until it is answered.
-  void hear(int64_t nowMs) {
+  void handle(int64_t nowMs) {
     input_event event{};
     while (read(device_, &event, sizeof(event)) == static_cast<ssize_t>(sizeof(event))) {
       if (event.type == EV_FF)
-        effects_.hear(event.code, event.value, motors, nowMs);
+        effects_.handle(event.code, event.value, motors, nowMs);
       if (event.type != EV_UINPUT)
         continue;
-      pads::Request request{};
+      gamepads::Request request{};
       if (event.code == UI_FF_UPLOAD) {
         uinput_ff_upload upload{};
         upload.request_id = static_cast<uint32_t>(event.value);
         if (ioctl(device_, UI_BEGIN_FF_UPLOAD, &upload) < 0)
           continue;
-        const bool canBePlayed = pads::takeEffect(upload.effect, request);
+        const bool canBePlayed = gamepads::takeEffect(upload.effect, request);
         if (canBePlayed)
           effects_.keep(request);
         upload.retval = canBePlayed ? 0 : -EINVAL;
@@ -227,7 +227,7 @@ class KernelPad : public PluggedPad {
         erase.request_id = static_cast<uint32_t>(event.value);
         if (ioctl(device_, UI_BEGIN_FF_ERASE, &erase) < 0)
           continue;
-        request.kind = pads::Request::erase;
+        request.kind = gamepads::Request::erase;
         request.value = static_cast<uint8_t>(erase.effect_id);
         effects_.keep(request);
         ioctl(device_, UI_END_FF_ERASE, &erase);
@@ -239,25 +239,25 @@ class KernelPad : public PluggedPad {
   const int device_;
   const int64_t madeAtMs_ = monotonicMs();
   std::vector<Node> nodes_;
-  pads::State state_;
-  PadEffects effects_;
+  gamepads::State state_;
+  GamepadEffects effects_;
 };
 
 /// Whether the kernel makes pads here that this user's programs can open; tries it, which takes a second at most.
 Result<void> tryOut() {
-  const int device = makePad(0);
+  const int device = makeGamepad(0);
   if (device < 0)
     return fail("ERR_GAMEPADS", std::string("/dev/uinput: ") + std::strerror(errno));
   std::string reason = "the kernel's pads do not appear in /dev/input";
-  for (const int64_t endsAt = monotonicMs() + kNodePatienceMs; monotonicMs() < endsAt && !reason.empty();
-       usleep(kLookAgainMs * 1'000)) {
+  for (const int64_t endsAt = monotonicMs() + kNodeTimeoutMs; monotonicMs() < endsAt && !reason.empty();
+       usleep(kPollMs * 1'000)) {
     for (const std::string& node : nodesOf(device)) {
       if (!node.starts_with("event"))
         continue;
       reason = isOpenToUs(node) ? "" : kNodes + node + ": " + std::strerror(errno);
     }
   }
-  unmakePad(device);
+  destroyGamepad(device);
   if (!reason.empty())
     return fail("ERR_GAMEPADS", reason);
   return {};
@@ -265,11 +265,11 @@ Result<void> tryOut() {
 
 }  // namespace
 
-Result<std::shared_ptr<GamePads>> openKernelPads(std::string folder, GamePads::RumbleSink rumble,
-                                                 GamePads::TroubleSink trouble) {
+Result<std::shared_ptr<Gamepads>> openKernelGamepads(std::string folder, Gamepads::RumbleSink rumble,
+                                                     Gamepads::ErrorSink onError) {
   if (auto tried = tryOut(); !tried)
     return std::unexpected(tried.error());
-  return std::make_shared<PadThread<KernelPad>>(std::move(folder), std::move(rumble), std::move(trouble));
+  return std::make_shared<GamepadThread<KernelGamepad>>(std::move(folder), std::move(rumble), std::move(onError));
 }
 
 }  // namespace nestri

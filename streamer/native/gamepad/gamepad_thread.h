@@ -3,10 +3,10 @@
 // otherwise, hears what games do with them and lets players feel it.
 #pragma once
 
-#include "game_pads.h"
+#include "gamepad_motors.h"
+#include "gamepads.h"
 #include "native/base/error.h"
 #include "native/base/monotonic.h"
-#include "pad_motors.h"
 
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -28,44 +28,44 @@
 namespace nestri {
 
 /// A pad that is plugged in until it is destroyed.
-struct PluggedPad {
-  PadOwner owner;
-  PadMotors motors;
+struct PluggedGamepad {
+  GamepadOwner owner;
+  GamepadMotors motors;
 };
 
-/// `Pad` is a PluggedPad with
+/// `Pad` is a PluggedGamepad with
 ///   Folder                                                     what all of them share, made from the folder's name
 ///   static Result<std::unique_ptr<Pad>> plugIn(Folder&, int)   plugs in the one with that number
-///   void move(const pads::State&)                              tells games how it is now
+///   void move(const gamepads::State&)                              tells games how it is now
 ///   int64_t look(int64_t nowMs, std::vector<pollfd>& sockets)  hears what games have done, adds the sockets by which
 ///                                                              they do more, returns when to look again without
 ///   int readers() const                                        how many times games have it open
 /// and without virtual functions: a player waits for move().
-template <typename Pad>
-class PadThread final : public GamePads {
+template <typename Gamepad>
+class GamepadThread final : public Gamepads {
  public:
-  PadThread(std::string folder, RumbleSink rumble, TroubleSink trouble)
-      : folder_(emptied(std::move(folder))), rumble_(std::move(rumble)), trouble_(std::move(trouble)),
+  GamepadThread(std::string folder, RumbleSink rumble, ErrorSink onError)
+      : folder_(emptied(std::move(folder))), rumble_(std::move(rumble)), onError_(std::move(onError)),
         wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), thread_([this] { run(); }) {}
-  ~PadThread() override {
+  ~GamepadThread() override {
     stop();
     close(wake_);
   }
-  PadThread(const PadThread&) = delete;
-  PadThread& operator=(const PadThread&) = delete;
+  GamepadThread(const GamepadThread&) = delete;
+  GamepadThread& operator=(const GamepadThread&) = delete;
 
-  void set(int number, const PadOwner& owner, const pads::State& state) override {
+  void set(int number, const GamepadOwner& owner, const gamepads::State& state) override {
     const std::scoped_lock lock(mutex_);
-    std::unique_ptr<Pad>& pad = pads_[static_cast<size_t>(number)];
-    if (stopping_ || (!pad && !plugIn(pad, number)))
+    std::unique_ptr<Gamepad>& gamepad = gamepads_[static_cast<size_t>(number)];
+    if (stopping_ || (!gamepad && !plugIn(gamepad, number)))
       return;
-    pad->owner = owner;
-    pad->move(state);
+    gamepad->owner = owner;
+    gamepad->move(state);
   }
 
   void unplug(int number) override {
     const std::scoped_lock lock(mutex_);
-    pads_[static_cast<size_t>(number)].reset();
+    gamepads_[static_cast<size_t>(number)].reset();
     eventfd_write(wake_, 1);
   }
 
@@ -76,14 +76,14 @@ class PadThread final : public GamePads {
       thread_.join();
     // Others would see them for as long as this object is there, and the next stream has its own by the same names.
     const std::scoped_lock lock(mutex_);
-    pads_ = {};
+    gamepads_ = {};
   }
 
   [[nodiscard]] std::vector<int> readers() override {
     const std::scoped_lock lock(mutex_);
     std::vector<int> counts;
-    for (const auto& pad : pads_)
-      counts.push_back(pad ? pad->readers() : -1);
+    for (const auto& gamepad : gamepads_)
+      counts.push_back(gamepad ? gamepad->readers() : -1);
     return counts;
   }
 
@@ -96,15 +96,15 @@ class PadThread final : public GamePads {
     return folder;
   }
 
-  bool plugIn(std::unique_ptr<Pad>& pad, int number) {
-    auto made = Pad::plugIn(folder_, number);
-    const bool wasTroubled = std::exchange(isTroubled_, !made);
+  bool plugIn(std::unique_ptr<Gamepad>& gamepad, int number) {
+    auto made = Gamepad::plugIn(folder_, number);
+    const bool hadFailed = std::exchange(hasFailed_, !made);
     if (!made) {
-      if (!wasTroubled)
-        trouble_("no gamepad can be plugged in " + made.error().message);
+      if (!hadFailed)
+        onError_("no gamepad can be plugged in " + made.error().message);
       return false;
     }
-    pad = std::move(*made);
+    gamepad = std::move(*made);
     eventfd_write(wake_, 1);
     return true;
   }
@@ -112,39 +112,39 @@ class PadThread final : public GamePads {
   void run() {
     while (!stopping_) {
       std::vector<pollfd> sockets{{wake_, POLLIN, 0}};
-      const int64_t wakeAt = look(sockets);
-      const int64_t patience = wakeAt == INT64_MAX ? -1 : std::max<int64_t>(0, wakeAt - monotonicMs());
-      poll(sockets.data(), sockets.size(), static_cast<int>(patience));
+      const int64_t wakeAt = service(sockets);
+      const int64_t timeout = wakeAt == INT64_MAX ? -1 : std::max<int64_t>(0, wakeAt - monotonicMs());
+      poll(sockets.data(), sockets.size(), static_cast<int>(timeout));
       eventfd_t woken = 0;
       eventfd_read(wake_, &woken);
     }
   }
 
-  int64_t look(std::vector<pollfd>& sockets) {
-    std::vector<Rumble> told;
+  int64_t service(std::vector<pollfd>& sockets) {
+    std::vector<Rumble> update;
     int64_t wakeAt = INT64_MAX;
     std::unique_lock lock(mutex_);
     const int64_t now = monotonicMs();
-    for (const auto& pad : pads_) {
-      if (!pad)
+    for (const auto& gamepad : gamepads_) {
+      if (!gamepad)
         continue;
-      wakeAt = std::min(wakeAt, pad->look(now, sockets));
-      if (const auto rumble = pad->motors.due(pad->owner, now))
-        told.push_back(*rumble);
-      wakeAt = std::min(wakeAt, pad->motors.dueAtMs().value_or(wakeAt));
+      wakeAt = std::min(wakeAt, gamepad->service(now, sockets));
+      if (const auto rumble = gamepad->motors.due(gamepad->owner, now))
+        update.push_back(*rumble);
+      wakeAt = std::min(wakeAt, gamepad->motors.dueAtMs().value_or(wakeAt));
     }
     lock.unlock();
-    for (const Rumble& rumble : told)
+    for (const Rumble& rumble : update)
       rumble_(rumble);
     return wakeAt;
   }
 
-  typename Pad::Folder folder_;
+  typename Gamepad::Folder folder_;
   const RumbleSink rumble_;
-  const TroubleSink trouble_;
-  bool isTroubled_ = false;
+  const ErrorSink onError_;
+  bool hasFailed_ = false;
   std::mutex mutex_;
-  std::array<std::unique_ptr<Pad>, pads::kMostPads> pads_;
+  std::array<std::unique_ptr<Gamepad>, gamepads::kMaxGamepads> gamepads_;
   const int wake_;
   std::atomic<bool> stopping_{false};
   std::thread thread_;

@@ -3,7 +3,7 @@
 // game does not mix up its players when a connection is lost. Pure but for the devices; guarded by InputHub.
 #pragma once
 
-#include "native/input/pad_model.h"
+#include "native/input/gamepad_model.h"
 
 #include <array>
 #include <chrono>
@@ -16,21 +16,21 @@
 namespace nestri {
 
 /// Who plays a pad: the viewer, and which one of his it is.
-struct PadOwner {
+struct GamepadOwner {
   std::string viewer;
   uint8_t index = 0;
 };
 
 /// The pads that games see.
-class PadDevices {
+class GamepadDevices {
  public:
-  virtual ~PadDevices() = default;
+  virtual ~GamepadDevices() = default;
   /// Plugs the pad in where it is not, and moves it.
-  virtual void set(int pad, const PadOwner& owner, const pads::State& state) = 0;
-  virtual void unplug(int pad) = 0;
+  virtual void set(int gamepad, const GamepadOwner& owner, const gamepads::State& state) = 0;
+  virtual void unplug(int gamepad) = 0;
 };
 
-class PadRack {
+class GamepadSlots {
  public:
   using Clock = std::chrono::steady_clock;
   /// A page repeats the state of a pad that is moved; after this silence it is gone or frozen.
@@ -39,10 +39,10 @@ class PadRack {
   static constexpr std::chrono::seconds kKept{3};
 
   /// Without devices nothing is played. `atStart` pads wait for the first who come.
-  explicit PadRack(std::shared_ptr<PadDevices> devices, int atStart = 0);
+  explicit GamepadSlots(std::shared_ptr<GamepadDevices> devices, int atStart = 0);
 
   /// Moves pad `index` of `viewer`, unless a newer message did. False = there are too many.
-  bool set(std::string_view viewer, uint8_t index, uint32_t seq, const pads::State& state, Clock::time_point now);
+  bool set(std::string_view viewer, uint8_t index, uint32_t seq, const gamepads::State& state, Clock::time_point now);
   void unplug(std::string_view viewer, uint8_t index);
   /// The viewer has lost his connection or his seat.
   void leave(std::string_view viewer, Clock::time_point now);
@@ -51,21 +51,21 @@ class PadRack {
   [[nodiscard]] std::optional<Clock::time_point> nextDeadline() const;
 
  private:
-  struct Place {
+  struct Slot {
     bool isPlugged = false;
-    PadOwner owner;
+    GamepadOwner owner;
     /// Number of the newest message, while the viewer is there.
     std::optional<uint32_t> seq;
     bool isMoved = false;
-    Clock::time_point heardAt;
+    Clock::time_point lastInputAt;
   };
 
   int placeOf(std::string_view viewer, uint8_t index) const;
-  int placeForNew(Clock::time_point now) const;
-  void rest(int pad);
+  int slotForNew(Clock::time_point now) const;
+  void rest(int gamepad);
 
-  const std::shared_ptr<PadDevices> devices_;
-  std::array<Place, pads::kMostPads> places_;
+  const std::shared_ptr<GamepadDevices> devices_;
+  std::array<Slot, gamepads::kMaxGamepads> slots_;
 };
 
 }  // namespace nestri

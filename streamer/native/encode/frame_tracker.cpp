@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "frame_ledger.h"
+#include "frame_tracker.h"
 
 namespace nestri {
 namespace {
@@ -13,7 +13,7 @@ bool isSame(int64_t a, int64_t b) {
 
 }  // namespace
 
-FrameLedger::Entry* FrameLedger::find(int64_t capturedAt) {
+FrameTracker::Entry* FrameTracker::find(int64_t capturedAt) {
   for (Entry& entry : entries_) {
     if (entry.capturedAt >= 0 && isSame(entry.capturedAt, capturedAt))
       return &entry;
@@ -21,12 +21,12 @@ FrameLedger::Entry* FrameLedger::find(int64_t capturedAt) {
   return nullptr;
 }
 
-void FrameLedger::enteredEncoder(int64_t capturedAt, int64_t now) {
+void FrameTracker::enteredEncoder(int64_t capturedAt, int64_t now) {
   const std::scoped_lock lock(mutex_);
   entries_[next_++ % kEntries] = Entry{.capturedAt = capturedAt, .enteredAt = now};
 }
 
-FrameLedger::Encoded FrameLedger::leftEncoder(int64_t capturedAt, int64_t now, uint64_t bytes) {
+FrameTracker::Encoded FrameTracker::leftEncoder(int64_t capturedAt, int64_t now, uint64_t bytes) {
   const std::scoped_lock lock(mutex_);
   counters_.framesEncoded.fetch_add(1, std::memory_order_relaxed);
   counters_.bytesEncoded.fetch_add(bytes, std::memory_order_relaxed);
@@ -46,7 +46,7 @@ FrameLedger::Encoded FrameLedger::leftEncoder(int64_t capturedAt, int64_t now, u
   return {entry->enteredAt};
 }
 
-void FrameLedger::sent(int64_t capturedAt, int64_t now) {
+void FrameTracker::sent(int64_t capturedAt, int64_t now) {
   const std::scoped_lock lock(mutex_);
   counters_.lastSentAt.store(now, std::memory_order_relaxed);
   Entry* found = find(capturedAt);
@@ -63,7 +63,7 @@ void FrameLedger::sent(int64_t capturedAt, int64_t now) {
   }
 }
 
-void FrameLedger::timeFrom(int64_t since) {
+void FrameTracker::timeFrom(int64_t since) {
   const std::scoped_lock lock(mutex_);
   timedSince_ = since;
 }

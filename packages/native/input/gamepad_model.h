@@ -10,11 +10,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-namespace nestri::pads {
+namespace nestri::gamepads {
 
 inline constexpr char kName[] = "Microsoft X-Box 360 pad";
 inline constexpr input_id kId{BUS_USB, 0x045e, 0x028e, 0x0110};
-inline constexpr int kMostPads = 16;
+inline constexpr int kMaxGamepads = 16;
 /// Number of the first node of each kind, as the kernel counts them (Documentation/admin-guide/devices.txt, 13 char).
 inline constexpr unsigned kMajor = 13;
 inline constexpr unsigned kFirstEventMinor = 64;
@@ -83,4 +83,4 @@ inline bool takeEffect(const ff_effect& effect, Request& request) {
   return effect.type == FF_PERIODIC;
 }
 
-}  // namespace nestri::pads
+}  // namespace nestri::gamepads

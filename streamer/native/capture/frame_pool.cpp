@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "picture_pool.h"
+#include "frame_pool.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace nestri {
 
-PicturePool::PicturePool(int widthPx, int heightPx, int framerateFps)
+FramePool::FramePool(int widthPx, int heightPx, int framerateFps)
     : caps_(gst_caps_new_simple("video/x-raw", "format", G_TYPE_STRING, "I420", "width", G_TYPE_INT, widthPx, "height",
                                 G_TYPE_INT, heightPx, "framerate", GST_TYPE_FRACTION, framerateFps, 1, "interlace-mode",
                                 G_TYPE_STRING, "progressive", "pixel-aspect-ratio", GST_TYPE_FRACTION, 1, 1,
@@ -15,14 +15,14 @@ PicturePool::PicturePool(int widthPx, int heightPx, int framerateFps)
   gst_video_info_from_caps(&info_, caps_.get());
 }
 
-BufferPtr PicturePool::take() {
+BufferPtr FramePool::take() {
   auto free = std::ranges::find_if(
-      pictures_, [](const MemoryPtr& picture) { return GST_MINI_OBJECT_REFCOUNT_VALUE(picture.get()) == 1; });
-  if (free == pictures_.end()) {
+      frames_, [](const MemoryPtr& frame) { return GST_MINI_OBJECT_REFCOUNT_VALUE(frame.get()) == 1; });
+  if (free == frames_.end()) {
     MemoryPtr made(gst_allocator_alloc(nullptr, GST_VIDEO_INFO_SIZE(&info_), nullptr));
     if (!made)
       return nullptr;
-    free = pictures_.insert(pictures_.end(), std::move(made));
+    free = frames_.insert(frames_.end(), std::move(made));
   }
   BufferPtr buffer(gst_buffer_new());
   gst_buffer_append_memory(buffer.get(), gst_memory_ref(free->get()));

@@ -3,8 +3,8 @@
 // Thread-safe; each has one thread, which sleeps unless games do something with a pad.
 #pragma once
 
+#include "gamepad_slots.h"
 #include "native/base/error.h"
-#include "pad_rack.h"
 
 #include <functional>
 #include <memory>
@@ -15,18 +15,18 @@ namespace nestri {
 
 /// Both motors 0..65535; 0 for both = stop.
 struct Rumble {
-  PadOwner owner;
+  GamepadOwner owner;
   uint16_t strong = 0;
   uint16_t weak = 0;
   uint16_t lengthMs = 0;
 };
 
-class GamePads : public PadDevices {
+class Gamepads : public GamepadDevices {
  public:
   /// Lets a player's pad rumble for so long, or stop.
   using RumbleSink = std::function<void(const Rumble&)>;
   /// Told once why pads cannot be plugged in.
-  using TroubleSink = std::function<void(std::string message)>;
+  using ErrorSink = std::function<void(std::string message)>;
 
   /// Unplugs all and ends the thread, after which nothing rumbles. Idempotent; not from that thread itself.
   virtual void stop() = 0;
@@ -35,10 +35,11 @@ class GamePads : public PadDevices {
 };
 
 /// `folder` exists and is ours alone.
-std::shared_ptr<GamePads> openPadNodes(std::string folder, GamePads::RumbleSink rumble, GamePads::TroubleSink trouble);
+std::shared_ptr<Gamepads> openGamepadNodes(std::string folder, Gamepads::RumbleSink rumble,
+                                           Gamepads::ErrorSink onError);
 /// The same from the kernel. Tries it first, which takes a second at most: fails where the kernel makes no pads here
 /// that this user's programs can open.
-Result<std::shared_ptr<GamePads>> openKernelPads(std::string folder, GamePads::RumbleSink rumble,
-                                                 GamePads::TroubleSink trouble);
+Result<std::shared_ptr<Gamepads>> openKernelGamepads(std::string folder, Gamepads::RumbleSink rumble,
+                                                     Gamepads::ErrorSink onError);
 
 }  // namespace nestri

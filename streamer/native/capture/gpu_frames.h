@@ -17,7 +17,7 @@ namespace nestri {
 using Fourcc = uint32_t;
 constexpr Fourcc kXrgb8888 = 0x34325258;
 
-struct GpuPicture {
+struct GpuFrame {
   Fourcc fourcc = 0;
   uint32_t widthPx = 0;
   uint32_t heightPx = 0;
@@ -45,7 +45,7 @@ class GpuAllocator {
   GpuAllocator& operator=(const GpuAllocator&) = delete;
 
   /// `modifier`: the layout that the reader wants; none = as the driver likes.
-  Result<GpuPicture> make(Fourcc fourcc, uint32_t widthPx, uint32_t heightPx, std::optional<uint64_t> modifier);
+  Result<GpuFrame> make(Fourcc fourcc, uint32_t widthPx, uint32_t heightPx, std::optional<uint64_t> modifier);
 
  private:
   struct Driver;

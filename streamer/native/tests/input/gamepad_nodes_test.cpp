@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "gamepad/game_pads.h"
+#include "gamepad/gamepads.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;
@@ -25,7 +25,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr int kDeadlineMs = 10'000;
-const PadOwner kAnna{"anna", 0};
+const GamepadOwner kAnna{"anna", 0};
 
 struct Rig {
   Rig() { REQUIRE(mkdtemp(folder.data()) != nullptr); }
@@ -33,11 +33,11 @@ struct Rig {
   Rig(const Rig&) = delete;
   Rig& operator=(const Rig&) = delete;
 
-  std::shared_ptr<GamePads> open(const std::string& within = "") {
-    return openPadNodes(
+  std::shared_ptr<Gamepads> open(const std::string& within = "") {
+    return openGamepadNodes(
         folder + within,
-        [this](const Rumble& told) {
-          rumble = told;
+        [this](const Rumble& update) {
+          rumble = update;
           rumbles.release();
         },
         [this](std::string message) { troubles.push_back(std::move(message)); });
@@ -56,7 +56,7 @@ class Game {
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
     node.copy(address.sun_path, sizeof(address.sun_path) - 1);
     REQUIRE(connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0);
-    send(pads::Request{pads::Request::greeting, sizeof(input_event), 0, 0, 0, 0, 0});
+    send(gamepads::Request{gamepads::Request::greeting, sizeof(input_event), 0, 0, 0, 0, 0});
   }
   ~Game() { close(socket_); }
   Game(const Game&) = delete;
@@ -85,33 +85,33 @@ class Game {
 
 TEST_CASE("a game lets a pad rumble, reads what its player does, and that it is unplugged") {
   Rig rig;
-  const auto pads = rig.open();
-  pads->set(0, kAnna, {});
+  const auto gamepads = rig.open();
+  gamepads->set(0, kAnna, {});
   const Game game(rig.folder + "/event0");
-  game.send(pads::Request{pads::Request::upload, 3, 1000, 500, 400, 0, 0});
+  game.send(gamepads::Request{gamepads::Request::upload, 3, 1000, 500, 400, 0, 0});
   game.play(3);
   REQUIRE(rig.rumbles.try_acquire_for(10s));
   CHECK(rig.rumble.owner.viewer == "anna");
   CHECK(rig.rumble.strong == 1000);
-  CHECK(pads->readers()[0] == 1);
-  CHECK(pads->readers()[1] == -1);
-  pads->set(0, kAnna, {.buttons = 1});
+  CHECK(gamepads->readers()[0] == 1);
+  CHECK(gamepads->readers()[1] == -1);
+  gamepads->set(0, kAnna, {.buttons = 1});
   const auto pressed = game.read();
   REQUIRE(pressed);
   CHECK(pressed->type == EV_KEY);
   CHECK(pressed->code == BTN_A);
   CHECK(pressed->value == 1);
   CHECK(game.read()->type == EV_SYN);
-  pads->unplug(0);
+  gamepads->unplug(0);
   CHECK_FALSE(game.read());
 }
 
 TEST_CASE("of what a game writes at once each event counts, and less than one does nothing") {
   Rig rig;
-  const auto pads = rig.open();
-  pads->set(0, kAnna, {});
+  const auto gamepads = rig.open();
+  gamepads->set(0, kAnna, {});
   const Game game(rig.folder + "/event0");
-  game.send(pads::Request{pads::Request::upload, 3, 1000, 0, 400, 0, 0});
+  game.send(gamepads::Request{gamepads::Request::upload, 3, 1000, 0, 400, 0, 0});
   game.send(char{1});
   const input_event quieter{.time = {}, .type = EV_FF, .code = FF_GAIN, .value = 0x8000};
   const input_event play{.time = {}, .type = EV_FF, .code = 3, .value = 1};
@@ -137,22 +137,22 @@ TEST_CASE("pads go with their stream, and leave those of the next one alone") {
 TEST_CASE("pads of a process that crashed are not left for games to find") {
   Rig rig;
   std::filesystem::create_symlink("/dev/input/event7", rig.folder + "/event7");
-  const auto pads = rig.open();
+  const auto gamepads = rig.open();
   CHECK(std::filesystem::is_empty(rig.folder));
 }
 
 TEST_CASE("why no pad can be plugged in is told once, and anew after one could") {
   Rig rig;
-  const auto pads = rig.open("/later");
+  const auto gamepads = rig.open("/later");
   for (int i = 0; i < 3; ++i)
-    pads->set(0, kAnna, {});
+    gamepads->set(0, kAnna, {});
   REQUIRE(rig.troubles.size() == 1);
   CHECK(rig.troubles[0] == "no gamepad can be plugged in at " + rig.folder + "/later: No such file or directory");
   std::filesystem::create_directory(rig.folder + "/later");
-  pads->set(0, kAnna, {});
+  gamepads->set(0, kAnna, {});
   CHECK(rig.has("later/event0"));
-  pads->unplug(0);
+  gamepads->unplug(0);
   std::filesystem::remove_all(rig.folder + "/later");
-  pads->set(0, kAnna, {});
+  gamepads->set(0, kAnna, {});
   CHECK(rig.troubles.size() == 2);
 }

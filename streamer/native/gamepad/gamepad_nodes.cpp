@@ -2,7 +2,7 @@
 // The players' pads as nodes in a folder, which the library in pads/preload.cpp shows to games as /dev/input. Each node
 // is a socket: whoever opens the pad connects to it and reads events as the kernel would write them.
 
-#include "pad_thread.h"
+#include "gamepad_thread.h"
 
 #include <fcntl.h>
 #include <linux/joystick.h>
@@ -34,7 +34,7 @@ struct SmallEvent {
 static_assert(sizeof(SmallEvent) == kSmallEventBytes && sizeof(input_event) == kEventBytes);
 
 /// An axis as /dev/input/js* tells it: -32767..32767, with a dead zone (drivers/input/joydev.c).
-int16_t corrected(const pads::Axis& axis, int32_t value) {
+int16_t corrected(const gamepads::Axis& axis, int32_t value) {
   const int64_t middle = (axis.maximum + axis.minimum) / 2;
   const int64_t half = (axis.maximum - axis.minimum) / 2 - 2 * axis.flat;
   const int64_t scale = (int64_t{1} << 29) / std::max<int64_t>(1, half);
@@ -78,24 +78,24 @@ struct Reader {
   }
 
   /// What has changed between two states. Who reads too slowly misses some, is told so, and asks for the state.
-  void tell(const pads::State& before, const pads::State& now) {
+  void sendChanges(const gamepads::State& before, const gamepads::State& now) {
     if (eventBytes == 0)
       return;
     if (isBehind && isOld) {
-      isBehind = !tellAll(now);
+      isBehind = !sendState(now);
       return;
     }
     if (isBehind)
       isBehind = !(sendEvent(EV_SYN, SYN_DROPPED, 0) && sendEvent(EV_SYN, SYN_REPORT, 0));
     bool isTaken = !isBehind;
-    for (int i = 0; i < pads::kButtonCount && isTaken; ++i) {
+    for (int i = 0; i < gamepads::kButtonCount && isTaken; ++i) {
       const int value = static_cast<int>(now.buttons >> i & 1);
       if (value != static_cast<int>(before.buttons >> i & 1))
         isTaken = isOld ? sendOld(JS_EVENT_BUTTON, i, static_cast<int16_t>(value))
-                        : sendEvent(EV_KEY, pads::kButtons[i], value);
+                        : sendEvent(EV_KEY, gamepads::kButtons[i], value);
     }
-    for (int i = 0; i < pads::kAxisCount && isTaken; ++i) {
-      const pads::Axis& axis = pads::kAxes[i];
+    for (int i = 0; i < gamepads::kAxisCount && isTaken; ++i) {
+      const gamepads::Axis& axis = gamepads::kAxes[i];
       if (now.axes[i] != before.axes[i])
         isTaken =
             isOld ? sendOld(JS_EVENT_AXIS, i, corrected(axis, now.axes[i])) : sendEvent(EV_ABS, axis.code, now.axes[i]);
@@ -104,12 +104,12 @@ struct Reader {
   }
 
   /// Readers of /dev/input/js* are told how everything is when they open it, or have missed something.
-  bool tellAll(const pads::State& state) const {
+  bool sendState(const gamepads::State& state) const {
     bool isTaken = true;
-    for (int i = 0; i < pads::kButtonCount; ++i)
+    for (int i = 0; i < gamepads::kButtonCount; ++i)
       isTaken &= sendOld(JS_EVENT_BUTTON | JS_EVENT_INIT, i, static_cast<int16_t>(state.buttons >> i & 1));
-    for (int i = 0; i < pads::kAxisCount; ++i)
-      isTaken &= sendOld(JS_EVENT_AXIS | JS_EVENT_INIT, i, corrected(pads::kAxes[i], state.axes[i]));
+    for (int i = 0; i < gamepads::kAxisCount; ++i)
+      isTaken &= sendOld(JS_EVENT_AXIS | JS_EVENT_INIT, i, corrected(gamepads::kAxes[i], state.axes[i]));
     return isTaken;
   }
 
@@ -119,43 +119,43 @@ struct Reader {
   size_t eventBytes = 0;
   clockid_t clock = CLOCK_REALTIME;
   bool isBehind = false;
-  PadEffects effects;
+  GamepadEffects effects;
 };
 
-class NodePad : public PluggedPad {
+class NodeGamepad : public PluggedGamepad {
  public:
   using Folder = std::string;
 
-  static Result<std::unique_ptr<NodePad>> plugIn(const Folder& folder, int number) {
-    auto pad = std::make_unique<NodePad>(folder, number);
-    if (!pad->openState() || !pad->listenAs(false) || !pad->listenAs(true))
+  static Result<std::unique_ptr<NodeGamepad>> plugIn(const Folder& folder, int number) {
+    auto gamepad = std::make_unique<NodeGamepad>(folder, number);
+    if (!gamepad->openState() || !gamepad->listenAs(false) || !gamepad->listenAs(true))
       return fail("ERR_GAMEPADS", "at " + folder + ": " + std::strerror(errno));
-    return pad;
+    return gamepad;
   }
 
-  NodePad(const Folder& folder, int number) : folder_(folder), number_(number) {}
-  ~NodePad() {
+  NodeGamepad(const Folder& folder, int number) : folder_(folder), number_(number) {}
+  ~NodeGamepad() {
     for (const int node : nodes_)
       close(node);
     for (const bool isOld : {false, true})
       unlink(path(isOld).c_str());
     if (state_ != nullptr)
-      munmap(state_, sizeof(pads::State));
+      munmap(state_, sizeof(gamepads::State));
     unlink(stateFile().c_str());
   }
-  NodePad(const NodePad&) = delete;
-  NodePad& operator=(const NodePad&) = delete;
+  NodeGamepad(const NodeGamepad&) = delete;
+  NodeGamepad& operator=(const NodeGamepad&) = delete;
 
-  void move(const pads::State& state) {
-    const pads::State before = *state_;
+  void move(const gamepads::State& state) {
+    const gamepads::State before = *state_;
     if (before == state)
       return;
     *state_ = state;
     for (const auto& reader : readers_)
-      reader->tell(before, state);
+      reader->sendChanges(before, state);
   }
 
-  int64_t look(int64_t nowMs, std::vector<pollfd>& sockets) {
+  int64_t service(int64_t nowMs, std::vector<pollfd>& sockets) {
     for (const bool isOld : {false, true}) {
       const int node = nodes_[isOld ? 1 : 0];
       if (const int reader = accept4(node, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK); reader >= 0)
@@ -163,7 +163,7 @@ class NodePad : public PluggedPad {
       sockets.push_back({node, POLLIN, 0});
     }
     std::erase_if(readers_, [&](const auto& reader) {
-      const bool isThere = hear(*reader, nowMs);
+      const bool isThere = handle(*reader, nowMs);
       if (isThere)
         sockets.push_back({reader->descriptor, POLLIN, 0});
       else
@@ -184,11 +184,11 @@ class NodePad : public PluggedPad {
   bool openState() {
     const int descriptor = open(stateFile().c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     void* mapped = MAP_FAILED;
-    if (descriptor >= 0 && ftruncate(descriptor, sizeof(pads::State)) == 0)
-      mapped = mmap(nullptr, sizeof(pads::State), PROT_READ | PROT_WRITE, MAP_SHARED, descriptor, 0);
+    if (descriptor >= 0 && ftruncate(descriptor, sizeof(gamepads::State)) == 0)
+      mapped = mmap(nullptr, sizeof(gamepads::State), PROT_READ | PROT_WRITE, MAP_SHARED, descriptor, 0);
     if (descriptor >= 0)
       close(descriptor);
-    state_ = mapped == MAP_FAILED ? nullptr : static_cast<pads::State*>(mapped);
+    state_ = mapped == MAP_FAILED ? nullptr : static_cast<gamepads::State*>(mapped);
     return state_ != nullptr;
   }
 
@@ -208,19 +208,19 @@ class NodePad : public PluggedPad {
   }
 
   /// False when the reader has gone.
-  bool hear(Reader& reader, int64_t nowMs) {
+  bool handle(Reader& reader, int64_t nowMs) {
     std::array<uint8_t, kMostEvents * kEventBytes> bytes{};
     const ssize_t length = recv(reader.descriptor, bytes.data(), bytes.size(), 0);
     if (length <= 0)
       return length < 0 && errno == EAGAIN;
-    if (length == static_cast<ssize_t>(pads::Request::kBytes)) {
-      pads::Request request{};
+    if (length == static_cast<ssize_t>(gamepads::Request::kBytes)) {
+      gamepads::Request request{};
       std::memcpy(&request, bytes.data(), sizeof(request));
-      if (request.kind == pads::Request::greeting) {
+      if (request.kind == gamepads::Request::greeting) {
         reader.eventBytes = request.value == kSmallEventBytes ? kSmallEventBytes : kEventBytes;
         if (reader.isOld)
-          reader.isBehind = !reader.tellAll(*state_);
-      } else if (request.kind == pads::Request::clock) {
+          reader.isBehind = !reader.sendState(*state_);
+      } else if (request.kind == gamepads::Request::clock) {
         reader.clock = request.value;
       } else {
         reader.effects.keep(request);
@@ -238,7 +238,7 @@ class NodePad : public PluggedPad {
       // Before it is a time, which games leave empty.
       std::memcpy(&event, &bytes[end - sizeof(event)], sizeof(event));
       if (event.type == EV_FF)
-        reader.effects.hear(event.code, event.value, motors, nowMs);
+        reader.effects.handle(event.code, event.value, motors, nowMs);
     }
     return true;
   }
@@ -246,14 +246,15 @@ class NodePad : public PluggedPad {
   const std::string& folder_;
   const int number_;
   std::array<int, 2> nodes_{-1, -1};
-  pads::State* state_ = nullptr;
+  gamepads::State* state_ = nullptr;
   std::vector<std::unique_ptr<Reader>> readers_;
 };
 
 }  // namespace
 
-std::shared_ptr<GamePads> openPadNodes(std::string folder, GamePads::RumbleSink rumble, GamePads::TroubleSink trouble) {
-  return std::make_shared<PadThread<NodePad>>(std::move(folder), std::move(rumble), std::move(trouble));
+std::shared_ptr<Gamepads> openGamepadNodes(std::string folder, Gamepads::RumbleSink rumble,
+                                           Gamepads::ErrorSink onError) {
+  return std::make_shared<GamepadThread<NodeGamepad>>(std::move(folder), std::move(rumble), std::move(onError));
 }
 
 }  // namespace nestri

@@ -13,9 +13,9 @@
 
 namespace nestri {
 
-class FrameLedger {
+class FrameTracker {
  public:
-  explicit FrameLedger(Counters& counters) : counters_(counters) {}
+  explicit FrameTracker(Counters& counters) : counters_(counters) {}
 
   /// A raw frame reaches the encoder. All times are in nanoseconds of the session's Timeline.
   void enteredEncoder(int64_t capturedAt, int64_t now);

@@ -8,31 +8,31 @@
 #include <string>
 #include <vector>
 
-#include "gamepad/pad_motors.h"
-#include "gamepad/pad_rack.h"
+#include "gamepad/gamepad_motors.h"
+#include "gamepad/gamepad_slots.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;
 
 namespace {
 
-class Played final : public PadDevices {
+class Played final : public GamepadDevices {
  public:
-  void set(int pad, const PadOwner& owner, const pads::State& state) override {
-    done.push_back(std::to_string(pad) + " " + owner.viewer + " " + std::to_string(state.buttons));
+  void set(int gamepad, const GamepadOwner& owner, const gamepads::State& state) override {
+    done.push_back(std::to_string(gamepad) + " " + owner.viewer + " " + std::to_string(state.buttons));
   }
-  void unplug(int pad) override { done.push_back(std::to_string(pad) + " gone"); }
+  void unplug(int gamepad) override { done.push_back(std::to_string(gamepad) + " gone"); }
   std::vector<std::string> done;
 };
 
 struct Rig {
   std::shared_ptr<Played> played = std::make_shared<Played>();
-  PadRack rack{played};
-  PadRack::Clock::time_point now{1h};
+  GamepadSlots slots{played};
+  GamepadSlots::Clock::time_point now{1h};
   uint32_t seq = 0;
 
   std::string press(const char* viewer, uint32_t buttons, uint8_t index = 0) {
-    CHECK(rack.set(viewer, index, ++seq, {.buttons = buttons}, now));
+    CHECK(slots.set(viewer, index, ++seq, {.buttons = buttons}, now));
     return played->done.back();
   }
 };
@@ -44,7 +44,7 @@ TEST_CASE("pads are numbered in the order in which they come, several of one pla
   CHECK(rig.press("anna", 1) == "0 anna 1");
   CHECK(rig.press("ben", 2) == "1 ben 2");
   CHECK(rig.press("anna", 4, 1) == "2 anna 4");
-  rig.rack.unplug("ben", 0);
+  rig.slots.unplug("ben", 0);
   CHECK(rig.played->done.back() == "1 gone");
   CHECK(rig.press("cleo", 8) == "1 cleo 8");
 }
@@ -54,7 +54,7 @@ TEST_CASE("of two states the newer one holds, whichever comes first, also when t
   rig.seq = 0xFFFFFFFE;
   rig.press("anna", 1);
   rig.press("anna", 2);
-  CHECK(rig.rack.set("anna", 0, 0xFFFFFFFF, {.buttons = 1}, rig.now));
+  CHECK(rig.slots.set("anna", 0, 0xFFFFFFFF, {.buttons = 1}, rig.now));
   CHECK(rig.played->done.back() == "0 anna 2");
 }
 
@@ -62,7 +62,7 @@ TEST_CASE("who is away keeps his pad at rest, and finds it again") {
   Rig rig;
   rig.press("anna", 1);
   rig.press("ben", 2);
-  rig.rack.leave("anna", rig.now);
+  rig.slots.leave("anna", rig.now);
   CHECK(rig.played->done.back() == "0 anna 0");
   rig.now += 1s;
   CHECK(rig.press("cleo", 4) == "2 cleo 4");
@@ -72,19 +72,19 @@ TEST_CASE("who is away keeps his pad at rest, and finds it again") {
 
 TEST_CASE("a pad that was there from the start is the first player's") {
   Rig rig;
-  PadRack rack(rig.played, 1);
+  GamepadSlots slots(rig.played, 1);
   CHECK(rig.played->done.back() == "0  0");
-  CHECK(rack.set("anna", 0, 1, {.buttons = 1}, rig.now));
+  CHECK(slots.set("anna", 0, 1, {.buttons = 1}, rig.now));
   CHECK(rig.played->done.back() == "0 anna 1");
-  CHECK(rack.set("ben", 0, 1, {.buttons = 2}, rig.now));
+  CHECK(slots.set("ben", 0, 1, {.buttons = 2}, rig.now));
   CHECK(rig.played->done.back() == "1 ben 2");
 }
 
 TEST_CASE("who comes when somebody has left for good goes on with his pad") {
   Rig rig;
   rig.press("anna", 1);
-  rig.rack.leave("anna", rig.now);
-  rig.now += PadRack::kKept;
+  rig.slots.leave("anna", rig.now);
+  rig.now += GamepadSlots::kKept;
   CHECK(rig.press("ben", 2) == "0 ben 2");
 }
 
@@ -92,33 +92,33 @@ TEST_CASE("a pad whose page has fallen silent is let go, one at rest may be sile
   Rig rig;
   rig.press("anna", 1);
   rig.press("ben", 0);
-  CHECK(rig.rack.nextDeadline() == rig.now + PadRack::kSilence);
+  CHECK(rig.slots.nextDeadline() == rig.now + GamepadSlots::kSilence);
   const size_t before = rig.played->done.size();
-  rig.rack.releaseSilent(rig.now + PadRack::kSilence);
+  rig.slots.releaseSilent(rig.now + GamepadSlots::kSilence);
   CHECK(rig.played->done.size() == before + 1);
   CHECK(rig.played->done.back() == "0 anna 0");
-  CHECK_FALSE(rig.rack.nextDeadline());
+  CHECK_FALSE(rig.slots.nextDeadline());
 }
 
 TEST_CASE("the seventeenth pad is refused") {
   Rig rig;
-  for (int i = 0; i < pads::kMostPads; ++i)
+  for (int i = 0; i < gamepads::kMaxGamepads; ++i)
     rig.press(("player" + std::to_string(i)).c_str(), 1);
-  CHECK_FALSE(rig.rack.set("one more", 0, 1, {}, rig.now));
+  CHECK_FALSE(rig.slots.set("one more", 0, 1, {}, rig.now));
 }
 
 TEST_CASE("a player is told of a rumble again while it lasts, and of its end") {
-  PadMotors motors;
-  PadEffects effects;
-  const PadOwner anna{"anna", 0};
-  effects.keep({pads::Request::upload, 3, 1000, 500, 400, 0, 0});
-  effects.hear(3, 1, motors, 10);
-  const auto told = motors.due(anna, 10);
-  REQUIRE(told);
-  CHECK(told->owner.viewer == "anna");
-  CHECK(told->strong == 1000);
-  CHECK(told->weak == 500);
-  CHECK(told->lengthMs == 400);
+  GamepadMotors motors;
+  GamepadEffects effects;
+  const GamepadOwner anna{"anna", 0};
+  effects.keep({gamepads::Request::upload, 3, 1000, 500, 400, 0, 0});
+  effects.handle(3, 1, motors, 10);
+  const auto update = motors.due(anna, 10);
+  REQUIRE(update);
+  CHECK(update->owner.viewer == "anna");
+  CHECK(update->strong == 1000);
+  CHECK(update->weak == 500);
+  CHECK(update->lengthMs == 400);
   CHECK_FALSE(motors.due(anna, 200));
   CHECK(motors.due(anna, 260)->lengthMs == 150);
   CHECK(motors.due(anna, 410)->strong == 0);
@@ -126,12 +126,12 @@ TEST_CASE("a player is told of a rumble again while it lasts, and of its end") {
 }
 
 TEST_CASE("a pad rests when the program has gone that let it rumble, and keeps to its strength") {
-  PadMotors motors;
-  PadEffects effects;
-  PadEffects others;
-  effects.keep({pads::Request::upload, 0, 1000, 0, 0, 0, 0});
-  effects.hear(FF_GAIN, 0x8000, motors, 0);
-  effects.hear(0, 1, motors, 0);
+  GamepadMotors motors;
+  GamepadEffects effects;
+  GamepadEffects others;
+  effects.keep({gamepads::Request::upload, 0, 1000, 0, 0, 0, 0});
+  effects.handle(FF_GAIN, 0x8000, motors, 0);
+  effects.handle(0, 1, motors, 0);
   CHECK(motors.due({}, 0)->strong == 500);
   motors.leave(&others);
   CHECK(motors.due({}, 5'000)->strong == 500);

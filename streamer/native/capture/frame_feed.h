@@ -11,14 +11,14 @@
 
 namespace nestri {
 
-class PictureFeed {
+class FrameFeed {
  public:
-  explicit PictureFeed(const ProducerContext& context);
+  explicit FrameFeed(const ProducerContext& context);
 
   /// A picture is taken now: `pace` says when the next one is due, which players may have moved.
   void keep(Pace& pace, int64_t now);
   /// Hands on a picture that was taken at `capturedAt`.
-  void give(BufferPtr picture, GstCaps* caps, int64_t capturedAt);
+  void give(BufferPtr frame, GstCaps* caps, int64_t capturedAt);
   /// Nanoseconds until the last one is due again; 0 or less = now.
   [[nodiscard]] int64_t repeatsIn() const;
   void repeat();
@@ -28,7 +28,7 @@ class PictureFeed {
   void clear() { last_.reset(); }
 
  private:
-  void put(BufferPtr picture, int64_t capturedAt, bool changed);
+  void put(BufferPtr frame, int64_t capturedAt, bool changed);
 
   const ProducerContext& context_;
   const int64_t periodNs_;
