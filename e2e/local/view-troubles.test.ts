@@ -75,7 +75,7 @@ describe('nestri view', () => {
   test('--doctor names the chosen decoder of each codec, and why others are refused', async () => {
     const view = startView(['--doctor'], { ...screen.env, ...FAULTY_DECODERS })
     for (const line of [
-      /nvh264dec +refused: it starts, but gives no picture/,
+      /nvh264dec +refused: it starts, but decodes no frame/,
       /vah264dec +chosen/,
       /avdec_h264 +works/,
       /av1d?dec +chosen/,

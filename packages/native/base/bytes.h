@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bytes, and integers in wire order at any address. (GStreamer's macros assume that unaligned access is harmless.)
+// Byte spans, and unaligned reads and writes of integers in network byte order. (GStreamer's macros assume that
+// unaligned access is safe.)
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A thread that does one thing after the other: state changes of pipelines wait for threads and devices, and must
-// therefore run neither on JavaScript's thread nor at the same time as each other.
+// A thread that runs tasks in order. Pipeline state changes block on threads and devices, so they must not run on the
+// JavaScript thread or concurrently.
 #pragma once
 
 #include <condition_variable>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What every fallible function of core/ returns. C++ exceptions are off: an Error is a value, its code is for programs
-// (stable, upper case), its message is for people and carries the failing element's own words.
+// The result type of fallible functions (C++ exceptions are disabled). An Error has a stable upper-case code for
+// programs, and a message for people that includes the failing element's error text.
 #pragma once
 
 #include <expected>

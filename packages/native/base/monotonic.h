@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The system's monotonic clock as a number, for what is told or compared as one.
+// The monotonic clock as an integer.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shares the rows of a picture between the caller and a second thread, band by band. The caller never waits for the
-// other one to begin: where a game keeps the cores busy, it does all bands itself. For one caller.
+// Splits the rows of a frame between the caller and a helper thread, in bands. The caller never waits for the helper to
+// start: if all cores are busy, it processes every band itself. For one caller.
 #pragma once
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The only way from foreign threads to JavaScript: a queue per environment whose tasks run on the JavaScript thread.
-// Node's thread-safe function may not be called once its environment goes away, so a mutex stands between every call
-// and its release. Events are bounded per lane and dropped beyond; settling a promise is never dropped.
+// Runs tasks from other threads on the JavaScript thread; one queue per environment. Node's thread-safe function must
+// not be called during environment teardown, so a mutex guards every call and its release. Events are dropped when
+// their lane is full; tasks that settle a promise never are.
 #pragma once
 
 #include <napi.h>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The gamepad that games see, an Xbox 360 pad as Linux has it (drivers/input/joystick/xpad.c), and what the library in
-// the game and the runner say to each other about it. Each node of a pad is a socket by that name, whose packets are
-// events as the kernel writes them. For both sides; without the standard library, which a game may have in another
-// version.
+// The gamepad that games see: an Xbox 360 controller as Linux presents it (drivers/input/joystick/xpad.c). Also the
+// protocol between the preload library and the runner: each device node is a socket whose packets are events in the
+// kernel's format. Avoids the C++ standard library, because a game may bring another version of it.
 #pragma once
 
 #include <linux/input.h>

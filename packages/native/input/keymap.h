@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which evdev codes are keys and which are mouse buttons, and what X11 calls them. Pure.
+// Classifies evdev codes as keys or mouse buttons, and maps them to X11 codes. Pure.
 
 #pragma once
 

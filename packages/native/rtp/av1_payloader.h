@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The element `nestriav1pay`: AV1 in RTP packets as the RTP Payload Format For AV1 of the Alliance for Open Media has
-// it. Debian's GStreamer has no element for it. Takes one temporal unit a buffer, its OBUs with their sizes.
+// The element `nestriav1pay`, which implements the RTP Payload Format for AV1 (Debian's GStreamer has none). Each input
+// buffer is one temporal unit whose OBUs have size fields.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Cuts a byte stream of H.264 into the payloads of RTP packets (RFC 6184, packetization mode 1). Pure.
+// Splits an H.264 byte stream into RTP payloads (RFC 6184, packetization mode 1). Pure.
 #pragma once
 
 #include "native/base/bytes.h"

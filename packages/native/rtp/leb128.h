@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// AV1's sizes: seven bits a byte, the lowest first.
+// LEB128, AV1's variable-length integers: seven bits per byte, least significant first.
 #pragma once
 
 #include <cstddef>

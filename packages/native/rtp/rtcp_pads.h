@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// RTCP in the clear, between webrtcbin's SRTP and its rtpbin: for a stream that rtpbin knows nothing of.
+// Access to unencrypted RTCP between webrtcbin's SRTP elements and its rtpbin, for a stream that bypasses rtpbin.
 #pragma once
 
 #include "native/base/gst_ptr.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The numbers of RTCP's messages (RFC 3550, 4585, 5104).
+// RTCP packet types and feedback formats (RFC 3550, 4585, 5104).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decrypts the RTP packets of a few streams, each packet once (RFC 3711, 3.3). Pure; for one thread.
+// Decrypts the SRTP packets of a few streams, with replay protection (RFC 3711, 3.3). Pure; for one thread.
 #pragma once
 
 #include "rtp_packet.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What both ends of a connection ask of webrtcbin.
+// webrtcbin helpers for both the sending and the receiving end.
 #pragma once
 
 #include "native/base/gst_ptr.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sound from capture to RTP packets, in a pipeline of its own: when it fails, or is missing, the picture goes on, and
-// it keeps its sequence numbers while encoder pipelines come and go. Packets carry Timeline timestamps.
+// Captures audio and packetizes it as RTP, with Timeline timestamps. It has its own pipeline, so video continues if
+// audio fails or is missing, and sequence numbers survive encoder restarts.
 #pragma once
 
 #include "common/bus_watch.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The players' microphones: Opus packets of each player's page are played into the sink from which programs record.
-// Guarded by InputHub.
+// Plays the players' microphones (Opus packets) into the sink from which programs record. Guarded by InputHub's lock.
 #pragma once
 
 #include "native/base/control_thread.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Everything that belongs to one environment (the main thread, or one worker thread). There is no static state: several
-// worker threads may load the addon. Freed by Node with the environment, after the cleanup hook has closed it.
+// The state of one Node environment (the main thread or a worker thread). There is no static state, so several workers
+// may load the addon. Node frees it with the environment, after the cleanup hook has closed it.
 #pragma once
 
 #include "encode/probe.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plain C++ values from and to JavaScript, field by field as streamer/src/addon/addon.ts names them. The caller
-// validated the options; a field of the wrong type reads as empty or zero. JavaScript thread only.
+// Converts C++ values from and to JavaScript, with the field names of streamer/src/addon/addon.ts. The caller validates
+// options; a field of the wrong type reads as empty or zero. JavaScript thread only.
 #pragma once
 
 #include "common/media_types.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Colours of a screen to those of video: two rows of 32-bit pixels (B, G, R, X) become rows of brightness and one of
-// each colour difference, BT.709 in video range. The processor's vector instructions do it where it has some; each way
-// gives the same bytes. Knows nothing of GStreamer.
+// BGRX to I420, BT.709 limited range, two rows at a time. Uses AVX2 or NEON if available; all implementations produce
+// the same bytes. Independent of GStreamer.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hands a desktop's pictures on, and gives the last one again while nothing is drawn: for a second at the frame rate,
-// which makes it sharp, and then twice a second, so that nobody takes silence for a fault; at once where somebody waits
-// for a picture. For one thread.
+// Forwards captured frames, and repeats the last one while the desktop is idle: at the frame rate for one second, so
+// the encoder can refine it, then twice a second, so idleness is not mistaken for a stall. It repeats at once if a
+// consumer is waiting for a frame. For one thread.
 #pragma once
 
 #include "pace.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Memory for I420 pictures of one size, which is used again once no buffer refers to it: copies of a buffer share its
-// memory, which GStreamer's own pools take for a reason to give it away. Pictures are taken on one thread.
+// A pool of I420 frames of one size. Memory is reused once no buffer refers to it. GStreamer's own pools discard memory
+// that buffer copies share. Frames are acquired on one thread.
 #pragma once
 
 #include "native/base/gst_ptr.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where the producer leaves its newest frame and the encoder takes it: one deep, newest wins. A frame that waits here
-// is raw, so dropping it costs next to nothing; behind the encoder nothing may be dropped. The pace is the producer's,
-// which is told here who looks. Thread-safe, for one producer. It outlives encoder pipelines, which come and go; where
-// two overlap they take turns.
+// A one-frame buffer between producer and encoder; a newer frame replaces an older one. Frames are dropped here, while
+// raw, because none may be dropped after the encoder. The producer sets the pace, and learns from the slot whether
+// anybody is watching. Thread-safe, for one producer. It outlives encoder pipelines; two overlapping pipelines take
+// turns.
 #pragma once
 
 #include "native/base/gst_ptr.h"

@@ -137,7 +137,7 @@ GpuAllocator::~GpuAllocator() = default;
 
 Result<std::unique_ptr<GpuAllocator>> GpuAllocator::open(const std::string& renderNode) {
   if (gst_video_format_from_string("DMA_DRM") == GST_VIDEO_FORMAT_UNKNOWN)
-    return fail("ERR_GPU", "GStreamer before 1.24 hands on no pictures of a GPU");
+    return fail("ERR_GPU", "frames in GPU memory need GStreamer 1.24 or later");
   auto driver = std::make_unique<Driver>(renderNode);
   if (driver->node.get() < 0)
     return fail("ERR_GPU", renderNode + " cannot be opened: " + std::strerror(errno));
@@ -151,13 +151,13 @@ Result<GpuFrame> GpuAllocator::make(Fourcc fourcc, uint32_t widthPx, uint32_t he
                                     std::optional<uint64_t> modifier) {
   void* made = driver_->allocate(fourcc, widthPx, heightPx, modifier);
   if (made == nullptr)
-    return fail("ERR_GPU", "the GPU's driver has no " + nameOf(fourcc) + " picture of " + std::to_string(widthPx) +
-                               "x" + std::to_string(heightPx) + " in layout " +
+    return fail("ERR_GPU", "the GPU driver cannot allocate a " + nameOf(fourcc) + " frame of " +
+                               std::to_string(widthPx) + "x" + std::to_string(heightPx) + " in layout " +
                                textOf(modifier.value_or(kUnknownModifier)) + ": " + std::strerror(errno));
   const std::unique_ptr<void, void (*)(void*)> buffer(made, driver_->call<void(void*)>("gbm_bo_destroy"));
   // A second plane holds what the GPU compresses by; encoders take none.
   if (driver_->call<int(void*)>("gbm_bo_get_plane_count")(made) != 1)
-    return fail("ERR_GPU", "the GPU's driver has only compressed pictures in the layout that the encoder wants");
+    return fail("ERR_GPU", "the GPU driver offers the encoder's buffer layout only with compression");
   GpuFrame frame{
       .fourcc = fourcc,
       .widthPx = widthPx,
@@ -172,7 +172,7 @@ Result<GpuFrame> GpuAllocator::make(Fourcc fourcc, uint32_t widthPx, uint32_t he
   // The memory lives as long as this file, whatever becomes of the allocator.
   const int file = driver_->call<int(void*)>("gbm_bo_get_fd")(made);
   if (file < 0)
-    return fail("ERR_GPU", "the GPU's driver gives its pictures to nobody");
+    return fail("ERR_GPU", "the GPU driver cannot export frames as DMA-BUF");
   const off_t end = lseek(file, 0, SEEK_END);
   const gsize bytes = end > 0 ? static_cast<gsize>(end) : gsize{frame.strideBytes} * heightPx;
   frame.memory.reset(gst_dmabuf_allocator_alloc(driver_->files.get(), file, bytes));

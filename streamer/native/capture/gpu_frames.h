@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pictures in the memory of a GPU: a compositor draws into them and an encoder reads them, and the processor touches
-// none.
+// Frames in GPU memory (DMA-BUF). The compositor renders into them and the encoder reads them, with no CPU copy.
 #pragma once
 
 #include "native/base/error.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Libraries of graphics drivers, loaded when they are needed: machines without a GPU have none of them.
+// Loads graphics driver libraries on demand, because machines without a GPU do not have them.
 #pragma once
 
 #include <dlfcn.h>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// When the next picture of a screen is taken. A program that draws about as often as the stream has frames, or less,
-// sets the pace itself: each of its pictures is taken when it is there. Of one that draws faster the newest picture is
-// taken once in a frame's time, and then the moment can be chosen: what arrives shortly before the player's screen
-// shows it is as new as it can be. Pure; for one thread. Times in nanoseconds of one clock.
+// Decides when to capture the next frame. If a program draws at or below the stream's frame rate, each frame is
+// captured as soon as it is drawn. If it draws faster, the newest frame is captured once per frame interval, timed to
+// arrive just before the player's screen refreshes. Pure; for one thread. Times are nanoseconds of one clock.
 #pragma once
 
 #include <cstdint>

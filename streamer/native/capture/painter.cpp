@@ -106,7 +106,7 @@ Result<BufferPtr> Painter::paint() {
   BufferPtr buffer = frames_.take();
   GstVideoFrame mapped;
   if (!buffer || gst_video_frame_map(&mapped, &frames_.info(), buffer.get(), GST_MAP_WRITE) == FALSE)
-    return fail("ERR_SOURCE", "painter: no picture memory");
+    return fail("ERR_SOURCE", "painter: cannot allocate a frame");
   const auto plane = [&mapped](int index) {
     return Plane{static_cast<uint8_t*>(GST_VIDEO_FRAME_PLANE_DATA(&mapped, index)),
                  GST_VIDEO_FRAME_PLANE_STRIDE(&mapped, index), GST_VIDEO_FRAME_COMP_WIDTH(&mapped, index),

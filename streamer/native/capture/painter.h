@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws the moving picture of the test source and of the encoder probe: a scrolling texture, sprites and a changing
-// counter row, with the frame clock on top. It moves as a game does, so that an encoder has real work, but costs
-// little: the texture is made once and copied line by line. Not thread-safe; one owner.
+// Draws the test pattern for the test source and the encoder probe: a scrolling texture, sprites and a counter row,
+// with the frame clock on top. It loads an encoder like a game but is cheap to draw, because rows are copied from one
+// texture. Not thread-safe.
 #pragma once
 
 #include "frame_pool.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings pictures into the pixels of a capture. For probes: it takes time, and a new buffer for each picture.
+// Converts frames to a capture's pixel format. For probes only: it is slow and allocates a buffer per frame.
 #pragma once
 
 #include "native/base/gst_ptr.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The source of a session's pictures. It runs on its own, whatever happens to the encoder: the game behind it must not
-// notice that an encoder is replaced. Frames go into the slot; errors go out as events of the part `producer`.
+// The interface of a session's video source. It runs independently of the encoder, so the game does not notice an
+// encoder restart. Frames go into the slot; errors are reported as events of the part `producer`.
 #pragma once
 
 #include "common/counters.h"

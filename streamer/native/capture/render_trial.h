@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a GPU can be drawn on, found out by making an OpenGL ES context on its render node as a compositor does. The
-// driver's libraries are looked for when it is asked: a machine without them answers with what is missing. A driver may
-// hang or end its process: call it in one of its own.
+// Tests whether a GPU can render, by creating an OpenGL ES context on its render node as a compositor does. Driver
+// libraries are loaded on demand, and a missing one is named in the error. A driver may hang or crash, so call this in
+// a separate process.
 #pragma once
 
 #include "native/base/error.h"

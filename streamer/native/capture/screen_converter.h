@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings pictures of a screen into the colours of video: every encoder takes I420. For one thread.
+// Converts captured screen pixels to I420, which every encoder accepts. For one thread.
 #pragma once
 
 #include "colour_rows.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The `test` source: a thread that paints a picture at each tick of the frame rate, as a compositor would.
+// The `test` source: a thread that paints one frame per frame interval, as a compositor would.
 #pragma once
 
 #include "painter.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The socket of a server that may never answer: another thread shuts it down, and who waits for the server learns that
-// it is gone. Thread-safe.
+// Lets another thread shut down a socket, to unblock a thread that waits for an unresponsive server. Thread-safe.
 #pragma once
 
 #include <sys/socket.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hears a pipeline's messages on the thread that posts them, so that no main loop is needed. The handler copies words
-// and returns: it must not change the pipeline's state, which would deadlock.
+// Handles a pipeline's bus messages on the posting thread, so no main loop is needed. The handler must not change the
+// pipeline's state: that would deadlock.
 #pragma once
 
 #include "media_types.h"

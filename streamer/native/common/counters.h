@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the streaming threads count. Plain atomics: any thread may add, stats() reads them without stopping anybody.
+// Atomic counters of the streaming threads. Any thread may increment them; stats() reads them without a lock.
 #pragma once
 
 #include "percentiles.h"

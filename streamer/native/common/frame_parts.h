@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Some encoders hand a frame on in parts, each as soon as it is made. Their caps say so, and the last part is marked.
+// Some encoders output a frame in several buffers, each as soon as it is ready. Their caps announce this, and the last
+// buffer has the marker flag.
 #pragma once
 
 #include <gst/gst.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets close() end a wait of the control thread before its time is up. Thread-safe; set once, never unset.
+// A flag with which close() cancels a wait on the control thread. Thread-safe; set once, never cleared.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The values that cross between core/ and its user: options in, events and counters out. They mirror
-// streamer/src/addon/addon.ts, where each field is described; options were validated before they come here.
+// The types that a session exchanges with its caller: options in, events and counters out. They mirror
+// streamer/src/addon/addon.ts, which documents each field. The caller validates the options.
 #pragma once
 
 #include <cstdint>

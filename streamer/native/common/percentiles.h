@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Durations of the frames since somebody last looked, and their percentiles. Adding allocates nothing; when nobody
-// looks for long, the oldest samples are overwritten. Thread-safe.
+// Collects frame durations between two reads and computes their percentiles. Adding never allocates; when the buffer is
+// full, the oldest samples are overwritten. Thread-safe.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How much later pictures are wanted, so that each arrives shortly before the player's screen shows it. Screens of
-// several players cannot all be served: the first one is, until it falls silent. Thread-safe.
+// The capture delay that a player requests, so that frames arrive just before their screen refreshes. With several
+// players, the first one is followed until its reports stop. Thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One time for all pipelines of a session: the system's monotonic clock, counted from the moment the session was
-// opened. Since every pipeline has the same base time, a buffer's running time means the same moment in all of them,
-// and a frame's timestamp is the time at which it was captured, from the source to the RTP header. Immutable; any
-// thread.
+// The clock shared by all pipelines of a session: monotonic time since the session was opened. All pipelines have the
+// same base time, so a frame's timestamp is its capture time from the source to the RTP header. Immutable; usable from
+// any thread.
 #pragma once
 
 #include "native/base/gst_ptr.h"

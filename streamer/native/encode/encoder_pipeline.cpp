@@ -139,7 +139,7 @@ Result<void> EncoderPipeline::linkOutlet() {
   g_object_set(sink.get(), "async", FALSE, nullptr);
   gst_bin_add(GST_BIN(pipeline_.get()), sink.get());
   if (gst_element_link(encoderBin_.get(), sink.get()) == FALSE)
-    return fail("ERR_PIPELINE", "nothing comes out of the encoder's text");
+    return fail("ERR_PIPELINE", "the encoder's launch text has no output");
 
   uint32_t ssrc = 0;
   // Sound is encrypted with the same key, and a source of its own is all that keeps the two apart.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One encoder and its webrtcbin, from the frame slot to the socket. It is built anew for each encoder restart, while
-// producer and audio go on. Its streaming thread is also the pump: it asks the slot for a frame only when the frame
-// before has gone all the way, so no old picture ever waits in a queue. Nothing is dropped behind the encoder.
+// One encoder and its webrtcbin, from the frame slot to the socket. It is rebuilt on each encoder restart, while the
+// producer and audio keep running. Its streaming thread pulls a frame from the slot only after the previous one was
+// sent, so frames never queue up. Nothing is dropped after the encoder.
 #pragma once
 
 #include "capture/frame_slot.h"

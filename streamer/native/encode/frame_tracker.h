@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows each frame from the encoder's entrance to the socket: how long it took, and whether one was lost on the way.
-// A frame is known by its capture time. Holds the newest frames only and never allocates. Thread-safe: stages may run
-// on different threads.
+// Tracks each frame from encoder input to the socket, to measure latency and detect lost frames. Frames are identified
+// by capture time. Keeps only the newest frames and never allocates. Thread-safe.
 #pragma once
 
 #include "common/counters.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts key frames by the reason they were asked for. One key frame answers every request that came before its frame
-// entered the encoder; a key frame that nobody asked for is `unasked`, and there should be none: the GOP is infinite.
+// Counts key frames by the reason for which they were requested. One key frame satisfies all requests made before its
+// frame entered the encoder. Other key frames count as `unasked`; with an infinite GOP there should be none.
 // Thread-safe.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells whether an encoder works by letting it encode a short moving picture. The registry cannot tell: elements are
-// registered whose driver, device or licence is missing, and fail on their first buffer.
+// Tests an encoder by encoding a short clip. The registry is not enough: elements whose driver, device or licence is
+// missing are registered too, and fail on their first buffer.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What games let a pad's motors do, and when its player is told. Pure.
+// Turns a game's force-feedback effects into rumble messages, and decides when to send them. Pure.
 #pragma once
 
 #include "gamepads.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The players' pads as nodes in a folder, which the library in pads/preload.cpp shows to games as /dev/input. Each node
-// is a socket: whoever opens the pad connects to it and reads events as the kernel would write them.
+// Gamepads as sockets in a folder, which the library in preload/ shows to games as /dev/input. A game that opens a
+// gamepad connects to its socket and reads events in the kernel's format.
 
 #include "gamepad_thread.h"
 

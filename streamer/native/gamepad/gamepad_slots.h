@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which pad of which player is which pad of the game. A player who is away keeps his for a while, at rest, so that the
-// game does not mix up its players when a connection is lost. Pure but for the devices; guarded by InputHub.
+// Assigns players' gamepads to the game's gamepad slots. A disconnected player keeps the slot for a while, in neutral
+// state, so the game does not reorder its players. Guarded by InputHub's lock.
 #pragma once
 
 #include "native/input/gamepad_model.h"

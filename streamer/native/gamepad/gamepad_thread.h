@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What both kinds of gamepads do alike: they are plugged in when a player first moves them, and a thread, which sleeps
-// otherwise, hears what games do with them and lets players feel it.
+// Code shared by socket and uinput gamepads. A gamepad is plugged in on its first input. One thread reads force
+// feedback from games and forwards it to the players.
 #pragma once
 
 #include "gamepad_motors.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gamepads that games open, as the session sees them: sockets in a folder, or devices that the kernel makes.
-// Thread-safe; each has one thread, which sleeps unless games do something with a pad.
+// The session's interface to virtual gamepads: either sockets in a folder or uinput devices. Thread-safe. Each
+// implementation has one thread, which sleeps until a game uses a gamepad.
 #pragma once
 
 #include "gamepad_slots.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The players' pads as devices of the machine, made by the kernel (uinput): for programs that ask it and not libc. A
-// folder has a link to each of their nodes, which the library in pads/preload.cpp shows to games as /dev/input, so that
-// a room's games see its own pads alone.
+// Gamepads as uinput devices, for programs that bypass libc. A folder holds a link to each device node. The library in
+// preload/ shows that folder to games as /dev/input, so they see only their own room's gamepads.
 
 #include "gamepad_thread.h"
 
@@ -248,7 +247,7 @@ Result<void> tryOut() {
   const int device = makeGamepad(0);
   if (device < 0)
     return fail("ERR_GAMEPADS", std::string("/dev/uinput: ") + std::strerror(errno));
-  std::string reason = "the kernel's pads do not appear in /dev/input";
+  std::string reason = "uinput gamepads do not appear in /dev/input";
   for (const int64_t endsAt = monotonicMs() + kNodeTimeoutMs; monotonicMs() < endsAt && !reason.empty();
        usleep(kPollMs * 1'000)) {
     for (const std::string& node : nodesOf(device)) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The clipboard that a room's programs share, as text. Each has a thread and a connection of its own, and comes back by
-// itself when its desktop does.
+// The text clipboard of a room's desktop. Each implementation has its own thread and connection, and reconnects when
+// the desktop restarts.
 #pragma once
 
 #include "native/base/error.h"

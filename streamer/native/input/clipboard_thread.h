@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What both clipboards do alike: a thread that sleeps until its desktop says something or there is a new text to give
-// out.
+// The thread shared by the X11 and Wayland clipboards. It sleeps until the desktop sends an event or new text is set.
 #pragma once
 
 #include "clipboard.h"

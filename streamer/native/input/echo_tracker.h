@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Remembers which input had been injected when, until the first frame captured afterwards leaves: that frame carries
-// the answer to "when did my key press show". Never allocates. Thread-safe.
+// Records when each input was injected, until the first frame captured after it is sent. The viewer measures input
+// latency from that frame's echo. Never allocates. Thread-safe.
 #pragma once
 
 #include <array>

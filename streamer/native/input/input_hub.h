@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Joins the input of all viewers that hold a seat into one keyboard and one pointer. It knows what each viewer holds
-// down, so that nothing stays pressed when a viewer lets go, leaves or falls silent. Thread-safe; owns one thread that
-// sleeps unless something is held.
+// Merges the input of all seated viewers into one keyboard and one pointer. It tracks what each viewer holds down, and
+// releases it when the viewer leaves or times out. Thread-safe; its one thread sleeps unless something is held.
 
 #pragma once
 

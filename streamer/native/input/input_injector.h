@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where input goes once it is decoded: a desktop, or nowhere. Implementations are not thread-safe; InputHub calls them
-// under its lock. No call may fail loudly or block for long: a desktop that is gone swallows input.
+// The interface that delivers decoded input to a desktop. Implementations are not thread-safe; InputHub calls them
+// under its lock. Calls must not fail or block for long: if the desktop is gone, input is dropped.
 
 #pragma once
 

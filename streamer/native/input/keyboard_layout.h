@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A keyboard of a layout, as XKB describes it: what state its modifiers are in while keys are pressed, and a map in
-// which spare keys mean any characters. Not thread-safe.
+// An XKB keyboard layout: tracks modifier state, and builds keymaps that bind spare keys to arbitrary characters. Not
+// thread-safe.
 #pragma once
 
 #include "native/base/error.h"

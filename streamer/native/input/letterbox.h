@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where a desktop lies in the pictures that players see. One of another shape is shown whole, between two borders,
-// while players point into the picture. Thread-safe.
+// Maps pointer positions from the video frame to the desktop, which is letterboxed if its aspect ratio differs.
+// Thread-safe.
 #pragma once
 
 #include "input_injector.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where one viewer's pointer has been. Its motion comes over a channel that loses and reorders messages, its keys and
-// buttons over one that does neither, and nothing orders the two. The trail joins them by their sequence numbers, so
-// that each press acts where it was made. Never allocates.
+// The recent pointer positions of one viewer. Motion arrives on an unreliable, unordered channel and buttons on a
+// reliable one. The trail merges the two by sequence number, so each click lands where it was made. Never allocates.
 
 #pragma once
 

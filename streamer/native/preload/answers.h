@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a pad answers to programs that ask it by ioctl(), as the kernel would.
+// Replies to a game's ioctl() calls on a gamepad, as the kernel would.
 #pragma once
 
 #include "native/input/gamepad_model.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loaded into games (LD_PRELOAD), so that they find the players' pads without any privilege: what they look for in
-// /dev/input they find in the folder NESTRI_PADS, where the runner puts a node for each pad. Folders, and word of what
-// is plugged in, work by themselves there. A node is a socket; here it is made to look like a device. Without
-// exceptions and the standard library: it must go with any program, also with old and 32-bit ones.
+// Loaded into games (LD_PRELOAD) so that they find the players' gamepads without privileges. It redirects /dev/input to
+// the folder NESTRI_PADS, in which the runner creates a socket for each device node, and makes those sockets look like
+// devices. Directory listings and hotplug notifications work there unchanged. Uses neither exceptions nor the C++
+// standard library, so it loads into any program, including old and 32-bit ones.
 
 #include "answers.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The webrtcbin of an encoder pipeline: makes one offer when the formats of all its inputs are known, takes the answer,
-// and reports the connection. Everything webrtcbin calls arrives on its own thread and returns at once: waiting there
-// for a webrtcbin promise would wait for ever.
+// The webrtcbin of an encoder pipeline: creates one offer once all input formats are known, applies the answer, and
+// reports the connection state. Callbacks run on webrtcbin's thread and must return at once: waiting there for a
+// webrtcbin promise would deadlock.
 #pragma once
 
 #include "common/interrupt.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The picture's RTP stream to the relay: makes its packets, sends lost ones again, and reports. Why webrtcbin does not:
-// docs/adr/0014-the-pictures-packets-are-ours.md. Pure; for one thread at a time.
+// The video RTP stream to the relay: packetization, retransmission and sender reports. For why webrtcbin does not do
+// this, see docs/adr/0014-the-pictures-packets-are-ours.md. Pure; for one thread at a time.
 #pragma once
 
 #include "common/media_types.h"

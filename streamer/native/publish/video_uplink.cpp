@@ -45,8 +45,7 @@ Result<void> VideoUplink::open(GstElement* webrtc) {
     return fail("ERR_WEBRTC", "it has no connection for media");
   auto cipher = SrtpCipher::forSending(webrtc);
   if (!cipher)
-    return fail("ERR_WEBRTC",
-                "it has agreed on no key for SRTP_AES128_CM_SHA1_80, the profile that pictures are sent with");
+    return fail("ERR_WEBRTC", "it negotiated no key for SRTP_AES128_CM_SHA1_80, the profile used for video");
   sender_.emplace(stream_, std::move(*cipher), wireOf(socket.get()));
   changed_.notify_all();
   return {};

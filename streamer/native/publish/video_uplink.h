@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Joins a VideoSender to the connection that webrtcbin has made: to its key, its socket and its RTCP.
+// Connects a VideoSender to webrtcbin's transport: its SRTP key, its socket and its RTCP.
 #pragma once
 
 #include "common/timeline.h"

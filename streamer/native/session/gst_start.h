@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Brings GStreamer up once per process. It is never brought down: other worker threads may still use it.
+// Initializes GStreamer once per process. It is never deinitialized, because other worker threads may still use it.
 #pragma once
 
 #include "native/base/error.h"

@@ -52,7 +52,7 @@ std::shared_ptr<Gamepads> Session::openGamepads() {
     auto opened = openKernelGamepads(options_.gamepadsFolder, rumble, warn);
     if (opened)
       return std::move(*opened);
-    warn("the machine lends the room no gamepads, it has its own: " + opened.error().message);
+    warn("uinput is not available, using emulated gamepads: " + opened.error().message);
   }
   return openGamepadNodes(options_.gamepadsFolder, rumble, warn);
 }

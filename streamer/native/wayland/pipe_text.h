@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Texts that programs hand each other by pipes, as Wayland's clipboard has it. A program that stops in the middle is
-// left: `patience` is for each of its steps.
+// Reads and writes text over pipes, as the Wayland clipboard requires. `timeout` applies to each read or write, so a
+// stuck program cannot block us.
 #pragma once
 
 #include <fcntl.h>

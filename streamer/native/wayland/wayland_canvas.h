@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a compositor copies a picture into: memory of the machine, whose pixels are read at once, or of a GPU, which
-// pipelines read. That can be filled again when no buffer of a pipeline refers to it any more. For one thread;
-// pipelines may let go on theirs.
+// A buffer into which the compositor copies a frame: shared memory, which is read at once, or GPU memory, which
+// pipelines read. A GPU canvas is reused once no pipeline buffer refers to it. For one thread; pipelines may release
+// buffers on theirs.
 #pragma once
 
 #include "capture/gpu_frames.h"

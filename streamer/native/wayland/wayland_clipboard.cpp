@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The clipboard of a Wayland compositor, by wlr-data-control: it needs no window that has the keyboard. Compositors
-// share it with the programs of their Xwayland.
+// The Wayland clipboard, through wlr-data-control, which needs no focused window. Compositors share it with Xwayland
+// programs.
 
 #include "input/clipboard_thread.h"
 #include "pipe_text.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A connection to a Wayland compositor and what it offers. Owner: whoever opened it; one thread at a time.
+// A connection to a Wayland compositor, with its globals. For one thread at a time.
 #pragma once
 
 #include "native/base/error.h"

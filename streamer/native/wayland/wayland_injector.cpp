@@ -39,7 +39,7 @@ class Devices {
       return fail("ERR_INPUT", opened.error().message);
     std::unique_ptr<Devices> devices(new Devices(std::move(*opened)));
     if (devices->keyboard == nullptr || devices->pointer == nullptr)
-      return fail("ERR_INPUT", "the compositor at " + display + " lets no program make a keyboard and a mouse");
+      return fail("ERR_INPUT", "the compositor at " + display + " does not support a virtual keyboard and pointer");
     return devices;
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts input into a Wayland desktop as a keyboard and a mouse of its compositor, so that X11 and Wayland programs take
-// it for real. A compositor that is gone swallows input; it is tried again once a second.
+// Injects input into a Wayland desktop through a virtual keyboard and pointer, which both X11 and Wayland programs
+// treat as real devices. If the compositor is gone, input is dropped and the connection is retried once a second.
 #pragma once
 
 #include "input/input_injector.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What wlroots' compositors offer to see and to play a desktop, as libwayland wants it described: the interfaces of
-// wlr-screencopy (version 3), linux-dmabuf (3), wlr-virtual-pointer (1), virtual-keyboard (1) and wlr-data-control (1).
-// Numbers of requests are their places in the protocol.
+// libwayland interface tables for wlr-screencopy (version 3), linux-dmabuf (3), wlr-virtual-pointer (1),
+// virtual-keyboard (1) and wlr-data-control (1). A request's opcode is its position in the protocol. They are written
+// by hand because Debian's wayland-protocols has the XML of linux-dmabuf only.
 #pragma once
 
 #include <wayland-client.h>

@@ -103,7 +103,7 @@ Result<void> WaylandSource::start() {
     if (!connection_->dispatch(kAfterFailure) || failures_ > kMostFailures || std::chrono::steady_clock::now() > end) {
       const std::string detail = reason_.empty() ? "" : ": " + reason_;
       stop();
-      return fail("ERR_SOURCE", "the compositor gives no picture of its output" + detail);
+      return fail("ERR_SOURCE", "the compositor delivers no frames" + detail);
     }
     askForFrame();
   }
@@ -139,7 +139,7 @@ void WaylandSource::run() {
       return;
     }
     if (failures_ > kMostFailures) {
-      context_.events(ErrorEvent{"producer", "screencopy", "the compositor gives no picture of its output any more"});
+      context_.events(ErrorEvent{"producer", "screencopy", "the compositor stopped delivering frames"});
       return;
     }
     giveWhenDue();
@@ -178,7 +178,7 @@ WaylandCanvas* WaylandSource::freeCanvas() {
       return false;
     if (canvas->isRefused()) {
       ++failures_;
-      reason_ = "the compositor does not draw into pictures of this GPU";
+      reason_ = "the compositor cannot render into buffers of this GPU";
     }
     return canvas->isRefused() || canvas->shape() != shape_;
   });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The `wayland` source: has the first output of a compositor copied each time that something was drawn, pointer
-// included. With `source.gpu` the pictures stay on that GPU: a few canvases are filled in turn, so that no frame waits
-// for an encoder.
+// The `wayland` source: captures the compositor's first output, including the pointer, whenever it is damaged. With
+// `source.gpu`, frames stay on that GPU, and several canvases are used in turn so that capture never waits for the
+// encoder.
 #pragma once
 
 #include "capture/frame_feed.h"

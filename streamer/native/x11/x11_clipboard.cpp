@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The CLIPBOARD selection of an X server (ICCCM §2): owned while a player's text is in it, read when a program takes
-// it.
+// The X11 CLIPBOARD selection (ICCCM §2). We own it while it holds a player's text, and read it when a program takes
+// ownership.
 
 #include "input/clipboard_thread.h"
 #include "x11_requests.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The requests that input needs, on one XCB connection. Owner: the injector; one thread at a time. What is sent to a
-// display that is gone, or that has stopped reading, is dropped.
+// The XCB connection and requests for input injection. Owned by the injector; for one thread at a time. Requests are
+// dropped if the display is gone or has stopped reading.
 
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives the keyboard to the window that is clicked, on a desktop whose window manager leaves clicks alone. Managers
-// that do it themselves hold every click back until they have looked at it, and the X server loses fast ones meanwhile.
+// Click-to-focus, for desktops whose window manager ignores clicks. Window managers that implement it themselves grab
+// every click, and the X server loses fast clicks during the grab.
 #pragma once
 
 #include "common/awaited_socket.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts input into an X display through the XTEST extension, on a connection of its own. It speaks XCB and not Xlib:
-// Xlib's error handlers belong to the whole process and its default ones end it, while XCB keeps errors with the
-// connection. A display that is gone swallows input; the connection is tried again once a second.
+// Injects input into an X display through XTEST, on its own connection. It uses XCB because Xlib's error handlers are
+// process-wide and exit by default. If the display is gone, input is dropped and the connection is retried once a
+// second.
 
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where the pixels of an X server's screen can be read without the connection: memory that it copies them into, or its
-// own, which an Xvfb shows to those who may read its files (`-fbdir`).
+// Shared memory from which an X server's pixels can be read: an MIT-SHM segment that the server copies into, or Xvfb's
+// own framebuffer file (`-fbdir`).
 #pragma once
 
 #include <xcb/xcb.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What connections to an X server share: requests of extensions, for which XCB has a library each that we do without,
-// and words for a server that does not answer.
+// Helpers for XCB connections: extension requests (to avoid one libxcb-* dependency per extension) and connection error
+// messages.
 #pragma once
 
 #include <xcb/xcb.h>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The screen of an X server: its pictures, with the pointer in them, and word of what is drawn (DAMAGE). For one
-// thread.
+// Captures an X server's screen, including the pointer, and receives its DAMAGE events. For one thread.
 #pragma once
 
 #include "capture/screen_converter.h"

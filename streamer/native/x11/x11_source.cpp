@@ -32,7 +32,7 @@ Result<void> X11Source::start() {
   for (int tries = 0; !take(); ++tries) {
     if (tries == kFirstTries || !screen_->wait(kBetweenTries)) {
       stop();
-      return fail("ERR_SOURCE", "the X server gives no picture of its screen");
+      return fail("ERR_SOURCE", "the X server's screen cannot be captured");
     }
   }
   thread_ = std::thread([this] { run(); });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The `x11` source: takes pictures of an X server's screen, pointer included, at the pace of what is drawn there.
+// The `x11` source: captures an X server's screen, including the pointer, whenever something is drawn.
 #pragma once
 
 #include "capture/frame_feed.h"

@@ -93,7 +93,7 @@ gboolean setFormat(GstVideoEncoder* element, GstVideoCodecState* input) {
       .constant = state.values[kConstant],
   });
   if (!state.encoder) {
-    GST_ELEMENT_ERROR(element, LIBRARY, INIT, ("x264 does not take pictures of %dx%d", info.width, info.height),
+    GST_ELEMENT_ERROR(element, LIBRARY, INIT, ("x264 does not accept frames of %dx%d", info.width, info.height),
                       (nullptr));
     return FALSE;
   }
@@ -109,7 +109,7 @@ GstFlowReturn handleFrame(GstVideoEncoder* element, GstVideoCodecFrame* given) {
   State& state = stateOf(element);
   auto mapped = std::make_unique<MappedFrame>(state.info, frame->input_buffer);
   if (!mapped->isMapped()) {
-    GST_ELEMENT_ERROR(element, STREAM, ENCODE, ("a picture cannot be read"), (nullptr));
+    GST_ELEMENT_ERROR(element, STREAM, ENCODE, ("cannot map the input frame"), (nullptr));
     return GST_FLOW_ERROR;
   }
   const int distance = state.values[kKeyFrameDistance];
@@ -132,7 +132,7 @@ GstFlowReturn handleFrame(GstVideoEncoder* element, GstVideoCodecFrame* given) {
   };
   const Planes before = isKeyFrame ? Planes{} : state.before->planes();
   if (!state.encoder->encode({mapped->planes(), isKeyFrame ? nullptr : &before, state.values[kBitrate]}, send)) {
-    GST_ELEMENT_ERROR(element, STREAM, ENCODE, ("x264 has not encoded a picture"), (nullptr));
+    GST_ELEMENT_ERROR(element, STREAM, ENCODE, ("x264 failed to encode a frame"), (nullptr));
     return GST_FLOW_ERROR;
   }
   state.before = std::move(mapped);
@@ -155,10 +155,10 @@ void installProperties(GObjectClass* object) {
   const auto number = [object](Property id, const char* name, const char* meaning, int least, int most, int usual) {
     g_object_class_install_property(object, id, g_param_spec_int(name, nullptr, meaning, least, most, usual, kFlags));
   };
-  number(kBitrate, "bitrate", "What the line carries, in kbit/s", 1, G_MAXINT, 6000);
-  number(kFinest, "min-quantizer", "No picture gets a finer quantizer", kFinestQuantizer, kQuantizers - 1, 11);
-  number(kConstant, "quantizer", "Of all pictures, whatever the bitrate; 0 = by the bitrate", 0, kQuantizers - 1, 0);
-  number(kThreads, "threads", "Threads that encode a picture together", 1, 16, 1);
+  number(kBitrate, "bitrate", "Target bitrate in kbit/s", 1, G_MAXINT, 6000);
+  number(kFinest, "min-quantizer", "Lowest quantizer of any frame", kFinestQuantizer, kQuantizers - 1, 11);
+  number(kConstant, "quantizer", "Constant quantizer; 0 = follow the bitrate", 0, kQuantizers - 1, 0);
+  number(kThreads, "threads", "Threads per frame", 1, 16, 1);
   number(kKeyFrameDistance, "key-int-max", "Frames from one key frame to the next; 0 = on request", 0, G_MAXINT, 0);
   g_object_class_install_property(object, kHighQuality,
                                   g_param_spec_boolean("high-quality", nullptr, "Slower and better", FALSE, kFlags));

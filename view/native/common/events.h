@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the native code of the window tells TypeScript what happens. view/src/window/addon.ts lists the types.
+// The callback through which native code sends events to TypeScript. view/src/window/addon.ts lists the types.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What has passed each stage, when the last of it did, and how long frames and input took. Thread-safe.
+// Per-stage counters and last-activity times, and the latencies of frames and input. Thread-safe.
 #pragma once
 
 #include "native/base/monotonic.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A pipeline from gst-launch text, with callbacks for what comes out of it. None of them runs after its destructor.
+// A pipeline built from gst-launch text, with callbacks for its output. No callback runs after its destructor.
 #pragma once
 
 #include "native/base/bytes.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An encoded frame, as a decoder takes it.
+// An encoded frame, ready for the decoder.
 #pragma once
 
 #include "native/base/bytes.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What fingers on the picture mean, as in the page: a tap clicks, a finger that moves drags, a long press is the right
-// button, and two fingers scroll. Places are 0..1 over the picture; time is handed in.
+// Touch gestures, as in the web page: tap to click, move to drag, long press for the right button, two fingers to
+// scroll. Positions are 0..1 across the video; the caller supplies the time.
 #pragma once
 
 #include "input_sender.h"

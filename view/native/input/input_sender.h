@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns what the player does into the messages of packages/protocol/src/input.ts: sums motion, puts the pointer's place
-// before each press, and repeats what is held. Time and channels are handed in. One thread.
+// Encodes the player's input as the messages of packages/protocol/src/input.ts: accumulates motion, sends the pointer
+// position before each press, and repeats the held keys. The caller supplies time and channels. For one thread.
 #pragma once
 
 #include "native/input/input_decoder.h"

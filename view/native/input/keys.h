@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// From SDL's keys, which are numbered by their place as USB does, to those of Linux.
+// Maps SDL scancodes (USB HID usages) to Linux evdev codes.
 #pragma once
 
 #include <SDL.h>

@@ -139,7 +139,7 @@ Result<void> Decoder::trial(const std::string& launch, Bytes keyFrame) {
   if (hasFrame)
     return {};
   if (reason.empty())
-    reason = started ? "it starts, but gives no picture" : started.error().message;
+    reason = started ? "it starts, but decodes no frame" : started.error().message;
   return fail("ERR_DECODER", reason);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The player's loudspeakers and microphone.
+// Audio playback and microphone capture.
 #pragma once
 
 #include "common/pipeline.h"

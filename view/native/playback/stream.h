@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The room's media over as many connections and decoders as it takes. A new connection takes over with its first key
-// frame; until then the old one is shown.
+// The room's media across reconnects and decoder changes. A new connection takes over at its first key frame; until
+// then the old one is shown.
 #pragma once
 
 #include "decoder.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts AV1's temporal units together from RTP payloads (RTP Payload Format For AV1, 4.4), the reverse of
-// core/av1_payloader.h: distributions have no element for it. Pure.
+// Reassembles AV1 temporal units from RTP payloads (RTP Payload Format for AV1, 4.4), the inverse of av1_payloader.h.
+// Distributions have no GStreamer element for it. Pure.
 #pragma once
 
 #include "common/unit.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One WebRTC connection to a relay: answers its offer, hands on whole frames and sound, and carries input.
+// One WebRTC connection to a relay: answers its offer, delivers complete frames and audio, and sends input.
 #pragma once
 
 #include "common/events.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts H.264's access units together from RTP payloads (RFC 6184, 5.6 to 5.8), with start codes. Pure.
+// Reassembles H.264 access units, with start codes, from RTP payloads (RFC 6184, 5.6 to 5.8). Pure.
 #pragma once
 
 #include "common/unit.h"

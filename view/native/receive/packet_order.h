@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hands on the packets of one stream in order. Those that come in order never wait; only a gap is waited for. Pure.
+// Reorders the RTP packets of one stream. Packets that arrive in order are delivered at once; only a gap causes
+// waiting. Pure.
 #pragma once
 
 #include "native/rtp/rtp_packet.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a receiver tells the relay. Each message is sent alone (RFC 5506). Pure.
+// Builds the RTCP feedback that the receiver sends to the relay, as reduced-size packets (RFC 5506). Pure.
 #pragma once
 
 #include "native/rtp/rtp_packet.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// From the RTP packets of a picture to frames that can be decoded, with all that the relay has to hear for it. It is
-// told the time, and used by one thread at a time.
+// Assembles video RTP packets into decodable frames, and generates the RTCP feedback for the relay. The caller supplies
+// the time. For one thread at a time.
 #pragma once
 
 #include "av1_units.h"

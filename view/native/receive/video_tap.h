@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes the picture's packets out of webrtcbin on the thread that has read them, decrypts them, and gives them to a
-// VideoReceiver. Sound and data go their usual way.
+// Takes video packets out of webrtcbin on the receiving thread, decrypts them and passes them to a VideoReceiver. Audio
+// and data stay in webrtcbin.
 #pragma once
 
 #include "common/pipeline.h"

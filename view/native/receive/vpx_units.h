@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts the frames of VP8 and VP9 together from RTP payloads: each is a piece of its frame behind a descriptor. Pure.
+// Reassembles VP8 and VP9 frames from RTP payloads, each of which is a descriptor followed by part of a frame. Pure.
 #pragma once
 
 #include "common/unit.h"

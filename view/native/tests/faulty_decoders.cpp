@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A plugin that plays decoders of GPUs with bad drivers. `nvh264dec` starts and never gives a picture. `vah264dec`
-// works until the file that DECODER_FAULT names says `stall`, `error` or `crash`.
+// A plugin that imitates hardware decoders with broken drivers. `nvh264dec` starts but never outputs a frame.
+// `vah264dec` works until the file named by DECODER_FAULT contains `stall`, `error` or `crash`.
 #include <gst/gst.h>
 
 #include <cstdlib>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the window of `nestri view` sends, as the room reads it.
+// The input messages that the window sends, checked with the room's decoder.
 #include "input/fingers.h"
 
 #include <doctest/doctest.h>

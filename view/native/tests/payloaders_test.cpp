@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What real encoders and payloaders send, the window of `nestri view` puts together as it was.
+// The depacketizers reassemble the output of real encoders and payloaders unchanged.
 #include "common/pipeline.h"
 #include "native/rtp/rtp_packet.h"
 #include "receive/h264_units.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The frames that the window of `nestri view` makes of packets, and what it tells the relay.
+// Frame assembly from RTP packets, and the RTCP feedback sent to the relay.
 #include "native/rtp/av1_payloader.h"
 #include "receive/video_receiver.h"
 

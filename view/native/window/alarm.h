@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets the window's thread sleep until SDL has an event or another thread rings. SDL can do that itself, but it rings
-// by way of the X server, and with a gamepad it hears nothing for a millisecond at a time.
+// Lets the window thread sleep until SDL has an event or another thread wakes it. SDL's own wake-up goes through the X
+// server, and with a gamepad connected SDL polls every millisecond.
 #pragma once
 
 #include <SDL.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keyboard, mouse and fingers in the window: what is the game's goes to the room, and shortcuts to TypeScript. The
-// window's thread.
+// Handles keyboard, mouse and touch events: game input goes to the room, shortcuts go to TypeScript. Runs on the window
+// thread.
 #pragma once
 
 #include "common/events.h"

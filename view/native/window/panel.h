@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Text on a dark plate, in any script. It is never read as markup.
+// Renders text in any script on a dark background. The text is never parsed as markup.
 #pragma once
 
 #include "native/base/gst_ptr.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a decoded picture into a window's pixels, where no GPU does it: in one pass if the sizes agree.
+// Converts a decoded frame to the window's pixels on the CPU, in one pass if no scaling is needed.
 #pragma once
 
 #include "native/base/two_threads.h"

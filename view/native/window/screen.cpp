@@ -42,7 +42,7 @@ Result<std::string> Screen::open(const ScreenOptions& options) {
   SDL_SetHint(SDL_HINT_FRAMEBUFFER_ACCELERATION, "0");
   if (!create() || SDL_GetWindowSurface(window()) == nullptr)
     return fail("ERR_WINDOW", system + " has neither OpenGL nor shared memory: " + SDL_GetError());
-  return system + ", the processor";
+  return system + ", the CPU";
 }
 
 void Screen::setSurface(Surface surface) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws picture and panels into a window: by OpenGL where a GPU does it, else straight into the X server's shared
-// memory, which costs a fraction of OpenGL on the processor. The window's thread.
+// Draws video and panels into the window: with OpenGL on a GPU, otherwise directly into X11 shared memory, which is
+// much cheaper than software OpenGL. Runs on the window thread.
 #pragma once
 
 #include "native/base/error.h"

@@ -187,7 +187,7 @@ Result<void> Window::screenshot(const std::string& path) {
   const SamplePtr frame =
       ask([this] { return SamplePtr(screen_->frame() ? gst_sample_ref(screen_->frame()) : nullptr); });
   if (!frame)
-    return fail("ERR_SCREENSHOT", "there is no picture yet");
+    return fail("ERR_SCREENSHOT", "there is no frame yet");
   GError* raw = nullptr;
   const CapsPtr caps(gst_caps_new_empty_simple("image/png"));
   if (const SamplePtr png{gst_video_convert_sample(frame.get(), caps.get(), 5 * GST_SECOND, &raw)}) {

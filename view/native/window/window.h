@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The thread that owns SDL. It sleeps until the player does something or a picture is there, and shows the newest one
-// at once. Its methods are for other threads, after open().
+// The thread that owns SDL. It sleeps until there is input or a new frame, and shows the newest frame at once. Other
+// threads call its methods after open().
 #pragma once
 
 #include "alarm.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The X11 test program as a whole: what is injected stands in its picture.
+// The X11 test program, end to end: injected input appears in its frames.
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pads as nodes in a folder, opened by a game that speaks for itself: no library makes devices of them.
+// Socket gamepads, opened directly, without the preload library.
 
 #include <doctest/doctest.h>
 #include <poll.h>

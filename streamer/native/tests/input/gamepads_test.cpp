@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which player plays which pad, with time and pads that are played.
+// Gamepad slots and rumble, with a fake clock and fake devices.
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages of a page, as packages/protocol/src/input.ts writes them.
+// Builds input messages as packages/protocol/src/input.ts encodes them.
 
 #pragma once
 

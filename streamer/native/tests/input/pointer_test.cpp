@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Presses act where they were made, whatever the two channels do to the messages.
+// Clicks land where they were made, even if messages are lost or reordered.
 
 #include <doctest/doctest.h>
 

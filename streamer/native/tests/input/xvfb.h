@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A real X server for a test, and a second client that tells what reaches its window.
+// A real X server for tests, and a second client that reports the events its window receives.
 
 #pragma once
 

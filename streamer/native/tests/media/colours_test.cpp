@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Colours of a screen as video has them.
+// Conversion of screen pixels to I420.
 
 #include <doctest/doctest.h>
 

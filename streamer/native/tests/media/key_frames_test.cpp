@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The books: key frames by reason, frames by stage, echoes of input.
+// Tracking of key frames by reason, frames by stage, and input echoes.
 
 #include <doctest/doctest.h>
 

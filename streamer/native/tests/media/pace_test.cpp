@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// When pictures of a screen are taken, with programs and time that are played.
+// Capture timing, with simulated programs and a fake clock.
 
 #include <doctest/doctest.h>
 

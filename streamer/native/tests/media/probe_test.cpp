@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Probing: an encoder counts as working when it has encoded, and its own words say why it does not.
+// The encoder probe: success requires encoded frames, and a failure carries the element's error text.
 
 #include <doctest/doctest.h>
 

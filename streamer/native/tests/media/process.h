@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Programs that a media test runs beside itself: killed at the end of their scope, and with the test whatever happens.
+// Child processes of a media test. They are killed at the end of their scope, or when the test process dies.
 #pragma once
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The picture's packets, as others read them: GStreamer's RTP, SRTP and depayloader.
+// Video packets, checked against GStreamer's RTP, SRTP and depayloader.
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Slices from our encoder's element into the window's decoder, which is FFmpeg's.
+// Slices from nestrix264enc, decoded by the decoder of `nestri view` (FFmpeg).
 #include "../../../../view/native/playback/decoder.h"
 #include "support.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Players' microphones, with a pipe in the place of the sound server: who opens it waits for the other end.
+// Players' microphones. A FIFO replaces the sound server: opening it blocks until the other end is opened.
 
 #include <doctest/doctest.h>
 #include <fcntl.h>
