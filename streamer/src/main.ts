@@ -9,7 +9,7 @@ import { capabilitiesTable } from './capabilities-table.ts'
 import { helpText, readCommandLine } from './stream/config.ts'
 import type { CommandLine, StreamerConfig } from './stream/config.ts'
 import { EncoderProcess } from './encoder/encoder-process.ts'
-import { sessionRequest, videoOf, wishOf } from './stream/session-request.ts'
+import { sessionRequest, videoOf, preferenceOf } from './stream/session-request.ts'
 import { StreamHost } from './stream/stream-host.ts'
 import type { SessionEnd } from './stream/session.ts'
 
@@ -67,7 +67,7 @@ async function showCapabilities({ settings, machine, encoderEnv }: StreamerConfi
         ? []
         : await encoder.probe({
             video: videoOf(settings, machine, settings.videoBitrateKbps),
-            wish: wishOf(settings, []),
+            preference: preferenceOf(settings, []),
             codecs,
           })
     process.stdout.write(

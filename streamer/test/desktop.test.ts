@@ -157,9 +157,9 @@ for (const kind of await desktopKinds()) {
     await xev(desktop)
     await desktop.start(['xclip', '-selection', 'clipboard', '-o']).says(new RegExp(`^${text}$`))
     desktop.start(['sh', '-c', 'printf "from the room" | xclip -selection clipboard -quiet'])
-    const isTold = (): boolean =>
+    const isReported = (): boolean =>
       desktop.events.some((event) => event.type === 'copied' && event.bytes === 'from the room'.length)
-    await waitFor(isTold, { what: 'the copied text', deadlineMs: 5_000 })
+    await waitFor(isReported, { what: 'the copied text', deadlineMs: 5_000 })
   })
 
   test(`${name}: a program over the whole screen stands at its corner and gets keys, clicks and motion`, async () => {

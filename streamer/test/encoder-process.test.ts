@@ -62,9 +62,9 @@ test('lines that cannot be read are answered and the loop goes on', async () => 
     ],
     6,
   )
-  const told = lines.map(({ id, ok, error }) => [id, ok, (error as { code?: string } | undefined)?.code])
+  const reported = lines.map(({ id, ok, error }) => [id, ok, (error as { code?: string } | undefined)?.code])
   assert.deepEqual(
-    told.toSorted((a, b) => String(a[2]).localeCompare(String(b[2]))),
+    reported.toSorted((a, b) => String(a[2]).localeCompare(String(b[2]))),
     [
       [null, false, 'invalid-command'],
       [null, false, 'invalid-json'],
@@ -92,8 +92,8 @@ test('without its addon the stub says why, and a start fails at once', async () 
 test('the encoders of this machine work and lack no setting', async () => {
   await using encoder = startEncoder()
   await encoder.process.hello()
-  const { video, wish } = aRequest()
-  const found = await encoder.process.probe({ video, wish, codecs: ['h264', 'vp8'] })
+  const { video, preference } = aRequest()
+  const found = await encoder.process.probe({ video, preference, codecs: ['h264', 'vp8'] })
   for (const name of ['nestrix264enc', 'x264enc', 'openh264enc', 'vp8enc']) {
     const one = found.find((candidate) => candidate.name === name)
     assert.ok(one?.works, `${name}: ${one?.reason ?? 'not found'}`)
@@ -133,7 +133,7 @@ test('an encoder that is registered but fails its first buffer is rejected with 
   const large = { video: { widthPx: 4096, heightPx: 2400, framerateFps: 5 } }
   await using encoder = startEncoder()
   await encoder.process.hello()
-  const { encoder: facts } = await encoder.process.start(aRequest({ ...large, wish: { element: 'openh264enc' } }))
+  const { encoder: facts } = await encoder.process.start(aRequest({ ...large, preference: { element: 'openh264enc' } }))
   assert.equal(facts.name, 'nestrix264enc')
   assert.match(facts.fallbackReason, /^openh264enc does not work here: openh264enc: \S/)
   assert.ok(facts.rejected.some(({ name, reason }) => name === 'openh264enc' && reason !== ''))
@@ -144,7 +144,7 @@ test('with fallback denied the same fails with the code and the reason', async (
   await encoder.process.hello()
   const request = aRequest({
     video: { widthPx: 4096, heightPx: 2400, framerateFps: 5 },
-    wish: { element: 'openh264enc', fallback: 'deny' },
+    preference: { element: 'openh264enc', fallback: 'deny' },
   })
   await assert.rejects(encoder.process.start(request), (error: unknown) => {
     return (
@@ -156,7 +156,7 @@ test('with fallback denied the same fails with the code and the reason', async (
 test('hardware that is not there is no error where falling back is allowed', async () => {
   await using encoder = startEncoder()
   await encoder.process.hello()
-  const { encoder: facts } = await encoder.process.start(aRequest({ wish: { type: 'hardware' } }))
+  const { encoder: facts } = await encoder.process.start(aRequest({ preference: { type: 'hardware' } }))
   assert.equal(facts.type, 'software')
   assert.match(facts.fallbackReason, /no hardware encoder for h264 works here/)
 })

@@ -31,7 +31,7 @@ function states(runner: TestRunner): string[] {
 }
 
 /** What the streamer host was told, the newest last. */
-function told(runner: TestRunner): GameFacts[] {
+function reported(runner: TestRunner): GameFacts[] {
   const lines = runner.stderr.split('\n').filter((line) => line.startsWith('{"type":"game"'))
   return lines.map((line) => (JSON.parse(line) as { game: GameFacts }).game)
 }
@@ -75,9 +75,9 @@ test('who quits the game gets it again at once, and viewers are told what it doe
     ends.map(({ detail }) => detail),
     ['ended with exit code 0; again at once', 'ended with exit code 0; again at once'],
   )
-  await runner.until('playing', () => told(runner).at(-1)?.state === 'playing')
+  await runner.until('playing', () => reported(runner).at(-1)?.state === 'playing')
   assert.deepEqual(
-    told(runner).map(({ state }) => state),
+    reported(runner).map(({ state }) => state),
     ['starting', 'playing', 'ended', 'starting', 'playing', 'ended', 'starting', 'playing'],
   )
 })
@@ -85,13 +85,13 @@ test('who quits the game gets it again at once, and viewers are told what it doe
 test('viewers are told why a game failed and when it comes back, also by a stream that was started since', async () => {
   await using runner = play(`sh -c "${CLOCK} --fps 10 & sleep 0.5; kill $!; echo 'no such level' >&2; exit 3"`)
   const failed = await runner.until('a failure with a wait', () =>
-    told(runner).find(({ againInMs }) => againInMs > 1_000),
+    reported(runner).find(({ againInMs }) => againInMs > 1_000),
   )
   assert.equal(failed.state, 'failed')
   assert.equal(failed.reason, 'ended with exit code 3: no such level')
-  const before = told(runner).length
+  const before = reported(runner).length
   runner.kill(FAIL)
-  await runner.until('news for the new one', () => told(runner).length > before)
+  await runner.until('news for the new one', () => reported(runner).length > before)
 })
 
 test('a game that starts while its desktop is too busy to answer is not ended for that', async () => {

@@ -39,8 +39,9 @@ test('an encoder that is too slow for its picture says so, and what helps', asyn
   const demanding = { RESOLUTION: '3840x2160', FRAMERATE: '120', VIDEO_LATENCY_CONTROL: 'highest-quality' }
   await using streamer = startStreamer(relay.url, demanding)
   await streamer.state('streaming')
-  const isTold = (): boolean => streamer.lines.some((line) => /x264enc: makes \d+ of 120 frames .* smaller/.test(line))
-  await waitFor(isTold, { what: 'the warning', deadlineMs: 40_000 })
+  const isReported = (): boolean =>
+    streamer.lines.some((line) => /x264enc: makes \d+ of 120 frames .* smaller/.test(line))
+  await waitFor(isReported, { what: 'the warning', deadlineMs: 40_000 })
 })
 
 test('a relay that is exposed under places that lead nowhere from here is reached the short way', async () => {
@@ -90,14 +91,14 @@ async function connect(encoder: TestEncoder, url: string): Promise<RelayLink> {
 }
 
 /** The figures of the next `seconds` seconds. */
-async function figures(encoder: TestEncoder, seconds: number): Promise<StreamStats[]> {
+async function collectStats(encoder: TestEncoder, seconds: number): Promise<StreamStats[]> {
   const all = (): StreamStats[] => encoder.events.flatMap((event) => (event.type === 'stats' ? [event.stats] : []))
   const before = all().length
   await encoder.next('stats', before + seconds - 1)
   return all().slice(before)
 }
 
-function figuresText(stats: readonly StreamStats[]): string {
+function statsText(stats: readonly StreamStats[]): string {
   return stats.map(({ bitrateKbps, framesPerSecond }) => `${bitrateKbps} kbit/s at ${framesPerSecond}/s`).join(', ')
 }
 
@@ -117,20 +118,22 @@ for (const [element, codec] of ENCODERS) {
     await using relay = await openRealRelay()
     await using encoder = startEncoder()
     await encoder.process.hello()
-    const { encoder: facts } = await encoder.process.start(aRequest({ wish: { element, codec, fallback: 'deny' } }))
+    const { encoder: facts } = await encoder.process.start(
+      aRequest({ preference: { element, codec, fallback: 'deny' } }),
+    )
     assert.equal(facts.name, element)
     const link = await connect(encoder, relay.url)
     try {
-      await figures(encoder, 2)
-      const high = await figures(encoder, 3)
+      await collectStats(encoder, 2)
+      const high = await collectStats(encoder, 3)
       await encoder.process.request({ type: 'bitrate', bitrateKbps: 2000 })
-      await figures(encoder, 1)
-      const low = await figures(encoder, 3)
+      await collectStats(encoder, 1)
+      const low = await collectStats(encoder, 3)
       // A wrong unit makes the rate immovable: the picture is hard enough for twice the lower rate.
-      assert.ok(mean(high) > 3000, `${figuresText(high)} of 6000`)
-      assert.ok(mean(high) < 6000 * 1.5, `${figuresText(high)} of 6000`)
-      assert.ok(mean(low) < 2000 * 1.2, `${figuresText(low)} of 2000 after ${figuresText(high)}`)
-      assert.ok(mean(low) > 2000 * 0.5, `${figuresText(low)} of 2000`)
+      assert.ok(mean(high) > 3000, `${statsText(high)} of 6000`)
+      assert.ok(mean(high) < 6000 * 1.5, `${statsText(high)} of 6000`)
+      assert.ok(mean(low) < 2000 * 1.2, `${statsText(low)} of 2000 after ${statsText(high)}`)
+      assert.ok(mean(low) > 2000 * 0.5, `${statsText(low)} of 2000`)
       const keyFrames = low.at(-1)?.keyFrames
       assert.equal(keyFrames?.unasked, 0)
       assert.equal(keyFrames.start, 1)

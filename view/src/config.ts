@@ -21,7 +21,7 @@ Plays a room in a window. Without a link, it waits for one on the clipboard.
   --name NAME          what other players see
   --watch              leave free seats alone
   --mouse MODE         game (movements) or desktop (places)
-  --quality WISH       automatic, sharper or smoother
+  --quality PREFERENCE       automatic, sharper or smoother
   --mute, --stats      begin without sound, or with statistics
   --clipboard          copy and paste between this machine and the room
   --microphone         speak into the room

@@ -8,7 +8,7 @@ import { installDesktopEntry, offerBrowser } from './desktop.ts'
 import { examine } from './doctor.ts'
 import { play } from './play.ts'
 
-function say(line: string): void {
+function print(line: string): void {
   standardOutput.write(`${line}\n`)
 }
 
@@ -17,14 +17,14 @@ await runApp({ name: 'view', logLevel: 'warn' }, async (app) => {
   if (config.verbose) app.log.level = 'debug'
   switch (config.task) {
     case 'help':
-      return say(USAGE.trimEnd())
+      return print(USAGE.trimEnd())
     case 'install-desktop':
-      return say(`Nestri is in the menu of your desktop: ${await installDesktopEntry(config)}`)
+      return print(`Nestri is in the menu of your desktop: ${await installDesktopEntry(config)}`)
     case 'doctor':
-      if (await examine(config, app.log, say)) return undefined
+      if (await examine(config, app.log, print)) return undefined
       throw new ExitError(1, 'Rooms cannot be shown like this. docs/view.md says what is needed.')
     case 'play':
-      return await play(config, app, say).catch(async (error: unknown) => {
+      return await play(config, app, print).catch(async (error: unknown) => {
         const isStub = isExpectedError(error) && error.code === 'ERR_BACKEND'
         if (!isStub || config.link === undefined || !(await offerBrowser(config.link.href, sentenceOf(error))))
           throw error

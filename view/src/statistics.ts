@@ -3,13 +3,13 @@
 
 import { lagCause, type LagFigures, overlayRows, UNKNOWN } from '@nestri/protocol/viewer'
 import type { WindowEvent, WindowStats } from './window/contract.ts'
-import { stallWords, type Told } from './words.ts'
+import { formatStall, type RelayMessage } from './messages.ts'
 
 const KEPT_SECONDS = 60
 const KEPT_STALLS = 6
 
 export class Statistics {
-  room: Told<'room-stats'> | undefined
+  room: RelayMessage<'room-stats'> | undefined
   readonly #stream = { codec: '', decoder: '', format: '' }
   #last: WindowStats | undefined
   #history: LagFigures[] = []
@@ -18,7 +18,7 @@ export class Statistics {
 
   take(event: WindowEvent, rttMs: number | undefined): void {
     if (event.type === 'video-transition') this.#stream[event.stage] = event.after
-    if (event.type === 'video-stall') this.#stalls = [...this.#stalls, stallWords(event)].slice(-KEPT_STALLS)
+    if (event.type === 'video-stall') this.#stalls = [...this.#stalls, formatStall(event)].slice(-KEPT_STALLS)
     if (event.type !== 'stats') return
     const { stats } = event
     // A player who rests still wants to read it.

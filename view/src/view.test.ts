@@ -78,7 +78,7 @@ test("the statistics have the page's words for lag, and each step against a stal
     inputToPhotonMs: null,
   }
   statistics.take({ type: 'stats', stats: { ...rates, ...rest } }, 20)
-  statistics.take({ type: 'video-stall', stage: 'decoder', cure: 'flush', reason: '' }, 20)
+  statistics.take({ type: 'video-stall', stage: 'decoder', action: 'flush', reason: '' }, 20)
   assert.match(
     statistics.lines('x11').join('\n'),
     /^The network loses packets[^]*Round trip\t20 ms[^]*starting the decoder again$/,

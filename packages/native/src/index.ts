@@ -3,11 +3,11 @@
 
 export { CommandError } from './contract.ts'
 export type { Failure } from './contract.ts'
-export { commandParser, count, name, outputParser, sdp, words } from './line-parser.ts'
+export { commandParser, count, name, outputParser, sdp, longText } from './line-parser.ts'
 export type { CommandParser, OutputParser } from './line-parser.ts'
 export { loadNative } from './load-addon.ts'
 export { entryOf, NativeProcess } from './native-process.ts'
 export type { NativeProcessOptions } from './native-process.ts'
 export { serve, writeEvent } from './serve.ts'
-export { climb, lastFrameMs, STALL_RUNGS_MS } from './stalls.ts'
+export { checkStalls, lastFrameMs, STALL_STEPS_MS } from './stalls.ts'
 export type { Stalled, Stalls } from './stalls.ts'

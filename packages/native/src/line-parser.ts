@@ -13,7 +13,7 @@ export type OutputParser<Event> = (line: string) => Reply | Event | undefined
 
 export const count: v.GenericSchema<number> = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 export const name: v.GenericSchema<string> = v.pipe(v.string(), v.maxLength(200))
-export const words: v.GenericSchema<string> = v.pipe(v.string(), v.maxLength(8000))
+export const longText: v.GenericSchema<string> = v.pipe(v.string(), v.maxLength(8000))
 export const sdp: v.GenericSchema<string> = v.pipe(v.string(), v.maxLength(MAX_SDP_CHARS))
 const id = count
 
@@ -23,7 +23,7 @@ const reply: v.GenericSchema<unknown, Reply> = v.variant('ok', [
     type: v.literal('reply'),
     id: v.nullable(id),
     ok: v.literal(false),
-    error: v.object({ code: name, message: words }),
+    error: v.object({ code: name, message: longText }),
   }),
 ])
 

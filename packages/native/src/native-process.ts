@@ -44,7 +44,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
   readonly #waiting = new Map<number, Waiting>()
   #nextId = 1
   #lastEvent = ''
-  #heardAtMs = performance.now()
+  #lastMessageAtMs = performance.now()
   #watch: NodeJS.Timeout | undefined
   #ended: string | undefined
 
@@ -68,7 +68,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
 
   /** From now on it says something every second, and is killed if it does not. */
   expectEvents(): void {
-    this.#heardAtMs = performance.now()
+    this.#lastMessageAtMs = performance.now()
     this.#watch = setInterval(() => this.#onSilence(), 1_000)
   }
 
@@ -111,7 +111,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
   }
 
   #onLine(line: string): void {
-    this.#heardAtMs = performance.now()
+    this.#lastMessageAtMs = performance.now()
     const message = this.#options.parse(line)
     if (message === undefined) {
       this.#options.log.debug({ line: line.slice(0, 500) }, `${this.#options.name} printed something else`)
@@ -135,7 +135,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
   }
 
   #onSilence(): void {
-    if (performance.now() - this.#heardAtMs < SILENCE_MS) return
+    if (performance.now() - this.#lastMessageAtMs < SILENCE_MS) return
     this.#lastEvent = `it said nothing for ${SILENCE_MS / 1000} s`
     this.kill()
   }
@@ -144,9 +144,9 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
     clearInterval(this.#watch)
     // Its last lines may still be in the pipe when the kernel has already told its end.
     setImmediate(() => {
-      const words = this.#child.lastWords().join('\n')
-      const said = [this.#lastEvent, words].filter((text) => text !== '').join('; ')
-      const reason = `the ${this.#options.name} ended with ${describeExit(status)}${said === '' ? '' : `: ${said}`}`
+      const output = this.#child.lastWords().join('\n')
+      const detail = [this.#lastEvent, output].filter((text) => text !== '').join('; ')
+      const reason = `the ${this.#options.name} ended with ${describeExit(status)}${detail === '' ? '' : `: ${detail}`}`
       this.#ended = reason
       for (const { reject } of this.#waiting.values()) reject(new CommandError('gone', reason))
       this.#waiting.clear()

@@ -3,7 +3,7 @@
 // encoder and window. Pure.
 
 /** Age of the stalled stage at which each rung is reached, in ms. */
-export const STALL_RUNGS_MS: readonly number[] = [2_500, 5_000, 8_000, 12_000, 16_000, 20_000]
+export const STALL_STEPS_MS: readonly number[] = [2_500, 5_000, 8_000, 12_000, 16_000, 20_000]
 
 /** A stage whose newest frame is younger than this flows. */
 const FLOWS_BELOW_MS = 1_000
@@ -12,7 +12,7 @@ export interface Stalls<Stage extends string> {
   /** When each stage last had a new frame, or when it could first have had one; in the order in which frames pass them. */
   lastMs: Readonly<Record<Stage, number>>
   /** Rungs that have been taken; 0 = all stages flow. */
-  rung: number
+  step: number
 }
 
 /** `attempt` counts the rungs from 1. */
@@ -28,17 +28,17 @@ export function lastFrameMs(ageMs: number, beforeMs: number, nowMs: number): num
 }
 
 /** The rung after this moment, and what is new. The stage that is named is the first one in which frames stop. */
-export function climb<Stage extends string>(
-  { lastMs, rung }: Stalls<Stage>,
+export function checkStalls<Stage extends string>(
+  { lastMs, step }: Stalls<Stage>,
   nowMs: number,
-): { state: Stalls<Stage>; news?: Stalled<Stage> | 'recovered' } {
+): { state: Stalls<Stage>; change?: Stalled<Stage> | 'recovered' } {
   const stages = (Object.keys(lastMs) as Stage[]).map((stage) => {
     const stalledMs = Math.round(nowMs - lastMs[stage])
-    return { stage, stalledMs, attempt: STALL_RUNGS_MS.filter((limit) => stalledMs >= limit).length }
+    return { stage, stalledMs, attempt: STALL_STEPS_MS.filter((limit) => stalledMs >= limit).length }
   })
   const stalled = stages.find(({ attempt }) => attempt > 0)
-  if (stalled !== undefined && stalled.attempt > rung)
-    return { state: { lastMs, rung: stalled.attempt }, news: stalled }
+  if (stalled !== undefined && stalled.attempt > step)
+    return { state: { lastMs, step: stalled.attempt }, change: stalled }
   const flows = stages.every(({ stalledMs }) => stalledMs < FLOWS_BELOW_MS)
-  return rung > 0 && flows ? { state: { lastMs, rung: 0 }, news: 'recovered' } : { state: { lastMs, rung } }
+  return step > 0 && flows ? { state: { lastMs, step: 0 }, change: 'recovered' } : { state: { lastMs, step } }
 }

@@ -10,24 +10,24 @@ import { listGpus } from '../gpu/inventory.ts'
 import type { Gpu } from '../gpu/inventory.ts'
 import { tryRenderNode } from '../gpu/render-trial.ts'
 import { outputOf } from '../system/output-of.ts'
-import { videoOf, wishOf } from '../stream/session-request.ts'
-import { LOOKED_FOR } from './machine-facts.ts'
-import type { GpuFacts, MachineFacts } from './machine-facts.ts'
+import { videoOf, preferenceOf } from '../stream/session-request.ts'
+import { CHECKED_NAMES } from './machine-info.ts'
+import type { GpuInfo, MachineInfo } from './machine-info.ts'
 
 const LIBRARIES = ['/usr/lib/x86_64-linux-gnu', '/usr/lib/aarch64-linux-gnu', '/usr/lib64', '/usr/local/nvidia/lib64']
 const DRIVERS_32_BIT = ['/usr/lib/i386-linux-gnu/dri', '/usr/lib/i386-linux-gnu/libGLX_nvidia.so.0']
 const VULKAN_MS = 20_000
 
 /** Examines the machine; tells meanwhile what it is looking at. */
-export async function examine(config: StreamerConfig, onStep: (what: string) => void): Promise<MachineFacts> {
+export async function examine(config: StreamerConfig, onStep: (what: string) => void): Promise<MachineInfo> {
   const env = config.encoderEnv
   const path = env['PATH'] ?? ''
   onStep('GPUs')
-  const gpus: GpuFacts[] = []
-  for (const gpu of listGpus()) gpus.push(await factsOf(gpu, env))
-  const nvidia = nvidiaFacts(env)
+  const gpus: GpuInfo[] = []
+  for (const gpu of listGpus()) gpus.push(await inspectGpu(gpu, env))
+  const nvidia = nvidiaInfo(env)
   onStep('Vulkan')
-  const found = LOOKED_FOR.filter((name) => isThere(name, path))
+  const found = CHECKED_NAMES.filter((name) => isThere(name, path))
   const vulkan = found.includes('vulkaninfo')
     ? ((await outputOf('vulkaninfo', ['--summary'], env, VULKAN_MS)) ?? '')
     : ''
@@ -46,7 +46,7 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
   }
 }
 
-async function factsOf(gpu: Gpu, env: Readonly<Record<string, string>>): Promise<GpuFacts> {
+async function inspectGpu(gpu: Gpu, env: Readonly<Record<string, string>>): Promise<GpuInfo> {
   const stats = statSync(gpu.renderNode, { throwIfNoEntry: false })
   if (stats === undefined) return { ...gpu, openError: 'ENOENT', renderer: '', reason: 'it has no device here' }
   const groupName = new RegExp(`^([^:]+):[^:]*:${stats.gid}:`, 'm').exec(textOf('/etc/group'))?.[1] ?? ''
@@ -65,20 +65,20 @@ async function factsOf(gpu: Gpu, env: Readonly<Record<string, string>>): Promise
   return { ...gpu, node, openError: '', ...(await tryRenderNode(gpu.renderNode, env)) }
 }
 
-function nvidiaFacts(env: Readonly<Record<string, string>>): MachineFacts['nvidia'] {
+function nvidiaInfo(env: Readonly<Record<string, string>>): MachineInfo['nvidia'] {
   const version = /(\d+\.\d+(?:\.\d+)?)/.exec(textOf('/proc/driver/nvidia/version'))?.[1]
   if (version === undefined) return undefined
   const modeset = textOf('/sys/module/nvidia_drm/parameters/modeset').trim()
   return { version, modeset, capabilities: env['NVIDIA_DRIVER_CAPABILITIES'] ?? '' }
 }
 
-function isThere(name: (typeof LOOKED_FOR)[number], path: string): boolean {
+function isThere(name: (typeof CHECKED_NAMES)[number], path: string): boolean {
   if (name === '32-bit OpenGL') return DRIVERS_32_BIT.some((file) => existsSync(file))
   if (name.startsWith('lib')) return LIBRARIES.some((folder) => existsSync(`${folder}/${name}`))
   return findProgram(name, path) !== undefined
 }
 
-async function encoderFacts(config: StreamerConfig): Promise<Pick<MachineFacts, 'gstreamer' | 'encoders'>> {
+async function encoderFacts(config: StreamerConfig): Promise<Pick<MachineInfo, 'gstreamer' | 'encoders'>> {
   await using encoder = new EncoderProcess({
     env: config.encoderEnv,
     log: createLogger('doctor', 'silent'),
@@ -88,8 +88,8 @@ async function encoderFacts(config: StreamerConfig): Promise<Pick<MachineFacts, 
   const { gstreamer, backend } = await encoder.hello()
   if (backend === 'stub') return { gstreamer, encoders: [] }
   const video = videoOf(config.settings, config.machine, config.settings.videoBitrateKbps)
-  const wish = wishOf(config.settings, [])
-  return { gstreamer, encoders: await encoder.probe({ video, wish, codecs: ['h264', 'av1', 'vp8'] }) }
+  const preference = preferenceOf(config.settings, [])
+  return { gstreamer, encoders: await encoder.probe({ video, preference, codecs: ['h264', 'av1', 'vp8'] }) }
 }
 
 function textOf(file: string): string {

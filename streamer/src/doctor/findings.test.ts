@@ -3,10 +3,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ProbedEncoder } from '../encoder/contract.ts'
 import { findingsOf } from './findings.ts'
-import type { GpuFacts, MachineFacts } from './machine-facts.ts'
+import type { GpuInfo, MachineInfo } from './machine-info.ts'
 import { reportOf } from './report.ts'
 
-const AMD: GpuFacts = {
+const AMD: GpuInfo = {
   vendor: 'amd',
   name: '',
   driver: 'amdgpu',
@@ -18,13 +18,13 @@ const AMD: GpuFacts = {
   renderer: 'AMD Radeon RX 6800 (radeonsi, navi21, LLVM 19.1.7, DRM 3.61)',
   reason: '',
 }
-const INTEL: GpuFacts = {
+const INTEL: GpuInfo = {
   ...AMD,
   vendor: 'intel',
   driver: 'i915',
   renderer: 'Mesa Intel(R) UHD Graphics 620 (KBL GT2)',
 }
-const NVIDIA: GpuFacts = {
+const NVIDIA: GpuInfo = {
   ...AMD,
   vendor: 'nvidia',
   name: 'NVIDIA GeForce RTX 3080',
@@ -40,7 +40,7 @@ function encoder(name: string, reason = ''): ProbedEncoder {
 }
 
 /** A machine on which all is well but for `changes`. */
-function machine(changes: Partial<MachineFacts> = {}): MachineFacts {
+function machine(changes: Partial<MachineInfo> = {}): MachineInfo {
   return {
     system: 'Debian GNU/Linux 13 (trixie)',
     kernel: '6.12.0',
@@ -56,18 +56,18 @@ function machine(changes: Partial<MachineFacts> = {}): MachineFacts {
 }
 
 const { node: _node, ...unseen } = AMD
-const NODELESS: GpuFacts = { ...unseen, openError: 'ENOENT', renderer: '', reason: 'it has no device here' }
-const closed = (gpu: GpuFacts): GpuFacts => ({
+const NODELESS: GpuInfo = { ...unseen, openError: 'ENOENT', renderer: '', reason: 'it has no device here' }
+const closed = (gpu: GpuInfo): GpuInfo => ({
   ...gpu,
   openError: 'EACCES',
   renderer: '',
   reason: 'it may not be opened',
 })
-const silent = (gpu: GpuFacts, reason: string): GpuFacts => ({ ...gpu, renderer: '', reason })
+const silent = (gpu: GpuInfo, reason: string): GpuInfo => ({ ...gpu, renderer: '', reason })
 const without = (...names: string[]): string[] => machine().found.filter((name) => !names.includes(name))
 
 /** A broken machine, and what its owner reads first. */
-const BROKEN: readonly [what: string, facts: MachineFacts, problem: RegExp, remedy: RegExp][] = [
+const BROKEN: readonly [what: string, info: MachineInfo, problem: RegExp, remedy: RegExp][] = [
   ['a container without a device', machine({ gpus: [], isContainer: true }), /there is no GPU/, /--device \/dev\/dri/],
   ['an NVIDIA driver without modeset', machine({ gpus: [], nvidia: DRIVER }), /no render node/, /modeset=1/],
   ['a user outside of the group', machine({ gpus: [closed(AMD)] }), /group render \(105\)/, /usermod -aG render/],
@@ -166,12 +166,12 @@ const BROKEN: readonly [what: string, facts: MachineFacts, problem: RegExp, reme
   ['no 32-bit drivers', machine({ found: without('32-bit OpenGL') }), /32-bit programs/, /libgl1-mesa-dri:i386/],
 ]
 
-for (const [what, facts, problem, remedy] of BROKEN) {
+for (const [what, info, problem, remedy] of BROKEN) {
   test(`${what}: one sentence says what is wrong, another what to do`, () => {
-    const [first] = findingsOf(facts)
+    const [first] = findingsOf(info)
     assert.match(first?.problem ?? '', problem)
     assert.match(first?.remedy ?? '', remedy)
-    assert.ok(reportOf(facts).includes(first?.remedy ?? '?'))
+    assert.ok(reportOf(info).includes(first?.remedy ?? '?'))
   })
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What keeps a machine from drawing and encoding on its GPU, each with the one thing to do about it. Pure.
 
-import { isSoftware, wordsOf } from '../gpu/choose-gpu.ts'
-import type { GpuFacts, MachineFacts } from './machine-facts.ts'
+import { isSoftware, formatGpu } from '../gpu/choose-gpu.ts'
+import type { GpuInfo, MachineInfo } from './machine-info.ts'
 
 export interface Finding {
   /** What is wrong, as a sentence without its full stop. */
@@ -15,13 +15,13 @@ export interface Finding {
 const WITHOUT_NVENC = /\b(A30|A100|H100|H200|GH200|B100|B200|V100S?)\b/
 
 /** What is to be done, the most useful first. Empty = the machine draws and encodes on its GPU. */
-export function findingsOf(facts: MachineFacts): Finding[] {
-  if (facts.gpus.length === 0) return [noGpu(facts)]
-  const ofGpus = facts.gpus.flatMap((gpu) => gpuFinding(gpu, facts) ?? [])
-  return [...ofGpus, ...desktopFindings(facts), ...encoderFindings(facts), ...extras(facts)]
+export function findingsOf(info: MachineInfo): Finding[] {
+  if (info.gpus.length === 0) return [noGpu(info)]
+  const ofGpus = info.gpus.flatMap((gpu) => gpuFinding(gpu, info) ?? [])
+  return [...ofGpus, ...desktopFindings(info), ...encoderFindings(info), ...extras(info)]
 }
 
-function noGpu({ isContainer, nvidia }: MachineFacts): Finding {
+function noGpu({ isContainer, nvidia }: MachineInfo): Finding {
   const problem = 'there is no GPU that programs can draw on: /sys/class/drm has no render node'
   if (isContainer) return { problem, remedy: 'Give the container one: --device /dev/dri, or --gpus all for NVIDIA.' }
   if (nvidia !== undefined) return { problem, remedy: MODESET }
@@ -32,18 +32,18 @@ const MODESET =
   'Start the driver with nvidia-drm.modeset=1, for example with a line "options nvidia-drm modeset=1" in /etc/modprobe.d/nvidia.conf, and reboot.'
 
 /** The first thing that keeps one GPU from drawing. */
-function gpuFinding(gpu: GpuFacts, facts: MachineFacts): Finding | undefined {
+function gpuFinding(gpu: GpuInfo, info: MachineInfo): Finding | undefined {
   if (gpu.renderer !== '' && !isSoftware(gpu.renderer)) return undefined
-  const name = wordsOf(gpu)
+  const name = formatGpu(gpu)
   if (gpu.node === undefined) {
     return {
       problem: `${name} has no ${gpu.renderNode} here`,
       remedy: `Give the container its device: --device ${gpu.renderNode}.`,
     }
   }
-  if (gpu.openError !== '') return notAllowed(name, gpu, facts)
-  if (gpu.vendor === 'nvidia') return nvidiaFinding(name, gpu, facts)
-  const missing = ['libEGL.so.1', 'libgbm.so.1'].filter((library) => !facts.found.includes(library))
+  if (gpu.openError !== '') return notAllowed(name, gpu, info)
+  if (gpu.vendor === 'nvidia') return nvidiaFinding(name, gpu, info)
+  const missing = ['libEGL.so.1', 'libgbm.so.1'].filter((library) => !info.found.includes(library))
   if (missing.length > 0) {
     return {
       problem: `${name} cannot be drawn on: ${missing.join(' and ')} is not installed`,
@@ -58,7 +58,7 @@ function gpuFinding(gpu: GpuFacts, facts: MachineFacts): Finding | undefined {
   }
 }
 
-function notAllowed(name: string, gpu: GpuFacts, { isContainer }: MachineFacts): Finding {
+function notAllowed(name: string, gpu: GpuInfo, { isContainer }: MachineInfo): Finding {
   const { group, groupName } = gpu.node ?? { group: 0, groupName: '' }
   const who = groupName === '' ? `group ${group}` : `group ${groupName} (${group})`
   return {
@@ -69,7 +69,7 @@ function notAllowed(name: string, gpu: GpuFacts, { isContainer }: MachineFacts):
   }
 }
 
-function nvidiaFinding(name: string, gpu: GpuFacts, { nvidia, isContainer }: MachineFacts): Finding {
+function nvidiaFinding(name: string, gpu: GpuInfo, { nvidia, isContainer }: MachineInfo): Finding {
   if (gpu.driver === 'nouveau' || nvidia === undefined) {
     return {
       problem: `${name} has no driver from NVIDIA`,
@@ -93,7 +93,7 @@ function nvidiaFinding(name: string, gpu: GpuFacts, { nvidia, isContainer }: Mac
   }
 }
 
-function desktopFindings({ gpus, found, system }: MachineFacts): Finding[] {
+function desktopFindings({ gpus, found, system }: MachineInfo): Finding[] {
   const missing = ['labwc', 'Xwayland'].filter((program) => !found.includes(program))
   if (missing.length === 0 || !gpus.some(({ renderer }) => renderer !== '' && !isSoftware(renderer))) return []
   const problem = `the processor draws games: ${missing.join(' and ')} is not installed`
@@ -104,8 +104,8 @@ function desktopFindings({ gpus, found, system }: MachineFacts): Finding[] {
   ]
 }
 
-function encoderFindings(facts: MachineFacts): Finding[] {
-  const { encoders, gpus } = facts
+function encoderFindings(info: MachineInfo): Finding[] {
+  const { encoders, gpus } = info
   if (encoders.some(({ type, works }) => type === 'hardware' && works)) return []
   const problem = 'no GPU encoder works, so the processor encodes'
   const reasonOf = (pattern: RegExp): string | undefined =>
@@ -122,7 +122,7 @@ function encoderFindings(facts: MachineFacts): Finding[] {
   if (reasonOf(/before GStreamer/) !== undefined) {
     return [{ problem: `${problem}: GStreamer is too old`, remedy: 'Play in our container image, or on Debian 13.' }]
   }
-  if (gpus.some(({ vendor }) => vendor === 'nvidia')) return [withoutNvenc(problem, facts)]
+  if (gpus.some(({ vendor }) => vendor === 'nvidia')) return [withoutNvenc(problem, info)]
   if (gpus.some(({ vendor }) => vendor === 'amd' || vendor === 'intel')) {
     return [
       {
@@ -134,11 +134,11 @@ function encoderFindings(facts: MachineFacts): Finding[] {
   return []
 }
 
-function withoutNvenc(problem: string, { gpus, found, nvidia, isContainer }: MachineFacts): Finding {
+function withoutNvenc(problem: string, { gpus, found, nvidia, isContainer }: MachineInfo): Finding {
   const compute = gpus.find(({ name, renderer }) => WITHOUT_NVENC.test(`${name} ${renderer}`))
   if (compute !== undefined) {
     return {
-      problem: `${problem}: ${wordsOf(compute)} has no video encoder`,
+      problem: `${problem}: ${formatGpu(compute)} has no video encoder`,
       remedy: 'Nothing is wrong. If you have another card, give that one to rooms.',
     }
   }
@@ -157,7 +157,7 @@ function withoutNvenc(problem: string, { gpus, found, nvidia, isContainer }: Mac
 }
 
 /** What some games miss. */
-function extras({ gpus, found, vulkan }: MachineFacts): Finding[] {
+function extras({ gpus, found, vulkan }: MachineInfo): Finding[] {
   const drawing = gpus.find(({ renderer }) => renderer !== '' && !isSoftware(renderer))
   if (drawing === undefined) return []
   const findings: Finding[] = []

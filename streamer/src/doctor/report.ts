@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the doctor prints for a person. Pure.
 
-import { wordsOf } from '../gpu/choose-gpu.ts'
+import { formatGpu } from '../gpu/choose-gpu.ts'
 import { findingsOf } from './findings.ts'
-import type { MachineFacts } from './machine-facts.ts'
+import type { MachineInfo } from './machine-info.ts'
 
 /** The whole report. */
-export function reportOf(facts: MachineFacts): string {
-  const findings = findingsOf(facts)
+export function reportOf(info: MachineInfo): string {
+  const findings = findingsOf(info)
   const sections = [
     section('Machine', [
-      `${facts.system}, Linux ${facts.kernel}${facts.isContainer ? ', in a container' : ''}`,
-      facts.gstreamer,
+      `${info.system}, Linux ${info.kernel}${info.isContainer ? ', in a container' : ''}`,
+      info.gstreamer,
     ]),
-    section('GPUs', facts.gpus.length === 0 ? ['none'] : facts.gpus.map(gpuLine)),
-    ...(facts.vulkan.length === 0 ? [] : [section('Vulkan', facts.vulkan)]),
-    section('Encoders', encoderLines(facts)),
+    section('GPUs', info.gpus.length === 0 ? ['none'] : info.gpus.map(gpuLine)),
+    ...(info.vulkan.length === 0 ? [] : [section('Vulkan', info.vulkan)]),
+    section('Encoders', encoderLines(info)),
     section(
       'What to do',
       findings.length === 0 ? ['nothing: the GPU draws and encodes games'] : findings.flatMap(findingLines),
@@ -28,11 +28,11 @@ function section(title: string, lines: readonly string[]): string {
   return [title, ...lines.map((line) => `  ${line}`)].join('\n')
 }
 
-function gpuLine(gpu: MachineFacts['gpus'][number]): string {
-  return `${wordsOf(gpu)}: ${gpu.renderer === '' ? gpu.reason : `draws as ${gpu.renderer}`}`
+function gpuLine(gpu: MachineInfo['gpus'][number]): string {
+  return `${formatGpu(gpu)}: ${gpu.renderer === '' ? gpu.reason : `draws as ${gpu.renderer}`}`
 }
 
-function encoderLines({ encoders }: MachineFacts): string[] {
+function encoderLines({ encoders }: MachineInfo): string[] {
   if (encoders.length === 0) return ['none: the streamer was not built here']
   const width = Math.max(...encoders.map(({ name }) => name.length))
   return encoders

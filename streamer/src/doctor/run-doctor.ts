@@ -21,7 +21,7 @@ export async function runDoctor(args: readonly string[]): Promise<void> {
   }
   await runApp({ name: 'doctor', logLevel: 'error' }, async () => {
     const onStep = (what: string): void => void (process.stderr.isTTY && process.stderr.write(`looking at ${what}\n`))
-    const facts = await examine(capabilitiesConfig(), onStep)
-    process.stdout.write(args.includes('--json') ? `${JSON.stringify(facts, null, 2)}\n` : reportOf(facts))
+    const info = await examine(capabilitiesConfig(), onStep)
+    process.stdout.write(args.includes('--json') ? `${JSON.stringify(info, null, 2)}\n` : reportOf(info))
   })
 }

@@ -9,7 +9,7 @@ import {
   outputParser,
   type OutputParser,
   sdp,
-  words,
+  longText,
 } from '@nestri/native'
 import { encoderFacts, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
@@ -33,7 +33,7 @@ const video = v.object({
   keyFrameSeconds: count,
 })
 
-const wish = v.object({
+const preference = v.object({
   codec,
   element: name,
   type: v.picklist(['hardware', 'software']),
@@ -46,7 +46,7 @@ const wish = v.object({
     cardPath: name,
   }),
   frameMemory: v.picklist(['system', 'DMABuf']),
-  excluded: v.array(v.object({ name, reason: words })),
+  excluded: v.array(v.object({ name, reason: longText })),
 })
 
 const audio = v.object({
@@ -64,7 +64,7 @@ const session = v.object({
     v.object({ kind: v.literal('wayland'), display: name }),
   ]),
   video,
-  wish,
+  preference,
   audio: v.nullable(audio),
   input: v.nullable(
     v.variant('kind', [
@@ -83,7 +83,7 @@ const id = count
 const commands = [
   v.object({ type: v.literal('hello'), id, version: count }),
   v.object({ type: v.literal('start'), id, session }),
-  v.object({ type: v.literal('probe'), id, video, wish, codecs: v.array(codec) }),
+  v.object({ type: v.literal('probe'), id, video, preference, codecs: v.array(codec) }),
   v.object({ type: v.literal('answer'), id, sdp }),
   v.object({ type: v.literal('bitrate'), id, bitrateKbps: kbps }),
   v.object({ type: v.literal('watched'), id, watched: v.boolean() }),
@@ -109,7 +109,7 @@ const event: v.GenericSchema<unknown, EncoderEvent> = v.variant('type', [
   v.object({
     type: v.literal('status'),
     state: v.picklist(['starting', 'ready', 'streaming', 'stopped']),
-    reason: words,
+    reason: longText,
   }),
   v.object({ type: v.literal('offer'), sdp }),
   v.object({
@@ -117,12 +117,12 @@ const event: v.GenericSchema<unknown, EncoderEvent> = v.variant('type', [
     state: v.picklist(['new', 'connecting', 'connected', 'disconnected', 'failed', 'closed']),
   }),
   v.object({ type: v.literal('probing'), name }),
-  v.object({ type: v.literal('log'), level: v.picklist(['debug', 'info', 'warn', 'error']), message: words }),
+  v.object({ type: v.literal('log'), level: v.picklist(['debug', 'info', 'warn', 'error']), message: longText }),
   v.object({ type: v.literal('stats'), stats: streamStats }),
   v.object({ type: v.literal('video-stall'), stage, stalledMs: count, attempt: count }),
-  v.object({ type: v.literal('video-transition'), stage: name, before: words, after: words }),
+  v.object({ type: v.literal('video-transition'), stage: name, before: longText, after: longText }),
   v.object({ type: v.literal('input-ready'), streamId: count }),
-  v.object({ type: v.literal('error'), code: name, message: words, encoder: name }),
+  v.object({ type: v.literal('error'), code: name, message: longText, encoder: name }),
 ])
 
 /** Schemas of the results of replies. */
@@ -130,14 +130,14 @@ export const capabilitiesResult: v.GenericSchema<unknown, Capabilities> = v.obje
   version: count,
   backend: v.picklist(['gstreamer', 'stub']),
   requestedBackend: v.picklist(['gstreamer', 'stub']),
-  fallbackReason: words,
+  fallbackReason: longText,
   gstreamer: name,
   encoders: v.array(name),
 })
 
 export const startedResult: v.GenericSchema<unknown, Started> = v.object({
   encoder: encoderFacts,
-  missing: v.array(words),
+  missing: v.array(longText),
   liveBitrate: v.picklist(['smooth', 'key-frame']),
 })
 
@@ -147,11 +147,11 @@ export const probedResult: v.GenericSchema<unknown, ProbedEncoder[]> = v.array(
     codec,
     type: v.picklist(['hardware', 'software']),
     works: v.boolean(),
-    reason: words,
+    reason: longText,
     encodeMs: v.number(),
-    missing: v.array(words),
-    quirks: v.array(words),
-    launch: words,
+    missing: v.array(longText),
+    quirks: v.array(longText),
+    launch: longText,
     bitrateProperty: name,
     bitrateUnitsPerKbps: v.number(),
   }),

@@ -4,10 +4,10 @@
 
 import type { EncoderFacts, StreamStats, VideoCodec } from '@nestri/protocol'
 import type { NativeInput, NativeGamepads, NativeSource } from '../addon/addon.ts'
-import type { EncoderWish } from '../pipeline/choose.ts'
-import type { AudioSettings, SoundPlace, VideoSettings } from '../pipeline/describe.ts'
+import type { EncoderPreference } from '../pipeline/choose.ts'
+import type { AudioSettings, SoundDevice, VideoSettings } from '../pipeline/describe.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
-import type { Stage } from './stall-ladder.ts'
+import type { Stage } from './stall-watchdog.ts'
 
 /** Version of this file's messages; an encoder answers another one with `version-mismatch`. */
 export const ENCODER_CONTRACT_VERSION = 1
@@ -16,7 +16,7 @@ export const ENCODER_CONTRACT_VERSION = 1
 export interface SessionRequest {
   source: NativeSource
   video: VideoSettings
-  wish: EncoderWish
+  preference: EncoderPreference
   audio: AudioSettings | null
   /** The desktop that gets the input, or null. */
   input: NativeInput | null
@@ -25,7 +25,7 @@ export interface SessionRequest {
   /** Whether players paste into the room and copy out of it. */
   sharesClipboard: boolean
   /** Where players' microphones are heard; null = nowhere. */
-  microphone: SoundPlace | null
+  microphone: SoundDevice | null
   /** `stun://host:port`, or empty. */
   stunServer: string
 }
@@ -36,7 +36,7 @@ export type CommandBody =
   /** Chooses and probes an encoder, then captures and encodes. The offer follows as an event. Result: Started. */
   | { type: 'start'; session: SessionRequest }
   /** Probes every known encoder of `codecs` and reports each; for `--capabilities`. Result: ProbedEncoder[]. */
-  | { type: 'probe'; video: VideoSettings; wish: EncoderWish; codecs: readonly VideoCodec[] }
+  | { type: 'probe'; video: VideoSettings; preference: EncoderPreference; codecs: readonly VideoCodec[] }
   | { type: 'answer'; sdp: string }
   | { type: 'bitrate'; bitrateKbps: number }
   /** Whether anybody sees the picture; until it is told somebody does. */

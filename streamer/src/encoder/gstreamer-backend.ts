@@ -19,10 +19,10 @@ import { probeAll } from './probe-all.ts'
 import { countSlowSeconds } from './slow-encoder.ts'
 import { startFailure } from './start-failure.ts'
 import type { Fault } from './start-failure.ts'
-import { nextFault, nextStall, startOfStalls } from './stall-ladder.ts'
-import type { FaultState, FaultyPart, StallAction, StallState } from './stall-ladder.ts'
-import { addSample, figuresOf, openWindow } from './stream-figures.ts'
-import type { FigureWindow, Shares } from './stream-figures.ts'
+import { nextFault, nextStall, startOfStalls } from './stall-watchdog.ts'
+import type { FaultState, FaultyPart, StallAction, StallState } from './stall-watchdog.ts'
+import { addSample, statsOf, openWindow } from './stream-stats.ts'
+import type { StatsWindow, Shares } from './stream-stats.ts'
 import { Warnings } from './warnings.ts'
 
 /** How often the ages are read. */
@@ -41,8 +41,8 @@ interface Running {
   connected: boolean
   stall: StallState
   faults: FaultState
-  window: FigureWindow
-  figures: StreamStats
+  window: StatsWindow
+  stats: StreamStats
   shares: Shares
   /** Seconds in a row in which the encoder was too slow. */
   slowSeconds: number
@@ -91,11 +91,12 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   async #start(request: SessionRequest): Promise<Started> {
-    const { video, wish, source } = request
-    const gpuOf = ({ path }: Candidate): { gpu?: string } => (path.from === 'DMABuf' ? { gpu: wish.gpu.cardPath } : {})
+    const { video, preference, source } = request
+    const gpuOf = ({ path }: Candidate): { gpu?: string } =>
+      path.from === 'DMABuf' ? { gpu: preference.gpu.cardPath } : {}
     const { candidate, facts } = await chooseEncoder(
       this.#registry,
-      wish,
+      preference,
       async (one) => await this.#probe(one, video, { format: source.kind === 'test' ? 'I420' : 'BGRx', ...gpuOf(one) }),
       this.#addon.gstreamerVersion(),
     )
@@ -125,7 +126,7 @@ export class GstreamerBackend implements EncoderBackend {
       if (candidate.path.from === 'system') throw failure
       const message = `frames are copied, because they cannot stay on the GPU: ${failure.message}`
       this.#events.emit({ type: 'log', level: 'warn', message })
-      return await this.#start({ ...request, wish: { ...wish, frameMemory: 'system' } })
+      return await this.#start({ ...request, preference: { ...preference, frameMemory: 'system' } })
     }
     const faults = running.startFaults ?? []
     running.startFaults = undefined
@@ -152,7 +153,7 @@ export class GstreamerBackend implements EncoderBackend {
       stall: startOfStalls(nowMs),
       faults: [],
       window,
-      figures: figuresOf(window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares }),
+      stats: statsOf(window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares }),
       shares,
       slowSeconds: 0,
       restarting: undefined,
@@ -250,7 +251,7 @@ export class GstreamerBackend implements EncoderBackend {
 
   stats(): StreamStats {
     if (this.#running === undefined) throw notStarted()
-    return this.#running.figures
+    return this.#running.stats
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -287,8 +288,8 @@ export class GstreamerBackend implements EncoderBackend {
     }
   }
 
-  #warn(element: string, words: string): void {
-    const message = this.#warnings.take(element, words, performance.now())
+  #warn(element: string, warning: string): void {
+    const message = this.#warnings.take(element, warning, performance.now())
     if (message !== undefined) this.#events.emit({ type: 'log', level: 'warn', message })
   }
 
@@ -347,19 +348,19 @@ export class GstreamerBackend implements EncoderBackend {
     // Half a tick of tolerance: timers are late, and a missed second would halve the rate of the figures.
     if (nowMs - running.window.startMs >= STATS_MS - TICK_MS / 2) {
       const { shares, video } = running
-      running.figures = figuresOf(running.window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares })
+      running.stats = statsOf(running.window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares })
       running.window = openWindow(nowMs, stats)
-      this.#events.emit({ type: 'stats', stats: running.figures })
-      const { seconds, words } = countSlowSeconds(running.slowSeconds, running.figures, running.video)
+      this.#events.emit({ type: 'stats', stats: running.stats })
+      const { seconds, warning } = countSlowSeconds(running.slowSeconds, running.stats, running.video)
       running.slowSeconds = seconds
-      if (words !== undefined) this.#warn(running.candidate.name, words)
+      if (warning !== undefined) this.#warn(running.candidate.name, warning)
     }
     const { state, actions } = nextStall(running.stall, { nowMs, ages: stats.ages, connected: running.connected })
     running.stall = state
-    for (const action of actions) this.#cure(action)
+    for (const action of actions) this.#recover(action)
   }
 
-  #cure(action: StallAction): void {
+  #recover(action: StallAction): void {
     switch (action.kind) {
       case 'report': {
         const { stage, stalledMs, attempt } = action

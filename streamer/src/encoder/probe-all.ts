@@ -20,12 +20,12 @@ interface Machine {
 }
 
 export async function probeAll(
-  { video, wish, codecs }: Pick<CommandOf<'probe'>, 'video' | 'wish' | 'codecs'>,
+  { video, preference, codecs }: Pick<CommandOf<'probe'>, 'video' | 'preference' | 'codecs'>,
   { registry, version, probe }: Machine,
 ): Promise<ProbedEncoder[]> {
   const found: ProbedEncoder[] = []
   for (const codec of codecs) {
-    const all = { ...wish, codec, element: '', fallback: 'allow' } as const
+    const all = { ...preference, codec, element: '', fallback: 'allow' } as const
     const { candidates, rejected } = listCandidates(registry, all, version)
     for (const candidate of candidates) found.push(await probed(candidate, video, probe))
     for (const { name, reason } of rejected) {

@@ -21,11 +21,11 @@ export function countSlowSeconds(
   before: number,
   { framesPerSecond, encodeMsP50 }: Pace,
   { framerateFps, widthPx, heightPx }: Pick<VideoSettings, 'framerateFps' | 'widthPx' | 'heightPx'>,
-): { seconds: number; words?: string } {
+): { seconds: number; warning?: string } {
   const isSlow =
     framesPerSecond > 0 && framesPerSecond < ENOUGH * framerateFps && encodeMsP50 > (ENOUGH * 1_000) / framerateFps
   const seconds = isSlow ? before + 1 : 0
   if (seconds !== SLOW_SECONDS) return { seconds }
   const made = `makes ${Math.round(framesPerSecond)} of ${framerateFps} frames a second at ${widthPx}x${heightPx}`
-  return { seconds, words: `${made}: a smaller resolution, a lower framerate or another encoder would be smoother` }
+  return { seconds, warning: `${made}: a smaller resolution, a lower framerate or another encoder would be smoother` }
 }

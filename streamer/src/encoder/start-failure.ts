@@ -6,7 +6,7 @@ import { messageOf } from '@nestri/runtime'
 import type { NativeEvent } from '../addon/addon.ts'
 import type { SessionRequest } from './contract.ts'
 
-const PLACES = { x11: 'X display', wayland: 'Wayland display' } as const
+const SOURCE_NAMES = { x11: 'X display', wayland: 'Wayland display' } as const
 
 export type Fault = Extract<NativeEvent, { type: 'error' }>
 
@@ -17,6 +17,6 @@ export function startFailure(error: unknown, faults: readonly Fault[], source: S
   if (capture === undefined) {
     return new NestriError('ERR_PIPELINE', { element: 'start', detail: messageOf(error) }, { cause: error })
   }
-  const place = source.kind === 'test' ? 'test picture' : `${PLACES[source.kind]} ${source.display}`
+  const place = source.kind === 'test' ? 'test picture' : `${SOURCE_NAMES[source.kind]} ${source.display}`
   return new NestriError('ERR_CAPTURE', { source: place, detail: capture.message }, { cause: error })
 }

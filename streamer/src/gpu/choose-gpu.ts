@@ -6,7 +6,7 @@ import type { StreamSettings } from '@nestri/protocol'
 import type { RenderTrial } from '../addon/addon.ts'
 import type { Gpu } from './inventory.ts'
 
-export type GpuWish = Pick<StreamSettings, 'gpuMode' | 'gpuVendor' | 'gpuName' | 'gpuIndex' | 'gpuCardPath'>
+export type GpuPreference = Pick<StreamSettings, 'gpuMode' | 'gpuVendor' | 'gpuName' | 'gpuIndex' | 'gpuCardPath'>
 
 /** A GPU that draws. */
 export interface DrawingGpu extends Gpu {
@@ -33,25 +33,26 @@ export function isSoftware(renderer: string): boolean {
 /** Decides. Each GPU is tried at most once. */
 export async function chooseGpu(
   gpus: readonly Gpu[],
-  wish: GpuWish,
+  preference: GpuPreference,
   tryNode: (renderNode: string) => Promise<RenderTrial>,
 ): Promise<GpuDecision> {
-  if (wish.gpuMode === 'none') return { gpu: undefined, notes: [] }
-  const fitting = gpus.filter((gpu) => isMeant(gpu, wish))
+  if (preference.gpuMode === 'none') return { gpu: undefined, notes: [] }
+  const fitting = gpus.filter((gpu) => isMeant(gpu, preference))
   const notes: string[] = []
   const drawing: DrawingGpu[] = []
   for (const gpu of fitting) {
     const { renderer, reason } = await tryNode(gpu.renderNode)
-    if (renderer === '') notes.push(`${wordsOf(gpu)} cannot be drawn on: ${reason}`)
-    else if (isSoftware(renderer)) notes.push(`${wordsOf(gpu)} has no driver here: ${renderer} draws on the processor`)
-    else if (matches(`${gpu.name} ${renderer}`, wish.gpuName))
+    if (renderer === '') notes.push(`${formatGpu(gpu)} cannot be drawn on: ${reason}`)
+    else if (isSoftware(renderer))
+      notes.push(`${formatGpu(gpu)} has no driver here: ${renderer} draws on the processor`)
+    else if (matches(`${gpu.name} ${renderer}`, preference.gpuName))
       drawing.push({ ...gpu, renderer, ...amongOthers(gpu, gpus) })
-    if (drawing.length > Math.max(0, wish.gpuIndex)) break
+    if (drawing.length > Math.max(0, preference.gpuIndex)) break
   }
-  const gpu = drawing[Math.max(0, wish.gpuIndex)]
-  if (gpu === undefined && isNamed(wish)) {
-    const found = gpus.length === 0 ? 'there is none here' : `here are: ${gpus.map(wordsOf).join(', ')}`
-    notes.push(`no GPU fits ${wishWords(wish)}; ${found}`)
+  const gpu = drawing[Math.max(0, preference.gpuIndex)]
+  if (gpu === undefined && isNamed(preference)) {
+    const found = gpus.length === 0 ? 'there is none here' : `here are: ${gpus.map(formatGpu).join(', ')}`
+    notes.push(`no GPU fits ${formatPreference(preference)}; ${found}`)
   }
   return { gpu, notes }
 }
@@ -68,7 +69,7 @@ export function gpuEnv({ vendor, address, hasOthers }: DrawingGpu): Record<strin
   return { __GLX_VENDOR_LIBRARY_NAME: 'mesa', DRI_PRIME: `pci-${address.replaceAll(/[:.]/g, '_')}` }
 }
 
-function isMeant(gpu: Gpu, { gpuVendor, gpuCardPath }: GpuWish): boolean {
+function isMeant(gpu: Gpu, { gpuVendor, gpuCardPath }: GpuPreference): boolean {
   if (gpuCardPath !== '') return gpuCardPath === gpu.renderNode || gpuCardPath === gpu.card
   return gpuVendor === 'auto' || gpuVendor === gpu.vendor
 }
@@ -78,11 +79,11 @@ function matches(name: string, part: string): boolean {
 }
 
 /** Whether a certain GPU is asked for: then it is worth a word that it is not there. */
-function isNamed({ gpuVendor, gpuName, gpuIndex, gpuCardPath }: GpuWish): boolean {
+function isNamed({ gpuVendor, gpuName, gpuIndex, gpuCardPath }: GpuPreference): boolean {
   return gpuVendor !== 'auto' || gpuName !== '' || gpuIndex > 0 || gpuCardPath !== ''
 }
 
-function wishWords({ gpuVendor, gpuName, gpuIndex, gpuCardPath }: GpuWish): string {
+function formatPreference({ gpuVendor, gpuName, gpuIndex, gpuCardPath }: GpuPreference): string {
   return [
     ...(gpuCardPath === '' ? [] : [`GPU_CARD_PATH=${gpuCardPath}`]),
     ...(gpuVendor === 'auto' ? [] : [`GPU_VENDOR=${gpuVendor}`]),
@@ -92,7 +93,7 @@ function wishWords({ gpuVendor, gpuName, gpuIndex, gpuCardPath }: GpuWish): stri
 }
 
 /** A GPU as a person reads of it. */
-export function wordsOf({ vendor, name, driver, renderNode }: Gpu): string {
+export function formatGpu({ vendor, name, driver, renderNode }: Gpu): string {
   const maker = vendor === 'other' ? '' : vendor === 'intel' ? 'Intel ' : `${vendor.toUpperCase()} `
   const model = name === '' ? `${maker}GPU` : name
   return `${model} (${driver === '' ? renderNode : `${driver}, ${renderNode}`})`

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { chooseGpu, gpuEnv } from './choose-gpu.ts'
-import type { GpuWish } from './choose-gpu.ts'
+import type { GpuPreference } from './choose-gpu.ts'
 import { listGpus } from './inventory.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'nestri-gpus-'))
@@ -59,7 +59,7 @@ const NVIDIA = {
 const AMD = { address: '0000:03:00.0', vendor: '0x1002', driver: 'amdgpu', node: 129 }
 const INTEL = { address: '0000:00:02.0', vendor: '0x8086', driver: 'i915', node: 128 }
 
-const ANY: GpuWish = {
+const ANY: GpuPreference = {
   gpuMode: 'shared',
   gpuVendor: 'auto',
   gpuName: '',
@@ -74,8 +74,11 @@ const RENDERERS: Readonly<Record<string, string>> = {
   '/dev/dri/renderD130': 'AMD Radeon RX 7900 XTX (radeonsi)',
 }
 
-async function chosen(root: string, wish: Partial<GpuWish> = {}): Promise<{ node: string; notes: readonly string[] }> {
-  const { gpu, notes } = await chooseGpu(listGpus(root), { ...ANY, ...wish }, async (node) => ({
+async function chosen(
+  root: string,
+  preference: Partial<GpuPreference> = {},
+): Promise<{ node: string; notes: readonly string[] }> {
+  const { gpu, notes } = await chooseGpu(listGpus(root), { ...ANY, ...preference }, async (node) => ({
     renderer: RENDERERS[node] ?? '',
     reason: 'it is broken',
   }))

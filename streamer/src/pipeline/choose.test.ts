@@ -5,9 +5,9 @@ import { NestriError } from '@nestri/protocol'
 import { nvidia122, nvidia126, software, va, vaOnSecondNode } from '../../test/support/fake-registries.ts'
 import type { ProbeResult } from '../addon/addon.ts'
 import { chooseEncoder, listCandidates } from './choose.ts'
-import type { EncoderWish, Probe, Registry } from './choose.ts'
+import type { EncoderPreference, Probe, Registry } from './choose.ts'
 
-function aWish(changes: Partial<EncoderWish> = {}): EncoderWish {
+function aPreference(changes: Partial<EncoderPreference> = {}): EncoderPreference {
   return {
     codec: 'h264',
     element: '',
@@ -35,12 +35,12 @@ function works(...names: string[]): { probe: Probe; tried: string[] } {
   }
 }
 
-function names(registry: Parameters<typeof listCandidates>[0], wish: EncoderWish): string[] {
-  return listCandidates(registry, wish).candidates.map(({ name }) => name)
+function names(registry: Parameters<typeof listCandidates>[0], preference: EncoderPreference): string[] {
+  return listCandidates(registry, preference).candidates.map(({ name }) => name)
 }
 
 test('NVIDIA under 1.26: the GPU path comes before the copy, software last', () => {
-  assert.deepEqual(names(nvidia126, aWish()), [
+  assert.deepEqual(names(nvidia126, aPreference()), [
     'nvautogpuh264enc (CUDAMemory)',
     'nvautogpuh264enc (system)',
     'nvh264enc (CUDAMemory)',
@@ -51,11 +51,11 @@ test('NVIDIA under 1.26: the GPU path comes before the copy, software last', () 
 })
 
 test('NVIDIA under 1.22 also offers the element that was renamed later', () => {
-  assert.ok(names(nvidia122, aWish()).includes('nvcudah264enc (CUDAMemory)'))
+  assert.ok(names(nvidia122, aPreference()).includes('nvcudah264enc (CUDAMemory)'))
 })
 
 test('VA-API: the low-power unit first, through vapostproc', () => {
-  assert.deepEqual(names(va, aWish()).slice(0, 4), [
+  assert.deepEqual(names(va, aPreference()).slice(0, 4), [
     'vah264lpenc (VAMemory)',
     'vah264lpenc (system)',
     'vah264enc (VAMemory)',
@@ -64,7 +64,7 @@ test('VA-API: the low-power unit first, through vapostproc', () => {
 })
 
 test('a capture that can leave frames on the GPU does so first', () => {
-  assert.deepEqual(names(va, aWish({ frameMemory: 'DMABuf' })), [
+  assert.deepEqual(names(va, aPreference({ frameMemory: 'DMABuf' })), [
     'vah264lpenc (DMABuf)',
     'vah264lpenc (VAMemory)',
     'vah264lpenc (system)',
@@ -75,24 +75,24 @@ test('a capture that can leave frames on the GPU does so first', () => {
     'openh264enc',
   ])
   assert.deepEqual(
-    names(nvidia126, aWish({ frameMemory: 'DMABuf' })).filter((name) => name.includes('GLMemory')),
+    names(nvidia126, aPreference({ frameMemory: 'DMABuf' })).filter((name) => name.includes('GLMemory')),
     ['nvautogpuh264enc (GLMemory)', 'nvh264enc (GLMemory)', 'x264enc (GLMemory)'],
   )
 })
 
 test('another GPU than the first is reached by the names of its own elements', () => {
-  const second = listCandidates(nvidia126, aWish({ gpu: { ...aWish().gpu, index: 1 } })).candidates
+  const second = listCandidates(nvidia126, aPreference({ gpu: { ...aPreference().gpu, index: 1 } })).candidates
   assert.deepEqual(
     second.filter(({ record }) => record.type === 'hardware').map(({ element }) => element),
     ['nvautogpuh264enc cuda-device-id=1', 'nvautogpuh264enc cuda-device-id=1', 'nvh264device1enc', 'nvh264device1enc'],
   )
-  const node = listCandidates(va, aWish({ gpu: { ...aWish().gpu, cardPath: '/dev/dri/renderD129' } }))
+  const node = listCandidates(va, aPreference({ gpu: { ...aPreference().gpu, cardPath: '/dev/dri/renderD129' } }))
   assert.equal(node.candidates[0]?.element, 'varenderD129h264enc')
   assert.ok(node.rejected.some(({ reason }) => reason === 'varenderD129h264lpenc is not registered'))
 })
 
 test('a vendor leaves the encoders of the others out, with the reason', () => {
-  const { candidates, rejected } = listCandidates(va, aWish({ gpu: { ...aWish().gpu, vendor: 'nvidia' } }))
+  const { candidates, rejected } = listCandidates(va, aPreference({ gpu: { ...aPreference().gpu, vendor: 'nvidia' } }))
   assert.deepEqual(
     candidates.map(({ name }) => name),
     ['x264enc', 'openh264enc'],
@@ -101,7 +101,7 @@ test('a vendor leaves the encoders of the others out, with the reason', () => {
 })
 
 test('no GPU is no error: software is taken and the reason is kept', async () => {
-  const { facts } = await chooseEncoder(software, aWish(), works('x264enc').probe)
+  const { facts } = await chooseEncoder(software, aPreference(), works('x264enc').probe)
   assert.equal(facts.name, 'x264enc')
   assert.equal(facts.type, 'software')
   assert.match(facts.fallbackReason, /^no hardware encoder for h264 works here: .*nvh264enc is not registered/)
@@ -109,21 +109,21 @@ test('no GPU is no error: software is taken and the reason is kept', async () =>
 })
 
 test('software that was asked for is no fallback', async () => {
-  const { facts } = await chooseEncoder(nvidia126, aWish({ type: 'software' }), works('x264enc').probe)
+  const { facts } = await chooseEncoder(nvidia126, aPreference({ type: 'software' }), works('x264enc').probe)
   assert.equal(facts.name, 'x264enc')
   assert.equal(facts.fallbackReason, '')
 })
 
 test('a GPU mode of none never touches the GPU', async () => {
   const { probe, tried } = works('x264enc')
-  const { facts } = await chooseEncoder(nvidia126, aWish({ gpu: { ...aWish().gpu, mode: 'none' } }), probe)
+  const { facts } = await chooseEncoder(nvidia126, aPreference({ gpu: { ...aPreference().gpu, mode: 'none' } }), probe)
   assert.deepEqual(tried, ['x264enc'])
   assert.match(facts.fallbackReason, /NESTRI_GPU_MODE is none/)
 })
 
 test('an encoder that registers but fails its probe is rejected with its own words, and the next wins', async () => {
   const { probe, tried } = works('nvh264enc (system)')
-  const { facts, candidate } = await chooseEncoder(nvidia126, aWish(), probe)
+  const { facts, candidate } = await chooseEncoder(nvidia126, aPreference(), probe)
   assert.deepEqual(tried.at(-1), 'nvh264enc (system)')
   assert.equal(candidate.path.memory, 'system')
   assert.equal(facts.fallbackReason, '')
@@ -137,20 +137,22 @@ test('a probe that throws counts as failed', async () => {
     if (name === 'x264enc') throw new Error('no element "x264enc"')
     return WORKS
   }
-  const { facts } = await chooseEncoder(software, aWish({ type: 'software' }), probe)
+  const { facts } = await chooseEncoder(software, aPreference({ type: 'software' }), probe)
   assert.equal(facts.name, 'openh264enc')
   assert.ok(facts.rejected.some(({ name, reason }) => name === 'x264enc' && reason === 'no element "x264enc"'))
 })
 
 test('an encoder that swallows frames counts as failed', async () => {
   const probe: Probe = async ({ name }) => ({ ...WORKS, framesOut: name === 'x264enc' ? 0 : 10 })
-  const { facts } = await chooseEncoder(software, aWish({ type: 'software' }), probe)
+  const { facts } = await chooseEncoder(software, aPreference({ type: 'software' }), probe)
   assert.ok(facts.rejected.some(({ name, reason }) => name === 'x264enc' && reason === 'encoded no frame'))
 })
 
 test('deny fails with the code and every reason instead of taking software', async () => {
   const { probe, tried } = works('x264enc', 'openh264enc')
-  const failure = await chooseEncoder(nvidia126, aWish({ fallback: 'deny' }), probe).catch((error: unknown) => error)
+  const failure = await chooseEncoder(nvidia126, aPreference({ fallback: 'deny' }), probe).catch(
+    (error: unknown) => error,
+  )
   assert.ok(failure instanceof NestriError)
   assert.equal(failure.code, 'ERR_ENCODER_UNAVAILABLE')
   assert.match(failure.message, /nvh264enc \(system\) would not open/)
@@ -159,17 +161,17 @@ test('deny fails with the code and every reason instead of taking software', asy
 })
 
 test('a named element is tried first, and alone where fallback is denied', async () => {
-  const wish = aWish({ element: 'openh264enc' })
-  assert.equal(names(software, wish)[0], 'openh264enc')
-  assert.deepEqual(names(software, { ...wish, fallback: 'deny' }), ['openh264enc'])
-  const { facts } = await chooseEncoder(software, wish, works('x264enc').probe)
+  const preference = aPreference({ element: 'openh264enc' })
+  assert.equal(names(software, preference)[0], 'openh264enc')
+  assert.deepEqual(names(software, { ...preference, fallback: 'deny' }), ['openh264enc'])
+  const { facts } = await chooseEncoder(software, preference, works('x264enc').probe)
   assert.match(facts.fallbackReason, /^openh264enc does not work here: openh264enc: openh264enc would not open$/)
 })
 
 test('an element without a record is not guessed at', async () => {
   const failure = await chooseEncoder(
     software,
-    aWish({ element: 'omxh264enc', fallback: 'deny' }),
+    aPreference({ element: 'omxh264enc', fallback: 'deny' }),
     works().probe,
   ).catch((error: unknown) => error)
   assert.match(String(failure), /omxh264enc: is not known here/)
@@ -178,24 +180,27 @@ test('an element without a record is not guessed at', async () => {
 test('what is excluded is not tried again', async () => {
   const excluded = [{ name: 'nvautogpuh264enc (CUDAMemory)', reason: 'the process died while it was probed' }]
   const { probe, tried } = works('nvautogpuh264enc (system)')
-  const { facts } = await chooseEncoder(nvidia126, aWish({ excluded }), probe)
+  const { facts } = await chooseEncoder(nvidia126, aPreference({ excluded }), probe)
   assert.deepEqual(tried, ['nvautogpuh264enc (system)'])
   assert.ok(facts.rejected.some(({ reason }) => reason === excluded[0]?.reason))
 })
 
 test('ten bits are refused rather than ignored', async () => {
-  await assert.rejects(chooseEncoder(software, aWish({ bitDepth: 10 }), works('x264enc').probe), /8 bits per sample/)
+  await assert.rejects(
+    chooseEncoder(software, aPreference({ bitDepth: 10 }), works('x264enc').probe),
+    /8 bits per sample/,
+  )
 })
 
 test('VP8 is chosen among the encoders of VP8 only', () => {
-  assert.deepEqual(names(nvidia126, aWish({ codec: 'vp8' })), ['vp8enc'])
+  assert.deepEqual(names(nvidia126, aPreference({ codec: 'vp8' })), ['vp8enc'])
 })
 
 test('VA encodes on the GPU that is meant, whatever GStreamer calls its elements there', () => {
   const on = (registry: Registry, node: string): string[] =>
     listCandidates(
       registry,
-      aWish({ gpu: { mode: 'shared', vendor: 'auto', index: -1, cardPath: `/dev/dri/${node}` } }),
+      aPreference({ gpu: { mode: 'shared', vendor: 'auto', index: -1, cardPath: `/dev/dri/${node}` } }),
     )
       .candidates.filter(({ record }) => record.type === 'hardware')
       .map(({ element }) => element)
@@ -206,8 +211,8 @@ test('VA encodes on the GPU that is meant, whatever GStreamer calls its elements
 })
 
 test('VA is left out where its GStreamer makes no real key frames', () => {
-  const { candidates, rejected } = listCandidates(va, aWish(), 'GStreamer 1.22.0')
+  const { candidates, rejected } = listCandidates(va, aPreference(), 'GStreamer 1.22.0')
   assert.ok(!candidates.some(({ name }) => name.startsWith('va')))
   assert.match(rejected.find(({ name }) => name === 'vah264enc')?.reason ?? '', /before GStreamer 1\.24\.4/)
-  assert.ok(listCandidates(va, aWish(), 'GStreamer 1.24.4').candidates.some(({ name }) => name.startsWith('va')))
+  assert.ok(listCandidates(va, aPreference(), 'GStreamer 1.24.4').candidates.some(({ name }) => name.startsWith('va')))
 })

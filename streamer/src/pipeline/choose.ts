@@ -12,7 +12,7 @@ import { ENCODERS, encoderRecord } from './encoders.ts'
 export type { Registry } from './encoder-record.ts'
 
 /** What a room asks for. */
-export interface EncoderWish {
+export interface EncoderPreference {
   codec: VideoCodec
   /** GStreamer element, or empty for the best that works. */
   element: string
@@ -21,14 +21,14 @@ export interface EncoderWish {
   /** Whether anything else may be taken where the wish does not work. */
   fallback: 'allow' | 'deny'
   bitDepth: 8 | 10
-  gpu: GpuWish
+  gpu: GpuPreference
   /** `DMABuf`: the capture can leave its frames on the GPU, and does so for an encoder that takes them there. */
   frameMemory: MemoryPath['from']
   /** Ways that must not be tried again, e.g. because the process died in them. */
   excluded: readonly Rejection[]
 }
 
-export interface GpuWish {
+export interface GpuPreference {
   /** `none`: no GPU may be used. */
   mode: 'exclusive' | 'shared' | 'none'
   vendor: 'auto' | 'nvidia' | 'amd' | 'intel'
@@ -68,15 +68,15 @@ export interface Candidates {
  * Lists what fits the wish, the wished kind first. With fallback `deny` only what was asked for is listed.
  * @param version of GStreamer, as it says it; empty = a new one
  */
-export function listCandidates(registry: Registry, wish: EncoderWish, version = ''): Candidates {
+export function listCandidates(registry: Registry, preference: EncoderPreference, version = ''): Candidates {
   const rejected: Rejection[] = []
-  if (wish.element !== '' && encoderRecord(wish.element) === undefined) {
-    rejected.push({ name: wish.element, reason: 'is not known here; see --capabilities for those that are' })
+  if (preference.element !== '' && encoderRecord(preference.element) === undefined) {
+    rejected.push({ name: preference.element, reason: 'is not known here; see --capabilities for those that are' })
   }
-  const candidates = ENCODERS.filter((record) => record.codec === wish.codec)
-    .flatMap((record) => candidatesOf({ record, registry, wish, version, rejected }))
+  const candidates = ENCODERS.filter((record) => record.codec === preference.codec)
+    .flatMap((record) => candidatesOf({ record, registry, preference, version, rejected }))
     .toSorted((a, b) => Number(b.asked) - Number(a.asked))
-  if (wish.fallback === 'allow') return { candidates, rejected }
+  if (preference.fallback === 'allow') return { candidates, rejected }
   for (const { name } of candidates.filter(({ asked }) => !asked)) {
     rejected.push({ name, reason: 'was not asked for, and NESTRI_ENCODER_FALLBACK is deny' })
   }
@@ -86,14 +86,14 @@ export function listCandidates(registry: Registry, wish: EncoderWish, version = 
 interface Listing {
   record: EncoderRecord
   registry: Registry
-  wish: EncoderWish
+  preference: EncoderPreference
   version: string
   rejected: Rejection[]
 }
 
-function candidatesOf({ record, registry, wish, version, rejected }: Listing): Candidate[] {
-  const names = record.onDevice?.(deviceOf(wish.gpu), registry) ?? {}
-  const reason = unfit(record, wish) ?? tooOld(record, version) ?? (typeof names === 'string' ? names : undefined)
+function candidatesOf({ record, registry, preference, version, rejected }: Listing): Candidate[] {
+  const names = record.onDevice?.(deviceOf(preference.gpu), registry) ?? {}
+  const reason = unfit(record, preference) ?? tooOld(record, version) ?? (typeof names === 'string' ? names : undefined)
   const renamed = typeof names === 'string' ? {} : names
   const element = renamed[record.element] ?? record.element
   // A renamed element may carry a property that picks the device.
@@ -103,14 +103,14 @@ function candidatesOf({ record, registry, wish, version, rejected }: Listing): C
     return []
   }
   const taken = new Set<string>()
-  const paths = record.paths.filter(({ from }) => from === 'system' || wish.frameMemory === from)
+  const paths = record.paths.filter(({ from }) => from === 'system' || preference.frameMemory === from)
   return paths.flatMap((path) => {
     const name = paths.length === 1 ? record.element : `${record.element} (${path.memory})`
     // Another way through the same memory is for elements that cannot go the first one.
     if (taken.has(name)) return []
-    const why = pathUnfit({ path, facts, registry }) ?? wish.excluded.find((known) => known.name === name)?.reason
+    const why = pathUnfit({ path, facts, registry }) ?? preference.excluded.find((known) => known.name === name)?.reason
     if (why === undefined) taken.add(name)
-    if (why === undefined) return [{ name, record, path, element, facts, renamed, asked: isAsked(record, wish) }]
+    if (why === undefined) return [{ name, record, path, element, facts, renamed, asked: isAsked(record, preference) }]
     rejected.push({ name, reason: why })
     return []
   })
@@ -129,7 +129,7 @@ function isBefore(version: readonly number[], other: GstreamerVersion): boolean 
 }
 
 /** Why a record does not fit the wish at all. */
-function unfit(record: EncoderRecord, { bitDepth, gpu }: EncoderWish): string | undefined {
+function unfit(record: EncoderRecord, { bitDepth, gpu }: EncoderPreference): string | undefined {
   if (bitDepth !== 8) return `encodes 8 bits per sample, not ${bitDepth}`
   if (record.type === 'software') return undefined
   if (gpu.mode === 'none') return 'needs a GPU, and NESTRI_GPU_MODE is none'
@@ -148,11 +148,11 @@ function pathUnfit({
   return missing.length === 0 ? undefined : `${missing.join(', ')} is not registered`
 }
 
-function isAsked(record: EncoderRecord, wish: EncoderWish): boolean {
-  return wish.element === '' ? record.type === wish.type : record.element === wish.element
+function isAsked(record: EncoderRecord, preference: EncoderPreference): boolean {
+  return preference.element === '' ? record.type === preference.type : record.element === preference.element
 }
 
-function deviceOf({ index, cardPath }: GpuWish): GpuDevice {
+function deviceOf({ index, cardPath }: GpuPreference): GpuDevice {
   return { index: Math.max(0, index), renderNode: /renderD\d+$/.exec(cardPath)?.[0] ?? '' }
 }
 
@@ -172,22 +172,22 @@ export interface Choice {
  */
 export async function chooseEncoder(
   registry: Registry,
-  wish: EncoderWish,
+  preference: EncoderPreference,
   probe: Probe,
   version = '',
 ): Promise<Choice> {
-  const { candidates, rejected } = listCandidates(registry, wish, version)
+  const { candidates, rejected } = listCandidates(registry, preference, version)
   const reasons = [...rejected]
   for (const candidate of candidates) {
     const result = await probe(candidate).catch((error: unknown) => failedProbe(error))
     if (result.ok && result.framesOut > 0) {
-      return { candidate, probe: result, facts: factsOf(candidate, wish, reasons) }
+      return { candidate, probe: result, facts: factsOf(candidate, preference, reasons) }
     }
     reasons.push({ name: candidate.name, reason: result.reason === '' ? 'encoded no frame' : result.reason })
   }
   const list = reasons.map(({ name, reason }) => `${name}: ${reason}`)
   throw new NestriError('ERR_ENCODER_UNAVAILABLE', {
-    codec: wish.codec,
+    codec: preference.codec,
     reasons: list.length === 0 ? 'no encoder of that codec is known' : list.join('; '),
   })
 }
@@ -201,7 +201,7 @@ function failedProbe(error: unknown): ProbeResult {
 const MAX_REJECTED = 32
 const MAX_REASON_CHARS = 500
 
-function factsOf(candidate: Candidate, wish: EncoderWish, reasons: readonly Rejection[]): EncoderFacts {
+function factsOf(candidate: Candidate, preference: EncoderPreference, reasons: readonly Rejection[]): EncoderFacts {
   const rejected = reasons.slice(0, MAX_REJECTED).map(({ name, reason }) => ({
     name: name.slice(0, 100),
     reason: reason.slice(0, MAX_REASON_CHARS),
@@ -211,7 +211,7 @@ function factsOf(candidate: Candidate, wish: EncoderWish, reasons: readonly Reje
     codec: candidate.record.codec,
     type: candidate.record.type,
     memory: candidate.path.memory,
-    fallbackReason: candidate.asked ? '' : fallbackReason(wish, reasons).slice(0, MAX_REASON_CHARS),
+    fallbackReason: candidate.asked ? '' : fallbackReason(preference, reasons).slice(0, MAX_REASON_CHARS),
     rejected,
   }
 }
@@ -229,13 +229,15 @@ export function copiesOf({ record, path }: Candidate): string[] {
 }
 
 /** Why what was asked for was not taken, in one line. */
-function fallbackReason(wish: EncoderWish, reasons: readonly Rejection[]): string {
+function fallbackReason(preference: EncoderPreference, reasons: readonly Rejection[]): string {
   const asked = reasons.filter(({ name }) => {
     const record = encoderRecord(name.split(' ')[0] ?? name)
-    return wish.element === '' ? record?.type === wish.type : name.split(' ')[0] === wish.element
+    return preference.element === '' ? record?.type === preference.type : name.split(' ')[0] === preference.element
   })
   const wanted =
-    wish.element === '' ? `no ${wish.type} encoder for ${wish.codec} works here` : `${wish.element} does not work here`
+    preference.element === ''
+      ? `no ${preference.type} encoder for ${preference.codec} works here`
+      : `${preference.element} does not work here`
   const groups = [...Map.groupBy(asked, ({ reason }) => reason)]
   const [only] = groups
   if (groups.length === 1 && asked.length > 1 && only !== undefined) return `${wanted}: ${only[0]}`

@@ -35,13 +35,13 @@ function someVideo(changes: Partial<VideoSettings> = {}): VideoSettings {
 
 function candidate(registry: Registry, name: string, frameMemory: 'system' | 'DMABuf' = 'system'): Candidate {
   const found = (['h264', 'vp8', 'h265', 'av1'] as const)
-    .flatMap((codec) => listCandidates(registry, { ...WISH, codec, frameMemory }).candidates)
+    .flatMap((codec) => listCandidates(registry, { ...PREFERENCE, codec, frameMemory }).candidates)
     .find((one) => one.name === name)
   assert.ok(found, `${name} is not offered`)
   return found
 }
 
-const WISH = {
+const PREFERENCE = {
   codec: 'h264',
   element: '',
   type: 'hardware',
@@ -181,8 +181,8 @@ test("NVENC's buffer is large enough for the highest bitrate, and that of VA fol
 })
 
 test('the second GPU is named in the whole path', () => {
-  const gpu = { ...WISH.gpu, index: 1 }
-  const [first] = listCandidates(nvidia126, { ...WISH, gpu }).candidates
+  const gpu = { ...PREFERENCE.gpu, index: 1 }
+  const [first] = listCandidates(nvidia126, { ...PREFERENCE, gpu }).candidates
   assert.ok(first)
   const { launch } = describeEncoder(first, someVideo()).native
   assert.match(launch, /cudaupload cuda-device-id=1 ! nvautogpuh264enc cuda-device-id=1 /)

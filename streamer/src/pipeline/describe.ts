@@ -15,10 +15,10 @@ import type {
   SessionOptions,
 } from '../addon/addon.ts'
 import type { Candidate } from './choose.ts'
-import type { BitrateProperty, BufferProperty, PictureFacts, RateControl, Setting } from './encoder-record.ts'
+import type { BitrateProperty, BufferProperty, VideoInfo, RateControl, Setting } from './encoder-record.ts'
 
 /** What is asked of the picture's encoder, whichever it is. */
-export interface VideoSettings extends PictureFacts {
+export interface VideoSettings extends VideoInfo {
   rateControl: RateControl
   bitrateKbps: number
   maxBitrateKbps: number
@@ -88,7 +88,7 @@ export function describeProbe(
   }
 }
 
-function pathText({ path, renamed }: Candidate, { widthPx, heightPx }: PictureFacts): string {
+function pathText({ path, renamed }: Candidate, { widthPx, heightPx }: VideoInfo): string {
   // Square pixels: one of another shape gets borders instead.
   const size = path.scales === true ? `,width=${widthPx},height=${heightPx},pixel-aspect-ratio=1/1` : ''
   return `${path.launch}${size}`
@@ -213,14 +213,14 @@ function rtpCapsOf(codec: VideoCodec): string {
 }
 
 /** A device of a sound server. */
-export interface SoundPlace {
+export interface SoundDevice {
   /** PulseAudio's, or PipeWire's that speaks like it; empty for the default one. */
   server: string
   device: string
 }
 
 /** What is asked of the sound. */
-export interface AudioSettings extends SoundPlace {
+export interface AudioSettings extends SoundDevice {
   bitrateKbps: number
   rateControl: 'cbr' | 'vbr'
   channels: 1 | 2
@@ -265,7 +265,7 @@ export function describeAudio({ server, device, bitrateKbps, rateControl, channe
 }
 
 /** From a player's Opus to the sink whose monitor programs record. */
-function describeMicrophone({ server, device }: SoundPlace): string {
+function describeMicrophone({ server, device }: SoundDevice): string {
   const at = server === '' ? '' : ` server=${quotedValue(server)}`
   // What is late is played when it comes: a gap is shorter than what waiting for the clock would cost each word.
   const sink = `pulsesink${at} device=${quotedValue(device)} sync=false buffer-time=80000 latency-time=10000`
@@ -280,7 +280,7 @@ export interface SessionParts {
   input: NativeInput | null
   gamepads: NativeGamepads | null
   sharesClipboard: boolean
-  microphone: SoundPlace | null
+  microphone: SoundDevice | null
   /** `stun://host:port`, or empty. */
   stunServer: string
 }

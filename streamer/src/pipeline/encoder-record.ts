@@ -9,7 +9,7 @@ import type { NativeElement } from '../addon/addon.ts'
 export type Registry = (element: string) => NativeElement | null
 
 /** Facts about machine and picture that settings may depend on. */
-export interface PictureFacts {
+export interface VideoInfo {
   /** Processor cores that may be used. */
   cores: number
   widthPx: number
@@ -116,9 +116,9 @@ export interface EncoderRecord {
     most?: number
   }
   /** Settings for the lowest latency, in any rate-control mode. */
-  lowLatency: (picture: PictureFacts) => readonly Setting[]
+  lowLatency: (video: VideoInfo) => readonly Setting[]
   /** Settings that replace those of the same property when quality goes first. Never reordering: latency stays bounded. */
-  highQuality: (picture: PictureFacts) => readonly Setting[]
+  highQuality: (video: VideoInfo) => readonly Setting[]
   rateControl: Readonly<Record<RateControl, (rate: RateSettings) => readonly Setting[]>>
   /** It is known to put the parameter sets before each key frame itself. */
   sendsParameterSets?: true

@@ -7,7 +7,7 @@ import type {
   EncoderRecord,
   GpuDevice,
   MemoryPath,
-  PictureFacts,
+  VideoInfo,
   RateSettings,
   Registry,
   Setting,
@@ -68,7 +68,7 @@ const VA_ZERO_COPY: MemoryPath = {
 
 const H264_CAPS = 'video/x-h264,profile=constrained-baseline,stream-format=byte-stream,alignment=au'
 
-function nvLowLatency({ widthPx, heightPx, framerateFps }: PictureFacts): readonly Setting[] {
+function nvLowLatency({ widthPx, heightPx, framerateFps }: VideoInfo): readonly Setting[] {
   const fast = widthPx * heightPx * framerateFps > NVENC_FAST_ABOVE
   // Up to 1.22 the preset alone says what preset and tune say together later.
   const [preset, oldPreset] = fast ? ['preset=p1', 'preset=low-latency-hp'] : ['preset=p4', 'preset=low-latency-hq']
@@ -115,7 +115,7 @@ const nvenc: Omit<EncoderRecord, 'element' | 'rank' | 'onDevice' | 'quirks'> = {
   peakBitrate: { property: 'max-bitrate', unit: 'kbit', in: ['vbr'] },
   buffers: [{ property: 'vbv-buffer-size', unit: 'kbit', frames: VBV_FRAMES }],
   keyFrameDistance: { property: 'gop-size', infinite: -1 },
-  lowLatency: (picture) => [...nvLowLatency(picture), ...NV_H264],
+  lowLatency: (video) => [...nvLowLatency(video), ...NV_H264],
   highQuality: nvHighQuality,
   rateControl: {
     cbr: () => [anyOf(['rc-mode=cbr', 'rate-control=cbr'], 'constant bitrate')],
@@ -187,12 +187,12 @@ function onVaDevice({ renderNode }: GpuDevice, registry: Registry): Readonly<Rec
   return first === '' || first === `/dev/dri/${renderNode}` ? {} : `has no encoder on /dev/dri/${renderNode}`
 }
 
-function vaRateControl(quietPicture: Setting, quantizers: readonly string[]): EncoderRecord['rateControl'] {
+function vaRateControl(stillFrames: Setting, quantizers: readonly string[]): EncoderRecord['rateControl'] {
   return {
-    cbr: () => [{ ...setting('rate-control=cbr', 'constant bitrate'), orElse: NO_HUC }, quietPicture],
+    cbr: () => [{ ...setting('rate-control=cbr', 'constant bitrate'), orElse: NO_HUC }, stillFrames],
     vbr: ({ bitrateKbps, maxBitrateKbps }) => [
       { ...setting('rate-control=vbr', 'variable bitrate'), orElse: NO_HUC },
-      quietPicture,
+      stillFrames,
       // `bitrate` is the target; the peak is the target divided by this share.
       setting(
         `target-percentage=${Math.max(50, Math.min(100, Math.round((100 * bitrateKbps) / maxBitrateKbps)))}`,

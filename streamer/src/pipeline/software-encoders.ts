@@ -3,7 +3,7 @@
 // 1.26: x264 is the only one that leaves room for a game on two cores, vp8enc is the choice without H.264's licence.
 
 import { setting } from './encoder-record.ts'
-import type { EncoderRecord, MemoryPath, PictureFacts } from './encoder-record.ts'
+import type { EncoderRecord, MemoryPath, VideoInfo } from './encoder-record.ts'
 
 /** More slices than four make Chromium's decoder slower, and each slice costs bits. */
 const MOST_THREADS = 4
@@ -11,12 +11,12 @@ const MOST_THREADS = 4
 /** Frame times of rate-control buffer: one caps a key frame at one frame time of link, 1.5 keeps text readable. */
 export const VBV_FRAMES = 1.5
 
-function threads({ cores }: PictureFacts): number {
+function threads({ cores }: VideoInfo): number {
   return Math.max(1, Math.min(MOST_THREADS, cores))
 }
 
 /** Threads of libvpx wait for each other by spinning: two of them on two busy cores were seen to take ten times as long as one. */
-function vp8Threads({ cores }: PictureFacts): number {
+function vp8Threads({ cores }: VideoInfo): number {
   return cores >= 4 ? 2 : 1
 }
 
@@ -69,10 +69,10 @@ const x264: EncoderRecord = {
   restingShare: 1.5,
   sendsParameterSets: true,
   keyFrameDistance: { property: 'key-int-max', infinite: NEVER },
-  lowLatency: (picture) => [
+  lowLatency: (video) => [
     setting('tune=zerolatency', 'a frame goes out before the next one comes in'),
     setting('speed-preset=ultrafast', 'the game needs the processor more'),
-    setting(`threads=${threads(picture)}`, PARALLEL),
+    setting(`threads=${threads(video)}`, PARALLEL),
     setting('sliced-threads=true', PARALLEL),
     setting('bframes=0', NO_REORDERING),
     setting('b-adapt=false', NO_REORDERING),
@@ -120,7 +120,7 @@ const nestriX264: EncoderRecord = {
   restingShare: 1.25,
   sendsParameterSets: true,
   keyFrameDistance: { property: 'key-int-max', infinite: 0 },
-  lowLatency: (picture) => [setting(`threads=${threads(picture)}`, PARALLEL)],
+  lowLatency: (video) => [setting(`threads=${threads(video)}`, PARALLEL)],
   highQuality: () => [setting('high-quality=true', 'quality goes first')],
   rateControl: {
     cbr: () => [],
@@ -144,7 +144,7 @@ const openh264: EncoderRecord = {
   peakBitrate: { property: 'max-bitrate', unit: 'bit', in: ['cbr', 'vbr', 'cqp'] },
   buffers: [],
   keyFrameDistance: { property: 'gop-size', infinite: 0 },
-  lowLatency: (picture) => [
+  lowLatency: (video) => [
     setting('usage-type=camera', 'screen mode spends half of the bitrate and makes key frames unasked'),
     setting('complexity=low', 'the game needs the processor more'),
     setting('scene-change-detection=false', ON_DEMAND),
@@ -153,8 +153,8 @@ const openh264: EncoderRecord = {
     setting('enable-denoise=false', 'costs time'),
     setting('enable-frame-skip=false', 'a skipped frame is a stutter'),
     setting('slice-mode=n-slices', PARALLEL),
-    setting(`num-slices=${threads(picture)}`, PARALLEL),
-    setting(`multi-thread=${threads(picture)}`, PARALLEL),
+    setting(`num-slices=${threads(video)}`, PARALLEL),
+    setting(`multi-thread=${threads(video)}`, PARALLEL),
   ],
   highQuality: () => [setting('complexity=high', 'quality goes first')],
   rateControl: {
@@ -190,7 +190,7 @@ const vp8: EncoderRecord = {
     { property: 'buffer-optimal-size', unit: 'ms', frames: 1 },
   ],
   keyFrameDistance: { property: 'keyframe-max-dist', infinite: NEVER },
-  lowLatency: (picture) => [
+  lowLatency: (video) => [
     setting('deadline=1', 'realtime mode'),
     setting(
       'cpu-used=-8',
@@ -199,7 +199,7 @@ const vp8: EncoderRecord = {
     setting('keyframe-mode=disabled', ON_DEMAND),
     setting('lag-in-frames=0', NO_LOOKAHEAD),
     setting('auto-alt-ref=false', NO_REORDERING),
-    setting(`threads=${vp8Threads(picture)}`, 'more threads spin against the game'),
+    setting(`threads=${vp8Threads(video)}`, 'more threads spin against the game'),
     setting('token-partitions=2', 'lets the decoder work in parallel'),
     setting('max-intra-bitrate=250', 'bounds a key frame, in percent of a frame'),
     setting('overshoot=25', 'follows the bitrate closely'),
@@ -263,12 +263,12 @@ const av1: EncoderRecord = {
   bitrate: { property: 'target-bitrate', unit: 'kbit' },
   buffers: [],
   keyFrameDistance: { property: 'keyframe-max-dist', infinite: NEVER },
-  lowLatency: (picture) => [
+  lowLatency: (video) => [
     setting('usage-profile=realtime', 'the game needs the processor more'),
     setting('cpu-used=10', 'the game needs the processor more'),
     setting('lag-in-frames=0', NO_LOOKAHEAD),
     setting('keyframe-mode=disabled', ON_DEMAND),
-    setting(`threads=${threads(picture)}`, PARALLEL),
+    setting(`threads=${threads(video)}`, PARALLEL),
     setting('row-mt=true', PARALLEL),
     setting('tile-columns=1', PARALLEL),
     // Its own most is 0, which is without loss: 200 Mbit/s.
@@ -305,9 +305,9 @@ const svtAv1: EncoderRecord = {
   bitrate: { property: 'target-bitrate', unit: 'kbit' },
   buffers: [{ property: 'maximum-buffer-size', unit: 'ms', frames: 6 }],
   keyFrameDistance: { property: 'intra-period-length', infinite: 1000 },
-  lowLatency: (picture) => [
+  lowLatency: (video) => [
     setting('preset=12', 'the game needs the processor more'),
-    setting(`logical-processors=${threads(picture)}`, PARALLEL),
+    setting(`logical-processors=${threads(video)}`, PARALLEL),
     setting('intra-refresh-type=IDR', 'whoever joins needs a whole picture'),
     // With pred-struct=1, low delay, GStreamer's element waits for ever: the library answers there only when it has a frame.
     setting('parameters-string=lookahead=0:scd=0:enable-tf=0:hierarchical-levels=2', NO_LOOKAHEAD),

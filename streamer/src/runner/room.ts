@@ -14,14 +14,14 @@ import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { hasMicrophone, sessionRequest } from '../stream/session-request.ts'
 import type { StreamStatus } from '../stream/stream-host.ts'
 import { audioStep } from './audio.ts'
-import { killMarked, noteDisplay, startCaretaker } from './game/caretaker.ts'
+import { killMarked, noteDisplay, startReaper } from './game/reaper.ts'
 import type { RunnerConfig } from './config.ts'
 import { desktopStep } from './desktop/desktop.ts'
 import { requireSockets } from './desktop/display-files.ts'
 import { gameEnv, hostEnv, serviceEnv } from './environments.ts'
 import type { Mark } from './environments.ts'
-import { GameNews } from './game/game-news.ts'
-import { openGamepads, wantsKernelPads, withGamepads } from './game/gamepads.ts'
+import { GameReporter } from './game/game-reporter.ts'
+import { openGamepads, wantsKernelGamepads, withGamepads } from './game/gamepads.ts'
 import { gameGraceMs, gameStep } from './game/game.ts'
 import { takeHome } from './home/room-home.ts'
 import { roomRules } from './steps/plan.ts'
@@ -29,7 +29,7 @@ import type { RoomParts, StepId } from './steps/plan.ts'
 import { makePrivateFolder } from './private-folder.ts'
 import { chooseDesktop, existingDesktop, givenOffers } from './room-desktop.ts'
 import type { ChosenDesktop } from './room-desktop.ts'
-import type { StepChange, StepWord } from './steps/step-change.ts'
+import type { StepChange, StepStatus } from './steps/step-change.ts'
 import { requirePrograms } from './steps/step.ts'
 import type { Step } from './steps/step.ts'
 import { streamStep } from './stream-step.ts'
@@ -49,11 +49,11 @@ export type OpenStream = (config: StreamerConfig, onStatus: (status: StreamStatu
 export async function runRoom(options: RoomOptions, { signal, stack, log }: App): Promise<void> {
   const { settings, env, temporary } = options
   for (const line of ignoredNames(env)) log.warn(line)
-  const news = new GameNews()
-  const tell = onceReady(options.onChange)
+  const reporter = new GameReporter()
+  const report = onceReady(options.onChange)
   const onChange = (change: StepChange): void => {
-    news.onChange(change)
-    tell(change)
+    reporter.onChange(change)
+    report(change)
   }
   const parts = partsOf(settings)
   const given = await givenOffers(settings, env)
@@ -67,13 +67,13 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const chosen = parts.desktop ? await chooseDesktop(settings, env, log) : { kinds: [] }
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
-  const steps = makeSteps({ ...options, onChange, chosen, homeLost: home.lost }, news, mark, log).filter(
+  const steps = makeSteps({ ...options, onChange, chosen, homeLost: home.lost }, reporter, mark, log).filter(
     ({ id }) => id === 'streamer' || parts[id],
   )
   requirePrograms(steps)
   if (parts.desktop) requireSockets()
   await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
-  stack.use(startCaretaker(mark.runId, folder.path, path))
+  stack.use(startReaper(mark.runId, folder.path, path))
   stack.defer(async () => await killMarked(mark.runId, path))
   const supervisor = stack.use(new Supervisor({ rules: roomRules(parts), steps, given, onChange, log }))
   supervisor.start()
@@ -83,11 +83,11 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
 
 /** Tells that a step is ready once: the streamer says so itself, each time that its relay is back. */
 function onceReady(onChange: RoomOptions['onChange']): RoomOptions['onChange'] {
-  const told = new Map<StepId, StepWord>()
+  const reported = new Map<StepId, StepStatus>()
   return (change) => {
     const { step, state } = change
-    if (state === 'ready' && told.get(step) === 'ready') return
-    told.set(step, state)
+    if (state === 'ready' && reported.get(step) === 'ready') return
+    reported.set(step, state)
     onChange(change)
   }
 }
@@ -127,13 +127,13 @@ function ofDesktop(renderer?: string, gpu?: DrawingGpu): Pick<StreamerConfig, 'r
 
 function makeSteps(
   options: RoomOptions & { chosen: ChosenDesktop; homeLost: AbortSignal },
-  news: GameNews,
+  reporter: GameReporter,
   mark: Mark,
   log: App['log'],
 ): Step[] {
   const { settings, env, openStream, chosen, onChange } = options
   let renderer: string | undefined
-  const gamepads = openGamepads(mark.folder, settings.launchCommand, wantsKernelPads(settings, env))
+  const gamepads = openGamepads(mark.folder, settings.launchCommand, wantsKernelGamepads(settings, env))
   if (gamepads.reason !== '') log.warn(`players cannot use gamepads: ${gamepads.reason}`)
   return [
     desktopStep(chosen.kinds, {
@@ -169,7 +169,7 @@ function makeSteps(
         }
         if (state === 'streaming') onChange({ step: 'streamer', state: 'ready', reason: state })
       },
-      onStarted: (stream) => news.onStream((facts) => stream.tellGame(facts)),
+      onStarted: (stream) => reporter.onStream((facts) => stream.reportGame(facts)),
     }),
     gameStep({
       command: settings.launchCommand,

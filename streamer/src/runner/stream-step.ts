@@ -12,7 +12,7 @@ import type { Offers, Step, StepEnd } from './steps/step.ts'
 export interface Stream extends AsyncDisposable {
   /** Runs until it ends by itself or `signal` aborts. */
   run: (signal: AbortSignal) => Promise<SessionEnd>
-  tellGame: (facts: GameFacts) => void
+  reportGame: (facts: GameFacts) => void
 }
 
 export interface StreamStepOptions {
@@ -44,7 +44,7 @@ export function streamStep({ open, onState, onStarted }: StreamStepOptions): Ste
           return endOf(await stream.run(stopping.signal), stopping.signal.aborted)
         } catch (error) {
           const reason = messageOf(error)
-          return isForGood(error) ? { reason, inOrder: false, fatal: error } : { reason, inOrder: false }
+          return isPermanent(error) ? { reason, inOrder: false, fatal: error } : { reason, inOrder: false }
         }
       }
       const ended = run().finally(() => streaming.reject(new Error('the streamer ended')))
@@ -61,7 +61,7 @@ export function streamStep({ open, onState, onStarted }: StreamStepOptions): Ste
 }
 
 /** Starting again is of no use after it: a wrong configuration, or a code whose entry in the catalogue says so. */
-function isForGood(error: unknown): error is Error {
+function isPermanent(error: unknown): error is Error {
   if (!(error instanceof Error) || !isExpectedError(error)) return false
   return !isErrorCode(error.code) || !ERRORS[error.code].retry
 }

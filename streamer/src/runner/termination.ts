@@ -16,12 +16,12 @@ export function withExitStatus(error: unknown): unknown {
 }
 
 /** Writes `sentence` to `file` where that exists and can be written; it is not made. */
-export function writeTerminationLog(file: string, sentence: string): void {
+export function writeTerminationLog(file: string, message: string): void {
   try {
     const log = openSync(file, 'r+')
     try {
       ftruncateSync(log)
-      writeSync(log, Buffer.from(`${sentence}\n`).subarray(0, MAX_BYTES))
+      writeSync(log, Buffer.from(`${message}\n`).subarray(0, MAX_BYTES))
     } finally {
       closeSync(log)
     }

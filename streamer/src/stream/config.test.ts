@@ -90,7 +90,7 @@ test('a restart keeps the bitrate that the relay asked for and what must not be 
   const excluded = [{ name: 'nvh264enc (system)', reason: 'it crashed' }]
   const request = sessionRequest(settings, machine, { bitrateKbps: 900, excluded })
   assert.equal(request.video.bitrateKbps, 900)
-  assert.deepEqual(request.wish.excluded, excluded)
+  assert.deepEqual(request.preference.excluded, excluded)
 })
 
 test('the STUN server is given the scheme that webrtcbin wants, however it is written', () => {

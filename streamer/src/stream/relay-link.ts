@@ -38,7 +38,7 @@ interface Dialled {
   url: string
   socket: WebSocket
   admitted: boolean
-  heardAtMs: number
+  lastMessageAtMs: number
   refusal: string | undefined
   beat: NodeJS.Timeout | undefined
 }
@@ -105,17 +105,17 @@ export class RelayLink {
       handshakeTimeout: HELLO_TIMEOUT_MS,
       perMessageDeflate: false,
     })
-    const dialled: Dialled = { url, socket, admitted: false, heardAtMs: 0, refusal: undefined, beat: undefined }
+    const dialled: Dialled = { url, socket, admitted: false, lastMessageAtMs: 0, refusal: undefined, beat: undefined }
     let reason = 'the connection was closed'
     socket.on('open', () => {
-      dialled.heardAtMs = performance.now()
+      dialled.lastMessageAtMs = performance.now()
       dialled.beat = setInterval(() => this.#onBeat(dialled), RUNNER_HEARTBEAT_MS)
       socket.send(JSON.stringify(this.#options.announce()))
     })
     socket.on('message', (data, isBinary) => this.#onData(dialled, isBinary ? undefined : (data as Buffer).toString()))
     socket.on('unexpected-response', (request, response) => {
-      this.#onRefused(dialled, response, (words) => {
-        reason = words
+      this.#onRefused(dialled, response, (text) => {
+        reason = text
         request.destroy()
         this.#onClosed(dialled, reason)
       })
@@ -131,7 +131,7 @@ export class RelayLink {
   }
 
   #onData(dialled: Dialled, text: string | undefined): void {
-    dialled.heardAtMs = performance.now()
+    dialled.lastMessageAtMs = performance.now()
     // What a relay says that we have left for another one is no longer about us.
     if (dialled !== this.#current && dialled !== this.#next) return
     let message: RelayToRunner
@@ -180,7 +180,7 @@ export class RelayLink {
   }
 
   #onBeat(dialled: Dialled): void {
-    if (performance.now() - dialled.heardAtMs > (dialled.admitted ? RUNNER_SILENCE_MS : HELLO_TIMEOUT_MS)) {
+    if (performance.now() - dialled.lastMessageAtMs > (dialled.admitted ? RUNNER_SILENCE_MS : HELLO_TIMEOUT_MS)) {
       dialled.refusal ??= 'nothing was heard of the relay'
       dialled.socket.terminate()
       return

@@ -29,7 +29,7 @@ export function openRunnerToken(options: RunnerTokenOptions): RunnerToken {
   const { token, tokenFile, log, onRenewed, intervalMs = 2_000 } = options
   if (tokenFile === undefined) return { current: () => token, [Symbol.dispose]: () => undefined }
   let current = readFirst(tokenFile)
-  const look = (): void => {
+  const reload = (): void => {
     try {
       const found = readFileSync(tokenFile, 'utf8').trim()
       if (found === '' || found === current) return
@@ -41,8 +41,8 @@ export function openRunnerToken(options: RunnerTokenOptions): RunnerToken {
       log.warn({ tokenFile, err: error }, 'runner token cannot be read')
     }
   }
-  watchFile(tokenFile, { interval: intervalMs }, look)
-  return { current: () => current, [Symbol.dispose]: () => unwatchFile(tokenFile, look) }
+  watchFile(tokenFile, { interval: intervalMs }, reload)
+  return { current: () => current, [Symbol.dispose]: () => unwatchFile(tokenFile, reload) }
 }
 
 function readFirst(file: string): string {

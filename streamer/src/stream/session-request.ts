@@ -7,7 +7,7 @@ import type { Machine } from './config.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import type { SessionRequest } from '../encoder/contract.ts'
 import type { NativeInput, NativeGamepads, NativeSource } from '../addon/addon.ts'
-import type { EncoderWish, Rejection } from '../pipeline/choose.ts'
+import type { EncoderPreference, Rejection } from '../pipeline/choose.ts'
 import type { AudioSettings, VideoSettings } from '../pipeline/describe.ts'
 
 /** Source of the room's own sink, which its supervisor makes; other programs' sound is not streamed. */
@@ -40,8 +40,8 @@ export function sessionRequest(
   return {
     source,
     video: videoOf(settings, machine, change.bitrateKbps ?? settings.videoBitrateKbps),
-    wish: {
-      ...wishOf(settings, change.excluded ?? [], change.gpu),
+    preference: {
+      ...preferenceOf(settings, change.excluded ?? [], change.gpu),
       frameMemory: settings.zeroCopy && source.kind === 'wayland' && change.gpu !== undefined ? 'DMABuf' : 'system',
     },
     audio: audioOf(settings, machine),
@@ -94,7 +94,11 @@ export function videoOf(settings: StreamSettings, { cores }: Machine, bitrateKbp
 }
 
 /** Which encoder is wished for. */
-export function wishOf(settings: StreamSettings, excluded: readonly Rejection[], gpu?: DrawingGpu): EncoderWish {
+export function preferenceOf(
+  settings: StreamSettings,
+  excluded: readonly Rejection[],
+  gpu?: DrawingGpu,
+): EncoderPreference {
   return {
     codec: settings.videoCodec,
     element: settings.videoEncoder,

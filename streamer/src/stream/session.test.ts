@@ -46,7 +46,7 @@ function run(...events: readonly SessionEvent[]): { state: SessionState; effects
 }
 
 /** Effects as short texts. */
-function told(effects: readonly Effect[]): string[] {
+function reported(effects: readonly Effect[]): string[] {
   return effects.map((effect) => {
     switch (effect.kind) {
       case 'send':
@@ -68,77 +68,77 @@ function told(effects: readonly Effect[]): string[] {
 }
 
 test('a session starts by starting the encoder', () => {
-  assert.deepEqual(told(startSession().effects), ['status starting', 'start-encoder 0'])
+  assert.deepEqual(reported(startSession().effects), ['status starting', 'start-encoder 0'])
 })
 
 test('an offer waits for the relay, and the relay for an offer', () => {
-  assert.deepEqual(told(run(STARTED, offer('one')).effects), [])
-  assert.deepEqual(told(run(STARTED, offer('one'), ADMITTED).effects), ['send encoder', 'send offer'])
-  assert.deepEqual(told(run(ADMITTED, STARTED).effects), ['status connecting', 'send encoder'])
-  assert.deepEqual(told(run(ADMITTED, STARTED, offer('one')).effects), ['send offer'])
+  assert.deepEqual(reported(run(STARTED, offer('one')).effects), [])
+  assert.deepEqual(reported(run(STARTED, offer('one'), ADMITTED).effects), ['send encoder', 'send offer'])
+  assert.deepEqual(reported(run(ADMITTED, STARTED).effects), ['status connecting', 'send encoder'])
+  assert.deepEqual(reported(run(ADMITTED, STARTED, offer('one')).effects), ['send offer'])
 })
 
 test('an answer goes to the encoder, and media that flows is streaming', () => {
-  assert.deepEqual(told(run(STARTED, offer('one'), ADMITTED, answer(1)).effects), ['command answer', 'await-media'])
-  assert.deepEqual(told(run(...STREAMING).effects), ['status streaming'])
+  assert.deepEqual(reported(run(STARTED, offer('one'), ADMITTED, answer(1)).effects), ['command answer', 'await-media'])
+  assert.deepEqual(reported(run(...STREAMING).effects), ['status streaming'])
 })
 
 test('an answer to another negotiation is ignored', () => {
-  assert.deepEqual(told(run(STARTED, offer('one'), ADMITTED, answer(2)).effects), [])
+  assert.deepEqual(reported(run(STARTED, offer('one'), ADMITTED, answer(2)).effects), [])
 })
 
 test('a relay that comes back gets a new offer while the encoder process goes on', () => {
   const lost: SessionEvent = { type: 'relay-lost', reason: 'gone' }
-  assert.deepEqual(told(run(...STREAMING, lost).effects), ['status connecting'])
-  assert.deepEqual(told(run(...STREAMING, lost, ADMITTED).effects), [
+  assert.deepEqual(reported(run(...STREAMING, lost).effects), ['status connecting'])
+  assert.deepEqual(reported(run(...STREAMING, lost, ADMITTED).effects), [
     'send encoder',
     'status connecting',
     'restart-encoder 0',
   ])
   const { state, effects } = run(...STREAMING, lost, ADMITTED, offer('two'), { type: 'restarted', ok: true })
-  assert.deepEqual(told(effects), [])
+  assert.deepEqual(reported(effects), [])
   const step = next(state, answer(2))
-  assert.deepEqual(told(step.effects), ['command answer', 'await-media'])
+  assert.deepEqual(reported(step.effects), ['command answer', 'await-media'])
 })
 
 test('an offer made while the relay was away is used when it comes back', () => {
   const lost: SessionEvent = { type: 'relay-lost', reason: 'gone' }
   const { effects } = run(STARTED, ADMITTED, lost, offer('one'), ADMITTED)
-  assert.deepEqual(told(effects), ['send encoder', 'send offer'])
+  assert.deepEqual(reported(effects), ['send encoder', 'send offer'])
 })
 
 test('attempts that fail before the relay admits us tell nothing new', () => {
-  assert.deepEqual(told(run(STARTED, { type: 'relay-lost', reason: 'refused' }).effects), [])
+  assert.deepEqual(reported(run(STARTED, { type: 'relay-lost', reason: 'refused' }).effects), [])
 })
 
 test('a media connection that fails is made anew, later each time, and never twice at once', () => {
-  assert.deepEqual(told(run(...STREAMING, connection('disconnected')).effects), [])
+  assert.deepEqual(reported(run(...STREAMING, connection('disconnected')).effects), [])
   const failed = run(...STREAMING, connection('failed'))
-  assert.deepEqual(told(failed.effects), ['status connecting', 'restart-encoder 0'])
-  assert.deepEqual(told(next(failed.state, connection('failed')).effects), [])
+  assert.deepEqual(reported(failed.effects), ['status connecting', 'restart-encoder 0'])
+  assert.deepEqual(reported(next(failed.state, connection('failed')).effects), [])
   const again = run(...STREAMING, connection('failed'), offer('two'), { type: 'restarted', ok: true }, answer(2), {
     type: 'media-timeout',
     negotiation: 2,
   })
-  assert.deepEqual(told(again.effects), ['status connecting', 'restart-encoder 1'])
+  assert.deepEqual(reported(again.effects), ['status connecting', 'restart-encoder 1'])
 })
 
 test('a time-out of an earlier negotiation, or of one that connected, changes nothing', () => {
-  assert.deepEqual(told(run(...STREAMING, { type: 'media-timeout', negotiation: 1 }).effects), [])
+  assert.deepEqual(reported(run(...STREAMING, { type: 'media-timeout', negotiation: 1 }).effects), [])
 })
 
 test('a crash of the encoder is told to viewers and it is started again', () => {
   const { effects } = run(...STREAMING, { type: 'encoder-ended', reason: 'signal SIGSEGV', crashed: true })
-  assert.deepEqual(told(effects), ['status starting', 'send interrupted', 'start-encoder 1'])
+  assert.deepEqual(reported(effects), ['status starting', 'send interrupted', 'start-encoder 1'])
 })
 
 test('a session that never streamed gives up after some failed starts, one that did does not', () => {
   const crash: SessionEvent = { type: 'encoder-ended', reason: 'signal SIGSEGV', crashed: true }
   const never = run(...Array.from({ length: MAX_FAILED_STARTS }, () => crash))
   assert.equal(never.state.kind, 'stopped')
-  assert.deepEqual(told(never.effects), ['status stopped', 'send bye', 'end 1'])
+  assert.deepEqual(reported(never.effects), ['status stopped', 'send bye', 'end 1'])
   const streamed = run(...STREAMING, ...Array.from({ length: 20 }, () => crash))
-  assert.deepEqual(told(streamed.effects), ['status starting', 'send interrupted', 'start-encoder 20'])
+  assert.deepEqual(reported(streamed.effects), ['status starting', 'send interrupted', 'start-encoder 20'])
 })
 
 test('an encoder in which the process died while it was probed is left out of the next start', () => {
@@ -184,11 +184,11 @@ test('no encoder and no addon are given up at once with their code', () => {
     assert.deepEqual(effects.at(-1), { kind: 'end', end: { exitCode: 1, reason: 'words', code } })
   }
   const capture = run({ type: 'encoder-refused', code: 'ERR_CAPTURE', message: 'words' })
-  assert.deepEqual(told(capture.effects), ['status starting', 'send interrupted', 'start-encoder 1'])
+  assert.deepEqual(reported(capture.effects), ['status starting', 'send interrupted', 'start-encoder 1'])
 })
 
 test('a closed room ends with 0, a final refusal with 1 and its words, another error is only told', () => {
-  assert.deepEqual(told(run(...STREAMING, relay({ type: 'close', reason: 'bye' })).effects), [
+  assert.deepEqual(reported(run(...STREAMING, relay({ type: 'close', reason: 'bye' })).effects), [
     'status stopped',
     'send bye',
     'end 0',
@@ -198,21 +198,22 @@ test('a closed room ends with 0, a final refusal with 1 and its words, another e
     kind: 'end',
     end: { exitCode: 1, reason: 'words', code: 'ERR_ROOM_TAKEN' },
   })
-  assert.deepEqual(told(run(...STREAMING, relay({ ...refusal, final: false })).effects), [])
+  assert.deepEqual(reported(run(...STREAMING, relay({ ...refusal, final: false })).effects), [])
 })
 
 test('input streams reach the encoder only over a connection', () => {
   const stream = relay({ type: 'input-stream', viewer: 'v', channel: 'input', streamId: 2 })
-  assert.deepEqual(told(run(STARTED, offer('one'), ADMITTED, stream).effects), [])
-  assert.deepEqual(told(run(STARTED, offer('one'), ADMITTED, answer(1), stream).effects), ['command input-stream'])
-  assert.deepEqual(told(run(...STREAMING, relay({ type: 'input-stream-closed', viewer: 'v', streamId: 2 })).effects), [
-    'command input-stream-closed',
-  ])
+  assert.deepEqual(reported(run(STARTED, offer('one'), ADMITTED, stream).effects), [])
+  assert.deepEqual(reported(run(STARTED, offer('one'), ADMITTED, answer(1), stream).effects), ['command input-stream'])
+  assert.deepEqual(
+    reported(run(...STREAMING, relay({ type: 'input-stream-closed', viewer: 'v', streamId: 2 })).effects),
+    ['command input-stream-closed'],
+  )
 })
 
 test('what a seat holds down is released when its holder changes, is lost, or the relay is lost', () => {
   const held = relay({ type: 'seat', seat: 0, holder: 'ann', connected: true })
-  assert.deepEqual(told(run(...STREAMING, held).effects), [])
+  assert.deepEqual(reported(run(...STREAMING, held).effects), [])
   const releasesAnn = (effects: readonly Effect[]): void => {
     assert.deepEqual(
       effects.filter(({ kind }) => kind === 'command'),
@@ -228,14 +229,14 @@ test('what a seat holds down is released when its holder changes, is lost, or th
 test('a player without keyboard and mouse is known to each encoder, and to a relay that does not know of it all have them', () => {
   const seat = { type: 'seat', connected: true } as const
   const second = relay({ ...seat, seat: 1, holder: 'bob', keys: false })
-  const padsOnly = (effects: readonly Effect[]): unknown =>
+  const gamepadsOnly = (effects: readonly Effect[]): unknown =>
     effects.flatMap((effect) => (effect.kind === 'command' && effect.body.type === 'pads-only' ? [effect.body] : []))
-  assert.deepEqual(padsOnly(run(...STREAMING, second).effects), [{ type: 'pads-only', viewers: ['bob'] }])
+  assert.deepEqual(gamepadsOnly(run(...STREAMING, second).effects), [{ type: 'pads-only', viewers: ['bob'] }])
   const again = run(...STREAMING, second, { type: 'encoder-ended', reason: 'gone', crashed: true }, STARTED)
-  assert.deepEqual(padsOnly(again.effects), [{ type: 'pads-only', viewers: ['bob'] }])
+  assert.deepEqual(gamepadsOnly(again.effects), [{ type: 'pads-only', viewers: ['bob'] }])
   const lent = relay({ ...seat, seat: 1, holder: 'bob', keys: true })
-  assert.deepEqual(padsOnly(run(...STREAMING, second, lent).effects), [{ type: 'pads-only', viewers: [] }])
-  assert.deepEqual(padsOnly(run(...STREAMING, relay({ ...seat, seat: 1, holder: 'bob' })).effects), [])
+  assert.deepEqual(gamepadsOnly(run(...STREAMING, second, lent).effects), [{ type: 'pads-only', viewers: [] }])
+  assert.deepEqual(gamepadsOnly(run(...STREAMING, relay({ ...seat, seat: 1, holder: 'bob' })).effects), [])
 })
 
 test('a player who wants it sharper gets half the frames, also from the next encoder', () => {
@@ -257,8 +258,8 @@ test('viewers are told about a stall at its second rung', () => {
     type: 'encoder-event',
     event: { type: 'video-stall', stage: 'source', stalledMs: 2_500 * attempt, attempt },
   })
-  assert.deepEqual(told(run(...STREAMING, stall(1)).effects), [])
-  assert.deepEqual(told(run(...STREAMING, stall(2)).effects), ['send interrupted'])
+  assert.deepEqual(reported(run(...STREAMING, stall(1)).effects), [])
+  assert.deepEqual(reported(run(...STREAMING, stall(2)).effects), ['send interrupted'])
 })
 
 test('a stopped session reacts to nothing', () => {
@@ -268,9 +269,9 @@ test('a stopped session reacts to nothing', () => {
 
 test('the encoder hears whether anybody looks, also one that starts later, and a relay that says nothing has viewers', () => {
   const unwatched = relay({ type: 'watched', watched: false })
-  assert.deepEqual(told(run(...STREAMING, unwatched).effects), ['command watched'])
-  assert.deepEqual(told(run(...STREAMING, unwatched, unwatched).effects), [])
-  assert.deepEqual(told(run(ADMITTED, unwatched, STARTED).effects), [
+  assert.deepEqual(reported(run(...STREAMING, unwatched).effects), ['command watched'])
+  assert.deepEqual(reported(run(...STREAMING, unwatched, unwatched).effects), [])
+  assert.deepEqual(reported(run(ADMITTED, unwatched, STARTED).effects), [
     'status connecting',
     'send encoder',
     'command watched',

@@ -10,8 +10,8 @@ import type { EncoderFacts, RelayToRunner, RunnerMessage } from '@nestri/protoco
 import type { CommandBody, EncoderEvent, Started } from '../encoder/contract.ts'
 import type { Rejection } from '../pipeline/choose.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
-import { commandsFor, NO_ORDERS } from './standing-orders.ts'
-import type { StandingOrders } from './standing-orders.ts'
+import { commandsFor, NO_OVERRIDES } from './encoder-overrides.ts'
+import type { EncoderOverrides } from './encoder-overrides.ts'
 
 /** The encoder process. */
 export type EncoderPhase =
@@ -44,7 +44,7 @@ export interface RunningState {
   everStreamed: boolean
   /** Who holds which seat. */
   holders: Readonly<Record<number, string>>
-  orders: StandingOrders
+  overrides: EncoderOverrides
   excluded: readonly Rejection[]
 }
 
@@ -97,7 +97,7 @@ export interface Step {
 export const MAX_FAILED_STARTS = 5
 
 /** Codes that starting again does not cure. */
-const HOPELESS: ReadonlySet<string> = new Set(['ERR_ENCODER_UNAVAILABLE', 'ERR_ADDON', 'ERR_CONFIG'])
+const PERMANENT_ERRORS: ReadonlySet<string> = new Set(['ERR_ENCODER_UNAVAILABLE', 'ERR_ADDON', 'ERR_CONFIG'])
 
 /** The state before anything happened, and the first start. */
 export function startSession(): Step {
@@ -112,7 +112,7 @@ export function startSession(): Step {
       failedConnections: 0,
       everStreamed: false,
       holders: {},
-      orders: NO_ORDERS,
+      overrides: NO_OVERRIDES,
       excluded: [],
     },
     effects: [
@@ -129,7 +129,7 @@ export function next(state: SessionState, event: SessionEvent): Step {
     case 'encoder-started':
       return onStarted(state, event.started)
     case 'encoder-refused':
-      return HOPELESS.has(event.code)
+      return PERMANENT_ERRORS.has(event.code)
         ? ended({ exitCode: 1, reason: event.message, code: event.code })
         : onEncoderGone(state, { reason: event.message, crashed: false, code: event.code })
     case 'encoder-ended':
@@ -173,7 +173,7 @@ function ended(end: SessionEnd): Step {
 function onStarted(state: RunningState, { encoder: facts, liveBitrate }: Started): Step {
   const effects: Effect[] = [{ kind: 'status', state: 'connecting', reason: '' }]
   if (state.admitted) effects.push({ kind: 'send', message: { type: 'encoder', encoder: facts } })
-  for (const body of commandsFor(state.orders)) effects.push({ kind: 'command', body })
+  for (const body of commandsFor(state.overrides)) effects.push({ kind: 'command', body })
   return { state: { ...state, encoder: { kind: 'up', facts, liveBitrate, restarting: false } }, effects }
 }
 
@@ -293,7 +293,7 @@ function onConnection(state: RunningState, connection: Extract<EncoderEvent, { t
 function onAdmitted(state: RunningState): Step {
   const { encoder, media } = state
   // A relay that never says whether anybody looks is taken to have viewers.
-  const { state: awake, effects: wakes } = order(state, { watched: true })
+  const { state: awake, effects: wakes } = applyOverrides(state, { watched: true })
   const admitted: RunningState = { ...awake, admitted: true, holders: {} }
   const facts: Effect[] =
     encoder.kind === 'up' ? [{ kind: 'send', message: { type: 'encoder', encoder: encoder.facts } }] : []
@@ -323,7 +323,7 @@ function onRelayMessage(state: RunningState, message: RelayToRunner): Step {
     case 'target-bitrate':
       return onTarget(state, message)
     case 'watched':
-      return order(state, { watched: message.watched })
+      return applyOverrides(state, { watched: message.watched })
     case 'input-stream': {
       const { viewer, channel, streamId } = message
       return toEncoder(state, { type: 'input-stream', viewer, channel, streamId })
@@ -347,15 +347,15 @@ function onRelayMessage(state: RunningState, message: RelayToRunner): Step {
 
 function onTarget(state: RunningState, message: Extract<RelayToRunner, { type: 'target-bitrate' }>): Step {
   const { bitrateKbps, reason, halved = false } = message
-  const ordered = order(state, { halved })
-  return { ...ordered, effects: [...ordered.effects, { kind: 'target', bitrateKbps, reason }] }
+  const applied = applyOverrides(state, { halved })
+  return { ...applied, effects: [...applied.effects, { kind: 'target', bitrateKbps, reason }] }
 }
 
 /** Changes what holds for this encoder and those to come. */
-function order(state: RunningState, change: Partial<StandingOrders>): Step & { state: RunningState } {
-  const orders = { ...state.orders, ...change }
-  const commands = state.encoder.kind === 'up' ? commandsFor(orders, state.orders) : []
-  return { state: { ...state, orders }, effects: commands.map((body) => ({ kind: 'command', body })) }
+function applyOverrides(state: RunningState, change: Partial<EncoderOverrides>): Step & { state: RunningState } {
+  const overrides = { ...state.overrides, ...change }
+  const commands = state.encoder.kind === 'up' ? commandsFor(overrides, state.overrides) : []
+  return { state: { ...state, overrides }, effects: commands.map((body) => ({ kind: 'command', body })) }
 }
 
 function onAnswer(state: RunningState, { negotiation, sdp }: Extract<RelayToRunner, { type: 'answer' }>): Step {
@@ -382,10 +382,13 @@ function onSeat(state: RunningState, message: Extract<RelayToRunner, { type: 'se
   const { [seat]: _, ...others } = state.holders
   const holders = holder === null ? others : { ...others, [seat]: holder }
   const gone = before !== undefined && (before !== holder || !connected)
-  const rest = state.orders.padsOnly.filter((viewer) => viewer !== before && viewer !== holder)
-  const ordered = order({ ...state, holders }, { padsOnly: holder === null || keys ? rest : [...rest, holder] })
+  const rest = state.overrides.gamepadsOnly.filter((viewer) => viewer !== before && viewer !== holder)
+  const applied = applyOverrides(
+    { ...state, holders },
+    { gamepadsOnly: holder === null || keys ? rest : [...rest, holder] },
+  )
   const releases = gone && state.encoder.kind === 'up' ? [release(before)] : []
-  return { ...ordered, effects: [...releases, ...ordered.effects] }
+  return { ...applied, effects: [...releases, ...applied.effects] }
 }
 
 /** Whether a refusal of the relay with this code is for good. */

@@ -88,7 +88,7 @@ export class StreamHost implements AsyncDisposable {
   }
 
   /** Takes what the game does: the relay is told at once, and again with each second's figures. */
-  tellGame(facts: GameFacts): void {
+  reportGame(facts: GameFacts): void {
     this.#game = { facts, atMs: performance.now() }
     if (this.#stats !== undefined) this.#sendStats(this.#stats)
   }

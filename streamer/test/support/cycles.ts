@@ -11,7 +11,7 @@ import { aRequest } from './requests.ts'
 const [sessions = 0, every = 1] = process.argv.slice(2).map(Number)
 const addon = loadAddon()
 const request = aRequest({ video: { widthPx: 320, heightPx: 240, framerateFps: 60 } })
-const [candidate] = listCandidates(addon.inspectElement, { ...request.wish, element: 'nestrix264enc' }).candidates
+const [candidate] = listCandidates(addon.inspectElement, { ...request.preference, element: 'nestrix264enc' }).candidates
 if (candidate === undefined) throw new Error('nestrix264enc is not registered')
 const { native: encoder } = describeEncoder(candidate, request.video)
 const options = describeSession({ ...request, audio: null, encoder })

@@ -2,15 +2,15 @@
 // A session request for tests: the test source at 720p60 without sound, changed where a test needs it.
 
 import type { SessionRequest } from '../../src/encoder/contract.ts'
-import type { EncoderWish } from '../../src/pipeline/choose.ts'
+import type { EncoderPreference } from '../../src/pipeline/choose.ts'
 import type { VideoSettings } from '../../src/pipeline/describe.ts'
 
 export function aRequest({
   video = {},
-  wish = {},
+  preference = {},
 }: {
   video?: Partial<VideoSettings>
-  wish?: Partial<EncoderWish>
+  preference?: Partial<EncoderPreference>
 } = {}): SessionRequest {
   return {
     source: { kind: 'test' },
@@ -27,7 +27,7 @@ export function aRequest({
       keyFrameSeconds: 0,
       ...video,
     },
-    wish: {
+    preference: {
       codec: 'h264',
       element: '',
       type: 'software',
@@ -36,7 +36,7 @@ export function aRequest({
       gpu: { mode: 'shared', vendor: 'auto', index: -1, cardPath: '' },
       frameMemory: 'system',
       excluded: [],
-      ...wish,
+      ...preference,
     },
     audio: null,
     input: null,

@@ -25,6 +25,6 @@ await runRunner(() => ({ settings, machine }, onStatus) => ({
       process.once('SIGUSR2', () => resolve({ exitCode: 1, reason: 'it was told to fail' }))
     })
   },
-  tellGame: (facts) => write({ type: 'game', game: facts }),
+  reportGame: (facts) => write({ type: 'game', game: facts }),
   [Symbol.asyncDispose]: async () => undefined,
 }))

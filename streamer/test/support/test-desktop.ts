@@ -49,8 +49,8 @@ export interface TestDesktop extends AsyncDisposable {
 export async function desktopKinds(): Promise<DesktopKind[]> {
   const env = ordinaryEnv()
   if (findProgram('labwc', env['PATH'] ?? '') === undefined) return [{ kind: 'xvfb' }]
-  const wish = { gpuMode: 'shared', gpuVendor: 'auto', gpuName: '', gpuIndex: -1, gpuCardPath: '' } as const
-  const { gpu } = await chooseGpu(listGpus(), wish, async (node) => await tryRenderNode(node, env))
+  const preference = { gpuMode: 'shared', gpuVendor: 'auto', gpuName: '', gpuIndex: -1, gpuCardPath: '' } as const
+  const { gpu } = await chooseGpu(listGpus(), preference, async (node) => await tryRenderNode(node, env))
   return gpu === undefined ? [{ kind: 'xvfb' }, { kind: 'labwc' }] : [{ kind: 'labwc', gpu }]
 }
 

@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
 import { isInDist } from '@nestri/runtime'
 import type { Codec } from './codecs.ts'
-import type { Happening, InputRules, Surface, WindowRequest } from './contract.ts'
-import type { Stage } from './ladder.ts'
+import type { Notification, InputRules, Surface, WindowRequest } from './contract.ts'
+import type { Stage } from './watchdog.ts'
 
 export type NativeEvent =
-  | Happening
+  | Notification
   | 'connection'
   | 'candidate'
   | 'format'

@@ -9,12 +9,12 @@ import {
   outputParser,
   type OutputParser,
   sdp,
-  words,
+  longText,
 } from '@nestri/native'
 import { iceServer } from '@nestri/protocol'
 import * as v from 'valibot'
-import { type Capabilities, type Command, HAPPENINGS, type WindowEvent } from './contract.ts'
-import { CURES, STAGES } from './ladder.ts'
+import { type Capabilities, type Command, NOTIFICATIONS, type WindowEvent } from './contract.ts'
+import { RECOVERY_ACTIONS, STAGES } from './watchdog.ts'
 
 const id = count
 const flag = v.boolean()
@@ -25,9 +25,16 @@ const window = v.object({
   maxFps: count,
   decoder: name,
   excluded: v.array(name),
-  record: words,
+  record: longText,
 })
-const surface = v.object({ title: words, fullscreen: flag, muted: flag, notice: words, note: words, table: words })
+const surface = v.object({
+  title: longText,
+  fullscreen: flag,
+  muted: flag,
+  notice: longText,
+  note: longText,
+  table: longText,
+})
 const rules = v.object({
   viewer: name,
   ...v.entriesFromList(['seated', 'keys', 'relative', 'clipboard', 'microphone'], flag),
@@ -50,8 +57,8 @@ export const parseCommandLine: CommandParser<Command> = commandParser<Command>(
     v.object({ type: v.literal('offer'), id, sdp, iceServers: v.array(iceServer), echoStreamId: v.nullable(count) }),
     v.object({ type: v.literal('surface'), id, surface }),
     v.object({ type: v.literal('input'), id, rules }),
-    v.object({ type: v.literal('expect'), id, pictures: flag, rttMs: count }),
-    v.object({ type: v.literal('screenshot'), id, path: words }),
+    v.object({ type: v.literal('expect'), id, frames: flag, rttMs: count }),
+    v.object({ type: v.literal('screenshot'), id, path: longText }),
     v.object({ type: v.literal('clipboard'), id }),
     v.object({ type: v.literal('stop'), id }),
   ]),
@@ -59,26 +66,31 @@ export const parseCommandLine: CommandParser<Command> = commandParser<Command>(
 
 export const parseOutputLine: OutputParser<WindowEvent> = outputParser<WindowEvent>(
   v.variant('type', [
-    v.object({ type: v.literal('status'), state: v.picklist(['streaming', 'stopped']), reason: words }),
+    v.object({ type: v.literal('status'), state: v.picklist(['streaming', 'stopped']), reason: longText }),
     v.object({ type: v.literal('connection'), state: name }),
-    v.object({ type: v.literal('candidate'), line: words }),
+    v.object({ type: v.literal('candidate'), line: longText }),
     v.object({ type: v.literal('probing'), name }),
     v.object({ type: v.literal('stats'), stats }),
-    v.object({ type: v.literal('video-stall'), stage: v.picklist(STAGES), cure: v.picklist(CURES), reason: words }),
+    v.object({
+      type: v.literal('video-stall'),
+      stage: v.picklist(STAGES),
+      action: v.picklist(RECOVERY_ACTIONS),
+      reason: longText,
+    }),
     v.object({
       type: v.literal('video-transition'),
       stage: v.picklist(['codec', 'decoder', 'format']),
       before: name,
       after: name,
     }),
-    v.object({ type: v.literal('happened'), what: v.picklist(HAPPENINGS), text: words }),
-    v.object({ type: v.literal('error'), code: name, message: words }),
+    v.object({ type: v.literal('notification'), what: v.picklist(NOTIFICATIONS), text: longText }),
+    v.object({ type: v.literal('error'), code: name, message: longText }),
   ]),
 )
 
 export const capabilitiesResult: v.GenericSchema<unknown, Capabilities> = v.object({
   version: count,
   backend: v.picklist(['gstreamer', 'stub']),
-  fallbackReason: words,
+  fallbackReason: longText,
   gstreamer: name,
 })

@@ -3,7 +3,7 @@
 // input passes here: the window has the connection for both.
 
 import type { IceServer } from '@nestri/protocol'
-import type { Cure, Stage } from './ladder.ts'
+import type { RecoveryAction, Stage } from './watchdog.ts'
 
 export const WINDOW_CONTRACT_VERSION = 1
 
@@ -64,7 +64,7 @@ export type CommandBody =
   | { type: 'surface'; surface: Surface }
   | { type: 'input'; rules: InputRules }
   /** Whether the room sends pictures, so that their absence is a stall, and how far away it is. */
-  | { type: 'expect'; pictures: boolean; rttMs: number }
+  | { type: 'expect'; frames: boolean; rttMs: number }
   | { type: 'screenshot'; path: string }
   /** Result: the beginning of the player's clipboard. */
   | { type: 'clipboard' }
@@ -97,7 +97,7 @@ export interface WindowStats
     Record<'decodeMs' | 'glassToGlassMs' | 'inputToPhotonMs', { p50: number; p95: number } | null> {}
 
 /** What the native code tells that the player may want to know. */
-export const HAPPENINGS = [
+export const NOTIFICATIONS = [
   'shortcut',
   'captured',
   'gamepad',
@@ -109,7 +109,7 @@ export const HAPPENINGS = [
   'record-error',
   'input-ready',
 ] as const
-export type Happening = (typeof HAPPENINGS)[number]
+export type Notification = (typeof NOTIFICATIONS)[number]
 
 export type WindowEvent =
   /** `streaming`: pictures are shown, for the first time or after a stall. */
@@ -121,8 +121,8 @@ export type WindowEvent =
   | { type: 'probing'; name: string }
   | { type: 'stats'; stats: WindowStats }
   /** `reason`: what GStreamer said, if anything. The cure `connection` is for the receiver to carry out. */
-  | { type: 'video-stall'; stage: Stage; cure: Cure; reason: string }
+  | { type: 'video-stall'; stage: Stage; action: RecoveryAction; reason: string }
   | { type: 'video-transition'; stage: 'codec' | 'decoder' | 'format'; before: string; after: string }
-  | { type: 'happened'; what: Happening; text: string }
+  | { type: 'notification'; what: Notification; text: string }
   /** It cannot go on. */
   | { type: 'error'; code: string; message: string }

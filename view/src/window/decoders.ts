@@ -32,7 +32,7 @@ const WHY_ABSENT: Readonly<Record<Family, string>> = {
 }
 
 /** Best first. `wish` is `auto`, a family or an element; `arch` as Node names it. */
-export function decodersFor(codec: Codec, wish = 'auto', arch: string = process.arch): Decoder[] {
+export function decodersFor(codec: Codec, preference = 'auto', arch: string = process.arch): Decoder[] {
   const name = codec.toLowerCase()
   const elements = {
     nvidia: [`nv${name}dec`],
@@ -51,7 +51,7 @@ export function decodersFor(codec: Codec, wish = 'auto', arch: string = process.
         launch: `${CODECS[codec][text.startsWith('avdec_') ? 'unparsed' : 'parsed']} ! ${text}`,
       })),
     )
-    .filter(({ element, family }) => ['auto', element, family].includes(wish))
+    .filter(({ element, family }) => ['auto', element, family].includes(preference))
 }
 
 export const DECODERS: readonly Decoder[] = (Object.keys(CODECS) as Codec[]).flatMap((codec) => decodersFor(codec))

@@ -56,7 +56,7 @@ async function runInWindow(native: WindowAddon, playing: Playback, command: Comm
     case 'offer':
       return await playing.answer(command)
     case 'expect':
-      return playing.expect(command.pictures, command.rttMs)
+      return playing.expect(command.frames, command.rttMs)
     case 'surface':
       return native.setSurface(command.surface)
     case 'input':

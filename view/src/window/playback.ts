@@ -8,21 +8,21 @@ import type { NativeEvent, WindowAddon } from './addon.ts'
 import { type Codec, CODECS } from './codecs.ts'
 import type { Offer, WindowEvent, WindowRequest } from './contract.ts'
 import { type Decoder, decodersFor, tryDecoder } from './decoders.ts'
-import { figuresOf } from './figures.ts'
+import { statsOf } from './stats.ts'
 import { freeName } from './free-name.ts'
-import { type Cure, Ladder, type Stage } from './ladder.ts'
+import { type RecoveryAction, Watchdog, type Stage } from './watchdog.ts'
 import { readOffer } from './offer.ts'
 
-const LOOK_MS = 250
+const POLL_MS = 250
 /** A lost packet is waited for so long, and two round trips. */
-const PATIENCE_MS = 100
-const MOST_PATIENCE_MS = 1_000
+const LOSS_TIMEOUT_MS = 100
+const MAX_LOSS_TIMEOUT_MS = 1_000
 
 export class Playback {
   readonly #addon: WindowAddon
   readonly #request: WindowRequest
   readonly #emit: (event: WindowEvent) => void
-  readonly #ladder = new Ladder()
+  readonly #watchdog = new Watchdog()
   readonly #copied = new CopiedText()
   /** Why, by element. */
   readonly #refused: Map<string, string>
@@ -34,7 +34,7 @@ export class Playback {
   #isAnswered = false
   #isStreaming = false
   #rttMs = 0
-  #patienceFactor = 1
+  #lossTimeoutFactor = 1
 
   constructor(addon: WindowAddon, request: WindowRequest, emit: (event: WindowEvent) => void) {
     this.#addon = addon
@@ -54,10 +54,10 @@ export class Playback {
     let before = { counts: this.#addon.counts(), atMs: performance.now() }
     setInterval(() => {
       const now = { counts: this.#addon.counts(), atMs: performance.now() }
-      this.#emit({ type: 'stats', stats: figuresOf(before.counts, now.counts, now.atMs - before.atMs) })
+      this.#emit({ type: 'stats', stats: statsOf(before.counts, now.counts, now.atMs - before.atMs) })
       before = now
     }, 1_000)
-    setInterval(() => this.#look(), LOOK_MS)
+    setInterval(() => this.#check(), POLL_MS)
     return output
   }
 
@@ -77,26 +77,26 @@ export class Playback {
     return answer
   }
 
-  expect(pictures: boolean, rttMs: number): void {
-    this.#expects = pictures
+  expect(frames: boolean, rttMs: number): void {
+    this.#expects = frames
     this.#rttMs = rttMs
     this.#setLossTimeout()
-    if (pictures) return
-    this.#ladder.rest()
+    if (frames) return
+    this.#watchdog.rest()
     this.#isStreaming = false
   }
 
   async #choose(codec: Codec): Promise<Decoder> {
-    const wish = this.#request.decoder
+    const preference = this.#request.decoder
     const reasons: string[] = []
-    for (const decoder of decodersFor(codec, wish)) {
+    for (const decoder of decodersFor(codec, preference)) {
       this.#emit({ type: 'probing', name: decoder.element })
       const reason = this.#refused.get(decoder.element) ?? (await tryDecoder(this.#addon, decoder))
       if (reason === '') return decoder
       this.#refused.set(decoder.element, reason)
       reasons.push(`${decoder.element}: ${reason}`)
     }
-    const who = wish === 'auto' ? 'no decoder can show' : `the decoder ${wish} cannot show`
+    const who = preference === 'auto' ? 'no decoder can show' : `the decoder ${preference} cannot show`
     throw new CommandError(
       'ERR_DECODER',
       `${who} the room's ${codec} (${reasons.join('; ') || 'it is for another codec'})`,
@@ -114,47 +114,49 @@ export class Playback {
     if (this.#request.record === '') return
     const path = freeName(this.#request.record)
     await this.#addon.record({ path, launch: CODECS[codec].stored, hasSound: this.#hasSound }).then(
-      () => this.#emit({ type: 'happened', what: 'recording', text: path }),
-      (error: unknown) => this.#emit({ type: 'happened', what: 'record-error', text: messageOf(error) }),
+      () => this.#emit({ type: 'notification', what: 'recording', text: path }),
+      (error: unknown) => this.#emit({ type: 'notification', what: 'record-error', text: messageOf(error) }),
     )
   }
 
-  #look(): void {
+  #check(): void {
     if (!this.#expects || !this.#isAnswered) return
     const ages = this.#addon.ages()
-    const due = this.#ladder.look(ages, performance.now())
-    if (typeof due === 'object') return this.#treat(due.stage, due.cure, '')
-    if (this.#isStreaming || ages.window < 0 || ages.window > LOOK_MS) return
+    const due = this.#watchdog.check(ages, performance.now())
+    if (typeof due === 'object') return this.#onStall(due.stage, due.action, '')
+    if (this.#isStreaming || ages.window < 0 || ages.window > POLL_MS) return
     this.#isStreaming = true
     this.#emit({ type: 'status', state: 'streaming', reason: '' })
   }
 
-  #treat(stage: Stage, cure: Cure, reason: string): void {
+  #onStall(stage: Stage, action: RecoveryAction, reason: string): void {
     this.#isStreaming = false
-    this.#emit({ type: 'video-stall', stage, cure, reason })
-    this.#cure(stage, cure, reason).catch((error: unknown) =>
+    this.#emit({ type: 'video-stall', stage, action, reason })
+    this.#recover(stage, action, reason).catch((error: unknown) =>
       this.#emit({ type: 'error', code: 'ERR_DECODER', message: messageOf(error) }),
     )
   }
 
-  async #cure(stage: Stage, cure: Cure, reason: string): Promise<void> {
+  async #recover(stage: Stage, action: RecoveryAction, reason: string): Promise<void> {
     const decoder = this.#decoder
-    if (cure === 'latency') {
-      this.#patienceFactor *= 2
+    if (action === 'latency') {
+      this.#lossTimeoutFactor *= 2
       this.#setLossTimeout()
-    } else if (cure === 'decoder' && decoder !== undefined) {
+    } else if (action === 'decoder' && decoder !== undefined) {
       this.#refused.set(decoder.element, reason || 'it has stopped giving pictures')
       const other = this.#choose(decoder.codec)
       // The last one stays for the cures that are left, unless the player has named it.
       await this.#use(await (this.#request.decoder === 'auto' ? other.catch(() => decoder) : other))
-    } else if (cure === 'flush' || (cure === 'connection' && stage === 'decoder')) {
+    } else if (action === 'flush' || (action === 'connection' && stage === 'decoder')) {
       await this.#use(decoder)
     }
     this.#addon.requestKeyFrame()
   }
 
   #setLossTimeout(): void {
-    this.#addon.setLossTimeout(Math.min(MOST_PATIENCE_MS, (PATIENCE_MS + 2 * this.#rttMs) * this.#patienceFactor))
+    this.#addon.setLossTimeout(
+      Math.min(MAX_LOSS_TIMEOUT_MS, (LOSS_TIMEOUT_MS + 2 * this.#rttMs) * this.#lossTimeoutFactor),
+    )
   }
 
   #transition(stage: 'codec' | 'decoder' | 'format', after: string): void {
@@ -167,9 +169,9 @@ export class Playback {
   #onBrokenConnection(reason: string): void {
     this.#broken = setTimeout(
       () => {
-        if (this.#expects) this.#treat('network', this.#ladder.onError('network', performance.now()), reason)
+        if (this.#expects) this.#onStall('network', this.#watchdog.onError('network', performance.now()), reason)
       },
-      2 * (LOOK_MS + this.#rttMs),
+      2 * (POLL_MS + this.#rttMs),
     )
   }
 
@@ -183,16 +185,16 @@ export class Playback {
       case 'network-error':
         return this.#onBrokenConnection(text)
       case 'decoder-error':
-        return this.#treat('decoder', this.#ladder.onError('decoder', performance.now()), text)
+        return this.#onStall('decoder', this.#watchdog.onError('decoder', performance.now()), text)
       case 'format':
         this.#transition(type, text)
-        return this.#look()
+        return this.#check()
       case 'connection':
         return this.#emit({ type, state: text })
       case 'candidate':
         return this.#emit({ type, line: text })
       default:
-        return this.#emit({ type: 'happened', what: type, text })
+        return this.#emit({ type: 'notification', what: type, text })
     }
   }
 }

@@ -75,15 +75,15 @@ export function desktopStep(kinds: readonly DesktopKind[], options: DesktopOptio
     try {
       return await running.ready
     } catch (error) {
-      const from = wordsOf(kinds[current])
+      const from = formatDesktop(kinds[current])
       current += 1
-      log.warn({ error: messageOf(error) }, `${from} does not start; ${wordsOf(kinds[current])} is taken instead`)
+      log.warn({ error: messageOf(error) }, `${from} does not start; ${formatDesktop(kinds[current])} is taken instead`)
       throw error
     }
   }
 }
 
-function wordsOf(kind: DesktopKind | undefined): string {
+function formatDesktop(kind: DesktopKind | undefined): string {
   if (kind?.kind === 'xvfb') return 'Xvfb, drawn by the processor,'
   return `labwc, drawn by ${kind?.gpu?.renderer ?? 'the processor'},`
 }

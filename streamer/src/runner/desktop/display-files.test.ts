@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { numberBesideStrangers, requireSockets } from './display-files.ts'
+import { unusedDisplayNumber, requireSockets } from './display-files.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'nestri-sockets-'))
 after(() => rmSync(folder, { recursive: true }))
@@ -25,11 +25,11 @@ test('where X servers cannot make their sockets the folder is named, and what he
 test('a room in a VPN of its own takes no display from a room outside, whose socket it cannot see', () => {
   const sockets = join(folder, 'sockets')
   const listening = `0000: 00000002 00000000 00010000 0001 01 5 ${sockets}/X0\n`
-  assert.equal(numberBesideStrangers(sockets, ''), undefined)
+  assert.equal(unusedDisplayNumber(sockets, ''), undefined)
   mkdirSync(sockets)
   writeFileSync(join(sockets, 'X0'), '')
-  assert.equal(numberBesideStrangers(sockets, listening), undefined, 'the server sees these itself')
-  assert.equal(numberBesideStrangers(sockets, ''), 1)
+  assert.equal(unusedDisplayNumber(sockets, listening), undefined, 'the server sees these itself')
+  assert.equal(unusedDisplayNumber(sockets, ''), 1)
   writeFileSync(join(sockets, 'X1'), '')
-  assert.equal(numberBesideStrangers(sockets, listening), 2)
+  assert.equal(unusedDisplayNumber(sockets, listening), 2)
 })

@@ -19,7 +19,7 @@ import { NestriError } from '@nestri/protocol'
 import type { Resolution } from '@nestri/protocol'
 import { fileProblem, messageOf } from '@nestri/runtime'
 
-/** In the run's private folder: leads to the folder of the screen. The caretaker knows it too. */
+/** In the run's private folder: leads to the folder of the screen. The reaper knows it too. */
 export const SCREEN_LINK = 'screen'
 const MEMORY = '/dev/shm'
 const TMPFS = 0x0102_1994
@@ -49,7 +49,7 @@ export function requireSockets(folder: string = SOCKETS): void {
  * namespace (a VPN's, a container's) may share the folder: ours would not see them, and take their sockets away.
  * @param listening sockets of our own namespace, as /proc/net/unix lists them
  */
-export function numberBesideStrangers(
+export function unusedDisplayNumber(
   folder: string = SOCKETS,
   listening: string = readFileSync('/proc/net/unix', 'latin1'),
 ): number | undefined {

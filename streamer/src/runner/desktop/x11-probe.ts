@@ -70,7 +70,7 @@ export async function probeDisplay(display: string, authority?: Uint8Array): Pro
     socket.setTimeout(0)
     return {
       hasWindow: async () => await hasWindow(socket, input, root),
-      canBeSeen: async () => await hasPicture(socket, input, root),
+      canBeSeen: async () => await hasImage(socket, input, root),
       hasExtension: async (name) => (await queryExtension(socket, input, name)) !== undefined,
       clients: async () => {
         const pids = await clientPids(socket, input, 0)
@@ -223,7 +223,7 @@ function reachesScreen(geometry: Buffer): boolean {
   return x + width > 0 && y + height > 0
 }
 
-async function hasPicture(socket: Socket, input: Input, root: number): Promise<boolean> {
+async function hasImage(socket: Socket, input: Input, root: number): Promise<boolean> {
   // One pixel at 0, 0 with all its planes, as ZPixmap (2).
   const asked = Buffer.alloc(16)
   asked.writeUInt32LE(root)

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { Resolution } from '@nestri/protocol'
 import { findProgram, messageOf, withDeadline } from '@nestri/runtime'
 import type { DesktopOptions } from './desktop.ts'
-import { makeScreenFolder, numberBesideStrangers, removeDisplay, removeScreenFolder } from './display-files.ts'
+import { makeScreenFolder, unusedDisplayNumber, removeDisplay, removeScreenFolder } from './display-files.ts'
 import { layoutParts } from './keyboard-layout.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, Step } from '../steps/step.ts'
@@ -38,7 +38,7 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
             args: xvfbArgs(resolution, {
               authority,
               screenFolder: makeScreenFolder(folder, resolution),
-              number: numberBesideStrangers(),
+              number: unusedDisplayNumber(),
             }),
             env,
             onStdout: number.resolve,

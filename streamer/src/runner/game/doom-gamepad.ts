@@ -6,13 +6,13 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } fr
 import { basename, join } from 'node:path'
 
 /** The pad as SDL numbers it: bus, a checksum of its name, maker, product, version. */
-const PAD = '030003f05e0400008e02000010010000'
+const GAMEPAD_GUID = '030003f05e0400008e02000010010000'
 
 /** Doom's own settings, and those that chocolate-doom adds. The left stick walks, the right one turns. */
 const SETTINGS = {
   'default.cfg': { use_joystick: 1, joyb_fire: 0, joyb_use: 1, joyb_speed: 4, joyb_strafe: -1 },
   'chocolate-doom.cfg': {
-    joystick_guid: `"${PAD}"`,
+    joystick_guid: `"${GAMEPAD_GUID}"`,
     joystick_index: 0,
     joystick_x_axis: 3,
     joystick_y_axis: 1,
@@ -25,13 +25,13 @@ const SETTINGS = {
 } as const
 
 /** Whether the program finds no pad that is plugged in later. Pure. */
-export function looksOnceForPads(command: readonly string[]): boolean {
+export function scansGamepadsOnce(command: readonly string[]): boolean {
   return basename(command[0] ?? '') === 'chocolate-doom'
 }
 
 /** Writes the settings that the home lacks, where `command` is chocolate-doom. */
 export function prepareDoom(command: readonly string[], env: Readonly<Record<string, string>>): void {
-  if (!looksOnceForPads(command)) return
+  if (!scansGamepadsOnce(command)) return
   const data = env['XDG_DATA_HOME'] ?? join(env['HOME'] ?? '', '.local', 'share')
   const folder = join(data, 'chocolate-doom')
   try {

@@ -9,7 +9,7 @@ import type { GameEnding } from './game-ending.ts'
 import { GameTree, isHelper } from './game-tree.ts'
 import { openGameWindows } from './game-windows.ts'
 import type { GameDesktop, GameWindows } from './game-windows.ts'
-import type { Offspring } from '../steps/process-step.ts'
+import type { Descendants } from '../steps/process-step.ts'
 import { isOnScreen } from '../desktop/screen.ts'
 import { foreignPrefixError } from './wine-prefix.ts'
 
@@ -17,7 +17,7 @@ import { foreignPrefixError } from './wine-prefix.ts'
 const HIDDEN_MS = 30_000
 const POLL_MS = 250
 /** Who finds nobody looks again after this time: one process may have started another in the middle of the first look. */
-const SECOND_LOOK_MS = 50
+const RESCAN_MS = 50
 /** How often a game that has had no window yet is checked for one. */
 const WINDOW_POLL_MS = 500
 
@@ -28,7 +28,7 @@ export interface GameProcessesOptions
   mark: string
 }
 
-export class GameProcesses implements Offspring {
+export class GameProcesses implements Descendants {
   readonly #options: GameProcessesOptions
   readonly #tree: GameTree
   readonly #stopping = new AbortController()
@@ -48,15 +48,15 @@ export class GameProcesses implements Offspring {
   async gone(): Promise<void> {
     const { mark, screen } = this.#options
     let seenAtMs = performance.now()
-    let looksAtNobody = 0
+    let emptyScans = 0
     while (this.#ending === undefined) {
       const { pids, isAnyLoading } = lookForMarked(mark)
       const left = pids.filter((pid) => !isHelper(programOf(pid)))
-      looksAtNobody = left.length === 0 && !isAnyLoading() ? looksAtNobody + 1 : 0
-      if (looksAtNobody === 2) break
+      emptyScans = left.length === 0 && !isAnyLoading() ? emptyScans + 1 : 0
+      if (emptyScans === 2) break
       if (left.length === 0 || (await isOnScreen(left, screen)) !== false) seenAtMs = performance.now()
       else if (performance.now() - seenAtMs > HIDDEN_MS) break
-      await pause(looksAtNobody === 0 ? POLL_MS : SECOND_LOOK_MS, this.#stopping.signal)
+      await pause(emptyScans === 0 ? POLL_MS : RESCAN_MS, this.#stopping.signal)
     }
     this.#ending ??= endLeftovers({ ...this.#options, tree: this.#tree })
     this.#stopping.abort()

@@ -6,7 +6,7 @@ import { basename, resolve } from 'node:path'
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
-import { killMarked } from './caretaker.ts'
+import { killMarked } from './reaper.ts'
 import { prepareDoom } from './doom-gamepad.ts'
 import { GameProcesses } from './game-processes.ts'
 import { startProcesses } from '../steps/process-step.ts'
@@ -77,7 +77,7 @@ function startGame(options: GameOptions, env: Variables): RunningStep {
       if (wineProblem !== undefined) throw wineProblem
       return {}
     },
-    offspring: processes,
+    descendants: processes,
     cleanUp: async () => await killMarked(mark, env['PATH'] ?? ''),
     fatal: () => wineProblem,
   })

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { wantsKernelPads } from './gamepads.ts'
+import { wantsKernelGamepads } from './gamepads.ts'
 
 test('pads are devices of the machine where its owner has said so, by a word or by giving a pod the device', () => {
   const pod = { KUBERNETES_SERVICE_HOST: '10.0.0.1' }
@@ -16,7 +16,7 @@ test('pads are devices of the machine where its owner has said so, by a word or 
     ]
   for (const [uinput, env, hasDevice, wanted] of cases) {
     assert.equal(
-      wantsKernelPads({ uinput }, env, () => hasDevice),
+      wantsKernelGamepads({ uinput }, env, () => hasDevice),
       wanted,
       `${uinput} ${JSON.stringify(env)}`,
     )

@@ -9,14 +9,14 @@ import { fileURLToPath } from 'node:url'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
 import type { NativeGamepads } from '../../addon/addon.ts'
-import { looksOnceForPads } from './doom-gamepad.ts'
+import { scansGamepadsOnce } from './doom-gamepad.ts'
 
 const LIBRARY = 'libnestri-pads.so'
 const BUILT = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../../..' : '../../..'}/native/build/preload/`, import.meta.url),
 )
 /** What the system's loader puts for `$LIB`, by the library that programs of that kind take. */
-const PLACES = {
+const LIB_FOLDERS = {
   [LIBRARY]: ['lib/x86_64-linux-gnu', 'lib/aarch64-linux-gnu', 'lib64'],
   'libnestri-pads-32.so': ['lib/i386-linux-gnu', 'lib32'],
 } as const
@@ -36,7 +36,7 @@ export interface Gamepads {
 const UINPUT = '/dev/uinput'
 
 /** Whether players' gamepads are to be devices of the machine. A pod has the device only where its owner gave it one. */
-export function wantsKernelPads(
+export function wantsKernelGamepads(
   { uinput }: Pick<StreamSettings, 'uinput'>,
   env: Environment,
   hasDevice: () => boolean = () => existsSync(UINPUT),
@@ -54,10 +54,10 @@ export function openGamepads(privateFolder: string, command: readonly string[], 
   if (Buffer.byteLength(folder) > LONGEST_FOLDER) return none(`the name of ${privateFolder} is too long`)
   mkdirSync(folder, { mode: 0o700 })
   const libraries = join(privateFolder, 'pads')
-  for (const [name, places] of Object.entries(PLACES)) {
+  for (const [name, subfolders] of Object.entries(LIB_FOLDERS)) {
     if (!existsSync(join(BUILT, name))) continue
-    for (const place of places) {
-      const path = join(libraries, place, LIBRARY)
+    for (const subfolder of subfolders) {
+      const path = join(libraries, subfolder, LIBRARY)
       mkdirSync(dirname(path), { recursive: true })
       symlinkSync(join(BUILT, name), path)
     }
@@ -68,7 +68,7 @@ export function openGamepads(privateFolder: string, command: readonly string[], 
     // SDL asks udev else, which knows the machine's own pads alone.
     SDL_JOYSTICK_DISABLE_UDEV: '1',
   }
-  const atStart = looksOnceForPads(command) ? 1 : 0
+  const atStart = scansGamepadsOnce(command) ? 1 : 0
   return { ofStream: { gamepads: { folder, atStart, byKernel } }, env, reason: '' }
 }
 

@@ -52,7 +52,7 @@ export async function lockHome(options: HomeLockOptions): Promise<HomeLock> {
   const { folder, waitMs, onWait, signal } = options
   const endMs = performance.now() + waitMs
   const sightings: Sightings = new Map()
-  let told = ''
+  let reported = ''
   for (;;) {
     signal.throwIfAborted()
     const holder = await findHolder(options, sightings)
@@ -61,11 +61,11 @@ export async function lockHome(options: HomeLockOptions): Promise<HomeLock> {
       const file = await tryClaim(options)
       if (file !== undefined) return hold(file, startMs, options)
     } else {
-      const words = `room ${holder.room} on ${holder.host}`
-      if (words !== told) onWait(words)
-      told = words
+      const description = `room ${holder.room} on ${holder.host}`
+      if (description !== reported) onWait(description)
+      reported = description
       if (performance.now() >= endMs) {
-        throw new NestriError('ERR_HOME_IN_USE', { folder, problem: `is in use by ${words}` })
+        throw new NestriError('ERR_HOME_IN_USE', { folder, problem: `is in use by ${description}` })
       }
     }
     // Random, so that two runners that have withdrawn for each other do not meet again.

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { initialState, MAX_EARLY_FAILURES, next, nextTickMs, PLAYED_MS, roomRules, STEP_RESTARTS } from './plan.ts'
-import type { EndFacts, RoomEffect, RoomEvent, RoomParts, RoomState, StepId } from './plan.ts'
+import type { EndInfo, RoomEffect, RoomEvent, RoomParts, RoomState, StepId } from './plan.ts'
 
 const EVERYTHING: RoomParts = { desktop: true, audio: true, game: true }
 
@@ -16,24 +16,24 @@ class Room {
     this.state = initialState(roomRules(parts))
   }
 
-  tell(event: RoomEvent): string[] {
+  dispatch(event: RoomEvent): string[] {
     const { state, effects } = next(this.state, event, this.nowMs, 0.999999)
     this.state = state
-    return effects.map(words)
+    return effects.map(formatEffect)
   }
 
   ready(step: StepId): string[] {
-    return this.tell({ type: 'ready', step })
+    return this.dispatch({ type: 'ready', step })
   }
 
-  ended(step: StepId, { fatal = false, inOrder = false, lacks }: Partial<EndFacts> = {}): string[] {
-    return this.tell({ type: 'ended', step, fatal, inOrder, lacks })
+  ended(step: StepId, { fatal = false, inOrder = false, lacks }: Partial<EndInfo> = {}): string[] {
+    return this.dispatch({ type: 'ended', step, fatal, inOrder, lacks })
   }
 
   /** Lets the time pass to the next tick. */
   tick(): string[] {
     this.nowMs = nextTickMs(this.state) ?? this.nowMs
-    return this.tell({ type: 'tick' })
+    return this.dispatch({ type: 'tick' })
   }
 
   kinds(): Record<string, string> {
@@ -41,21 +41,21 @@ class Room {
   }
 }
 
-function words(effect: RoomEffect): string {
+function formatEffect(effect: RoomEffect): string {
   if (effect.type === 'done') return 'done'
   return effect.type === 'retry' ? `retry ${effect.step} ${effect.waitMs}` : `${effect.type} ${effect.step}`
 }
 
 function aRunningRoom(parts: RoomParts = EVERYTHING): Room {
   const room = new Room(parts)
-  room.tell({ type: 'begin' })
+  room.dispatch({ type: 'begin' })
   for (const { id } of room.state.rules) room.ready(id)
   return room
 }
 
 test('each step starts when the one before is ready', () => {
   const room = new Room()
-  assert.deepEqual(room.tell({ type: 'begin' }), ['start desktop'])
+  assert.deepEqual(room.dispatch({ type: 'begin' }), ['start desktop'])
   assert.deepEqual(room.ready('desktop'), ['start audio'])
   assert.deepEqual(room.ready('audio'), ['start streamer'])
   assert.deepEqual(room.ready('streamer'), ['start game'])
@@ -64,13 +64,13 @@ test('each step starts when the one before is ready', () => {
 
 test('a test picture needs neither a desktop nor a game', () => {
   const room = new Room({ desktop: false, audio: false, game: false })
-  assert.deepEqual(room.tell({ type: 'begin' }), ['start streamer'])
+  assert.deepEqual(room.dispatch({ type: 'begin' }), ['start streamer'])
   assert.deepEqual(room.ready('streamer'), [])
 })
 
 test('a game without sound waits for desktop and streamer alone', () => {
   const room = new Room({ desktop: true, audio: false, game: true })
-  assert.deepEqual(room.tell({ type: 'begin' }), ['start desktop'])
+  assert.deepEqual(room.dispatch({ type: 'begin' }), ['start desktop'])
   assert.deepEqual(room.ready('desktop'), ['start streamer'])
   assert.deepEqual(room.ready('streamer'), ['start game'])
 })
@@ -181,7 +181,7 @@ test('a desktop or sound server that ends in order waits like one that fails', (
 
 test('a step that never worked is given up after a few failures, one that has worked never is', () => {
   const room = new Room()
-  room.tell({ type: 'begin' })
+  room.dispatch({ type: 'begin' })
   for (let i = 1; i < MAX_EARLY_FAILURES; i++) {
     assert.match(room.ended('desktop').join(), /^retry desktop/)
     room.tick()
@@ -205,7 +205,7 @@ test('an end that nothing can heal ends the room in order', () => {
 
 test('the room ends in reverse order, one step after the other', () => {
   const room = aRunningRoom()
-  assert.deepEqual(room.tell({ type: 'end' }), ['stop game'])
+  assert.deepEqual(room.dispatch({ type: 'end' }), ['stop game'])
   assert.deepEqual(room.ended('game'), ['stop streamer'])
   assert.deepEqual(room.ended('streamer'), ['stop audio'])
   assert.deepEqual(room.ended('audio'), ['stop desktop'])
@@ -214,12 +214,12 @@ test('the room ends in reverse order, one step after the other', () => {
 
 test('a room can end at any moment of its start', () => {
   const room = new Room()
-  assert.deepEqual(room.tell({ type: 'end' }), ['done'])
+  assert.deepEqual(room.dispatch({ type: 'end' }), ['done'])
 
   const starting = new Room()
-  starting.tell({ type: 'begin' })
+  starting.dispatch({ type: 'begin' })
   starting.ready('desktop')
-  assert.deepEqual(starting.tell({ type: 'end' }), ['stop audio'])
+  assert.deepEqual(starting.dispatch({ type: 'end' }), ['stop audio'])
   assert.deepEqual(starting.ready('audio'), [], 'too late')
   assert.deepEqual(starting.ended('audio'), ['stop desktop'])
   assert.deepEqual(starting.ended('desktop'), ['done'])
@@ -228,7 +228,7 @@ test('a room can end at any moment of its start', () => {
 test('a room that ends starts nothing again', () => {
   const room = aRunningRoom()
   room.ended('game')
-  assert.deepEqual(room.tell({ type: 'end' }), ['stop streamer'])
+  assert.deepEqual(room.dispatch({ type: 'end' }), ['stop streamer'])
   assert.equal(nextTickMs(room.state), undefined)
   assert.deepEqual(room.ended('desktop'), [])
   assert.deepEqual(room.ended('streamer'), ['stop audio'])

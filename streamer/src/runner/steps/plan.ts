@@ -57,12 +57,12 @@ export type RoomEvent =
   | { type: 'begin' }
   | { type: 'ready'; step: StepId }
   /** The step's process is gone and cleaned up after. */
-  | ({ type: 'ended'; step: StepId } & EndFacts)
+  | ({ type: 'ended'; step: StepId } & EndInfo)
   /** Time has passed. */
   | { type: 'tick' }
   | { type: 'end' }
 
-export interface EndFacts {
+export interface EndInfo {
   /** Starting it again is of no use. */
   fatal: boolean
   /** It ended by itself with status 0. */
@@ -138,7 +138,7 @@ function becameReady(state: RoomState, id: StepId, nowMs: number): RoomState {
 
 function ended(
   state: RoomState,
-  { step: id, fatal, inOrder }: { step: StepId } & EndFacts,
+  { step: id, fatal, inOrder }: { step: StepId } & EndInfo,
   nowMs: number,
   random: number,
 ): Transition {

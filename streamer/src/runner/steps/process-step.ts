@@ -14,7 +14,7 @@ export interface ProcessStepOptions {
   /** Time for that, in ms; undefined = any. */
   readyMs?: number
   /** What goes on without the processes that were started; the step lasts as long as it. */
-  offspring?: Offspring
+  descendants?: Descendants
   /** Removes what dead processes left. */
   cleanUp?: (children: readonly Child[]) => Promise<void>
   /** What is thrown where starting again does not help, from how the process ended. */
@@ -22,7 +22,7 @@ export interface ProcessStepOptions {
 }
 
 /** Processes that a step's own ones have started, wherever they stand in the process tree. */
-export interface Offspring {
+export interface Descendants {
   /** Resolves when nothing is left that the step lasts for. */
   gone: () => Promise<void>
   /** Ends all processes of the step, its own `children` too, within a grace period of its own. */
@@ -31,14 +31,14 @@ export interface Offspring {
 
 /** Starts the processes of a step. */
 export function startProcesses(options: ProcessStepOptions): RunningStep {
-  const { programs, ready, readyMs, offspring, cleanUp, fatal } = options
+  const { programs, ready, readyMs, descendants, cleanUp, fatal } = options
   const ending = new AbortController()
   const children = programs.map((program) => spawnChild(program))
   let failure: string | undefined
 
   const end = async (): Promise<StepEnd> => {
     const child = await Promise.race(children.map(async (one) => (await one.exited, one)))
-    await offspring?.gone()
+    await descendants?.gone()
     ending.abort()
     // What is left of their groups goes too.
     await Promise.all(children.map(async (one) => await one.stop({ graceMs: 500 })))
@@ -49,7 +49,7 @@ export function startProcesses(options: ProcessStepOptions): RunningStep {
     return error === undefined ? { reason, inOrder } : { reason, inOrder, fatal: error }
   }
   const stop = async (graceMs: number): Promise<void> => {
-    await offspring?.stop(children)
+    await descendants?.stop(children)
     await Promise.all(children.toReversed().map(async (child) => await child.stop({ graceMs })))
   }
   const becomeReady = async (): Promise<Offers> => {

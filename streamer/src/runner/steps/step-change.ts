@@ -9,11 +9,11 @@ import type { StepId } from './plan.ts'
  * `ended`: by itself and in order, as a game does that is quit from its menu; `failed`: by an error or a signal. Only the game
  * is ever `waiting` (for its home), `stopping` (it may be saving) or `killed` (its grace period ran out).
  */
-export type StepWord = 'waiting' | 'starting' | 'ready' | 'ended' | 'failed' | 'stopping' | 'killed' | 'stopped'
+export type StepStatus = 'waiting' | 'starting' | 'ready' | 'ended' | 'failed' | 'stopping' | 'killed' | 'stopped'
 
 export interface StepChange {
   step: StepId
-  state: StepWord
+  state: StepStatus
   /** Why, or what it does meanwhile; may be empty. */
   reason: string
   /** Time until it is started again, in ms; undefined = it is not, or it runs. */

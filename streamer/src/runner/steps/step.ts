@@ -42,10 +42,10 @@ export interface Step {
 }
 
 /** How a step's exit is told: its status and its last words. */
-export function reasonOf(status: ExitStatus, lastWords: readonly string[]): string {
+export function reasonOf(status: ExitStatus, lastLines: readonly string[]): string {
   const how = status.signal === null ? `ended with exit code ${status.code ?? 'unknown'}` : `ended by ${status.signal}`
   // Who ends in order gives no reason: the last line would be any.
-  const last = status.code === 0 ? undefined : lastWords.at(-1)
+  const last = status.code === 0 ? undefined : lastLines.at(-1)
   return last === undefined ? how : `${how}: ${printable(last)}`
 }
 

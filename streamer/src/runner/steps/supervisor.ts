@@ -49,17 +49,17 @@ export class Supervisor implements AsyncDisposable {
 
   /** Starts the first step; the others follow. */
   start(): void {
-    this.#tell({ type: 'begin' })
+    this.#dispatch({ type: 'begin' })
   }
 
   /** Ends all steps, the last one first. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#tell({ type: 'end' })
+    this.#dispatch({ type: 'end' })
     await this.#done
     clearTimeout(this.#timer)
   }
 
-  #tell(event: RoomEvent): void {
+  #dispatch(event: RoomEvent): void {
     const { clock, random } = this.#options
     const { state, effects } = next(this.#state, event, clock.monotonicMs(), random())
     this.#state = state
@@ -67,7 +67,7 @@ export class Supervisor implements AsyncDisposable {
     clearTimeout(this.#timer)
     const tickMs = nextTickMs(this.#state)
     if (tickMs === undefined) return
-    this.#timer = setTimeout(() => this.#tell({ type: 'tick' }), Math.max(0, tickMs - clock.monotonicMs()) + 1)
+    this.#timer = setTimeout(() => this.#dispatch({ type: 'tick' }), Math.max(0, tickMs - clock.monotonicMs()) + 1)
   }
 
   #carryOut(effect: RoomEffect): void {
@@ -124,7 +124,7 @@ export class Supervisor implements AsyncDisposable {
     this.#offers.set(id, offers)
     this.#options.log.info({ step: id, ...offers }, 'step is ready')
     this.#options.onChange({ step: id, state: 'ready', reason: '' })
-    this.#tell({ type: 'ready', step: id })
+    this.#dispatch({ type: 'ready', step: id })
   }
 
   #onEnded(id: StepId, end: StepEnd): void {
@@ -133,7 +133,7 @@ export class Supervisor implements AsyncDisposable {
     this.#offers.delete(id)
     this.#ends.set(id, end)
     if (wasAsked) this.#options.onChange({ step: id, state: 'stopped', reason: '' })
-    this.#tell({ type: 'ended', step: id, fatal: end.fatal !== undefined, inOrder: end.inOrder, lacks: end.lacks })
+    this.#dispatch({ type: 'ended', step: id, fatal: end.fatal !== undefined, inOrder: end.inOrder, lacks: end.lacks })
   }
 
   #step(id: StepId): Step | undefined {

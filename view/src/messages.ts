@@ -3,23 +3,23 @@
 
 import type { RelayToViewer } from '@nestri/protocol'
 import { type Connection, gameNews, gameWords, outlookWords, type SeatOffer } from '@nestri/protocol/viewer'
-import type { Happening } from './window/contract.ts'
-import type { Cure, Stage } from './window/ladder.ts'
+import type { Notification } from './window/contract.ts'
+import type { RecoveryAction, Stage } from './window/watchdog.ts'
 import { keysOf } from './shortcuts.ts'
 
-export type Told<T> = Extract<RelayToViewer, { type: T }>
+export type RelayMessage<T> = Extract<RelayToViewer, { type: T }>
 
 export interface Situation {
   room: string
   connection: Connection
-  state: Told<'room-state'> | undefined
-  stats: Told<'room-stats'>['stats']
+  state: RelayMessage<'room-state'> | undefined
+  stats: RelayMessage<'room-stats'>['stats']
   isPlayer: boolean
-  hasPicture: boolean
+  hasFrame: boolean
 }
 
 /** A title and more lines, for the middle of the window; none while the game plays. */
-export function noticeOf({ room, connection, state, stats, isPlayer, hasPicture }: Situation): string[] {
+export function noticeOf({ room, connection, state, stats, isPlayer, hasFrame }: Situation): string[] {
   if (connection.kind !== 'joined' || state === undefined) {
     const title = state === undefined ? `Joining ${room}` : 'The relay is lost; trying again'
     return [title, 'refusal' in connection ? connection.refusal.message : '']
@@ -30,12 +30,12 @@ export function noticeOf({ room, connection, state, stats, isPlayer, hasPicture 
   }
   if (state.state !== 'live') return [`Waiting for ${room}`, state.reason]
   const news = gameNews(undefined, stats?.game, 0)
-  if (news === undefined) return hasPicture ? [] : [`Joining ${room}`]
+  if (news === undefined) return hasFrame ? [] : [`Joining ${room}`]
   const { title, text, hint } = gameWords(news, 0)
   return [title, text, hint]
 }
 
-export function seatWords({ text, ask, requests: [request] }: SeatOffer): string {
+export function formatSeatOffer({ text, ask, requests: [request] }: SeatOffer): string {
   if (request !== undefined) return `${request.name} asks for your seat. ${keysOf('give')} gives it.`
   return ask === undefined ? `${text}.` : `${text}. ${keysOf('join')} or Start ${ask.free ? 'takes' : 'asks for'} it.`
 }
@@ -46,7 +46,7 @@ const STALLS: Readonly<Record<Stage, string>> = {
   decoder: 'The decoder gives no pictures',
   window: 'The window draws no pictures',
 }
-const CURES: Readonly<Record<Cure, string>> = {
+const RECOVERY_ACTIONS: Readonly<Record<RecoveryAction, string>> = {
   'key-frame': 'asking for a key frame',
   latency: 'waiting longer for lost packets',
   flush: 'starting the decoder again',
@@ -55,13 +55,21 @@ const CURES: Readonly<Record<Cure, string>> = {
   'give-up': 'nothing has helped',
 }
 
-export function stallWords({ stage, cure, reason }: { stage: Stage; cure: Cure; reason: string }): string {
-  return `${STALLS[stage]}${reason === '' ? '' : ` (${reason})`}: ${CURES[cure]}`
+export function formatStall({
+  stage,
+  action,
+  reason,
+}: {
+  stage: Stage
+  action: RecoveryAction
+  reason: string
+}): string {
+  return `${STALLS[stage]}${reason === '' ? '' : ` (${reason})`}: ${RECOVERY_ACTIONS[action]}`
 }
 
 /** Undefined = it is not worth a word. */
-export function happeningWords(what: Happening, text: string): string | undefined {
-  const words: Partial<Record<Happening, string>> = {
+export function formatNotification(what: Notification, text: string): string | undefined {
+  const messages: Partial<Record<Notification, string>> = {
     captured: `${keysOf('let-go')} gives mouse and keyboard back. ${keysOf('help')} lists all keys.`,
     gamepad: `Gamepad: ${text}`,
     'gamepad-unknown': `The buttons of ${text} are not known. SDL_GAMECONTROLLERCONFIG can name them.`,
@@ -71,5 +79,5 @@ export function happeningWords(what: Happening, text: string): string | undefine
     recording: `Recording to ${text}`,
     'record-error': `The recording has stopped: ${text}`,
   }
-  return words[what]
+  return messages[what]
 }

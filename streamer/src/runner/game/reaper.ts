@@ -55,12 +55,12 @@ export async function killMarked(mark: string, path: string): Promise<void> {
 }
 
 /** Starts a process that clears up after this one. Disposing it ends it without clearing up. */
-export function startCaretaker(mark: string, folder: string, path: string): AsyncDisposable {
+export function startReaper(mark: string, folder: string, path: string): AsyncDisposable {
   writeFileSync(join(folder, DISPLAYS_FILE), '', { mode: 0o600 })
-  return startGuard({ name: 'caretaker', script: CLEAR, args: [mark, folder], path })
+  return startGuard({ name: 'reaper', script: CLEAR, args: [mark, folder], path })
 }
 
-/** Lets the caretaker know of a display. */
+/** Registers a display with the reaper. */
 export function noteDisplay(folder: string, number: string): void {
   appendFileSync(join(folder, DISPLAYS_FILE), `${number}\n`)
 }

@@ -16,7 +16,7 @@ const WITHIN_MS = 60_000
 
 type Setting = Extract<CommandBody, { type: 'surface' | 'input' | 'expect' }>
 
-export class KeptWindow extends EventEmitter<{ event: [WindowEvent]; reopened: []; failed: [unknown] }> {
+export class SupervisedWindow extends EventEmitter<{ event: [WindowEvent]; reopened: []; failed: [unknown] }> {
   /** What draws it. */
   output = ''
   readonly #config: ViewConfig

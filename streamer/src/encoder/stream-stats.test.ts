@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { NativeStats } from '../addon/addon.ts'
-import { addSample, figuresOf, openWindow } from './stream-figures.ts'
+import { addSample, statsOf, openWindow } from './stream-stats.ts'
 
 const SHARES = { clipboard: true, microphone: false }
 
@@ -34,12 +34,12 @@ test('rates are over the window, counters are those of its last sample', () => {
     addSample,
     openWindow(1_000, sample()),
   )
-  const figures = figuresOf(window, { nowMs: 2_000, targetBitrateKbps: 6000, shares: SHARES })
-  assert.equal(figures.framesPerSecond, 60)
-  assert.equal(figures.bitrateKbps, 6000)
-  assert.equal(figures.targetBitrateKbps, 6000)
-  assert.equal(figures.framesEncoded, 160)
-  assert.deepEqual(figures.keyFrames, sample().keyFrames)
+  const stats = statsOf(window, { nowMs: 2_000, targetBitrateKbps: 6000, shares: SHARES })
+  assert.equal(stats.framesPerSecond, 60)
+  assert.equal(stats.bitrateKbps, 6000)
+  assert.equal(stats.targetBitrateKbps, 6000)
+  assert.equal(stats.framesEncoded, 160)
+  assert.deepEqual(stats.keyFrames, sample().keyFrames)
 })
 
 test('percentiles of the samples become one, and samples without frames do not count', () => {
@@ -50,13 +50,13 @@ test('percentiles of the samples become one, and samples without frames do not c
     sample({ encodeMsP50: 6, encodeMsP99: 9 }),
     sample(),
   ].reduce(addSample, openWindow(0, sample()))
-  const figures = figuresOf(window, { nowMs: 1_000, targetBitrateKbps: 1, shares: SHARES })
-  assert.equal(figures.encodeMsP50, 3)
-  assert.equal(figures.encodeMsP99, 9)
+  const stats = statsOf(window, { nowMs: 1_000, targetBitrateKbps: 1, shares: SHARES })
+  assert.equal(stats.encodeMsP50, 3)
+  assert.equal(stats.encodeMsP99, 9)
 })
 
 test('a window without samples is all zeros', () => {
-  const figures = figuresOf(openWindow(0, sample()), { nowMs: 0, targetBitrateKbps: 5, shares: SHARES })
-  assert.equal(figures.framesPerSecond, 0)
-  assert.equal(figures.encodeMsP99, 0)
+  const stats = statsOf(openWindow(0, sample()), { nowMs: 0, targetBitrateKbps: 5, shares: SHARES })
+  assert.equal(stats.framesPerSecond, 0)
+  assert.equal(stats.encodeMsP99, 0)
 })

@@ -16,43 +16,43 @@ import { ExpectedError, makeFolder, messageOf, printable } from '@nestri/runtime
 import type { WindowEvent } from './window/contract.ts'
 import { freeName } from './window/free-name.ts'
 import { picturesFolder } from './desktop.ts'
-import type { Content, Face } from './face.ts'
+import type { Content, Overlay } from './overlay.ts'
 import { failure } from './failure.ts'
-import type { KeptWindow } from './kept-window.ts'
+import type { SupervisedWindow } from './supervised-window.ts'
 import type { RoomLink } from './room-link.ts'
 import { Statistics } from './statistics.ts'
-import { noticeOf, seatWords, stallWords, type Told } from './words.ts'
+import { noticeOf, formatSeatOffer, formatStall, type RelayMessage } from './messages.ts'
 
 /** A link that has never worked is given up after so many dials. One that has is tried for as long as the window is open. */
 const FIRST_DIALS = 3
 const STALL_CODES = { network: 'ERR_NO_MEDIA', frames: 'ERR_NO_MEDIA', decoder: 'ERR_DECODER', window: 'ERR_STALLED' }
 
-export interface VisitOptions {
+export interface ViewerSessionOptions {
   link: RoomLink
   person: Person
   sockets: SignalPlatform
-  window: KeptWindow
-  face: Face
+  window: SupervisedWindow
+  overlay: Overlay
 }
 
-export class Visit implements Disposable {
-  readonly #options: VisitOptions
+export class ViewerSession implements Disposable {
+  readonly #options: ViewerSessionOptions
   readonly #signal: SignalLink
   readonly #statistics = new Statistics()
   readonly #end = Promise.withResolvers<void>()
   #seats: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
-  #seatWords = ''
+  #seatMessage = ''
   #iceServers: readonly IceServer[] = []
-  #state: Told<'room-state'> | undefined
-  #offer: Told<'offer'> | undefined
-  #hasPicture = false
+  #state: RelayMessage<'room-state'> | undefined
+  #offer: RelayMessage<'offer'> | undefined
+  #hasFrame = false
   #isStalled = false
   /** First the runner has gone and now the relay, which is how `nestri start` ends. */
   #isPackingUp = false
 
-  constructor(options: VisitOptions) {
+  constructor(options: ViewerSessionOptions) {
     this.#options = options
-    const { link, person, sockets, window, face } = options
+    const { link, person, sockets, window, overlay } = options
     this.#signal = new SignalLink(
       link,
       {
@@ -65,7 +65,7 @@ export class Visit implements Disposable {
     )
     window.on('event', (event) => this.#onWindow(event))
     window.on('reopened', () => {
-      face.note('The window had ended unexpectedly, and is open again.')
+      overlay.note('The window had ended unexpectedly, and is open again.')
       this.#reconnect('the window was opened again')
     })
   }
@@ -100,8 +100,8 @@ export class Visit implements Disposable {
 
   #onNotice({ code, message }: Refusal): void {
     if (code === 'ERR_CONNECT_TIMEOUT') this.#reconnect(message)
-    else if (code !== 'ERR_DRAINING') this.#options.face.note(message)
-    else this.#isPackingUp = this.#hasPicture && this.#state?.state === 'waiting' && this.#state.outlook === undefined
+    else if (code !== 'ERR_DRAINING') this.#options.overlay.note(message)
+    else this.#isPackingUp = this.#hasFrame && this.#state?.state === 'waiting' && this.#state.outlook === undefined
   }
 
   #onMessage(message: RelayToViewer): void {
@@ -135,14 +135,14 @@ export class Visit implements Disposable {
     this.#show()
   }
 
-  #onSeats({ seats, asks }: Told<'seats'>): void {
+  #onSeats({ seats, asks }: RelayMessage<'seats'>): void {
     this.#seats = { ...this.#seats, seats, asks }
-    const words = seatWords(seatOffer(this.#seats))
-    if (seats.length > 0 && words !== this.#seatWords) this.#options.face.note(words)
-    this.#seatWords = words
+    const text = formatSeatOffer(seatOffer(this.#seats))
+    if (seats.length > 0 && text !== this.#seatMessage) this.#options.overlay.note(text)
+    this.#seatMessage = text
   }
 
-  async #answer(offer: Told<'offer'>): Promise<void> {
+  async #answer(offer: RelayMessage<'offer'>): Promise<void> {
     this.#offer = offer
     const { fresh, negotiation, echoStreamId } = offer
     // One way for every change: a new connection costs a few round trips, after a runner that took seconds.
@@ -162,20 +162,20 @@ export class Visit implements Disposable {
   }
 
   #onWindow(event: WindowEvent): void {
-    const { face } = this.#options
+    const { overlay } = this.#options
     this.#statistics.take(event, this.#signal.rttMs)
-    if (event.type === 'happened' && event.what === 'shortcut') this.#onShortcut(event.text)
+    if (event.type === 'notification' && event.what === 'shortcut') this.#onShortcut(event.text)
     if (event.type === 'status' && event.state === 'streaming') {
-      if (this.#isStalled) face.note('The picture is back.')
-      this.#hasPicture = true
+      if (this.#isStalled) overlay.note('The picture is back.')
+      this.#hasFrame = true
       this.#isStalled = false
     }
     if (event.type === 'video-stall') {
-      const message = stallWords(event)
+      const message = formatStall(event)
       this.#isStalled = true
-      if (event.cure === 'give-up') this.#end.reject(failure({ code: STALL_CODES[event.stage], message }))
-      else face.note(`${message}.`)
-      if (event.cure === 'connection') this.#reconnect(message)
+      if (event.action === 'give-up') this.#end.reject(failure({ code: STALL_CODES[event.stage], message }))
+      else overlay.note(`${message}.`)
+      if (event.action === 'connection') this.#reconnect(message)
     }
     this.#show()
   }
@@ -201,32 +201,32 @@ export class Visit implements Disposable {
     if (name === 'lend' && others.length > 0) {
       const lent = !others.some((other) => other.lent)
       for (const { seat } of others) signal.send({ type: 'seat-lend', seat, lent })
-      this.#options.face.note(lent ? 'All players have keyboard and mouse.' : 'Keyboard and mouse are yours alone.')
+      this.#options.overlay.note(lent ? 'All players have keyboard and mouse.' : 'Keyboard and mouse are yours alone.')
     }
   }
 
   async #screenshot(): Promise<void> {
-    const { window, face, link } = this.#options
+    const { window, overlay, link } = this.#options
     try {
       const folder = picturesFolder()
       await makeFolder(folder)
       const path = freeName(join(folder, `${link.room}.png`))
-      if ((await window.ask({ type: 'screenshot', path })) !== undefined) face.note(`Saved ${path}`)
+      if ((await window.ask({ type: 'screenshot', path })) !== undefined) overlay.note(`Saved ${path}`)
     } catch (error) {
-      face.note(`No screenshot was saved: ${messageOf(error)}`)
+      overlay.note(`No screenshot was saved: ${messageOf(error)}`)
     }
   }
 
   #show(): void {
     const {
       window,
-      face,
+      overlay,
       link: { room },
     } = this.#options
     const { connection, rttMs = 0 } = this.#signal
     if (connection.kind === 'finished' || connection.kind === 'refused' || this.#state?.state === 'ended') return
     const stats = this.#statistics.room?.stats ?? null
-    face.show({
+    overlay.show({
       title: `${room} - Nestri`,
       notice: noticeOf({
         room,
@@ -234,13 +234,13 @@ export class Visit implements Disposable {
         stats,
         state: this.#state,
         isPlayer: this.#seats.role === 'player',
-        hasPicture: this.#hasPicture,
+        hasFrame: this.#hasFrame,
       }),
       statistics: this.#statistics.lines(window.output),
       rights: this.#rights(stats?.shares),
     })
-    const pictures = connection.kind === 'joined' && this.#state?.state === 'live'
-    window.set({ type: 'expect', pictures, rttMs: 20 * Math.round(rttMs / 20) })
+    const frames = connection.kind === 'joined' && this.#state?.state === 'live'
+    window.set({ type: 'expect', frames, rttMs: 20 * Math.round(rttMs / 20) })
   }
 
   #rights(shares = { clipboard: false, microphone: false }): Content['rights'] {

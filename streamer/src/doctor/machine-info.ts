@@ -5,7 +5,7 @@
 import type { ProbedEncoder } from '../encoder/contract.ts'
 import type { Gpu } from '../gpu/inventory.ts'
 
-export interface GpuFacts extends Gpu {
+export interface GpuInfo extends Gpu {
   /** Who may open its render node; undefined = there is no such file. */
   node?: { mode: string; group: number; groupName: string }
   /** Why it cannot be opened, e.g. `EACCES`; empty = it can. */
@@ -15,14 +15,14 @@ export interface GpuFacts extends Gpu {
   reason: string
 }
 
-export interface MachineFacts {
+export interface MachineInfo {
   /** `Debian GNU/Linux 13 (trixie)`. */
   system: string
   /** Release of the kernel. */
   kernel: string
   isContainer: boolean
   user: { id: number; groups: readonly number[] }
-  gpus: readonly GpuFacts[]
+  gpus: readonly GpuInfo[]
   /** undefined = its driver is not loaded. */
   nvidia?: {
     version: string
@@ -40,7 +40,7 @@ export interface MachineFacts {
 }
 
 /** What is looked for: programs by their names, libraries by those of their files. */
-export const LOOKED_FOR = [
+export const CHECKED_NAMES = [
   'labwc',
   'Xwayland',
   'Xvfb',

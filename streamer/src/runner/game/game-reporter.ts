@@ -11,24 +11,24 @@ import type { StepChange } from '../steps/step-change.ts'
 /** Longest reason that the message to the relay takes. */
 const MAX_REASON_CHARS = 500
 
-export class GameNews {
+export class GameReporter {
   #known: KnownGame | undefined
-  #tellGame: (facts: GameFacts) => void = () => undefined
+  #reportGame: (facts: GameFacts) => void = () => undefined
 
   onChange(change: StepChange): void {
     const facts = gameFactsOf(change)
     if (facts === undefined) return
     this.#known = { facts: { ...facts, reason: facts.reason.slice(0, MAX_REASON_CHARS) }, atMs: performance.now() }
-    this.#tell()
+    this.#report()
   }
 
-  /** From now on `tellGame` leads to the stream. */
-  onStream(tellGame: (facts: GameFacts) => void): void {
-    this.#tellGame = tellGame
-    this.#tell()
+  /** From now on `reportGame` leads to the stream. */
+  onStream(reportGame: (facts: GameFacts) => void): void {
+    this.#reportGame = reportGame
+    this.#report()
   }
 
-  #tell(): void {
-    if (this.#known !== undefined) this.#tellGame(gameAt(this.#known, performance.now()))
+  #report(): void {
+    if (this.#known !== undefined) this.#reportGame(gameAt(this.#known, performance.now()))
   }
 }

@@ -9,7 +9,7 @@ import type { NativeStats } from '../addon/addon.ts'
 export type Shares = NonNullable<StreamStats['shares']>
 
 /** What one sample adds to: everything since the last figures were made. */
-export interface FigureWindow {
+export interface StatsWindow {
   startMs: number
   framesEncoded: number
   bytesEncoded: number
@@ -38,19 +38,19 @@ const NOTHING: NativeStats = {
 }
 
 /** An empty window that starts with these counters. */
-export function openWindow(nowMs: number, stats: NativeStats): FigureWindow {
+export function openWindow(nowMs: number, stats: NativeStats): StatsWindow {
   const { framesEncoded, bytesEncoded } = stats
   return { startMs: nowMs, framesEncoded, bytesEncoded, samples: [] }
 }
 
 /** The window with one more sample. */
-export function addSample(window: FigureWindow, stats: NativeStats): FigureWindow {
+export function addSample(window: StatsWindow, stats: NativeStats): StatsWindow {
   return { ...window, samples: [...window.samples, stats] }
 }
 
 /** The figures of a window; its last sample gives the counters. */
-export function figuresOf(
-  window: FigureWindow,
+export function statsOf(
+  window: StatsWindow,
   { nowMs, targetBitrateKbps, shares }: { nowMs: number; targetBitrateKbps: number; shares: Shares },
 ): StreamStats {
   const last = window.samples.at(-1) ?? NOTHING

@@ -4,9 +4,9 @@
 import { printable } from '@nestri/runtime'
 import type { InputRules } from './window/contract.ts'
 import type { Switches } from './config.ts'
-import type { KeptWindow } from './kept-window.ts'
+import type { SupervisedWindow } from './supervised-window.ts'
 import { shortcutLines, SHORTCUTS_BY_LETTER } from './shortcuts.ts'
-import { happeningWords } from './words.ts'
+import { formatNotification } from './messages.ts'
 
 const NOTE_MS = 5_000
 
@@ -26,10 +26,10 @@ export interface Content {
   rights: Omit<InputRules, 'relative' | 'shortcuts'>
 }
 
-export class Face {
-  readonly #window: KeptWindow
+export class Overlay {
+  readonly #window: SupervisedWindow
   readonly #switches: Switches
-  readonly #say: (line: string) => void
+  readonly #print: (line: string) => void
   #content: Content = {
     title: 'Nestri',
     notice: [],
@@ -39,14 +39,14 @@ export class Face {
   #isFinished = false
   readonly #notes: string[] = []
 
-  constructor(window: KeptWindow, switches: Switches, say: (line: string) => void) {
+  constructor(window: SupervisedWindow, switches: Switches, print: (line: string) => void) {
     this.#window = window
     this.#switches = switches
-    this.#say = (line) => say(printable(line))
+    this.#print = (line) => print(printable(line))
     window.on('event', (event) => {
-      if (event.type !== 'happened') return
+      if (event.type !== 'notification') return
       if (event.what === 'shortcut' && event.text in switches) this.#toggle(event.text as keyof Switches)
-      else this.note(happeningWords(event.what, event.text))
+      else this.note(formatNotification(event.what, event.text))
     })
   }
 
@@ -56,7 +56,7 @@ export class Face {
     this.#content = { ...this.#content, ...change }
     const { title, statistics, rights } = this.#content
     const notice = this.#content.notice.filter((line) => line !== '')
-    if (notice[0] !== before) for (const line of notice) this.#say(line)
+    if (notice[0] !== before) for (const line of notice) this.#print(line)
     const { fullscreen, mute, stats, help, mouse } = this.#switches
     const microphone = rights.microphone && this.#switches.microphone
     const clipboard = rights.clipboard && this.#switches.clipboard
@@ -84,7 +84,7 @@ export class Face {
   /** Says something for a moment. */
   note(text: string | undefined): void {
     if (text === undefined || this.#isFinished) return
-    this.#say(text)
+    this.#print(text)
     this.#notes.push(text)
     setTimeout(() => {
       this.#notes.shift()

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nextFault, nextStall, startOfStalls } from './stall-ladder.ts'
-import type { FaultState, StallAction, StallSample } from './stall-ladder.ts'
+import { nextFault, nextStall, startOfStalls } from './stall-watchdog.ts'
+import type { FaultState, StallAction, StallSample } from './stall-watchdog.ts'
 
 const STEP_MS = 250
 

@@ -3,24 +3,24 @@
 
 import type { CommandBody } from '../encoder/contract.ts'
 
-export interface StandingOrders {
+export interface EncoderOverrides {
   /** Whether anybody looks at the room, as far as the relay tells it. */
   readonly watched: boolean
   /** Players who have neither keyboard nor mouse. */
-  readonly padsOnly: readonly string[]
+  readonly gamepadsOnly: readonly string[]
   /** Whether the player wants half the frames, and those sharper. */
   readonly halved: boolean
 }
 
 /** What an encoder does that was told nothing. */
-export const NO_ORDERS: StandingOrders = { watched: true, padsOnly: [], halved: false }
+export const NO_OVERRIDES: EncoderOverrides = { watched: true, gamepadsOnly: [], halved: false }
 
 /** The commands that take an encoder from some orders to others. */
-export function commandsFor(orders: StandingOrders, before: StandingOrders = NO_ORDERS): CommandBody[] {
-  const { watched, padsOnly, halved } = orders
+export function commandsFor(overrides: EncoderOverrides, before: EncoderOverrides = NO_OVERRIDES): CommandBody[] {
+  const { watched, gamepadsOnly, halved } = overrides
   const commands: CommandBody[] = []
   if (watched !== before.watched) commands.push({ type: 'watched', watched })
-  if (padsOnly.join() !== before.padsOnly.join()) commands.push({ type: 'pads-only', viewers: padsOnly })
+  if (gamepadsOnly.join() !== before.gamepadsOnly.join()) commands.push({ type: 'pads-only', viewers: gamepadsOnly })
   if (halved !== before.halved) commands.push({ type: 'halved', halved })
   return commands
 }

@@ -2,7 +2,7 @@
 // What to do when no picture comes: nothing for 2.5 s, then ever stronger cures, and giving up after 20 s. Pure: time and
 // the ages of the newest frames are parameters. The stage that is named is the first one in which frames stop.
 
-import { climb, lastFrameMs, STALL_RUNGS_MS, type Stalled, type Stalls } from '@nestri/native'
+import { checkStalls, lastFrameMs, STALL_STEPS_MS, type Stalled, type Stalls } from '@nestri/native'
 
 /** Where frames stop: nothing is captured, captured frames are not encoded, encoded frames are not sent. */
 export type Stage = 'source' | 'encoder' | 'packets'
@@ -29,7 +29,7 @@ export type StallState = Stalls<Stage>
 
 /** The state at the start of a session: each stage gets its full time for the first frame. */
 export function startOfStalls(nowMs: number): StallState {
-  return { lastMs: { source: nowMs, encoder: nowMs, packets: nowMs }, rung: 0 }
+  return { lastMs: { source: nowMs, encoder: nowMs, packets: nowMs }, step: 0 }
 }
 
 /** The next state and what to do now. Called a few times a second. */
@@ -42,14 +42,14 @@ export function nextStall(state: StallState, sample: StallSample): { state: Stal
     encoder: connected || ages.encoded < 0 ? last(ages.encoded, state.lastMs.encoder) : nowMs,
     packets: connected ? last(ages.sent, state.lastMs.packets) : nowMs,
   }
-  const { state: next, news } = climb({ lastMs, rung: state.rung }, nowMs)
-  if (news === undefined) return { state: next, actions: [] }
-  return { state: next, actions: news === 'recovered' ? [{ kind: news }] : actionsOf(news) }
+  const { state: next, change } = checkStalls({ lastMs, step: state.step }, nowMs)
+  if (change === undefined) return { state: next, actions: [] }
+  return { state: next, actions: change === 'recovered' ? [{ kind: change }] : actionsOf(change) }
 }
 
 function actionsOf({ stage, stalledMs, attempt }: Stalled<Stage>): StallAction[] {
   const report: StallAction = { kind: 'report', stage, stalledMs, attempt }
-  if (attempt === STALL_RUNGS_MS.length) return [report, { kind: 'fatal', stage, stalledMs }]
+  if (attempt === STALL_STEPS_MS.length) return [report, { kind: 'fatal', stage, stalledMs }]
   // Nothing behind the capture can cure a capture that stands still.
   if (stage === 'source') return [report]
   return [report, attempt <= 2 ? { kind: 'key-frame' } : { kind: 'restart-encoder' }]

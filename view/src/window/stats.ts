@@ -5,7 +5,7 @@ import { percentile } from '@nestri/protocol/viewer'
 import type { Counts } from './addon.ts'
 import type { WindowStats } from './contract.ts'
 
-export function figuresOf(before: Counts, now: Counts, ms: number): WindowStats {
+export function statsOf(before: Counts, now: Counts, ms: number): WindowStats {
   const rate = (name: 'packets' | 'missedPackets' | 'frames' | 'decoded' | 'shown' | 'bytes'): number =>
     (1_000 * Math.max(0, now[name] - before[name])) / ms
   const { jitterMs, keyFrames, inputBacklogBytes } = now
