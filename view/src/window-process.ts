@@ -4,8 +4,8 @@
 import { entryOf, NativeProcess, type NativeProcessOptions } from '@nestri/native'
 import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
-import { type Capabilities, type CommandBody, WINDOW_CONTRACT_VERSION, type WindowEvent } from './window/contract.ts'
-import { capabilitiesResult, parseOutputLine } from './window/contract-parser.ts'
+import { capabilitiesResult, parseOutputLine, WINDOW_CONTRACT_VERSION } from './window/contract.ts'
+import type { Capabilities, CommandBody, WindowEvent } from './window/contract.ts'
 import type { ViewConfig } from './config.ts'
 import { failure } from './failure.ts'
 

@@ -40,3 +40,6 @@ export class CommandError extends Error {
     this.code = code
   }
 }
+
+/** A command as its sender writes it: NativeProcess adds the id. */
+export type WithoutId<Command> = Command extends unknown ? Omit<Command, 'id'> : never

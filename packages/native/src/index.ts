@@ -2,8 +2,8 @@
 // Runs an addon in a child process, so that a crash in native code does not end the program.
 
 export { CommandError } from './contract.ts'
-export type { Failure } from './contract.ts'
-export { commandParser, count, name, outputParser, sdp, longText } from './line-parser.ts'
+export type { Failure, WithoutId } from './contract.ts'
+export { commandParser, count, longText, name, outputParser, sdp } from './line-parser.ts'
 export type { CommandParser, OutputParser } from './line-parser.ts'
 export { loadNative } from './load-addon.ts'
 export { entryOf, NativeProcess } from './native-process.ts'

@@ -5,6 +5,7 @@
 import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
 import { isInDist } from '@nestri/runtime'
+import type { DirectOptions, NativeSource } from './options.ts'
 
 /** A GStreamer property, as introspection shows it. */
 export interface NativeProperty {
@@ -64,24 +65,6 @@ export interface RenderTrial {
   reason: string
 }
 
-export type NativeSource =
-  /** A moving picture that also draws the frame clock (packages/protocol/src/frame-clock.ts). */
-  | { kind: 'test' }
-  /** The screen of an X server, taken when something was drawn on it, pointer included. */
-  | { kind: 'x11'; display: string }
-  /**
-   * Screencopy of the first output of the compositor at this socket, pointer included. With a render node in `gpu` the
-   * pictures stay there, and the encoder's text scales them; else they come in memory of the machine.
-   */
-  | { kind: 'wayland'; display: string; gpu?: string }
-
-/** The desktop that gets the input. */
-export type NativeInput =
-  /** Through XTEST. With `focuses` a click gives its window the keyboard: the room's own window manager leaves that to us. */
-  | { kind: 'x11'; display: string; focuses?: boolean }
-  /** Through a keyboard and a mouse of the compositor's own; `layout` is XKB's name, such as `de` or `us(intl)`. */
-  | { kind: 'wayland'; display: string; layout: string }
-
 export interface NativeEncoder {
   codec: 'h264' | 'vp8' | 'av1' | 'h265'
   /** gst-launch text as in ProbeOptions, from raw video to encoded video; the element named `encoder` gets the key-frame events. */
@@ -109,32 +92,15 @@ export interface NativeAudio {
   rtpCaps: string
 }
 
-/** Where games find the players' gamepads (native/preload). */
-export interface NativeGamepads {
-  folder: string
-  /** Pads that are there before anybody plays: some games look for them only when they start. */
-  atStart: number
-  /** Whether they are devices of the machine, where it allows that. */
-  byKernel: boolean
-}
-
-export interface SessionOptions {
+export interface SessionOptions extends DirectOptions {
   source: NativeSource
   widthPx: number
   heightPx: number
   framerateFps: number
   encoder: NativeEncoder
   audio: NativeAudio | null
-  /** null = input is decoded and counted but goes nowhere. */
-  input: NativeInput | null
-  /** null = games have no gamepads. */
-  gamepads: NativeGamepads | null
-  /** Whether players paste into the room and copy out of it. */
-  sharesClipboard: boolean
   /** gst-launch text that plays a player's Opus where programs record, or empty: microphones are not allowed. */
   microphone: string
-  /** STUN server for webrtcbin as `stun://host:port`, or empty. */
-  stunServer: string
   /** Ids of the RTP header extensions that are put on every video packet (packages/protocol/src/codecs.ts). */
   extensions: { absCaptureTime: number; playoutDelay: number; mid: number }
   /** SCTP stream id of the frame echo channel, opened negotiated at start. */

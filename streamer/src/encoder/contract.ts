@@ -1,121 +1,157 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the host and the encoder process say to each other, in the form of ../child/contract.ts. Parsing is in
-// contract-parser.ts.
+// The commands and events between the host and the encoder process, in the line protocol of @nestri/native. The types
+// are inferred from the schemas.
 
-import type { EncoderFacts, StreamStats, VideoCodec } from '@nestri/protocol'
-import type { NativeInput, NativeGamepads, NativeSource } from '../addon/addon.ts'
-import type { EncoderPreference } from '../pipeline/choose.ts'
-import type { AudioSettings, SoundDevice, VideoSettings } from '../pipeline/describe.ts'
-import type { LiveBitrate } from '../pipeline/encoder-record.ts'
-import type { Stage } from './stall-watchdog.ts'
+import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
+import { encoderFacts, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
+import * as v from 'valibot'
+import { captureSource, directOptions } from '../addon/options.ts'
+import {
+  audioSettings,
+  codec,
+  encoderPreference,
+  encoderType,
+  kbps,
+  soundDevice,
+  videoSettings,
+} from '../pipeline/settings.ts'
+import { STAGES } from './stall-watchdog.ts'
 
 /** Version of this file's messages; an encoder answers another one with `version-mismatch`. */
 export const ENCODER_CONTRACT_VERSION = 1
 
+const id = count
+const base64 = v.pipe(v.string(), v.base64(), v.maxLength(Math.ceil(MAX_INPUT_BYTES / 3) * 4))
+const backend = v.picklist(['gstreamer', 'stub'])
+
 /** Everything that a session is started with. */
-export interface SessionRequest {
-  source: NativeSource
-  video: VideoSettings
-  preference: EncoderPreference
-  audio: AudioSettings | null
-  /** The desktop that gets the input, or null. */
-  input: NativeInput | null
-  /** null = the game has no gamepads. */
-  gamepads: NativeGamepads | null
-  /** Whether players paste into the room and copy out of it. */
-  sharesClipboard: boolean
-  /** Where players' microphones are heard; null = nowhere. */
-  microphone: SoundDevice | null
-  /** `stun://host:port`, or empty. */
-  stunServer: string
-}
+const session = v.object({
+  source: captureSource,
+  video: videoSettings,
+  preference: encoderPreference,
+  audio: v.nullable(audioSettings),
+  /** Where players' microphones are played; null = nowhere. */
+  microphone: v.nullable(soundDevice),
+  ...directOptions.entries,
+})
+export type SessionRequest = v.InferOutput<typeof session>
 
-/** What can be asked of the encoder process. */
-export type CommandBody =
-  | { type: 'hello'; version: number }
+const command = v.variant('type', [
+  /** Result: Capabilities. */
+  v.object({ type: v.literal('hello'), id, version: count }),
   /** Chooses and probes an encoder, then captures and encodes. The offer follows as an event. Result: Started. */
-  | { type: 'start'; session: SessionRequest }
-  /** Probes every known encoder of `codecs` and reports each; for `--capabilities`. Result: ProbedEncoder[]. */
-  | { type: 'probe'; video: VideoSettings; preference: EncoderPreference; codecs: readonly VideoCodec[] }
-  | { type: 'answer'; sdp: string }
-  | { type: 'bitrate'; bitrateKbps: number }
-  /** Whether anybody sees the picture; until it is told somebody does. */
-  | { type: 'watched'; watched: boolean }
-  /** Half the frames, each with twice the bits: the player wants it sharp. */
-  | { type: 'halved'; halved: boolean }
-  | { type: 'keyframe'; reason: 'join' | 'request' | 'drop' }
-  /** For tests, base64: in a room, input goes from the data channel to the injector without us. */
-  | { type: 'input'; viewer: string; message: string }
-  | { type: 'input-stream'; viewer: string; channel: 'input' | 'motion'; streamId: number }
-  | { type: 'input-stream-closed'; streamId: number }
+  v.object({ type: v.literal('start'), id, session }),
+  /** Probes every known encoder of `codecs`; for `--capabilities`. Result: ProbedEncoder[]. */
+  v.object({
+    type: v.literal('probe'),
+    id,
+    video: videoSettings,
+    preference: encoderPreference,
+    codecs: v.pipe(v.array(codec), v.readonly()),
+  }),
+  v.object({ type: v.literal('answer'), id, sdp }),
+  v.object({ type: v.literal('bitrate'), id, bitrateKbps: kbps }),
+  /** Whether anybody is watching; true until this is sent. */
+  v.object({ type: v.literal('watched'), id, watched: v.boolean() }),
+  /** Half the frames, each with twice the bits, for a player who prefers sharpness. */
+  v.object({ type: v.literal('halved'), id, halved: v.boolean() }),
+  v.object({ type: v.literal('keyframe'), id, reason: v.picklist(['join', 'request', 'drop']) }),
+  /** For tests. In a room, input goes from the data channel straight to the injector. */
+  v.object({ type: v.literal('input'), id, viewer: name, message: base64 }),
+  v.object({
+    type: v.literal('input-stream'),
+    id,
+    viewer: name,
+    channel: v.picklist(['input', 'motion']),
+    streamId: count,
+  }),
+  v.object({ type: v.literal('input-stream-closed'), id, streamId: count }),
   /** Releases everything that this viewer holds down. */
-  | { type: 'release'; viewer: string }
-  /** Viewers who have neither keyboard nor mouse. Replaces the list before. */
-  | { type: 'pads-only'; viewers: readonly string[] }
-  /** Replaces encoder and webrtcbin while capture and game go on; a new offer follows. */
-  /** `overlap`: the old connection goes on until the new one has taken over. */
-  | { type: 'restart-encoder'; overlap?: boolean }
+  v.object({ type: v.literal('release'), id, viewer: name }),
+  /** Viewers who have neither keyboard nor mouse. Replaces the previous list. */
+  v.object({ type: v.literal('pads-only'), id, viewers: v.pipe(v.array(name), v.readonly()) }),
+  /**
+   * Replaces encoder and webrtcbin while capture and game go on; a new offer follows. With `overlap`, the old connection
+   * stays until the new one has taken over.
+   */
+  v.object({ type: v.literal('restart-encoder'), id, overlap: v.exactOptional(v.boolean()) }),
   /** Result: StreamStats. */
-  | { type: 'stats' }
+  v.object({ type: v.literal('stats'), id }),
   /** Ends the session and the process. */
-  | { type: 'stop' }
-
-/** A command as it is on the wire. */
-export type Command = CommandBody & { id: number }
+  v.object({ type: v.literal('stop'), id }),
+])
+export type Command = v.InferOutput<typeof command>
+export type CommandBody = WithoutId<Command>
 
 /** Result of `hello`. */
-export interface Capabilities {
-  version: number
-  backend: 'gstreamer' | 'stub'
-  requestedBackend: 'gstreamer' | 'stub'
-  /** Why another backend than the requested one speaks; empty when it is the requested one. */
-  fallbackReason: string
+export const capabilitiesResult = v.object({
+  version: count,
+  backend,
+  requestedBackend: backend,
+  /** Why the requested backend is not used; empty if it is. */
+  fallbackReason: longText,
   /** Version of GStreamer, empty with the stub. */
-  gstreamer: string
+  gstreamer: name,
   /** Elements of encoders that are registered and known. */
-  encoders: string[]
-}
+  encoders: v.array(name),
+})
+export type Capabilities = v.InferOutput<typeof capabilitiesResult>
 
 /** Result of `start`. */
-export interface Started {
-  encoder: EncoderFacts
+export const startedResult = v.object({
+  encoder: encoderFacts,
   /** Settings that the element has no property for. */
-  missing: string[]
+  missing: v.array(longText),
   /** What a bitrate change costs with this encoder. */
-  liveBitrate: LiveBitrate
-}
+  liveBitrate: v.picklist(['smooth', 'key-frame']),
+})
+export type Started = v.InferOutput<typeof startedResult>
 
-/** One encoder by one memory path, as it was found. */
-export interface ProbedEncoder {
-  name: string
-  codec: VideoCodec
-  type: 'hardware' | 'software'
-  works: boolean
-  /** Why not; empty when it works. */
-  reason: string
-  /** Median time to encode a frame in milliseconds; 0 where it does not work. */
-  encodeMs: number
-  missing: string[]
-  quirks: string[]
-  /** gst-launch text with which it was tried; empty where it does not fit at all. */
-  launch: string
+/** The probe result of one encoder with one memory path. */
+const probedEncoder = v.object({
+  name,
+  codec,
+  type: encoderType,
+  works: v.boolean(),
+  /** Why not; empty if it works. */
+  reason: longText,
+  /** Median time to encode a frame; 0 if it does not work. */
+  encodeMs: v.number(),
+  missing: v.array(longText),
+  quirks: v.array(longText),
+  /** gst-launch text with which it was tried; empty if it was ruled out before. */
+  launch: longText,
   /** Property of `encoder` that takes the bitrate, and how many of its units are one kbit/s. */
-  bitrateProperty: string
-  bitrateUnitsPerKbps: number
-}
+  bitrateProperty: name,
+  bitrateUnitsPerKbps: v.number(),
+})
+export type ProbedEncoder = v.InferOutput<typeof probedEncoder>
+export const probedResult = v.array(probedEncoder)
 
-export type EncoderEvent =
+const event = v.variant('type', [
   /** `ready` = both pipelines play, `streaming` = the relay gets media, `stopped` = the last event of a process. */
-  | { type: 'status'; state: 'starting' | 'ready' | 'streaming' | 'stopped'; reason: string }
-  | { type: 'offer'; sdp: string }
-  | { type: 'connection'; state: 'new' | 'connecting' | 'connected' | 'disconnected' | 'failed' | 'closed' }
-  /** Told before each probe, so that an encoder in which the process dies is known. Empty = the probes are over. */
-  | { type: 'probing'; name: string }
-  | { type: 'log'; level: 'debug' | 'info' | 'warn' | 'error'; message: string }
+  v.object({
+    type: v.literal('status'),
+    state: v.picklist(['starting', 'ready', 'streaming', 'stopped']),
+    reason: longText,
+  }),
+  v.object({ type: v.literal('offer'), sdp }),
+  v.object({
+    type: v.literal('connection'),
+    state: v.picklist(['new', 'connecting', 'connected', 'disconnected', 'failed', 'closed']),
+  }),
+  /** Sent before each probe, so that the host knows which encoder crashed the process. Empty = probing is over. */
+  v.object({ type: v.literal('probing'), name }),
+  v.object({ type: v.literal('log'), level: v.picklist(['debug', 'info', 'warn', 'error']), message: longText }),
   /** Once a second while a session runs. */
-  | { type: 'stats'; stats: StreamStats }
-  | { type: 'video-stall'; stage: Stage; stalledMs: number; attempt: number }
-  | { type: 'video-transition'; stage: string; before: string; after: string }
-  | { type: 'input-ready'; streamId: number }
-  /** The session cannot go on; the process ends after it. `encoder` = the candidate that failed, empty where none did. */
-  | { type: 'error'; code: string; message: string; encoder: string }
+  v.object({ type: v.literal('stats'), stats: streamStats }),
+  v.object({ type: v.literal('video-stall'), stage: v.picklist(STAGES), stalledMs: count, attempt: count }),
+  v.object({ type: v.literal('video-transition'), stage: name, before: longText, after: longText }),
+  v.object({ type: v.literal('input-ready'), streamId: count }),
+  /** The session cannot go on, and the process ends. `encoder` = the candidate that failed, or empty. */
+  v.object({ type: v.literal('error'), code: name, message: longText, encoder: name }),
+])
+export type EncoderEvent = v.InferOutput<typeof event>
+
+export const parseCommandLine = commandParser<Command>(command)
+export const parseOutputLine = outputParser<EncoderEvent>(event)

@@ -3,9 +3,14 @@
 
 import { entryOf, NativeProcess, type NativeProcessOptions } from '@nestri/native'
 import * as v from 'valibot'
-import { ENCODER_CONTRACT_VERSION } from './contract.ts'
+import {
+  capabilitiesResult,
+  ENCODER_CONTRACT_VERSION,
+  parseOutputLine,
+  probedResult,
+  startedResult,
+} from './contract.ts'
 import type { Capabilities, CommandBody, EncoderEvent, ProbedEncoder, SessionRequest, Started } from './contract.ts'
-import { capabilitiesResult, parseOutputLine, probedResult, startedResult } from './contract-parser.ts'
 import { registryEnv } from './encoder-registry.ts'
 
 /** Longest times that are waited, in ms. Before its greeting each GPU's driver is asked what it encodes. */

@@ -10,11 +10,11 @@ import type { NativeAddon, NativeEvent, NativeSession, ProbeOptions } from '../a
 import { chooseEncoder, copiesOf, liveBitrateOf } from '../pipeline/choose.ts'
 import type { Candidate, Registry } from '../pipeline/choose.ts'
 import { describeAudio, describeEncoder, describeProbe, describeSession } from '../pipeline/describe.ts'
-import type { VideoSettings } from '../pipeline/describe.ts'
-import { ENCODERS } from '../pipeline/encoders.ts'
-import type { BackendEvents, CommandOf, EncoderBackend } from './backend.ts'
+import type { VideoSettings } from '../pipeline/settings.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './contract.ts'
+import { ENCODERS } from '../pipeline/encoders.ts'
+import type { BackendEvents, CommandOf, EncoderBackend } from './backend.ts'
 import { probeAll } from './probe-all.ts'
 import { countSlowSeconds } from './slow-encoder.ts'
 import { startFailure } from './start-failure.ts'
@@ -91,7 +91,8 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   async #start(request: SessionRequest): Promise<Started> {
-    const { video, preference, source } = request
+    const { preference, ...parts } = request
+    const { video, source } = parts
     const gpuOf = ({ path }: Candidate): { gpu?: string } =>
       path.from === 'DMABuf' ? { gpu: preference.gpu.cardPath } : {}
     const { candidate, facts } = await chooseEncoder(
@@ -103,15 +104,10 @@ export class GstreamerBackend implements EncoderBackend {
     this.#events.emit({ type: 'probing', name: '' })
     const { native, missing } = describeEncoder(candidate, video)
     const options = describeSession({
+      ...parts,
       source: source.kind === 'wayland' ? { ...source, ...gpuOf(candidate) } : source,
-      video,
       encoder: native,
       audio: request.audio === null ? null : describeAudio(request.audio),
-      input: request.input,
-      gamepads: request.gamepads,
-      sharesClipboard: request.sharesClipboard,
-      microphone: request.microphone,
-      stunServer: request.stunServer,
     })
     const session = this.#addon.openSession(options, (event) => this.#onNative(event))
     const running = this.#watch(session, candidate, request)

@@ -6,10 +6,10 @@ import type { NativeAddon } from '../addon/addon.ts'
 import { listCandidates } from '../pipeline/choose.ts'
 import type { Candidate, Registry } from '../pipeline/choose.ts'
 import { describeEncoder, unitsPerKbit } from '../pipeline/describe.ts'
-import type { VideoSettings } from '../pipeline/describe.ts'
+import type { VideoSettings } from '../pipeline/settings.ts'
+import type { ProbedEncoder } from './contract.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
 import type { CommandOf } from './backend.ts'
-import type { ProbedEncoder } from './contract.ts'
 
 interface Machine {
   registry: Registry

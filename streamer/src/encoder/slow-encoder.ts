@@ -3,7 +3,7 @@
 // young; only fewer of them are seen, and nothing else would tell why. Pure.
 
 import type { StreamStats } from '@nestri/protocol'
-import type { VideoSettings } from '../pipeline/describe.ts'
+import type { VideoSettings } from '../pipeline/settings.ts'
 
 /** A start, or a moment of load, is not worth a word. */
 const SLOW_SECONDS = 5

@@ -5,7 +5,8 @@
 import { checkStalls, lastFrameMs, STALL_STEPS_MS, type Stalled, type Stalls } from '@nestri/native'
 
 /** Where frames stop: nothing is captured, captured frames are not encoded, encoded frames are not sent. */
-export type Stage = 'source' | 'encoder' | 'packets'
+export const STAGES = ['source', 'encoder', 'packets'] as const
+export type Stage = (typeof STAGES)[number]
 
 /** What is known at one moment. */
 export interface StallSample {

@@ -42,6 +42,12 @@ test('rates are over the window, counters are those of its last sample', () => {
   assert.deepEqual(stats.keyFrames, sample().keyFrames)
 })
 
+test('gamepads are reported with the field names of the relay protocol', () => {
+  const window = addSample(openWindow(1_000, sample()), sample({ gamepads: [{ gamepad: 1, readers: 2 }] }))
+  const stats = statsOf(window, { nowMs: 2_000, targetBitrateKbps: 6000, shares: SHARES })
+  assert.deepEqual(stats.pads, [{ pad: 1, readers: 2 }])
+})
+
 test('percentiles of the samples become one, and samples without frames do not count', () => {
   const none = sample({ encodeMsP50: 0, encodeMsP99: 0, captureToSendMsP50: 0, captureToSendMsP99: 0 })
   const window = [

@@ -5,7 +5,8 @@ import { NestriError } from '@nestri/protocol'
 import { nvidia122, nvidia126, software, va, vaOnSecondNode } from '../../test/support/fake-registries.ts'
 import type { ProbeResult } from '../addon/addon.ts'
 import { chooseEncoder, listCandidates } from './choose.ts'
-import type { EncoderPreference, Probe, Registry } from './choose.ts'
+import type { Probe, Registry } from './choose.ts'
+import type { EncoderPreference } from './settings.ts'
 
 function aPreference(changes: Partial<EncoderPreference> = {}): EncoderPreference {
   return {

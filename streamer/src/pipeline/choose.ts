@@ -4,39 +4,13 @@
 // Never falls back silently: what was asked for and did not work is part of the result.
 
 import { NestriError } from '@nestri/protocol'
-import type { EncoderFacts, VideoCodec } from '@nestri/protocol'
+import type { EncoderFacts } from '@nestri/protocol'
 import type { NativeElement, ProbeResult } from '../addon/addon.ts'
 import type { EncoderRecord, GpuDevice, GstreamerVersion, LiveBitrate, MemoryPath, Registry } from './encoder-record.ts'
 import { ENCODERS, encoderRecord } from './encoders.ts'
+import type { EncoderPreference, Rejection } from './settings.ts'
 
 export type { Registry } from './encoder-record.ts'
-
-/** What a room asks for. */
-export interface EncoderPreference {
-  codec: VideoCodec
-  /** GStreamer element, or empty for the best that works. */
-  element: string
-  /** Kind that is tried first. */
-  type: 'hardware' | 'software'
-  /** Whether anything else may be taken where the wish does not work. */
-  fallback: 'allow' | 'deny'
-  bitDepth: 8 | 10
-  gpu: GpuPreference
-  /** `DMABuf`: the capture can leave its frames on the GPU, and does so for an encoder that takes them there. */
-  frameMemory: MemoryPath['from']
-  /** Ways that must not be tried again, e.g. because the process died in them. */
-  excluded: readonly Rejection[]
-}
-
-export interface GpuPreference {
-  /** `none`: no GPU may be used. */
-  mode: 'exclusive' | 'shared' | 'none'
-  vendor: 'auto' | 'nvidia' | 'amd' | 'intel'
-  /** Index among the GPUs of the vendor; -1 = the first. */
-  index: number
-  /** Device node, e.g. `/dev/dri/renderD129`, or empty. */
-  cardPath: string
-}
 
 /** One encoder by one memory path. */
 export interface Candidate {
@@ -51,11 +25,6 @@ export interface Candidate {
   renamed: Readonly<Record<string, string>>
   /** False = taken only because what was asked for does not work. */
   asked: boolean
-}
-
-export interface Rejection {
-  name: string
-  reason: string
 }
 
 /** Everything that may be tried, in order, and why the rest may not. */
@@ -152,7 +121,7 @@ function isAsked(record: EncoderRecord, preference: EncoderPreference): boolean 
   return preference.element === '' ? record.type === preference.type : record.element === preference.element
 }
 
-function deviceOf({ index, cardPath }: GpuPreference): GpuDevice {
+function deviceOf({ index, cardPath }: EncoderPreference['gpu']): GpuDevice {
   return { index: Math.max(0, index), renderNode: /renderD\d+$/.exec(cardPath)?.[0] ?? '' }
 }
 

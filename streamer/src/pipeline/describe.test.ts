@@ -15,7 +15,7 @@ import {
 import { listCandidates } from './choose.ts'
 import type { Candidate, Registry } from './choose.ts'
 import { describeAudio, describeEncoder, describeProbe, describeSession } from './describe.ts'
-import type { VideoSettings } from './describe.ts'
+import type { VideoSettings } from './settings.ts'
 
 function someVideo(changes: Partial<VideoSettings> = {}): VideoSettings {
   return {

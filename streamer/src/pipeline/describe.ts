@@ -4,30 +4,11 @@
 
 import { ECHO_STREAM_ID, HEADER_EXTENSIONS, OPUS, VIDEO_CODECS } from '@nestri/protocol'
 import type { VideoCodec } from '@nestri/protocol'
-import type {
-  NativeAudio,
-  NativeElement,
-  NativeEncoder,
-  NativeInput,
-  NativeGamepads,
-  NativeSource,
-  ProbeOptions,
-  SessionOptions,
-} from '../addon/addon.ts'
+import type { NativeAudio, NativeElement, NativeEncoder, ProbeOptions, SessionOptions } from '../addon/addon.ts'
+import type { DirectOptions, NativeSource } from '../addon/options.ts'
 import type { Candidate } from './choose.ts'
-import type { BitrateProperty, BufferProperty, VideoInfo, RateControl, Setting } from './encoder-record.ts'
-
-/** What is asked of the picture's encoder, whichever it is. */
-export interface VideoSettings extends VideoInfo {
-  rateControl: RateControl
-  bitrateKbps: number
-  maxBitrateKbps: number
-  /** Constant quantizer, 1..51; used with `cqp`. */
-  quantizer: number
-  latency: 'lowest-latency' | 'highest-quality'
-  /** Distance of periodic key frames in seconds; 0 = on demand only. */
-  keyFrameSeconds: number
-}
+import type { BitrateProperty, BufferProperty, Setting, VideoInfo } from './encoder-record.ts'
+import type { AudioSettings, SoundDevice, VideoSettings } from './settings.ts'
 
 /** Quality of variable bitrate where the encoder takes a quality: visually good for moving pictures. */
 const VBR_QUANTIZER = 23
@@ -212,20 +193,6 @@ function rtpCapsOf(codec: VideoCodec): string {
   ].join(',')
 }
 
-/** A device of a sound server. */
-export interface SoundDevice {
-  /** PulseAudio's, or PipeWire's that speaks like it; empty for the default one. */
-  server: string
-  device: string
-}
-
-/** What is asked of the sound. */
-export interface AudioSettings extends SoundDevice {
-  bitrateKbps: number
-  rateControl: 'cbr' | 'vbr'
-  channels: 1 | 2
-}
-
 /** Largest RTP packet without the IP and UDP headers: fits every path, tunnels included. */
 const MTU_BYTES = 1200
 /** Opus frames of 10 ms: half of the default's latency for a few per cent more bitrate. */
@@ -272,22 +239,17 @@ function describeMicrophone({ server, device }: SoundDevice): string {
   return `opusdec plc=true ! audioconvert ! audioresample ! ${sink}`
 }
 
-export interface SessionParts {
+export interface SessionParts extends DirectOptions {
   source: NativeSource
   video: VideoSettings
   encoder: NativeEncoder
   audio: NativeAudio | null
-  input: NativeInput | null
-  gamepads: NativeGamepads | null
-  sharesClipboard: boolean
   microphone: SoundDevice | null
-  /** `stun://host:port`, or empty. */
-  stunServer: string
 }
 
 /** The addon's description of a whole session. */
 export function describeSession(parts: SessionParts): SessionOptions {
-  const { source, video, encoder, audio, input, gamepads, sharesClipboard, microphone, stunServer } = parts
+  const { source, video, encoder, audio, microphone, ...direct } = parts
   const { absCaptureTime, playoutDelay, mid } = HEADER_EXTENSIONS
   return {
     source,
@@ -296,11 +258,8 @@ export function describeSession(parts: SessionParts): SessionOptions {
     framerateFps: video.framerateFps,
     encoder,
     audio,
-    input,
-    gamepads,
-    sharesClipboard,
+    ...direct,
     microphone: microphone === null ? '' : describeMicrophone(microphone),
-    stunServer,
     extensions: {
       absCaptureTime: absCaptureTime.id,
       playoutDelay: playoutDelay.id,

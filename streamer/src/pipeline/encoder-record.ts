@@ -4,18 +4,13 @@
 
 import type { VideoCodec } from '@nestri/protocol'
 import type { NativeElement } from '../addon/addon.ts'
+import type { VideoSettings } from './settings.ts'
 
 /** The registered element of that name, or null. */
 export type Registry = (element: string) => NativeElement | null
 
-/** Facts about machine and picture that settings may depend on. */
-export interface VideoInfo {
-  /** Processor cores that may be used. */
-  cores: number
-  widthPx: number
-  heightPx: number
-  framerateFps: number
-}
+/** What an encoder's properties may depend on. */
+export type VideoInfo = Pick<VideoSettings, 'cores' | 'widthPx' | 'heightPx' | 'framerateFps'>
 
 /**
  * Something to set on the element: `property=value` texts of which the first that the element really has is taken,
@@ -76,7 +71,7 @@ export interface RateSettings {
   quantizer: number
 }
 
-export type RateControl = 'cbr' | 'vbr' | 'cqp'
+export type RateControl = VideoSettings['rateControl']
 
 /** What a bitrate change while it runs costs. */
 export type LiveBitrate =

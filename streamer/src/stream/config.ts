@@ -8,7 +8,7 @@ import type { Environment, StreamSettings } from '@nestri/protocol'
 import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { LogLevel } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
-import type { NativeGamepads } from '../addon/addon.ts'
+import type { NativeGamepads } from '../addon/options.ts'
 
 export interface StreamerConfig {
   settings: StreamSettings

@@ -5,10 +5,9 @@ import { NestriError, withDefaultPort } from '@nestri/protocol'
 import type { StreamSettings } from '@nestri/protocol'
 import type { Machine } from './config.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
+import type { NativeGamepads, NativeInput, NativeSource } from '../addon/options.ts'
 import type { SessionRequest } from '../encoder/contract.ts'
-import type { NativeInput, NativeGamepads, NativeSource } from '../addon/addon.ts'
-import type { EncoderPreference, Rejection } from '../pipeline/choose.ts'
-import type { AudioSettings, VideoSettings } from '../pipeline/describe.ts'
+import type { AudioSettings, EncoderPreference, Rejection, VideoSettings } from '../pipeline/settings.ts'
 
 /** Source of the room's own sink, which its supervisor makes; other programs' sound is not streamed. */
 export const ROOM_MONITOR = 'nestri.monitor'

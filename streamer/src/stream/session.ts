@@ -8,7 +8,7 @@
 import { ERRORS } from '@nestri/protocol'
 import type { EncoderFacts, RelayToRunner, RunnerMessage } from '@nestri/protocol'
 import type { CommandBody, EncoderEvent, Started } from '../encoder/contract.ts'
-import type { Rejection } from '../pipeline/choose.ts'
+import type { Rejection } from '../pipeline/settings.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
 import { commandsFor, NO_OVERRIDES } from './encoder-overrides.ts'
 import type { EncoderOverrides } from './encoder-overrides.ts'

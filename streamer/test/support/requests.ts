@@ -2,8 +2,7 @@
 // A session request for tests: the test source at 720p60 without sound, changed where a test needs it.
 
 import type { SessionRequest } from '../../src/encoder/contract.ts'
-import type { EncoderPreference } from '../../src/pipeline/choose.ts'
-import type { VideoSettings } from '../../src/pipeline/describe.ts'
+import type { EncoderPreference, VideoSettings } from '../../src/pipeline/settings.ts'
 
 export function aRequest({
   video = {},

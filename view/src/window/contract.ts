@@ -1,103 +1,101 @@
 // SPDX-License-Identifier: Apache-2.0
-// What `nestri view` and its window process say to each other, in the form of ../child/contract.ts. Neither media nor
-// input passes here: the window has the connection for both.
+// The commands and events between `nestri view` and its window process, in the line protocol of @nestri/native. The
+// types are inferred from the schemas. Media and input do not pass here: the window has its own WebRTC connection.
 
-import type { IceServer } from '@nestri/protocol'
-import type { RecoveryAction, Stage } from './watchdog.ts'
+import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
+import { iceServer } from '@nestri/protocol'
+import * as v from 'valibot'
+import { RECOVERY_ACTIONS, STAGES } from './watchdog.ts'
 
 export const WINDOW_CONTRACT_VERSION = 1
 
-export interface WindowRequest {
-  widthPx: number
-  heightPx: number
-  vsync: boolean
-  /** 0 = every picture is shown. */
-  maxFps: number
+const id = count
+const flag = v.boolean()
+
+const window = v.object({
+  widthPx: count,
+  heightPx: count,
+  vsync: flag,
+  /** 0 = every frame is shown. */
+  maxFps: count,
   /** `auto`, a family of decoders, or an element. */
-  decoder: string
-  /** Decoders in which a window has died. */
-  excluded: readonly string[]
-  /** A file; a number is added where it exists. Empty = nothing is recorded. */
-  record: string
-}
+  decoder: name,
+  /** Decoders that have crashed a window process. */
+  excluded: v.pipe(v.array(name), v.readonly()),
+  /** A file; a number is added if it exists. Empty = nothing is recorded. */
+  record: longText,
+})
+export type WindowRequest = v.InferOutput<typeof window>
 
-/** What the window looks like, beside the picture. Empty texts are not shown. */
-export interface Surface {
-  title: string
-  fullscreen: boolean
-  muted: boolean
+/** Everything that the window shows besides the video. Empty texts are hidden. */
+const surface = v.object({
+  title: longText,
+  fullscreen: flag,
+  muted: flag,
   /** In the middle; its first line is the title. */
-  notice: string
+  notice: longText,
   /** At the bottom. */
-  note: string
+  note: longText,
   /** In the corner, with a tab between two columns. */
-  table: string
-}
+  table: longText,
+})
+export type Surface = v.InferOutput<typeof surface>
 
-/** What the player may send, and wants to. */
-export interface InputRules {
-  viewer: string
-  seated: boolean
-  keys: boolean
-  relative: boolean
-  clipboard: boolean
-  microphone: boolean
+/** The input that the room allows and the player has switched on. */
+const rules = v.object({
+  viewer: name,
+  ...v.entriesFromList(['seated', 'keys', 'relative', 'clipboard', 'microphone'], flag),
   /** Names of shortcuts by their letter. */
-  shortcuts: Readonly<Record<string, string>>
-}
+  shortcuts: v.record(v.string(), name),
+})
+export type InputRules = v.InferOutput<typeof rules>
 
-export interface Offer {
-  sdp: string
-  iceServers: readonly IceServer[]
-  echoStreamId: number | null
-}
+const offer = v.object({ sdp, iceServers: v.pipe(v.array(iceServer), v.readonly()), echoStreamId: v.nullable(count) })
+export type Offer = v.InferOutput<typeof offer>
 
-export type CommandBody =
+const command = v.variant('type', [
   /** Result: Capabilities. */
-  | { type: 'hello'; version: number }
-  /** Opens the window, hidden until `surface`. Result: what draws it. */
-  | { type: 'start'; window: WindowRequest }
-  /** Tries a decoder. Result: why it is refused; empty where it works. */
-  | { type: 'probe'; element: string }
+  v.object({ type: v.literal('hello'), id, version: count }),
+  /** Opens the window, hidden until `surface`. Result: its renderer. */
+  v.object({ type: v.literal('start'), id, window }),
+  /** Tests a decoder. Result: why it is refused; empty if it works. */
+  v.object({ type: v.literal('probe'), id, element: name }),
   /** A new connection; the offer has all candidates of the relay. Result: the answer. */
-  | ({ type: 'offer' } & Offer)
-  | { type: 'surface'; surface: Surface }
-  | { type: 'input'; rules: InputRules }
-  /** Whether the room sends pictures, so that their absence is a stall, and how far away it is. */
-  | { type: 'expect'; frames: boolean; rttMs: number }
-  | { type: 'screenshot'; path: string }
+  v.object({ type: v.literal('offer'), id, ...offer.entries }),
+  v.object({ type: v.literal('surface'), id, surface }),
+  v.object({ type: v.literal('input'), id, rules }),
+  /** Whether the room sends frames, so that their absence is a stall, and the round-trip time to it. */
+  v.object({ type: v.literal('expect'), id, frames: flag, rttMs: count }),
+  v.object({ type: v.literal('screenshot'), id, path: longText }),
   /** Result: the beginning of the player's clipboard. */
-  | { type: 'clipboard' }
-  | { type: 'stop' }
+  v.object({ type: v.literal('clipboard'), id }),
+  v.object({ type: v.literal('stop'), id }),
+])
+export type Command = v.InferOutput<typeof command>
+export type CommandBody = WithoutId<Command>
 
-export type Command = CommandBody & { id: number }
-
-export interface Capabilities {
-  version: number
-  backend: 'gstreamer' | 'stub'
+export const capabilitiesResult = v.object({
+  version: count,
+  backend: v.picklist(['gstreamer', 'stub']),
   /** Why it is the stub. */
-  fallbackReason: string
-  gstreamer: string
-}
+  fallbackReason: longText,
+  gstreamer: name,
+})
+export type Capabilities = v.InferOutput<typeof capabilitiesResult>
 
 /** Of the last second. */
-export interface WindowStats
-  extends Record<
-      | 'fps'
-      | 'shownFps'
-      | 'droppedFps'
-      | 'bitrateKbps'
-      | 'lossPercent'
-      | 'jitterMs'
-      | 'framesDropped'
-      | 'keyFrames'
-      | 'inputBacklogBytes',
-      number
-    >,
-    Record<'decodeMs' | 'glassToGlassMs' | 'inputToPhotonMs', { p50: number; p95: number } | null> {}
+const stats = v.object({
+  ...v.entriesFromList(['fps', 'shownFps', 'droppedFps', 'bitrateKbps', 'lossPercent', 'jitterMs'], v.number()),
+  ...v.entriesFromList(['framesDropped', 'keyFrames', 'inputBacklogBytes'], count),
+  ...v.entriesFromList(
+    ['decodeMs', 'glassToGlassMs', 'inputToPhotonMs'],
+    v.nullable(v.object({ p50: v.number(), p95: v.number() })),
+  ),
+})
+export type WindowStats = v.InferOutput<typeof stats>
 
-/** What the native code tells that the player may want to know. */
-export const NOTIFICATIONS = [
+/** Events of the addon that may be shown to the player. */
+const notification = v.picklist([
   'shortcut',
   'captured',
   'gamepad',
@@ -108,21 +106,36 @@ export const NOTIFICATIONS = [
   'recording',
   'record-error',
   'input-ready',
-] as const
-export type Notification = (typeof NOTIFICATIONS)[number]
+])
+export type Notification = v.InferOutput<typeof notification>
 
-export type WindowEvent =
-  /** `streaming`: pictures are shown, for the first time or after a stall. */
-  | { type: 'status'; state: 'streaming' | 'stopped'; reason: string }
-  | { type: 'connection'; state: string }
-  /** One of ours. The relay learns it from our packets. */
-  | { type: 'candidate'; line: string }
-  /** Before a decoder is tried, so that one in which the process dies is known. */
-  | { type: 'probing'; name: string }
-  | { type: 'stats'; stats: WindowStats }
-  /** `reason`: what GStreamer said, if anything. The cure `connection` is for the receiver to carry out. */
-  | { type: 'video-stall'; stage: Stage; action: RecoveryAction; reason: string }
-  | { type: 'video-transition'; stage: 'codec' | 'decoder' | 'format'; before: string; after: string }
-  | { type: 'notification'; what: Notification; text: string }
-  /** It cannot go on. */
-  | { type: 'error'; code: string; message: string }
+const event = v.variant('type', [
+  /** `streaming`: frames are shown, for the first time or after a stall. */
+  v.object({ type: v.literal('status'), state: v.picklist(['streaming', 'stopped']), reason: longText }),
+  v.object({ type: v.literal('connection'), state: name }),
+  /** A local ICE candidate. The relay learns it from our packets. */
+  v.object({ type: v.literal('candidate'), line: longText }),
+  /** Sent before a decoder is tested, so that the parent knows which one crashed the process. */
+  v.object({ type: v.literal('probing'), name }),
+  v.object({ type: v.literal('stats'), stats }),
+  /** `reason`: GStreamer's error, if any. The parent carries out the action `connection`. */
+  v.object({
+    type: v.literal('video-stall'),
+    stage: v.picklist(STAGES),
+    action: v.picklist(RECOVERY_ACTIONS),
+    reason: longText,
+  }),
+  v.object({
+    type: v.literal('video-transition'),
+    stage: v.picklist(['codec', 'decoder', 'format']),
+    before: name,
+    after: name,
+  }),
+  v.object({ type: v.literal('notification'), what: notification, text: longText }),
+  /** The window cannot go on. */
+  v.object({ type: v.literal('error'), code: name, message: longText }),
+])
+export type WindowEvent = v.InferOutput<typeof event>
+
+export const parseCommandLine = commandParser<Command>(command)
+export const parseOutputLine = outputParser<WindowEvent>(event)

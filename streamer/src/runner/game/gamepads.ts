@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
-import type { NativeGamepads } from '../../addon/addon.ts'
+import type { NativeGamepads } from '../../addon/options.ts'
 import { scansGamepadsOnce } from './doom-gamepad.ts'
 
 const LIBRARY = 'libnestri-pads.so'

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseCommandLine, parseOutputLine } from './contract-parser.ts'
+import { parseCommandLine, parseOutputLine } from './contract.ts'
 
 const BROKEN: readonly [line: string, id: number | null, code: string][] = [
   ['{', null, 'invalid-json'],

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Schemas of the session options that the host sends to the encoder process in the form that the addon takes.
+
+import { count, name } from '@nestri/native'
+import * as v from 'valibot'
+
+export const captureSource = v.variant('kind', [
+  /** A test pattern that also draws the frame clock (packages/protocol/src/frame-clock.ts). */
+  v.object({ kind: v.literal('test') }),
+  /** The screen of an X server, including the pointer. */
+  v.object({ kind: v.literal('x11'), display: name }),
+  /** The first output of the compositor at this socket, including the pointer. */
+  v.object({ kind: v.literal('wayland'), display: name }),
+])
+
+/**
+ * With a render node in `gpu`, Wayland frames stay on that GPU and the encoder's launch text scales them. Otherwise they
+ * arrive in system memory.
+ */
+export type NativeSource = v.InferOutput<typeof captureSource> & { gpu?: string }
+
+const input = v.variant('kind', [
+  /** Through XTEST. With `focuses` a click gives its window the keyboard: the room's own window manager leaves that to us. */
+  v.object({ kind: v.literal('x11'), display: name, focuses: v.exactOptional(v.boolean()) }),
+  /** Through a virtual keyboard and pointer; `layout` is an XKB name, such as `de` or `us(intl)`. */
+  v.object({ kind: v.literal('wayland'), display: name, layout: name }),
+])
+export type NativeInput = v.InferOutput<typeof input>
+
+const gamepads = v.object({
+  /** Where games find the players' gamepads (native/preload). */
+  folder: name,
+  /** How many are plugged in before anybody plays: some games detect them only at start. */
+  atStart: count,
+  /** Whether they are uinput devices, if the machine allows that. */
+  byKernel: v.boolean(),
+})
+export type NativeGamepads = v.InferOutput<typeof gamepads>
+
+/** Options that reach the addon unchanged. A new one is set in stream/session-request.ts and read in convert.cpp. */
+export const directOptions = v.object({
+  /** The desktop that gets the input; null = input is decoded and counted, then dropped. */
+  input: v.nullable(input),
+  /** null = games have no gamepads. */
+  gamepads: v.nullable(gamepads),
+  /** Whether players paste into the room and copy out of it. */
+  sharesClipboard: v.boolean(),
+  /** STUN server for webrtcbin as `stun://host:port`, or empty. */
+  stunServer: name,
+})
+export type DirectOptions = v.InferOutput<typeof directOptions>
