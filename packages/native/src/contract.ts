@@ -8,9 +8,6 @@ import { MAX_MESSAGE_BYTES } from '@nestri/protocol'
 /** Longest line in either direction, in bytes: an offer with room to spare. Checked before JSON.parse. */
 export const MAX_LINE_BYTES: number = MAX_MESSAGE_BYTES
 
-/** Bytes that may wait in the child's standard input; above that input commands are dropped. */
-export const MAX_PENDING_BYTES: number = 64 * 1024
-
 /** Why a command was refused or failed: a code of packages/protocol/src/errors.ts or of `BrokenCommand`. */
 export interface Failure {
   code: string

@@ -4,7 +4,7 @@
 
 import { describeExit, isInDist, ownProgram, spawnChild, withDeadline } from '@nestri/runtime'
 import type { Child, ExitStatus, Logger } from '@nestri/runtime'
-import { CommandError, MAX_PENDING_BYTES, type Reply } from './contract.ts'
+import { CommandError, type Reply } from './contract.ts'
 import type { OutputParser } from './line-parser.ts'
 
 /** Longest waits for a reply, and for its end. */
@@ -89,11 +89,6 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
     } finally {
       this.#waiting.delete(id)
     }
-  }
-
-  /** Bytes that it has not read yet; above MAX_PENDING_BYTES input is to be dropped. */
-  get congested(): boolean {
-    return this.#child.pendingBytes > MAX_PENDING_BYTES
   }
 
   /** Ends it at once, because it does not answer. `onEnded` follows. */
