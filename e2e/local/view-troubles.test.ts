@@ -90,7 +90,7 @@ describe('nestri view', () => {
     const env = { ...screen.env, XDG_DATA_HOME: screen.folder }
     await using room = await openLauncher(clockRoom('lan'), { XDG_DATA_HOME: screen.folder }, ['--lan'])
     const link = room.player.replace(/^https?:\/\/[^:]+/, 'https://127.0.0.1')
-    await endsWith(startView([link, '--trust', 'ab'.repeat(32)], env), /another certificate/)
+    await endsWith(startView([link, '--trust', 'ab'.repeat(32)], env), /a certificate that does not match/)
     {
       await using view = startView([link], env)
       const half = await view.says(/^(\w\w:){16}$/)

@@ -206,7 +206,7 @@ describe('nestri view', () => {
   test('a decoder that stops giving pictures gets each cure, and is replaced', async () => {
     writeFileSync(file('fault'), 'stall')
     for (const cure of ['asking for a key frame', 'waiting longer', 'starting the decoder again', 'trying another']) {
-      await view.says(new RegExp(`^The decoder gives no pictures: ${cure}`))
+      await view.says(new RegExp(`^The decoder outputs no frames: ${cure}`))
     }
     await view.says(/^The picture is back/)
     await screen.showsNewPicture()

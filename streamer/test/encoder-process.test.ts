@@ -115,7 +115,7 @@ test('a session captures, offers, offers again after an encoder restart, and end
   assert.match(sdp, /packetization-mode=1/)
   assert.match(sdp, /a=extmap:8 .*playout-delay/)
   assert.match(sdp, /a=extmap:7 .*abs-capture-time/)
-  await assert.rejects(encoder.process.start(aRequest()), /a session runs already/)
+  await assert.rejects(encoder.process.start(aRequest()), /a session is already running/)
   await encoder.next('stats', 1)
   const stats = (await encoder.process.request({ type: 'stats' })) as { framesCaptured: number }
   assert.ok(stats.framesCaptured > 30)

@@ -96,7 +96,7 @@ test('a relay that falls silent is left and tried again', async () => {
   await using relay = await openFakeRelay({ silent: true })
   await using streamer = startStreamer(relay.url)
   await relay.next('announce', 2)
-  assert.ok(streamer.lines.some((line) => line.includes('nothing was heard of the relay')))
+  assert.ok(streamer.lines.some((line) => line.includes('no response from the relay')))
 })
 
 test('a room that is closed ends the streamer with 0', async () => {

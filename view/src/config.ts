@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The command line of `nestri view`, and the variables that it knows from OpenNOW. A flag goes before a variable.
+// The flags of `nestri view`, and the OpenNOW variables that it accepts. Flags take precedence.
 
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -20,14 +20,14 @@ Plays a room in a window. Without a link, it waits for one on the clipboard.
   --size WxH           of the window (1280x720)
   --name NAME          what other players see
   --watch              leave free seats alone
-  --mouse MODE         game (movements) or desktop (places)
+  --mouse MODE         game (relative) or desktop (absolute)
   --quality PREFERENCE       automatic, sharper or smoother
   --mute, --stats      begin without sound, or with statistics
   --clipboard          copy and paste between this machine and the room
   --microphone         speak into the room
-  --record FILE.mkv    save picture and sound as they arrive
+  --record FILE.mkv    save video and audio as they arrive
   --decoder NAME       auto, ${FAMILIES.join(', ')}, or one that --doctor lists
-  --max-fps N          show at most N pictures a second
+  --max-fps N          show at most N frames a second
   --vsync              wait for the screen: later, but nothing tears
   --trust SHA256       fingerprint of the certificate of a room with --lan
   --doctor             show what draws and decodes here

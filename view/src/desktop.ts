@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What `nestri view` asks of the player's desktop: a place in its menu, its browser, and its folder for pictures.
+// Desktop integration of `nestri view`: the menu entry, the browser and the folder for screenshots.
 
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `nestri view --doctor`: what draws the window, and each decoder with the result of its trial.
+// `nestri view --doctor`: prints the window's renderer and the test result of each decoder.
 
 import { type Logger, messageOf } from '@nestri/runtime'
 import { type Codec, CODECS } from './window/codecs.ts'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Why `nestri view` ends against the player's will, and what helps.
+// The errors that end `nestri view`, each with a hint.
 
 import { ExpectedError } from '@nestri/runtime'
 
@@ -16,6 +16,6 @@ export function failure({ code, message }: { code: string; message: string }): E
   return new ExpectedError({
     code,
     message,
-    hint: HINTS[code] ?? '--verbose tells more. The link also opens in a browser.',
+    hint: HINTS[code] ?? '--verbose prints details. The link also opens in a browser.',
   })
 }

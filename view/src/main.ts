@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `nestri view`: plays a room without a browser. This process talks to the relay; picture, sound and input are the
-// matter of its child, ../window/main.ts.
+// `nestri view`: plays a room without a browser. This process talks to the relay; its child, window/main.ts, handles
+// video, audio and input.
 
 import { ExitError, isExpectedError, runApp, sentenceOf, standardOutput } from '@nestri/runtime'
 import { readConfig, USAGE } from './config.ts'

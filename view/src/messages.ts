@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the window says. Pure.
+// The messages that the window shows. Pure.
 
 import type { RelayToViewer } from '@nestri/protocol'
 import { type Connection, gameNews, gameWords, outlookWords, type SeatOffer } from '@nestri/protocol/viewer'
@@ -42,9 +42,9 @@ export function formatSeatOffer({ text, ask, requests: [request] }: SeatOffer): 
 
 const STALLS: Readonly<Record<Stage, string>> = {
   network: 'No packets come from the relay',
-  frames: 'Too many packets are lost for a whole picture',
-  decoder: 'The decoder gives no pictures',
-  window: 'The window draws no pictures',
+  frames: 'Too many packets are lost to complete a frame',
+  decoder: 'The decoder outputs no frames',
+  window: 'The window draws no frames',
 }
 const RECOVERY_ACTIONS: Readonly<Record<RecoveryAction, string>> = {
   'key-frame': 'asking for a key frame',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// All that the player reads in the window, and the switches of its shortcuts. The terminal gets the same sentences.
+// The text shown over the video, and the toggles behind the shortcuts. Notices are also printed to the terminal.
 
 import { printable } from '@nestri/runtime'
 import type { InputRules } from './window/contract.ts'
@@ -96,7 +96,7 @@ export class Overlay {
   #toggle(name: keyof Switches): void {
     const isOn = !this.#switches[name]
     if (isOn && (name === 'clipboard' || name === 'microphone') && !this.#content.rights[name]) {
-      this.note(`The room takes no ${name} from you: its host has to allow it, and you need a seat.`)
+      this.note(`The ${name} is not allowed: the room's host must enable it, and you need a seat.`)
       return
     }
     this.#switches[name] = isOn

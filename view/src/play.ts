@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// From a command line to the end of an evening: window, link, certificate, room.
+// One run of `nestri view`: opens the window, reads the link, checks the certificate and joins the room.
 
 import { access, constants } from 'node:fs/promises'
 import { dirname } from 'node:path'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The window's own keys, each together with Ctrl and the left Alt. Those that the page has are the same.
+// The window's shortcuts, all with Ctrl and left Alt. They match those of the web page.
 
 export const SHORTCUTS = {
   'let-go': ['q', 'give mouse and keyboard back'],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The window's statistics: the rows and the cause of lag that the page shows, and what was done about stalls.
+// The window's stats table: the same rows and lag diagnosis as the web page, plus recent stalls.
 
 import { lagCause, type LagFigures, overlayRows, UNKNOWN } from '@nestri/protocol/viewer'
 import type { WindowEvent, WindowStats } from './window/contract.ts'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A window that comes back as it was when its process dies, without the decoder that crashed it.
+// Restarts the window process when it dies, restores its settings, and excludes the decoder that crashed it.
 
 import { EventEmitter } from 'node:events'
 import { CommandError } from '@nestri/native'
@@ -79,7 +79,7 @@ export class SupervisedWindow extends EventEmitter<{ event: [WindowEvent]; reope
   }
 
   #send(setting: Setting): void {
-    this.ask(setting).catch((error: unknown) => this.#log.warn({ err: error }, 'the window refuses a setting'))
+    this.ask(setting).catch((error: unknown) => this.#log.warn({ err: error }, 'the window rejected a setting'))
   }
 
   /** Only one of a GPU: the fault may as well lie elsewhere, and after software there is nothing left. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether the player sits in front of a television or holds a console, where a window is of no use.
+// Detects a TV or a handheld console, on which the window starts in fullscreen.
 
 import { globSync, readFileSync } from 'node:fs'
 import type { Environment } from '@nestri/protocol'

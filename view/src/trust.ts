@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Certificates that no authority has signed, such as that of `--lan`. The player agrees once for each host and
-// certificate, as with ssh, and the invite goes nowhere before that.
+// Trust on first use for self-signed certificates, such as that of `--lan`. The player confirms each host and
+// certificate once, as with ssh. The invite is not sent before that.
 
 import type { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
@@ -29,7 +29,7 @@ export async function trustRelay(
   if (trust !== undefined && trust !== fingerprint.replaceAll(':', '')) {
     throw failure({
       code: 'ERR_UNTRUSTED',
-      message: `${url.host} has another certificate than --trust names: ${fingerprint}`,
+      message: `${url.host} has a certificate that does not match --trust: ${fingerprint}`,
     })
   }
   const folder = join(dataFolder, 'nestri')
@@ -40,7 +40,7 @@ export async function trustRelay(
     const title = known.some((one) => one.startsWith(`${url.host} `))
       ? `The certificate of ${url.host} has changed`
       : `Trust ${url.host}?`
-    const text = `No authority vouches for its certificate. Press ${keysOf('trust')} if its host sees the same fingerprint:`
+    const text = `Its certificate is not signed by a trusted authority. Press ${keysOf('trust')} if its host sees the same fingerprint:`
     if (trust === undefined) await ask([title, text, fingerprint.slice(0, 48), fingerprint.slice(48)].join('\n'))
     await makeFolder(folder)
     await appendFile(file, `${line}\n`)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One stay in a room: passes offers from the relay to the window, keeps the seat, and says how things stand.
+// One session in a room: passes the relay's offers to the window, manages the seat and updates the overlay.
 
 import { join } from 'node:path'
 import type { IceServer, RelayToViewer } from '@nestri/protocol'

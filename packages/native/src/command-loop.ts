@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads commands, runs them one after another on a backend and writes replies and events. A line that cannot be read is
-// answered and the loop goes on; `stop` and the end of the input do not wait for a command that takes long.
+// Reads commands, runs them in order on a backend, and writes the replies. An invalid line gets an error reply and the
+// loop continues. `stop` and the end of input do not wait for a slow command.
 
 import { NestriError } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
@@ -67,7 +67,7 @@ export class CommandLoop<Command extends AnyCommand> {
       this.#reply({ type: 'reply', id: command.id, ok: true })
       this.#stop()
     } else if (this.#waiting >= MAX_WAITING) {
-      this.#refuse({ id: command.id, code: 'too-many', message: `${MAX_WAITING} commands wait already` })
+      this.#refuse({ id: command.id, code: 'too-many', message: `${MAX_WAITING} commands are already queued` })
     } else {
       this.#waiting += 1
       this.#tail = this.#tail.then(async () => await this.#handle(command))
@@ -79,7 +79,7 @@ export class CommandLoop<Command extends AnyCommand> {
     if (this.#stopped) return
     try {
       if (command.type === 'hello') this.#greet(command)
-      if (!this.#greeted) throw new CommandError('hello-expected', 'the first command is hello')
+      if (!this.#greeted) throw new CommandError('hello-expected', 'the first command must be hello')
       const result = await this.#options.run(command)
       this.#reply({ type: 'reply', id: command.id, ok: true, ...(result === undefined ? {} : { result }) })
     } catch (error) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a program talks to its child with native code, be it encoder or window: one JSON object per line on the child's
-// standard input and output. A command has an `id` and gets exactly one reply with it; everything else that comes out is an
-// event. Anything that cannot be read is answered and the loop goes on. Standard error is free text.
+// The protocol between a program and its native child process (encoder or window): one JSON object per line on the
+// child's stdin and stdout. Each command has an `id` and gets exactly one reply with that id; all other output is an
+// event. Invalid lines get an error reply. stderr is free text.
 
 import { MAX_MESSAGE_BYTES } from '@nestri/protocol'
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the lines between a program and its child: size, then JSON, then the schema. Nothing that arrives throws, on
-// either side.
+// Parses the lines between a program and its child: checks the size, then the JSON, then the schema. Never throws.
 
 import { MAX_SDP_CHARS } from '@nestri/protocol'
 import * as v from 'valibot'

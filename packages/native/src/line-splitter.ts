@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Cuts a byte stream into lines of a bounded length. A longer line is told once and skipped to its end, so that neither
-// memory nor the reader's place in the stream is lost.
+// Splits a byte stream into lines of bounded length. A longer line is reported once and skipped, so memory stays
+// bounded and the next line is read correctly.
 
 /** One line, or the news that one was too long. */
 export type Line = { text: string } | { tooLong: true }

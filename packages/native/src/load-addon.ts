@@ -10,7 +10,7 @@ import { createRequire } from 'node:module'
 export function loadNative<Addon extends { interfaceVersion: number }>(path: string, version: number): Addon {
   const addon = createRequire(import.meta.url)(path) as Addon
   if (addon.interfaceVersion !== version) {
-    throw new Error(`${path} speaks interface ${addon.interfaceVersion}, this program ${version}`)
+    throw new Error(`${path} has interface version ${addon.interfaceVersion}, expected ${version}`)
   }
   return addon
 }

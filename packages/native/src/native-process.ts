@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The host's end of a child with native code: starts it so that it dies with us, sends commands and waits for their replies
-// with a limit each, and tells when it is gone with its last words.
+// The parent's side of a native child process: spawns it so that it dies with the parent, sends commands with a timeout
+// for each reply, and reports its exit with its last output.
 
 import { describeExit, isInDist, ownProgram, spawnChild, withDeadline } from '@nestri/runtime'
 import type { Child, ExitStatus, Logger } from '@nestri/runtime'
@@ -56,7 +56,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
       args: options.args,
       env: options.env,
       onStdout: (line) => this.#onLine(line),
-      onStderr: (line) => options.log.debug({ line }, `${options.name} says`),
+      onStderr: (line) => options.log.debug({ line }, `${options.name} stderr`),
     })
     void this.#child.exited.then((status) => this.#onExit(status))
   }
@@ -109,7 +109,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
     this.#lastMessageAtMs = performance.now()
     const message = this.#options.parse(line)
     if (message === undefined) {
-      this.#options.log.debug({ line: line.slice(0, 500) }, `${this.#options.name} printed something else`)
+      this.#options.log.debug({ line: line.slice(0, 500) }, `${this.#options.name} printed an unrecognized line`)
     } else if (isReply(message)) {
       this.#onReply(message)
     } else {
@@ -131,7 +131,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
 
   #onSilence(): void {
     if (performance.now() - this.#lastMessageAtMs < SILENCE_MS) return
-    this.#lastEvent = `it said nothing for ${SILENCE_MS / 1000} s`
+    this.#lastEvent = `no output for ${SILENCE_MS / 1000} s`
     this.kill()
   }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The life of a child with native code: it does what its standard input says, and ends with it.
+// The main loop of a native child process: runs the commands on stdin, and exits when stdin ends.
 
 import { type AnyCommand, CommandLoop, type CommandLoopOptions } from './command-loop.ts'
 

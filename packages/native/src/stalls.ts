@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// When frames count as stalled, in which stage, and when the next cure is due. Which cures there are is the matter of
-// encoder and window. Pure.
+// Detects in which stage frames have stalled, and when the next recovery step is due. The encoder and the window define
+// their own recovery actions. Pure.
 
 /** Age of the stalled stage at which each rung is reached, in ms. */
 export const STALL_STEPS_MS: readonly number[] = [2_500, 5_000, 8_000, 12_000, 16_000, 20_000]

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The addon's interface, and the only place that loads the .node file. Only the encoder process imports this: a crash
-// of native code must not take the room's supervisor with it. Options are validated before they come here.
+// The TypeScript interface of the streamer's addon. Only the encoder process loads it, so a native crash does not end
+// the room's supervisor. The caller validates the options.
 
 import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'

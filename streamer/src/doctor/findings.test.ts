@@ -92,7 +92,7 @@ const BROKEN: readonly [what: string, info: MachineInfo, problem: RegExp, remedy
   [
     'a card without its firmware',
     machine({ gpus: [{ ...AMD, renderer: 'llvmpipe (LLVM 19.1.7, 256 bits)' }] }),
-    /llvmpipe .* draws on the processor/,
+    /llvmpipe .* renders on the CPU/,
     /firmware-amd-graphics/,
   ],
   [

@@ -25,7 +25,7 @@ function noGpu({ isContainer, nvidia }: MachineInfo): Finding {
   const problem = 'there is no GPU that programs can draw on: /sys/class/drm has no render node'
   if (isContainer) return { problem, remedy: 'Give the container one: --device /dev/dri, or --gpus all for NVIDIA.' }
   if (nvidia !== undefined) return { problem, remedy: MODESET }
-  return { problem, remedy: 'Install the driver of your card. Without a GPU, the processor draws games.' }
+  return { problem, remedy: 'Install the driver of your card. Without a GPU, the CPU renders games.' }
 }
 
 const MODESET =
@@ -50,7 +50,7 @@ function gpuFinding(gpu: GpuInfo, info: MachineInfo): Finding | undefined {
       remedy: 'apt-get install --no-remove libegl1 libgbm1 libgl1-mesa-dri',
     }
   }
-  const why = isSoftware(gpu.renderer) ? `${gpu.renderer} draws on the processor instead` : gpu.reason
+  const why = isSoftware(gpu.renderer) ? `${gpu.renderer} renders on the CPU instead` : gpu.reason
   return {
     problem: `${name} has no driver that draws: ${why}`,
     remedy:
@@ -96,7 +96,7 @@ function nvidiaFinding(name: string, gpu: GpuInfo, { nvidia, isContainer }: Mach
 function desktopFindings({ gpus, found, system }: MachineInfo): Finding[] {
   const missing = ['labwc', 'Xwayland'].filter((program) => !found.includes(program))
   if (missing.length === 0 || !gpus.some(({ renderer }) => renderer !== '' && !isSoftware(renderer))) return []
-  const problem = `the processor draws games: ${missing.join(' and ')} is not installed`
+  const problem = `the CPU renders games: ${missing.join(' and ')} is not installed`
   return [
     / 12\b/.test(system)
       ? { problem, remedy: 'Debian 12 has no labwc. Play in our container image, or on Debian 13.' }
@@ -107,7 +107,7 @@ function desktopFindings({ gpus, found, system }: MachineInfo): Finding[] {
 function encoderFindings(info: MachineInfo): Finding[] {
   const { encoders, gpus } = info
   if (encoders.some(({ type, works }) => type === 'hardware' && works)) return []
-  const problem = 'no GPU encoder works, so the processor encodes'
+  const problem = 'no GPU encoder works, so the CPU encodes'
   const reasonOf = (pattern: RegExp): string | undefined =>
     encoders.find(({ type, works, reason }) => type === 'hardware' && !works && pattern.test(reason))?.reason
   if (reasonOf(/HuC/) !== undefined) {
@@ -171,7 +171,7 @@ function extras({ gpus, found, vulkan }: MachineInfo): Finding[] {
   }
   if (!found.includes('32-bit OpenGL')) {
     findings.push({
-      problem: 'the processor draws old games and Steam, which are 32-bit programs',
+      problem: 'the CPU renders old games and Steam, which are 32-bit programs',
       remedy:
         'dpkg --add-architecture i386, then apt-get install --no-remove libgl1-mesa-dri:i386 mesa-vulkan-drivers:i386. You can skip this if you have none.',
     })

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The host's end of the encoder process.
+// The parent's side of the encoder process.
 
 import { entryOf, NativeProcess, type NativeProcessOptions } from '@nestri/native'
 import * as v from 'valibot'

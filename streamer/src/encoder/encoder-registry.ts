@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where GStreamer keeps what its plugins offer. NVENC's elements are there only with a driver, of which GStreamer takes no
-// notice: who installed one after the first room would wait for them forever. So each driver has a file of its own.
+// Chooses the file for GStreamer's plugin registry. NVENC elements exist only with a driver, and GStreamer does not
+// rescan when one is installed later. So each driver version gets its own registry file.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -80,7 +80,7 @@ export class GstreamerBackend implements EncoderBackend {
 
   async start(request: SessionRequest): Promise<Started> {
     if (this.#running !== undefined || this.#starting)
-      throw new CommandError('already-started', 'a session runs already')
+      throw new CommandError('already-started', 'a session is already running')
     this.#starting = true
     this.#events.emit({ type: 'status', state: 'starting', reason: '' })
     try {
@@ -211,8 +211,7 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   input(viewer: string, message: Uint8Array): void {
-    if (!this.#session().injectInput(viewer, message))
-      throw new CommandError('invalid-input', 'no input message of ours')
+    if (!this.#session().injectInput(viewer, message)) throw new CommandError('invalid-input', 'invalid input message')
   }
 
   addInputStream({ viewer, channel, streamId }: CommandOf<'input-stream'>): void {
@@ -367,7 +366,7 @@ export class GstreamerBackend implements EncoderBackend {
       case 'restart-encoder':
         return this.#restartOrEnd()
       case 'recovered':
-        return this.#events.emit({ type: 'log', level: 'info', message: 'frames flow again' })
+        return this.#events.emit({ type: 'log', level: 'info', message: 'video stall ended' })
       case 'fatal':
         return this.#fatal(
           new NestriError('ERR_VIDEO_STALL', { seconds: Math.round(action.stalledMs / 1000), stage: action.stage }),

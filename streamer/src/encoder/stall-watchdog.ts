@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What to do when no picture comes: nothing for 2.5 s, then ever stronger cures, and giving up after 20 s. Pure: time and
-// the ages of the newest frames are parameters. The stage that is named is the first one in which frames stop.
+// Decides what to do when frames stop: nothing for 2.5 s, then escalating recovery actions, and failure after 20 s.
+// Reports the first stage in which frames stop. Pure: the time and the ages of the newest frames are parameters.
 
 import { checkStalls, lastFrameMs, STALL_STEPS_MS, type Stalled, type Stalls } from '@nestri/native'
 

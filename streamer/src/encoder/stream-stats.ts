@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the addon's counters into the figures of the last second. The addon is asked four times a second, because the
-// stall ladder needs the ages; its percentiles are over the frames since it was last asked. Pure.
+// Computes the last second's stats from the addon's counters. The addon is polled four times a second for the stall
+// watchdog, and its percentiles cover the frames since the previous poll. Pure.
 
 import type { StreamStats } from '@nestri/protocol'
 import type { NativeStats } from '../addon/addon.ts'

@@ -43,8 +43,7 @@ export async function chooseGpu(
   for (const gpu of fitting) {
     const { renderer, reason } = await tryNode(gpu.renderNode)
     if (renderer === '') notes.push(`${formatGpu(gpu)} cannot be drawn on: ${reason}`)
-    else if (isSoftware(renderer))
-      notes.push(`${formatGpu(gpu)} has no driver here: ${renderer} draws on the processor`)
+    else if (isSoftware(renderer)) notes.push(`${formatGpu(gpu)} has no driver here: ${renderer} renders on the CPU`)
     else if (matches(`${gpu.name} ${renderer}`, preference.gpuName))
       drawing.push({ ...gpu, renderer, ...amongOthers(gpu, gpus) })
     if (drawing.length > Math.max(0, preference.gpuIndex)) break

@@ -73,7 +73,7 @@ function nvLowLatency({ widthPx, heightPx, framerateFps }: VideoInfo): readonly 
   // Up to 1.22 the preset alone says what preset and tune say together later.
   const [preset, oldPreset] = fast ? ['preset=p1', 'preset=low-latency-hp'] : ['preset=p4', 'preset=low-latency-hq']
   return [
-    anyOf([preset, oldPreset], 'the fastest preset that keeps the picture good'),
+    anyOf([preset, oldPreset], 'the fastest preset that keeps the quality good'),
     anyOf(['tune=ultra-low-latency', oldPreset], 'no frame waits for another'),
     anyOf(['zerolatency=true', 'zero-reorder-delay=true'], NO_REORDERING),
     setting('multi-pass=two-pass-quarter', 'a quarter-size first pass makes the bitrate precise'),
@@ -162,7 +162,7 @@ function vaLowLatency(): readonly Setting[] {
   return [
     setting('target-usage=6', 'close to the fastest; 7 visibly costs quality on Intel'),
     setting('b-frames=0', NO_REORDERING),
-    setting('ref-frames=1', 'fewer pictures to search'),
+    setting('ref-frames=1', 'fewer reference frames to search'),
     setting('dct8x8=false', 'constrained baseline has none'),
     setting('cabac=false', 'constrained baseline has none'),
     setting('mbbrc=disabled', 'the bitrate is followed more closely'),
@@ -172,7 +172,7 @@ function vaLowLatency(): readonly Setting[] {
 
 const NO_HUC =
   'on Intel chips before Alder Lake this needs the HuC firmware; install firmware-misc-nonfree and start the kernel with i915.enable_guc=2'
-const FOR_STILL = 'a still picture must not spend bits on noise'
+const FOR_STILL = 'a still frame must not spend bits on noise'
 
 /**
  * Names of VA's elements on the GPU with that render node. The first GPU that VA can use has the plain names, whatever its
@@ -220,7 +220,7 @@ const va: Omit<EncoderRecord, 'element' | 'rank' | 'quirks'> = {
   rateControl: vaRateControl(setting('min-qp=20', FOR_STILL), ['qpi', 'qpp']),
   outputCaps: H264_CAPS,
   liveBitrate: 'key-frame',
-  since: { version: [1, 24, 4], before: 'sends no picture to who joins, because it makes no real key frames' },
+  since: { version: [1, 24, 4], before: 'makes no real key frames, so joining viewers get no video' },
   onDevice: onVaDevice,
 }
 
@@ -258,7 +258,7 @@ const QSV_FRAMES = 2 ** 16 - 1
 const QSV_LOW_LATENCY = [
   setting('low-latency=true', 'a frame goes out before the next one comes in'),
   setting('target-usage=6', 'close to the fastest; 7 visibly costs quality'),
-  setting('ref-frames=1', 'fewer pictures to search'),
+  setting('ref-frames=1', 'fewer reference frames to search'),
 ]
 
 /** Intel's own interface to its encoders. Behind VA: that one needs no library beside the driver. */
@@ -305,7 +305,7 @@ const vaAv1 = {
   lowLatency: () => [
     setting('target-usage=6', 'close to the fastest; 7 visibly costs quality on Intel'),
     setting('hierarchical-level=1', NO_REORDERING),
-    setting('ref-frames=1', 'fewer pictures to search'),
+    setting('ref-frames=1', 'fewer reference frames to search'),
     setting('mbbrc=disabled', 'the bitrate is followed more closely'),
   ],
   rateControl: vaRateControl(setting('min-qp=45', FOR_STILL), ['qp']),

@@ -71,12 +71,12 @@ const x264: EncoderRecord = {
   keyFrameDistance: { property: 'key-int-max', infinite: NEVER },
   lowLatency: (video) => [
     setting('tune=zerolatency', 'a frame goes out before the next one comes in'),
-    setting('speed-preset=ultrafast', 'the game needs the processor more'),
+    setting('speed-preset=ultrafast', 'the game needs the CPU more'),
     setting(`threads=${threads(video)}`, PARALLEL),
     setting('sliced-threads=true', PARALLEL),
     setting('bframes=0', NO_REORDERING),
     setting('b-adapt=false', NO_REORDERING),
-    setting('ref=1', 'fewer pictures to search'),
+    setting('ref=1', 'fewer reference frames to search'),
     setting('rc-lookahead=0', NO_LOOKAHEAD),
     setting('sync-lookahead=0', NO_LOOKAHEAD),
     setting('mb-tree=false', NO_LOOKAHEAD),
@@ -146,7 +146,7 @@ const openh264: EncoderRecord = {
   keyFrameDistance: { property: 'gop-size', infinite: 0 },
   lowLatency: (video) => [
     setting('usage-type=camera', 'screen mode spends half of the bitrate and makes key frames unasked'),
-    setting('complexity=low', 'the game needs the processor more'),
+    setting('complexity=low', 'the game needs the CPU more'),
     setting('scene-change-detection=false', ON_DEMAND),
     setting('background-detection=false', 'costs time and helps cameras only'),
     setting('adaptive-quantization=false', 'costs time'),
@@ -194,7 +194,7 @@ const vp8: EncoderRecord = {
     setting('deadline=1', 'realtime mode'),
     setting(
       'cpu-used=-8',
-      'the fastest speed that still reaches a low bitrate; from -10 on hard pictures take twice as much',
+      'the fastest speed that still reaches a low bitrate; from -10 on complex frames take twice as much',
     ),
     setting('keyframe-mode=disabled', ON_DEMAND),
     setting('lag-in-frames=0', NO_LOOKAHEAD),
@@ -237,7 +237,7 @@ const x265: EncoderRecord = {
   keyFrameDistance: { property: 'key-int-max', infinite: NEVER },
   lowLatency: () => [
     setting('tune=zerolatency', 'a frame goes out before the next one comes in'),
-    setting('speed-preset=ultrafast', 'the game needs the processor more'),
+    setting('speed-preset=ultrafast', 'the game needs the CPU more'),
     setting('option-string=scenecut=0:bframes=0:rc-lookahead=0', ON_DEMAND),
   ],
   highQuality: () => [setting('speed-preset=superfast', 'quality goes first')],
@@ -264,15 +264,15 @@ const av1: EncoderRecord = {
   buffers: [],
   keyFrameDistance: { property: 'keyframe-max-dist', infinite: NEVER },
   lowLatency: (video) => [
-    setting('usage-profile=realtime', 'the game needs the processor more'),
-    setting('cpu-used=10', 'the game needs the processor more'),
+    setting('usage-profile=realtime', 'the game needs the CPU more'),
+    setting('cpu-used=10', 'the game needs the CPU more'),
     setting('lag-in-frames=0', NO_LOOKAHEAD),
     setting('keyframe-mode=disabled', ON_DEMAND),
     setting(`threads=${threads(video)}`, PARALLEL),
     setting('row-mt=true', PARALLEL),
     setting('tile-columns=1', PARALLEL),
     // Its own most is 0, which is without loss: 200 Mbit/s.
-    setting('min-quantizer=2', 'a still picture must not spend bits on noise'),
+    setting('min-quantizer=2', 'a still frame must not spend bits on noise'),
     setting('max-quantizer=58', 'the bitrate can be kept'),
     // In ms; with its own second it follows a change too late.
     setting('buf-sz=150', 'follows the bitrate closely'),
@@ -306,9 +306,9 @@ const svtAv1: EncoderRecord = {
   buffers: [{ property: 'maximum-buffer-size', unit: 'ms', frames: 6 }],
   keyFrameDistance: { property: 'intra-period-length', infinite: 1000 },
   lowLatency: (video) => [
-    setting('preset=12', 'the game needs the processor more'),
+    setting('preset=12', 'the game needs the CPU more'),
     setting(`logical-processors=${threads(video)}`, PARALLEL),
-    setting('intra-refresh-type=IDR', 'whoever joins needs a whole picture'),
+    setting('intra-refresh-type=IDR', 'a joining viewer needs a full key frame'),
     // With pred-struct=1, low delay, GStreamer's element waits for ever: the library answers there only when it has a frame.
     setting('parameters-string=lookahead=0:scd=0:enable-tf=0:hierarchical-levels=2', NO_LOOKAHEAD),
   ],

@@ -50,7 +50,7 @@ export function audioStep(options: AudioOptions): Step {
           command,
           args,
           env: own,
-          onStderr: (line) => log.debug({ line }, 'sound server says'),
+          onStderr: (line) => log.debug({ line }, 'sound server output'),
         })),
         readyMs: READY_MS,
         ready: async (_children, signal) => {

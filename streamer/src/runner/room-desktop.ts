@@ -39,7 +39,7 @@ export async function givenOffers(settings: StreamSettings, env: Environment): P
   using probe = await probeDisplay(x11['DISPLAY'], authority === undefined ? undefined : readFileSync(authority))
   if (!(await probe.canBeSeen())) {
     const detail =
-      'it belongs to a Wayland desktop, whose picture its X server does not have. With labwc, sway or another compositor of wlroots, stream that one: NESTRI_CAPTURE=wayland and WAYLAND_DISPLAY'
+      'it belongs to a Wayland desktop, which cannot be captured through its X server. With labwc, sway or another compositor of wlroots, stream that one: NESTRI_CAPTURE=wayland and WAYLAND_DISPLAY'
     throw new NestriError('ERR_CAPTURE', { source: `X display ${x11['DISPLAY']}`, detail })
   }
   return { ...x11, ...(authority === undefined ? {} : { XAUTHORITY: authority }) }

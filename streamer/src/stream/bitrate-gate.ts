@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which of the relay's target bitrates reach the encoder. A cut is passed on at once: the link is full already.
-// Rises wait, small changes are left out, and an encoder that pays for a change with a key frame is changed rarely. Pure.
+// Filters the relay's target bitrates before they reach the encoder. A decrease is applied at once, because the link is
+// already full. Increases are delayed and small changes ignored. Encoders that need a key frame for each change are
+// updated rarely. Pure.
 
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
 

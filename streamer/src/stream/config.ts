@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the streamer is told: the runner's environment (packages/protocol/src/streamer-env.ts), the same by flags, and the machine.
-// The only file here that reads process.env.
+// The streamer's configuration: the runner's variables (packages/protocol/src/streamer-env.ts), the equivalent flags,
+// and properties of the machine. The only file here that reads process.env.
 
 import { availableParallelism } from 'node:os'
 import { formatEnvProblems, fromStreamerEnv, nearestName, relayEnv, streamerEnv, variableNames } from '@nestri/protocol'
@@ -142,7 +142,7 @@ export function helpText(): string {
     'node --conditions=source streamer/src/main.ts [FLAG VALUE ...]',
     '',
     '  --capabilities [--json]',
-    '      Tries every known encoder with the given picture, prints what works and why the rest does not, and ends.',
+    '      Tries every known encoder with the given video settings, prints what works and why the rest does not, and ends.',
     '  --help',
     '      Prints this.',
     '',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What holds for every encoder of a session until the relay says otherwise: one that starts later is told it, too. Pure.
+// Settings from the relay that apply to every encoder of a session, including those that start later. Pure.
 
 import type { CommandBody } from '../encoder/contract.ts'
 

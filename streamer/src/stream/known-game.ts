@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is known of the game, as it is told from one second to the next. Pure.
+// The game's last known state, with its restart countdown adjusted to the current time. Pure.
 
 import type { GameFacts } from '@nestri/protocol'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The socket to the relay: announces, keeps both ends sure that the other lives, and comes back by itself. It knows
-// nothing of media. TLS trusts what Node trusts, so NODE_EXTRA_CA_CERTS names the certificate of a relay that made its own.
+// The WebSocket to the relay: announces the room, exchanges heartbeats and reconnects. It handles no media. TLS uses
+// Node's trust store, so NODE_EXTRA_CA_CERTS can name a relay's self-signed certificate.
 
 import {
   HELLO_TIMEOUT_MS,
@@ -139,8 +139,8 @@ export class RelayLink {
       if (text === undefined) throw new NestriError('ERR_MESSAGE_FORMAT', { detail: 'binary' })
       message = parseMessage(relayToRunner, text)
     } catch (error) {
-      this.#options.log.warn({ err: error }, 'message of the relay cannot be read')
-      dialled.refusal = `the relay speaks another protocol: ${messageOf(error)}`
+      this.#options.log.warn({ err: error }, 'invalid message from the relay')
+      dialled.refusal = `incompatible relay protocol: ${messageOf(error)}`
       dialled.socket.terminate()
       return
     }
@@ -175,13 +175,13 @@ export class RelayLink {
   /** The relay will go: keeps it until the other one has admitted us. */
   #migrate(url: string): void {
     if (this.#closed || this.#next !== undefined || url === this.#current?.url) return
-    this.#options.log.info({ url }, 'the relay sends us to another one')
+    this.#options.log.info({ url }, 'redirected to another relay')
     this.#next = this.#dial(url)
   }
 
   #onBeat(dialled: Dialled): void {
     if (performance.now() - dialled.lastMessageAtMs > (dialled.admitted ? RUNNER_SILENCE_MS : HELLO_TIMEOUT_MS)) {
-      dialled.refusal ??= 'nothing was heard of the relay'
+      dialled.refusal ??= 'no response from the relay'
       dialled.socket.terminate()
       return
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The token that the relay is shown. A token in a file is looked at again and again, because whoever manages the room
-// replaces it under a running program; files of a mounted Secret change by a rename of a folder, which only looking finds.
+// The token with which the runner authenticates to the relay. A token file is polled, because it is replaced while the
+// program runs, and a mounted Secret changes by a directory rename that file watchers miss.
 
 import { readFileSync, unwatchFile, watchFile } from 'node:fs'
 import { EXIT_CONFIG, ExitError, messageOf } from '@nestri/runtime'

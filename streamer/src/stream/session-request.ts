@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the encoder process is asked for, from what the runner is told. Pure.
+// Builds the encoder process's session request from the runner's settings. Pure.
 
 import { NestriError, withDefaultPort } from '@nestri/protocol'
 import type { StreamSettings } from '@nestri/protocol'

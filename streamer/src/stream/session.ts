@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// One room's streaming as a state machine: an encoder process that comes and goes, a relay that comes and goes, and the
-// media connection between them. Pure: every event gives the next state and effects for the host to carry out.
+// The state machine of one room's stream: the encoder process, the relay and the media connection between them, each of
+// which can fail and return. Pure: each event yields the next state and the effects that the host executes.
 //
-// An offer serves one negotiation. When the relay comes back after its first offer was used, the encoder's webrtcbin is
-// replaced (a new offer) while capture and game go on; when the encoder process dies, the relay keeps the room.
+// An offer is good for one negotiation. If the relay reconnects after the offer was used, the encoder's webrtcbin is
+// replaced, while capture and game keep running. If the encoder process dies, the relay keeps the room.
 
 import { ERRORS } from '@nestri/protocol'
 import type { EncoderFacts, RelayToRunner, RunnerMessage } from '@nestri/protocol'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Carries out what session.ts decides: owns the encoder process, the relay's socket and the timers. One instance runs one
-// room until it ends.
+// Executes the effects of session.ts. Owns the encoder process, the relay socket and the timers. One instance runs one
+// room.
 
 import { CommandError } from '@nestri/native'
 import { ASKED_TO_END, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomWishes } from '@nestri/protocol'
@@ -244,7 +244,7 @@ export class StreamHost implements AsyncDisposable {
 
   #onCommandFailed(encoder: EncoderProcess, type: CommandBody['type'], error: unknown): void {
     if (this.#encoder !== encoder || (error instanceof CommandError && error.code === 'gone')) return
-    this.#options.log.warn({ err: error, type }, 'command of the encoder failed')
+    this.#options.log.warn({ err: error, type }, 'encoder command failed')
     if (error instanceof CommandError && error.code === 'timeout') encoder.kill()
     else if (type === 'answer') this.#dispatch({ type: 'answer-failed', reason: messageOf(error) })
     else if (type === 'restart-encoder') this.#dispatch({ type: 'restarted', ok: false })
@@ -257,7 +257,7 @@ export class StreamHost implements AsyncDisposable {
         log[event.level]({ from: 'encoder' }, event.message)
         break
       case 'video-stall':
-        log.warn({ stage: event.stage, stalledMs: event.stalledMs, attempt: event.attempt }, 'no picture')
+        log.warn({ stage: event.stage, stalledMs: event.stalledMs, attempt: event.attempt }, 'video stalled')
         break
       case 'error':
         log.error({ code: event.code, reason: event.message }, 'encoder gave up')

@@ -56,7 +56,7 @@ export async function desktopKinds(): Promise<DesktopKind[]> {
 }
 
 export function desktopName(kind: DesktopKind): string {
-  return kind.kind === 'xvfb' ? 'Xvfb' : `labwc on ${kind.gpu?.renderer ?? 'the processor'}`
+  return kind.kind === 'xvfb' ? 'Xvfb' : `labwc on ${kind.gpu?.renderer ?? 'the CPU'}`
 }
 
 /** Starts a desktop that nobody captures. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The native code of the window (view/native). A process has one window. Promises are settled one after the other.
+// The TypeScript interface of the window's addon (view/native). There is one window per process. Promises settle in
+// call order.
 
 import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'

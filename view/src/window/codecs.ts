@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What it takes to decode and record each codec.
+// The GStreamer caps and parsers for decoding and recording each codec.
 
 export type Codec = 'H264' | 'AV1' | 'VP8' | 'VP9'
 

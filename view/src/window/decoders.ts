@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The decoders that are known, the order in which they are tried, and the trial.
+// The known decoders in order of preference, and the test of whether one works.
 
 import { messageOf } from '@nestri/runtime'
 import type { WindowAddon } from './addon.ts'

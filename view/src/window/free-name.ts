@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Nothing that a player has saved is written over.
+// Finds an unused file name, so that recordings and screenshots are never overwritten.
 
 import { existsSync } from 'node:fs'
 import { join, parse } from 'node:path'

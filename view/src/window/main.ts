@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The window process of `nestri view`: the only one that loads its native code, so that a driver's crash costs a moment
-// and not the seat. Driven by the contract of contract.ts. Without that code it is a stub that says why.
+// The window process of `nestri view`. Only this process loads the addon, so a driver crash does not cost the player's
+// seat. It runs the commands of contract.ts. If the addon cannot be loaded, it replies with the reason.
 
 import { parseArgs } from 'node:util'
 import { CommandError, serve, writeEvent } from '@nestri/native'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the native code has to know of a relay's offer. Pure.
+// Extracts what the addon needs from a relay's SDP offer. Pure.
 
 import { CommandError } from '@nestri/native'
 import { HEADER_EXTENSIONS, type IceServer } from '@nestri/protocol'
@@ -12,7 +12,7 @@ export function readOffer({ sdp, iceServers, echoStreamId }: Offer): NativeOffer
   const section = (kind: string): string =>
     sdp.split(/^(?=m=)/m).find((text) => text.startsWith(`m=${kind} `) && !/^(m=\w+ 0 |a=inactive)/m.test(text)) ?? ''
   const video = section('video')
-  const name = /^a=rtpmap:\d+ (\w+)/m.exec(video)?.[1]?.toUpperCase() ?? 'no picture'
+  const name = /^a=rtpmap:\d+ (\w+)/m.exec(video)?.[1]?.toUpperCase() ?? 'no video'
   if (!Object.hasOwn(CODECS, name))
     throw new CommandError('ERR_DECODER', `the room sends ${name}, which this version cannot show`)
   const extensions = [...video.matchAll(/^a=extmap:(\d+) (\S+)/gm)]

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps a picture in the window: chooses the decoder for each offer, watches that pictures flow, and cures them if not.
+// Video playback: chooses a decoder for each offer, detects stalls and recovers from them.
 
 import { CommandError } from '@nestri/native'
 import { CopiedText } from '@nestri/protocol'
@@ -143,7 +143,7 @@ export class Playback {
       this.#lossTimeoutFactor *= 2
       this.#setLossTimeout()
     } else if (action === 'decoder' && decoder !== undefined) {
-      this.#refused.set(decoder.element, reason || 'it has stopped giving pictures')
+      this.#refused.set(decoder.element, reason || 'it stopped producing frames')
       const other = this.#choose(decoder.codec)
       // The last one stays for the cures that are left, unless the player has named it.
       await this.#use(await (this.#request.decoder === 'auto' ? other.catch(() => decoder) : other))

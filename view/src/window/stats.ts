@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// From the counts of the native code to the figures of one second. Pure.
+// Computes one second's stats from the addon's counters. Pure.
 
 import { percentile } from '@nestri/protocol/viewer'
 import type { Counts } from './addon.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the window does when no picture comes: ever stronger cures, for the first stage in which pictures stop. An error
-// on GStreamer's bus takes the next rung at once. Time is a parameter.
+// Chooses escalating recovery actions for the first stage in which frames stop. An error on GStreamer's bus triggers
+// the next action at once. The caller supplies the time.
 
 import { checkStalls, lastFrameMs, type Stalls } from '@nestri/native'
 

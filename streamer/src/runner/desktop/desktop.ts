@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The room's own desktop. On a GPU that is labwc with Xwayland, a Wayland compositor for X11 and Wayland programs alike;
-// without one Xvfb, which costs the processor less. Where one of them does not start, the next one is taken, and told.
+// The room's own desktop: labwc with Xwayland on a GPU, otherwise Xvfb, which needs less CPU. If one does not start,
+// the next one is used and a warning is logged.
 
 import type { Resolution } from '@nestri/protocol'
 import { findProgram, messageOf } from '@nestri/runtime'
@@ -46,7 +46,7 @@ export function desktopKinds(
   if (hasLabwc) return { kinds: capture === 'wayland' ? wayland : [...wayland, { kind: 'xvfb' }], note: '' }
   if (capture === 'wayland') return { kinds: wayland, note: '' }
   const missing = PROGRAMS.labwc.filter((program) => !isThere(program)).join(' and ')
-  const note = `the game is drawn by the processor, not by ${gpu?.renderer ?? 'the GPU'}: ${missing} is not installed. Debian 13 has the packages labwc and xwayland; so have our images`
+  const note = `the game is rendered by the CPU, not by ${gpu?.renderer ?? 'the GPU'}: ${missing} is not installed. Debian 13 has the packages labwc and xwayland; so have our images`
   return { kinds: [{ kind: 'xvfb' }], note }
 }
 
@@ -77,13 +77,13 @@ export function desktopStep(kinds: readonly DesktopKind[], options: DesktopOptio
     } catch (error) {
       const from = formatDesktop(kinds[current])
       current += 1
-      log.warn({ error: messageOf(error) }, `${from} does not start; ${formatDesktop(kinds[current])} is taken instead`)
+      log.warn({ error: messageOf(error) }, `${from} does not start; ${formatDesktop(kinds[current])} is used instead`)
       throw error
     }
   }
 }
 
 function formatDesktop(kind: DesktopKind | undefined): string {
-  if (kind?.kind === 'xvfb') return 'Xvfb, drawn by the processor,'
-  return `labwc, drawn by ${kind?.gpu?.renderer ?? 'the processor'},`
+  if (kind?.kind === 'xvfb') return 'Xvfb, rendered by the CPU,'
+  return `labwc, rendered by ${kind?.gpu?.renderer ?? 'the CPU'},`
 }

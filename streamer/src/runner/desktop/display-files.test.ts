@@ -14,7 +14,7 @@ test('where X servers cannot make their sockets the folder is named, and what he
   writeFileSync(file, '')
   assert.throws(() => requireSockets(file), {
     code: 'ERR_DISPLAY_FOLDER',
-    message: new RegExp(`: ${file} is no folder$`),
+    message: new RegExp(`: ${file} is not a folder$`),
     hint: `As root: rm -rf ${file} && mkdir -m 1777 ${file}`,
   })
   assert.throws(() => requireSockets(join(folder, 'none', 'sockets')), { message: /none cannot be used: there is no/ })

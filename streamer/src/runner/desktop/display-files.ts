@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Files of X servers: what one leaves behind when it is killed, and where Xvfb keeps its screen, so that the capture reads it
-// there and need not have it copied.
+// Files of X servers: the leftovers of a killed server, and Xvfb's framebuffer file, which the capture reads without a
+// copy.
 
 import {
   accessSync,
@@ -35,7 +35,7 @@ export function requireSockets(folder: string = SOCKETS): void {
   try {
     const isThere = existsSync(folder)
     if (isThere && !statSync(folder).isDirectory()) {
-      throw new NestriError('ERR_DISPLAY_FOLDER', { folder, problem: `${folder} is no folder` })
+      throw new NestriError('ERR_DISPLAY_FOLDER', { folder, problem: `${folder} is not a folder` })
     }
     accessSync(isThere ? folder : dirname(folder), constants.W_OK | constants.X_OK)
   } catch (error) {

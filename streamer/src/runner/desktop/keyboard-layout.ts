@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The name of a keyboard's layout in the two parts that desktops take. Pure.
+// Splits an XKB name such as `us(intl)` into layout and variant. Pure.
 
 export interface LayoutParts {
   layout: string

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A desktop on a GPU: labwc without a screen, and Xwayland in it. Its output runs at twice the stream's rate, so that a
-// picture that a game has just drawn does not wait for a whole frame of the stream.
+// The GPU desktop: headless labwc with Xwayland. Its output refreshes at twice the stream's frame rate, so a newly
+// drawn frame waits at most half a frame interval.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is open on a room's desktop, whichever kind it is.
+// Checks for open windows on a room's desktop, X11 or Wayland.
 
 import { readFileSync } from 'node:fs'
 import { DeadlineError } from '@nestri/runtime'

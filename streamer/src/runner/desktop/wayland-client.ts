@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// As much of a Wayland client as a supervisor needs: lists and closes windows, and sets the size of the output. Speaks the
-// wire protocol (Wayland, chapter 4) and two of wlroots' protocols: foreign-toplevel-management and output-management.
+// A minimal Wayland client for the supervisor: lists and closes windows, and sets the output size. Implements the wire
+// protocol (Wayland, chapter 4), wlr-foreign-toplevel-management and wlr-output-management.
 
 import { createConnection } from 'node:net'
 import type { Socket } from 'node:net'

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Manages the windows of an Xvfb, which by itself gives none of them the keyboard: openbox without its menus, frames and keys.
+// Runs openbox without menus, decorations or key bindings. Without a window manager, no window on Xvfb gets the
+// keyboard focus.
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -32,7 +33,7 @@ export function startWindowManager({ folder, env, log }: WindowManagerOptions): 
       env,
       stdin: 'ignore',
       onStdout: () => ready.resolve(),
-      onStderr: (line) => log.debug({ line }, 'window manager says'),
+      onStderr: (line) => log.debug({ line }, 'window manager output'),
     }),
     graceMs: 200,
   })

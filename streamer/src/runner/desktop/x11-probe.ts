@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// As much of an X11 client as a supervisor needs: does the display answer, does it show a window, and whose are its clients?
-// It also asks windows to close. Speaks the core protocol (X11R7 protocol, chapter 8 and appendix B) and X-Resource 1.2,
-// little-endian, over a socket of its own.
+// A minimal X11 client for the supervisor: checks that a display responds, lists windows and their processes, and asks
+// windows to close. Implements the core protocol (X11R7, chapter 8 and appendix B) and X-Resource 1.2, little-endian,
+// on its own socket.
 
 import { createConnection } from 'node:net'
 import type { NetConnectOpts, Socket } from 'node:net'

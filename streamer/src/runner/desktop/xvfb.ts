@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A desktop that the processor draws: Xvfb on a display number that is free, open to those alone who can read its cookie.
+// The software-rendered desktop: Xvfb on a free display number, protected by an authentication cookie.
 
 import { randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'

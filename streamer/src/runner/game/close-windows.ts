@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Closes a game's windows as a player would: many games save only then, and die at once of SIGTERM.
+// Asks a game's windows to close. Many games save only then, and exit at once on SIGTERM.
 
 import { pause } from '@nestri/runtime'
 import type { GameWindow, GameWindows } from './game-windows.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// chocolate-doom, the demo, uses a gamepad only when its settings name one. Where it has none yet they are written for the
-// pad that players have; settings of a player's own stay as they are. It looks for pads only when it starts.
+// chocolate-doom, the demo game, uses a gamepad only if its settings name one. This writes default settings for our
+// virtual gamepad and keeps existing ones. The game detects gamepads only at start.
 
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'

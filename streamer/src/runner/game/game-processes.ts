@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One run of the game with all its processes: a launcher may end before the game that it has started, and a game may leave
-// helpers behind that nobody plays.
+// Tracks all processes of one run of the game. A launcher may exit before the game it started, and a game may leave
+// helper processes behind.
 
 import { lookForMarked, pause, programOf } from '@nestri/runtime'
 import type { Child } from '@nestri/runtime'

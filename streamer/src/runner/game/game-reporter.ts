@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the stream informed of what the game does: each change as it happens, and the last one to a stream that is started
-// meanwhile.
+// Reports the game's state to the stream: each change as it happens, and the latest state to a stream that starts
+// later.
 
 import type { GameFacts } from '@nestri/protocol'
 import { gameAt } from '../../stream/known-game.ts'

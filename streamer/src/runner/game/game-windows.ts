@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The game's windows, and how each is asked to close. On the room's own desktop all windows are the game's. On a borrowed one
-// only those are that the X server attributes to one of the game's processes.
+// Finds the game's windows and asks them to close. On the room's own desktop, every window is the game's. On an
+// existing desktop, only those that the X server attributes to the game's processes are.
 
 import { openX11 } from '../desktop/screen.ts'
 import type { ScreenEnv } from '../desktop/screen.ts'

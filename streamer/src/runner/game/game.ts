@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The step that is played: any program with a window.
+// The step that runs the game, which can be any program with a window.
 
 import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
@@ -60,7 +60,7 @@ function startGame(options: GameOptions, env: Variables): RunningStep {
   makeWineFolder(env)
   const refilled = refillWineFolder(env)
   if (refilled !== undefined)
-    log.info({ folder: refilled }, 'Wine was interrupted when it first started and begins anew')
+    log.info({ folder: refilled }, 'the first start of Wine was interrupted; initializing its prefix again')
   const processes = new GameProcesses({ ...options, ...endingReports(options), mark, screen: env })
   let isWithoutDesktop = false
   let wineProblem: Error | undefined

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where the players' gamepads are plugged in, and how a game finds them: a library that is loaded into it shows it this
-// folder as /dev/input (native/pads). Nothing of the machine is needed for that, and none of its own devices is seen. Pads
-// of the kernel, for programs that ask it, are in that folder, too.
+// Creates the folder for the players' gamepads, and the environment that shows it to the game as /dev/input
+// (native/preload). This needs no privileges and hides the machine's own devices. uinput gamepads are linked into the
+// same folder.
 
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'

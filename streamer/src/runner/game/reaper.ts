@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ends what carries the mark of a run (NESTRI_RUN_ID in its environment), wherever it stands in the process tree: games
-// start others and leave their process group. The caretaker does so when the runner itself has been killed.
+// Kills all processes with a run's NESTRI_RUN_ID in their environment, because games start processes that leave their
+// process group. A reaper process does this if the runner itself is killed.
 
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Wine fills its folder when it first starts, which takes 10 s, and notes that before it begins. A room that is ended
-// meanwhile leaves half a Windows behind, in which no program would ever start again.
+// Repairs an interrupted Wine prefix. Wine marks a prefix as initialized before it fills it, which takes 10 s. If the
+// room ends meanwhile, no program would start in that prefix again.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// All Wine programs of one prefix share one wineserver and its services, which have the environment of whoever came first. A
-// game that joined somebody else's would have no gamepads, and a room that ended its own would freeze everybody who joined.
+// Checks that a Wine prefix is not in use. All programs of a prefix share one wineserver and its services, with the
+// environment of the first program. A game that joined another wineserver would have no gamepads, and stopping ours
+// would freeze programs that joined it.
 
 import { readlinkSync, realpathSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'

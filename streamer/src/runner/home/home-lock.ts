@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps other runners out of a home, also on volumes that several machines can write to. A runner adds its claim and then
-// lists the folder; it has the home if its claim is the only one. Whether the owner of another claim lives is known from its
-// flock where the two share a scope, and otherwise from whether the claim is renewed. No two clocks are ever compared.
+// Keeps other runners out of a home, including on volumes shared between machines. A runner adds its claim and lists
+// the folder; it owns the home if its claim is the only one. Another claim is alive if its flock is held (within one
+// lock scope), or otherwise if it is being renewed. Clocks of different machines are never compared.
 
 import { open, rm } from 'node:fs/promises'
 import type { FileHandle } from 'node:fs/promises'

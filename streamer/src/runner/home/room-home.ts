@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which folder a room locks as its home, if any, and what it says while it waits for it.
+// Chooses the folder that a room locks as its home, if any, and reports the wait for the lock.
 
 import { constants } from 'node:fs'
 import { access, readFile, realpath } from 'node:fs/promises'

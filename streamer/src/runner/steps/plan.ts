@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The order in which a room's processes start, which of them fall with which, and when each is tried again. Pure: state and
-// event in, state and effects out; the supervisor does what the effects say.
+// The start order of a room's processes, their dependencies and their retries. Pure: takes a state and an event, and
+// returns the next state and the effects that the supervisor executes.
 
 import { restartAfter } from '@nestri/runtime'
 

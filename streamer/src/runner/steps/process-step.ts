@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A step that is one child process (or a few that live and die together): waits until it is ready, and tells how it ended.
+// A step made of one child process, or of several that start and stop together. Waits until it is ready and reports how
+// it ended.
 
 import { messageOf, spawnChild, withDeadline } from '@nestri/runtime'
 import type { Child, ChildOptions } from '@nestri/runtime'

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happens to a room's steps, as it is told: to whoever started the runner as a status line, and to viewers as what the
-// game does. Pure.
+// State changes of a room's steps, as a status line for the runner's parent and as game state for viewers. Pure.
 
 import type { GameFacts } from '@nestri/protocol'
 import type { StepId } from './plan.ts'

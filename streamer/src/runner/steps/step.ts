@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the supervisor knows of a step: how it is started, and a running one.
+// The supervisor's interface to a step, before and after it is started.
 
 import { missingPrograms, NOT_INSTALLED } from '@nestri/protocol'
 import type { RoomPart } from '@nestri/protocol'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a room's steps as plan.ts says: starts and stops processes, waits, and tells what happens. Owns every step that it
-// has started.
+// Executes the effects of plan.ts: starts and stops steps, sets timers and reports changes. Owns every step that it
+// starts.
 
 import { NestriError } from '@nestri/protocol'
 import { messageOf, systemClock } from '@nestri/runtime'
