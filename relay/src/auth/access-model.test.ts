@@ -97,6 +97,8 @@ class World implements AsyncDisposable {
     const visit = pick(this.#connected, n)
     if (visit === undefined) return
     const { link } = visit
+    // A seat change also sends tokens, possibly signed before the clock moved. Requests run in order, so this one flushes them.
+    await visit.socket.ask({ type: 'list-viewers' }, 'viewers')
     const tokens = await visit.socket.ask({ type: 'new-links' }, 'resume-token')
     assert.equal(tokens.type, 'resume-token')
     const plays = role % 2 === 0
