@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the page into web/dist: one HTML file and hashed assets, no inline script or style, so that a strict
-// Content-Security-Policy holds. Paths are relative: the page works behind a proxy's path prefix.
+// Builds the pages into dist/: one HTML file and hashed assets. There are no inline scripts or styles, which allows a
+// strict Content-Security-Policy. Paths are relative, so the pages work behind a proxy's path prefix.
 
 import { defaultClientConditions, type UserConfig } from 'vite'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this relay is told: the environment by the table of packages/protocol/src/relay-env.ts, and what follows from it and from
-// the machine.
+// The relay's configuration: the environment variables declared in the protocol's relay-env.ts, and the values
+// derived from them and from the machine.
 
 import { isIPv4, isIPv6 } from 'node:net'
 import type { BlockList } from 'node:net'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The relay program: reads its configuration, opens everything and waits. All wiring is here.
+// The relay's entry point: reads the configuration, wires all parts together and runs until shutdown.
 
 import { NestriError, SUPERSEDED_GRACE_MS } from '@nestri/protocol'
 import { openMetricsServer, pause, runApp, untilAborted, withDeadline } from '@nestri/runtime'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Between the relay's port and its place in the mesh: connections of other relays come through the port, which is open
-// before the mesh is, and the mesh must know the port's number.
+// Connects the relay's TCP port to the mesh host. The port opens first, because the mesh needs its number; after that,
+// connections from other relays are passed on to the mesh.
 
 import type { Duplex } from 'node:stream'
 import type { Logger } from '@nestri/runtime'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Joins rooms and mesh: which relay has which room, viewers of other relays in ours, and ours in theirs.
+// Wires rooms to the mesh: the room directory, remote viewers in local rooms, and local viewers in remote rooms.
 
 import { MESH_PROTOCOLS } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'

@@ -80,7 +80,7 @@ test('a relay waits for its exposure, and viewers that can use nothing else play
     assert.ok(second.counts().forwarded > 10)
 
     await write(file, 'not json')
-    await waitFor(() => relay.log.some((line) => line.includes('what it said before stays')), {
+    await waitFor(() => relay.log.some((line) => line.includes('keeping the previous values')), {
       what: 'the warning',
       deadlineMs: 10_000,
     })

@@ -232,7 +232,7 @@ describe('a stream between relays', () => {
     await ended(await b.host.open(a.host.id, MESH_PROTOCOLS.room, soon()))
     const unread = await b.host.open(a.host.id, MESH_PROTOCOLS.room, soon())
     for (let i = 0; i < 100; i++) unread.send({ text: 'x'.repeat(60_000) })
-    assert.match(await ended(unread), /does not read/)
+    assert.match(await ended(unread), /is not reading/)
     const tooLarge = await b.host.open(a.host.id, MESH_PROTOCOLS.room, soon())
     tooLarge.send({ text: 'x'.repeat(70_000) })
     tooLarge.close()

@@ -59,7 +59,7 @@ test('viewers of a runner that is killed are told within 3 s, stay, and see the 
   first.fallSilent()
   const notified = await player.message('room-state', ({ state }) => state === 'waiting', 4_000)
   assert.ok(performance.now() - lostAtMs < 3_000)
-  assert.match(notified.reason, /nothing was heard/)
+  assert.match(notified.reason, /heartbeat.* timed out/)
 
   using second = startPublisher({ url, room: 'demo', token, audio: true })
   await second.flowing()

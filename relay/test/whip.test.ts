@@ -181,7 +181,7 @@ describe('a relay that is asked by WHIP', () => {
 
   test('publishers that never connect, or connect and send nothing, lose their rooms', async () => {
     for (const [room, why] of [
-      ['silent', /nothing comes from it/],
+      ['silent', /stopped sending media/],
       ['absent', /no media connection was established/],
     ] as const) {
       const isLost = async (): Promise<boolean> => (await relay.room(room))?.code === 'runner-lost'

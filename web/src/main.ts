@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The viewer's page: with a room in its address it joins that room, without one it lists the rooms.
+// The entry point: joins the room named in the URL, or shows the room list if there is none.
 
 import './styles/game.css'
 import './styles/menu.css'

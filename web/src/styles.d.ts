@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What modules import beside modules: Vite puts style sheets into the page's own, and gives the address of a script that
-// another thread runs.
+// Types for imports that Vite handles: style sheets, and the URLs of scripts that run in another thread.
 
 declare module '*.css'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The access records of all rooms that this relay has heard of, also of those that sleep. Every viewer's connection watches
-// its room's record, so a revocation or removal ends it at once.
+// The access records of all rooms known to this relay, including sleeping ones. Each viewer connection watches its
+// room's record, so a revocation or removal closes it immediately.
 
 import { isDeepStrictEqual } from 'node:util'
 import type { AccessRecord, NestriError, RunnerClaims } from '@nestri/protocol'

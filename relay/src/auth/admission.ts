@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who may come in: decides a viewer's hello, a runner's announce and an API call from their tokens. Rooms need not be
-// there yet. A room checks its own limits, and sessions watch the access list for revocations.
+// Admission by token for viewers, runners and API calls. The room does not have to exist yet. A room checks its own
+// limits, and sessions watch the access list for revocations.
 
 import { createHash } from 'node:crypto'
 import { NestriError } from '@nestri/protocol'

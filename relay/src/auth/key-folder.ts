@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keys of tokens: a folder with one JWK file per key (docs/protocol.md, section Keys), read again when it changes.
-// A file that cannot be read is skipped with a warning; the last good set stays until a better one is there.
+// Token keys: a folder with one JWK file per key (docs/protocol.md, section Keys), reloaded when it changes. An
+// unreadable file is skipped with a warning, and the last valid key set stays in use until there is a new one.
 
 import { readdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -126,10 +126,13 @@ export class KeyFolder implements Disposable {
       await writeFile(`${file}.part`, `${JSON.stringify(jwk)}\n`, { mode: 0o600 })
       await rename(`${file}.part`, file)
       await this.#read()
-      this.#log.info({ folder: this.#folder, kid }, 'mesh key made')
+      this.#log.info({ folder: this.#folder, kid }, 'mesh key created')
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error)
-      this.#log.warn({ folder: this.#folder, reason }, 'mesh key is in memory only: seats do not outlive this relay')
+      this.#log.warn(
+        { folder: this.#folder, reason },
+        'mesh key is in memory only: seats will be lost when this relay restarts',
+      )
       const inMemory = `${MEMORY_PREFIX}${kid}`
       this.#keys = new Map([...this.#keys, [inMemory, { kid: inMemory, use: 'mesh', publicKey, privateKey }]])
     }

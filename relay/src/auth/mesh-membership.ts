@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who belongs to the mesh: relays that can sign with its key. Each proof names both relays and lives for a minute, so that
-// nobody can use it who has only seen it.
+// Mesh membership proofs: a relay is a member if it can sign with the mesh key. A proof names both relays and expires
+// after a minute, so an eavesdropper cannot reuse it.
 
 import { NestriError } from '@nestri/protocol'
 import type { KeyFolder } from './key-folder.ts'

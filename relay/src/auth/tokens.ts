@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Verifies tokens and signs resume tokens (RFC 7515, RFC 8037). One algorithm, keys by id, every refusal with its code.
-// Signatures are compared inside OpenSSL; no secret is compared here. Tokens are never logged.
+// Verifies tokens and signs resume tokens (RFC 7515, RFC 8037). There is one algorithm, keys are selected by id, and
+// each refusal has an error code. OpenSSL compares the signatures; no secret is compared here. Tokens are never logged.
 
 import {
   MAX_TOKEN_CHARS,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tokens that a relay gives to a connected viewer: one to come back with and, for players, links for friends. All of
-// them end with the viewer's own link: when it expires, is revoked or is removed.
+// The tokens that a relay issues to a connected viewer: a resume token and, for players, invite links. They become
+// invalid when the viewer's own link expires, is revoked or is removed.
 
 import { randomBytes } from 'node:crypto'
 import { MAX_LINK_DEPTH } from '@nestri/protocol'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who comes from the internet is not told private addresses: they lead nowhere from there, and browsers ask their user
-// whether a public page may look for devices in his own network (Local Network Access).
+// Removes private ICE candidates for clients on the internet. They cannot reach those addresses, and browsers would
+// prompt the user for permission to access the local network (Local Network Access).
 
 import { isIPv4 } from 'node:net'
 import { plainAddress, privateNetworkOf } from '@nestri/runtime'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows the addresses of a name, as a headless Service of Kubernetes has one for each of its pods.
+// Polls the addresses of a DNS name, such as a headless Kubernetes Service, which has one address per pod.
 
 import { lookup } from 'node:dns/promises'
 import { networkInterfaces } from 'node:os'

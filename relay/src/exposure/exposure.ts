@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the relay is reached from outside, where that is not how it sees itself: a file that says addresses, the numbers that
-// its ports have there, and the public URL. It is written by whoever runs the relay and read again when it changes.
+// The exposure file: the relay's external addresses, external port numbers and public URL, if they differ from the
+// local ones. Whoever runs the relay writes the file, and the relay reloads it when it changes.
 
 import { readFile } from 'node:fs/promises'
 import { messageOf } from '@nestri/runtime'
@@ -140,7 +140,7 @@ export class ExposureFile implements Disposable {
       // The same problem is told once, not every second.
       if (problem === this.#problem) return
       this.#problem = problem
-      const kept = this.#current === undefined ? 'the relay waits for it' : 'what it said before stays'
+      const kept = this.#current === undefined ? 'waiting for a valid one' : 'keeping the previous values'
       this.#log.warn({ file, reason: problem }, `exposure file cannot be used; ${kept}`)
     }
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The STUN and TURN servers that viewers and publishers are told. TURN servers that share a secret with the relay take
-// credentials that expire by themselves, so that none has to be kept anywhere.
+// The STUN and TURN servers sent to viewers and publishers. For TURN servers that share a secret with the relay, the
+// credentials are time-limited, so none has to be stored.
 
 import { createHmac } from 'node:crypto'
 import { readFile } from 'node:fs/promises'

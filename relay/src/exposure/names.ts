@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The IP addresses of the names under which the relay is reached. Names have no place in ICE candidates (RFC 8839 §5.1): of
-// the browsers only Chromium looks them up. Load balancers and home routers change their addresses: we look again and again.
+// Resolves the relay's external host names to IP addresses. ICE candidates must not contain names (RFC 8839 §5.1), and
+// only Chromium resolves them. The lookup repeats because load balancers and home routers change their addresses.
 
 import { isIP } from 'node:net'
 import { DeadlineError, messageOf, withDeadline } from '@nestri/runtime'
@@ -101,7 +101,7 @@ export class OutsideNames implements Disposable {
       const addresses = await this.#lookUp(name)
       if (!this.#names().has(name)) return
       this.#known.set(name, { addresses, problem: '' })
-      if (addresses.join() !== before.addresses.join()) this.#log.info({ name, addresses }, 'name looked up')
+      if (addresses.join() !== before.addresses.join()) this.#log.info({ name, addresses }, 'name resolved')
     } catch (error) {
       if (!this.#names().has(name)) return
       const problem = messageOf(error)
@@ -109,8 +109,8 @@ export class OutsideNames implements Disposable {
       // The same problem is told once, not twice a minute.
       if (problem === before.problem) return
       const then =
-        before.addresses.length > 0 ? 'its addresses from before stay' : 'only Chromium may find the relay by it'
-      this.#log.warn({ name, reason: problem }, `name cannot be looked up; ${then}`)
+        before.addresses.length > 0 ? 'keeping its previous addresses' : 'only Chromium may be able to use it'
+      this.#log.warn({ name, reason: problem }, `name cannot be resolved; ${then}`)
     }
   }
 }

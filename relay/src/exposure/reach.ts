@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where viewers come from: an operator tells by it whether the relay is reached from outside. The relay cannot, because it
-// does not know which other machines belong to its cluster.
+// Records the source addresses of viewers, from which the operator decides whether the relay is reachable from outside.
+// The relay cannot decide that, because it does not know which machines belong to its cluster.
 
 import type { ReachFacts } from '@nestri/protocol'
 import { plainAddress } from '@nestri/runtime'

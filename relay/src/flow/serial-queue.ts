@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs asynchronous steps one after another, so that the messages of one socket take effect in their order. A failing
-// step is handed to the owner; it never becomes an unhandled rejection.
+// Runs asynchronous steps one at a time, so that the messages of a socket take effect in order. Errors go to the
+// owner's callback and never become unhandled rejections.
 
 /** Steps that may wait: a peer that sends faster than we work is told off by its rate limit long before. */
 const MAX_WAITING = 256

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bounds how often something may happen: so many a second on average, so many saved up. Pure; time is a parameter.
+// A token bucket rate limiter with an average rate and a burst size. Pure; time is a parameter.
 
 export interface TokenBucket {
   tokens: number

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operator's routes for access: its updates of rooms' generations and epochs, and listing and removing viewers.
+// The operator's access routes: updating the generation and epoch of rooms, and listing and removing viewers.
 
 import type { IncomingMessage } from 'node:http'
 import { accessUpdate, NestriError, parseMessage } from '@nestri/protocol'

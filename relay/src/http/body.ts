@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the body of a request, never more of it than may be there.
+// Reads a request body up to a size limit.
 
 import type { IncomingMessage } from 'node:http'
 import { NestriError } from '@nestri/protocol'
@@ -18,7 +18,7 @@ export async function readBody(request: IncomingMessage, limit: number): Promise
   })
   await new Promise<void>((resolve, reject) => {
     // Whoever leaves in the middle of it is no failure of ours, however the end of the connection is told.
-    const cut = (): void => reject(new NestriError('ERR_MESSAGE_FORMAT', { detail: 'the body is cut' }))
+    const cut = (): void => reject(new NestriError('ERR_MESSAGE_FORMAT', { detail: 'the body is incomplete' }))
     request.once('end', resolve)
     request.once('error', cut)
     request.once('close', cut)

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// Adapts a WebSocket to a byte stream, for mesh connections that arrive over HTTP.
 
 import type { Duplex } from 'node:stream'
 import { createWebSocketStream } from 'ws'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who is at the other end of a connection that came through reverse proxies: they write it into X-Forwarded-For, and so can
-// anybody else. Pure.
+// Finds the client's address behind reverse proxies. Any client can forge X-Forwarded-For, so only entries from trusted
+// proxies count. Pure.
 
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where a WebSocket should come and something else does: browsers do not tell a page why its socket stays closed, so it
-// asks here. Where the relay itself would have taken the socket, a proxy in front of it is the cause, which the log says as
-// well.
+// Answers plain HTTP requests on the WebSocket paths. Browsers hide why a WebSocket failed, so the page asks here. If
+// the relay would have accepted the socket, a proxy in front of it is the cause, and that is also logged.
 
 import type { IncomingMessage } from 'node:http'
 import { NestriError } from '@nestri/protocol'
@@ -32,7 +31,7 @@ export class LostSockets {
       return new NestriError('ERR_WEBSOCKET', { path })
     }
     if (refusal.code === 'ERR_ORIGIN') {
-      this.#logOnce('pages cannot connect: a proxy replaces their Host header, or they are of another site', {
+      this.#logOnce('pages cannot connect: a proxy replaces their Host header, or they come from another origin', {
         page: String(refusal.values['origin']),
         host: (request.headers.host ?? '').slice(0, 100),
       })

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// WHIP (RFC 9725) and WHEP (draft-ietf-wish-whep): a POST makes a session, whose URL takes ICE fragments and answers by
-// PATCH and its end by DELETE. Whoever made a session has to show the same token again.
+// WHIP (RFC 9725) and WHEP (draft-ietf-wish-whep). POST creates a session, PATCH on its URL sends ICE fragments and
+// answers, and DELETE ends it. Each request on a session needs the token that created it.
 
 import { createHash, randomUUID, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -103,7 +103,7 @@ export class MediaEndpoint implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const { session } of this.#sessions.values()) session.close('the relay ends')
+    for (const { session } of this.#sessions.values()) session.close('the relay is shutting down')
   }
 
   /** Lets pages of allowed origins read the answer (CORS). */
@@ -138,7 +138,7 @@ export class MediaEndpoint implements Disposable {
     } finally {
       this.#opening--
     }
-    if (response.destroyed) this.#deps.log.debug({ kind: path.kind }, 'the client left before its answer')
+    if (response.destroyed) this.#deps.log.debug({ kind: path.kind }, 'the client disconnected before the answer')
   }
 
   async #options({ request, response, path, room }: Exchange): Promise<void> {

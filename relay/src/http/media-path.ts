@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Paths of WHIP (publishing) and WHEP (playing): the endpoint of a room, and the sessions that were made there.
+// Parses the URL paths of WHIP (publishing) and WHEP (playing): room endpoints and their sessions.
 
 /** What a path under /whip/ or /whep/ names. */
 export interface MediaPath {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which pages may talk to this relay from a browser. Pure. Programs that are no browser send no Origin and pass: the
-// check protects a user's browser against foreign pages, tokens protect the relay.
+// The Origin check for browser requests. Pure. Other clients send no Origin and pass: the check protects users from
+// cross-site requests, while tokens protect the relay.
 
 /**
  * Whether a request with this `Origin` (RFC 6454) may be served: the relay's own page, or an allowed one.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What may be asked for without TLS on a relay that has a certificate: what programs inside a cluster use, and no pages.
+// Which paths a relay with a certificate also serves without TLS: those that programs inside a cluster use, but no
+// pages.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { NestriError } from '@nestri/protocol'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replies of the HTTP side: JSON, and refusals with a code of the error catalogue. Every request gets one.
+// HTTP response helpers: JSON, text, and errors with a code from the error catalogue.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'

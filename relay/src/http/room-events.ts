@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `GET /api/rooms?watch=1`: the room list as server-sent events (WHATWG HTML §9.2), the whole list each time. The
-// operator's source of room facts.
+// `GET /api/rooms?watch=1`: the room list as server-sent events (WHATWG HTML §9.2). Each event has the whole list. The
+// operator reads the status of rooms from it.
 
 import type { ServerResponse } from 'node:http'
 import { MAX_BUFFERED_BYTES, NestriError } from '@nestri/protocol'

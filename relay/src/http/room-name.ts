@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The name of a room in a path.
+// Reads a room name from a URL path.
 
 import { MAX_ROOM_CHARS, NestriError } from '@nestri/protocol'
 

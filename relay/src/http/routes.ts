@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the relay answers over HTTP. Known paths and methods only; every other request is refused with a code.
+// The relay's HTTP routes. Unknown paths and methods are refused with an error code.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { BlockList } from 'node:net'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The relay's one TCP port: HTTP, with a certificate also HTTPS, WebSockets on /signal and /runner, and what other relays
-// say. Bounds of time and number for everybody who connects.
+// The server on the relay's single TCP port: HTTP, HTTPS if there is a certificate, WebSockets on /signal and /runner,
+// and mesh connections. Applies timeouts and connection limits to all clients.
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'

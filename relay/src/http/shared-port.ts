@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// TLS, plain HTTP and libp2p on one port: the first byte that a client sends says which it is. A TLS record of a handshake
-// begins with 0x16 (RFC 8446 §5.1), libp2p with the length of `/multistream/1.0.0`, 0x13; no HTTP method does either.
+// Serves TLS, plain HTTP and libp2p on one port, selected by the client's first byte. A TLS handshake record starts
+// with 0x16 (RFC 8446 §5.1) and libp2p with 0x13, the length of `/multistream/1.0.0`. No HTTP method starts with
+// either.
 
 import type { Server as HttpServer } from 'node:http'
 import type { Server as HttpsServer } from 'node:https'

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The viewer's built files, read into memory once: only what the build put there can be asked for, so no path of a
-// request ever reaches the file system.
+// Serves the built web pages. The files are read into memory once, so a request path never reaches the file system.
 
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'

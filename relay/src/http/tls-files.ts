@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The relay's certificate: read from files and given to the running server again when they change.
+// Reads the relay's certificate and key, and reloads them into the running server when the files change.
 
 import { readFile, stat } from 'node:fs/promises'
 import type { Server } from 'node:https'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which requests may become WebSockets. The relay says why not twice: to the request itself, whose answer browsers keep from
-// their pages, and to a page that asks afterwards.
+// Decides which requests may upgrade to WebSockets. A refusal is reported twice: in the response to the upgrade, which
+// browsers hide from the page, and when the page asks afterwards (lost-sockets.ts).
 
 import type { IncomingMessage } from 'node:http'
 import type { BlockList } from 'node:net'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends access records to every other relay of the mesh: all of them when it connects, then each change. A relay forwards
-// what changes its own list, so a record gets everywhere even if its first sender dies.
+// Sends access records to every other relay of the mesh: all of them when it connects, then each change. A relay
+// forwards records that change its own list, so they reach every relay even if the first sender dies.
 
 import { accessRecord, checkMessage, MESH_PROTOCOLS } from '@nestri/protocol'
 import type { AccessRecord } from '@nestri/protocol'

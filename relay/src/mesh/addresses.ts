@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Addresses of relays as libp2p writes them (multiaddrs), from settings and from what we know of ourselves. Pure.
+// Builds libp2p addresses (multiaddrs) of relays from settings and from this relay's own addresses. Pure.
 
 import { isIPv4, isIPv6 } from 'node:net'
 import type { Exposure } from '../exposure/exposure.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The mesh as the rest of the relay sees it: other relays by their peer id, streams of JSON messages to them, and gossip.
-// libp2p stays behind these types, so that everything else can be tested without a network.
+// The mesh interface for the rest of the relay: peers by id, JSON message streams, and gossip. These types hide libp2p,
+// so everything else can be tested without a network.
 
 /** Another relay's end of a stream, or ours. Messages are JSON objects, ordered and reliable; who sends them is proven. */
 export interface MeshStream {

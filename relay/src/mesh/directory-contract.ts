@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which relay carries which room, as the rest of the relay sees it. Every relay tells its own rooms and nobody else's, so
-// that no record can be forged; where two relays claim a room, all relays agree on the same one of them.
+// The interface of the room directory, which says which relay carries which room. Each relay publishes only its own
+// rooms, so records cannot be forged. If two relays claim a room, all relays pick the same owner.
 
 /** A room as the relay that carries it tells it. */
 export interface RoomRecord {

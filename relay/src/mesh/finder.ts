@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Dials the relays that we want to be connected to, from wherever we heard of them, until each is there; again when one is
-// lost.
+// Dials configured, remembered and discovered relays until each is connected, and redials after a disconnect.
 
 import { messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages on a stream of bytes: each has its length before it as an unsigned varint (LEB128, as everywhere in libp2p).
-// Pure, and linear in what arrives however it was cut up.
+// Message framing for byte streams: each message is prefixed with its length as an unsigned varint (LEB128, as in
+// libp2p). Pure, and linear in the input size however the input is split.
 
 /** Largest message, in bytes. */
 export const MAX_FRAME_BYTES: number = 64 * 1024

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Topics of the mesh over gossipsub: who may speak, how much and how large, and nothing that a handler throws gets out (an
-// exception in a listener of gossipsub ends the process).
+// Mesh topics over gossipsub, with limits on senders, rate and size. Handler errors are caught, because an exception in
+// a gossipsub listener would end the process.
 
 import { TopicValidatorResult } from '@libp2p/gossipsub'
 import type { GossipSub, Message } from '@libp2p/gossipsub'
@@ -84,7 +84,7 @@ export class Gossip {
       const isGood = this.#handlers.get(message.topic)?.accepts(from, message.data) === true
       return isGood ? TopicValidatorResult.Accept : TopicValidatorResult.Reject
     } catch (error) {
-      this.#log.warn({ topic: message.topic, from, err: error }, 'gossip could not be judged')
+      this.#log.warn({ topic: message.topic, from, err: error }, 'gossip validation failed')
       return TopicValidatorResult.Reject
     }
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Two relays behind NATs that know each other through a third one connect directly: both dial at the same moment, each from
-// the port that it has told, so that either NAT takes the other's SYN for an answer (simultaneous open, RFC 9293 §3.5).
-// That works through NATs that keep ports, as those of homes mostly do, and then media gets through as well. libp2p's own
-// DCUtR means the same, but over TCP it dials from any port, and both ends take themselves for the client.
+// TCP hole punching for two relays behind NATs that are connected through a third. Both dial at the same time, each
+// from the port that it announced, so each NAT accepts the other's SYN as a reply (simultaneous open, RFC 9293 §3.5).
+// This works with NATs that preserve ports, as most home routers do, and media then passes too. libp2p's DCUtR has the
+// same goal, but over TCP it dials from a random port and both ends act as the client.
 
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
@@ -147,7 +147,7 @@ export class HolePunch implements Disposable {
   #endpoint(peer: string): { port: number; endpoint: string } {
     const third = /\/p2p\/(\w+)\/p2p-circuit/.exec(this.#relayed(peer)?.remoteAddr.toString() ?? '')?.[1] ?? ''
     const seenAs = this.#seenAs.get(third)
-    if (seenAs === undefined) throw new Error('it is not known how we look from outside')
+    if (seenAs === undefined) throw new Error('the external address of this relay is unknown')
     const port = randomInt(PORTS.min, PORTS.max)
     return { port, endpoint: `${seenAs}/tcp/${port}` }
   }
@@ -164,7 +164,7 @@ export class HolePunch implements Disposable {
     this.#endpoints.set(peer, address)
     // It must not abort later: the connection would end with it.
     const late = new AbortController()
-    const timer = setTimeout(() => late.abort(new Error('nobody answers there')), DIAL_MS)
+    const timer = setTimeout(() => late.abort(new Error('the peer does not answer')), DIAL_MS)
     const signal = AbortSignal.any([this.#closing.signal, late.signal])
     try {
       await untilNotRefused(signal, async () => {
@@ -175,14 +175,14 @@ export class HolePunch implements Disposable {
           host.accept(await connectFrom(port, there, signal), { ...there, webSocket: false })
         }
       })
-      log.info({ peer }, 'relay behind a NAT is reached directly')
+      log.info({ peer }, 'direct connection to a relay behind a NAT established')
     } finally {
       clearTimeout(timer)
     }
   }
 
   #failed(peer: string, error: unknown): void {
-    this.#options.log.debug({ peer, reason: messageOf(error) }, 'relay cannot be connected directly')
+    this.#options.log.debug({ peer, reason: messageOf(error) }, 'direct connection to relay failed')
   }
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// This relay's place in the mesh: opens libp2p, finds the other relays and keeps them connected. Everything that arrives
-// comes from members, because nobody else gets a connection, and nothing that arrives throws out of here.
+// The mesh host: starts libp2p, discovers other relays and keeps them connected. Only members get a connection, and
+// errors caused by their input are handled here.
 
 import type { Duplex } from 'node:stream'
 import type { Connection, PeerId, Stream } from '@libp2p/interface'
@@ -149,7 +149,7 @@ class Host implements OpenMeshHost {
     this.#stack.use(this.#known)
     this.#stack.defer(async () => {
       await withDeadline(Promise.resolve(this.#node.stop()), STOP_MS, 'leaving the mesh').catch((error: unknown) => {
-        log.debug({ reason: messageOf(error) }, 'the mesh was left in a hurry')
+        log.debug({ reason: messageOf(error) }, 'mesh shutdown did not finish cleanly')
       })
     })
     this.#listen()
@@ -210,7 +210,7 @@ class Host implements OpenMeshHost {
       try {
         handler(new JsonStream(stream, connection, this.#log))
       } catch (error) {
-        this.#log.error({ protocol, err: error }, 'stream of a relay could not be served')
+        this.#log.error({ protocol, err: error }, 'mesh stream handler failed')
         stream.abort(new Error(messageOf(error)))
       }
     }
@@ -294,7 +294,7 @@ class Host implements OpenMeshHost {
       try {
         watcher(peer, connected)
       } catch (error) {
-        this.#log.error({ peer, err: error }, 'change of the mesh could not be handled')
+        this.#log.error({ peer, err: error }, 'mesh membership handler failed')
       }
     }
   }
@@ -369,7 +369,7 @@ class Host implements OpenMeshHost {
     const connection = this.#node.getConnections(peer).find(({ status, limits }) => status === 'open' && !limits)
     if (connection === undefined) return
     this.#node.services.identify.identify(connection).catch((error: unknown) => {
-      this.#log.debug({ peer: peer.toString(), reason: messageOf(error) }, 'relay was not identified')
+      this.#log.debug({ peer: peer.toString(), reason: messageOf(error) }, 'identify request to relay failed')
     })
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who this relay is in the mesh: an Ed25519 key in a file that only its owner can read, in the form that every libp2p
-// reads (a PrivateKey message). The peer id follows from it.
+// The relay's mesh identity: an Ed25519 key, from which the peer id is derived. It is stored as a libp2p PrivateKey
+// message in a file that only its owner can read.
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'

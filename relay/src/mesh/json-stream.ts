@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A stream of JSON messages to another relay. Bounds of size, rate and backlog are kept here, and nothing that arrives
-// throws out of it.
+// A stream of JSON messages to another relay. Enforces size, rate and backlog limits, and never throws on bad input.
 
 import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface'
 import { messageOf } from '@nestri/runtime'
@@ -51,7 +50,7 @@ export class JsonStream implements MeshStream {
         return
       }
       if (this.#stream.writeBufferLength + frame.length > MAX_WAITING_BYTES) {
-        this.#cut('it does not read what it is sent')
+        this.#cut('the peer is not reading: send buffer is full')
         return
       }
       this.#stream.send(frame)
@@ -67,7 +66,7 @@ export class JsonStream implements MeshStream {
         for (const frame of this.#decoder.push(data.subarray())) this.#handle(frame, handler)
       } catch (error) {
         // What a handler throws ends at this peer, never at the relay.
-        this.#log.warn({ peer: this.peer, err: error }, 'message of a relay could not be handled')
+        this.#log.warn({ peer: this.peer, err: error }, 'mesh message handler failed')
         this.#cut(messageOf(error))
       }
     })
@@ -94,7 +93,7 @@ export class JsonStream implements MeshStream {
     if (bucket === undefined) throw new Error(`more than ${RATE.perSecond} messages a second`)
     this.#bucket = bucket
     const message: unknown = JSON.parse(frame.toString('utf8'))
-    if (typeof message !== 'object' || message === null) throw new Error('a message is no JSON object')
+    if (typeof message !== 'object' || message === null) throw new Error('a message is not a JSON object')
     handler(message)
   }
 
@@ -114,7 +113,7 @@ export class JsonStream implements MeshStream {
     try {
       handler(reason)
     } catch (error) {
-      this.#log.error({ peer: this.peer, err: error }, 'end of a stream could not be handled')
+      this.#log.error({ peer: this.peer, err: error }, 'stream close handler failed')
     }
   }
 }

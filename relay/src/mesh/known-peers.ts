@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The relays that this one has been connected to, with addresses that worked, in a file: after a restart it finds them
-// without being told again. The file is a help and no truth: a broken one is ignored.
+// Stores previously connected relays and their working addresses in a file, so that the relay finds them after a
+// restart. The file is only a cache: a corrupt one is ignored.
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -81,7 +81,7 @@ export class KnownPeers implements AsyncDisposable {
     this.#writing = this.#writing
       .then(() => replaceFile(this.#file, text))
       .catch((error: unknown) => {
-        this.#log.debug({ file: this.#file, reason: messageOf(error) }, 'known relays are not kept')
+        this.#log.debug({ file: this.#file, reason: messageOf(error) }, 'the list of known relays could not be saved')
       })
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Only members get a connection: Noise proves who the other end is, and in the same handshake both ends prove that they
-// belong to the mesh. A stranger reaches nothing of libp2p behind it, neither streams nor gossip.
+// Restricts connections to mesh members. Noise authenticates the peer, and in the same handshake both ends prove their
+// membership. A non-member reaches no libp2p protocol, neither streams nor gossip.
 
 import type { ConnectionEncrypter, MessageStream, SecureConnectionOptions, SecuredConnection } from '@libp2p/interface'
 import { serviceCapabilities } from '@libp2p/interface'
@@ -107,7 +107,7 @@ class Handshake {
   async verify(peer: string, self: string, options: MembershipOptions): Promise<void> {
     const message = v.parse(handshakeMessage, await this.receive())
     if ('refused' in message) {
-      throw refusal(peer, `it does not take us for a member (${messageFor(message.refused)})`, options)
+      throw refusal(peer, `it rejected our membership proof (${messageFor(message.refused)})`, options)
     }
     try {
       await options.membership.verify(message.proof, peer, self)

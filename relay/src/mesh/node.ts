@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// libp2p as this project runs it: which parts, with which bounds.
+// The libp2p configuration: transports, services and limits.
 
 import { autoNATv2 } from '@libp2p/autonat-v2'
 import { circuitRelayServer, circuitRelayTransport } from '@libp2p/circuit-relay-v2'

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Members tell each other which members they know, whenever that changes: knowing one relay is enough to find all.
+// Peer exchange: members send each other their member list whenever it changes, so one known relay is enough to find
+// all.
 
 import { MESH_PROTOCOLS } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
@@ -80,7 +81,7 @@ export class PeerExchange implements Disposable {
     } catch (error) {
       // It is told again the next time.
       this.#sent.delete(peer)
-      log.debug({ peer, reason: messageOf(error) }, 'relay was not told of the others')
+      log.debug({ peer, reason: messageOf(error) }, 'peer list could not be sent')
     }
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// libp2p's way in, without a listening socket of its own: connections that the relay's one port has recognised are handed
-// over here. For libp2p it is a transport that listens and never dials.
+// A listen-only libp2p transport without a socket of its own. The relay's shared TCP port passes it the connections
+// that it recognises as libp2p.
 
 import type { Duplex } from 'node:stream'
 import { serviceCapabilities, transportSymbol, TypedEventEmitter } from '@libp2p/interface'
@@ -45,7 +45,7 @@ export class PortTransport {
       [transportSymbol]: true,
       [Symbol.toStringTag]: '@nestri/door',
       [serviceCapabilities]: ['@libp2p/transport'],
-      dial: async () => await Promise.reject(new Error('nothing is dialled through the door')),
+      dial: async () => await Promise.reject(new Error('this transport cannot dial')),
       dialFilter: () => [],
       listenFilter: (addresses) => addresses.filter((address) => address.equals(multiaddr(LISTEN_ADDRESS))),
       createListener: (options) => {

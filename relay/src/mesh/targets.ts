@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which relays to dial, and when: back-off, patience and who is there already. Pure; time is a parameter.
+// Dial scheduling: back-off, failure limits and connection state of each relay. Pure; time is a parameter.
 
 import { backoffMs } from '@nestri/runtime'
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// libp2p remembers for six hours whoever was connected or only looked for, each with the whole network buffer that its
-// address came in, and reads all of them whenever it looks for relays of circuits. What we want to know of relays that are
-// gone is in our own list, which is bounded.
+// Removes disconnected peers from libp2p's peer store. libp2p keeps every peer that it connected to or looked up for
+// six hours, each with the network buffer that its address arrived in, and scans them all when it searches for circuit
+// relays. Relays worth redialling are in a bounded list of our own (known-peers.ts).
 
 import type { PeerId } from '@libp2p/interface'
 import { messageOf } from '@nestri/runtime'
@@ -26,7 +26,9 @@ export function forgetUnknownPeers(
     for (const id of old) if (isDisconnected(id)) await node.peerStore.delete(id)
   }
   const timer = setInterval(() => {
-    poll().catch((error: unknown) => log.debug({ reason: messageOf(error) }, 'strangers are not forgotten'))
+    poll().catch((error: unknown) =>
+      log.debug({ reason: messageOf(error) }, 'disconnected peers could not be removed from the peer store'),
+    )
   }, everyMs)
   return { [Symbol.dispose]: () => clearInterval(timer) }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the files of the relay's metrics share: names with one prefix, and counters that follow numbers counted elsewhere.
+// Helpers for the relay's metrics: prefixed names, and counters that follow totals kept elsewhere.
 
 import { Counter, Gauge, Histogram } from 'prom-client'
 import type { Registry } from 'prom-client'

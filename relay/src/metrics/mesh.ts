@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Metrics of the relay's place in the mesh: members, gossip, the directory of rooms, and the pipes that carry rooms between
-// relays. Everything is read before a scrape.
+// Mesh metrics: members, gossip, the room directory, and the media pipes between relays. They are collected on each
+// scrape.
 
 import type { Counter, Gauge, Registry } from 'prom-client'
 import type { MeshStats } from '../mesh/contract.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every metric of the relay, declared in one place with its help. Base units; labels have few values that are known
-// beforehand, never a room or a viewer. docs/metrics.md lists them; a test compares.
+// Declares the relay's metrics. They use base units, and labels have a small fixed set of values, never a room or a
+// viewer. A test checks them against docs/metrics.md.
 
 import { ERRORS, roomStates } from '@nestri/protocol'
 import type { StreamStats } from '@nestri/protocol'

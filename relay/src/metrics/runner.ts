@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counters of what runners report once a second. Their figures count from the start of the runner; here each frame counts
-// once, on the relay that had the room then.
+// Counters for the stats that runners report once a second. Those stats are totals since the runner started; here each
+// frame is counted once, on the relay that carried the room at that time.
 
 import type { StreamStats } from '@nestri/protocol'
 import type { Counter, Registry } from 'prom-client'

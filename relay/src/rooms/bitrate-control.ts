@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// What bitrate the encoder should aim for, from what is known of one player's link. Pure: state and sample in, state and
-// decision out. The bandwidth estimate alone never lowers the target: it follows what is sent, so that a quiet scene
-// looks like a thin link. Loss or growing delay must say that the link is full; the estimate then says how full.
+// Computes the encoder's target bitrate from measurements of one player's link. Pure: maps state and sample to state
+// and decision. The bandwidth estimate alone never lowers the target, because it follows the send rate and a static
+// scene looks like a slow link. Loss or growing delay must signal congestion first; the estimate then sets the size of
+// the cut.
 
 export interface BitrateRange {
   minKbps: number

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Watches the link of the player in seat 0 and tells the runner what bitrate to aim for. One look every half second, and
-// at once when the estimate falls; spectators are never looked at.
+// Samples the link of the player in seat 0 and sends the target bitrate to the runner. It samples every half second,
+// and immediately when the estimate falls. Spectators are never sampled.
 
 import type { Quality, RelayToRunner } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
@@ -119,11 +119,11 @@ export class BitrateLoop implements Disposable {
     const { history, measure } = measureLink(this.#history, { atMs, ...counters }, rttMs ?? 0)
     this.#history = history
     const sample = { atMs, estimateKbps, rttMs, recentLossFraction, ...measure }
-    this.#options.log.debug({ ...sample, targetKbps: this.#state.targetKbps }, 'looked at the link')
+    this.#options.log.debug({ ...sample, targetKbps: this.#state.targetKbps }, 'player link sampled')
     const { state, decision } = decideBitrate(this.#state, sample, this.#range)
     this.#state = state
     if (decision === undefined) return
-    if (decision.reason !== 'climb') this.#options.log.info({ ...sample, ...decision }, 'player link is full')
+    if (decision.reason !== 'climb') this.#options.log.info({ ...sample, ...decision }, 'player link is congested')
     this.#sendTarget(decision.reason)
     if (decision.reason === 'loss') this.#healLater(media)
   }

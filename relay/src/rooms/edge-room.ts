@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A room that another relay carries, for the viewers that are connected to this one. It decides nothing: who may join, who
-// sits where and what the room's state is comes from the origin. When the way there is lost, viewers stay and are told.
+// The local proxy of a room that another relay carries. The origin relay decides admission, seats and room state. If
+// the link to the origin is lost, viewers stay connected and are notified.
 
 import { MESH_PROTOCOLS, NestriError, unpackFailure } from '@nestri/protocol'
 import type { Moderation, RelayToViewer, SeatAction, SeatFacts } from '@nestri/protocol'
@@ -61,7 +61,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   #departed = false
   #failures = 0
   /** What viewers are told while the origin does not take them in. */
-  #trouble: string = 'the relay that carries the room is being asked'
+  #trouble: string = 'connecting to the relay that carries the room'
   /** Why the origin refused the last link, where viewers can do something about it. */
   #refusal: string | undefined
   #retry: NodeJS.Timeout | undefined
@@ -150,7 +150,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#closing.abort(new Error('the room is left'))
+    this.#closing.abort(new Error('the edge room is closed'))
     clearTimeout(this.#retry)
     clearTimeout(this.#idle)
     this.#link?.close()
@@ -202,10 +202,10 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     for (const member of this.#members.values()) member.stopReport?.()
     if (this.#closing.signal.aborted || this.#departed) return
     this.media.use(undefined)
-    const trouble = this.#refusal ?? 'the relay that carries the room is not reached at the moment'
+    const trouble = this.#refusal ?? 'the relay that carries the room is unreachable at the moment'
     this.#refusal = undefined
     if (wasOpen || this.#trouble !== trouble) {
-      this.#log.warn({ reason }, 'the relay that carries the room is not reached')
+      this.#log.warn({ reason }, 'the relay that carries the room is unreachable')
       this.#trouble = trouble
       this.#all({ type: 'room-state', state: 'waiting', reason: trouble })
     }
@@ -237,7 +237,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
         if (update.failure.code === 'ERR_MESH_PATH') {
           this.#refusal = new NestriError('ERR_MESH_PATH', { peer: this.origin }).message
         }
-        this.#log.info({ code: update.failure.code }, 'the relay does not take our viewers in any more')
+        this.#log.info({ code: update.failure.code }, 'the relay no longer accepts viewers from this one')
     }
   }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Connects a room's bitrate loop to the player in seat 0: the encoder follows that player's network and nobody else's.
+// Connects a room's bitrate loop to the player in seat 0: the encoder adapts only to that player's network.
 
 import type { Logger } from '@nestri/runtime'
 import type { RoomMedia } from '../sfu/room-media.ts'

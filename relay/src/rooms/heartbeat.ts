@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What two relays that share a room owe each other while neither has news: a sign of life.
+// The heartbeat between two relays that share a room. It detects a dead peer while there are no other messages.
 
 import { EDGE_HEARTBEAT_MS, EDGE_SILENCE_MS } from '@nestri/protocol'
 import type { MeshStream } from '../mesh/contract.ts'
@@ -11,7 +11,7 @@ export class Heartbeat {
 
   constructor(stream: MeshStream) {
     this.#timer = setInterval(() => {
-      if (performance.now() - this.#heardAtMs > EDGE_SILENCE_MS) stream.close('nothing was heard of it')
+      if (performance.now() - this.#heardAtMs > EDGE_SILENCE_MS) stream.close('heartbeat timed out')
       else stream.send({ type: 'heartbeat' })
     }, EDGE_HEARTBEAT_MS)
   }

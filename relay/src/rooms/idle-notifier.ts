@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells a room's runner whether anybody looks, so that it may save itself the frames that nobody sees.
+// Notifies a room's runner whether the room has viewers, so that it can skip frames while it has none.
 
 import type { RoomRunner } from './peers.ts'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The input paths of a room: each player's data producers are consumed on the runner's transport, worker to worker. The
-// runner is told the stream ids that mediasoup chose. Remade when either end is replaced.
+// A room's input paths: each player's data producers are consumed on the runner's transport, inside the media workers.
+// The runner is sent the stream ids that mediasoup chose. A path is rebuilt when either end is replaced.
 
 import type { Logger } from '@nestri/runtime'
 import type { DataConsumer, DataProducer } from '../sfu/media-types.ts'

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loss and rate of a stream from counters that only grow. Pure. A receiver's report says how many packets it missed, not
-// when: the meter sets it against what was sent before the report could know, so that losses from before a change of the
-// bitrate are not taken for losses after it.
+// Computes a stream's loss and rate from cumulative counters. Pure. A receiver report says how many packets were lost
+// but not when, so the meter compares it with the packets that the report can cover. Losses from before a bitrate
+// change are then not attributed to the new bitrate.
 
 /** Counters of a stream at one moment. */
 export interface LinkCounters {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One connection to the relay that carries a room: the stream of messages and the pipe for media and input. It lives until
-// either is lost; then another one is made (edge-room.ts).
+// One connection to the relay that carries a room: a message stream and a pipe for media and input. If either is lost,
+// the link closes and edge-room.ts opens a new one.
 
 import { checkMessage, NestriError, originMessage } from '@nestri/protocol'
 import type { EdgeMessage, OriginMessage } from '@nestri/protocol'
@@ -143,7 +143,7 @@ export class OriginLink {
 
   #onError(error: unknown): void {
     if (this.#pipe?.closed !== true)
-      this.#options.log.warn({ err: error, origin: this.origin }, 'step of a room failed')
+      this.#options.log.warn({ err: error, origin: this.origin }, 'origin link failed: internal error')
     this.#stream.close(error instanceof Error ? error.message : String(error))
   }
 

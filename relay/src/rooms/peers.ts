@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a room knows of its peers: the connections behind them live elsewhere and are told here what to do.
+// The interfaces between a room and its viewers, edge relays and runner. The sessions own the connections behind them.
 
 import type { Moderation, NestriError, Quality, RelayToRunner, RelayToViewer, Role, SeatAction } from '@nestri/protocol'
 import type { Credentials } from '../auth/access-record.ts'

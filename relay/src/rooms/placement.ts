@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which relay takes somebody in. Pure. Load is counted in packets per second, because that is what costs a relay its CPU,
-// and of two relays taken by chance the less loaded one wins: with reports that are a second old, everybody running to the
-// single best one would make it the worst (Mitzenmacher, "The Power of Two Choices", 2001).
+// Chooses a relay for a viewer or runner. Pure. Load is measured in packets per second, which determines a relay's CPU
+// use. The less loaded of two random relays wins: load reports are a second old, so always picking the best relay would
+// overload it (Mitzenmacher, "The Power of Two Choices", 2001).
 
 import { isOrigin, MAX_OTHER_RELAYS } from '@nestri/protocol'
 import type { RelayRecord } from '../mesh/directory-contract.ts'

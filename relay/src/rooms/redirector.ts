@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows viewers and runners the way to other relays: which there are, for when this one is lost, and, while this one drains,
-// where to go now. Runners go first; viewers follow when their room has arrived elsewhere, so that they move once. A relay that
-// has enough to send hands spectators on when they come; who is settled is never moved for balance.
+// Sends viewers and runners the list of fallback relays, and redirects them while this relay drains. Runners move
+// first, and viewers follow once their room has moved, so they move only once. A relay at capacity redirects new
+// spectators; established viewers are never moved for load balancing.
 
 import type { Logger } from '@nestri/runtime'
 import type { MeshDirectory, RelayRecord } from '../mesh/directory-contract.ts'

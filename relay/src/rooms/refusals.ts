@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runners that were refused, for the operator: it sees why the room that it started does not come. Bounded in number and
-// age, because anybody who reaches the port can be refused.
+// Recently refused runners, so that the operator can report why a room does not start. The list is limited in size and
+// age, because any client that reaches the port can cause a refusal.
 
 import type { NestriError, RunnerRefusal } from '@nestri/protocol'
 

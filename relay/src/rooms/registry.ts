@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// All rooms that this relay has to do with: found by name, made when the first runner or viewer comes, forgotten when
-// nobody is left. A room is carried here or by another relay of the mesh (room-locations.ts); whoever watches is told of changes.
+// The rooms of this relay, by name. A room is created for its first runner or viewer and removed when it is empty. It
+// is carried here or by another relay (room-locations.ts). Watchers are notified of changes.
 
 import { NestriError } from '@nestri/protocol'
 import type { ReachFacts, RoomFacts, RoomList, RoomOutlook, RunnerClaims, RunnerMessage } from '@nestri/protocol'
@@ -91,7 +91,7 @@ export class RoomRegistry implements Disposable {
   set draining(draining: boolean) {
     if (this.#draining === draining || this.#ending) return
     this.#draining = draining
-    this.#options.log.info({ draining, ...this.counts() }, draining ? 'relay drains' : 'relay takes rooms again')
+    this.#options.log.info({ draining, ...this.counts() }, draining ? 'relay is draining' : 'relay accepts rooms again')
     this.#changed()
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A player that is connected to another relay, as the room that is carried here needs it: its input arrives on the pipe from
-// that relay, and what its link does is told by that relay.
+// A player of a local room who is connected to another relay. Input arrives on the pipe from that relay, which also
+// reports the player's link stats.
 
 import type { DataProducer } from '../sfu/media-types.ts'
 import type { LinkStats, PlayerMedia } from '../sfu/player-media.ts'

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removing one viewer from a room. The viewer's link goes into the access list, which disconnects everybody who uses it.
+// Removes one viewer from a room. The viewer's link is added to the access list, which disconnects everybody who uses
+// it.
 
 import { MAX_LISTED_VIEWERS, MAX_REMOVALS, NestriError } from '@nestri/protocol'
 import type { ListedViewer, Moderation } from '@nestri/protocol'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where rooms are: carried here (room.ts) or by another relay of the mesh (edge-room.ts). When a room comes or goes, its
-// viewers on this relay are taken along with their seats, and what they see is replaced under their open connections.
+// Tracks whether each room is carried here (room.ts) or by another relay (edge-room.ts). When a room moves, its local
+// viewers keep their seats and connections, and only their media source is replaced.
 
 import { NestriError } from '@nestri/protocol'
 import type { MeshFacts, RoomFacts, RunnerClaims } from '@nestri/protocol'
@@ -211,7 +211,7 @@ export class RoomLocations implements Disposable {
 
   #visit(room: string, media: RoomMedia, origin: string): EdgeRoom {
     const { log, onChange } = this.#options
-    if (this.#mesh === undefined) throw new Error('this relay is in no mesh')
+    if (this.#mesh === undefined) throw new Error('this relay is not in a mesh')
     const visited: EdgeRoom = new EdgeRoom({
       room,
       media,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The seats of one room as time goes by: carries out what seats.ts decides, ends reservations when they are over, and knows
-// what the players call themselves.
+// The seats of one room: applies the decisions of seats.ts, expires reservations, and stores the players' display
+// names.
 
 import type { RelayToViewer, SeatAction, SeatFacts } from '@nestri/protocol'
 import type { End, RoomViewer } from './peers.ts'

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The life of a room: waiting for a runner, live, ended. Pure: a life and an event give the next life, or a refusal.
+// The room state machine: waiting for a runner, live, ended. Pure: maps a state and an event to the next state or a
+// refusal.
 
 import { NestriError } from '@nestri/protocol'
 import type { RoomCode, RoomFacts, RoomState, RunnerClaims } from '@nestri/protocol'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One room that this relay carries: its life, seats, viewers and runner, and the media that joins them. Decisions are made
-// by room-state.ts and seats.ts; this file carries them out. Viewers of other relays are viewers like any other.
+// A room that this relay carries: its state, seats, viewers, runner and media. It applies the decisions of
+// room-state.ts and seats.ts. Viewers connected through other relays are treated like local ones.
 
 import { CONNECT_TIMEOUT_MS, NestriError } from '@nestri/protocol'
 import type {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Disconnects a runner whose token has stopped counting while it was connected.
+// Disconnects a runner whose token becomes invalid while it is connected.
 
 import { NestriError } from '@nestri/protocol'
 import { sessionEnd } from '../auth/access-record.ts'

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The numbered seats of a room: who may send input. Pure: each function gives the seats after an event. A viewer holds at
-// most one seat; a lost connection keeps it for a while, a page that was closed frees it; who waits gets what becomes free,
-// those who asked first.
+// A room's numbered seats, which decide who may send input. Pure: each function returns the seats after an event. A
+// viewer holds at most one seat. A lost connection keeps its seat for a while, and a closed page frees it. Free seats
+// go to waiting viewers, first to those who requested one.
 
 import { NestriError, SEAT_GRACE_MS } from '@nestri/protocol'
 import type { SeatAction, SeatFacts } from '@nestri/protocol'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a room without a runner waits for, as its operator tells it, and the wish of its players to wake it. A relay has no
-// rights in a cluster: it keeps the wish, operators see it in the room list, and who hears it answers with another outlook.
+// Why a room has no runner, as reported by the operator (`outlook` on the wire), and any pending request to wake it. A
+// relay has no cluster rights: it shows the request in the room list, and the operator answers with a new status.
 
 import type { RoomFacts, RoomOutlook, ViewerOutlook } from '@nestri/protocol'
 

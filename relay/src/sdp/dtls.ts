@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The DTLS part of a remote SDP: one sha-256 fingerprint (RFC 8122) and the remote's role. A peer is bound to its
-// signalling by nothing but this fingerprint.
+// Reads the DTLS parameters of a remote SDP: one sha-256 fingerprint (RFC 8122) and the role. Only this fingerprint
+// binds a media peer to its signalling session.
 
 import { NestriError } from '@nestri/protocol'
 import type { RemoteDtls } from '../sfu/media-types.ts'

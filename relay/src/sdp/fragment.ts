@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The SDP fragments of ICE over HTTP (RFC 8840): what a client trickles is not needed, because the relay is ICE-lite and
-// answers whoever asks; what is written here is the answer to a restart.
+// Writes the SDP fragment that answers an ICE restart over HTTP (RFC 8840). Trickled candidates are ignored, because
+// the relay is ICE-lite and only responds to connectivity checks.
 
 import type { TransportDescription } from '../sfu/media-types.ts'
 import { iceLines } from './transport.ts'

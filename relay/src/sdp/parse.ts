@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Parses a remote SDP and checks the shape of everything that is read of it. The parser turns what looks like a number
-// into one wherever it stands; here each value gets the type that it must have, or the SDP is refused.
+// Parses a remote SDP and validates every field that the relay reads. sdp-transform converts anything numeric to a
+// number, so each value is converted to its required type here, or the SDP is refused.
 
 import { NestriError } from '@nestri/protocol'
 import { parse } from 'sdp-transform'

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A player's own offer (WHEP): which of its payload types fit what the room sends, and the answer in its words. Pure.
+// Handles a WHEP player's offer: matches its payload types to the room's codecs and writes an answer that uses them.
+// Pure.
 
 import { NestriError, OPUS } from '@nestri/protocol'
 import { parseParams } from 'sdp-transform'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the answer to a publisher's offer: the offer's mids, payload types and extension ids, ICE-lite, DTLS as the offer leaves it to us.
-// Pure; the same for our runner and for WHIP.
+// Writes the ICE-lite answer to a runner's or WHIP publisher's offer. It keeps the offer's mids, payload types and
+// extension ids, and takes the DTLS role that the offer leaves open. Pure.
 
 import type { IngestOffer, OfferedSection, TransportDescription } from '../sfu/media-types.ts'
 import { answeredSetup } from './dtls.ts'

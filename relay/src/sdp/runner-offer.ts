@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a publisher's SDP offer (RFC 8866, JSEP RFC 9429) into the RTP parameters of producers. Written for webrtcbin and
-// for any WHIP client: payload types, extension ids and mids are the offer's. Pure; what arrives is never trusted.
+// Converts a publisher's SDP offer (RFC 8866, JSEP RFC 9429) to the RTP parameters of producers. Supports webrtcbin and
+// any WHIP client, because payload types, extension ids and mids come from the offer. Pure; the input is untrusted.
 
 import { NestriError, OPUS, VIDEO_CODECS } from '@nestri/protocol'
 import { parseParams } from 'sdp-transform'

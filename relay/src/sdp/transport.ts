@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lines that every SDP of ours shares: session header, ICE-lite credentials, fingerprint, candidates, codecs.
+// The lines common to all SDPs that the relay writes: session header, ICE-lite credentials, fingerprint, candidates,
+// codecs.
 
 import type { RtpCodecParameters, RtpParameters, TransportDescription } from '../sfu/media-types.ts'
 

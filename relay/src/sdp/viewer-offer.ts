@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The relay's offer to a viewer and what is read of its answer. The relay offers because consumers use the router's
-// payload types and extension ids.
+// Writes the relay's offer to a viewer and reads the answer. The relay makes the offer because consumers use the
+// router's payload types and extension ids.
 
 import { NestriError } from '@nestri/protocol'
 import type { RemoteDtls, RtpParameters, TransportDescription } from '../sfu/media-types.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Another relay that has viewers of a room that is carried here: takes its viewers into the room one by one, sends the
-// room's media to it once, and takes its players' input in. What the room decides is told over the same stream.
+// The origin's session with an edge relay that has viewers of a local room. It admits each viewer, sends the room's
+// media once, and receives the players' input. Room updates go over the same stream.
 
 import { checkMessage, edgeMessage, MAX_EDGE_VIEWERS, NestriError, packFailure } from '@nestri/protocol'
 import type { EdgeMessage, OriginMessage, PipeEnd } from '@nestri/protocol'
@@ -54,7 +54,8 @@ export class EdgeSession {
     this.#heartbeat = new Heartbeat(stream)
     stream.onMessage((value) => {
       this.#heartbeat.heard()
-      if (!this.#queue.add(() => this.#handle(checkMessage(edgeMessage, value)))) stream.close('it asks for too much')
+      if (!this.#queue.add(() => this.#handle(checkMessage(edgeMessage, value))))
+        stream.close('too many pending requests')
     })
     stream.onClosed((reason) => this.#onClosed(reason))
   }
@@ -109,7 +110,7 @@ export class EdgeSession {
     this.#removeEdge = room.addEdge(this.#edge)
     this.#send({ type: 'range', maxKbps: room.range.maxKbps })
     this.#send({ type: 'pipe', end: pipe.description })
-    this.#options.log.info({ room: name, edge: peer }, 'another relay has viewers of the room')
+    this.#options.log.info({ room: name, edge: peer }, 'edge relay joined the room')
   }
 
   async #connect(end: PipeEnd): Promise<void> {
@@ -259,7 +260,7 @@ export class EdgeSession {
   #onError(error: unknown): void {
     if (!(error instanceof NestriError)) {
       if (this.#pipe?.closed === true) return
-      this.#options.log.error({ err: error, edge: this.#stream.peer }, 'step of another relay failed')
+      this.#options.log.error({ err: error, edge: this.#stream.peer }, 'edge session failed: internal error')
     }
     this.#refuse(error instanceof NestriError ? error : new NestriError('ERR_INTERNAL'))
   }
@@ -272,6 +273,6 @@ export class EdgeSession {
     for (const id of [...this.#viewers.keys()]) this.#leave(id)
     this.#pipe?.close()
     if (this.#room === undefined) return
-    this.#options.log.info({ room: this.#room.name, edge: this.#stream.peer, reason }, 'another relay left the room')
+    this.#options.log.info({ room: this.#room.name, edge: this.#stream.peer, reason }, 'edge relay left the room')
   }
 }

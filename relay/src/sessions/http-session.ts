@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a session that was made over HTTP is to the endpoint that made it, whether it publishes or plays.
+// The interface that WHIP and WHEP sessions present to their HTTP endpoint.
 
 import type { TransportDescription } from '../sfu/media-types.ts'
 

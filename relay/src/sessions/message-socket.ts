@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A WebSocket that carries JSON messages of one schema: bounds of size, rate, silence and backlog are kept here, so that
-// what comes out is typed and expected. Nothing that arrives throws out of it.
+// A WebSocket that carries JSON messages of one schema. Validates messages, enforces size, rate, idle and backlog
+// limits, and never throws on bad input.
 
 import {
   HELLO_TIMEOUT_MS,
@@ -87,7 +87,7 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
   send(message: Out): void {
     if (this.#closed || this.#socket.readyState !== this.#socket.OPEN) return
     if (this.#socket.bufferedAmount > MAX_BUFFERED_BYTES) {
-      this.drop('it does not read what it is sent')
+      this.drop('the peer is not reading: send buffer is full')
       return
     }
     this.#socket.send(JSON.stringify(message))
@@ -142,7 +142,7 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
   #beat(): void {
     if (this.#closed) return
     if (performance.now() - this.#heardAtMs > this.#options.silenceMs) {
-      this.drop('nothing was heard of it')
+      this.drop('heartbeat timed out')
       return
     }
     if (this.#socket.readyState === this.#socket.OPEN) this.#socket.ping()

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One runner on `WS /runner`: announce, offers, figures and heartbeat. Silence or a closed socket means that the runner is
-// gone. All steps of a session run one after another.
+// One runner on `WS /runner`: announce, offers, stats and heartbeat. A heartbeat timeout or a closed socket means that
+// the runner is gone. The steps of a session run one at a time.
 
 import { INGEST_VERSION, NestriError, RUNNER_HEARTBEAT_MS, RUNNER_SILENCE_MS, runnerMessage } from '@nestri/protocol'
 import type { ErrorCode, RelayToRunner, RunnerMessage, StreamStats } from '@nestri/protocol'
@@ -148,7 +148,7 @@ export class RunnerSession {
 
   #beat(): void {
     if (performance.now() - this.#heardAtMs > RUNNER_SILENCE_MS) {
-      this.#socket.drop('nothing was heard of the runner')
+      this.#socket.drop('the heartbeat of the runner timed out')
       return
     }
     this.#socket.send({ type: 'heartbeat' })
@@ -162,7 +162,7 @@ export class RunnerSession {
       this.#socket.refuse(error, passes ? { final: false, closeCode: CLOSE.tryAgain } : { final: true })
       return
     }
-    this.#deps.log.error({ err: error, runner: this.#runner.id }, 'step of a runner failed')
+    this.#deps.log.error({ err: error, runner: this.#runner.id }, 'runner session failed: internal error')
     this.#socket.refuse(new NestriError('ERR_INTERNAL'), { final: false, closeCode: CLOSE.tryAgain })
   }
 

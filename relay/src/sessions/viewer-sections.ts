@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a viewer's next offer has in which place. Pure.
+// Assigns media to the m-sections of a viewer's next offer. Pure.
 
 import type { ViewerSection } from '../sdp/viewer-offer.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'

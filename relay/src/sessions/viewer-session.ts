@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One viewer on `WS /signal`: admits it, negotiates media with it whenever the room's media changes, and carries its
-// seat requests to the room. All steps of a session run one after another.
+// One viewer on `WS /signal`: admits it, renegotiates whenever the room's media changes, and forwards its seat requests
+// to the room. The steps of a session run one at a time.
 
 import {
   CONNECT_TIMEOUT_MS,
@@ -320,7 +320,7 @@ export class ViewerSession {
 
   async #onMediaLost(media: ViewerMedia, reason: string): Promise<void> {
     if (this.#media !== media) return
-    this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason }, 'media of a viewer lost')
+    this.#deps.log.info({ viewer: this.#joined?.viewer.id, reason }, 'viewer media connection lost')
     this.#dropMedia()
     // Whose place another connection of his has gets nothing new here: it would take that one's way for input.
     if (this.#timers.end === undefined) await this.#negotiate()
@@ -352,7 +352,7 @@ export class ViewerSession {
     }
     // A worker that died under a step is no fault of ours: its transports say so and the viewer starts over.
     if (this.#media?.closed === true) return
-    this.#deps.log.error({ err: error, viewer: this.#joined?.viewer.id }, 'step of a viewer failed')
+    this.#deps.log.error({ err: error, viewer: this.#joined?.viewer.id }, 'viewer session failed: internal error')
     this.#socket.refuse(new NestriError('ERR_INTERNAL'), { final: false, closeCode: CLOSE.tryAgain })
   }
 

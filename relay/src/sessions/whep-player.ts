@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A viewer that came by WHEP. To its room it is a spectator like any other; it has no socket, so what the room tells is
-// not heard, and nothing can be negotiated a second time.
+// A WHEP session, which the room treats as a spectator. It has no signalling socket, so room messages are dropped and
+// media cannot be renegotiated.
 
 import { CONNECT_TIMEOUT_MS, NestriError } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
@@ -195,7 +195,7 @@ export class Player implements HttpSession {
     const media = this.#media
     if (media === undefined || source === undefined || source.closed || media.attached === source) return
     if (this.type === 'offer') {
-      this.#end('the picture was replaced')
+      this.#end('the video stream was replaced')
       return
     }
     await media.attach(source)
@@ -208,7 +208,7 @@ export class Player implements HttpSession {
   /** A player that took only the streams of its answer shows nothing now, and would wait for ever. */
   async #expectReports(): Promise<void> {
     const stats = await this.#media?.linkStats()
-    if (stats !== undefined && !stats.rttMs) this.#end('it did not follow to the new picture')
+    if (stats !== undefined && !stats.rttMs) this.#end('the player did not switch to the new video stream')
   }
 
   #expect(ms: number): void {

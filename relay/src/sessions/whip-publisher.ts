@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A publisher that came by WHIP. To its room it is a runner like any other, only that there is no control connection: it is
-// there as long as its media is, and what the room tells a runner has nowhere to go.
+// A WHIP session, which the room treats as a runner. It has no control connection: it lasts as long as its media does,
+// and the room's messages to it are dropped.
 
 import { NestriError } from '@nestri/protocol'
 import type { RelayToRunner, RunnerClaims } from '@nestri/protocol'
@@ -122,7 +122,7 @@ export class Publisher implements HttpSession {
       (packets) => {
         if (packets !== this.#packets) this.#heardAtMs = performance.now()
         this.#packets = packets
-        if (performance.now() - this.#heardAtMs > SILENCE_MS) this.#end('nothing comes from it any more', 'runner-lost')
+        if (performance.now() - this.#heardAtMs > SILENCE_MS) this.#end('it stopped sending media', 'runner-lost')
       },
       () => {
         // The transport was closed while it was asked: that is told by itself.

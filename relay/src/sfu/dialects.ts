@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Routers whose payload types are those of a player's own offer. A consumer sends with the payload types of its router and
-// of no other, so players that offer get a router that copies theirs, fed from the room's home by a pipe inside the relay.
-// Header extensions cannot be copied: such players get none.
+// Extra routers that use the payload types of a WHEP player's offer. A consumer always sends with its router's payload
+// types, so such a player gets a matching router, fed by a pipe from the room's home router. Header extension ids
+// cannot be matched this way, so these players get no extensions.
 
 import { OPUS } from '@nestri/protocol'
 import type { Producer, Router, RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How long a media worker takes from receiving a packet to writing it. Packets never pass JavaScript, so a few of our own are
-// sent through a router of each worker and back over loopback: they wait behind the rooms' packets as a viewer's do.
+// Measures a media worker's forwarding delay. Media packets never pass through JavaScript, so a few probe packets are
+// sent through a router of each worker and back over loopback. They queue behind the rooms' packets, as a viewer's do.
 
 import { createSocket } from 'node:dgram'
 import type { Socket } from 'node:dgram'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// New ICE credentials for a transport that stays: its DTLS connection and its media go on (RFC 8445 §9).
+// Restarts ICE on a transport with new credentials. Its DTLS connection and media continue (RFC 8445 §9).
 
 import type { WebRtcTransport } from 'mediasoup/types'
 import type { TransportDescription } from './media-types.ts'

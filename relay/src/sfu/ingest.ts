@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one offer of a runner became: a transport, a producer for video and one for audio, the frame echo's data producer,
-// and the data consumers that carry players' input to the runner. Replaced as a whole by the next offer.
+// The media objects for one runner offer: a transport, video and audio producers, the frame echo's data producer, and
+// the data consumers that deliver player input. The next offer replaces all of them.
 
 import { ECHO_STREAM_ID, NestriError } from '@nestri/protocol'
 import type { DataConsumer, DataProducer, Producer, WebRtcTransport } from 'mediasoup/types'

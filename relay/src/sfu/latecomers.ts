@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is asked of a transport just before it is closed still comes about. mediasoup keeps that for the life of the worker,
-// and with it the connection of the viewer or relay that has left, so it is closed at once.
+// Closes producers and consumers whose creation completes after their transport has closed. Otherwise mediasoup keeps
+// them, and with them the departed viewer's or relay's connection, for the life of the worker.
 
 import type { Transport, Worker } from 'mediasoup/types'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a room shows on this relay: producers on the room's home worker. They are those of the runner itself (ingest.ts), or
-// those of another relay that carries the room (relay-pipe.ts). Replaced as a whole.
+// A room's media source on this relay: producers on the room's home worker, fed by the runner (ingest.ts) or by the
+// relay that carries the room (relay-pipe.ts). It is always replaced as a whole.
 
 import type { DataProducer, Producer } from 'mediasoup/types'
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The media vocabulary (ORTC, as mediasoup spells it) for the rest of the relay, which never imports mediasoup itself.
+// Media types (ORTC, in mediasoup's spelling) for the rest of the relay, which never imports mediasoup itself.
 
 import type { RtpParameters } from 'mediasoup/types'
 

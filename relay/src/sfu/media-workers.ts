@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The mediasoup workers: one process per slot, each with one WebRtcServer on its own port, UDP and TCP on the same
-// number. A worker that dies is replaced on its port; who used it sees its transports close and starts over.
+// The mediasoup workers: one process per slot, each with a WebRtcServer on its own port number for UDP and TCP. A dead
+// worker is replaced on the same port; its clients see their transports close and reconnect.
 
 import { once } from 'node:events'
 import { NestriError } from '@nestri/protocol'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A player's way to its room as the room needs it, whether the player is connected to this relay or to another one.
+// The interface of a player's media connection, whether the player is connected to this relay or to another one.
 
 import type { DataProducer } from 'mediasoup/types'
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// One end of the way that a room's media takes between two relays: SRTP from worker to worker, and the players' input back.
-// The relay that carries the room is the origin, the one whose viewers watch it is the edge. Key-frame requests and
-// retransmissions cross it by themselves; it has no congestion control, so relays need room between them.
+// One end of a room's media pipe between two relays: SRTP from worker to worker, and player input in the other
+// direction. The origin carries the room, and the edge has viewers of it. Key-frame requests and retransmissions cross
+// the pipe automatically. It has no congestion control, so the network between relays needs spare capacity.
 
 import { NestriError } from '@nestri/protocol'
 import type { PipedStreams, PipeEnd } from '@nestri/protocol'

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The media of one room on this relay: one router per worker that serves it. The runner (or the relay that carries the room)
-// and the players live on the home worker, spectators on others behind a pipe, so that fan-out never delays the player.
-// Packets never come up here.
+// The media of one room on this relay, with one router per worker in use. The source and the players are on the home
+// worker. Spectators are on other workers behind a pipe, so fan-out never delays a player. Packets never reach
+// JavaScript.
 
 import type { Logger } from '@nestri/runtime'
 import type { Router } from 'mediasoup/types'
@@ -50,7 +50,7 @@ export class RoomMedia implements Disposable {
       home: this.home,
       router: async (slot) => await this.router(slot),
       onError: (error) => {
-        if (!this.#closed) this.log.warn({ err: error }, 'a pipe between workers does not follow its listeners')
+        if (!this.#closed) this.log.warn({ err: error }, 'pipe between workers could not be paused or resumed')
       },
     })
   }
@@ -143,7 +143,8 @@ export class RoomMedia implements Disposable {
     for (const producer of [video, audio]) {
       if (producer === undefined) continue
       this.#workerPipes.bring(producer, slot).catch((error: unknown) => {
-        if (!producer.closed && !this.#closed) this.log.warn({ err: error }, 'spectators will wait for a pipe')
+        if (!producer.closed && !this.#closed)
+          this.log.warn({ err: error }, 'spectator pipe could not be created in advance')
       })
     }
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The codecs that a room's routers carry. A producer keeps its own format parameters; these only say what fits.
+// The codecs that a room's routers accept. A producer keeps its own format parameters; these are only used for
+// matching.
 
 import { OPUS, VIDEO_CODECS } from '@nestri/protocol'
 import type { RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A pipe between two routers that a worker may leave at any moment. mediasoup lets the far end follow the near one by
-// requests whose failure nobody hears, which would end the whole relay.
+// A pipe between two routers that tolerates the death of either worker. mediasoup mirrors one end's state to the other
+// with requests whose rejections are unhandled, which would crash the relay.
 
 import type { PipeToRouterOptions, PipeToRouterResult, Router } from 'mediasoup/types'
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counters of video streams as the media workers keep them, for metrics. Read seldom: each stream is a question to its
+// Reads the media workers' video stream counters for metrics. Call it sparingly: each stream costs a request to its
 // worker.
 
 import type { Consumer, Producer } from 'mediasoup/types'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// WebRTC transports: all of a worker share its one port, and each comes with what an SDP says about it.
+// Creates WebRTC transports and describes them for SDP. All transports of a worker share its port.
 
 import type { Router, WebRtcTransport, WebRtcTransportOptions } from 'mediasoup/types'
 import type { MediaWorkers, Peer, WorkerSlot } from './media-workers.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One transport to a viewer: consumers that start paused and are resumed when the viewer can decode them, and for a
-// player the data producers of its input, which are paused unless it holds a seat. A spectator has none at all.
+// The transport to one viewer. Consumers start paused and resume when the viewer can decode them. A player also has
+// data producers for input, which are paused unless it holds a seat; a spectator has none.
 
 import { INPUT_STREAM_ID, MAX_INPUT_BYTES, MOTION_LIFETIME_MS, MOTION_STREAM_ID } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
@@ -171,7 +171,7 @@ export class ViewerMedia implements PlayerMedia {
     }
     this.transport.on('trace', onTrace)
     this.transport.enableTraceEvent(['bwe']).catch((error: unknown) => {
-      if (!this.closed) this.#log.warn({ err: error }, 'estimates cannot be watched')
+      if (!this.closed) this.#log.warn({ err: error }, 'bandwidth estimates could not be enabled')
     })
     return () => void this.transport.off('trace', onTrace)
   }

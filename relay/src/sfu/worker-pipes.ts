@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pipes of one room from its home worker to those of its spectators. They are made when the room begins and stand still
-// while nobody listens: a spectator then waits for a key frame and for nothing else, and costs nothing once he is gone.
+// A room's pipes from its home worker to the spectators' workers. They are created when the room starts and paused
+// while unused, so a new spectator waits only for a key frame and an unused pipe costs nothing.
 
 import type { PipeToRouterResult, Producer, Router } from 'mediasoup/types'
 import type { WorkerSlot } from './media-workers.ts'

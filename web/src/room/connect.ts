@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page's signalling: the browser's sockets and storage, and what happens to a tab.
+// Connects the signalling client to the browser: WebSockets, storage, and the tab's lifecycle events.
 
 import { type Link, type Refusal, type SignalHandlers, SignalLink, type SignalSocket } from '@nestri/protocol/viewer'
 

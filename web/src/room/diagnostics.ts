@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `window.nestri`: what tests and benchmarks read from the page. Read only, nothing here changes what the page does;
-// the members are stable, tests of other packages rely on them.
+// `window.nestri`: read-only page state for tests and benchmarks. Keep its members stable, because tests in other
+// packages use them.
 
 import type { Role } from '@nestri/protocol'
 import type { PhotonResult } from './stats/latency.ts'

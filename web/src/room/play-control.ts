@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether this page plays right now: takes and frees mouse and keyboard, and keeps input inside while it may not leave.
-// The seat itself is the relay's; here its loss only stops what would be thrown away.
+// Decides whether the page sends input now, and captures or releases mouse and keyboard. The relay enforces seats; the
+// page only avoids sending input that would be discarded.
 
 import type { InputEvent } from '@nestri/protocol'
 import { el } from '../shared/dom.ts'
@@ -297,7 +297,7 @@ export class PlayControl {
     if (this.mouseMode === 'captured') void this.#lock()
     else
       this.#explain(
-        `The grip at the top shows the controls.${this.#fingers.matches ? '' : ' Ctrl+Alt+Q stops playing.'}`,
+        `The handle at the top shows the controls.${this.#fingers.matches ? '' : ' Ctrl+Alt+Q stops playing.'}`,
       )
   }
 

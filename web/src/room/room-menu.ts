@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The panel behind "More" and what it switches: name, invitations, other viewers, pictures, clipboard and microphone.
+// The controller of the "More" menu: name, invitations, viewer list, screenshots, clipboard and microphone.
 
 import { MAX_NAME_CHARS } from '@nestri/protocol'
 import type { ListedViewer, Quality, RelayToViewer, Role, StreamStats, ViewerMessage } from '@nestri/protocol'
@@ -159,7 +159,7 @@ export class RoomMenu {
     if (video !== undefined) canvas.getContext('2d')?.drawImage(video, 0, 0)
     canvas.toBlob((image) => {
       if (image === null) {
-        this.#options.onNote('There is no picture to save yet.')
+        this.#options.onNote('There is no video to capture yet.')
         return
       }
       const href = URL.createObjectURL(image)
@@ -179,7 +179,7 @@ export class RoomMenu {
     } catch {
       this.#microphone.stop()
       this.#options.onNote(
-        'The browser gives no access to a microphone. Allow it for this page, and check that one is connected.',
+        'The browser cannot access a microphone. Allow it for this page, and check that one is connected.',
       )
     }
   }

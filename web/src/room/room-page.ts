@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page of one room: joins the parts. Messages of the relay, the media path and the player's hand change the state
-// here; what is shown follows from it in `#render`.
+// The room page, which wires all parts together. Relay messages, media events and user actions update its state, and
+// `#render` derives the view from that state.
 
 import type { IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
 import { gameNews } from '@nestri/protocol/viewer'
@@ -36,7 +36,7 @@ export class RoomPage {
   readonly #room: string
   readonly #stage: HTMLElement = el('div', {
     class: 'stage',
-    attributes: { tabindex: '0', 'aria-label': 'Picture of the game' },
+    attributes: { tabindex: '0', 'aria-label': 'Game video' },
   })
   readonly #page: HTMLElement = el('main', { class: 'room' })
   readonly #toast: Toast = new Toast()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this page knows of the room's seats, and its requests about them.
+// Tracks the room's seats and sends this page's seat requests.
 
 import type { RelayToViewer, Role, ViewerMessage } from '@nestri/protocol'
 import { type SeatOffer, seatOffer, type SeatView } from '@nestri/protocol/viewer'

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page without a room: the rooms that the relay shows to everybody, kept fresh by server-sent events, and a place
-// to paste a link.
+// The room list page: the relay's public rooms, updated by server-sent events, and a field for pasting a link.
 
 import { MAX_ROOM_LIST_CHARS, MAX_TOKEN_CHARS, parseMessage, type RoomFacts, roomList } from '@nestri/protocol'
 import { el, setText } from '../shared/dom.ts'
@@ -16,7 +15,7 @@ const QUIET_MS = 5_000
 /** Shows the room list in `root`. */
 export function openRoomList(root: HTMLElement): void {
   const list = el('ul', { class: 'rooms' })
-  const note = el('p', { class: 'rooms-note', text: 'Asking the relay for its rooms.', attributes: { role: 'status' } })
+  const note = el('p', { class: 'rooms-note', text: 'Loading the list of rooms.', attributes: { role: 'status' } })
   root.replaceChildren(
     el(
       'main',
@@ -52,7 +51,7 @@ function watchRooms(onRooms: (rooms: readonly RoomFacts[] | undefined) => void):
       try {
         onRooms(parseMessage(roomList, String(event.data), MAX_ROOM_LIST_CHARS).rooms)
       } catch (error) {
-        console.warn('room list not understood', error)
+        console.warn('invalid room list', error)
       }
     })
     source.onerror = () => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the room list says about one room. Pure.
+// Formats a room's status for the room list. Pure.
 
 import type { RoomFacts } from '@nestri/protocol'
 
@@ -36,7 +36,7 @@ function isElsewhere({ sinceUnixMs }: RoomFacts): boolean {
 
 function formatVideo(room: RoomFacts): string {
   if (isElsewhere(room) && room.state === 'live') return 'On another relay'
-  if (room.encoder === null) return room.reason === '' ? 'No picture yet' : room.reason
+  if (room.encoder === null) return room.reason === '' ? 'No video yet' : room.reason
   const codec = { h264: 'H.264', h265: 'H.265', av1: 'AV1', vp8: 'VP8' }[room.encoder.codec]
   const fps = room.stats === null ? '' : `, ${Math.round(room.stats.framesPerSecond)} fps`
   const by = room.encoder.type === 'hardware' ? 'GPU' : 'CPU'

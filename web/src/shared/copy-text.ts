@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts text on the person's own clipboard, on pages without HTTPS too.
+// Copies text to the user's clipboard, with a fallback for pages without HTTPS.
 
 import { el } from './dom.ts'
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes elements. No framework, no markup strings: text is always text, so nothing that a relay sends can become markup.
+// Helpers that create DOM elements. They never parse HTML strings, so data from a relay cannot inject markup.
 
 type Child = Node | string | undefined
 

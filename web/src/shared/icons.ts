@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page's own icons and logo, drawn from paths: no font, no request.
+// Icons and the logo as inline SVG paths, which need no font and no request.
 
 import { svg } from './dom.ts'
 

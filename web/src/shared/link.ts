@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the page's address and reads links that somebody pastes. The token sits in the fragment: browsers never send that
-// part to a server and it is in no log, yet the link can be shared. Pure.
+// Builds room URLs and parses pasted links. The token is in the fragment, which browsers never send to a server, so the
+// link can be shared and the token appears in no log. Pure.
 
 import { cleanRoom, cleanToken, readLink, roomOfToken } from '@nestri/protocol/viewer'
 

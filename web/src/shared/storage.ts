@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Choices of a person that outlive the visit. Where a browser keeps nothing they hold until the page is closed.
+// Stores user preferences in localStorage. If storage is unavailable, they last until the page is closed.
 
 const kept = new Map<string, string>()
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Times and bounds of the directory, in one place. A member of the mesh is trusted to tell its own rooms, not to be sane.
+// Timeouts and limits of the directory. Mesh members are trusted to publish their own rooms, but may still misbehave.
 
 import { MAX_MESSAGE_BYTES } from '@nestri/protocol'
 import type { BucketRate } from '../../flow/token-bucket.ts'

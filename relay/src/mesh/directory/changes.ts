@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Changes of a table as messages carry them: packed until a message is full, and merged where they fit onto a copy.
+// Packs the changes of a room table into messages of limited size, and merges received changes into a replica.
 
 import type { DirectoryNews, DirectoryRoom } from '@nestri/protocol'
 import { MAX_ROOMS, ROOMS_BYTES } from './bounds.ts'

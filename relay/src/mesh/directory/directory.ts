@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The directory of rooms over a mesh: tells our table by gossip, keeps copies of the others', reads them where gossip was
-// lost, and lets go of relays that fall silent.
+// The room directory: publishes this relay's table by gossip, keeps replicas of the other tables, pulls them if gossip
+// was lost, and expires relays that stop sending.
 
 import { directoryNews, MESH_TOPICS, relayNews } from '@nestri/protocol'
 import type { DirectoryNews, RelayNews } from '@nestri/protocol'
@@ -260,7 +260,7 @@ export class RoomDirectory implements MeshDirectory {
         try {
           handler(room)
         } catch (error) {
-          this.#log.error({ err: error, room }, 'a handler of the directory failed')
+          this.#log.error({ err: error, room }, 'directory handler failed')
         }
       }
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One topic of gossip: messages in and out as JSON, checked and counted before anybody passes them on.
+// The directory's gossip topics: encodes messages as JSON, and validates and counts them before they are forwarded.
 
 import { MAX_MESSAGE_BYTES, parseMessage } from '@nestri/protocol'
 import type { GenericSchema, InferOutput } from 'valibot'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What this relay knows of another one: its copy of the other's table, and whether the other is alive.
+// The directory's state for one remote relay: the replica of its table and its liveness.
 
 import type { DirectoryNews, DirectoryReply, DirectoryRequest, RelayNews } from '@nestri/protocol'
 import type { RelayReport } from '../directory-contract.ts'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table that this relay writes: what it carries, in versions that the others follow.
+// This relay's own table: the rooms that it carries, versioned so that other relays can replicate them.
 
 import type { RoomRecord } from '../directory-contract.ts'
 import { COUNTS_ROOMS, MAX_ROOMS, MEMORY_MS } from './bounds.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which of several relays that say that they carry a room has it. Pure, and a function of the set of claims alone: relays
-// that know the same claims agree, in whatever order they heard of them.
+// Picks the owner of a room that several relays claim. Pure. The result depends only on the set of claims, so relays
+// with the same claims agree, whatever the order of arrival.
 
 import { MAX_CLAIM_SEQ } from '@nestri/protocol'
 import type { RoomRecord } from '../directory-contract.ts'

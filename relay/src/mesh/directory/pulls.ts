@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reading other relays' tables over streams, and answering those who read ours. What fails is not repeated here: the other
-// relay's next message shows again that something is missing.
+// Pulls the tables of other relays over streams, and serves this relay's table. A failed pull is not retried here: the
+// other relay's next message reveals the gap again.
 
 import { directoryReply, directoryRequest, MESH_PROTOCOLS } from '@nestri/protocol'
 import type { DirectoryReply, DirectoryRequest } from '@nestri/protocol'
@@ -129,8 +129,8 @@ export function serveTable(
     stream.onClosed(cancel)
     stream.onMessage((message) => {
       const request = v.safeParse(directoryRequest, message, { abortEarly: true })
-      if (!request.success) return stream.close('not a question to the directory')
-      if (!allows(stream.peer)) return stream.close('too many questions to the directory')
+      if (!request.success) return stream.close('invalid directory request')
+      if (!allows(stream.peer)) return stream.close('too many directory requests')
       for (const reply of answer(request.output)) stream.send(reply)
     })
   })

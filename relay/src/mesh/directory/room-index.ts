@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// All claims to each room, from every relay's table, and who has the room. Owners are decided anew only for rooms that
-// something was said about.
+// Indexes the claims of all relays by room and tracks each room's owner. Owners are recomputed only for rooms whose
+// claims changed.
 
 import type { RoomRecord } from '../directory-contract.ts'
 import { ownerAmong } from './owner-rule.ts'

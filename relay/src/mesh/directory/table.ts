@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rooms that one relay tells, in the order in which they changed. The relay itself writes its table and everybody else
-// has a copy of it: one writer, one count of versions, and a copy at the same version is the same table.
+// One relay's rooms, in order of their last change. Only that relay writes the table and all others hold replicas, so
+// two replicas at the same version are identical.
 
 import type { RoomRecord } from '../directory-contract.ts'
 

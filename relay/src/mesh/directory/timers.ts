@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The directory's time: a monotonic clock and timers, which a simulation replaces.
+// The directory's monotonic clock and timers. Simulations replace them.
 
 export interface Timers {
   /** Monotonic milliseconds; only differences mean something. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a gamepad as browsers tell it (W3C Gamepad). Most are in the standard layout; of those that are not, browsers give
-// buttons and axes in the order of their codes in Linux, by which the common ones are told apart. Pure.
+// Maps a browser gamepad (W3C Gamepad) to the standard layout. For non-standard gamepads, browsers list buttons and
+// axes in the order of their Linux codes, which is enough to recognise the common models. Pure.
 
 import { PAD_BUTTONS, type PadButton, type PadState } from '@nestri/protocol'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The player's gamepads: looks at them every few milliseconds, since browsers tell of no press, and sends what has changed.
-// A pad at rest sends nothing. No DOM: pads, time and the way to the room are handed in.
+// Polls the player's gamepads every few milliseconds, because browsers have no button events, and sends the changes. An
+// idle gamepad sends nothing. No DOM: gamepads, clock and sender are injected.
 
 import { MAX_PADS, type PadRumble, type PadState } from '@nestri/protocol'
 import { type GamepadReading, readGamepad } from './gamepad-layout.ts'

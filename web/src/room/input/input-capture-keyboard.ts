@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The player's keyboard as browsers tell it: some keys come without a release, and a release may go to somebody else (a
-// screenshot, the system's own shortcuts). Each event also says which modifiers and locks are on, so what the room holds
-// is compared with that, and follows it. No DOM but the events.
+// Handles keyboard events. Some keys have no release event, and the system can swallow a release (screenshots, system
+// shortcuts). Each event includes the modifier and lock state, so the room's state is corrected from it.
 
 import type { InputSender } from './input-sender.ts'
 import { evdevKey, KEY_CAPSLOCK, LOCK_KEYS } from './keymap.ts'

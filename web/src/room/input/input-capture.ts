@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Listens to keyboard, mouse and touch over the stage while the player plays, and hands evdev codes to the sender. It
-// lets go of everything whenever the page could miss a release. Whether we may play at all is the caller's business.
+// Captures keyboard, mouse and touch events on the stage and passes evdev codes to the sender. It releases all input
+// whenever the page could miss a release event. The caller decides whether input is allowed.
 
 import { Keyboard } from './input-capture-keyboard.ts'
 import type { Clock, InputSender } from './input-sender.ts'

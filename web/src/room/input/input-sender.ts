@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns what the player does into input messages: counts them, sums motion and flushes it every few milliseconds, puts
-// the pointer's place before each press, repeats what is held, and lets go of everything when told to. No DOM: events,
-// time and channels are handed in.
+// Turns player actions into numbered input messages. It coalesces motion every few milliseconds, sends the pointer
+// position before each press, repeats the set of held keys, and can release everything. No DOM: events, clock and
+// channels are injected.
 
 import { encodeInput, type InputEvent, channelOf, MAX_HELD_CODES, type PadState } from '@nestri/protocol'
 import { LOCK_KEYS } from './keymap.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a turn of the wheel is in notches. Browsers tell pixels or lines, of which a notch is another number on each
-// system, at each zoom and with each setting; what most agree on is the old `wheelDelta`, 120 for a notch. Pure.
+// Converts wheel events to notches. Browsers report pixels or lines, and their number per notch depends on system, zoom
+// and settings. The legacy `wheelDelta`, 120 per notch, is the most consistent value. Pure.
 
 /** One notch of a wheel, in the units of the protocol. */
 export const NOTCH = 120

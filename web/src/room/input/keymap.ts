@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// From the browser's names of physical keys and buttons to Linux evdev codes (linux/input-event-codes.h). Layout is
-// the room's business: only positions travel (W3C UI Events KeyboardEvent code Values). Pure.
+// Maps physical key names (W3C UI Events KeyboardEvent code Values) and mouse buttons to Linux evdev codes
+// (linux/input-event-codes.h). Only key positions are sent; the room applies the layout. Pure.
 
 const LETTER_ROWS: readonly (readonly [first: number, letters: string])[] = [
   [16, 'QWERTYUIOP'],

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pointer lock, full screen and keyboard lock of the stage, with what each browser leaves out. Decides nothing about
-// input: it reports what is locked.
+// Wraps pointer lock, full screen and keyboard lock, with fallbacks for missing browser features. It reports the lock
+// state and makes no decisions about input.
 
 /** Keys that the browser or the desktop would keep to itself; Chromium gives them to a page in full screen. */
 const LOCKED_KEYS: readonly string[] = [

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The player's clipboard and that of the room: what is copied in one can be pasted in the other, once the player has agreed.
-// Ctrl+V may be crouch and throw in a game, so nothing leaves the player's machine before.
+// Shares the clipboard between the player and the room, once the player has agreed. Ctrl+V can be an ordinary key
+// combination in a game, so no clipboard content is sent without that consent.
 
 import { MAX_CLIPBOARD_BYTES, MAX_TEXT_BYTES } from '@nestri/protocol'
 import { copyText } from '../../shared/copy-text.ts'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keys of the page itself, together with Ctrl+Alt: every other key is the game's.
+// The page's Ctrl+Alt shortcuts. All other keys go to the game.
 
 export interface ShortcutActions {
   toggleStats: () => void

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets people put the parts of the gamepad on the screen where their thumbs are. Places are remembered as shares of the
-// screen, so that they hold when the phone is turned.
+// Lets the user drag the controls of the on-screen gamepad. Positions are stored as fractions of the screen size, so
+// they survive rotation.
 
 import { remember, remembered } from '../../shared/storage.ts'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A gamepad on the screen, for fingers: two sticks, buttons and triggers in the standard layout (W3C Gamepad), read like any
-// other pad. It is there on touch devices while the player has a seat and no pad of his own.
+// An on-screen gamepad with two sticks, buttons and triggers in the standard layout (W3C Gamepad), read like a physical
+// one. It appears on touch devices while the player has a seat and no physical gamepad.
 
 import { el } from '../../shared/dom.ts'
 import type { BrowserGamepad } from './gamepads.ts'
@@ -67,7 +67,7 @@ export class TouchGamepad implements BrowserGamepad {
     const arranges = el('button', {
       class: 'pad-button',
       text: 'Move',
-      attributes: { type: 'button', 'aria-label': 'Move the parts of the gamepad', 'data-arranges': '' },
+      attributes: { type: 'button', 'aria-label': 'Move the gamepad controls', 'data-arranges': '' },
       onClick: () => this.#arrange(arranges),
     })
     groups.get('middle')?.append(sizes, arranges)

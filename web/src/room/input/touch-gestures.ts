@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What fingers on the picture mean. They touch what they want (`direct`), or push the pointer about as on a laptop
-// (`trackpad`). In both a tap clicks, a long press is the right button, and two fingers scroll. No DOM: fingers, time and
-// the way to the room are handed in.
+// Translates touch gestures to mouse input, with absolute (`direct`) or relative (`trackpad`) positioning. In both
+// modes a tap clicks, a long press right-clicks, and two fingers scroll. No DOM: touches, clock and sender are
+// injected.
 
 import type { Clock, InputSender } from './input-sender.ts'
 import { BTN_LEFT, BTN_RIGHT } from './keymap.ts'

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Notices that the picture stands still and when the relay should be asked for a new connection because of it. Pure: time
-// comes in with each call.
+// Detects frozen video and decides when to request a new connection because of it. Pure; time is a parameter.
 
 /** A room sends frames even of a still picture; without one for so long the picture counts as frozen. */
 export const FROZEN_MS = 2_000

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps a path for media: applies offers in order, lets a new connection take over from the old one only when its first
-// picture is there (make before break), and asks the relay for another when the path is lost.
+// Manages the page's media connections. Applies offers in order, switches to a new connection only after its first
+// frame (make before break), and requests a new one from the relay when the connection is lost.
 
 import type { FrameEcho, PadRumble, IceServer, ViewerMessage } from '@nestri/protocol'
 import { MediaConnection, type Offer } from './media.ts'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One RTCPeerConnection of the page: answers the relay's offers, opens the negotiated data channels and reports tracks,
-// echoes and the state of the path. Which connection is in use, and when a new one is asked for, is media-path.ts.
+// One RTCPeerConnection: answers the relay's offers, opens the negotiated data channels, and reports tracks, frame
+// echoes and connection state. media-path.ts decides which connection is in use and when to request a new one.
 
 import {
   CopiedText,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs in the browser's audio thread: gathers what the microphone hears into pieces of 20 ms.
+// An audio worklet that collects microphone samples into 20 ms chunks.
 
 // TypeScript has no types for this thread.
 declare class AudioWorkletProcessor {

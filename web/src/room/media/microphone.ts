@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The player's microphone, as Opus packets of 20 ms. Off until the player switches it on; browsers give it only to pages
-// with HTTPS, and ask themselves.
+// Captures the player's microphone as 20 ms Opus packets. It is off until the player enables it. Browsers require HTTPS
+// and ask the user for permission.
 
 import workletUrl from './microphone-worklet.ts?worker&url'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The picture and its sound. A new stream gets a video element of its own and replaces the old one at its first frame,
-// so that the last picture stays until there is a newer one. Plays muted until a person clicked (autoplay policy).
+// Plays video and audio. A new stream gets its own video element, which replaces the old one at its first frame, so the
+// last frame stays visible until then. Playback is muted until the user clicks (autoplay policy).
 
 import { el } from '../../shared/dom.ts'
 

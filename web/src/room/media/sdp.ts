@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The few things that the page reads from or writes into a session description. Pure.
+// Small helpers that inspect and edit session descriptions. Pure.
 
 /** Whether the description carries data channels. */
 export function hasDataChannels(sdp: string): boolean {

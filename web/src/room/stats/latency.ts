@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Joins what is known about single frames by their RTP timestamp: when the room captured it (abs-capture-time, told per
-// packet), when this page presented it, and which input it is the first to show (the runner's echo). Pure; times are
-// milliseconds of one local clock (`performance.now()`) unless a name says otherwise.
+// Measures latency by joining per-frame data on the RTP timestamp: the capture time (abs-capture-time), the
+// presentation time, and the input that the frame is the first to show (the runner's echo). Pure. Times are
+// milliseconds of the local clock (`performance.now()`) unless a name says otherwise.
 
 import type { FrameEcho } from '@nestri/protocol'
 

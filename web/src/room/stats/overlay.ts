@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stats overlay over the picture: figures, small graphs and the cause of lag in words. Off until it is asked for.
+// The stats overlay: numbers, small graphs and the likely cause of lag. Hidden by default.
 
 import { GRAPHS, overlayRows } from '@nestri/protocol/viewer'
 import { el, setText } from '../../shared/dom.ts'

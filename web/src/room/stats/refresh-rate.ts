@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How often this screen is refreshed, which no interface tells: measured now and then, since windows move to other screens.
+// Measures the display's refresh period, which no browser API reports. The measurement repeats because a window can
+// move to another display.
 
 const SAMPLES = 30
 const EVERY_MS = 30_000

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Figures of the last second from two readings of `RTCPeerConnection.getStats()` (W3C webrtc-stats). Pure: browsers
-// leave members out, so every one is checked and a figure that cannot be known is undefined, never 0.
+// Computes per-second stats from two results of `RTCPeerConnection.getStats()` (W3C webrtc-stats). Pure. Browsers omit
+// members, so each is checked, and an unknown value is undefined, never 0.
 
 /** One entry of an `RTCStatsReport`, as untyped as it comes. */
 export type StatsEntry = Readonly<Record<string, unknown>>

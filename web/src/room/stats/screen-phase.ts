@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// When pictures come and when this screen shows them. One that comes just after a refresh is a refresh late, and two
-// that come between the same two are one; a picture that comes shortly before is shown at its newest. Pure.
+// Estimates the phase between frame arrival and display refresh. A frame that arrives just after a refresh waits a
+// whole period, and of two frames in one period only one is shown, so frames should arrive shortly before a refresh.
+// Pure.
 
 /** Frames that a judgement is made of: about a second. */
 const FRAMES = 60

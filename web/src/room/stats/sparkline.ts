@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A small graph of the last minute: one line, its area and nothing else. Drawn as SVG so that it is sharp everywhere.
+// A small line graph of the last minute, drawn as SVG so that it is sharp at any resolution.
 
 import { svg } from '../../shared/dom.ts'
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures once a second: the browser's counters, the room's own figures and the joined latencies become one sample.
-// Collecting only; what figures mean is in sample.ts, latency.ts and lag.ts.
+// Once a second, combines the browser's counters, the room's stats and the measured latencies into one sample. The
+// calculations are in sample.ts, latency.ts and the protocol's lag.ts.
 
 import type { EncoderFacts, FrameEcho, StreamStats } from '@nestri/protocol'
 import { type Lag, lagCause, type LagFigures, percentile } from '@nestri/protocol/viewer'

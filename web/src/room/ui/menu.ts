@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The panel behind "More": what a person sets once or does now and then. Where a browser keeps something from the page, it
-// says so in place of the switch.
+// The view of the "More" menu, for settings and occasional actions. If the browser lacks a feature, the menu says so
+// instead of showing its switch.
 
 import type { ListedViewer, Quality } from '@nestri/protocol'
 import { button, el, setText } from '../../shared/dom.ts'
@@ -38,7 +38,7 @@ export interface MenuState {
 }
 
 const NO_HTTPS =
-  'This page came without HTTPS, so the browser disables some features: the microphone, Esc in full screen and, in Firefox, gamepads. The host of the room can change that: see HTTPS in the install guide.'
+  'This page was loaded without HTTPS, so the browser disables some features: the microphone, Esc in full screen and, in Firefox, gamepads. The host of the room can change that: see HTTPS in the install guide.'
 
 /** Where the link or the encoder cannot give everything. */
 const QUALITIES: readonly (readonly [Quality, string])[] = [
@@ -80,7 +80,7 @@ export class Menu {
     this.#clipboard = new Switch('Share the clipboard with the room', (on) => handlers.onClipboard(on))
     this.#text = button('Copy the text from the room', () => handlers.onTakeText())
     this.#microphone = new Switch('Microphone', (on) => handlers.onMicrophone(on))
-    this.#trackpad = new Switch('Fingers push the pointer, as on a laptop', (on) =>
+    this.#trackpad = new Switch('Use the screen as a trackpad', (on) =>
       handlers.onTouchMode(on ? 'trackpad' : 'direct'),
     )
     this.element = el(
@@ -91,7 +91,7 @@ export class Menu {
       this.#spectator,
       this.#player,
       this.#viewers.element,
-      button('Save a picture', () => handlers.onScreenshot()),
+      button('Save a screenshot', () => handlers.onScreenshot()),
       this.#clipboard.element,
       this.#text,
       this.#microphone.element,

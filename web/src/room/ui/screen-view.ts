@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts a screen (screens.ts) over the picture and reads it to people who do not see it. Draws only what changed: a
-// countdown must not restart an animation or steal the focus from a button.
+// Renders a status screen (screens.ts) over the video and announces it to screen readers. It updates only what changed,
+// so a countdown does not restart an animation or take the focus from a button.
 
 import { button, el, setText, svg } from '../../shared/dom.ts'
 import { playIcon } from '../../shared/icons.ts'

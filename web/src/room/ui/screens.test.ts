@@ -186,7 +186,7 @@ test('a full room says why it waits and when it asks again', () => {
 test('who waits for the picture of a publisher that answers no requests, as OBS does, is told why it takes long', () => {
   const hintAfter = (nowMs: number): string => screenOf(input({ video: 'none', nowMs })).hint
   assert.equal(hintAfter(2_000), '')
-  assert.match(hintAfter(4_000), /OBS.*some seconds/)
+  assert.match(hintAfter(4_000), /OBS.*a few seconds/)
 })
 
 test('a blocked path is told apart from a relay that does not answer', () => {

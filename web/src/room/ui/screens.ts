@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// From the page's state to the words that a person reads. Pure and complete: there is no state without a sentence that
-// says what is going on, what will happen next, and what the reader can do.
+// Maps the page's state to a status screen. Pure. Every state has a text that says what is happening, what comes next,
+// and what the user can do.
 
 import type { Role, RoomState, ViewerOutlook } from '@nestri/protocol'
 import { type Connection, type Refusal, type GameNews, gameWords, outlookWords } from '@nestri/protocol/viewer'
@@ -95,8 +95,8 @@ function joinedScreen(input: ScreenInput): Screen {
   if (input.video === 'frozen') {
     return screen('stalled', {
       cover: 'notice',
-      title: 'The picture stands still',
-      text: media.kind === 'connected' ? 'Waiting for the next one.' : 'The media connection is being set up again.',
+      title: 'The video is frozen',
+      text: media.kind === 'connected' ? 'Waiting for the next frame.' : 'The media connection is being set up again.',
     })
   }
   return videoScreen(input)
@@ -108,8 +108,8 @@ function joiningScreen({ room, media, connection, nowMs }: ScreenInput): Screen 
   const isLong = connection.kind === 'joined' && nowMs - connection.sinceMs > SOON_MS
   return screen('joining', {
     title,
-    text: 'Waiting for the first picture.',
-    hint: isLong ? 'Where a program such as OBS makes the picture, whoever joins may wait for it some seconds.' : '',
+    text: 'Waiting for the first frame.',
+    hint: isLong ? 'If a program such as OBS sends the video, it can take a few seconds to appear.' : '',
   })
 }
 
@@ -182,7 +182,7 @@ function awayScreen(input: ScreenInput, connection: Extract<Connection, { kind: 
   const first = connection.attempt === 0
   const refusal = connection.refusal
   if (first && refusal === undefined) {
-    return screen('connecting', { title: `Connecting to ${input.room}`, text: 'Reaching the relay.' })
+    return screen('connecting', { title: `Connecting to ${input.room}`, text: 'Connecting to the relay.' })
   }
   const next = nextDial(input, connection)
   if (refusal !== undefined) {
@@ -225,7 +225,7 @@ function noPathScreen(input: ScreenInput, untilMs: number): Screen {
   return screen('no-path', {
     cover: input.video === 'none' ? 'full' : 'veil',
     tone: 'bad',
-    title: 'No path for the picture',
+    title: 'No media connection',
     text: `The relay answers, but its media ports do not. Next try ${inSeconds(untilMs - input.nowMs)}.`,
     hint: 'A firewall or VPN probably blocks UDP. Allow UDP (or TCP) to the media ports of the relay, or try another network.',
     code: 'ERR_CONNECT_TIMEOUT',
@@ -273,7 +273,7 @@ const REFUSED_TITLES: Readonly<Record<string, string>> = {
   ERR_ROOM_FULL: 'The room is full',
   ERR_RELAY_FULL: 'The relay is full',
   ERR_DRAINING: 'The relay is restarting',
-  ERR_RATE: 'Too fast for the relay',
+  ERR_RATE: 'Too many requests',
   ERR_SUPERSEDED: 'You are playing in another tab',
 }
 
@@ -284,7 +284,7 @@ function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
   const reload = { action: 'reload', label: 'Reload the page' } as const
   return screen('refused', {
     tone: superseded ? 'calm' : 'bad',
-    title: REFUSED_TITLES[refusal.code] ?? 'The relay said no',
+    title: REFUSED_TITLES[refusal.code] ?? 'The relay refused the connection',
     text: superseded ? 'You opened the same seat somewhere else, so this tab gave it up.' : sentence(refusal.message),
     hint: superseded ? '' : refusal.hint,
     code: refusal.code,

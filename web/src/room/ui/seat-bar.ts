@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows who plays, lets a player ask for the seat, and lets the holder hand it over or give it up.
+// The seat bar: shows who is playing, and has buttons to request, hand over or give up a seat.
 
 import type { Borrower, SeatOffer, SeatRequest } from '@nestri/protocol/viewer'
 import { button, el, setText } from '../../shared/dom.ts'

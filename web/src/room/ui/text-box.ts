@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A line to type or paste text for the game: in any script, with the player's own keyboard or that of his phone.
+// A text field for typing or pasting text into the game, in any script, with a physical or on-screen keyboard.
 
 import { button, el } from '../../shared/dom.ts'
 

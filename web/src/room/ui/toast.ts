@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Short notes to the player that go away by themselves.
+// Short notifications that disappear automatically.
 
 import { el, setText } from '../../shared/dom.ts'
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The control bar under the picture and the card that comes up when the player's mouse was set free.
+// The control bar below the video, and the card that appears when the mouse is released.
 
 import { button, el, setText } from '../../shared/dom.ts'
 import { icon, type IconName, logo } from '../../shared/icons.ts'

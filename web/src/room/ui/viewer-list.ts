@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The other viewers of the room, for the player in the first seat, who can remove them. Removal cannot be undone, so it
-// takes a second click.
+// Lists the other viewers for the player in the first seat, who can remove them. Removal cannot be undone, so it needs
+// a second click.
 
 import type { ListedViewer } from '@nestri/protocol'
 import { viewerName } from '@nestri/protocol/viewer'
