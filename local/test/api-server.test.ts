@@ -8,6 +8,7 @@ import { after, before, test } from 'node:test'
 import { applyCrds, startApiServer } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { crdSchemaOf, readRoom } from '../src/room-file/room-file.ts'
+import { RULE_CASES } from './support/rule-cases.ts'
 
 const CRDS = new URL('../../crds', import.meta.url).pathname
 const SCHEMA = crdSchemaOf(readFileSync(`${CRDS}/nestriroom.yaml`, 'utf8'))
@@ -73,3 +74,17 @@ for (const spec of ['vdieo:', 'video: {codec: vp8, codec: h264}', 'labels: {a: }
     assert.deepEqual([await byCluster(text), readRoom(text, SCHEMA).ok], [undefined, false])
   })
 }
+
+test('CEL rules give the same result and message as in a cluster', async () => {
+  for (const [invalid, valid] of RULE_CASES) {
+    const [bad, good] = [`${HEAD}spec: {${invalid}}\n`, `${HEAD}spec: {${valid}}\n`]
+    const accepted = readRoom(good, SCHEMA)
+    assert.deepEqual(accepted.ok ? accepted.room.spec : accepted.problems, await byCluster(good))
+
+    const refused = readRoom(bad, SCHEMA)
+    const messages = refused.ok ? [] : refused.problems.map(({ message }) => message.replace(/^spec\S*: /, ''))
+    const answer = await api.request<{ message: string }>('POST', ROOMS, { body: bad, contentType: 'application/yaml' })
+    assert.deepEqual([answer.status, messages.length], [422, 1], invalid)
+    assert.ok(answer.json.message.endsWith(`: ${messages[0]}`), answer.json.message)
+  }
+})

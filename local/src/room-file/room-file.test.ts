@@ -3,10 +3,8 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
-import { isTransition, TWINS } from './cross-checks.ts'
 import { localCheck } from './local-checks.ts'
 import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readRoom } from './room-file.ts'
-import type { Schema } from './room-schema.ts'
 
 const ROOT = new URL('../../../', import.meta.url)
 const CRD_TEXT = readFileSync(new URL('crds/nestriroom.yaml', ROOT), 'utf8')
@@ -105,18 +103,6 @@ test('rules over several fields are checked after the defaults are filled in', (
   assert.deepEqual(problems(file('runner:', '  env:', '    - {name: NESTRI_ROOM, value: x}')), [
     '7:16 spec.runner.env[0]: names that start with NESTRI_, and RELAY_URL, RESOLUTION, FRAMERATE, DISPLAY, PATH and LD_PRELOAD, belong to the runner',
   ])
-})
-
-test('every rule of the custom resource has a twin here, and no twin is without its rule', () => {
-  const rules: string[] = []
-  const visit = (schema: Schema): void => {
-    for (const { rule } of schema['x-kubernetes-validations'] ?? []) rules.push(rule)
-    for (const child of Object.values(schema.properties ?? {})) visit(child)
-    if (schema.items !== undefined) visit(schema.items)
-  }
-  visit(SCHEMA)
-  const own = rules.filter((rule) => !isTransition(rule))
-  assert.deepEqual(own.toSorted(), Object.keys(TWINS).toSorted())
 })
 
 test('what is no room at all is said in one sentence', () => {

@@ -7,7 +7,7 @@ import type { NestriRoom } from '@nestri/protocol'
 import { Ajv } from 'ajv'
 import { isMap, isNode, parse } from 'yaml'
 import type { Document, LineCounter, YAMLMap } from 'yaml'
-import { crossCheck } from './cross-checks.ts'
+import { checkRules } from './cel-rules.ts'
 import { findings } from './schema-messages.ts'
 import { roomSchema, withoutEmpty } from './room-schema.ts'
 import type { Schema } from './room-schema.ts'
@@ -80,7 +80,7 @@ function readBy(rules: Rules, text: string, crdSchema: Schema, validate: Validat
     return { ok: false, problems: inOrder(problems) }
   }
   const room = value as NestriRoom
-  const problems = crossCheck(crdSchema, room).map(({ path, of, message }) => ({
+  const problems = checkRules(crdSchema, room).map(({ path, of, message }) => ({
     ...placeOf(path, false),
     message: of.length === 0 ? message : `${pathWords(of)}: ${message}`,
   }))

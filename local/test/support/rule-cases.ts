@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// For each CEL rule of the room's CRD that applies on creation, a spec that breaks it and one that just satisfies it.
+
+const TEN_BITS = 'video: {bitDepth: 10, codec: av1}'
+const SECRET = 'valueFrom: {secretKeyRef: {name: s, key: k}}'
+
+/** Fields of `spec`, in YAML's flow style. */
+export const RULE_CASES: readonly [invalid: string, valid: string][] = [
+  ['flavor: custom', 'flavor: custom, runner: {launchCommand: [game]}'],
+  [
+    'gpu: {mode: none}, video: {encoder: {type: hardware, fallback: deny}}',
+    'gpu: {mode: none}, video: {encoder: {type: hardware, fallback: allow}}',
+  ],
+  ['pipeline: {zeroCopy: true, softwareRender: true}', 'pipeline: {zeroCopy: true}'],
+  [TEN_BITS, `${TEN_BITS}, pipeline: {zeroCopy: true}`],
+  ['video: {codec: h265}', 'video: {codec: vp8}'],
+  ['video: {bitrateKbps: 5000, maxBitrateKbps: 4999}', 'video: {bitrateKbps: 5000, maxBitrateKbps: 5000}'],
+  ['video: {bitrateKbps: 5000, minBitrateKbps: 5001}', 'video: {bitrateKbps: 5000, minBitrateKbps: 5000}'],
+  ['audio: {bitrateKbps: 64, maxBitrateKbps: 63}', 'audio: {bitrateKbps: 64, maxBitrateKbps: 64}'],
+  ['gpu: {cardPath: /dev/dri/card0, index: 0}', 'gpu: {cardPath: /dev/dri/card0, index: -1}'],
+  ['gpu: {resourceClaimTemplateName: a, allocation: extendedResource}', 'gpu: {resourceClaimTemplateName: a}'],
+  ['gpu: {resourceName: a.io/gpu, allocation: resourceClaim}', 'gpu: {resourceName: a.io/gpu}'],
+  ['session: {seats: 3, maxParticipants: 2}', 'session: {seats: 2, maxParticipants: 2}'],
+  ['session: {maxDurationSeconds: 59}', 'session: {maxDurationSeconds: 60}'],
+  [
+    'relayRef: {name: a}, relaySelector: {matchLabels: {constructor: b}}',
+    'relaySelector: {matchLabels: {constructor: b}}',
+  ],
+  ['relayRef: {namespace: a}', 'relayRef: {namespace: a, name: b}'],
+  ['relayTokenSecret: {name: a}', 'relayTokenSecret: {name: a}, relayURL: "ws://b"'],
+  ['storage: {saves: {existingClaim: a, enabled: false}}', 'storage: {saves: {existingClaim: a, enabled: true}}'],
+  ['storage: {home: {name: ada}, saves: {existingClaim: a}}', 'storage: {home: {name: ada}}'],
+  ['storage: {home: {name: Ada}}', 'storage: {home: {name: ada-1}}'],
+  ['runner: {env: [{name: A}, {name: PATH}]}', 'runner: {env: [{name: A}, {name: MY_PATH}]}'],
+  [`runner: {env: [{name: A, value: "", ${SECRET}}]}`, `runner: {env: [{name: A, ${SECRET}}]}`],
+]
