@@ -3,6 +3,7 @@
 // wherever it stands. With --check it writes nothing and fails when a file differs from what would be written.
 
 import { readFileSync, writeFileSync } from 'node:fs'
+import { withImmutableFields } from './crd-immutable.ts'
 import { readCrdSchema } from './crd.ts'
 import { generateAlerts } from './gen-alerts.ts'
 import { generateChartReadme } from './gen-chart.ts'
@@ -15,6 +16,12 @@ const ROOT = new URL('../', import.meta.url)
 
 const ROOM_CRD = 'crds/nestriroom.yaml'
 const RELAY_CRD = 'crds/nestrirelay.yaml'
+
+/** The room's CRD with its generated rule. */
+function roomCrd(): Record<string, string> {
+  const file = new URL(ROOM_CRD, ROOT)
+  return { [ROOM_CRD]: withImmutableFields(readFileSync(file, 'utf8'), readCrdSchema(file).schema) }
+}
 
 /** The types of the custom resources, by path from the repository's root. */
 function generatedTypes(): Record<string, string> {
@@ -73,6 +80,7 @@ async function reasonsOf(file: string, name: string): Promise<ReasonCatalogue> {
 export async function generated(): Promise<Record<string, string>> {
   return {
     ...generateVersions(),
+    ...roomCrd(),
     ...generatedTypes(),
     ...chartCopies(),
     ...chartReadme(),
@@ -109,8 +117,9 @@ if (import.meta.main) {
       process.exitCode = 1
     }
   } else {
-    // What the others are made from has the version.
+    // These two change files that the others are generated from.
     write(generateVersions())
+    write(roomCrd())
     write({ ...generatedTypes(), ...chartCopies(), ...chartReadme(), ...monitoring() })
     write(await generatedDocs())
   }

@@ -58,6 +58,7 @@ spec:
             # What a runner is started with changes only while none runs, so that an edit never ends a game by surprise.
             # Not named here and changed at any time: suspend, relay*, session, disruption, pod, the three bitrates of video and
             # the sizes of volumes.
+            # Edit only the list in `message`: npm run generate writes the comparisons and messageExpression from it.
             # One rule and not one for each field: it is evaluated at each write of the status too, and each look at a field
             # costs the API server a map of all its siblings.
             - rule: >-
