@@ -16,6 +16,11 @@ export interface Variable<T> {
   default: T
   /** Never printed or logged. */
   secret?: boolean
+  /**
+   * The release that introduced it (`unreleased` until there is one); not set = 0.1.0. Older images exit if they get a
+   * name that they do not know, so such a variable is passed on only if it differs from its default.
+   */
+  since?: string
   /** What values are right, in words, for messages and docs. */
   expected: string
   /** The value that a text stands for, or undefined where the text is wrong. */
@@ -42,6 +47,7 @@ interface Common<T> {
   unit?: string
   default: T
   secret?: boolean
+  since?: string
 }
 
 /** Free text. An empty variable counts as not set. */

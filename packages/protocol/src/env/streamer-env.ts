@@ -124,6 +124,7 @@ export const streamerEnv = {
   }),
   keyboardLayout: textVariable({
     name: 'NESTRI_KEYBOARD_LAYOUT',
+    since: 'unreleased',
     description: "Layout of the game's keyboard, as XKB names it, with a variant in brackets.",
     default: input.keyboardLayout,
     pattern: /^[a-z][A-Za-z0-9_]*(\([A-Za-z0-9_-]+\))?$/,
@@ -131,11 +132,13 @@ export const streamerEnv = {
   }),
   clipboard: booleanVariable({
     name: 'NESTRI_CLIPBOARD',
+    since: 'unreleased',
     description: "Whether players can paste text into the room's programs and copy text out of them.",
     default: input.clipboard,
   }),
   uinput: enumVariable({
     name: 'NESTRI_UINPUT',
+    since: 'unreleased',
     description:
       "Whether the kernel makes players' gamepads, for programs that ask it. auto: in pods with /dev/uinput.",
     values: ['auto', 'allow', 'deny'],
@@ -143,6 +146,7 @@ export const streamerEnv = {
   }),
   microphone: booleanVariable({
     name: 'NESTRI_MICROPHONE',
+    since: 'unreleased',
     description: "Whether the room's programs can hear players' microphones.",
     default: audio.microphone,
   }),

@@ -29,12 +29,14 @@ export const lifecycleVariables = {
   }),
   homeLock: enumVariable({
     name: 'NESTRI_HOME_LOCK',
+    since: 'unreleased',
     description: "Whether other runners are kept out of the game's HOME. `auto`: if that is a volume (a mount point).",
     values: ['auto', 'on', 'off'],
     default: 'auto',
   }),
   homeWaitSeconds: integerVariable({
     name: 'NESTRI_HOME_WAIT',
+    since: 'unreleased',
     description: 'How long to wait for a home that another runner has locked.',
     unit: 's',
     default: 150,

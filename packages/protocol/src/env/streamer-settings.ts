@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a runner is told: the pair that maps a NestriRoom to the runner's environment and back. `fromStreamerEnv` is all
-// that a runner reads. Pure.
+// Maps a NestriRoom to the runner's environment (`toStreamerEnv`) and parses that back into settings
+// (`fromStreamerEnv`), which is the runner's only configuration. Pure.
 
 import { formatEnv, parseEnv, variableNames } from './env.ts'
 import type { Environment, EnvProblem, Variable } from './env.ts'
@@ -97,21 +97,10 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
 /** The runner's environment for a room. `fromStreamerEnv` reads it back as `streamSettings(spec, extras)`. */
 export function toStreamerEnv(spec: NestriRoomSpec, extras: StreamerExtras = {}): Record<string, string> {
   const entries = Object.entries(streamSettings(spec, extras)) as [Key, unknown][]
-  return formatEnv(
-    streamerEnv,
-    Object.fromEntries(entries.filter(([key, value]) => !NEWER.has(key) || value !== streamerEnv[key].default)),
-  )
+  const isNeeded = ([key, value]: [Key, unknown]): boolean =>
+    streamerEnv[key].since === undefined || value !== streamerEnv[key].default
+  return formatEnv(streamerEnv, Object.fromEntries(entries.filter(isNeeded)))
 }
-
-/** Images of the first release end where they are told a name that they do not know: only rooms that ask for it need it. */
-const NEWER: ReadonlySet<Key> = new Set([
-  'keyboardLayout',
-  'clipboard',
-  'microphone',
-  'uinput',
-  'homeLock',
-  'homeWaitSeconds',
-])
 
 /** What a runner without a token asks of an open relay; a token says it where there is one. */
 export function roomWishes({ visibility, seats, maxParticipants }: StreamSettings): {
@@ -128,7 +117,7 @@ export function fromStreamerEnv(env: Environment): { settings: StreamSettings; p
   const parsed = parseEnv(streamerEnv, translated, [...IGNORED_STREAMER_NAMES, ...variableNames(relayEnv)])
   const { problems } = parsed
   const wrong = keysOf(problems)
-  // What is wrong is told, and must not make a problem of what is right beside it.
+  // Use defaults for invalid values, to avoid follow-on errors.
   const values = { ...parsed.values, ...pick(defaults(), wrong) }
   const isSet = (key: keyof typeof streamerEnv): boolean =>
     variableNames({ key: streamerEnv[key] }).some((name) => (translated[name] ?? '') !== '')
