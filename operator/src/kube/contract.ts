@@ -80,7 +80,7 @@ export interface ReconcileContext {
   log: Logger
 }
 
-/** Brings the world in line with one object. Throws to be repeated with back-off; TerminalError is not repeated. */
+/** Reconciles one object. If it throws, it is retried with back-off. */
 export type Reconcile = (key: ObjectKey, context: ReconcileContext) => Promise<ReconcileResult>
 
 /** What a watch wants of a controller. */

@@ -5,7 +5,6 @@ import { createLogger, waitFor } from '@nestri/runtime'
 import type { ChangeHandler, Informer, Reconcile } from './contract.ts'
 import { createController } from './controller.ts'
 import type { Controller, ControllerOptions } from './controller.ts'
-import { TerminalError } from './errors.ts'
 import { createKubeMetrics } from './metrics.ts'
 import { keyText, resources } from './objects.ts'
 import type { ConfigMap, ObjectKey } from './objects.ts'
@@ -77,22 +76,6 @@ test('a reconcile that throws before it waits is a failure like others', async (
   })
   r.controller.enqueue(KEY)
   await happens('success', async () => (await r.result('success')) === 1)
-})
-
-test('a terminal error is not repeated', async () => {
-  const keys: string[] = []
-  await using r = rig(async (key) => {
-    keys.push(key.name)
-    if (key.name === 'a') throw new TerminalError('of no use')
-    return await Promise.resolve(undefined)
-  })
-  r.controller.enqueue(KEY)
-  await happens('the error', async () => (await r.metric('controller_runtime_terminal_reconcile_errors_total')) === 1)
-  for (let turns = 0; turns < 20; turns += 1) {
-    r.controller.enqueue({ ...KEY, name: 'b' }, { afterMs: turns })
-    await happens('b', () => keys.filter((name) => name === 'b').length > turns)
-  }
-  assert.equal(keys.filter((name) => name === 'a').length, 1)
 })
 
 test('a key comes again after the time that its reconcile asks for', async () => {

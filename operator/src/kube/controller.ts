@@ -5,7 +5,7 @@
 import { messageOf, systemClock, untilAborted } from '@nestri/runtime'
 import type { Clock, Logger } from '@nestri/runtime'
 import type { Enqueue, Informer, Reconcile, ReconcileResult } from './contract.ts'
-import { FencedError, isConflict, TerminalError } from './errors.ts'
+import { FencedError, isConflict } from './errors.ts'
 import type { KubeMetrics } from './metrics.ts'
 import { keyOf, keyText } from './objects.ts'
 import type { KubeObject, ObjectKey } from './objects.ts'
@@ -192,12 +192,6 @@ class QueueController implements Controller {
     const label = { controller: this.name }
     metrics.reconcileErrors.inc(label)
     const fields = { ...label, key }
-    if (error instanceof TerminalError) {
-      metrics.terminalErrors.inc(label)
-      this.#queue.forget(key)
-      log.error({ ...fields, err: error }, 'the reconcile failed for good')
-      return
-    }
     const waitMs = this.#queue.retry(key, priority)
     if (isBug(error)) {
       metrics.panics.inc(label)

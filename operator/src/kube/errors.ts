@@ -73,11 +73,6 @@ export class FencedError extends Error {
   }
 }
 
-/** Says that repeating the reconcile is of no use until something changes. */
-export class TerminalError extends Error {
-  override readonly name = 'TerminalError'
-}
-
 /** Whether `error` is a refusal, with this `reason` where one is given. */
 export function isApiError(error: unknown, reason?: string): error is ApiError {
   return error instanceof ApiError && (reason === undefined || error.reason === reason)

@@ -42,6 +42,7 @@ export interface QueueMetrics {
 export interface ReconcileMetrics {
   readonly reconciles: Counter<'controller' | 'result'>
   readonly reconcileErrors: Counter<'controller'>
+  /** Released, and part of controller-runtime's dashboards. Nothing counts it: every failed reconcile is retried. */
   readonly terminalErrors: Counter<'controller'>
   readonly panics: Counter<'controller'>
   readonly timeouts: Counter<'controller'>

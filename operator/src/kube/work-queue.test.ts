@@ -88,11 +88,6 @@ test('a key that fails waits 5 ms, twice as long each time, at most 1000 s, and 
   assert.equal(queue.retry('a'), 5)
 })
 
-test('a bucket holds back what fails beyond the rate of all keys', () => {
-  const queue = at(new VirtualTime(), { bucket: { perSecond: 10, burst: 2 } })
-  assert.deepEqual([queue.retry('a'), queue.retry('b'), queue.retry('c'), queue.retry('d')], [5, 5, 100, 200])
-})
-
 test('a time that is not a number is a mistake, not a key that comes again without a pause', () => {
   const queue = at(new VirtualTime())
   assert.throws(() => queue.add('a', { afterMs: Number.NaN }), RangeError)

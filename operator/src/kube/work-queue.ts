@@ -37,8 +37,6 @@ export interface WorkQueueOptions {
   timers?: Timers
   /** Back-off of a key that fails again and again: 5 ms, 10 ms, ... 1000 s. */
   backoff?: { baseMs: number; maxMs: number }
-  /** A limit for all failed keys together, as client-go has (10 a second, 100 at once). None by default. */
-  bucket?: { perSecond: number; burst: number }
   observer?: QueueObserver
 }
 
@@ -74,7 +72,6 @@ export class WorkQueue {
   readonly #clock: Clock
   readonly #timers: Timers
   readonly #backoff: { baseMs: number; maxMs: number }
-  readonly #bucket: TokenBucket | undefined
   readonly #observer: QueueObserver | undefined
   readonly #waiting = new Map<string, Waiting>()
   readonly #lines = new Lines()
@@ -86,11 +83,10 @@ export class WorkQueue {
   #timer: { handle: unknown; atMs: number } | undefined
   #closed = false
 
-  constructor({ clock, timers = systemTimers, backoff = BACKOFF, bucket, observer }: WorkQueueOptions) {
+  constructor({ clock, timers = systemTimers, backoff = BACKOFF, observer }: WorkQueueOptions) {
     this.#clock = clock
     this.#timers = timers
     this.#backoff = backoff
-    this.#bucket = bucket === undefined ? undefined : new TokenBucket(bucket, clock.monotonicMs())
     this.#observer = observer
   }
 
@@ -126,8 +122,7 @@ export class WorkQueue {
     const failures = this.#failures.get(key) ?? 0
     this.#failures.set(key, failures + 1)
     const { baseMs, maxMs } = this.#backoff
-    const ownMs = Math.min(maxMs, baseMs * 2 ** Math.min(failures, 60))
-    const afterMs = Math.max(ownMs, this.#bucket?.reserve(this.#clock.monotonicMs()) ?? 0)
+    const afterMs = Math.min(maxMs, baseMs * 2 ** Math.min(failures, 60))
     this.#observer?.retried()
     this.add(key, { priority, afterMs })
     return afterMs
@@ -332,26 +327,4 @@ function advance(line: { entries: Waiting[]; head: number }): void {
   if (line.head < 1024 && line.head < line.entries.length) return
   line.entries = line.entries.slice(line.head)
   line.head = 0
-}
-
-/** Lets `perSecond` through, and `burst` at once. */
-class TokenBucket {
-  readonly #perMs: number
-  readonly #burst: number
-  #tokens: number
-  #atMs: number
-
-  constructor({ perSecond, burst }: { perSecond: number; burst: number }, nowMs: number) {
-    this.#perMs = perSecond / 1000
-    this.#burst = burst
-    this.#tokens = burst
-    this.#atMs = nowMs
-  }
-
-  /** Takes a token, of the future where there is none, and returns the time until it is there, in ms. */
-  reserve(nowMs: number): number {
-    this.#tokens = Math.min(this.#burst, this.#tokens + (nowMs - this.#atMs) * this.#perMs) - 1
-    this.#atMs = nowMs
-    return this.#tokens >= 0 ? 0 : -this.#tokens / this.#perMs
-  }
 }
