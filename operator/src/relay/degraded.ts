@@ -4,6 +4,7 @@
 import type { Finding } from '../api/conditions.ts'
 import { relayFinding } from '../api/relay-reasons.ts'
 import { relayNames } from '../api/relay.ts'
+import { CONFIG_REASONS, IMAGE_PULL_REASONS } from '../api/waiting-reasons.ts'
 import type { Pod } from '../kube/objects.ts'
 import { isReady } from './observed.ts'
 import type { Observed } from './observed.ts'
@@ -57,11 +58,8 @@ function tlsSecretIsUnusable({ tlsProblem, relay }: Observed): Finding | undefin
   return relayFinding('Degraded', reason, { secret: relay.spec.tls.secretName, detail, namespace })
 }
 
-const PULL_REASONS = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull'])
-const CONFIG_REASONS = new Set(['CreateContainerConfigError', 'CreateContainerError', 'RunContainerError'])
-
 function imageIsNotPulled(observed: Observed): Finding | undefined {
-  const found = waitingFor(observed, PULL_REASONS)
+  const found = waitingFor(observed, IMAGE_PULL_REASONS)
   return found && relayFinding('Degraded', 'ImagePullFailed', { image: found.image, detail: found.detail })
 }
 

@@ -300,3 +300,14 @@ for (const type of RELAY_CONDITION_TYPES) {
     })
   }
 }
+
+test('a relay pod that cannot start is reported for the same reasons as a runner', () => {
+  const degraded = (reason: string): string | undefined => {
+    const all = observed(aRelay(), pods(waiting(reason, 'no')))
+    return conditionOf(statusOf(all, planOf(all)).conditions, 'Degraded')?.reason
+  }
+  for (const reason of ['ImageInspectError', 'RegistryUnavailable', 'SignatureValidationFailed']) {
+    assert.equal(degraded(reason), 'ImagePullFailed', reason)
+  }
+  assert.equal(degraded('PreCreateHookError'), 'ConfigError')
+})

@@ -7,6 +7,7 @@ import { findSentence } from '@nestri/runtime'
 import type { LastSentence } from '@nestri/runtime'
 import { timeMs } from '../../api/conditions.ts'
 import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
+import { CONFIG_REASONS, IMAGE_PULL_REASONS } from '../../api/waiting-reasons.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { runnerContainer } from '../state/observed.ts'
 import type { ContainerStatus } from '../state/observed.ts'
@@ -33,23 +34,6 @@ export interface RunnerEnd {
   words: string
 }
 
-const IMAGE_REASONS = new Set([
-  'ErrImagePull',
-  'ImagePullBackOff',
-  'InvalidImageName',
-  'ErrImageNeverPull',
-  'ImageInspectError',
-  'RegistryUnavailable',
-  'SignatureValidationFailed',
-])
-const CONFIG_REASONS = new Set([
-  'CreateContainerConfigError',
-  'CreateContainerError',
-  'RunContainerError',
-  'PreCreateHookError',
-  'PreStartHookError',
-])
-
 /** What keeps the container from starting; undefined where nothing does. */
 export function startProblem(pod: Pod): StartProblem | undefined {
   const container = runnerContainer(pod)
@@ -57,7 +41,8 @@ export function startProblem(pod: Pod): StartProblem | undefined {
   if (waiting?.reason === undefined) return undefined
   const detail = waiting.message ?? waiting.reason
   const image = container?.image ?? ''
-  if (IMAGE_REASONS.has(waiting.reason)) return { reason: 'ImagePullFailed', values: { image, detail: short(detail) } }
+  if (IMAGE_PULL_REASONS.has(waiting.reason))
+    return { reason: 'ImagePullFailed', values: { image, detail: short(detail) } }
   if (CONFIG_REASONS.has(waiting.reason)) return { reason: 'ConfigError', values: { detail: short(detail) } }
   return undefined
 }
