@@ -21,7 +21,7 @@ export interface HomeOptions {
   path: string
   signal: AbortSignal
   /** Called once when another room has it. */
-  onWait: (words: string) => void
+  onWait: (message: string) => void
 }
 
 /**
@@ -38,7 +38,7 @@ export async function openHome({ name, room, dataFolder, path, signal, onWait }:
     signal,
     onWait: () =>
       void readFile(file, 'utf8').then(
-        (user) => onWait(waitWords(name, user.trim())),
+        (user) => onWait(waitMessage(name, user.trim())),
         () => undefined,
       ),
   })
@@ -46,7 +46,7 @@ export async function openHome({ name, room, dataFolder, path, signal, onWait }:
   return { folder, [Symbol.asyncDispose]: async () => await held[Symbol.asyncDispose]() }
 }
 
-function waitWords(home: string, user: string): string {
+function waitMessage(home: string, user: string): string {
   const by = user === '' ? 'another room' : `room ${user}`
   return `home ${home} is in use by ${by}; this room starts by itself when that one has ended`
 }

@@ -17,9 +17,9 @@ import type { Plan } from './plan/plan.ts'
 import { claimRelayPorts, machineAddresses, relaySettings } from './prepare.ts'
 import { endMarkedProcesses } from './process/marked-processes.ts'
 import { programCommand, withStartTimeout } from './process/programs.ts'
-import { startCaretaker } from './process/reaper.ts'
+import { startReaper } from './process/reaper.ts'
 import { makeRunFolder, sweepRuns } from './process/run-folder.ts'
-import { keepProgram } from './process/supervise.ts'
+import { superviseProgram } from './process/supervise.ts'
 import type { Screen } from './terminal/screen.ts'
 import { makeInviteKey } from './tokens.ts'
 
@@ -80,7 +80,7 @@ export class Host implements AsyncDisposable {
     const runId = ulid().toLowerCase()
     const folders = await makeRunFolder(runs, runId, gameGraceMs)
     // Disposed last, so that it still cleans up if the launcher dies while it closes.
-    stack.use(startCaretaker(runs, path))
+    stack.use(startReaper(runs, path))
     stack.use(folders)
     const sign = await makeInviteKey(folders.keys)
     const plan = makePlan({ lan: args.lan, relay, addresses, certificate, runId, folders, env })
@@ -112,12 +112,12 @@ export class Host implements AsyncDisposable {
     const { screen, args } = this.#options
     let wasReady = false
     this.#relay = this.#stack.use(
-      keepProgram({
+      superviseProgram({
         name: 'the relay',
         start: (attempt) =>
           programCommand('relay', { env: this.plan.relayEnv(attempt), screen, verbose: args.verbose }),
         everWorked: () => wasReady,
-        repeatsItself: false,
+        retriesItself: false,
         sweep: (attempt) => endMarkedProcesses(markOf(this.runId, 'relay', attempt), { graceMs: 0 }),
         onStatus: (line) => screen.status(line),
         graceMs: RELAY_GRACE_MS,

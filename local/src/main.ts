@@ -66,7 +66,7 @@ async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Pro
     if (code !== EXIT_SECOND_SIGNAL) return
     run.kill()
     host.kill()
-    const message = quit.killedWords()
+    const message = quit.killedMessage()
     if (message !== undefined) screen.status(message)
   })
   await run.follow()

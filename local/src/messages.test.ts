@@ -4,18 +4,18 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NESTRI_ROOM_DEFAULT_SPEC, roomLink } from '@nestri/protocol'
 import type { NestriRoom, RoomFacts } from '@nestri/protocol'
-import { lanAddresses } from './network/addresses.ts'
 import { USAGE } from './arguments.mjs'
-import { isWorthTelling, parseLogLine, parseStepChange, stepWords, tellingLines } from './terminal/child-output.ts'
+import { lanAddresses } from './network/addresses.ts'
+import { originOf } from './network/origin.ts'
 import { isFinal, MAX_EARLY_ENDS } from './process/supervise.ts'
 import type { EndedRun } from './process/supervise.ts'
+import { isWorthShowing, parseLogLine, parseStepChange, formatStep, relevantLines } from './terminal/child-output.ts'
 import { linkNotes } from './terminal/link-notes.ts'
-import { originOf } from './network/origin.ts'
 import { Screen } from './terminal/screen.ts'
 import { statusLines } from './terminal/status-lines.ts'
 import { summary } from './terminal/summary.ts'
 
-const FACTS: RoomFacts = {
+const INFO: RoomFacts = {
   id: '01K',
   room: 'demo',
   epoch: 1,
@@ -48,24 +48,24 @@ test('the token of a link stands behind #, where no server sees it', () => {
 })
 
 test('who comes and goes is told in one line, and nothing when nothing changed', () => {
-  assert.deepEqual(statusLines(FACTS, { ...FACTS, players: 1, spectators: 2 }, true), ['1 player, 2 spectators'])
-  assert.deepEqual(statusLines({ ...FACTS, players: 1 }, FACTS, true), ['nobody is watching'])
-  assert.deepEqual(statusLines(FACTS, { ...FACTS, sinceUnixMs: 5 }, true), [])
+  assert.deepEqual(statusLines(INFO, { ...INFO, players: 1, spectators: 2 }, true), ['1 player, 2 spectators'])
+  assert.deepEqual(statusLines({ ...INFO, players: 1 }, INFO, true), ['nobody is watching'])
+  assert.deepEqual(statusLines(INFO, { ...INFO, sinceUnixMs: 5 }, true), [])
 })
 
 test('a room that is interrupted and comes back is told with the reason', () => {
-  const lost: RoomFacts = { ...FACTS, state: 'waiting', reason: 'the runner is gone' }
-  assert.deepEqual(statusLines(FACTS, lost, true), ['the room is waiting: the runner is gone'])
-  assert.deepEqual(statusLines(lost, FACTS, true), ['the room is live again'])
-  assert.deepEqual(statusLines(FACTS, undefined, true), ['the room is gone from the relay'])
+  const lost: RoomFacts = { ...INFO, state: 'waiting', reason: 'the runner is gone' }
+  assert.deepEqual(statusLines(INFO, lost, true), ['the room is waiting: the runner is gone'])
+  assert.deepEqual(statusLines(lost, INFO, true), ['the room is live again'])
+  assert.deepEqual(statusLines(INFO, undefined, true), ['the room is gone from the relay'])
 })
 
 test('an encoder that was not the wanted one is told with its reason', () => {
   const encoder = { name: 'x264enc', codec: 'h264', type: 'software', memory: 'system', rejected: [] } as const
-  const after: RoomFacts = { ...FACTS, encoder: { ...encoder, rejected: [], fallbackReason: 'no GPU was found' } }
-  assert.deepEqual(statusLines(FACTS, after, true), ['encoder: no GPU was found'])
+  const after: RoomFacts = { ...INFO, encoder: { ...encoder, rejected: [], fallbackReason: 'no GPU was found' } }
+  assert.deepEqual(statusLines(INFO, after, true), ['encoder: no GPU was found'])
   assert.deepEqual(statusLines(after, after, true), [])
-  assert.deepEqual(statusLines(FACTS, after, false), [], 'a room that asks for no GPU misses none')
+  assert.deepEqual(statusLines(INFO, after, false), [], 'a room that asks for no GPU misses none')
 })
 
 test('a log line is read with its fields, other lines are not log lines', () => {
@@ -77,16 +77,16 @@ test('a log line is read with its fields, other lines are not log lines', () => 
 
 test('what the runner tells as a change of a step is not told twice', () => {
   const line = { name: 'runner', level: 'warn', text: 'step ended' } as const
-  assert.deepEqual([isWorthTelling(line), isWorthTelling({ ...line, name: 'streamer' })], [false, true])
+  assert.deepEqual([isWorthShowing(line), isWorthShowing({ ...line, name: 'streamer' })], [false, true])
   assert.deepEqual(
-    [isWorthTelling({ ...line, level: 'error' }), isWorthTelling({ ...line, level: 'info' })],
+    [isWorthShowing({ ...line, level: 'error' }), isWorthShowing({ ...line, level: 'info' })],
     [true, false],
   )
   const change = parseStepChange('{"type":"status","step":"game","state":"failed","detail":"ended; again in 0.5 s"}')
   assert.ok(change !== undefined)
-  assert.equal(stepWords(change), 'game ended; again in 0.5 s')
-  assert.equal(stepWords({ ...change, state: 'ready' }), 'game ready')
-  assert.equal(stepWords({ ...change, state: 'starting' }), undefined)
+  assert.equal(formatStep(change), 'game ended; again in 0.5 s')
+  assert.equal(formatStep({ ...change, state: 'ready' }), 'game ready')
+  assert.equal(formatStep({ ...change, state: 'starting' }), undefined)
   for (const other of ['', '{}', 'game ready']) assert.equal(parseStepChange(other), undefined)
 })
 
@@ -100,10 +100,10 @@ test('of a stack trace only the line that explains it is shown', () => {
     '    at f (x.js:1)',
     'Node.js v24',
   ]
-  assert.deepEqual(tellingLines(lines), ['Error: no such module'])
+  assert.deepEqual(relevantLines(lines), ['Error: no such module'])
 })
 
-const CRASH: EndedRun = { code: null, earlyEnds: 1, everWorked: true, repeatsItself: false, sentence: undefined }
+const CRASH: EndedRun = { code: null, earlyEnds: 1, everWorked: true, retriesItself: false, exitMessage: undefined }
 
 test('a crash is repeated, until it happened at once too often in a row', () => {
   assert.equal(isFinal({ ...CRASH, earlyEnds: MAX_EARLY_ENDS - 1 }), false)
@@ -111,12 +111,12 @@ test('a crash is repeated, until it happened at once too often in a row', () => 
 })
 
 test('a wrong configuration, an explained failure before anything worked and a program that gave up are final', () => {
-  const sentence = { code: 'ERR_PROGRAM_EXIT', message: 'x', hint: 'y' }
+  const exitMessage = { code: 'ERR_PROGRAM_EXIT', message: 'x', hint: 'y' }
   assert.equal(isFinal({ ...CRASH, code: 78 }), true)
-  assert.equal(isFinal({ ...CRASH, everWorked: false, sentence }), true)
-  assert.equal(isFinal({ ...CRASH, sentence }), false)
-  assert.equal(isFinal({ ...CRASH, repeatsItself: true, sentence }), true)
-  assert.equal(isFinal({ ...CRASH, repeatsItself: true }), false)
+  assert.equal(isFinal({ ...CRASH, everWorked: false, exitMessage }), true)
+  assert.equal(isFinal({ ...CRASH, exitMessage }), false)
+  assert.equal(isFinal({ ...CRASH, retriesItself: true, exitMessage }), true)
+  assert.equal(isFinal({ ...CRASH, retriesItself: true }), false)
 })
 
 const ROUTE = (name: string): string =>

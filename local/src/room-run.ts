@@ -15,7 +15,7 @@ import type { Host } from './host.ts'
 import { markOf } from './plan/plan-input.ts'
 import { endMarkedProcesses } from './process/marked-processes.ts'
 import { programCommand, withStartTimeout } from './process/programs.ts'
-import { keepProgram } from './process/supervise.ts'
+import { superviseProgram } from './process/supervise.ts'
 import { parseStepChange } from './terminal/child-output.ts'
 import type { GameQuit } from './terminal/game-quit.ts'
 import { linkNotes } from './terminal/link-notes.ts'
@@ -113,7 +113,7 @@ export class RoomRun implements AsyncDisposable {
       const message = change && quit.onChange(change, signal.aborted)
       if (message !== undefined) screen.status(message)
     }
-    return keepProgram({
+    return superviseProgram({
       name: 'the runner',
       start: async (epoch) => {
         const token = await sign(runnerClaims(this.#subject, { uid, epoch }))
@@ -121,7 +121,7 @@ export class RoomRun implements AsyncDisposable {
         return programCommand('runner', { env, screen, verbose: args.verbose, onStdout })
       },
       everWorked: () => this.#wasLive,
-      repeatsItself: true,
+      retriesItself: true,
       sweep: (epoch) => endMarkedProcesses(markOf(runId, 'runner', epoch), { graceMs: 0 }),
       onStatus: (line) => screen.status(line),
       graceMs: RUNNER_GRACE_MS + quit.graceMs,

@@ -45,8 +45,8 @@ function runId({ runs }: Launcher): string {
 }
 
 /** The first process of a program of the run: that with the smallest pid. */
-function pidOf(launcher: Launcher, program: 'relay' | 'runner', incarnation = 1): number {
-  const [pid] = markedProcesses(`${runId(launcher)}-${incarnation}-${program}`).filter((candidate) =>
+function pidOf(launcher: Launcher, program: 'relay' | 'runner', attempt = 1): number {
+  const [pid] = markedProcesses(`${runId(launcher)}-${attempt}-${program}`).filter((candidate) =>
     readFileSync(`/proc/${candidate}/cmdline`, 'utf8').includes(
       program === 'relay' ? 'relay/src/main.ts' : 'runner/main.ts',
     ),

@@ -17,12 +17,12 @@ import { ExpectedError, markedProcesses, spawnChild, systemClock, waitFor } from
 import type { KeptChild } from '@nestri/runtime'
 import { decodeProtectedHeader, importJWK, jwtVerify } from 'jose'
 import * as v from 'valibot'
-import { startCaretaker } from '../src/process/reaper.ts'
 import { openCertificate } from '../src/network/certificate.ts'
-import { keepProgram } from '../src/process/supervise.ts'
-import { endMarkedProcesses, startTimeOf } from '../src/process/marked-processes.ts'
 import { claimPorts } from '../src/network/ports.ts'
+import { endMarkedProcesses, startTimeOf } from '../src/process/marked-processes.ts'
+import { startReaper } from '../src/process/reaper.ts'
 import { makeRunFolder, sweepRuns } from '../src/process/run-folder.ts'
+import { superviseProgram } from '../src/process/supervise.ts'
 import { makeInviteKey } from '../src/tokens.ts'
 
 const PATH = process.env['PATH'] ?? '/usr/bin:/bin'
@@ -108,10 +108,10 @@ test('the caretaker clears up when its launcher is killed', async () => {
       '--input-type=module',
       '-e',
       `import { makeRunFolder } from '${src}process/run-folder.ts'
-       import { startCaretaker } from '${src}process/reaper.ts'
+       import { startReaper } from '${src}process/reaper.ts'
        import { spawn } from 'node:child_process'
        await makeRunFolder(${JSON.stringify(parent)}, '${RUN}')
-       startCaretaker(${JSON.stringify(parent)}, ${JSON.stringify(PATH)})
+       startReaper(${JSON.stringify(parent)}, ${JSON.stringify(PATH)})
        spawn('sleep', ['60'], { detached: true, env: { NESTRI_RUN_ID: '${RUN}-game', PATH: ${JSON.stringify(PATH)} } })
        // The caretaker starts within this turn of the loop.
        setImmediate(() => console.log('ready'))
@@ -133,8 +133,8 @@ test('the caretaker clears up when its launcher is killed', async () => {
 })
 
 test('a caretaker that is not needed any more goes without a trace', async () => {
-  const caretaker = startCaretaker(fresh('runs'), PATH)
-  await caretaker[Symbol.asyncDispose]()
+  const reaper = startReaper(fresh('runs'), PATH)
+  await reaper[Symbol.asyncDispose]()
 })
 
 test('a port that is taken is named, TCP and UDP', async () => {
@@ -240,12 +240,12 @@ test('the folder of the relay gets the public key alone, and it verifies what is
   assert.equal(v.parse(tokenClaims, payload).use, 'operator')
 })
 
-function keep(script: (incarnation: number) => string, everWorked: boolean, said: string[]): KeptChild {
-  return keepProgram({
+function keep(script: (attempt: number) => string, everWorked: boolean, said: string[]): KeptChild {
+  return superviseProgram({
     name: 'the program',
     start: (n) => ({ name: 'program', command: 'sh', args: ['-c', script(n)], env: { PATH } }),
     everWorked: () => everWorked,
-    repeatsItself: false,
+    retriesItself: false,
     onStatus: (line) => said.push(line),
     graceMs: 1_000,
   })

@@ -9,17 +9,17 @@ import { ROOMS } from './api/room.ts'
 import { createClaimController } from './claims/controller.ts'
 import type { OperatorConfig } from './config.ts'
 import { createEventRecorder } from './kube/events.ts'
+import type { ClusterAccess } from './kube/kube-config.ts'
 import { createKube } from './kube/kube.ts'
 import type { Kube } from './kube/kube.ts'
-import type { ClusterAccess } from './kube/kube-config.ts'
 import { LeaderElection } from './kube/leader-election.ts'
 import { untilLeaseReleased } from './kube/lease-watch.ts'
 import { runManager } from './kube/manager.ts'
 import type { ManagedInformer } from './kube/manager.ts'
 import { createKubeMetrics } from './kube/metrics.ts'
 import { resources } from './kube/objects.ts'
+import { createRelayWatcher } from './relay-pods/watcher.ts'
 import { createRelayController } from './relay/controller.ts'
-import { createRelayFacts } from './relay-pods/watcher.ts'
 import { RELAY_INDEXERS } from './relay/informers.ts'
 import { createRelayKeys } from './relay/keys.ts'
 import { createRoomController } from './room/controller.ts'
@@ -74,7 +74,7 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
     clock,
   })
   const keys = createRelayKeys({ client: kube.client, clock })
-  const facts = createRelayFacts({
+  const watcher = createRelayWatcher({
     pods: caches.pods,
     signerOf: async (relay, until) => await keys.signerOf(relay, until),
     mayCarry: (relay, roomName) =>
@@ -82,7 +82,7 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
     log,
     clock,
   })
-  const common = { client: kube.client, facts, recorder, metrics, log, clock }
+  const common = { client: kube.client, watcher, recorder, metrics, log, clock }
   const controllers = [
     createClaimController({ client: kube.client, claims: caches.claims, metrics, log, clock }),
     createRelayController({ ...common, informers: caches, keys, config: config.relay }),
@@ -104,7 +104,7 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
       metrics: { port: settings.metricsPort, address },
       informers: Object.values(caches) as ManagedInformer[],
       controllers,
-      leaderOnly: [facts],
+      leaderOnly: [watcher],
       events: recorder,
       ...(election === undefined ? {} : { election }),
       ...(options.onListening === undefined ? {} : { onListening: options.onListening }),

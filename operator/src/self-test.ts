@@ -78,20 +78,20 @@ async function untilStreaming(
   { log, signal }: Context,
 ): Promise<void> {
   const key = { namespace, name: NAME }
-  let told = ''
+  let lastMessage = ''
   try {
     await waitFor(
       async () => {
         const room = await client.get(ROOMS, key, signal)
         const now = wordsOf(room)
-        if (now !== told) log.info({ room: NAME, phase: room?.status?.phase ?? 'Pending' }, now)
-        told = now
+        if (now !== lastMessage) log.info({ room: NAME, phase: room?.status?.phase ?? 'Pending' }, now)
+        lastMessage = now
         return room?.status?.conditions?.some(({ type, status }) => type === 'Streaming' && status === 'True') === true
       },
       { what: 'a picture', deadlineMs: timeoutSeconds * 1000, everyMs: 500, signal },
     )
   } catch (error) {
-    throw new ExitError(1, `the room does not stream after ${timeoutSeconds} s: ${told || messageOf(error)}`)
+    throw new ExitError(1, `the room does not stream after ${timeoutSeconds} s: ${lastMessage || messageOf(error)}`)
   }
   log.info({ room: NAME }, 'the room streamed')
 }

@@ -12,13 +12,13 @@ import type { ApiServer } from '@nestri/cluster'
 import { createLogger, systemClock, waitFor, withDeadline } from '@nestri/runtime'
 import { parseAllDocuments } from 'yaml'
 import { makeConfig } from '../src/config.ts'
-import type { KubeObject, Pod } from '../src/kube/objects.ts'
 import { fromKubeConfigFiles } from '../src/kube/kube-config.ts'
+import type { KubeObject, Pod } from '../src/kube/objects.ts'
 import { runOperator } from '../src/operator.ts'
 import { running } from './kube/support.ts'
 import { TestKubelet } from './support/kubelet.ts'
 import { RelayServer } from './support/relay-server.ts'
-import { facts } from './support/room-fixtures.ts'
+import { aRoomInfo } from './support/room-fixtures.ts'
 
 const RELEASED = fileURLToPath(new URL('../../e2e/released/', import.meta.url))
 const CRDS = fileURLToPath(new URL('../../crds', import.meta.url))
@@ -110,7 +110,7 @@ async function restoreCluster(): Promise<void> {
 async function restoreRelay(): Promise<RelayServer> {
   const started = await RelayServer.start(RELAY_IP, 8088)
   const playing = stored('pods').flatMap(([name]) => (name.endsWith('-runner') ? [name.replace('-runner', '')] : []))
-  started.setRooms(...playing.map((room) => facts({ room: `${NAMESPACE}.${room}`, epoch: 1 })))
+  started.setRooms(...playing.map((room) => aRoomInfo({ room: `${NAMESPACE}.${room}`, epoch: 1 })))
   return started
 }
 
@@ -310,7 +310,7 @@ async function keepsHomes(): Promise<void> {
 async function wakesRoom(): Promise<void> {
   const waiting = { state: 'waiting', code: 'not-announced', epoch: 0, encoder: null, players: 1 } as const
   const outlook = { state: 'asleep', generation: 0 } as const
-  relay.setRooms(facts({ room: `${NAMESPACE}.sleeps`, ...waiting, outlook, wake: true }))
+  relay.setRooms(aRoomInfo({ room: `${NAMESPACE}.sleeps`, ...waiting, outlook, wake: true }))
   await assertStartsWith('sleeps', 'sleeps-saves')
 }
 

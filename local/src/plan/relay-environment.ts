@@ -10,13 +10,13 @@ import { ordinaryEnv } from './session-environment.ts'
 const EVERYWHERE = ['0.0.0.0', '::']
 
 /** What the relay's incarnation 1, 2, ... is told. */
-export function relayEnvironment(input: HostInput, incarnation: number): Record<string, string> {
-  return { ...ordinaryEnv(input.env), ...relayEnvOf(input, incarnation) }
+export function relayEnvironment(input: HostInput, attempt: number): Record<string, string> {
+  return { ...ordinaryEnv(input.env), ...relayEnvOf(input, attempt) }
 }
 
 function relayEnvOf(
   { lan, relay, addresses, certificate, runId, folders }: HostInput,
-  incarnation: number,
+  attempt: number,
 ): Record<string, string> {
   return formatEnv(relayEnv, {
     ...relay,
@@ -34,7 +34,7 @@ function relayEnvOf(
     ...(certificate === undefined ? {} : { plain: 'deny' as const }),
     // One machine, one room: there is nobody to find, and not looking starts sooner.
     mesh: 'off',
-    runId: markOf(runId, 'relay', incarnation),
+    runId: markOf(runId, 'relay', attempt),
     parentStdin: true,
   })
 }

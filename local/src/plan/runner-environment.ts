@@ -7,7 +7,7 @@ import { LOOPBACK, markOf } from './plan-input.ts'
 import type { RoomInput } from './plan-input.ts'
 import { ordinaryEnv } from './session-environment.ts'
 
-interface Incarnation {
+interface Attempt {
   epoch: number
   token: string
   /** Whether the relay serves HTTPS. */
@@ -15,13 +15,13 @@ interface Incarnation {
 }
 
 /** What a runner of the given incarnation is told. */
-export function runnerEnvironment(input: RoomInput, incarnation: Incarnation): Record<string, string> {
-  return { ...runnerBase(input), ...runnerEnvOf(input, incarnation) }
+export function runnerEnvironment(input: RoomInput, attempt: Attempt): Record<string, string> {
+  return { ...runnerBase(input), ...runnerEnvOf(input, attempt) }
 }
 
 function runnerEnvOf(
   { room, relay, display, runId, folders, certificate, home, env: own }: RoomInput,
-  { epoch, token, secure }: Incarnation,
+  { epoch, token, secure }: Attempt,
 ): Record<string, string> {
   const spec: NestriRoomSpec = display === undefined ? room.spec : { ...room.spec, capture: 'x11' }
   const env = toStreamerEnv(spec, {

@@ -4,7 +4,7 @@
 import { NestriError } from '@nestri/protocol'
 import { DeadlineError, ownProgram, printable, withDeadline } from '@nestri/runtime'
 import type { ChildOptions } from '@nestri/runtime'
-import { isWorthTelling, parseLogLine } from '../terminal/child-output.ts'
+import { isWorthShowing, parseLogLine } from '../terminal/child-output.ts'
 import type { Screen } from '../terminal/screen.ts'
 
 const ENTRY_POINTS = { relay: '../../../relay/src/main', runner: '../../../streamer/src/runner/main' }
@@ -40,7 +40,7 @@ export function programCommand(
     onStderr: (line) => {
       echo(line)
       const entry = parseLogLine(line)
-      if (entry !== undefined && isWorthTelling(entry)) screen.status(`${entry.name}: ${entry.text}`)
+      if (entry !== undefined && isWorthShowing(entry)) screen.status(`${entry.name}: ${entry.text}`)
     },
   }
 }

@@ -4,10 +4,10 @@
 
 import { ownProgram, startGuard } from '@nestri/runtime'
 
-/** Starts the caretaker of the runs in `parent`. Disposing it ends it without clearing up. */
-export function startCaretaker(parent: string, path: string): AsyncDisposable {
+/** Starts the reaper of the runs in `parent`. Disposing it ends it without clearing up. */
+export function startReaper(parent: string, path: string): AsyncDisposable {
   return startGuard({
-    name: 'caretaker',
+    name: 'reaper',
     script: 'exec "$@"',
     args: [process.execPath, '--conditions=source', ownProgram('./sweep-main', import.meta.url), parent],
     path,

@@ -4,15 +4,15 @@
 import { ERRORS, NestriError } from '@nestri/protocol'
 import { describeExit, EXIT_CONFIG, ExpectedError, findSentence, KeptChild } from '@nestri/runtime'
 import type { KeptChildOptions, LastSentence } from '@nestri/runtime'
-import { tellingLines } from '../terminal/child-output.ts'
+import { relevantLines } from '../terminal/child-output.ts'
 
-export interface KeptProgramOptions extends Omit<KeptChildOptions, 'onEnd'> {
+export interface SupervisedProgramOptions extends Omit<KeptChildOptions, 'onEnd'> {
   /** What it is called in sentences, e.g. `the relay`. */
   name: string
   /** Whether it ever did what it is for. */
   everWorked: () => boolean
   /** Whether it repeats by itself what is worth repeating, so that an explained end means that it gave up. */
-  repeatsItself: boolean
+  retriesItself: boolean
   /** Tells the user something. */
   onStatus: (line: string) => void
 }
@@ -20,7 +20,7 @@ export interface KeptProgramOptions extends Omit<KeptChildOptions, 'onEnd'> {
 /** Early ends in a row after which nothing but the same is to be expected. */
 export const MAX_EARLY_ENDS = 5
 /** Lines of standard error that are kept; a stack trace must not push out the line before it. */
-const MAX_WORDS = 60
+const MAX_STDERR_LINES = 60
 
 /** A run that ended without being asked to. */
 export interface EndedRun {
@@ -29,40 +29,40 @@ export interface EndedRun {
   /** Ends in a row that came early, this one included. */
   earlyEnds: number
   everWorked: boolean
-  repeatsItself: boolean
+  retriesItself: boolean
   /** How it explained its end. */
-  sentence: LastSentence | undefined
+  exitMessage: LastSentence | undefined
 }
 
 /** Whether another attempt is of no use: it gave up, never worked and says why, or only ever crashes. Pure. */
-export function isFinal({ code, earlyEnds, everWorked, repeatsItself, sentence }: EndedRun): boolean {
+export function isFinal({ code, earlyEnds, everWorked, retriesItself, exitMessage }: EndedRun): boolean {
   if (code === EXIT_CONFIG || earlyEnds >= MAX_EARLY_ENDS) return true
-  return sentence !== undefined && (repeatsItself || !everWorked)
+  return exitMessage !== undefined && (retriesItself || !everWorked)
 }
 
 /** Keeps a program running. It is given up by its own explanation, where it has one. */
-export function keepProgram(options: KeptProgramOptions): KeptChild {
-  const { name, start, everWorked, repeatsItself, onStatus } = options
-  let words: string[] = []
+export function superviseProgram(options: SupervisedProgramOptions): KeptChild {
+  const { name, start, everWorked, retriesItself, onStatus } = options
+  let stderr: string[] = []
   return new KeptChild({
     ...options,
-    start: async (incarnation) => {
-      const child = await start(incarnation)
-      words = []
+    start: async (attempt) => {
+      const child = await start(attempt)
+      stderr = []
       const onStderr = (line: string): void => {
-        words = [...words, line].slice(-MAX_WORDS)
+        stderr = [...stderr, line].slice(-MAX_STDERR_LINES)
         child.onStderr?.(line)
       }
       return { ...child, onStderr }
     },
     onEnd: (status, { earlyEnds, waitMs }) => {
-      const sentence = findSentence(words, ERRORS)
-      if (isFinal({ code: status.code, earlyEnds, everWorked: everWorked(), repeatsItself, sentence })) {
-        if (sentence !== undefined) throw new ExpectedError(sentence)
-        for (const line of tellingLines(words)) onStatus(`${name}: ${line}`)
+      const exitMessage = findSentence(stderr, ERRORS)
+      if (isFinal({ code: status.code, earlyEnds, everWorked: everWorked(), retriesItself, exitMessage })) {
+        if (exitMessage !== undefined) throw new ExpectedError(exitMessage)
+        for (const line of relevantLines(stderr)) onStatus(`${name}: ${line}`)
         throw new NestriError('ERR_PROGRAM_EXIT', { program: name, status: describeExit(status) })
       }
-      const why = sentence?.message ?? describeExit(status)
+      const why = exitMessage?.message ?? describeExit(status)
       onStatus(`${name} ended (${why}); starting it again in ${(waitMs / 1000).toFixed(1)} s`)
     },
   })

@@ -31,7 +31,8 @@ function check(schema: Schema, self: unknown, path: Path): Violation[] {
   const own = (schema['x-kubernetes-validations'] ?? [])
     .filter(({ rule }) => !isTransition(rule) && parse(rule)({ self }) !== true)
     .map((rule) => ({ path: [...path, ...fieldOf(rule)], of: path, message: rule.message }))
-  const children: [string | number, unknown][] = self instanceof Map || Array.isArray(self) ? [...self.entries()] : []
+  const hasChildren = self instanceof Map || Array.isArray(self)
+  const children = hasChildren ? [...(self as Map<string, unknown> | unknown[]).entries()] : []
   return [...own, ...children.flatMap(([key, child]) => check(schemaAt(schema, key), child, [...path, key]))]
 }
 

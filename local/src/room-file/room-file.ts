@@ -8,12 +8,12 @@ import { Ajv } from 'ajv'
 import { isMap, isNode, parse } from 'yaml'
 import type { Document, LineCounter, YAMLMap } from 'yaml'
 import { checkRules } from './cel-rules.ts'
-import { findings } from './schema-messages.ts'
 import { roomSchema, withoutEmpty } from './room-schema.ts'
 import type { Schema } from './room-schema.ts'
 import type { TextProblem } from './room-text.ts'
 import { addedByCopying, readDocuments } from './room-yaml.ts'
 import type { Documents, Rules } from './room-yaml.ts'
+import { findings } from './schema-messages.ts'
 
 /**
  * Something wrong in a room file: a sentence without a full stop that begins with the field's path, e.g.
@@ -67,35 +67,35 @@ function readBy(rules: Rules, text: string, crdSchema: Schema, validate: Validat
   if (!one.ok) return one
   const { document, notes } = one
   const value = withoutEmpty(one.value, crdSchema)
-  const placeOf = placesOf(document, read.lines)
+  const positionOf = positionsOf(document, read.lines)
 
   const foreign = foreignResource(value)
   if (foreign !== undefined)
-    return { ok: false, problems: [{ ...placeOf([foreign.field], false), message: foreign.message }] }
+    return { ok: false, problems: [{ ...positionOf([foreign.field], false), message: foreign.message }] }
   if (!validate(value)) {
     const problems = findings(validate.errors ?? []).map(({ path, message, key }) => ({
-      ...placeOf(path, key),
-      message: `${pathWords(path)} ${message}`,
+      ...positionOf(path, key),
+      message: `${formatPath(path)} ${message}`,
     }))
     return { ok: false, problems: inOrder(problems) }
   }
   const room = value as NestriRoom
   const problems = checkRules(crdSchema, room).map(({ path, of, message }) => ({
-    ...placeOf(path, false),
-    message: of.length === 0 ? message : `${pathWords(of)}: ${message}`,
+    ...positionOf(path, false),
+    message: of.length === 0 ? message : `${formatPath(of)}: ${message}`,
   }))
   return problems.length === 0 ? { ok: true, room, notes } : { ok: false, problems: inOrder(problems) }
 }
 
 /** Nobody reads more at once, and many of them often have one cause. */
-const MOST_PROBLEMS = 20
+const MAX_PROBLEMS = 20
 
 /** `FILE:LINE:COLUMN MESSAGE`, as compilers print, so that editors and terminals find the place. */
 export function formatRoomProblems(file: string, problems: readonly RoomProblem[]): string {
-  const told = problems
-    .slice(0, MOST_PROBLEMS)
+  const shown = problems
+    .slice(0, MAX_PROBLEMS)
     .map(({ line, column, message }) => `${file}:${line}:${column} ${message}`)
-  return [...told, ...(told.length < problems.length ? ['...'] : [])].join('\n')
+  return [...shown, ...(shown.length < problems.length ? ['...'] : [])].join('\n')
 }
 
 type OneRoom =
@@ -157,7 +157,10 @@ function compile(crdSchema: Schema): Validate {
 type Path = readonly (string | number)[]
 
 /** Finds where a value, or the name of its field, stands in the file. */
-function placesOf(document: Document, lines: LineCounter): (path: Path, key: boolean) => Omit<RoomProblem, 'message'> {
+function positionsOf(
+  document: Document,
+  lines: LineCounter,
+): (path: Path, key: boolean) => Omit<RoomProblem, 'message'> {
   /** Names of each map that was asked for: a file may have thousands of unknown fields. */
   const keys = new Map<YAMLMap, Map<unknown, number | undefined>>()
   const offsetOfKey = (parent: unknown, name: unknown): number | undefined => {
@@ -189,7 +192,7 @@ function placesOf(document: Document, lines: LineCounter): (path: Path, key: boo
 }
 
 /** `spec.runner.env[2].name`. */
-function pathWords(path: readonly (string | number)[]): string {
+function formatPath(path: readonly (string | number)[]): string {
   if (path.length === 0) return 'the file'
   return path.reduce<string>((text, part) => {
     if (typeof part === 'number') return `${text}[${part}]`

@@ -10,9 +10,9 @@ import type { TextProblem } from './room-text.ts'
 export type Rules = 'kubectl' | 'yaml-1.2'
 
 /** Pieces of YAML that no room has; a parser takes minutes and gigabytes for a megabyte of them. */
-const MOST_TOKENS = 20_000
+const MAX_TOKENS = 20_000
 /** Aliases that a file may use; a few of them can stand for millions of values. */
-const MOST_ALIASES = 100
+const MAX_ALIASES = 100
 
 /** What a file holds beside its comments. */
 export interface Documents {
@@ -50,7 +50,7 @@ export function readDocuments(text: string, rules: Rules): Documents | { ok: fal
     problems: [{ line: 1, column: 1, message }],
   })
   let tokens = 0
-  for (const _ of new Lexer().lex(text)) if (++tokens > MOST_TOKENS) return whole('the file is too long for a room')
+  for (const _ of new Lexer().lex(text)) if (++tokens > MAX_TOKENS) return whole('the file is too long for a room')
   const lines = new LineCounter()
   const parsed = parseAllDocuments(text, {
     lineCounter: lines,
@@ -71,7 +71,7 @@ export function readDocuments(text: string, rules: Rules): Documents | { ok: fal
   try {
     const read = documents.map((document) => ({
       document,
-      value: document.toJS({ maxAliasCount: MOST_ALIASES }) as unknown,
+      value: document.toJS({ maxAliasCount: MAX_ALIASES }) as unknown,
     }))
     return { ok: true, documents: read, lines }
   } catch (error) {

@@ -17,7 +17,7 @@ export function findings(errors: readonly ErrorObject[]): Finding[] {
   return errors.flatMap((error) => {
     // What each branch of an alternative lacks is noise; `anyOf` itself says it in one sentence.
     if (/\/anyOf\//.test(error.schemaPath)) return []
-    const message = words(error)
+    const message = messageOf(error)
     return message === undefined ? [] : [finding(error, message)]
   })
 }
@@ -34,7 +34,7 @@ function segment(text: string): string | number {
   return /^\d+$/.test(name) ? Number(name) : name
 }
 
-function words({ keyword, params, parentSchema, data }: ErrorObject): string | undefined {
+function messageOf({ keyword, params, parentSchema, data }: ErrorObject): string | undefined {
   switch (keyword) {
     case 'additionalProperties': {
       const known = Object.keys((parentSchema as { properties?: object } | undefined)?.properties ?? {})
@@ -82,10 +82,10 @@ function didYouMean(name: string, known: readonly string[]): string {
 }
 
 function article(type: string): string {
-  return TYPE_WORDS[type] ?? `a ${type}`
+  return TYPE_NAMES[type] ?? `a ${type}`
 }
 
-const TYPE_WORDS: Readonly<Record<string, string>> = {
+const TYPE_NAMES: Readonly<Record<string, string>> = {
   object: 'a map of fields',
   array: 'a list',
   string: 'a text (in quotes if it looks like something else)',

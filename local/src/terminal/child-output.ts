@@ -43,7 +43,7 @@ function oneLine(text: string): string {
 const MAX_TEXT_CHARS = 240
 
 /** Whether a user is told: what went wrong, except what the runner tells as a step's change anyway. */
-export function isWorthTelling({ name, level }: LogLine): boolean {
+export function isWorthShowing({ name, level }: LogLine): boolean {
   return level === 'error' || (level === 'warn' && name !== 'runner')
 }
 
@@ -74,7 +74,7 @@ export function parseStepChange(line: string): StepChange | undefined {
 }
 
 /** What the user is told of a step: that it is there, what it waits for, and every bad end; undefined = nothing. */
-export function stepWords({ step, state, detail }: StepChange): string | undefined {
+export function formatStep({ step, state, detail }: StepChange): string | undefined {
   if (state === 'ready') return `${step} ready`
   if (state === 'waiting' || state === 'stopping' || state === 'killed') return detail
   return state === 'ended' || state === 'failed' ? `${step} ${detail}` : undefined
@@ -85,8 +85,8 @@ const NOISE =
   /^\s+at |^\s*\^+\s*$|^Node\.js v|^node:internal|^\s*throw |^\s*(code|requireStack|errno|syscall|path):|^\s*[{}[\]],?\s*$|^\s*$/
 
 /** The last lines that say something, for a program that ended without a sentence of its own. */
-export function tellingLines(lines: readonly string[]): string[] {
-  return lines.filter((line) => parseLogLine(line) === undefined && !NOISE.test(line)).slice(-MAX_TELLING_LINES)
+export function relevantLines(lines: readonly string[]): string[] {
+  return lines.filter((line) => parseLogLine(line) === undefined && !NOISE.test(line)).slice(-MAX_RELEVANT_LINES)
 }
 
-const MAX_TELLING_LINES = 6
+const MAX_RELEVANT_LINES = 6

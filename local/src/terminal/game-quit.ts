@@ -3,7 +3,7 @@
 
 import { basename } from 'node:path'
 import type { NestriRoom } from '@nestri/protocol'
-import { stepWords } from './child-output.ts'
+import { formatStep } from './child-output.ts'
 import type { StepChange } from './child-output.ts'
 import { launchCommand } from './summary.ts'
 
@@ -26,11 +26,11 @@ export class GameQuit {
   onChange(change: StepChange, isEnding: boolean): string | undefined {
     const { step, state, detail } = change
     if (step === 'game') this.#isRunning = ['starting', 'ready', 'stopping'].includes(state)
-    return state === 'stopping' && isEnding ? `${detail}; press Ctrl-C again to kill it` : stepWords(change)
+    return state === 'stopping' && isEnding ? `${detail}; press Ctrl-C again to kill it` : formatStep(change)
   }
 
   /** What the user is told at the second Ctrl-C; undefined = the game had quit by then. */
-  killedWords(): string | undefined {
+  killedMessage(): string | undefined {
     return this.#isRunning ? `${this.#name} was killed; its last save may be incomplete` : undefined
   }
 }

@@ -30,8 +30,8 @@ export function encoderLines(before: RoomFacts | undefined, after: RoomFacts, gp
 }
 
 /** `1 player, 2 spectators`. */
-function people(facts: RoomFacts | undefined): string {
-  const { players, spectators } = facts ?? { players: 0, spectators: 0 }
+function people(info: RoomFacts | undefined): string {
+  const { players, spectators } = info ?? { players: 0, spectators: 0 }
   if (players + spectators === 0) return 'nobody is watching'
   return [count(players, 'player'), count(spectators, 'spectator')].filter((text) => text !== '').join(', ')
 }

@@ -7,7 +7,7 @@ type Texts = Readonly<Record<string, string>>
 type Quantities = Readonly<Record<string, string | number>>
 
 /** `spec.pod`. */
-interface PodWishes {
+interface PodOverrides {
   labels: Texts
   annotations: Texts
   serviceAccountName: string
@@ -15,20 +15,20 @@ interface PodWishes {
 
 /** Labels and annotations of a pod. Those of a user cannot make it pass for the pod of another room or relay. */
 export function podMetadata(
-  wishes: PodWishes | undefined,
+  overrides: PodOverrides | undefined,
   ours: { labels: Texts; annotations: Texts },
 ): { labels: Texts; annotations: Texts } {
   const theirs = (texts: Texts = {}): Texts =>
     Object.fromEntries(Object.entries(texts).filter(([name]) => !name.startsWith('nestri.io/')))
   return {
-    labels: { ...theirs(wishes?.labels), ...ours.labels },
-    annotations: { ...theirs(wishes?.annotations), ...ours.annotations },
+    labels: { ...theirs(overrides?.labels), ...ours.labels },
+    annotations: { ...theirs(overrides?.annotations), ...ours.annotations },
   }
 }
 
 /** Fields of a pod's spec for its service account. No program of ours talks to the API server from there. */
-export function podAccount(wishes: PodWishes | undefined): object {
-  const serviceAccountName = wishes?.serviceAccountName ?? ''
+export function podAccount(overrides: PodOverrides | undefined): object {
+  const serviceAccountName = overrides?.serviceAccountName ?? ''
   return { automountServiceAccountToken: false, ...(serviceAccountName !== '' && { serviceAccountName }) }
 }
 

@@ -17,7 +17,7 @@ const ok = (message: string): ReasonInfo => ({ status: 'True', message, hint: ''
 const wait = (message: string): ReasonInfo => ({ status: 'False', message, hint: '' })
 const fault = (message: string, hint: string): ReasonInfo => ({ status: 'False', message, hint })
 
-const AGAIN =
+const RESUME_HINT =
   'Change the spec, or start it again with: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".'
 
 const OUT_OF_SERVICE =
@@ -162,7 +162,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
       'the cluster refuses the runner pod: {detail}',
       'Change the field that the message names, or the policy of namespace {namespace}. The operator retries by itself.',
     ),
-    QueueTimeout: fault('no GPU became free within spec.session.maxQueueSeconds={limit}', AGAIN),
+    QueueTimeout: fault('no GPU became free within spec.session.maxQueueSeconds={limit}', RESUME_HINT),
     SaveVolumePending: fault(
       'the volume for saved games, PersistentVolumeClaim {claim}, cannot be used yet: {detail}',
       'Run: kubectl describe pvc {claim} -n {namespace}. A claim without a storage class needs a default one. A room that keeps nothing needs no volume: set spec.storage.saves.enabled to false, without spec.storage.home.',
@@ -201,12 +201,15 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
       'the runner cannot be started as it is configured: {detail}',
       'Correct spec.runner.env (a Secret or ConfigMap may be missing), or the value that the message names.',
     ),
-    StartTimeout: fault('the room was not ready within spec.session.startTimeoutSeconds={limit}: {detail}', AGAIN),
+    StartTimeout: fault(
+      'the room was not ready within spec.session.startTimeoutSeconds={limit}: {detail}',
+      RESUME_HINT,
+    ),
     OOMKilled: fault(
       'the runner was killed because it used more memory than spec.resources.limits.memory={limit}',
       'Raise spec.resources.limits.memory.',
     ),
-    CrashLoop: fault('the runner failed {count} times in a row, the last time because {detail}', AGAIN),
+    CrashLoop: fault('the runner failed {count} times in a row, the last time because {detail}', RESUME_HINT),
     RunnerFailed: fault('the runner ended with {status}: {detail}', 'Run: kubectl logs {pod} -n {namespace}.'),
     DiskFull: fault(
       'the disk is full: {detail}',

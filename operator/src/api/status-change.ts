@@ -4,15 +4,15 @@
 /** How a status differs. `soft`: only in figures that change all the time, which are written now and then. */
 export type StatusChange = 'none' | 'soft' | 'hard'
 
-/** Compares a status with the stored one; `withoutFigures` = the status without what makes a soft change. */
+/** Compares a status with the stored one; `withoutStats` = the status without what makes a soft change. */
 export function statusChange<Status extends object>(
   before: Status | undefined,
   now: Status,
-  withoutFigures: (status: Status) => object,
+  withoutStats: (status: Status) => object,
 ): StatusChange {
   if (before === undefined) return 'hard'
   if (isSame(before, now)) return 'none'
-  return isSame(withoutFigures(before), withoutFigures(now)) ? 'soft' : 'hard'
+  return isSame(withoutStats(before), withoutStats(now)) ? 'soft' : 'hard'
 }
 
 type Fields = Readonly<Record<string, unknown>>

@@ -9,9 +9,9 @@ import { FencedError, isConflict } from './errors.ts'
 import type { KubeMetrics } from './metrics.ts'
 import { keyOf, keyText } from './objects.ts'
 import type { KubeObject, ObjectKey } from './objects.ts'
+import { Slice } from './watch-stream.ts'
 import { PRIORITY_CHANGE, PRIORITY_LISTED, WorkQueue } from './work-queue.ts'
 import type { QueueObserver, Timers } from './work-queue.ts'
-import { Slice } from './watch-stream.ts'
 
 export interface ControllerOptions {
   /** Lower-case word: label of the metrics and of the log. */

@@ -47,7 +47,7 @@ export class DelayedKeys {
     }
     this.#live.set(key, entry)
     this.#soonest.push(entry)
-    if (this.#soonest.size > 2 * this.#live.size + SPARE) this.#throwAwayVoid()
+    if (this.#soonest.size > 2 * this.#live.size + SPARE) this.#dropStale()
   }
 
   /** Takes a key out before its time, if it is here. */
@@ -66,7 +66,7 @@ export class DelayedKeys {
     return undefined
   }
 
-  #throwAwayVoid(): void {
+  #dropStale(): void {
     this.#soonest = emptyHeap()
     for (const entry of this.#live.values()) this.#soonest.push(entry)
   }

@@ -6,9 +6,9 @@ import { hash } from 'node:crypto'
 import { messageOf, systemClock, withDeadline } from '@nestri/runtime'
 import type { Clock, Logger } from '@nestri/runtime'
 import type { EventRecorder, KubeClient, RecordedEvent } from './contract.ts'
-import type { KubeMetrics } from './metrics.ts'
 import { isNotFound } from './errors.ts'
 import { microTime } from './leader-election.ts'
+import type { KubeMetrics } from './metrics.ts'
 import { resources } from './objects.ts'
 import type { Event, KubeObject, ObjectKey } from './objects.ts'
 
@@ -33,7 +33,7 @@ export interface QueuedEventRecorder extends EventRecorder {
 /** Longest note that the API server takes, in bytes. */
 const NOTE_BYTES = 1024
 /** client-go's EventAggregator: from this many alike (all but the note) within this time, they become one. */
-const ALIKE = { events: 10, withinMs: 600_000 }
+const AGGREGATION = { events: 10, withinMs: 600_000 }
 /** client-go's EventSourceObjectSpamFilter: per object so many at once, and one more after this time. */
 const SPAM = { burst: 25, refillMs: 300_000 }
 /** A series is written no more often than this, in ms. */
@@ -91,7 +91,7 @@ class CorrelatingRecorder implements QueuedEventRecorder {
         this.#repeat(regarding, { ...event, note }, known)
       return
     }
-    if (!this.#affords(regarding, nowMs)) return this.#drop('spam')
+    if (!this.#takeToken(regarding, nowMs)) return this.#drop('spam')
     const series: Series = { key: this.#newKey(regarding), count: 1, lastMs: nowMs, writtenMs: nowMs, stored: false }
     this.#series.set(id, series)
     this.#send(series, async () => await this.#create(regarding, { ...event, note }, series))
@@ -104,7 +104,7 @@ class CorrelatingRecorder implements QueuedEventRecorder {
   }
 
   #repeat(regarding: KubeObject, event: RecordedEvent, series: Series): void {
-    if (!this.#affords(regarding, series.lastMs)) return this.#drop('spam')
+    if (!this.#takeToken(regarding, series.lastMs)) return this.#drop('spam')
     this.#send(series, async () => {
       if (series.stored && (await this.#patch(series))) return
       series.key = this.#newKey(regarding)
@@ -116,14 +116,14 @@ class CorrelatingRecorder implements QueuedEventRecorder {
   #noteFor(regarding: KubeObject, event: RecordedEvent, nowMs: number): string {
     const id = textOf(regarding, event, '')
     const known = this.#alike.get(id)
-    const alike = known !== undefined && nowMs - known.startMs < ALIKE.withinMs ? known : newAlike(nowMs)
+    const alike = known !== undefined && nowMs - known.startMs < AGGREGATION.withinMs ? known : newAlike(nowMs)
     this.#alike.set(id, alike)
-    if (alike.notes.size < ALIKE.events) alike.notes.add(event.note)
+    if (alike.notes.size < AGGREGATION.events) alike.notes.add(event.note)
     if (alike.notes.has(event.note)) return event.note
     return `(combined from similar events) ${[...alike.notes].at(-1) ?? ''}`
   }
 
-  #affords(regarding: KubeObject, nowMs: number): boolean {
+  #takeToken(regarding: KubeObject, nowMs: number): boolean {
     const id = `${regarding.kind}/${regarding.metadata.uid ?? regarding.metadata.name}`
     const budget = this.#budgets.get(id) ?? { tokens: SPAM.burst, atMs: nowMs }
     budget.tokens = Math.min(SPAM.burst, budget.tokens + (nowMs - budget.atMs) / SPAM.refillMs)

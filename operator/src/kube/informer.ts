@@ -64,8 +64,8 @@ class WatchingInformer<T extends KubeObject> implements RunnableInformer<T> {
       sink: {
         prepare: (object) => this.#prepare(object),
         replace: async (objects) => await this.#replace(objects),
-        set: (object) => this.#tellAll(this.#store.set(object)),
-        delete: (object) => this.#tellAll(this.#store.delete(object)),
+        set: (object) => this.#notifyAll(this.#store.set(object)),
+        delete: (object) => this.#notifyAll(this.#store.delete(object)),
         notServed: () => {
           if (options.optional === true) this.#setSynced()
         },
@@ -114,7 +114,7 @@ class WatchingInformer<T extends KubeObject> implements RunnableInformer<T> {
   async #replace(objects: ReadonlyMap<string, T>): Promise<void> {
     const slice = new Slice()
     for (const change of this.#store.replace(objects)) {
-      this.#tell(change)
+      this.#notify(change)
       await slice.pauseWhenLong()
     }
     this.#setSynced()
@@ -134,11 +134,11 @@ class WatchingInformer<T extends KubeObject> implements RunnableInformer<T> {
     return deepFreeze ? frozen(stored) : frozenOutside(stored)
   }
 
-  #tellAll(changes: readonly Change<T>[]): void {
-    for (const change of changes) this.#tell(change)
+  #notifyAll(changes: readonly Change<T>[]): void {
+    for (const change of changes) this.#notify(change)
   }
 
-  #tell({ before, now }: Change<T>): void {
+  #notify({ before, now }: Change<T>): void {
     for (const handler of this.#handlers) {
       try {
         handler(before, now)

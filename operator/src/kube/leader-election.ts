@@ -162,7 +162,7 @@ export class LeaderElection implements WriteFence {
       if (isNotFound(error)) this.#observed = undefined
       if (!isConflict(error) && !isAlreadyExists(error)) throw error
       // Somebody wrote meanwhile, perhaps we ourselves in a try whose answer was lost: look again.
-      await this.#look(signal)
+      await this.#readLease(signal)
       if (this.#holds(this.#observed?.lease)) throw error
       return false
     }
@@ -171,7 +171,7 @@ export class LeaderElection implements WriteFence {
   async #write(signal: AbortSignal, nowMs: number): Promise<Lease | undefined> {
     const { client, lease: key } = this.#options
     // A leader knows the lease already and saves the look, as in client-go.
-    if (this.#renewedAtMs === undefined || !this.#holds(this.#observed?.lease)) await this.#look(signal)
+    if (this.#renewedAtMs === undefined || !this.#holds(this.#observed?.lease)) await this.#readLease(signal)
     const seen = this.#observed?.lease
     const own = this.#ownSpec()
     if (seen === undefined) {
@@ -187,7 +187,7 @@ export class LeaderElection implements WriteFence {
     return await client.mergePatch(resources.leases, key, patch, signal)
   }
 
-  async #look(signal: AbortSignal): Promise<void> {
+  async #readLease(signal: AbortSignal): Promise<void> {
     const { client, lease: key } = this.#options
     const lease = await client.get(resources.leases, key, signal)
     if (lease === undefined) this.#observed = undefined

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { VirtualTime } from './testing.ts'
 import type { AddOptions } from './work-queue.ts'
 import { WorkQueue } from './work-queue.ts'
-import { VirtualTime } from './testing.ts'
 
 const at = (time: VirtualTime, options: Partial<ConstructorParameters<typeof WorkQueue>[0]> = {}): WorkQueue =>
   new WorkQueue({ clock: time.clock, timers: time.timers, ...options })

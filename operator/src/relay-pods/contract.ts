@@ -16,17 +16,17 @@ export interface RelayPodRef {
 /** A room as a relay pod reports it. */
 export interface RoomAtRelay {
   pod: RelayPodRef
-  facts: RoomFacts
+  info: RoomFacts
 }
 
 /** Facts about rooms, kept up to date from the watches on all relay pods. */
 export interface RoomsAtRelays {
   /** A room as this relay pod reports it. What other pods say of it does not count. */
-  factsAt: (pod: RelayPodRef, roomName: string) => RoomFacts | undefined
+  infoAt: (pod: RelayPodRef, roomName: string) => RoomFacts | undefined
   /** The last refusal of a runner of this room by this relay pod. */
   refusalAt: (pod: RelayPodRef, roomName: string) => RunnerRefusal | undefined
   /** Every relay pod that has the room, by name. */
-  places: (roomName: string) => readonly RoomAtRelay[]
+  locations: (roomName: string) => readonly RoomAtRelay[]
   /** The room's removed links, as the pods of one relay report them. */
   removedLinks: (relay: Omit<RelayPodRef, 'pod'>, roomName: string) => readonly RemovedLink[]
   /** Whether the pod is connected and serves `POST /api/access`, which relays of earlier releases do not. */

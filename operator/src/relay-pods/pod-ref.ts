@@ -2,8 +2,8 @@
 // Identifies relay pods, and finds the address at which the operator reaches one. Pure.
 
 import { RELAY_LABEL } from '../api/labels.ts'
-import type { RelayPodRef } from './contract.ts'
 import type { ObjectKey, Pod } from '../kube/objects.ts'
+import type { RelayPodRef } from './contract.ts'
 
 /** Where a relay pod answers inside the cluster. */
 export interface RelayTarget {

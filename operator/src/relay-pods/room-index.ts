@@ -16,7 +16,7 @@ interface PodRooms {
 export class RoomIndex {
   readonly #pods = new Map<string, PodRooms>()
   /** Pods by room. */
-  readonly #places = new Map<string, Set<PodRooms>>()
+  readonly #locations = new Map<string, Set<PodRooms>>()
 
   /** Replaces the list of a pod and returns the names of rooms that changed; figures do not count. */
   set(ref: RelayPodRef, list: RoomList): Set<string> {
@@ -30,12 +30,12 @@ export class RoomIndex {
     const names = new Set([...namesOf(before), ...namesOf(now)])
     const changed = new Set<string>()
     for (const name of names) {
-      if (essence(before, name) !== essence(now, name)) changed.add(name)
-      const places = this.#places.get(name) ?? new Set()
-      if (before !== undefined) places.delete(before)
-      if (now.rooms.has(name) || now.refusals.has(name) || now.removals.has(name)) places.add(now)
-      if (places.size === 0) this.#places.delete(name)
-      else this.#places.set(name, places)
+      if (digestOf(before, name) !== digestOf(now, name)) changed.add(name)
+      const locations = this.#locations.get(name) ?? new Set()
+      if (before !== undefined) locations.delete(before)
+      if (now.rooms.has(name) || now.refusals.has(name) || now.removals.has(name)) locations.add(now)
+      if (locations.size === 0) this.#locations.delete(name)
+      else this.#locations.set(name, locations)
     }
     if (namesOf(now).length === 0) this.#pods.delete(podText(ref))
     else this.#pods.set(podText(ref), now)
@@ -43,7 +43,7 @@ export class RoomIndex {
   }
 
   /** A room as this pod reports it. */
-  factsAt(ref: RelayPodRef, name: string): RoomFacts | undefined {
+  infoAt(ref: RelayPodRef, name: string): RoomFacts | undefined {
     return this.#pods.get(podText(ref))?.rooms.get(name)
   }
 
@@ -53,18 +53,18 @@ export class RoomIndex {
   }
 
   /** Every pod that has the room, by name. */
-  places(name: string): readonly RoomAtRelay[] {
-    return [...(this.#places.get(name) ?? [])]
+  locations(name: string): readonly RoomAtRelay[] {
+    return [...(this.#locations.get(name) ?? [])]
       .flatMap(({ ref, rooms }) => {
-        const facts = rooms.get(name)
-        return facts === undefined ? [] : [{ pod: ref, facts }]
+        const info = rooms.get(name)
+        return info === undefined ? [] : [{ pod: ref, info }]
       })
       .toSorted((a, b) => (podText(a.pod) < podText(b.pod) ? -1 : 1))
   }
 
   /** The room's removed links, as the pods of one relay report them. */
   removedLinks({ namespace, relay }: Omit<RelayPodRef, 'pod'>, name: string): RemovedLink[] {
-    return [...(this.#places.get(name) ?? [])]
+    return [...(this.#locations.get(name) ?? [])]
       .filter(({ ref }) => ref.namespace === namespace && ref.relay === relay)
       .flatMap(({ removals }) => removals.get(name)?.links ?? [])
   }
@@ -82,10 +82,10 @@ function namesOf(pod: PodRooms | undefined): string[] {
   return pod === undefined ? [] : [...pod.rooms.keys(), ...pod.refusals.keys(), ...pod.removals.keys()]
 }
 
-function essence(pod: PodRooms | undefined, name: string): string {
-  const facts = pod?.rooms.get(name)
+function digestOf(pod: PodRooms | undefined, name: string): string {
+  const info = pod?.rooms.get(name)
   return JSON.stringify([
-    facts === undefined ? null : { ...facts, stats: null },
+    info === undefined ? null : { ...info, stats: null },
     pod?.refusals.get(name),
     pod?.removals.get(name),
   ])

@@ -14,15 +14,15 @@ import type {
 import type { Sign } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Clock, Logger } from '@nestri/runtime'
-import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from './contract.ts'
 import type { Informer } from '../kube/contract.ts'
 import type { ObjectKey, Pod } from '../kube/objects.ts'
+import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from './contract.ts'
+import { podClient } from './pod-client.ts'
 import { podText, relayKeyOf, targetOf } from './pod-ref.ts'
 import type { RelayTarget } from './pod-ref.ts'
-import { podClient } from './pod-client.ts'
 import { RoomIndex } from './room-index.ts'
 
-export interface RelayFactsOptions {
+export interface RelayWatcherOptions {
   pods: Informer<Pod>
   signerOf: (relay: ObjectKey, signal?: AbortSignal) => Promise<Sign>
   /** Whether rooms of this name may be on this relay; what it says of others is ignored. */
@@ -38,7 +38,7 @@ export interface RelayFactsOptions {
 }
 
 /** A relay pod as its watch shows it. */
-export interface RelayPodFacts {
+export interface RelayPodInfo {
   /** The watch is open and its first list has arrived. */
   connected: boolean
   /** Rooms that somebody is in or may come back to. */
@@ -54,9 +54,9 @@ export interface RelayPodFacts {
 }
 
 /** Facts about rooms and relay pods. What is known of a pod stays while its watch is opened again, and goes with the pod. */
-export interface RelayFacts extends RoomsAtRelays {
+export interface RelayWatcher extends RoomsAtRelays {
   roomsOf: (pod: RelayPodRef) => readonly RoomFacts[]
-  podFacts: (pod: RelayPodRef) => RelayPodFacts
+  podInfo: (pod: RelayPodRef) => RelayPodInfo
   /** Takes in nobody new on this pod from now on, or again. */
   drain: (pod: RelayPodRef, on: boolean, signal?: AbortSignal) => Promise<void>
   /** Keeps the watches until `signal` aborts. Call it once. */
@@ -65,8 +65,8 @@ export interface RelayFacts extends RoomsAtRelays {
 
 const BACKOFF = { baseMs: 250, maxMs: 10_000 }
 /** A watch that lasted so long was good: the next one is tried at once. */
-const GOOD_MS = 10_000
-const NOBODY: RelayPodFacts = {
+const STABLE_MS = 10_000
+const DISCONNECTED: RelayPodInfo = {
   connected: false,
   rooms: 0,
   viewers: 0,
@@ -77,19 +77,19 @@ const NOBODY: RelayPodFacts = {
 }
 
 /** Makes the facts; nothing is asked before `run`. */
-export function createRelayFacts(options: RelayFactsOptions): RelayFacts {
-  return new WatchedFacts(options)
+export function createRelayWatcher(options: RelayWatcherOptions): RelayWatcher {
+  return new PodWatcher(options)
 }
 
 interface Watched {
   target: RelayTarget
   aborter: AbortController
-  facts: RelayPodFacts
+  info: RelayPodInfo
   acceptsAccess?: boolean
 }
 
-class WatchedFacts implements RelayFacts {
-  readonly #options: RelayFactsOptions
+class PodWatcher implements RelayWatcher {
+  readonly #options: RelayWatcherOptions
   readonly #clock: Clock
   readonly #watched = new Map<string, Watched>()
   readonly #tasks = new Set<Promise<void>>()
@@ -98,7 +98,7 @@ class WatchedFacts implements RelayFacts {
   readonly #podHandlers: ((pod: RelayPodRef) => void)[] = []
   #signal: AbortSignal | undefined
 
-  constructor(options: RelayFactsOptions) {
+  constructor(options: RelayWatcherOptions) {
     this.#options = options
     this.#clock = options.clock ?? systemClock
     options.pods.onChange((before, now) => {
@@ -108,20 +108,20 @@ class WatchedFacts implements RelayFacts {
     })
   }
 
-  factsAt(pod: RelayPodRef, roomName: string): RoomFacts | undefined {
-    return this.#index.factsAt(pod, roomName)
+  infoAt(pod: RelayPodRef, roomName: string): RoomFacts | undefined {
+    return this.#index.infoAt(pod, roomName)
   }
 
   refusalAt(pod: RelayPodRef, roomName: string): RunnerRefusal | undefined {
     return this.#index.refusalAt(pod, roomName)
   }
 
-  places(roomName: string): readonly RoomAtRelay[] {
-    return this.#index.places(roomName)
+  locations(roomName: string): readonly RoomAtRelay[] {
+    return this.#index.locations(roomName)
   }
 
   isConnected(pod: RelayPodRef): boolean {
-    return this.podFacts(pod).connected
+    return this.podInfo(pod).connected
   }
 
   removedLinks(relay: Omit<RelayPodRef, 'pod'>, roomName: string): readonly RemovedLink[] {
@@ -133,15 +133,15 @@ class WatchedFacts implements RelayFacts {
   }
 
   async sendAccess(pod: RelayPodRef, rooms: readonly RoomAccess[], signal: AbortSignal): Promise<void> {
-    await this.#ask('POST', pod, '/api/access', { signal, body: { rooms } })
+    await this.#send('POST', pod, '/api/access', { signal, body: { rooms } })
   }
 
   roomsOf(pod: RelayPodRef): readonly RoomFacts[] {
     return this.#index.roomsOf(pod)
   }
 
-  podFacts(pod: RelayPodRef): RelayPodFacts {
-    return this.#watched.get(podText(pod))?.facts ?? NOBODY
+  podInfo(pod: RelayPodRef): RelayPodInfo {
+    return this.#watched.get(podText(pod))?.info ?? DISCONNECTED
   }
 
   onChange(handler: (roomName: string) => void): void {
@@ -153,11 +153,11 @@ class WatchedFacts implements RelayFacts {
   }
 
   async closeRoom(pod: RelayPodRef, roomName: string, signal?: AbortSignal): Promise<void> {
-    await this.#ask('POST', pod, `/api/rooms/${encodeURIComponent(roomName)}/close`, { signal })
+    await this.#send('POST', pod, `/api/rooms/${encodeURIComponent(roomName)}/close`, { signal })
   }
 
   async drain(pod: RelayPodRef, on: boolean, signal?: AbortSignal): Promise<void> {
-    await this.#ask(on ? 'POST' : 'DELETE', pod, '/api/drain', { signal })
+    await this.#send(on ? 'POST' : 'DELETE', pod, '/api/drain', { signal })
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -171,7 +171,7 @@ class WatchedFacts implements RelayFacts {
     await Promise.all(this.#tasks)
   }
 
-  async #ask(
+  async #send(
     method: 'POST' | 'DELETE',
     pod: RelayPodRef,
     path: string,
@@ -196,7 +196,11 @@ class WatchedFacts implements RelayFacts {
       known?.target.uid === target.uid && known.target.host === target.host && known.target.port === target.port
     if (same || this.#signal?.aborted === true) return
     if (known !== undefined) this.#forget(text)
-    const watched: Watched = { target, aborter: new AbortController(), facts: { ...NOBODY, problem: 'not asked yet' } }
+    const watched: Watched = {
+      target,
+      aborter: new AbortController(),
+      info: { ...DISCONNECTED, problem: 'not asked yet' },
+    }
     this.#watched.set(text, watched)
     const task = this.#keepWatching(watched).finally(() => this.#tasks.delete(task))
     this.#tasks.add(task)
@@ -211,8 +215,8 @@ class WatchedFacts implements RelayFacts {
     if (watched === undefined) return
     this.#watched.delete(text)
     watched.aborter.abort(new Error('the pod is gone'))
-    this.#tellRooms(this.#index.set(watched.target.ref, { rooms: [], refusals: [], draining: false }))
-    this.#tellPod(watched.target.ref)
+    this.#notifyRooms(this.#index.set(watched.target.ref, { rooms: [], refusals: [], draining: false }))
+    this.#notifyPod(watched.target.ref)
   }
 
   async #keepWatching(watched: Watched): Promise<void> {
@@ -223,11 +227,11 @@ class WatchedFacts implements RelayFacts {
       const startMs = this.#clock.monotonicMs()
       const problem = await this.#watchOnce(watched).catch((error: unknown) => messageOf(error))
       if (signal.aborted) return
-      const wasConnected = watched.facts.connected
-      this.#setFacts(watched, { ...watched.facts, connected: false, problem })
-      if (wasConnected) this.#tellRooms(this.#index.roomsOf(ref).map(({ room }) => room))
+      const wasConnected = watched.info.connected
+      this.#setInfo(watched, { ...watched.info, connected: false, problem })
+      if (wasConnected) this.#notifyRooms(this.#index.roomsOf(ref).map(({ room }) => room))
       log[attempt === 0 ? 'info' : 'debug']({ relay: ref, problem }, 'the watch on a relay pod ended')
-      if (this.#clock.monotonicMs() - startMs > GOOD_MS) attempt = 0
+      if (this.#clock.monotonicMs() - startMs > STABLE_MS) attempt = 0
       await pause(backoffMs(attempt, backoff), signal)
     }
   }
@@ -241,26 +245,26 @@ class WatchedFacts implements RelayFacts {
       signal: aborter.signal,
       silenceMs,
       maxEventChars,
-      onRooms: (list) => this.#take(watched, list),
+      onRooms: (list) => this.#applyList(watched, list),
       onInvalid: (problem) => {
         log.warn({ relay: target.ref, problem }, 'invalid room list from relay pod')
-        this.#setFacts(watched, { ...watched.facts, problem })
+        this.#setInfo(watched, { ...watched.info, problem })
       },
     })
     return 'the relay ended the watch'
   }
 
-  #take(watched: Watched, list: RoomList): void {
+  #applyList(watched: Watched, list: RoomList): void {
     const { ref } = watched.target
     const relay = relayKeyOf(ref)
     const may = (room: string): boolean => this.#options.mayCarry?.(relay, room) ?? true
     const rooms = list.rooms.filter(({ room }) => may(room))
     const refusals = list.refusals.filter(({ room }) => may(room))
-    const connected = watched.facts.connected
+    const connected = watched.info.connected
     const removals = (list.removals ?? []).filter(({ room }) => may(room))
     const changed = this.#index.set(ref, { rooms, refusals, removals, draining: list.draining })
     watched.acceptsAccess = list.removals !== undefined
-    this.#setFacts(watched, {
+    this.#setInfo(watched, {
       connected: true,
       rooms: rooms.filter(isInUse).length,
       viewers: rooms.reduce((sum, { players, spectators }) => sum + players + spectators, 0),
@@ -269,26 +273,26 @@ class WatchedFacts implements RelayFacts {
       reach: list.reach,
       problem: '',
     })
-    this.#tellRooms(connected ? changed : new Set([...changed, ...rooms.map(({ room }) => room)]))
+    this.#notifyRooms(connected ? changed : new Set([...changed, ...rooms.map(({ room }) => room)]))
   }
 
-  #setFacts(watched: Watched, facts: RelayPodFacts): void {
-    const before = watched.facts
-    watched.facts = facts
+  #setInfo(watched: Watched, info: RelayPodInfo): void {
+    const before = watched.info
+    watched.info = info
     const same =
-      before.connected === facts.connected &&
-      before.rooms === facts.rooms &&
-      before.viewers === facts.viewers &&
-      before.draining === facts.draining &&
-      JSON.stringify([before.mesh, before.reach]) === JSON.stringify([facts.mesh, facts.reach])
-    if (!same) this.#tellPod(watched.target.ref)
+      before.connected === info.connected &&
+      before.rooms === info.rooms &&
+      before.viewers === info.viewers &&
+      before.draining === info.draining &&
+      JSON.stringify([before.mesh, before.reach]) === JSON.stringify([info.mesh, info.reach])
+    if (!same) this.#notifyPod(watched.target.ref)
   }
 
-  #tellRooms(rooms: Iterable<string>): void {
+  #notifyRooms(rooms: Iterable<string>): void {
     for (const room of rooms) for (const handler of this.#roomHandlers) handler(room)
   }
 
-  #tellPod(ref: RelayPodRef): void {
+  #notifyPod(ref: RelayPodRef): void {
     for (const handler of this.#podHandlers) handler(ref)
   }
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the operator makes of a relay besides its keys, as it is applied. Pure: relay and numbers in, objects out.
 
+import { claimLabels } from '../api/labels.ts'
 import { forPod, relayLabels, relayNames, relayOwner, relaySelector } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
-import { claimLabels } from '../api/labels.ts'
 import type { Applied } from '../kube/contract.ts'
 import type { StatefulSet } from '../kube/objects.ts'
-import type { RelayConfig } from './config.ts'
 import { ENDPOINT_PORT_NAME } from '../relay-pods/pod-ref.ts'
+import type { RelayConfig } from './config.ts'
 import { DATA_VOLUME, podTemplate } from './pod-template.ts'
 import { portName, relayPorts } from './ports.ts'
 

@@ -9,18 +9,18 @@ import type { Controller } from '../kube/controller.ts'
 import type { KubeMetrics } from '../kube/metrics.ts'
 import { keyOf } from '../kube/objects.ts'
 import type { KubeObject, Node } from '../kube/objects.ts'
+import { relayKeyOf } from '../relay-pods/pod-ref.ts'
+import type { RelayWatcher } from '../relay-pods/watcher.ts'
 import type { RelayConfig } from './config.ts'
-import type { RelayFacts } from '../relay-pods/watcher.ts'
 import { relayOf } from './informers.ts'
 import type { RelayInformers } from './informers.ts'
 import type { RelayKeys } from './keys.ts'
-import { relayKeyOf } from '../relay-pods/pod-ref.ts'
 import { RelayReconciler } from './reconcile.ts'
 
 export interface RelayControllerOptions {
   client: KubeClient
   informers: RelayInformers
-  facts: RelayFacts
+  watcher: RelayWatcher
   keys: RelayKeys
   config: RelayConfig
   recorder: EventRecorder
@@ -33,7 +33,7 @@ export interface RelayControllerOptions {
 
 /** Makes the controller of relays; it works once it is run. */
 export function createRelayController(options: RelayControllerOptions): Controller {
-  const { informers, facts, metrics, log, workers = 4, clock = systemClock } = options
+  const { informers, watcher, metrics, log, workers = 4, clock = systemClock } = options
   const relays = new RelayReconciler({ ...options, clock })
   const controller = createController({
     name: 'relay',
@@ -59,7 +59,7 @@ export function createRelayController(options: RelayControllerOptions): Controll
     if (addressText(before) === addressText(now)) return
     for (const relay of informers.relays.list()) controller.enqueue(keyOf(relay), { afterMs: NODES_MS })
   })
-  facts.onPodChange((pod) => controller.enqueue(relayKeyOf(pod)))
+  watcher.onPodChange((pod) => controller.enqueue(relayKeyOf(pod)))
   return controller
 }
 

@@ -99,8 +99,8 @@ function waitingFor({ pods }: Observed, reasons: ReadonlySet<string>): Waiting |
 
 function endOf(last: { exitCode: number; message?: string; reason?: string } | undefined): string | undefined {
   if (last === undefined) return undefined
-  const words = last.message ?? last.reason ?? ''
-  return `exit status ${last.exitCode}${words === '' ? '' : `, ${words}`}`
+  const detail = last.message ?? last.reason ?? ''
+  return `exit status ${last.exitCode}${detail === '' ? '' : `, ${detail}`}`
 }
 
 function podIsNotScheduled(observed: Observed): Finding | undefined {
@@ -121,11 +121,11 @@ function unscheduledBecause({ status }: Pod): string | undefined {
 }
 
 function podIsUnreachable(observed: Observed): Finding | undefined {
-  const { unreachableSinceMs, nowMs, config, facts, pods, relay } = observed
+  const { unreachableSinceMs, nowMs, config, podInfo, pods, relay } = observed
   for (const [ordinal, sinceMs] of unreachableSinceMs) {
     const pod = pods.get(ordinal)
     if (pod === undefined || !isReady(pod) || nowMs - sinceMs < config.unreachableMs) continue
-    const detail = facts.get(ordinal)?.problem ?? ''
+    const detail = podInfo.get(ordinal)?.problem ?? ''
     const name = relayNames.pod(relay.metadata.name, ordinal)
     return relayFinding('Degraded', 'RelayUnreachable', { pod: name, detail, namespace: namespaceOf(observed) })
   }

@@ -147,7 +147,7 @@ class SecretKeys implements RelayKeys {
     const { namespace = '', name } = relay.metadata
     const signing = await client.get(resources.secrets, { namespace, name: relayNames.signingKeys(name) }, signal)
     const relayKeys = await client.get(resources.secrets, { namespace, name: relayNames.relayKeys(name) }, signal)
-    for (const secret of [signing, relayKeys]) if (secret !== undefined) demandOwn(relay, secret)
+    for (const secret of [signing, relayKeys]) if (secret !== undefined) requireOwned(relay, secret)
     const stored = signing ?? (await this.#create(relay, await newSigningKeys(relay, this.#now()), signal))
     const remembered = { signing: stored, relay: relayKeys, atMs: clock.monotonicMs() }
     this.#remembered.set(text, remembered)
@@ -190,7 +190,7 @@ class SecretKeys implements RelayKeys {
       const { name, namespace = '' } = object.metadata
       const stored = await client.get(resources.secrets, { namespace, name }, signal)
       if (stored === undefined) throw error
-      demandOwn(relay, stored)
+      requireOwned(relay, stored)
       return stored
     }
   }
@@ -214,7 +214,7 @@ function stateOf({ signing, published, overlapSeconds }: KeysObserved, nextUnix:
   }
 }
 
-function demandOwn(relay: Relay, secret: Secret): void {
+function requireOwned(relay: Relay, secret: Secret): void {
   if (isOwnedBy(secret, relay)) return
   const owner = secret.metadata.ownerReferences?.find(({ controller }) => controller === true)
   const leaving = owner?.kind === relay.kind && owner.name === relay.metadata.name

@@ -15,16 +15,16 @@ import type { Observed } from './observed.ts'
  * or with relays of an older release: what was said before holds.
  */
 export function meshReady(observed: Observed): Finding | undefined {
-  const { pods, facts, nowMs, config, relay } = observed
+  const { pods, podInfo, nowMs, config, relay } = observed
   const ready = [...pods].filter(([, pod]) => isReady(pod)).map(([ordinal]) => ordinal)
-  if (ready.some((ordinal) => facts.get(ordinal)?.connected !== true)) return undefined
+  if (ready.some((ordinal) => podInfo.get(ordinal)?.connected !== true)) return undefined
   if (ready.length < 2) return relayFinding('MeshReady', 'Alone')
-  const told = ready.flatMap((ordinal) => {
-    const mesh = facts.get(ordinal)?.mesh
+  const reports = ready.flatMap((ordinal) => {
+    const mesh = podInfo.get(ordinal)?.mesh
     return mesh === undefined ? [] : [{ pod: relayNames.pod(relay.metadata.name, ordinal), ...mesh }]
   })
-  if (told.length < ready.length) return undefined
-  const apart = strangers(told)
+  if (reports.length < ready.length) return undefined
+  const apart = unknownPeers(reports)
   if (apart === undefined) return relayFinding('MeshReady', 'Connected', { count: ready.length })
   const { namespace = '' } = relay.metadata
   const isLong = nowMs >= apartSinceMs(observed) + config.apartMs
@@ -44,7 +44,7 @@ function apartSinceMs({ relay, nowMs }: Observed): number {
 }
 
 /** A pod, and another one that it does not hear from. */
-function strangers(pods: readonly (MeshFacts & { pod: string })[]): { pod: string; other: string } | undefined {
+function unknownPeers(pods: readonly (MeshFacts & { pod: string })[]): { pod: string; other: string } | undefined {
   for (const { pod, peerId, members } of pods) {
     const known = new Set([...members, peerId])
     const other = pods.find((one) => !known.has(one.peerId))

@@ -8,8 +8,8 @@ import type { Relay } from '../api/relay.ts'
 import type { KubeClient } from '../kube/contract.ts'
 import { keyOf, keyText, resources, resourceType } from '../kube/objects.ts'
 import type { LegacyEvent, Pod, ResourceType, Service, StatefulSet } from '../kube/objects.ts'
+import type { RelayWatcher, RelayPodInfo } from '../relay-pods/watcher.ts'
 import type { RelayConfig } from './config.ts'
-import type { RelayFacts, RelayPodFacts } from '../relay-pods/watcher.ts'
 import { RELAY_INDEX } from './informers.ts'
 import type { RelayInformers } from './informers.ts'
 import { isReady, ordinalOf } from './observed.ts'
@@ -30,7 +30,7 @@ interface Answer<T> {
 export interface ObserverOptions {
   client: KubeClient
   informers: RelayInformers
-  facts: RelayFacts
+  watcher: RelayWatcher
   config: RelayConfig
   clock: Clock
 }
@@ -68,7 +68,7 @@ export class RelayObserver {
     const { namespace = '', name } = relay.metadata
     const pods = this.#podsOf(relay)
     const statefulSet = informers.statefulSets.get({ namespace, name: relayNames.statefulSet(name) })
-    const facts = this.#factsOf(relay, pods)
+    const podInfo = this.#infoOf(relay, pods)
     return {
       nowMs: this.#nowMs(),
       config,
@@ -78,8 +78,8 @@ export class RelayObserver {
       podServices: this.#servicesOf(relay),
       exposure: informers.configMaps.get({ namespace, name: relayNames.exposure(name) }),
       nodes: [...informers.nodes.list()],
-      facts,
-      unreachableSinceMs: this.#unreachableSince(pods, facts),
+      podInfo,
+      unreachableSinceMs: this.#unreachableSince(pods, podInfo),
       tlsProblem: await this.#tlsProblem(relay, signal),
       podRefusal: await this.#podRefusal(relay, { statefulSet, pods: pods.size }, signal),
     }
@@ -99,21 +99,21 @@ export class RelayObserver {
     return byOrdinal(name, this.#options.informers.services.byIndex(RELAY_INDEX, `${namespace}/${name}`))
   }
 
-  #factsOf({ metadata }: Relay, pods: ReadonlyMap<number, Pod>): Map<number, RelayPodFacts> {
+  #infoOf({ metadata }: Relay, pods: ReadonlyMap<number, Pod>): Map<number, RelayPodInfo> {
     const { namespace = '', name: relay } = metadata
     return new Map(
       [...pods].map(([ordinal, pod]) => [
         ordinal,
-        this.#options.facts.podFacts({ namespace, relay, pod: pod.metadata.name }),
+        this.#options.watcher.podInfo({ namespace, relay, pod: pod.metadata.name }),
       ]),
     )
   }
 
-  #unreachableSince(pods: ReadonlyMap<number, Pod>, facts: ReadonlyMap<number, RelayPodFacts>): Map<number, number> {
+  #unreachableSince(pods: ReadonlyMap<number, Pod>, podInfo: ReadonlyMap<number, RelayPodInfo>): Map<number, number> {
     const result = new Map<number, number>()
     for (const [ordinal, pod] of pods) {
       const uid = pod.metadata.uid ?? ''
-      if (!isReady(pod) || facts.get(ordinal)?.connected === true) {
+      if (!isReady(pod) || podInfo.get(ordinal)?.connected === true) {
         this.#unreachable.delete(uid)
         continue
       }

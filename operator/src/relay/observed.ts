@@ -4,8 +4,8 @@
 import type { ChildRefusal } from '../api/child-store.ts'
 import type { Relay } from '../api/relay.ts'
 import type { ConfigMap, Node, Pod, Service, StatefulSet } from '../kube/objects.ts'
+import type { RelayPodInfo } from '../relay-pods/watcher.ts'
 import type { RelayConfig } from './config.ts'
-import type { RelayPodFacts } from '../relay-pods/watcher.ts'
 import type { KeyState } from './keys.ts'
 
 /** What keeps the keys from being ready. */
@@ -28,7 +28,7 @@ export interface Observed {
   exposure: ConfigMap | undefined
   nodes: readonly Node[]
   /** What the watch on each pod says, by ordinal. */
-  facts: ReadonlyMap<number, RelayPodFacts>
+  podInfo: ReadonlyMap<number, RelayPodInfo>
   /** Since when a ready pod could not be watched, in Unix ms, by ordinal. */
   unreachableSinceMs: ReadonlyMap<number, number>
   /** What is wrong with the Secret of `spec.tls.secretName`; undefined = nothing. */

@@ -14,7 +14,7 @@ import {
   aRelayPod,
   aStatefulSet,
   observed,
-  podFacts,
+  aPodInfo,
 } from '../../test/support/relay-fixtures.ts'
 import { NOW_MS } from '../../test/support/room-fixtures.ts'
 import { timestamp } from '../api/conditions.ts'
@@ -218,14 +218,14 @@ test('pods that go are drained first, and go from the last one on as they become
   const relay = aRelay({ replicas: 1, drain: { timeoutSeconds: 60 } })
   const pods = new Map([0, 1, 2].map((ordinal) => [ordinal, aRelayPod(ordinal)]))
   const full = { statefulSet: aStatefulSet(relay, 3), pods }
-  const first = planOf(observed(relay, { ...full, facts: new Map(facts(1, 1, 0)) }))
+  const first = planOf(observed(relay, { ...full, podInfo: new Map(withRooms(1, 1, 0)) }))
   assert.deepEqual(first.drain, [1, 2])
   assert.equal(replicasOf(first), 3)
   assert.equal(first.wakeAtMs, NOW_MS + 60_000)
   const set = first.apply.find(({ kind }) => kind === 'StatefulSet') as unknown as StatefulSet
   assert.equal(set.metadata.annotations?.[SCALE_DOWN_ANNOTATION], `1 ${timestamp(NOW_MS)}`)
-  const drained = new Map(facts(1, 1, 0).map(([ordinal, found]) => [ordinal, { ...found, draining: ordinal > 0 }]))
-  const second = planOf(observed(relay, { ...full, facts: drained }))
+  const drained = new Map(withRooms(1, 1, 0).map(([ordinal, found]) => [ordinal, { ...found, draining: ordinal > 0 }]))
+  const second = planOf(observed(relay, { ...full, podInfo: drained }))
   assert.deepEqual(second.drain, [])
   assert.equal(replicasOf(second), 2)
   assert.equal(second.scaleDown?.rooms, 1)
@@ -235,9 +235,9 @@ test('a drain that takes too long ends, also for an operator that was restarted 
   const relay = aRelay({ replicas: 0, drain: { timeoutSeconds: 60 } })
   const since = (seconds: number): string => `0 ${timestamp(NOW_MS - seconds * 1000)}`
   const pods = new Map([[0, aRelayPod(0)]])
-  const busy = new Map([[0, podFacts({ rooms: 1, draining: true })]])
+  const busy = new Map([[0, aPodInfo({ rooms: 1, draining: true })]])
   const at = (seconds: number): Plan =>
-    planOf(observed(relay, { statefulSet: aStatefulSet(relay, 1, since(seconds)), pods, facts: busy }))
+    planOf(observed(relay, { statefulSet: aStatefulSet(relay, 1, since(seconds)), pods, podInfo: busy }))
   assert.equal(replicasOf(at(59)), 1)
   assert.equal(replicasOf(at(60)), 0)
 })
@@ -245,21 +245,21 @@ test('a drain that takes too long ends, also for an operator that was restarted 
 test('a pod that cannot be asked is waited for, one that does not run is not', () => {
   const relay = aRelay({ replicas: 0 })
   const set = { statefulSet: aStatefulSet(relay, 1) }
-  const silent = new Map([[0, podFacts({ connected: false })]])
-  assert.equal(replicasOf(planOf(observed(relay, { ...set, pods: new Map([[0, aRelayPod(0)]]), facts: silent }))), 1)
+  const silent = new Map([[0, aPodInfo({ connected: false })]])
+  assert.equal(replicasOf(planOf(observed(relay, { ...set, pods: new Map([[0, aRelayPod(0)]]), podInfo: silent }))), 1)
   const crashed = aRelayPod(0, { status: { containerStatuses: [] } })
-  assert.equal(replicasOf(planOf(observed(relay, { ...set, pods: new Map([[0, crashed]]), facts: silent }))), 0)
+  assert.equal(replicasOf(planOf(observed(relay, { ...set, pods: new Map([[0, crashed]]), podInfo: silent }))), 0)
 })
 
 test('a scale down that is taken back takes the drain back, and no drain that somebody else began', () => {
   const relay = aRelay({ replicas: 2 })
   const pods = new Map([0, 1].map((ordinal) => [ordinal, aRelayPod(ordinal)]))
-  const drained = new Map(facts(0, 0).map(([ordinal, found]) => [ordinal, { ...found, draining: true }]))
+  const drained = new Map(withRooms(0, 0).map(([ordinal, found]) => [ordinal, { ...found, draining: true }]))
   const ours = planOf(
-    observed(relay, { statefulSet: aStatefulSet(relay, 2, '1 2026-05-01T11:59:00Z'), pods, facts: drained }),
+    observed(relay, { statefulSet: aStatefulSet(relay, 2, '1 2026-05-01T11:59:00Z'), pods, podInfo: drained }),
   )
   assert.deepEqual(ours.undrain, [1])
-  const theirs = planOf(observed(relay, { statefulSet: aStatefulSet(relay, 2), pods, facts: drained }))
+  const theirs = planOf(observed(relay, { statefulSet: aStatefulSet(relay, 2), pods, podInfo: drained }))
   assert.deepEqual(theirs.undrain, [])
 })
 
@@ -267,7 +267,7 @@ test('a pod whose time to drain is over has no more than half a minute to end', 
   const relay = aRelay({ replicas: 0 })
   const leaving = aRelayPod(0, { metadata: { deletionTimestamp: timestamp(NOW_MS), deletionGracePeriodSeconds: 330 } })
   const plan = planOf(observed(relay, { statefulSet: aStatefulSet(relay, 0), pods: new Map([[0, leaving]]) }))
-  assert.deepEqual(plan.hurry, [0])
+  assert.deepEqual(plan.shortenGrace, [0])
 })
 
 test('Services of pods that are gone go too, and all of them with an exposure that needs none', () => {
@@ -283,6 +283,6 @@ test('Services of pods that are gone go too, and all of them with an exposure th
   assert.deepEqual(planOf(observed(aRelay(), { podServices })).remove.services, ['main-0', 'main-1', 'main-2'])
 })
 
-function facts(...rooms: number[]): [number, ReturnType<typeof podFacts>][] {
-  return rooms.map((count, ordinal) => [ordinal, podFacts({ rooms: count })])
+function withRooms(...rooms: number[]): [number, ReturnType<typeof aPodInfo>][] {
+  return rooms.map((count, ordinal) => [ordinal, aPodInfo({ rooms: count })])
 }

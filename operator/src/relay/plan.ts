@@ -32,7 +32,7 @@ export interface Plan {
   drain: readonly number[]
   undrain: readonly number[]
   /** Pods that ended their drain and still have the long time to end, by ordinal. */
-  hurry: readonly number[]
+  shortenGrace: readonly number[]
   /** A scale down in progress. */
   scaleDown: ScaleDown | undefined
   /** When to look again although nothing changed, in Unix ms. */
@@ -52,11 +52,11 @@ export interface ScaleDown {
 }
 
 /** Time to end for a pod whose rooms had their time already, in s. */
-export const HURRY_SECONDS = 30
+export const SHORT_GRACE_SECONDS = 30
 
 /** Whether a pod was told to end and may take its time for it. */
-export function hasLongToEnd({ metadata }: Pod): boolean {
-  return metadata.deletionTimestamp !== undefined && (metadata.deletionGracePeriodSeconds ?? 0) > HURRY_SECONDS
+export function hasLongGrace({ metadata }: Pod): boolean {
+  return metadata.deletionTimestamp !== undefined && (metadata.deletionGracePeriodSeconds ?? 0) > SHORT_GRACE_SECONDS
 }
 
 /** Works out what to do. */
@@ -153,7 +153,7 @@ function orphans({ relay, podServices, pods }: Observed, count: number): string[
 
 /** The last pods go first, each when it is empty, all when their time is over. */
 function scaleDownOf(observed: Observed): ScaleDown | undefined {
-  const { relay, facts, nowMs } = observed
+  const { relay, podInfo, nowMs } = observed
   const to = relay.spec.replicas
   const current = replicasOf(observed)
   if (current <= to) return undefined
@@ -162,7 +162,7 @@ function scaleDownOf(observed: Observed): ScaleDown | undefined {
   let replicas = current
   while (replicas > to && (nowMs >= deadlineMs || mayGo(observed, replicas - 1))) replicas -= 1
   let rooms = 0
-  for (let ordinal = to; ordinal < current; ordinal += 1) rooms += facts.get(ordinal)?.rooms ?? 0
+  for (let ordinal = to; ordinal < current; ordinal += 1) rooms += podInfo.get(ordinal)?.rooms ?? 0
   return { to, replicas, sinceMs, deadlineMs, rooms }
 }
 
@@ -178,22 +178,22 @@ function noteOf({ to, replicas, sinceMs }: ScaleDown): string | undefined {
 }
 
 /** Whether a pod has nothing to lose: it is not there, does not run, or says that it is draining and empty. */
-function mayGo({ pods, facts }: Observed, ordinal: number): boolean {
+function mayGo({ pods, podInfo }: Observed, ordinal: number): boolean {
   const pod = pods.get(ordinal)
   if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return true
   const running = pod.status?.containerStatuses?.some(({ state }) => state?.running !== undefined) ?? false
   if (!running) return true
-  const found = facts.get(ordinal)
+  const found = podInfo.get(ordinal)
   return found?.connected === true && found.draining && found.rooms === 0
 }
 
 function draining(
-  { relay, pods, facts, statefulSet: stored }: Observed,
+  { relay, pods, podInfo, statefulSet: stored }: Observed,
   scaleDown: ScaleDown | undefined,
-): Pick<Plan, 'drain' | 'undrain' | 'hurry'> {
+): Pick<Plan, 'drain' | 'undrain' | 'shortenGrace'> {
   const to = relay.spec.replicas
   const left = scaleDown?.replicas ?? stored?.spec?.replicas ?? to
-  const watched = [...facts].filter(([, { connected }]) => connected)
+  const watched = [...podInfo].filter(([, { connected }]) => connected)
   const isLeaving = (ordinal: number): boolean => pods.get(ordinal)?.metadata.deletionTimestamp !== undefined
   // Only what we began is taken back: a pod that its node told to end drains as well.
   const taken = stored?.metadata.annotations?.[SCALE_DOWN_ANNOTATION]?.split(' ')[0]
@@ -205,6 +205,8 @@ function draining(
     undrain: watched.flatMap(([ordinal, found]) =>
       ordinal >= from && ordinal < to && found.draining && !isLeaving(ordinal) ? [ordinal] : [],
     ),
-    hurry: [...pods].flatMap(([ordinal, pod]) => (ordinal >= Math.max(to, left) && hasLongToEnd(pod) ? [ordinal] : [])),
+    shortenGrace: [...pods].flatMap(([ordinal, pod]) =>
+      ordinal >= Math.max(to, left) && hasLongGrace(pod) ? [ordinal] : [],
+    ),
   }
 }

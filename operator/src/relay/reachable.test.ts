@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ReachFacts } from '@nestri/protocol'
-import { aNode, aPodService, aRelay, aRelayPod, observed, podFacts } from '../../test/support/relay-fixtures.ts'
+import { aNode, aPodService, aRelay, aRelayPod, observed, aPodInfo } from '../../test/support/relay-fixtures.ts'
 import type { Relay } from '../api/relay.ts'
+import type { Observed } from './observed.ts'
 import { planOf } from './plan.ts'
 import { statusOf } from './status.ts'
-import type { Observed } from './observed.ts'
 
 const PUBLIC = { InternalIP: '10.0.0.5', ExternalIP: '203.0.113.5' }
 const HOME = { InternalIP: '192.168.1.10' }
@@ -20,9 +20,9 @@ function judged(relay: Relay, change: Partial<Observed>): { says: string; messag
 }
 
 /** What a pod reports that browsers are told `addresses` of. */
-function reports(addresses: string[], reach: Partial<ReachFacts> = {}): Observed['facts'] {
-  const facts = { addresses, ports: {}, found: addresses, viewers: [], ...reach }
-  return new Map([[0, podFacts({ reach: facts })]])
+function reports(addresses: string[], reach: Partial<ReachFacts> = {}): Observed['podInfo'] {
+  const podInfo = { addresses, ports: {}, found: addresses, viewers: [], ...reach }
+  return new Map([[0, aPodInfo({ reach: podInfo })]])
 }
 
 test('outside is what is neither a node, a pod nor in a private network that they are in', () => {
@@ -31,7 +31,7 @@ test('outside is what is neither a node, a pod nor in a private network that the
     aNode('node-b', { InternalIP: '2001:db8:5::b' }),
   ]
   const from = (...viewers: string[]): string =>
-    judged(aRelay(), { nodes, facts: reports(['203.0.113.5', '10.0.0.5'], { viewers }) }).says
+    judged(aRelay(), { nodes, podInfo: reports(['203.0.113.5', '10.0.0.5'], { viewers }) }).says
   for (const [what, ...viewers] of [
     ['a node', '10.0.0.5'],
     ['a node by its public address, as a router turns its own people back', '203.0.113.5'],
@@ -53,7 +53,7 @@ test('outside is what is neither a node, a pod nor in a private network that the
 
 test('a relay at home is reached when somebody else than the family has played', () => {
   const nodes = [aNode('node-a', HOME)]
-  const alone = judged(aRelay(), { nodes, facts: reports(['192.168.1.10'], { viewers: ['192.168.1.23'] }) })
+  const alone = judged(aRelay(), { nodes, podInfo: reports(['192.168.1.10'], { viewers: ['192.168.1.23'] }) })
   assert.equal(alone.says, 'False PrivateAddress')
   assert.match(alone.message, /addresses: 192\.168\.1\.10; the last viewer came from 192\.168\.1\.23\./)
   const relay = aRelay({ exposure: { addresses: ['home.example.org', '192.168.1.10'] } })
@@ -61,13 +61,13 @@ test('a relay at home is reached when somebody else than the family has played',
   const found = ['203.0.113.7', '192.168.1.10']
   const family = judged(relay, {
     nodes,
-    facts: reports(addresses, { found, viewers: ['192.168.1.23', '203.0.113.7'] }),
+    podInfo: reports(addresses, { found, viewers: ['192.168.1.23', '203.0.113.7'] }),
   })
   assert.equal(family.says, 'Unknown OnlyInside')
   assert.match(family.message, /the last one from 192\.168\.1\.23\./)
   const friend = judged(relay, {
     nodes,
-    facts: reports(addresses, { found, viewers: ['198.51.100.4', '192.168.1.23'] }),
+    podInfo: reports(addresses, { found, viewers: ['198.51.100.4', '192.168.1.23'] }),
   })
   assert.equal(friend.says, 'True ViewerConnected')
 })
@@ -77,7 +77,8 @@ test('a load balancer that has only a name is outside where the name has a publi
   const name = 'k8s-play.elb.eu-central-1.amazonaws.com'
   const status = { loadBalancer: { ingress: [{ hostname: name }] } }
   const podServices = new Map([[0, aPodService(0, { spec: { type: 'LoadBalancer' }, status })]])
-  const looked = (...found: string[]): string => judged(relay, { podServices, facts: reports([name], { found }) }).says
+  const looked = (...found: string[]): string =>
+    judged(relay, { podServices, podInfo: reports([name], { found }) }).says
   assert.equal(looked(name), 'False NameNotFound')
   assert.equal(looked('10.0.3.4', '10.0.5.6'), 'False PrivateAddress')
   assert.equal(looked('203.0.113.20', '203.0.113.21'), 'Unknown NobodyYet')
@@ -87,28 +88,28 @@ test('a load balancer that has only a name is outside where the name has a publi
 test('viewers who come by a TURN server need no address of the relay', () => {
   const relay = aRelay({ exposure: { type: 'ClusterIP' }, turn: { servers: ['turn:turn.example.org'] } })
   const podServices = new Map([[0, aPodService(0, { spec: { type: 'ClusterIP', clusterIPs: ['10.96.0.7'] } })]])
-  assert.equal(judged(relay, { podServices, facts: reports(['10.96.0.7']) }).says, 'Unknown NobodyYet')
+  assert.equal(judged(relay, { podServices, podInfo: reports(['10.96.0.7']) }).says, 'Unknown NobodyYet')
   const closed = aRelay({ exposure: { type: 'ClusterIP' } })
-  assert.equal(judged(closed, { podServices, facts: reports(['10.96.0.7']) }).says, 'False PrivateAddress')
+  assert.equal(judged(closed, { podServices, podInfo: reports(['10.96.0.7']) }).says, 'False PrivateAddress')
 })
 
 test('who has connected once has proved it, until browsers are sent elsewhere', () => {
   const nodes = [aNode('node-a', PUBLIC)]
   const addresses = ['203.0.113.5', '10.0.0.5']
-  const { next } = judged(aRelay(), { nodes, facts: reports(addresses, { viewers: ['198.51.100.4'] }) })
-  const restarted = judged(next, { nodes, facts: reports(addresses) })
+  const { next } = judged(aRelay(), { nodes, podInfo: reports(addresses, { viewers: ['198.51.100.4'] }) })
+  const restarted = judged(next, { nodes, podInfo: reports(addresses) })
   assert.equal(restarted.says, 'True ViewerConnected', 'the pod is new')
   assert.equal(judged(next, { nodes, pods: new Map() }).says, 'True ViewerConnected', 'the pod is being replaced')
   const edited = (spec: Parameters<typeof aRelay>[0]): Relay => {
     const relay = aRelay(spec)
     return { ...restarted.next, spec: relay.spec, metadata: { ...relay.metadata, generation: 2 } }
   }
-  const scaled = judged(edited({ replicas: 2 }), { nodes, facts: reports(addresses) })
+  const scaled = judged(edited({ replicas: 2 }), { nodes, podInfo: reports(addresses) })
   assert.equal(scaled.says, 'True ViewerConnected', 'the addresses are the same')
   const elsewhere = edited({ exposure: { addresses: ['203.0.113.99'] } })
   const old = reports(addresses, { viewers: ['198.51.100.4'] })
   assert.equal(
-    judged(elsewhere, { nodes, facts: old }).says,
+    judged(elsewhere, { nodes, podInfo: old }).says,
     'Unknown NobodyYet',
     'the pod has not read its new address',
   )
@@ -118,9 +119,9 @@ test('who has connected once has proved it, until browsers are sent elsewhere', 
 test('an operator that has just started leaves what was said, until it has heard the pods', () => {
   const nodes = [aNode('node-a', PUBLIC)]
   const addresses = ['203.0.113.5', '10.0.0.5']
-  const { says, next } = judged(aRelay(), { nodes, facts: reports(addresses, { viewers: ['10.0.0.9'] }) })
+  const { says, next } = judged(aRelay(), { nodes, podInfo: reports(addresses, { viewers: ['10.0.0.9'] }) })
   assert.equal(says, 'Unknown OnlyInside')
-  const silent = new Map([[0, podFacts({ connected: false })]])
-  assert.equal(judged(next, { nodes, facts: silent }).says, 'Unknown OnlyInside')
-  assert.equal(judged(next, { nodes, facts: reports(addresses) }).says, 'Unknown NobodyYet')
+  const silent = new Map([[0, aPodInfo({ connected: false })]])
+  assert.equal(judged(next, { nodes, podInfo: silent }).says, 'Unknown OnlyInside')
+  assert.equal(judged(next, { nodes, podInfo: reports(addresses) }).says, 'Unknown NobodyYet')
 })

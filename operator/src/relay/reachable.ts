@@ -21,7 +21,7 @@ import type { Plan } from './plan.ts'
 const LINKS: readonly string[] = ['127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10']
 
 /** A pod of which browsers are told addresses. */
-interface ToldPod {
+interface PodReport {
   name: string
   entry: ExposureEntry
   /** What it says of them; undefined while it has not read `entry`, and of relays that do not know it. */
@@ -30,22 +30,22 @@ interface ToldPod {
 
 /** The Reachable condition. */
 export function reachable(observed: Observed, { exposures }: Pick<Plan, 'exposures'>): Finding {
-  const pods = toldPods(observed, exposures)
+  const pods = podReports(observed, exposures)
   const before = heldFinding(observed, exposures)
   if (before?.status === 'True') return before
   const own = networksOf(observed, pods)
   const reached = pods.find(({ reach }) => reach?.viewers.some((address) => !isWithin(own, address)))
   if (reached !== undefined) return relayFinding('Reachable', 'ViewerConnected', { pod: reached.name })
   // An operator that has just started has not heard the pods yet.
-  if (before !== undefined && before.reason !== 'AddressPending' && !isHeard(observed)) return before
+  if (before !== undefined && before.reason !== 'AddressPending' && !allPodsReport(observed)) return before
   return whyNot(observed, pods)
 }
 
-function toldPods({ relay, facts }: Observed, exposures: Plan['exposures']): ToldPod[] {
+function podReports({ relay, podInfo }: Observed, exposures: Plan['exposures']): PodReport[] {
   return [...exposures].flatMap(([ordinal, found]) => {
     if (found.kind !== 'known' || found.entry.addresses.length === 0) return []
     const { entry } = found
-    const reach = facts.get(ordinal)?.reach
+    const reach = podInfo.get(ordinal)?.reach
     const isOfEntry = reach !== undefined && textOf(reach) === textOf(entry)
     return [{ name: relayNames.pod(relay.metadata.name, ordinal), entry, reach: isOfEntry ? reach : undefined }]
   })
@@ -81,13 +81,13 @@ function placesOf({ addresses = [], ports = [] }: Pick<RelayPodStatus, 'addresse
  * Addresses from which nobody comes from outside: those of nodes and relay pods and what browsers are told (a router may send
  * its own people back in by it), each with the private network or, by IPv6, the /64 that it is in.
  */
-function networksOf({ nodes, pods }: Observed, told: readonly ToldPod[]): BlockList {
+function networksOf({ nodes, pods }: Observed, reports: readonly PodReport[]): BlockList {
   const addresses = [
     ...nodes.flatMap(({ status }) => (status?.addresses ?? []).map(({ address }) => address)),
     ...[...pods.values()].flatMap(({ status }) =>
       (status?.podIPs ?? [{ ip: status?.podIP }]).map(({ ip }) => ip ?? ''),
     ),
-    ...told.flatMap(({ reach }) => reach?.found ?? []),
+    ...reports.flatMap(({ reach }) => reach?.found ?? []),
   ]
   const networks = addresses
     .filter((address) => isIP(address) !== 0)
@@ -95,15 +95,15 @@ function networksOf({ nodes, pods }: Observed, told: readonly ToldPod[]): BlockL
   return networkList([...new Set([...LINKS, ...networks])])
 }
 
-function isHeard({ pods, facts }: Observed): boolean {
-  return [...pods].every(([ordinal, pod]) => !isReady(pod) || facts.get(ordinal)?.connected === true)
+function allPodsReport({ pods, podInfo }: Observed): boolean {
+  return [...pods].every(([ordinal, pod]) => !isReady(pod) || podInfo.get(ordinal)?.connected === true)
 }
 
-function whyNot(observed: Observed, pods: readonly ToldPod[]): Finding {
+function whyNot(observed: Observed, pods: readonly PodReport[]): Finding {
   if (pods.length === 0) return relayFinding('Reachable', 'AddressPending')
   const viewer = pods.flatMap(({ reach }) => reach?.viewers ?? [])[0]
   // A TURN server outside needs no address of ours that leads there.
-  if (observed.relay.spec.turn.servers.length === 0 && !pods.some(isToldOutside)) {
+  if (observed.relay.spec.turn.servers.length === 0 && !pods.some(announcesPublicAddress)) {
     const addresses = [...new Set(pods.flatMap(({ entry, reach }) => reach?.found ?? entry.addresses))]
     const name = addresses.find((address) => isIP(address) === 0)
     if (name !== undefined) return relayFinding('Reachable', 'NameNotFound', { name })
@@ -111,12 +111,12 @@ function whyNot(observed: Observed, pods: readonly ToldPod[]): Finding {
     return relayFinding('Reachable', 'PrivateAddress', { addresses: addresses.join(', '), seen })
   }
   if (viewer !== undefined) return relayFinding('Reachable', 'OnlyInside', { address: viewer })
-  const isSilent = [...observed.facts.values()].some(({ connected, reach }) => connected && reach === undefined)
+  const isSilent = [...observed.podInfo.values()].some(({ connected, reach }) => connected && reach === undefined)
   return relayFinding('Reachable', isSilent ? 'NotReported' : 'NobodyYet')
 }
 
 /** Whether browsers are told an address of the internet. A name that the pod has not looked up may have one. */
-function isToldOutside({ entry, reach }: ToldPod): boolean {
+function announcesPublicAddress({ entry, reach }: PodReport): boolean {
   if (reach === undefined) return entry.addresses.some((address) => privateNetworkOf(address) === undefined)
   return reach.found.some((address) => isIP(address) !== 0 && privateNetworkOf(address) === undefined)
 }

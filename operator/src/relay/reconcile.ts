@@ -13,24 +13,24 @@ import { isApiError, isConflict } from '../kube/errors.ts'
 import { Expectations } from '../kube/expectations.ts'
 import { keyOf, keyText, resources } from '../kube/objects.ts'
 import type { ObjectKey, Pod } from '../kube/objects.ts'
+import type { RelayWatcher } from '../relay-pods/watcher.ts'
 import { changeOf } from './change.ts'
 import type { RelayConfig } from './config.ts'
-import type { RelayFacts } from '../relay-pods/watcher.ts'
 import { RELAY_INDEX } from './informers.ts'
 import type { RelayInformers } from './informers.ts'
 import { ForeignSecretError } from './keys.ts'
 import type { KeyState, RelayKeys } from './keys.ts'
+import { meshDueMs } from './mesh.ts'
 import { RelayObserver } from './observe.ts'
 import type { KeyProblem, Observed } from './observed.ts'
-import { meshDueMs } from './mesh.ts'
-import { hasLongToEnd, HURRY_SECONDS, planOf } from './plan.ts'
+import { hasLongGrace, SHORT_GRACE_SECONDS, planOf } from './plan.ts'
 import type { Plan } from './plan.ts'
 import { statusOf } from './status.ts'
 
 export interface RelayReconcilerOptions {
   client: KubeClient
   informers: RelayInformers
-  facts: RelayFacts
+  watcher: RelayWatcher
   keys: RelayKeys
   config: RelayConfig
   recorder: EventRecorder
@@ -50,7 +50,7 @@ export class RelayReconciler {
   readonly #children: ChildStore
   readonly #written: Expectations<Relay>
   /** Pods as the cache had them when they were told to end sooner: while it shows no newer ones, once is enough. */
-  readonly #hurried = new WeakSet<Pod>()
+  readonly #shortened = new WeakSet<Pod>()
   /** When only figures were written the last time, monotonic ms. */
   readonly #softWrites = new Map<string, number>()
 
@@ -72,7 +72,7 @@ export class RelayReconciler {
       keys.forget(key)
       this.#observer.forget(keyText(key))
       this.#softWrites.delete(keyText(key))
-      await this.#hurry(informers.pods.byIndex(RELAY_INDEX, keyText(key)).filter(hasLongToEnd), signal)
+      await this.#shortenGrace(informers.pods.byIndex(RELAY_INDEX, keyText(key)).filter(hasLongGrace), signal)
       return undefined
     }
     // The status of an older cache would be written again.
@@ -122,32 +122,32 @@ export class RelayReconciler {
     const refOf = (ordinal: number) => ({ namespace, relay: name, pod: relayNames.pod(name, ordinal) })
     for (const ordinal of drain) {
       const pod = refOf(ordinal)
-      await this.#options.facts.drain(pod, true, signal).then(
+      await this.#options.watcher.drain(pod, true, signal).then(
         () => log.info({ pod: pod.pod }, 'a relay pod is drained'),
         (error: unknown) => log.warn({ err: error, pod: pod.pod }, 'a relay pod could not be drained'),
       )
     }
-    for (const ordinal of undrain) await this.#options.facts.drain(refOf(ordinal), false, signal)
+    for (const ordinal of undrain) await this.#options.watcher.drain(refOf(ordinal), false, signal)
   }
 
-  async #remove({ relay, pods }: Observed, { remove, hurry }: Plan, signal: AbortSignal): Promise<void> {
+  async #remove({ relay, pods }: Observed, { remove, shortenGrace }: Plan, signal: AbortSignal): Promise<void> {
     const { namespace = '', name } = relay.metadata
     for (const service of remove.services) {
       await this.#children.remove(relay, 'Service', { namespace, name: service }, signal)
     }
     if (remove.networkPolicy) await this.#children.remove(relay, 'NetworkPolicy', { namespace, name }, signal)
-    await this.#hurry(
-      hurry.flatMap((ordinal) => pods.get(ordinal) ?? []),
+    await this.#shortenGrace(
+      shortenGrace.flatMap((ordinal) => pods.get(ordinal) ?? []),
       signal,
     )
   }
 
   /** Pods that were told to end, and whose rooms had their time or have lost their relay, end soon. */
-  async #hurry(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
-    for (const pod of pods.filter((one) => !this.#hurried.has(one))) {
-      this.#hurried.add(pod)
+  async #shortenGrace(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
+    for (const pod of pods.filter((one) => !this.#shortened.has(one))) {
+      this.#shortened.add(pod)
       const { uid } = pod.metadata
-      const options = { gracePeriodSeconds: HURRY_SECONDS, signal, ...(uid !== undefined && { uid }) }
+      const options = { gracePeriodSeconds: SHORT_GRACE_SECONDS, signal, ...(uid !== undefined && { uid }) }
       await this.#options.client.delete(resources.pods, keyOf(pod), options)
     }
   }
@@ -167,12 +167,12 @@ export class RelayReconciler {
     const stored = await client.applyStatus(RELAYS, { apiVersion, kind, metadata: { namespace, name }, status }, signal)
     this.#written.wrote(stored)
     this.#softWrites.set(text, clock.monotonicMs())
-    this.#tell(relay, status)
+    this.#recordEvents(relay, status)
     return undefined
   }
 
   /** What went wrong stands in `kubectl describe` as well. */
-  #tell(relay: Relay, status: RelayStatus): void {
+  #recordEvents(relay: Relay, status: RelayStatus): void {
     for (const type of ['Degraded', 'MeshReady'] as const) {
       const before = conditionOf(relay.status?.conditions, type)
       const now = conditionOf(status.conditions, type)
@@ -192,8 +192,8 @@ function nextOf(observed: Observed, plan: Plan, softAfterMs: number | undefined)
     softAfterMs,
     until(plan.wakeAtMs),
     until(meshDueMs(observed)),
-    keysAgainMs(observed),
-    refusalsAgainMs(observed),
+    keysRetryMs(observed),
+    refusalRetryMs(observed),
     tlsProblem && config.refusedRetryMs,
     pods.size < (statefulSet?.spec?.replicas ?? 0) ? MISSING_PODS_MS : undefined,
     ...[...unreachableSinceMs.values()]
@@ -203,12 +203,12 @@ function nextOf(observed: Observed, plan: Plan, softAfterMs: number | undefined)
   return waits.length === 0 ? undefined : { requeueAfterMs: Math.min(...waits) }
 }
 
-function keysAgainMs({ keys, nowMs, config }: Observed): number {
+function keysRetryMs({ keys, nowMs, config }: Observed): number {
   if (!('current' in keys)) return keys.reason === 'WaitingForOldSecret' ? OLD_OBJECT_MS : config.refusedRetryMs
   return keys.nextUnix === undefined ? KEYS_MS : Math.min(KEYS_MS, Math.max(100, keys.nextUnix * 1000 - nowMs))
 }
 
-function refusalsAgainMs({ refusals, config }: Observed): number | undefined {
+function refusalRetryMs({ refusals, config }: Observed): number | undefined {
   if (refusals.length === 0) return undefined
   return refusals.some(({ leaving }) => leaving) ? OLD_OBJECT_MS : config.refusedRetryMs
 }

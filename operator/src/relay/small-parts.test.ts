@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ReachFacts } from '@nestri/protocol'
-import { aNode, aRelay, aRelayPod, observed, podFacts } from '../../test/support/relay-fixtures.ts'
+import { aNode, aRelay, aRelayPod, observed, aPodInfo } from '../../test/support/relay-fixtures.ts'
 import { NOW_MS } from '../../test/support/room-fixtures.ts'
 import { conditionOf, timestamp } from '../api/conditions.ts'
 import type { Condition } from '../api/conditions.ts'
@@ -190,7 +190,7 @@ const CASES: Record<string, { relay?: ReturnType<typeof aRelay>; change?: Partia
     change: reported({ viewers: ['192.0.2.1'] }),
     says: /from 192\.0\.2\.1\. .*trustedProxies/,
   },
-  'Reachable/NotReported': { change: { ...pods({}), facts: new Map([[0, podFacts()]]) } },
+  'Reachable/NotReported': { change: { ...pods({}), podInfo: new Map([[0, aPodInfo()]]) } },
   'Reachable/AddressPending': { relay: aRelay({ exposure: { type: 'NodePort' } }) },
   'Reachable/PrivateAddress': {
     change: { nodes: [aNode('node-a', { InternalIP: '192.168.1.10' })], ...pods({}) },
@@ -202,7 +202,7 @@ const CASES: Record<string, { relay?: ReturnType<typeof aRelay>; change?: Partia
     says: /look up play\.example\.org\./,
   },
   'MeshReady/Connected': { change: meshed({ 0: ['b'], 1: ['a'] }), says: /all 2 pods/ },
-  'MeshReady/Alone': { change: { ...pods({}), facts: new Map([[0, podFacts()]]) } },
+  'MeshReady/Alone': { change: { ...pods({}), podInfo: new Map([[0, aPodInfo()]]) } },
   'MeshReady/Joining': { change: meshed({ 0: ['b'], 1: [] }), says: /main-1 and main-0 look/ },
   'MeshReady/PodsApart': {
     relay: { ...aRelay(), status: { conditions: [apart(NOW_MS - 31_000)] } },
@@ -243,7 +243,7 @@ const CASES: Record<string, { relay?: ReturnType<typeof aRelay>; change?: Partia
   'Degraded/RelayUnreachable': {
     change: {
       ...pods({}),
-      facts: new Map([[0, podFacts({ connected: false, problem: 'connect ECONNREFUSED' })]]),
+      podInfo: new Map([[0, aPodInfo({ connected: false, problem: 'connect ECONNREFUSED' })]]),
       unreachableSinceMs: new Map([[0, NOW_MS - 31_000]]),
     },
     says: /ECONNREFUSED/,
@@ -253,7 +253,7 @@ const CASES: Record<string, { relay?: ReturnType<typeof aRelay>; change?: Partia
 /** A ready pod on a node with a public address, and what it says of how it is reached. */
 function reported(reach: Partial<ReachFacts>): Partial<Observed> {
   const told = { addresses: ['192.0.2.1'], ports: {}, found: ['192.0.2.1'], viewers: [], ...reach }
-  return { ...pods({}), facts: new Map([[0, podFacts({ reach: told })]]) }
+  return { ...pods({}), podInfo: new Map([[0, aPodInfo({ reach: told })]]) }
 }
 
 /** Two ready pods with the peer ids a and b, and whom each hears from. */
@@ -261,7 +261,9 @@ function meshed(members: Record<0 | 1, string[]>): Partial<Observed> {
   const ids = ['a', 'b'] as const
   return {
     pods: new Map([0, 1].map((ordinal) => [ordinal, aRelayPod(ordinal)])),
-    facts: new Map(([0, 1] as const).map((at) => [at, podFacts({ mesh: { peerId: ids[at], members: members[at] } })])),
+    podInfo: new Map(
+      ([0, 1] as const).map((at) => [at, aPodInfo({ mesh: { peerId: ids[at], members: members[at] } })]),
+    ),
   }
 }
 
@@ -276,7 +278,7 @@ function serviceOf(body: object): Observed['podServices'] {
 function draining(): Partial<Observed> {
   return {
     ...pods({}),
-    facts: new Map([[0, podFacts({ rooms: 3, draining: true })]]),
+    podInfo: new Map([[0, aPodInfo({ rooms: 3, draining: true })]]),
     statefulSet: {
       apiVersion: 'apps/v1',
       kind: 'StatefulSet',

@@ -8,6 +8,7 @@ import { relayFinding } from '../api/relay-reasons.ts'
 import { relayNames, relaySelector, runnerUrl } from '../api/relay.ts'
 import type { Relay, RelayPodStatus, RelayStatus } from '../api/relay.ts'
 import type { Pod } from '../kube/objects.ts'
+import { targetOf } from '../relay-pods/pod-ref.ts'
 import { cloudHint } from './clouds.ts'
 import { degraded } from './degraded.ts'
 import { reachedAt } from './exposure.ts'
@@ -16,7 +17,6 @@ import { meshReady } from './mesh.ts'
 import { isReady } from './observed.ts'
 import type { Observed } from './observed.ts'
 import type { Plan } from './plan.ts'
-import { targetOf } from '../relay-pods/pod-ref.ts'
 import { reachable } from './reachable.ts'
 
 /** The status that the relay should have. */
@@ -68,8 +68,8 @@ function podStatus(
   pod: Pod,
   exposure: ExposureResult | undefined,
 ): RelayPodStatus {
-  const { relay, facts } = observed
-  const { rooms = 0, viewers = 0, draining = false, mesh } = facts.get(ordinal) ?? {}
+  const { relay, podInfo } = observed
+  const { rooms = 0, viewers = 0, draining = false, mesh } = podInfo.get(ordinal) ?? {}
   const port = targetOf(pod)?.port ?? relay.spec.endpointPort
   const leaving = ordinal >= relay.spec.replicas || pod.metadata.deletionTimestamp !== undefined
   const revision = pod.metadata.labels?.['controller-revision-hash']

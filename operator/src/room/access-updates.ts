@@ -9,27 +9,27 @@ import type { RoomAccess } from '@nestri/protocol'
 import { BatchSender, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { relayRoomName, roomKeyOf } from '../api/labels.ts'
-import type { RelayPodRef, RoomsAtRelays } from '../relay-pods/contract.ts'
 import type { Room } from '../api/room.ts'
 import type { Informer } from '../kube/contract.ts'
 import { keyOf } from '../kube/objects.ts'
+import type { RelayPodRef, RoomsAtRelays } from '../relay-pods/contract.ts'
 import { podText } from '../relay-pods/pod-ref.ts'
 import { INDEX } from './state/informers.ts'
 import { storedCondition, storedSigner } from './state/observed.ts'
 
 export interface AccessUpdatesOptions {
   rooms: Informer<Room>
-  facts: RoomsAtRelays
+  watcher: RoomsAtRelays
   log: Logger
 }
 
-/** Keeps sending for as long as `facts` runs. */
+/** Keeps sending for as long as `info` runs. */
 export function sendAccessUpdates(options: AccessUpdatesOptions): void {
-  const { rooms, facts } = options
+  const { rooms, watcher } = options
   const senders = new Map<string, { relay: string; sender: BatchSender }>()
-  facts.onPodChange((pod) => {
+  watcher.onPodChange((pod) => {
     const known = senders.get(podText(pod))
-    if (!facts.acceptsAccess(pod)) {
+    if (!watcher.acceptsAccess(pod)) {
       known?.sender[Symbol.dispose]()
       senders.delete(podText(pod))
     } else if (known === undefined) {
@@ -63,7 +63,7 @@ export function accessOf(room: Room): RoomAccess {
   }
 }
 
-function senderFor(pod: RelayPodRef, { rooms, facts, log }: AccessUpdatesOptions): BatchSender {
+function senderFor(pod: RelayPodRef, { rooms, watcher, log }: AccessUpdatesOptions): BatchSender {
   const find = (name: string): Room[] => {
     const key = roomKeyOf(name)
     const room = key && rooms.get(key)
@@ -71,7 +71,7 @@ function senderFor(pod: RelayPodRef, { rooms, facts, log }: AccessUpdatesOptions
   }
   return new BatchSender({
     maxKeys: MAX_ACCESS_ROOMS,
-    send: async (names, signal) => await facts.sendAccess(pod, names.flatMap(find).map(accessOf), signal),
+    send: async (names, signal) => await watcher.sendAccess(pod, names.flatMap(find).map(accessOf), signal),
     onError: (error, attempt) =>
       log[attempt === 0 ? 'warn' : 'debug']({ relay: pod, reason: messageOf(error) }, 'access update failed; retrying'),
   })

@@ -4,27 +4,27 @@
 import type { Clock, Logger } from '@nestri/runtime'
 import { systemClock } from '@nestri/runtime'
 import { roomKeyOf } from '../api/labels.ts'
-import type { RoomsAtRelays } from '../relay-pods/contract.ts'
+import type { Enqueue, EventRecorder, KubeClient } from '../kube/contract.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
-import type { Enqueue, EventRecorder, KubeClient } from '../kube/contract.ts'
 import type { KubeMetrics } from '../kube/metrics.ts'
 import { keyOf, keyText } from '../kube/objects.ts'
 import type { KubeObject, ObjectKey } from '../kube/objects.ts'
+import type { RoomsAtRelays } from '../relay-pods/contract.ts'
 import { sendAccessUpdates } from './access-updates.ts'
 import type { RelaySigners } from './children/access.ts'
-import { ClusterView, Places } from './observe/cluster.ts'
+import { ClusterView, RelayPlacements } from './observe/cluster.ts'
+import { Observer } from './observe/observe.ts'
+import { RoomReconciler } from './reconcile.ts'
 import type { RoomConfig } from './state/config.ts'
 import { INDEX, relayPlace, roomOf } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
-import { Observer } from './observe/observe.ts'
 import type { RelayView } from './state/observed.ts'
-import { RoomReconciler } from './reconcile.ts'
 
 export interface RoomControllerOptions {
   client: KubeClient
   informers: RoomInformers
-  facts: RoomsAtRelays
+  watcher: RoomsAtRelays
   signers: RelaySigners
   config: RoomConfig
   recorder: EventRecorder
@@ -40,13 +40,13 @@ export interface RoomControllerOptions {
 /** Changes of a queue are told together. */
 const QUEUE_MS = 500
 /** So many at the head of a queue are told of every change; the others look when they are told of something else. */
-const TOLD = 50
+const NOTIFIED_ROOMS = 50
 /** Behind everything that a user waits for. */
 const BACKGROUND = -10
 
 /** Makes the controller of rooms; it works once it is run. */
 export function createRoomController(options: RoomControllerOptions): Controller {
-  const { client, informers, facts, config, clock = systemClock, metrics, log, workers = 16 } = options
+  const { client, informers, watcher, config, clock = systemClock, metrics, log, workers = 16 } = options
   // Filled below; nothing changes before the informers run, and a late handler is only told what is there.
   const sink: { enqueue: Enqueue['enqueue'] } = { enqueue: () => undefined }
   const cluster = new ClusterView({
@@ -59,23 +59,23 @@ export function createRoomController(options: RoomControllerOptions): Controller
     onNode: (node) => nodeChanged(informers, node, sink),
     onQueue: (resource, view) => queueChanged(view, resource, sink),
   })
-  const places = new Places(informers.rooms)
-  const observer = new Observer({ client, informers, facts, cluster, places, config, clock })
+  const placements = new RelayPlacements(informers.rooms)
+  const observer = new Observer({ client, informers, watcher, cluster, placements, config, clock })
   const rooms = new RoomReconciler({
     ...options,
     observer,
-    places,
+    placements,
     clock,
     watchNamespaces: options.watchNamespaces ?? [],
   })
   const controller = createController({ name: 'room', reconcile: rooms.reconcile, metrics, log, workers, clock })
   sink.enqueue = (key, more) => controller.enqueue(key, more)
-  watch(controller, informers, facts)
-  sendAccessUpdates({ rooms: informers.rooms, facts, log })
+  watch(controller, informers, watcher)
+  sendAccessUpdates({ rooms: informers.rooms, watcher, log })
   return controller
 }
 
-function watch(controller: Controller, informers: RoomInformers, facts: RoomsAtRelays): void {
+function watch(controller: Controller, informers: RoomInformers, watcher: RoomsAtRelays): void {
   controller.watch(informers.rooms)
   const ofRoom = (child: KubeObject): ObjectKey[] => {
     const room = roomOf(child)
@@ -121,7 +121,7 @@ function watch(controller: Controller, informers: RoomInformers, facts: RoomsAtR
     }
     for (const room of informers.rooms.byIndex(INDEX.lacks, 'RelayAssigned')) controller.enqueue(keyOf(room))
   })
-  facts.onChange((relayRoom) => {
+  watcher.onChange((relayRoom) => {
     const key = roomKeyOf(relayRoom)
     if (key !== undefined) controller.enqueue(key)
   })
@@ -159,7 +159,7 @@ function nodeChanged({ pods }: RoomInformers, node: string, { enqueue }: Sink): 
 }
 
 function queueChanged(cluster: ClusterView, resource: string, { enqueue }: Sink): void {
-  for (const pod of cluster.waiting(resource, TOLD)) {
+  for (const pod of cluster.waiting(resource, NOTIFIED_ROOMS)) {
     const room = roomOf(pod)
     if (room !== undefined) enqueue(room, { priority: BACKGROUND, afterMs: QUEUE_MS })
   }

@@ -7,7 +7,6 @@ import { earliest } from '@nestri/room'
 import type { Clock } from '@nestri/runtime'
 import { ChildStore } from '../api/child-store.ts'
 import { ANNOTATIONS, MANAGED_BY_SELECTOR, relayRoomName, roomLabels } from '../api/labels.ts'
-import type { RoomsAtRelays } from '../relay-pods/contract.ts'
 import { childNames, ROOMS } from '../api/room.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type {
@@ -22,34 +21,35 @@ import { isAlreadyExists, isConflict, isNotFound } from '../kube/errors.ts'
 import { Expectations } from '../kube/expectations.ts'
 import { resources } from '../kube/objects.ts'
 import type { ObjectKey, Pod } from '../kube/objects.ts'
+import type { RoomsAtRelays } from '../relay-pods/contract.ts'
 import { accessDigest, RoomAccess } from './children/access.ts'
 import type { RelaySigners } from './children/access.ts'
+import { ownerOf, renderPod, templateOf } from './children/pod.ts'
+import { Saves } from './children/saves.ts'
+import { foreign, inParallel, isManaged, isUnserved, ObstacleError, refusalOf } from './children/writes.ts'
 import { decide } from './decide/decide.ts'
-import { Outlooks, waitingFor, wokenAt } from './wait-status.ts'
-import type { Waiting } from './wait-status.ts'
-import type { Places } from './observe/cluster.ts'
+import type { NewPod, Plan } from './decide/plan.ts'
+import { changeOf } from './decide/status.ts'
+import type { RelayPlacements } from './observe/cluster.ts'
+import type { Observer } from './observe/observe.ts'
+import { Orphans } from './orphans.ts'
+import type { RoomConfig } from './state/config.ts'
 import { claimTemplate } from './state/gpu.ts'
 import { CLAIM_TEMPLATES } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
-import type { Observer } from './observe/observe.ts'
 import type { PodRefusal } from './state/observed.ts'
-import { Orphans } from './orphans.ts'
-import type { NewPod, Plan } from './decide/plan.ts'
-import { ownerOf, renderPod, templateOf } from './children/pod.ts'
-import { Saves } from './children/saves.ts'
-import type { RoomConfig } from './state/config.ts'
-import { foreign, inParallel, isManaged, isUnserved, ObstacleError, refusalOf } from './children/writes.ts'
-import { changeOf } from './decide/status.ts'
+import { WaitStatusSender, waitingFor, wokenAt } from './wait-status.ts'
+import type { Waiting } from './wait-status.ts'
 
 export interface RoomReconcilerOptions {
   client: KubeClient
   informers: RoomInformers
-  facts: RoomsAtRelays
+  watcher: RoomsAtRelays
   signers: RelaySigners
   config: RoomConfig
   recorder: EventRecorder
   observer: Observer
-  places: Places
+  placements: RelayPlacements
   clock: Clock
   /** Namespaces that this operator is responsible for; empty = all. */
   watchNamespaces: readonly string[]
@@ -72,7 +72,7 @@ export class RoomReconciler {
   readonly #options: RoomReconcilerOptions
   readonly #access: RoomAccess
   readonly #orphans: Orphans
-  readonly #outlooks: Outlooks
+  readonly #waitStatusSender: WaitStatusSender
   readonly #pods: Expectations<Pod>
   readonly #rooms: Expectations<Room>
   readonly #saves: Saves
@@ -81,11 +81,11 @@ export class RoomReconciler {
   readonly #remembered = new Map<string, Remembered>()
 
   constructor(options: RoomReconcilerOptions) {
-    const { client, facts, signers, clock, informers } = options
+    const { client, watcher, signers, clock, informers } = options
     this.#options = options
     this.#access = new RoomAccess({ client, signers, clock })
-    this.#orphans = new Orphans(facts)
-    this.#outlooks = new Outlooks(options)
+    this.#orphans = new Orphans(watcher)
+    this.#waitStatusSender = new WaitStatusSender(options)
     this.#pods = new Expectations(informers.pods, clock)
     this.#rooms = new Expectations(informers.rooms, clock)
     this.#saves = new Saves(options)
@@ -110,11 +110,15 @@ export class RoomReconciler {
     const remembered = this.#remember(room)
     const { plan, waiting } = await this.#decide(room, remembered, context)
     const result = await this.#carryOut(room, plan, context)
-    if (result !== 'refused') return sooner(result, await this.#outlooks.tell(room, plan.status, waiting, context))
+    if (result !== 'refused')
+      return sooner(result, await this.#waitStatusSender.send(room, plan.status, waiting, context))
     // What the API server said is told at once.
     const again = await this.#decide(room, remembered, context)
     await this.#writeStatus(room, again.plan, context)
-    return sooner(this.#sleep(again.plan), await this.#outlooks.tell(room, again.plan.status, again.waiting, context))
+    return sooner(
+      this.#sleep(again.plan),
+      await this.#waitStatusSender.send(room, again.plan.status, again.waiting, context),
+    )
   }
 
   async #decide(
@@ -122,15 +126,15 @@ export class RoomReconciler {
     { refusal }: Remembered,
     { signal }: ReconcileContext,
   ): Promise<{ plan: Plan; waiting: readonly Waiting[] }> {
-    const { observer, places, clock, facts } = this.#options
+    const { observer, placements, clock, watcher } = this.#options
     const leftMs = (refusal?.retryAtMs ?? 0) - clock.monotonicMs()
-    const told = refusal && { ...refusal, retryAtMs: clock.unixMs() + leftMs }
-    const observed = await observer.observe(room, told, signal)
+    const pendingRefusal = refusal && { ...refusal, retryAtMs: clock.unixMs() + leftMs }
+    const observed = await observer.observe(room, pendingRefusal, signal)
     const { name, namespace = '' } = room.metadata
-    const waiting = waitingFor(observed, facts.places(relayRoomName({ namespace, name })))
+    const waiting = waitingFor(observed, watcher.locations(relayRoomName({ namespace, name })))
     const plan = decide(observed, wokenAt(room, waiting))
     // At once: another room is decided on with the next tick.
-    places.give(room, plan.status)
+    placements.give(room, plan.status)
     observer.homes.decided(room, plan)
     return { plan, waiting }
   }

@@ -7,8 +7,8 @@ import { roomLink } from '@nestri/protocol'
 import { aRoom, NOW_MS } from '../../test/support/room-fixtures.ts'
 import { mergeConditions, timestamp } from '../api/conditions.ts'
 import { relayRoomName, roomKeyOf } from '../api/labels.ts'
-import { afterEnd, GOOD_RUN_MS } from './decide/runner-end.ts'
 import { accessDigest, roomRunnerClaims } from './children/access.ts'
+import { afterEnd, GOOD_RUN_MS } from './decide/runner-end.ts'
 
 const CRASH = { policy: 'Always', kind: 'crash', everReady: true, ranMs: 1_000 } as const
 

@@ -10,18 +10,18 @@ import {
   aRelay,
   aRoom,
   aStatus,
-  facts,
+  aRoomInfo,
   merged,
   observed,
   running,
 } from '../../test/support/room-fixtures.ts'
 import { timestamp } from '../api/conditions.ts'
-import type { RoomAtRelay } from '../relay-pods/contract.ts'
 import type { Room } from '../api/room.ts'
+import type { RoomAtRelay } from '../relay-pods/contract.ts'
 import { decide } from './decide/decide.ts'
-import type { Observed } from './state/observed.ts'
-import { freeByMs, outlookOf, waitingFor, wokenAt } from './wait-status.ts'
 import type { Plan } from './decide/plan.ts'
+import type { Observed } from './state/observed.ts'
+import { freeByMs, waitStatusOf, waitingFor, wokenAt } from './wait-status.ts'
 
 const ASLEEP = { state: 'asleep', generation: 0 } as const
 const never = (): undefined => undefined
@@ -39,14 +39,14 @@ function stopped(reason: string, room: Room = aRoom()): Room {
 }
 
 /** A player waits there who has pressed Play. */
-function player(relay = 'main', change: Parameters<typeof facts>[0] = {}): RoomAtRelay {
+function player(relay = 'main', change: Parameters<typeof aRoomInfo>[0] = {}): RoomAtRelay {
   const waits = { epoch: 0, state: 'waiting', code: 'not-announced', players: 1, outlook: ASLEEP, wake: true } as const
-  return { pod: { namespace: 'play', relay, pod: `${relay}-0` }, facts: facts({ ...waits, ...change }) }
+  return { pod: { namespace: 'play', relay, pod: `${relay}-0` }, info: aRoomInfo({ ...waits, ...change }) }
 }
 
-function decideFor(change: Partial<Observed>, ...places: RoomAtRelay[]): Plan {
+function decideFor(change: Partial<Observed>, ...locations: RoomAtRelay[]): Plan {
   const all = observed(change)
-  return decide(all, wokenAt(all.room, waitingFor(all, places)))
+  return decide(all, wokenAt(all.room, waitingFor(all, locations)))
 }
 
 test('a room that fell asleep by itself is woken by a player, in a higher epoch', () => {
@@ -89,8 +89,8 @@ test('relays that may not carry the room wake nobody, and neither do those of an
   const room = stopped('IdleTimeout', aRoom({ relayRef: { name: 'main' } }))
   const all = observed({ room, relays: [aRelay(), aRelay({ name: 'other' })] })
   assert.deepEqual(waitingFor(all, [player('other'), player('unknown')]), [])
-  const { outlook: _, ...old } = player().facts
-  assert.deepEqual(waitingFor(all, [{ ...player(), facts: old }]), [])
+  const { outlook: _, ...old } = player().info
+  assert.deepEqual(waitingFor(all, [{ ...player(), info: old }]), [])
   assert.equal(waitingFor(all, [player()]).length, 1)
   assert.deepEqual(waitingFor(all, [player('main', { state: 'live', code: 'live' })]), [], 'it plays')
   const external = observed({ room: merged(room, { spec: { relayURL: 'wss://elsewhere.example' } }) })
@@ -110,7 +110,7 @@ test("another tenant's relay wakes a room only if it has signed the room's links
 })
 
 test('those who wait are told what for', () => {
-  const told = (status: Room['status'], room = aRoom()): unknown => outlookOf(room, status ?? {}, never)?.state
+  const told = (status: Room['status'], room = aRoom()): unknown => waitStatusOf(room, status ?? {}, never)?.state
   const asleep = stopped('IdleTimeout')
   assert.equal(told(asleep.status), 'asleep')
   assert.equal(told(asleep.status, aRoom({ suspend: true })), 'suspended')
@@ -131,9 +131,9 @@ test('who waits for a GPU is told the place, and a time only where sessions have
   const status = { phase: 'Queued', queue, gpu: { resource: 'nvidia.com/gpu' } } as const
   const room = aRoom({ session: { accessGeneration: 4 } })
   const known = { state: 'queued', generation: 4, position: 2, length: 3 }
-  assert.deepEqual(outlookOf(room, status, never), known)
+  assert.deepEqual(waitStatusOf(room, status, never), known)
   const turnMs = (resource: string, place: number): number => (resource === 'nvidia.com/gpu' ? place * 1_000 : 0)
-  assert.deepEqual(outlookOf(room, status, turnMs), { ...known, latestUnixMs: 2_000 })
+  assert.deepEqual(waitStatusOf(room, status, turnMs), { ...known, latestUnixMs: 2_000 })
 })
 
 test('the time at which a GPU is free is that at which enough sessions must have ended', () => {

@@ -10,50 +10,50 @@ import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
 import { timeMs } from '../api/conditions.ts'
 import { relayRoomName } from '../api/labels.ts'
-import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../relay-pods/contract.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type { ReconcileContext, ReconcileResult } from '../kube/contract.ts'
-import { relayKeyOf, targetOf } from '../relay-pods/pod-ref.ts'
+import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../relay-pods/contract.ts'
 import { podClient } from '../relay-pods/pod-client.ts'
+import { relayKeyOf, targetOf } from '../relay-pods/pod-ref.ts'
 import type { RelaySigners } from './children/access.ts'
+import { inParallel } from './children/writes.ts'
+import { isAsleep } from './decide/lifecycle.ts'
+import { relaysOfLinks } from './decide/signer.ts'
 import { INDEX } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
-import { isAsleep } from './decide/lifecycle.ts'
 import { hasRunner } from './state/observed.ts'
 import type { Observed, RelayView } from './state/observed.ts'
-import { relaysOfLinks } from './decide/signer.ts'
-import { inParallel } from './children/writes.ts'
 
 /** A relay pod with viewers who wait for a room. */
 export interface Waiting {
   pod: RelayPodRef
   relay: RelayView
-  facts: RoomFacts
+  info: RoomFacts
 }
 
 /** Where viewers wait for the room, at the relay of its links. Other relays may claim anything, and are told nothing. */
-export function waitingFor(observed: Observed, places: readonly RoomAtRelay[]): Waiting[] {
-  return places.flatMap(({ pod, facts }) => {
-    const isWaitedFor = facts.wake === true || facts.players + facts.spectators > 0
+export function waitingFor(observed: Observed, locations: readonly RoomAtRelay[]): Waiting[] {
+  return locations.flatMap(({ pod, info }) => {
+    const isWaitedFor = info.wake === true || info.players + info.spectators > 0
     // Relays of earlier releases list no outlook, and do not know what to do with one.
-    if (facts.outlook === undefined || facts.state !== 'waiting' || hasRunner(facts) || !isWaitedFor) return []
+    if (info.outlook === undefined || info.state !== 'waiting' || hasRunner(info) || !isWaitedFor) return []
     const relay = relaysOfLinks(observed).find(
       ({ metadata }) => metadata.name === pod.relay && metadata.namespace === pod.namespace,
     )
-    return relay === undefined ? [] : [{ pod, relay, facts }]
+    return relay === undefined ? [] : [{ pod, relay, info }]
   })
 }
 
 /** The relay at which a player waits who wakes the room; undefined = nobody does, or it does not sleep. */
 export function wokenAt(room: Room, waiting: readonly Waiting[]): RelayView | undefined {
-  return isAsleep(room) ? waiting.find(({ facts }) => facts.wake === true)?.relay : undefined
+  return isAsleep(room) ? waiting.find(({ info }) => info.wake === true)?.relay : undefined
 }
 
 /**
  * What the room waits for; undefined = for nothing, or not for long.
  * @param turnMs when the GPU is free at the latest for the room in this place, in Unix ms
  */
-export function outlookOf(
+export function waitStatusOf(
   room: Room,
   status: RoomStatus,
   turnMs: (resource: string, position: number) => number | undefined,
@@ -93,9 +93,9 @@ export function freeByMs(rooms: readonly Room[], count: number, nowMs: number): 
   return endMs !== undefined && endMs > nowMs ? endMs : undefined
 }
 
-export interface OutlooksOptions {
+export interface WaitStatusSenderOptions {
   informers: Pick<RoomInformers, 'rooms' | 'pods'>
-  facts: RoomsAtRelays
+  watcher: RoomsAtRelays
   signers: RelaySigners
   clock: Clock
 }
@@ -103,20 +103,20 @@ export interface OutlooksOptions {
 /** For one request, in ms: a relay pod that does not answer must not keep a worker for long. */
 const REQUEST_MS = 2_000
 /** Until a relay shows what it was told, it is told again after so long, in ms. */
-const AGAIN_MS = 5_000
+const RETRY_MS = 5_000
 
 /** Tells relays what the rooms wait for that somebody waits for there. */
-export class Outlooks {
-  readonly #options: OutlooksOptions
+export class WaitStatusSender {
+  readonly #options: WaitStatusSenderOptions
   /** Relay pods that are being told something: one request at a time. */
-  readonly #asked = new Set<string>()
+  readonly #inFlight = new Set<string>()
 
-  constructor(options: OutlooksOptions) {
+  constructor(options: WaitStatusSenderOptions) {
     this.#options = options
   }
 
   /** Tells each relay pod that shows something else. What fails is repeated; the room does not depend on it. */
-  async tell(
+  async send(
     room: Room,
     status: RoomStatus,
     waiting: readonly Waiting[],
@@ -124,27 +124,27 @@ export class Outlooks {
   ): Promise<ReconcileResult> {
     if (waiting.length === 0) return undefined
     const { informers, clock } = this.#options
-    const outlook = outlookOf(room, status, (resource, position) =>
+    const outlook = waitStatusOf(room, status, (resource, position) =>
       freeByMs(informers.rooms.byIndex(INDEX.gpu, resource), position, clock.unixMs()),
     )
     if (outlook === undefined) return undefined
-    const unaware = waiting.filter(
-      ({ pod, facts }) => !isDeepStrictEqual(facts.outlook, outlook) && this.#options.facts.isConnected(pod),
+    const outdated = waiting.filter(
+      ({ pod, info }) => !isDeepStrictEqual(info.outlook, outlook) && this.#options.watcher.isConnected(pod),
     )
-    if (unaware.length === 0) return undefined
+    if (outdated.length === 0) return undefined
     const { name, namespace = '' } = room.metadata
     const path = outlookPath(relayRoomName({ namespace, name }), outlook)
-    const free = unaware.filter(({ pod }) => !this.#asked.has(textOf(pod)))
-    await inParallel(...free.map(async ({ pod }) => await this.#ask(pod, path, context)))
-    return { requeueAfterMs: free.length < unaware.length ? AGAIN_MS / 10 : AGAIN_MS }
+    const free = outdated.filter(({ pod }) => !this.#inFlight.has(textOf(pod)))
+    await inParallel(...free.map(async ({ pod }) => await this.#sendTo(pod, path, context)))
+    return { requeueAfterMs: free.length < outdated.length ? RETRY_MS / 10 : RETRY_MS }
   }
 
-  async #ask(pod: RelayPodRef, path: string, { signal: until, log }: ReconcileContext): Promise<void> {
+  async #sendTo(pod: RelayPodRef, path: string, { signal: until, log }: ReconcileContext): Promise<void> {
     const { informers, signers, clock } = this.#options
     const stored = informers.pods.get({ namespace: pod.namespace, name: pod.pod })
     const target = stored && targetOf(stored)
     if (target === undefined) return
-    this.#asked.add(textOf(pod))
+    this.#inFlight.add(textOf(pod))
     try {
       const signal = AbortSignal.any([until, AbortSignal.timeout(REQUEST_MS)])
       const sign = await signers.signerOf(relayKeyOf(pod), signal)
@@ -152,7 +152,7 @@ export class Outlooks {
     } catch (error) {
       log.warn({ relay: pod, reason: messageOf(error) }, 'a relay pod was not told what a room waits for')
     } finally {
-      this.#asked.delete(textOf(pod))
+      this.#inFlight.delete(textOf(pod))
     }
   }
 }

@@ -2,8 +2,8 @@
 // A program that takes part in an election until it is told or killed: `candidate.ts KUBECONFIG NAME`. It prints what
 // it logs.
 
-import { createKube } from '../../src/kube/kube.ts'
 import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
+import { createKube } from '../../src/kube/kube.ts'
 import { LeaderElection } from '../../src/kube/leader-election.ts'
 import { untilLeaseReleased } from '../../src/kube/lease-watch.ts'
 import { tellingLog } from './support.ts'

@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
-import type { KubeObject } from '../../src/kube/objects.ts'
 import type { ClusterAccess } from '../../src/kube/kube-config.ts'
+import type { KubeObject } from '../../src/kube/objects.ts'
 
 export type Step = (response: ServerResponse, request: IncomingMessage) => void
 

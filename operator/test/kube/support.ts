@@ -7,9 +7,9 @@ import type { AddressInfo, Socket } from 'node:net'
 import { createLogger } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { ApiServer } from '@nestri/cluster'
+import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 import { createKube } from '../../src/kube/kube.ts'
 import type { Kube, KubeOptions } from '../../src/kube/kube.ts'
-import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 
 /** Connects as the administrator of `server`, at another address where one is given. */
 export async function connect(

@@ -12,8 +12,8 @@ import { dyingClient } from '../support/operator.ts'
 import { startRelayOperator } from '../support/relay-operator.ts'
 import { RelayServer } from '../support/relay-server.ts'
 import { RelayWorld } from '../support/relay-world.ts'
+import { aRoomInfo } from '../support/room-fixtures.ts'
 import { PlayedStatefulSet } from '../support/statefulset.ts'
-import { facts } from '../support/room-fixtures.ts'
 
 const CRDS = fileURLToPath(new URL('../../../crds', import.meta.url))
 let server: ApiServer
@@ -185,7 +185,7 @@ test('pods that go are drained first, go when they are empty, and take their Ser
   await using _operator = await startRelayOperator(server, { namespace: world.namespace })
   await world.applyRelay({ replicas: 2, endpointPort: first.port, mediaPort: 7_000, exposure: { type: 'NodePort' } })
   await world.untilReason('Progressing', 'Complete')
-  second.setRooms(facts({ room: `${world.namespace}.doom`, players: 1 }))
+  second.setRooms(aRoomInfo({ room: `${world.namespace}.doom`, players: 1 }))
   await waitFor(async () => (await world.relay()).status?.rooms === 1, { what: 'the room', deadlineMs: 30_000 })
   await world.scale(1)
   assert.match(await world.untilReason('Progressing', 'Draining'), /from main-1 on drain/)

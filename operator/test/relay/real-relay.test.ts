@@ -13,7 +13,7 @@ import { createLogger, freePorts, spawnChild, systemClock, waitFor } from '@nest
 import type { Applied } from '../../src/kube/contract.ts'
 import { resources } from '../../src/kube/objects.ts'
 import type { Pod } from '../../src/kube/objects.ts'
-import { createRelayFacts } from '../../src/relay-pods/watcher.ts'
+import { createRelayWatcher } from '../../src/relay-pods/watcher.ts'
 import { createRelayKeys } from '../../src/relay/keys.ts'
 import { connect, running } from '../kube/support.ts'
 import { RelayWorld } from '../support/relay-world.ts'
@@ -79,11 +79,11 @@ test('a relay with the operator’s keys is watched, drained and told to close r
   )
   const pods = kube.informer(resources.pods, { namespace: REF.namespace })
   const log = createLogger('test', 'silent')
-  const facts = createRelayFacts({ pods, signerOf: keys.signerOf, log })
+  const watcher = createRelayWatcher({ pods, signerOf: keys.signerOf, log })
   await using _pods = running(async (signal) => await pods.run(signal))
-  await using _facts = running(async (signal) => await facts.run(signal))
-  await waitFor(() => facts.isConnected(REF), { what: 'the watch', deadlineMs: 30_000 })
-  assert.deepEqual(facts.roomsOf(REF), [])
+  await using _watcher = running(async (signal) => await watcher.run(signal))
+  await waitFor(() => watcher.isConnected(REF), { what: 'the watch', deadlineMs: 30_000 })
+  assert.deepEqual(watcher.roomsOf(REF), [])
 
   const sign = await keys.signerOf({ namespace: REF.namespace, name: 'main' })
   const claims = { room: ROOM, uid: 'uid', epoch: 3, generation: 0, public: false, seats: 1, maxViewers: 10 }
@@ -100,14 +100,14 @@ test('a relay with the operator’s keys is watched, drained and told to close r
     encoder: { name: 'x264enc', codec: 'h264', type: 'software', memory: 'system', fallbackReason: '', rejected: [] },
   }
   runner.send(JSON.stringify(announce))
-  await waitFor(() => facts.places(ROOM)[0]?.facts.epoch === 3, { what: 'the room', deadlineMs: 30_000 })
-  await facts.drain(REF, true)
-  await waitFor(() => facts.podFacts(REF).draining, { what: 'the drain', deadlineMs: 30_000 })
-  await facts.closeRoom(REF, ROOM)
-  const isOver = (): boolean => (facts.places(ROOM)[0]?.facts.state ?? 'ended') === 'ended'
+  await waitFor(() => watcher.locations(ROOM)[0]?.info.epoch === 3, { what: 'the room', deadlineMs: 30_000 })
+  await watcher.drain(REF, true)
+  await waitFor(() => watcher.podInfo(REF).draining, { what: 'the drain', deadlineMs: 30_000 })
+  await watcher.closeRoom(REF, ROOM)
+  const isOver = (): boolean => (watcher.locations(ROOM)[0]?.info.state ?? 'ended') === 'ended'
   await waitFor(isOver, { what: 'the end of the room', deadlineMs: 30_000 })
   runner.close()
-  await facts.closeRoom(REF, 'real.nothing')
+  await watcher.closeRoom(REF, 'real.nothing')
   await rm(folder, { recursive: true, force: true })
 })
 

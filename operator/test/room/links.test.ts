@@ -134,10 +134,13 @@ test("another tenant's relay neither wakes nor gets a room, also one that fell a
 
   await using _second = await startOperator(server, { namespace: '' })
   await world.until('doom', 'the relay of its links', ({ status }) => status?.access?.relay === 'main')
-  await waitFor(() => foreign.watched && world.relay.outlooks.length > 0, { what: 'an outlook', deadlineMs: 30_000 })
+  await waitFor(() => foreign.watched && world.relay.waitStatusSender.length > 0, {
+    what: 'an outlook',
+    deadlineMs: 30_000,
+  })
   assert.equal(await secretOf(world, 'invites', 'player-link'), link)
   world.relay.setRoom('team-a.doom', WISH)
   const { status } = await world.play('doom', 2)
   assert.deepEqual([status?.relay?.namespace, status?.relay?.name], ['team-a', 'main'])
-  assert.deepEqual([foreign.outlooks, [...foreign.access.keys()]], [[], []])
+  assert.deepEqual([foreign.waitStatusSender, [...foreign.access.keys()]], [[], []])
 })

@@ -6,8 +6,8 @@ import { conditionOf } from '../../src/api/conditions.ts'
 import type { Condition } from '../../src/api/conditions.ts'
 import type { Room } from '../../src/api/room.ts'
 import { decide as decideOn } from '../../src/room/decide/decide.ts'
-import type { Observed } from '../../src/room/state/observed.ts'
 import type { Plan } from '../../src/room/decide/plan.ts'
+import type { Observed } from '../../src/room/state/observed.ts'
 import { aRoom, observed } from './room-fixtures.ts'
 
 /** Every reason that a test of this process produced, as `Type/Reason`. */

@@ -2,18 +2,18 @@
 // The operator's real observer, decision and claim writes on a ModelCluster. A new instance is a restarted operator.
 
 import { systemClock } from '@nestri/runtime'
-import type { RoomsAtRelays } from '../../src/relay-pods/contract.ts'
 import { RELAYS } from '../../src/api/relay.ts'
 import type { Room } from '../../src/api/room.ts'
 import type { KubeClient } from '../../src/kube/contract.ts'
 import { resources } from '../../src/kube/objects.ts'
 import type { ObjectKey, PersistentVolumeClaim, Pod } from '../../src/kube/objects.ts'
-import { ClusterView, Places } from '../../src/room/observe/cluster.ts'
-import { decide } from '../../src/room/decide/decide.ts'
-import { DEVICE_CLASSES, RUNTIME_CLASSES } from '../../src/room/state/informers.ts'
-import { Observer } from '../../src/room/observe/observe.ts'
+import type { RoomsAtRelays } from '../../src/relay-pods/contract.ts'
 import { renderPod } from '../../src/room/children/pod.ts'
 import { Saves } from '../../src/room/children/saves.ts'
+import { decide } from '../../src/room/decide/decide.ts'
+import { ClusterView, RelayPlacements } from '../../src/room/observe/cluster.ts'
+import { Observer } from '../../src/room/observe/observe.ts'
+import { DEVICE_CLASSES, RUNTIME_CLASSES } from '../../src/room/state/informers.ts'
 import { TestCache } from './cache.ts'
 import type { ModelCluster } from './model-cluster.ts'
 import { CONFIG as config, merged } from './room-fixtures.ts'
@@ -21,10 +21,10 @@ import { CONFIG as config, merged } from './room-fixtures.ts'
 const { signal } = new AbortController()
 const ignore = (): void => {}
 /** The model's rooms use a relay outside the cluster, about which the operator knows nothing. */
-const NO_FACTS: RoomsAtRelays = {
-  factsAt: () => undefined,
+const EMPTY_WATCHER: RoomsAtRelays = {
+  infoAt: () => undefined,
   refusalAt: () => undefined,
-  places: () => [],
+  locations: () => [],
   isConnected: () => false,
   removedLinks: () => [],
   acceptsAccess: () => false,
@@ -52,7 +52,12 @@ export class ModelOperator {
     const cluster = new ClusterView({ ...informers, gpu: config.gpu, onGpus: ignore, onNode: ignore, onQueue: ignore })
     const common = { client: claimClient(model), informers, config, clock }
     this.#model = model
-    this.#observer = new Observer({ ...common, facts: NO_FACTS, cluster, places: new Places(rooms) })
+    this.#observer = new Observer({
+      ...common,
+      watcher: EMPTY_WATCHER,
+      cluster,
+      placements: new RelayPlacements(rooms),
+    })
     this.#saves = new Saves({ ...common, recorder: { record: ignore } })
   }
 

@@ -9,13 +9,13 @@ import { RELAYS } from '../../src/api/relay.ts'
 import { ROOMS } from '../../src/api/room.ts'
 import type { KubeClient } from '../../src/kube/contract.ts'
 import { createEventRecorder } from '../../src/kube/events.ts'
-import { createKube } from '../../src/kube/kube.ts'
 import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
+import { createKube } from '../../src/kube/kube.ts'
 import { resources } from '../../src/kube/objects.ts'
-import { createRelayFacts } from '../../src/relay-pods/watcher.ts'
+import { createRelayWatcher } from '../../src/relay-pods/watcher.ts'
 import { createRelayKeys } from '../../src/relay/keys.ts'
-import type { RoomConfig } from '../../src/room/state/config.ts'
 import { createRoomController } from '../../src/room/controller.ts'
+import type { RoomConfig } from '../../src/room/state/config.ts'
 import {
   DEVICE_CLASSES,
   POD_INDEXERS,
@@ -68,7 +68,7 @@ export async function startOperator(server: ApiServer, options: TestOperatorOpti
     runtimeClasses: kube.informer(RUNTIME_CLASSES, { optional: true }),
   }
   const keys = createRelayKeys({ client, clock })
-  const facts = createRelayFacts({
+  const watcher = createRelayWatcher({
     pods: informers.pods,
     signerOf: async (relay, signal) => await keys.signerOf(relay, signal),
     log,
@@ -84,7 +84,7 @@ export async function startOperator(server: ApiServer, options: TestOperatorOpti
   const controller = createRoomController({
     client,
     informers,
-    facts,
+    watcher,
     signers: keys,
     config: { ...CONFIG, softWriteMs: 200, ...config },
     recorder,
@@ -96,7 +96,7 @@ export async function startOperator(server: ApiServer, options: TestOperatorOpti
   const all = Object.values(informers)
   const watching = Promise.all(all.map(async (informer) => await informer.run(aborter.signal)))
   await Promise.all(all.map(async (informer) => await informer.untilSynced(aborter.signal)))
-  const working = Promise.all([facts.run(aborter.signal), controller.run(aborter.signal)])
+  const working = Promise.all([watcher.run(aborter.signal), controller.run(aborter.signal)])
   const ended = Promise.all([watching, working]).then(async () => await kube[Symbol.asyncDispose]())
   const kill = (): void => aborter.abort(new Error('the operator ends'))
   return {

@@ -5,10 +5,10 @@ import { NESTRI_RELAY_DEFAULT_SPEC } from '../../src/api/nestri-relay.gen.ts'
 import { relayLabels, relayNames } from '../../src/api/relay.ts'
 import type { Relay, RelaySpec } from '../../src/api/relay.ts'
 import type { Node, Pod, Service, StatefulSet } from '../../src/kube/objects.ts'
+import type { RelayPodInfo } from '../../src/relay-pods/watcher.ts'
+import { statefulSet } from '../../src/relay/children.ts'
 import { DEFAULT_RELAY_CONFIG } from '../../src/relay/config.ts'
 import type { RelayConfig } from '../../src/relay/config.ts'
-import type { RelayPodFacts } from '../../src/relay-pods/watcher.ts'
-import { statefulSet } from '../../src/relay/children.ts'
 import type { Observed } from '../../src/relay/observed.ts'
 import { merged, NOW_MS } from './room-fixtures.ts'
 
@@ -85,7 +85,7 @@ export function aStatefulSet(relay: Relay, replicas: number, scaleDown?: string)
   }
 }
 
-export function podFacts(change: Partial<RelayPodFacts> = {}): RelayPodFacts {
+export function aPodInfo(change: Partial<RelayPodInfo> = {}): RelayPodInfo {
   const nothing = { rooms: 0, viewers: 0, draining: false, mesh: undefined, reach: undefined, problem: '' }
   return { connected: true, ...nothing, ...change }
 }
@@ -102,7 +102,7 @@ export function observed(relay: Relay, change: Partial<Observed> = {}): Observed
     podServices: new Map(),
     exposure: undefined,
     nodes: [aNode('node-a', { InternalIP: '192.0.2.1' })],
-    facts: new Map(),
+    podInfo: new Map(),
     unreachableSinceMs: new Map(),
     tlsProblem: undefined,
     podRefusal: undefined,

@@ -7,12 +7,12 @@ import { MANAGED_BY_SELECTOR } from '../../src/api/labels.ts'
 import { RELAYS } from '../../src/api/relay.ts'
 import type { KubeClient } from '../../src/kube/contract.ts'
 import { createEventRecorder } from '../../src/kube/events.ts'
-import { createKube } from '../../src/kube/kube.ts'
 import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
+import { createKube } from '../../src/kube/kube.ts'
 import { resources } from '../../src/kube/objects.ts'
+import { createRelayWatcher } from '../../src/relay-pods/watcher.ts'
 import type { RelayConfig } from '../../src/relay/config.ts'
 import { createRelayController } from '../../src/relay/controller.ts'
-import { createRelayFacts } from '../../src/relay-pods/watcher.ts'
 import { RELAY_INDEXERS } from '../../src/relay/informers.ts'
 import { createRelayKeys } from '../../src/relay/keys.ts'
 import type { TestOperator } from './operator.ts'
@@ -48,17 +48,17 @@ export async function startRelayOperator(server: ApiServer, options: RelayOperat
   }
   const keys = createRelayKeys({ client, clock: systemClock, settleSeconds: 2 })
   const backoff = { baseMs: 50, maxMs: 200 }
-  const facts = createRelayFacts({ pods: informers.pods, signerOf: keys.signerOf, log, backoff })
+  const watcher = createRelayWatcher({ pods: informers.pods, signerOf: keys.signerOf, log, backoff })
   const { metrics } = kube
   const reporting = { reportingController: 'nestri.io/operator', reportingInstance: RELAY_OPERATOR }
   const recorder = createEventRecorder({ client: kube.client, ...reporting, metrics, log })
   const all = { ...RELAY_CONFIG, softWriteMs: 300, refusedRetryMs: 500, ...config }
-  const controller = createRelayController({ client, informers, facts, keys, config: all, recorder, metrics, log })
+  const controller = createRelayController({ client, informers, watcher, keys, config: all, recorder, metrics, log })
   const aborter = new AbortController()
   const caches = Object.values(informers)
   const watching = Promise.all(caches.map(async (informer) => await informer.run(aborter.signal)))
   await Promise.all(caches.map(async (informer) => await informer.untilSynced(aborter.signal)))
-  const working = Promise.all([facts.run(aborter.signal), controller.run(aborter.signal)])
+  const working = Promise.all([watcher.run(aborter.signal), controller.run(aborter.signal)])
   const ended = Promise.all([watching, working]).then(async () => await kube[Symbol.asyncDispose]())
   const kill = (): void => aborter.abort(new Error('the operator ends'))
   return {

@@ -38,7 +38,7 @@ export class RelayServer implements AsyncDisposable {
 
   setRooms(...rooms: RoomFacts[]): void {
     this.#rooms.clear()
-    for (const facts of rooms) this.#rooms.set(facts.room, facts)
+    for (const info of rooms) this.#rooms.set(info.room, info)
     this.write(this.#event())
   }
 

@@ -136,7 +136,7 @@ export function terminated(state: object, agoMs = 1_000, ranMs = 20_000): Deep<P
 }
 
 /** A room as its relay reports it while it plays. */
-export function facts(change: Partial<RoomFacts> = {}): RoomFacts {
+export function aRoomInfo(change: Partial<RoomFacts> = {}): RoomFacts {
   return {
     id: '01JROOM000000000000000000A',
     room: 'play.doom',
@@ -179,7 +179,7 @@ export function observed(change: Partial<Observed> = {}): Observed {
     boundRooms: () => 0,
     relayPod: undefined,
     relayLink: 'connected',
-    facts: undefined,
+    info: undefined,
     refusal: undefined,
     queue: undefined,
     podRefusal: undefined,

@@ -20,7 +20,7 @@ import type { Kube } from '../../src/kube/kube.ts'
 import { resources } from '../../src/kube/objects.ts'
 import type { Pod } from '../../src/kube/objects.ts'
 import { createRelayKeys } from '../../src/relay/keys.ts'
-import { facts } from './room-fixtures.ts'
+import { aRoomInfo } from './room-fixtures.ts'
 
 export class ScriptedRelay implements AsyncDisposable {
   readonly namespace: string
@@ -29,7 +29,7 @@ export class ScriptedRelay implements AsyncDisposable {
   /** Rooms that an operator closed. */
   readonly closed: string[] = []
   /** What operators told of rooms, in order. */
-  readonly outlooks: RoomOutlook[] = []
+  readonly waitStatusSender: RoomOutlook[] = []
   /** What operators last sent of each room's access. */
   readonly access: Map<string, RoomAccess> = new Map()
   /** Never answers when it is told to close a room. */
@@ -102,7 +102,7 @@ export class ScriptedRelay implements AsyncDisposable {
 
   /** A room's facts, told to every watch. */
   setRoom(room: string, change: Partial<RoomFacts>): void {
-    this.#rooms.set(room, { ...(this.#rooms.get(room) ?? facts({ room })), ...change })
+    this.#rooms.set(room, { ...(this.#rooms.get(room) ?? aRoomInfo({ room })), ...change })
     this.#tell()
   }
 
@@ -203,7 +203,7 @@ export class ScriptedRelay implements AsyncDisposable {
     const [, waiting, query] = /^\/api\/rooms\/([^/]+)\/outlook\?(.*)$/.exec(path) ?? []
     if (request.method === 'POST' && waiting !== undefined) {
       const outlook = readOutlook(new URLSearchParams(query))
-      this.outlooks.push(outlook)
+      this.waitStatusSender.push(outlook)
       // As the real one: who is told anything but that the room sleeps has been heard.
       this.setRoom(decodeURIComponent(waiting), { outlook, ...(outlook.state !== 'asleep' && { wake: false }) })
       response.writeHead(200).end('{}')

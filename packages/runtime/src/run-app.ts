@@ -7,7 +7,7 @@ import { createLogger } from './log.ts'
 import type { Logger, LogLevel } from './log.ts'
 import { flushOutput, outliveReaders, standardError } from './output.ts'
 import { parentGone } from './process/child-process.ts'
-import { sentenceOf } from './process/last-sentence.ts'
+import { sentenceOf } from './process/exit-message.ts'
 
 export interface App {
   /** Aborts on SIGINT and SIGTERM, and when the parent is gone where `endWithParent` is set. */

@@ -115,7 +115,7 @@ export class RoomAccess {
     const keep = async (kind: SecretKind): Promise<number> => {
       const { digestOf, lifeSeconds, renewSeconds, tokens } = SECRETS[kind]
       const name = childNames[kind](room.metadata.name)
-      if (!(kind in known)) known[kind] = await this.#look(room, name, signal)
+      if (!(kind in known)) known[kind] = await this.#readWritten(room, name, signal)
       const signedFor = digestOf(room, access)
       const stored = known[kind]
       const renewAtMs = stored?.signedFor === signedFor ? (stored.expires - renewSeconds) * 1000 : 0
@@ -139,7 +139,7 @@ export class RoomAccess {
   }
 
   /** Reads what an operator before this one wrote. Where none has written even a status there is nothing to read. */
-  async #look(room: Room, name: string, signal: AbortSignal): Promise<Written | undefined> {
+  async #readWritten(room: Room, name: string, signal: AbortSignal): Promise<Written | undefined> {
     const secret = room.status === undefined ? undefined : await this.#read(room, name, signal)
     if (secret === undefined) return undefined
     const { annotations = {} } = secret.metadata

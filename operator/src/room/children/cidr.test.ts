@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { maskedCidr } from './cidr.ts'
 import { DEFAULT_ROOM_CONFIG } from '../state/config.ts'
+import { maskedCidr } from './cidr.ts'
 
 test('bits after the prefix are cleared', () => {
   for (const [cidr, masked] of Object.entries({

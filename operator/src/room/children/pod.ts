@@ -10,11 +10,11 @@ import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import type { Applied } from '../../kube/contract.ts'
 import { quantityValue } from '../../kube/quantity.ts'
-import { affinityOf } from './affinity.ts'
 import type { RoomConfig } from '../state/config.ts'
-import { gameVariables } from './game-env.ts'
 import { claimDigest } from '../state/gpu.ts'
 import type { ClaimedGpu, GpuChoice } from '../state/gpu.ts'
+import { affinityOf } from './affinity.ts'
+import { gameVariables } from './game-env.ts'
 
 /** What a runner pod is made of. */
 export interface RunnerPod {

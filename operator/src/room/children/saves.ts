@@ -10,9 +10,9 @@ import { isAlreadyExists } from '../../kube/errors.ts'
 import { Expectations } from '../../kube/expectations.ts'
 import { keyOf, keyText, resources } from '../../kube/objects.ts'
 import type { ObjectKey, PersistentVolumeClaim } from '../../kube/objects.ts'
-import { otherOwners } from './claim-owners.ts'
 import type { RoomConfig } from '../state/config.ts'
 import type { RoomInformers } from '../state/informers.ts'
+import { otherOwners } from './claim-owners.ts'
 import { ownerOf, savesClaim } from './pod.ts'
 import { foreign, isManaged, refusalOf } from './writes.ts'
 
@@ -29,7 +29,7 @@ export class Saves {
   readonly #options: SavesOptions
   readonly #claims: Expectations<PersistentVolumeClaim>
   /** When claims that could not grow are tried again, in monotonic ms. */
-  readonly #growAgainMs = new Map<string, number>()
+  readonly #growRetryMs = new Map<string, number>()
 
   constructor(options: SavesOptions) {
     this.#options = options
@@ -79,14 +79,14 @@ export class Saves {
   async #grow(room: Room, key: ObjectKey, signal: AbortSignal): Promise<void> {
     const { client, recorder, clock, config } = this.#options
     const text = keyText(key)
-    if (clock.monotonicMs() < (this.#growAgainMs.get(text) ?? 0)) return
-    this.#growAgainMs.delete(text)
+    if (clock.monotonicMs() < (this.#growRetryMs.get(text) ?? 0)) return
+    this.#growRetryMs.delete(text)
     try {
       this.#claims.wrote(await client.mergePatch(resources.persistentVolumeClaims, key, growth(room), signal))
     } catch (error) {
       const refusal = refusalOf(error, clock.monotonicMs() + config.refusedRetryMs)
       if (refusal === undefined || refusal === 'gone') throw error
-      this.#growAgainMs.set(text, refusal.retryAtMs)
+      this.#growRetryMs.set(text, refusal.retryAtMs)
       const note = `PersistentVolumeClaim ${key.name} keeps its size: ${refusal.detail}`.slice(0, 1000)
       recorder.record(room, { type: 'Warning', reason: 'VolumeNotResized', action: 'Resize', note })
     }

@@ -8,11 +8,11 @@ import type { ConditionType, ReasonOf, ReasonValues } from '../../api/reasons.ts
 import { relayNames } from '../../api/relay.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
-import type { Lifecycle, Suspension } from './lifecycle.ts'
+import { imageOf } from '../children/pod.ts'
 import { isNewEpoch, ownPod, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
+import type { Lifecycle, Suspension } from './lifecycle.ts'
 import type { Placement } from './placement.ts'
-import { imageOf } from '../children/pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import { RESTART_LIMIT } from './runner-end.ts'
 import type { Runner } from './runner.ts'
@@ -48,11 +48,11 @@ export function conditionsOf(observed: Observed, situation: Situation): Conditio
     RelayConnected: connected,
     Streaming: streams,
     GPUUsed: gpuUsed(room, runner, stream),
-    Suspended: say(room, 'Suspended', 'NotSuspended'),
+    Suspended: condition(room, 'Suspended', 'NotSuspended'),
   }
   if (failedBy === undefined) return { ...conditions, Ready: ready(room, conditions, relay.kind === 'external') }
   const { message } = failedBy === 'queueTimeout' ? conditions.PodScheduled : conditions.RunnerReady
-  return { ...conditions, Ready: say(room, 'Ready', 'Failed', { detail: message }) }
+  return { ...conditions, Ready: condition(room, 'Ready', 'Failed', { detail: message }) }
 }
 
 /** The conditions of a room that is or is being suspended. */
@@ -61,18 +61,18 @@ export function suspendedConditions(observed: Observed, why: Suspension): Condit
   const because = suspended(observed, why)
   return {
     Accepted: accepted(observed),
-    RelayAssigned: say(room, 'RelayAssigned', 'Suspended'),
-    PodScheduled: say(room, 'PodScheduled', 'Suspended'),
-    RunnerReady: say(room, 'RunnerReady', 'Suspended'),
-    RelayConnected: say(room, 'RelayConnected', 'Suspended'),
-    Streaming: say(room, 'Streaming', 'Suspended'),
+    RelayAssigned: condition(room, 'RelayAssigned', 'Suspended'),
+    PodScheduled: condition(room, 'PodScheduled', 'Suspended'),
+    RunnerReady: condition(room, 'RunnerReady', 'Suspended'),
+    RelayConnected: condition(room, 'RelayConnected', 'Suspended'),
+    Streaming: condition(room, 'Streaming', 'Suspended'),
     GPUUsed: gpuNotKnown(room),
     Suspended: because,
     Ready: { ...because, type: 'Ready', status: 'False' },
   }
 }
 
-function say<Type extends ConditionType>(
+function condition<Type extends ConditionType>(
   { metadata: { name, namespace = '' } }: Room,
   type: Type,
   reason: ReasonOf<Type>,
@@ -85,12 +85,12 @@ function say<Type extends ConditionType>(
 export function accepted({ room, config }: Observed): Finding {
   if (imageOf(room, config) === undefined) {
     const expected = `the operator has no image for flavor ${room.spec.flavor}, so that one must be named`
-    return say(room, 'Accepted', 'InvalidSpec', { field: 'spec.runner.image', value: "''", expected })
+    return condition(room, 'Accepted', 'InvalidSpec', { field: 'spec.runner.image', value: "''", expected })
   }
   const own = secretsOf(room).find(({ value }) => isOperatorsOwn(value))
-  if (own === undefined) return say(room, 'Accepted', 'Accepted')
+  if (own === undefined) return condition(room, 'Accepted', 'Accepted')
   const expected = 'Secrets that the operator makes are given to no game and to no relay outside the cluster'
-  return say(room, 'Accepted', 'InvalidSpec', { ...own, expected })
+  return condition(room, 'Accepted', 'InvalidSpec', { ...own, expected })
 }
 
 /** The Secrets that a spec names. */
@@ -113,23 +113,26 @@ function isOperatorsOwn(secret: string): boolean {
 function relayAssigned(room: Room, relay: RoomRelay): Finding {
   switch (relay.kind) {
     case 'external':
-      return say(room, 'RelayAssigned', 'ExternalRelay', { url: relay.url })
+      return condition(room, 'RelayAssigned', 'ExternalRelay', { url: relay.url })
     case 'none': {
       const { reason, ...values } = relay.refusal
-      return say(room, 'RelayAssigned', reason, values)
+      return condition(room, 'RelayAssigned', reason, values)
     }
     case 'waiting':
-      return say(room, 'RelayAssigned', 'RelayNotReady', { relay: relay.binding.relay })
+      return condition(room, 'RelayAssigned', 'RelayNotReady', { relay: relay.binding.relay })
     case 'bound': {
       const { pod, relay: name } = relay.binding
-      return say(room, 'RelayAssigned', relay.pod.draining === true ? 'Draining' : 'Assigned', { pod, relay: name })
+      return condition(room, 'RelayAssigned', relay.pod.draining === true ? 'Draining' : 'Assigned', {
+        pod,
+        relay: name,
+      })
     }
   }
 }
 
 /** Whether the runner has its node. */
 function podScheduled(room: Room, { reason, values }: Placement): Finding {
-  return say(room, 'PodScheduled', reason, values)
+  return condition(room, 'PodScheduled', reason, values)
 }
 
 /** Whether the runner runs. */
@@ -138,31 +141,31 @@ function runnerReady({ room, pod, config }: Observed, runner: Runner): Finding {
   const { epoch } = runner
   switch (runner.state) {
     case 'absent':
-      return say(room, 'RunnerReady', runner.wasDeleted ? 'PodDeleted' : 'WaitingForPod')
+      return condition(room, 'RunnerReady', runner.wasDeleted ? 'PodDeleted' : 'WaitingForPod')
     case 'starting':
-      return say(room, 'RunnerReady', 'Starting', { epoch, detail: runner.detail })
+      return condition(room, 'RunnerReady', 'Starting', { epoch, detail: runner.detail })
     case 'stuck':
-      return say(room, 'RunnerReady', runner.problem.reason, runner.problem.values)
+      return condition(room, 'RunnerReady', runner.problem.reason, runner.problem.values)
     case 'running':
-      return say(room, 'RunnerReady', 'Running', { epoch })
+      return condition(room, 'RunnerReady', 'Running', { epoch })
     case 'leaving':
       return runner.eviction === undefined
-        ? say(room, 'RunnerReady', 'PodDeleted')
-        : say(room, 'RunnerReady', 'Evicted', { node, detail: runner.eviction })
+        ? condition(room, 'RunnerReady', 'PodDeleted')
+        : condition(room, 'RunnerReady', 'Evicted', { node, detail: runner.eviction })
     case 'nodeLost':
-      return say(room, 'RunnerReady', 'NodeLost', { node, seconds: Math.round(config.nodeLostMs / 1000) })
+      return condition(room, 'RunnerReady', 'NodeLost', { node, seconds: Math.round(config.nodeLostMs / 1000) })
     case 'ended':
     case 'replaced':
       return runnerFailed(room, runner)
     default:
-      return say(room, 'RunnerReady', 'WaitingForPod')
+      return condition(room, 'RunnerReady', 'WaitingForPod')
   }
 }
 
 /** How the runner failed, and what follows. */
 function runnerFailed(room: Room, runner: Extract<Runner, { state: 'ended' | 'replaced' }>): Finding {
   const { reason, values } = runner.end
-  const failed = say(room, 'RunnerReady', reason, values)
+  const failed = condition(room, 'RunnerReady', reason, values)
   if (runner.end.kind === 'wait') return failed
   if (runner.state === 'replaced') return withSentence(failed, `Runner ${runner.restarts} of ${RESTART_LIMIT} follows.`)
   const { next } = runner
@@ -171,7 +174,10 @@ function runnerFailed(room: Room, runner: Extract<Runner, { state: 'ended' | 're
     return withSentence(failed, `Runner ${next.restarts} of ${RESTART_LIMIT} follows ${wait}.`)
   }
   if (next.because !== 'limit') return failed
-  return say(room, 'RunnerReady', 'CrashLoop', { count: next.failures, detail: failed.message.replace(/\. .*$/, '') })
+  return condition(room, 'RunnerReady', 'CrashLoop', {
+    count: next.failures,
+    detail: failed.message.replace(/\. .*$/, ''),
+  })
 }
 
 /** The runner of a room that was not ready in time; `found` = what is known of runner, connection and stream. */
@@ -179,24 +185,24 @@ function startTimeout(room: Room, runner: Runner, found: readonly [Finding, Find
   const limit = room.spec.session.startTimeoutSeconds
   if (runner.state === 'stuck') return withSentence(found[0], `Given up after ${limit} s.`)
   const lacking = found.find(({ status }) => status !== 'True')
-  return say(room, 'RunnerReady', 'StartTimeout', { limit, detail: lacking?.message ?? 'the room is not ready' })
+  return condition(room, 'RunnerReady', 'StartTimeout', { limit, detail: lacking?.message ?? 'the room is not ready' })
 }
 
 /** Whether the runner is connected to its relay. */
 function relayConnected(room: Room, epoch: number, stream: Stream): Finding {
   switch (stream.state) {
     case 'external':
-      return say(room, 'RelayConnected', 'ExternalRelay')
+      return condition(room, 'RelayConnected', 'ExternalRelay')
     case 'unheard':
       return asStored(stream.connected)
     case 'unreachable':
-      return say(room, 'RelayConnected', 'RelayUnreachable', { pod: stream.pod, namespace: stream.namespace })
+      return condition(room, 'RelayConnected', 'RelayUnreachable', { pod: stream.pod, namespace: stream.namespace })
     case 'away':
       return stream.refused === undefined
-        ? say(room, 'RelayConnected', 'WaitingForRunner', { epoch, detail: stream.detail })
-        : say(room, 'RelayConnected', 'TokenRefused', { detail: stream.refused })
+        ? condition(room, 'RelayConnected', 'WaitingForRunner', { epoch, detail: stream.detail })
+        : condition(room, 'RelayConnected', 'TokenRefused', { detail: stream.refused })
     default:
-      return say(room, 'RelayConnected', 'Connected')
+      return condition(room, 'RelayConnected', 'Connected')
   }
 }
 
@@ -204,21 +210,21 @@ function relayConnected(room: Room, epoch: number, stream: Stream): Finding {
 function streaming(room: Room, stream: Stream): Finding {
   switch (stream.state) {
     case 'external':
-      return say(room, 'Streaming', 'ExternalRelay')
+      return condition(room, 'Streaming', 'ExternalRelay')
     case 'unheard':
       return asStored(stream.streaming)
     case 'unreachable':
-      return say(room, 'Streaming', 'RelayUnreachable', { pod: stream.pod, namespace: stream.namespace })
+      return condition(room, 'Streaming', 'RelayUnreachable', { pod: stream.pod, namespace: stream.namespace })
     case 'away':
       return stream.noEncoder === undefined
-        ? say(room, 'Streaming', 'WaitingForMedia')
-        : say(room, 'Streaming', 'EncoderUnavailable', { codec: room.spec.video.codec, detail: stream.noEncoder })
+        ? condition(room, 'Streaming', 'WaitingForMedia')
+        : condition(room, 'Streaming', 'EncoderUnavailable', { codec: room.spec.video.codec, detail: stream.noEncoder })
     case 'connected':
-      return say(room, 'Streaming', 'WaitingForMedia', { detail: stream.detail })
+      return condition(room, 'Streaming', 'WaitingForMedia', { detail: stream.detail })
     case 'stalled':
-      return say(room, 'Streaming', 'VideoStalled', { detail: stream.detail })
+      return condition(room, 'Streaming', 'VideoStalled', { detail: stream.detail })
     case 'live':
-      return say(room, 'Streaming', 'Live')
+      return condition(room, 'Streaming', 'Live')
   }
 }
 
@@ -241,14 +247,14 @@ function gpuWork(room: Room, gpu: NonNullable<Runner['gpu']>, stream: Extract<St
       ? "that NVIDIA's RuntimeClass brings the driver into the pod (gpu.runtimeClasses in the chart)"
       : 'that the pod has the group of the render device (gpu.deviceGroups in the chart)'
   const values = { resource: gpu.resource ?? 'a GPU', remedy, encoder, detail }
-  if (renderer === 'software' && !pipeline.softwareRender) return say(room, 'GPUUsed', 'DrawnOnCPU', values)
+  if (renderer === 'software' && !pipeline.softwareRender) return condition(room, 'GPUUsed', 'DrawnOnCPU', values)
   const fellBack = !stream.isHardware && video.encoder.type === 'hardware' && video.encoder.name !== encoder
-  return say(room, 'GPUUsed', fellBack ? 'EncodedOnCPU' : 'Used', values)
+  return condition(room, 'GPUUsed', fellBack ? 'EncodedOnCPU' : 'Used', values)
 }
 
 /** A condition that was published stays. */
 function gpuNotKnown(room: Room): Finding | undefined {
-  return storedCondition(room, 'GPUUsed') && say(room, 'GPUUsed', 'NotKnown')
+  return storedCondition(room, 'GPUUsed') && condition(room, 'GPUUsed', 'NotKnown')
 }
 
 function asStored({ type, status, reason, message = '' }: Condition): Finding {
@@ -262,7 +268,7 @@ function suspended(observed: Observed, { reason, values }: Suspension): Finding 
   // Reasons are told once, with the values of then: the spec may change afterwards, and a newer operator has others.
   const message = stored?.reason === reason ? stored.message : undefined
   const status = ownPod(observed) === undefined ? 'True' : 'False'
-  return { type: 'Suspended', status, reason, message: message ?? say(room, 'Suspended', reason, values).message }
+  return { type: 'Suspended', status, reason, message: message ?? condition(room, 'Suspended', reason, values).message }
 }
 
 /** Whether players can join, else the first thing that they lack. */
@@ -271,6 +277,6 @@ function ready(room: Room, conditions: Omit<Conditions, 'Ready'>, isExternal: bo
   const chain = ['Accepted', 'RelayAssigned', 'PodScheduled', 'RunnerReady', 'RelayConnected', 'Streaming'] as const
   const needed = isExternal ? chain.slice(0, 4) : chain
   const lacking = needed.map((type) => conditions[type]).find(({ status }) => status !== 'True')
-  if (lacking === undefined) return say(room, 'Ready', 'Ready')
+  if (lacking === undefined) return condition(room, 'Ready', 'Ready')
   return { type: 'Ready', status: 'False', reason: lacking.reason, message: lacking.message }
 }

@@ -2,16 +2,16 @@
 // What a room needs now, stage by stage. The same observation gives the same plan, and a plan that was carried out in part
 // leads to the rest of it. Pure.
 
+import type { Observed, RelayView } from '../state/observed.ts'
 import { accepted, conditionsOf, suspendedConditions } from './conditions.ts'
 import { lifecycleOf, wanted } from './lifecycle.ts'
 import type { Suspension } from './lifecycle.ts'
-import type { Observed, RelayView } from '../state/observed.ts'
 import { placementOf } from './placement.ts'
 import { planOf, planOfDeleted, planOfFailed, planOfSuspended } from './plan.ts'
 import type { Plan } from './plan.ts'
 import { relayPodFor } from './relay-pod.ts'
 import { runnerOf, storedRunner } from './runner.ts'
-import type { RunnerFacts } from './runner.ts'
+import type { RunnerInfo } from './runner.ts'
 import { withSigner } from './signer.ts'
 import { statusOf, suspendedStatus } from './status.ts'
 import { streamOf } from './stream.ts'
@@ -27,12 +27,15 @@ export function decide(observed: Observed, wokenAt?: RelayView): Plan {
 }
 
 function decideSession(observed: Observed, wokenAt: RelayView | undefined): Plan {
-  const wish = wanted(observed.room, wokenAt !== undefined)
-  if (wish.kind === 'failed') return planOfFailed(observed)
-  if (wish.kind === 'suspended') return suspend(observed, wish.why, storedRunner(observed.room))
+  const desired = wanted(observed.room, wokenAt !== undefined)
+  if (desired.kind === 'failed') return planOfFailed(observed)
+  if (desired.kind === 'suspended') return suspend(observed, desired.why, storedRunner(observed.room))
   // The player's link is good at that relay alone.
-  const relay = relayPodFor(wokenAt === undefined ? observed : { ...observed, relays: [wokenAt] }, wish.session.epoch)
-  const runner = runnerOf(observed, wish.session, relay)
+  const relay = relayPodFor(
+    wokenAt === undefined ? observed : { ...observed, relays: [wokenAt] },
+    desired.session.epoch,
+  )
+  const runner = runnerOf(observed, desired.session, relay)
   const stream = streamOf(observed, relay, runner)
   const lifecycle = lifecycleOf(observed, runner, stream)
   if (lifecycle.kind === 'suspended') {
@@ -45,7 +48,7 @@ function decideSession(observed: Observed, wokenAt: RelayView | undefined): Plan
   return planOf(observed, situation, statusOf(observed, situation, conditions))
 }
 
-function suspend(observed: Observed, why: Suspension, runner: RunnerFacts): Plan {
+function suspend(observed: Observed, why: Suspension, runner: RunnerInfo): Plan {
   const conditions = suspendedConditions(observed, why)
   return planOfSuspended(observed, suspendedStatus(observed, runner, conditions))
 }

@@ -8,9 +8,9 @@ import { timeMs } from '../../api/conditions.ts'
 import { RESUME_ANNOTATION } from '../../api/labels.ts'
 import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
 import type { Room } from '../../api/room.ts'
-import { volumeFreeAtMs } from './lost-nodes.ts'
 import { isNewEpoch, isTerminal, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
+import { volumeFreeAtMs } from './lost-nodes.ts'
 import { newSession, storedSession } from './runner.ts'
 import type { Runner, Session } from './runner.ts'
 import { wasReady } from './stream.ts'
@@ -26,12 +26,12 @@ export interface Suspension {
 export type Wanted = { kind: 'run'; session: Session } | { kind: 'suspended'; why: Suspension } | { kind: 'failed' }
 
 /** Value of the annotation that asks for another session. */
-export function resumeWish({ metadata }: Room): string {
+export function resumeRequest({ metadata }: Room): string {
   return (metadata.annotations?.[RESUME_ANNOTATION] ?? '').slice(0, 63)
 }
 
-function hasNewWish(room: Room): boolean {
-  return resumeWish(room) !== (room.status?.resume ?? '')
+function hasNewResumeRequest(room: Room): boolean {
+  return resumeRequest(room) !== (room.status?.resume ?? '')
 }
 
 /** Suspensions that nobody asked for: a player may end them. */
@@ -55,7 +55,7 @@ export function wanted(room: Room, isWoken: boolean): Wanted {
   if (room.spec.suspend) return { kind: 'suspended', why: { reason: 'UserSuspended', values: {} } }
   const suspended = storedCondition(room, 'Suspended')
   const ready = storedCondition(room, 'Ready')
-  const isAsked = hasNewWish(room) || (isWoken && isAsleep(room))
+  const isAsked = hasNewResumeRequest(room) || (isWoken && isAsleep(room))
   const isStopped = suspended !== undefined && suspended.reason !== 'NotSuspended'
   if (isStopped && suspended.reason !== 'UserSuspended' && !isAsked) {
     return { kind: 'suspended', why: { reason: suspended.reason as ReasonOf<'Suspended'>, values: {} } }
@@ -80,7 +80,7 @@ export function lifecycleOf(observed: Observed, runner: Runner, stream: Stream):
   const { room, nowMs } = observed
   const { session } = room.spec
   if (runner.state === 'preempted') return suspendedFor('Preempted')
-  if (runner.state === 'finished') return suspendedFor('RunnerEnded', { detail: runner.words })
+  if (runner.state === 'finished') return suspendedFor('RunnerEnded', { detail: runner.message })
   if (runner.hasFailed) return { kind: 'failed', by: 'runner' }
   const isOver = (atMs: number | undefined): boolean => atMs !== undefined && nowMs >= atMs
   const queueMs = runner.state === 'unplaced' ? queueDeadlineMs(session, runner.sinceMs) : undefined
@@ -112,7 +112,7 @@ function startsSinceMs({ pod, relayLink }: Observed, runner: Runner, stream: Str
 }
 
 /** Whether somebody may be playing at a relay that the operator cannot ask. */
-function isOutOfSight({ state }: Stream): boolean {
+function isUnobservable({ state }: Stream): boolean {
   return state === 'external' || state === 'unheard' || state === 'unreachable'
 }
 
@@ -122,7 +122,7 @@ function idleDeadlineMs(observed: Observed, runner: Runner, stream: Stream): num
   const { state, timestamps, viewers } = stream
   // The attempts at a locked home have no limit of their own, and each of them takes the GPU.
   if (runner.state === 'ended' && runner.end.kind === 'wait') return notLiveDeadlineMs(observed, timestamps.startedAt)
-  if (runner.state !== 'running' || isOutOfSight(stream)) return undefined
+  if (runner.state !== 'running' || isUnobservable(stream)) return undefined
   // With a relay to start at, the start timeout applies.
   if (!wasReady(timestamps, pod)) {
     return relayLink === 'connected' ? undefined : notLiveDeadlineMs(observed, timestamps.scheduledAt)
@@ -142,7 +142,7 @@ function notLiveDeadlineMs({ room, nowMs }: Observed, notBefore: string | undefi
 /** When a room that only spectators watch is suspended, in Unix ms. */
 function spectatorDeadlineMs({ spectatorTimeoutSeconds }: SessionSpec, stream: Stream): number | undefined {
   const sinceMs = timeMs(stream.timestamps.spectatorsOnlyAt)
-  if (sinceMs === undefined || stream.viewers === 0 || isOutOfSight(stream)) return undefined
+  if (sinceMs === undefined || stream.viewers === 0 || isUnobservable(stream)) return undefined
   return sinceMs + spectatorTimeoutSeconds * 1000
 }
 

@@ -5,8 +5,8 @@
 import { timeMs, timestamp } from '../../api/conditions.ts'
 import type { RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
-import type { Observed } from '../state/observed.ts'
 import { savesClaim } from '../children/pod.ts'
+import type { Observed } from '../state/observed.ts'
 
 type Timestamps = NonNullable<RoomStatus['timestamps']>
 

@@ -8,13 +8,13 @@ import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { isClaimLeaving } from '../children/claim-owners.ts'
+import { savesClaim } from '../children/pod.ts'
 import { chooseGpu } from '../state/gpu.ts'
 import type { GpuChoice } from '../state/gpu.ts'
+import { lacksGPU, unscheduledMessage } from '../state/observed.ts'
+import type { Observed, SavesInfo } from '../state/observed.ts'
 import type { Lifecycle } from './lifecycle.ts'
 import { nodeLostAtMs } from './lost-nodes.ts'
-import { lacksGPU, unscheduledMessage } from '../state/observed.ts'
-import type { Observed, SavesFacts } from '../state/observed.ts'
-import { savesClaim } from '../children/pod.ts'
 import { runnerURLOf } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import type { Runner } from './runner.ts'
@@ -94,7 +94,7 @@ function savesLacking(observed: Observed): Placement | undefined {
 }
 
 /** `usual`, unless the pod that is waited for cannot end because its node is lost. Kubernetes removes those of deleted nodes. */
-function behindPod({ config, nowMs }: Observed, usual: Placement, leaving: SavesFacts['leavingUser']): Placement {
+function behindPod({ config, nowMs }: Observed, usual: Placement, leaving: SavesInfo['leavingUser']): Placement {
   if (leaving?.node?.exists !== true) return usual
   const { pod, node } = leaving
   const lostMs = nodeLostAtMs({ node, config }, pod)

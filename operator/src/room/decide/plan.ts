@@ -12,19 +12,19 @@ import type { Applied, RecordedEvent } from '../../kube/contract.ts'
 import type { PersistentVolumeClaim } from '../../kube/objects.ts'
 import { quantityValue } from '../../kube/quantity.ts'
 import { withAppliedHash } from '../../kube/server-side-apply.ts'
+import type { Access } from '../children/access.ts'
 import { claimToRetain } from '../children/claim-owners.ts'
-import type { Situation } from './conditions.ts'
-import type { GpuChoice } from '../state/gpu.ts'
 import { networkPolicy } from '../children/network-policy.ts'
+import { savesSize } from '../children/saves.ts'
+import type { GpuChoice } from '../state/gpu.ts'
 import { isTerminal, ownPod } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
+import { getsUserNamespace } from '../state/user-namespaces.ts'
+import type { Situation } from './conditions.ts'
 import { runnerURLOf, withoutPod } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import { endOfPod } from './runner.ts'
 import type { PodRemoval, Runner } from './runner.ts'
-import { savesSize } from '../children/saves.ts'
-import type { Access } from '../children/access.ts'
-import { getsUserNamespace } from '../state/user-namespaces.ts'
 
 /** What to do, in this order: keep the volume, the status, the delete, then what is made, the pod last. */
 export interface Plan {
@@ -183,8 +183,8 @@ function areSavesWanted({ room, saves: { claim } }: Observed, isAwaited: boolean
 function eventsOf(room: Room, status: RoomStatus): RecordedEvent[] {
   return ((status.conditions ?? []) as Condition[]).flatMap((condition) => {
     const before = conditionOf(room.status?.conditions as Condition[] | undefined, condition.type)
-    const isNews = before?.reason !== condition.reason && condition.type !== 'Ready'
-    return isNews ? (eventOf(condition, before, status) ?? []) : []
+    const hasChanged = before?.reason !== condition.reason && condition.type !== 'Ready'
+    return hasChanged ? (eventOf(condition, before, status) ?? []) : []
   })
 }
 
@@ -201,8 +201,8 @@ function eventOf(condition: Condition, before: Condition | undefined, status: Ro
     const encoder = status.encoder?.name === undefined ? '' : `, encoded by ${status.encoder.name}`
     return { type: 'Normal', reason: 'Streaming', action: 'Stream', note: note(`${message}${encoder}`) }
   }
-  const needsSomebody = (ROOM_REASONS[type as ConditionType]?.[reason]?.hint ?? '') !== ''
-  return needsSomebody ? { type: 'Warning', reason, action: 'Reconcile', note: note(message) } : undefined
+  const needsAction = (ROOM_REASONS[type as ConditionType]?.[reason]?.hint ?? '') !== ''
+  return needsAction ? { type: 'Warning', reason, action: 'Reconcile', note: note(message) } : undefined
 }
 
 function note(text: string): string {

@@ -31,7 +31,7 @@ export interface RunnerEnd {
   /** Code of the error catalogue in its last words. */
   code: string | undefined
   /** Its last words. */
-  words: string
+  message: string
 }
 
 /** What keeps the container from starting; undefined where nothing does. */
@@ -61,19 +61,19 @@ export function disruptionOf(pod: Pod): { reason?: string; message?: string } | 
 export function runnerEnd(pod: Pod, limits: { memory: string }): RunnerEnd | undefined {
   const terminated = terminatedOf(pod)
   const node = pod.spec?.nodeName ?? ''
-  const told = clusterEnd(pod, node) ?? nodeRestart(pod, node) ?? nodeEndWithoutWords(pod, node)
-  if (told === undefined && terminated?.exitCode === EXIT_STATUS.ended) return undefined
+  const cause = clusterEnd(pod, node) ?? nodeRestart(pod, node) ?? unexplainedNodeEnd(pod, node)
+  if (cause === undefined && terminated?.exitCode === EXIT_STATUS.ended) return undefined
   const lines = linesOf(terminated?.message)
   const sentence = findSentence(lines)
-  const words = lastWords(lines, sentence)
+  const message = exitDetail(lines, sentence)
   const code = sentence?.code
   const end =
-    told !== undefined
-      ? { ...told, kind: 'disruption' as const }
+    cause !== undefined
+      ? { ...cause, kind: 'disruption' as const }
       : terminated === undefined
         ? nodeEnd(pod)
-        : byItself(terminated, words, { ...limits, node, code })
-  return { ...end, ...timesOf(pod, terminated), code, words }
+        : byItself(terminated, message, { ...limits, node, code })
+  return { ...end, ...timesOf(pod, terminated), code, message }
 }
 
 function timesOf(pod: Pod, terminated: Terminated | undefined): Pick<RunnerEnd, 'atMs' | 'ranMs'> {
@@ -90,12 +90,12 @@ function terminatedOf(pod: Pod): Terminated | undefined {
 }
 
 /** Ends before there was a container: the node could not give what it had promised, as a device that broke. */
-function nodeEnd({ status }: Pod): Told & { kind: EndKind } {
+function nodeEnd({ status }: Pod): Cause & { kind: EndKind } {
   const values = { status: status?.reason ?? 'no status', detail: short(status?.message ?? 'the node did not say why') }
   return { reason: 'RunnerFailed', values, kind: 'disruption' }
 }
 
-type Told = Pick<RunnerEnd, 'reason' | 'values'>
+type Cause = Pick<RunnerEnd, 'reason' | 'values'>
 
 /** Who ends a pod, by the reason of its DisruptionTarget condition or of its status. */
 const CLUSTER_ENDS: Readonly<Record<string, 'Evicted' | 'NodeLost' | 'Preempted'>> = {
@@ -109,7 +109,7 @@ const CLUSTER_ENDS: Readonly<Record<string, 'Evicted' | 'NodeLost' | 'Preempted'
 }
 
 /** Ends that the cluster decided. */
-function clusterEnd(pod: Pod, node: string): Told | undefined {
+function clusterEnd(pod: Pod, node: string): Cause | undefined {
   const target = disruptionOf(pod)
   const end = CLUSTER_ENDS[pod.status?.reason ?? ''] ?? CLUSTER_ENDS[target?.reason ?? '']
   if (end === undefined) return undefined
@@ -125,7 +125,7 @@ const LOST_CONTAINER: ReadonlySet<string> = new Set(['Unknown', 'ContainerStatus
  * After a reboot the container is gone, or the kubelet rejects the pod that it ran before: with UnexpectedAdmissionError if the
  * GPU's device plugin is not back yet, or with OutOfcpu, NodeAffinity and the like. Only the cluster gives a pod such a reason.
  */
-function nodeRestart(pod: Pod, node: string): Told | undefined {
+function nodeRestart(pod: Pod, node: string): Cause | undefined {
   const terminated = terminatedOf(pod)
   if (terminated === undefined) return undefined
   const { reason = '', message } = pod.status ?? {}
@@ -137,7 +137,7 @@ function nodeRestart(pod: Pod, node: string): Told | undefined {
  * A kubelet that evicts may tell of the container's end before it tells why: the runner was asked to end, and nobody
  * deleted its pod.
  */
-function nodeEndWithoutWords(pod: Pod, node: string): Told | undefined {
+function unexplainedNodeEnd(pod: Pod, node: string): Cause | undefined {
   const { exitCode, message = '' } = terminatedOf(pod) ?? {}
   const wasAsked = exitCode === EXIT_STATUS.ended && message.startsWith(ASKED_TO_END)
   if (!wasAsked || pod.metadata.deletionTimestamp !== undefined) return undefined
@@ -151,22 +151,22 @@ function isDiskFull(text: string): boolean {
 /** Ends that the program decided. */
 function byItself(
   { exitCode, signal, reason }: Terminated,
-  words: string,
+  message: string,
   { memory, node, code }: { memory: string; node: string; code: string | undefined },
-): Told & { kind: EndKind } {
+): Cause & { kind: EndKind } {
   if (reason === 'OOMKilled') return { reason: 'OOMKilled', values: { limit: memory }, kind: 'crash' }
-  if (code === 'ERR_HOME_IN_USE') return { reason: 'HomeLocked', values: { detail: words }, kind: 'wait' }
-  if (exitCode === EXIT_STATUS.config) return { reason: 'ConfigError', values: { detail: words }, kind: 'permanent' }
-  if (isDiskFull(words)) return { reason: 'DiskFull', values: { node, detail: words }, kind: 'crash' }
-  const status = statusWords(exitCode, signal)
+  if (code === 'ERR_HOME_IN_USE') return { reason: 'HomeLocked', values: { detail: message }, kind: 'wait' }
+  if (exitCode === EXIT_STATUS.config) return { reason: 'ConfigError', values: { detail: message }, kind: 'permanent' }
+  if (isDiskFull(message)) return { reason: 'DiskFull', values: { node, detail: message }, kind: 'crash' }
+  const status = formatStatus(exitCode, signal)
   const kind = exitCode === EXIT_STATUS.unavailable ? 'permanent' : 'crash'
   if (reason === 'StartError' || reason === 'ContainerCannotRun') {
-    return { reason: 'ConfigError', values: { detail: words }, kind: 'permanent' }
+    return { reason: 'ConfigError', values: { detail: message }, kind: 'permanent' }
   }
-  return { reason: 'RunnerFailed', values: { status, detail: words }, kind }
+  return { reason: 'RunnerFailed', values: { status, detail: message }, kind }
 }
 
-function statusWords(exitCode: number, signal: number | undefined): string {
+function formatStatus(exitCode: number, signal: number | undefined): string {
   const number = signal ?? (exitCode > 128 ? exitCode - 128 : 0)
   return number > 0 ? `exit code ${exitCode} (signal ${number})` : `exit code ${exitCode}`
 }
@@ -177,20 +177,20 @@ function disruptionMs(pod: Pod): number | undefined {
 }
 
 /** What the runner said last, as one line for people: the sentence that explains its end, else its last lines. */
-function lastWords(lines: readonly string[], sentence: LastSentence | undefined): string {
-  const telling = sentence === undefined ? lines.slice(-3).join(' | ') : `${sentence.message} (${sentence.code})`
-  return telling === '' ? 'it said nothing' : short(telling)
+function exitDetail(lines: readonly string[], sentence: LastSentence | undefined): string {
+  const detail = sentence === undefined ? lines.slice(-3).join(' | ') : `${sentence.message} (${sentence.code})`
+  return detail === '' ? 'it said nothing' : short(detail)
 }
 
 /** Lines of a termination message; log lines are reduced to what they say. */
 function linesOf(message: string | undefined): string[] {
   return (message ?? '')
     .split('\n')
-    .map((line) => (line.startsWith('{') ? logWords(line) : line.trim()))
+    .map((line) => (line.startsWith('{') ? logMessage(line) : line.trim()))
     .filter((line) => line !== '')
 }
 
-function logWords(line: string): string {
+function logMessage(line: string): string {
   try {
     const record = JSON.parse(line) as { msg?: unknown; err?: { message?: unknown } }
     return [record.msg, record.err?.message].filter((part) => typeof part === 'string').join(': ')
@@ -200,7 +200,7 @@ function logWords(line: string): string {
 }
 
 /** What a runner said that ended in order. */
-export function farewellOf(pod: Pod): string {
+export function exitMessageOf(pod: Pod): string {
   const message = runnerContainer(pod)?.state?.terminated?.message?.trim() ?? ''
   return message === '' ? 'it said nothing' : message.replace(/\s+/g, ' ').slice(0, 300)
 }

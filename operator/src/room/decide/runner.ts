@@ -7,13 +7,13 @@ import { ANNOTATIONS } from '../../api/labels.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import { isOwnedBy } from '../../kube/objects.ts'
 import type { Pod } from '../../kube/objects.ts'
-import { nodeLostAtMs, scheduledAtMs, withLostNode, withSuspectedLostNode } from './lost-nodes.ts'
+import { specDigest } from '../children/pod.ts'
 import { epochOf, isNewEpoch, isPlaying, isRunning, isTerminal, runnerContainer } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
-import { specDigest } from '../children/pod.ts'
+import { nodeLostAtMs, scheduledAtMs, withLostNode, withSuspectedLostNode } from './lost-nodes.ts'
 import { withoutPod } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
-import { afterEnd, disruptionOf, farewellOf, isPreempted, runnerEnd, startProblem } from './runner-end.ts'
+import { afterEnd, disruptionOf, exitMessageOf, isPreempted, runnerEnd, startProblem } from './runner-end.ts'
 import type { RunnerEnd, StartProblem, Verdict } from './runner-end.ts'
 
 /** A session, from one suspension to the next; its runner may be replaced meanwhile. */
@@ -57,7 +57,7 @@ type State =
   /** It failed, and another one follows now. */
   | { state: 'replaced'; end: RunnerEnd }
   /** It ended in order, with these last words. */
-  | { state: 'finished'; words: string }
+  | { state: 'finished'; message: string }
   /** The scheduler took its place for a pod of higher priority. */
   | { state: 'preempted' }
 
@@ -85,16 +85,16 @@ interface Outcome {
 }
 
 /** What is known of a runner in every state. */
-export type RunnerFacts = Session & Place & Outcome
+export type RunnerInfo = Session & Place & Outcome
 
 /** The runner, with its session as it goes on: in a higher epoch where another one follows. */
-export type Runner = State & RunnerFacts
+export type Runner = State & RunnerInfo
 
 const NOWHERE: Place = { pod: undefined, nodeName: undefined, gpu: undefined }
 const STAYS: Outcome = { hasFailed: false, remove: undefined, wakeAtMs: undefined }
 
 /** The runner as it is stored. */
-export function storedRunner(room: Room): RunnerFacts {
+export function storedRunner(room: Room): RunnerInfo {
   const session = storedSession(room)
   return { ...session, ...storedPlace(room, session.epoch), ...STAYS }
 }
@@ -110,7 +110,7 @@ export function runnerOf(observed: Observed, session: Session, relay: RoomRelay)
     const stored = { ...storedPlace(room, moved.epoch), nodeName: undefined }
     return { ...moved, ...stored, ...STAYS, state: 'blocked' }
   }
-  const isWrong = epochOf(pod) === moved.epoch && (wasToldAnotherRelay(pod, relay) || isOutdated(pod, room))
+  const isWrong = epochOf(pod) === moved.epoch && (hasOtherRelayURL(pod, relay) || isOutdated(pod, room))
   const wanted = isWrong ? nextRunner(moved) : moved
   return epochOf(pod) === wanted.epoch ? current(observed, wanted, pod) : stale(observed, wanted, pod)
 }
@@ -127,10 +127,10 @@ function storedPlace(room: Room, epoch: number): Place {
 }
 
 /** Which pod of a relay the runner was told does not matter: it finds the others by itself. */
-function wasToldAnotherRelay({ metadata }: Pod, relay: RoomRelay): boolean {
-  const told = metadata.annotations?.[ANNOTATIONS.relayURL] ?? ''
-  if (relay.kind === 'external') return told !== relay.url
-  return relay.kind !== 'none' && withoutPod(told) !== withoutPod(relay.binding.url)
+function hasOtherRelayURL({ metadata }: Pod, relay: RoomRelay): boolean {
+  const url = metadata.annotations?.[ANNOTATIONS.relayURL] ?? ''
+  if (relay.kind === 'external') return url !== relay.url
+  return relay.kind !== 'none' && withoutPod(url) !== withoutPod(relay.binding.url)
 }
 
 /** A runner that does not run yet is made anew when the spec changes: that may be the very cure. */
@@ -196,7 +196,7 @@ function current(observed: Observed, session: Session, pod: Pod): Runner {
 }
 
 /** What the status notes of a pod that has its node. */
-function placeOf(pod: Pod, { timestamps }: Session): Partial<RunnerFacts> {
+function placeOf(pod: Pod, { timestamps }: Session): Partial<RunnerInfo> {
   const nodeName = nodeOf(pod)
   if (nodeName === '') return {}
   const { name, uid = '' } = pod.metadata
@@ -225,7 +225,7 @@ function nodeLostMs(observed: Observed, epoch: number, pod: Pod): number | undef
   return observed.node?.exists === true && isPlaying(observed, epoch) ? undefined : nodeLostAtMs(observed, pod)
 }
 
-function nodeLost(observed: Observed, here: RunnerFacts, pod: Pod, lostMs: number): Runner {
+function nodeLost(observed: Observed, here: RunnerInfo, pod: Pod, lostMs: number): Runner {
   const { room, nowMs } = observed
   if (nowMs < lostMs) return { ...here, wakeAtMs: lostMs, state: 'nodeLost' }
   if (room.spec.session.restartPolicy === 'Never') return { ...here, hasFailed: true, state: 'nodeLost' }
@@ -234,7 +234,7 @@ function nodeLost(observed: Observed, here: RunnerFacts, pod: Pod, lostMs: numbe
 }
 
 /** Another runner follows. Where this one was stays until its pod is gone. */
-function replaced(here: RunnerFacts, remove: PodRemoval | undefined): RunnerFacts {
+function replaced(here: RunnerInfo, remove: PodRemoval | undefined): RunnerInfo {
   return { ...nextRunner(here), pod: undefined, gpu: undefined, remove }
 }
 
@@ -244,7 +244,7 @@ function evictionOf(pod: Pod): string | undefined {
 }
 
 /** A pod with a node that has not ended. */
-function started(observed: Observed, here: RunnerFacts, pod: Pod): Runner {
+function started(observed: Observed, here: RunnerInfo, pod: Pod): Runner {
   const { running, waiting } = runnerContainer(pod)?.state ?? {}
   if (isRunning(pod)) {
     const startedAt = here.timestamps.startedAt ?? running?.startedAt ?? timestamp(observed.nowMs)
@@ -259,11 +259,11 @@ function started(observed: Observed, here: RunnerFacts, pod: Pod): Runner {
 }
 
 /** A pod that ended: what kind of end it was decides whether another one follows. */
-function ended({ room, nowMs }: Observed, here: RunnerFacts, pod: Pod): Runner {
+function ended({ room, nowMs }: Observed, here: RunnerInfo, pod: Pod): Runner {
   const { resources, session } = room.spec
   const end = runnerEnd(pod, { memory: String(resources.limits['memory'] ?? 'the node has') })
   if (end === undefined || end.code === 'ERR_ROOM_CLOSED') {
-    return { ...here, state: 'finished', words: end?.words ?? farewellOf(pod) }
+    return { ...here, state: 'finished', message: end?.message ?? exitMessageOf(pod) }
   }
   const next = afterEnd({
     policy: session.restartPolicy,

@@ -11,11 +11,11 @@ import { childNames } from '../../api/room.ts'
 import type { Room, RoomPhase, RoomStatus } from '../../api/room.ts'
 import { statusChange } from '../../api/status-change.ts'
 import type { StatusChange } from '../../api/status-change.ts'
-import type { Conditions, Situation } from './conditions.ts'
-import { resumeWish } from './lifecycle.ts'
 import type { Observed } from '../state/observed.ts'
+import type { Conditions, Situation } from './conditions.ts'
+import { resumeRequest } from './lifecycle.ts'
 import type { RoomRelay } from './relay-pod.ts'
-import type { RunnerFacts, Session } from './runner.ts'
+import type { RunnerInfo, Session } from './runner.ts'
 
 /** The status of a room that is meant to run. */
 export function statusOf(observed: Observed, situation: Situation, conditions: Conditions): RoomStatus {
@@ -37,7 +37,7 @@ export function statusOf(observed: Observed, situation: Situation, conditions: C
 }
 
 /** The status of a room that is or is being suspended. What was known of the runner is told until its pod is gone. */
-export function suspendedStatus(observed: Observed, runner: RunnerFacts, conditions: Conditions): RoomStatus {
+export function suspendedStatus(observed: Observed, runner: RunnerInfo, conditions: Conditions): RoomStatus {
   const isGone = conditions.Suspended.status === 'True'
   const suspendedAt = runner.timestamps.suspendedAt ?? timestamp(observed.nowMs)
   const session = { ...runner, timestamps: { ...runner.timestamps, suspendedAt }, viewers: 0 }
@@ -54,7 +54,7 @@ function basics({ room, nowMs }: Observed, session: Session, conditions: Conditi
   const { epoch, restarts, timestamps, viewers } = session
   const { name, generation = 0 } = room.metadata
   const findings = CONDITION_TYPES.flatMap((type) => conditions[type] ?? [])
-  const resume = resumeWish(room)
+  const resume = resumeRequest(room)
   return {
     observedGeneration: generation,
     epoch,

@@ -47,7 +47,7 @@ const MAX_INT32 = 2_147_483_647
 
 /** Finds out what the relay says, and notes when players could join and when the last viewer left. */
 export function streamOf(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
-  const stream = heard(observed, relay, runner)
+  const stream = streamAtRelay(observed, relay, runner)
   const { nowMs, pod, room } = observed
   const { spectatorsOnlyAt: _, ...others } = stream.timestamps
   const spectatorsOnlyAt = spectatorsOnlySince(observed, stream)
@@ -84,8 +84,8 @@ function createdMs(pod: Pod | undefined): number {
 }
 
 /** What the relay says, and what was stored where it says nothing. */
-function heard(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
-  const { room, relayLink, relayLostAtMs, facts } = observed
+function streamAtRelay(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
+  const { room, relayLink, relayLostAtMs, info } = observed
   const { timestamps, viewers, roomID, epoch } = runner
   const encoder = isNewEpoch(room, epoch) ? undefined : room.status?.encoder
   const stored = { timestamps, viewers, roomID, encoder, wakeAtMs: undefined }
@@ -103,7 +103,7 @@ function heard(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
     const unheard = storedStream(room, epoch)
     if (unheard !== undefined) return { ...stored, ...unheard, wakeAtMs }
   }
-  if (facts !== undefined && facts.epoch >= epoch) return { ...stored, ...told(facts), wakeAtMs }
+  if (info !== undefined && info.epoch >= epoch) return { ...stored, ...reported(info), wakeAtMs }
   return { ...nobody, ...refusedBy(observed, epoch), wakeAtMs, state: 'away', detail: '' }
 }
 
@@ -111,9 +111,9 @@ function heard(observed: Observed, relay: RoomRelay, runner: Runner): Stream {
 function notRunning(runner: Runner): State {
   const away = { state: 'away', detail: '' } as const
   if (runner.state !== 'ended' && runner.state !== 'replaced') return away
-  const { code, words } = runner.end
-  if (code === 'ERR_ENCODER_UNAVAILABLE') return { ...away, noEncoder: words }
-  return code !== undefined && exitStatusOf(code) === EXIT_STATUS.refused ? { ...away, refused: words } : away
+  const { code, message } = runner.end
+  if (code === 'ERR_ENCODER_UNAVAILABLE') return { ...away, noEncoder: message }
+  return code !== undefined && exitStatusOf(code) === EXIT_STATUS.refused ? { ...away, refused: message } : away
 }
 
 function storedStream(room: Room, epoch: number): State | undefined {
@@ -129,23 +129,23 @@ function refusedBy({ refusal, nowMs }: Observed, epoch: number): { refused?: str
 }
 
 /** What the relay tells. It is not trusted with more than the schema of the status takes. */
-function told(
-  facts: RoomFacts,
+function reported(
+  info: RoomFacts,
 ): State & Pick<Stream, 'viewers' | 'players' | 'roomID'> & { encoder?: Stream['encoder'] } {
-  const figures = {
-    roomID: facts.id.slice(0, 26),
-    viewers: Math.min(MAX_INT32, facts.players + facts.spectators),
-    players: facts.players,
-    ...(facts.encoder === null ? {} : { encoder: encoderOf(facts.encoder) }),
+  const stats = {
+    roomID: info.id.slice(0, 26),
+    viewers: Math.min(MAX_INT32, info.players + info.spectators),
+    players: info.players,
+    ...(info.encoder === null ? {} : { encoder: encoderOf(info.encoder) }),
   }
-  const detail = facts.reason === '' ? '' : `: ${facts.reason}`
-  if (!hasRunner(facts)) return { ...figures, state: 'away', detail }
-  if (facts.code === 'stalled') return { ...figures, state: 'stalled', detail: facts.reason }
-  if (facts.state !== 'live') return { ...figures, state: 'connected', detail }
+  const detail = info.reason === '' ? '' : `: ${info.reason}`
+  if (!hasRunner(info)) return { ...stats, state: 'away', detail }
+  if (info.code === 'stalled') return { ...stats, state: 'stalled', detail: info.reason }
+  if (info.state !== 'live') return { ...stats, state: 'connected', detail }
   return {
-    ...figures,
+    ...stats,
     state: 'live',
-    isHardware: facts.encoder === null ? undefined : facts.encoder.type === 'hardware',
+    isHardware: info.encoder === null ? undefined : info.encoder.type === 'hardware',
   }
 }
 

@@ -2,20 +2,20 @@
 // What rooms ask of the whole cluster, kept so that asking costs nothing: which GPUs the nodes offer, who waits for which,
 // and how many rooms each relay pod carries. Only what a change concerns is worked out anew.
 
-import type { RelayPodRef } from '../../relay-pods/contract.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import type { Informer } from '../../kube/contract.ts'
 import { keyOf } from '../../kube/objects.ts'
 import type { KubeObject, Node, Pod } from '../../kube/objects.ts'
+import type { RelayPodRef } from '../../relay-pods/contract.ts'
 import type { GpuConfig } from '../state/config.ts'
 import { GPU_VENDORS } from '../state/config.ts'
 import type { ClusterGpus } from '../state/gpu.ts'
 import { INDEX, relayPlace, relayPodText } from '../state/informers.ts'
 import { waitsFor } from '../state/observed.ts'
-import type { NodeFacts, QueuePlace } from '../state/observed.ts'
-import { handlersOf, lacksHandler } from './runtime-handlers.ts'
+import type { NodeInfo, QueuePlace } from '../state/observed.ts'
 import { hasUserNamespaces, isRunnerNode } from '../state/user-namespaces.ts'
 import type { UserNamespaceNodes } from '../state/user-namespaces.ts'
+import { handlersOf, lacksHandler } from './runtime-handlers.ts'
 
 export interface ClusterViewOptions {
   nodes: Informer<Node>
@@ -57,7 +57,7 @@ export class ClusterView {
 
   /** What the cluster has. */
   get gpus(): ClusterGpus {
-    this.#gpus ??= this.#look()
+    this.#gpus ??= this.#findGpus()
     return this.#gpus
   }
 
@@ -87,7 +87,7 @@ export class ClusterView {
   }
 
   /** How a node is; undefined while that is not known. */
-  node(name: string): NodeFacts | undefined {
+  node(name: string): NodeInfo | undefined {
     const { nodes } = this.#options
     if (name === '' || !nodes.hasSynced) return undefined
     const node = nodes.get({ namespace: '', name })
@@ -117,7 +117,7 @@ export class ClusterView {
     return [...offeredBy(node), '|', ...labels, '|', ...handlersOf(node)].join(',')
   }
 
-  #look(): ClusterGpus {
+  #findGpus(): ClusterGpus {
     const { nodes, deviceClasses } = this.#options
     const resources = new Set<string>()
     const labelValues = new Map<string, Set<string>>(this.#labels.map((label) => [label, new Set()]))
@@ -241,7 +241,7 @@ function indexIn(queue: readonly Pod[], age: string): number {
  * How many rooms each relay pod carries: those that the cache shows there, and those that were given a place a moment ago
  * and are not in the cache yet. Without the latter, rooms that are applied at once would all take the same place.
  */
-export class Places {
+export class RelayPlacements {
   readonly #rooms: Informer<Room>
   /** Places that the cache does not show yet, by uid of the room. */
   readonly #given = new Map<string, string>()

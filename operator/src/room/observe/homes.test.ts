@@ -9,8 +9,8 @@ import { ROOMS } from '../../api/room.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import { resources } from '../../kube/objects.ts'
 import type { Pod } from '../../kube/objects.ts'
-import { Homes } from './homes.ts'
 import { POD_INDEXERS, ROOM_INDEXERS } from '../state/informers.ts'
+import { Homes } from './homes.ts'
 
 const PLAYS = statusOf('NotSuspended')
 const RESTS = statusOf('UserSuspended')

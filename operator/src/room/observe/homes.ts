@@ -8,10 +8,10 @@ import { childNames } from '../../api/room.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import { keyOf } from '../../kube/objects.ts'
 import type { ObjectKey } from '../../kube/objects.ts'
+import { savesClaim } from '../children/pod.ts'
 import { INDEX, roomOf } from '../state/informers.ts'
 import type { RoomInformers } from '../state/informers.ts'
 import { isTerminal } from '../state/observed.ts'
-import { savesClaim } from '../children/pod.ts'
 
 export class Homes {
   readonly #informers: Pick<RoomInformers, 'rooms' | 'pods'>

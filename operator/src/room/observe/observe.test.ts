@@ -3,21 +3,21 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RoomFacts } from '@nestri/protocol'
-import { aRoom, aStatus, facts } from '../../../test/support/room-fixtures.ts'
+import { aRoom, aStatus, aRoomInfo } from '../../../test/support/room-fixtures.ts'
 import { findRunner } from './observe.ts'
 
 const BOUND = { namespace: 'play', relay: 'main', pod: 'main-0' }
 
 /** Where the runner is, for what relay pods say; `main-0 gone` = at none of them. */
 function find(said: Record<string, Partial<RoomFacts>>, cut: readonly string[] = []): string {
-  const places = Object.entries(said).map(([pod, change]) => ({
+  const locations = Object.entries(said).map(([pod, change]) => ({
     pod: { ...BOUND, relay: pod.replace(/-\d+$/, ''), pod },
-    facts: facts(change),
+    info: aRoomInfo(change),
   }))
   const { pod, isThere } = findRunner(
     aRoom({}, aStatus({ epoch: 2 })),
     { bound: BOUND, relayRoom: 'play.doom' },
-    { places: () => places, isConnected: (one) => !cut.includes(one.pod) },
+    { locations: () => locations, isConnected: (one) => !cut.includes(one.pod) },
   )
   return isThere ? pod.pod : `${pod.pod} gone`
 }

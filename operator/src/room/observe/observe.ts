@@ -4,28 +4,28 @@
 
 import type { Clock } from '@nestri/runtime'
 import { relayRoomName } from '../../api/labels.ts'
-import type { RelayPodRef, RoomsAtRelays } from '../../relay-pods/contract.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import type { KubeClient } from '../../kube/contract.ts'
 import { resources } from '../../kube/objects.ts'
 import type { PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
-import type { ClusterView, Places } from './cluster.ts'
+import type { RelayPodRef, RoomsAtRelays } from '../../relay-pods/contract.ts'
+import { savesClaim } from '../children/pod.ts'
 import type { RoomConfig } from '../state/config.ts'
-import { EarlierSigners } from './earlier-signers.ts'
-import { Homes } from './homes.ts'
 import { INDEX } from '../state/informers.ts'
 import type { RoomInformers } from '../state/informers.ts'
 import { hasRunner, isTerminal, storedSigner } from '../state/observed.ts'
-import type { Observed, PodRefusal, SavesFacts } from '../state/observed.ts'
-import { savesClaim } from '../children/pod.ts'
+import type { Observed, PodRefusal, SavesInfo } from '../state/observed.ts'
+import type { ClusterView, RelayPlacements } from './cluster.ts'
+import { EarlierSigners } from './earlier-signers.ts'
+import { Homes } from './homes.ts'
 
 export interface ObserverOptions {
   client: KubeClient
   informers: RoomInformers
-  facts: RoomsAtRelays
+  watcher: RoomsAtRelays
   cluster: ClusterView
-  places: Places
+  placements: RelayPlacements
   config: RoomConfig
   clock: Clock
 }
@@ -54,14 +54,14 @@ export class Observer {
   }
 
   async observe(room: Room, podRefusal: PodRefusal | undefined, signal: AbortSignal): Promise<Observed> {
-    const { informers, facts, cluster, places, config, clock } = this.#options
+    const { informers, watcher, cluster, placements, config, clock } = this.#options
     const { name, namespace = '' } = room.metadata
     const relays = [...informers.relays.list()]
     const signer = storedSigner(room) ?? (await this.#earlierSigners.find(room, relays, signal))
     const pod = informers.pods.get({ namespace, name: childNames.pod(name) })
     const relayRoom = relayRoomName({ namespace, name })
     const bound = relayPodOf(room)
-    const found = bound && findRunner(room, { bound, relayRoom }, facts)
+    const found = bound && findRunner(room, { bound, relayRoom }, watcher)
     const at = found?.pod
     return {
       nowMs: clock.unixMs(),
@@ -79,13 +79,13 @@ export class Observer {
       userNamespaces: cluster.userNamespaces,
       relays,
       signer,
-      removedLinks: signer && facts.removedLinks(signer, relayRoom),
+      removedLinks: signer && watcher.removedLinks(signer, relayRoom),
       boundRooms: (relay, relayPod) =>
-        places.takenBesides(room, { namespace: relay.namespace, relay: relay.name, pod: relayPod }),
+        placements.takenBesides(room, { namespace: relay.namespace, relay: relay.name, pod: relayPod }),
       ...(found === undefined ? { relayLink: 'unknown' } : this.#relayLink(room, found)),
       relayPod: at?.pod,
-      facts: at && facts.factsAt(at, relayRoom),
-      refusal: at && facts.refusalAt(at, relayRoom),
+      info: at && watcher.infoAt(at, relayRoom),
+      refusal: at && watcher.refusalAt(at, relayRoom),
       queue: pod === undefined ? undefined : cluster.place(pod),
       podRefusal,
     }
@@ -95,10 +95,10 @@ export class Observer {
     room: Room,
     { pod: at, isThere }: ReturnType<typeof findRunner>,
   ): Pick<Observed, 'relayLink' | 'relayLostAtMs'> {
-    const { facts, clock, config } = this.#options
+    const { watcher, clock, config } = this.#options
     const uid = room.metadata.uid ?? ''
     if (isThere) this.#roaming.delete(uid)
-    if (facts.isConnected(at)) {
+    if (watcher.isConnected(at)) {
       this.#unseen.delete(uid)
       const roamsMs = isThere ? 0 : this.#leftToRoamMs(room, at)
       if (roamsMs <= 0) return { relayLink: 'connected' }
@@ -124,7 +124,7 @@ export class Observer {
     return sinceMs + config.roamMs - clock.monotonicMs()
   }
 
-  async #saves(room: Room, pod: Pod | undefined, signal: AbortSignal): Promise<SavesFacts> {
+  async #saves(room: Room, pod: Pod | undefined, signal: AbortSignal): Promise<SavesInfo> {
     const { informers, client } = this.#options
     const name = savesClaim(room)
     if (name === undefined) return { claim: undefined, usedBy: undefined }
@@ -143,7 +143,7 @@ export class Observer {
     return { claim, usedBy: pod === undefined && !shared ? other?.metadata.name : undefined, leavingUser }
   }
 
-  #ifLeaving(pod: Pod | undefined): SavesFacts['leavingUser'] {
+  #ifLeaving(pod: Pod | undefined): SavesInfo['leavingUser'] {
     if (pod?.metadata.deletionTimestamp === undefined) return undefined
     return { pod, node: this.#options.cluster.node(pod.spec?.nodeName ?? '') }
   }
@@ -159,17 +159,17 @@ function relayPodOf({ status }: Room): RelayPodRef | undefined {
 export function findRunner(
   { status, metadata }: Room,
   { bound, relayRoom }: { bound: RelayPodRef; relayRoom: string },
-  relays: Pick<RoomsAtRelays, 'places' | 'isConnected'>,
+  relays: Pick<RoomsAtRelays, 'locations' | 'isConnected'>,
 ): { pod: RelayPodRef; isThere: boolean } {
-  const found = relays.places(relayRoom).filter(
-    ({ pod, facts }) =>
+  const found = relays.locations(relayRoom).filter(
+    ({ pod, info }) =>
       // Relays other than the room's own may say what they like of it.
       pod.namespace === bound.namespace &&
       pod.relay === bound.relay &&
-      facts.epoch === status?.epoch &&
+      info.epoch === status?.epoch &&
       // A room that was deleted and made again counts its epochs anew.
-      (facts.uid === undefined || facts.uid === metadata.uid) &&
-      hasRunner(facts) &&
+      (info.uid === undefined || info.uid === metadata.uid) &&
+      hasRunner(info) &&
       relays.isConnected(pod),
   )
   const [place] = found.toSorted((a, b) => Number(b.pod.pod === bound.pod) - Number(a.pod.pod === bound.pod))

@@ -5,8 +5,8 @@ import { test } from 'node:test'
 import { aPod, merged, NOW_MS, unscheduled } from '../../../test/support/room-fixtures.ts'
 import { timestamp } from '../../api/conditions.ts'
 import type { Pod } from '../../kube/objects.ts'
-import { GpuQueues } from './cluster.ts'
 import { waitsFor } from '../state/observed.ts'
+import { GpuQueues } from './cluster.ts'
 
 const NVIDIA = 'nvidia.com/gpu'
 

@@ -6,10 +6,10 @@ import { TestCache } from '../../../test/support/cache.ts'
 import { aRoom } from '../../../test/support/room-fixtures.ts'
 import { resources } from '../../kube/objects.ts'
 import type { Node } from '../../kube/objects.ts'
-import { ClusterView } from './cluster.ts'
 import { DEFAULT_GPU_CONFIG as gpu } from '../state/config.ts'
 import { chooseGpu } from '../state/gpu.ts'
 import { DEVICE_CLASSES, RUNTIME_CLASSES } from '../state/informers.ts'
+import { ClusterView } from './cluster.ts'
 import type { RuntimeClass } from './runtime-handlers.ts'
 
 function aNode(name: string, gpus: number, handlers: string[], labels: Record<string, string> = {}): Node {

@@ -62,7 +62,7 @@ export function chooseGpu(spec: GpuSpec, config: GpuConfig, cluster: ClusterGpus
   const offered = vendors.find((vendor) => isOffered(spec, config[vendor], cluster))
   // A vendor that is named is asked for although no node has it now: an autoscaler may bring one.
   const vendor = offered ?? (spec.vendor === 'auto' ? namedBy(spec, config) : spec.vendor)
-  if (vendor === undefined) return { kind: 'missing', wanted: wantedWords(vendors, config) }
+  if (vendor === undefined) return { kind: 'missing', wanted: formatWanted(vendors, config) }
   const choice = takesClaim(spec, config[vendor], cluster)
     ? claim(spec, vendor, config[vendor], cluster)
     : extendedResource(spec, vendor, config[vendor], cluster)
@@ -200,7 +200,7 @@ function claim(spec: GpuSpec, vendor: GpuVendor, config: GpuVendorConfig, cluste
   }
 }
 
-function wantedWords(vendors: readonly GpuVendor[], config: GpuConfig): string {
+function formatWanted(vendors: readonly GpuVendor[], config: GpuConfig): string {
   return `a GPU (${vendors.flatMap((vendor) => [...config[vendor].resources]).join(', ')}, or a device class of a DRA driver)`
 }
 

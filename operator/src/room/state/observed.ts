@@ -34,20 +34,20 @@ export interface Signer {
 }
 
 /** The node of the runner. */
-export interface NodeFacts {
+export interface NodeInfo {
   exists: boolean
   /** Since when it does not answer, in Unix ms; undefined = it does. */
   notReadySinceMs: number | undefined
 }
 
 /** The volume for saved games. */
-export interface SavesFacts {
+export interface SavesInfo {
   /** undefined = it is not there (yet). */
   claim: PersistentVolumeClaim | undefined
   /** Another pod that uses it, where it can be mounted once. */
   usedBy: string | undefined
   /** Another room's pod that mounts it and is being deleted. */
-  leavingUser?: { pod: Pod; node: NodeFacts | undefined } | undefined
+  leavingUser?: { pod: Pod; node: NodeInfo | undefined } | undefined
   /** The claim named after the room. It differs from `claim` when the room has moved on to a home or an existing claim. */
   ownClaim?: PersistentVolumeClaim | undefined
 }
@@ -73,10 +73,10 @@ export interface Observed {
   room: Room
   /** Whatever pod has the runner's name. */
   pod: Pod | undefined
-  node: NodeFacts | undefined
+  node: NodeInfo | undefined
   /** Whether any node of the cluster is not ready, and so may hold volumes that it cannot release. */
   hasUnreadyNode: boolean
-  saves: SavesFacts
+  saves: SavesInfo
   /** The room that has the home of this one; asked when it is decided, because another room may be given it until then. */
   homeUser: () => string | undefined
   cluster: ClusterGpus
@@ -98,7 +98,7 @@ export interface Observed {
   /** When an unknown link counts as lost, in Unix ms. */
   relayLostAtMs?: number
   /** What that pod says of the room. */
-  facts: RoomFacts | undefined
+  info: RoomFacts | undefined
   refusal: RunnerRefusal | undefined
   /** Place among the rooms that wait for the same GPU. */
   queue: QueuePlace | undefined
@@ -186,6 +186,6 @@ export function hasRunner({ state, code }: RoomFacts): boolean {
 }
 
 /** Whether the relay says that the runner of this epoch plays now. */
-export function isPlaying({ relayLink, facts }: Observed, epoch: number): boolean {
-  return relayLink === 'connected' && facts?.state === 'live' && facts.epoch === epoch
+export function isPlaying({ relayLink, info }: Observed, epoch: number): boolean {
+  return relayLink === 'connected' && info?.state === 'live' && info.epoch === epoch
 }

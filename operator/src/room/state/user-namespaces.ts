@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which runner pods get a user namespace of their own where nobody said: those that can have one wherever they land. Pure.
 
-import type { Node } from '../../kube/objects.ts'
 import type { Room } from '../../api/room.ts'
+import type { Node } from '../../kube/objects.ts'
 import type { RoomConfig } from './config.ts'
 import type { GpuChoice } from './gpu.ts'
 

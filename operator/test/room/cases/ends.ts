@@ -11,7 +11,7 @@ import {
   aPod,
   aRoom,
   aStatus,
-  facts,
+  aRoomInfo,
   merged,
   onNode,
   running,
@@ -194,7 +194,7 @@ test('a runner on a lost node is replaced after a while, without waiting for the
   )
   const due = decide({ room, pod, node, nowMs: NOW_MS + 50_000 })
   assert.deepEqual([due.status.epoch, due.deletePod], [2, { uid: 'pod-uid', gracePeriodSeconds: 0 }])
-  const plays = decide({ room, pod, node, nowMs: NOW_MS + 50_000, facts: facts() })
+  const plays = decide({ room, pod, node, nowMs: NOW_MS + 50_000, info: aRoomInfo() })
   assert.deepEqual([plays.status.epoch, reasons(plays)['Streaming']], [1, 'Live'], 'a room that plays is left alone')
   const fresh = decide({ room, pod, node: { exists: false, notReadySinceMs: undefined } })
   assert.deepEqual([fresh.status.epoch, fresh.wakeAtMs], [1, NOW_MS + 10_000], 'the node may be newer than the cache')

@@ -7,7 +7,7 @@ import type { RoomFacts } from '@nestri/protocol'
 import { ANNOTATIONS } from '../../../src/api/labels.ts'
 import type { Observed } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
-import { aPod, aRoom, aStatus, facts, merged, running } from '../../support/room-fixtures.ts'
+import { aPod, aRoom, aStatus, aRoomInfo, merged, running } from '../../support/room-fixtures.ts'
 
 type Encoder = Partial<NonNullable<RoomFacts['encoder']>>
 
@@ -22,7 +22,7 @@ function playing(encoder: Encoder, spec: Parameters<typeof aRoom>[0] = {}, vendo
   return {
     room: aRoom({ gpu: { mode: 'exclusive' }, ...spec }, aStatus()),
     pod: aPod({ ...running(), metadata: { annotations } }),
-    facts: merged(facts(), { encoder } as Partial<RoomFacts>),
+    info: merged(aRoomInfo(), { encoder } as Partial<RoomFacts>),
   }
 }
 
@@ -54,9 +54,9 @@ test('what the spec leaves to the processor is no fault', () => {
 test('what is known of a GPU lasts as long as its runner, and rooms without one say nothing', () => {
   const what = playing({ renderer: 'software' })
   const room = stored(decide(what), what.room)
-  assert.equal(reasons(decide({ ...what, room, facts: undefined }))['GPUUsed'], 'DrawnOnCPU')
+  assert.equal(reasons(decide({ ...what, room, info: undefined }))['GPUUsed'], 'DrawnOnCPU')
   assert.equal(reasons(decide({ room }))['GPUUsed'], 'NotKnown')
   assert.equal(reasons(decide({ room: merged(room, { spec: { suspend: true } }) }))['GPUUsed'], 'NotKnown')
-  const without = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), facts: facts() })
+  const without = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), info: aRoomInfo() })
   assert.equal(reasons(without)['GPUUsed'], undefined)
 })

@@ -7,7 +7,7 @@ import type { Room } from '../../../src/api/room.ts'
 import { isAsleep } from '../../../src/room/decide/lifecycle.ts'
 import type { Observed } from '../../../src/room/state/observed.ts'
 import { decide, reasons, stored } from '../../support/decisions.ts'
-import { NOW_MS, aPod, aRelay, aRoom, aStatus, facts, running } from '../../support/room-fixtures.ts'
+import { NOW_MS, aPod, aRelay, aRoom, aStatus, aRoomInfo, running } from '../../support/room-fixtures.ts'
 
 type Step = [atSeconds: number, seen: Partial<Observed>]
 
@@ -23,16 +23,16 @@ function after(session: Partial<Room['spec']['session']>, ...steps: Step[]): { r
   return { room, suspended }
 }
 
-const EMPTY = { facts: facts() }
-const PLAYED = { facts: facts({ players: 1, spectators: 1 }) }
-const WATCHED = { facts: facts({ spectators: 1 }) }
+const EMPTY = { info: aRoomInfo() }
+const PLAYED = { info: aRoomInfo({ players: 1, spectators: 1 }) }
+const WATCHED = { info: aRoomInfo({ spectators: 1 }) }
 const NO_RELAY_POD = { relays: [aRelay({ replicas: 0 })], relayLink: 'lost' } as const
 
 const NOT_LIVE: Record<string, Partial<Observed>> = {
-  'whose picture has stalled': { facts: facts({ state: 'waiting', code: 'stalled' }) },
-  'whose runner is away': { facts: facts({ state: 'waiting', code: 'runner-lost' }) },
+  'whose picture has stalled': { info: aRoomInfo({ state: 'waiting', code: 'stalled' }) },
+  'whose runner is away': { info: aRoomInfo({ state: 'waiting', code: 'runner-lost' }) },
   'whose runner is away while a tab stays open': {
-    facts: facts({ state: 'waiting', code: 'runner-lost', players: 1 }),
+    info: aRoomInfo({ state: 'waiting', code: 'runner-lost', players: 1 }),
   },
   'that its relay has forgotten': {},
   'whose relay is scaled to zero': NO_RELAY_POD,

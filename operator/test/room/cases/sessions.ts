@@ -12,7 +12,7 @@ import {
   aRelay,
   aRoom,
   aStatus,
-  facts,
+  aRoomInfo,
   merged,
   running,
   terminated,
@@ -29,11 +29,11 @@ test('a preempted room is suspended with its saves kept', () => {
 })
 
 test('a suspended room gives up its pod and its relay, and comes back in a higher epoch', () => {
-  const live = stored(decide({ room: aRoom({}, aStatus()), pod: aPod(running()), facts: facts({ players: 1 }) }))
+  const live = stored(decide({ room: aRoom({}, aStatus()), pod: aPod(running()), info: aRoomInfo({ players: 1 }) }))
   const ending = decide({
     room: { ...aRoom({ suspend: true }), status: live.status ?? {} },
     pod: aPod(running()),
-    facts: facts(),
+    info: aRoomInfo(),
   })
   assert.deepEqual(
     [ending.status.phase, condition(ending, 'Suspended').status, ending.deletePod?.uid],
@@ -57,9 +57,9 @@ test('a suspended room gives up its pod and its relay, and comes back in a highe
 test('a room that nobody watches is suspended, and starts again only when it is asked to', () => {
   const room = aRoom({ session: { idleTimeoutSeconds: 60 } }, aStatus({ timestamps: { readyAt: timestamp(NOW_MS) } }))
   const pod = aPod(running())
-  assert.equal(decide({ room, pod, facts: facts() }).wakeAtMs, NOW_MS + 60_000)
-  assert.equal(decide({ room, pod, facts: facts({ players: 1 }), nowMs: NOW_MS + 90_000 }).status.phase, 'Streaming')
-  const idle = decide({ room, pod, facts: facts(), nowMs: NOW_MS + 60_000 })
+  assert.equal(decide({ room, pod, info: aRoomInfo() }).wakeAtMs, NOW_MS + 60_000)
+  assert.equal(decide({ room, pod, info: aRoomInfo({ players: 1 }), nowMs: NOW_MS + 90_000 }).status.phase, 'Streaming')
+  const idle = decide({ room, pod, info: aRoomInfo(), nowMs: NOW_MS + 60_000 })
   assert.deepEqual(
     [idle.status.phase, reasons(idle)['Suspended'], idle.deletePod?.uid],
     ['Suspending', 'IdleTimeout', 'pod-uid'],
@@ -81,7 +81,7 @@ test('a session ends when it has lasted as long as it may', () => {
     { session: { maxDurationSeconds: 60 } },
     aStatus({ timestamps: { startedAt: timestamp(NOW_MS - 60_000) } }),
   )
-  const plan = decide({ room, pod: aPod(running()), facts: facts({ players: 1 }) })
+  const plan = decide({ room, pod: aPod(running()), info: aRoomInfo({ players: 1 }) })
   assert.equal(reasons(plan)['Suspended'], 'MaxDuration')
 })
 
@@ -96,7 +96,7 @@ test('a runner that ends in order ends the session', () => {
 })
 
 test('until the relay has been heard, what was known holds; without it nothing is claimed', () => {
-  const live = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), facts: facts({ players: 2 }) })
+  const live = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), info: aRoomInfo({ players: 2 }) })
   const restarted = decide({ room: stored(live), pod: aPod(running()), relayLink: 'unknown', nowMs: NOW_MS + 60_000 })
   assert.deepEqual(restarted.status, live.status)
   const lost = decide({ room: stored(live), pod: aPod(running()), relayLink: 'lost' })
@@ -110,13 +110,17 @@ test('a picture that stands still is told as VideoStalled', () => {
   const plan = decide({
     room: aRoom({}, aStatus()),
     pod: aPod(running()),
-    facts: facts({ state: 'waiting', code: 'stalled', reason: 'no picture for 5 s at stage encoder' }),
+    info: aRoomInfo({ state: 'waiting', code: 'stalled', reason: 'no picture for 5 s at stage encoder' }),
   })
   assert.match(condition(plan, 'Streaming').message ?? '', /stands still: no picture for 5 s/)
 })
 
 test('facts of an earlier incarnation are not those of this one', () => {
-  const plan = decide({ room: aRoom({}, aStatus({ epoch: 2 })), pod: aPod(running(), 2), facts: facts({ epoch: 1 }) })
+  const plan = decide({
+    room: aRoom({}, aStatus({ epoch: 2 })),
+    pod: aPod(running(), 2),
+    info: aRoomInfo({ epoch: 1 }),
+  })
   assert.equal(reasons(plan)['RelayConnected'], 'WaitingForRunner')
 })
 
@@ -133,9 +137,9 @@ test('viewers of a relay that restarts get the whole idle time to come back', ()
     relayLink: 'unknown',
   })
   assert.deepEqual([away.status.participants?.count, reasons(away)['Ready']], [0, 'RelayNotReady'])
-  const back = decide({ room: stored(away, room), pod, facts: facts(), nowMs: NOW_MS + 5_000 })
+  const back = decide({ room: stored(away, room), pod, info: aRoomInfo(), nowMs: NOW_MS + 5_000 })
   assert.deepEqual([reasons(back)['Suspended'], back.wakeAtMs], ['NotSuspended', NOW_MS + 60_000])
-  const late = decide({ room: stored(back, room), pod, facts: facts(), nowMs: NOW_MS + 60_000 })
+  const late = decide({ room: stored(back, room), pod, info: aRoomInfo(), nowMs: NOW_MS + 60_000 })
   assert.equal(reasons(late)['Suspended'], 'IdleTimeout')
 })
 

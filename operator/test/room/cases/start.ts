@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { timestamp } from '../../../src/api/conditions.ts'
 import type { RoomStatus } from '../../../src/api/room.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
-import { NOW_MS, aPod, aRoom, facts, onNode, running } from '../../support/room-fixtures.ts'
+import { NOW_MS, aPod, aRoom, aRoomInfo, onNode, running } from '../../support/room-fixtures.ts'
 
 test('a room that was just applied gets a relay, epoch 1 and a pod', () => {
   const plan = decide({})
@@ -59,13 +59,13 @@ test('the columns tell the way from a place to a picture in order', () => {
   const connected = decide({
     room: stored(runs),
     pod,
-    facts: facts({ state: 'waiting', code: 'starting', reason: 'no picture yet' }),
+    info: aRoomInfo({ state: 'waiting', code: 'starting', reason: 'no picture yet' }),
   })
   assert.deepEqual(
     [reasons(connected)['RelayConnected'], reasons(connected)['Streaming']],
     ['Connected', 'WaitingForMedia'],
   )
-  const live = decide({ room: stored(connected), pod, facts: facts() })
+  const live = decide({ room: stored(connected), pod, info: aRoomInfo() })
   assert.deepEqual(
     live.events.map(({ type, reason }) => [type, reason]),
     [['Normal', 'Streaming']],
@@ -74,11 +74,11 @@ test('the columns tell the way from a place to a picture in order', () => {
   assert.deepEqual(live.status.encoder, { name: 'x264enc', codec: 'h264', zeroCopy: false, fallbackReason: 'no GPU' })
   assert.equal(live.status.roomID, '01JROOM000000000000000000A')
   assert.equal(live.status.timestamps?.readyAt, timestamp(NOW_MS))
-  const watched = decide({ room: stored(live), pod, facts: facts({ players: 1, spectators: 2 }) })
+  const watched = decide({ room: stored(live), pod, info: aRoomInfo({ players: 1, spectators: 2 }) })
   assert.deepEqual([watched.status.phase, watched.status.participants?.count], ['Streaming', 3])
-  const left = decide({ room: stored(watched), pod, facts: facts(), nowMs: NOW_MS + 60_000 })
+  const left = decide({ room: stored(watched), pod, info: aRoomInfo(), nowMs: NOW_MS + 60_000 })
   assert.deepEqual([left.status.phase, left.status.timestamps?.lastActivityAt], ['Idle', timestamp(NOW_MS + 60_000)])
-  const later = decide({ room: stored(left), pod, facts: facts(), nowMs: NOW_MS + 90_000 })
+  const later = decide({ room: stored(left), pod, info: aRoomInfo(), nowMs: NOW_MS + 90_000 })
   assert.deepEqual(later.status, left.status, 'nothing moves while nothing happens')
 })
 

@@ -6,8 +6,8 @@ import { test } from 'node:test'
 import { timestamp } from '../../../src/api/conditions.ts'
 import type { Room } from '../../../src/api/room.ts'
 import type { PersistentVolumeClaim } from '../../../src/kube/objects.ts'
-import type { SavesFacts } from '../../../src/room/state/observed.ts'
 import { ownerOf } from '../../../src/room/children/pod.ts'
+import type { SavesInfo } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
 import { NOW_MS, aPod, aRoom, aStatus, merged, running, terminated, unscheduled } from '../../support/room-fixtures.ts'
 
@@ -16,7 +16,7 @@ const HOME = { storage: { home: { name: 'ada', size: '20Gi' } } }
 const OWNED = { ownerReferences: [ownerOf(aRoom())] }
 const DELETED = { deletionTimestamp: timestamp(NOW_MS) }
 
-function savesWith(metadata: object): SavesFacts {
+function savesWith(metadata: object): SavesInfo {
   const claim = { metadata: { name: 'doom-saves', ...metadata } } as PersistentVolumeClaim
   return { claim, ownClaim: claim, usedBy: undefined }
 }

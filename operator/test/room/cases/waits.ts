@@ -13,7 +13,7 @@ import {
   aRelay,
   aRoom,
   aStatus,
-  facts,
+  aRoomInfo,
   merged,
   running,
   unscheduled,
@@ -116,7 +116,7 @@ test('a relay that is drained keeps its room until it is gone', () => {
     room: aRoom({}, aStatus()),
     relays: [aRelay({ pods })],
     pod: aPod(running()),
-    facts: facts(),
+    info: aRoomInfo(),
   })
   assert.deepEqual([reasons(plan)['RelayAssigned'], plan.status.phase], ['Draining', 'Draining'])
   assert.equal(plan.status.epoch, 1)
@@ -250,7 +250,7 @@ test('no image of the configuration is needed where the room names one', () => {
 })
 
 test('a relay that was deleted under its room is not claimed to carry a stream', () => {
-  const live = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), facts: facts({ players: 1 }) })
+  const live = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), info: aRoomInfo({ players: 1 }) })
   const first = decide({ room: stored(live), pod: aPod(running()), relays: [], relayLink: 'unknown' })
   assert.deepEqual(
     [reasons(first)['RelayAssigned'], reasons(first)['Streaming'], first.status.participants?.count],

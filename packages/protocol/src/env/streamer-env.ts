@@ -2,11 +2,11 @@
 // The table of the runner's environment. A runner container works on these variables alone. Names without NESTRI_ are
 // those of the predecessors, so that their users' files work; defaults are those of the custom resource.
 
+import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '../messages/limits.ts'
+import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
 import { parseCommand, quoteCommand } from './command-line.ts'
 import { booleanVariable, choiceVariable, enumVariable, integerVariable, textVariable, logVariables } from './env.ts'
 import type { EnvValues, Variable } from './env.ts'
-import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '../messages/limits.ts'
-import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
 import { lifecycleVariables } from './streamer-lifecycle-env.ts'
 import { STUN_PORT, STUN_SERVER } from './stun.ts'
 

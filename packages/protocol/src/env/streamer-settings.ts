@@ -2,10 +2,10 @@
 // Maps a NestriRoom to the runner's environment (`toStreamerEnv`) and parses that back into settings
 // (`fromStreamerEnv`), which is the runner's only configuration. Pure.
 
-import { formatEnv, parseEnv, variableNames } from './env.ts'
-import type { Environment, EnvProblem, Variable } from './env.ts'
 import { flavorCommand } from '../room/flavors.ts'
 import type { NestriRoomSpec } from '../room/nestri-room.gen.ts'
+import { formatEnv, parseEnv, variableNames } from './env.ts'
+import type { Environment, EnvProblem, Variable } from './env.ts'
 import { relayEnv } from './relay-env.ts'
 import { streamerEnv } from './streamer-env.ts'
 import type { StreamSettings } from './streamer-env.ts'

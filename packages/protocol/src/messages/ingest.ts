@@ -3,9 +3,9 @@
 // runner offers (webrtcbin) and the relay answers. The socket carries parameters and figures, never media or input.
 
 import * as v from 'valibot'
-import { encoderFacts, streamStats } from './room-info.ts'
 import { MAX_OTHER_RELAYS } from './limits.ts'
-import { counter, figure, origin, roomName, sdp, shortText, text, token } from './message.ts'
+import { counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
+import { encoderFacts, streamStats } from './room-info.ts'
 
 /** Version of this file's messages. */
 export const INGEST_VERSION = 1
@@ -13,7 +13,7 @@ export const INGEST_VERSION = 1
 /** SCTP stream id on which the runner sends its frame echo towards the relay (`encodeEcho` in input.ts). */
 export const ECHO_STREAM_ID = 100
 
-const bitrateRange = v.object({ minKbps: figure, startKbps: figure, maxKbps: figure })
+const bitrateRange = v.object({ minKbps: measure, startKbps: measure, maxKbps: measure })
 
 const announce = v.object({
   type: v.literal('announce'),
@@ -61,7 +61,7 @@ const answer = v.object({ type: v.literal('answer'), negotiation: counter, sdp }
 /** At most once a second. Follows the estimate of the player in seat 0, never that of spectators. */
 const targetBitrate = v.object({
   type: v.literal('target-bitrate'),
-  bitrateKbps: figure,
+  bitrateKbps: measure,
   reason: shortText,
   /** The player wants half the frames, each with twice the bits. */
   halved: v.exactOptional(v.boolean()),

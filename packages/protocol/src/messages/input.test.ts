@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { MAX_HELD_CODES, MAX_INPUT_BYTES } from '../messages/limits.ts'
+import { decodeRumble } from './gamepad.ts'
 import { channelOf, decodeEcho, decodeInput, encodeEcho, encodeInput, MAX_TEXT_BYTES } from './input.ts'
 import type { InputEvent, InputMessage } from './input.ts'
-import { decodeRumble } from './gamepad.ts'
-import { MAX_HELD_CODES, MAX_INPUT_BYTES } from '../messages/limits.ts'
 
 interface Golden {
   /** `encodes: false` = decoded to the message, but written differently by our own encoder. */

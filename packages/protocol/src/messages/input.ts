@@ -90,7 +90,7 @@ const TYPE = {
 } as const
 const HEADER_BYTES = 8
 /** Sticks and triggers of a gamepad. */
-const PAD_BYTES = 10
+const GAMEPAD_BYTES = 10
 
 /** Which data channel an event belongs on, unless motion goes before a press. */
 export function channelOf(event: InputEvent): 'input' | 'motion' {
@@ -150,7 +150,7 @@ export function encodeInput(message: InputMessage): Uint8Array<ArrayBuffer> {
       view.setUint8(1, message.pad)
       break
     case 'pad':
-      writePad(view, message)
+      writeGamepad(view, message)
       break
     case 'release':
       break
@@ -187,13 +187,13 @@ export function decodeInput(bytes: Uint8Array): InputMessage | undefined {
       return exact(0) ? { type: 'locks', caps: (locks & 1) !== 0, num: (locks & 2) !== 0, seq } : undefined
     }
     default: {
-      const event = decodeMotion(type, view) ?? decodePad(type, view) ?? decodeContents(type, bytes)
+      const event = decodeMotion(type, view) ?? decodeGamepad(type, view) ?? decodeContents(type, bytes)
       return event === undefined ? undefined : { ...event, seq }
     }
   }
 }
 
-function writePad(view: DataView, { pad, buttons, sticks, triggers }: PadState & { pad: number }): void {
+function writeGamepad(view: DataView, { pad, buttons, sticks, triggers }: PadState & { pad: number }): void {
   view.setUint8(1, pad)
   view.setUint16(2, buttons, true)
   sticks.forEach((value, i) => {
@@ -204,11 +204,11 @@ function writePad(view: DataView, { pad, buttons, sticks, triggers }: PadState &
 }
 
 /** The messages about one of the page's gamepads. */
-function decodePad(type: number, view: DataView): InputEvent | undefined {
+function decodeGamepad(type: number, view: DataView): InputEvent | undefined {
   const pad = view.getUint8(1)
   if (pad >= MAX_PADS) return undefined
   if (type === TYPE.unplug && view.byteLength === HEADER_BYTES) return { type: 'unplug', pad }
-  if (type !== TYPE.pad || view.byteLength !== HEADER_BYTES + PAD_BYTES) return undefined
+  if (type !== TYPE.pad || view.byteLength !== HEADER_BYTES + GAMEPAD_BYTES) return undefined
   const stick = (i: number): number => view.getInt16(HEADER_BYTES + 2 * i, true)
   return {
     type: 'pad',
@@ -316,7 +316,7 @@ function bodyLength(message: InputMessage, body: Uint8Array | undefined, codes: 
     case 'unplug':
       return 0
     case 'pad':
-      return PAD_BYTES
+      return GAMEPAD_BYTES
   }
 }
 

@@ -3,10 +3,10 @@
 // One stream for each room and pair; media and input take a way of their own, from worker to worker.
 
 import * as v from 'valibot'
-import { linkChain } from './access.ts'
 import { ERRORS, NestriError } from '../errors/errors.ts'
 import type { ErrorCode } from '../errors/errors.ts'
-import { chosenName, counter, figure, roomName, shortText, text } from './message.ts'
+import { linkChain } from './access.ts'
+import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
 import { moderation, quality, relayToViewer, seatAction } from './signaling.ts'
 
 const port = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535))
@@ -37,13 +37,13 @@ export type PipedStreams = v.InferOutput<typeof pipedStreams>
 const failure = v.object({ code: shortText, values: v.record(shortText, v.union([text, v.number()])) })
 
 /** What a player's link does, measured where the player is. Units as in their names; counters since the link began. */
-const linkFigures = v.object({
-  estimateKbps: v.nullable(figure),
-  rttMs: v.nullable(figure),
-  recentLossFraction: figure,
-  packetsSent: figure,
-  bytesSent: figure,
-  packetsLost: figure,
+const linkStats = v.object({
+  estimateKbps: v.nullable(measure),
+  rttMs: v.nullable(measure),
+  recentLossFraction: measure,
+  packetsSent: measure,
+  bytesSent: measure,
+  packetsLost: measure,
 })
 
 export const edgeMessage = v.variant('type', [
@@ -75,7 +75,7 @@ export const edgeMessage = v.variant('type', [
   v.object({ type: v.literal('input'), viewer: shortText, input: sctpStream, motion: sctpStream }),
   v.object({ type: v.literal('input-closed'), viewer: shortText }),
   /** For the player in seat 0 only, every half second and at once when the estimate falls. */
-  v.object({ type: v.literal('link'), viewer: shortText, figures: linkFigures }),
+  v.object({ type: v.literal('link'), viewer: shortText, figures: linkStats }),
   /** Whether the edge has viewers at all; without them nothing is sent. */
   v.object({ type: v.literal('flow'), flowing: v.boolean() }),
   v.object({ type: v.literal('heartbeat') }),
@@ -85,7 +85,7 @@ export type EdgeMessage = v.InferOutput<typeof edgeMessage>
 export const originMessage = v.variant('type', [
   v.object({ type: v.literal('pipe'), end: pipeEnd }),
   /** Upper end of what the encoder may be asked for. */
-  v.object({ type: v.literal('range'), maxKbps: figure }),
+  v.object({ type: v.literal('range'), maxKbps: measure }),
   v.object({ type: v.literal('media'), streams: pipedStreams }),
   /** To all viewers of the edge. */
   v.object({ type: v.literal('all'), message: relayToViewer }),

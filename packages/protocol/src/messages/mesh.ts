@@ -3,7 +3,7 @@
 // a mesh is upgraded, so a message may have fields that the receiver does not know.
 
 import * as v from 'valibot'
-import { counter, figure, roomName, shortText } from './message.ts'
+import { counter, measure, roomName, shortText } from './message.ts'
 
 /** Streams between relays. The names are those of the predecessor, where it had them. */
 export const MESH_PROTOCOLS = {
@@ -89,7 +89,7 @@ export const relayNews = v.object({
   publicUrl: meshUrl,
   runnerUrl: meshUrl,
   draining: v.boolean(),
-  packetsPerSecond: figure,
-  packetBudget: figure,
+  packetsPerSecond: measure,
+  packetBudget: measure,
 })
 export type RelayNews = v.InferOutput<typeof relayNews>

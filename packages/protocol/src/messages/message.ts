@@ -2,8 +2,8 @@
 // Reading and writing of JSON messages at a socket: size first, then JSON, then the schema. Nothing that arrives throws.
 
 import * as v from 'valibot'
-import { MAX_MESSAGE_BYTES, MAX_ROOM_CHARS, MAX_SDP_CHARS, MAX_TOKEN_CHARS } from './limits.ts'
 import { NestriError } from '../errors/errors.ts'
+import { MAX_MESSAGE_BYTES, MAX_ROOM_CHARS, MAX_SDP_CHARS, MAX_TOKEN_CHARS } from './limits.ts'
 
 /** A room's name: what NestriRoom calls it, on a cluster `<namespace>.<name>`. */
 export const roomName = v.pipe(
@@ -32,7 +32,7 @@ export const origin = v.pipe(
   v.regex(/^(https?|wss?):\/\/[!"$-.0->@-~]+$/, 'is not an origin'),
 )
 /** A measured figure; senders round, receivers never trust. */
-export const figure = v.pipe(v.number(), v.finite(), v.minValue(0), v.maxValue(1e12))
+export const measure = v.pipe(v.number(), v.finite(), v.minValue(0), v.maxValue(1e12))
 
 /** Whether `text` is where a relay may be reached. Whoever is told anything else cannot read the message that has it. */
 export function isOrigin(text: string): boolean {

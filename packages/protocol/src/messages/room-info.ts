@@ -4,7 +4,7 @@
 import * as v from 'valibot'
 import { removedLinks } from './access.ts'
 import { MAX_PADS } from './gamepad.ts'
-import { chosenName, counter, figure, roomName, shortText, text } from './message.ts'
+import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
 
 /** What really encodes the room, and why nothing better does (NestriRoom `status.encoder`). */
 export const encoderFacts = v.object({
@@ -38,7 +38,7 @@ const keyFramesByReason = v.object({
 })
 
 /** What the room's program does. */
-export const gameFacts = v.object({
+export const gameInfo = v.object({
   /**
    * `starting`: it shows no window yet; `playing`; `ended`: it ended by itself with status 0, as after Quit in its menu;
    * `failed`: it ended with an error or by a signal.
@@ -49,18 +49,18 @@ export const gameFacts = v.object({
   /** Milliseconds until it is started again; 0 = nothing is waited for. */
   againInMs: counter,
 })
-export type GameFacts = v.InferOutput<typeof gameFacts>
+export type GameFacts = v.InferOutput<typeof gameInfo>
 
 /** The runner's figures of the last second. Times in milliseconds, rates in kbit/s. */
 export const streamStats = v.object({
-  framesPerSecond: figure,
-  bitrateKbps: figure,
-  targetBitrateKbps: figure,
-  encodeMsP50: figure,
-  encodeMsP99: figure,
+  framesPerSecond: measure,
+  bitrateKbps: measure,
+  targetBitrateKbps: measure,
+  encodeMsP50: measure,
+  encodeMsP99: measure,
   /** Frame captured to its last RTP packet handed to the transport. */
-  captureToSendMsP50: figure,
-  captureToSendMsP99: figure,
+  captureToSendMsP50: measure,
+  captureToSendMsP99: measure,
   framesCaptured: counter,
   framesEncoded: counter,
   /** Frames dropped since start, by the stage that dropped them. */
@@ -79,12 +79,12 @@ export const streamStats = v.object({
   /** What players may share with the room's programs beside input. Missing from runners that do not know it. */
   shares: v.exactOptional(v.object({ clipboard: v.boolean(), microphone: v.boolean() })),
   /** Missing where the room has no program of its own, and from runners that do not know it. */
-  game: v.exactOptional(gameFacts),
+  game: v.exactOptional(gameInfo),
 })
 export type StreamStats = v.InferOutput<typeof streamStats>
 
 /** One numbered place that may send input. */
-export const seatFacts = v.object({
+export const seatInfo = v.object({
   seat: counter,
   /** Viewer who holds it, or null. */
   holder: v.nullable(shortText),
@@ -98,7 +98,7 @@ export const seatFacts = v.object({
   /** What the holder calls himself. Missing where he says nothing. */
   name: v.exactOptional(chosenName),
 })
-export type SeatFacts = v.InferOutput<typeof seatFacts>
+export type SeatFacts = v.InferOutput<typeof seatInfo>
 
 export const roomStates = ['waiting', 'live', 'ended'] as const
 /** `waiting`: no runner (yet, or lost); `live`: media flows; `ended`: closed for good. */
@@ -123,14 +123,14 @@ export const roomCodes = [
 ] as const
 export type RoomCode = (typeof roomCodes)[number]
 
-export const outlookStates = ['asleep', 'suspended', 'failed', 'queued', 'pending', 'starting'] as const
+export const waitStates = ['asleep', 'suspended', 'failed', 'queued', 'pending', 'starting'] as const
 /**
  * What a room without a runner waits for, as its operator tells the relay at which somebody waits for it. `asleep`: for a
  * player who wakes it; `suspended`: for its host, who wants it so; `failed`: for its host, who has to mend it; `queued`: for a
  * GPU or a quota; `pending`: for something else that it needs, such as a volume that another room has; `starting`.
  */
-export const roomOutlook = v.object({
-  state: v.picklist(outlookStates),
+export const waitStatus = v.object({
+  state: v.picklist(waitStates),
   /** The room's access generation: who has an older link does not wake it. */
   generation: counter,
   /** Place among the rooms that wait for the same GPU, 1 = next, and how many these are. Missing where there is no such queue. */
@@ -139,17 +139,17 @@ export const roomOutlook = v.object({
   /** When a GPU is free for it at the latest. Missing where nobody knows. */
   latestUnixMs: v.exactOptional(counter),
 })
-export type RoomOutlook = v.InferOutput<typeof roomOutlook>
+export type RoomOutlook = v.InferOutput<typeof waitStatus>
 
 /** One room as `GET /api/rooms` shows it: the operator's and the room list's source of facts. */
-export const roomFacts = v.object({
+export const roomInfo = v.object({
   /** ULID of this life of the room on this relay. */
   id: shortText,
   room: roomName,
   /** Told to operators only: uid of the NestriRoom that the runner serves, once one has come. */
   uid: v.exactOptional(shortText),
   /** Told to operators only: what they last told of the room; null = nothing. Missing from relays that cannot be told. */
-  outlook: v.exactOptional(v.nullable(roomOutlook)),
+  outlook: v.exactOptional(v.nullable(waitStatus)),
   /** Told to operators only: whether a player wants the room to be woken. */
   wake: v.exactOptional(v.boolean()),
   epoch: counter,
@@ -162,11 +162,11 @@ export const roomFacts = v.object({
   sinceUnixMs: counter,
   players: counter,
   spectators: counter,
-  seats: v.array(seatFacts),
+  seats: v.array(seatInfo),
   encoder: v.nullable(encoderFacts),
   stats: v.nullable(streamStats),
 })
-export type RoomFacts = v.InferOutput<typeof roomFacts>
+export type RoomFacts = v.InferOutput<typeof roomInfo>
 
 /** The last refusal of runners that wanted a room here. */
 export const runnerRefusal = v.object({
@@ -207,7 +207,7 @@ export type ReachFacts = v.InferOutput<typeof reachFacts>
 
 /** Body of `GET /api/rooms`, and of each `rooms` event of `GET /api/rooms?watch=1` (server-sent events, whole list each time). */
 export const roomList = v.object({
-  rooms: v.array(roomFacts),
+  rooms: v.array(roomInfo),
   /** Whether the relay takes in nobody new. */
   draining: v.optional(v.boolean(), false),
   /** Told to operators only: runners that were refused in the last ten minutes and have not been admitted since. */

@@ -3,9 +3,9 @@
 // round trip). The first message of a viewer is `hello`; every request is answered, refusals with a code of errors.ts.
 
 import * as v from 'valibot'
-import { encoderFacts, roomOutlook, roomStates, seatFacts, streamStats } from './room-info.ts'
 import { MAX_OTHER_RELAYS } from './limits.ts'
 import { chosenName, counter, origin, roomName, sdp, shortText, text, token } from './message.ts'
+import { encoderFacts, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
 
 /** Version of this file's messages; a relay refuses others with ERR_PROTOCOL_VERSION. */
 export const SIGNALING_VERSION = 1
@@ -113,18 +113,18 @@ const welcome = v.object({
 })
 const resumeToken = v.object({ type: v.literal('resume-token'), ...viewerTokens })
 /** What a room without a runner waits for. */
-const viewerOutlook = v.object({
-  ...v.omit(roomOutlook, ['generation']).entries,
+const viewerWaitStatus = v.object({
+  ...v.omit(waitStatus, ['generation']).entries,
   /** A player wants it to be woken: `open` = its operator is waited for; `unheard` = that was of no use. */
   wish: v.exactOptional(v.picklist(['open', 'unheard'])),
 })
-export type ViewerOutlook = v.InferOutput<typeof viewerOutlook>
+export type ViewerOutlook = v.InferOutput<typeof viewerWaitStatus>
 const roomState = v.object({
   type: v.literal('room-state'),
   state: v.picklist(roomStates),
   reason: text,
   /** Missing while a runner is there, and where no operator tells it. */
-  outlook: v.exactOptional(viewerOutlook),
+  outlook: v.exactOptional(viewerWaitStatus),
 })
 const offer = v.object({
   type: v.literal('offer'),
@@ -138,7 +138,7 @@ const offer = v.object({
 })
 const seats = v.object({
   type: v.literal('seats'),
-  seats: v.pipe(v.array(seatFacts), v.maxLength(16)),
+  seats: v.pipe(v.array(seatInfo), v.maxLength(16)),
   /** Viewers that ask the holder of a seat for it. */
   asks: v.pipe(
     v.array(v.object({ seat: counter, viewer: shortText, name: v.exactOptional(chosenName) })),

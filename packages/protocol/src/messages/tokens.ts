@@ -4,7 +4,7 @@
 
 import * as v from 'valibot'
 import { linkChain, linkId, MAX_REMOVED_LINKS } from './access.ts'
-import { counter, figure, roomName, shortText } from './message.ts'
+import { counter, measure, roomName, shortText } from './message.ts'
 
 /** `iss` and `aud` of every token of ours. */
 export const TOKEN_ISSUER = 'nestri'
@@ -71,7 +71,7 @@ const runner = v.object({
   removed: v.exactOptional(v.pipe(v.array(linkId), v.maxLength(MAX_REMOVED_LINKS))),
   /** Whether an operator replaces the token before it expires. A runner with an expired one then waits for the next. */
   renewable: v.exactOptional(v.boolean()),
-  iat: v.exactOptional(figure),
+  iat: v.exactOptional(measure),
   exp: v.exactOptional(counter),
 })
 

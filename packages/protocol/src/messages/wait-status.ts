@@ -2,9 +2,9 @@
 // Where an operator tells a relay what a room waits for: `POST /api/rooms/<room>/outlook?state=queued&position=2...`. Such
 // requests have no body; what there is to say is short and no secret. Pure.
 
-import { roomOutlook } from './room-info.ts'
-import type { RoomOutlook } from './room-info.ts'
 import { checkMessage } from './message.ts'
+import { waitStatus } from './room-info.ts'
+import type { RoomOutlook } from './room-info.ts'
 
 /** Path and query of the request. */
 export function outlookPath(room: string, outlook: RoomOutlook): string {
@@ -18,5 +18,5 @@ export function outlookPath(room: string, outlook: RoomOutlook): string {
  */
 export function readOutlook(query: Iterable<readonly [string, string]>): RoomOutlook {
   const fields = [...query].map(([name, value]) => [name, /^\d{1,16}$/.test(value) ? Number(value) : value])
-  return checkMessage(roomOutlook, Object.fromEntries(fields))
+  return checkMessage(waitStatus, Object.fromEntries(fields))
 }

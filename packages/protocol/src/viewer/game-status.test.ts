@@ -4,21 +4,21 @@ import { test } from 'node:test'
 import type { GameFacts } from '../messages/room-info.ts'
 import { gameNews, gameWords } from './game-status.ts'
 
-const facts = (state: GameFacts['state'], againInMs = 0, reason = ''): GameFacts => ({ state, reason, againInMs })
+const info = (state: GameFacts['state'], againInMs = 0, reason = ''): GameFacts => ({ state, reason, againInMs })
 
 test('a game that plays, and a room that says nothing of it, are no news', () => {
-  const ended = gameNews(undefined, facts('ended', 3_000), 0)
+  const ended = gameNews(undefined, info('ended', 3_000), 0)
   assert.notEqual(ended, undefined)
-  assert.equal(gameNews(ended, facts('playing'), 1_000), undefined)
+  assert.equal(gameNews(ended, info('playing'), 1_000), undefined)
   assert.equal(gameNews(ended, undefined, 1_000), undefined)
 })
 
 test('a countdown goes on evenly although the same figures come late or twice', () => {
-  const first = gameNews(undefined, facts('ended', 3_000), 10_000)
-  const repeated = gameNews(first, facts('ended', 3_000), 11_000)
-  const over = gameNews(repeated, facts('ended'), 12_000)
+  const first = gameNews(undefined, info('ended', 3_000), 10_000)
+  const repeated = gameNews(first, info('ended', 3_000), 11_000)
+  const over = gameNews(repeated, info('ended'), 12_000)
   for (const news of [first, repeated, over]) assert.equal(news?.againAtMs, 13_000)
-  assert.equal(gameNews(over, facts('failed', 5_000, 'no'), 12_000)?.againAtMs, 17_000, 'another end counts anew')
+  assert.equal(gameNews(over, info('failed', 5_000, 'no'), 12_000)?.againAtMs, 17_000, 'another end counts anew')
 })
 
 test('it is said what happens next, and why a game failed', () => {

@@ -12,7 +12,7 @@ export interface GameNews {
   againAtMs: number | undefined
 }
 
-export interface GameWords {
+export interface GameMessage {
   title: string
   text: string
   hint: string
@@ -26,22 +26,22 @@ export interface GameWords {
  */
 export function gameNews(
   known: GameNews | undefined,
-  facts: GameFacts | undefined,
+  info: GameFacts | undefined,
   nowMs: number,
 ): GameNews | undefined {
-  if (facts === undefined || facts.state === 'playing') return undefined
-  const { state, againInMs } = facts
-  const reason = state === 'failed' ? facts.reason : ''
+  if (info === undefined || info.state === 'playing') return undefined
+  const { state, againInMs } = info
+  const reason = state === 'failed' ? info.reason : ''
   const isSame = known?.state === state && known.reason === reason
-  const toldMs = againInMs > 0 ? nowMs + againInMs : undefined
+  const reportedMs = againInMs > 0 ? nowMs + againInMs : undefined
   const earlierMs = isSame ? known.againAtMs : undefined
   const againAtMs =
-    toldMs === undefined || earlierMs === undefined ? (toldMs ?? earlierMs) : Math.min(toldMs, earlierMs)
+    reportedMs === undefined || earlierMs === undefined ? (reportedMs ?? earlierMs) : Math.min(reportedMs, earlierMs)
   return { state, reason, againAtMs }
 }
 
 /** The sentences for it. */
-export function gameWords({ state, reason, againAtMs }: GameNews, nowMs: number): GameWords {
+export function gameWords({ state, reason, againAtMs }: GameNews, nowMs: number): GameMessage {
   if (state === 'starting') return { title: 'The game is starting', text: '', hint: '', busy: true }
   const title = state === 'ended' ? 'The game has ended' : 'The game has stopped'
   const seconds = againAtMs === undefined ? 0 : Math.ceil((againAtMs - nowMs) / 1000)

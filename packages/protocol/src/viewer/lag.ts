@@ -70,7 +70,7 @@ export function lagCause(history: readonly LagFigures[]): Lag {
   const last = history.at(-1)
   if (last === undefined) return lag('unknown', 'Measuring.')
   if (last.hidden) return lag('background', 'This tab is in the background, so the browser slows it down.')
-  const now = medians(history.filter((figures) => !figures.hidden).slice(-JUDGED_SECONDS))
+  const now = medians(history.filter((stats) => !stats.hidden).slice(-JUDGED_SECONDS))
   if (now.fps === undefined) return lag('unknown', 'Measuring.')
   return (
     networkLoss(now) ??
@@ -109,8 +109,8 @@ function slowDecoder(now: Medians): Lag | undefined {
   const fps = Math.max(now.sentFps ?? 0, now.fps ?? 0)
   const slow = above(now.decodeMs, (1000 / Math.max(fps, 1)) * LAG_LIMITS.intervalShare)
   if (!slow && !above(now.droppedFps, Math.max(1, fps * LAG_LIMITS.dropShare))) return undefined
-  const figure = slow ? `${round(now.decodeMs, 1)} ms per frame` : `${round(now.droppedFps)} frames a second dropped`
-  return lag('decoder', `This device decodes too slowly: ${figure}. Close other programs or ask for a smaller picture.`)
+  const detail = slow ? `${round(now.decodeMs, 1)} ms per frame` : `${round(now.droppedFps)} frames a second dropped`
+  return lag('decoder', `This device decodes too slowly: ${detail}. Close other programs or ask for a smaller picture.`)
 }
 
 function slowEncoder(now: Medians): Lag | undefined {
@@ -140,7 +140,7 @@ function jitter(now: Medians): Lag | undefined {
 }
 
 function slowGame(now: Medians, history: readonly LagFigures[]): Lag | undefined {
-  const best = highest(history.map((figures) => figures.sentFps))
+  const best = highest(history.map((stats) => stats.sentFps))
   if (best === undefined || now.sentFps === undefined || now.sentFps >= best * LAG_LIMITS.fpsShare) return undefined
   return lag(
     'game',
@@ -149,7 +149,7 @@ function slowGame(now: Medians, history: readonly LagFigures[]): Lag | undefined
 }
 
 function loweredBitrate(now: Medians, history: readonly LagFigures[]): Lag | undefined {
-  const best = highest(history.map((figures) => figures.targetBitrateKbps))
+  const best = highest(history.map((stats) => stats.targetBitrateKbps))
   const target = now.targetBitrateKbps
   if (best === undefined || target === undefined || target >= best * LAG_LIMITS.bitrateShare) return undefined
   return lag(
@@ -160,7 +160,7 @@ function loweredBitrate(now: Medians, history: readonly LagFigures[]): Lag | und
 
 function medians(seconds: readonly LagFigures[]): Medians {
   const median = (name: keyof Medians): number | undefined => {
-    const values = seconds.flatMap((figures) => figures[name] ?? []).toSorted((a, b) => a - b)
+    const values = seconds.flatMap((stats) => stats[name] ?? []).toSorted((a, b) => a - b)
     return values[Math.floor((values.length - 1) / 2)]
   }
   return {

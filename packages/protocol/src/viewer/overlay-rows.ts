@@ -10,7 +10,7 @@ interface Latency {
 }
 
 /** What a viewer knows of the last second. */
-export interface ShownFigures
+export interface OverlayStats
   extends Record<
       | 'fps'
       | 'width'
@@ -47,7 +47,7 @@ export interface OverlayRow {
 export const GRAPHS: readonly {
   label: string
   ceiling: number
-  value: (sample: ShownFigures) => number | undefined
+  value: (sample: OverlayStats) => number | undefined
 }[] = [
   { label: 'Frames', ceiling: 60, value: (sample) => sample.fps },
   { label: 'Bitrate', ceiling: 2_000, value: (sample) => sample.bitrateKbps },
@@ -60,12 +60,12 @@ export const GRAPHS: readonly {
 export const UNKNOWN = '–'
 
 /** Rows for a sample. */
-export function overlayRows(sample: ShownFigures): OverlayRow[] {
+export function overlayRows(sample: OverlayStats): OverlayRow[] {
   const stats = sample.room?.stats
   const encoder = sample.room?.encoder
   return [
     row('Frames', perSecond(sample.fps), `Decoded here; the room sends ${perSecond(stats?.framesPerSecond)}`),
-    row('Picture', picture(sample), `Decoded by ${sample.decoder ?? 'an unknown decoder'}`),
+    row('Picture', videoSize(sample), `Decoded by ${sample.decoder ?? 'an unknown decoder'}`),
     row(
       'Encoder',
       encoder == null ? UNKNOWN : `${encoder.name} (${encoder.type}), ${ms(stats?.encodeMsP50)}`,
@@ -90,7 +90,7 @@ export function overlayRows(sample: ShownFigures): OverlayRow[] {
 }
 
 /** How the capture time of another machine was brought to the local clock. */
-export function clockNote(sample: ShownFigures): string {
+export function clockNote(sample: OverlayStats): string {
   const { clock } = sample
   if (sample.glassToGlassMs === undefined) return 'This browser does not report the capture time'
   if (clock === undefined) return 'Capture to screen, if the clocks of both machines agree'
@@ -110,7 +110,7 @@ function copiesNote({ renderer, copies = [] }: EncoderFacts): string {
   return renderer === 'software' ? way : `${renderer}. ${way}`
 }
 
-function encoderReason(sample: ShownFigures): string {
+function encoderReason(sample: OverlayStats): string {
   const encoder = sample.room?.encoder
   if (encoder == null) return 'The room has not reported its encoder yet'
   if (encoder.fallbackReason !== '') return encoder.fallbackReason
@@ -119,7 +119,7 @@ function encoderReason(sample: ShownFigures): string {
   return first.reason.includes(first.name) ? first.reason : `${first.name}: ${first.reason}`
 }
 
-function picture(sample: ShownFigures): string {
+function videoSize(sample: OverlayStats): string {
   if (sample.width === undefined || sample.height === undefined) return UNKNOWN
   return `${sample.width}×${sample.height} ${sample.codec ?? ''}`.trim()
 }

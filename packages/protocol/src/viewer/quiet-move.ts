@@ -20,12 +20,12 @@ export class QuietMove {
     this.#untilMs = performance.now() + QUIET_MOVE_MS
   }
 
-  /** Calls `tell` at once, or later unless another state comes first. */
-  pass(state: RoomState, tell: () => void): void {
+  /** Calls `notify` at once, or later unless another state comes first. */
+  pass(state: RoomState, notify: () => void): void {
     this.drop()
     const leftMs = this.#untilMs - performance.now()
-    if (state === 'waiting' && leftMs > 0) this.#timer = setTimeout(tell, leftMs)
-    else tell()
+    if (state === 'waiting' && leftMs > 0) this.#timer = setTimeout(notify, leftMs)
+    else notify()
   }
 
   /** What is held back is never told. */

@@ -193,7 +193,7 @@ export class SignalLink {
     this.#next = socket
     const giveUp = (): void => {
       if (this.#next === socket) this.#next = undefined
-      letGo(socket)
+      detach(socket)
     }
     const timer = setTimeout(giveUp, WELCOME_TIMEOUT_MS)
     socket.onopen = () => socket.send(JSON.stringify(this.#hello()))
@@ -223,7 +223,7 @@ export class SignalLink {
     if (old === undefined) return
     old.onmessage = null
     old.onclose = null
-    setTimeout(() => letGo(old), LEAVE_MS)
+    setTimeout(() => detach(old), LEAVE_MS)
   }
 
   #hello(): ViewerMessage {
@@ -334,7 +334,7 @@ export class SignalLink {
     clearTimeout(this.#timer)
     clearInterval(this.#heartbeat)
     this.#move.drop()
-    for (const socket of [this.#socket, this.#next]) if (socket !== undefined) letGo(socket, code)
+    for (const socket of [this.#socket, this.#next]) if (socket !== undefined) detach(socket, code)
     this.#socket = undefined
     this.#next = undefined
   }
@@ -355,7 +355,7 @@ function signalUrl(relay: string): string {
 }
 
 /** Without a `code` the relay takes it for a lost connection and keeps the seat. */
-function letGo(socket: SignalSocket, code?: number): void {
+function detach(socket: SignalSocket, code?: number): void {
   socket.onopen = null
   socket.onmessage = null
   socket.onclose = null

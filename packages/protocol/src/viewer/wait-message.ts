@@ -3,7 +3,7 @@
 
 import type { ViewerOutlook } from '../messages/signaling.ts'
 
-export interface OutlookWords {
+export interface WaitMessage {
   title: string
   text: string
   /** Whether something is on its way. */
@@ -13,11 +13,11 @@ export interface OutlookWords {
 }
 
 /** The sentences for it. `mayWake` = the reader came with a player's link. */
-export function outlookWords(room: string, outlook: ViewerOutlook, mayWake: boolean): OutlookWords {
+export function outlookWords(room: string, outlook: ViewerOutlook, mayWake: boolean): WaitMessage {
   const calm = { busy: false, wakes: false }
   switch (outlook.state) {
     case 'asleep':
-      return asleepWords(room, outlook, mayWake)
+      return asleepMessage(room, outlook, mayWake)
     case 'suspended':
       return {
         ...calm,
@@ -41,7 +41,7 @@ export function outlookWords(room: string, outlook: ViewerOutlook, mayWake: bool
   }
 }
 
-function asleepWords(room: string, { wish }: ViewerOutlook, mayWake: boolean): OutlookWords {
+function asleepMessage(room: string, { wish }: ViewerOutlook, mayWake: boolean): WaitMessage {
   if (wish === 'open') {
     return { busy: true, wakes: false, title: `Waking ${room}`, text: 'The game appears here by itself.' }
   }

@@ -33,9 +33,9 @@ export interface ChildOptions {
 }
 
 /** Who inherited the outputs of a child may keep them open for ever: what it has said itself is there sooner. */
-const LAST_WORDS_MS = 20
+const STDERR_DRAIN_MS = 20
 /** Lines of standard error that are kept for a message about the child's end. */
-const LAST_WORDS = 12
+const STDERR_TAIL_LINES = 12
 /** Longest line that is passed on; a program that prints without line ends must not fill our memory. */
 const MAX_LINE_CHARS = 64 * 1024
 
@@ -56,7 +56,7 @@ export class Child implements AsyncDisposable {
         resolve(this.#status)
       }
       process.once('close', (code, signal) => end({ code, signal }))
-      process.once('exit', (code, signal) => setTimeout(() => end({ code, signal }), LAST_WORDS_MS))
+      process.once('exit', (code, signal) => setTimeout(() => end({ code, signal }), STDERR_DRAIN_MS))
       // Only a spawn that failed has no pid; later errors (a kill that was refused) are not the child's end.
       process.on('error', (error) => {
         this.#remember(error.message)
@@ -127,7 +127,7 @@ export class Child implements AsyncDisposable {
 
   #remember(line: string): void {
     this.#lastWords.push(line.slice(0, 500))
-    if (this.#lastWords.length > LAST_WORDS) this.#lastWords.shift()
+    if (this.#lastWords.length > STDERR_TAIL_LINES) this.#lastWords.shift()
   }
 }
 

@@ -21,7 +21,7 @@ test('a program is run again until its signal aborts', async () => {
   const told: string[] = []
   await keepRunning({
     policy: { baseMs: 0, maxMs: 60_000, goodRunMs: 60_000 },
-    run: async (incarnation) => await Promise.resolve(`end ${incarnation}`),
+    run: async (attempt) => await Promise.resolve(`end ${attempt}`),
     onEnd: (words, { earlyEnds }) => {
       told.push(`${words}, ${earlyEnds} early`)
       if (earlyEnds === 3) end.abort()

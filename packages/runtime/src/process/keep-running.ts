@@ -39,7 +39,7 @@ export function restartAfter(
 export interface KeepRunningOptions<End> {
   policy?: RestartPolicy
   /** Runs the program once, to its end. Incarnations count from 1. */
-  run: (incarnation: number) => Promise<End>
+  run: (attempt: number) => Promise<End>
   /** Called before each wait. Throws where another run is of no use. */
   onEnd?: ((end: End, restart: Restart) => void) | undefined
   signal: AbortSignal
@@ -49,9 +49,9 @@ export interface KeepRunningOptions<End> {
 export async function keepRunning<End>(options: KeepRunningOptions<End>): Promise<void> {
   const { policy = POLICY, run, onEnd, signal } = options
   let earlyEnds = 0
-  for (let incarnation = 1; !signal.aborted; incarnation++) {
+  for (let attempt = 1; !signal.aborted; attempt++) {
     const startedMs = performance.now()
-    const end = await run(incarnation)
+    const end = await run(attempt)
     if (signal.aborted) return
     const restart = restartAfter({ ranMs: performance.now() - startedMs, earlyEnds }, policy)
     onEnd?.(end, restart)
@@ -62,9 +62,9 @@ export async function keepRunning<End>(options: KeepRunningOptions<End>): Promis
 
 export interface KeptChildOptions {
   /** How incarnation 1, 2, ... is started. */
-  start: (incarnation: number) => ChildOptions | Promise<ChildOptions>
+  start: (attempt: number) => ChildOptions | Promise<ChildOptions>
   /** Removes what an incarnation that is gone left behind, so that it does not stand in the way of its successor. */
-  sweep?: (incarnation: number) => Promise<void>
+  sweep?: (attempt: number) => Promise<void>
   /** Told of each end that nobody asked for. Throws where another attempt is of no use. */
   onEnd?: (status: ExitStatus, restart: Restart) => void
   /** Time between SIGTERM and SIGKILL when it is disposed of, in ms. */
@@ -86,13 +86,13 @@ export class KeptChild implements AsyncDisposable {
     this.failed = promise
     this.failed.catch(() => undefined)
     const { signal } = this.#closing
-    const run = async (incarnation: number): Promise<ExitStatus> => {
-      const options = await start(incarnation)
+    const run = async (attempt: number): Promise<ExitStatus> => {
+      const options = await start(attempt)
       signal.throwIfAborted()
       this.#child = spawnChild(options)
       const status = await this.#child.exited
       this.kill()
-      await sweep?.(incarnation)
+      await sweep?.(attempt)
       return status
     }
     this.#loop = keepRunning({ run, onEnd, signal }).catch((error: unknown) => {

@@ -48,10 +48,10 @@ async function flock(flags: readonly string[], file: string, options: FileLockOp
     env,
     onStdout: () => held.resolve('held'),
   })
-  const callOff = (): void => child.signal('SIGKILL')
-  signal?.addEventListener('abort', callOff, { once: true })
+  const cancel = (): void => child.signal('SIGKILL')
+  signal?.addEventListener('abort', cancel, { once: true })
   const end = await Promise.race([held.promise, child.exited])
-  signal?.removeEventListener('abort', callOff)
+  signal?.removeEventListener('abort', cancel)
   if (end === 'held') return child
   signal?.throwIfAborted()
   if (end.code !== BUSY) {

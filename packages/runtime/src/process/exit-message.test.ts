@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ExitError, ExpectedError } from '../errors.ts'
-import { findSentence, sentenceOf } from './last-sentence.ts'
+import { findSentence, sentenceOf } from './exit-message.ts'
 
 const EXPIRED = { code: 'ERR_TOKEN_EXPIRED', message: 'the link has expired', hint: 'Ask for another.' }
 
