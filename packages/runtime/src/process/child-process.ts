@@ -94,11 +94,6 @@ export class Child implements AsyncDisposable {
     return stdin?.writable === true && stdin.write(`${line}\n`)
   }
 
-  /** Bytes of `writeLine` that the child has not read yet. */
-  get pendingBytes(): number {
-    return this.#process.stdin?.writableLength ?? 0
-  }
-
   /** Sends a signal to the child's whole process group. */
   signal(signal: NodeJS.Signals): void {
     if (this.pid === undefined) return
