@@ -16,8 +16,8 @@ const USAGE = `Usage: operator [self-test [--namespace NAME] [--relay NAME] [--t
 Runs the NestriRoom and NestriRelay resources of a cluster. It finds the cluster by KUBECONFIG, the pod's service account
 or ~/.kube/config, and takes its settings from environment variables (docs/configuration.md).
 
-  self-test   start a room with a test picture, wait until it streams, and delete it. With --pod-ip, the address of
-              the pod in which this runs, also check that the room's network policy keeps its game from there
+  self-test   start a room with a test pattern, wait until it streams, and delete it. With --pod-ip, the address of
+              the pod in which this runs, also check that the room's network policy blocks its game from that pod
 `
 
 async function main({ signal, log }: App, config: OperatorConfig): Promise<void> {

@@ -44,7 +44,8 @@ export async function openCertificate(options: CertificateOptions): Promise<Cert
   await makeFolder(folder, { mode: 0o700 })
   await makeCertificate(options)
   const made = await readCertificate(folder)
-  if (made === undefined) throw new NestriError('ERR_CERTIFICATE', { detail: `${folder} holds no readable one` })
+  if (made === undefined)
+    throw new NestriError('ERR_CERTIFICATE', { detail: `${folder} contains no readable certificate` })
   return found(folder, made)
 }
 

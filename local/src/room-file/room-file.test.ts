@@ -73,7 +73,7 @@ const WRONG: [string, string, string][] = [
   [
     'a quantity',
     file('resources: {limits: {memory: [1]}}'),
-    '5:32 spec.resources.limits.memory must be a whole number or a text such as 500m or 8Gi',
+    '5:32 spec.resources.limits.memory must be a whole number or a quantity such as 500m or 8Gi',
   ],
   [
     'a number in quotes',
@@ -142,7 +142,7 @@ test('what a cluster would take for another value still plays, and a note says s
   assert.equal(result.ok && result.room.spec.runner.env[0]?.value, 'on')
   assert.match(
     (result.ok && result.notes[0]) || '',
-    /^a cluster refuses line 5: spec\.runner\.env\[0\]\.value must be a text/,
+    /^a cluster refuses line 5: spec\.runner\.env\[0\]\.value must be a string/,
   )
 })
 

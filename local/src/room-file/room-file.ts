@@ -53,7 +53,7 @@ export function readRoom(text: string, crdSchema: Schema): RoomFileResult {
   const validate = compile(crdSchema)
   const result = readBy('kubectl', text, crdSchema, validate)
   if (result.ok) return result
-  const [first = whole('the file is no room')] = result.problems
+  const [first = whole('the file is not a room')] = result.problems
   const other = readBy('yaml-1.2', text, crdSchema, validate)
   if (other.ok) return { ...other, notes: [...other.notes, `a cluster refuses line ${first.line}: ${first.message}`] }
   const added = addedByCopying(text)

@@ -37,10 +37,10 @@ test('what is no text is told so in one sentence', () => {
     return result.ok ? '' : result.problem.message
   }
   const picture = Buffer.from('\x89PNG\r\n\x1a\n\0\0\0\rIHDR', 'latin1')
-  assert.equal(said(picture), 'is not text: it looks like a picture')
+  assert.equal(said(picture), 'is not text: it looks like an image')
   assert.equal(
     said(Buffer.from('PK\x03\x04\x14\0\x06\0', 'latin1')),
     'is not text: it looks like a ZIP archive or a document of an office program',
   )
-  assert.equal(said(Buffer.from('a\x01b')), 'is not text: it has bytes that text never has')
+  assert.equal(said(Buffer.from('a\x01b')), 'is not text: it contains binary data')
 })

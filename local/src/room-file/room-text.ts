@@ -57,8 +57,8 @@ function wrongByte(bytes: Buffer): number | undefined {
 }
 
 const KINDS: readonly [string, string][] = [
-  ['\x89PNG', 'it looks like a picture'],
-  ['\xff\xd8\xff', 'it looks like a picture'],
+  ['\x89PNG', 'it looks like an image'],
+  ['\xff\xd8\xff', 'it looks like an image'],
   ['PK\x03\x04', 'it looks like a ZIP archive or a document of an office program'],
   ['\x1f\x8b', 'it looks like a compressed file'],
   ['%PDF', 'it looks like a PDF'],
@@ -68,5 +68,5 @@ const KINDS: readonly [string, string][] = [
 
 function kindOf(bytes: Buffer): string {
   const start = bytes.toString('latin1', 0, 4)
-  return KINDS.find(([mark]) => start.startsWith(mark))?.[1] ?? 'it has bytes that text never has'
+  return KINDS.find(([mark]) => start.startsWith(mark))?.[1] ?? 'it contains binary data'
 }

@@ -68,9 +68,9 @@ function messageOf({ keyword, params, parentSchema, data }: ErrorObject): string
     case 'pattern':
       if (params['pattern'] === NAME_PATTERN)
         return `must consist of lower-case letters, digits, dots and dashes, not ${describe(data)}`
-      return `is not a valid value: ${describe(data)} does not fit ${String(params['pattern'])}`
+      return `is not a valid value: ${describe(data)} does not match ${String(params['pattern'])}`
     case 'anyOf':
-      return 'must be a whole number or a text such as 500m or 8Gi'
+      return 'must be a whole number or a quantity such as 500m or 8Gi'
     default:
       return keyword === 'x-kubernetes-int-or-string' ? undefined : `breaks the rule ${keyword}`
   }
@@ -88,7 +88,7 @@ function article(type: string): string {
 const TYPE_NAMES: Readonly<Record<string, string>> = {
   object: 'a map of fields',
   array: 'a list',
-  string: 'a text (in quotes if it looks like something else)',
+  string: 'a string (in quotes if it looks like something else)',
   integer: 'a whole number',
   number: 'a number',
   boolean: 'true or false',

@@ -24,7 +24,7 @@ function soundOf(spec: NestriRoom['spec'], display: string | undefined): string 
 }
 
 function programOf(spec: NestriRoom['spec'], display: string | undefined): string {
-  if (spec.capture === 'test') return 'test picture'
+  if (spec.capture === 'test') return 'test pattern'
   const [program = ''] = launchCommand(spec, display)
   const name = program.split('/').at(-1) ?? program
   if (display === undefined) return name

@@ -148,7 +148,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     ),
     NoGPUNode: fault(
       'no node of the cluster offers {wanted}',
-      "Install the GPU vendor's device plugin or DRA driver on a node (docs/install.md), change spec.gpu, or set spec.gpu.mode to none.",
+      "Install the GPU vendor's device plugin or DRA driver on a node (docs/gpu.md), change spec.gpu, or set spec.gpu.mode to none.",
     ),
     Unschedulable: fault(
       'no node takes the runner: {detail}',

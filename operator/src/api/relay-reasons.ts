@@ -60,7 +60,7 @@ const DESCRIBE_POD = 'Run: kubectl describe pod {pod} -n {namespace}.'
 const catalogue: { readonly [Type in keyof RelayReasons]: Readonly<Record<RelayReasons[Type], ReasonInfo>> } = {
   KeysReady: {
     KeysReady: yes('tokens are signed with key {key}'),
-    Rotating: yes('tokens are signed with key {key}; what older keys have signed stays good until {until}'),
+    Rotating: yes('tokens are signed with key {key}; tokens signed with older keys are valid until {until}'),
     KeyComing: yes('tokens are still signed with key {key}, until every pod has read the new one'),
     WaitingForOldSecret: no('the relay waits until Secret {secret} of an earlier relay of this name is gone'),
     ForeignSecret: no(

@@ -111,7 +111,7 @@ class QueueController implements Controller {
           for (const key of toKeys(object)) this.enqueue(key, { priority: PRIORITY_LISTED })
         } catch (error) {
           // As in a handler of changes: one odd object must not keep the others waiting.
-          this.#options.log.error({ controller: this.name, err: error }, 'an object could not be enqueued')
+          this.#options.log.error({ controller: this.name, err: error }, 'cannot enqueue an object')
         }
         await slice.pauseWhenLong()
       }
@@ -131,7 +131,7 @@ class QueueController implements Controller {
     await untilAborted(signal)
     const late = setTimeout(() => {
       log.warn({ controller: this.name, running: this.#queue.processing }, 'reconciles did not finish in time')
-      this.#abandon.abort(new Error('the program ends'))
+      this.#abandon.abort(new Error('shutting down'))
     }, drainMs)
     await Promise.race([running, untilAborted(this.#abandon.signal)])
     clearTimeout(late)
@@ -195,9 +195,9 @@ class QueueController implements Controller {
     const waitMs = this.#queue.retry(key, priority)
     if (isBug(error)) {
       metrics.panics.inc(label)
-      log.error({ ...fields, err: error, waitMs }, 'the reconcile failed by a mistake in the program')
+      log.error({ ...fields, err: error, waitMs }, 'reconcile failed: internal error')
     } else if (isConflict(error) || error instanceof FencedError) {
-      log.debug({ ...fields, cause: messageOf(error), waitMs }, 'the reconcile is repeated')
+      log.debug({ ...fields, cause: messageOf(error), waitMs }, 'retrying the reconcile')
     } else log.warn({ ...fields, err: error, waitMs }, 'the reconcile failed')
   }
 }

@@ -143,7 +143,7 @@ class WatchingInformer<T extends KubeObject> implements RunnableInformer<T> {
       try {
         handler(before, now)
       } catch (error) {
-        this.#options.log.error({ resource: this.type.plural, err: error }, 'a handler of changes failed')
+        this.#options.log.error({ resource: this.type.plural, err: error }, 'a change handler failed')
       }
     }
   }

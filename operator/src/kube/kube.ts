@@ -53,7 +53,7 @@ export function createKube(options: KubeOptions): Kube {
   const transport = createTransport({ access, metrics, userAgent, ...withClock })
   const common = {
     transport,
-    onWarning: (warning: string) => log.warn({ warning }, 'the API server warns'),
+    onWarning: (warning: string) => log.warn({ warning }, 'warning from the API server'),
     ...withClock,
   }
   const client = createKubeClient({ ...common, ...(fence === undefined ? {} : { fence }) })

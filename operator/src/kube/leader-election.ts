@@ -115,7 +115,7 @@ export class LeaderElection implements WriteFence {
           return true
         }
         const holder = this.#observed?.lease.spec?.holderIdentity ?? ''
-        if (holder !== follows) log.info({ leader: holder }, 'another replica leads')
+        if (holder !== follows) log.info({ leader: holder }, 'another replica is the leader')
         follows = holder
       } catch (error) {
         if (signal.aborted) break
@@ -231,7 +231,7 @@ export class LeaderElection implements WriteFence {
       await client.mergePatch(resources.leases, key, patch, AbortSignal.timeout(RELEASE_TIMEOUT_MS))
       log.info({}, 'released the lease')
     } catch (error) {
-      log.warn({ cause: messageOf(error) }, 'the lease could not be released and has to run out')
+      log.warn({ cause: messageOf(error) }, 'cannot release the lease; it will expire')
     }
   }
 

@@ -64,7 +64,7 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
   const caches = new AbortController()
   const watching = Promise.all(options.informers.map(async (informer) => await informer.run(caches.signal)))
   stack.defer(async () => {
-    caches.abort(new Error('the manager ends'))
+    caches.abort(new Error('the manager is stopping'))
     await watching
   })
   if (!(await untilSynced(options, signal))) return

@@ -156,8 +156,8 @@ export class Reflector<T extends KubeObject> {
       if (pending === undefined) this.#take(event)
       else if (await this.#takeInitial(event, pending)) pending = undefined
     }
-    if (pending !== undefined) throw cut('the stream ended before the whole state was told')
-    if (this.#clock.monotonicMs() - startMs < SHORT_WATCH_MS) throw cut('the watch ended at once')
+    if (pending !== undefined) throw cut('the stream ended before the initial list was complete')
+    if (this.#clock.monotonicMs() - startMs < SHORT_WATCH_MS) throw cut('the watch ended immediately')
   }
 
   #watchPath(initial: boolean): string {
@@ -261,7 +261,7 @@ export function isNewer(version: string, than: string | undefined): boolean {
   return version.length === than.length ? version > than : version.length > than.length
 }
 
-const RESTORED = { reason: 'Expired', message: 'the server went back in time' }
+const RESTORED = { reason: 'Expired', message: 'the server returned an older resource version' }
 const DECIMAL = /^[1-9][0-9]*$/
 
 function cut(what: string): ConnectionError {

@@ -306,7 +306,7 @@ function toFailure(error: unknown, { method, path, timeoutMs, signal }: HttpRequ
   }
   const code = codeOf(error)
   const stalled = code === 'UND_ERR_BODY_TIMEOUT'
-  const message = stalled ? 'the server went silent' : messageOf(error)
+  const message = stalled ? 'the server stopped sending data' : messageOf(error)
   return new ConnectionError(`${what} failed: ${message}`, {
     code: stalled ? 'STALLED' : code,
     sent: !neverConnected(error),

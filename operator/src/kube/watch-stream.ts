@@ -44,7 +44,7 @@ export async function* watchEvents<T extends KubeObject>(chunks: AsyncIterable<B
     restBytes += chunk.length - start
     if (restBytes > MAX_LINE_BYTES) throw truncated(`a line is longer than ${MAX_LINE_BYTES} bytes`)
   }
-  if (restBytes > 0) throw truncated('the last line has no end')
+  if (restBytes > 0) throw truncated('the last line is incomplete')
 }
 
 /** Lets the rest of the program run after every few milliseconds of work. */

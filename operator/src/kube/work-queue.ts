@@ -110,7 +110,7 @@ export class WorkQueue {
    * @throws {RangeError} where the time is not a number: such a key would come again without a pause
    */
   add(key: string, { priority = PRIORITY_CHANGE, afterMs = 0 }: AddOptions = {}): void {
-    if (Number.isNaN(afterMs)) throw new RangeError(`the time after which ${key} is to come is not a number`)
+    if (Number.isNaN(afterMs)) throw new RangeError(`the delay for ${key} is not a number`)
     if (this.#closed) return
     if (afterMs > 0) this.#delay(key, priority, this.#clock.monotonicMs() + afterMs)
     else this.#addNow(key, priority)

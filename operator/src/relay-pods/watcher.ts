@@ -199,7 +199,7 @@ class PodWatcher implements RelayWatcher {
     const watched: Watched = {
       target,
       aborter: new AbortController(),
-      info: { ...DISCONNECTED, problem: 'not asked yet' },
+      info: { ...DISCONNECTED, problem: 'not connected yet' },
     }
     this.#watched.set(text, watched)
     const task = this.#keepWatching(watched).finally(() => this.#tasks.delete(task))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What clouds want before a load balancer of theirs takes UDP and TCP on the same port from the internet (docs/install.md).
+// What clouds want before a load balancer of theirs takes UDP and TCP on the same port from the internet (docs/networking.md).
 // Pure.
 
 import type { Relay } from '../api/relay.ts'

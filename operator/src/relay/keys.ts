@@ -110,7 +110,7 @@ class SecretKeys implements RelayKeys {
       this.#remembered.get(text)?.signing ??
       (await this.#options.client.get(resources.secrets, { namespace: relay.namespace, name }, signal))
     const kid = secret === undefined ? undefined : signingKid(readSigningKeys(secret))
-    if (secret === undefined || kid === undefined) throw new Error(`NestriRelay ${text} has no key that signs yet`)
+    if (secret === undefined || kid === undefined) throw new Error(`NestriRelay ${text} has no signing key yet`)
     const known = this.#signers.get(text)
     if (known?.kid === kid) return known.sign
     const sign = await createSigner(signingJwk(secret, kid), kid)

@@ -123,7 +123,7 @@ export class RelayReconciler {
     for (const ordinal of drain) {
       const pod = refOf(ordinal)
       await this.#options.watcher.drain(pod, true, signal).then(
-        () => log.info({ pod: pod.pod }, 'a relay pod is drained'),
+        () => log.info({ pod: pod.pod }, 'draining a relay pod'),
         (error: unknown) => log.warn({ err: error, pod: pod.pod }, 'a relay pod could not be drained'),
       )
     }

@@ -118,7 +118,7 @@ const CASES: Record<string, { relay?: ReturnType<typeof aRelay>; change?: Partia
   'KeysReady/KeysReady': {},
   'KeysReady/Rotating': {
     change: { keys: { current: 'b', generation: 0, previous: [{ id: 'a', validUntil: 1_800_000_000 }], nextUnix: 1 } },
-    says: /good until 2027-/,
+    says: /valid until 2027-/,
   },
   'KeysReady/KeyComing': { relay: aRelay({ auth: { keyGeneration: 1 } }) },
   'KeysReady/WaitingForOldSecret': { change: { keys: { reason: 'WaitingForOldSecret', secret: 's', detail: '' } } },

@@ -150,7 +150,7 @@ export class WaitStatusSender {
       const sign = await signers.signerOf(relayKeyOf(pod), signal)
       await podClient(target, sign, clock).send('POST', path, { signal })
     } catch (error) {
-      log.warn({ relay: pod, reason: messageOf(error) }, 'a relay pod was not told what a room waits for')
+      log.warn({ relay: pod, reason: messageOf(error) }, 'cannot send the wait status to a relay pod')
     } finally {
       this.#inFlight.delete(textOf(pod))
     }

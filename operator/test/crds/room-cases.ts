@@ -182,7 +182,7 @@ const combinations: Case[] = [
     spec: { flavor: 'custom' },
     refused: ['spec.runner.launchCommand: Invalid value: flavor custom needs runner.launchCommand'],
   },
-  { title: 'a test picture needs no command', spec: { flavor: 'custom', capture: 'test' }, refused: [] },
+  { title: 'a test pattern needs no command', spec: { flavor: 'custom', capture: 'test' }, refused: [] },
   {
     title: 'a hardware encoder without fallback needs a GPU',
     spec: { video: { encoder: { fallback: 'deny' } }, gpu: { mode: 'none' } },

@@ -230,7 +230,7 @@ spec:
                   type: string
                   enum: [auto, test, x11, wayland, pipewire]
                   default: auto
-                  description: Where the picture comes from. auto uses the best that the runner has; test is a moving test picture without a game.
+                  description: Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland.
                 runner:
                   type: object
                   default: {}
@@ -374,7 +374,7 @@ spec:
                       format: int32
                       enum: [8, 10]
                       default: 8
-                      description: Bits per colour sample.
+                      description: Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start.
                     bitrateKbps:
                       type: integer
                       format: int32
@@ -445,7 +445,7 @@ spec:
                       minimum: 6
                       maximum: 510
                       default: 192
-                      description: Highest audio bitrate, used only with rateControl vbr.
+                      description: Has no effect, but must be at least bitrateKbps.
                     channels:
                       type: integer
                       format: int32
@@ -670,7 +670,7 @@ spec:
                       type: string
                       enum: [Never, OnUpgrade, Always]
                       default: Never
-                      description: When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/install.md.
+                      description: When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md.
                 storage:
                   type: object
                   default: {}

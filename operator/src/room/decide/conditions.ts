@@ -84,7 +84,7 @@ function condition<Type extends ConditionType>(
 /** Whether the spec can be carried out. */
 export function accepted({ room, config }: Observed): Finding {
   if (imageOf(room, config) === undefined) {
-    const expected = `the operator has no image for flavor ${room.spec.flavor}, so that one must be named`
+    const expected = `the operator has no image for flavor ${room.spec.flavor}, so one must be named`
     return condition(room, 'Accepted', 'InvalidSpec', { field: 'spec.runner.image', value: "''", expected })
   }
   const own = secretsOf(room).find(({ value }) => isOperatorsOwn(value))

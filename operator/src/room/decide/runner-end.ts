@@ -91,7 +91,7 @@ function terminatedOf(pod: Pod): Terminated | undefined {
 
 /** Ends before there was a container: the node could not give what it had promised, as a device that broke. */
 function nodeEnd({ status }: Pod): Cause & { kind: EndKind } {
-  const values = { status: status?.reason ?? 'no status', detail: short(status?.message ?? 'the node did not say why') }
+  const values = { status: status?.reason ?? 'no status', detail: short(status?.message ?? 'the node gave no reason') }
   return { reason: 'RunnerFailed', values, kind: 'disruption' }
 }
 
@@ -141,7 +141,7 @@ function unexplainedNodeEnd(pod: Pod, node: string): Cause | undefined {
   const { exitCode, message = '' } = terminatedOf(pod) ?? {}
   const wasAsked = exitCode === EXIT_STATUS.ended && message.startsWith(ASKED_TO_END)
   if (!wasAsked || pod.metadata.deletionTimestamp !== undefined) return undefined
-  return { reason: 'Evicted', values: { node, detail: 'it did not say why', seconds: 0 } }
+  return { reason: 'Evicted', values: { node, detail: 'no reason given', seconds: 0 } }
 }
 
 function isDiskFull(text: string): boolean {
@@ -179,7 +179,7 @@ function disruptionMs(pod: Pod): number | undefined {
 /** What the runner said last, as one line for people: the sentence that explains its end, else its last lines. */
 function exitDetail(lines: readonly string[], sentence: LastSentence | undefined): string {
   const detail = sentence === undefined ? lines.slice(-3).join(' | ') : `${sentence.message} (${sentence.code})`
-  return detail === '' ? 'it said nothing' : short(detail)
+  return detail === '' ? 'it gave no message' : short(detail)
 }
 
 /** Lines of a termination message; log lines are reduced to what they say. */
@@ -202,7 +202,7 @@ function logMessage(line: string): string {
 /** What a runner said that ended in order. */
 export function exitMessageOf(pod: Pod): string {
   const message = runnerContainer(pod)?.state?.terminated?.message?.trim() ?? ''
-  return message === '' ? 'it said nothing' : message.replace(/\s+/g, ' ').slice(0, 300)
+  return message === '' ? 'it gave no message' : message.replace(/\s+/g, ' ').slice(0, 300)
 }
 
 function short(text: string): string {

@@ -114,7 +114,7 @@ export const relayEnv = {
   turnServers: listVariable({
     name: 'NESTRI_TURN_SERVERS',
     description:
-      'TURN servers for browsers and for WHIP and WHEP clients, for networks that block both UDP and TCP to the media ports (docs/install.md).',
+      'TURN servers for browsers and for WHIP and WHEP clients, for networks that block both UDP and TCP to the media ports (docs/networking.md).',
     default: [],
     pattern: /^turns?:(\[[0-9A-Fa-f:]+\]|[0-9A-Za-z][0-9A-Za-z.-]*)(:\d{1,5})?(\?transport=(udp|tcp))?$/,
     expected: 'URLs such as turn:HOST:PORT or turns:HOST:PORT?transport=tcp, separated by commas',

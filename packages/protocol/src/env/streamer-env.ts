@@ -105,7 +105,7 @@ export const streamerEnv = {
   launchCommand: launchCommandVariable,
   capture: enumVariable({
     name: 'NESTRI_CAPTURE',
-    description: 'Where the picture comes from. test is a moving test picture without a program.',
+    description: 'Where the video comes from. test is a moving test pattern without a program; pipewire means wayland.',
     values: ['auto', 'test', 'x11', 'wayland', 'pipewire'],
     default: capture,
   }),
@@ -202,7 +202,8 @@ export const streamerEnv = {
   }),
   videoBitDepth: choiceVariable({
     name: 'VIDEO_BIT_DEPTH',
-    description: 'Bits per colour sample.',
+    description:
+      'Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start.',
     values: [8, 10],
     default: video.bitDepth,
   }),
@@ -274,8 +275,7 @@ export const streamerEnv = {
   }),
   audioMaxBitrateKbps: integerVariable({
     name: 'AUDIO_BITRATE_MAX',
-    description:
-      'Highest audio bitrate, used only with AUDIO_RATE_CONTROL=vbr. Not set: the default, but at least AUDIO_BITRATE.',
+    description: 'Has no effect, but must be at least AUDIO_BITRATE. Not set: the default, but at least AUDIO_BITRATE.',
     unit: 'kbit/s',
     default: audio.maxBitrateKbps,
     min: 6,

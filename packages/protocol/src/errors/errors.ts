@@ -26,7 +26,7 @@ const catalogue = {
   },
   ERR_ORIGIN: {
     message: 'pages of {origin} may not connect to this relay',
-    hint: 'Open the page from the relay itself, or add the origin to NESTRI_ALLOWED_ORIGINS. A proxy in front of the relay must pass on the Host header (docs/install.md, HTTPS).',
+    hint: 'Open the page from the relay itself, or add the origin to NESTRI_ALLOWED_ORIGINS. A proxy in front of the relay must pass on the Host header (docs/networking.md, Reverse proxies).',
     status: 403,
     retry: false,
   },
@@ -188,7 +188,7 @@ const catalogue = {
   },
   ERR_WEBSOCKET: {
     message: 'no WebSocket comes through to {path}',
-    hint: 'A proxy in front of the relay must pass WebSockets on (docs/install.md, HTTPS).',
+    hint: 'A proxy in front of the relay must pass WebSockets on (docs/networking.md, Reverse proxies).',
     status: 426,
     retry: true,
   },

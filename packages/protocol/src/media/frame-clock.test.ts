@@ -16,7 +16,7 @@ test('a row comes back as the value that was drawn, also after a lossy codec has
 })
 
 test('the cells of a value are fixed: programs in two languages draw them', () => {
-  // The same text stands in streamer/native/tests/input_frame_clock_test.cpp.
+  // The same text stands in streamer/native/tests/input/frame_clock_test.cpp.
   assert.equal(encodeRow(0x123456789a).join(''), '101000010010001101000101011001111000100110101011')
 })
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The binary input messages of the two data channels. All integers are little-endian. The same bytes are decoded in C++
-// (streamer/native/core/input_decoder): the golden vectors in ../golden/input.json are checked by both.
+// (packages/native/input/input_decoder): the golden vectors in ../golden/input.json are checked by both.
 //
 //   channel `input`  (reliable, ordered)                     channel `motion` (unordered, maxPacketLifeTime 50 ms)
 //   0x01 key      u8 type, u8 pressed, u16 code, u32 seq      0x11 relative u8 type, u8 0, u16 0, u32 seq, i16 dx, i16 dy

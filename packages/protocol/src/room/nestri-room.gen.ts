@@ -208,7 +208,7 @@ export interface NestriRoomSpecInput {
   suspend?: boolean
   /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand. Default: "demo". */
   flavor?: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris'
-  /** Where the picture comes from. auto uses the best that the runner has; test is a moving test picture without a game. Default: "auto". */
+  /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
   capture?: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire'
   /** The program and its container. */
   runner?: RoomRunnerInput
@@ -338,7 +338,7 @@ export interface RoomStorageSavesInput {
 
 /** What the cluster may do to a running room. */
 export interface RoomDisruptionInput {
-  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/install.md. Default: "Never". */
+  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. Default: "Never". */
   evictionSafe?: 'Never' | 'OnUpgrade' | 'Always'
 }
 
@@ -436,7 +436,7 @@ export interface RoomAudioInput {
   rateControl?: 'cbr' | 'vbr'
   /** Audio bitrate. Unit: kbit/s. Range: 6 to 510. Default: 128. */
   bitrateKbps?: number
-  /** Highest audio bitrate, used only with rateControl vbr. Unit: kbit/s. Range: 6 to 510. Default: 192. */
+  /** Has no effect, but must be at least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
   maxBitrateKbps?: number
   /** Audio channels. Default: 2. */
   channels?: 1 | 2
@@ -452,7 +452,7 @@ export interface RoomVideoInput {
   rateControl?: 'cbr' | 'vbr' | 'cqp'
   /** Quantizer, used only with rateControl cqp. Lower is better and larger. Range: 1 to 51. Default: 26. */
   cqp?: number
-  /** Bits per colour sample. Default: 8. */
+  /** Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start. Default: 8. */
   bitDepth?: 8 | 10
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps?: number
@@ -506,7 +506,7 @@ export interface NestriRoomSpec {
   suspend: boolean
   /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand. Default: "demo". */
   flavor: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris'
-  /** Where the picture comes from. auto uses the best that the runner has; test is a moving test picture without a game. Default: "auto". */
+  /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
   capture: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire'
   /** The program and its container. */
   runner: RoomRunner
@@ -649,7 +649,7 @@ export interface RoomStorageSaves {
 
 /** What the cluster may do to a running room. */
 export interface RoomDisruption {
-  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/install.md. Default: "Never". */
+  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. Default: "Never". */
   evictionSafe: 'Never' | 'OnUpgrade' | 'Always'
 }
 
@@ -747,7 +747,7 @@ export interface RoomAudio {
   rateControl: 'cbr' | 'vbr'
   /** Audio bitrate. Unit: kbit/s. Range: 6 to 510. Default: 128. */
   bitrateKbps: number
-  /** Highest audio bitrate, used only with rateControl vbr. Unit: kbit/s. Range: 6 to 510. Default: 192. */
+  /** Has no effect, but must be at least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
   maxBitrateKbps: number
   /** Audio channels. Default: 2. */
   channels: 1 | 2
@@ -763,7 +763,7 @@ export interface RoomVideo {
   rateControl: 'cbr' | 'vbr' | 'cqp'
   /** Quantizer, used only with rateControl cqp. Lower is better and larger. Range: 1 to 51. Default: 26. */
   cqp: number
-  /** Bits per colour sample. Default: 8. */
+  /** Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start. Default: 8. */
   bitDepth: 8 | 10
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps: number
