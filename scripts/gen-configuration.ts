@@ -17,7 +17,7 @@ export interface Resource {
 
 /** The text of docs/configuration.md. */
 export function generateConfiguration({ room, relay }: { room: Resource; relay: Resource }): string {
-  return `<!-- Generated from crds/ and packages/protocol/src/*-env.ts by npm run generate; do not edit. -->
+  return `<!-- Generated from crds/ and packages/protocol/src/env/ by npm run generate; do not edit. -->
 # Configuration
 
 | you run | you write | sections |

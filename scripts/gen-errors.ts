@@ -33,7 +33,7 @@ export function generateErrors(conditions: { room: ReasonCatalogue; relay: Reaso
     ([code, { message, hint, status, retry }]) =>
       `| \`${code}\` | ${cell(message)} | ${cell(hint)} | ${status ?? ''} | ${retry ? 'yes' : ''} |`,
   )
-  return `<!-- Generated from packages/protocol/src/errors.ts and operator/src/api/*reasons.ts by npm run generate; do not edit. -->
+  return `<!-- Generated from packages/protocol/src/errors/errors.ts and operator/src/api/*reasons.ts by npm run generate; do not edit. -->
 # Errors
 
 Find the code or reason that you were shown. Codes are stable, so programs can match on them; sentences may change.
