@@ -23,7 +23,7 @@ const ROOMS: DashboardFacts = {
     Now: [
       {
         title: 'Streaming',
-        text: 'Rooms with a picture.',
+        text: 'Rooms with video.',
         unit: 'short',
         show: 'number',
         queries: { rooms: `sum(${relay('rooms', 'state="live"')})` },
@@ -59,8 +59,8 @@ const ROOMS: DashboardFacts = {
         queries: { '{{phase}}': `max by (phase) (sum by (phase, pod) (${operator('nestri_rooms')}))` },
       },
       {
-        title: 'Time to the first picture',
-        text: 'From the start of the runner to its first picture at the relay. Image pulls show as minutes.',
+        title: 'Time to the first frame',
+        text: 'From the start of the runner to its first frame at the relay. Image pulls show as minutes.',
         unit: 's',
         queries: quantiles(operator, 'nestri_room_start_duration_seconds', 0.5, 0.95),
       },
@@ -75,7 +75,7 @@ const ROOMS: DashboardFacts = {
       },
       {
         title: 'Rooms on relays',
-        text: 'Rooms without a picture wait for their runner.',
+        text: 'Rooms without video wait for their runner.',
         unit: 'short',
         show: 'stack',
         queries: { '{{state}}': `sum by (state) (${relay('rooms')})` },
@@ -114,7 +114,7 @@ const STREAM: DashboardFacts = {
     Runners: [
       {
         title: 'Frames per second',
-        text: 'Encoded frames of live rooms. A room makes two a second while nobody watches, or its picture is at rest.',
+        text: 'Encoded frames of live rooms. A room makes two a second while nobody watches, or its video is at rest.',
         unit: 'short',
         queries: overRooms('runner_frames_per_second'),
       },
@@ -126,7 +126,7 @@ const STREAM: DashboardFacts = {
       },
       {
         title: 'Capture to last packet, p99',
-        text: 'What the runner adds to the delay between a frame and its picture.',
+        text: 'What the runner adds to the delay between drawing a frame and showing it.',
         unit: 's',
         queries: overRooms('runner_capture_to_send_p99_seconds'),
       },
@@ -189,13 +189,13 @@ const STREAM: DashboardFacts = {
       },
       {
         title: 'Round trip to viewers',
-        text: 'Network time there and back. Half of it delays each picture.',
+        text: 'Network time there and back. Half of it delays each frame.',
         unit: 's',
         queries: quantiles(relay, 'viewer_round_trip_seconds', 0.5, 0.95),
       },
       {
         title: 'Jitter at viewers',
-        text: 'How unevenly packets arrive. Browsers hold pictures back by about as much.',
+        text: 'How unevenly packets arrive. Browsers hold frames back by about as much.',
         unit: 's',
         queries: quantiles((name) => relay(name, 'direction="out"'), 'video_jitter_seconds', 0.5, 0.95),
       },

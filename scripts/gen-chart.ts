@@ -51,7 +51,7 @@ helm install nestri charts/nestri --namespace nestri --create-namespace \\
 helm test nestri --namespace nestri
 \`\`\`
 
-Needs Kubernetes ${chart.kubeVersion.replaceAll(/^>=|-0$/g, '')} or newer. docs/install.md in the repository explains the installation step by step, GPUs, HTTPS,
+Needs Kubernetes ${chart.kubeVersion.replaceAll(/^>=|-0$/g, '')} or newer. docs/install.md in the repository explains the installation step by step, and links to GPUs, HTTPS,
 upgrades and removal.
 
 ## Values

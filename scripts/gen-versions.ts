@@ -21,7 +21,7 @@ const PLACES: readonly Place[] = [
   { files: '{*,packages/*,tools/*}/package.json', before: '^  "version": "|"@nestri/[a-z0-9]+": "' },
   { files: 'charts/nestri/Chart.yaml', before: '^version: |^appVersion: ' },
   { files: 'operator/src/version.ts', before: "VERSION = '" },
-  { files: 'packages/protocol/src/operator-env.ts', before: IMAGE },
+  { files: 'packages/protocol/src/env/operator-env.ts', before: IMAGE },
   { files: '{streamer,tools/bench}/native/meson.build', before: "^  version: '" },
   { files: 'examples/compose.yaml', before: 'NESTRI_VERSION:-' },
   { files: 'docs/{docker,gpu}.md', before: IMAGE },

@@ -170,7 +170,7 @@ for (const program of HELMS) {
         assert.match((JSON.parse(text) as { title: string }).title, /^Nestri /)
       }
       const text = JSON.stringify(objects.find(({ kind }) => kind === 'PrometheusRule'))
-      assert.match(text, /"runbook_url":"https:\/\/example\.org\/b\/alert-no-leader\.md"/)
+      assert.match(text, /"runbook_url":"https:\/\/example\.org\/b\/alerts\.md#nestrinoleader"/)
       assert.ok(!text.includes('RUNBOOK'))
     })
 

@@ -15,7 +15,7 @@ import { ROOT } from '../support/config.ts'
 import '../support/end-process.ts'
 
 const run = promisify(execFile)
-const HEADING = 'A relay, a room, a link'
+const HEADING = 'Any cluster'
 /** The longest that a command of the page waits for. */
 const COMMAND_WITHIN_MS = 310_000
 

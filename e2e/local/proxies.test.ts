@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reverse proxies in front of a relay: with the lines of docs/install.md a room plays, also below a path, and without them
+// Reverse proxies in front of a relay: with the lines of docs/networking.md a room plays, also below a path, and without them
 // the page and the log name what is missing.
 
 import assert from 'node:assert/strict'
@@ -17,7 +17,7 @@ import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
 
 const ROOM = 'behind'
 const TRAEFIK_READS_MS = 2_000
-const DOCS = new URL('../../docs/install.md', import.meta.url)
+const DOCS = new URL('../../docs/networking.md', import.meta.url)
 /** A room as a relay lists it. */
 const LISTED: RoomFacts = {
   id: 'x',
