@@ -64,7 +64,11 @@ export const phases = [
     name: 'format',
     what: 'formatting of every file',
     deadlineMs: MINUTE_MS,
-    commands: [[bin('biome'), 'format', '.'], script('check-native-format.mjs')],
+    commands: [
+      [bin('biome'), 'format', '.'],
+      script('check-native-format.mjs'),
+      script('wrap-documents.mjs', '--check'),
+    ],
   },
   {
     name: 'lint',
@@ -128,7 +132,7 @@ export const phases = [
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
     deadlineMs: 20 * MINUTE_MS,
     program: script('test/native.mjs'),
-    covers: ['streamer/native/tests', 'view/native/tests', 'packages/native/tests'],
+    covers: ['streamer/native/tests', 'view/native/tests'],
   },
   {
     name: 'sockets',
