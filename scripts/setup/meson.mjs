@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Build folders of meson. One remembers for good what it found on the machine, and what it missed: it is configured anew
-// when that has changed, or a program whose libraries came later would never be built.
+// Build folders of meson. Meson caches which libraries it found and missed, so a folder is configured again when the
+// machine's packages change. Otherwise a program whose libraries came later would never be built.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -74,7 +74,22 @@ async function webrtcHeaders(how) {
 }
 
 /**
- * Makes a build folder fit for targets: configures it from nothing unless that was done on the machine as it is now.
+ * Removes what meson has cached. If only packages have changed, the object files stay: the first `npm test` after
+ * `npm start` installs packages, and would otherwise compile the addon again.
+ * @returns {Promise<Record<string, string>>} variables that keep the compile commands as they were
+ */
+async function forgetConfiguration(build, now) {
+  const withoutPackages = (stamp) => stamp?.replace(/"missing": \[[^\]]*\]/, '')
+  const keepsObjects = withoutPackages(await readIfThere(join(build, STAMP))) === withoutPackages(now)
+  await rm(join(build, STAMP), { force: true })
+  await rm(keepsObjects ? join(build, 'meson-private') : build, { recursive: true, force: true })
+  const commands = await readIfThere(join(build, 'build.ninja'))
+  // Meson would put a newly installed ccache in front of each command, and ninja repeats a command that has changed.
+  return commands === undefined || /command = \S*ccache /.test(commands) ? {} : { CC: 'cc', CXX: 'c++' }
+}
+
+/**
+ * Configures a build folder, unless that was done on the machine as it is now and it has the targets.
  * @param {object} what
  * @param {string} what.source
  * @param {string} what.build
@@ -85,7 +100,7 @@ async function webrtcHeaders(how) {
  */
 export async function prepareBuild({ source, build, targets, now, options = [] }, how = {}) {
   if ((await isConfigured(build, now)) && workFor(build, targets) !== 'unknown') return
-  await rm(build, { recursive: true, force: true })
-  await run('meson', ['setup', build, source, ...(await webrtcHeaders(how)), ...options], how)
+  const env = { ...(await forgetConfiguration(build, now)), ...(how.env ?? plainEnvironment()) }
+  await run('meson', ['setup', build, source, ...(await webrtcHeaders(how)), ...options], { ...how, env })
   await writeFile(join(build, STAMP), now)
 }

@@ -6,7 +6,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
-import { plainEnvironment } from './command.mjs'
+import { plainEnvironment, run } from './command.mjs'
 import { prepareBuild, surroundings, workFor } from './meson.mjs'
 
 const PROJECT = `project('late', 'c')
@@ -36,6 +36,34 @@ test('a program whose library came after the first build is built, and not an un
   await rm(join(libraries, 'nestri-late.pc'))
   await prepare([], 'another machine')
   assert.equal(workFor(build, ['clock']), 'unknown', 'so is a machine that has changed, whatever is asked for')
+})
+
+test('new packages, ccache among them, are found without compiling the old targets again', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'nestri-meson-'))
+  t.after(() => rm(folder, { recursive: true, force: true }))
+  const [source, build] = ['source', 'build'].map((name) => join(folder, name))
+  await mkdir(source)
+  const project = `project('late', 'c')
+executable('addon', 'main.c')
+if meson.get_compiler('c').has_header('${folder}/late.h')
+  executable('clock', 'main.c')
+endif
+`
+  await writeFile(join(source, 'meson.build'), project)
+  await writeFile(join(source, 'main.c'), 'int main(void) { return 0; }\n')
+  const { CC: _, ...env } = plainEnvironment()
+  const prepare = (targets, stamp, more) =>
+    prepareBuild({ source, build, targets, now: JSON.stringify(stamp, null, 2) }, { env: { ...env, ...more } })
+
+  // With CC set, meson does not use ccache, as on a machine that lacks it.
+  await prepare([], { release: 'one', missing: ['ccache', 'late-dev'] }, { CC: 'cc' })
+  await run('ninja', ['-C', build])
+  await writeFile(join(folder, 'late.h'), '')
+  await prepare(['clock'], { release: 'one', missing: [] })
+  assert.deepEqual([workFor(build, ['addon']), workFor(build, ['clock'])], ['nothing', 'something'])
+
+  await prepare([], { release: 'two', missing: [] })
+  assert.equal(workFor(build, ['addon']), 'something', 'another system compiles everything again')
 })
 
 test('what a build finds on the machine is told by the packages that it lacks', async () => {
