@@ -2,28 +2,12 @@
 // The room's own desktop: labwc with Xwayland on a GPU, otherwise Xvfb, which needs less CPU. If one does not start,
 // the next one is used and a warning is logged.
 
-import type { Resolution } from '@nestri/protocol'
 import { findProgram, messageOf } from '@nestri/runtime'
-import type { Logger } from '@nestri/runtime'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
 import { labwcStep } from './labwc.ts'
+import type { DesktopOptions } from './options.ts'
 import type { RunningStep, Step } from '../steps/step.ts'
 import { xvfbStep } from './xvfb.ts'
-
-export interface DesktopOptions {
-  resolution: Resolution
-  framerateFps: number
-  /** Layout of its keyboard, as XKB names it. */
-  keyboardLayout: string
-  /** The run's private folder. */
-  folder: string
-  env: Readonly<Record<string, string>>
-  /** Told of each X display, so that its socket is removed even if we cannot do it ourselves. */
-  onDisplay: (number: string) => void
-  /** Told what draws it: a GPU in the words of its driver, or `software`. */
-  onRenderer: (name: string) => void
-  log: Logger
-}
 
 export type DesktopKind =
   | { kind: 'xvfb' }

@@ -18,6 +18,7 @@ import { distributionRow, valueRow } from '../report.ts'
 import type { Row } from '../report.ts'
 import { median, percentiles } from '../stats.ts'
 import { progress } from '../support/run-bench.ts'
+import type { OpenRoom, Room } from './open-room.ts'
 import { stillFramePsnrDb } from './still-frame.ts'
 import { openSelkies } from './selkies.ts'
 
@@ -30,20 +31,6 @@ const FIRST_FRAME_MS = 60_000
 const POINTER = { x: 640, y: 400 }
 const RESTS = 3
 const JOINS = 3
-
-/** A room that runs, with the game in it. */
-export interface Room extends AsyncDisposable {
-  /** Page of its player. */
-  link: string
-  /** Page of those who only watch. */
-  spectatorLink: string
-  /** All its processes, game and X server among them. */
-  processes: () => ProcessInfo[]
-  /** Those of a server between room and player, where there is one. */
-  relay?: () => ProcessInfo[]
-}
-
-export type OpenRoom = (work: typeof WORK) => Promise<Room>
 
 const rooms: Readonly<Record<string, OpenRoom>> = { selkies: openSelkies }
 

@@ -9,7 +9,7 @@ import { pythonWith, startProgram, X11_CLOCK } from '@nestri/e2e'
 import type { Program } from '@nestri/e2e'
 import { freePorts, waitFor } from '@nestri/runtime'
 import { listProcesses, processTree } from '../processes.ts'
-import type { OpenRoom } from './rooms.ts'
+import type { OpenRoom } from './open-room.ts'
 
 const VERSION = '2.1.0'
 const READY_MS = 30_000

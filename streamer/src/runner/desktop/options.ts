@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// What every kind of desktop is started with.
+
+import type { Resolution } from '@nestri/protocol'
+import type { Logger } from '@nestri/runtime'
+
+export interface DesktopOptions {
+  resolution: Resolution
+  framerateFps: number
+  /** Layout of its keyboard, as XKB names it. */
+  keyboardLayout: string
+  /** The run's private folder. */
+  folder: string
+  env: Readonly<Record<string, string>>
+  /** Called for each X display, so that its socket is removed even if we cannot do it ourselves. */
+  onDisplay: (number: string) => void
+  /** Called with the renderer: the GPU as its driver names it, or `software`. */
+  onRenderer: (name: string) => void
+  log: Logger
+}

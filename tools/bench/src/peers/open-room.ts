@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// A room of any streaming system, as the comparison starts and measures it.
+
+import type { ProcessInfo } from '../processes.ts'
+
+/** A room that runs, with the game in it. */
+export interface Room extends AsyncDisposable {
+  /** Page of its player. */
+  link: string
+  /** Page of those who only watch. */
+  spectatorLink: string
+  /** All its processes, game and X server among them. */
+  processes: () => ProcessInfo[]
+  /** Those of a server between room and player, where there is one. */
+  relay?: () => ProcessInfo[]
+}
+
+export type OpenRoom = (work: { framerateFps: number; bitrateKbps: number; gameFps: number }) => Promise<Room>
