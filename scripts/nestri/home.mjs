@@ -6,7 +6,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { takeWorker } from './worker-package.mjs'
+import { takeWorker } from '../setup/worker-package.mjs'
 
 const packageFolder = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '')
 /** What the package brings. */

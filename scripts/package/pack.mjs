@@ -3,7 +3,7 @@
 
 import { cp, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { workerPackageName } from '../nestri/worker-package.mjs'
+import { workerPackageName } from '../setup/worker-package.mjs'
 import { setupOrExit } from '../setup.mjs'
 import { run } from '../setup/command.mjs'
 import { findNpm } from '../setup/npm.mjs'

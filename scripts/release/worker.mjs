@@ -4,7 +4,7 @@
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { join } from 'node:path'
-import { workerPackageName } from '../nestri/worker-package.mjs'
+import { workerPackageName } from '../setup/worker-package.mjs'
 import { packFolder, readManifest } from '../package/pack.mjs'
 import { debianRelease } from '../setup/apt.mjs'
 import { run } from '../setup/command.mjs'

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { arch } from 'node:os'
 import { join } from 'node:path'
-import { BROUGHT_WORKER } from '../nestri/worker-package.mjs'
+import { BROUGHT_WORKER } from './worker-package.mjs'
 import { readIfThere, root } from './paths.mjs'
 import { checksum } from './worker-cache.mjs'
 

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
 import { arch, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { takeWorker, workerPackageName } from '../nestri/worker-package.mjs'
+import { takeWorker, workerPackageName } from './worker-package.mjs'
 import { BROUGHT_CHECKSUMS, broughtWorker } from './worker-brought.mjs'
 
 const COMMAND = '@you/nestri'
