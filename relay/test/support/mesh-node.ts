@@ -54,11 +54,19 @@ export async function startNode(options: MeshNodeOptions = {}): Promise<MeshNode
       ? meshMembership(stack.use(await KeyFolder.open(folder, log)), 'open')
       : meshMembership(stack.use(await KeyFolder.open(options.keys, log)), 'token')
   const http = createServer((_request, response) => response.end('ok'))
+  let isOpen = false
   const { server, dropUndecided } = createSharedPort({
     secure: undefined,
     plain: http,
     onMesh: (socket) => {
-      host.accept(socket, { address: socket.remoteAddress ?? '', port: socket.remotePort ?? 0, webSocket: false })
+      // The port opens before the host does. As in the relay, a peer that comes too early is dropped and dials again.
+      if (!isOpen) socket.destroy()
+      else
+        host.accept(socket, {
+          address: socket.remoteAddress ?? '',
+          port: socket.remotePort ?? 0,
+          webSocket: false,
+        })
     },
   })
   const address = options.address ?? '127.0.0.1'
@@ -84,6 +92,7 @@ export async function startNode(options: MeshNodeOptions = {}): Promise<MeshNode
     ...options,
   })
   stack.use(host)
+  isOpen = true
   const opened = stack.move()
   const endpoint = `${address}:${port}`
   return { host, port, endpoint, folder, [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
