@@ -96,13 +96,52 @@ describe('a relay with tokens', () => {
     assert.equal((await refusal(relay.url, '/signal', [Buffer.from(hello)])).code, 'ERR_MESSAGE_FORMAT')
   })
 
-  test('whoever says nothing is told so and let go', async () => {
-    assert.deepEqual(await refusal(relay.url, '/signal', []), { code: 'ERR_HELLO_TIMEOUT', final: true, close: 1008 })
-  })
+  describe('connections that it closes after a timeout', { concurrency: true }, () => {
+    test('whoever says nothing is told so and let go', async () => {
+      assert.deepEqual(await refusal(relay.url, '/signal', []), { code: 'ERR_HELLO_TIMEOUT', final: true, close: 1008 })
+    })
 
-  test('whoever only pings shows no token, and is let go as well', async () => {
-    const ping = JSON.stringify({ type: 'ping', at: 1 })
-    assert.equal((await refusal(relay.url, '/signal', [ping])).code, 'ERR_HELLO_TIMEOUT')
+    test('whoever only pings shows no token, and is let go as well', async () => {
+      const ping = JSON.stringify({ type: 'ping', at: 1 })
+      assert.equal((await refusal(relay.url, '/signal', [ping])).code, 'ERR_HELLO_TIMEOUT')
+    })
+
+    test('a room that has all its viewers takes no more, but takes one back', async () => {
+      const { url, keys } = relay
+      using _publisher = startPublisher({
+        url,
+        room: 'small',
+        token: await keys.sign(aRunner('small', { maxViewers: 1 })),
+      })
+      await waitFor(async () => (await relay.room('small'))?.state === 'live', { what: 'the room', deadlineMs: 5_000 })
+      using first = new TestViewer({ url, room: 'small', token: await invite('small') })
+      const { resume } = await first.message('welcome')
+      const second = await refusal(url, '/signal', [helloText('small', { token: await invite('small') })])
+      assert.equal(second.code, 'ERR_ROOM_FULL')
+      using again = new TestViewer({ url, room: 'small', resume })
+      await again.message('welcome')
+      assert.equal((await first.message('error')).code, 'ERR_SUPERSEDED')
+    })
+
+    test('a room that may have fewer viewers than it has takes those back', async () => {
+      const { url, keys } = relay
+      const granted = async (maxViewers: number): Promise<string> => await keys.sign(aRunner('shrunk', { maxViewers }))
+      using publisher = startPublisher({ url, room: 'shrunk', token: await granted(2) })
+      await waitFor(async () => (await relay.room('shrunk'))?.state === 'live', { what: 'the room', deadlineMs: 5_000 })
+      using first = new TestViewer({ url, room: 'shrunk', token: await invite('shrunk') })
+      using second = new TestViewer({ url, room: 'shrunk', token: await invite('shrunk') })
+      const { resume } = await first.message('welcome')
+      await second.message('welcome')
+      publisher.send({ type: 'renew', token: await granted(1) })
+      const isFull = async (): Promise<boolean> => {
+        const { code } = await refusal(url, '/signal', [helloText('shrunk', { token: await invite('shrunk') })])
+        return code === 'ERR_ROOM_FULL'
+      }
+      await waitFor(isFull, { what: 'a full room', deadlineMs: 5_000 })
+      using again = new TestViewer({ url, room: 'shrunk', resume })
+      await again.message('welcome')
+      assert.equal((await first.message('error')).code, 'ERR_SUPERSEDED')
+    })
   })
 
   test('a flood of messages is cut off with ERR_RATE', async () => {
@@ -120,43 +159,6 @@ describe('a relay with tokens', () => {
     const foreign = await upgradeRefusal(relay.url, '/signal', { origin: 'https://evil.example' })
     assert.deepEqual(foreign, { status: 403, code: 'ERR_ORIGIN' })
     assert.deepEqual(await upgradeRefusal(relay.url, '/admin'), { status: 404, code: 'ERR_NOT_FOUND' })
-  })
-
-  test('a room that has all its viewers takes no more, but takes one back', async () => {
-    const { url, keys } = relay
-    using _publisher = startPublisher({
-      url,
-      room: 'small',
-      token: await keys.sign(aRunner('small', { maxViewers: 1 })),
-    })
-    await waitFor(async () => (await relay.room('small'))?.state === 'live', { what: 'the room', deadlineMs: 5_000 })
-    using first = new TestViewer({ url, room: 'small', token: await invite('small') })
-    const { resume } = await first.message('welcome')
-    const second = await refusal(url, '/signal', [helloText('small', { token: await invite('small') })])
-    assert.equal(second.code, 'ERR_ROOM_FULL')
-    using again = new TestViewer({ url, room: 'small', resume })
-    await again.message('welcome')
-    assert.equal((await first.message('error')).code, 'ERR_SUPERSEDED')
-  })
-
-  test('a room that may have fewer viewers than it has takes those back', async () => {
-    const { url, keys } = relay
-    const granted = async (maxViewers: number): Promise<string> => await keys.sign(aRunner('shrunk', { maxViewers }))
-    using publisher = startPublisher({ url, room: 'shrunk', token: await granted(2) })
-    await waitFor(async () => (await relay.room('shrunk'))?.state === 'live', { what: 'the room', deadlineMs: 5_000 })
-    using first = new TestViewer({ url, room: 'shrunk', token: await invite('shrunk') })
-    using second = new TestViewer({ url, room: 'shrunk', token: await invite('shrunk') })
-    const { resume } = await first.message('welcome')
-    await second.message('welcome')
-    publisher.send({ type: 'renew', token: await granted(1) })
-    const isFull = async (): Promise<boolean> => {
-      const { code } = await refusal(url, '/signal', [helloText('shrunk', { token: await invite('shrunk') })])
-      return code === 'ERR_ROOM_FULL'
-    }
-    await waitFor(isFull, { what: 'a full room', deadlineMs: 5_000 })
-    using again = new TestViewer({ url, room: 'shrunk', resume })
-    await again.message('welcome')
-    assert.equal((await first.message('error')).code, 'ERR_SUPERSEDED')
   })
 
   test('the link that a player copies for friends lets them watch, and gives them no seat', async () => {

@@ -12,10 +12,10 @@ import { connect } from 'node:tls'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
 import type { RoomList } from '@nestri/protocol'
-import { describeExit, freePorts, spawnChild, waitFor, withDeadline } from '@nestri/runtime'
+import { describeExit, freePorts, processEntry, spawnChild, waitFor, withDeadline } from '@nestri/runtime'
 import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
+import { INHERITED_ENV, shortTimers, startRelay } from './support/relay-process.ts'
 import { scrape } from './support/scrape.ts'
 import { TestViewer } from './support/viewer.ts'
 
@@ -206,7 +206,7 @@ test('a client whose WebSocket is refused cannot keep its connection', async () 
 })
 
 test('clients that do not read what they asked for cannot keep their connections', async () => {
-  await using relay = await startRelay()
+  await using relay = await startRelay(shortTimers({ 15_000: 3_000 }))
   const files = async (): Promise<number> => (await scrape(relay))('process_open_fds') ?? 0
   const [, asset = ''] = /src="\.?(\/assets\/[^"]+)"/.exec((await ask(relay.url)).text) ?? []
   assert.ok(asset.endsWith('.js'), 'the page is built')
@@ -215,7 +215,7 @@ test('clients that do not read what they asked for cannot keep their connections
   const clients = Array.from({ length: 10 }, () => connectPlain(relay.port, '127.0.0.1').pause())
   for (const client of clients) client.on('error', () => undefined).write(requests)
   await waitFor(async () => (await files()) >= before + 9, { what: 'the connections', deadlineMs: 5_000 })
-  await waitFor(async () => (await files()) <= before, { what: 'their end', deadlineMs: 45_000, everyMs: 500 })
+  await waitFor(async () => (await files()) <= before, { what: 'their end', deadlineMs: 20_000, everyMs: 200 })
   for (const client of clients) client.destroy()
 })
 
@@ -249,12 +249,11 @@ test('with a certificate the relay serves HTTPS and wss, and takes a new one wit
 
 async function run(env: Readonly<Record<string, string>>): Promise<{ status: string; output: string }> {
   const args = ['--conditions=source', '--disable-warning=ExperimentalWarning', MAIN]
-  const base = { PATH: process.env['PATH'] ?? '', MEDIASOUP_WORKER_BIN: process.env['MEDIASOUP_WORKER_BIN'] ?? '' }
   const child = spawnChild({
     name: 'relay',
     command: process.execPath,
     args,
-    env: { ...base, NESTRI_WORKERS: '1', ...env },
+    env: { ...INHERITED_ENV, NESTRI_WORKERS: '1', ...env },
   })
   const status = await withDeadline(child.exited, 10_000, 'the end of the relay')
   await child.stop()
@@ -311,8 +310,7 @@ test('SIGTERM ends the relay in order within 2 s, and leaves no process behind',
 test('with NESTRI_PARENT_STDIN the relay ends when its starter is gone', async () => {
   const persist = await mkdtemp(join(tmpdir(), 'nestri-relay-'))
   const env = {
-    PATH: process.env['PATH'] ?? '',
-    MEDIASOUP_WORKER_BIN: process.env['MEDIASOUP_WORKER_BIN'] ?? '',
+    ...INHERITED_ENV,
     PERSIST_DIR: persist,
     NESTRI_LISTEN_ADDRESS: '127.0.0.1',
     NESTRI_PARENT_STDIN: 'true',
@@ -336,7 +334,8 @@ test('the media workers end even when the relay is killed', async () => {
   await using relay = await startRelay()
   const pids = await relay.workerPids()
   process.kill(relay.child.pid ?? 0, 'SIGKILL')
-  await waitFor(() => pids.every((pid) => !existsSync(`/proc/${pid}`)), {
+  // An orphan stays in /proc until init collects it, which can take seconds.
+  await waitFor(() => pids.every((pid) => processEntry(pid) === undefined), {
     what: 'the end of orphans',
     deadlineMs: 3_000,
   })

@@ -28,7 +28,7 @@ async function aPair(): Promise<AsyncDisposable & { a: MeshNode; b: MeshNode }> 
   return { a, b, [Symbol.asyncDispose]: async () => await all.disposeAsync() }
 }
 
-describe('relays find each other', () => {
+describe('relays find each other', { concurrency: true }, () => {
   test('all of them when each is told of one', async () => {
     await using mesh = await aMesh()
     await using a = await startNode({ keys: mesh.path })
@@ -114,7 +114,7 @@ describe('relays find each other', () => {
   })
 })
 
-describe('only members are let in', () => {
+describe('only members are let in', { concurrency: true }, () => {
   /** Whether `node` may open a stream to `other`, or why not. */
   async function refusalOf(node: MeshNode, other: MeshNode): Promise<string> {
     return await node.host.open(other.host.id, MESH_PROTOCOLS.room, soon()).then(

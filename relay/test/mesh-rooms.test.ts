@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { test } from 'node:test'
+import { after, before, describe, test } from 'node:test'
 import { encodeInput, MESH_PROTOCOLS } from '@nestri/protocol'
 import { describeExit, waitFor, withDeadline } from '@nestri/runtime'
 import { WebSocket } from 'ws'
@@ -11,94 +11,123 @@ import { drive, echo } from './support/driving.ts'
 import { anInvite, aRunner } from './support/keys.ts'
 import { startNode } from './support/mesh-node.ts'
 import { operatorList, startMesh } from './support/mesh.ts'
+import type { TestMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
 import { startRelay } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 import { TestViewer } from './support/viewer.ts'
 
-test('a room is played from every relay: picture, sound, input, seat and frame echo', async () => {
-  await using mesh = await startMesh(3)
-  const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
-  const { keys } = a
-  using publisher = startPublisher({ url: a.url, room: 'demo', token: await keys.sign(aRunner('demo')), audio: true })
-  await publisher.flowing()
-  using player = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
-  using spectator = new TestViewer({ url: c.url, room: 'demo', token: await keys.sign(anInvite('demo', 'spectator')) })
-  await Promise.all([player.playing(30), spectator.playing(30)])
-  for (const viewer of [player, spectator]) {
-    assert.ok(viewer.keyFrames > 0 && viewer.audioPackets > 0)
-    assert.ok(viewer.withPlayoutDelay >= 0.99 * viewer.videoPackets)
-    assert.ok(viewer.withCaptureTime >= 0.99 * viewer.videoPackets)
-  }
-
-  await player.message('seats', ({ seats }) => seats[0]?.connected === true)
-  await drive(player, publisher)
-  await drive(player, publisher, 'motion')
-  await echo(publisher, player)
-  const { viewer } = await player.message('welcome')
-  assert.ok(publisher.inputs.every((input) => input.viewer === viewer))
-
-  const status = await a.room('demo')
-  assert.deepEqual([status?.players, status?.spectators], [1, 1], 'the relay that carries the room knows all viewers')
-  using guest = new TestViewer({ url: c.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
-  await guest.playing()
-  guest.send({ type: 'seat-ask', seat: 0 })
-  const asked = await player.message('seats', ({ asks }) => asks.length === 1)
-  player.send({ type: 'seat-grant', seat: 0, to: asked.asks[0]?.viewer ?? '' })
-  const { viewer: other } = await guest.message('welcome')
-  await guest.message('seats', ({ seats }) => seats[0]?.holder === other)
-  await drive(guest, publisher)
-  const driven = publisher.inputs.length
-  await player.input('input', encodeInput({ type: 'key', code: 30, pressed: true, seq: 1 }))
-  await player.playing()
-  await drive(guest, publisher)
-  const later = publisher.inputs.slice(driven)
-  assert.ok(
-    later.every((input) => input.viewer === other),
-    'who gave the seat away reaches the game no more',
-  )
-})
-
-test('a room that moves to another relay takes its viewers along, with connections and seat', async () => {
-  await using mesh = await startMesh(3)
-  const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
-  const { keys } = a
-  const token = await keys.sign(aRunner('demo'))
-  using publisher = startPublisher({ url: a.url, room: 'demo', token })
-  await publisher.flowing()
-  const viewers = await Promise.all(
-    [a, b, c].map(
-      async ({ url }) => new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) }),
-    ),
-  )
-  using stack = new DisposableStack()
-  for (const viewer of viewers) stack.use(viewer)
-  await Promise.all(viewers.map(async (viewer) => await viewer.playing()))
-  const [first, second] = viewers as [TestViewer, TestViewer, TestViewer]
-  const { seats } = await first.message('seats', (message) => message.seats[0]?.holder !== null)
-  const holder = seats[0]?.holder
-
-  using successor = startPublisher({ url: b.url, room: 'demo', token })
-  await successor.flowing()
-  await Promise.all(viewers.map(async (viewer) => await viewer.playing(60)))
-  assert.equal((await publisher.message('error')).code, 'ERR_ROOM_MOVED')
-  assert.ok(
-    viewers.every(({ socket }) => socket.readyState === 1),
-    'nobody lost the connection',
-  )
-  const now = await second.message('seats', (message) => message.seats[0]?.connected === true)
-  assert.equal(now.seats[0]?.holder, holder)
-  await waitFor(async () => (await b.room('demo'))?.players === 3, { what: 'all viewers at b', deadlineMs: 15_000 })
-  assert.equal(await a.room('demo'), undefined, 'the old relay carries it no more')
-
-  const stale = startPublisher({
-    url: c.url,
-    room: 'demo',
-    epoch: 0,
-    token: await keys.sign(aRunner('demo', { epoch: 0 })),
+describe('a mesh of three relays', () => {
+  let mesh: TestMesh
+  before(async () => {
+    mesh = await startMesh(3)
   })
-  assert.equal((await stale.message('error')).code, 'ERR_ROOM_TAKEN')
-  stale[Symbol.dispose]()
+  after(async () => await mesh[Symbol.asyncDispose]())
+
+  test('a room is played from every relay: picture, sound, input, seat and frame echo', async () => {
+    const room = 'played'
+    const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
+    const { keys } = a
+    using publisher = startPublisher({ url: a.url, room, token: await keys.sign(aRunner(room)), audio: true })
+    await publisher.flowing()
+    using player = new TestViewer({ url: b.url, room, token: await keys.sign(anInvite(room, 'player')) })
+    using spectator = new TestViewer({ url: c.url, room, token: await keys.sign(anInvite(room, 'spectator')) })
+    await Promise.all([player.playing(30), spectator.playing(30)])
+    for (const viewer of [player, spectator]) {
+      assert.ok(viewer.keyFrames > 0 && viewer.audioPackets > 0)
+      assert.ok(viewer.withPlayoutDelay >= 0.99 * viewer.videoPackets)
+      assert.ok(viewer.withCaptureTime >= 0.99 * viewer.videoPackets)
+    }
+
+    await player.message('seats', ({ seats }) => seats[0]?.connected === true)
+    await drive(player, publisher)
+    await drive(player, publisher, 'motion')
+    await echo(publisher, player)
+    const { viewer } = await player.message('welcome')
+    assert.ok(publisher.inputs.every((input) => input.viewer === viewer))
+
+    const status = await a.room(room)
+    assert.deepEqual([status?.players, status?.spectators], [1, 1], 'the relay that carries the room knows all viewers')
+    using guest = new TestViewer({ url: c.url, room, token: await keys.sign(anInvite(room, 'player')) })
+    await guest.playing()
+    guest.send({ type: 'seat-ask', seat: 0 })
+    const asked = await player.message('seats', ({ asks }) => asks.length === 1)
+    player.send({ type: 'seat-grant', seat: 0, to: asked.asks[0]?.viewer ?? '' })
+    const { viewer: other } = await guest.message('welcome')
+    await guest.message('seats', ({ seats }) => seats[0]?.holder === other)
+    await drive(guest, publisher)
+    const driven = publisher.inputs.length
+    await player.input('input', encodeInput({ type: 'key', code: 30, pressed: true, seq: 1 }))
+    await player.playing()
+    await drive(guest, publisher)
+    const later = publisher.inputs.slice(driven)
+    assert.ok(
+      later.every((input) => input.viewer === other),
+      'who gave the seat away reaches the game no more',
+    )
+  })
+
+  test('a room that moves to another relay takes its viewers along, with connections and seat', async () => {
+    const room = 'moved'
+    const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
+    const { keys } = a
+    const token = await keys.sign(aRunner(room))
+    using publisher = startPublisher({ url: a.url, room, token })
+    await publisher.flowing()
+    const viewers = await Promise.all(
+      [a, b, c].map(async ({ url }) => new TestViewer({ url, room, token: await keys.sign(anInvite(room, 'player')) })),
+    )
+    using stack = new DisposableStack()
+    for (const viewer of viewers) stack.use(viewer)
+    await Promise.all(viewers.map(async (viewer) => await viewer.playing()))
+    const [first, second] = viewers as [TestViewer, TestViewer, TestViewer]
+    const { seats } = await first.message('seats', (message) => message.seats[0]?.holder !== null)
+    const holder = seats[0]?.holder
+
+    using successor = startPublisher({ url: b.url, room, token })
+    await successor.flowing()
+    await Promise.all(viewers.map(async (viewer) => await viewer.playing(60)))
+    assert.equal((await publisher.message('error')).code, 'ERR_ROOM_MOVED')
+    assert.ok(
+      viewers.every(({ socket }) => socket.readyState === 1),
+      'nobody lost the connection',
+    )
+    const now = await second.message('seats', (message) => message.seats[0]?.connected === true)
+    assert.equal(now.seats[0]?.holder, holder)
+    await waitFor(async () => (await b.room(room))?.players === 3, { what: 'all viewers at b', deadlineMs: 15_000 })
+    assert.equal(await a.room(room), undefined, 'the old relay carries it no more')
+
+    const stale = startPublisher({
+      url: c.url,
+      room,
+      epoch: 0,
+      token: await keys.sign(aRunner(room, { epoch: 0 })),
+    })
+    assert.equal((await stale.message('error')).code, 'ERR_ROOM_TAKEN')
+    stale[Symbol.dispose]()
+  })
+
+  test('of two connections of one viewer the younger one stays, also when the room moves between them', async () => {
+    const room = 'resumed'
+    const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
+    const { keys } = a
+    const token = await keys.sign(aRunner(room))
+    using publisher = startPublisher({ url: a.url, room, token })
+    await publisher.flowing()
+    using old = new TestViewer({ url: b.url, room, token: await keys.sign(anInvite(room, 'player')) })
+    await old.playing()
+    const { resume } = await old.message('resume-token')
+    using young = new TestViewer({ url: c.url, room, resume })
+    await young.playing()
+    using successor = startPublisher({ url: b.url, room, token })
+    await successor.flowing()
+    assert.equal((await old.message('error')).code, 'ERR_SUPERSEDED')
+    await young.playing(60)
+    assert.equal(
+      young.messages.find(({ type }) => type === 'error'),
+      undefined,
+    )
+  })
 })
 
 test('a relay that ends waits for viewers who follow their room, and operators see whom it hears from', async () => {
@@ -141,28 +170,6 @@ test('viewers of other relays are told when the relay that carries the room dies
   await player.playing(30)
   const now = await player.message('seats', (message) => message.seats[0]?.connected === true)
   assert.equal(now.seats[0]?.holder, seats[0]?.holder)
-})
-
-test('of two connections of one viewer the younger one stays, also when the room moves between them', async () => {
-  await using mesh = await startMesh(3)
-  const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
-  const { keys } = a
-  const token = await keys.sign(aRunner('demo'))
-  using publisher = startPublisher({ url: a.url, room: 'demo', token })
-  await publisher.flowing()
-  using old = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
-  await old.playing()
-  const { resume } = await old.message('resume-token')
-  using young = new TestViewer({ url: c.url, room: 'demo', resume })
-  await young.playing()
-  using successor = startPublisher({ url: b.url, room: 'demo', token })
-  await successor.flowing()
-  assert.equal((await old.message('error')).code, 'ERR_SUPERSEDED')
-  await young.playing(60)
-  assert.equal(
-    young.messages.find(({ type }) => type === 'error'),
-    undefined,
-  )
 })
 
 test('a page whose own relay has left the mesh may go on at another one', async () => {

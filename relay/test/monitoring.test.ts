@@ -14,6 +14,7 @@ import { startMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
 import { startPrometheus } from './support/prometheus.ts'
 import type { Prometheus, Sample } from './support/prometheus.ts'
+import { INHERITED_ENV } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 import { statsOf } from './support/scrape.ts'
 import { TestViewer } from './support/viewer.ts'
@@ -56,7 +57,7 @@ async function startOperatorSample(): Promise<{ child: Child; port: number }> {
     name: 'operator metrics',
     command: process.execPath,
     args: ['--conditions=source', '--disable-warning=ExperimentalWarning', OPERATOR],
-    env: {},
+    env: INHERITED_ENV,
     onStdout: (line) => (port = Number(line)),
   })
   await waitFor(() => port > 0, { what: "the operator's metrics", deadlineMs: 10_000 })

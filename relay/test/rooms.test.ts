@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { after, before, test } from 'node:test'
 import { encodeInput } from '@nestri/protocol'
 import { pause, waitFor } from '@nestri/runtime'
 import { helloText, refusal } from './support/ask.ts'
@@ -10,16 +10,23 @@ import { startRelay } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 import { TestViewer } from './support/viewer.ts'
 
-const invite = async ({ keys }: RelayProcess, role: 'player' | 'spectator', room = 'demo'): Promise<string> =>
+const invite = async ({ keys }: RelayProcess, role: 'player' | 'spectator', room: string): Promise<string> =>
   await keys.sign(anInvite(room, role))
 const KEY = encodeInput({ type: 'key', code: 30, pressed: true, seq: 1 })
 
+/** Shared by the tests that kill nothing of it; each has its own room. */
+let relay: RelayProcess
+before(async () => {
+  relay = await startRelay()
+})
+after(async () => await relay[Symbol.asyncDispose]())
+
 test('a viewer that comes before the runner waits, and plays when it is there', async () => {
-  await using relay = await startRelay()
+  const room = 'early'
   const { url, keys } = relay
-  using viewer = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   assert.equal((await viewer.message('room-state')).state, 'waiting')
-  using _publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using _publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await viewer.playing()
   await viewer.message('room-state', ({ state }) => state === 'live')
   const stats = await viewer.message('room-stats')
@@ -27,15 +34,15 @@ test('a viewer that comes before the runner waits, and plays when it is there', 
 })
 
 test('a runner that wants to know is told whether anybody looks, and a page that is loaded anew changes nothing', async () => {
-  await using relay = await startRelay()
+  const room = 'idle'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')), rests: true })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)), rests: true })
   using older = startPublisher({ url, room: 'other', token: await keys.sign(aRunner('other')) })
   const notified = (): boolean[] => publisher.messages.flatMap((one) => (one.type === 'watched' ? [one.watched] : []))
   await Promise.all([publisher.flowing(), older.flowing()])
-  const token = await invite(relay, 'player')
+  const token = await invite(relay, 'player', room)
   for (let i = 0; i < 2; i++) {
-    using viewer = new TestViewer({ url, room: 'demo', token })
+    using viewer = new TestViewer({ url, room, token })
     await viewer.playing()
   }
   await waitFor(() => notified().includes(false), { what: 'word that nobody looks', deadlineMs: 10_000 })
@@ -47,13 +54,13 @@ test('a runner that wants to know is told whether anybody looks, and a page that
 })
 
 test('viewers of a runner that is killed are told within 3 s, stay, and see the next runner on the same connection', async () => {
-  await using relay = await startRelay()
+  const room = 'killed'
   const { url, keys } = relay
-  const token = await keys.sign(aRunner('demo'))
-  using first = startPublisher({ url, room: 'demo', token })
+  const token = await keys.sign(aRunner(room))
+  using first = startPublisher({ url, room, token })
   await first.flowing()
-  using player = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
-  using spectator = new TestViewer({ url, room: 'demo', token: await invite(relay, 'spectator') })
+  using player = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
+  using spectator = new TestViewer({ url, room, token: await invite(relay, 'spectator', room) })
   await Promise.all([player.playing(), spectator.playing()])
   const lostAtMs = performance.now()
   first.fallSilent()
@@ -61,7 +68,7 @@ test('viewers of a runner that is killed are told within 3 s, stay, and see the 
   assert.ok(performance.now() - lostAtMs < 3_000)
   assert.match(notified.reason, /heartbeat.* timed out/)
 
-  using second = startPublisher({ url, room: 'demo', token, audio: true })
+  using second = startPublisher({ url, room, token, audio: true })
   await second.flowing()
   await Promise.all([player.playing(20), spectator.playing(20)])
   assert.deepEqual(
@@ -74,29 +81,29 @@ test('viewers of a runner that is killed are told within 3 s, stay, and see the 
 })
 
 test('a runner of a higher epoch takes a live room over; one of a lower epoch is refused', async () => {
-  await using relay = await startRelay()
+  const room = 'epochs'
   const { url, keys } = relay
-  using old = startPublisher({ url, room: 'demo', epoch: 3, token: await keys.sign(aRunner('demo', { epoch: 3 })) })
+  using old = startPublisher({ url, room, epoch: 3, token: await keys.sign(aRunner(room, { epoch: 3 })) })
   await old.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
-  using stale = startPublisher({ url, room: 'demo', epoch: 2, token: await keys.sign(aRunner('demo', { epoch: 2 })) })
+  using stale = startPublisher({ url, room, epoch: 2, token: await keys.sign(aRunner(room, { epoch: 2 })) })
   assert.equal((await stale.message('error')).code, 'ERR_ROOM_TAKEN')
   await viewer.playing()
-  using next = startPublisher({ url, room: 'demo', epoch: 4, token: await keys.sign(aRunner('demo', { epoch: 4 })) })
+  using next = startPublisher({ url, room, epoch: 4, token: await keys.sign(aRunner(room, { epoch: 4 })) })
   await next.flowing()
   assert.equal((await old.message('error')).code, 'ERR_SUPERSEDED')
   await viewer.playing(20)
   assert.equal(viewer.connections, 1)
-  assert.equal((await relay.room('demo'))?.epoch, 4)
+  assert.equal((await relay.room(room))?.epoch, 4)
 })
 
 test('a runner that restarts its encoder offers again, and the viewers stay', async () => {
-  await using relay = await startRelay()
+  const room = 'reoffer'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
   publisher.send({ type: 'interrupted', reason: 'the encoder is restarted' })
   const state = await viewer.message('room-state', ({ state: now }) => now === 'waiting')
@@ -108,11 +115,11 @@ test('a runner that restarts its encoder offers again, and the viewers stay', as
 })
 
 test('an interruption ends without an offer when frames come again', async () => {
-  await using relay = await startRelay()
+  const room = 'interrupted'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
   publisher.send({ type: 'interrupted', reason: 'no picture for 5 s' })
   await viewer.message('room-state', ({ state }) => state === 'waiting')
@@ -123,18 +130,18 @@ test('an interruption ends without an offer when frames come again', async () =>
     deadlineMs: 3_000,
   })
   await viewer.message('room-stats', ({ stats }) => stats?.framesPerSecond === 30)
-  const status = await relay.room('demo')
+  const status = await relay.room(room)
   assert.equal(status?.stats?.encodeMsP50, STATS.encodeMsP50)
 })
 
 test('seats: the first player sits, the second asks, is granted, and only the holder reaches the game', async () => {
-  await using relay = await startRelay()
+  const room = 'seats'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await publisher.flowing()
-  using ann = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using ann = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await ann.playing()
-  using bob = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using bob = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await bob.playing()
   const [annId, bobId] = [(await ann.message('welcome')).viewer, (await bob.message('welcome')).viewer]
   await waitFor(() => publisher.messages.filter(({ type }) => type === 'input-stream').length === 4, {
@@ -160,21 +167,21 @@ test('seats: the first player sits, the second asks, is granted, and only the ho
       deadlineMs: 3_000,
     })
   })
-  const before = publisher.inputs.length
+  const earlier = publisher.inputs.length
   await waitFor(
     async () => {
       await bob.input('input', KEY)
-      return publisher.inputs.length > before
+      return publisher.inputs.length > earlier
     },
     { what: 'input of the new holder', deadlineMs: 3_000 },
   )
   await ann.input('input', KEY)
   await pause(200)
-  assert.ok(publisher.inputs.slice(before).every(({ viewer }) => viewer === bobId))
+  assert.ok(publisher.inputs.slice(earlier).every(({ viewer }) => viewer === bobId))
 
   ann.send({ type: 'seat-release', seat: 0 })
   assert.equal((await ann.message('error')).code, 'ERR_SEAT')
-  using spectator = new TestViewer({ url, room: 'demo', token: await invite(relay, 'spectator') })
+  using spectator = new TestViewer({ url, room, token: await invite(relay, 'spectator', room) })
   await spectator.message('welcome')
   spectator.send({ type: 'seat-ask', seat: 0 })
   assert.equal((await spectator.message('error')).code, 'ERR_ROLE')
@@ -184,15 +191,15 @@ test('seats: the first player sits, the second asks, is granted, and only the ho
 })
 
 test('a player that drops off keeps its seat and gets it back with its token; the runner is told', async () => {
-  await using relay = await startRelay()
+  const room = 'resume'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await publisher.flowing()
-  const ann = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  const ann = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await ann.playing()
   const { viewer } = await ann.message('welcome')
   const { resume } = await ann.message('resume-token').catch(async () => await ann.message('welcome'))
-  using bob = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using bob = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await bob.message('seats')
   ann[Symbol.dispose]()
   await waitFor(() => publisher.messages.some((m) => m.type === 'seat' && m.holder === viewer && !m.connected), {
@@ -201,7 +208,7 @@ test('a player that drops off keeps its seat and gets it back with its token; th
   })
   const kept = await bob.message('seats', ({ seats }) => seats[0]?.connected === false)
   assert.equal(kept.seats[0]?.holder, viewer)
-  using back = new TestViewer({ url, room: 'demo', resume })
+  using back = new TestViewer({ url, room, resume })
   await back.playing()
   assert.equal((await back.message('welcome')).viewer, viewer)
   const seats = await back.message('seats')
@@ -209,20 +216,20 @@ test('a player that drops off keeps its seat and gets it back with its token; th
 })
 
 test('after kill -9 of the relay runner and viewers come back, the seat to whom it belonged', async () => {
-  await using relay = await startRelay()
-  const { url, keys } = relay
+  await using own = await startRelay()
+  const { url, keys } = own
   const token = await keys.sign(aRunner('demo'))
   const first = startPublisher({ url, room: 'demo', token })
   await first.flowing()
-  const ann = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  const ann = new TestViewer({ url, room: 'demo', token: await invite(own, 'player', 'demo') })
   await ann.playing()
   const { viewer } = await ann.message('welcome')
   const resume = (await ann.message('resume-token')).resume
   first[Symbol.dispose]()
   ann[Symbol.dispose]()
-  await relay.crashAndRestart()
+  await own.crashAndRestart()
   using second = startPublisher({ url, room: 'demo', token })
-  using bob = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using bob = new TestViewer({ url, room: 'demo', token: await invite(own, 'player', 'demo') })
   await bob.message('seats', ({ seats }) => seats[0]?.holder !== null)
   using back = new TestViewer({ url, room: 'demo', resume })
   await back.playing()
@@ -234,15 +241,15 @@ test('after kill -9 of the relay runner and viewers come back, the seat to whom 
 })
 
 test('a media worker that dies is replaced, and everybody on it plays again within 2 s of coming back', async () => {
-  await using relay = await startRelay()
-  const { url, keys } = relay
+  await using own = await startRelay()
+  const { url, keys } = own
   const token = await keys.sign(aRunner('demo'))
   let publisher = startPublisher({ url, room: 'demo', token })
   await publisher.flowing()
-  using player = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
-  using spectator = new TestViewer({ url, room: 'demo', token: await invite(relay, 'spectator') })
+  using player = new TestViewer({ url, room: 'demo', token: await invite(own, 'player', 'demo') })
+  using spectator = new TestViewer({ url, room: 'demo', token: await invite(own, 'spectator', 'demo') })
   await Promise.all([player.playing(), spectator.playing()])
-  const pids = await relay.workerPids()
+  const pids = await own.workerPids()
   assert.equal(pids.length, 2)
   for (const pid of pids) {
     process.kill(pid, 'SIGKILL')
@@ -260,12 +267,12 @@ test('a media worker that dies is replaced, and everybody on it plays again with
 })
 
 test('spectators come and go by turns, and each new one sees the picture', async () => {
-  await using relay = await startRelay()
+  const room = 'turns'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await publisher.flowing()
-  const token = await invite(relay, 'spectator')
-  const watch = (): TestViewer => new TestViewer({ url, room: 'demo', token })
+  const token = await invite(relay, 'spectator', room)
+  const watch = (): TestViewer => new TestViewer({ url, room, token })
   let last = watch()
   await last.playing()
   for (let i = 0; i < 8; i++) {
@@ -279,11 +286,11 @@ test('spectators come and go by turns, and each new one sees the picture', async
 })
 
 test('a page that lost its media connection asks for a new one and gets it', async () => {
-  await using relay = await startRelay()
+  const room = 'restart'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
   viewer.send({ type: 'restart', reason: 'test' })
   await waitFor(() => viewer.connections === 2, { what: 'a second connection', deadlineMs: 3_000 })
@@ -291,46 +298,46 @@ test('a page that lost its media connection asks for a new one and gets it', asy
 })
 
 test('a storm of key-frame requests makes at most two key frames a second', async () => {
-  await using relay = await startRelay()
+  const room = 'storm'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
   await publisher.flowing()
   const viewers = await Promise.all(
     Array.from({ length: 6 }, async (_, i) => {
-      const token = await invite(relay, i === 0 ? 'player' : 'spectator')
-      return new TestViewer({ url, room: 'demo', token })
+      const token = await invite(relay, i === 0 ? 'player' : 'spectator', room)
+      return new TestViewer({ url, room, token })
     }),
   )
   await Promise.all(viewers.map(async (viewer) => await viewer.playing()))
   await pause(1_500)
-  const before = publisher.keyFrameRequests
+  const earlier = publisher.keyFrameRequests
   const storm = setInterval(() => viewers.forEach((viewer) => viewer.requestKeyFrame()), 50)
   await pause(4_000)
   clearInterval(storm)
-  const requests = publisher.keyFrameRequests - before
+  const requests = publisher.keyFrameRequests - earlier
   for (const viewer of viewers) viewer[Symbol.dispose]()
   assert.ok(requests >= 4 && requests <= 9, `${requests} requests in 4 s`)
 })
 
 test('an operator closes a room for good: runner and viewers are told', async () => {
-  await using relay = await startRelay()
+  const room = 'closed'
   const { url, keys } = relay
-  const token = await keys.sign(aRunner('demo'))
-  using publisher = startPublisher({ url, room: 'demo', token })
+  const token = await keys.sign(aRunner(room))
+  using publisher = startPublisher({ url, room, token })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await invite(relay, 'player') })
+  using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
   const close = async (bearer: string): Promise<number> =>
-    (await fetch(`${url}/api/rooms/demo/close`, { method: 'POST', headers: { authorization: `Bearer ${bearer}` } }))
+    (await fetch(`${url}/api/rooms/${room}/close`, { method: 'POST', headers: { authorization: `Bearer ${bearer}` } }))
       .status
-  assert.equal(await close(await invite(relay, 'player')), 403)
+  assert.equal(await close(await invite(relay, 'player', room)), 403)
   assert.equal(await close(await keys.sign(anOperator())), 200)
   assert.equal((await viewer.message('error')).code, 'ERR_ROOM_CLOSED')
   await publisher.message('close')
-  using again = startPublisher({ url, room: 'demo', token })
+  using again = startPublisher({ url, room, token })
   assert.equal((await again.message('error')).code, 'ERR_ROOM_CLOSED')
-  const late = await refusal(url, '/signal', [helloText('demo', { token: await invite(relay, 'player') })])
+  const late = await refusal(url, '/signal', [helloText(room, { token: await invite(relay, 'player', room) })])
   assert.equal(late.code, 'ERR_ROOM_CLOSED')
-  using higher = startPublisher({ url, room: 'demo', epoch: 2, token: await keys.sign(aRunner('demo', { epoch: 2 })) })
+  using higher = startPublisher({ url, room, epoch: 2, token: await keys.sign(aRunner(room, { epoch: 2 })) })
   await higher.flowing()
 })

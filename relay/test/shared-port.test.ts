@@ -19,7 +19,7 @@ import { withDeadline } from '@nestri/runtime'
 import { upgradeRefusal } from './support/ask.ts'
 import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
+import { shortTimers, startRelay } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 import { TestViewer } from './support/viewer.ts'
 
@@ -146,21 +146,18 @@ describe('a relay with a certificate', () => {
     socket.destroy()
     raw.destroy()
   })
+})
 
-  test('lets go of whoever says nothing, and of junk', async () => {
-    const silent = connect(relay.port, '127.0.0.1')
-    const junk = connect(relay.port, '127.0.0.1', () => junk.write('\u0000\u0001\u0002junk\r\n\r\n'))
-    const half = connect(relay.port, '127.0.0.1', () => half.write(Buffer.from([0x16, 0x03])))
-    silent.on('error', () => undefined)
-    junk.on('error', () => undefined)
-    half.on('error', () => undefined)
-    await withDeadline(
-      Promise.all([once(silent, 'close'), once(junk, 'close'), once(half, 'close')]),
-      30_000,
-      'the end',
-    )
-    assert.equal((await ask(relay, 'https', '/health')).text, 'ok')
-  })
+test('a relay with a certificate lets go of whoever says nothing, and of junk', async () => {
+  await using relay = await startRelay({ ...tls, ...shortTimers({ 10_000: 2_000 }) })
+  const silent = connect(relay.port, '127.0.0.1')
+  const junk = connect(relay.port, '127.0.0.1', () => junk.write('\u0000\u0001\u0002junk\r\n\r\n'))
+  const half = connect(relay.port, '127.0.0.1', () => half.write(Buffer.from([0x16, 0x03])))
+  silent.on('error', () => undefined)
+  junk.on('error', () => undefined)
+  half.on('error', () => undefined)
+  await withDeadline(Promise.all([once(silent, 'close'), once(junk, 'close'), once(half, 'close')]), 30_000, 'the end')
+  assert.equal((await ask(relay, 'https', '/health')).text, 'ok')
 })
 
 test('with NESTRI_PLAIN=deny nothing is served without TLS but the way to it', async () => {

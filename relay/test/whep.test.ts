@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { after, afterEach, before, describe, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import type { PeerConnection, Track } from 'node-datachannel'
+import type { Browser } from 'playwright-core'
 import { openBrowser, startClient } from './support/http-clients.ts'
 import { ask, makeOffer, newPeer } from './support/http-sessions.ts'
 import type { Answered, Asked } from './support/http-sessions.ts'
@@ -10,32 +11,60 @@ import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
 import type { Publisher } from './support/publisher.ts'
 import { playAsInReadme } from './support/readme-player.ts'
-import { startRelay } from './support/relay-process.ts'
+import { shortTimers, startRelay } from './support/relay-process.ts'
 import type { RelayProcess } from './support/relay-process.ts'
 
 const SDP = 'application/sdp'
 
-test('a WHEP client of others plays a room, also after its publisher was replaced', async () => {
-  await using relay = await startRelay()
-  const { url, keys } = relay
-  await using browser = await openBrowser()
-  const publish = { url, room: 'demo', token: await keys.sign(aRunner('demo')) }
-  const publisher = await startClient(browser, 'whip', publish)
-  await publisher.flowing()
-  const invite = await keys.sign(anInvite('demo', 'player'))
-  const player = await startClient(browser, 'whep', { url, room: 'demo', token: invite })
-  await player.flowing(20)
-  assert.ok((await player.stats()).audioPackets > 0)
-  assert.equal((await relay.room('demo'))?.seats[0]?.holder, null, 'who cannot play takes no seat')
-  const again = await startClient(browser, 'whip', publish)
-  await again.flowing()
-  await player.flowing(20)
-  await player.stop()
-  await waitFor(async () => (await relay.room('demo'))?.spectators === 0, { what: 'the end', deadlineMs: 3_000 })
+describe('WHEP players in a browser', () => {
+  let relay: RelayProcess
+  let browser: Browser
+  before(async () => {
+    relay = await startRelay()
+    browser = await openBrowser(['--autoplay-policy=no-user-gesture-required'])
+  })
+  afterEach(async () => {
+    for (const context of browser.contexts()) await context.close()
+  })
+  after(async () => {
+    await relay[Symbol.asyncDispose]()
+    await browser.close()
+  })
+
+  test('a WHEP client of others plays a room, also after its publisher was replaced', async () => {
+    const { url, keys } = relay
+    const publish = { url, room: 'demo', token: await keys.sign(aRunner('demo')) }
+    const publisher = await startClient(browser, 'whip', publish)
+    await publisher.flowing()
+    const invite = await keys.sign(anInvite('demo', 'player'))
+    const player = await startClient(browser, 'whep', { url, room: 'demo', token: invite })
+    await player.flowing(20)
+    assert.ok((await player.stats()).audioPackets > 0)
+    assert.equal((await relay.room('demo'))?.seats[0]?.holder, null, 'who cannot play takes no seat')
+    const again = await startClient(browser, 'whip', publish)
+    await again.flowing()
+    await player.flowing(20)
+    await player.stop()
+    await waitFor(async () => (await relay.room('demo'))?.spectators === 0, { what: 'the end', deadlineMs: 3_000 })
+  })
+
+  test('a player that shows the stream of the picture, as the README of its client does, has the sound too', async () => {
+    const { url, keys } = relay
+    const publisher = await startClient(browser, 'whip', {
+      url,
+      room: 'readme',
+      token: await keys.sign(aRunner('readme')),
+    })
+    await publisher.flowing()
+    const token = await keys.sign(anInvite('readme', 'spectator'))
+    const player = await playAsInReadme(browser, { url, room: 'readme', token })
+    const isHeard = async (): Promise<boolean> => (await player.loudness()) > 0.01
+    await waitFor(isHeard, { what: 'the beeps of the fake microphone', deadlineMs: 15_000 })
+  })
 })
 
 test('a player that cannot follow to the picture of the next publisher is let go, to ask again', async () => {
-  await using relay = await startRelay()
+  await using relay = await startRelay(shortTimers({ 12_000: 3_000 }))
   const { url, keys } = relay
   const publish = { url, room: 'demo', token: await keys.sign(aRunner('demo')), audio: true }
   using publisher = startPublisher(publish)
@@ -56,18 +85,6 @@ test('a player that cannot follow to the picture of the next publisher is let go
   } finally {
     peer.close()
   }
-})
-
-test('a player that shows the stream of the picture, as the README of its client does, has the sound too', async () => {
-  await using relay = await startRelay()
-  const { url, keys } = relay
-  await using browser = await openBrowser(['--autoplay-policy=no-user-gesture-required'])
-  const publisher = await startClient(browser, 'whip', { url, room: 'demo', token: await keys.sign(aRunner('demo')) })
-  await publisher.flowing()
-  const token = await keys.sign(anInvite('demo', 'spectator'))
-  const player = await playAsInReadme(browser, { url, room: 'demo', token })
-  const isHeard = async (): Promise<boolean> => (await player.loudness()) > 0.01
-  await waitFor(isHeard, { what: 'the beeps of the fake microphone', deadlineMs: 15_000 })
 })
 
 describe('a relay that is asked by WHEP', () => {

@@ -12,6 +12,20 @@ import { anOperator, makeKeys } from './keys.ts'
 import type { TestKeys } from './keys.ts'
 
 const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url))
+const SHORT_TIMERS = new URL('./short-timers-main.ts', import.meta.url)
+
+/** The variables that a test's Node processes inherit. The compile cache saves much of a relay's start-up time. */
+export const INHERITED_ENV: Readonly<Record<string, string>> = Object.fromEntries(
+  ['PATH', 'MEDIASOUP_WORKER_BIN', 'NODE_COMPILE_CACHE'].flatMap((name) => {
+    const value = process.env[name]
+    return value === undefined ? [] : [[name, value]]
+  }),
+)
+
+/** Environment for `startRelay` that shortens the relay's timeouts: `{ 15_000: 3_000 }` makes those of 15 s take 3 s. */
+export function shortTimers(shortenedMs: Readonly<Record<number, number>>): Record<string, string> {
+  return { NODE_OPTIONS: `--import=${SHORT_TIMERS.href}`, TEST_SHORT_TIMERS: JSON.stringify(shortenedMs) }
+}
 
 export interface RelayProcess extends AsyncDisposable {
   readonly child: Child
@@ -53,10 +67,7 @@ export async function startRelay(
   const keys = sharedKeys ?? (await makeKeys(folder))
   const port = host === undefined ? await freePorts(6) : HOST_PORT
   const all = {
-    PATH: process.env['PATH'] ?? '',
-    ...(process.env['MEDIASOUP_WORKER_BIN'] === undefined
-      ? {}
-      : { MEDIASOUP_WORKER_BIN: process.env['MEDIASOUP_WORKER_BIN'] }),
+    ...INHERITED_ENV,
     ENDPOINT_PORT: String(port),
     WEBRTC_UDP_MUX: String(port + 1),
     METRICS: 'true',
