@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A program that takes part in an election until it is told or killed: `candidate.ts KUBECONFIG NAME`. It prints what
-// it logs.
+// A candidate in a leader election that runs until it is terminated, and prints its log: `candidate.ts KUBECONFIG NAME
+// LEASE_MS`.
 
 import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 import { createKube } from '../../src/kube/kube.ts'
@@ -8,7 +8,8 @@ import { LeaderElection } from '../../src/kube/leader-election.ts'
 import { untilLeaseReleased } from '../../src/kube/lease-watch.ts'
 import { tellingLog } from './support.ts'
 
-const [, , file = '', identity = ''] = process.argv
+const [, , file = '', identity = '', lease = ''] = process.argv
+const leaseMs = Number(lease)
 const aborter = new AbortController()
 process.on('SIGTERM', () => aborter.abort())
 const log = tellingLog((message) => process.stdout.write(`${message}\n`))
@@ -19,6 +20,10 @@ const election = new LeaderElection({
   identity,
   metrics: kube.metrics,
   log,
+  // The proportions of the defaults: 15, 10 and 2 s.
+  leaseMs,
+  renewDeadlineMs: (leaseMs * 10) / 15,
+  retryMs: (leaseMs * 2) / 15,
   untilReleased: async (seen, signal) => await untilLeaseReleased(kube.transport, seen, signal),
 })
 await election.lead(aborter.signal, async () => {

@@ -15,8 +15,8 @@ import { createKubeMetrics } from '../../src/kube/metrics.ts'
 import { resources } from '../../src/kube/objects.ts'
 import { connect, NetworkPath } from './support.ts'
 
-/** What the election's own default is. */
-const LEASE_MS = 15_000
+/** Shorter than the default, which the unit tests check with a fake clock. */
+const LEASE_MS = 6_000
 const CANDIDATE = fileURLToPath(new URL('candidate.ts', import.meta.url))
 let server: ApiServer
 const children: ChildProcess[] = []
@@ -37,7 +37,7 @@ interface Candidate {
 }
 
 async function candidate(identity: string): Promise<Candidate> {
-  const args = ['--conditions=source', CANDIDATE, await server.kubeconfigFile(), identity]
+  const args = ['--conditions=source', CANDIDATE, await server.kubeconfigFile(), identity, String(LEASE_MS)]
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
   children.push(child)
   let log = ''

@@ -144,8 +144,8 @@ test('what somebody else changes in a child is put right', async () => {
 })
 
 test('the operator may be killed at every write: the next one ends at the same, with the same keys', async (t) => {
-  for (let atWrite = 1; ; atWrite += 1) {
-    for (const when of ['before', 'after'] as const) {
+  const dieAtEachWrite = async (when: 'before' | 'after'): Promise<void> => {
+    for (let atWrite = 1; ; atWrite += 1) {
       const world = await aWorld()
       await using _set = played(world)
       const died = Promise.withResolvers<boolean>()
@@ -175,6 +175,8 @@ test('the operator may be killed at every write: the next one ends at the same, 
       assert.equal(Object.keys(later).length, 1)
     }
   }
+  // Each life has its own namespace and mostly waits, so both series run side by side.
+  await Promise.all([dieAtEachWrite('before'), dieAtEachWrite('after')])
 })
 
 test('pods that go are drained first, go when they are empty, and take their Services with them', async () => {

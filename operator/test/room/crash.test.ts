@@ -86,7 +86,7 @@ test('an operator that dies at any write makes no second pod and no extra write'
   t.diagnostic(`writes of a life: ${expected.length}`)
   const pods = expected.filter((line) => line.startsWith('create pods'))
   assert.equal(pods.length, 2, expected.join('\n'))
-  for (const when of ['before', 'after'] as const) {
+  const dieAtEachWrite = async (when: 'before' | 'after'): Promise<void> => {
     for (let atWrite = 1; atWrite <= expected.length; atWrite += 1) {
       const namespace = `crash-${when}-${atWrite}`
       await using world = await RoomWorld.make(server, namespace)
@@ -97,4 +97,6 @@ test('an operator that dies at any write makes no second pod and no extra write'
       assert.deepEqual(writes, expected, `${namespace}:\n${writes.join('\n')}`)
     }
   }
+  // Each life has its own namespace and mostly waits, so both series run side by side.
+  await Promise.all([dieAtEachWrite('before'), dieAtEachWrite('after')])
 })

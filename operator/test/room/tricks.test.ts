@@ -132,7 +132,8 @@ test('a room that was deleted is closed on every relay pod that has it', async (
 test('a relay that is asked to close many rooms and never answers holds no other room up', async () => {
   await using world = await RoomWorld.make(server, 'stuck')
   await using kube = await connect(server)
-  await using stuck = await ScriptedRelay.start(kube, 'stuck', 'zeta')
+  await using relays = new AsyncDisposableStack()
+  const stuck = relays.use(await ScriptedRelay.start(kube, 'stuck', 'zeta'))
   stuck.isStuck = true
   for (let index = 0; index < 200; index += 1) stuck.setRoom(`stuck.ghost-${index}`, { epoch: 1 })
   await using operator = await startOperator(server, { namespace: 'stuck' })
@@ -140,6 +141,8 @@ test('a relay that is asked to close many rooms and never answers holds no other
   await world.apply('doom', { ...SIMPLE, relayRef: { name: 'main' } })
   await world.play('doom')
   assert.ok(operator)
+  // Otherwise the operator's shutdown waits for its open requests to time out.
+  await relays.disposeAsync()
 })
 
 test('a clock that is set back delays neither figures nor another try', async () => {

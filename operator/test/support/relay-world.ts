@@ -2,12 +2,12 @@
 // One namespace with a NestriRelay in it, as tests of the relay controller look at it: what is there, what is said of it,
 // and how many writes it took.
 
-import { isWrite } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { pause, waitFor } from '@nestri/runtime'
 import { conditionOf } from '../../src/api/conditions.ts'
 import type { Relay } from '../../src/api/relay.ts'
 import type { ConfigMap, KubeObject, Secret, Service, StatefulSet } from '../../src/kube/objects.ts'
+import { auditedWrites } from './audit.ts'
 import { RELAY_OPERATOR } from './relay-operator.ts'
 
 const PLURALS: Readonly<Record<string, string>> = {
@@ -137,9 +137,9 @@ export class RelayWorld {
 
   /** Writes of the controller in this namespace, `verb resource`. */
   async writes(): Promise<string[]> {
-    const events = await this.server.auditEvents()
+    const events = await auditedWrites(this.server)
     return events
-      .filter((event) => isWrite(event) && event.user.username === RELAY_OPERATOR)
+      .filter((event) => event.user.username === RELAY_OPERATOR)
       .filter(({ objectRef }) => objectRef?.namespace === this.namespace && objectRef.resource !== 'events')
       .map(
         ({ verb, objectRef }) =>

@@ -2,7 +2,7 @@
 // A namespace with a relay and a kubelet of the test's own, and the way of a room through its life in steps.
 
 import assert from 'node:assert/strict'
-import { isWrite, resourceOf } from '@nestri/cluster'
+import { resourceOf } from '@nestri/cluster'
 import type { ApiServer, AuditEvent } from '@nestri/cluster'
 import type { NestriRoomSpecInput } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
@@ -12,6 +12,7 @@ import type { Room } from '../../src/api/room.ts'
 import type { Kube } from '../../src/kube/kube.ts'
 import { epochOf } from '../../src/room/state/observed.ts'
 import { connect } from '../kube/support.ts'
+import { auditedWrites } from './audit.ts'
 import { TestKubelet } from './kubelet.ts'
 import { ScriptedRelay } from './scripted-relay.ts'
 
@@ -152,11 +153,9 @@ export class RoomWorld implements AsyncDisposable {
 
   /** Writes of a user about the objects of this namespace, oldest first: `verb resource name status`. */
   async writes(user = 'nestri-operator'): Promise<string[]> {
-    const events = await this.server.auditEvents()
+    const events = await auditedWrites(this.server)
     return events
-      .filter(
-        (event) => isWrite(event) && event.user.username === user && event.objectRef?.namespace === this.namespace,
-      )
+      .filter((event) => event.user.username === user && event.objectRef?.namespace === this.namespace)
       .map(words)
   }
 }
