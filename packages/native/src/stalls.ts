@@ -2,7 +2,7 @@
 // Detects in which stage frames have stalled, and when the next recovery step is due. The encoder and the window define
 // their own recovery actions. Pure.
 
-/** Age of the stalled stage at which each rung is reached, in ms. */
+/** Age of the stalled stage at which each recovery step is due, in ms. */
 export const STALL_STEPS_MS: readonly number[] = [2_500, 5_000, 8_000, 12_000, 16_000, 20_000]
 
 /** A stage whose newest frame is younger than this flows. */
@@ -11,11 +11,11 @@ const FLOWS_BELOW_MS = 1_000
 export interface Stalls<Stage extends string> {
   /** When each stage last had a new frame, or when it could first have had one; in the order in which frames pass them. */
   lastMs: Readonly<Record<Stage, number>>
-  /** Rungs that have been taken; 0 = all stages flow. */
+  /** Recovery steps that have been taken; 0 = all stages flow. */
   step: number
 }
 
-/** `attempt` counts the rungs from 1. */
+/** `attempt` counts the steps from 1. */
 export interface Stalled<Stage> {
   stage: Stage
   stalledMs: number
@@ -27,7 +27,7 @@ export function lastFrameMs(ageMs: number, beforeMs: number, nowMs: number): num
   return ageMs < 0 ? beforeMs : Math.max(beforeMs, nowMs - ageMs)
 }
 
-/** The rung after this moment, and what is new. The stage that is named is the first one in which frames stop. */
+/** The next state, and the change if there is one. The stage that is named is the first one in which frames stop. */
 export function checkStalls<Stage extends string>(
   { lastMs, step }: Stalls<Stage>,
   nowMs: number,

@@ -126,7 +126,7 @@ export interface NativeStats {
   inputRejected: number
   /** Gamepads that are plugged in, and how many times programs have each open. */
   gamepads: { gamepad: number; readers: number }[]
-  /** Age of the newest frame at each stage, in ms; -1 = none yet. The stall ladder reads these. */
+  /** Age of the newest frame at each stage, in ms; -1 = none yet. The stall watchdog reads these. */
   ages: { captured: number; encoded: number; sent: number }
   /** Events that the bounded queue to JavaScript had to drop. */
   eventsDropped: number

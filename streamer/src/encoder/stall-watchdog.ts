@@ -18,7 +18,7 @@ export interface StallSample {
 }
 
 export type StallAction =
-  /** Tell it: `attempt` counts the rungs from 1. */
+  /** `attempt` counts the recovery steps from 1. */
   | { kind: 'report'; stage: Stage; stalledMs: number; attempt: number }
   | { kind: 'key-frame' }
   | { kind: 'restart-encoder' }
@@ -51,7 +51,7 @@ export function nextStall(state: StallState, sample: StallSample): { state: Stal
 function actionsOf({ stage, stalledMs, attempt }: Stalled<Stage>): StallAction[] {
   const report: StallAction = { kind: 'report', stage, stalledMs, attempt }
   if (attempt === STALL_STEPS_MS.length) return [report, { kind: 'fatal', stage, stalledMs }]
-  // Nothing behind the capture can cure a capture that stands still.
+  // No later stage can fix a stalled capture.
   if (stage === 'source') return [report]
   return [report, attempt <= 2 ? { kind: 'key-frame' } : { kind: 'restart-encoder' }]
 }
@@ -66,7 +66,7 @@ const RESTARTS_WITHIN_MS = 30_000
 /** Times of the encoder restarts after errors. */
 export type FaultState = readonly number[]
 
-/** What an error on a pipeline's bus asks for: it does not wait for the ladder to see that frames stop. */
+/** What an error on a pipeline's bus asks for: it does not wait for the watchdog to see that frames stop. */
 export function nextFault(
   state: FaultState,
   { part, nowMs }: { part: FaultyPart; nowMs: number },

@@ -96,7 +96,7 @@ export interface Step {
 /** Failed starts in a row after which a session that never streamed is given up. */
 export const MAX_FAILED_STARTS = 5
 
-/** Codes that starting again does not cure. */
+/** Errors that a restart does not fix. */
 const PERMANENT_ERRORS: ReadonlySet<string> = new Set(['ERR_ENCODER_UNAVAILABLE', 'ERR_ADDON', 'ERR_CONFIG'])
 
 /** The state before anything happened, and the first start. */

@@ -145,7 +145,7 @@ export class Playback {
     } else if (action === 'decoder' && decoder !== undefined) {
       this.#refused.set(decoder.element, reason || 'it stopped producing frames')
       const other = this.#choose(decoder.codec)
-      // The last one stays for the cures that are left, unless the player has named it.
+      // The last one stays for the remaining recovery actions, unless the player has named it.
       await this.#use(await (this.#request.decoder === 'auto' ? other.catch(() => decoder) : other))
     } else if (action === 'flush' || (action === 'connection' && stage === 'decoder')) {
       await this.#use(decoder)
