@@ -41,6 +41,7 @@ export class OriginLink {
   #pipe: RelayPipe | undefined
   #source: MediaSource | undefined
   #closed = false
+  #reportLoss: (() => void) | undefined
 
   constructor(options: OriginLinkOptions) {
     const { stream, room } = options
@@ -69,7 +70,7 @@ export class OriginLink {
   linkInput(viewer: string, media: PlayerMedia): void {
     this.#queue.add(async () => {
       const { input: keys, motion: moves } = media
-      if (this.#pipe === undefined || keys === undefined || moves === undefined || media.closed) return
+      if (this.#closed || this.#pipe === undefined || keys === undefined || moves === undefined || media.closed) return
       const [input, motion] = [await this.#pipe.sendInput(keys), await this.#pipe.sendInput(moves)]
       if (media.closed || input.sctpStreamParameters === undefined || motion.sctpStreamParameters === undefined) return
       this.send({ type: 'input', viewer, input: input.sctpStreamParameters, motion: motion.sctpStreamParameters })
@@ -104,11 +105,14 @@ export class OriginLink {
     }
   }
 
-  close(): void {
-    this.#stream.close()
+  /** Ends the link now, without handling the messages that still wait. */
+  close(reason?: string): void {
+    this.#stream.close(reason)
+    this.#finish()
   }
 
   async #handle(message: OriginMessage): Promise<void> {
+    if (this.#closed && (message.type === 'pipe' || message.type === 'media')) return
     switch (message.type) {
       case 'heartbeat':
         return
@@ -142,17 +146,24 @@ export class OriginLink {
   }
 
   #onError(error: unknown): void {
-    if (this.#pipe?.closed !== true)
-      this.#options.log.warn({ err: error, origin: this.origin }, 'origin link failed: internal error')
-    this.#stream.close(error instanceof Error ? error.message : String(error))
+    if (this.#pipe?.closed !== true) this.#options.log.warn({ err: error, origin: this.origin }, 'origin link failed')
+    this.close(error instanceof Error ? error.message : String(error))
   }
 
   #onClosed(reason: string): void {
     if (this.#closed) return
     this.#closed = true
     this.#heartbeat.stop()
-    this.#queue.close()
     this.#pipe?.close()
-    this.#options.onLost(reason)
+    this.#reportLoss = () => this.#options.onLost(reason)
+    // The origin's last messages, such as its reason for refusing us, may have arrived with the end and still be queued.
+    if (!this.#queue.add(() => this.#finish())) this.#finish()
+  }
+
+  #finish(): void {
+    const reportLoss = this.#reportLoss
+    this.#reportLoss = undefined
+    this.#queue.close()
+    reportLoss?.()
   }
 }
