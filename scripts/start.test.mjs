@@ -54,7 +54,9 @@ for (const [kind, nodeArgs] of kinds) {
 test('a set-up that is skipped before it ever ran is one sentence', async (t) => {
   const clone = await mkdtemp(join(tmpdir(), 'nestri-bare-'))
   t.after(() => rm(clone, { recursive: true, force: true }))
-  for (const name of ['scripts', 'package.json']) await cp(join(root, name), join(clone, name), { recursive: true })
+  for (const name of ['scripts', 'package.json', 'local/src/arguments.mjs']) {
+    await cp(join(root, name), join(clone, name), { recursive: true })
+  }
   for (const args of [['start.mjs'], ['serve.mjs', 'relay']]) {
     const options = { cwd: join(clone, 'scripts'), env: { NESTRI_SKIP_SETUP: '1' }, encoding: 'utf8' }
     const { status, stderr } = spawnSync(node24, args, options)
