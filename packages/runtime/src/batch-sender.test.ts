@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { BatchSender } from './batch-sender.ts'
-import { waitFor } from './clock.ts'
+import { waitFor } from './base/clock.ts'
 
 test('sends each queued key once, in batches, and retries a batch that failed', async () => {
   const [sent, attempts] = [[] as string[], [] as number[]]

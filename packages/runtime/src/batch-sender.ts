@@ -2,7 +2,7 @@
 // Sends changed items to one receiver: in batches, one batch at a time, with retries. It queues only keys, so a retry
 // sends the item's current value.
 
-import { backoffMs, pause } from './clock.ts'
+import { backoffMs, pause } from './base/clock.ts'
 
 export interface BatchSenderOptions {
   /** Sends the items with these keys. A rejection queues them again. */

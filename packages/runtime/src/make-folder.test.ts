@@ -5,7 +5,7 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { fileProblem } from './errors.ts'
+import { fileProblem } from './base/errors.ts'
 import { makeFolder } from './make-folder.ts'
 
 test('folders are made with those above them, once, and refused where none can be', async (t) => {

@@ -4,7 +4,7 @@
 
 import { fstatSync, writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
-import { withDeadline } from './clock.ts'
+import { withDeadline } from './base/clock.ts'
 
 /** What waits for a reader that does not read, in bytes; more is dropped. */
 const MAX_WAITING_BYTES = 1_048_576

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { spawnChild } from './process/child-process.ts'
 import type { ExitStatus } from './process/child-process.ts'
-import { waitFor } from './clock.ts'
+import { waitFor } from './base/clock.ts'
 
 const module = new URL('./index.ts', import.meta.url).href
 

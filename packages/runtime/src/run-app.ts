@@ -2,7 +2,7 @@
 // The frame of every program: signals become one AbortSignal, what was opened is closed in reverse, an expected failure is
 // one sentence with a hint, and the exit status says what happened.
 
-import { ExitError, fileProblem, isExpectedError, messageOf } from './errors.ts'
+import { ExitError, fileProblem, isExpectedError, messageOf } from './base/errors.ts'
 import { createLogger } from './log.ts'
 import type { Logger, LogLevel } from './log.ts'
 import { flushOutput, outliveReaders, standardError } from './output.ts'

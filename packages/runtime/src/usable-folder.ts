@@ -3,7 +3,7 @@
 
 import { accessSync, constants, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
-import { EXIT_CONFIG, ExitError } from './errors.ts'
+import { EXIT_CONFIG, ExitError } from './base/errors.ts'
 
 /** Sockets of a run lie below, and the system cuts their paths at 107 bytes: two rooms must not share what is left. */
 const LONGEST_BYTES = 60

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { describeExit, spawnChild } from './child-process.ts'
-import { waitFor } from '../clock.ts'
+import { waitFor } from '../base/clock.ts'
 
 const env = { PATH: process.env['PATH'] ?? '' }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ExitError, ExpectedError } from '../errors.ts'
+import { ExitError, ExpectedError } from '../base/errors.ts'
 import { findSentence, sentenceOf } from './exit-message.ts'
 
 const EXPIRED = { code: 'ERR_TOKEN_EXPIRED', message: 'the link has expired', hint: 'Ask for another.' }

@@ -2,7 +2,7 @@
 // The sentence that a program of ours ends with: what went wrong and its code, `the link has expired (ERR_TOKEN_EXPIRED)`, with
 // a hint in the next line. Whoever started it finds the sentence among its last lines. Pure.
 
-import { EXIT_CONFIG, ExitError, isExpectedError, messageOf } from '../errors.ts'
+import { EXIT_CONFIG, ExitError, isExpectedError, messageOf } from '../base/errors.ts'
 
 export interface LastSentence<Code extends string = string> {
   message: string

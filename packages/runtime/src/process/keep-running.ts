@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps a program running: whenever it ends it is started again, soon after a good run and ever later while it ends early.
 
-import { backoffMs, pause } from '../clock.ts'
-import type { Backoff } from '../clock.ts'
+import { backoffMs, pause } from '../base/clock.ts'
+import type { Backoff } from '../base/clock.ts'
 import { spawnChild } from './child-process.ts'
 import type { Child, ChildOptions, ExitStatus } from './child-process.ts'
 
