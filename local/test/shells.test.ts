@@ -97,7 +97,7 @@ test('a process is named by its pid and start time', () => {
   assert.equal(startTimeOf(2 ** 22), undefined)
 })
 
-test('the caretaker clears up when its launcher is killed', async () => {
+test('the reaper clears up when its launcher is killed', async () => {
   const parent = fresh('runs')
   const src = new URL('../src/', import.meta.url).href
   const launcher = spawnChild({
@@ -113,7 +113,7 @@ test('the caretaker clears up when its launcher is killed', async () => {
        await makeRunFolder(${JSON.stringify(parent)}, '${RUN}')
        startReaper(${JSON.stringify(parent)}, ${JSON.stringify(PATH)})
        spawn('sleep', ['60'], { detached: true, env: { NESTRI_RUN_ID: '${RUN}-game', PATH: ${JSON.stringify(PATH)} } })
-       // The caretaker starts within this turn of the loop.
+       // The reaper starts within this turn of the loop.
        setImmediate(() => console.log('ready'))
        setInterval(() => {}, 1000)`,
     ],
@@ -132,7 +132,7 @@ test('the caretaker clears up when its launcher is killed', async () => {
   })
 })
 
-test('a caretaker that is not needed any more goes without a trace', async () => {
+test('a reaper that is not needed any more goes without a trace', async () => {
   const reaper = startReaper(fresh('runs'), PATH)
   await reaper[Symbol.asyncDispose]()
 })

@@ -9,7 +9,7 @@ import { ordinaryEnv } from './session-environment.ts'
 /** All addresses of the machine, of both families. */
 const EVERYWHERE = ['0.0.0.0', '::']
 
-/** What the relay's incarnation 1, 2, ... is told. */
+/** The environment of the relay's attempt 1, 2, ... */
 export function relayEnvironment(input: HostInput, attempt: number): Record<string, string> {
   return { ...ordinaryEnv(input.env), ...relayEnvOf(input, attempt) }
 }

@@ -14,7 +14,7 @@ interface Attempt {
   secure: boolean
 }
 
-/** What a runner of the given incarnation is told. */
+/** The environment of one attempt of the runner. */
 export function runnerEnvironment(input: RoomInput, attempt: Attempt): Record<string, string> {
   return { ...runnerBase(input), ...runnerEnvOf(input, attempt) }
 }

@@ -19,7 +19,7 @@ export interface RoomAtRelay {
   info: RoomFacts
 }
 
-/** Facts about rooms, kept up to date from the watches on all relay pods. */
+/** The state of rooms, kept up to date from the watches on all relay pods. */
 export interface RoomsAtRelays {
   /** A room as this relay pod reports it. What other pods say of it does not count. */
   infoAt: (pod: RelayPodRef, roomName: string) => RoomFacts | undefined

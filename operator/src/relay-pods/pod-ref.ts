@@ -8,7 +8,7 @@ import type { RelayPodRef } from './contract.ts'
 /** Where a relay pod answers inside the cluster. */
 export interface RelayTarget {
   ref: RelayPodRef
-  /** Incarnation of the pod. */
+  /** Distinguishes a pod from an earlier one of the same name. */
   uid: string
   /** Address of the pod and its endpoint port. */
   host: string

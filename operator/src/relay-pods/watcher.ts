@@ -53,7 +53,7 @@ export interface RelayPodInfo {
   problem: string
 }
 
-/** Facts about rooms and relay pods. What is known of a pod stays while its watch is opened again, and goes with the pod. */
+/** The state of rooms and relay pods. A pod's state is kept while its watch reconnects, and removed with the pod. */
 export interface RelayWatcher extends RoomsAtRelays {
   roomsOf: (pod: RelayPodRef) => readonly RoomFacts[]
   podInfo: (pod: RelayPodRef) => RelayPodInfo
@@ -76,7 +76,7 @@ const DISCONNECTED: RelayPodInfo = {
   problem: '',
 }
 
-/** Makes the facts; nothing is asked before `run`. */
+/** Creates the watcher. It connects to nothing before `run`. */
 export function createRelayWatcher(options: RelayWatcherOptions): RelayWatcher {
   return new PodWatcher(options)
 }

@@ -38,7 +38,7 @@ export function restartAfter(
 
 export interface KeepRunningOptions<End> {
   policy?: RestartPolicy
-  /** Runs the program once, to its end. Incarnations count from 1. */
+  /** Runs the program once, to its end. Attempts count from 1. */
   run: (attempt: number) => Promise<End>
   /** Called before each wait. Throws where another run is of no use. */
   onEnd?: ((end: End, restart: Restart) => void) | undefined
@@ -61,9 +61,9 @@ export async function keepRunning<End>(options: KeepRunningOptions<End>): Promis
 }
 
 export interface KeptChildOptions {
-  /** How incarnation 1, 2, ... is started. */
+  /** How attempt 1, 2, ... is started. */
   start: (attempt: number) => ChildOptions | Promise<ChildOptions>
-  /** Removes what an incarnation that is gone left behind, so that it does not stand in the way of its successor. */
+  /** Removes what an attempt that is gone left behind, so that it does not stand in the way of its successor. */
   sweep?: (attempt: number) => Promise<void>
   /** Told of each end that nobody asked for. Throws where another attempt is of no use. */
   onEnd?: (status: ExitStatus, restart: Restart) => void
