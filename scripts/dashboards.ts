@@ -11,10 +11,10 @@ import {
   rate,
   relay,
   RELAY_VARIABLES,
-} from './dashboard-facts.ts'
-import type { DashboardFacts } from './dashboard-facts.ts'
+} from './dashboard-spec.ts'
+import type { DashboardSpec } from './dashboard-spec.ts'
 
-const ROOMS: DashboardFacts = {
+const ROOMS: DashboardSpec = {
   id: 'rooms',
   title: 'Rooms',
   text: 'Who plays, who waits, and what keeps rooms from starting.',
@@ -105,7 +105,7 @@ const ROOMS: DashboardFacts = {
   },
 }
 
-const STREAM: DashboardFacts = {
+const STREAM: DashboardSpec = {
   id: 'stream-quality',
   title: 'Stream quality',
   text: 'What players notice: frames, delays and losses from the encoder to the browser.',
@@ -214,7 +214,7 @@ const STREAM: DashboardFacts = {
   },
 }
 
-const MESH: DashboardFacts = {
+const MESH: DashboardSpec = {
   id: 'relay-mesh',
   title: 'Relay mesh',
   text: 'Whether relays find each other, agree on who carries which room, and carry rooms for each other.',
@@ -307,7 +307,7 @@ const MESH: DashboardFacts = {
   },
 }
 
-const OPERATOR: DashboardFacts = {
+const OPERATOR: DashboardSpec = {
   id: 'operator',
   title: 'Operator',
   text: 'Whether the operator leads, keeps up, and hears the API server.',
@@ -387,4 +387,4 @@ const OPERATOR: DashboardFacts = {
 }
 
 /** All dashboards. */
-export const DASHBOARDS: readonly DashboardFacts[] = [ROOMS, STREAM, MESH, OPERATOR]
+export const DASHBOARDS: readonly DashboardSpec[] = [ROOMS, STREAM, MESH, OPERATOR]

@@ -35,7 +35,7 @@ const LIVE_WITHIN_MS = 60 * 60_000
 const POLL_MS = 200
 
 /** Has root install what an ordinary user is told when he types a command for the first time. */
-async function installAsTold(machine, line) {
+async function installAsAdvised(machine, line) {
   if (machine.user === 'root') return
   const output = await machine.type(line, { status: 1 })
   const told = /Run this, then the same command again:\n\n\s*(\S.*)\n/.exec(output)?.[1]
@@ -75,7 +75,7 @@ async function play(machine, line) {
 /** Builds the window and lets it decode. It ends with 1, because there is no screen. */
 async function view(machine, command) {
   const line = `${command} --doctor`
-  await installAsTold(machine, line)
+  await installAsAdvised(machine, line)
   const output = await machine.type(line, { status: 1 })
   if (output.match(/ chosen/g)?.length !== 4) throw new SetupError(`${line} lacks a decoder`, { tail: output })
 }
@@ -102,7 +102,7 @@ async function tryMachine({ release, who, isCold }, progress) {
       })
     }
     await inOrder('npm start', async () => {
-      await installAsTold(machine, 'npm start')
+      await installAsAdvised(machine, 'npm start')
       await play(machine, 'npm start')
     })
     if (isCold) return
@@ -113,7 +113,7 @@ async function tryMachine({ release, who, isCold }, progress) {
     }
     for (const [index, line] of TESTS[who].entries()) {
       await inOrder(line, async () => {
-        if (index === 0) await installAsTold(machine, line)
+        if (index === 0) await installAsAdvised(machine, line)
         await machine.type(line)
       })
     }

@@ -26,7 +26,7 @@ import {
 import { DataqueryBuilder } from '@grafana/grafana-foundation-sdk/prometheus'
 import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat'
 import { PanelBuilder as TimeSeriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries'
-import type { DashboardFacts, PanelFacts } from './dashboard-facts.ts'
+import type { DashboardSpec, PanelSpec } from './dashboard-spec.ts'
 import { DASHBOARDS } from './dashboards.ts'
 
 const SOURCE = { type: 'prometheus', uid: '${datasource}' } as const
@@ -35,14 +35,14 @@ const SIZES = { number: { span: 6, height: 4 }, lines: { span: 12, height: 8 }, 
 
 /** The dashboards' files, by path from the repository's root. */
 export function generateDashboards(): Record<string, string> {
-  const files = DASHBOARDS.map((facts): [string, string] => [
-    `charts/nestri/dashboards/${facts.id}.json`,
-    `${JSON.stringify(dashboardOf(facts).build(), null, 2)}\n`,
+  const files = DASHBOARDS.map((spec): [string, string] => [
+    `charts/nestri/dashboards/${spec.id}.json`,
+    `${JSON.stringify(dashboardOf(spec).build(), null, 2)}\n`,
   ])
   return Object.fromEntries(files)
 }
 
-function dashboardOf({ id, title, text, variables, rows }: DashboardFacts): DashboardBuilder {
+function dashboardOf({ id, title, text, variables, rows }: DashboardSpec): DashboardBuilder {
   const dashboard = new DashboardBuilder(`Nestri / ${title}`)
     .uid(`nestri-${id}`)
     .description(text)
@@ -84,8 +84,8 @@ function dashboardOf({ id, title, text, variables, rows }: DashboardFacts): Dash
   return dashboard
 }
 
-function panelOf(facts: PanelFacts): StatBuilder | TimeSeriesBuilder {
-  const { title, text, unit, show = 'lines', queries } = facts
+function panelOf(spec: PanelSpec): StatBuilder | TimeSeriesBuilder {
+  const { title, text, unit, show = 'lines', queries } = spec
   const panel = show === 'number' ? numberPanel() : linesPanel(show === 'stack')
   const { span, height } = SIZES[show]
   panel.title(title).description(text).datasource(SOURCE).unit(unit).span(span).height(height).noValue('0')

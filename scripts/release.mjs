@@ -9,7 +9,7 @@ import { makeRelease } from './release/release.mjs'
 import { orExplain, setupOrExit } from './setup.mjs'
 import { Progress } from './setup/progress.mjs'
 
-function tell({ wishes, manifest, registry, leftOut }, folder) {
+function printSummary({ wishes, manifest, registry, leftOut }, folder) {
   const lines = [`${manifest.version} is in ${relative(process.env.INIT_CWD ?? process.cwd(), folder)}`]
   if (registry === undefined) lines.push('Nothing was published: no --registry was given.')
   else lines.push(`and published in ${registry.address}`)
@@ -28,7 +28,7 @@ async function work(wishes) {
     process.stdout.write(await describePlan(release))
     return
   }
-  tell(release, await makeRelease(release))
+  printSummary(release, await makeRelease(release))
 }
 
 async function main(args) {

@@ -16,7 +16,7 @@ const args = process.argv.slice(2)
 const words = [join(root, 'scripts', 'images.mjs'), ...args]
 
 /** Once the program can run, it says what is wrong with the command line before anything is installed for it. */
-function refuseWrongWords({ name }) {
+function refuseWrongArguments({ name }) {
   if (['npm', 'node'].includes(name)) return
   const line = [...NODE_ARGS, ...ownProgram(PROGRAM), ...words, '--help']
   const { status, stderr } = spawnSync(node24, line, { encoding: 'utf8' })
@@ -28,6 +28,6 @@ function refuseWrongWords({ name }) {
 const isAsking = args.includes('--help') || args.includes('-h')
 // Another cluster needs nothing here, nor does taking away; who may not bring one up is told so by the program itself.
 const makesCluster = args[0] === 'up' && !isAsking && process.getuid() === 0 && !process.env.KUBECONFIG
-if (makesCluster) await setupOrExit('cluster', { before: refuseWrongWords })
+if (makesCluster) await setupOrExit('cluster', { before: refuseWrongArguments })
 else if (!existsSync(node24)) await setupOrExit('node')
 becomeProgram(PROGRAM, words, NODE_ARGS)

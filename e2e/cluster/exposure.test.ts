@@ -6,7 +6,7 @@ import { after, before, describe } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
-import { pictureMoves } from '../support/cluster/pictures.ts'
+import { videoMoves } from '../support/cluster/screenshots.ts'
 import { viewerPlace, type ViewerPlace } from '../support/cluster/place.ts'
 import { linksOf, receive, relayIs, relayObject, roomIs, roomObject, untilGone } from '../support/cluster/rooms.ts'
 import type { PodObject, RelayObject } from '../support/cluster/rooms.ts'
@@ -78,7 +78,7 @@ describe('relays of every exposure', async () => {
     assert.match(sdp, candidate)
     // From elsewhere than this machine: only what was announced leads there.
     const page: Page = await openPage(viewers.browser, player)
-    await pictureMoves(page, 30_000)
+    await videoMoves(page, 30_000)
     await page.context().close()
     await suite.kubectl.run(['delete', 'nr', name, '-n', NAMESPACE, '--wait=false'])
   }

@@ -6,7 +6,7 @@ import { after, before, describe } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
-import { framesDecoded, pageState, pictureMoves } from '../support/cluster/pictures.ts'
+import { framesDecoded, pageState, videoMoves } from '../support/cluster/screenshots.ts'
 import { viewerPlace, type ViewerPlace } from '../support/cluster/place.ts'
 import { linksOf, receive, relayIs, relayObject, roomIs, roomObject, roomOf } from '../support/cluster/rooms.ts'
 import type { PodObject } from '../support/cluster/rooms.ts'
@@ -37,7 +37,7 @@ describe('a room that is watched', () => {
     await roomIs(suite, NAMESPACE, ROOM, 'Streaming')
     viewers = await viewerPlace(suite.cluster)
     page = await openPage(viewers.browser, (await linksOf(suite, NAMESPACE, ROOM)).player)
-    await pictureMoves(page, 30_000)
+    await videoMoves(page, 30_000)
   })
   after(async () => {
     await viewers?.[Symbol.asyncDispose]()
@@ -48,13 +48,13 @@ describe('a room that is watched', () => {
     (await suite.kubectl.get(NAMESPACE, ['pod', name]))?.metadata.uid
 
   /** Waits for a picture on the page as it is: it is neither reloaded nor opened again. */
-  const pictureAgain = async (what: string, startedMs: number): Promise<void> => {
-    await pictureMoves(page, BACK_WITHIN_MS)
+  const videoAgain = async (what: string, startedMs: number): Promise<void> => {
+    await videoMoves(page, BACK_WITHIN_MS)
     console.log(`row: picture again after ${what} ${((performance.now() - startedMs) / 1000).toFixed(1)} s`)
   }
 
   /** Waits until the picture that is shown no longer moves. */
-  const pictureStops = async (): Promise<void> => {
+  const videoStops = async (): Promise<void> => {
     let last = -1
     const stopped = async (): Promise<boolean> => {
       const before = last
@@ -74,8 +74,8 @@ describe('a room that is watched', () => {
       deadlineMs: BACK_WITHIN_MS,
       everyMs: 200,
     })
-    await pictureStops().catch(() => undefined)
-    await pictureAgain('the runner was killed', startedMs)
+    await videoStops().catch(() => undefined)
+    await videoAgain('the runner was killed', startedMs)
     const back = await roomIs(suite, NAMESPACE, ROOM, 'Streaming')
     assert.equal(back.status?.epoch, epoch + 1)
     assert.notEqual(back.status?.pod?.uid, pod?.uid)
@@ -91,7 +91,7 @@ describe('a room that is watched', () => {
       deadlineMs: BACK_WITHIN_MS,
       everyMs: 200,
     })
-    await pictureAgain('the relay pod was deleted', startedMs)
+    await videoAgain('the relay pod was deleted', startedMs)
     await roomIs(suite, NAMESPACE, ROOM, 'Streaming')
   })
 

@@ -8,7 +8,7 @@ import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
 import { longestPauseMs } from '../support/frames.ts'
-import { pageState, pictureMoves } from '../support/cluster/pictures.ts'
+import { pageState, videoMoves } from '../support/cluster/screenshots.ts'
 import { viewerPlace, type ViewerPlace } from '../support/cluster/place.ts'
 import { condition, linksOf, relayIs, relayObject, roomIs, roomObject, roomOf } from '../support/cluster/rooms.ts'
 import type { RelayObject, RelayPodStatus, RoomObject } from '../support/cluster/rooms.ts'
@@ -68,8 +68,8 @@ describe('a relay with several pods', () => {
 
   /** It is the same runner still, and both pages are the viewers that they were. */
   const playsOn = async (): Promise<void> => {
-    await pictureMoves(player, 30_000)
-    await pictureMoves(spectator, 30_000)
+    await videoMoves(player, 30_000)
+    await videoMoves(spectator, 30_000)
     const { status } = await roomIs(suite, NAMESPACE, ROOM, 'Streaming')
     assert.deepEqual([status?.epoch, status?.pod?.uid], [first?.epoch, first?.pod?.uid], 'the same runner')
     assert.equal((await pageState(player)).seat, 0, 'the player has its seat')

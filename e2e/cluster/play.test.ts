@@ -6,7 +6,7 @@ import { after, before, describe } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
-import { difference, framesDecoded, pageState, pictureMoves, thumbnail } from '../support/cluster/pictures.ts'
+import { difference, framesDecoded, pageState, videoMoves, thumbnail } from '../support/cluster/screenshots.ts'
 import { viewerPlace, type ViewerPlace } from '../support/cluster/place.ts'
 import { condition, example, linksOf, relayIs, roomIs, roomOf, untilGone } from '../support/cluster/rooms.ts'
 import type { RelayObject } from '../support/cluster/rooms.ts'
@@ -17,7 +17,7 @@ import '../support/end-process.ts'
 const NAMESPACE = 'e2e-play'
 const ROOM = 'doom'
 /** Seconds of turning left, and of watching without a key. */
-const LOOK_MS = 1_500
+const POLL_MS = 1_500
 
 describe('a person with a cluster', () => {
   let suite: Suite
@@ -67,7 +67,7 @@ describe('a person with a cluster', () => {
     console.log(`row: apply-to-first-frame ${seconds()} (image present)`)
     t.diagnostic(`first frame after ${seconds()}`)
     await suite.kubectl.run(['wait', `nr/${ROOM}`, '-n', NAMESPACE, '--for=condition=Streaming', '--timeout=60s'])
-    await pictureMoves(page, 20_000, 60)
+    await videoMoves(page, 20_000, 60)
     const { status = {} } = await roomIs(suite, NAMESPACE, ROOM, 'Ready')
     assert.equal(status.epoch, 1)
     assert.match(status.encoder?.name ?? '', /264enc$/)
@@ -80,12 +80,12 @@ describe('a person with a cluster', () => {
     // The first click also fires; what that leaves behind passes.
     await pause(2_000)
     const before = await thumbnail(page)
-    await pause(LOOK_MS)
+    await pause(POLL_MS)
     const without = difference(before, await thumbnail(page))
     await page.keyboard.down('ArrowLeft')
-    await pause(LOOK_MS / 2)
+    await pause(POLL_MS / 2)
     await page.keyboard.up('ArrowLeft')
-    await pause(LOOK_MS / 2)
+    await pause(POLL_MS / 2)
     const withKey = difference(before, await thumbnail(page))
     t.diagnostic(`the picture differs by ${withKey.toFixed(1)} with the key and by ${without.toFixed(1)} without`)
     assert.ok(withKey > 3 * without && withKey > 5, `${withKey} with the key, ${without} without`)

@@ -7,7 +7,7 @@ import { after, before, describe } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
-import { pageState, pictureMoves } from '../support/cluster/pictures.ts'
+import { pageState, videoMoves } from '../support/cluster/screenshots.ts'
 import { viewerPlace, type ViewerPlace } from '../support/cluster/place.ts'
 import {
   linksOf,
@@ -27,7 +27,7 @@ import '../support/end-process.ts'
 const NAMESPACE = 'e2e-wake'
 const ROOM = 'doom'
 /** An operator that wakes a room does so within a second. */
-const LOOK_MS = 5_000
+const POLL_MS = 5_000
 
 describe('a room that is asleep', () => {
   let suite: Suite
@@ -71,7 +71,7 @@ describe('a room that is asleep', () => {
     spectator = await openPage(viewers.browser, links.spectator)
     await says(spectator, `${NAMESPACE}.${ROOM} is asleep`)
     assert.equal(await spectator.getByRole('button', { name: 'Play', exact: true }).count(), 0)
-    await pause(LOOK_MS)
+    await pause(POLL_MS)
     const { status } = await roomOf(suite, NAMESPACE, ROOM)
     assert.deepEqual([status?.phase, status?.epoch], ['Suspended', 1])
   })
@@ -81,11 +81,11 @@ describe('a room that is asleep', () => {
     await says(player, `${NAMESPACE}.${ROOM} is asleep`)
     const startedMs = performance.now()
     await player.getByRole('button', { name: 'Play', exact: true }).click()
-    await pictureMoves(player, 90_000)
+    await videoMoves(player, 90_000)
     t.diagnostic(`a moving picture ${((performance.now() - startedMs) / 1000).toFixed(1)} s after the click`)
     await waitFor(async () => (await pageState(player)).state === 'playing', { what: 'the game', deadlineMs: 10_000 })
     assert.equal((await pageState(player)).seat, 0)
-    await pictureMoves(spectator, 30_000)
+    await videoMoves(spectator, 30_000)
     assert.equal((await roomIs(suite, NAMESPACE, ROOM, 'Streaming')).status?.epoch, 2)
   })
 
@@ -95,7 +95,7 @@ describe('a room that is asleep', () => {
     await says(player, `${NAMESPACE}.${ROOM} is switched off`)
     assert.equal(await player.getByRole('button', { name: 'Play', exact: true }).count(), 0)
     await patch({ suspend: false })
-    await pictureMoves(player, 90_000)
+    await videoMoves(player, 90_000)
   })
 
   step('disconnects both viewers when its links are revoked, and plays on for the new link', async (t) => {
@@ -112,7 +112,7 @@ describe('a room that is asleep', () => {
       what: 'the seat',
       deadlineMs: 30_000,
     })
-    await pictureMoves(player, 30_000)
+    await videoMoves(player, 30_000)
     assert.equal((await roomOf(suite, NAMESPACE, ROOM)).status?.epoch, 3, 'the runner was not replaced')
   })
 })

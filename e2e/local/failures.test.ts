@@ -14,7 +14,7 @@ import {
   openLauncher,
   openPage,
   PROCESS,
-  showsNewPictures,
+  showsNewFrames,
   SMALL_WINDOW,
   type Snapshot,
   takeSnapshot,
@@ -56,7 +56,7 @@ describe('npm start with a viewer that plays', () => {
   /** Waits until the page plays; returns the time that it took in ms. */
   const picture = async (what: string, deadlineMs = 15_000): Promise<number> => {
     const startedAt = performance.now()
-    await showsNewPictures(page, what, deadlineMs).catch(async (error: unknown) => {
+    await showsNewFrames(page, what, deadlineMs).catch(async (error: unknown) => {
       throw new Error(
         `${String(error)}\n${JSON.stringify(await diagnostics())}\n${room.program.lines.slice(-20).join('\n')}`,
       )

@@ -72,8 +72,8 @@ test('20 independent receivers, two of them browsers, get at least 99 % of the p
   const delivered = counts.reduce((sum, got) => sum + got, 0)
   t.diagnostic(`${delivered} packets delivered, the relay's main thread woke up ${woken} times`)
   assert.ok(woken < delivered / 10, `the main thread woke up ${woken} times for ${delivered} packets`)
-  const facts = await relay.room(ROOM)
-  assert.equal((facts?.players ?? 0) + (facts?.spectators ?? 0), RECEIVERS + 2)
+  const info = await relay.room(ROOM)
+  assert.equal((info?.players ?? 0) + (info?.spectators ?? 0), RECEIVERS + 2)
 })
 
 interface CpuProfile {

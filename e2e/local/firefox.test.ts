@@ -18,7 +18,7 @@ import {
   openPage,
   openRelay,
   openStreamer,
-  pictureAgeMs,
+  frameAgeMs,
   PROCESS,
   type ReceivedInput,
   receivedInput,
@@ -67,7 +67,7 @@ async function seen(page: Page): Promise<Seen> {
 async function showsTheGame(page: Page): Promise<void> {
   const isMoving = async (): Promise<boolean> => {
     const decoded = (await inboundStats(page))?.framesDecoded ?? 0
-    return decoded > 10 && ((await pictureAgeMs(page)) ?? Number.POSITIVE_INFINITY) < 1_000
+    return decoded > 10 && ((await frameAgeMs(page)) ?? Number.POSITIVE_INFINITY) < 1_000
   }
   await waitFor(isMoving, { what: 'a picture of this second', deadlineMs: 20_000 })
 }

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { GameFacts, RelayToViewer } from '@nestri/protocol'
+import type { GameInfo, RelayToViewer } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openBrowser } from '../support/browser.ts'
@@ -15,7 +15,7 @@ test('the page says that the game starts, has ended or has stopped, and nothing 
   await using streamer = await openStreamer(relay, { room: 'game', env: { RESOLUTION: '640x360', FRAMERATE: '30' } })
   await using browser = await openBrowser()
   const page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
-  let game: GameFacts | undefined
+  let game: GameInfo | undefined
   await page.routeWebSocket(/\/signal$/, (socket) => {
     const server = socket.connectToServer()
     server.onMessage((data) => {

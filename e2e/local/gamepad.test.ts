@@ -12,13 +12,13 @@ import {
   openBrowser,
   openRelay,
   openRunner,
-  plugInPad,
-  pressPad,
+  plugInGamepad,
+  pressGamepad,
   type Program,
   type Relay,
   rumblesOf,
   runnerClaims,
-  tiltPad,
+  tiltGamepad,
   X11_CLOCK,
 } from '../support/index.ts'
 
@@ -63,7 +63,7 @@ describe('two players with a gamepad each', () => {
   test('a button of the pad takes the free seat, and each player moves his own', async () => {
     for (let player = 0; player < SEATS; player++) {
       const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
-      await context.addInitScript(plugInPad)
+      await context.addInitScript(plugInGamepad)
       const page = await context.newPage()
       pages.push(page)
       await page.goto(await relay.link(ROOM, 'player'))
@@ -71,23 +71,23 @@ describe('two players with a gamepad each', () => {
         what: 'a picture',
         deadlineMs: 20_000,
       })
-      await pressPad(page, 9, true)
+      await pressGamepad(page, 9, true)
       await waitFor(
         async () =>
           (await page.evaluate(() => (window as unknown as { nestri: { seat?: number } }).nestri.seat)) === player,
         { what: `seat ${player}`, deadlineMs: 10_000 },
       )
-      await pressPad(page, 9, false)
+      await pressGamepad(page, 9, false)
       await hears(player, /Testing/)
     }
     const [first, second] = pages as [Page, Page]
-    await pressPad(first, 0, true)
+    await pressGamepad(first, 0, true)
     await hears(0, /\(BTN_SOUTH\), value 1/)
-    await pressPad(second, 1, true)
+    await pressGamepad(second, 1, true)
     await hears(1, /\(BTN_EAST\), value 1/)
     assert.doesNotMatch(await heard(0), /\(BTN_EAST\), value 1/)
     assert.doesNotMatch(await heard(1), /\(BTN_SOUTH\), value 1/)
-    await tiltPad(first, 0, -1)
+    await tiltGamepad(first, 0, -1)
     await hears(0, /\(ABS_X\), value -32767/)
   })
 

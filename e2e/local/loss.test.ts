@@ -12,7 +12,7 @@ import {
   openPage,
   openRelay,
   openStreamer,
-  pictureAgeMs,
+  frameAgeMs,
 } from '../support/index.ts'
 
 const ROOM = 'loss'
@@ -24,7 +24,7 @@ test('after 3 s without any packet the picture is back at once, by a key frame',
   const browser = await openBrowser()
   t.after(async () => await browser.close())
   const page = await line.openPage(browser, 'player')
-  const fresh = async (): Promise<boolean> => ((await pictureAgeMs(page)) ?? Number.POSITIVE_INFINITY) < 300
+  const fresh = async (): Promise<boolean> => ((await frameAgeMs(page)) ?? Number.POSITIVE_INFINITY) < 300
   await waitFor(fresh, { what: 'a fresh picture', deadlineMs: 10_000 })
   const before = await inboundStats(page)
   line.impair({ loss: 1 })

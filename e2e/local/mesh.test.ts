@@ -15,7 +15,7 @@ import {
   operatorClaims,
   type Program,
   type Relay,
-  showsNewPictures,
+  showsNewFrames,
   SMALL_WINDOW,
 } from '../support/index.ts'
 
@@ -70,7 +70,7 @@ describe('a room on a mesh of three relays', () => {
     })
 
   const picture = async (page: Page): Promise<void> => {
-    await showsNewPictures(page, 'a new picture', 30_000).catch(async (error: unknown) => {
+    await showsNewFrames(page, 'a new picture', 30_000).catch(async (error: unknown) => {
       const words = relays.map(({ program }) => program.lines.slice(-12).join('\n')).join('\n\n')
       throw new Error(`${String(error)}\n${JSON.stringify(await diagnostics(page))}\n${words}`)
     })

@@ -115,11 +115,11 @@ describe('the page of a room', () => {
     await page.getByRole('button', { name: 'Play with sound' }).click()
     await shows(page, 'playing')
     const video = page.locator('#video')
-    const facts = async (): Promise<string> =>
+    const info = async (): Promise<string> =>
       await video.evaluate((element: HTMLVideoElement) => `paused ${element.paused}, muted ${element.muted}`)
     const pause = async (): Promise<void> => await video.evaluate((element: HTMLVideoElement) => element.pause())
     const becomes = async (wanted: string): Promise<void> => {
-      await waitFor(async () => (await facts()) === wanted, { what: wanted, deadlineMs: 10_000 })
+      await waitFor(async () => (await info()) === wanted, { what: wanted, deadlineMs: 10_000 })
     }
     await pause()
     await becomes('paused false, muted false')

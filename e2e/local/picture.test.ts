@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 import { pause, waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
 import {
@@ -48,7 +48,7 @@ describe('a room with the test picture at 720p60', () => {
     await relay?.[Symbol.asyncDispose]()
   })
 
-  const facts = async (): Promise<RoomFacts> => {
+  const info = async (): Promise<RoomInfo> => {
     const room = await relay.room(ROOM)
     assert.ok(room)
     return room
@@ -61,7 +61,7 @@ describe('a room with the test picture at 720p60', () => {
     await viewer.playing()
     await pause(10_000)
     const keyFramesBefore = viewer.received.keyFrames
-    const unasked = (await facts()).stats?.keyFrames.unasked ?? 0
+    const unasked = (await info()).stats?.keyFrames.unasked ?? 0
     const startedAt = performance.now()
     const framesBefore = await countFrames(relay, ROOM, page)
     await recordFrames(page)
@@ -87,7 +87,7 @@ describe('a room with the test picture at 720p60', () => {
     )
     await pause(60_000 - (performance.now() - startedAt))
     assert.equal(viewer.received.keyFrames - keyFramesBefore, 0)
-    assert.equal((await facts()).stats?.keyFrames.unasked, unasked)
+    assert.equal((await info()).stats?.keyFrames.unasked, unasked)
   })
 
   test('playout-delay and abs-capture-time are on every video packet that a viewer gets', async () => {

@@ -7,7 +7,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import type { RoomFacts, RoomList } from '@nestri/protocol'
+import type { RoomInfo, RoomList } from '@nestri/protocol'
 import { freePorts, pause, spawnChild, waitFor } from '@nestri/runtime'
 import type { Browser } from 'playwright-core'
 import { openBrowser, openPage } from '../support/browser.ts'
@@ -19,7 +19,7 @@ const ROOM = 'behind'
 const TRAEFIK_READS_MS = 2_000
 const DOCS = new URL('../../docs/networking.md', import.meta.url)
 /** A room as a relay lists it. */
-const LISTED: RoomFacts = {
+const LISTED: RoomInfo = {
   id: 'x',
   room: 'doom',
   epoch: 1,
@@ -77,7 +77,7 @@ async function startProxy(
       () => false,
     )
   const started = waitFor(answers, { what: command, deadlineMs: 10_000 })
-  await started.catch((error: unknown) => assert.fail(`${String(error)}: ${program.lastWords().join(' ')}`))
+  await started.catch((error: unknown) => assert.fail(`${String(error)}: ${program.stderrTail().join(' ')}`))
   return {
     origin,
     [Symbol.asyncDispose]: async () => {

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import type { SeatFacts } from '@nestri/protocol'
+import type { SeatInfo } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
 import { openBrowser, openPage, SMALL_WINDOW } from '../support/browser.ts'
@@ -57,7 +57,7 @@ describe('the seat of a player', () => {
     await streamer?.[Symbol.asyncDispose]()
     await relay?.[Symbol.asyncDispose]()
   })
-  const seat = async (): Promise<SeatFacts | undefined> => (await relay.room(ROOM))?.seats[0]
+  const seat = async (): Promise<SeatInfo | undefined> => (await relay.room(ROOM))?.seats[0]
   const isFree = async (what: string): Promise<void> => {
     await waitFor(async () => (await seat())?.holder === null, { what, deadlineMs: 3_000, everyMs: 20 })
   }

@@ -49,8 +49,8 @@ test('a room is played and watched through a worker without our changes', { skip
     await openPage(browser, await relay.link(ROOM, 'spectator')),
   ]
   for (const page of [player, spectator]) {
-    const hasPicture = async (): Promise<boolean> => ((await inboundStats(page))?.framesDecoded ?? 0) > 30
-    await waitFor(hasPicture, { what: 'a picture', deadlineMs: 20_000 })
+    const hasVideo = async (): Promise<boolean> => ((await inboundStats(page))?.framesDecoded ?? 0) > 30
+    await waitFor(hasVideo, { what: 'a picture', deadlineMs: 20_000 })
   }
   await recordFrames(spectator)
   await player.mouse.click(640, 400)

@@ -39,7 +39,7 @@ async function endsWith(view: View, words: RegExp, code = 1): Promise<void> {
 type Figures = Record<'fps' | 'shownFps' | 'keyFrames' | 'lossPercent', number>
 
 /** Of each of the next seconds. */
-async function figuresOf(view: View, seconds: number): Promise<Figures[]> {
+async function statsOf(view: View, seconds: number): Promise<Figures[]> {
   const from = view.lines.length
   await pause(1_000 * seconds)
   return view.lines
@@ -96,12 +96,12 @@ describe('nestri view', () => {
       const half = await view.says(/^(\w\w:){16}$/)
       assert.ok(room.program.lines.join('\n').includes(half))
       await screen.act('search --sync --onlyvisible --name Nestri sleep 1 key ctrl+alt+y')
-      await screen.showsNewPicture()
+      await screen.showsNewFrame()
     }
     await using view = startView([`nestri:${link}`], env)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     room.kill(PROCESS.encoder)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     await room[Symbol.asyncDispose]()
     await endsWith(view, /^lan has ended/, 0)
   })
@@ -118,7 +118,7 @@ describe('nestri view', () => {
       args: ['-quiet', '-selection', 'clipboard', file],
       env: screen.env,
     })
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     await view.says(/^The seat is free/)
     await screen.act('key ctrl+alt+j')
     await view.says(/^You play/)
@@ -147,9 +147,9 @@ describe('nestri view', () => {
     ] as const) {
       writeFileSync(env.DECODER_FAULT, '')
       await using view = startView([link], { ...env, OPENNOW_NATIVE_VIDEO_API: decoder })
-      await screen.showsNewPicture()
+      await screen.showsNewFrame()
       writeFileSync(env.DECODER_FAULT, fault)
-      if (decoder === 'auto') await view.says(/"after":"avdec_h264"/).then(async () => await screen.showsNewPicture())
+      if (decoder === 'auto') await view.says(/"after":"avdec_h264"/).then(async () => await screen.showsNewFrame())
       else await endsWith(view, /decoder va cannot show .*the GPU is gone/)
     }
   })
@@ -162,12 +162,12 @@ describe('nestri view', () => {
     await view.says(/^Waiting for codecs/)
     const env = { FRAMERATE: '20', RESOLUTION: '960x540' }
     await using _vp8 = await openStreamer(relay, { room: 'codecs', env: { ...env, VIDEO_CODEC: 'vp8' } })
-    await screen.showsNewPicture({ scale: 4 / 3 })
+    await screen.showsNewFrame({ scale: 4 / 3 })
     const settings = await runnerEnv(relay, { room: 'codecs', epoch: 2, env: { FRAMERATE: '20', VIDEO_CODEC: 'av1' } })
     await using av1 = await startOursInDebian13('streamer/src/main.ts', settings)
     await view.says(/"after":"AV1"/)
     await roomIsLive(relay, 'codecs', av1)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     await view[Symbol.asyncDispose]()
     for (const [name, width] of [
       ['a.mkv', 960],
@@ -186,7 +186,7 @@ describe('nestri view', () => {
     for (const [index, height] of [540, 1080, 720].entries()) {
       const env = { FRAMERATE: '15', RESOLUTION: `${(height * 16) / 9}x${height}` }
       await using _room = await openStreamer(relay, { room: 'sizes', epoch: index + 1, env })
-      await screen.showsNewPicture({ scale: 720 / height })
+      await screen.showsNewFrame({ scale: 720 / height })
     }
     assert.doesNotMatch(view.lines.join('\n'), /video-stall/)
   })
@@ -202,12 +202,12 @@ describe('nestri view', () => {
       [38, edge[Symbol.asyncDispose]],
     ] as const) {
       await view.canPlay()
-      await screen.showsNewPicture()
+      await screen.showsNewFrame()
       // The way from the relay to the room may open after ours.
       await room.hears(new RegExp(`KeyPress ${code} `), async () => await screen.act(`key ${code}`))
       await next()
     }
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     assert.doesNotMatch(view.lines.join('\n'), /relay is lost|video-stall/)
   })
 
@@ -217,10 +217,10 @@ describe('nestri view', () => {
     using link = await linkThrough(line, relay, await relay.link('far', 'player'))
     line.impair({ delayMs: 15 })
     await using view = startView(['--max-fps', '10', link.href], screen.env)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     await pause(2_000)
     line.impair({ loss: 0.02 })
-    const lossy = await figuresOf(view, 10)
+    const lossy = await statsOf(view, 10)
     const keyFrames = (lossy.at(-1)?.keyFrames ?? 0) - (lossy[0]?.keyFrames ?? 0)
     t.diagnostic(
       `${mean(lossy, 'lossPercent').toFixed(1)} % lost: ${mean(lossy, 'fps').toFixed(1)} frames a second, ${keyFrames} key frames`,
@@ -233,7 +233,7 @@ describe('nestri view', () => {
     const fits = async (): Promise<boolean> =>
       (await targetKbps()) < 1_500 / 0.75 && ((await relay.room('far'))?.stats?.bitrateKbps ?? Number.NaN) < 1_500
     await waitFor(fits, { what: 'a lower bitrate', deadlineMs: 20_000 })
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     line.impair({ rateKbps: Infinity })
     await waitFor(async () => (await targetKbps()) > 3_000, { what: 'a higher bitrate', deadlineMs: 60_000 })
     line.impair({ loss: 1 })

@@ -17,17 +17,17 @@ import {
   openPage,
   openRelay,
   openScreen,
-  plugInPad,
-  pressPad,
+  plugInGamepad,
+  pressGamepad,
   type Program,
   type Relay,
   rumblesOf,
   type Screen,
-  showsNewPictures,
+  showsNewFrames,
   SMALL_WINDOW,
   startProgram,
   startView,
-  tiltPad,
+  tiltGamepad,
   type View,
 } from '../support/index.ts'
 
@@ -108,7 +108,7 @@ describe('nestri view', () => {
   test('shows the picture, by the first decoder that gives one', async () => {
     await view.says(/"after":"vah264dec"/)
     await view.says(/"streaming"/)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
   })
 
   test('keys, buttons and wheel arrive, and the mouse points or moves', async () => {
@@ -156,9 +156,9 @@ describe('nestri view', () => {
   test('a gamepad that is plugged in plays and rumbles, while a friend watches in Chromium', async () => {
     await using browser = await openBrowser()
     const hand = await browser.newPage({ viewport: SMALL_WINDOW })
-    await hand.addInitScript(plugInPad)
+    await hand.addInitScript(plugInGamepad)
     await hand.goto(await relay.link('home', 'player'))
-    await pressPad(hand, 3, true)
+    await pressGamepad(hand, 3, true)
     await view.says(/^Gamepad: /)
     await using game = shell(
       'until [ -e /dev/input/event0 ]; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event0',
@@ -167,9 +167,9 @@ describe('nestri view', () => {
     const reads = async (pattern: RegExp): Promise<unknown> =>
       await waitFor(() => pattern.test(game.lines.join('\n')), { what: String(pattern), ...WITHIN })
     await reads(/Testing/)
-    await pressPad(hand, 1, true)
+    await pressGamepad(hand, 1, true)
     await reads(/BTN_EAST\), value 1/)
-    await tiltPad(hand, 1, -1)
+    await tiltGamepad(hand, 1, -1)
     await reads(/ABS_Y\), value -327\d\d/)
     await using _shake = shell('(echo 4; sleep 5) | fftest /dev/input/event0', room.env)
     await waitFor(async () => (await rumblesOf(hand)).some(({ strongMagnitude }) => strongMagnitude > 0.3), {
@@ -177,7 +177,7 @@ describe('nestri view', () => {
       ...WITHIN,
     })
     const friend = await openPage(browser, await relay.link('game', 'spectator'), SMALL_WINDOW)
-    await showsNewPictures(friend, "the friend's picture", 40_000)
+    await showsNewFrames(friend, "the friend's picture", 40_000)
     await friend.getByText('Zoë plays').first().waitFor({ state: 'attached' })
   })
 
@@ -190,7 +190,7 @@ describe('nestri view', () => {
   test('picture and seat are back after the relay has crashed', async () => {
     await relay.crashAndRestart()
     await view.says(/^The relay is lost/)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     await view.canPlay()
     await room.hears(/KeyPress 38 /, async () => await screen.act('key a'))
   })
@@ -198,7 +198,7 @@ describe('nestri view', () => {
   test('and after the window was killed', async () => {
     view.killWindow()
     await view.says(/is open again/)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
     await view.canPlay()
     await room.hears(/KeyPress 40 /, async () => await screen.act('key d'))
   })
@@ -209,7 +209,7 @@ describe('nestri view', () => {
       await view.says(new RegExp(`^The decoder outputs no frames: ${cure}`))
     }
     await view.says(/^The picture is back/)
-    await screen.showsNewPicture()
+    await screen.showsNewFrame()
   })
 
   test('who leaves has recordings with picture and sound, even from the window that was killed', async () => {
@@ -232,7 +232,7 @@ describe('nestri view', () => {
     await using second = startView(['--mouse', 'desktop', await relay.link('game', 'player')], wayland.env)
     await second.says(/^You play/)
     await second.canPlay()
-    await wayland.showsNewPicture()
+    await wayland.showsNewFrame()
     await playsByHand(wayland, room)
   })
 })

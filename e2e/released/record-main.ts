@@ -5,7 +5,7 @@
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { outlookPath, relayToRunner, relayToViewer, roomList } from '@nestri/protocol'
+import { waitStatusPath, relayToRunner, relayToViewer, roomList } from '@nestri/protocol'
 import { freePorts, waitFor } from '@nestri/runtime'
 import { openBrowser, openPage } from '../support/browser.ts'
 import { startOperator } from '../support/operator.ts'
@@ -113,8 +113,8 @@ async function playInBrowser(link: string): Promise<Said[]> {
   const hasBoth = (): boolean =>
     talk.some(({ message }) => message.type === 'answer') && talk.some(({ message }) => message.type === 'pong')
   await waitFor(hasBoth, { what: 'a page that plays', deadlineMs: SOON_MS })
-  const isTold = (): boolean => talk.filter(({ message }) => message.type === 'room-stats').length > 1
-  await waitFor(isTold, { what: 'figures of the room', deadlineMs: SOON_MS })
+  const hasStats = (): boolean => talk.filter(({ message }) => message.type === 'room-stats').length > 1
+  await waitFor(hasStats, { what: 'figures of the room', deadlineMs: SOON_MS })
   return talk
 }
 
@@ -162,7 +162,7 @@ async function playRooms(cluster: PlayedCluster, stack: AsyncDisposableStack, ou
   await suspend(cluster, 'sleeps', runners.get('sleeps'), { session: { idleTimeoutSeconds: 5 } })
   const { 'player-token': invite = '' } = await cluster.secret('sleeps-invites')
   const page = await wakeInBrowser(linkTo('sleeps', invite))
-  const outlooks = OUTLOOKS.map((outlook) => outlookPath(`${NAMESPACE}.sleeps`, outlook))
+  const outlooks = OUTLOOKS.map((outlook) => waitStatusPath(`${NAMESPACE}.sleeps`, outlook))
   await write(join(out, 'wake.json'), { page, outlooks })
   // Its second session ends as the first did.
   await suspend(cluster, 'sleeps', stack.use(await play(cluster, 'sleeps', url, 2)), {})

@@ -87,7 +87,7 @@ function decodeRows(levels: readonly number[]): (number | undefined)[] {
 }
 
 /** Age in ms of the picture that the page shows right now, by the clock drawn in it; undefined while it shows none. */
-export async function pictureAgeMs(page: Page): Promise<number | undefined> {
+export async function frameAgeMs(page: Page): Promise<number | undefined> {
   const now = await rowsNow(page)
   const clock = now?.rows[CLOCK_ROW]
   return now === undefined || clock === undefined ? undefined : clockAgeMs(clock, now.atUnixMs)
@@ -97,12 +97,12 @@ export async function pictureAgeMs(page: Page): Promise<number | undefined> {
  * Waits until the page plays: twice in a row it shows a picture of this second that was drawn after the look before. A
  * picture that stands still never does, however young it is; one that a busy machine brings late does.
  */
-export async function showsNewPictures(page: Page, what: string, deadlineMs: number): Promise<void> {
+export async function showsNewFrames(page: Page, what: string, deadlineMs: number): Promise<void> {
   for (let round = 0; round < 2; round++) {
     const sinceUnixMs = Date.now()
     const isNew = async (): Promise<boolean> => {
       const mostMs = Math.min(1_000, Date.now() - sinceUnixMs)
-      return ((await pictureAgeMs(page)) ?? Number.POSITIVE_INFINITY) < mostMs
+      return ((await frameAgeMs(page)) ?? Number.POSITIVE_INFINITY) < mostMs
     }
     await waitFor(isNew, { what, deadlineMs, everyMs: 100 })
   }

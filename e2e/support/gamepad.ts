@@ -16,7 +16,7 @@ export interface Rumble {
 }
 
 /** Runs in the page, from its start or later: gives it one pad in the standard layout. */
-export function plugInPad(): void {
+export function plugInGamepad(): void {
   const rumbles: Rumble[] = []
   const pad = {
     index: 0,
@@ -44,13 +44,13 @@ export function plugInPad(): void {
     rumbles,
   }
   Object.assign(window, { played })
-  const tell = (): boolean => dispatchEvent(new Event('gamepadconnected'))
-  if (document.readyState === 'complete') tell()
-  else addEventListener('load', tell)
+  const notify = (): boolean => dispatchEvent(new Event('gamepadconnected'))
+  if (document.readyState === 'complete') notify()
+  else addEventListener('load', notify)
 }
 
 /** Presses or releases a button, by its place in the standard layout. Returns when, in Unix ms. */
-export async function pressPad(page: Page, button: number, isDown: boolean): Promise<number> {
+export async function pressGamepad(page: Page, button: number, isDown: boolean): Promise<number> {
   return await page.evaluate(([which, down]) => (window as unknown as { played: Played }).played.press(which, down), [
     button,
     isDown,
@@ -58,7 +58,7 @@ export async function pressPad(page: Page, button: number, isDown: boolean): Pro
 }
 
 /** Moves an axis of the standard layout to -1..1. */
-export async function tiltPad(page: Page, axis: number, value: number): Promise<void> {
+export async function tiltGamepad(page: Page, axis: number, value: number): Promise<void> {
   await page.evaluate(([which, to]) => (window as unknown as { played: Played }).played.tilt(which, to), [
     axis,
     value,

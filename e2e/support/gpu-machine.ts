@@ -12,7 +12,7 @@ import { type Child, spawnChild, withDeadline } from '@nestri/runtime'
 import { PROJECT } from '../../scripts/images/inside.mjs'
 import { ensureMachine } from '../../scripts/images/machine.mjs'
 import { ROOT, VERBOSE } from './config.ts'
-import type { MachineCommand, MachineNews, MachineStatus } from './machine-agent.ts'
+import type { MachineCommand, MachineEvent, MachineStatus } from './machine-agent.ts'
 
 /** A stock kernel hangs under the KVM of some hosts, and CI has none: emulation everywhere, so that all see the same. */
 const MACHINE = ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'max', '-m', '4096', '-smp', '2']
@@ -134,11 +134,11 @@ interface RunningJob {
 
 function machineOf(socket: Socket, stack: AsyncDisposableStack): GpuMachine {
   const jobs = new Map<number, RunningJob>()
-  const tell = (command: MachineCommand): void => {
+  const send = (command: MachineCommand): void => {
     socket.write(`${JSON.stringify(command)}\n`)
   }
   createInterface({ input: socket }).on('line', (line) => {
-    const { id, bytes, status } = JSON.parse(line) as MachineNews
+    const { id, bytes, status } = JSON.parse(line) as MachineEvent
     const job = jobs.get(id)
     if (bytes !== undefined) job?.chunks.push(Buffer.from(bytes, 'base64'))
     if (status !== undefined) job?.end(status)
@@ -151,7 +151,7 @@ function machineOf(socket: Socket, stack: AsyncDisposableStack): GpuMachine {
     const chunks: Buffer[] = []
     const ended = Promise.withResolvers<MachineStatus>()
     jobs.set(id, { chunks, end: ended.resolve })
-    tell({
+    send({
       type: 'start',
       id,
       command: asRoot ? command : [...AS_USER, ...command],
@@ -161,7 +161,7 @@ function machineOf(socket: Socket, stack: AsyncDisposableStack): GpuMachine {
     return {
       output: () => Buffer.concat(chunks).toString(),
       ended: ended.promise,
-      signal: (signal) => tell({ type: 'signal', id, signal }),
+      signal: (signal) => send({ type: 'signal', id, signal }),
     }
   }
   return {

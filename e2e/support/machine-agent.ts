@@ -18,7 +18,7 @@ export interface MachineStatus {
 }
 
 /** What it tells of a program: output in base64, and its end. */
-export interface MachineNews {
+export interface MachineEvent {
   id: number
   bytes?: string
   status?: MachineStatus
@@ -29,22 +29,22 @@ const OUTSIDE = '10.0.2.2'
 const children = new Map<number, ChildProcess>()
 
 const socket = connect(Number(process.argv[2]), OUTSIDE)
-const tell = (news: MachineNews): void => {
-  socket.write(`${JSON.stringify(news)}\n`)
+const send = (event: MachineEvent): void => {
+  socket.write(`${JSON.stringify(event)}\n`)
 }
 
 function start({ id, command: [program = '', ...args], env, cwd }: Extract<MachineCommand, { type: 'start' }>): void {
   const child = spawn(program, args, { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
   children.set(id, child)
   for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (bytes: Buffer) => tell({ id, bytes: bytes.toString('base64') }))
+    stream.on('data', (bytes: Buffer) => send({ id, bytes: bytes.toString('base64') }))
   }
   child.on('error', (error) => {
-    tell({ id, bytes: Buffer.from(error.message).toString('base64'), status: { code: 127, signal: null } })
+    send({ id, bytes: Buffer.from(error.message).toString('base64'), status: { code: 127, signal: null } })
   })
   child.on('close', (code, signal) => {
     children.delete(id)
-    tell({ id, status: { code, signal } })
+    send({ id, status: { code, signal } })
   })
 }
 

@@ -4,7 +4,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { RoomFacts, RoomList } from '@nestri/protocol'
+import type { RoomInfo, RoomList } from '@nestri/protocol'
 import { type Child, freePorts, spawnChild, waitFor } from '@nestri/runtime'
 import { baseEnv, NODE, ROOT, VERBOSE, X11_CLOCK } from './config.ts'
 import { inviteClaims, type Keys, makeKeys, operatorClaims, runnerClaims } from './keys.ts'
@@ -62,7 +62,7 @@ export interface Relay extends AsyncDisposable {
   /** The page of a room for a role. */
   link: (room: string, role: 'player' | 'spectator') => Promise<string>
   /** What the operator sees of a room, or undefined. */
-  room: (name: string) => Promise<RoomFacts | undefined>
+  room: (name: string) => Promise<RoomInfo | undefined>
   /** Sends everybody to other relays, and waits until neither room nor viewer is left. */
   drain: () => Promise<void>
   /** kill -9, then the same relay again on the same ports with the same keys. */

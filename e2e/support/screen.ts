@@ -25,7 +25,7 @@ export interface Screen extends AsyncDisposable {
   /** The frame clock of a picture that fills it, `scale` times as large as it was drawn. */
   clock: (scale?: number) => number | undefined
   /** Waits for a picture that was drawn after this call. */
-  showsNewPicture: (options?: { scale?: number; deadlineMs?: number }) => Promise<void>
+  showsNewFrame: (options?: { scale?: number; deadlineMs?: number }) => Promise<void>
   /** Keys and mouse, in the words of xdotool. */
   act: (words: string) => Promise<void>
 }
@@ -81,7 +81,7 @@ export async function openScreen(system: 'x11' | 'wayland' = 'x11'): Promise<Scr
     line,
     clock,
     env: system === 'x11' ? x11 : { WAYLAND_DISPLAY: 'wayland-0', XDG_RUNTIME_DIR: folder },
-    showsNewPicture: async ({ scale = 1, deadlineMs = 30_000 } = {}) => {
+    showsNewFrame: async ({ scale = 1, deadlineMs = 30_000 } = {}) => {
       const sinceMs = Date.now()
       await waitFor(() => clockAgeMs(clock(scale) ?? Number.NaN, sinceMs) < 0, { what: 'a new picture', deadlineMs })
     },

@@ -2,11 +2,11 @@
 // What the rooms of one machine share: the run folder, the invite key, the ports, the certificate and the relay.
 
 import { readFileSync } from 'node:fs'
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 import { RelayClient } from '@nestri/room'
 import type { Sign } from '@nestri/room'
 import { pause, systemClock } from '@nestri/runtime'
-import type { KeptChild } from '@nestri/runtime'
+import type { SupervisedProcess } from '@nestri/runtime'
 import { ulid } from 'ulid'
 import type { Arguments } from './arguments.mjs'
 import type { LaunchConfig } from './config.ts'
@@ -59,7 +59,7 @@ export class Host implements AsyncDisposable {
   readonly #client: RelayClient
   readonly #stack: AsyncDisposableStack
   readonly #fail: (error: unknown) => void
-  #relay: KeptChild | undefined
+  #relay: SupervisedProcess | undefined
 
   /**
    * Cleans up after launchers that died, and prepares everything that the relay needs.
@@ -133,7 +133,7 @@ export class Host implements AsyncDisposable {
   }
 
   /** Reports a room's state at every change until the signal aborts; undefined = the relay does not know the room. */
-  async watchRoom(name: string, signal: AbortSignal, onChange: (room: RoomFacts | undefined) => void): Promise<void> {
+  async watchRoom(name: string, signal: AbortSignal, onChange: (room: RoomInfo | undefined) => void): Promise<void> {
     while (!signal.aborted) {
       await this.#client
         .watchRooms({ signal, onRooms: ({ rooms }) => onChange(rooms.find(({ room }) => room === name)) })

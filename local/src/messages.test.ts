@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NESTRI_ROOM_DEFAULT_SPEC, roomLink } from '@nestri/protocol'
-import type { NestriRoom, RoomFacts } from '@nestri/protocol'
+import type { NestriRoom, RoomInfo } from '@nestri/protocol'
 import { USAGE } from './arguments.mjs'
 import { lanAddresses } from './network/addresses.ts'
 import { originOf } from './network/origin.ts'
@@ -15,7 +15,7 @@ import { Screen } from './terminal/screen.ts'
 import { statusLines } from './terminal/status-lines.ts'
 import { summary } from './terminal/summary.ts'
 
-const INFO: RoomFacts = {
+const INFO: RoomInfo = {
   id: '01K',
   room: 'demo',
   epoch: 1,
@@ -54,7 +54,7 @@ test('who comes and goes is told in one line, and nothing when nothing changed',
 })
 
 test('a room that is interrupted and comes back is told with the reason', () => {
-  const lost: RoomFacts = { ...INFO, state: 'waiting', reason: 'the runner is gone' }
+  const lost: RoomInfo = { ...INFO, state: 'waiting', reason: 'the runner is gone' }
   assert.deepEqual(statusLines(INFO, lost, true), ['the room is waiting: the runner is gone'])
   assert.deepEqual(statusLines(lost, INFO, true), ['the room is live again'])
   assert.deepEqual(statusLines(INFO, undefined, true), ['the room is gone from the relay'])
@@ -62,7 +62,7 @@ test('a room that is interrupted and comes back is told with the reason', () => 
 
 test('an encoder that was not the wanted one is told with its reason', () => {
   const encoder = { name: 'x264enc', codec: 'h264', type: 'software', memory: 'system', rejected: [] } as const
-  const after: RoomFacts = { ...INFO, encoder: { ...encoder, rejected: [], fallbackReason: 'no GPU was found' } }
+  const after: RoomInfo = { ...INFO, encoder: { ...encoder, rejected: [], fallbackReason: 'no GPU was found' } }
   assert.deepEqual(statusLines(INFO, after, true), ['encoder: no GPU was found'])
   assert.deepEqual(statusLines(after, after, true), [])
   assert.deepEqual(statusLines(INFO, after, false), [], 'a room that asks for no GPU misses none')

@@ -2,11 +2,11 @@
 // One room on a host: its home, its runner, its links, and the status lines that the user sees while it runs.
 
 import { roomLink } from '@nestri/protocol'
-import type { NestriRoom, Role, RoomFacts } from '@nestri/protocol'
+import type { NestriRoom, Role, RoomInfo } from '@nestri/protocol'
 import { expiry, INVITE_LIFETIME_SECONDS, inviteClaims, runnerClaims } from '@nestri/room'
 import type { TokenSubject } from '@nestri/room'
 import { untilAborted } from '@nestri/runtime'
-import type { KeptChild } from '@nestri/runtime'
+import type { SupervisedProcess } from '@nestri/runtime'
 import type { Arguments } from './arguments.mjs'
 import type { LaunchConfig } from './config.ts'
 import { openHome } from './home.ts'
@@ -54,7 +54,7 @@ export class RoomRun implements AsyncDisposable {
   readonly #host: Host
   readonly #options: RoomRunOptions
   readonly #subject: TokenSubject
-  readonly #runner: KeptChild
+  readonly #runner: SupervisedProcess
   readonly #closed = new AbortController()
   #wasLive = false
 
@@ -74,8 +74,8 @@ export class RoomRun implements AsyncDisposable {
     const { room, screen, signal } = this.#options
     const gpu = room.spec.gpu.mode !== 'none'
     const ending = AbortSignal.any([signal, this.#closed.signal])
-    const live = Promise.withResolvers<RoomFacts>()
-    let before: RoomFacts | undefined
+    const live = Promise.withResolvers<RoomInfo>()
+    let before: RoomInfo | undefined
     void this.#host.watchRoom(this.#subject.name, ending, (after) => {
       if (this.#wasLive) for (const line of statusLines(before, after, gpu)) screen.status(line)
       if (after?.state === 'live') live.resolve(after)
@@ -104,7 +104,7 @@ export class RoomRun implements AsyncDisposable {
     }
   }
 
-  #startRunner(home: Home | undefined): KeptChild {
+  #startRunner(home: Home | undefined): SupervisedProcess {
     const { plan, runId, sign } = this.#host
     const { room, args, screen, quit, signal } = this.#options
     const uid = crypto.randomUUID()

@@ -44,7 +44,7 @@ async function playAndRemove(nestri: string, home: string): Promise<void> {
     return /Play +(\S+)/.exec(out.join('\n'))?.[1]
   }
   const live = waitFor(linkOf, { what: 'a link', deadlineMs: 180_000 })
-  const link = await live.catch((error: unknown) => assert.fail(`${String(error)}\n${room.lastWords().join('\n')}`))
+  const link = await live.catch((error: unknown) => assert.fail(`${String(error)}\n${room.stderrTail().join('\n')}`))
   assert.match(await (await fetch(link)).text(), /<title>Nestri/)
   await assert.rejects(call(nestri, ['uninstall', '--keep-cache'], { env }), /end it first/)
   room.signal('SIGINT')

@@ -14,7 +14,7 @@ import { after, test } from 'node:test'
 import { NestriError, tokenClaims } from '@nestri/protocol'
 import { RelayClient } from '@nestri/room'
 import { ExpectedError, markedProcesses, spawnChild, systemClock, waitFor } from '@nestri/runtime'
-import type { KeptChild } from '@nestri/runtime'
+import type { SupervisedProcess } from '@nestri/runtime'
 import { decodeProtectedHeader, importJWK, jwtVerify } from 'jose'
 import * as v from 'valibot'
 import { openCertificate } from '../src/network/certificate.ts'
@@ -240,7 +240,7 @@ test('the folder of the relay gets the public key alone, and it verifies what is
   assert.equal(v.parse(tokenClaims, payload).use, 'operator')
 })
 
-function keep(script: (attempt: number) => string, everWorked: boolean, said: string[]): KeptChild {
+function keep(script: (attempt: number) => string, everWorked: boolean, said: string[]): SupervisedProcess {
   return superviseProgram({
     name: 'the program',
     start: (n) => ({ name: 'program', command: 'sh', args: ['-c', script(n)], env: { PATH } }),

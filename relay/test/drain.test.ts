@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { roomList } from '@nestri/protocol'
-import type { EncoderFacts, RoomList } from '@nestri/protocol'
+import type { EncoderInfo, RoomList } from '@nestri/protocol'
 import { describeExit, waitFor, withDeadline } from '@nestri/runtime'
 import * as v from 'valibot'
 import { announceText, helloText, refusal } from './support/ask.ts'
@@ -124,7 +124,7 @@ test('an operator sees the state of each room by a stable code, and which runner
   const live = await status('live', 'live')
   assert.deepEqual([live.epoch, live.players, live.spectators, live.reason], [1, 1, 0, ''])
   assert.match(live.id, /^[0-9A-Z]{26}$/)
-  const encoder: Omit<EncoderFacts, 'fallbackReason'> = {
+  const encoder: Omit<EncoderInfo, 'fallbackReason'> = {
     name: 'x264enc',
     codec: 'h264',
     type: 'software',

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { GameFacts } from '@nestri/protocol'
+import type { GameInfo } from '@nestri/protocol'
 import { anInvite, aRunner } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
 import { startPublisher, STATS } from './support/publisher.ts'
@@ -24,7 +24,7 @@ test('viewers of all relays are told what the game does, and runners that say no
     const { stats } = await viewer.message('room-stats', (message) => message.stats !== null)
     assert.deepEqual(stats, STATS)
   }
-  const games: GameFacts[] = [
+  const games: GameInfo[] = [
     { state: 'failed', reason: 'game.sh ended with exit code 3', againInMs: 4_000 },
     { state: 'starting', reason: '', againInMs: 0 },
     { state: 'playing', reason: '', againInMs: 0 },

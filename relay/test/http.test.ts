@@ -257,7 +257,7 @@ async function run(env: Readonly<Record<string, string>>): Promise<{ status: str
   })
   const status = await withDeadline(child.exited, 10_000, 'the end of the relay')
   await child.stop()
-  return { status: describeExit(status), output: child.lastWords().join('\n') }
+  return { status: describeExit(status), output: child.stderrTail().join('\n') }
 }
 
 test('a port in use and wrong settings are one clear sentence and an exit status', async () => {

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
-import { encodeInput, outlookPath } from '@nestri/protocol'
+import { encodeInput, waitStatusPath } from '@nestri/protocol'
 import type { InviteClaims, ListedViewer, RoomAccess, RunnerClaims } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { decodeJwt } from 'jose'
@@ -100,7 +100,7 @@ test('a revoked link that is opened while the room sleeps does not play when the
   using early = await join(origin, 'asleep')
   await early.message('welcome')
   // Operators of earlier releases send only the outlook.
-  await asOperator(origin, 'POST', outlookPath('asleep', { state: 'asleep', generation: 2 }))
+  await asOperator(origin, 'POST', waitStatusPath('asleep', { state: 'asleep', generation: 2 }))
   await early.message('error', ({ code }) => code === 'ERR_TOKEN_GENERATION', WITHIN_MS)
   using former = await join(origin, 'asleep')
   assert.equal((await former.message('error')).code, 'ERR_TOKEN_GENERATION')

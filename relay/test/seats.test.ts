@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import type { SeatFacts } from '@nestri/protocol'
+import type { SeatInfo } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { anInvite, aRunner } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
@@ -34,7 +34,7 @@ describe('a player that goes', () => {
     await publisher.flowing()
     return publisher
   }
-  const seat = async (room: string): Promise<SeatFacts | undefined> => (await carrier.room(room))?.seats[0]
+  const seat = async (room: string): Promise<SeatInfo | undefined> => (await carrier.room(room))?.seats[0]
   /** A player that sits, and the token that its page would keep. */
   const sit = async (
     { url }: RelayProcess,

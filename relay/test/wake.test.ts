@@ -7,8 +7,8 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { outlookPath } from '@nestri/protocol'
-import type { RoomOutlook } from '@nestri/protocol'
+import { waitStatusPath } from '@nestri/protocol'
+import type { RoomWaitStatus } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { chromium } from 'playwright-core'
 import type { Page } from 'playwright-core'
@@ -24,9 +24,9 @@ const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url
 const ASLEEP = { state: 'asleep', generation: 1 } as const
 
 /** What the operator of the room says. */
-async function report({ url, keys }: RelayProcess, outlook: RoomOutlook, claims = anOperator()): Promise<number> {
+async function report({ url, keys }: RelayProcess, outlook: RoomWaitStatus, claims = anOperator()): Promise<number> {
   const headers = { authorization: `Bearer ${await keys.sign(claims)}` }
-  return (await fetch(`${url}${outlookPath('demo', outlook)}`, { method: 'POST', headers })).status
+  return (await fetch(`${url}${waitStatusPath('demo', outlook)}`, { method: 'POST', headers })).status
 }
 
 async function heard(relay: RelayProcess): Promise<void> {

@@ -155,7 +155,7 @@ export async function ensureImage(workshop, image) {
       args: { ...prepared.args, ...(from === undefined ? {} : { BASE: from }) },
       log,
       fresh: workshop.fresh === true,
-      onLine: (line) => tellStep(line, progress),
+      onLine: (line) => reportStep(line, progress),
     })
   } catch (error) {
     progress.end('failed')
@@ -176,7 +176,7 @@ async function baseOf(workshop, image) {
 }
 
 /** Says which step of the Containerfile is at work. */
-function tellStep(line, progress) {
+function reportStep(line, progress) {
   const step = /^(?:\[\d+\/\d+\] )?STEP (\d+\/\d+): (.*)/.exec(line)
   if (step) progress.update(`step ${step[1]}: ${step[2].slice(0, 60)}`)
   const unpacked = /^(Unpacking|Setting up) (\S+)/.exec(line)

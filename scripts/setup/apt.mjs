@@ -91,7 +91,7 @@ const PATIENT = ['-q', '-o', 'Acquire::Retries=3', '-o', 'DPkg::Lock::Timeout=60
  * @param {(detail: string) => void} tell
  * @returns {(line: string) => void}
  */
-export function followingApt(tell) {
+export function followingApt(report) {
   const stages = { 'Get:': 'downloading', 'Unpacking ': 'unpacking', 'Setting up ': 'setting up' }
   const counts = {}
   let all = 0
@@ -101,12 +101,12 @@ export function followingApt(tell) {
     const [, stage] = Object.entries(stages).find(([start]) => line.startsWith(start)) ?? []
     if (stage === undefined) return
     counts[stage] = (counts[stage] ?? 0) + 1
-    tell(`${stage} ${counts[stage]}/${Math.max(all, counts[stage])}`)
+    report(`${stage} ${counts[stage]}/${Math.max(all, counts[stage])}`)
   }
 }
 
-async function install(names, tell) {
-  const options = { log: 'packages', onLine: followingApt(tell), finish: true, title: 'apt-get install' }
+async function install(names, report) {
+  const options = { log: 'packages', onLine: followingApt(report), finish: true, title: 'apt-get install' }
   await run('sh', ['-c', installScript(names, { flags: PATIENT })], options)
 }
 
@@ -127,11 +127,11 @@ export function beginPackages(names, { onlyFetch }) {
   const work = async (earlier) => {
     if (earlier === undefined) await run('apt-get', ['update', '-y', ...PATIENT], { log: 'packages' })
     else if (!(await earlier)) return false
-    const tell = (detail) => shownIn?.update(detail)
+    const report = (detail) => shownIn?.update(detail)
     // Apart, because Ctrl-C may end a download and not an installation.
     const download = ['install', ...PATIENT, '--download-only', ...INSTALL_FLAGS, ...names]
-    await run('apt-get', download, { log: 'packages', onLine: followingApt(tell) })
-    if (!onlyFetch) await install(names, tell)
+    await run('apt-get', download, { log: 'packages', onLine: followingApt(report) })
+    if (!onlyFetch) await install(names, report)
     return true
   }
   const ended = work(background).catch(() => false)

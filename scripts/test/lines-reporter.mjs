@@ -11,7 +11,7 @@ function errorText({ cause, message = 'it failed', exitCode, signal }, stderr) {
 }
 
 /** What there is to say of a test; undefined for a file or a suite, which says nothing beside its tests unless it fails. */
-function newsOf({ type, data: { name, file, skip, todo, details = {} } }, stderr) {
+function resultOf({ type, data: { name, file, skip, todo, details = {} } }, stderr) {
   const isHolder = details.type === 'suite' || name === file
   if (isHolder && type === 'test:pass') return undefined
   return {
@@ -26,7 +26,7 @@ export default async function* report(events) {
   let stderr = []
   for await (const event of events) {
     if (event.type === 'test:stderr') stderr = [...stderr, event.data.message.trimEnd()].slice(-STDERR_LINES)
-    const news = event.type === 'test:pass' || event.type === 'test:fail' ? newsOf(event, stderr) : undefined
-    if (news !== undefined) yield `${JSON.stringify(news)}\n`
+    const result = event.type === 'test:pass' || event.type === 'test:fail' ? resultOf(event, stderr) : undefined
+    if (result !== undefined) yield `${JSON.stringify(result)}\n`
   }
 }

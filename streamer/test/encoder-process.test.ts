@@ -133,10 +133,10 @@ test('an encoder that is registered but fails its first buffer is rejected with 
   const large = { video: { widthPx: 4096, heightPx: 2400, framerateFps: 5 } }
   await using encoder = startEncoder()
   await encoder.process.hello()
-  const { encoder: facts } = await encoder.process.start(aRequest({ ...large, preference: { element: 'openh264enc' } }))
-  assert.equal(facts.name, 'nestrix264enc')
-  assert.match(facts.fallbackReason, /^openh264enc does not work here: openh264enc: \S/)
-  assert.ok(facts.rejected.some(({ name, reason }) => name === 'openh264enc' && reason !== ''))
+  const { encoder: info } = await encoder.process.start(aRequest({ ...large, preference: { element: 'openh264enc' } }))
+  assert.equal(info.name, 'nestrix264enc')
+  assert.match(info.fallbackReason, /^openh264enc does not work here: openh264enc: \S/)
+  assert.ok(info.rejected.some(({ name, reason }) => name === 'openh264enc' && reason !== ''))
 })
 
 test('with fallback denied the same fails with the code and the reason', async () => {
@@ -156,9 +156,9 @@ test('with fallback denied the same fails with the code and the reason', async (
 test('hardware that is not there is no error where falling back is allowed', async () => {
   await using encoder = startEncoder()
   await encoder.process.hello()
-  const { encoder: facts } = await encoder.process.start(aRequest({ preference: { type: 'hardware' } }))
-  assert.equal(facts.type, 'software')
-  assert.match(facts.fallbackReason, /no hardware encoder for h264 works here/)
+  const { encoder: info } = await encoder.process.start(aRequest({ preference: { type: 'hardware' } }))
+  assert.equal(info.type, 'software')
+  assert.match(info.fallbackReason, /no hardware encoder for h264 works here/)
 })
 
 test('an X display that is not there is named', async () => {

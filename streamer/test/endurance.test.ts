@@ -61,7 +61,7 @@ test('200 sessions return every file descriptor and thread, and memory grows by 
     env: ordinaryEnv(),
     onStdout: (line) => held.push(JSON.parse(line) as Held),
   })
-  assert.deepEqual(await child.exited, { code: 0, signal: null }, child.lastWords().join('\n'))
+  assert.deepEqual(await child.exited, { code: 0, signal: null }, child.stderrTail().join('\n'))
   for (const { cycle, files, threads, rssKib } of held) {
     t.diagnostic(`after ${cycle}: ${files} files, ${threads} threads, ${Math.round(rssKib / 1024)} MiB`)
   }

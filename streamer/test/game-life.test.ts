@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import type { GameFacts } from '@nestri/protocol'
+import type { GameInfo } from '@nestri/protocol'
 import { programOf } from '@nestri/runtime'
 import { CLOCK, FAIL, TestRunner } from './support/test-runner.ts'
 
@@ -31,9 +31,9 @@ function states(runner: TestRunner): string[] {
 }
 
 /** What the streamer host was told, the newest last. */
-function reported(runner: TestRunner): GameFacts[] {
+function reported(runner: TestRunner): GameInfo[] {
   const lines = runner.stderr.split('\n').filter((line) => line.startsWith('{"type":"game"'))
-  return lines.map((line) => (JSON.parse(line) as { game: GameFacts }).game)
+  return lines.map((line) => (JSON.parse(line) as { game: GameInfo }).game)
 }
 
 const GAME = 'nestri-x11-cloc'

@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { promisify } from 'node:util'
-import { encodeInput, PAD_BUTTONS } from '@nestri/protocol'
-import type { PadButton, PadState } from '@nestri/protocol'
+import { encodeInput, GAMEPAD_BUTTONS } from '@nestri/protocol'
+import type { GamepadButtonName, GamepadState } from '@nestri/protocol'
 import { findProgram, pause, waitFor } from '@nestri/runtime'
 import { loadAddon } from '../src/addon/addon.ts'
 import type { NativeSession } from '../src/addon/addon.ts'
@@ -37,7 +37,7 @@ const SDL_TESTS = [
     isPlayed: /Opened gamepad X360 Controller/,
   },
 ]
-const REST: PadState = { buttons: 0, sticks: [0, 0, 0, 0], triggers: [0, 0] }
+const REST: GamepadState = { buttons: 0, sticks: [0, 0, 0, 0], triggers: [0, 0] }
 
 let folder: string
 let gamepads: Gamepads
@@ -58,13 +58,13 @@ after(async () => {
   await rm(folder, { recursive: true, maxRetries: 20, retryDelay: 200 })
 })
 
-function move(viewer: string, state: Partial<PadState>, pad = 0): void {
+function move(viewer: string, state: Partial<GamepadState>, pad = 0): void {
   const message = encodeInput({ type: 'pad', pad, ...REST, ...state, seq: ++seq })
   assert.ok(session.injectInput(viewer, message))
 }
 
-function buttons(...names: PadButton[]): Partial<PadState> {
-  return { buttons: names.reduce((bits, name) => bits | (1 << PAD_BUTTONS.indexOf(name)), 0) }
+function buttons(...names: GamepadButtonName[]): Partial<GamepadState> {
+  return { buttons: names.reduce((bits, name) => bits | (1 << GAMEPAD_BUTTONS.indexOf(name)), 0) }
 }
 
 function unplug(viewer: string, pad = 0): void {
@@ -241,7 +241,7 @@ test('a pad that the kernel makes is the same to programs, line by line', {
     gamepads: made.ofStream.gamepads ?? null,
   })
   t.after(async () => await other.close())
-  const both = (state: Partial<PadState>): void => {
+  const both = (state: Partial<GamepadState>): void => {
     const message = encodeInput({ type: 'pad', pad: 0, ...REST, ...state, seq: ++seq })
     for (const one of [session, other]) assert.ok(one.injectInput('anna', message))
   }

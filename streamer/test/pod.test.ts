@@ -33,7 +33,7 @@ interface Pod extends AsyncDisposable {
   /** Steps that are ready. */
   ready: () => string[]
   /** What is in the termination log. */
-  lastSentence: () => string
+  exitMessage: () => string
   /** Shows the program the folder of another version of the Secret, as kubelet does. */
   swapToken: (version: string, token: string) => void
   /** Sends a signal to process 1 of the pod. */
@@ -88,7 +88,7 @@ function startPod(env: Readonly<Record<string, string>>): Pod {
     lines,
     swapToken,
     ready: () => [...states].flatMap(([step, state]) => (state === 'ready' ? [step] : [])),
-    lastSentence: () => readFileSync(log, 'utf8'),
+    exitMessage: () => readFileSync(log, 'utf8'),
     signal: (signal) => {
       const [inside = ''] = readFileSync(`/proc/${child.pid ?? 0}/task/${child.pid ?? 0}/children`, 'utf8').split(' ')
       process.kill(Number(inside), signal)
@@ -119,7 +119,7 @@ test('a room runs without a session, a writable root or capabilities, and ends w
   assert.equal((await relay.next('renew')).token, 'new.token.x')
   pod.signal('SIGTERM')
   assert.equal(describeExit(await withDeadline(pod.child.exited, 20_000, 'the end')), 'exit code 0')
-  assert.match(pod.lastSentence(), /^the runner was asked to end: received SIGTERM\n$/)
+  assert.match(pod.exitMessage(), /^the runner was asked to end: received SIGTERM\n$/)
 })
 
 test('a refusal of the relay is status 77 and its sentence in the termination log', { skip }, async () => {
@@ -127,7 +127,7 @@ test('a refusal of the relay is status 77 and its sentence in the termination lo
   await using relay = await openFakeRelay({ instead: { type: 'error', ...refusal, final: true } as const })
   await using pod = startPod({ RELAY_URL: relay.url, NESTRI_CAPTURE: 'test', AUDIO_CAPTURE_METHOD: 'none' })
   assert.equal(describeExit(await withDeadline(pod.child.exited, 30_000, 'the end')), 'exit code 77')
-  assert.equal(pod.lastSentence(), 'room games.demo was closed (ERR_ROOM_CLOSED)\n')
+  assert.equal(pod.exitMessage(), 'room games.demo was closed (ERR_ROOM_CLOSED)\n')
   assert.match(pod.lines.join('\n'), /room games\.demo was closed \(ERR_ROOM_CLOSED\)/)
 })
 
@@ -137,14 +137,14 @@ test('a room that is closed ends its runner at once with status 77 and the words
   await relay.next('offer')
   relay.send({ type: 'close', reason: 'the room was closed by its operator' })
   assert.equal(describeExit(await withDeadline(pod.child.exited, 30_000, 'the end')), 'exit code 77')
-  assert.equal(pod.lastSentence(), 'the room was closed by its operator (ERR_ROOM_CLOSED)\n')
+  assert.equal(pod.exitMessage(), 'the room was closed by its operator (ERR_ROOM_CLOSED)\n')
   assert.equal(relay.received.filter(({ message }) => message.type === 'announce').length, 1)
 })
 
 test('a wrong environment is status 78 and all of it in the termination log', { skip }, async () => {
   await using pod = startPod({ RELAY_URL: 'nowhere', FRAMERATE: '1000' })
   assert.equal(describeExit(await withDeadline(pod.child.exited, 30_000, 'the end')), 'exit code 78')
-  assert.match(pod.lastSentence(), /RELAY_URL=nowhere is not valid.*; FRAMERATE=1000 is not valid.*\(ERR_CONFIG\)\n$/)
+  assert.match(pod.exitMessage(), /RELAY_URL=nowhere is not valid.*; FRAMERATE=1000 is not valid.*\(ERR_CONFIG\)\n$/)
 })
 
 test('an encoder that is demanded and missing is status 69', { skip }, async () => {
@@ -158,7 +158,7 @@ test('an encoder that is demanded and missing is status 69', { skip }, async () 
     NESTRI_GPU_MODE: 'none',
   })
   assert.equal(describeExit(await withDeadline(pod.child.exited, 30_000, 'the end')), 'exit code 69')
-  assert.match(pod.lastSentence(), /\(ERR_ENCODER_UNAVAILABLE\)\n$/)
+  assert.match(pod.exitMessage(), /\(ERR_ENCODER_UNAVAILABLE\)\n$/)
 })
 
 test('a relay whose name cannot be found is waited for, and SIGTERM still ends the runner in order', {

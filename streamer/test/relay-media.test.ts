@@ -118,10 +118,10 @@ for (const [element, codec] of ENCODERS) {
     await using relay = await openRealRelay()
     await using encoder = startEncoder()
     await encoder.process.hello()
-    const { encoder: facts } = await encoder.process.start(
+    const { encoder: info } = await encoder.process.start(
       aRequest({ preference: { element, codec, fallback: 'deny' } }),
     )
-    assert.equal(facts.name, element)
+    assert.equal(info.name, element)
     const link = await connect(encoder, relay.url)
     try {
       await collectStats(encoder, 2)

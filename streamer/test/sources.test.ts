@@ -46,8 +46,8 @@ for (const [name, open] of SOURCES) {
     for (const _ of ['first', 'next']) {
       await using encoder = startEncoder([], { ...env })
       await encoder.process.hello()
-      const { encoder: facts } = await encoder.process.start(request)
-      assert.deepEqual([facts.capture, facts.fallbackReason], [source.kind, ''])
+      const { encoder: info } = await encoder.process.start(request)
+      assert.deepEqual([info.capture, info.fallbackReason], [source.kind, ''])
       await encoder.next('offer')
       await framesFlow(encoder)
       await encoder.process.request({ type: 'restart-encoder' })

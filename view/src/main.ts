@@ -2,7 +2,7 @@
 // `nestri view`: plays a room without a browser. This process talks to the relay; its child, window/main.ts, handles
 // video, audio and input.
 
-import { ExitError, isExpectedError, runApp, sentenceOf, standardOutput } from '@nestri/runtime'
+import { ExitError, isExpectedError, runApp, formatExitMessage, standardOutput } from '@nestri/runtime'
 import { readConfig, USAGE } from './config.ts'
 import { installDesktopEntry, offerBrowser } from './desktop.ts'
 import { examine } from './doctor.ts'
@@ -26,7 +26,7 @@ await runApp({ name: 'view', logLevel: 'warn' }, async (app) => {
     case 'play':
       return await play(config, app, print).catch(async (error: unknown) => {
         const isStub = isExpectedError(error) && error.code === 'ERR_BACKEND'
-        if (!isStub || config.link === undefined || !(await offerBrowser(config.link.href, sentenceOf(error))))
+        if (!isStub || config.link === undefined || !(await offerBrowser(config.link.href, formatExitMessage(error))))
           throw error
       })
   }

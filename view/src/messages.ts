@@ -2,7 +2,7 @@
 // The messages that the window shows. Pure.
 
 import type { RelayToViewer } from '@nestri/protocol'
-import { type Connection, gameNews, gameWords, outlookWords, type SeatOffer } from '@nestri/protocol/viewer'
+import { type Connection, nextGameStatus, gameMessage, formatWaitStatus, type SeatOffer } from '@nestri/protocol/viewer'
 import type { Notification } from './window/contract.ts'
 import type { RecoveryAction, Stage } from './window/watchdog.ts'
 import { keysOf } from './shortcuts.ts'
@@ -25,13 +25,13 @@ export function noticeOf({ room, connection, state, stats, isPlayer, hasFrame }:
     return [title, 'refusal' in connection ? connection.refusal.message : '']
   }
   if (state.outlook !== undefined) {
-    const { title, text, wakes } = outlookWords(room, state.outlook, isPlayer)
+    const { title, text, wakes } = formatWaitStatus(room, state.outlook, isPlayer)
     return [title, wakes ? `Press ${keysOf('join')} or Start to wake it.` : text]
   }
   if (state.state !== 'live') return [`Waiting for ${room}`, state.reason]
-  const news = gameNews(undefined, stats?.game, 0)
-  if (news === undefined) return hasFrame ? [] : [`Joining ${room}`]
-  const { title, text, hint } = gameWords(news, 0)
+  const status = nextGameStatus(undefined, stats?.game, 0)
+  if (status === undefined) return hasFrame ? [] : [`Joining ${room}`]
+  const { title, text, hint } = gameMessage(status, 0)
   return [title, text, hint]
 }
 

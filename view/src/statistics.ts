@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The window's stats table: the same rows and lag diagnosis as the web page, plus recent stalls.
 
-import { lagCause, type LagFigures, overlayRows, UNKNOWN } from '@nestri/protocol/viewer'
+import { lagCause, type LagStats, overlayRows, UNKNOWN } from '@nestri/protocol/viewer'
 import type { WindowEvent, WindowStats } from './window/contract.ts'
 import { formatStall, type RelayMessage } from './messages.ts'
 
@@ -12,7 +12,7 @@ export class Statistics {
   room: RelayMessage<'room-stats'> | undefined
   readonly #stream = { codec: '', decoder: '', format: '' }
   #last: WindowStats | undefined
-  #history: LagFigures[] = []
+  #history: LagStats[] = []
   #stalls: string[] = []
   #roomDrops: number | undefined
 
@@ -61,7 +61,7 @@ export class Statistics {
     ]
   }
 
-  #ofRoom(): Pick<LagFigures, 'sentFps' | 'encodeMsP50' | 'encoderDropsFps' | 'targetBitrateKbps'> {
+  #ofRoom(): Pick<LagStats, 'sentFps' | 'encodeMsP50' | 'encoderDropsFps' | 'targetBitrateKbps'> {
     const { framesPerSecond: sentFps, encodeMsP50, targetBitrateKbps, drops } = this.room?.stats ?? {}
     const before = this.#roomDrops
     this.#roomDrops = drops === undefined ? undefined : drops.queue + drops.encoder

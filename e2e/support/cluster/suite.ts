@@ -96,7 +96,7 @@ export function step(title: string, work: (t: TestContext) => Promise<void>): vo
     try {
       await work(t)
     } catch (error) {
-      await tellState().catch(() => undefined)
+      await printState().catch(() => undefined)
       throw error
     }
   })
@@ -104,7 +104,7 @@ export function step(title: string, work: (t: TestContext) => Promise<void>): vo
 
 const KINDS = 'nr,nrl,pods,services,statefulsets,persistentvolumeclaims,resourceclaims'
 
-async function tellState(): Promise<void> {
+async function printState(): Promise<void> {
   const { kubectl } = await openSuite()
   const calls: string[][] = [
     ['get', KINDS, '-A', '-o', 'wide'],

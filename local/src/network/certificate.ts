@@ -130,5 +130,5 @@ async function openssl(args: readonly string[], cwd: string, { path }: Certifica
   clearTimeout(timer)
   if (status.code === 0) return
   if (status.code === 127) throw missingPrograms([{ program: 'openssl', part: 'relay', problem: NOT_INSTALLED }])
-  throw new NestriError('ERR_CERTIFICATE', { detail: program.lastWords().at(-1) ?? describeExit(status) })
+  throw new NestriError('ERR_CERTIFICATE', { detail: program.stderrTail().at(-1) ?? describeExit(status) })
 }

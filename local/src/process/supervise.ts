@@ -2,11 +2,11 @@
 // Keeps a program of the launcher running, and decides when to stop restarting it.
 
 import { ERRORS, NestriError } from '@nestri/protocol'
-import { describeExit, EXIT_CONFIG, ExpectedError, findSentence, KeptChild } from '@nestri/runtime'
-import type { KeptChildOptions, LastSentence } from '@nestri/runtime'
+import { describeExit, EXIT_CONFIG, ExpectedError, findExitMessage, SupervisedProcess } from '@nestri/runtime'
+import type { SupervisedProcessOptions, ExitMessage } from '@nestri/runtime'
 import { relevantLines } from '../terminal/child-output.ts'
 
-export interface SupervisedProgramOptions extends Omit<KeptChildOptions, 'onEnd'> {
+export interface SupervisedProgramOptions extends Omit<SupervisedProcessOptions, 'onEnd'> {
   /** What it is called in sentences, e.g. `the relay`. */
   name: string
   /** Whether it ever did what it is for. */
@@ -31,7 +31,7 @@ export interface EndedRun {
   everWorked: boolean
   retriesItself: boolean
   /** How it explained its end. */
-  exitMessage: LastSentence | undefined
+  exitMessage: ExitMessage | undefined
 }
 
 /** Whether another attempt is of no use: it gave up, never worked and says why, or only ever crashes. Pure. */
@@ -41,10 +41,10 @@ export function isFinal({ code, earlyEnds, everWorked, retriesItself, exitMessag
 }
 
 /** Keeps a program running. It is given up by its own explanation, where it has one. */
-export function superviseProgram(options: SupervisedProgramOptions): KeptChild {
+export function superviseProgram(options: SupervisedProgramOptions): SupervisedProcess {
   const { name, start, everWorked, retriesItself, onStatus } = options
   let stderr: string[] = []
-  return new KeptChild({
+  return new SupervisedProcess({
     ...options,
     start: async (attempt) => {
       const child = await start(attempt)
@@ -56,7 +56,7 @@ export function superviseProgram(options: SupervisedProgramOptions): KeptChild {
       return { ...child, onStderr }
     },
     onEnd: (status, { earlyEnds, waitMs }) => {
-      const exitMessage = findSentence(stderr, ERRORS)
+      const exitMessage = findExitMessage(stderr, ERRORS)
       if (isFinal({ code: status.code, earlyEnds, everWorked: everWorked(), retriesItself, exitMessage })) {
         if (exitMessage !== undefined) throw new ExpectedError(exitMessage)
         for (const line of relevantLines(stderr)) onStatus(`${name}: ${line}`)

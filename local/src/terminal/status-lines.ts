@@ -1,36 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns changes of a running room, as the relay reports them, into one status line each. Pure.
 
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 
 /**
  * Lines for the change from `before` to `after`; undefined = the relay does not know the room.
  * @param gpu whether the room asks for one
  */
-export function statusLines(before: RoomFacts | undefined, after: RoomFacts | undefined, gpu: boolean): string[] {
+export function statusLines(before: RoomInfo | undefined, after: RoomInfo | undefined, gpu: boolean): string[] {
   if (after === undefined) return before?.state === 'live' ? ['the room is gone from the relay'] : []
   return [...stateLines(before, after), ...peopleLines(before, after), ...encoderLines(before, after, gpu)]
 }
 
-function stateLines(before: RoomFacts | undefined, { state, reason }: RoomFacts): string[] {
+function stateLines(before: RoomInfo | undefined, { state, reason }: RoomInfo): string[] {
   if (before === undefined || (before.state === state && before.reason === reason)) return []
   if (state === 'live') return before.state === 'live' ? [] : ['the room is live again']
   return [reason === '' ? `the room is ${state}` : `the room is ${state}: ${reason}`]
 }
 
-function peopleLines(before: RoomFacts | undefined, after: RoomFacts): string[] {
+function peopleLines(before: RoomInfo | undefined, after: RoomInfo): string[] {
   const is = people(after)
   return is === people(before) ? [] : [is]
 }
 
 /** Why another encoder than the wanted one is taken. Without a GPU nobody wants another than the processor's. */
-export function encoderLines(before: RoomFacts | undefined, after: RoomFacts, gpu: boolean): string[] {
+export function encoderLines(before: RoomInfo | undefined, after: RoomInfo, gpu: boolean): string[] {
   const reason = after.encoder?.fallbackReason ?? ''
   return !gpu || reason === '' || reason === before?.encoder?.fallbackReason ? [] : [`encoder: ${reason}`]
 }
 
 /** `1 player, 2 spectators`. */
-function people(info: RoomFacts | undefined): string {
+function people(info: RoomInfo | undefined): string {
   const { players, spectators } = info ?? { players: 0, spectators: 0 }
   if (players + spectators === 0) return 'nobody is watching'
   return [count(players, 'player'), count(spectators, 'spectator')].filter((text) => text !== '').join(', ')

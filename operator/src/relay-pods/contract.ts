@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the room and relay controllers use to refer to relay pods and to read the rooms that these report. Types only.
 
-import type { RemovedLink, RoomAccess, RoomFacts, RunnerRefusal } from '@nestri/protocol'
+import type { RemovedLink, RoomAccess, RoomInfo, RunnerRefusal } from '@nestri/protocol'
 
 /** A pod of a relay. */
 export interface RelayPodRef {
@@ -16,13 +16,13 @@ export interface RelayPodRef {
 /** A room as a relay pod reports it. */
 export interface RoomAtRelay {
   pod: RelayPodRef
-  info: RoomFacts
+  info: RoomInfo
 }
 
 /** The state of rooms, kept up to date from the watches on all relay pods. */
 export interface RoomsAtRelays {
   /** A room as this relay pod reports it. What other pods say of it does not count. */
-  infoAt: (pod: RelayPodRef, roomName: string) => RoomFacts | undefined
+  infoAt: (pod: RelayPodRef, roomName: string) => RoomInfo | undefined
   /** The last refusal of a runner of this room by this relay pod. */
   refusalAt: (pod: RelayPodRef, roomName: string) => RunnerRefusal | undefined
   /** Every relay pod that has the room, by name. */

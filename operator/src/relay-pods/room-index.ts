@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // An index of rooms by name, over the room lists of all relay pods. No I/O.
 
-import type { RemovedLink, RoomFacts, RoomList, RunnerRefusal } from '@nestri/protocol'
+import type { RemovedLink, RoomInfo, RoomList, RunnerRefusal } from '@nestri/protocol'
 import type { RelayPodRef, RoomAtRelay } from './contract.ts'
 import { podText } from './pod-ref.ts'
 
 interface PodRooms {
   ref: RelayPodRef
-  rooms: ReadonlyMap<string, RoomFacts>
+  rooms: ReadonlyMap<string, RoomInfo>
   refusals: ReadonlyMap<string, RunnerRefusal>
   removals: ReadonlyMap<string, { links: readonly RemovedLink[] }>
 }
@@ -43,7 +43,7 @@ export class RoomIndex {
   }
 
   /** A room as this pod reports it. */
-  infoAt(ref: RelayPodRef, name: string): RoomFacts | undefined {
+  infoAt(ref: RelayPodRef, name: string): RoomInfo | undefined {
     return this.#pods.get(podText(ref))?.rooms.get(name)
   }
 
@@ -69,7 +69,7 @@ export class RoomIndex {
       .flatMap(({ removals }) => removals.get(name)?.links ?? [])
   }
 
-  roomsOf(ref: RelayPodRef): readonly RoomFacts[] {
+  roomsOf(ref: RelayPodRef): readonly RoomInfo[] {
     return [...(this.#pods.get(podText(ref))?.rooms.values() ?? [])]
   }
 }

@@ -2,15 +2,7 @@
 // Keeps one watch on each running relay pod, reconnects it when it ends, and indexes the rooms that the pods report. A
 // relay is not trusted: invalid lists are logged and ignored, and so are rooms that the relay may not carry.
 
-import type {
-  MeshFacts,
-  ReachFacts,
-  RemovedLink,
-  RoomAccess,
-  RoomFacts,
-  RoomList,
-  RunnerRefusal,
-} from '@nestri/protocol'
+import type { MeshInfo, ReachInfo, RemovedLink, RoomAccess, RoomInfo, RoomList, RunnerRefusal } from '@nestri/protocol'
 import type { Sign } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Clock, Logger } from '@nestri/runtime'
@@ -46,16 +38,16 @@ export interface RelayPodInfo {
   viewers: number
   draining: boolean
   /** Its place in the mesh, as it says; undefined where it says nothing. */
-  mesh: MeshFacts | undefined
+  mesh: MeshInfo | undefined
   /** How it is reached, as it says; undefined where it says nothing. */
-  reach: ReachFacts | undefined
+  reach: ReachInfo | undefined
   /** Why the watch is not open, or what was wrong with its last event; empty = nothing. */
   problem: string
 }
 
 /** The state of rooms and relay pods. A pod's state is kept while its watch reconnects, and removed with the pod. */
 export interface RelayWatcher extends RoomsAtRelays {
-  roomsOf: (pod: RelayPodRef) => readonly RoomFacts[]
+  roomsOf: (pod: RelayPodRef) => readonly RoomInfo[]
   podInfo: (pod: RelayPodRef) => RelayPodInfo
   /** Takes in nobody new on this pod from now on, or again. */
   drain: (pod: RelayPodRef, on: boolean, signal?: AbortSignal) => Promise<void>
@@ -108,7 +100,7 @@ class PodWatcher implements RelayWatcher {
     })
   }
 
-  infoAt(pod: RelayPodRef, roomName: string): RoomFacts | undefined {
+  infoAt(pod: RelayPodRef, roomName: string): RoomInfo | undefined {
     return this.#index.infoAt(pod, roomName)
   }
 
@@ -136,7 +128,7 @@ class PodWatcher implements RelayWatcher {
     await this.#send('POST', pod, '/api/access', { signal, body: { rooms } })
   }
 
-  roomsOf(pod: RelayPodRef): readonly RoomFacts[] {
+  roomsOf(pod: RelayPodRef): readonly RoomInfo[] {
     return this.#index.roomsOf(pod)
   }
 
@@ -298,7 +290,7 @@ class PodWatcher implements RelayWatcher {
 }
 
 /** Whether a room is there for somebody: one that is over, or that its runner left and nobody watches, is not. */
-function isInUse({ state, code, players, spectators }: RoomFacts): boolean {
+function isInUse({ state, code, players, spectators }: RoomInfo): boolean {
   const abandoned = code === 'runner-left' || code === 'not-announced'
   return state !== 'ended' && !(abandoned && players + spectators === 0)
 }

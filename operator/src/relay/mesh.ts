@@ -2,7 +2,7 @@
 // Whether the pods of a relay know each other: only then is a viewer on one of them shown the rooms of all, and only then
 // do rooms leave a pod that ends. Pure.
 
-import type { MeshFacts } from '@nestri/protocol'
+import type { MeshInfo } from '@nestri/protocol'
 import { conditionOf, timeMs } from '../api/conditions.ts'
 import type { Finding } from '../api/conditions.ts'
 import { relayFinding } from '../api/relay-reasons.ts'
@@ -44,7 +44,7 @@ function apartSinceMs({ relay, nowMs }: Observed): number {
 }
 
 /** A pod, and another one that it does not hear from. */
-function unknownPeers(pods: readonly (MeshFacts & { pod: string })[]): { pod: string; other: string } | undefined {
+function unknownPeers(pods: readonly (MeshInfo & { pod: string })[]): { pod: string; other: string } | undefined {
   for (const { pod, peerId, members } of pods) {
     const known = new Set([...members, peerId])
     const other = pods.find((one) => !known.has(one.peerId))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ReachFacts } from '@nestri/protocol'
+import type { ReachInfo } from '@nestri/protocol'
 import { aNode, aPodService, aRelay, aRelayPod, observed, aPodInfo } from '../../test/support/relay-fixtures.ts'
 import type { Relay } from '../api/relay.ts'
 import type { Observed } from './observed.ts'
@@ -20,7 +20,7 @@ function judged(relay: Relay, change: Partial<Observed>): { says: string; messag
 }
 
 /** What a pod reports that browsers are told `addresses` of. */
-function reports(addresses: string[], reach: Partial<ReachFacts> = {}): Observed['podInfo'] {
+function reports(addresses: string[], reach: Partial<ReachInfo> = {}): Observed['podInfo'] {
   const podInfo = { addresses, ports: {}, found: addresses, viewers: [], ...reach }
   return new Map([[0, aPodInfo({ reach: podInfo })]])
 }

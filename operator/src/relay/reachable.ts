@@ -4,7 +4,7 @@
 
 import { isIP, isIPv6 } from 'node:net'
 import type { BlockList } from 'node:net'
-import type { ReachFacts } from '@nestri/protocol'
+import type { ReachInfo } from '@nestri/protocol'
 import { isWithin, networkList, privateNetworkOf } from '@nestri/runtime'
 import { conditionOf } from '../api/conditions.ts'
 import type { Finding } from '../api/conditions.ts'
@@ -25,7 +25,7 @@ interface PodReport {
   name: string
   entry: ExposureEntry
   /** What it says of them; undefined while it has not read `entry`, and of relays that do not know it. */
-  reach: ReachFacts | undefined
+  reach: ReachInfo | undefined
 }
 
 /** The Reachable condition. */

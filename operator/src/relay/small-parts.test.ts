@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ReachFacts } from '@nestri/protocol'
+import type { ReachInfo } from '@nestri/protocol'
 import { aNode, aRelay, aRelayPod, observed, aPodInfo } from '../../test/support/relay-fixtures.ts'
 import { NOW_MS } from '../../test/support/room-fixtures.ts'
 import { conditionOf, timestamp } from '../api/conditions.ts'
@@ -251,7 +251,7 @@ const CASES: Record<string, { relay?: ReturnType<typeof aRelay>; change?: Partia
 }
 
 /** A ready pod on a node with a public address, and what it says of how it is reached. */
-function reported(reach: Partial<ReachFacts>): Partial<Observed> {
+function reported(reach: Partial<ReachInfo>): Partial<Observed> {
   const told = { addresses: ['192.0.2.1'], ports: {}, found: ['192.0.2.1'], viewers: [], ...reach }
   return { ...pods({}), podInfo: new Map([[0, aPodInfo({ reach: told })]]) }
 }

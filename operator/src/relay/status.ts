@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The status of a relay: its pods as rooms need them, and conditions that say what is wrong and what to do. Pure.
 
-import type { MeshFacts } from '@nestri/protocol'
+import type { MeshInfo } from '@nestri/protocol'
 import { mergeConditions, timestamp, withSentence } from '../api/conditions.ts'
 import type { Finding } from '../api/conditions.ts'
 import { relayFinding } from '../api/relay-reasons.ts'
@@ -88,7 +88,7 @@ function podStatus(
 }
 
 /** Who the pod is in the mesh. An operator that has just started has not heard it yet: what was stored holds. */
-function peerOf({ status }: Relay, pod: string, mesh: MeshFacts | undefined): Pick<RelayPodStatus, 'peerID' | 'peers'> {
+function peerOf({ status }: Relay, pod: string, mesh: MeshInfo | undefined): Pick<RelayPodStatus, 'peerID' | 'peers'> {
   if (mesh !== undefined) return { peerID: mesh.peerId, peers: mesh.members.length }
   const { peerID, peers } = status?.pods?.find(({ name }) => name === pod) ?? {}
   return { ...(peerID !== undefined && { peerID }), ...(peers !== undefined && { peers }) }

@@ -3,8 +3,8 @@
 // Relays have no rights in the cluster: they list the wish with their rooms, and are told what the room waits for.
 
 import { isDeepStrictEqual } from 'node:util'
-import { outlookPath } from '@nestri/protocol'
-import type { RoomFacts, RoomOutlook } from '@nestri/protocol'
+import { waitStatusPath } from '@nestri/protocol'
+import type { RoomInfo, RoomWaitStatus } from '@nestri/protocol'
 import { sessionEndMs } from '@nestri/room'
 import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
@@ -28,7 +28,7 @@ import type { Observed, RelayView } from './state/observed.ts'
 export interface Waiting {
   pod: RelayPodRef
   relay: RelayView
-  info: RoomFacts
+  info: RoomInfo
 }
 
 /** Where viewers wait for the room, at the relay of its links. Other relays may claim anything, and are told nothing. */
@@ -57,7 +57,7 @@ export function waitStatusOf(
   room: Room,
   status: RoomStatus,
   turnMs: (resource: string, position: number) => number | undefined,
-): RoomOutlook | undefined {
+): RoomWaitStatus | undefined {
   const generation = room.spec.session.accessGeneration
   switch (status.phase) {
     case 'Suspending':
@@ -133,7 +133,7 @@ export class WaitStatusSender {
     )
     if (outdated.length === 0) return undefined
     const { name, namespace = '' } = room.metadata
-    const path = outlookPath(relayRoomName({ namespace, name }), outlook)
+    const path = waitStatusPath(relayRoomName({ namespace, name }), outlook)
     const free = outdated.filter(({ pod }) => !this.#inFlight.has(textOf(pod)))
     await inParallel(...free.map(async ({ pod }) => await this.#sendTo(pod, path, context)))
     return { requeueAfterMs: free.length < outdated.length ? RETRY_MS / 10 : RETRY_MS }

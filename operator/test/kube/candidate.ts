@@ -6,13 +6,13 @@ import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 import { createKube } from '../../src/kube/kube.ts'
 import { LeaderElection } from '../../src/kube/leader-election.ts'
 import { untilLeaseReleased } from '../../src/kube/lease-watch.ts'
-import { tellingLog } from './support.ts'
+import { forwardingLog } from './support.ts'
 
 const [, , file = '', identity = '', lease = ''] = process.argv
 const leaseMs = Number(lease)
 const aborter = new AbortController()
 process.on('SIGTERM', () => aborter.abort())
-const log = tellingLog((message) => process.stdout.write(`${message}\n`))
+const log = forwardingLog((message) => process.stdout.write(`${message}\n`))
 await using kube = createKube({ access: await fromKubeConfigFiles([file]), userAgent: identity, log })
 const election = new LeaderElection({
   client: kube.unfencedClient,

@@ -11,7 +11,7 @@ import { createKube } from '../../src/kube/kube.ts'
 import type { Kube, WatchOptions } from '../../src/kube/kube.ts'
 import { resources, resourceType } from '../../src/kube/objects.ts'
 import type { ConfigMap, KubeObject } from '../../src/kube/objects.ts'
-import { connect, NetworkPath, running, tellingLog } from './support.ts'
+import { connect, NetworkPath, running, forwardingLog } from './support.ts'
 
 const LABEL = 'test.nestri.io/set'
 const DEADLINE_MS = 60_000
@@ -112,7 +112,7 @@ test('an informer whose place in history the server has forgotten lists again an
   const messages: string[] = []
   await using far = await connect(server, {
     at: await path.open(),
-    log: tellingLog((message) => messages.push(message)),
+    log: forwardingLog((message) => messages.push(message)),
   })
   await write('a', 'forgotten', '1')
   const b = await write('b', 'forgotten', '1')
@@ -157,7 +157,7 @@ test('a resource that the cluster does not serve counts as empty where it is opt
 
 test('a resource that this user may not read counts as empty where it is optional', async () => {
   const access = await fromKubeConfigFiles([await server.kubeconfigFor('somebody')])
-  await using poor = createKube({ access, userAgent: 'test', log: tellingLog(() => undefined) })
+  await using poor = createKube({ access, userAgent: 'test', log: forwardingLog(() => undefined) })
   const informer = poor.informer(resources.nodes, { optional: true })
   await using _ = await synced(informer)
   assert.equal(informer.size, 0)

@@ -38,8 +38,8 @@ export function running(task: (signal: AbortSignal) => Promise<void>): AsyncDisp
 }
 
 /** A log that only passes its messages on. */
-export function tellingLog(tell: (message: string) => void): Logger {
-  const pass = (_: object, message: string): void => tell(message)
+export function forwardingLog(notify: (message: string) => void): Logger {
+  const pass = (_: object, message: string): void => notify(message)
   const log = { debug: pass, info: pass, warn: pass, error: pass, child: () => log }
   return log as unknown as Logger
 }

@@ -134,7 +134,7 @@ test("another tenant's relay neither wakes nor gets a room, also one that fell a
 
   await using _second = await startOperator(server, { namespace: '' })
   await world.until('doom', 'the relay of its links', ({ status }) => status?.access?.relay === 'main')
-  await waitFor(() => foreign.watched && world.relay.waitStatusSender.length > 0, {
+  await waitFor(() => foreign.watched && world.relay.waitStatuses.length > 0, {
     what: 'an outlook',
     deadlineMs: 30_000,
   })
@@ -142,5 +142,5 @@ test("another tenant's relay neither wakes nor gets a room, also one that fell a
   world.relay.setRoom('team-a.doom', WISH)
   const { status } = await world.play('doom', 2)
   assert.deepEqual([status?.relay?.namespace, status?.relay?.name], ['team-a', 'main'])
-  assert.deepEqual([foreign.waitStatusSender, [...foreign.access.keys()]], [[], []])
+  assert.deepEqual([foreign.waitStatuses, [...foreign.access.keys()]], [[], []])
 })

@@ -23,7 +23,7 @@ const SIMPLE = { gpu: { mode: 'none' }, storage: { saves: { enabled: false } } }
 const WAITING = { epoch: 0, state: 'waiting', code: 'not-announced', players: 1, outlook: null, wake: false } as const
 
 async function told(world: RoomWorld, state: string): Promise<void> {
-  await waitFor(() => world.relay.waitStatusSender.at(-1)?.state === state, {
+  await waitFor(() => world.relay.waitStatuses.at(-1)?.state === state, {
     what: `the word ${state}`,
     deadlineMs: 30_000,
   })
@@ -53,7 +53,7 @@ test('a room that nobody watched is woken by a player, once, and those who wait 
   const made = (await world.writes()).filter((line) => line.startsWith('create pods doom-runner'))
   assert.equal(made.length, 2, 'one pod for each session')
   assert.deepEqual(
-    world.relay.waitStatusSender.map(({ state }) => state).filter((state, at, all) => state !== all[at - 1]),
+    world.relay.waitStatuses.map(({ state }) => state).filter((state, at, all) => state !== all[at - 1]),
     ['asleep', 'starting'],
   )
 })

@@ -47,14 +47,14 @@ export class TestCache<T extends KubeObject> implements Informer<T> {
   set(object: T): void {
     this.#versions += 1
     const metadata = { ...object.metadata, resourceVersion: String(this.#versions) }
-    this.#tell(this.#store.set({ ...object, metadata }))
+    this.#notify(this.#store.set({ ...object, metadata }))
   }
 
   delete(object: T): void {
-    this.#tell(this.#store.delete(object))
+    this.#notify(this.#store.delete(object))
   }
 
-  #tell(changes: readonly Change<T>[]): void {
+  #notify(changes: readonly Change<T>[]): void {
     for (const { before, now } of changes) for (const handler of this.#handlers) handler(before, now)
   }
 }

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { ReachFacts, RoomFacts } from '@nestri/protocol'
+import type { ReachInfo, RoomInfo } from '@nestri/protocol'
 
 export class RelayServer implements AsyncDisposable {
   /** Requests so far, `METHOD path`. */
@@ -14,10 +14,10 @@ export class RelayServer implements AsyncDisposable {
   readonly tokens: string[] = []
   draining = false
   /** How it says that it is reached; undefined as from an older relay. */
-  reach: ReachFacts | undefined
+  reach: ReachInfo | undefined
   /** Answers of new watches: the status, or 200. */
   status = 200
-  readonly #rooms = new Map<string, RoomFacts>()
+  readonly #rooms = new Map<string, RoomInfo>()
   readonly #watches = new Set<ServerResponse>()
   readonly #server: Server = createServer((request, response) => this.#serve(request, response))
 
@@ -36,7 +36,7 @@ export class RelayServer implements AsyncDisposable {
     return this.#watches.size
   }
 
-  setRooms(...rooms: RoomFacts[]): void {
+  setRooms(...rooms: RoomInfo[]): void {
     this.#rooms.clear()
     for (const info of rooms) this.#rooms.set(info.room, info)
     this.write(this.#event())

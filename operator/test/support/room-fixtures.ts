@@ -2,7 +2,7 @@
 // Rooms, pods, relays and observations for tests of the room controller's decisions.
 
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
-import type { NestriRoomSpec, RoomFacts } from '@nestri/protocol'
+import type { NestriRoomSpec, RoomInfo } from '@nestri/protocol'
 import { timestamp } from '../../src/api/conditions.ts'
 import { ANNOTATIONS } from '../../src/api/labels.ts'
 import type { Room, RoomStatus } from '../../src/api/room.ts'
@@ -136,7 +136,7 @@ export function terminated(state: object, agoMs = 1_000, ranMs = 20_000): Deep<P
 }
 
 /** A room as its relay reports it while it plays. */
-export function aRoomInfo(change: Partial<RoomFacts> = {}): RoomFacts {
+export function aRoomInfo(change: Partial<RoomInfo> = {}): RoomInfo {
   return {
     id: '01JROOM000000000000000000A',
     room: 'play.doom',
@@ -159,7 +159,7 @@ export function aRoomInfo(change: Partial<RoomFacts> = {}): RoomFacts {
     },
     stats: null,
     ...change,
-  } as RoomFacts
+  } as RoomInfo
 }
 
 /** What the controller sees of a room that was just applied beside a relay; `change` replaces parts. */

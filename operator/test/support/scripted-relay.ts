@@ -7,8 +7,8 @@ import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
-import { accessUpdate, readOutlook, roomList, TOKEN_AUDIENCE, TOKEN_ISSUER } from '@nestri/protocol'
-import type { RemovedLink, RoomAccess, RoomFacts, RoomOutlook, RunnerRefusal } from '@nestri/protocol'
+import { accessUpdate, readWaitStatus, roomList, TOKEN_AUDIENCE, TOKEN_ISSUER } from '@nestri/protocol'
+import type { RemovedLink, RoomAccess, RoomInfo, RoomWaitStatus, RunnerRefusal } from '@nestri/protocol'
 import { systemClock } from '@nestri/runtime'
 import { importJWK, jwtVerify } from 'jose'
 import type { JWK } from 'jose'
@@ -29,13 +29,13 @@ export class ScriptedRelay implements AsyncDisposable {
   /** Rooms that an operator closed. */
   readonly closed: string[] = []
   /** What operators told of rooms, in order. */
-  readonly waitStatusSender: RoomOutlook[] = []
+  readonly waitStatuses: RoomWaitStatus[] = []
   /** What operators last sent of each room's access. */
   readonly access: Map<string, RoomAccess> = new Map()
   /** Never answers when it is told to close a room. */
   isStuck = false
   readonly #kube: Kube
-  readonly #rooms = new Map<string, RoomFacts>()
+  readonly #rooms = new Map<string, RoomInfo>()
   readonly #refusals = new Map<string, RunnerRefusal>()
   readonly #removals = new Map<string, RemovedLink[]>()
   readonly #watches = new Set<ServerResponse>()
@@ -101,25 +101,25 @@ export class ScriptedRelay implements AsyncDisposable {
   }
 
   /** A room's facts, told to every watch. */
-  setRoom(room: string, change: Partial<RoomFacts>): void {
+  setRoom(room: string, change: Partial<RoomInfo>): void {
     this.#rooms.set(room, { ...(this.#rooms.get(room) ?? aRoomInfo({ room })), ...change })
-    this.#tell()
+    this.#notify()
   }
 
   /** The room is not there any more. */
   removeRoom(room: string): void {
     this.#rooms.delete(room)
-    this.#tell()
+    this.#notify()
   }
 
   setRefusal(refusal: RunnerRefusal): void {
     this.#refusals.set(refusal.room, refusal)
-    this.#tell()
+    this.#notify()
   }
 
   setRemoved(room: string, links: RemovedLink[]): void {
     this.#removals.set(room, links)
-    this.#tell()
+    this.#notify()
   }
 
   /** Forgets everything about access, as a pod that was replaced. */
@@ -202,8 +202,8 @@ export class ScriptedRelay implements AsyncDisposable {
     }
     const [, waiting, query] = /^\/api\/rooms\/([^/]+)\/outlook\?(.*)$/.exec(path) ?? []
     if (request.method === 'POST' && waiting !== undefined) {
-      const outlook = readOutlook(new URLSearchParams(query))
-      this.waitStatusSender.push(outlook)
+      const outlook = readWaitStatus(new URLSearchParams(query))
+      this.waitStatuses.push(outlook)
       // As the real one: who is told anything but that the room sleeps has been heard.
       this.setRoom(decodeURIComponent(waiting), { outlook, ...(outlook.state !== 'asleep' && { wake: false }) })
       response.writeHead(200).end('{}')
@@ -259,7 +259,7 @@ export class ScriptedRelay implements AsyncDisposable {
     return `event: rooms\ndata: ${JSON.stringify(v.parse(roomList, list))}\n\n`
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const watch of this.#watches) watch.write(this.#event())
   }
 }

@@ -139,7 +139,7 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
     clearInterval(this.#watch)
     // Its last lines may still be in the pipe when the kernel has already told its end.
     setImmediate(() => {
-      const output = this.#child.lastWords().join('\n')
+      const output = this.#child.stderrTail().join('\n')
       const detail = [this.#lastEvent, output].filter((text) => text !== '').join('; ')
       const reason = `the ${this.#options.name} ended with ${describeExit(status)}${detail === '' ? '' : `: ${detail}`}`
       this.#ended = reason

@@ -20,7 +20,7 @@ export const standardOutput: Output = openOutput(1, () => process.stdout)
 export const standardError: Output = openOutput(2, () => process.stderr)
 
 /** Keeps errors of standard output and error from ending the program, also where something else writes to them. */
-export function outliveReaders(): void {
+export function ignoreOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
 }
 

@@ -5,9 +5,9 @@
 import { ExitError, fileProblem, isExpectedError, messageOf } from './base/errors.ts'
 import { createLogger } from './log.ts'
 import type { Logger, LogLevel } from './log.ts'
-import { flushOutput, outliveReaders, standardError } from './output.ts'
+import { flushOutput, ignoreOutputErrors, standardError } from './output.ts'
 import { parentGone } from './process/child-process.ts'
-import { sentenceOf } from './process/exit-message.ts'
+import { formatExitMessage } from './process/exit-message.ts'
 
 export interface App {
   /** Aborts on SIGINT and SIGTERM, and when the parent is gone where `endWithParent` is set. */
@@ -37,7 +37,7 @@ const SAME_SIGNAL_MS = 300
  */
 export async function runApp(options: AppOptions, main: (app: App) => Promise<void>): Promise<void> {
   const { closeDeadlineMs = 5_000, sameSignalMs = SAME_SIGNAL_MS } = options
-  outliveReaders()
+  ignoreOutputErrors()
   const log = createLogger(options.name, options.logLevel)
   const aborter = new AbortController()
   const stack = new AsyncDisposableStack()
@@ -92,7 +92,7 @@ function report(error: unknown, log: Logger): number {
     return error.exitCode
   }
   if (isExpectedError(error)) {
-    standardError.write(`${sentenceOf(error)}\n${error.hint}\n`)
+    standardError.write(`${formatExitMessage(error)}\n${error.hint}\n`)
     return error.exitCode ?? 1
   }
   const problem = fileProblem(error)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { reachFacts } from '@nestri/protocol'
+import { reachInfo } from '@nestri/protocol'
 import * as v from 'valibot'
 import { parseExposure } from './exposure.ts'
 import type { Exposure } from './exposure.ts'
@@ -43,5 +43,5 @@ test('however many come, operators can read it', () => {
   const reach = aReach(() => HOME)
   for (let i = 0; i < 40; i += 1) reach.saw(`198.51.100.${i}`, `203.0.113.${i}`)
   assert.equal(reach.status?.viewers[0], '198.51.100.39')
-  assert.ok(v.is(reachFacts, reach.status))
+  assert.ok(v.is(reachInfo, reach.status))
 })

@@ -2,7 +2,7 @@
 // Records the source addresses of viewers, from which the operator decides whether the relay is reachable from outside.
 // The relay cannot decide that, because it does not know which machines belong to its cluster.
 
-import type { ReachFacts } from '@nestri/protocol'
+import type { ReachInfo } from '@nestri/protocol'
 import { plainAddress } from '@nestri/runtime'
 import type { Exposure } from './exposure.ts'
 
@@ -36,7 +36,7 @@ export class Reach {
   }
 
   /** What operators are told; undefined while the relay does not know how it is exposed. */
-  get status(): ReachFacts | undefined {
+  get status(): ReachInfo | undefined {
     this.#follow()
     if (this.#exposure === undefined) return undefined
     const { addresses, ports } = this.#exposure

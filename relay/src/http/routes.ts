@@ -3,7 +3,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { BlockList } from 'node:net'
-import { NestriError, readOutlook } from '@nestri/protocol'
+import { NestriError, readWaitStatus } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { Admission } from '../auth/admission.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
@@ -130,7 +130,7 @@ async function handleApi(request: IncomingMessage, response: ServerResponse, dep
   allow(request, `/api/rooms/<room>/${what}`, ['POST'])
   await assertOperator(request, deps)
   if (what === 'close') deps.registry.close(roomNameOf(name), 'the room was closed by its operator')
-  else deps.registry.setWaitStatus(roomNameOf(name), readOutlook(query))
+  else deps.registry.setWaitStatus(roomNameOf(name), readWaitStatus(query))
   sendJson(response, 200, {})
   return true
 }

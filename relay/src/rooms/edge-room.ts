@@ -3,7 +3,7 @@
 // the link to the origin is lost, viewers stay connected and are notified.
 
 import { MESH_PROTOCOLS, NestriError, unpackFailure } from '@nestri/protocol'
-import type { Moderation, RelayToViewer, SeatAction, SeatFacts } from '@nestri/protocol'
+import type { Moderation, RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { MeshHost } from '../mesh/contract.ts'
@@ -67,7 +67,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   #retry: NodeJS.Timeout | undefined
   #idle: NodeJS.Timeout | undefined
   /** The origin's last `seats` message. */
-  #seats: { seats: SeatFacts[]; canRemove?: boolean } = { seats: [] }
+  #seats: { seats: SeatInfo[]; canRemove?: boolean } = { seats: [] }
 
   constructor(options: EdgeRoomOptions) {
     this.#options = options
@@ -83,7 +83,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   }
 
   /** Who sits where, as the origin last told. */
-  get seats(): SeatFacts[] {
+  get seats(): SeatInfo[] {
     return this.#seats.seats
   }
 

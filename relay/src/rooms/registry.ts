@@ -3,7 +3,7 @@
 // is carried here or by another relay (room-locations.ts). Watchers are notified of changes.
 
 import { NestriError } from '@nestri/protocol'
-import type { ReachFacts, RoomFacts, RoomList, RoomOutlook, RunnerClaims, RunnerMessage } from '@nestri/protocol'
+import type { ReachInfo, RoomInfo, RoomList, RoomWaitStatus, RunnerClaims, RunnerMessage } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { AccessList } from '../auth/access-list.ts'
 import type { Caller, ViewerGrant } from '../auth/admission.ts'
@@ -31,7 +31,7 @@ export interface RoomRegistryOptions {
   /** Whether everybody sees every room (NESTRI_AUTH=open). */
   open: boolean
   /** How the relay is reached; undefined = not known yet. */
-  reach: () => ReachFacts | undefined
+  reach: () => ReachInfo | undefined
 }
 
 export class RoomRegistry implements Disposable {
@@ -193,7 +193,7 @@ export class RoomRegistry implements Disposable {
     return { ...list, refusals, removals, ...(mesh !== undefined && { mesh }), ...(reach !== undefined && { reach }) }
   }
 
-  #status(caller: Caller): RoomFacts[] {
+  #status(caller: Caller): RoomInfo[] {
     const isOperator = caller.kind === 'operator'
     const here = this.rooms.map((room) => {
       const { uid } = room.life
@@ -222,7 +222,7 @@ export class RoomRegistry implements Disposable {
    * Takes in what a room waits for; while a runner is there, that is nothing.
    * @throws {NestriError} ERR_NOT_FOUND
    */
-  setWaitStatus(name: string, outlook: RoomOutlook): void {
+  setWaitStatus(name: string, outlook: RoomWaitStatus): void {
     const room = this.here(name)
     this.access.merge({ room: name, generation: outlook.generation })
     if (room.runner === undefined && room.life.phase.state === 'waiting') room.waitStatus.update(outlook)
@@ -255,7 +255,7 @@ export class RoomRegistry implements Disposable {
     this.#changed()
   }
 
-  #visible(status: RoomFacts, caller: Caller): boolean {
+  #visible(status: RoomInfo, caller: Caller): boolean {
     if (caller.kind === 'operator') return true
     if (status.public || this.#options.open) return true
     return caller.kind === 'room' && caller.room === status.room

@@ -3,7 +3,7 @@
 // viewers keep their seats and connections, and only their media source is replaced.
 
 import { NestriError } from '@nestri/protocol'
-import type { MeshFacts, RoomFacts, RunnerClaims } from '@nestri/protocol'
+import type { MeshInfo, RoomInfo, RunnerClaims } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { AccessList } from '../auth/access-list.ts'
 import type { ViewerGrant } from '../auth/admission.ts'
@@ -106,7 +106,7 @@ export class RoomLocations implements Disposable {
   }
 
   /** Who we are in the mesh, and whom we hear from. */
-  meshStatus(): MeshFacts | undefined {
+  meshStatus(): MeshInfo | undefined {
     const directory = this.#mesh?.directory
     if (directory === undefined) return undefined
     const members = directory.relays().map(({ relay }) => relay)
@@ -114,7 +114,7 @@ export class RoomLocations implements Disposable {
   }
 
   /** Rooms of other relays in the words of the room list. */
-  remoteRoomStatuses(): RoomFacts[] {
+  remoteRoomStatuses(): RoomInfo[] {
     const directory = this.#mesh?.directory
     if (directory === undefined) return []
     return directory
@@ -281,7 +281,7 @@ function move({ viewer, seat }: Departed, local: LocalRoom): void {
   }
 }
 
-function statusOf(record: RoomRecord): RoomFacts {
+function statusOf(record: RoomRecord): RoomInfo {
   const { room, epoch, state, public: isPublic, players, spectators } = record
   return {
     id: `${record.owner}/${record.seq}`,

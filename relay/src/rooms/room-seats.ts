@@ -2,7 +2,7 @@
 // The seats of one room: applies the decisions of seats.ts, expires reservations, and stores the players' display
 // names.
 
-import type { RelayToViewer, SeatAction, SeatFacts } from '@nestri/protocol'
+import type { RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
 import type { End, RoomViewer } from './peers.ts'
 import {
   actOnSeats,
@@ -23,10 +23,10 @@ import type { SeatClaim, Seats } from './seats.ts'
 
 export interface RoomSeatsOptions {
   /** Who sat where before this relay carried the room. */
-  kept: readonly SeatFacts[]
+  kept: readonly SeatInfo[]
   count: number
   /** Seats have another holder, connection or right. */
-  onChanged: (changed: readonly SeatFacts[]) => void
+  onChanged: (changed: readonly SeatInfo[]) => void
   /** A viewer has another seat, or none. */
   onMoved: (viewer: string, seat: number | undefined) => void
   /** What viewers are told has changed. */
@@ -50,7 +50,7 @@ export class RoomSeats implements Disposable {
     this.#scheduleExpiry()
   }
 
-  get status(): SeatFacts[] {
+  get status(): SeatInfo[] {
     return seatStatusOf(this.#state).map((seat) => ({ ...seat, ...this.#nameOf(seat.holder) }))
   }
 

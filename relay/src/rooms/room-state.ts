@@ -3,7 +3,7 @@
 // refusal.
 
 import { NestriError } from '@nestri/protocol'
-import type { RoomCode, RoomFacts, RoomState, RunnerClaims } from '@nestri/protocol'
+import type { RoomCode, RoomInfo, RoomState, RunnerClaims } from '@nestri/protocol'
 
 /** Where a room stands. `runner` is the id of the control connection that owns it. */
 export type RoomPhase =
@@ -98,7 +98,7 @@ export function codeOf({ phase }: RoomLife): RoomCode {
 }
 
 /** What the room list shows of a life. */
-export function statusOf(life: RoomLife): Pick<RoomFacts, 'room' | 'epoch' | 'state' | 'reason' | 'code' | 'public'> {
+export function statusOf(life: RoomLife): Pick<RoomInfo, 'room' | 'epoch' | 'state' | 'reason' | 'code' | 'public'> {
   return { room: life.room, epoch: Math.max(0, life.epoch), ...stateOf(life), code: codeOf(life), public: life.public }
 }
 

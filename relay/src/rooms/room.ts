@@ -4,13 +4,13 @@
 
 import { CONNECT_TIMEOUT_MS, NestriError } from '@nestri/protocol'
 import type {
-  EncoderFacts,
+  EncoderInfo,
   Moderation,
   RelayToViewer,
-  RoomFacts,
+  RoomInfo,
   RunnerClaims,
   SeatAction,
-  SeatFacts,
+  SeatInfo,
   StreamStats,
 } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
@@ -43,7 +43,7 @@ export interface RoomOptions {
   /** What the room shows on this relay; it outlives this object when the room goes to another relay. */
   media: RoomMedia
   /** Who sat where while another relay carried the room: their seats are kept for a while. Undefined = none did. */
-  seats: readonly SeatFacts[] | undefined
+  seats: readonly SeatInfo[] | undefined
   access: AccessList
   log: Logger
   /** Called after anything that `facts()` shows has changed. */
@@ -67,7 +67,7 @@ export class Room implements ViewerRoom, Disposable {
   readonly #edges = new Set<RoomEdge>()
   readonly #links: InputLinks
   readonly #idleNotifier = new IdleNotifier(() => this.#viewers.size > 0)
-  #encoder: EncoderFacts | null = null
+  #encoder: EncoderInfo | null = null
   #bitrate: BitrateLoop | undefined
   #life: RoomLife
   readonly #seats: RoomSeats
@@ -110,7 +110,7 @@ export class Room implements ViewerRoom, Disposable {
     return this.viewers.filter(({ edge }) => edge === undefined)
   }
 
-  get seats(): SeatFacts[] {
+  get seats(): SeatInfo[] {
     return this.#seats.status
   }
 
@@ -129,12 +129,12 @@ export class Room implements ViewerRoom, Disposable {
     return this.#runner
   }
 
-  get encoder(): EncoderFacts | null {
+  get encoder(): EncoderInfo | null {
     return this.#encoder
   }
 
   /** The runner's encoder was chosen or replaced. */
-  set encoder(encoder: EncoderFacts) {
+  set encoder(encoder: EncoderInfo) {
     this.#encoder = encoder
     this.#options.onChange()
   }
@@ -204,7 +204,7 @@ export class Room implements ViewerRoom, Disposable {
   announce(
     runner: RoomRunner,
     claims: RunnerClaims,
-    { bitrate, encoder }: { bitrate: BitrateRange; encoder: EncoderFacts | null },
+    { bitrate, encoder }: { bitrate: BitrateRange; encoder: EncoderInfo | null },
   ): void {
     const previous = this.#runner
     this.#transition({ type: 'announced', runner: runner.id, claims })
@@ -332,7 +332,7 @@ export class Room implements ViewerRoom, Disposable {
     return { players, spectators: this.#viewers.size - players }
   }
 
-  status(): RoomFacts {
+  status(): RoomInfo {
     const { id, seats, encoder, stats } = this
     return { id, ...statusOf(this.#life), sinceUnixMs: this.#sinceUnixMs, ...this.counts(), seats, encoder, stats }
   }

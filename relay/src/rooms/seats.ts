@@ -4,7 +4,7 @@
 // go to waiting viewers, first to those who requested one.
 
 import { NestriError, SEAT_GRACE_MS } from '@nestri/protocol'
-import type { SeatAction, SeatFacts } from '@nestri/protocol'
+import type { SeatAction, SeatInfo } from '@nestri/protocol'
 
 interface Seat {
   holder: string | null
@@ -55,7 +55,7 @@ export function freeSeats(count: number): Seats {
 }
 
 /** The seats of a room that comes from another relay: who had one is taken back into it until `SEAT_GRACE_MS` from `nowMs`. */
-export function keptSeats(status: readonly SeatFacts[], count: number, nowMs: number): Seats {
+export function keptSeats(status: readonly SeatInfo[], count: number, nowMs: number): Seats {
   const seats = Array.from({ length: Math.max(count, status.length) }, (_, index): Seat => {
     const holder = status[index]?.holder ?? null
     return holder === null ? FREE : { holder, reservedUntilMs: nowMs + SEAT_GRACE_MS, automatic: false }
@@ -218,7 +218,7 @@ export function nextExpiryMs({ seats, left }: Seats): number | undefined {
 }
 
 /** What everybody may know of the seats. */
-export function seatStatusOf(state: Seats): SeatFacts[] {
+export function seatStatusOf(state: Seats): SeatInfo[] {
   const owner = ownerOfKeys(state)
   return state.seats.map(({ holder, reservedUntilMs }, seat) => ({
     seat,
@@ -229,7 +229,7 @@ export function seatStatusOf(state: Seats): SeatFacts[] {
 }
 
 /** Seats whose holder or connection is another one; a seat that is gone has nobody. */
-export function changedSeats(before: readonly SeatFacts[], after: readonly SeatFacts[]): SeatFacts[] {
+export function changedSeats(before: readonly SeatInfo[], after: readonly SeatInfo[]): SeatInfo[] {
   const gone = before.slice(after.length).map(({ seat }) => ({ seat, holder: null, connected: false, keys: false }))
   return [...after, ...gone].filter(({ seat, holder, connected, keys }) => {
     const old = before[seat]

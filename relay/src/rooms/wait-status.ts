@@ -2,7 +2,7 @@
 // Why a room has no runner, as reported by the operator (`outlook` on the wire), and any pending request to wake it. A
 // relay has no cluster rights: it shows the request in the room list, and the operator answers with a new status.
 
-import type { RoomFacts, RoomOutlook, ViewerOutlook } from '@nestri/protocol'
+import type { RoomInfo, RoomWaitStatus, ViewerWaitStatus } from '@nestri/protocol'
 
 /** A wish that no operator has heard is forgotten after so long, in ms. */
 const WAKE_TIMEOUT_MS = 60_000
@@ -10,7 +10,7 @@ const WAKE_TIMEOUT_MS = 60_000
 export class WaitStatus implements Disposable {
   readonly #onChange: () => void
   readonly #wakeTimeoutMs: number
-  #status: RoomOutlook | undefined
+  #status: RoomWaitStatus | undefined
   #wakeRequest: 'open' | 'unheard' | undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -21,19 +21,19 @@ export class WaitStatus implements Disposable {
   }
 
   /** For operators. */
-  get forOperator(): Required<Pick<RoomFacts, 'outlook' | 'wake'>> {
+  get forOperator(): Required<Pick<RoomInfo, 'outlook' | 'wake'>> {
     return { outlook: this.#status ?? null, wake: this.#wakeRequest === 'open' }
   }
 
   /** For viewers. */
-  get forViewers(): { outlook?: ViewerOutlook } {
+  get forViewers(): { outlook?: ViewerWaitStatus } {
     if (this.#status === undefined) return {}
     const { generation: _, ...outlook } = this.#status
     return { outlook: { ...outlook, ...(this.#wakeRequest !== undefined && { wish: this.#wakeRequest }) } }
   }
 
   /** An operator tells what the room waits for: where that is no player any more, it has heard the wish. */
-  update(outlook: RoomOutlook): void {
+  update(outlook: RoomWaitStatus): void {
     if (JSON.stringify(outlook) === JSON.stringify(this.#status)) return
     if (outlook.state !== 'asleep') this.#cancelWake()
     this.#status = outlook

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { RoomFacts, RoomList } from '@nestri/protocol'
+import type { RoomInfo, RoomList } from '@nestri/protocol'
 import { freePorts, spawnChild, waitFor } from '@nestri/runtime'
 import type { Child } from '@nestri/runtime'
 import { anOperator, makeKeys } from './keys.ts'
@@ -38,8 +38,8 @@ export interface RelayProcess extends AsyncDisposable {
   /** What an operator is told. */
   list: () => Promise<RoomList>
   /** Rooms as an operator sees them. */
-  rooms: () => Promise<RoomFacts[]>
-  room: (name: string) => Promise<RoomFacts | undefined>
+  rooms: () => Promise<RoomInfo[]>
+  room: (name: string) => Promise<RoomInfo | undefined>
   /** kill -9 and start again with the same ports and folder. */
   crashAndRestart: () => Promise<void>
   /** Process ids of the media workers. */
@@ -106,7 +106,7 @@ export async function startRelay(
     const response = await fetch(`${url}/api/rooms`, { headers: { authorization } })
     return (await response.json()) as RoomList
   }
-  const rooms = async (): Promise<RoomFacts[]> => (await list()).rooms
+  const rooms = async (): Promise<RoomInfo[]> => (await list()).rooms
   return {
     get child() {
       return child

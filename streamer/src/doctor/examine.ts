@@ -42,7 +42,7 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
     ...(nvidia === undefined ? {} : { nvidia }),
     found,
     vulkan: [...vulkan.matchAll(/deviceName\s*=\s*(.+)/g)].map(([, name = '']) => name.trim()),
-    ...(await encoderFacts(config)),
+    ...(await encoderInfo(config)),
   }
 }
 
@@ -78,7 +78,7 @@ function isThere(name: (typeof CHECKED_NAMES)[number], path: string): boolean {
   return findProgram(name, path) !== undefined
 }
 
-async function encoderFacts(config: StreamerConfig): Promise<Pick<MachineInfo, 'gstreamer' | 'encoders'>> {
+async function encoderInfo(config: StreamerConfig): Promise<Pick<MachineInfo, 'gstreamer' | 'encoders'>> {
   await using encoder = new EncoderProcess({
     env: config.encoderEnv,
     log: createLogger('doctor', 'silent'),

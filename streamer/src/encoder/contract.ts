@@ -3,7 +3,7 @@
 // are inferred from the schemas.
 
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
-import { encoderFacts, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
+import { encoderInfo, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
 import { captureSource, directOptions } from '../addon/options.ts'
 import {
@@ -99,7 +99,7 @@ export type Capabilities = v.InferOutput<typeof capabilitiesResult>
 
 /** Result of `start`. */
 export const startedResult = v.object({
-  encoder: encoderFacts,
+  encoder: encoderInfo,
   /** Settings that the element has no property for. */
   missing: v.array(longText),
   /** What a bitrate change costs with this encoder. */

@@ -95,7 +95,7 @@ export class GstreamerBackend implements EncoderBackend {
     const { video, source } = parts
     const gpuOf = ({ path }: Candidate): { gpu?: string } =>
       path.from === 'DMABuf' ? { gpu: preference.gpu.cardPath } : {}
-    const { candidate, facts } = await chooseEncoder(
+    const { candidate, info } = await chooseEncoder(
       this.#registry,
       preference,
       async (one) => await this.#probe(one, video, { format: source.kind === 'test' ? 'I420' : 'BGRx', ...gpuOf(one) }),
@@ -128,7 +128,7 @@ export class GstreamerBackend implements EncoderBackend {
     running.startFaults = undefined
     for (const fault of faults) this.#onFault(fault)
     this.#events.emit({ type: 'status', state: 'ready', reason: '' })
-    const encoder = { ...facts, capture: source.kind, copies: copiesOf(candidate) }
+    const encoder = { ...info, capture: source.kind, copies: copiesOf(candidate) }
     return { encoder, missing: [...missing], liveBitrate: liveBitrateOf(candidate) }
   }
 

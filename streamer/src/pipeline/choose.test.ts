@@ -102,34 +102,34 @@ test('a vendor leaves the encoders of the others out, with the reason', () => {
 })
 
 test('no GPU is no error: software is taken and the reason is kept', async () => {
-  const { facts } = await chooseEncoder(software, aPreference(), works('x264enc').probe)
-  assert.equal(facts.name, 'x264enc')
-  assert.equal(facts.type, 'software')
-  assert.match(facts.fallbackReason, /^no hardware encoder for h264 works here: .*nvh264enc is not registered/)
-  assert.ok(facts.rejected.some(({ name }) => name === 'vah264enc'))
+  const { info } = await chooseEncoder(software, aPreference(), works('x264enc').probe)
+  assert.equal(info.name, 'x264enc')
+  assert.equal(info.type, 'software')
+  assert.match(info.fallbackReason, /^no hardware encoder for h264 works here: .*nvh264enc is not registered/)
+  assert.ok(info.rejected.some(({ name }) => name === 'vah264enc'))
 })
 
 test('software that was asked for is no fallback', async () => {
-  const { facts } = await chooseEncoder(nvidia126, aPreference({ type: 'software' }), works('x264enc').probe)
-  assert.equal(facts.name, 'x264enc')
-  assert.equal(facts.fallbackReason, '')
+  const { info } = await chooseEncoder(nvidia126, aPreference({ type: 'software' }), works('x264enc').probe)
+  assert.equal(info.name, 'x264enc')
+  assert.equal(info.fallbackReason, '')
 })
 
 test('a GPU mode of none never touches the GPU', async () => {
   const { probe, tried } = works('x264enc')
-  const { facts } = await chooseEncoder(nvidia126, aPreference({ gpu: { ...aPreference().gpu, mode: 'none' } }), probe)
+  const { info } = await chooseEncoder(nvidia126, aPreference({ gpu: { ...aPreference().gpu, mode: 'none' } }), probe)
   assert.deepEqual(tried, ['x264enc'])
-  assert.match(facts.fallbackReason, /NESTRI_GPU_MODE is none/)
+  assert.match(info.fallbackReason, /NESTRI_GPU_MODE is none/)
 })
 
 test('an encoder that registers but fails its probe is rejected with its own words, and the next wins', async () => {
   const { probe, tried } = works('nvh264enc (system)')
-  const { facts, candidate } = await chooseEncoder(nvidia126, aPreference(), probe)
+  const { info, candidate } = await chooseEncoder(nvidia126, aPreference(), probe)
   assert.deepEqual(tried.at(-1), 'nvh264enc (system)')
   assert.equal(candidate.path.memory, 'system')
-  assert.equal(facts.fallbackReason, '')
+  assert.equal(info.fallbackReason, '')
   assert.ok(
-    facts.rejected.some(({ name, reason }) => name === 'nvh264enc (CUDAMemory)' && reason.includes('would not open')),
+    info.rejected.some(({ name, reason }) => name === 'nvh264enc (CUDAMemory)' && reason.includes('would not open')),
   )
 })
 
@@ -138,15 +138,15 @@ test('a probe that throws counts as failed', async () => {
     if (name === 'x264enc') throw new Error('no element "x264enc"')
     return WORKS
   }
-  const { facts } = await chooseEncoder(software, aPreference({ type: 'software' }), probe)
-  assert.equal(facts.name, 'openh264enc')
-  assert.ok(facts.rejected.some(({ name, reason }) => name === 'x264enc' && reason === 'no element "x264enc"'))
+  const { info } = await chooseEncoder(software, aPreference({ type: 'software' }), probe)
+  assert.equal(info.name, 'openh264enc')
+  assert.ok(info.rejected.some(({ name, reason }) => name === 'x264enc' && reason === 'no element "x264enc"'))
 })
 
 test('an encoder that swallows frames counts as failed', async () => {
   const probe: Probe = async ({ name }) => ({ ...WORKS, framesOut: name === 'x264enc' ? 0 : 10 })
-  const { facts } = await chooseEncoder(software, aPreference({ type: 'software' }), probe)
-  assert.ok(facts.rejected.some(({ name, reason }) => name === 'x264enc' && reason === 'encoded no frame'))
+  const { info } = await chooseEncoder(software, aPreference({ type: 'software' }), probe)
+  assert.ok(info.rejected.some(({ name, reason }) => name === 'x264enc' && reason === 'encoded no frame'))
 })
 
 test('deny fails with the code and every reason instead of taking software', async () => {
@@ -165,8 +165,8 @@ test('a named element is tried first, and alone where fallback is denied', async
   const preference = aPreference({ element: 'openh264enc' })
   assert.equal(names(software, preference)[0], 'openh264enc')
   assert.deepEqual(names(software, { ...preference, fallback: 'deny' }), ['openh264enc'])
-  const { facts } = await chooseEncoder(software, preference, works('x264enc').probe)
-  assert.match(facts.fallbackReason, /^openh264enc does not work here: openh264enc: openh264enc would not open$/)
+  const { info } = await chooseEncoder(software, preference, works('x264enc').probe)
+  assert.match(info.fallbackReason, /^openh264enc does not work here: openh264enc: openh264enc would not open$/)
 })
 
 test('an element without a record is not guessed at', async () => {
@@ -181,9 +181,9 @@ test('an element without a record is not guessed at', async () => {
 test('what is excluded is not tried again', async () => {
   const excluded = [{ name: 'nvautogpuh264enc (CUDAMemory)', reason: 'the process died while it was probed' }]
   const { probe, tried } = works('nvautogpuh264enc (system)')
-  const { facts } = await chooseEncoder(nvidia126, aPreference({ excluded }), probe)
+  const { info } = await chooseEncoder(nvidia126, aPreference({ excluded }), probe)
   assert.deepEqual(tried, ['nvautogpuh264enc (system)'])
-  assert.ok(facts.rejected.some(({ reason }) => reason === excluded[0]?.reason))
+  assert.ok(info.rejected.some(({ reason }) => reason === excluded[0]?.reason))
 })
 
 test('ten bits are refused rather than ignored', async () => {

@@ -4,7 +4,7 @@
 // Never falls back silently: what was asked for and did not work is part of the result.
 
 import { NestriError } from '@nestri/protocol'
-import type { EncoderFacts } from '@nestri/protocol'
+import type { EncoderInfo } from '@nestri/protocol'
 import type { NativeElement, ProbeResult } from '../addon/addon.ts'
 import type { EncoderRecord, GpuDevice, GstreamerVersion, LiveBitrate, MemoryPath, Registry } from './encoder-record.ts'
 import { ENCODERS, encoderRecord } from './encoders.ts'
@@ -20,7 +20,7 @@ export interface Candidate {
   path: MemoryPath
   /** Name of the element on the wished GPU. */
   element: string
-  facts: NativeElement
+  info: NativeElement
   /** Names that replace those in the path's text on another than the first GPU. */
   renamed: Readonly<Record<string, string>>
   /** False = taken only because what was asked for does not work. */
@@ -66,8 +66,8 @@ function candidatesOf({ record, registry, preference, version, rejected }: Listi
   const renamed = typeof names === 'string' ? {} : names
   const element = renamed[record.element] ?? record.element
   // A renamed element may carry a property that picks the device.
-  const facts = registry(element.split(' ')[0] ?? element)
-  if (reason !== undefined || facts === null) {
+  const info = registry(element.split(' ')[0] ?? element)
+  if (reason !== undefined || info === null) {
     rejected.push({ name: record.element, reason: reason ?? `${element} is not registered` })
     return []
   }
@@ -77,9 +77,9 @@ function candidatesOf({ record, registry, preference, version, rejected }: Listi
     const name = paths.length === 1 ? record.element : `${record.element} (${path.memory})`
     // Another way through the same memory is for elements that cannot go the first one.
     if (taken.has(name)) return []
-    const why = pathUnfit({ path, facts, registry }) ?? preference.excluded.find((known) => known.name === name)?.reason
+    const why = pathUnfit({ path, info, registry }) ?? preference.excluded.find((known) => known.name === name)?.reason
     if (why === undefined) taken.add(name)
-    if (why === undefined) return [{ name, record, path, element, facts, renamed, asked: isAsked(record, preference) }]
+    if (why === undefined) return [{ name, record, path, element, info, renamed, asked: isAsked(record, preference) }]
     rejected.push({ name, reason: why })
     return []
   })
@@ -108,10 +108,10 @@ function unfit(record: EncoderRecord, { bitDepth, gpu }: EncoderPreference): str
 
 function pathUnfit({
   path,
-  facts,
+  info,
   registry,
-}: Pick<Listing, 'registry'> & { path: MemoryPath; facts: NativeElement }): string | undefined {
-  const lacking = path.features.filter((feature) => !facts.sinkCaps.includes(feature))
+}: Pick<Listing, 'registry'> & { path: MemoryPath; info: NativeElement }): string | undefined {
+  const lacking = path.features.filter((feature) => !info.sinkCaps.includes(feature))
   if (lacking.length > 0) return `does not take ${lacking.join(' and ')}`
   const missing = path.needs.filter((element) => registry(element) === null)
   return missing.length === 0 ? undefined : `${missing.join(', ')} is not registered`
@@ -132,7 +132,7 @@ export interface Choice {
   candidate: Candidate
   probe: ProbeResult
   /** For status and viewers. */
-  facts: EncoderFacts
+  info: EncoderInfo
 }
 
 /**
@@ -150,7 +150,7 @@ export async function chooseEncoder(
   for (const candidate of candidates) {
     const result = await probe(candidate).catch((error: unknown) => failedProbe(error))
     if (result.ok && result.framesOut > 0) {
-      return { candidate, probe: result, facts: factsOf(candidate, preference, reasons) }
+      return { candidate, probe: result, info: infoOf(candidate, preference, reasons) }
     }
     reasons.push({ name: candidate.name, reason: result.reason === '' ? 'encoded no frame' : result.reason })
   }
@@ -170,7 +170,7 @@ function failedProbe(error: unknown): ProbeResult {
 const MAX_REJECTED = 32
 const MAX_REASON_CHARS = 500
 
-function factsOf(candidate: Candidate, preference: EncoderPreference, reasons: readonly Rejection[]): EncoderFacts {
+function infoOf(candidate: Candidate, preference: EncoderPreference, reasons: readonly Rejection[]): EncoderInfo {
   const rejected = reasons.slice(0, MAX_REJECTED).map(({ name, reason }) => ({
     name: name.slice(0, 100),
     reason: reason.slice(0, MAX_REASON_CHARS),
@@ -186,8 +186,8 @@ function factsOf(candidate: Candidate, preference: EncoderPreference, reasons: r
 }
 
 /** What a change of the bitrate costs. */
-export function liveBitrateOf({ record: { liveBitrate }, facts }: Candidate): LiveBitrate {
-  return typeof liveBitrate === 'string' ? liveBitrate : liveBitrate(facts)
+export function liveBitrateOf({ record: { liveBitrate }, info }: Candidate): LiveBitrate {
+  return typeof liveBitrate === 'string' ? liveBitrate : liveBitrate(info)
 }
 
 /** Stages in which the processor copies every frame on its way from the desktop to a candidate. */

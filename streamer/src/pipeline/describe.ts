@@ -82,12 +82,12 @@ function propertiesOf(
   candidate: Candidate,
   video: VideoSettings,
 ): { properties: string[]; missing: string[]; unfit: string } {
-  const { record, facts } = candidate
+  const { record, info } = candidate
   const chosen = new Map<string, string>()
   const missing: string[] = []
   let unfit = ''
   for (const { anyOf, why, orElse } of settingsOf(record, video)) {
-    const found = anyOf.find((text) => fits(text, facts))
+    const found = anyOf.find((text) => fits(text, info))
     if (found !== undefined) chosen.set(propertyOf(found), found)
     else missing.push(`${anyOf.join(' or ')} (${why})`)
     if (found === undefined && orElse !== undefined) unfit = `has no ${anyOf.join(' or ')} (${why}): ${orElse}`

@@ -119,7 +119,7 @@ export interface EncoderRecord {
   sendsParameterSets?: true
   /** Caps after the encoder. */
   outputCaps: string
-  liveBitrate: LiveBitrate | ((facts: NativeElement) => LiveBitrate)
+  liveBitrate: LiveBitrate | ((info: NativeElement) => LiveBitrate)
   /** First version of GStreamer in which it does what a room needs, and what it does before. */
   since?: { version: GstreamerVersion; before: string }
   /** Names of its elements on a GPU, or as a text why it has none there. */

@@ -169,7 +169,7 @@ function makeSteps(
         }
         if (state === 'streaming') onChange({ step: 'streamer', state: 'ready', reason: state })
       },
-      onStarted: (stream) => reporter.onStream((facts) => stream.reportGame(facts)),
+      onStarted: (stream) => reporter.onStream((info) => stream.reportGame(info)),
     }),
     gameStep({
       command: settings.launchCommand,

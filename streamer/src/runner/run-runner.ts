@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The runner as a program, apart from what it streams with.
 
-import { ASKED_TO_END } from '@nestri/protocol'
-import { messageOf, runApp, sentenceOf, standardOutput } from '@nestri/runtime'
+import { TERMINATED_MESSAGE } from '@nestri/protocol'
+import { messageOf, runApp, formatExitMessage, standardOutput } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { readConfig, terminationLog } from './config.ts'
 import type { RunnerConfig } from './config.ts'
@@ -43,10 +43,10 @@ export async function runRunner(makeOpener: (log: Logger) => OpenStream): Promis
         if (config === undefined) throw problem
         await runRoom({ ...config, openStream: makeOpener(app.log), onChange }, app)
       } catch (error) {
-        if (!app.signal.aborted) writeTerminationLog(terminationLog(), sentenceOf(error))
+        if (!app.signal.aborted) writeTerminationLog(terminationLog(), formatExitMessage(error))
         throw withExitStatus(error)
       }
-      writeTerminationLog(terminationLog(), `${ASKED_TO_END}: ${messageOf(app.signal.reason)}`)
+      writeTerminationLog(terminationLog(), `${TERMINATED_MESSAGE}: ${messageOf(app.signal.reason)}`)
     },
   )
 }

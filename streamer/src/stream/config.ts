@@ -14,7 +14,7 @@ export interface StreamerConfig {
   settings: StreamSettings
   logLevel: LogLevel
   machine: Machine
-  /** What draws the desktop, where the room has one of its own; see EncoderFacts. */
+  /** What draws the desktop, where the room has one of its own; see EncoderInfo. */
   renderer?: string
   /** The GPU that was chosen for the room: it encodes, too. */
   gpu?: DrawingGpu

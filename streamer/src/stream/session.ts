@@ -6,7 +6,7 @@
 // replaced, while capture and game keep running. If the encoder process dies, the relay keeps the room.
 
 import { ERRORS } from '@nestri/protocol'
-import type { EncoderFacts, RelayToRunner, RunnerMessage } from '@nestri/protocol'
+import type { EncoderInfo, RelayToRunner, RunnerMessage } from '@nestri/protocol'
 import type { CommandBody, EncoderEvent, Started } from '../encoder/contract.ts'
 import type { Rejection } from '../pipeline/settings.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
@@ -17,7 +17,7 @@ import type { EncoderOverrides } from './encoder-overrides.ts'
 export type EncoderPhase =
   /** Also while the next start waits for its time. `probing` names what is being tried. */
   | { kind: 'starting'; probing: string }
-  | { kind: 'up'; facts: EncoderFacts; liveBitrate: LiveBitrate; restarting: boolean }
+  | { kind: 'up'; info: EncoderInfo; liveBitrate: LiveBitrate; restarting: boolean }
 
 /** The media connection. */
 export type MediaPhase =
@@ -170,11 +170,11 @@ function ended(end: SessionEnd): Step {
   }
 }
 
-function onStarted(state: RunningState, { encoder: facts, liveBitrate }: Started): Step {
+function onStarted(state: RunningState, { encoder: info, liveBitrate }: Started): Step {
   const effects: Effect[] = [{ kind: 'status', state: 'connecting', reason: '' }]
-  if (state.admitted) effects.push({ kind: 'send', message: { type: 'encoder', encoder: facts } })
+  if (state.admitted) effects.push({ kind: 'send', message: { type: 'encoder', encoder: info } })
   for (const body of commandsFor(state.overrides)) effects.push({ kind: 'command', body })
-  return { state: { ...state, encoder: { kind: 'up', facts, liveBitrate, restarting: false } }, effects }
+  return { state: { ...state, encoder: { kind: 'up', info, liveBitrate, restarting: false } }, effects }
 }
 
 function onEncoderGone(
@@ -235,7 +235,7 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
 /** What the GPU has a part in may work in a probe and fail in use: it is not taken again. Of software there may be no other. */
 function withoutFailed(state: RunningState, { encoder: name, message }: EncoderFailure): RunningState {
   if (name === '' || state.encoder.kind !== 'up') return state
-  const { type, memory } = state.encoder.facts
+  const { type, memory } = state.encoder.info
   if (type === 'software' && memory === 'system') return state
   return { ...state, excluded: [...state.excluded, { name, reason: `it failed in use: ${message}` }] }
 }
@@ -295,12 +295,12 @@ function onAdmitted(state: RunningState): Step {
   // A relay that never says whether anybody looks is taken to have viewers.
   const { state: awake, effects: wakes } = applyOverrides(state, { watched: true })
   const admitted: RunningState = { ...awake, admitted: true, holders: {} }
-  const facts: Effect[] =
-    encoder.kind === 'up' ? [{ kind: 'send', message: { type: 'encoder', encoder: encoder.facts } }] : []
+  const info: Effect[] =
+    encoder.kind === 'up' ? [{ kind: 'send', message: { type: 'encoder', encoder: encoder.info } }] : []
   // Admitted without having lost a relay: another one has taken the room over, and the old one still shows it.
   const overlap = state.admitted && media.kind === 'connected'
   const step = media.kind === 'none' || media.kind === 'offer' ? useOffer(admitted) : renegotiate(admitted, overlap)
-  return { state: step.state, effects: [...wakes, ...facts, ...step.effects] }
+  return { state: step.state, effects: [...wakes, ...info, ...step.effects] }
 }
 
 function onRelayLost(state: RunningState, reason: string): Step {

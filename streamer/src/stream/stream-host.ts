@@ -3,8 +3,8 @@
 // room.
 
 import { CommandError } from '@nestri/native'
-import { ASKED_TO_END, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomWishes } from '@nestri/protocol'
-import type { GameFacts, RunnerMessage, StreamStats } from '@nestri/protocol'
+import { TERMINATED_MESSAGE, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomPreferences } from '@nestri/protocol'
+import type { GameInfo, RunnerMessage, StreamStats } from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { openGate, passTarget } from './bitrate-gate.ts'
@@ -77,7 +77,7 @@ export class StreamHost implements AsyncDisposable {
 
   /** Runs until the session ends or `signal` aborts. */
   async run(signal: AbortSignal): Promise<SessionEnd> {
-    const stop = (): void => this.#dispatch({ type: 'stop', reason: ASKED_TO_END })
+    const stop = (): void => this.#dispatch({ type: 'stop', reason: TERMINATED_MESSAGE })
     signal.addEventListener('abort', stop, { once: true })
     this.#apply(startSession())
     this.#link.open()
@@ -88,8 +88,8 @@ export class StreamHost implements AsyncDisposable {
   }
 
   /** Takes what the game does: the relay is told at once, and again with each second's figures. */
-  reportGame(facts: GameFacts): void {
-    this.#game = { facts, atMs: performance.now() }
+  reportGame(info: GameInfo): void {
+    this.#game = { info, atMs: performance.now() }
     if (this.#stats !== undefined) this.#sendStats(this.#stats)
   }
 
@@ -111,13 +111,13 @@ export class StreamHost implements AsyncDisposable {
       version: INGEST_VERSION,
       room: settings.room ?? '',
       epoch: settings.epoch,
-      ...(token === undefined ? { wishes: roomWishes(settings) } : { token }),
+      ...(token === undefined ? { wishes: roomPreferences(settings) } : { token }),
       bitrate: {
         minKbps: settings.videoMinBitrateKbps,
         startKbps: settings.videoBitrateKbps,
         maxKbps: settings.videoMaxBitrateKbps,
       },
-      encoder: encoder?.kind === 'up' ? encoder.facts : null,
+      encoder: encoder?.kind === 'up' ? encoder.info : null,
       roams: true,
       rests: true,
     }
@@ -208,8 +208,8 @@ export class StreamHost implements AsyncDisposable {
       const started = await encoder.start(sessionRequest(settings, machine, change))
       if (!isCurrent()) return
       log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
-      const facts = { ...started.encoder, ...(renderer === undefined ? {} : { renderer }) }
-      this.#dispatch({ type: 'encoder-started', started: { ...started, encoder: facts } })
+      const info = { ...started.encoder, ...(renderer === undefined ? {} : { renderer }) }
+      this.#dispatch({ type: 'encoder-started', started: { ...started, encoder: info } })
     }
     start().catch((error: unknown) => {
       // An ended process is told by onEnded.

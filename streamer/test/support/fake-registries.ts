@@ -13,13 +13,13 @@ type Recorded = Readonly<Record<Version, Readonly<Record<string, Readonly<Record
 
 const RECORDED = JSON.parse(readFileSync(new URL('encoder-elements.json', import.meta.url), 'utf8')) as Recorded
 
-function property(name: string, facts: string): NativeProperty {
-  const [, minimum, maximum] = /^(-?\d+)\.\.(\d+)$/.exec(facts) ?? []
+function property(name: string, info: string): NativeProperty {
+  const [, minimum, maximum] = /^(-?\d+)\.\.(\d+)$/.exec(info) ?? []
   if (minimum !== undefined) {
     return { name, type: 'gint', writable: true, minimum: Number(minimum), maximum: Number(maximum) }
   }
-  if (facts.includes('|')) return { name, type: 'GstEnum', writable: true, values: facts.split('|') }
-  return { name, type: facts === 'boolean' ? 'gboolean' : 'gchararray', writable: true }
+  if (info.includes('|')) return { name, type: 'GstEnum', writable: true, values: info.split('|') }
+  return { name, type: info === 'boolean' ? 'gboolean' : 'gchararray', writable: true }
 }
 
 function element(
@@ -30,7 +30,7 @@ function element(
   return {
     name,
     klass: 'Codec/Encoder/Video',
-    properties: Object.entries(properties).map(([key, facts]) => property(key, facts)),
+    properties: Object.entries(properties).map(([key, info]) => property(key, info)),
     sinkCaps,
     srcCaps: 'video/x-h264',
   }
@@ -44,7 +44,7 @@ function encoder(version: Version, name: string, sinkCaps?: string, as = name): 
 }
 
 function registryOf(...elements: readonly NativeElement[]): Registry {
-  const byName = new Map(elements.map((facts) => [facts.name, facts]))
+  const byName = new Map(elements.map((info) => [info.name, info]))
   return (name) => byName.get(name) ?? null
 }
 

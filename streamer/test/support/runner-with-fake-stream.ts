@@ -3,7 +3,7 @@
 // nothing. What it gets stands in the runner's standard error, as JSON lines. An argument is the failure it ends with.
 
 import { ERRORS } from '@nestri/protocol'
-import { findSentence } from '@nestri/runtime'
+import { findExitMessage } from '@nestri/runtime'
 import { runRunner } from '../../src/runner/run-runner.ts'
 
 const [, , failure] = process.argv
@@ -15,7 +15,7 @@ await runRunner(() => ({ settings, machine }, onStatus) => ({
   run: async (signal) => {
     write({ type: 'stream', display: settings.display, token: settings.token, pulseServer: machine.pulseServer })
     if (failure !== undefined) {
-      const { message: reason = failure, code } = findSentence([failure], ERRORS) ?? {}
+      const { message: reason = failure, code } = findExitMessage([failure], ERRORS) ?? {}
       return { exitCode: 1, reason, ...(code === undefined ? {} : { code }) }
     }
     onStatus({ type: 'status', state: 'connecting', reason: '' })
@@ -25,6 +25,6 @@ await runRunner(() => ({ settings, machine }, onStatus) => ({
       process.once('SIGUSR2', () => resolve({ exitCode: 1, reason: 'it was told to fail' }))
     })
   },
-  reportGame: (facts) => write({ type: 'game', game: facts }),
+  reportGame: (info) => write({ type: 'game', game: info }),
   [Symbol.asyncDispose]: async () => undefined,
 }))

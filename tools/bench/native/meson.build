@@ -28,4 +28,4 @@ executable('viewers', 'viewers.cpp', link_with: [peer, srtp], dependencies: [ope
 executable('publisher', 'publisher.cpp', link_with: [peer, srtp], dependencies: [openssl, tls])
 executable('rtp-tap', 'rtp_tap.cpp', link_with: srtp, dependencies: openssl)
 executable('sendto-limit', 'sendto_limit.cpp', link_with: srtp, dependencies: [openssl, dependency('threads')])
-executable('pad-reader', 'pad_reader.cpp')
+executable('pad-reader', 'gamepad_reader.cpp')

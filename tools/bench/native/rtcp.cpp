@@ -28,7 +28,7 @@ size_t writeHeader(std::span<uint8_t> out, uint8_t countOrFormat, uint8_t type, 
 
 }  // namespace
 
-size_t writeReceiverReport(std::span<uint8_t> out, uint32_t senderSsrc, const ReceptionFacts& facts) {
+size_t writeReceiverReport(std::span<uint8_t> out, uint32_t senderSsrc, const ReceptionStats& facts) {
   writeU32(&out[4], senderSsrc);
   writeU32(&out[8], facts.ssrc);
   out[12] = 0;

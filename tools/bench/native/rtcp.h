@@ -13,7 +13,7 @@
 namespace nestri::bench {
 
 /// What a report says about one stream.
-struct ReceptionFacts {
+struct ReceptionStats {
   uint32_t ssrc = 0;
   /// Highest sequence number with its roll-overs.
   uint32_t highest = 0;
@@ -31,7 +31,7 @@ struct Arrival {
 inline constexpr size_t kMaxRtcpBytes = 1200;
 
 /// Receiver report about one stream; returns its length.
-size_t writeReceiverReport(std::span<uint8_t> out, uint32_t senderSsrc, const ReceptionFacts& facts);
+size_t writeReceiverReport(std::span<uint8_t> out, uint32_t senderSsrc, const ReceptionStats& facts);
 
 /// Picture loss indication; returns its length.
 size_t writePli(std::span<uint8_t> out, uint32_t senderSsrc, uint32_t mediaSsrc);

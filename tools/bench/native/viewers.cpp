@@ -99,7 +99,7 @@ class Viewer : public PeerEvents {
       nextFeedbackNs_ = nowNs + kFeedbackEveryNs;
     }
     if (nowNs >= nextReportNs_) {
-      const ReceptionFacts facts{
+      const ReceptionStats facts{
           .ssrc = options_.ssrc, .highest = highest_, .lost = static_cast<uint32_t>(counts.lost)};
       peer_.sendRtcp(buffer, writeReceiverReport(buffer, kOwnSsrc, facts));
       nextReportNs_ = nowNs + kReportEveryNs;

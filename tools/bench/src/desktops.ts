@@ -8,7 +8,7 @@ import {
   openBrowser,
   openPage,
   openRelay,
-  pictureAgeMs,
+  frameAgeMs,
   roomIsLive,
   runnerEnv,
   startOursInDebian13,
@@ -81,7 +81,7 @@ async function agesOf(relay: Relay, room: string): Promise<number[]> {
   await wait(options.warmUpSeconds * 1_000)
   while (ages.length < AGES) {
     await wait(AGE_EVERY_MS)
-    const age = await pictureAgeMs(page)
+    const age = await frameAgeMs(page)
     if (age !== undefined) ages.push(age)
   }
   return ages

@@ -138,7 +138,7 @@ async function blackMs(place: 0 | 1, end: (carrier: Relay) => Promise<void>): Pr
   await untilListed(edge)
   const screen = stack.use(await openScreen())
   stack.use(await openChromiumOn(await relays[place].link(ROOM, 'player'), screen))
-  await screen.showsNewPicture()
+  await screen.showsNewFrame()
   await wait(options.warmUpSeconds * 1000)
   // By the screen's pixels: a page that sets up a connection hears of its frames late, while they are shown on time.
   const [{ gapsMs }] = await Promise.all([

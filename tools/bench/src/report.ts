@@ -90,8 +90,8 @@ export function valueRow(options: RowOptions, values: readonly number[]): Row {
   })
 }
 
-function judged({ name, unit, target }: RowOptions, figures: Omit<Row, 'name' | 'unit' | 'target' | 'ok'>): Row {
-  const row = { name, unit, ...figures, target: target ?? null }
+function judged({ name, unit, target }: RowOptions, values: Omit<Row, 'name' | 'unit' | 'target' | 'ok'>): Row {
+  const row = { name, unit, ...values, target: target ?? null }
   return { ...row, ok: target === undefined ? null : misses({ ...row, ok: null }).length === 0 }
 }
 

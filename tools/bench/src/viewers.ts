@@ -38,7 +38,7 @@ async function openChromium(link: string, screen: Screen): Promise<Viewer> {
 }
 
 async function watch(viewer: Viewer, screen: Screen, { seconds, warmUpSeconds }: BenchOptions): Promise<Seen> {
-  await screen.showsNewPicture()
+  await screen.showsNewFrame()
   await wait(1_000 * warmUpSeconds)
   const processes = (): ProcessInfo[] => [...viewer.processes(), ...treeOf(screen.server)]
   const [before, startMs] = [processes(), performance.now()]

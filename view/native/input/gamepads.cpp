@@ -8,7 +8,7 @@
 namespace nestri::view {
 namespace {
 
-/// In the order of PAD_BUTTONS.
+/// In the order of GAMEPAD_BUTTONS.
 constexpr SDL_GameControllerButton kGamepadButtons[] = {SDL_CONTROLLER_BUTTON_A,
                                                         SDL_CONTROLLER_BUTTON_B,
                                                         SDL_CONTROLLER_BUTTON_X,

@@ -12,7 +12,7 @@ export function signalLinkOfPage(link: Link & { room: string }, handlers: Signal
     whyClosed: async () => await whyClosed(relay),
     resume: { kept: stored(key), keep: (token) => store(key, token) },
   })
-  addEventListener('online', () => signal.hurry())
+  addEventListener('online', () => signal.retryNow())
   addEventListener('pageshow', (event) => {
     // The browser brought the page back from its cache.
     if (event.persisted) signal.revive()

@@ -3,8 +3,8 @@
 // `#render` derives the view from that state.
 
 import type { IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
-import { gameNews } from '@nestri/protocol/viewer'
-import type { Connection, GameNews, Link, Refusal, SignalLink } from '@nestri/protocol/viewer'
+import { nextGameStatus } from '@nestri/protocol/viewer'
+import type { Connection, GameStatus, Link, Refusal, SignalLink } from '@nestri/protocol/viewer'
 import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
 import { el } from '../shared/dom.ts'
@@ -60,7 +60,7 @@ export class RoomPage {
   readonly #control: PlayControl = this.#makeControl()
   #roomState: ScreenInput['roomState']
   #viewers: number | undefined
-  #game: GameNews | undefined
+  #game: GameStatus | undefined
   #started = false
   #volume = 1
   #shown: Screen | undefined
@@ -131,7 +131,7 @@ export class RoomPage {
         break
       case 'room-stats':
         this.#viewers = message.players + message.spectators
-        this.#game = gameNews(this.#game, message.stats?.game, performance.now())
+        this.#game = nextGameStatus(this.#game, message.stats?.game, performance.now())
         this.#stats.setRoom(message)
         break
       default:
@@ -332,7 +332,7 @@ export class RoomPage {
       video: () => this.#player.element,
       send: (message) => this.#send(message),
       onNote: (text) => this.#toast.show(text),
-      onProfileChange: () => this.#signal.introduce(),
+      onProfileChange: () => this.#signal.resendHello(),
       onChange: () => this.#render(),
     })
   }

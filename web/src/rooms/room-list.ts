@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The room list page: the relay's public rooms, updated by server-sent events, and a field for pasting a link.
 
-import { MAX_ROOM_LIST_CHARS, MAX_TOKEN_CHARS, parseMessage, type RoomFacts, roomList } from '@nestri/protocol'
+import { MAX_ROOM_LIST_CHARS, MAX_TOKEN_CHARS, parseMessage, type RoomInfo, roomList } from '@nestri/protocol'
 import { el, setText } from '../shared/dom.ts'
 import { icon, logo } from '../shared/icons.ts'
 import { pastedHref, roomHref } from '../shared/link.ts'
@@ -36,12 +36,12 @@ export function openRoomList(root: HTMLElement): void {
   })
 }
 
-function noteOf(rooms: readonly RoomFacts[] | undefined): string {
+function noteOf(rooms: readonly RoomInfo[] | undefined): string {
   if (rooms === undefined) return 'The relay does not answer. Trying again.'
   return rooms.length === 0 ? 'No room is public at the moment. Paste the link that you got.' : ''
 }
 
-function watchRooms(onRooms: (rooms: readonly RoomFacts[] | undefined) => void): void {
+function watchRooms(onRooms: (rooms: readonly RoomInfo[] | undefined) => void): void {
   let silence: ReturnType<typeof setTimeout> | undefined
   const open = (): void => {
     const source = new EventSource(new URL('api/rooms?watch=1', document.baseURI))
@@ -62,7 +62,7 @@ function watchRooms(onRooms: (rooms: readonly RoomFacts[] | undefined) => void):
   open()
 }
 
-function roomCard(room: RoomFacts): HTMLElement {
+function roomCard(room: RoomInfo): HTMLElement {
   const summary = roomSummary(room, Date.now())
   return el(
     'li',

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 import { roomSummary } from './room-summary.ts'
 
 test('a room of the list says how long it runs, who is there and what makes the picture', () => {
-  const room: RoomFacts = {
+  const room: RoomInfo = {
     id: 'x',
     room: 'doom',
     epoch: 1,

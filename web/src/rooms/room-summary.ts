@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Formats a room's status for the room list. Pure.
 
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 
 export interface RoomSummary {
   state: string
@@ -10,7 +10,7 @@ export interface RoomSummary {
 }
 
 /** Words for a room's card. */
-export function roomSummary(room: RoomFacts, nowUnixMs: number): RoomSummary {
+export function roomSummary(room: RoomInfo, nowUnixMs: number): RoomSummary {
   const free = room.seats.filter((seat) => seat.holder === null).length
   const viewers = room.players + room.spectators
   const people = viewers === 0 ? 'Nobody is here yet' : viewers === 1 ? '1 viewer' : `${viewers} viewers`
@@ -18,7 +18,7 @@ export function roomSummary(room: RoomFacts, nowUnixMs: number): RoomSummary {
   return { state: formatState(room, nowUnixMs), people: people + seats, video: formatVideo(room) }
 }
 
-function formatState(room: RoomFacts, nowUnixMs: number): string {
+function formatState(room: RoomInfo, nowUnixMs: number): string {
   switch (room.state) {
     case 'live':
       return isElsewhere(room) ? 'Live' : `Live for ${duration(nowUnixMs - room.sinceUnixMs)}`
@@ -30,11 +30,11 @@ function formatState(room: RoomFacts, nowUnixMs: number): string {
 }
 
 /** Of rooms on other relays only the most important things are known. */
-function isElsewhere({ sinceUnixMs }: RoomFacts): boolean {
+function isElsewhere({ sinceUnixMs }: RoomInfo): boolean {
   return sinceUnixMs === 0
 }
 
-function formatVideo(room: RoomFacts): string {
+function formatVideo(room: RoomInfo): string {
   if (isElsewhere(room) && room.state === 'live') return 'On another relay'
   if (room.encoder === null) return room.reason === '' ? 'No video yet' : room.reason
   const codec = { h264: 'H.264', h265: 'H.265', av1: 'AV1', vp8: 'VP8' }[room.encoder.codec]

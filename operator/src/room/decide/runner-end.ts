@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // How a runner failed, in the words of the reason catalogue, and whether another one follows. Pure.
 
-import { ASKED_TO_END, EXIT_STATUS } from '@nestri/protocol'
+import { TERMINATED_MESSAGE, EXIT_STATUS } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
-import { findSentence } from '@nestri/runtime'
-import type { LastSentence } from '@nestri/runtime'
+import { findExitMessage } from '@nestri/runtime'
+import type { ExitMessage } from '@nestri/runtime'
 import { timeMs } from '../../api/conditions.ts'
 import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
 import { CONFIG_REASONS, IMAGE_PULL_REASONS } from '../../api/waiting-reasons.ts'
@@ -64,7 +64,7 @@ export function runnerEnd(pod: Pod, limits: { memory: string }): RunnerEnd | und
   const cause = clusterEnd(pod, node) ?? nodeRestart(pod, node) ?? unexplainedNodeEnd(pod, node)
   if (cause === undefined && terminated?.exitCode === EXIT_STATUS.ended) return undefined
   const lines = linesOf(terminated?.message)
-  const sentence = findSentence(lines)
+  const sentence = findExitMessage(lines)
   const message = exitDetail(lines, sentence)
   const code = sentence?.code
   const end =
@@ -139,7 +139,7 @@ function nodeRestart(pod: Pod, node: string): Cause | undefined {
  */
 function unexplainedNodeEnd(pod: Pod, node: string): Cause | undefined {
   const { exitCode, message = '' } = terminatedOf(pod) ?? {}
-  const wasAsked = exitCode === EXIT_STATUS.ended && message.startsWith(ASKED_TO_END)
+  const wasAsked = exitCode === EXIT_STATUS.ended && message.startsWith(TERMINATED_MESSAGE)
   if (!wasAsked || pod.metadata.deletionTimestamp !== undefined) return undefined
   return { reason: 'Evicted', values: { node, detail: 'no reason given', seconds: 0 } }
 }
@@ -177,7 +177,7 @@ function disruptionMs(pod: Pod): number | undefined {
 }
 
 /** What the runner said last, as one line for people: the sentence that explains its end, else its last lines. */
-function exitDetail(lines: readonly string[], sentence: LastSentence | undefined): string {
+function exitDetail(lines: readonly string[], sentence: ExitMessage | undefined): string {
   const detail = sentence === undefined ? lines.slice(-3).join(' | ') : `${sentence.message} (${sentence.code})`
   return detail === '' ? 'it gave no message' : short(detail)
 }

@@ -3,7 +3,7 @@
 // come from the relay alone, never from the pod. Pure.
 
 import { EXIT_STATUS, exitStatusOf } from '@nestri/protocol'
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 import { timeMs, timestamp } from '../../api/conditions.ts'
 import type { Condition } from '../../api/conditions.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
@@ -130,7 +130,7 @@ function refusedBy({ refusal, nowMs }: Observed, epoch: number): { refused?: str
 
 /** What the relay tells. It is not trusted with more than the schema of the status takes. */
 function reported(
-  info: RoomFacts,
+  info: RoomInfo,
 ): State & Pick<Stream, 'viewers' | 'players' | 'roomID'> & { encoder?: Stream['encoder'] } {
   const stats = {
     roomID: info.id.slice(0, 26),
@@ -149,7 +149,7 @@ function reported(
   }
 }
 
-function encoderOf(encoder: NonNullable<RoomFacts['encoder']>): NonNullable<Stream['encoder']> {
+function encoderOf(encoder: NonNullable<RoomInfo['encoder']>): NonNullable<Stream['encoder']> {
   const { name, codec, fallbackReason, copies, capture, renderer } = encoder
   return {
     name: name.slice(0, 64),

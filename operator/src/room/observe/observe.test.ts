@@ -2,14 +2,14 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 import { aRoom, aStatus, aRoomInfo } from '../../../test/support/room-fixtures.ts'
 import { findRunner } from './observe.ts'
 
 const BOUND = { namespace: 'play', relay: 'main', pod: 'main-0' }
 
 /** Where the runner is, for what relay pods say; `main-0 gone` = at none of them. */
-function find(said: Record<string, Partial<RoomFacts>>, cut: readonly string[] = []): string {
+function find(said: Record<string, Partial<RoomInfo>>, cut: readonly string[] = []): string {
   const locations = Object.entries(said).map(([pod, change]) => ({
     pod: { ...BOUND, relay: pod.replace(/-\d+$/, ''), pod },
     info: aRoomInfo(change),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Everything that a decision about a room rests on, gathered before it is made. Types, and readings of single objects.
 
-import type { RemovedLink, RoomFacts, RunnerRefusal } from '@nestri/protocol'
+import type { RemovedLink, RoomInfo, RunnerRefusal } from '@nestri/protocol'
 import { conditionOf } from '../../api/conditions.ts'
 import type { Condition } from '../../api/conditions.ts'
 import { ANNOTATIONS } from '../../api/labels.ts'
@@ -98,7 +98,7 @@ export interface Observed {
   /** When an unknown link counts as lost, in Unix ms. */
   relayLostAtMs?: number
   /** What that pod says of the room. */
-  info: RoomFacts | undefined
+  info: RoomInfo | undefined
   refusal: RunnerRefusal | undefined
   /** Place among the rooms that wait for the same GPU. */
   queue: QueuePlace | undefined
@@ -181,7 +181,7 @@ export function unscheduledMessage(pod: Pod): string | undefined {
 const AWAY: ReadonlySet<string> = new Set(['not-announced', 'runner-lost', 'runner-left', 'closed'])
 
 /** Whether the relay that says this is connected to a runner. */
-export function hasRunner({ state, code }: RoomFacts): boolean {
+export function hasRunner({ state, code }: RoomInfo): boolean {
   return state !== 'ended' && !AWAY.has(code)
 }
 

@@ -3,13 +3,13 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { RoomFacts } from '@nestri/protocol'
+import type { RoomInfo } from '@nestri/protocol'
 import { ANNOTATIONS } from '../../../src/api/labels.ts'
 import type { Observed } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
 import { aPod, aRoom, aStatus, aRoomInfo, merged, running } from '../../support/room-fixtures.ts'
 
-type Encoder = Partial<NonNullable<RoomFacts['encoder']>>
+type Encoder = Partial<NonNullable<RoomInfo['encoder']>>
 
 const ON_GPU: Encoder = { name: 'nvh264enc', type: 'hardware', renderer: 'NVIDIA L4', fallbackReason: '' }
 
@@ -22,7 +22,7 @@ function playing(encoder: Encoder, spec: Parameters<typeof aRoom>[0] = {}, vendo
   return {
     room: aRoom({ gpu: { mode: 'exclusive' }, ...spec }, aStatus()),
     pod: aPod({ ...running(), metadata: { annotations } }),
-    info: merged(aRoomInfo(), { encoder } as Partial<RoomFacts>),
+    info: merged(aRoomInfo(), { encoder } as Partial<RoomInfo>),
   }
 }
 

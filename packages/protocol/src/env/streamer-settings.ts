@@ -103,7 +103,7 @@ export function toStreamerEnv(spec: NestriRoomSpec, extras: StreamerExtras = {})
 }
 
 /** What a runner without a token asks of an open relay; a token says it where there is one. */
-export function roomWishes({ visibility, seats, maxParticipants }: StreamSettings): {
+export function roomPreferences({ visibility, seats, maxParticipants }: StreamSettings): {
   public: boolean
   seats: number
   maxViewers: number

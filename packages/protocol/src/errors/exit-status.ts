@@ -22,7 +22,7 @@ export const EXIT_STATUS = {
 export type ExitStatusName = keyof typeof EXIT_STATUS
 
 /** How a runner begins its last words when it was. The operator tells evictions by them, also those of earlier releases. */
-export const ASKED_TO_END = 'the runner was asked to end'
+export const TERMINATED_MESSAGE = 'the runner was asked to end'
 
 const UNAVAILABLE: ReadonlySet<string> = new Set<ErrorCode>([
   'ERR_ENCODER_UNAVAILABLE',

@@ -2,7 +2,7 @@
 // Gamepads as pages and runners tell each other about them; the messages that carry them are in input.ts.
 
 /** Buttons of a gamepad by their place, in the order of the bits. */
-export const PAD_BUTTONS = [
+export const GAMEPAD_BUTTONS = [
   'south',
   'east',
   'west',
@@ -19,11 +19,11 @@ export const PAD_BUTTONS = [
   'left',
   'right',
 ] as const
-export type PadButton = (typeof PAD_BUTTONS)[number]
+export type GamepadButtonName = (typeof GAMEPAD_BUTTONS)[number]
 /** Gamepads of all players together. */
-export const MAX_PADS = 16
+export const MAX_GAMEPADS = 16
 
-export interface PadState {
+export interface GamepadState {
   buttons: number
   /** Left x, left y, right x, right y: -32768..32767. */
   sticks: readonly [number, number, number, number]
@@ -32,7 +32,7 @@ export interface PadState {
 }
 
 /** A gamepad of a player's page rumbles for so long, or stops: motors from 0 to 65535. It comes where echoes come. */
-export interface PadRumble {
+export interface GamepadRumble {
   /** Whose pad it is. */
   viewer: string
   pad: number
@@ -45,7 +45,7 @@ const RUMBLE_TYPE = 1
 const RUMBLE_BYTES = 10
 
 /** Decodes what a pad does: u8 type, u8 pad, u16 strong, u16 weak, u32 lengthMs, the viewer's id in ASCII. Undefined = something else. */
-export function decodeRumble(bytes: Uint8Array): PadRumble | undefined {
+export function decodeRumble(bytes: Uint8Array): GamepadRumble | undefined {
   // An echo is shorter, and has no type.
   if (bytes.length <= RUMBLE_BYTES || bytes[0] !== RUMBLE_TYPE) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)

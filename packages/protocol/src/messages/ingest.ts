@@ -5,7 +5,7 @@
 import * as v from 'valibot'
 import { MAX_OTHER_RELAYS } from './limits.ts'
 import { counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
-import { encoderFacts, streamStats } from './room-info.ts'
+import { encoderInfo, streamStats } from './room-info.ts'
 
 /** Version of this file's messages. */
 export const INGEST_VERSION = 1
@@ -24,7 +24,7 @@ const announce = v.object({
   token: v.optional(token),
   /** What the encoder may be asked for; the relay's target stays inside. */
   bitrate: bitrateRange,
-  encoder: v.nullable(encoderFacts),
+  encoder: v.nullable(encoderInfo),
   /** Whether it follows `relays` and `migrate`; runners of before a mesh do not know them. */
   roams: v.exactOptional(v.boolean()),
   /** Whether it follows `watched`. */
@@ -41,7 +41,7 @@ const announce = v.object({
 /** A replaced token file (same room and epoch, e.g. a raised access generation). */
 const renew = v.object({ type: v.literal('renew'), token })
 const offer = v.object({ type: v.literal('offer'), negotiation: counter, sdp })
-const encoder = v.object({ type: v.literal('encoder'), encoder: encoderFacts })
+const encoder = v.object({ type: v.literal('encoder'), encoder: encoderInfo })
 const stats = v.object({ type: v.literal('stats'), stats: streamStats })
 const heartbeat = v.object({ type: v.literal('heartbeat') })
 /** Why there is no picture at the moment (encoder restarting, desktop gone); shown to viewers. */

@@ -26,7 +26,7 @@
 // does not know a type refuses that message alone.
 //
 // `pad` is the whole state of a gamepad, one of those of the page; of two the one with the higher number holds, so it may
-// come over either channel. Buttons are the bits of PAD_BUTTONS; sticks go down and to the right, triggers from 0 to 255.
+// come over either channel. Buttons are the bits of GAMEPAD_BUTTONS; sticks go down and to the right, triggers from 0 to 255.
 //
 // `clipboard` is what programs in the room paste from now on; `more`: the text goes on in the next one. `voice` is 20 ms of
 // the player's microphone.
@@ -35,8 +35,8 @@
 // the player's screen shows it.
 
 import { MAX_HELD_CODES } from '../messages/limits.ts'
-import { MAX_PADS } from './gamepad.ts'
-import type { PadState } from './gamepad.ts'
+import { MAX_GAMEPADS } from './gamepad.ts'
+import type { GamepadState } from './gamepad.ts'
 
 // Node and browsers both have these; the types of neither are loaded here.
 const { TextEncoder, TextDecoder } = globalThis as unknown as {
@@ -64,7 +64,7 @@ export type InputEvent =
   /** The sum of all relative motion so far, wrapped to 32 bits. */
   | { type: 'total'; x: number; y: number }
   | { type: 'phase'; laterUs: number }
-  | ({ type: 'pad'; pad: number } & PadState)
+  | ({ type: 'pad'; pad: number } & GamepadState)
   | { type: 'unplug'; pad: number }
   | { type: 'clipboard'; text: string; more: boolean }
   | { type: 'voice'; packet: ArrayLike<number> }
@@ -193,7 +193,7 @@ export function decodeInput(bytes: Uint8Array): InputMessage | undefined {
   }
 }
 
-function writeGamepad(view: DataView, { pad, buttons, sticks, triggers }: PadState & { pad: number }): void {
+function writeGamepad(view: DataView, { pad, buttons, sticks, triggers }: GamepadState & { pad: number }): void {
   view.setUint8(1, pad)
   view.setUint16(2, buttons, true)
   sticks.forEach((value, i) => {
@@ -206,7 +206,7 @@ function writeGamepad(view: DataView, { pad, buttons, sticks, triggers }: PadSta
 /** The messages about one of the page's gamepads. */
 function decodeGamepad(type: number, view: DataView): InputEvent | undefined {
   const pad = view.getUint8(1)
-  if (pad >= MAX_PADS) return undefined
+  if (pad >= MAX_GAMEPADS) return undefined
   if (type === TYPE.unplug && view.byteLength === HEADER_BYTES) return { type: 'unplug', pad }
   if (type !== TYPE.pad || view.byteLength !== HEADER_BYTES + GAMEPAD_BYTES) return undefined
   const stick = (i: number): number => view.getInt16(HEADER_BYTES + 2 * i, true)

@@ -60,12 +60,12 @@ const tableChange = {
 }
 
 /** Gossip on `room-states`. */
-export const directoryNews = v.object({
+export const directoryUpdate = v.object({
   ...tableChange,
   /** The relay ends now and carries nothing any more. */
   bye: v.optional(v.boolean()),
 })
-export type DirectoryNews = v.InferOutput<typeof directoryNews>
+export type DirectoryUpdate = v.InferOutput<typeof directoryUpdate>
 
 /** Asks a relay for its table, from the version that we have; 0 = all of it. */
 export const directoryRequest = v.object({
@@ -83,7 +83,7 @@ export type DirectoryReply = v.InferOutput<typeof directoryReply>
 const meshUrl = v.pipe(v.string(), v.maxLength(300))
 
 /** Gossip on `relay-metrics`. */
-export const relayNews = v.object({
+export const meshRelayUpdate = v.object({
   life: counter,
   beat: counter,
   publicUrl: meshUrl,
@@ -92,4 +92,4 @@ export const relayNews = v.object({
   packetsPerSecond: measure,
   packetBudget: measure,
 })
-export type RelayNews = v.InferOutput<typeof relayNews>
+export type MeshRelayUpdate = v.InferOutput<typeof meshRelayUpdate>

@@ -3,11 +3,11 @@
 
 import * as v from 'valibot'
 import { removedLinks } from './access.ts'
-import { MAX_PADS } from './gamepad.ts'
+import { MAX_GAMEPADS } from './gamepad.ts'
 import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
 
 /** What really encodes the room, and why nothing better does (NestriRoom `status.encoder`). */
-export const encoderFacts = v.object({
+export const encoderInfo = v.object({
   /** GStreamer element, e.g. `x264enc`. */
   name: shortText,
   codec: v.picklist(['h264', 'h265', 'av1', 'vp8']),
@@ -25,7 +25,7 @@ export const encoderFacts = v.object({
   /** Stages in which the processor copies every frame: `capture`, `conversion`, `upload`, `encoder`. Empty = none. */
   copies: v.exactOptional(v.pipe(v.array(shortText), v.maxLength(8))),
 })
-export type EncoderFacts = v.InferOutput<typeof encoderFacts>
+export type EncoderInfo = v.InferOutput<typeof encoderInfo>
 
 /** Why key frames were made since the encoder started. */
 const keyFramesByReason = v.object({
@@ -49,7 +49,7 @@ export const gameInfo = v.object({
   /** Milliseconds until it is started again; 0 = nothing is waited for. */
   againInMs: counter,
 })
-export type GameFacts = v.InferOutput<typeof gameInfo>
+export type GameInfo = v.InferOutput<typeof gameInfo>
 
 /** The runner's figures of the last second. Times in milliseconds, rates in kbit/s. */
 export const streamStats = v.object({
@@ -70,7 +70,7 @@ export const streamStats = v.object({
   inputEvents: counter,
   inputRejected: counter,
   /** Gamepads that are plugged in, and how many times the game has each open. Missing from runners that do not know them. */
-  pads: v.exactOptional(v.pipe(v.array(v.object({ pad: counter, readers: counter })), v.maxLength(MAX_PADS))),
+  pads: v.exactOptional(v.pipe(v.array(v.object({ pad: counter, readers: counter })), v.maxLength(MAX_GAMEPADS))),
   /**
    * Whether the room chooses when it takes each picture, because its programs draw faster than the stream: then a player's
    * page may ask for pictures that suit its screen. Missing from runners that do not know it.
@@ -98,7 +98,7 @@ export const seatInfo = v.object({
   /** What the holder calls himself. Missing where he says nothing. */
   name: v.exactOptional(chosenName),
 })
-export type SeatFacts = v.InferOutput<typeof seatInfo>
+export type SeatInfo = v.InferOutput<typeof seatInfo>
 
 export const roomStates = ['waiting', 'live', 'ended'] as const
 /** `waiting`: no runner (yet, or lost); `live`: media flows; `ended`: closed for good. */
@@ -139,7 +139,7 @@ export const waitStatus = v.object({
   /** When a GPU is free for it at the latest. Missing where nobody knows. */
   latestUnixMs: v.exactOptional(counter),
 })
-export type RoomOutlook = v.InferOutput<typeof waitStatus>
+export type RoomWaitStatus = v.InferOutput<typeof waitStatus>
 
 /** One room as `GET /api/rooms` shows it: the operator's and the room list's source of facts. */
 export const roomInfo = v.object({
@@ -163,10 +163,10 @@ export const roomInfo = v.object({
   players: counter,
   spectators: counter,
   seats: v.array(seatInfo),
-  encoder: v.nullable(encoderFacts),
+  encoder: v.nullable(encoderInfo),
   stats: v.nullable(streamStats),
 })
-export type RoomFacts = v.InferOutput<typeof roomInfo>
+export type RoomInfo = v.InferOutput<typeof roomInfo>
 
 /** The last refusal of runners that wanted a room here. */
 export const runnerRefusal = v.object({
@@ -186,15 +186,15 @@ export type RunnerRefusal = v.InferOutput<typeof runnerRefusal>
 const hostText = v.pipe(v.string(), v.maxLength(253))
 
 /** A relay's place in the mesh. */
-export const meshFacts = v.object({
+export const meshInfo = v.object({
   peerId: shortText,
   /** Peer ids of the other relays that it hears from. */
   members: v.pipe(v.array(shortText), v.maxLength(10_000)),
 })
-export type MeshFacts = v.InferOutput<typeof meshFacts>
+export type MeshInfo = v.InferOutput<typeof meshInfo>
 
 /** How a relay is reached from outside, as it sees it itself. */
-export const reachFacts = v.object({
+export const reachInfo = v.object({
   /** Addresses, names and outside port numbers of its exposure file: all that follows is about these. */
   addresses: v.pipe(v.array(hostText), v.maxLength(16)),
   ports: v.record(v.pipe(v.string(), v.maxLength(5)), counter),
@@ -203,7 +203,7 @@ export const reachFacts = v.object({
   /** IP addresses from which the newest viewers came whose media connected, of their pages and of their media. */
   viewers: v.pipe(v.array(shortText), v.maxLength(16)),
 })
-export type ReachFacts = v.InferOutput<typeof reachFacts>
+export type ReachInfo = v.InferOutput<typeof reachInfo>
 
 /** Body of `GET /api/rooms`, and of each `rooms` event of `GET /api/rooms?watch=1` (server-sent events, whole list each time). */
 export const roomList = v.object({
@@ -213,9 +213,9 @@ export const roomList = v.object({
   /** Told to operators only: runners that were refused in the last ten minutes and have not been admitted since. */
   refusals: v.optional(v.array(runnerRefusal), []),
   /** Told to operators only; missing where the relay stands alone. */
-  mesh: v.exactOptional(meshFacts),
+  mesh: v.exactOptional(meshInfo),
   /** Told to operators only; missing from relays that do not know it. */
-  reach: v.exactOptional(reachFacts),
+  reach: v.exactOptional(reachInfo),
   /** For operators only: rooms with removed links. Missing from relays that do not serve `POST /api/access`. */
   removals: v.exactOptional(v.array(v.object({ room: roomName, links: removedLinks }))),
 })

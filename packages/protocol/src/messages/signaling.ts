@@ -5,7 +5,7 @@
 import * as v from 'valibot'
 import { MAX_OTHER_RELAYS } from './limits.ts'
 import { chosenName, counter, origin, roomName, sdp, shortText, text, token } from './message.ts'
-import { encoderFacts, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
+import { encoderInfo, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
 
 /** Version of this file's messages; a relay refuses others with ERR_PROTOCOL_VERSION. */
 export const SIGNALING_VERSION = 1
@@ -118,7 +118,7 @@ const viewerWaitStatus = v.object({
   /** A player wants it to be woken: `open` = its operator is waited for; `unheard` = that was of no use. */
   wish: v.exactOptional(v.picklist(['open', 'unheard'])),
 })
-export type ViewerOutlook = v.InferOutput<typeof viewerWaitStatus>
+export type ViewerWaitStatus = v.InferOutput<typeof viewerWaitStatus>
 const roomState = v.object({
   type: v.literal('room-state'),
   state: v.picklist(roomStates),
@@ -169,7 +169,7 @@ const roomStats = v.object({
   type: v.literal('room-stats'),
   players: counter,
   spectators: counter,
-  encoder: v.nullable(encoderFacts),
+  encoder: v.nullable(encoderInfo),
   stats: v.nullable(streamStats),
 })
 /** Origins of other relays that take this viewer in when this one is lost, best first. Replaces the list before. */

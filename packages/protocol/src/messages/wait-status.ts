@@ -4,10 +4,10 @@
 
 import { checkMessage } from './message.ts'
 import { waitStatus } from './room-info.ts'
-import type { RoomOutlook } from './room-info.ts'
+import type { RoomWaitStatus } from './room-info.ts'
 
 /** Path and query of the request. */
-export function outlookPath(room: string, outlook: RoomOutlook): string {
+export function waitStatusPath(room: string, outlook: RoomWaitStatus): string {
   const query = Object.entries(outlook).map(([name, value]) => `${name}=${value}`)
   return `/api/rooms/${encodeURIComponent(room)}/outlook?${query.join('&')}`
 }
@@ -16,7 +16,7 @@ export function outlookPath(room: string, outlook: RoomOutlook): string {
  * Reads the query of the request, name by name. What it does not know it leaves out.
  * @throws {NestriError} ERR_MESSAGE_FORMAT
  */
-export function readOutlook(query: Iterable<readonly [string, string]>): RoomOutlook {
+export function readWaitStatus(query: Iterable<readonly [string, string]>): RoomWaitStatus {
   const fields = [...query].map(([name, value]) => [name, /^\d{1,16}$/.test(value) ? Number(value) : value])
   return checkMessage(waitStatus, Object.fromEntries(fields))
 }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page says of the room's program while it does not play: a desktop without a game is a black picture. Pure.
 
-import type { GameFacts } from '../messages/room-info.ts'
+import type { GameInfo } from '../messages/room-info.ts'
 
 /** A game that does not play. */
-export interface GameNews {
-  state: Exclude<GameFacts['state'], 'playing'>
+export interface GameStatus {
+  state: Exclude<GameInfo['state'], 'playing'>
   /** How it failed, in the runner's words; empty where it did not. */
   reason: string
   /** When it is started again, in monotonic ms; undefined = that is not known. */
-  againAtMs: number | undefined
+  restartAtMs: number | undefined
 }
 
 export interface GameMessage {
@@ -24,27 +24,27 @@ export interface GameMessage {
  * What is to be told after the runner's last figures; undefined = nothing, because the game plays or nobody knows.
  * Figures arrive late and more than once: a countdown that has begun is not set back by them.
  */
-export function gameNews(
-  known: GameNews | undefined,
-  info: GameFacts | undefined,
+export function nextGameStatus(
+  known: GameStatus | undefined,
+  info: GameInfo | undefined,
   nowMs: number,
-): GameNews | undefined {
+): GameStatus | undefined {
   if (info === undefined || info.state === 'playing') return undefined
   const { state, againInMs } = info
   const reason = state === 'failed' ? info.reason : ''
   const isSame = known?.state === state && known.reason === reason
   const reportedMs = againInMs > 0 ? nowMs + againInMs : undefined
-  const earlierMs = isSame ? known.againAtMs : undefined
-  const againAtMs =
+  const earlierMs = isSame ? known.restartAtMs : undefined
+  const restartAtMs =
     reportedMs === undefined || earlierMs === undefined ? (reportedMs ?? earlierMs) : Math.min(reportedMs, earlierMs)
-  return { state, reason, againAtMs }
+  return { state, reason, restartAtMs }
 }
 
 /** The sentences for it. */
-export function gameWords({ state, reason, againAtMs }: GameNews, nowMs: number): GameMessage {
+export function gameMessage({ state, reason, restartAtMs }: GameStatus, nowMs: number): GameMessage {
   if (state === 'starting') return { title: 'The game is starting', text: '', hint: '', busy: true }
   const title = state === 'ended' ? 'The game has ended' : 'The game has stopped'
-  const seconds = againAtMs === undefined ? 0 : Math.ceil((againAtMs - nowMs) / 1000)
+  const seconds = restartAtMs === undefined ? 0 : Math.ceil((restartAtMs - nowMs) / 1000)
   const text = seconds > 0 ? `It starts again in ${seconds} s.` : 'It starts again in a moment.'
   return { title, text, hint: reason, busy: false }
 }

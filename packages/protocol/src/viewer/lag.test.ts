@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LAG_LIMITS, lagCause, type LagCause, type LagFigures } from './lag.ts'
+import { LAG_LIMITS, lagCause, type LagCause, type LagStats } from './lag.ts'
 
 /** A second in which all is well. */
-function second(changes: Partial<LagFigures> = {}): LagFigures {
+function second(changes: Partial<LagStats> = {}): LagStats {
   return {
     hidden: false,
     fps: 60,
@@ -23,7 +23,7 @@ function second(changes: Partial<LagFigures> = {}): LagFigures {
   }
 }
 
-function causeOf(changes: Partial<LagFigures>): LagCause {
+function causeOf(changes: Partial<LagStats>): LagCause {
   const bad = second(changes)
   return lagCause([...Array.from({ length: 10 }, () => second()), bad, bad, bad]).cause
 }

@@ -3,7 +3,7 @@
 // the order in which one hides the next: a lossy network also fills the jitter buffer, a starved decoder also drops.
 
 /** Figures of one second; undefined = not known. */
-export interface LagFigures {
+export interface LagStats {
   /** The tab is not visible: browsers throttle it. */
   hidden: boolean
   /** Frames decoded here. */
@@ -66,7 +66,7 @@ export const LAG_LIMITS = {
 const JUDGED_SECONDS = 3
 
 /** Judges the last seconds. `history` is oldest first, one entry per second; a minute of it is enough. */
-export function lagCause(history: readonly LagFigures[]): Lag {
+export function lagCause(history: readonly LagStats[]): Lag {
   const last = history.at(-1)
   if (last === undefined) return lag('unknown', 'Measuring.')
   if (last.hidden) return lag('background', 'This tab is in the background, so the browser slows it down.')
@@ -85,7 +85,7 @@ export function lagCause(history: readonly LagFigures[]): Lag {
   )
 }
 
-type Medians = { [K in Exclude<keyof LagFigures, 'hidden'>]: number | undefined }
+type Medians = { [K in Exclude<keyof LagStats, 'hidden'>]: number | undefined }
 
 function networkLoss(now: Medians): Lag | undefined {
   if (!above(now.lossPercent, LAG_LIMITS.lossPercent)) return undefined
@@ -139,7 +139,7 @@ function jitter(now: Medians): Lag | undefined {
   return lag('jitter', `Frames wait ${round(now.jitterBufferMs)} ms in the jitter buffer because they arrive unevenly.`)
 }
 
-function slowGame(now: Medians, history: readonly LagFigures[]): Lag | undefined {
+function slowGame(now: Medians, history: readonly LagStats[]): Lag | undefined {
   const best = highest(history.map((stats) => stats.sentFps))
   if (best === undefined || now.sentFps === undefined || now.sentFps >= best * LAG_LIMITS.fpsShare) return undefined
   return lag(
@@ -148,7 +148,7 @@ function slowGame(now: Medians, history: readonly LagFigures[]): Lag | undefined
   )
 }
 
-function loweredBitrate(now: Medians, history: readonly LagFigures[]): Lag | undefined {
+function loweredBitrate(now: Medians, history: readonly LagStats[]): Lag | undefined {
   const best = highest(history.map((stats) => stats.targetBitrateKbps))
   const target = now.targetBitrateKbps
   if (best === undefined || target === undefined || target >= best * LAG_LIMITS.bitrateShare) return undefined
@@ -158,7 +158,7 @@ function loweredBitrate(now: Medians, history: readonly LagFigures[]): Lag | und
   )
 }
 
-function medians(seconds: readonly LagFigures[]): Medians {
+function medians(seconds: readonly LagStats[]): Medians {
   const median = (name: keyof Medians): number | undefined => {
     const values = seconds.flatMap((stats) => stats[name] ?? []).toSorted((a, b) => a - b)
     return values[Math.floor((values.length - 1) / 2)]

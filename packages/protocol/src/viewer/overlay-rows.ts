@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the stats overlay says: from a sample to rows of words and figures, in the order in which a player asks. Pure.
 
-import type { EncoderFacts, StreamStats } from '../messages/room-info.ts'
+import type { EncoderInfo, StreamStats } from '../messages/room-info.ts'
 
 /** In milliseconds. */
 interface Latency {
@@ -26,7 +26,7 @@ export interface OverlayStats
       number | undefined
     >,
     Record<'codec' | 'decoder' | 'protocol', string | undefined> {
-  room: { encoder: EncoderFacts | null; stats: StreamStats | null } | undefined
+  room: { encoder: EncoderInfo | null; stats: StreamStats | null } | undefined
   glassToGlassMs: Latency | undefined
   inputToPhotonMs: Latency | undefined
   /** This machine's clock beside that of the relay. */
@@ -104,7 +104,7 @@ function drawnBy(renderer: string): string {
   return renderer === 'software' ? 'the processor' : renderer.replace(/ \(.*/, '')
 }
 
-function copiesNote({ renderer, copies = [] }: EncoderFacts): string {
+function copiesNote({ renderer, copies = [] }: EncoderInfo): string {
   const way =
     copies.length === 0 ? 'No frame is copied by the processor' : `Copied by the processor: ${copies.join(', ')}`
   return renderer === 'software' ? way : `${renderer}. ${way}`

@@ -2,7 +2,7 @@
 // Who plays, and what this viewer can do about it. Pure: the relay's `seats` message in, words and offers out. The
 // relay enforces the seat; the page only keeps from sending what would be thrown away.
 
-import type { SeatFacts } from '../messages/room-info.ts'
+import type { SeatInfo } from '../messages/room-info.ts'
 import type { Role } from '../messages/tokens.ts'
 import { viewerName } from './viewer-name.ts'
 
@@ -10,7 +10,7 @@ import { viewerName } from './viewer-name.ts'
 export interface SeatView {
   viewer: string | undefined
   role: Role | undefined
-  seats: readonly SeatFacts[]
+  seats: readonly SeatInfo[]
   asks: readonly { seat: number; viewer: string; name?: string }[]
 }
 
@@ -68,13 +68,13 @@ export function seatOffer(view: SeatView): SeatOffer {
 }
 
 /** Keyboard and mouse belong to the first seat that is taken; relays that do not know it say nothing of `keys`. */
-function borrowers(seats: readonly SeatFacts[], mine: number | undefined): Borrower[] {
+function borrowers(seats: readonly SeatInfo[], mine: number | undefined): Borrower[] {
   const taken = seats.filter(({ holder }) => holder !== null)
   if (mine === undefined || taken[0]?.seat !== mine || taken[0].keys === undefined) return []
   return taken.slice(1).map((seat) => ({ seat: seat.seat, name: nameOf(seat), lent: seat.keys === true }))
 }
 
-function nameOf({ holder, name }: SeatFacts): string {
+function nameOf({ holder, name }: SeatInfo): string {
   return name ?? viewerName(holder ?? '')
 }
 
@@ -96,7 +96,7 @@ function seatText(view: SeatView, mine: number | undefined, asked: boolean): str
   return free > 0 && view.role === 'player' ? `${playing}; a seat is free` : playing
 }
 
-function holders(seats: readonly SeatFacts[]): string {
+function holders(seats: readonly SeatInfo[]): string {
   const names = seats.map((seat) => {
     const name = nameOf(seat)
     return seat.connected ? name : `${name} (connection lost)`

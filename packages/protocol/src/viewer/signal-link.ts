@@ -132,7 +132,7 @@ export class SignalLink {
   /** Socket and timers are long gone, whatever it was doing. */
   revive(): void {
     this.#lost()
-    this.hurry()
+    this.retryNow()
   }
 
   /** Dials at once where a pause or a refusal would have waited. */
@@ -141,7 +141,7 @@ export class SignalLink {
   }
 
   /** Ends a pause. Who was refused stays away: the seat may be another tab's by now. */
-  hurry(): void {
+  retryNow(): void {
     if (this.#state.kind === 'waiting') this.dialNow()
   }
 
@@ -178,7 +178,7 @@ export class SignalLink {
   }
 
   /** Says hello anew, under the picture that goes on: the person has another name. */
-  introduce(): void {
+  resendHello(): void {
     if (this.#state.kind === 'joined') this.#join(this.#relay)
   }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page says of a room that has no runner: what it waits for, and what the reader can do about it. Pure.
 
-import type { ViewerOutlook } from '../messages/signaling.ts'
+import type { ViewerWaitStatus } from '../messages/signaling.ts'
 
 export interface WaitMessage {
   title: string
@@ -13,7 +13,7 @@ export interface WaitMessage {
 }
 
 /** The sentences for it. `mayWake` = the reader came with a player's link. */
-export function outlookWords(room: string, outlook: ViewerOutlook, mayWake: boolean): WaitMessage {
+export function formatWaitStatus(room: string, outlook: ViewerWaitStatus, mayWake: boolean): WaitMessage {
   const calm = { busy: false, wakes: false }
   switch (outlook.state) {
     case 'asleep':
@@ -41,7 +41,7 @@ export function outlookWords(room: string, outlook: ViewerOutlook, mayWake: bool
   }
 }
 
-function asleepMessage(room: string, { wish }: ViewerOutlook, mayWake: boolean): WaitMessage {
+function asleepMessage(room: string, { wish }: ViewerWaitStatus, mayWake: boolean): WaitMessage {
   if (wish === 'open') {
     return { busy: true, wakes: false, title: `Waking ${room}`, text: 'The game appears here by itself.' }
   }
@@ -54,7 +54,7 @@ function asleepMessage(room: string, { wish }: ViewerOutlook, mayWake: boolean):
   return { busy: false, wakes: true, title, text }
 }
 
-function queueText({ position, length, latestUnixMs }: ViewerOutlook): string {
+function queueText({ position, length, latestUnixMs }: ViewerWaitStatus): string {
   const end = 'The game appears here by itself.'
   if (position === undefined || length === undefined) return `The cluster is full at the moment. ${end}`
   const place = position === 1 ? 'It is next in line' : `It is number ${position} of ${length} in line`

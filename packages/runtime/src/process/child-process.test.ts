@@ -20,21 +20,21 @@ test('a child reports its exit code and its last words', async () => {
   const child = spawnChild({ name: 'sh', command: 'sh', args: ['-c', 'echo first >&2; echo last >&2; exit 3'], env })
   const status = await child.exited
   assert.equal(describeExit(status), 'exit code 3')
-  assert.deepEqual(child.lastWords(), ['first', 'last'])
+  assert.deepEqual(child.stderrTail(), ['first', 'last'])
 })
 
 test('only the last twelve lines are kept and long ones are cut', async () => {
   const script = 'for i in $(seq 1 40); do echo "line $i" >&2; done; head -c 3000 /dev/zero | tr "\\0" x >&2'
   const child = spawnChild({ name: 'sh', command: 'sh', args: ['-c', script], env })
   await child.exited
-  assert.equal(child.lastWords().length, 12)
-  assert.equal(child.lastWords().at(-1)?.length, 500)
+  assert.equal(child.stderrTail().length, 12)
+  assert.equal(child.stderrTail().at(-1)?.length, 500)
 })
 
 test('a program that does not exist ends with a code and a word, not with an exception', async () => {
   const child = spawnChild({ name: 'nothing', command: '/does/not/exist', env, dieWithParent: false })
   assert.deepEqual(await child.exited, { code: 127, signal: null })
-  assert.match(child.lastWords().join(), /ENOENT/)
+  assert.match(child.stderrTail().join(), /ENOENT/)
   await child.stop()
 })
 

@@ -44,7 +44,7 @@ export class Child implements AsyncDisposable {
   /** Resolves when it is gone and has said its last words. */
   readonly exited: Promise<ExitStatus>
   readonly #process: ChildProcess
-  readonly #lastWords: string[] = []
+  readonly #stderrTail: string[] = []
   #status: ExitStatus | undefined
 
   constructor(process: ChildProcess, options: ChildOptions) {
@@ -84,8 +84,8 @@ export class Child implements AsyncDisposable {
   }
 
   /** The last lines of its standard error, for a message about its end. */
-  lastWords(): string[] {
-    return [...this.#lastWords]
+  stderrTail(): string[] {
+    return [...this.#stderrTail]
   }
 
   /** Writes a line to its standard input. False = the pipe is full or closed: the caller drops or waits. */
@@ -121,8 +121,8 @@ export class Child implements AsyncDisposable {
   }
 
   #remember(line: string): void {
-    this.#lastWords.push(line.slice(0, 500))
-    if (this.#lastWords.length > STDERR_TAIL_LINES) this.#lastWords.shift()
+    this.#stderrTail.push(line.slice(0, 500))
+    if (this.#stderrTail.length > STDERR_TAIL_LINES) this.#stderrTail.shift()
   }
 }
 

@@ -4,14 +4,14 @@
 
 import { EXIT_CONFIG, ExitError, isExpectedError, messageOf } from '../base/errors.ts'
 
-export interface LastSentence<Code extends string = string> {
+export interface ExitMessage<Code extends string = string> {
   message: string
   code: Code
   hint: string
 }
 
 /** The sentence of a program that ends by `error`, on one line. */
-export function sentenceOf(error: unknown): string {
+export function formatExitMessage(error: unknown): string {
   if (error instanceof ExitError) {
     const code = error.exitCode === EXIT_CONFIG ? ' (ERR_CONFIG)' : ''
     return `${error.message.trim().replaceAll('\n', '; ')}${code}`
@@ -23,10 +23,10 @@ export function sentenceOf(error: unknown): string {
  * The last such sentence in the lines that a program has written, if there is one.
  * @param codes has the codes that count as keys; without it all do
  */
-export function findSentence<Code extends string>(
+export function findExitMessage<Code extends string>(
   lines: readonly string[],
   codes?: Readonly<Record<Code, unknown>>,
-): LastSentence<Code> | undefined {
+): ExitMessage<Code> | undefined {
   for (let i = lines.length - 1; i >= 0; i--) {
     const [, message, code] = /^(.*) \((ERR_[A-Z_]+)\)$/.exec(lines[i] ?? '') ?? []
     if (message === undefined || code === undefined || (codes && !Object.hasOwn(codes, code))) continue

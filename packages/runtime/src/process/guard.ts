@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A helper that clears up after this program if it dies, and must itself be there then: one that is killed is replaced.
 
-import { KeptChild } from './keep-running.ts'
+import { SupervisedProcess } from './keep-running.ts'
 
 export interface GuardOptions {
   /** What it is called in messages. */
@@ -18,5 +18,5 @@ const WAIT = 'until cat >/dev/null; do sleep 0.1; done\n'
 /** Starts the guard. Disposing it ends it without clearing up. While it waits it is a shell of a megabyte. */
 export function startGuard({ name, script, args, path }: GuardOptions): AsyncDisposable {
   const command = { command: 'sh', args: ['-c', `${WAIT}${script}`, 'sh', ...args], env: { PATH: path } }
-  return new KeptChild({ start: () => ({ name, ...command, dieWithParent: false }), graceMs: 0 })
+  return new SupervisedProcess({ start: () => ({ name, ...command, dieWithParent: false }), graceMs: 0 })
 }

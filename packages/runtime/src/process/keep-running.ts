@@ -60,7 +60,7 @@ export async function keepRunning<End>(options: KeepRunningOptions<End>): Promis
   }
 }
 
-export interface KeptChildOptions {
+export interface SupervisedProcessOptions {
   /** How attempt 1, 2, ... is started. */
   start: (attempt: number) => ChildOptions | Promise<ChildOptions>
   /** Removes what an attempt that is gone left behind, so that it does not stand in the way of its successor. */
@@ -72,7 +72,7 @@ export interface KeptChildOptions {
 }
 
 /** A child that is kept running until it is disposed of. */
-export class KeptChild implements AsyncDisposable {
+export class SupervisedProcess implements AsyncDisposable {
   /** Rejects with what `onEnd` throws; never resolves. */
   readonly failed: Promise<never>
   readonly #graceMs: number
@@ -80,7 +80,7 @@ export class KeptChild implements AsyncDisposable {
   readonly #loop: Promise<void>
   #child: Child | undefined
 
-  constructor({ start, sweep, onEnd, graceMs }: KeptChildOptions) {
+  constructor({ start, sweep, onEnd, graceMs }: SupervisedProcessOptions) {
     this.#graceMs = graceMs
     const { promise, reject } = Promise.withResolvers<never>()
     this.failed = promise

@@ -55,7 +55,7 @@ async function flock(flags: readonly string[], file: string, options: FileLockOp
   if (end === 'held') return child
   signal?.throwIfAborted()
   if (end.code !== BUSY) {
-    const message = `the lock ${file} cannot be taken (${describeExit(end)}): ${child.lastWords().join(' ')}`
+    const message = `the lock ${file} cannot be taken (${describeExit(end)}): ${child.stderrTail().join(' ')}`
     throw new ExpectedError({ code: 'ERR_LOCK', message, hint })
   }
   onWait?.()

@@ -22,7 +22,7 @@ export interface MarkedProcesses {
 }
 
 /** Looks once for the processes whose mark begins with `mark`. */
-export function lookForMarked(mark: string): MarkedProcesses {
+export function scanMarkedProcesses(mark: string): MarkedProcesses {
   const all = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
   const environments = all.map((pid) => ({ pid: Number(pid), text: readProcess(pid, 'environ') }))
   const isMarked = (text: string): boolean => `\0${text}`.includes(`\0NESTRI_RUN_ID=${mark}`)
@@ -34,7 +34,7 @@ export function lookForMarked(mark: string): MarkedProcesses {
 
 /** Pids of the living processes that this user may see whose mark begins with `mark`, this one apart. */
 export function markedProcesses(mark: string): number[] {
-  return lookForMarked(mark).pids
+  return scanMarkedProcesses(mark).pids
 }
 
 function isLoading(pid: number): boolean {

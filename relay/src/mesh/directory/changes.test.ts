@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MAX_CLAIM_SEQ, MAX_MESSAGE_BYTES } from '@nestri/protocol'
-import type { DirectoryNews, DirectoryReply } from '@nestri/protocol'
+import type { DirectoryUpdate, DirectoryReply } from '@nestri/protocol'
 import { DISTRUST_MS, MAX_ROOMS, MEMORY_MS, PARTS_PER_REQUEST, TTL_MS } from './bounds.ts'
 import { changesSince } from './changes.ts'
 import { OtherRelay } from './other-relay.ts'
@@ -34,7 +34,7 @@ function pair() {
       request = next
     }
   }
-  const update = (base: number): DirectoryNews => ({ life: LIFE, beat: ++beat, ...changesSince(own.table, base) })
+  const update = (base: number): DirectoryUpdate => ({ life: LIFE, beat: ++beat, ...changesSince(own.table, base) })
   return { own, copy, rooms, read, update }
 }
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Packs the changes of a room table into messages of limited size, and merges received changes into a replica.
 
-import type { DirectoryNews, DirectoryRoom } from '@nestri/protocol'
+import type { DirectoryUpdate, DirectoryRoom } from '@nestri/protocol'
 import { MAX_ROOMS, ROOMS_BYTES } from './bounds.ts'
 import type { RoomIndex } from './room-index.ts'
 import type { Entry, RoomTable } from './table.ts'
 import { keyOf } from './table.ts'
 
-export type Changes = Pick<DirectoryNews, 'base' | 'version' | 'hash' | 'rooms'>
+export type Changes = Pick<DirectoryUpdate, 'base' | 'version' | 'hash' | 'rooms'>
 
 /** Everything of a room's JSON but its name and uid, with the longest numbers, in bytes. */
 const ROOM_BYTES = 200

@@ -2,8 +2,8 @@
 // The room directory: publishes this relay's table by gossip, keeps replicas of the other tables, pulls them if gossip
 // was lost, and expires relays that stop sending.
 
-import { directoryNews, MESH_TOPICS, relayNews } from '@nestri/protocol'
-import type { DirectoryNews, RelayNews } from '@nestri/protocol'
+import { directoryUpdate, MESH_TOPICS, meshRelayUpdate } from '@nestri/protocol'
+import type { DirectoryUpdate, MeshRelayUpdate } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import { fullBucket, takeToken } from '../../flow/token-bucket.ts'
 import type { BucketRate, TokenBucket } from '../../flow/token-bucket.ts'
@@ -87,13 +87,13 @@ export class RoomDirectory implements MeshDirectory {
     serveTable(host, timers, answer, this.#limit(REQUEST_RATE))
     host.subscribe(
       MESH_TOPICS.rooms,
-      topicOf(directoryNews, host.id, this.#limit(UPDATE_RATE), (from, update) => {
+      topicOf(directoryUpdate, host.id, this.#limit(UPDATE_RATE), (from, update) => {
         if (this.#about(from, (other, nowMs) => other.hear(update, nowMs)) === true) this.#pulls.want(from)
       }),
     )
     host.subscribe(
       MESH_TOPICS.metrics,
-      topicOf(relayNews, host.id, this.#limit(UPDATE_RATE), (from, update) =>
+      topicOf(meshRelayUpdate, host.id, this.#limit(UPDATE_RATE), (from, update) =>
         this.#others.get(from)?.hearReport(update),
       ),
     )
@@ -187,7 +187,7 @@ export class RoomDirectory implements MeshDirectory {
     if (++this.#beats % COUNT_BEATS === 0) this.#own.publishCounts(nowMs)
     this.#publishChanges()
     if (this.#report !== undefined) {
-      const update: RelayNews = { life: this.#life, beat: this.#beat, ...this.#report }
+      const update: MeshRelayUpdate = { life: this.#life, beat: this.#beat, ...this.#report }
       this.#host.publish(MESH_TOPICS.metrics, encodeUpdate(update))
     }
     this.#settle()
@@ -210,7 +210,7 @@ export class RoomDirectory implements MeshDirectory {
   }
 
   #publish(changes: Changes & { bye?: boolean }): void {
-    const update: DirectoryNews = { life: this.#life, beat: ++this.#beat, ...changes }
+    const update: DirectoryUpdate = { life: this.#life, beat: ++this.#beat, ...changes }
     this.#host.publish(MESH_TOPICS.rooms, encodeUpdate(update))
   }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The directory's state for one remote relay: the replica of its table and its liveness.
 
-import type { DirectoryNews, DirectoryReply, DirectoryRequest, RelayNews } from '@nestri/protocol'
+import type { DirectoryUpdate, DirectoryReply, DirectoryRequest, MeshRelayUpdate } from '@nestri/protocol'
 import type { RelayReport } from '../directory-contract.ts'
 import { DISTRUST_MS, DOUBT_MS, MAX_ROOMS, MEMORY_MS, TTL_MS } from './bounds.ts'
 import { merge } from './changes.ts'
@@ -50,7 +50,7 @@ export class OtherRelay {
    * Takes gossip. True = the relay itself must be asked, because its life is unknown or its table does not fit onto ours.
    * An unknown life is never believed from gossip: somebody may say again what a relay signed before it ended.
    */
-  hear(update: DirectoryNews, nowMs: number): boolean {
+  hear(update: DirectoryUpdate, nowMs: number): boolean {
     if (update.life !== this.#life) {
       this.#behindSinceMs ??= nowMs
       return true
@@ -73,7 +73,7 @@ export class OtherRelay {
     return result === 'behind' || this.#distrusted
   }
 
-  hearReport({ life, beat, ...report }: RelayNews): void {
+  hearReport({ life, beat, ...report }: MeshRelayUpdate): void {
     if (life !== this.#life || beat <= this.#reportBeat) return
     this.#reportBeat = beat
     this.report = report

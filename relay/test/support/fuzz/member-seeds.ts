@@ -2,7 +2,7 @@
 // Good messages between relays, to begin with.
 
 import { MESH_TOPICS } from '@nestri/protocol'
-import type { DirectoryNews, DirectoryRequest, EdgeMessage, RelayNews } from '@nestri/protocol'
+import type { DirectoryUpdate, DirectoryRequest, EdgeMessage, MeshRelayUpdate } from '@nestri/protocol'
 import { ROOM } from './scene.ts'
 
 const VIEWER = '01J0000000000000000000000V'
@@ -69,13 +69,13 @@ export const roomSeeds: readonly Buffer[] = messages<EdgeMessage>([
 export function updateSeeds(topic: string, life: number, beat: number): Buffer[] {
   if (topic === MESH_TOPICS.metrics) {
     const addresses = { publicUrl: 'https://127.0.0.1:9', runnerUrl: 'ws://127.0.0.1:9' }
-    return messages<RelayNews>([
+    return messages<MeshRelayUpdate>([
       { life, beat, ...addresses, draining: false, packetsPerSecond: 100, packetBudget: 9_000 },
     ])
   }
   const room = { room: 'elsewhere', uid: 'uid-1', epoch: 1, seq: 1, public: true, players: 1, spectators: 2 }
   const version = 1 + beat
-  return messages<DirectoryNews>([
+  return messages<DirectoryUpdate>([
     { life, beat, base: beat, version, rooms: [{ ...room, version, state: 'live' }] },
     { life, beat, base: beat, version, hash: 0, rooms: [{ ...room, version, state: 'closed' }] },
     { life, beat, base: beat, version: beat, rooms: [] },

@@ -3,7 +3,7 @@
 // members. Each is somebody else: a relay stops to listen to one that is refused too often.
 
 import { multiaddr } from '@multiformats/multiaddr'
-import { directoryNews, MESH_PROTOCOLS, MESH_TOPICS, parseMessage, relayNews } from '@nestri/protocol'
+import { directoryUpdate, MESH_PROTOCOLS, MESH_TOPICS, parseMessage, meshRelayUpdate } from '@nestri/protocol'
 import { createLogger, waitFor, withDeadline } from '@nestri/runtime'
 import { KeyFolder } from '../../../src/auth/key-folder.ts'
 import { meshMembership } from '../../../src/auth/mesh-membership.ts'
@@ -121,7 +121,7 @@ export async function fuzzGossip(scene: Scene, work: Work): Promise<void> {
 
 function fits(topic: string, message: Buffer): boolean {
   try {
-    parseMessage(topic === MESH_TOPICS.rooms ? directoryNews : relayNews, message.toString('utf8'))
+    parseMessage(topic === MESH_TOPICS.rooms ? directoryUpdate : meshRelayUpdate, message.toString('utf8'))
     return true
   } catch {
     return false

@@ -4,7 +4,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { KeptChild } from '@nestri/runtime'
+import { SupervisedProcess } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 
 export interface WindowManagerOptions {
@@ -24,7 +24,7 @@ export function startWindowManager({ folder, env, log }: WindowManagerOptions): 
   const configuration = join(folder, 'openbox.xml')
   writeFileSync(configuration, OPENBOX)
   const ready = Promise.withResolvers<void>()
-  const kept = new KeptChild({
+  const kept = new SupervisedProcess({
     start: () => ({
       name: 'openbox',
       command: 'openbox',

@@ -2,7 +2,7 @@
 // Tracks all processes of one run of the game. A launcher may exit before the game it started, and a game may leave
 // helper processes behind.
 
-import { lookForMarked, pause, programOf } from '@nestri/runtime'
+import { scanMarkedProcesses, pause, programOf } from '@nestri/runtime'
 import type { Child } from '@nestri/runtime'
 import { endGame, endLeftovers } from './game-ending.ts'
 import type { GameEnding } from './game-ending.ts'
@@ -50,7 +50,7 @@ export class GameProcesses implements Descendants {
     let seenAtMs = performance.now()
     let emptyScans = 0
     while (this.#ending === undefined) {
-      const { pids, isAnyLoading } = lookForMarked(mark)
+      const { pids, isAnyLoading } = scanMarkedProcesses(mark)
       const left = pids.filter((pid) => !isHelper(programOf(pid)))
       emptyScans = left.length === 0 && !isAnyLoading() ? emptyScans + 1 : 0
       if (emptyScans === 2) break

@@ -2,10 +2,10 @@
 // Reports the game's state to the stream: each change as it happens, and the latest state to a stream that starts
 // later.
 
-import type { GameFacts } from '@nestri/protocol'
+import type { GameInfo } from '@nestri/protocol'
 import { gameAt } from '../../stream/known-game.ts'
 import type { KnownGame } from '../../stream/known-game.ts'
-import { gameFactsOf } from '../steps/step-change.ts'
+import { gameInfoOf } from '../steps/step-change.ts'
 import type { StepChange } from '../steps/step-change.ts'
 
 /** Longest reason that the message to the relay takes. */
@@ -13,17 +13,17 @@ const MAX_REASON_CHARS = 500
 
 export class GameReporter {
   #known: KnownGame | undefined
-  #reportGame: (facts: GameFacts) => void = () => undefined
+  #reportGame: (info: GameInfo) => void = () => undefined
 
   onChange(change: StepChange): void {
-    const facts = gameFactsOf(change)
-    if (facts === undefined) return
-    this.#known = { facts: { ...facts, reason: facts.reason.slice(0, MAX_REASON_CHARS) }, atMs: performance.now() }
+    const info = gameInfoOf(change)
+    if (info === undefined) return
+    this.#known = { info: { ...info, reason: info.reason.slice(0, MAX_REASON_CHARS) }, atMs: performance.now() }
     this.#report()
   }
 
   /** From now on `reportGame` leads to the stream. */
-  onStream(reportGame: (facts: GameFacts) => void): void {
+  onStream(reportGame: (info: GameInfo) => void): void {
     this.#reportGame = reportGame
     this.#report()
   }

@@ -44,7 +44,7 @@ export function startProcesses(options: ProcessStepOptions): RunningStep {
     // What is left of their groups goes too.
     await Promise.all(children.map(async (one) => await one.stop({ graceMs: 500 })))
     await cleanUp?.(children)
-    const reason = failure ?? reasonOf(child.status ?? { code: null, signal: null }, child.lastWords())
+    const reason = failure ?? reasonOf(child.status ?? { code: null, signal: null }, child.stderrTail())
     const error = fatal?.(child)
     const inOrder = failure === undefined && child.status?.code === 0
     return error === undefined ? { reason, inOrder } : { reason, inOrder, fatal: error }

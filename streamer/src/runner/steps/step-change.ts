@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // State changes of a room's steps, as a status line for the runner's parent and as game state for viewers. Pure.
 
-import type { GameFacts } from '@nestri/protocol'
+import type { GameInfo } from '@nestri/protocol'
 import type { StepId } from './plan.ts'
 
 /**
@@ -27,7 +27,7 @@ export function statusLine({ step, state, reason, againInMs }: StepChange): stri
 }
 
 /** What viewers are told of a change; undefined = it is not about the game. */
-export function gameFactsOf({ step, state, reason, againInMs = 0 }: StepChange): GameFacts | undefined {
+export function gameInfoOf({ step, state, reason, againInMs = 0 }: StepChange): GameInfo | undefined {
   if (step !== 'game' || state === 'stopping' || state === 'killed') return undefined
   if (state === 'ended' || state === 'failed') return { state, reason, againInMs }
   // Stopped, because desktop or sound are replaced: it starts again after them.

@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
-import { plugInPad, pressPad, startProgram } from '@nestri/e2e'
+import { plugInGamepad, pressGamepad, startProgram } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
 import { nativeProgram } from '../support/native-programs.ts'
 import { runnerParts, type Scene, treeOf } from './scene.ts'
@@ -15,7 +15,7 @@ const SPREAD_MS = 30
 
 /** Presses and releases a button `count` times. Returns the milliseconds that each took. */
 export async function measureGamepads({ page, runner }: Scene, count: number): Promise<number[]> {
-  await page.evaluate(plugInPad)
+  await page.evaluate(plugInGamepad)
   const [game] = runnerParts(treeOf(runner)).game
   if (game === undefined) throw new Error('the room has no game')
   // A reader finds the pads as the game does.
@@ -34,7 +34,7 @@ export async function measureGamepads({ page, runner }: Scene, count: number): P
   await waitFor(() => reader.lines.includes('ready'), { what: 'a program that reads the pad', deadlineMs: 5_000 })
   const pressedMs: number[] = []
   for (let i = 0; i < count; i++) {
-    pressedMs.push(await pressPad(page, SOUTH, i % 2 === 0))
+    pressedMs.push(await pressGamepad(page, SOUTH, i % 2 === 0))
     await wait(BETWEEN_MS + SPREAD_MS * Math.random())
   }
   const readMs = reader.lines.slice(1).map((line) => Number(line.split(' ')[2]))

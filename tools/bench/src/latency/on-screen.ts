@@ -68,7 +68,7 @@ export async function watchScreen(screen: Screen, seconds: number): Promise<Show
 export async function watchInChromium(link: string, seconds: number, warmUpSeconds: number): Promise<ShownFrames> {
   await using screen = await openScreen()
   await using _browser = await openChromiumOn(link, screen)
-  await screen.showsNewPicture()
+  await screen.showsNewFrame()
   await wait(1_000 * warmUpSeconds)
   return await watchScreen(screen, seconds)
 }

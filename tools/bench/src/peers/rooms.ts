@@ -177,7 +177,7 @@ export function pairRows(pairs: readonly Pair[]): Row[] {
     { row: 'cpu', unit: '% of a core', of: ({ cpu }: Played) => cpu },
     { row: 'memory', unit: 'MiB', of: ({ memoryMib }: Played) => memoryMib },
   ]
-  const figures = names.flatMap((name) => [
+  const measured = names.flatMap((name) => [
     ...times.map(({ row, of }) => distributionRow({ name: `${row} ${name}`, unit: 'ms' }, all(name).map(of))),
     ...values.map(({ row, unit, of }) => valueRow({ name: `${row} ${name}`, unit }, all(name).map(of))),
   ])
@@ -203,5 +203,5 @@ export function pairRows(pairs: readonly Pair[]): Row[] {
         return valueRow({ name: `ratio ${row} ours/${name}`, unit: 'x', target: { value: TARGET_RATIO } }, each)
       }),
     )
-  return [...figures, ...ratios]
+  return [...measured, ...ratios]
 }

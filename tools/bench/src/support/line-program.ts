@@ -85,7 +85,7 @@ export class LineProgram implements AsyncDisposable {
 
   #exitMessage(): string {
     const { status } = this.child
-    return [status === undefined ? '' : ` with ${describeExit(status)}`, ...this.child.lastWords()].join('\n')
+    return [status === undefined ? '' : ` with ${describeExit(status)}`, ...this.child.stderrTail()].join('\n')
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

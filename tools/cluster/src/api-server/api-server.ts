@@ -269,7 +269,7 @@ export class ApiServer implements AsyncDisposable {
         await this.#waitUntilReady(this.#etcd, this.#apiServer)
         return
       } catch (error) {
-        const retry = choose && attempt < PORT_ATTEMPTS && ADDRESS_IN_USE.test(this.#apiServer.lastWords().join())
+        const retry = choose && attempt < PORT_ATTEMPTS && ADDRESS_IN_USE.test(this.#apiServer.stderrTail().join())
         if (!retry) throw error
         await this.#closeClients()
       }
@@ -318,7 +318,7 @@ export class ApiServer implements AsyncDisposable {
     const ready = async (): Promise<boolean> => {
       for (const child of [etcd, apiServer]) {
         if (child.status === undefined) continue
-        throw new Error(`${child.name} ended with ${describeExit(child.status)}: ${child.lastWords().join('\n')}`)
+        throw new Error(`${child.name} ended with ${describeExit(child.status)}: ${child.stderrTail().join('\n')}`)
       }
       const probe = await this.request('GET', '/readyz', { timeoutMs: 5_000 }).catch(() => undefined)
       if (probe?.status !== 200) return false

@@ -136,7 +136,7 @@ async function untilScheduling(api: ApiServer, children: readonly Child[]): Prom
     async () => {
       const dead = children.find(({ status }) => status !== undefined)
       if (dead?.status !== undefined) {
-        throw new Error(`${dead.name} ended with ${describeExit(dead.status)}: ${dead.lastWords().join('\n')}`)
+        throw new Error(`${dead.name} ended with ${describeExit(dead.status)}: ${dead.stderrTail().join('\n')}`)
       }
       const { json } = await api.request<{ status?: { phase?: string } }>('GET', `${path}/first`)
       return json.status?.phase === 'Running'

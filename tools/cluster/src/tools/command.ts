@@ -68,7 +68,7 @@ export async function runCommand(command: string, args: readonly string[], optio
   log.end()
   signal?.throwIfAborted()
   if (status.code === 0) return output.join('\n')
-  const lastLines = tail.length > 0 ? tail : child.lastWords()
+  const lastLines = tail.length > 0 ? tail : child.stderrTail()
   throw new ToolsError(
     `${command} ${args[0] ?? ''} ended with ${describeExit(status)}:\n${lastLines.map((line) => `  | ${line}`).join('\n')}`,
     `${hint} All of its output: ${logFile}`,

@@ -2,7 +2,7 @@
 // Maps a browser gamepad (W3C Gamepad) to the standard layout. For non-standard gamepads, browsers list buttons and
 // axes in the order of their Linux codes, which is enough to recognise the common models. Pure.
 
-import { PAD_BUTTONS, type PadButton, type PadState } from '@nestri/protocol'
+import { GAMEPAD_BUTTONS, type GamepadButtonName, type GamepadState } from '@nestri/protocol'
 
 /** The part of a `Gamepad` that counts. */
 export interface GamepadReading {
@@ -11,7 +11,7 @@ export interface GamepadReading {
   readonly buttons: readonly { readonly pressed: boolean; readonly value: number }[]
 }
 
-type Control = PadButton | 'leftTrigger' | 'rightTrigger' | undefined
+type Control = GamepadButtonName | 'leftTrigger' | 'rightTrigger' | undefined
 
 interface Layout {
   buttons: readonly Control[]
@@ -83,7 +83,7 @@ const OTHERS: Readonly<Record<string, Layout>> = {
 }
 
 /** What the pad does at the moment. One in a layout that nobody knows is taken for a standard one. */
-export function readGamepad(gamepad: GamepadReading): PadState {
+export function readGamepad(gamepad: GamepadReading): GamepadState {
   const { axes, buttons } = gamepad
   const layout = gamepad.mapping === 'standard' ? STANDARD : (OTHERS[`${buttons.length} ${axes.length}`] ?? STANDARD)
   const axis = (index: number): number => Math.max(-1, Math.min(1, axes[index] ?? 0))
@@ -109,7 +109,7 @@ export function readGamepad(gamepad: GamepadReading): PadState {
     number,
   ]
   return {
-    buttons: PAD_BUTTONS.reduce((bits, name, i) => bits | (pressed.has(name) ? 1 << i : 0), 0),
+    buttons: GAMEPAD_BUTTONS.reduce((bits, name, i) => bits | (pressed.has(name) ? 1 << i : 0), 0),
     sticks: [lx, ly, rx, ry],
     triggers: [trigger(0), trigger(1)],
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PAD_BUTTONS, type PadButton, type PadState } from '@nestri/protocol'
+import { GAMEPAD_BUTTONS, type GamepadButtonName, type GamepadState } from '@nestri/protocol'
 import { type GamepadReading, readGamepad } from './gamepad-layout.ts'
 import { type BrowserGamepad, Gamepads, POLL_MS } from './gamepads.ts'
 
@@ -16,8 +16,8 @@ function reading(mapping: string, buttons: number, axes: readonly number[], ...p
   }
 }
 
-function names({ buttons }: PadState): PadButton[] {
-  return PAD_BUTTONS.filter((_, i) => (buttons >> i) & 1)
+function names({ buttons }: GamepadState): GamepadButtonName[] {
+  return GAMEPAD_BUTTONS.filter((_, i) => (buttons >> i) & 1)
 }
 
 test('a pad in the standard layout', () => {

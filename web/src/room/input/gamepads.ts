@@ -2,7 +2,7 @@
 // Polls the player's gamepads every few milliseconds, because browsers have no button events, and sends the changes. An
 // idle gamepad sends nothing. No DOM: gamepads, clock and sender are injected.
 
-import { MAX_PADS, type PadRumble, type PadState } from '@nestri/protocol'
+import { MAX_GAMEPADS, type GamepadRumble, type GamepadState } from '@nestri/protocol'
 import { type GamepadReading, readGamepad } from './gamepad-layout.ts'
 import { type Clock, HELD_INTERVAL_MS } from './input-sender.ts'
 
@@ -30,7 +30,7 @@ export interface BrowserGamepad extends GamepadReading {
 
 /** Where pads are sent to. False: not taken, because the player has no seat or the channel is full. */
 export interface GamepadSender {
-  gamepad(pad: number, state: PadState, channel: 'input' | 'motion'): boolean
+  gamepad(pad: number, state: GamepadState, channel: 'input' | 'motion'): boolean
   unplug(pad: number): void
 }
 
@@ -43,7 +43,7 @@ export interface GamepadsOptions {
 }
 
 interface Sent {
-  state: PadState
+  state: GamepadState
   atMs: number
   /** Told on the reliable channel. */
   settled: boolean
@@ -73,7 +73,7 @@ export class Gamepads {
   }
 
   /** The game lets a pad rumble. */
-  rumble({ pad, strong, weak, lengthMs }: PadRumble): void {
+  rumble({ pad, strong, weak, lengthMs }: GamepadRumble): void {
     const actuator = this.#options.gamepads().find((one) => one?.index === pad)?.vibrationActuator
     if (actuator === null || actuator === undefined) return
     const effect = {
@@ -89,7 +89,7 @@ export class Gamepads {
   #poll(): void {
     const gamepads = this.#options
       .gamepads()
-      .filter((gamepad) => gamepad?.connected === true && gamepad.index < MAX_PADS) as BrowserGamepad[]
+      .filter((gamepad) => gamepad?.connected === true && gamepad.index < MAX_GAMEPADS) as BrowserGamepad[]
     for (const index of this.#sent.keys()) {
       if (gamepads.some((gamepad) => gamepad.index === index)) continue
       this.#sent.delete(index)
@@ -109,7 +109,7 @@ export class Gamepads {
     return sent?.settled === true && isAtRest(sent.state)
   }
 
-  #follow(index: number, state: PadState): void {
+  #follow(index: number, state: GamepadState): void {
     const { sender, clock, onJoin } = this.#options
     const nowMs = clock.nowMs()
     const sent = this.#sent.get(index)
@@ -131,7 +131,7 @@ export class Gamepads {
   }
 }
 
-function isSame(a: PadState, b: PadState): boolean {
+function isSame(a: GamepadState, b: GamepadState): boolean {
   return (
     a.buttons === b.buttons &&
     a.sticks.every((value, i) => value === b.sticks[i]) &&
@@ -139,6 +139,6 @@ function isSame(a: PadState, b: PadState): boolean {
   )
 }
 
-function isAtRest({ buttons, sticks, triggers }: PadState): boolean {
+function isAtRest({ buttons, sticks, triggers }: GamepadState): boolean {
   return buttons === 0 && [...sticks, ...triggers].every((value) => value === 0)
 }

@@ -3,7 +3,7 @@
 // position before each press, repeats the set of held keys, and can release everything. No DOM: events, clock and
 // channels are injected.
 
-import { encodeInput, type InputEvent, channelOf, MAX_HELD_CODES, type PadState } from '@nestri/protocol'
+import { encodeInput, type InputEvent, channelOf, MAX_HELD_CODES, type GamepadState } from '@nestri/protocol'
 import { LOCK_KEYS } from './keymap.ts'
 
 /** Longest time that motion is collected before it is sent. Faster than any frame, slower than an 8 kHz mouse. */
@@ -136,7 +136,7 @@ export class InputSender {
   }
 
   /** A gamepad is as `state` says. */
-  gamepad(pad: number, state: PadState, channel: 'input' | 'motion'): boolean {
+  gamepad(pad: number, state: GamepadState, channel: 'input' | 'motion'): boolean {
     return this.#send({ type: 'pad', pad, ...state }, this.#options.clock.nowMs(), channel)
   }
 

@@ -2,7 +2,7 @@
 // Manages the page's media connections. Applies offers in order, switches to a new connection only after its first
 // frame (make before break), and requests a new one from the relay when the connection is lost.
 
-import type { FrameEcho, PadRumble, IceServer, ViewerMessage } from '@nestri/protocol'
+import type { FrameEcho, GamepadRumble, IceServer, ViewerMessage } from '@nestri/protocol'
 import { MediaConnection, type Offer } from './media.ts'
 
 /** State of the media connection, for the status screens. */
@@ -29,7 +29,7 @@ export interface MediaPathHandlers {
   onTracks(connection: MediaConnection, video: MediaStreamTrack | undefined, audio: MediaStreamTrack | undefined): void
   onState(state: MediaState): void
   onEcho(echo: FrameEcho, atMs: number): void
-  onRumble(rumble: PadRumble): void
+  onRumble(rumble: GamepadRumble): void
   onCopied(text: string): void
   /** Whether input can be sent changed; false means that everything held must count as released. */
   onInputChannels(open: boolean): void

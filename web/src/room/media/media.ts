@@ -7,7 +7,7 @@ import {
   decodeEcho,
   decodeRumble,
   type FrameEcho,
-  type PadRumble,
+  type GamepadRumble,
   type IceServer,
   INPUT_STREAM_ID,
   MOTION_LIFETIME_MS,
@@ -29,7 +29,7 @@ export interface MediaHandlers {
   onPath(state: RTCPeerConnectionState): void
   onEcho(echo: FrameEcho, atMs: number): void
   /** A game lets a player's gamepad rumble; it may be another player's. */
-  onRumble(rumble: PadRumble): void
+  onRumble(rumble: GamepadRumble): void
   /** A program in the room has copied text. */
   onCopied(text: string): void
   /** Both input channels are open, or one of them closed. */

@@ -2,8 +2,8 @@
 // Once a second, combines the browser's counters, the room's stats and the measured latencies into one sample. The
 // calculations are in sample.ts, latency.ts and the protocol's lag.ts.
 
-import type { EncoderFacts, FrameEcho, StreamStats } from '@nestri/protocol'
-import { type Lag, lagCause, type LagFigures, percentile } from '@nestri/protocol/viewer'
+import type { EncoderInfo, FrameEcho, StreamStats } from '@nestri/protocol'
+import { type Lag, lagCause, type LagStats, percentile } from '@nestri/protocol/viewer'
 import { type CaptureReport, LatencyJoin } from './latency.ts'
 import { RefreshRate } from './refresh-rate.ts'
 import { statsBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerStats } from './sample.ts'
@@ -32,7 +32,7 @@ export interface ViewerSample extends ViewerStats {
   /** How far the local clock is ahead of the relay's, and how wrong that may be; undefined: taken for equal. */
   clock: { aheadMs: number; uncertaintyMs: number } | undefined
   inputBacklogBytes: number
-  room: { players: number; spectators: number; encoder: EncoderFacts | null; stats: StreamStats | null } | undefined
+  room: { players: number; spectators: number; encoder: EncoderInfo | null; stats: StreamStats | null } | undefined
   lag: Lag
 }
 
@@ -163,7 +163,7 @@ export class StatsCollector {
     this.#onSample(sample)
   }
 
-  #lagStats(sample: Omit<ViewerSample, 'lag'>): LagFigures {
+  #lagStats(sample: Omit<ViewerSample, 'lag'>): LagStats {
     const stats = sample.room?.stats ?? undefined
     return {
       hidden: sample.hidden,

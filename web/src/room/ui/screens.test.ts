@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ERRORS, NestriError } from '@nestri/protocol'
-import type { ViewerOutlook } from '@nestri/protocol'
+import type { ViewerWaitStatus } from '@nestri/protocol'
 import type { Connection } from '@nestri/protocol/viewer'
 import { type Screen, type ScreenInput, screenOf } from './screens.ts'
 
@@ -61,7 +61,7 @@ test('a browser that starts no picture by itself gets a button, whatever it show
 })
 
 test('a game that does not play is named over its black picture, before and after the first click', () => {
-  const game = { state: 'ended', reason: '', againAtMs: 12_500 } as const
+  const game = { state: 'ended', reason: '', restartAtMs: 12_500 } as const
   for (const started of [false, true]) {
     const screen = screenOf(input({ game, started }))
     assert.deepEqual([screen.kind, screen.cover], [started ? 'playing' : 'preview', 'notice'])
@@ -95,7 +95,7 @@ test('a room that is asleep has a Play button for players, and none once somebod
 })
 
 test('a room without a runner says what it waits for, and offers nothing that is of no use', () => {
-  const waiting = (outlook: ViewerOutlook, video: ScreenInput['video'] = 'none'): Screen =>
+  const waiting = (outlook: ViewerWaitStatus, video: ScreenInput['video'] = 'none'): Screen =>
     screenOf(input({ roomState: { state: 'waiting', reason: '', outlook }, video }))
   assert.match(waiting({ state: 'suspended' }).text, /only the host can start it/)
   assert.match(waiting({ state: 'failed' }).text, /Tell its host/)

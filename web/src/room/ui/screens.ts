@@ -2,8 +2,8 @@
 // Maps the page's state to a status screen. Pure. Every state has a text that says what is happening, what comes next,
 // and what the user can do.
 
-import type { Role, RoomState, ViewerOutlook } from '@nestri/protocol'
-import { type Connection, type Refusal, type GameNews, gameWords, outlookWords } from '@nestri/protocol/viewer'
+import type { Role, RoomState, ViewerWaitStatus } from '@nestri/protocol'
+import { type Connection, type Refusal, type GameStatus, gameMessage, formatWaitStatus } from '@nestri/protocol/viewer'
 import type { MediaState } from '../media/media-path.ts'
 
 /** Everything that decides what is shown over the picture. */
@@ -11,7 +11,7 @@ export interface ScreenInput {
   room: string
   connection: Connection
   /** Last `room-state`; undefined before the first. */
-  roomState: { state: RoomState; reason: string; outlook?: ViewerOutlook } | undefined
+  roomState: { state: RoomState; reason: string; outlook?: ViewerWaitStatus } | undefined
   /** undefined before the first welcome. */
   role: Role | undefined
   media: MediaState
@@ -20,7 +20,7 @@ export interface ScreenInput {
   /** The browser refuses to play before a click. */
   paused: boolean
   /** What the room's program does, while it does not play. */
-  game: GameNews | undefined
+  game: GameStatus | undefined
   /** Whether a person has started playback with a click; before, the picture is a muted preview. */
   started: boolean
   online: boolean
@@ -118,7 +118,7 @@ function videoScreen({ room, started, game, nowMs }: ScreenInput): Screen {
   const kind = started ? 'playing' : 'preview'
   const actions = started ? [] : [PLAY]
   if (game !== undefined) {
-    const { busy, ...text } = gameWords(game, nowMs)
+    const { busy, ...text } = gameMessage(game, nowMs)
     return screen(kind, { cover: 'notice', tone: busy ? 'busy' : 'calm', actions, ...text })
   }
   const text = started ? { title: `Playing ${room}` } : { title: room, text: 'Muted preview' }
@@ -135,13 +135,13 @@ function pausedScreen(): Screen {
   })
 }
 
-function withoutRunner(input: ScreenInput, outlook: ViewerOutlook | undefined): Screen {
+function withoutRunner(input: ScreenInput, outlook: ViewerWaitStatus | undefined): Screen {
   const seen = input.video !== 'none'
   // A game that comes back where it was is not started for the first time.
   if (outlook === undefined || (seen && ['pending', 'starting'].includes(outlook.state))) {
     return seen ? interruptedScreen(input) : waitingScreen(input)
   }
-  const { wakes, busy, ...text } = outlookWords(input.room, outlook, input.role === 'player')
+  const { wakes, busy, ...text } = formatWaitStatus(input.room, outlook, input.role === 'player')
   return screen(outlook.state === 'asleep' && !busy ? 'asleep' : 'waiting', {
     ...text,
     cover: seen ? 'veil' : 'full',

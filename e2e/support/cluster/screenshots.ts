@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a viewer sees: whether the picture moves on, and how much it changed.
+// What a viewer sees: whether the video advances, and how much it changed.
 
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
@@ -41,7 +41,7 @@ export async function framesDecoded(page: Page): Promise<number> {
 }
 
 /** Waits until the page has decoded `frames` more frames on the connection that it has then. */
-export async function pictureMoves(page: Page, deadlineMs: number, frames = 15): Promise<void> {
+export async function videoMoves(page: Page, deadlineMs: number, frames = 15): Promise<void> {
   let before = await framesDecoded(page)
   const moved = async (): Promise<boolean> => {
     const now = await framesDecoded(page)

@@ -2,7 +2,7 @@
 // What a dashboard is made of, and the forms that its queries have in common.
 
 /** One panel. */
-export interface PanelFacts {
+export interface PanelSpec {
   title: string
   /** What is seen, and when to worry. */
   text: string
@@ -15,22 +15,22 @@ export interface PanelFacts {
 }
 
 /** One dashboard. */
-export interface DashboardFacts {
+export interface DashboardSpec {
   /** Name of its file. */
   id: string
   title: string
   text: string
   variables: Readonly<Record<string, { label: string; query: string }>>
-  rows: Readonly<Record<string, readonly PanelFacts[]>>
+  rows: Readonly<Record<string, readonly PanelSpec[]>>
 }
 
 /** Choices of a dashboard on relays. */
-export const RELAY_VARIABLES: DashboardFacts['variables'] = {
+export const RELAY_VARIABLES: DashboardSpec['variables'] = {
   namespace: { label: 'Namespace', query: 'label_values(nestri_relay_rooms, namespace)' },
   pod: { label: 'Relay', query: 'label_values(nestri_relay_rooms{namespace=~"$namespace"}, pod)' },
 }
 /** Choices of a dashboard on operators. */
-export const OPERATOR_VARIABLES: DashboardFacts['variables'] = {
+export const OPERATOR_VARIABLES: DashboardSpec['variables'] = {
   job: { label: 'Operator', query: 'label_values(nestri_build_info, job)' },
 }
 
