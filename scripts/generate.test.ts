@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { parseAllDocuments } from 'yaml'
-import { readCrdSchema } from './crd.ts'
-import type { Schema } from './crd.ts'
+import { readCrdSchema } from './generate/crd.ts'
+import type { Schema } from './generate/crd.ts'
 import { driftedFiles, generated } from './generate.ts'
 
 const CRDS = new URL('../crds/', import.meta.url)

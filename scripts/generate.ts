@@ -3,14 +3,14 @@
 // wherever it stands. With --check it writes nothing and fails when a file differs from what would be written.
 
 import { readFileSync, writeFileSync } from 'node:fs'
-import { withImmutableFields } from './crd-immutable.ts'
-import { readCrdSchema } from './crd.ts'
-import { generateAlerts } from './gen-alerts.ts'
-import { generateChartReadme } from './gen-chart.ts'
-import { generateDashboards } from './gen-dashboards.ts'
-import type { ReasonCatalogue } from './gen-errors.ts'
-import { generateTypes } from './gen-types.ts'
-import { generateVersions } from './gen-versions.ts'
+import { withImmutableFields } from './generate/crd-immutable.ts'
+import { readCrdSchema } from './generate/crd.ts'
+import { generateAlerts } from './generate/alerts.ts'
+import { generateChartReadme } from './generate/chart.ts'
+import { generateDashboards } from './generate/dashboard-json.ts'
+import type { ReasonCatalogue } from './generate/errors.ts'
+import { generateTypes } from './generate/types.ts'
+import { generateVersions } from './generate/versions.ts'
 
 const ROOT = new URL('../', import.meta.url)
 
@@ -34,8 +34,8 @@ function generatedTypes(): Record<string, string> {
 
 /** The documents, by path. They come from tables that import the generated types, so they are loaded after those. */
 async function generatedDocs(): Promise<Record<string, string>> {
-  const { generateConfiguration } = await import('./gen-configuration.ts')
-  const { generateErrors } = await import('./gen-errors.ts')
+  const { generateConfiguration } = await import('./generate/configuration.ts')
+  const { generateErrors } = await import('./generate/errors.ts')
   return {
     'docs/configuration.md': generateConfiguration({
       room: readCrdSchema(new URL(ROOM_CRD, ROOT)),

@@ -1,4 +1,4 @@
-# Generated from scripts/gen-alerts.ts by npm run generate; do not edit.
+# Generated from scripts/generate/alerts.ts by npm run generate; do not edit.
 groups:
   - name: nestri
     rules:

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { DASHBOARDS } from './dashboards.ts'
-import { ALERTS, generateAlerts } from './gen-alerts.ts'
+import { ALERTS, generateAlerts } from './alerts.ts'
 
-const read = (path: string): string => readFileSync(new URL(`../docs/${path}`, import.meta.url), 'utf8')
+const read = (path: string): string => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8')
 
 const SECTIONS = [...read('runbook/alerts.md').matchAll(/^## (\w+)$/gm)].map(([, name = '']) => name)
 
@@ -21,7 +21,7 @@ test('every alert links to its section of the runbook', () => {
 test('the pages that released charts link to lead to the section of their alert', () => {
   const released = read('../e2e/released/b27c432/chart/nestri/files/alerts.yaml')
   const links = [...released.matchAll(/alert: (\w+)[^]*?runbook_url: RUNBOOK\/(\S+)/g)]
-  const pages = readdirSync(new URL('../docs/runbook', import.meta.url)).filter((file) => file.startsWith('alert-'))
+  const pages = readdirSync(new URL('../../docs/runbook', import.meta.url)).filter((file) => file.startsWith('alert-'))
   assert.deepEqual(pages.toSorted(), links.map(([, , page = '']) => page).toSorted())
   for (const [, name = '', page] of links) {
     assert.ok(SECTIONS.includes(name), name)

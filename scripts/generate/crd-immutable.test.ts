@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { withImmutableFields } from './crd-immutable.ts'
 import { readCrdSchema } from './crd.ts'
 
-const CRD = new URL('../crds/nestriroom.yaml', import.meta.url)
+const CRD = new URL('../../crds/nestriroom.yaml', import.meta.url)
 const TEXT = readFileSync(CRD, 'utf8')
 
 /** The lines that are generated for one more field in the list. */

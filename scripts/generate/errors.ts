@@ -2,7 +2,7 @@
 // Writes docs/errors.md from the error catalogue and from what the conditions of resources can say. Pure.
 
 import { ERRORS } from '@nestri/protocol'
-import { cell } from './gen-configuration.ts'
+import { cell } from './configuration.ts'
 
 /** What the conditions of a resource can say: by condition and reason. */
 export type ReasonCatalogue = Readonly<

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { withVersion } from './gen-versions.ts'
+import { withVersion } from './versions.ts'
 
 test('a version is replaced where it is ours, and nowhere else', () => {
   const chart = 'version: 0.1.0\nappVersion: 0.1.0\nkubeVersion: ">=1.33.0-0"\n'

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { generateChartReadme } from './gen-chart.ts'
+import { generateChartReadme } from './chart.ts'
 
 const VALUES = `# A header.
 

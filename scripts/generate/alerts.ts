@@ -131,5 +131,5 @@ export function generateAlerts(): string {
     annotations: { summary, description, runbook_url: `RUNBOOK/alerts.md#${name.toLowerCase()}` },
   }))
   const text = stringify({ groups: [{ name: 'nestri', rules }] }, { lineWidth: 0 })
-  return `# Generated from scripts/gen-alerts.ts by npm run generate; do not edit.\n${text}`
+  return `# Generated from scripts/generate/alerts.ts by npm run generate; do not edit.\n${text}`
 }
