@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks what the linter cannot see: the licence line of every source file, the length of C++ files, and that nothing
-// but streamer/src/native.ts loads the addon. Prints every problem and ends with 1 when there is one.
+// Checks what the linter cannot see: the licence line of every source file, the length of C++ files, the layout of
+// folders, and that only one file loads addons. Prints every problem and exits with 1 if there is one.
 
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { crowdedFolders, importCycles } from './checks/layout.mjs'
 import { projectFiles } from './project-files.mjs'
 import { root } from './setup/paths.mjs'
 
@@ -11,7 +12,7 @@ const LICENCE = 'SPDX-License-Identifier: Apache-2.0'
 const SOURCE = /\.(ts|mjs|js|cpp|hpp|h|c|css)$/
 const NATIVE = /\.(cpp|hpp|h|c)$/
 const MAX_NATIVE_LINES = 400
-const ADDON_LOADER = 'streamer/src/native.ts'
+const ADDON_LOADER = 'packages/native/src/load-addon.ts'
 
 /** Problems of one file, as sentences. */
 function problemsOf(file, text) {
@@ -29,8 +30,12 @@ function problemsOf(file, text) {
 }
 
 const files = projectFiles(SOURCE).filter((file) => !file.endsWith('.gen.ts'))
-const problems = await Promise.all(
-  files.map(async (file) => problemsOf(file, await readFile(join(root, file), 'utf8'))),
-)
-for (const problem of problems.flat()) process.stderr.write(`${problem}\n`)
-if (problems.flat().length > 0) process.exit(1)
+const folders = new Set(files.map(dirname))
+const sources = new Map(files.map((file) => [file, readFileSync(join(root, file), 'utf8')]))
+const problems = [
+  ...[...sources].flatMap(([file, text]) => problemsOf(file, text)),
+  ...crowdedFolders(projectFiles(/./).filter((file) => folders.has(dirname(file)))),
+  ...importCycles(sources),
+]
+for (const problem of problems) process.stderr.write(`${problem}\n`)
+if (problems.length > 0) process.exit(1)
