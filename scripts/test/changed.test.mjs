@@ -10,7 +10,7 @@ import test from 'node:test'
 import { affectedBy, changedSince } from './changed.mjs'
 
 const TESTS = {
-  protocol: 'packages/protocol/src/exit-status.test.ts',
+  protocol: 'packages/protocol/src/errors/exit-status.test.ts',
   relay: 'relay/test/admission.test.ts',
   streamer: 'streamer/test/relay-media.test.ts',
   native: 'streamer/native/tests',
@@ -24,7 +24,7 @@ const TESTS = {
 const ALL = Object.keys(TESTS).join(' ')
 
 for (const [path, expected] of [
-  ['packages/protocol/src/input.ts', ALL],
+  ['packages/protocol/src/messages/input.ts', ALL],
   ['package-lock.json', ALL],
   ['scripts/setup/steps.mjs', ALL],
   ['operator/src/main.ts', 'operator chart cluster images'],

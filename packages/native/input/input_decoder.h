@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decodes the binary input messages of the data channels. The format is written down in packages/protocol/src/input.ts;
-// the golden vectors in packages/protocol/src/golden/input.json are checked against both decoders. Pure; never
-// allocates.
+// Decodes the binary input messages of the data channels. The format is written down in
+// packages/protocol/src/messages/input.ts; the golden vectors in packages/protocol/src/golden/input.json are checked
+// against both decoders. Pure; never allocates.
 
 #pragma once
 
@@ -16,7 +16,7 @@
 
 namespace nestri {
 
-/// Keys and buttons that one snapshot can name (MAX_HELD_CODES of packages/protocol/src/limits.ts).
+/// Keys and buttons that one snapshot can name (MAX_HELD_CODES of packages/protocol/src/messages/limits.ts).
 inline constexpr size_t kMaxHeldCodes = 32;
 /// Longest text of one message, in bytes of UTF-8.
 inline constexpr size_t kMaxTextBytes = 1024;

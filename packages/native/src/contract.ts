@@ -8,7 +8,7 @@ import { MAX_MESSAGE_BYTES } from '@nestri/protocol'
 /** Longest line in either direction, in bytes: an offer with room to spare. Checked before JSON.parse. */
 export const MAX_LINE_BYTES: number = MAX_MESSAGE_BYTES
 
-/** Why a command was refused or failed: a code of packages/protocol/src/errors.ts or of `BrokenCommand`. */
+/** Why a command was refused or failed: a code of packages/protocol/src/errors/errors.ts or of `BrokenCommand`. */
 export interface Failure {
   code: string
   message: string

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws rows of the machine-readable frame clock. The format (48 cells of 16x16 pixels: 1010, 40 bits of value, four
-// check bits) is written down in packages/protocol/src/frame-clock.ts, which also reads it back. Pure functions of
-// their arguments.
+// check bits) is written down in packages/protocol/src/media/frame-clock.ts, which also reads it back. Pure functions
+// of their arguments.
 
 #pragma once
 

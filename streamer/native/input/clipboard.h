@@ -13,7 +13,7 @@
 namespace nestri {
 
 /// Longest text that is taken in or given out, in bytes of UTF-8 (MAX_CLIPBOARD_BYTES of
-/// packages/protocol/src/clipboard.ts).
+/// packages/protocol/src/messages/clipboard.ts).
 inline constexpr size_t kMostClipboardBytes = 128 * 1024;
 
 class Clipboard {

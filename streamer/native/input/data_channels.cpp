@@ -20,7 +20,7 @@ namespace nestri {
 namespace {
 
 constexpr size_t kEchoBytes = 8;
-/// First bytes of messages that are longer than an echo (packages/protocol/src/pad.ts and clipboard.ts).
+/// First bytes of messages that are longer than an echo (packages/protocol/src/messages/gamepad.ts and clipboard.ts).
 constexpr uint8_t kRumbleType = 1;
 constexpr uint8_t kClipboardType = 2;
 constexpr size_t kClipboardHeaderBytes = 10;

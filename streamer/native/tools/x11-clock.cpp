@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // nestri-x11-clock: the X11 program that tests and benchmarks stream. It fills the screen with game-like motion, draws
-// the frame clock in row 0 and the input that has reached it in the rows below (packages/protocol/src/frame-clock.ts),
-// and answers to a key or button at once, without waiting for its next frame.
+// the frame clock in row 0 and the input that has reached it in the rows below
+// (packages/protocol/src/media/frame-clock.ts), and answers to a key or button at once, without waiting for its next
+// frame.
 
 #include <X11/Xlib.h>
 #include <X11/Xutil.h>

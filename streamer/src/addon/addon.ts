@@ -101,7 +101,7 @@ export interface SessionOptions extends DirectOptions {
   audio: NativeAudio | null
   /** gst-launch text that plays a player's Opus where programs record, or empty: microphones are not allowed. */
   microphone: string
-  /** Ids of the RTP header extensions that are put on every video packet (packages/protocol/src/codecs.ts). */
+  /** Ids of the RTP header extensions that are put on every video packet (packages/protocol/src/media/codecs.ts). */
   extensions: { absCaptureTime: number; playoutDelay: number; mid: number }
   /** SCTP stream id of the frame echo channel, opened negotiated at start. */
   echoStreamId: number

@@ -5,7 +5,7 @@ import { count, name } from '@nestri/native'
 import * as v from 'valibot'
 
 export const captureSource = v.variant('kind', [
-  /** A test pattern that also draws the frame clock (packages/protocol/src/frame-clock.ts). */
+  /** A test pattern that also draws the frame clock (packages/protocol/src/media/frame-clock.ts). */
   v.object({ kind: v.literal('test') }),
   /** The screen of an X server, including the pointer. */
   v.object({ kind: v.literal('x11'), display: name }),

@@ -166,7 +166,7 @@ function failedProbe(error: unknown): ProbeResult {
   return { ok: false, reason, framesOut: 0, encodeMsP50: 0, caps: '', bytes: 0 }
 }
 
-/** Most rejections in a message, and the longest reason (packages/protocol/src/facts.ts). */
+/** Most rejections in a message, and the longest reason (packages/protocol/src/messages/room-info.ts). */
 const MAX_REJECTED = 32
 const MAX_REASON_CHARS = 500
 

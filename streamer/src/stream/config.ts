@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The streamer's configuration: the runner's variables (packages/protocol/src/streamer-env.ts), the equivalent flags,
+// The streamer's configuration: the runner's variables (packages/protocol/src/env/streamer-env.ts), the equivalent flags,
 // and properties of the machine. The only file here that reads process.env.
 
 import { availableParallelism } from 'node:os'

@@ -34,7 +34,7 @@ namespace {
 constexpr uint32_t kClockRate = 90'000;
 constexpr size_t kMaxPacketBytes = 1400;
 constexpr int64_t kTickNs = 20'000'000;
-// Ids of packages/protocol/src/codecs.ts.
+// Ids of packages/protocol/src/media/codecs.ts.
 constexpr uint8_t kMidId = 1;
 constexpr uint8_t kTransportCcId = 5;
 constexpr uint8_t kAbsCaptureTimeId = 7;

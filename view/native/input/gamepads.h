@@ -14,7 +14,7 @@ class Gamepads {
   Gamepads(InputSender& sender, Events events) : sender_(sender), events_(std::move(events)) {}
 
   void handle(const SDL_Event& event);
-  /// A message of packages/protocol/src/pad.ts, which all players get.
+  /// A message of packages/protocol/src/messages/gamepad.ts, which all players get.
   void rumble(std::span<const uint8_t> message, std::string_view viewer);
 
  private:

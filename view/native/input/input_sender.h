@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Encodes the player's input as the messages of packages/protocol/src/input.ts: accumulates motion, sends the pointer
-// position before each press, and repeats the held keys. The caller supplies time and channels. For one thread.
+// Encodes the player's input as the messages of packages/protocol/src/messages/input.ts: accumulates motion, sends the
+// pointer position before each press, and repeats the held keys. The caller supplies time and channels. For one thread.
 #pragma once
 
 #include "native/input/input_decoder.h"
@@ -14,7 +14,7 @@ namespace nestri::view {
 
 enum class Channel { input, motion };
 
-/// As packages/protocol/src/pad.ts has it.
+/// As packages/protocol/src/messages/gamepad.ts has it.
 struct GamepadState {
   uint16_t buttons = 0;
   std::array<int16_t, 4> sticks{};

@@ -129,7 +129,7 @@ void Connection::openChannels() {
     g_signal_emit_by_name(webrtc_.get(), "create-data-channel", label, options.get(), &raw);
     return ChannelPtr(raw);
   };
-  // As packages/protocol/src/signaling.ts has them.
+  // As packages/protocol/src/messages/signaling.ts has them.
   input_ = open("input", "id=100,ordered=true");
   motion_ = open("motion", "id=101,ordered=false,max-packet-lifetime=50");
   if (input_)

@@ -85,7 +85,7 @@ bool Controls::isShortcut(const SDL_Keysym& key) {
 void Controls::paste() {
   if (!rules_.sharesClipboard)
     return;
-  // MAX_CLIPBOARD_BYTES of packages/protocol/src/clipboard.ts.
+  // MAX_CLIPBOARD_BYTES of packages/protocol/src/messages/clipboard.ts.
   constexpr size_t mostBytes = 131'072;
   const CPtr<char, &SDL_free> text(SDL_GetClipboardText());
   if (std::string_view(text.get()).size() > mostBytes)

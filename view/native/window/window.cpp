@@ -161,7 +161,8 @@ void Window::onNewConnection() {
 }
 
 void Window::onMessage(Bytes message) {
-  // An echo has no type, and the others are longer (packages/protocol/src/input.ts, pad.ts and clipboard.ts).
+  // An echo has no type, and the others are longer (packages/protocol/src/messages/input.ts, gamepad.ts and
+  // clipboard.ts).
   if (message.size() == 8)
     meter_.onEcho(loadLe32(&message[0]), loadLe32(&message[4]));
   else if (message.size() > 8 && message[0] == 1)

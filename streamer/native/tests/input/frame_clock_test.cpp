@@ -21,7 +21,7 @@ std::string cellsText(uint64_t value) {
 }  // namespace
 
 TEST_CASE("the cells of a value are those of the TypeScript reader") {
-  // The same text stands in packages/protocol/src/frame-clock.test.ts.
+  // The same text stands in packages/protocol/src/media/frame-clock.test.ts.
   CHECK(cellsText(0x123456789A) == "101000010010001101000101011001111000100110101011");
   CHECK(cellsText(0) == "101000000000000000000000000000000000000000000000");
   CHECK(cellsText(kClockMask) == "101011111111111111111111111111111111111111110000");

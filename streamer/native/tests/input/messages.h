@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds input messages as packages/protocol/src/input.ts encodes them.
+// Builds input messages as packages/protocol/src/messages/input.ts encodes them.
 
 #pragma once
 
