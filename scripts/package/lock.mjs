@@ -4,7 +4,7 @@
 import { resolveName } from '../images/packages.mjs'
 
 /** Packages that only development names, and that the set-up needs all the same: headers for the addon, and a test of the worker. */
-const ALSO_NEEDED = { streamer: ['node-addon-api', 'node-api-headers'], relay: ['node-datachannel'] }
+const ALSO_NEEDED = { 'packages/native': ['node-addon-api', 'node-api-headers'], relay: ['node-datachannel'] }
 
 /**
  * A package.json for the installed program, as it is written and as the lock file has it.
