@@ -11,6 +11,8 @@ const ROOM = ['streamer', 'relay', 'web']
 const MANIFESTS = ['charts', 'crds', 'examples']
 /** What the tests of a folder start or read without importing it. The first folder that contains the test counts. */
 const USES = [
+  // One of them decodes our x264's slices with the window's decoder.
+  ['streamer/native/tests', ['view']],
   ['streamer/test', ['relay', 'images']],
   ['relay/test', ['web', 'charts', 'e2e/released']],
   ['operator/test', ['relay', 'e2e/released', ...MANIFESTS]],

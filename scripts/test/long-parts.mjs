@@ -10,6 +10,12 @@ import { SLOW } from './slow.mjs'
 const MINUTE_MS = 60_000
 const TOOLS = ['helm3', 'kubeconform', 'kube-linter', 'kube-score', 'kube-router']
 const program = (name, ...args) => [process.execPath, join(root, 'scripts', name), ...args]
+const tools = (...names) => [
+  node24,
+  '--disable-warning=ExperimentalWarning',
+  ...ownProgram('tools/cluster/src/tools/main'),
+  ...names,
+]
 const journeys = (names) => program('e2e.mjs', '--long', '--name', 'long', '--only', names)
 const tests = (files, atOnce = 1) => ({ files, atOnce, timeoutMs: 30 * MINUTE_MS, fileDeadlineMs: 40 * MINUTE_MS })
 
@@ -99,9 +105,7 @@ export const parts = [
   {
     name: 'tools',
     what: 'builds an older Helm, manifest checkers, and a network policy controller',
-    commands: [
-      [node24, '--disable-warning=ExperimentalWarning', ...ownProgram('tools/cluster/src/tools/main'), ...TOOLS],
-    ],
+    commands: [tools(...TOOLS)],
   },
   {
     name: 'chart',
@@ -123,7 +127,8 @@ export const parts = [
     name: 'upgrade',
     group: 'cluster',
     what: 'an upgrade from the images of 0.1.0 and back, and enforced network policies',
-    commands: [journeys('from-release,network')],
+    // Compiling kube-router inside the journey would use up that test's deadline.
+    commands: [tools('kube-router'), journeys('from-release,network')],
   },
   {
     name: 'desktops',
