@@ -92,10 +92,7 @@ describe('rooms with a GPU', async () => {
         )
       }
       const unused = await roomSays(suite, NAMESPACE, 'first', { type: 'GPUUsed', reason: 'EncodedOnCPU' })
-      assert.match(
-        unused.message ?? '',
-        /example\.com\/resource is reserved, but nestrix264enc encodes on the processor: \w/,
-      )
+      assert.match(unused.message ?? '', /example\.com\/resource is reserved, but nestrix264enc encodes on the CPU: \w/)
       assert.deepEqual(seen.toSorted(), ['Dev-1', 'Dev-2'], 'one device each, and not the same')
 
       await applyRooms(['third'], 'extendedResource')

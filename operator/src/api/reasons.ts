@@ -257,7 +257,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     Live: ok('media flows from the runner to the relay'),
     WaitingForMedia: wait('no media flows yet{detail}'),
     VideoStalled: fault(
-      'the picture stands still: {detail}',
+      'the video has stalled: {detail}',
       'The runner recovers within 20 s or is replaced. If this continues, run: kubectl logs {pod} -n {namespace}.',
     ),
     EncoderUnavailable: fault(
@@ -270,8 +270,8 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
   },
   GPUUsed: {
     Used: ok('the GPU does all that the spec asks of it'),
-    DrawnOnCPU: fault('{resource} is reserved, but the processor draws the game', UNUSED_GPU),
-    EncodedOnCPU: fault('{resource} is reserved, but {encoder} encodes on the processor: {detail}', UNUSED_GPU),
+    DrawnOnCPU: fault('{resource} is reserved, but the game is rendered on the CPU', UNUSED_GPU),
+    EncodedOnCPU: fault('{resource} is reserved, but {encoder} encodes on the CPU: {detail}', UNUSED_GPU),
     NotKnown: { status: 'Unknown', message: 'no runner with a GPU streams', hint: '' },
   },
   Suspended: {

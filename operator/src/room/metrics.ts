@@ -46,7 +46,7 @@ export function observeRooms(registry: Registry, rooms: Informer<Room>): void {
   })
   const started = new Histogram({
     name: 'nestri_room_start_duration_seconds',
-    help: 'Time from the start of the runner to its first picture at the relay, to the second',
+    help: 'Time from the start of the runner to its first frame at the relay, to the second',
     buckets: START_BUCKETS_SECONDS,
     registers,
   })

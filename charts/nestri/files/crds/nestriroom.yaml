@@ -310,7 +310,7 @@ spec:
                       maximum: 7680
                       multipleOf: 2
                       default: 1280
-                      description: Width of the desktop and of the picture; even, because 4:2:0 video halves it.
+                      description: Width of the desktop and of the video; even, because 4:2:0 video halves it.
                     heightPixels:
                       type: integer
                       format: int32
@@ -318,7 +318,7 @@ spec:
                       maximum: 4320
                       multipleOf: 2
                       default: 720
-                      description: Height of the desktop and of the picture; even, because 4:2:0 video halves it.
+                      description: Height of the desktop and of the video; even, because 4:2:0 video halves it.
                     framerate:
                       type: integer
                       format: int32
@@ -407,7 +407,7 @@ spec:
                       minimum: 0
                       maximum: 60
                       default: 0
-                      description: Time between periodic key frames. 0 makes them only on demand, when a viewer joins or loses a picture.
+                      description: Time between periodic key frames. 0 makes them only on demand, when a viewer joins or loses a frame.
                 audio:
                   type: object
                   default: {}
@@ -620,7 +620,7 @@ spec:
                       minimum: 0
                       maximum: 604800
                       default: 900
-                      description: How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it.
+                      description: How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it.
                     spectatorTimeoutSeconds:
                       type: integer
                       format: int32
@@ -879,13 +879,13 @@ spec:
                   properties:
                     name: {type: string, maxLength: 64, description: "GStreamer element."}
                     codec: {type: string, maxLength: 16, description: "Codec."}
-                    zeroCopy: {type: boolean, description: "Whether no frame was copied by the processor on its way."}
+                    zeroCopy: {type: boolean, description: "Whether no frame was copied by the CPU on its way."}
                     copies:
                       type: array
                       maxItems: 8
                       items: {type: string, maxLength: 64}
-                      description: "Stages in which the processor copies every frame."
-                    capture: {type: string, maxLength: 16, description: "Where the picture comes from."}
+                      description: "Stages in which the CPU copies every frame."
+                    capture: {type: string, maxLength: 16, description: "Where the video comes from."}
                     renderer: {type: string, maxLength: 500, description: "What draws the desktop: a GPU in the words of its driver, or software."}
                     fallbackReason: {type: string, maxLength: 500, description: "Why the wanted encoder was not used."}
                 participants:

@@ -28,7 +28,10 @@ function playing(encoder: Encoder, spec: Parameters<typeof aRoom>[0] = {}, vendo
 
 test('a GPU that is reserved and draws nothing is told with what its vendor needs, and the room plays', () => {
   const plan = decide(playing({ renderer: 'software' }))
-  assert.match(condition(plan, 'GPUUsed').message ?? '', /^nvidia\.com\/gpu is reserved, .* draws .*RuntimeClass/)
+  assert.match(
+    condition(plan, 'GPUUsed').message ?? '',
+    /^nvidia\.com\/gpu is reserved, .* rendered on the CPU.*RuntimeClass/,
+  )
   assert.equal(condition(plan, 'Ready').status, 'True')
   assert.ok(plan.events.some(({ type, reason }) => type === 'Warning' && reason === 'DrawnOnCPU'))
   const amd = decide(playing({ renderer: 'software' }, {}, 'amd'))
@@ -37,7 +40,7 @@ test('a GPU that is reserved and draws nothing is told with what its vendor need
 
 test('a GPU that draws and does not encode is told with the reason', () => {
   const plan = decide(playing({ renderer: 'NVIDIA A100', fallbackReason: 'it has no NVENC' }))
-  assert.match(condition(plan, 'GPUUsed').message ?? '', /x264enc encodes on the processor: it has no NVENC/)
+  assert.match(condition(plan, 'GPUUsed').message ?? '', /x264enc encodes on the CPU: it has no NVENC/)
 })
 
 test('what the spec leaves to the processor is no fault', () => {

@@ -112,7 +112,7 @@ test('a picture that stands still is told as VideoStalled', () => {
     pod: aPod(running()),
     info: aRoomInfo({ state: 'waiting', code: 'stalled', reason: 'no picture for 5 s at stage encoder' }),
   })
-  assert.match(condition(plan, 'Streaming').message ?? '', /stands still: no picture for 5 s/)
+  assert.match(condition(plan, 'Streaming').message ?? '', /has stalled: no picture for 5 s/)
 })
 
 test('facts of an earlier incarnation are not those of this one', () => {

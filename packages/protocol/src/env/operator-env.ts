@@ -69,7 +69,7 @@ export const operatorEnv = {
   }),
   imageArchitecture: textVariable({
     name: 'NESTRI_IMAGE_ARCHITECTURE',
-    description: 'Processor that these images are built for; their pods stay on such nodes. Not set: any.',
+    description: 'CPU architecture that these images are built for; their pods stay on such nodes. Not set: any.',
     default: '',
     pattern: /^(amd64|arm64)$/,
     expected: 'amd64 or arm64',

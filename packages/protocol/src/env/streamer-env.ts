@@ -22,7 +22,7 @@ export interface Resolution {
 
 const resolutionVariable: Variable<Resolution> = {
   name: 'RESOLUTION',
-  description: 'Size of the desktop and of the picture.',
+  description: 'Size of the desktop and of the video.',
   unit: 'px',
   default: { widthPx: display.widthPixels, heightPx: display.heightPixels },
   expected: 'WIDTHxHEIGHT, even, from 320x240 to 7680x4320',

@@ -137,11 +137,11 @@ export interface RoomStatusEncoder {
   name?: string
   /** Codec. Range: at most 16 characters. */
   codec?: string
-  /** Whether no frame was copied by the processor on its way. */
+  /** Whether no frame was copied by the CPU on its way. */
   zeroCopy?: boolean
-  /** Stages in which the processor copies every frame. Range: at most 8 items. */
+  /** Stages in which the CPU copies every frame. Range: at most 8 items. */
   copies?: string[]
-  /** Where the picture comes from. Range: at most 16 characters. */
+  /** Where the video comes from. Range: at most 16 characters. */
   capture?: string
   /** What draws the desktop: a GPU in the words of its driver, or software. Range: at most 500 characters. */
   renderer?: string
@@ -352,7 +352,7 @@ export interface RoomSessionInput {
   visibility?: 'private' | 'public'
   /** Raising it revokes all earlier links and disconnects their viewers. Range: 0 to 2147483647. Default: 0. */
   accessGeneration?: number
-  /** How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
+  /** How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds?: number
   /** How long a room on a cluster may have spectators but no player before it is suspended; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
   spectatorTimeoutSeconds?: number
@@ -462,7 +462,7 @@ export interface RoomVideoInput {
   minBitrateKbps?: number
   /** What the encoder is optimised for. Default: "lowest-latency". */
   latencyControl?: 'lowest-latency' | 'highest-quality'
-  /** Time between periodic key frames. 0 makes them only on demand, when a viewer joins or loses a picture. Unit: s. Range: 0 to 60. Default: 0. */
+  /** Time between periodic key frames. 0 makes them only on demand, when a viewer joins or loses a frame. Unit: s. Range: 0 to 60. Default: 0. */
   keyframeIntervalSeconds?: number
 }
 
@@ -478,9 +478,9 @@ export interface RoomVideoEncoderInput {
 
 /** Size and rate of the picture. */
 export interface RoomDisplayInput {
-  /** Width of the desktop and of the picture; even, because 4:2:0 video halves it. Unit: px. Range: 320 to 7680, a multiple of 2. Default: 1280. */
+  /** Width of the desktop and of the video; even, because 4:2:0 video halves it. Unit: px. Range: 320 to 7680, a multiple of 2. Default: 1280. */
   widthPixels?: number
-  /** Height of the desktop and of the picture; even, because 4:2:0 video halves it. Unit: px. Range: 240 to 4320, a multiple of 2. Default: 720. */
+  /** Height of the desktop and of the video; even, because 4:2:0 video halves it. Unit: px. Range: 240 to 4320, a multiple of 2. Default: 720. */
   heightPixels?: number
   /** Frames per second. Unit: frames/s. Range: 5 to 240. Default: 60. */
   framerate?: number
@@ -663,7 +663,7 @@ export interface RoomSession {
   visibility: 'private' | 'public'
   /** Raising it revokes all earlier links and disconnects their viewers. Range: 0 to 2147483647. Default: 0. */
   accessGeneration: number
-  /** How long a room on a cluster may have no viewers, or no picture, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
+  /** How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds: number
   /** How long a room on a cluster may have spectators but no player before it is suspended; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
   spectatorTimeoutSeconds: number
@@ -773,7 +773,7 @@ export interface RoomVideo {
   minBitrateKbps: number
   /** What the encoder is optimised for. Default: "lowest-latency". */
   latencyControl: 'lowest-latency' | 'highest-quality'
-  /** Time between periodic key frames. 0 makes them only on demand, when a viewer joins or loses a picture. Unit: s. Range: 0 to 60. Default: 0. */
+  /** Time between periodic key frames. 0 makes them only on demand, when a viewer joins or loses a frame. Unit: s. Range: 0 to 60. Default: 0. */
   keyframeIntervalSeconds: number
 }
 
@@ -789,9 +789,9 @@ export interface RoomVideoEncoder {
 
 /** Size and rate of the picture. */
 export interface RoomDisplay {
-  /** Width of the desktop and of the picture; even, because 4:2:0 video halves it. Unit: px. Range: 320 to 7680, a multiple of 2. Default: 1280. */
+  /** Width of the desktop and of the video; even, because 4:2:0 video halves it. Unit: px. Range: 320 to 7680, a multiple of 2. Default: 1280. */
   widthPixels: number
-  /** Height of the desktop and of the picture; even, because 4:2:0 video halves it. Unit: px. Range: 240 to 4320, a multiple of 2. Default: 720. */
+  /** Height of the desktop and of the video; even, because 4:2:0 video halves it. Unit: px. Range: 240 to 4320, a multiple of 2. Default: 720. */
   heightPixels: number
   /** Frames per second. Unit: frames/s. Range: 5 to 240. Default: 60. */
   framerate: number
