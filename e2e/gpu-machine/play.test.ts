@@ -105,8 +105,12 @@ describe('a machine with a GPU', () => {
       what: 'a readable picture',
       deadlineMs: 60_000,
     })
-    await page.keyboard.press('KeyW')
+    // The page takes the keyboard some time after the click, and the machine's input channel may open after its video. A held
+    // key is repeated until it arrives.
+    await page.locator('[data-engaged="true"]').waitFor()
+    await page.keyboard.down('KeyW')
     await waitFor(async () => (await receivedInput(page))?.code === 17, { what: 'the key W', deadlineMs: 30_000 })
+    await page.keyboard.up('KeyW')
     const { renderer = '', capture, memory, copies } = (await relay.room('clock'))?.encoder ?? {}
     assert.match(
       renderer,
