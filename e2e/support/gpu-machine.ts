@@ -192,6 +192,12 @@ const ENVIRONMENT = {
 /** As a pod runs: user 1000 with the group of its device. */
 const AS_USER = ['setpriv', '--reuid=1000', '--regid=1000', '--groups=render,video']
 
+/**
+ * Node strips types with WebAssembly. Under QEMU's emulation, V8 sometimes aborts in Runtime_WasmTriggerTierUp when it starts
+ * to optimize that code. So the code stays unoptimized, and the tests run in the one process that has this flag.
+ */
+const WITHOUT_WASM_TIER_UP = ['--liftoff-only', '--test-isolation=none']
+
 interface InsideResult {
   name: string
   skipped: boolean
@@ -208,13 +214,15 @@ export async function testInside(
 ): Promise<void> {
   const reporter = `--test-reporter=${PROJECT}/scripts/test/lines-reporter.mjs`
   // Everything there takes ten times as long.
-  const flags = ['--conditions=source', '--test', '--test-concurrency=1', '--test-timeout=300000', reporter]
-  const command = ['node', ...flags, `--test-name-pattern=${named.source}`, ...files]
+  const flags = ['--conditions=source', '--test', '--test-timeout=300000', reporter]
+  const command = ['node', ...WITHOUT_WASM_TIER_UP, ...flags, `--test-name-pattern=${named.source}`, ...files]
   const job = machine.start(command, { ...options, cwd: PROJECT })
-  await job.ended
+  const { code, signal } = await job.ended
   const lines = job.output().split('\n')
   const results = lines.filter((line) => line.startsWith('{"name":')).map((line) => JSON.parse(line) as InsideResult)
-  if (results.length === 0) throw new Error(`no test was run:\n${lines.slice(-40).join('\n')}`)
+  if (results.length === 0 || (code !== 0 && results.every(({ error }) => error === undefined))) {
+    throw new Error(`node ended with ${signal ?? code} after ${results.length} tests:\n${lines.slice(-60).join('\n')}`)
+  }
   for (const { name, skipped, error, ms } of results) {
     await t.test(`${name} (${(ms / 1000).toFixed(1)} s in the machine)`, { skip: skipped }, () => {
       if (error !== undefined) throw new Error(error)
