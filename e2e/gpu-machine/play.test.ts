@@ -146,7 +146,10 @@ describe('a machine with a GPU', () => {
 
   test('what games and players may count on', async (t) => {
     // The others are run in the same system without the machine, where they take seconds.
-    await testInside(t, machine, { files: ['streamer/test/desktop.test.ts'], named: /German keyboard|frames go on/ })
+    await testInside(t, machine, {
+      files: ['streamer/test/desktop.test.ts'],
+      named: /virgl.*(German keyboard|frames go on)/,
+    })
   })
 
   test('its kernel makes the same pads as the room does', async (t) => {

@@ -46,12 +46,24 @@ export interface TestDesktop extends AsyncDisposable {
   click: (x: number, y: number) => void
 }
 
+/** Passes the GPU machine's V8 flag on to a child (e2e/support/gpu-machine.ts says why). NODE_OPTIONS does not take it as it is. */
+const WASM_FLAGS = process.execArgv.includes('--liftoff-only')
+  ? {
+      NODE_OPTIONS:
+        "--import=data:text/javascript,process.getBuiltinModule('v8').setFlagsFromString('--no-wasm-dynamic-tiering%20--no-wasm-tier-up')",
+    }
+  : {}
+
 /** The desktops that this machine can have: Xvfb with a window manager, and labwc where that is installed. */
 export async function desktopKinds(): Promise<DesktopKind[]> {
   const env = ordinaryEnv()
   if (findProgram('labwc', env['PATH'] ?? '') === undefined) return [{ kind: 'xvfb' }]
   const preference = { gpuMode: 'shared', gpuVendor: 'auto', gpuName: '', gpuIndex: -1, gpuCardPath: '' } as const
-  const { gpu } = await chooseGpu(listGpus(), preference, async (node) => await tryRenderNode(node, env))
+  const { gpu } = await chooseGpu(
+    listGpus(),
+    preference,
+    async (node) => await tryRenderNode(node, { ...env, ...WASM_FLAGS }),
+  )
   return gpu === undefined ? [{ kind: 'xvfb' }, { kind: 'labwc' }] : [{ kind: 'labwc', gpu }]
 }
 
