@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { node24, root } from './setup/paths.mjs'
 import { duration } from './setup/progress.mjs'
-import { affectedBy, changedSince } from './test/changed.mjs'
+import { affectedBy, changedOrExit } from './test/changed.mjs'
 import { endCurrent, runPhase } from './test/run-phase.mjs'
 import { narrow } from './test/select.mjs'
 import { runsInCi } from './test/slow.mjs'
@@ -67,15 +67,6 @@ function wrong(problem) {
   process.exit(64)
 }
 
-function selectChanged(revision) {
-  try {
-    return affectedBy(changedSince(revision))
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error
-    return wrong(error.message)
-  }
-}
-
 function parseArguments(args) {
   const options = { long: false, keep: false, build: false, machine: false, name: 'e2e', files: [] }
   const add = (text = '') => {
@@ -97,7 +88,7 @@ function parseArguments(args) {
     } else if (['--long', '--keep', '--build'].includes(arg)) options[arg.slice(2)] = true
     else if (arg === '--ci') Object.assign(options, { ci: true, selects: runsInCi })
     else if (arg === '--changed')
-      options.selects = selectChanged(args[index + 1]?.startsWith('-') ? undefined : args[++index])
+      options.selects = affectedBy(changedOrExit(args[index + 1]?.startsWith('-') ? undefined : args[++index], wrong))
     else if (arg === '--only') add(args[++index])
     else if (arg === '--name') options.name = args[++index] ?? wrong('--name wants a name')
     else if (arg.startsWith('-')) wrong(`${arg} is not an option`)

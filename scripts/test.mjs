@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { root } from './setup/paths.mjs'
-import { affectedBy, changedSince } from './test/changed.mjs'
+import { affectedBy, changedOrExit } from './test/changed.mjs'
 import { phases, SHORT_RUN, SMOKE, stepsFor } from './test/phases.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
@@ -73,13 +73,7 @@ function phasesNamed({ all, changed, ci, long, only }) {
 
 /** The phases that a change affects, then `npm run e2e`, which makes the same choice among its own. */
 function affected(named, { revision, only }) {
-  let changed = []
-  try {
-    changed = changedSince(revision)
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error
-    wrong(error.message)
-  }
+  const changed = changedOrExit(revision, wrong)
   process.stdout.write(`${changed.length} files have changed\n`)
   const command = [process.execPath, join(root, 'scripts', 'e2e.mjs'), '--changed', ...(revision ? [revision] : [])]
   const e2e = { name: 'e2e', what: 'the affected tests of npm run e2e', deadlineMs: E2E_WITHIN_MS, commands: [command] }

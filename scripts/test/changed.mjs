@@ -81,6 +81,21 @@ export function affectedBy(changed) {
 }
 
 /**
+ * `changedSince` for a command's `--changed [REV]`.
+ * @param {string | undefined} revision
+ * @param {(problem: string) => never} wrong reports a mistake in the command line and exits
+ * @returns {string[]}
+ */
+export function changedOrExit(revision, wrong) {
+  try {
+    return changedSince(revision)
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    return wrong(error.message)
+  }
+}
+
+/**
  * The files that differ from where HEAD branched off `revision`, including uncommitted and new ones.
  * @param {string} [revision] default: origin/main, or main if there is no such remote
  * @param {string} [clone]
