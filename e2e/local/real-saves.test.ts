@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { environmentOf, listProcesses, waitFor } from '@nestri/runtime'
-import { baseEnv, clockRoom, LONG, ROOT, startProgram } from '../support/index.ts'
+import { baseEnv, CACHE, clockRoom, LONG, ROOT, startProgram } from '../support/index.ts'
 import type { Program } from '../support/index.ts'
 import { copyGames, installPackages, realGames } from '../support/real-games.ts'
 
@@ -39,9 +39,7 @@ describe('real games', { skip: !LONG && 'they are installed for npm run verify:l
     const file = join(mkdtempSync(join(folder, 'room-')), 'room.yaml')
     writeFileSync(file, clockRoom('game', `${SMALL}${spec}`, command))
     const args = ['--prefix', ROOT, '--no-update-notifier', 'start', '--', file, '--port', '0']
-    const cache =
-      baseEnv()['NESTRI_CACHE'] ?? join(baseEnv()['XDG_CACHE_HOME'] ?? `${baseEnv()['HOME']}/.cache`, 'nestri')
-    const env = { HOME: home, NESTRI_CACHE: cache, NESTRI_SKIP_SETUP: '1', NESTRI_WORKERS: '1' }
+    const env = { HOME: home, NESTRI_CACHE: CACHE, NESTRI_SKIP_SETUP: '1', NESTRI_WORKERS: '1' }
     return startProgram({ name: 'npm', command: 'npm', args, env })
   }
 

@@ -10,7 +10,7 @@ import { promisify } from 'node:util'
 import { startSimulatedCluster } from '@nestri/cluster'
 import type { SimulatedCluster } from '@nestri/cluster'
 import { waitFor } from '@nestri/runtime'
-import { baseEnv, NODE, ROOT } from '../support/config.ts'
+import { baseEnv, CACHE, NODE, ROOT } from '../support/config.ts'
 
 const WITHIN_MS = 180_000
 const GAMES = '/apis/nestri.io/v1alpha1/namespaces/games'
@@ -24,7 +24,12 @@ after(async () => await cluster[Symbol.asyncDispose]())
 
 /** Runs `npm run up` or `npm run down` with KUBECONFIG set, after the set-up. */
 async function run(...args: string[]): Promise<{ stdout: string; stderr: string }> {
-  const env = { ...baseEnv(), NESTRI_SKIP_SETUP: '1', KUBECONFIG: await cluster.api.kubeconfigFile() }
+  const env = {
+    ...baseEnv(),
+    NESTRI_CACHE: CACHE,
+    NESTRI_SKIP_SETUP: '1',
+    KUBECONFIG: await cluster.api.kubeconfigFile(),
+  }
   return await promisify(execFile)(NODE, [join(ROOT, 'scripts', 'up.mjs'), ...args], { env, timeout: WITHIN_MS })
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where things are, and the environment that every program of a journey starts from.
 
+import { homedir } from 'node:os'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The repository's root. */
@@ -18,9 +20,13 @@ export const FIREFOX: string = process.env['FIREFOX'] ?? '/usr/bin/firefox-esr'
 /** The addon's X11 program that draws the frame clock and the last key. */
 export const X11_CLOCK: string = `${ROOT}streamer/native/build/nestri-x11-clock`
 
+/** The set-up's cache, for tests that start a script. Relay and runner refuse NESTRI_CACHE as an unknown name. */
+export const CACHE: string =
+  process.env['NESTRI_CACHE'] || join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'nestri')
+
 /** What a child gets from our own environment; everything else is given explicitly. */
 export function baseEnv(): Record<string, string> {
-  const ours = ['MEDIASOUP_WORKER_BIN', 'NESTRI_CACHE', 'NODE_COMPILE_CACHE']
+  const ours = ['MEDIASOUP_WORKER_BIN', 'NODE_COMPILE_CACHE']
   const kept = ['PATH', 'HOME', 'LANG', 'XDG_CACHE_HOME', 'TMPDIR', ...ours]
   return Object.fromEntries(
     kept.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])),
