@@ -32,7 +32,7 @@ async function playAndRemove(nestri: string, home: string): Promise<void> {
   // The cache is that of this machine: its media worker takes minutes to build.
   const env = { ...inherited, XDG_DATA_HOME: home, XDG_RUNTIME_DIR: folder }
   const out: string[] = []
-  const room = spawnChild({
+  await using room = spawnChild({
     name: 'nestri',
     command: nestri,
     args: ['start', '--port', '0', join(ROOT, 'examples/test-pattern.yaml')],
