@@ -16,18 +16,18 @@ const RELEASES = ['bookworm', 'trixie']
 const WHO = ['root', 'user']
 const USAGE = `Usage: npm run test:fresh-debian -- [RELEASE] [root|user] [--cold]
 
-Types \`npm start\` and then \`npm test\` in a new Debian, as root and as an ordinary user. Only tests that use the native
-build run. Needs root. RELEASE is ${RELEASES.join(' or ')}; default: both.
+Types \`npm start\` and then \`npm test\` in a new Debian, as root and as an ordinary user, who runs only tests of the
+native build. Needs root. RELEASE is ${RELEASES.join(' or ')}; default: both.
 
   --cold   times the first \`npm start\` alone, with nothing cached. MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 has the
            media worker compiled where it could be downloaded.
 `
 /**
- * Those for which the addon is built: a room with the X11 program that tests stream, and the C++ under sanitizers, to which
- * it is all the same who compiles it.
+ * The README's command, whose time here is that of a first run. Then the tests for which the addon is built: a room with the
+ * X11 test program, and the C++ under sanitizers. Who runs them matters only for the room.
  */
 const TESTS = {
-  root: ['npm test -- --only sockets streamer/test/runner.test.ts', 'npm test -- --only native'],
+  root: ['npm test', 'npm test -- --only sockets streamer/test/runner.test.ts', 'npm test -- --only native'],
   user: ['npm test -- --only sockets streamer/test/runner.test.ts'],
 }
 /** Everything that the set-up compiles, on a slow machine. */
