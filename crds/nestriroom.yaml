@@ -223,7 +223,7 @@ spec:
                   description: True ends the runner and keeps the saved games; false starts it again.
                 flavor:
                   type: string
-                  enum: [demo, custom, steam, heroic, lutris]
+                  enum: [demo, custom, steam, heroic, lutris, retroarch]
                   default: demo
                   description: What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand.
                 capture:
@@ -252,6 +252,25 @@ spec:
                       default: []
                       items: {type: string, maxLength: 1024}
                       description: Program and arguments, without a shell. Empty uses the flavor's own command.
+                    workingDirectory:
+                      type: string
+                      maxLength: 1024
+                      pattern: ^[^\x00-\x1f]*$
+                      default: ""
+                      description: Folder in which the game starts, for games that open their files by relative paths. Empty is the home folder.
+                    onExit:
+                      type: string
+                      enum: [restart, end]
+                      default: restart
+                      description: What happens when the game quits. end ends the room; on a cluster it is suspended.
+                    allowSandbox:
+                      type: boolean
+                      default: false
+                      description: Whether the game may build a sandbox of its own, as Proton does in Heroic and Lutris. Such a pod does not pass Pod Security restricted. The flavor steam always may.
+                    acceptSteamLicense:
+                      type: boolean
+                      default: false
+                      description: Whether you accept Steam's licence, so that its installer does not ask in the room.
                     env:
                       type: array
                       maxItems: 64
@@ -326,6 +345,17 @@ spec:
                       maximum: 240
                       default: 60
                       description: Frames per second.
+                    refreshRateHz:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 500
+                      default: 0
+                      description: Refresh rate of the desktop, for games whose speed depends on vertical sync. 0 chooses it from framerate.
+                    followPlayer:
+                      type: boolean
+                      default: false
+                      description: Whether desktop and video take the size and shape of the first player's window, with at most widthPixels times heightPixels pixels.
                 video:
                   type: object
                   default: {}
@@ -449,9 +479,9 @@ spec:
                     channels:
                       type: integer
                       format: int32
-                      enum: [1, 2]
+                      enum: [1, 2, 6]
                       default: 2
-                      description: Audio channels.
+                      description: Audio channels; 6 is 5.1 sound.
                 pipeline:
                   type: object
                   default: {}
@@ -805,6 +835,13 @@ spec:
                   default: {}
                   description: How input reaches the game.
                   properties:
+                    gamepads:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 16
+                      default: 1
+                      description: How many gamepads are plugged in before the game starts, for games that look for them only once. Players' gamepads take them over; further ones are plugged in as they come.
                     uinput:
                       type: boolean
                       default: true

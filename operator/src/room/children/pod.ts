@@ -290,25 +290,31 @@ export function specDigest({ spec }: Room): string {
   // Bitrates are the relay's to steer, and a volume grows under the runner.
   const fixedVideo = { ...video, bitrateKbps: 0, maxBitrateKbps: 0, minBitrateKbps: 0 }
   const saves = { ...storage.saves, size: '', retain: true }
-  // Settings that are younger than rooms are left out where they say what was so before: an upgrade starts nothing anew.
-  const { microphone, ...knownAudio } = audio
-  const { uinput, keyboardLayout, clipboard } = input
+  // Fields that were added after the first release count only if they are set, so that an upgrade restarts no runner.
+  const defaults = NESTRI_ROOM_DEFAULT_SPEC
+  const { uinput, keyboardLayout, clipboard, gamepads } = input
   const parts = {
     flavor,
     capture,
-    runner,
-    display,
+    runner: unlessDefault(runner, defaults.runner, [
+      'workingDirectory',
+      'onExit',
+      'allowSandbox',
+      'acceptSteamLicense',
+    ]),
+    display: unlessDefault(display, defaults.display, ['refreshRateHz', 'followPlayer']),
     fixedVideo,
-    audio: microphone ? audio : knownAudio,
+    audio: unlessDefault(audio, defaults.audio, ['microphone']),
     pipeline,
     gpu,
     scheduling,
     resources,
-    input: {
-      uinput,
-      ...(keyboardLayout !== 'us' && { keyboardLayout }),
-      ...(!clipboard && { clipboard }),
-    },
+    // The order of keys is part of the digest.
+    input: unlessDefault({ uinput, keyboardLayout, clipboard, gamepads }, defaults.input, [
+      'keyboardLayout',
+      'clipboard',
+      'gamepads',
+    ]),
     saves,
     ...(storage.home !== undefined && { home: storage.home.name }),
     ...(spec.pod !== undefined && { pod: spec.pod }),
@@ -317,4 +323,10 @@ export function specDigest({ spec }: Room): string {
     .update(JSON.stringify({ ...parts, library: storage.library }))
     .digest('hex')
     .slice(0, 16)
+}
+
+/** `values` without those of `keys` that have their default. */
+function unlessDefault<T extends object>(values: T, defaults: T, keys: readonly (keyof T)[]): Partial<T> {
+  const isLeftOut = (key: keyof T): boolean => keys.includes(key) && values[key] === defaults[key]
+  return Object.fromEntries(Object.entries(values).filter(([key]) => !isLeftOut(key as keyof T))) as Partial<T>
 }

@@ -7,6 +7,7 @@ import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
 import { parseCommand, quoteCommand } from './command-line.ts'
 import { booleanVariable, choiceVariable, enumVariable, integerVariable, textVariable, logVariables } from './env.ts'
 import type { EnvValues, Variable } from './env.ts'
+import { gameVariables } from './streamer-game-env.ts'
 import { lifecycleVariables } from './streamer-lifecycle-env.ts'
 import { STUN_PORT, STUN_SERVER } from './stun.ts'
 
@@ -99,10 +100,11 @@ export const streamerEnv = {
   flavor: enumVariable({
     name: 'NESTRI_FLAVOR',
     description: 'What the room runs if NESTRI_LAUNCH_CMD is not set.',
-    values: ['demo', 'custom', 'steam', 'heroic', 'lutris'],
+    values: ['demo', 'custom', 'steam', 'heroic', 'lutris', 'retroarch'],
     default: flavor,
   }),
   launchCommand: launchCommandVariable,
+  ...gameVariables,
   capture: enumVariable({
     name: 'NESTRI_CAPTURE',
     description: 'Where the video comes from. test is a moving test pattern without a program; pipewire means wayland.',
@@ -136,6 +138,14 @@ export const streamerEnv = {
     description: "Whether players can paste text into the room's programs and copy text out of them.",
     default: input.clipboard,
   }),
+  gamepads: integerVariable({
+    name: 'NESTRI_GAMEPADS',
+    since: 'unreleased',
+    description: 'How many gamepads are plugged in before the game starts.',
+    default: input.gamepads,
+    min: 0,
+    max: 16,
+  }),
   uinput: enumVariable({
     name: 'NESTRI_UINPUT',
     since: 'unreleased',
@@ -159,6 +169,22 @@ export const streamerEnv = {
     default: display.framerate,
     min: 5,
     max: 240,
+  }),
+  refreshRateHz: integerVariable({
+    name: 'NESTRI_REFRESH_RATE',
+    since: 'unreleased',
+    description: 'Refresh rate of the desktop. 0 chooses it from FRAMERATE.',
+    unit: 'Hz',
+    default: display.refreshRateHz,
+    min: 0,
+    max: 500,
+  }),
+  followPlayer: booleanVariable({
+    name: 'NESTRI_FOLLOW_PLAYER',
+    since: 'unreleased',
+    description:
+      "Whether desktop and video take the size and shape of the first player's window, with at most the pixels of RESOLUTION.",
+    default: display.followPlayer,
   }),
   videoCodec: enumVariable({
     name: 'VIDEO_CODEC',
@@ -283,8 +309,8 @@ export const streamerEnv = {
   }),
   audioChannels: choiceVariable({
     name: 'NESTRI_AUDIO_CHANNELS',
-    description: 'Audio channels.',
-    values: [1, 2],
+    description: 'Audio channels; 6 is 5.1 sound.',
+    values: [1, 2, 6],
     default: audio.channels,
   }),
   zeroCopy: booleanVariable({

@@ -25,6 +25,8 @@ export function flavorCommand(flavor: Flavor, { widthPx, heightPx }: { widthPx: 
       return ['heroic']
     case 'lutris':
       return ['lutris']
+    case 'retroarch':
+      return ['retroarch', '--fullscreen']
     case 'custom':
       return []
   }

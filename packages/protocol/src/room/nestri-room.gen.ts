@@ -207,7 +207,7 @@ export interface NestriRoomSpecInput {
   /** True ends the runner and keeps the saved games; false starts it again. Default: false. */
   suspend?: boolean
   /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand. Default: "demo". */
-  flavor?: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris'
+  flavor?: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch'
   /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
   capture?: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire'
   /** The program and its container. */
@@ -248,6 +248,8 @@ export interface NestriRoomSpecInput {
 
 /** How input reaches the game. */
 export interface RoomInputInput {
+  /** How many gamepads are plugged in before the game starts, for games that look for them only once. Players' gamepads take them over; further ones are plugged in as they come. Range: 0 to 16. Default: 1. */
+  gamepads?: number
   /** Whether the pod asks for the cluster's input device, if there is one. Keyboard and mouse also work without it. Default: true. */
   uinput?: boolean
   /** Layout of the game's keyboard, as XKB names it, with a variant in brackets, e.g. de, fr or us(intl). Keys are sent by their position, so choose the layout of the players. Range: at most 64 characters. Default: "us". */
@@ -438,8 +440,8 @@ export interface RoomAudioInput {
   bitrateKbps?: number
   /** Has no effect, but must be at least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
   maxBitrateKbps?: number
-  /** Audio channels. Default: 2. */
-  channels?: 1 | 2
+  /** Audio channels; 6 is 5.1 sound. Default: 2. */
+  channels?: 1 | 2 | 6
 }
 
 /** How the picture is encoded. */
@@ -484,6 +486,10 @@ export interface RoomDisplayInput {
   heightPixels?: number
   /** Frames per second. Unit: frames/s. Range: 5 to 240. Default: 60. */
   framerate?: number
+  /** Refresh rate of the desktop, for games whose speed depends on vertical sync. 0 chooses it from framerate. Range: 0 to 500. Default: 0. */
+  refreshRateHz?: number
+  /** Whether desktop and video take the size and shape of the first player's window, with at most widthPixels times heightPixels pixels. Default: false. */
+  followPlayer?: boolean
 }
 
 /** The program and its container. */
@@ -494,6 +500,14 @@ export interface RoomRunnerInput {
   imagePullPolicy?: 'IfNotPresent' | 'Always' | 'Never'
   /** Program and arguments, without a shell. Empty uses the flavor's own command. Range: at most 32 items. Default: []. */
   launchCommand?: string[]
+  /** Folder in which the game starts, for games that open their files by relative paths. Empty is the home folder. Range: at most 1024 characters. Default: "". */
+  workingDirectory?: string
+  /** What happens when the game quits. end ends the room; on a cluster it is suspended. Default: "restart". */
+  onExit?: 'restart' | 'end'
+  /** Whether the game may build a sandbox of its own, as Proton does in Heroic and Lutris. Such a pod does not pass Pod Security restricted. The flavor steam always may. Default: false. */
+  allowSandbox?: boolean
+  /** Whether you accept Steam's licence, so that its installer does not ask in the room. Default: false. */
+  acceptSteamLicense?: boolean
   /** Environment of the game. Range: at most 64 items. Default: []. */
   env?: RoomRunnerEnvItem[]
 }
@@ -505,7 +519,7 @@ export interface NestriRoomSpec {
   /** True ends the runner and keeps the saved games; false starts it again. Default: false. */
   suspend: boolean
   /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand. Default: "demo". */
-  flavor: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris'
+  flavor: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch'
   /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
   capture: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire'
   /** The program and its container. */
@@ -546,6 +560,8 @@ export interface NestriRoomSpec {
 
 /** How input reaches the game. */
 export interface RoomInput {
+  /** How many gamepads are plugged in before the game starts, for games that look for them only once. Players' gamepads take them over; further ones are plugged in as they come. Range: 0 to 16. Default: 1. */
+  gamepads: number
   /** Whether the pod asks for the cluster's input device, if there is one. Keyboard and mouse also work without it. Default: true. */
   uinput: boolean
   /** Layout of the game's keyboard, as XKB names it, with a variant in brackets, e.g. de, fr or us(intl). Keys are sent by their position, so choose the layout of the players. Range: at most 64 characters. Default: "us". */
@@ -749,8 +765,8 @@ export interface RoomAudio {
   bitrateKbps: number
   /** Has no effect, but must be at least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
   maxBitrateKbps: number
-  /** Audio channels. Default: 2. */
-  channels: 1 | 2
+  /** Audio channels; 6 is 5.1 sound. Default: 2. */
+  channels: 1 | 2 | 6
 }
 
 /** How the picture is encoded. */
@@ -795,6 +811,10 @@ export interface RoomDisplay {
   heightPixels: number
   /** Frames per second. Unit: frames/s. Range: 5 to 240. Default: 60. */
   framerate: number
+  /** Refresh rate of the desktop, for games whose speed depends on vertical sync. 0 chooses it from framerate. Range: 0 to 500. Default: 0. */
+  refreshRateHz: number
+  /** Whether desktop and video take the size and shape of the first player's window, with at most widthPixels times heightPixels pixels. Default: false. */
+  followPlayer: boolean
 }
 
 /** The program and its container. */
@@ -805,6 +825,14 @@ export interface RoomRunner {
   imagePullPolicy: 'IfNotPresent' | 'Always' | 'Never'
   /** Program and arguments, without a shell. Empty uses the flavor's own command. Range: at most 32 items. Default: []. */
   launchCommand: string[]
+  /** Folder in which the game starts, for games that open their files by relative paths. Empty is the home folder. Range: at most 1024 characters. Default: "". */
+  workingDirectory: string
+  /** What happens when the game quits. end ends the room; on a cluster it is suspended. Default: "restart". */
+  onExit: 'restart' | 'end'
+  /** Whether the game may build a sandbox of its own, as Proton does in Heroic and Lutris. Such a pod does not pass Pod Security restricted. The flavor steam always may. Default: false. */
+  allowSandbox: boolean
+  /** Whether you accept Steam's licence, so that its installer does not ask in the room. Default: false. */
+  acceptSteamLicense: boolean
   /** Environment of the game. Range: at most 64 items. Default: []. */
   env: RoomRunnerEnvItem[]
 }
@@ -856,12 +884,18 @@ export const NESTRI_ROOM_DEFAULT_SPEC: NestriRoomSpec = {
     "image": "",
     "imagePullPolicy": "IfNotPresent",
     "launchCommand": [],
+    "workingDirectory": "",
+    "onExit": "restart",
+    "allowSandbox": false,
+    "acceptSteamLicense": false,
     "env": []
   },
   "display": {
     "widthPixels": 1280,
     "heightPixels": 720,
-    "framerate": 60
+    "framerate": 60,
+    "refreshRateHz": 0,
+    "followPlayer": false
   },
   "video": {
     "codec": "h264",
@@ -964,6 +998,7 @@ export const NESTRI_ROOM_DEFAULT_SPEC: NestriRoomSpec = {
     }
   },
   "input": {
+    "gamepads": 1,
     "uinput": true,
     "keyboardLayout": "us",
     "clipboard": true

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// The runner's variables that say how the game is started and what happens when it quits.
+
+import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
+import { booleanVariable, enumVariable, textVariable } from './env.ts'
+
+const { runner } = NESTRI_ROOM_DEFAULT_SPEC
+
+export const gameVariables = {
+  workingDirectory: textVariable({
+    name: 'NESTRI_WORKING_DIRECTORY',
+    since: 'unreleased',
+    description: 'Folder in which the game starts. Not set: its home folder.',
+    default: runner.workingDirectory,
+    expected: 'a path',
+  }),
+  onExit: enumVariable({
+    name: 'NESTRI_ON_EXIT',
+    since: 'unreleased',
+    description: 'What happens when the game quits: it starts again, or the runner ends.',
+    values: ['restart', 'end'],
+    default: runner.onExit,
+  }),
+  allowSandbox: booleanVariable({
+    name: 'NESTRI_ALLOW_SANDBOX',
+    since: 'unreleased',
+    description: 'Whether the game builds a sandbox of its own. The runner then checks first that this works.',
+    default: runner.allowSandbox,
+  }),
+  acceptSteamLicense: booleanVariable({
+    name: 'NESTRI_ACCEPT_STEAM_LICENSE',
+    since: 'unreleased',
+    description: "Whether you accept Steam's licence, so that its installer does not ask in the room.",
+    default: runner.acceptSteamLicense,
+  }),
+}
