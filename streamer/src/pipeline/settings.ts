@@ -66,6 +66,6 @@ export const audioSettings = v.object({
   ...soundDevice.entries,
   bitrateKbps: kbps,
   rateControl: v.picklist(['cbr', 'vbr']),
-  channels: v.picklist([1, 2]),
+  channels: v.picklist([1, 2, 6]),
 })
 export type AudioSettings = v.InferOutput<typeof audioSettings>
