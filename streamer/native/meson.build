@@ -78,9 +78,7 @@ core_sources = files(
   'encode/key_frames.cpp',
   'encode/probe.cpp',
   'encode/registry.cpp',
-  'gamepad/kernel_gamepads.cpp',
-  'gamepad/gamepad_motors.cpp',
-  'gamepad/gamepad_nodes.cpp',
+  'gamepad/gamepad_client.cpp',
   'gamepad/gamepad_slots.cpp',
   'input/clipboard_thread.cpp',
   'input/data_channels.cpp',
@@ -121,6 +119,7 @@ core_library = static_library(
 )
 core = declare_dependency(link_with: core_library, include_directories: includes, dependencies: core_dependencies)
 
+subdir('gamepad')
 subdir('preload')
 subdir('x264')
 

@@ -6,20 +6,18 @@ import { execFile, spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { after, before, test } from 'node:test'
+import { afterEach, beforeEach, test } from 'node:test'
 import { promisify } from 'node:util'
 import { encodeInput, GAMEPAD_BUTTONS } from '@nestri/protocol'
 import type { GamepadButtonName, GamepadState } from '@nestri/protocol'
 import { findProgram, pause, waitFor } from '@nestri/runtime'
-import { loadAddon } from '../src/addon/addon.ts'
 import type { NativeSession } from '../src/addon/addon.ts'
-import { openGamepads, withGamepads } from '../src/runner/game/gamepads.ts'
+import { withGamepads } from '../src/runner/game/gamepads.ts'
 import type { Gamepads } from '../src/runner/game/gamepads.ts'
 import { ordinaryEnv } from './support/environment.ts'
-import { sessionOptions, startSession } from './support/native-session.ts'
+import { openGamepadRig } from './support/gamepad-rig.ts'
 
 /** SDL's own tests, and what they say of a pad that comes and of one that is played. Debian 12 has no third version. */
 const SDL_TESTS = [
@@ -39,24 +37,19 @@ const SDL_TESTS = [
 ]
 const REST: GamepadState = { buttons: 0, sticks: [0, 0, 0, 0], triggers: [0, 0] }
 
+let rig: Awaited<ReturnType<typeof openGamepadRig>>
 let folder: string
 let gamepads: Gamepads
 let session: NativeSession
 let seq = 0
 
-before(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'nestri-pads-'))
-  gamepads = openGamepads(folder, [])
-  assert.equal(gamepads.reason, '')
-  const started = await startSession(loadAddon(), { ...sessionOptions(), gamepads: gamepads.ofStream.gamepads ?? null })
-  session = started.session
+// Gamepads are never unplugged, so each test has a server of its own, with one gamepad from the start.
+beforeEach(async () => {
+  rig = await openGamepadRig()
+  ;({ folder, gamepads, session } = rig)
 })
 
-after(async () => {
-  await session.close()
-  // Wine's server writes into it for a moment longer.
-  await rm(folder, { recursive: true, maxRetries: 20, retryDelay: 200 })
-})
+afterEach(async () => await rig[Symbol.asyncDispose]())
 
 function move(viewer: string, state: Partial<GamepadState>, pad = 0): void {
   const message = encodeInput({ type: 'pad', pad, ...REST, ...state, seq: ++seq })
@@ -69,6 +62,11 @@ function buttons(...names: GamepadButtonName[]): Partial<GamepadState> {
 
 function unplug(viewer: string, pad = 0): void {
   assert.ok(session.injectInput(viewer, encodeInput({ type: 'unplug', pad, seq: ++seq })))
+}
+
+/** The server is another process. It takes messages in order, so it has taken all that were sent before the last gamepad's. */
+async function plugged(count: number): Promise<void> {
+  await waitFor(() => session.stats().gamepads.length === count, { what: `${count} gamepads`, deadlineMs: 5_000 })
 }
 
 /** A program that sees the pads, with what it has said so far. */
@@ -101,7 +99,7 @@ class Reader implements AsyncDisposable {
   }
 }
 
-test('evtest sees an Xbox 360 pad, reads what a player does, and that it is gone', async () => {
+test('evtest sees an Xbox 360 pad, reads what a player does, and keeps it until the room ends', async () => {
   move('anna', {})
   await using reader = new Reader('stdbuf', ['-oL', 'evtest', '/dev/input/event0'])
   await reader.says(/Testing/)
@@ -113,12 +111,17 @@ test('evtest sees an Xbox 360 pad, reads what a player does, and that it is gone
   await reader.says(/\(BTN_SOUTH\), value 1[^]*\(ABS_X\), value -32768[^]*\(ABS_RY\), value 12345[^]*SYN_REPORT/)
   assert.match(reader.said, /\(ABS_RZ\), value 255[^]*\(ABS_HAT0Y\), value -1/)
   unplug('anna')
-  await once(reader.child, 'close')
+  await reader.says(/\(BTN_SOUTH\), value 0/)
+  move('anna', buttons('east'), 1)
+  await reader.says(/\(BTN_EAST\), value 1/)
+  await Promise.all([once(reader.child, 'close'), rig.server[Symbol.asyncDispose]()])
   assert.match(reader.said, /No such device/)
 })
 
 test('jstest reads the old interface, with the state from before it was opened', async () => {
   move('anna', { ...buttons('east'), triggers: [255, 0] })
+  move('ben', {})
+  await plugged(2)
   await using reader = new Reader('stdbuf', ['-o0', 'jstest', '--event', '/dev/input/js0'])
   await reader.says(/Event: type 129, time \d+, number 1, value 1/)
   assert.match(reader.said, /Joystick \(Microsoft X-Box 360 pad\) has 8 axes \(X, Y, Z, Rx, Ry, Rz, Hat0X, Hat0Y\)/)
@@ -126,12 +129,11 @@ test('jstest reads the old interface, with the state from before it was opened',
   move('anna', { sticks: [0, 20_000, 0, 0] })
   await reader.says(/type 1, time \d+, number 1, value 0/)
   await reader.says(/type 2, time \d+, number 1, value 20028/)
-  unplug('anna')
 })
 
 for (const { version, program, comes, isPlayed } of SDL_TESTS) {
   const skip = !existsSync(program) && 'it is not installed'
-  test(`SDL ${version} finds pads that come and go, and two players have one each`, { skip }, async () => {
+  test(`SDL ${version} finds a pad that comes later, and two players have one each`, { skip }, async () => {
     await using reader = new Reader('stdbuf', ['-oL', program], {
       SDL_VIDEODRIVER: 'dummy',
       SDL_JOYSTICK_ALLOW_BACKGROUND_EVENTS: '1',
@@ -139,17 +141,16 @@ for (const { version, program, comes, isPlayed } of SDL_TESTS) {
     await waitFor(() => reader.child.pid !== undefined, { what: 'SDL', deadlineMs: 1_000 })
     move('anna', {})
     move('ben', {})
-    await waitFor(() => session.stats().gamepads.filter(({ readers }) => readers > 0).length > 0, {
-      what: 'SDL to open a pad',
-      deadlineMs: 8_000,
-    })
-    assert.equal(session.stats().gamepads.length, 2)
+    await waitFor(
+      () => session.stats().gamepads.length === 2 && session.stats().gamepads.some(({ readers }) => readers > 0),
+      {
+        what: 'SDL to open a pad',
+        deadlineMs: 8_000,
+      },
+    )
     move('anna', buttons('south'))
     await reader.says(comes)
     await reader.says(isPlayed)
-    unplug('anna')
-    unplug('ben')
-    assert.deepEqual(session.stats().gamepads, [])
   })
 }
 
@@ -166,7 +167,6 @@ test('Wine lists a pad', { skip: !hasWine && 'it is not installed' }, async () =
     },
     { what: 'the pad in the registry', deadlineMs: 60_000, everyMs: 1_000 },
   )
-  unplug('anna')
 })
 
 test('who reads too slowly is told that he has missed something, and then how it is', async () => {
@@ -182,12 +182,12 @@ test('who reads too slowly is told that he has missed something, and then how it
   move('anna', { sticks: [-32_768, 0, 0, 0] })
   await event.says(/SYN_DROPPED[^]*\(ABS_X\), value -32768/)
   await old.says(/type 130, time \d+, number 0, value -32767/)
-  unplug('anna')
 })
 
 test('a pad stays with its player over a lost connection, and rests meanwhile', async () => {
   move('anna', {})
   move('ben', buttons('south'))
+  await plugged(2)
   await using reader = new Reader('stdbuf', ['-oL', 'evtest', '/dev/input/event1'])
   await reader.says(/Testing/)
   session.releaseInput('ben')
@@ -195,8 +195,6 @@ test('a pad stays with its player over a lost connection, and rests meanwhile', 
   seq = 0
   move('ben', buttons('east'))
   await reader.says(/\(BTN_EAST\), value 1/)
-  unplug('anna')
-  unplug('ben')
 })
 
 const canCompile32 = process.arch === 'x64' && findProgram('gcc', ordinaryEnv()['PATH'] ?? '') !== undefined
@@ -226,21 +224,16 @@ int main(void) {
   await reader.says(/Microsoft X-Box 360 pad, 16 bytes/)
   move('anna', buttons('north'))
   await reader.says(/1 308 1\n0 0 0/)
-  unplug('anna')
+  await rig.server[Symbol.asyncDispose]()
   await reader.says(/end: No such device/)
 })
 
 const hasUinput = existsSync('/dev/uinput')
 test('a pad that the kernel makes is the same to programs, line by line', {
   skip: !hasUinput && 'no uinput',
-}, async (t) => {
-  await mkdir(join(folder, 'kernel'))
-  const made = openGamepads(join(folder, 'kernel'), [], true)
-  const { session: other, events } = await startSession(loadAddon(), {
-    ...sessionOptions(),
-    gamepads: made.ofStream.gamepads ?? null,
-  })
-  t.after(async () => await other.close())
+}, async () => {
+  await using kernel = await openGamepadRig({ byKernel: true })
+  const { gamepads: made, session: other, warnings } = kernel
   const both = (state: Partial<GamepadState>): void => {
     const message = encodeInput({ type: 'pad', pad: 0, ...REST, ...state, seq: ++seq })
     for (const one of [session, other]) assert.ok(one.injectInput('anna', message))
@@ -248,10 +241,10 @@ test('a pad that the kernel makes is the same to programs, line by line', {
   both({})
   const nodes = await waitFor(
     async () => {
-      const found = (await readdir(join(folder, 'kernel', 'input'))).toSorted()
+      const found = (await readdir(made.folder)).toSorted()
       return found.length === 2 ? found : undefined
     },
-    { what: `two nodes; ${JSON.stringify(events)}`, deadlineMs: 5_000 },
+    { what: `two nodes; ${JSON.stringify(warnings)}`, deadlineMs: 5_000 },
   )
   const programs: [command: string[], old: boolean, ready: RegExp, last: RegExp][] = [
     [['evtest'], false, /Testing/, /ABS_HAT0Y\), value -1\n.*SYN_REPORT/],
@@ -277,20 +270,16 @@ test('a pad that the kernel makes is the same to programs, line by line', {
     )
     assert.equal(said, expected)
   }
-  unplug('anna')
-  await other.close()
-  assert.deepEqual(await readdir(join(folder, 'kernel', 'input')), [])
+  await kernel.server[Symbol.asyncDispose]()
+  assert.deepEqual(await readdir(made.folder), [])
 })
 
 test('where no pad can be plugged in the reason is told, once', async () => {
-  const nowhere = { folder: join(folder, 'nowhere'), atStart: 0, byKernel: false }
-  const { session: other, events } = await startSession(loadAddon(), { ...sessionOptions(), gamepads: nowhere })
-  const reasons = (): string[] =>
-    events.flatMap((event) => (event.type === 'warning' && event.element === 'gamepads' ? [event.message] : []))
+  await using nowhere = await openGamepadRig({ folder: join(folder, 'nowhere'), atStart: 0 })
+  const { session: other, warnings } = nowhere
   for (const count of [1, 2]) other.injectInput('anna', encodeInput({ type: 'pad', pad: 0, ...REST, seq: count }))
-  await waitFor(() => reasons().length > 0, { what: 'the reason', deadlineMs: 2_000 })
+  await waitFor(() => warnings.length > 0, { what: 'the reason', deadlineMs: 2_000 })
   await pause(100)
-  assert.equal(reasons().length, 1)
-  assert.match(reasons()[0] ?? '', /nowhere: No such file or directory/)
-  await other.close()
+  assert.equal(warnings.length, 1)
+  assert.match(warnings[0] ?? '', /nowhere: No such file or directory/)
 })

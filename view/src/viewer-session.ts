@@ -8,6 +8,7 @@ import {
   type Person,
   type Refusal,
   seatOffer,
+  GamepadNotice,
   type SeatView,
   SignalLink,
   type SignalPlatform,
@@ -42,6 +43,7 @@ export class ViewerSession implements Disposable {
   readonly #end = Promise.withResolvers<void>()
   #seats: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
   #seatMessage = ''
+  readonly #gamepadNotice = new GamepadNotice((text) => this.#options.overlay.note(text))
   #iceServers: readonly IceServer[] = []
   #state: RelayMessage<'room-state'> | undefined
   #offer: RelayMessage<'offer'> | undefined
@@ -126,6 +128,7 @@ export class ViewerSession implements Disposable {
         break
       case 'room-stats':
         this.#statistics.room = message
+        this.#gamepadNotice.update(message.stats, this.#seats.viewer)
         break
       case 'offer':
         this.#answer(message).catch(this.#end.reject)

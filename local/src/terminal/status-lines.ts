@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns changes of a running room, as the relay reports them, into one status line each. Pure.
 
+import { unreadGamepads } from '@nestri/protocol'
 import type { RoomInfo } from '@nestri/protocol'
 
 /**
@@ -9,7 +10,12 @@ import type { RoomInfo } from '@nestri/protocol'
  */
 export function statusLines(before: RoomInfo | undefined, after: RoomInfo | undefined, gpu: boolean): string[] {
   if (after === undefined) return before?.state === 'live' ? ['the room is gone from the relay'] : []
-  return [...stateLines(before, after), ...peopleLines(before, after), ...encoderLines(before, after, gpu)]
+  return [
+    ...stateLines(before, after),
+    ...peopleLines(before, after),
+    ...encoderLines(before, after, gpu),
+    ...gamepadLines(before, after),
+  ]
 }
 
 function stateLines(before: RoomInfo | undefined, { state, reason }: RoomInfo): string[] {
@@ -27,6 +33,13 @@ function peopleLines(before: RoomInfo | undefined, after: RoomInfo): string[] {
 export function encoderLines(before: RoomInfo | undefined, after: RoomInfo, gpu: boolean): string[] {
   const reason = after.encoder?.fallbackReason ?? ''
   return !gpu || reason === '' || reason === before?.encoder?.fallbackReason ? [] : [`encoder: ${reason}`]
+}
+
+function gamepadLines(before: RoomInfo | undefined, after: RoomInfo): string[] {
+  const known = new Set(unreadGamepads(before?.stats).map(({ pad }) => pad))
+  return unreadGamepads(after.stats)
+    .filter(({ pad }) => !known.has(pad))
+    .map(({ pad }) => `gamepad ${pad + 1} is pressed, but no program reads it; see docs/gamepads.md`)
 }
 
 /** `1 player, 2 spectators`. */

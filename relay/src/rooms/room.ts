@@ -2,7 +2,7 @@
 // A room that this relay carries: its state, seats, viewers, runner and media. It applies the decisions of
 // room-state.ts and seats.ts. Viewers connected through other relays are treated like local ones.
 
-import { CONNECT_TIMEOUT_MS, NestriError } from '@nestri/protocol'
+import { CONNECT_TIMEOUT_MS, NestriError, unreadGamepads } from '@nestri/protocol'
 import type {
   EncoderInfo,
   Moderation,
@@ -272,7 +272,9 @@ export class Room implements ViewerRoom, Disposable {
 
   /** The runner's figures of the last second. Frames on the media that is still there end an interruption. */
   report(runner: RoomRunner, stats: StreamStats): void {
-    const hasChanged = this.stats?.game?.state !== stats.game?.state
+    const hasChanged =
+      this.stats?.game?.state !== stats.game?.state ||
+      unreadGamepads(this.stats).length !== unreadGamepads(stats).length
     this.stats = stats
     if (hasChanged) this.broadcastStats()
     if (stats.framesPerSecond < 1 || this.media.source?.connected !== true) return

@@ -65,12 +65,12 @@ SourceOptions::Kind sourceKind(const std::string& name) {
   return name == "wayland" ? SourceOptions::Kind::wayland : SourceOptions::Kind::test;
 }
 
-/// Pads that are plugged in, with their numbers.
-Napi::Array gamepadsToJs(Napi::Env env, const std::vector<int>& readers) {
+Napi::Array gamepadsToJs(Napi::Env env, const std::vector<GamepadStatus>& gamepads) {
   Napi::Array list = Napi::Array::New(env);
-  for (size_t gamepad = 0; gamepad < readers.size(); ++gamepad) {
-    if (readers[gamepad] >= 0)
-      list.Set(list.Length(), make(env, {{"gamepad", js(env, gamepad)}, {"readers", js(env, readers[gamepad])}}));
+  for (const auto& [gamepad, owner, readers, isUnread] : gamepads) {
+    list.Set(list.Length(), make(env, {{"gamepad", js(env, gamepad)},
+                                       {"readers", js(env, readers)},
+                                       {"unreadBy", Napi::String::New(env, isUnread ? owner.viewer : "")}}));
   }
   return list;
 }
@@ -119,12 +119,8 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
         .focuses = input.Get("focuses").ToBoolean().Value(),
     };
   }
-  if (from.Get("gamepads").IsObject()) {
-    const Napi::Object gamepads = object(from, "gamepads");
-    options.gamepadsFolder = text(gamepads, "folder");
-    options.gamepadsAtStart = number(gamepads, "atStart");
-    options.gamepadsByKernel = gamepads.Get("byKernel").ToBoolean().Value();
-  }
+  if (from.Get("gamepads").IsObject())
+    options.gamepadsSocket = text(object(from, "gamepads"), "socket");
   options.sharesClipboard = from.Get("sharesClipboard").ToBoolean().Value();
   options.microphone = text(from, "microphone");
   options.stunServer = text(from, "stunServer");
@@ -229,7 +225,7 @@ Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped) {
                     {"audioPackets", js(env, stats.audioPackets)},
                     {"inputEvents", js(env, stats.inputEvents)},
                     {"inputRejected", js(env, stats.inputRejected)},
-                    {"gamepads", gamepadsToJs(env, stats.gamepadReaders)},
+                    {"gamepads", gamepadsToJs(env, stats.gamepads)},
                     {"ages", make(env, {{"captured", js(env, stats.ages.captured)},
                                         {"encoded", js(env, stats.ages.encoded)},
                                         {"sent", js(env, stats.ages.sent)}})},

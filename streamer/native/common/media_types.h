@@ -3,11 +3,14 @@
 // streamer/src/addon/addon.ts, which documents each field. The caller validates the options.
 #pragma once
 
+#include "gamepad_status.h"
+
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 namespace nestri {
 
@@ -65,11 +68,8 @@ struct SessionOptions {
   EncoderOptions encoder;
   std::optional<AudioOptions> audio;
   std::optional<InputOptions> input;
-  /// Folder for the players' gamepads; empty = games have none. So many are there before anybody plays.
-  std::string gamepadsFolder;
-  int gamepadsAtStart = 0;
-  /// Whether they are devices of the machine, where it allows that.
-  bool gamepadsByKernel = false;
+  /// Socket of the gamepad server; empty = games have no gamepads.
+  std::string gamepadsSocket;
   /// Whether players paste into the room and copy out of it.
   bool sharesClipboard = false;
   /// Text for GStreamer that plays a player's Opus where programs record; empty = microphones are not allowed.
@@ -141,8 +141,7 @@ struct Stats {
   uint64_t audioPackets = 0;
   uint64_t inputEvents = 0;
   uint64_t inputRejected = 0;
-  /// How many times each gamepad is open in programs; -1 = not plugged in.
-  std::vector<int> gamepadReaders;
+  std::vector<GamepadStatus> gamepads;
   struct {
     double captured = -1;
     double encoded = -1;

@@ -12,11 +12,11 @@ bool isAtRest(const gamepads::State& state) {
 
 }  // namespace
 
-GamepadSlots::GamepadSlots(std::shared_ptr<GamepadDevices> devices, int atStart) : devices_(std::move(devices)) {
-  for (int gamepad = 0; devices_ && gamepad < std::min(atStart, gamepads::kMaxGamepads); ++gamepad) {
-    slots_[static_cast<size_t>(gamepad)].isPlugged = true;
-    rest(gamepad);
-  }
+GamepadSlots::GamepadSlots(std::shared_ptr<GamepadDevices> devices) : devices_(std::move(devices)) {
+  if (!devices_)
+    return;
+  for (const GamepadStatus& plugged : devices_->status())
+    slots_[static_cast<size_t>(plugged.gamepad)] = {.isPlugged = true, .owner = plugged.owner};
 }
 
 bool GamepadSlots::set(std::string_view viewer, uint8_t index, uint32_t seq, const gamepads::State& state,
@@ -25,7 +25,7 @@ bool GamepadSlots::set(std::string_view viewer, uint8_t index, uint32_t seq, con
     return true;
   int gamepad = placeOf(viewer, index);
   if (gamepad < 0) {
-    gamepad = slotForNew(now);
+    gamepad = slotForNew(viewer, now);
     if (gamepad < 0)
       return false;
     slots_[static_cast<size_t>(gamepad)] = {.isPlugged = true, .owner = {std::string(viewer), index}};
@@ -36,6 +36,7 @@ bool GamepadSlots::set(std::string_view viewer, uint8_t index, uint32_t seq, con
   if (slot.seq && static_cast<int32_t>(seq - *slot.seq) <= 0)
     return true;
   slot.seq = seq;
+  slot.isAsleep = false;
   slot.isMoved = !isAtRest(state);
   devices_->set(gamepad, slot.owner, state);
   return true;
@@ -45,17 +46,18 @@ void GamepadSlots::unplug(std::string_view viewer, uint8_t index) {
   const int gamepad = placeOf(viewer, index);
   if (gamepad < 0)
     return;
-  slots_[static_cast<size_t>(gamepad)] = {};
-  devices_->unplug(gamepad);
+  rest(gamepad);
+  slots_[static_cast<size_t>(gamepad)].isAsleep = true;
 }
 
 void GamepadSlots::leave(std::string_view viewer, Clock::time_point now) {
   for (int gamepad = 0; gamepad < gamepads::kMaxGamepads; ++gamepad) {
     Slot& slot = slots_[static_cast<size_t>(gamepad)];
-    if (!slot.isPlugged || slot.owner.viewer != viewer || !slot.seq)
+    if (!slot.isPlugged || slot.owner.viewer != viewer || (!slot.seq && !slot.isAsleep))
       continue;
     rest(gamepad);
     slot.seq.reset();
+    slot.isAsleep = false;
     slot.lastInputAt = now;
   }
 }
@@ -84,14 +86,18 @@ int GamepadSlots::placeOf(std::string_view viewer, uint8_t index) const {
   return found == slots_.end() ? -1 : static_cast<int>(found - slots_.begin());
 }
 
-/// The pad of somebody who has been away for long, so that a game for one goes on with who has come; else a new one.
-int GamepadSlots::slotForNew(Clock::time_point now) const {
-  const auto isLeft = [&](const Slot& slot) { return slot.isPlugged && !slot.seq && now - slot.lastInputAt >= kKept; };
-  const auto isFree = [](const Slot& slot) { return !slot.isPlugged; };
-  auto found = std::ranges::find_if(slots_, isLeft);
-  if (found == slots_.end())
-    found = std::ranges::find_if(slots_, isFree);
-  return found == slots_.end() ? -1 : static_cast<int>(found - slots_.begin());
+/// Prefers slots that the game knows already. Another player's sleeping gamepad is taken only if there is no other.
+int GamepadSlots::slotForNew(std::string_view viewer, Clock::time_point now) const {
+  constexpr int kTaken = 4;
+  const auto rank = [&](const Slot& slot) {
+    if (slot.isAsleep)
+      return slot.owner.viewer == viewer ? 0 : 3;
+    if (!slot.isPlugged)
+      return 2;
+    return !slot.seq && now - slot.lastInputAt >= kKept ? 1 : kTaken;
+  };
+  const auto best = std::ranges::min_element(slots_, {}, rank);
+  return rank(*best) == kTaken ? -1 : static_cast<int>(best - slots_.begin());
 }
 
 void GamepadSlots::rest(int gamepad) {

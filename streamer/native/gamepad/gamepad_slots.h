@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Assigns players' gamepads to the game's gamepad slots. A disconnected player keeps the slot for a while, in neutral
-// state, so the game does not reorder its players. Guarded by InputHub's lock.
+// Assigns players' gamepads to the game's gamepad slots. The game's gamepads are never unplugged, because many games
+// look for them only once: a slot without a player rests until somebody takes it over. Guarded by InputHub's lock.
 #pragma once
 
+#include "common/gamepad_status.h"
 #include "native/input/gamepad_model.h"
 
 #include <array>
@@ -12,14 +13,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace nestri {
-
-/// Who plays a pad: the viewer, and which one of his it is.
-struct GamepadOwner {
-  std::string viewer;
-  uint8_t index = 0;
-};
 
 /// The pads that games see.
 class GamepadDevices {
@@ -27,7 +23,7 @@ class GamepadDevices {
   virtual ~GamepadDevices() = default;
   /// Plugs the pad in where it is not, and moves it.
   virtual void set(int gamepad, const GamepadOwner& owner, const gamepads::State& state) = 0;
-  virtual void unplug(int gamepad) = 0;
+  [[nodiscard]] virtual std::vector<GamepadStatus> status() = 0;
 };
 
 class GamepadSlots {
@@ -38,11 +34,12 @@ class GamepadSlots {
   /// Who comes back sooner finds his pad, although others have come.
   static constexpr std::chrono::seconds kKept{3};
 
-  /// Without devices nothing is played. `atStart` pads wait for the first who come.
-  explicit GamepadSlots(std::shared_ptr<GamepadDevices> devices, int atStart = 0);
+  /// Without devices nothing is played. Gamepads that are plugged in already go back to their owners, or to newcomers.
+  explicit GamepadSlots(std::shared_ptr<GamepadDevices> devices);
 
   /// Moves pad `index` of `viewer`, unless a newer message did. False = there are too many.
   bool set(std::string_view viewer, uint8_t index, uint32_t seq, const gamepads::State& state, Clock::time_point now);
+  /// The player's gamepad sleeps or was disconnected. Its slot is kept for as long as the player stays.
   void unplug(std::string_view viewer, uint8_t index);
   /// The viewer has lost his connection or his seat.
   void leave(std::string_view viewer, Clock::time_point now);
@@ -56,12 +53,13 @@ class GamepadSlots {
     GamepadOwner owner;
     /// Number of the newest message, while the viewer is there.
     std::optional<uint32_t> seq;
+    bool isAsleep = false;
     bool isMoved = false;
     Clock::time_point lastInputAt;
   };
 
   int placeOf(std::string_view viewer, uint8_t index) const;
-  int slotForNew(Clock::time_point now) const;
+  int slotForNew(std::string_view viewer, Clock::time_point now) const;
   void rest(int gamepad);
 
   const std::shared_ptr<GamepadDevices> devices_;

@@ -63,18 +63,12 @@ class GamepadThread final : public Gamepads {
     gamepad->move(state);
   }
 
-  void unplug(int number) override {
-    const std::scoped_lock lock(mutex_);
-    gamepads_[static_cast<size_t>(number)].reset();
-    eventfd_write(wake_, 1);
-  }
-
   void stop() override {
     stopping_ = true;
     eventfd_write(wake_, 1);
     if (thread_.joinable())
       thread_.join();
-    // Others would see them for as long as this object is there, and the next stream has its own by the same names.
+    // Others would see them for as long as this object is there, and the next server has its own by the same names.
     const std::scoped_lock lock(mutex_);
     gamepads_ = {};
   }

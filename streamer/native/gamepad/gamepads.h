@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The session's interface to virtual gamepads: either sockets in a folder or uinput devices. Thread-safe. Each
+// The gamepad server's interface to virtual gamepads: either sockets in a folder or uinput devices. Thread-safe. Each
 // implementation has one thread, which sleeps until a game uses a gamepad.
 #pragma once
 
@@ -21,13 +21,16 @@ struct Rumble {
   uint16_t lengthMs = 0;
 };
 
-class Gamepads : public GamepadDevices {
+class Gamepads {
  public:
   /// Lets a player's pad rumble for so long, or stop.
   using RumbleSink = std::function<void(const Rumble&)>;
   /// Told once why pads cannot be plugged in.
   using ErrorSink = std::function<void(std::string message)>;
 
+  virtual ~Gamepads() = default;
+  /// Plugs the gamepad in if it is not, and moves it.
+  virtual void set(int gamepad, const GamepadOwner& owner, const gamepads::State& state) = 0;
   /// Unplugs all and ends the thread, after which nothing rumbles. Idempotent; not from that thread itself.
   virtual void stop() = 0;
   /// How many times each pad is open; -1 = it is not plugged in.

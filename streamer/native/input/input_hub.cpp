@@ -42,8 +42,8 @@ std::unique_ptr<InputInjector> nullInjector() {
 }
 
 InputHub::InputHub(std::unique_ptr<InputInjector> injector, std::shared_ptr<GamepadDevices> gamepads,
-                   int gamepadsAtStart, const std::function<Clock::time_point()>& now)
-    : injector_(std::move(injector)), gamepads_(std::move(gamepads), gamepadsAtStart), now_(now ? now : &Clock::now) {
+                   const std::function<Clock::time_point()>& now)
+    : injector_(std::move(injector)), gamepads_(std::move(gamepads)), now_(now ? now : &Clock::now) {
   if (!now)
     watcher_ = std::thread([this] { watch(); });
 }

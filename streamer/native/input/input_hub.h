@@ -46,7 +46,7 @@ class InputHub {
 
   /// `now` is replaced by tests, which then call releaseSilent() themselves: no thread is started.
   explicit InputHub(std::unique_ptr<InputInjector> injector, std::shared_ptr<GamepadDevices> gamepads = {},
-                    int gamepadsAtStart = 0, const std::function<Clock::time_point()>& now = {});
+                    const std::function<Clock::time_point()>& now = {});
   ~InputHub();
   InputHub(const InputHub&) = delete;
   InputHub& operator=(const InputHub&) = delete;

@@ -33,8 +33,8 @@ Result<void> Session::openInput() {
       return std::unexpected(opened.error());
     injector = inLetterbox(std::move(*opened), letterbox_);
   }
-  auto gamepads = options_.gamepadsFolder.empty() ? nullptr : openGamepads();
-  auto hub = std::make_shared<InputHub>(std::move(injector), gamepads, options_.gamepadsAtStart);
+  auto gamepads = options_.gamepadsSocket.empty() ? nullptr : openGamepads();
+  auto hub = std::make_shared<InputHub>(std::move(injector), gamepads);
   hub->use(openExtras());
   const std::scoped_lock lock(mutex_);
   hub_ = std::move(hub);
@@ -42,19 +42,12 @@ Result<void> Session::openInput() {
   return {};
 }
 
-std::shared_ptr<Gamepads> Session::openGamepads() {
+std::shared_ptr<GamepadClient> Session::openGamepads() {
   const auto rumble = [this](const Rumble& update) {
     if (const auto current = encoder())
       current->dataChannels().sendRumble(update);
   };
-  const auto warn = [this](std::string message) { events_(WarningEvent{"gamepads", std::move(message)}); };
-  if (options_.gamepadsByKernel) {
-    auto opened = openKernelGamepads(options_.gamepadsFolder, rumble, warn);
-    if (opened)
-      return std::move(*opened);
-    warn("uinput is not available, using emulated gamepads: " + opened.error().message);
-  }
-  return openGamepadNodes(options_.gamepadsFolder, rumble, warn);
+  return std::make_shared<GamepadClient>(options_.gamepadsSocket, rumble);
 }
 
 InputHub::Extras Session::openExtras() {
@@ -301,7 +294,7 @@ Stats Session::stats() {
   stats.largestFrameBytes = counters_.largestFrameBytes.load();
   stats.choosesMoment = counters_.choosesMoment.load();
   stats.audioPackets = counters_.audioPackets.load();
-  std::shared_ptr<Gamepads> gamepads;
+  std::shared_ptr<GamepadClient> gamepads;
   {
     const std::scoped_lock lock(mutex_);
     stats.inputEvents = hub_ ? hub_->events() : lastInputEvents_;
@@ -309,7 +302,7 @@ Stats Session::stats() {
     gamepads = gamepads_;
   }
   if (gamepads)
-    stats.gamepadReaders = gamepads->readers();
+    stats.gamepads = gamepads->status();
   stats.ages.captured = ageMs(counters_.lastCapturedAt, now);
   stats.ages.encoded = ageMs(counters_.lastEncodedAt, now);
   stats.ages.sent = ageMs(counters_.lastSentAt, now);

@@ -17,7 +17,7 @@
 #include "common/timeline.h"
 #include "encode/encoder_pipeline.h"
 #include "encode/key_frames.h"
-#include "gamepad/gamepads.h"
+#include "gamepad/gamepad_client.h"
 #include "input/clipboard.h"
 #include "input/echo_tracker.h"
 #include "input/input_hub.h"
@@ -72,7 +72,7 @@ class Session {
 
  private:
   Result<void> openInput();
-  [[nodiscard]] std::shared_ptr<Gamepads> openGamepads();
+  [[nodiscard]] std::shared_ptr<GamepadClient> openGamepads();
   [[nodiscard]] InputHub::Extras openExtras();
   Result<void> startEncoder(const EncoderOptions& encoder);
   void stopEncoder();
@@ -98,7 +98,7 @@ class Session {
   /// Guards the pointers that callers of any thread follow, not what they point to.
   std::mutex mutex_;
   std::shared_ptr<InputHub> hub_;
-  std::shared_ptr<Gamepads> gamepads_;
+  std::shared_ptr<GamepadClient> gamepads_;
   std::unique_ptr<Clipboard> clipboard_;
   Voices voices_;
   /// The hub's counts when it was closed.

@@ -17,7 +17,7 @@ if doctest.found() and x11.found() and xext.found()
     'input/letterbox_test.cpp',
     'input/pointer_test.cpp',
     'input/x11_test.cpp',
-    dependencies: [core, doctest],
+    dependencies: [core, gamepad_devices, doctest],
     cpp_args: ['-fexceptions', '-Wno-restrict'],
   )
   test(

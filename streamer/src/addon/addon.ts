@@ -125,7 +125,12 @@ export interface NativeStats {
   inputEvents: number
   inputRejected: number
   /** Gamepads that are plugged in, and how many times programs have each open. */
-  gamepads: { gamepad: number; readers: number }[]
+  gamepads: {
+    gamepad: number
+    readers: number
+    /** The viewer who has pressed it for some seconds while no program had it open; otherwise empty. */
+    unreadBy: string
+  }[]
   /** Age of the newest frame at each stage, in ms; -1 = none yet. The stall watchdog reads these. */
   ages: { captured: number; encoded: number; sent: number }
   /** Events that the bounded queue to JavaScript had to drop. */

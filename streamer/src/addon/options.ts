@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Schemas of the session options that the host sends to the encoder process in the form that the addon takes.
 
-import { count, name } from '@nestri/native'
+import { name } from '@nestri/native'
 import * as v from 'valibot'
 
 export const captureSource = v.variant('kind', [
@@ -28,12 +28,8 @@ const input = v.variant('kind', [
 export type NativeInput = v.InferOutput<typeof input>
 
 const gamepads = v.object({
-  /** Where games find the players' gamepads (native/preload). */
-  folder: name,
-  /** How many are plugged in before anybody plays: some games detect them only at start. */
-  atStart: count,
-  /** Whether they are uinput devices, if the machine allows that. */
-  byKernel: v.boolean(),
+  /** Socket of the gamepad server (native/gamepad). */
+  socket: name,
 })
 export type NativeGamepads = v.InferOutput<typeof gamepads>
 

@@ -43,9 +43,20 @@ test('rates are over the window, counters are those of its last sample', () => {
 })
 
 test('gamepads are reported with the field names of the relay protocol', () => {
-  const window = addSample(openWindow(1_000, sample()), sample({ gamepads: [{ gamepad: 1, readers: 2 }] }))
+  const window = addSample(
+    openWindow(1_000, sample()),
+    sample({
+      gamepads: [
+        { gamepad: 1, readers: 2, unreadBy: '' },
+        { gamepad: 2, readers: 0, unreadBy: 'anna' },
+      ],
+    }),
+  )
   const stats = statsOf(window, { nowMs: 2_000, targetBitrateKbps: 6000, shares: SHARES })
-  assert.deepEqual(stats.pads, [{ pad: 1, readers: 2 }])
+  assert.deepEqual(stats.pads, [
+    { pad: 1, readers: 2 },
+    { pad: 2, readers: 0, unreadBy: 'anna' },
+  ])
 })
 
 test('percentiles of the samples become one, and samples without frames do not count', () => {

@@ -77,7 +77,11 @@ export function statsOf(
     inputEvents,
     inputRejected,
     // The relay's protocol has the short names.
-    pads: last.gamepads.map(({ gamepad, readers }) => ({ pad: gamepad, readers })),
+    pads: last.gamepads.map(({ gamepad, readers, unreadBy }) => ({
+      pad: gamepad,
+      readers,
+      ...(unreadBy !== '' && { unreadBy }),
+    })),
     shares,
   }
 }

@@ -22,6 +22,8 @@ import { gameEnv, hostEnv, serviceEnv } from './environments.ts'
 import type { Mark } from './environments.ts'
 import { GameReporter } from './game/game-reporter.ts'
 import { openGamepads, wantsKernelGamepads, withGamepads } from './game/gamepads.ts'
+import type { Gamepads } from './game/gamepads.ts'
+import { startGamepadServer } from './game/gamepad-server.ts'
 import { gameGraceMs, gameStep } from './game/game.ts'
 import { takeHome } from './home/room-home.ts'
 import { roomRules } from './steps/plan.ts'
@@ -67,7 +69,8 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const chosen = parts.desktop ? await chooseDesktop(settings, env, log) : { kinds: [] }
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
-  const steps = makeSteps({ ...options, onChange, chosen, homeLost: home.lost }, reporter, mark, log).filter(
+  const gamepads = openGamepads(folder.path)
+  const steps = makeSteps({ ...options, onChange, chosen, gamepads, homeLost: home.lost }, reporter, mark, log).filter(
     ({ id }) => id === 'streamer' || parts[id],
   )
   requirePrograms(steps)
@@ -75,10 +78,31 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
   stack.use(startReaper(mark.runId, folder.path, path))
   stack.defer(async () => await killMarked(mark.runId, path))
+  stack.use(await serveGamepads(gamepads, options, mark, log))
   const supervisor = stack.use(new Supervisor({ rules: roomRules(parts), steps, given, onChange, log }))
   supervisor.start()
   await Promise.race([supervisor.failed, untilAborted(signal), untilAborted(home.lost)])
   home.lost.throwIfAborted()
+}
+
+async function serveGamepads(
+  { ofStream, folder, reason }: Gamepads,
+  { settings, env }: RunnerConfig,
+  mark: Mark,
+  runnerLog: App['log'],
+): Promise<AsyncDisposable | undefined> {
+  // Under a name of its own, because the launcher leaves the runner's warnings out.
+  const log = runnerLog.child({ name: 'gamepads' })
+  if (reason !== '') log.warn(`players cannot use gamepads: ${reason}`)
+  if (ofStream.gamepads === undefined) return undefined
+  return await startGamepadServer({
+    ...ofStream.gamepads,
+    folder,
+    atStart: partsOf(settings).game ? settings.gamepads : 0,
+    byKernel: wantsKernelGamepads(settings, env),
+    env: serviceEnv(env, mark, 'gamepads'),
+    log,
+  })
 }
 
 /** Tells that a step is ready once: the streamer says so itself, each time that its relay is back. */
@@ -126,15 +150,13 @@ function ofDesktop(renderer?: string, gpu?: DrawingGpu): Pick<StreamerConfig, 'r
 }
 
 function makeSteps(
-  options: RoomOptions & { chosen: ChosenDesktop; homeLost: AbortSignal },
+  options: RoomOptions & { chosen: ChosenDesktop; gamepads: Gamepads; homeLost: AbortSignal },
   reporter: GameReporter,
   mark: Mark,
   log: App['log'],
 ): Step[] {
-  const { settings, env, openStream, chosen, onChange } = options
+  const { settings, env, openStream, chosen, gamepads, onChange } = options
   let renderer: string | undefined
-  const gamepads = openGamepads(mark.folder, settings.launchCommand, wantsKernelGamepads(settings, env))
-  if (gamepads.reason !== '') log.warn(`players cannot use gamepads: ${gamepads.reason}`)
   return [
     desktopStep(chosen.kinds, {
       resolution: settings.resolution,

@@ -4,6 +4,7 @@
 
 import type { InputEvent } from '@nestri/protocol'
 import { el } from '../shared/dom.ts'
+import { GamepadNotice } from '@nestri/protocol/viewer'
 import { Gamepads } from './input/gamepads.ts'
 import { InputCapture, type ReleaseReason } from './input/input-capture.ts'
 import { type Clock, InputSender } from './input/input-sender.ts'
@@ -70,6 +71,7 @@ export const clock: Clock = {
 export class PlayControl {
   readonly sender: InputSender
   readonly gamepads: Gamepads
+  readonly gamepadNotice: GamepadNotice = new GamepadNotice((text) => this.#options.onNote(text))
   readonly #options: PlayControlOptions
   readonly #capture: InputCapture
   /** Shows and hides the bars while a free mouse or a finger plays: a captured mouse could not reach them anyway. */

@@ -133,6 +133,7 @@ export class RoomPage {
         this.#viewers = message.players + message.spectators
         this.#game = nextGameStatus(this.#game, message.stats?.game, performance.now())
         this.#stats.setRoom(message)
+        this.#control.gamepadNotice.update(message.stats, this.#seats.viewer)
         break
       default:
         return

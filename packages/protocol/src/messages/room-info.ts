@@ -51,6 +51,13 @@ export const gameInfo = v.object({
 })
 export type GameInfo = v.InferOutput<typeof gameInfo>
 
+const gamepadInfo = v.object({
+  pad: counter,
+  readers: counter,
+  /** The viewer who has pressed it for some seconds while no program had it open. */
+  unreadBy: v.exactOptional(shortText),
+})
+
 /** The runner's figures of the last second. Times in milliseconds, rates in kbit/s. */
 export const streamStats = v.object({
   framesPerSecond: measure,
@@ -70,7 +77,7 @@ export const streamStats = v.object({
   inputEvents: counter,
   inputRejected: counter,
   /** Gamepads that are plugged in, and how many times the game has each open. Missing from runners that do not know them. */
-  pads: v.exactOptional(v.pipe(v.array(v.object({ pad: counter, readers: counter })), v.maxLength(MAX_GAMEPADS))),
+  pads: v.exactOptional(v.pipe(v.array(gamepadInfo), v.maxLength(MAX_GAMEPADS))),
   /**
    * Whether the room chooses when it takes each picture, because its programs draw faster than the stream: then a player's
    * page may ask for pictures that suit its screen. Missing from runners that do not know it.
@@ -82,6 +89,11 @@ export const streamStats = v.object({
   game: v.exactOptional(gameInfo),
 })
 export type StreamStats = v.InferOutput<typeof streamStats>
+
+/** Gamepads that players press in vain. A game that is still starting may yet open them. */
+export function unreadGamepads(stats: StreamStats | null | undefined): NonNullable<StreamStats['pads']> {
+  return stats?.game?.state === 'playing' ? (stats.pads ?? []).filter(({ unreadBy }) => unreadBy !== undefined) : []
+}
 
 /** One numbered place that may send input. */
 export const seatInfo = v.object({

@@ -102,7 +102,7 @@ TEST_CASE("a game lets a pad rumble, reads what its player does, and that it is 
   CHECK(pressed->code == BTN_A);
   CHECK(pressed->value == 1);
   CHECK(game.read()->type == EV_SYN);
-  gamepads->unplug(0);
+  gamepads->stop();
   CHECK_FALSE(game.read());
 }
 
@@ -120,7 +120,7 @@ TEST_CASE("of what a game writes at once each event counts, and less than one do
   CHECK(rig.rumble.strong == 500);
 }
 
-TEST_CASE("pads go with their stream, and leave those of the next one alone") {
+TEST_CASE("pads go with their server, and leave those of the next one alone") {
   Rig rig;
   auto ended = rig.open();
   ended->set(0, kAnna, {});
@@ -151,8 +151,7 @@ TEST_CASE("why no pad can be plugged in is told once, and anew after one could")
   std::filesystem::create_directory(rig.folder + "/later");
   gamepads->set(0, kAnna, {});
   CHECK(rig.has("later/event0"));
-  gamepads->unplug(0);
   std::filesystem::remove_all(rig.folder + "/later");
-  gamepads->set(0, kAnna, {});
+  gamepads->set(1, kAnna, {});
   CHECK(rig.troubles.size() == 2);
 }

@@ -10,6 +10,7 @@
 
 #include "gamepad/gamepad_motors.h"
 #include "gamepad/gamepad_slots.h"
+#include "gamepad/unread_gamepad.h"
 
 using namespace nestri;
 using namespace std::chrono_literals;
@@ -21,7 +22,8 @@ class Played final : public GamepadDevices {
   void set(int gamepad, const GamepadOwner& owner, const gamepads::State& state) override {
     done.push_back(std::to_string(gamepad) + " " + owner.viewer + " " + std::to_string(state.buttons));
   }
-  void unplug(int gamepad) override { done.push_back(std::to_string(gamepad) + " gone"); }
+  std::vector<GamepadStatus> status() override { return plugged; }
+  std::vector<GamepadStatus> plugged;
   std::vector<std::string> done;
 };
 
@@ -44,9 +46,51 @@ TEST_CASE("pads are numbered in the order in which they come, several of one pla
   CHECK(rig.press("anna", 1) == "0 anna 1");
   CHECK(rig.press("ben", 2) == "1 ben 2");
   CHECK(rig.press("anna", 4, 1) == "2 anna 4");
-  rig.slots.unplug("ben", 0);
-  CHECK(rig.played->done.back() == "1 gone");
-  CHECK(rig.press("cleo", 8) == "1 cleo 8");
+}
+
+TEST_CASE("a gamepad that sleeps stays plugged in at rest, and its player takes it over under any index") {
+  Rig rig;
+  rig.press("anna", 1);
+  rig.slots.unplug("anna", 0);
+  CHECK(rig.played->done.back() == "0 anna 0");
+  rig.now += 1min;
+  CHECK(rig.press("ben", 2) == "1 ben 2");
+  CHECK(rig.press("anna", 4) == "0 anna 4");
+  rig.slots.unplug("anna", 0);
+  CHECK(rig.press("anna", 8, 3) == "0 anna 8");
+}
+
+TEST_CASE("a sleeping gamepad goes to a newcomer once its player has left, or if no other is free") {
+  Rig rig;
+  rig.press("anna", 1);
+  rig.slots.unplug("anna", 0);
+  rig.slots.leave("anna", rig.now);
+  rig.now += GamepadSlots::kKept;
+  for (uint8_t index = 0; index < gamepads::kMaxGamepads; ++index)
+    CHECK(rig.press("ben", 2, index) == std::to_string(index) + " ben 2");
+  rig.slots.unplug("ben", 5);
+  CHECK(rig.press("cleo", 4) == "5 cleo 4");
+}
+
+TEST_CASE("players keep their gamepads when the encoder process restarts, whoever presses first") {
+  Rig rig;
+  rig.played->plugged = {{0, {"anna", 0}}, {1, {"ben", 0}}};
+  GamepadSlots slots(rig.played);
+  CHECK(slots.set("ben", 0, 1, {.buttons = 2}, rig.now));
+  CHECK(rig.played->done.back() == "1 ben 2");
+  CHECK(slots.set("anna", 0, 1, {.buttons = 1}, rig.now));
+  CHECK(rig.played->done.back() == "0 anna 1");
+}
+
+TEST_CASE("a gamepad counts as unread after presses over three seconds, not after one press or a drifting stick") {
+  const UnreadGamepad::Clock::time_point start{1h};
+  UnreadGamepad gamepad;
+  gamepad.onInput({.buttons = 1}, start);
+  gamepad.onInput({.buttons = 1}, start + 2s);
+  gamepad.onInput({.axes = {900}}, start + 1min);
+  CHECK_FALSE(gamepad.isUnread());
+  gamepad.onInput({.axes = {0, 0, 0, 0, 0, 0, 0, -1}}, start + 1min);
+  CHECK(gamepad.isUnread());
 }
 
 TEST_CASE("of two states the newer one holds, whichever comes first, also when the numbers begin anew") {
@@ -72,8 +116,8 @@ TEST_CASE("who is away keeps his pad at rest, and finds it again") {
 
 TEST_CASE("a pad that was there from the start is the first player's") {
   Rig rig;
-  GamepadSlots slots(rig.played, 1);
-  CHECK(rig.played->done.back() == "0  0");
+  rig.played->plugged = {{0}};
+  GamepadSlots slots(rig.played);
   CHECK(slots.set("anna", 0, 1, {.buttons = 1}, rig.now));
   CHECK(rig.played->done.back() == "0 anna 1");
   CHECK(slots.set("ben", 0, 1, {.buttons = 2}, rig.now));

@@ -39,7 +39,7 @@ class Recorder final : public InputInjector {
 struct Fixture {
   Log log;
   InputHub::Clock::time_point now = InputHub::Clock::now();
-  InputHub hub{std::make_unique<Recorder>(log), nullptr, 0, [this] { return now; }};
+  InputHub hub{std::make_unique<Recorder>(log), nullptr, [this] { return now; }};
 };
 
 }  // namespace

@@ -52,7 +52,7 @@ class ScreenInjector final : public InputInjector {
 
 struct Room {
   Screen screen;
-  InputHub hub{std::make_unique<ScreenInjector>(screen), nullptr, 0, &InputHub::Clock::now};
+  InputHub hub{std::make_unique<ScreenInjector>(screen), nullptr, &InputHub::Clock::now};
 
   void take(const Bytes& message) { CHECK(hub.handle("a", message)); }
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // chocolate-doom, the demo game, uses a gamepad only if its settings name one. This writes default settings for our
-// virtual gamepad and keeps existing ones. The game detects gamepads only at start.
+// virtual gamepad and keeps existing ones.
 
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -24,14 +24,9 @@ const SETTINGS = {
   },
 } as const
 
-/** Whether the program finds no pad that is plugged in later. Pure. */
-export function scansGamepadsOnce(command: readonly string[]): boolean {
-  return basename(command[0] ?? '') === 'chocolate-doom'
-}
-
 /** Writes the settings that the home lacks, where `command` is chocolate-doom. */
 export function prepareDoom(command: readonly string[], env: Readonly<Record<string, string>>): void {
-  if (!scansGamepadsOnce(command)) return
+  if (basename(command[0] ?? '') !== 'chocolate-doom') return
   const data = env['XDG_DATA_HOME'] ?? join(env['HOME'] ?? '', '.local', 'share')
   const folder = join(data, 'chocolate-doom')
   try {

@@ -9,7 +9,6 @@ import { fileURLToPath } from 'node:url'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
 import type { NativeGamepads } from '../../addon/options.ts'
-import { scansGamepadsOnce } from './doom-gamepad.ts'
 
 const LIBRARY = 'libnestri-pads.so'
 const BUILT = fileURLToPath(
@@ -26,6 +25,8 @@ const LONGEST_FOLDER = 95
 export interface Gamepads {
   /** What the stream is told; nothing where games can have none. */
   ofStream: { gamepads?: NativeGamepads }
+  /** Where the gamepad server puts the devices; empty if games can have none. */
+  folder: string
   /** What the game's environment needs. */
   env: Readonly<Record<string, string>>
   /** Why games have no pads; empty where they have. */
@@ -44,9 +45,9 @@ export function wantsKernelGamepads(
   return uinput === 'allow' || (uinput === 'auto' && env['KUBERNETES_SERVICE_HOST'] !== undefined && hasDevice())
 }
 
-/** Makes the folders within the run's private one, for the game that `command` starts. */
-export function openGamepads(privateFolder: string, command: readonly string[], byKernel = false): Gamepads {
-  const none = (reason: string): Gamepads => ({ ofStream: {}, env: {}, reason })
+/** Makes the folders within the run's private one. */
+export function openGamepads(privateFolder: string): Gamepads {
+  const none = (reason: string): Gamepads => ({ ofStream: {}, folder: '', env: {}, reason })
   if (!existsSync(join(BUILT, LIBRARY))) return none(`${join(BUILT, LIBRARY)} is not built`)
   // The loader takes both for the end of a path (ld.so(8)).
   if (/[\s:]/.test(privateFolder)) return none(`${privateFolder} has a space or a colon in its name`)
@@ -68,8 +69,7 @@ export function openGamepads(privateFolder: string, command: readonly string[], 
     // SDL asks udev else, which knows the machine's own pads alone.
     SDL_JOYSTICK_DISABLE_UDEV: '1',
   }
-  const atStart = scansGamepadsOnce(command) ? 1 : 0
-  return { ofStream: { gamepads: { folder, atStart, byKernel } }, env, reason: '' }
+  return { ofStream: { gamepads: { socket: join(privateFolder, 'pads.sock') } }, folder, env, reason: '' }
 }
 
 /** The environment of a game that finds its pads. What its owner has set stays; other libraries are loaded too. Pure. */
