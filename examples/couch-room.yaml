@@ -12,3 +12,5 @@ spec:
     launchCommand: [supertuxkart, --fullscreen]
   session:
     seats: 4
+  input:
+    gamepads: 4

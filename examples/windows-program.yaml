@@ -1,5 +1,5 @@
 # A Windows program in Wine. WineMine comes with it: kubectl apply -n nestri -f examples/windows-program.yaml
-# For your own game, name its file: [wine, /home/nestri/games/game.exe].
+# For your own game, set launchCommand to [wine, game.exe] and workingDirectory to the folder of that file.
 apiVersion: nestri.io/v1alpha1
 kind: NestriRoom
 metadata:

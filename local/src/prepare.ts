@@ -167,7 +167,9 @@ export function withPrograms(given: RoomToRun, config: LaunchConfig, { display }
   const path = programsPath(config)
   const { room, notes } = withSoundServer(given, path)
   const { spec } = room
-  const [game] = launchCommand(spec, display)
+  const [command] = launchCommand(spec, display)
+  // Only the runner knows what such a path leads to, and it checks that itself.
+  const game = spec.runner.workingDirectory !== '' && /^[^/]+\//.test(command ?? '') ? undefined : command
   const { captureMethod } = spec.audio
   const needed: { part: RoomPart; program: string }[] = [
     ...(display === undefined && spec.capture !== 'test' ? [{ part: 'desktop' as const, program: 'Xvfb' }] : []),

@@ -17,6 +17,7 @@ import { endMarkedProcesses } from './process/marked-processes.ts'
 import { programCommand, withStartTimeout } from './process/programs.ts'
 import { superviseProgram } from './process/supervise.ts'
 import { parseStepChange } from './terminal/child-output.ts'
+import { GameOutput } from './terminal/game-output.ts'
 import type { GameQuit } from './terminal/game-quit.ts'
 import { linkNotes } from './terminal/link-notes.ts'
 import type { Screen } from './terminal/screen.ts'
@@ -67,7 +68,7 @@ export class RoomRun implements AsyncDisposable {
   }
 
   /**
-   * Shows the links once the room is live, and then its changes until the signal aborts. Call it once.
+   * Shows the links once the room is live, and then its changes until the signal aborts or the room ends with its game. Call it once.
    * @throws {NestriError} if the room takes too long to start, or its runner or the relay cannot be kept running
    */
   async follow(): Promise<void> {
@@ -108,10 +109,14 @@ export class RoomRun implements AsyncDisposable {
     const { plan, runId, sign } = this.#host
     const { room, args, screen, quit, signal } = this.#options
     const uid = crypto.randomUUID()
+    const output = new GameOutput(room.spec.runner.workingDirectory)
     const onStdout = (line: string): void => {
       const change = parseStepChange(line)
-      const message = change && quit.onChange(change, signal.aborted)
+      if (change === undefined) return
+      const message = quit.onChange(change, signal.aborted)
       if (message !== undefined) screen.status(message)
+      for (const text of output.linesOf(change)) screen.status(text)
+      if (change.endsRoom === true) this.#closed.abort()
     }
     return superviseProgram({
       name: 'the runner',

@@ -229,4 +229,5 @@ test('a game that ends at once again and again ends the room with its words', as
   assert.equal(code, 1, launcher.out.join('\n'))
   await waitFor(() => launcher.err.length >= 2, { what: 'the sentence', deadlineMs: 1_000 })
   assert.match(launcher.err[0] ?? '', /exit code 3.*\(ERR_PROGRAM_EXIT\)$/)
+  assert.match(launcher.out.join('\n'), /\| no display\n.*set spec.runner.workingDirectory/)
 })

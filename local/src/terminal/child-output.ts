@@ -54,6 +54,10 @@ export interface StepChange {
   step: string
   state: (typeof STATES)[number]
   detail: string
+  /** The last lines of a game that failed, or ended at once. */
+  output?: string[]
+  /** The room ends in order with this step. */
+  endsRoom?: boolean
 }
 
 const stepChange = v.object({
@@ -61,6 +65,8 @@ const stepChange = v.object({
   step: v.string(),
   state: v.picklist(STATES),
   detail: v.string(),
+  output: v.exactOptional(v.array(v.string())),
+  endsRoom: v.exactOptional(v.boolean()),
 })
 
 /** Reads a line of the runner's standard output. */

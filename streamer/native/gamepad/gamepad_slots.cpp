@@ -94,7 +94,7 @@ int GamepadSlots::slotForNew(std::string_view viewer, Clock::time_point now) con
       return slot.owner.viewer == viewer ? 0 : 3;
     if (!slot.isPlugged)
       return 2;
-    return !slot.seq && now - slot.lastInputAt >= kKept ? 1 : kTaken;
+    return !slot.seq && (slot.owner.viewer == viewer || now - slot.lastInputAt >= kKept) ? 1 : kTaken;
   };
   const auto best = std::ranges::min_element(slots_, {}, rank);
   return rank(*best) == kTaken ? -1 : static_cast<int>(best - slots_.begin());

@@ -47,7 +47,7 @@ export interface RoomOptions extends RunnerConfig {
 
 export type OpenStream = (config: StreamerConfig, onStatus: (status: StreamStatus) => void) => Stream
 
-/** Runs a room. Rejects with what made it impossible. */
+/** Runs a room until the signal aborts or, with `onExit: end`, its game quits. Rejects with what made it impossible. */
 export async function runRoom(options: RoomOptions, { signal, stack, log }: App): Promise<void> {
   const { settings, env, temporary } = options
   for (const line of ignoredNames(env)) log.warn(line)
@@ -79,9 +79,11 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   stack.use(startReaper(mark.runId, folder.path, path))
   stack.defer(async () => await killMarked(mark.runId, path))
   stack.use(await serveGamepads(gamepads, options, mark, log))
-  const supervisor = stack.use(new Supervisor({ rules: roomRules(parts), steps, given, onChange, log }))
+  const supervisor = stack.use(
+    new Supervisor({ rules: roomRules(parts, settings.onExit), steps, given, onChange, log }),
+  )
   supervisor.start()
-  await Promise.race([supervisor.failed, untilAborted(signal), untilAborted(home.lost)])
+  await Promise.race([supervisor.ended, untilAborted(signal), untilAborted(home.lost)])
   home.lost.throwIfAborted()
 }
 
@@ -94,13 +96,17 @@ async function serveGamepads(
   // Under a name of its own, because the launcher leaves the runner's warnings out.
   const log = runnerLog.child({ name: 'gamepads' })
   if (reason !== '') log.warn(`players cannot use gamepads: ${reason}`)
-  if (ofStream.gamepads === undefined) return undefined
+  const byKernel = wantsKernelGamepads(settings, env)
+  const { game } = partsOf(settings)
+  // Programs that we did not start see only the kernel's gamepads.
+  if (ofStream.gamepads === undefined || !(game || byKernel)) return undefined
   return await startGamepadServer({
     ...ofStream.gamepads,
     folder,
-    atStart: partsOf(settings).game ? settings.gamepads : 0,
-    byKernel: wantsKernelGamepads(settings, env),
-    env: serviceEnv(env, mark, 'gamepads'),
+    atStart: game ? settings.gamepads : 0,
+    byKernel,
+    // Marks match by prefix, so this name must not begin with `game`.
+    env: serviceEnv(env, mark, 'pads'),
     log,
   })
 }
@@ -195,6 +201,8 @@ function makeSteps(
     }),
     gameStep({
       command: settings.launchCommand,
+      workingDirectory: partsOf(settings).game ? settings.workingDirectory : '',
+      endsRoom: settings.onExit === 'end',
       env: (offers) => withGamepads(gameEnv(env, mark, offers), gamepads),
       graceMs: gameGraceMs(settings.graceSeconds),
       isBorrowed: existingDesktop(settings) !== undefined,

@@ -46,7 +46,8 @@ export async function runRunner(makeOpener: (log: Logger) => OpenStream): Promis
         if (!app.signal.aborted) writeTerminationLog(terminationLog(), formatExitMessage(error))
         throw withExitStatus(error)
       }
-      writeTerminationLog(terminationLog(), `${TERMINATED_MESSAGE}: ${messageOf(app.signal.reason)}`)
+      const why = app.signal.aborted ? `${TERMINATED_MESSAGE}: ${messageOf(app.signal.reason)}` : 'the game has quit'
+      writeTerminationLog(terminationLog(), why)
     },
   )
 }

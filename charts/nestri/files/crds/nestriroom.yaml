@@ -257,7 +257,7 @@ spec:
                       maxLength: 1024
                       pattern: ^[^\x00-\x1f]*$
                       default: ""
-                      description: Folder in which the game starts, for games that open their files by relative paths. Empty is the home folder.
+                      description: Folder in which the game starts, for games that open their files by relative paths. Empty or ~ is the home folder. A program such as ./game is looked for there.
                     onExit:
                       type: string
                       enum: [restart, end]

@@ -6,7 +6,7 @@ import type { ErrorCode } from './errors.ts'
 
 /** Exit statuses of a runner and of its streamer. */
 export const EXIT_STATUS = {
-  /** It was asked to end. */
+  /** It was asked to end, or its game quit and `runner.onExit` is `end`. */
   ended: 0,
   /** An end that no code of the catalogue explains. */
   unexpected: 1,
@@ -57,7 +57,7 @@ const REFUSED: ReadonlySet<string> = new Set<ErrorCode>([
 
 /** The status of a runner that ends by `code`. Pure. */
 export function exitStatusOf(code: string): number {
-  if (code === 'ERR_CONFIG') return EXIT_STATUS.config
+  if (code === 'ERR_CONFIG' || code === 'ERR_WORKING_DIRECTORY') return EXIT_STATUS.config
   if (UNAVAILABLE.has(code)) return EXIT_STATUS.unavailable
   return REFUSED.has(code) ? EXIT_STATUS.refused : EXIT_STATUS.internal
 }

@@ -9,8 +9,13 @@ export const gameErrors = {
   },
   ERR_PROGRAM_EXIT: {
     message: '{program} ended with {status}',
-    hint: 'Its last output is above.',
+    hint: 'Its last output is above. A game that misses its files may need spec.runner.workingDirectory.',
     retry: true,
+  },
+  ERR_WORKING_DIRECTORY: {
+    message: 'the working directory {folder} {problem}',
+    hint: 'Set spec.runner.workingDirectory (NESTRI_WORKING_DIRECTORY) to the folder of the game, as the room sees it.',
+    retry: false,
   },
   ERR_HOME_IN_USE: {
     message: 'the home folder {folder} {problem}',

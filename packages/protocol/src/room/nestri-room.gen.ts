@@ -500,7 +500,7 @@ export interface RoomRunnerInput {
   imagePullPolicy?: 'IfNotPresent' | 'Always' | 'Never'
   /** Program and arguments, without a shell. Empty uses the flavor's own command. Range: at most 32 items. Default: []. */
   launchCommand?: string[]
-  /** Folder in which the game starts, for games that open their files by relative paths. Empty is the home folder. Range: at most 1024 characters. Default: "". */
+  /** Folder in which the game starts, for games that open their files by relative paths. Empty or ~ is the home folder. A program such as ./game is looked for there. Range: at most 1024 characters. Default: "". */
   workingDirectory?: string
   /** What happens when the game quits. end ends the room; on a cluster it is suspended. Default: "restart". */
   onExit?: 'restart' | 'end'
@@ -825,7 +825,7 @@ export interface RoomRunner {
   imagePullPolicy: 'IfNotPresent' | 'Always' | 'Never'
   /** Program and arguments, without a shell. Empty uses the flavor's own command. Range: at most 32 items. Default: []. */
   launchCommand: string[]
-  /** Folder in which the game starts, for games that open their files by relative paths. Empty is the home folder. Range: at most 1024 characters. Default: "". */
+  /** Folder in which the game starts, for games that open their files by relative paths. Empty or ~ is the home folder. A program such as ./game is looked for there. Range: at most 1024 characters. Default: "". */
   workingDirectory: string
   /** What happens when the game quits. end ends the room; on a cluster it is suspended. Default: "restart". */
   onExit: 'restart' | 'end'

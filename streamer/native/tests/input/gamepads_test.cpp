@@ -58,6 +58,9 @@ TEST_CASE("a gamepad that sleeps stays plugged in at rest, and its player takes 
   CHECK(rig.press("anna", 4) == "0 anna 4");
   rig.slots.unplug("anna", 0);
   CHECK(rig.press("anna", 8, 3) == "0 anna 8");
+  // A reloaded page numbers its gamepads anew.
+  rig.slots.leave("anna", rig.now);
+  CHECK(rig.press("anna", 1, 0) == "0 anna 1");
 }
 
 TEST_CASE("a sleeping gamepad goes to a newcomer once its player has left, or if no other is free") {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The step that runs the game, which can be any program with a window.
 
-import { existsSync } from 'node:fs'
-import { basename, resolve } from 'node:path'
+import { basename } from 'node:path'
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
-import { pause } from '@nestri/runtime'
+import { pause, printable } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
 import { killMarked } from './reaper.ts'
 import { prepareDoom } from './doom-gamepad.ts'
@@ -13,13 +12,19 @@ import { startProcesses } from '../steps/process-step.ts'
 import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
 import type { Screen } from '../desktop/screen.ts'
 import type { StepChange } from '../steps/step-change.ts'
-import type { Offers, RunningStep, Step } from '../steps/step.ts'
+import type { Offers, RunningStep, Step, StepEnd } from '../steps/step.ts'
+import { gameStart } from './working-directory.ts'
+import type { GameStart } from './working-directory.ts'
 import { makeWineFolder, refillWineFolder } from './wine-folder.ts'
 
 type Variables = Readonly<Record<string, string>>
 
 export interface GameOptions {
   command: readonly string[]
+  /** Empty = the home folder. */
+  workingDirectory: string
+  /** Whether the room ends with the game. */
+  endsRoom: boolean
   env: (offers: Offers) => Variables
   /** Time that it has to save and quit, in ms. */
   graceMs: number
@@ -35,6 +40,9 @@ export interface GameOptions {
 /** A program that shows no window for so long is taken as ready anyway: it may be loading. */
 const WINDOW_MS = 30_000
 const POLL_MS = 200
+/** How much of a failed game's output is shown. */
+const LAST_LINES = 6
+const MAX_LINE_CHARS = 300
 
 /** Time that a game has to end, in ms. */
 export function gameGraceMs(graceSeconds: number | undefined): number {
@@ -43,17 +51,18 @@ export function gameGraceMs(graceSeconds: number | undefined): number {
 
 /** The game; ready when its first window is on the screen. */
 export function gameStep(options: GameOptions): Step {
-  const { command, env, graceMs } = options
+  const { command, workingDirectory, env, graceMs } = options
+  const start = gameStart(command[0] ?? '', workingDirectory, env({})['HOME'] ?? '')
   return {
     id: 'game',
     graceMs,
-    programs: [command[0] ?? ''],
+    programs: [start.program],
     path: env({})['PATH'] ?? '',
-    start: (offers) => startGame(options, env(offers)),
+    start: (offers) => startGame(options, start, env(offers)),
   }
 }
 
-function startGame(options: GameOptions, env: Variables): RunningStep {
+function startGame(options: GameOptions, start: GameStart, env: Variables): RunningStep {
   const { command, log } = options
   const { NESTRI_RUN_ID: mark = 'none' } = env
   prepareDoom(command, env)
@@ -64,8 +73,13 @@ function startGame(options: GameOptions, env: Variables): RunningStep {
   const processes = new GameProcesses({ ...options, ...endingReports(options), mark, screen: env })
   let isWithoutDesktop = false
   let wineProblem: Error | undefined
+  let lastLines: string[] = []
+  const onLine = (line: string): void => {
+    log.debug({ line }, 'game says')
+    if (line.trim() !== '') lastLines = [...lastLines, line.slice(0, MAX_LINE_CHARS)].slice(-LAST_LINES)
+  }
   const running = startProcesses({
-    programs: [programOptions(options, env)],
+    programs: [programOptions(command, start, env, onLine)],
     ready: async (_children, signal) => {
       using screen = await openScreen(env).catch((error: unknown) => {
         if (isDesktopBusy(error)) return undefined
@@ -81,24 +95,32 @@ function startGame(options: GameOptions, env: Variables): RunningStep {
     cleanUp: async () => await killMarked(mark, env['PATH'] ?? ''),
     fatal: () => wineProblem,
   })
-  // Its socket may be gone while it lives, and no program finds it any more.
-  const ended = running.ended.then((end) => (isWithoutDesktop ? { ...end, lacks: 'desktop' as const } : end))
+  const ended = running.ended.then(async (end): Promise<StepEnd> => {
+    // The desktop's socket may be gone while it lives. A game that died with its desktop must not end the room.
+    const lacksDesktop = isWithoutDesktop || (options.endsRoom && (await isDesktopGone(env)))
+    return { ...end, output: lastLines.map(printable), ...(lacksDesktop && { lacks: 'desktop' }) }
+  })
   return { ...running, ended }
 }
 
-function programOptions({ command: [file = '', ...args], log }: GameOptions, env: Variables): ChildOptions {
-  const home = env['HOME'] ?? ''
-  return {
-    name: file,
-    // A path is meant from where the runner stands, not from the game's home.
-    command: file.includes('/') ? resolve(file) : file,
-    args,
-    env,
-    stdin: 'ignore',
-    ...(existsSync(home) ? { cwd: home } : {}),
-    onStdout: (line) => log.debug({ line }, 'game says'),
-    onStderr: (line) => log.debug({ line }, 'game says'),
+async function isDesktopGone(env: Variables): Promise<boolean> {
+  try {
+    using _screen = await openScreen(env)
+    return false
+  } catch (error) {
+    return !isDesktopBusy(error)
   }
+}
+
+function programOptions(
+  [name = '', ...args]: readonly string[],
+  { program, cwd }: GameStart,
+  env: Variables,
+  onLine: (line: string) => void,
+): ChildOptions {
+  // Shells and some engines trust PWD more than the kernel.
+  const place = cwd === undefined ? { env } : { env: { ...env, PWD: cwd }, cwd }
+  return { name, command: program, args, ...place, stdin: 'ignore', onStdout: onLine, onStderr: onLine }
 }
 
 function endingReports({ command, graceMs, onChange, log }: GameOptions): {

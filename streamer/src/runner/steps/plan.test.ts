@@ -12,8 +12,8 @@ class Room {
   state: RoomState
   nowMs = 0
 
-  constructor(parts: RoomParts = EVERYTHING) {
-    this.state = initialState(roomRules(parts))
+  constructor(parts: RoomParts = EVERYTHING, onExit?: 'end') {
+    this.state = initialState(roomRules(parts, onExit))
   }
 
   dispatch(event: RoomEvent): string[] {
@@ -46,8 +46,8 @@ function formatEffect(effect: RoomEffect): string {
   return effect.type === 'retry' ? `retry ${effect.step} ${effect.waitMs}` : `${effect.type} ${effect.step}`
 }
 
-function aRunningRoom(parts: RoomParts = EVERYTHING): Room {
-  const room = new Room(parts)
+function aRunningRoom(parts: RoomParts = EVERYTHING, onExit?: 'end'): Room {
+  const room = new Room(parts, onExit)
   room.dispatch({ type: 'begin' })
   for (const { id } of room.state.rules) room.ready(id)
   return room
@@ -233,4 +233,20 @@ test('a room that ends starts nothing again', () => {
   assert.deepEqual(room.ended('desktop'), [])
   assert.deepEqual(room.ended('streamer'), ['stop audio'])
   assert.deepEqual(room.ended('audio'), ['done'])
+})
+
+test('with onExit end the room finishes when its game is quit, and fails when it crashes or ends at once', () => {
+  const after = (playedMs: number, end: Partial<EndInfo>): string[] => {
+    const room = aRunningRoom(EVERYTHING, 'end')
+    room.nowMs += playedMs
+    return room.ended('game', end)
+  }
+  assert.deepEqual(after(PLAYED_MS, { inOrder: true }), ['finish game', 'stop streamer'])
+  assert.deepEqual(after(PLAYED_MS, { inOrder: false }), ['give-up game', 'stop streamer'])
+  assert.deepEqual(after(0, { inOrder: true }), ['give-up game', 'stop streamer'])
+  assert.deepEqual(after(PLAYED_MS, { inOrder: true, lacks: 'desktop' }), [
+    'retry game 0',
+    'stop streamer',
+    'stop desktop',
+  ])
 })

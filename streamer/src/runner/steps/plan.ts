@@ -12,6 +12,8 @@ export interface StepRule {
   needs: readonly StepId[]
   /** Steps that must have been ready once before this one starts for the first time. */
   after: readonly StepId[]
+  /** Once it has been ready, the room ends with it. */
+  endsRoom: boolean
 }
 
 /** Which steps a room has. */
@@ -22,8 +24,8 @@ export interface RoomParts {
 }
 
 /** The steps of a room, in their order. */
-export function roomRules(parts: RoomParts): StepRule[] {
-  const all: StepRule[] = [
+export function roomRules(parts: RoomParts, onExit: 'restart' | 'end' = 'restart'): StepRule[] {
+  const all: Omit<StepRule, 'endsRoom'>[] = [
     { id: 'desktop', needs: [], after: [] },
     { id: 'audio', needs: [], after: ['desktop'] },
     { id: 'streamer', needs: ['desktop', 'audio'], after: [] },
@@ -33,7 +35,12 @@ export function roomRules(parts: RoomParts): StepRule[] {
   const exists = (id: StepId): boolean => id === 'streamer' || parts[id]
   return all
     .filter(({ id }) => exists(id))
-    .map(({ id, needs, after }) => ({ id, needs: needs.filter(exists), after: after.filter(exists) }))
+    .map(({ id, needs, after }) => ({
+      id,
+      needs: needs.filter(exists),
+      after: after.filter(exists),
+      endsRoom: id === 'game' && onExit === 'end',
+    }))
 }
 
 /** `failures` counts the ends in a row that nobody asked for and that came early. */
@@ -78,6 +85,8 @@ export type RoomEffect =
   | { type: 'retry'; step: StepId; waitMs: number }
   /** The room cannot be: it ends. */
   | { type: 'give-up'; step: StepId }
+  /** The game was quit, and the room ends with it. */
+  | { type: 'finish'; step: StepId }
   /** Everything has ended. */
   | { type: 'done' }
 
@@ -138,7 +147,7 @@ function becameReady(state: RoomState, id: StepId, nowMs: number): RoomState {
 
 function ended(
   state: RoomState,
-  { step: id, fatal, inOrder }: { step: StepId } & EndInfo,
+  { step: id, fatal, inOrder, lacks }: { step: StepId } & EndInfo,
   nowMs: number,
   random: number,
 ): Transition {
@@ -149,7 +158,15 @@ function ended(
   if (step.kind === 'stopping') {
     return { state: withStep(state, id, { kind: 'waiting', failures: step.failures }), effects: [] }
   }
-  if (id === 'game' && inOrder && step.kind === 'ready' && nowMs - step.sinceMs >= PLAYED_MS) {
+  const endRoom = (type: 'finish' | 'give-up'): Transition => ({
+    state: { ...withStep(state, id, { kind: 'stopped' }), ending: true },
+    effects: [{ type, step: id }],
+  })
+  const wasQuit = id === 'game' && inOrder && step.kind === 'ready' && nowMs - step.sinceMs >= PLAYED_MS
+  if (step.kind === 'ready' && lacks === undefined && state.rules.some((rule) => rule.id === id && rule.endsRoom)) {
+    return endRoom(wasQuit ? 'finish' : 'give-up')
+  }
+  if (wasQuit) {
     return {
       state: withStep(state, id, { kind: 'waiting', failures: 0 }),
       effects: [{ type: 'retry', step: id, waitMs: 0 }],
@@ -157,10 +174,7 @@ function ended(
   }
   const run = { ranMs: step.kind === 'ready' ? nowMs - step.sinceMs : 0, earlyEnds: step.failures }
   const { earlyEnds: failures, waitMs } = restartAfter(run, STEP_RESTARTS, random)
-  if (fatal || (failures >= MAX_EARLY_FAILURES && !state.everReady.includes(id))) {
-    const stopped = withStep(state, id, { kind: 'stopped' })
-    return { state: { ...stopped, ending: true }, effects: [{ type: 'give-up', step: id }] }
-  }
+  if (fatal || (failures >= MAX_EARLY_FAILURES && !state.everReady.includes(id))) return endRoom('give-up')
   const waiting = withStep(state, id, { kind: 'backoff', failures, untilMs: nowMs + waitMs })
   const fallen = stopDependants(waiting, id)
   return { state: fallen.state, effects: [{ type: 'retry', step: id, waitMs }, ...fallen.effects] }

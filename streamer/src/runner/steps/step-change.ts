@@ -17,13 +17,17 @@ export interface StepChange {
   reason: string
   /** Time until it is started again, in ms; undefined = it is not, or it runs. */
   againInMs?: number
+  /** The last lines of a game that failed, or ended at once. */
+  output?: readonly string[]
+  /** The room ends in order with this step. */
+  endsRoom?: true
 }
 
 /** A line of the runner's standard output. */
-export function statusLine({ step, state, reason, againInMs }: StepChange): string {
+export function statusLine({ step, state, reason, againInMs, output, endsRoom }: StepChange): string {
   const again =
     againInMs === undefined ? '' : againInMs === 0 ? '; again at once' : `; again in ${(againInMs / 1000).toFixed(1)} s`
-  return JSON.stringify({ type: 'status', step, state, detail: `${reason}${again}` })
+  return JSON.stringify({ type: 'status', step, state, detail: `${reason}${again}`, output, endsRoom })
 }
 
 /** What viewers are told of a change; undefined = it is not about the game. */

@@ -24,6 +24,8 @@ export interface StepEnd {
   reason: string
   /** Whether it ended by itself with status 0. */
   inOrder: boolean
+  /** The last lines that it printed, on either output. */
+  output?: readonly string[]
   /** What is thrown where starting it again is of no use. */
   fatal?: Error
   /** A step that it found gone, although that one's processes live. */
@@ -44,8 +46,8 @@ export interface Step {
 /** How a step's exit is told: its status and its last words. */
 export function reasonOf(status: ExitStatus, lastLines: readonly string[]): string {
   const how = status.signal === null ? `ended with exit code ${status.code ?? 'unknown'}` : `ended by ${status.signal}`
-  // Who ends in order gives no reason: the last line would be any.
-  const last = status.code === 0 ? undefined : lastLines.at(-1)
+  // After status 0 the last line could be anything; StepEnd.output has it for games.
+  const last = status.code === 0 ? undefined : lastLines.findLast((line) => line.trim() !== '')
   return last === undefined ? how : `${how}: ${printable(last)}`
 }
 

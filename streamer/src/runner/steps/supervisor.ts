@@ -22,14 +22,14 @@ export interface SupervisorOptions {
 }
 
 export class Supervisor implements AsyncDisposable {
-  /** Rejects when the room is given up; never resolves. */
-  readonly failed: Promise<never>
+  /** Rejects when the room is given up, and resolves when it ends with its game. */
+  readonly ended: Promise<void>
   readonly #options: Required<SupervisorOptions>
   readonly #running = new Map<StepId, RunningStep>()
   readonly #offers = new Map<StepId, Offers>()
   /** How each step ended last, for the sentence about giving it up. */
   readonly #ends = new Map<StepId, StepEnd>()
-  readonly #fail: (error: Error) => void
+  readonly #end: PromiseWithResolvers<void> = Promise.withResolvers()
   readonly #done: Promise<void>
   readonly #finish: () => void
   #state: RoomState
@@ -38,10 +38,8 @@ export class Supervisor implements AsyncDisposable {
   constructor(options: SupervisorOptions) {
     this.#options = { clock: systemClock, random: Math.random, ...options }
     this.#state = initialState(options.rules)
-    const failed = Promise.withResolvers<never>()
-    failed.promise.catch(() => undefined)
-    this.failed = failed.promise
-    this.#fail = failed.reject
+    this.ended = this.#end.promise
+    this.ended.catch(() => undefined)
     const done = Promise.withResolvers<void>()
     this.#done = done.promise
     this.#finish = done.resolve
@@ -78,28 +76,38 @@ export class Supervisor implements AsyncDisposable {
       case 'stop':
         void this.#running.get(effect.step)?.stop(this.#step(effect.step)?.graceMs ?? 0)
         break
-      case 'retry': {
-        const { step, waitMs } = effect
-        const { reason = '', inOrder = false } = this.#ends.get(step) ?? {}
-        this.#options.log.warn({ step, reason, waitMs }, 'step ended, starting it again')
-        this.#options.onChange({ step, state: inOrder ? 'ended' : 'failed', reason, againInMs: waitMs })
+      case 'retry':
+        this.#onRetry(effect.step, effect.waitMs)
         break
-      }
-      case 'give-up': {
-        const end = this.#ends.get(effect.step)
-        const reason = end?.reason ?? 'unknown'
-        this.#options.onChange({ step: effect.step, state: 'failed', reason })
-        const program = this.#step(effect.step)?.programs[0] ?? effect.step
-        this.#fail(
-          end?.fatal ??
-            new NestriError('ERR_PROGRAM_EXIT', { program, status: reason.replace(/^ended (with|by) /, '') }),
-        )
+      case 'give-up':
+        this.#giveUp(effect.step)
         break
-      }
+      case 'finish':
+        this.#options.onChange({ step: effect.step, state: 'ended', reason: 'has quit; the room ends', endsRoom: true })
+        this.#end.resolve()
+        break
       case 'done':
         this.#finish()
         break
     }
+  }
+
+  #onRetry(step: StepId, waitMs: number): void {
+    const { reason = '', inOrder = false, output } = this.#ends.get(step) ?? {}
+    // A game that comes back without a wait was quit by its player: its last lines explain nothing.
+    const shown = waitMs === 0 || output === undefined ? {} : { output }
+    this.#options.log.warn({ step, reason, waitMs, ...shown }, 'step ended, starting it again')
+    this.#options.onChange({ step, state: inOrder ? 'ended' : 'failed', reason, againInMs: waitMs, ...shown })
+  }
+
+  #giveUp(step: StepId): void {
+    const { reason = 'unknown', fatal, output } = this.#ends.get(step) ?? {}
+    this.#options.onChange({ step, state: 'failed', reason, ...(output && { output }) })
+    const program = this.#step(step)?.programs[0] ?? step
+    // A room's condition on a cluster shows only this sentence.
+    const last = reason.includes(': ') ? undefined : output?.at(-1)
+    const status = `${reason.replace(/^ended (with|by) /, '')}${last === undefined ? '' : `: ${last}`}`
+    this.#end.reject(fatal ?? new NestriError('ERR_PROGRAM_EXIT', { program, status }))
   }
 
   #start(id: StepId): void {
