@@ -93,6 +93,7 @@ export interface RoomReasons {
     | 'IdleTimeout'
     | 'SpectatorTimeout'
     | 'MaxDuration'
+    | 'GameQuit'
     | 'Preempted'
     | 'RunnerEnded'
   Ready: 'Ready' | 'Failed'
@@ -290,6 +291,11 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     MaxDuration: {
       status: 'True',
       message: 'the session reached spec.session.maxDurationSeconds={limit}',
+      hint: 'To start another session, run: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".',
+    },
+    GameQuit: {
+      status: 'True',
+      message: 'the game has quit, and spec.runner.onExit is end',
       hint: 'To start another session, run: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".',
     },
     Preempted: {

@@ -50,7 +50,7 @@ function decideFor(change: Partial<Observed>, ...locations: RoomAtRelay[]): Plan
 }
 
 test('a room that fell asleep by itself is woken by a player, in a higher epoch', () => {
-  for (const reason of ['IdleTimeout', 'MaxDuration', 'Preempted']) {
+  for (const reason of ['IdleTimeout', 'MaxDuration', 'GameQuit', 'Preempted']) {
     const plan = decideFor({ room: stopped(reason) }, player())
     assert.deepEqual([plan.create?.epoch, reasons(plan)['Suspended']], [2, 'NotSuspended'], reason)
     assert.equal(decideFor({ room: stopped(reason) }, player('main', { wake: false })).create, undefined)

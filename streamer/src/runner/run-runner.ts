@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The runner as a program, apart from what it streams with.
 
-import { TERMINATED_MESSAGE } from '@nestri/protocol'
+import { GAME_QUIT_MESSAGE, TERMINATED_MESSAGE } from '@nestri/protocol'
 import { messageOf, runApp, formatExitMessage, standardOutput } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { readConfig, terminationLog } from './config.ts'
@@ -46,7 +46,7 @@ export async function runRunner(makeOpener: (log: Logger) => OpenStream): Promis
         if (!app.signal.aborted) writeTerminationLog(terminationLog(), formatExitMessage(error))
         throw withExitStatus(error)
       }
-      const why = app.signal.aborted ? `${TERMINATED_MESSAGE}: ${messageOf(app.signal.reason)}` : 'the game has quit'
+      const why = app.signal.aborted ? `${TERMINATED_MESSAGE}: ${messageOf(app.signal.reason)}` : GAME_QUIT_MESSAGE
       writeTerminationLog(terminationLog(), why)
     },
   )

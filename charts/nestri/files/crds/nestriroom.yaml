@@ -262,7 +262,7 @@ spec:
                       type: string
                       enum: [restart, end]
                       default: restart
-                      description: What happens when the game quits. end ends the room; on a cluster it is suspended.
+                      description: What happens when the game quits. end ends the room; on a cluster it sleeps until a player presses Play.
                     allowSandbox:
                       type: boolean
                       default: false

@@ -2,6 +2,7 @@
 // Decides when a session starts and ends, from the spec, the stored status and the clock. The operator never writes the
 // spec, so it records its own decisions in the conditions. Pure.
 
+import { GAME_QUIT_MESSAGE } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { earliest, idleAtMs, queueDeadlineMs, sessionEndMs, startDeadlineMs } from '@nestri/room'
 import { timeMs } from '../../api/conditions.ts'
@@ -39,6 +40,7 @@ const ASLEEP: ReadonlySet<string> = new Set<ReasonOf<'Suspended'>>([
   'IdleTimeout',
   'SpectatorTimeout',
   'MaxDuration',
+  'GameQuit',
   'Preempted',
 ])
 
@@ -80,7 +82,7 @@ export function lifecycleOf(observed: Observed, runner: Runner, stream: Stream):
   const { room, nowMs } = observed
   const { session } = room.spec
   if (runner.state === 'preempted') return suspendedFor('Preempted')
-  if (runner.state === 'finished') return suspendedFor('RunnerEnded', { detail: runner.message })
+  if (runner.state === 'finished') return finished(runner.message)
   if (runner.hasFailed) return { kind: 'failed', by: 'runner' }
   const isOver = (atMs: number | undefined): boolean => atMs !== undefined && nowMs >= atMs
   const queueMs = runner.state === 'unplaced' ? queueDeadlineMs(session, runner.sinceMs) : undefined
@@ -96,6 +98,10 @@ export function lifecycleOf(observed: Observed, runner: Runner, stream: Stream):
   const spectatorsMs = spectatorDeadlineMs(session, stream)
   if (isOver(spectatorsMs)) return suspendedFor('SpectatorTimeout', { limit: session.spectatorTimeoutSeconds })
   return { kind: 'goesOn', untilMs: earliest(queueMs, readyMs, endMs, idleMs, spectatorsMs) }
+}
+
+function finished(message: string): Lifecycle {
+  return message === GAME_QUIT_MESSAGE ? suspendedFor('GameQuit') : suspendedFor('RunnerEnded', { detail: message })
 }
 
 function suspendedFor(reason: ReasonOf<'Suspended'>, values: ReasonValues = {}): Lifecycle {

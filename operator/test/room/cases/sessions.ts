@@ -95,6 +95,14 @@ test('a runner that ends in order ends the session', () => {
   assert.equal(reasons(decide({ room: aRoom({}, aStatus()), pod: aPod(closed) }))['Suspended'], 'RunnerEnded')
 })
 
+test('a room whose game was quit with onExit end is suspended for that reason', () => {
+  const pod = aPod(
+    merged(terminated({ exitCode: 0, message: 'the game has quit\n' }), { status: { phase: 'Succeeded' } }),
+  )
+  const plan = decide({ room: aRoom({}, aStatus()), pod })
+  assert.deepEqual([reasons(plan)['Suspended'], plan.deletePod?.uid], ['GameQuit', 'pod-uid'])
+})
+
 test('until the relay has been heard, what was known holds; without it nothing is claimed', () => {
   const live = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), info: aRoomInfo({ players: 2 }) })
   const restarted = decide({ room: stored(live), pod: aPod(running()), relayLink: 'unknown', nowMs: NOW_MS + 60_000 })

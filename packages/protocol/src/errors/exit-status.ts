@@ -24,6 +24,9 @@ export type ExitStatusName = keyof typeof EXIT_STATUS
 /** How a runner begins its last words when it was. The operator tells evictions by them, also those of earlier releases. */
 export const TERMINATED_MESSAGE = 'the runner was asked to end'
 
+/** A runner's last words when it ends with its game. The operator lets players wake such a room. */
+export const GAME_QUIT_MESSAGE = 'the game has quit'
+
 const UNAVAILABLE: ReadonlySet<string> = new Set<ErrorCode>([
   'ERR_ENCODER_UNAVAILABLE',
   'ERR_ADDON',

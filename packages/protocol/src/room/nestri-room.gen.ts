@@ -502,7 +502,7 @@ export interface RoomRunnerInput {
   launchCommand?: string[]
   /** Folder in which the game starts, for games that open their files by relative paths. Empty or ~ is the home folder. A program such as ./game is looked for there. Range: at most 1024 characters. Default: "". */
   workingDirectory?: string
-  /** What happens when the game quits. end ends the room; on a cluster it is suspended. Default: "restart". */
+  /** What happens when the game quits. end ends the room; on a cluster it sleeps until a player presses Play. Default: "restart". */
   onExit?: 'restart' | 'end'
   /** Whether the game may build a sandbox of its own, as Proton does in Heroic and Lutris. Such a pod does not pass Pod Security restricted. The flavor steam always may. Default: false. */
   allowSandbox?: boolean
@@ -827,7 +827,7 @@ export interface RoomRunner {
   launchCommand: string[]
   /** Folder in which the game starts, for games that open their files by relative paths. Empty or ~ is the home folder. A program such as ./game is looked for there. Range: at most 1024 characters. Default: "". */
   workingDirectory: string
-  /** What happens when the game quits. end ends the room; on a cluster it is suspended. Default: "restart". */
+  /** What happens when the game quits. end ends the room; on a cluster it sleeps until a player presses Play. Default: "restart". */
   onExit: 'restart' | 'end'
   /** Whether the game may build a sandbox of its own, as Proton does in Heroic and Lutris. Such a pod does not pass Pod Security restricted. The flavor steam always may. Default: false. */
   allowSandbox: boolean

@@ -158,26 +158,28 @@ function ended(
   if (step.kind === 'stopping') {
     return { state: withStep(state, id, { kind: 'waiting', failures: step.failures }), effects: [] }
   }
-  const endRoom = (type: 'finish' | 'give-up'): Transition => ({
-    state: { ...withStep(state, id, { kind: 'stopped' }), ending: true },
-    effects: [{ type, step: id }],
-  })
-  const wasQuit = id === 'game' && inOrder && step.kind === 'ready' && nowMs - step.sinceMs >= PLAYED_MS
-  if (step.kind === 'ready' && lacks === undefined && state.rules.some((rule) => rule.id === id && rule.endsRoom)) {
-    return endRoom(wasQuit ? 'finish' : 'give-up')
-  }
+  const ranMs = step.kind === 'ready' ? nowMs - step.sinceMs : 0
+  const wasQuit = id === 'game' && inOrder && ranMs >= PLAYED_MS
+  if (lacks === undefined && endsRoom(state, id)) return endRoom(state, wasQuit ? 'finish' : 'give-up', id)
   if (wasQuit) {
     return {
       state: withStep(state, id, { kind: 'waiting', failures: 0 }),
       effects: [{ type: 'retry', step: id, waitMs: 0 }],
     }
   }
-  const run = { ranMs: step.kind === 'ready' ? nowMs - step.sinceMs : 0, earlyEnds: step.failures }
-  const { earlyEnds: failures, waitMs } = restartAfter(run, STEP_RESTARTS, random)
-  if (fatal || (failures >= MAX_EARLY_FAILURES && !state.everReady.includes(id))) return endRoom('give-up')
+  const { earlyEnds: failures, waitMs } = restartAfter({ ranMs, earlyEnds: step.failures }, STEP_RESTARTS, random)
+  if (fatal || (failures >= MAX_EARLY_FAILURES && !state.everReady.includes(id))) return endRoom(state, 'give-up', id)
   const waiting = withStep(state, id, { kind: 'backoff', failures, untilMs: nowMs + waitMs })
   const fallen = stopDependants(waiting, id)
   return { state: fallen.state, effects: [{ type: 'retry', step: id, waitMs }, ...fallen.effects] }
+}
+
+function endsRoom({ rules, steps }: RoomState, id: StepId): boolean {
+  return steps[id]?.kind === 'ready' && rules.some((rule) => rule.id === id && rule.endsRoom)
+}
+
+function endRoom(state: RoomState, type: 'finish' | 'give-up', step: StepId): Transition {
+  return { state: { ...withStep(state, step, { kind: 'stopped' }), ending: true }, effects: [{ type, step }] }
 }
 
 /** Stops a step that lives and cannot be reached, with all that need it: they start again after it. */
