@@ -2,8 +2,7 @@
 // Gamepads as programs of others read them: those that Debian has for looking at pads, and SDL's own test.
 
 import assert from 'node:assert/strict'
-import { execFile, spawn } from 'node:child_process'
-import type { ChildProcess } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
@@ -14,9 +13,9 @@ import { encodeInput, GAMEPAD_BUTTONS } from '@nestri/protocol'
 import type { GamepadButtonName, GamepadState } from '@nestri/protocol'
 import { findProgram, pause, waitFor } from '@nestri/runtime'
 import type { NativeSession } from '../src/addon/addon.ts'
-import { withGamepads } from '../src/runner/game/gamepads.ts'
 import type { Gamepads } from '../src/runner/game/gamepads.ts'
 import { ordinaryEnv } from './support/environment.ts'
+import { outputOf, Reader } from './support/gamepad-reader.ts'
 import { openGamepadRig } from './support/gamepad-rig.ts'
 
 /** SDL's own tests, and what they say of a pad that comes and of one that is played. Debian 12 has no third version. */
@@ -69,39 +68,9 @@ async function plugged(count: number): Promise<void> {
   await waitFor(() => session.stats().gamepads.length === count, { what: `${count} gamepads`, deadlineMs: 5_000 })
 }
 
-/** A program that sees the pads, with what it has said so far. */
-class Reader implements AsyncDisposable {
-  said = ''
-  readonly child: ChildProcess
-
-  constructor(command: string, args: readonly string[], env: Record<string, string> = {}, seen: Gamepads = gamepads) {
-    this.child = spawn(command, args, { env: withGamepads({ ...ordinaryEnv(), ...env }, seen) })
-    for (const stream of [this.child.stdout, this.child.stderr]) {
-      stream?.on('data', (text: Buffer) => {
-        this.said += text.toString()
-      })
-    }
-  }
-
-  async says(pattern: RegExp): Promise<void> {
-    await waitFor(() => pattern.test(this.said), { what: String(pattern), deadlineMs: 20_000 }).catch(
-      (error: unknown) => {
-        throw new Error(`${String(error)}; it said:\n${this.said}`)
-      },
-    )
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    if (this.child.exitCode === null && this.child.signalCode === null) {
-      this.child.kill('SIGKILL')
-      await once(this.child, 'close')
-    }
-  }
-}
-
 test('evtest sees an Xbox 360 pad, reads what a player does, and keeps it until the room ends', async () => {
   move('anna', {})
-  await using reader = new Reader('stdbuf', ['-oL', 'evtest', '/dev/input/event0'])
+  await using reader = new Reader(gamepads, ['stdbuf', '-oL', 'evtest', '/dev/input/event0'])
   await reader.says(/Testing/)
   assert.match(reader.said, /Input device ID: bus 0x3 vendor 0x45e product 0x28e version 0x110/)
   assert.match(reader.said, /Input device name: "Microsoft X-Box 360 pad"/)
@@ -122,7 +91,7 @@ test('jstest reads the old interface, with the state from before it was opened',
   move('anna', { ...buttons('east'), triggers: [255, 0] })
   move('ben', {})
   await plugged(2)
-  await using reader = new Reader('stdbuf', ['-o0', 'jstest', '--event', '/dev/input/js0'])
+  await using reader = new Reader(gamepads, ['stdbuf', '-o0', 'jstest', '--event', '/dev/input/js0'])
   await reader.says(/Event: type 129, time \d+, number 1, value 1/)
   assert.match(reader.said, /Joystick \(Microsoft X-Box 360 pad\) has 8 axes \(X, Y, Z, Rx, Ry, Rz, Hat0X, Hat0Y\)/)
   await reader.says(/type 130, time \d+, number 2, value 32767/)
@@ -131,10 +100,17 @@ test('jstest reads the old interface, with the state from before it was opened',
   await reader.says(/type 2, time \d+, number 1, value 20028/)
 })
 
-for (const { version, program, comes, isPlayed } of SDL_TESTS) {
+/** Games may clear the variable that keeps SDL from asking udev. */
+const SDL_WAYS = [
+  { way: '', prefix: [] },
+  { way: ' through udev', prefix: ['env', '--unset=SDL_JOYSTICK_DISABLE_UDEV'] },
+]
+for (const { version, program, comes, isPlayed, way, prefix } of SDL_TESTS.flatMap((sdl) =>
+  SDL_WAYS.map((how) => ({ ...sdl, ...how })),
+)) {
   const skip = !existsSync(program) && 'it is not installed'
-  test(`SDL ${version} finds a pad that comes later, and two players have one each`, { skip }, async () => {
-    await using reader = new Reader('stdbuf', ['-oL', program], {
+  test(`SDL ${version} finds a pad that comes later${way}, and two players have one each`, { skip }, async () => {
+    await using reader = new Reader(gamepads, [...prefix, 'stdbuf', '-oL', program], {
       SDL_VIDEODRIVER: 'dummy',
       SDL_JOYSTICK_ALLOW_BACKGROUND_EVENTS: '1',
     })
@@ -154,6 +130,19 @@ for (const { version, program, comes, isPlayed } of SDL_TESTS) {
   })
 }
 
+const hasUdevadm = findProgram('udevadm', ordinaryEnv()['PATH'] ?? '') !== undefined
+test('udevadm finds a pad by its node, and reports one that comes later', {
+  skip: !hasUdevadm && 'it is not installed',
+}, async () => {
+  const info = await outputOf(gamepads, ['udevadm', 'info', '/dev/input/js0'])
+  assert.match(info, /^E: DEVNAME=\/dev\/input\/js0$[^]*^E: ID_INPUT_JOYSTICK=1$/m)
+  await using monitor = new Reader(gamepads, ['udevadm', 'monitor', '--udev', '--subsystem-match=input'])
+  await monitor.says(/UDEV - /)
+  move('anna', {})
+  move('ben', {})
+  await monitor.says(/add +\S+\/input1\/event1 \(input\)/)
+})
+
 const hasWine = findProgram('wine', ordinaryEnv()['PATH'] ?? '') !== undefined
 test('Wine lists a pad', { skip: !hasWine && 'it is not installed' }, async () => {
   move('anna', {})
@@ -161,7 +150,7 @@ test('Wine lists a pad', { skip: !hasWine && 'it is not installed' }, async () =
   const key = String.raw`HKLM\SYSTEM\CurrentControlSet\Enum`
   await waitFor(
     async () => {
-      await using reader = new Reader('wine', ['reg', 'query', key, '/s'], env)
+      await using reader = new Reader(gamepads, ['wine', 'reg', 'query', key, '/s'], env)
       await once(reader.child, 'close')
       return /VID_045E&PID_028E/i.test(reader.said)
     },
@@ -171,8 +160,8 @@ test('Wine lists a pad', { skip: !hasWine && 'it is not installed' }, async () =
 
 test('who reads too slowly is told that he has missed something, and then how it is', async () => {
   move('anna', {})
-  await using event = new Reader('stdbuf', ['-oL', 'evtest', '/dev/input/event0'])
-  await using old = new Reader('stdbuf', ['-oL', 'jstest', '--event', '/dev/input/js0'])
+  await using event = new Reader(gamepads, ['stdbuf', '-oL', 'evtest', '/dev/input/event0'])
+  await using old = new Reader(gamepads, ['stdbuf', '-oL', 'jstest', '--event', '/dev/input/js0'])
   await event.says(/Testing/)
   await old.says(/number 7, value 0/)
   for (const { child } of [event, old]) child.kill('SIGSTOP')
@@ -188,7 +177,7 @@ test('a pad stays with its player over a lost connection, and rests meanwhile', 
   move('anna', {})
   move('ben', buttons('south'))
   await plugged(2)
-  await using reader = new Reader('stdbuf', ['-oL', 'evtest', '/dev/input/event1'])
+  await using reader = new Reader(gamepads, ['stdbuf', '-oL', 'evtest', '/dev/input/event1'])
   await reader.says(/Testing/)
   session.releaseInput('ben')
   await reader.says(/\(BTN_SOUTH\), value 0/)
@@ -220,7 +209,7 @@ int main(void) {
 }`
   await promisify(execFile)('sh', ['-c', `printf '%s' "$0" | gcc -m32 -x c - -o "$1"`, source, program])
   move('anna', {})
-  await using reader = new Reader(program, [])
+  await using reader = new Reader(gamepads, [program])
   await reader.says(/Microsoft X-Box 360 pad, 16 bytes/)
   move('anna', buttons('north'))
   await reader.says(/1 308 1\n0 0 0/)
@@ -241,11 +230,15 @@ test('a pad that the kernel makes is the same to programs, line by line', {
   both({})
   const nodes = await waitFor(
     async () => {
-      const found = (await readdir(made.folder)).toSorted()
+      const found = (await readdir(made.folder)).filter((name) => !name.startsWith('.')).toSorted()
       return found.length === 2 ? found : undefined
     },
     { what: `two nodes; ${JSON.stringify(warnings)}`, deadlineMs: 5_000 },
   )
+  const info = await outputOf(made, ['udevadm', 'info', `/dev/input/${nodes[0]}`])
+  assert.match(info, /^P: \/devices\/virtual\/input\/[^]*^E: ID_INPUT_JOYSTICK=1$/m)
+  const listed = await outputOf(made, ['ls', '/sys/class/input'])
+  assert.match(listed, new RegExp(`^${nodes[0]}\ninput\\d+\n${nodes[1]}\n$`))
   const programs: [command: string[], old: boolean, ready: RegExp, last: RegExp][] = [
     [['evtest'], false, /Testing/, /ABS_HAT0Y\), value -1\n.*SYN_REPORT/],
     [['jstest', '--event'], true, /number 7, value 0/, /type 2, time \S+, number 7, value -32767/],
@@ -255,7 +248,7 @@ test('a pad that the kernel makes is the same to programs, line by line', {
     both({})
     const start = (seen: Gamepads, node = ''): Reader =>
       // Its errors among its other lines, in their order.
-      new Reader('sh', ['-c', 'exec "$@" 2>&1', 'sh', 'stdbuf', '-o0', ...command, `/dev/input/${node}`], {}, seen)
+      new Reader(seen, ['sh', '-c', 'exec "$@" 2>&1', 'sh', 'stdbuf', '-o0', ...command, `/dev/input/${node}`])
     await using own = start(gamepads, isOld ? 'js0' : 'event0')
     await using kernels = start(made, nodes[isOld ? 1 : 0])
     for (const reader of [own, kernels]) await reader.says(ready)
@@ -271,7 +264,7 @@ test('a pad that the kernel makes is the same to programs, line by line', {
     assert.equal(said, expected)
   }
   await kernel.server[Symbol.asyncDispose]()
-  assert.deepEqual(await readdir(made.folder), [])
+  assert.equal(await outputOf(made, ['ls', '-A', '/dev/input']), '')
 })
 
 test('where no pad can be plugged in the reason is told, once', async () => {

@@ -37,6 +37,7 @@ export async function openGamepadRig(options: Partial<GamepadServerOptions> = {}
     [Symbol.asyncDispose]: async () => {
       await session.close()
       await server[Symbol.asyncDispose]()
+      gamepads[Symbol.dispose]()
       // Wine's server writes into it for a moment longer.
       await rm(folder, { recursive: true, maxRetries: 20, retryDelay: 200 })
     },

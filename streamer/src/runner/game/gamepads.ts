@@ -3,26 +3,18 @@
 // (native/preload). This needs no privileges and hides the machine's own devices. uinput gamepads are linked into the
 // same folder.
 
-import { existsSync, mkdirSync, symlinkSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { existsSync, mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Environment, StreamSettings } from '@nestri/protocol'
-import { isInDist } from '@nestri/runtime'
+import { messageOf } from '@nestri/runtime'
 import type { NativeGamepads } from '../../addon/options.ts'
+import { GamepadHotplug, ROOT } from './gamepad-hotplug.ts'
+import { installGamepadLibrary } from './gamepad-library.ts'
 
-const LIBRARY = 'libnestri-pads.so'
-const BUILT = fileURLToPath(
-  new URL(`${isInDist(import.meta.url) ? '../../../..' : '../../..'}/native/build/preload/`, import.meta.url),
-)
-/** What the system's loader puts for `$LIB`, by the library that programs of that kind take. */
-const LIB_FOLDERS = {
-  [LIBRARY]: ['lib/x86_64-linux-gnu', 'lib/aarch64-linux-gnu', 'lib64'],
-  'libnestri-pads-32.so': ['lib/i386-linux-gnu', 'lib32'],
-} as const
-/** Room for the name of a node behind the folder: a socket's path has 107 bytes. */
+/** Leaves room for the names of the sockets below the folder: their paths may have 107 bytes. */
 const LONGEST_FOLDER = 95
 
-export interface Gamepads {
+export interface Gamepads extends Disposable {
   /** What the stream is told; nothing where games can have none. */
   ofStream: { gamepads?: NativeGamepads }
   /** Where the gamepad server puts the devices; empty if games can have none. */
@@ -45,31 +37,37 @@ export function wantsKernelGamepads(
   return uinput === 'allow' || (uinput === 'auto' && env['KUBERNETES_SERVICE_HOST'] !== undefined && hasDevice())
 }
 
-/** Makes the folders within the run's private one. */
+/** Makes the folder within the run's private one. It holds all that a game needs, so a sandbox has to share only it. */
 export function openGamepads(privateFolder: string): Gamepads {
-  const none = (reason: string): Gamepads => ({ ofStream: {}, folder: '', env: {}, reason })
-  if (!existsSync(join(BUILT, LIBRARY))) return none(`${join(BUILT, LIBRARY)} is not built`)
+  const none = (reason: string): Gamepads => ({
+    ofStream: {},
+    folder: '',
+    env: {},
+    reason,
+    [Symbol.dispose]: () => undefined,
+  })
   // The loader takes both for the end of a path (ld.so(8)).
   if (/[\s:]/.test(privateFolder)) return none(`${privateFolder} has a space or a colon in its name`)
   const folder = join(privateFolder, 'input')
   if (Buffer.byteLength(folder) > LONGEST_FOLDER) return none(`the name of ${privateFolder} is too long`)
   mkdirSync(folder, { mode: 0o700 })
-  const libraries = join(privateFolder, 'pads')
-  for (const [name, subfolders] of Object.entries(LIB_FOLDERS)) {
-    if (!existsSync(join(BUILT, name))) continue
-    for (const subfolder of subfolders) {
-      const path = join(libraries, subfolder, LIBRARY)
-      mkdirSync(dirname(path), { recursive: true })
-      symlinkSync(join(BUILT, name), path)
-    }
+  let library: string
+  try {
+    library = installGamepadLibrary(join(folder, ROOT, 'lib'))
+  } catch (error) {
+    return none(messageOf(error))
   }
+  const hotplug = new GamepadHotplug(folder, (error) => process.emitWarning(`gamepads: ${messageOf(error)}`))
   const env = {
     NESTRI_PADS: folder,
-    LD_PRELOAD: join(libraries, '$LIB', LIBRARY),
-    // SDL asks udev else, which knows the machine's own pads alone.
+    LD_PRELOAD: library,
+    // Since version 251, libudev ignores devices whose folder is not on sysfs.
+    SYSTEMD_DEVICE_VERIFY_SYSFS: '0',
+    // SDL then watches /dev/input itself, which also works on machines without /sys/class/input.
     SDL_JOYSTICK_DISABLE_UDEV: '1',
   }
-  return { ofStream: { gamepads: { socket: join(privateFolder, 'pads.sock') } }, folder, env, reason: '' }
+  const ofStream = { gamepads: { socket: join(privateFolder, 'pads.sock') } }
+  return { ofStream, folder, env, reason: '', [Symbol.dispose]: () => hotplug[Symbol.dispose]() }
 }
 
 /** The environment of a game that finds its pads. What its owner has set stays; other libraries are loaded too. Pure. */

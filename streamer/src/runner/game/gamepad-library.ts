@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Installs the preload library (native/preload) so that one LD_PRELOAD serves 64-bit and 32-bit programs.
+
+import { spawnSync } from 'node:child_process'
+import { accessSync, chmodSync, constants, copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { isInDist } from '@nestri/runtime'
+
+const LIBRARY = 'libnestri-pads.so'
+const BUILT = fileURLToPath(
+  new URL(`${isInDist(import.meta.url) ? '../../../..' : '../../..'}/native/build/preload/`, import.meta.url),
+)
+const LOADER_TIMEOUT_MS = 10_000
+
+/** A dynamic loader, and the build of the library for its programs. */
+export interface Loader {
+  path: string
+  build: string
+}
+
+/** The machine's own word size comes first. The ABI fixes these paths for all distributions. */
+const LOADERS: readonly [Loader, ...Loader[]] =
+  process.arch === 'arm64'
+    ? [{ path: '/lib/ld-linux-aarch64.so.1', build: LIBRARY }]
+    : [
+        { path: '/lib64/ld-linux-x86-64.so.2', build: LIBRARY },
+        { path: '/lib/ld-linux.so.2', build: 'libnestri-pads-32.so' },
+      ]
+
+/**
+ * Puts each build below `folder`, where its loader looks for it. Returns the entry for LD_PRELOAD.
+ * @throws {Error} if programs of the machine's own word size cannot load the library
+ */
+export function installGamepadLibrary(folder: string, [own, ...others] = LOADERS): string {
+  const missing = install(folder, own)
+  if (missing !== undefined) throw new Error(missing)
+  for (const loader of others) install(folder, loader)
+  return join(folder, '$LIB', LIBRARY)
+}
+
+/** Returns the reason if it cannot. */
+function install(folder: string, { path, build }: Loader): string | undefined {
+  const source = join(BUILT, build)
+  if (!existsSync(source)) return `${source} is not built`
+  const lib = libOf(path)
+  if (lib === undefined) return `${path} --list-diagnostics does not say what $LIB is; it needs glibc 2.33`
+  mkdirSync(join(folder, lib), { recursive: true })
+  copyOrLink(source, join(folder, lib, LIBRARY))
+  return undefined
+}
+
+/** What a loader substitutes for `$LIB`. It differs between distributions: `lib` has 64 bits on Arch, 32 on Fedora. */
+function libOf(loader: string): string | undefined {
+  const answer = spawnSync(loader, ['--list-diagnostics'], { encoding: 'utf8', env: {}, timeout: LOADER_TIMEOUT_MS })
+  return answer.status === 0 ? /^dl_dst_lib="(.+)"$/m.exec(answer.stdout)?.[1] : undefined
+}
+
+/** A link would dangle in a sandbox, but a copy cannot be loaded from a file system that is mounted noexec. */
+function copyOrLink(source: string, target: string): void {
+  copyFileSync(source, target)
+  chmodSync(target, 0o755)
+  try {
+    accessSync(target, constants.X_OK)
+  } catch {
+    rmSync(target)
+    symlinkSync(source, target)
+  }
+}
