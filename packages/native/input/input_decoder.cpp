@@ -40,7 +40,7 @@ bool decodePress(std::span<const uint8_t> bytes, InputMessage& message) {
 bool decodePair(std::span<const uint8_t> bytes, InputMessage& message) {
   if (bytes.size() != kHeaderBytes + 4)
     return false;
-  const bool isUnsigned = message.type == InputType::absolute;
+  const bool isUnsigned = message.type == InputType::absolute || message.type == InputType::screen;
   message.x = isUnsigned ? int32_t{readU16(bytes, 8)} : int32_t{readI16(bytes, 8)};
   message.y = isUnsigned ? int32_t{readU16(bytes, 10)} : int32_t{readI16(bytes, 10)};
   return true;
@@ -107,6 +107,7 @@ bool decodeBody(std::span<const uint8_t> bytes, InputMessage& message) {
     case InputType::wheel:
     case InputType::relative:
     case InputType::absolute:
+    case InputType::screen:
       return decodePair(bytes, message);
     case InputType::total:
       return decodeTotal(bytes, message);
@@ -150,6 +151,10 @@ std::optional<int16_t> decodePhase(std::span<const uint8_t> bytes) {
   if (bytes.size() != kHeaderBytes || static_cast<InputType>(bytes[0]) != InputType::phase)
     return std::nullopt;
   return readI16(bytes, 2);
+}
+
+std::optional<InputMessage> decodeScreen(std::span<const uint8_t> bytes) {
+  return !bytes.empty() && static_cast<InputType>(bytes[0]) == InputType::screen ? decodeInput(bytes) : std::nullopt;
 }
 
 std::optional<Utf8Character> firstUtf8(std::string_view text) {

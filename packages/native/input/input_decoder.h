@@ -32,6 +32,7 @@ enum class InputType : uint8_t {
   phase = 0x08,
   unplug = 0x09,
   clipboard = 0x0a,
+  screen = 0x0b,
   relative = 0x11,
   absolute = 0x12,
   total = 0x13,
@@ -48,7 +49,7 @@ struct InputMessage {
   uint16_t code = 0;
   bool pressed = false;
   /// wheel: 1/120 notch, positive y scrolls down. relative: pixels. absolute: 0..65535 over width and height.
-  /// total: the sum of all relative motion, wrapped to 32 bits.
+  /// total: the sum of all relative motion, wrapped to 32 bits. screen: width and height in pixels.
   int32_t x = 0;
   int32_t y = 0;
   /// phase: microseconds that pictures are wanted later.
@@ -73,6 +74,9 @@ std::optional<InputMessage> decodeInput(std::span<const uint8_t> bytes);
 
 /// What a `phase` message says, which is no input; nothing where it is another one.
 std::optional<int16_t> decodePhase(std::span<const uint8_t> bytes);
+
+/// A `screen` message, which is no input either; nothing if it is another one.
+std::optional<InputMessage> decodeScreen(std::span<const uint8_t> bytes);
 
 /// The first character of well-formed UTF-8 and how many bytes it takes, or nothing where `text` is empty or its start
 /// is not well-formed (Unicode 15, table 3-7: no overlong forms, no surrogates, at most U+10FFFF).

@@ -131,6 +131,18 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
   return options;
 }
 
+FrameSize toFrameSize(const Napi::Object& from) {
+  return {number(from, "widthPx"), number(from, "heightPx")};
+}
+
+std::optional<Viewport> toViewport(const Napi::Value& from) {
+  if (!from.IsObject())
+    return std::nullopt;
+  const auto viewport = from.As<Napi::Object>();
+  return Viewport{number(viewport, "x"), number(viewport, "y"), toFrameSize(viewport),
+                  toFrameSize(object(viewport, "desktop"))};
+}
+
 ProbeOptions toProbeOptions(const Napi::Object& from) {
   return {.format = text(from, "format"),
           .gpu = text(from, "gpu"),
@@ -140,6 +152,15 @@ ProbeOptions toProbeOptions(const Napi::Object& from) {
           .framerateFps = number(from, "framerateFps"),
           .frames = number(from, "frames"),
           .timeoutMs = number(from, "timeoutMs")};
+}
+
+Napi::Value toJs(Napi::Env env, const std::map<std::string, FrameSize>& screens) {
+  Napi::Array list = Napi::Array::New(env);
+  for (const auto& [viewer, size] : screens) {
+    const Napi::Object screen = make(env, {{"widthPx", js(env, size.widthPx)}, {"heightPx", js(env, size.heightPx)}});
+    list.Set(list.Length(), make(env, {{"viewer", js(env, viewer)}, {"screen", screen}}));
+  }
+  return list;
 }
 
 Napi::Value toJs(Napi::Env env, const ElementInfo& info) {

@@ -3,18 +3,25 @@
 // options; a field of the wrong type reads as empty or zero. JavaScript thread only.
 #pragma once
 
+#include "common/framing.h"
 #include "common/media_types.h"
 #include "encode/probe.h"
 #include "encode/registry.h"
 
 #include <napi.h>
 
+#include <map>
+
 namespace nestri::binding {
 
 SessionOptions toSessionOptions(const Napi::Object& from);
 EncoderOptions toEncoderOptions(const Napi::Object& from);
+FrameSize toFrameSize(const Napi::Object& from);
+/// Nothing for null.
+std::optional<Viewport> toViewport(const Napi::Value& from);
 ProbeOptions toProbeOptions(const Napi::Object& from);
 
+Napi::Value toJs(Napi::Env env, const std::map<std::string, FrameSize>& screens);
 Napi::Value toJs(Napi::Env env, const ElementInfo& info);
 Napi::Value toJs(Napi::Env env, const ProbeResult& result);
 Napi::Value toJs(Napi::Env env, const Event& event);

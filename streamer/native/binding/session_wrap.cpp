@@ -42,7 +42,8 @@ Napi::Function SessionWrap::define(Napi::Env env) {
       env, "NativeSession",
       {InstanceMethod<&SessionWrap::start>("start"), InstanceMethod<&SessionWrap::setAnswer>("setAnswer"),
        InstanceMethod<&SessionWrap::setBitrate>("setBitrate"), InstanceMethod<&SessionWrap::setWatched>("setWatched"),
-       InstanceMethod<&SessionWrap::setHalved>("setHalved"),
+       InstanceMethod<&SessionWrap::setHalved>("setHalved"), InstanceMethod<&SessionWrap::setFraming>("setFraming"),
+       InstanceMethod<&SessionWrap::takePlayerScreens>("takePlayerScreens"),
        InstanceMethod<&SessionWrap::requestKeyFrame>("requestKeyFrame"),
        InstanceMethod<&SessionWrap::addInputStream>("addInputStream"),
        InstanceMethod<&SessionWrap::removeInputStream>("removeInputStream"),
@@ -165,6 +166,16 @@ void SessionWrap::setWatched(const Napi::CallbackInfo& info) {
 void SessionWrap::setHalved(const Napi::CallbackInfo& info) {
   if (!closing_)
     session_->setHalved(info[0].ToBoolean());
+}
+
+void SessionWrap::setFraming(const Napi::CallbackInfo& info) {
+  const Napi::Object framing = info[0].As<Napi::Object>();
+  if (!closing_)
+    session_->setFraming(toFrameSize(framing.Get("size").ToObject()), toViewport(framing.Get("viewport")));
+}
+
+Napi::Value SessionWrap::takePlayerScreens(const Napi::CallbackInfo& info) {
+  return toJs(info.Env(), session_->takePlayerScreens());
 }
 
 void SessionWrap::setBitrate(const Napi::CallbackInfo& info) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "common/counters.h"
+#include "common/framing.h"
 #include "common/media_types.h"
 #include "common/screen_phase.h"
 #include "common/timeline.h"
@@ -33,6 +34,7 @@ struct ProducerContext {
   const Timeline& timeline;
   FrameSlot& slot;
   ScreenPhase& phase;
+  const Framing& framing;
   Counters& counters;
   const EventSink& events;
 };

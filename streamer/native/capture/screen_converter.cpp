@@ -35,6 +35,12 @@ uint32_t mix(uint32_t under, uint32_t over) {
   return over + dim(0) + dim(8) + dim(16);
 }
 
+bool contains(const ScreenPixels& screen, const Viewport& viewport) {
+  const auto& [x, y, size, desktop] = viewport;
+  return x >= 0 && y >= 0 && size.widthPx > 0 && size.heightPx > 0 && size.widthPx <= screen.widthPx - x &&
+         size.heightPx <= screen.heightPx - y;
+}
+
 }  // namespace
 
 const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y,
@@ -54,6 +60,20 @@ const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::opt
 }
 
 BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
+  if (!viewport_ || !contains(screen, *viewport_))
+    return convertAll(screen, overlay);
+  const auto& [x, y, size, desktop] = *viewport_;
+  const int pixelBytes = GST_VIDEO_FORMAT_INFO_PSTRIDE(gst_video_format_get_info(screen.format), 0);
+  const uint8_t* first = screen.first + static_cast<ptrdiff_t>(y) * screen.strideBytes + x * pixelBytes;
+  std::optional<ScreenOverlay> moved = overlay;
+  if (moved) {
+    moved->x -= x;
+    moved->y -= y;
+  }
+  return convertAll({screen.format, first, screen.strideBytes, size.widthPx, size.heightPx}, moved);
+}
+
+BufferPtr ScreenConverter::convertAll(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
   const auto& [format, first, strideBytes, widthPx, heightPx] = screen;
   if (!frames_ || frames_->info().width != widthPx || frames_->info().height != heightPx) {
     frames_.emplace(widthPx, heightPx, framerateFps_);

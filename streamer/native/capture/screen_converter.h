@@ -3,6 +3,7 @@
 #pragma once
 
 #include "colour_rows.h"
+#include "common/framing.h"
 #include "frame_pool.h"
 #include "native/base/two_threads.h"
 
@@ -37,14 +38,19 @@ class ScreenConverter {
 
   /// A picture without a timestamp; null where there is no memory.
   BufferPtr convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay = std::nullopt);
+  /// Converts only this part from now on. It is ignored for a screen that does not contain it.
+  void setViewport(const std::optional<Viewport>& viewport) { viewport_ = viewport; }
+  [[nodiscard]] const std::optional<Viewport>& viewport() const { return viewport_; }
   /// Caps of the last picture.
   [[nodiscard]] GstCaps* caps() const { return frames_ ? frames_->caps() : nullptr; }
 
  private:
+  BufferPtr convertAll(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay);
   const uint8_t* rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y, int thread);
 
   const int framerateFps_;
   const ConvertRows convertRows_ = fastestConversion();
+  std::optional<Viewport> viewport_;
   std::optional<FramePool> frames_;
   /// Two rows for each thread, for what cannot be read where it lies.
   std::vector<uint32_t> rows_;

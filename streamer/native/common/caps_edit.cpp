@@ -9,6 +9,18 @@ CapsPtr withFramerate(const GstCaps* caps, int framerateFps) {
   return edited;
 }
 
+CapsPtr filterCapsOf(GstElement* filter) {
+  GstCaps* caps = nullptr;
+  g_object_get(filter, "caps", &caps, nullptr);
+  return CapsPtr(caps);
+}
+
+CapsPtr withSize(const GstCaps* caps, FrameSize size) {
+  CapsPtr edited(gst_caps_copy(caps));
+  gst_caps_set_simple(edited.get(), "width", G_TYPE_INT, size.widthPx, "height", G_TYPE_INT, size.heightPx, nullptr);
+  return edited;
+}
+
 CapsPtr offeredCaps(const std::string& text, uint32_t ssrc, const std::string& mid) {
   CapsPtr caps(gst_caps_from_string(text.c_str()));
   if (!caps || gst_caps_get_size(caps.get()) != 1)

@@ -2,6 +2,7 @@
 // Small pure edits of caps.
 #pragma once
 
+#include "framing.h"
 #include "media_types.h"
 #include "native/base/gst_ptr.h"
 
@@ -11,6 +12,12 @@ namespace nestri {
 
 /// `caps` with the frame rate `framerateFps`/1: a source that polls faster must not mislead the rate control.
 CapsPtr withFramerate(const GstCaps* caps, int framerateFps);
+
+/// The caps that a capsfilter lets through.
+CapsPtr filterCapsOf(GstElement* filter);
+
+/// `caps` with another frame size.
+CapsPtr withSize(const GstCaps* caps, FrameSize size);
 
 /// What webrtcbin makes a section of its offer from. Null where `text` is not the caps of one format.
 CapsPtr offeredCaps(const std::string& text, uint32_t ssrc, const std::string& mid);

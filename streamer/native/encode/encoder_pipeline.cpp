@@ -28,11 +28,24 @@ ObjectPtr<GstElement> elementBehind(GstElement* bin, const char* name) {
   return ObjectPtr<GstElement>(target ? gst_pad_get_parent_element(target.get()) : nullptr);
 }
 
+/// The capsfilter of a bin that names a frame size, or null.
+ObjectPtr<GstElement> sizeFilterIn(GstElement* bin) {
+  for (const GList* child = GST_BIN_CHILDREN(bin); child != nullptr; child = child->next) {
+    auto* element = GST_ELEMENT(child->data);
+    if (g_strcmp0(GST_OBJECT_NAME(gst_element_get_factory(element)), "capsfilter") != 0)
+      continue;
+    const CapsPtr caps = filterCapsOf(element);
+    if (gst_caps_get_size(caps.get()) == 1 && gst_structure_has_field(gst_caps_get_structure(caps.get(), 0), "width"))
+      return share(element);
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 EncoderPipeline::EncoderPipeline(const EncoderOptions& encoder, Context context)
     : encoderOptions_(encoder), context_(std::move(context)), tracker_(context_.counters),
-      bitrateKbps_(encoder.bitrateKbps) {}
+      bitrateKbps_(encoder.bitrateKbps), streamSize_{context_.options.widthPx, context_.options.heightPx} {}
 
 Result<std::unique_ptr<EncoderPipeline>> EncoderPipeline::create(const EncoderOptions& encoder, Context context) {
   std::unique_ptr<EncoderPipeline> made(new EncoderPipeline(encoder, std::move(context)));
@@ -95,8 +108,8 @@ Result<void> EncoderPipeline::build() {
   if (gst_element_set_state(pipeline_.get(), GST_STATE_READY) == GST_STATE_CHANGE_FAILURE)
     return fail("ERR_PIPELINE", watch_->firstError());
   dataChannels_ = std::make_unique<DataChannels>(
-      publisher_->element(),
-      DataChannels::Context{context_.hub, context_.echo, context_.phase, context_.timeline, context_.events});
+      publisher_->element(), DataChannels::Context{context_.hub, context_.echo, context_.phase, context_.screens,
+                                                   context_.timeline, context_.events});
   return dataChannels_->openEcho(context_.options.echoStreamId);
 }
 
@@ -183,7 +196,9 @@ Result<void> EncoderPipeline::linkSource(GstElement* source) {
     for (GstElement* element : {scale.get(), size.get()})
       gst_bin_add(GST_BIN(pipeline_.get()), element);
     isLinked = gst_element_link_many(source, scale.get(), size.get(), encoderBin_.get(), nullptr) == TRUE;
+    sizeFilter_ = share(size.get());
   } else {
+    sizeFilter_ = sizeFilterIn(encoderBin_.get());
     isLinked = gst_element_link(source, encoderBin_.get()) == TRUE;
   }
   return isLinked ? Result<void>() : fail("ERR_PIPELINE", "the encoder does not take raw video");

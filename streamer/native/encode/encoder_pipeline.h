@@ -7,6 +7,7 @@
 #include "capture/frame_slot.h"
 #include "common/bus_watch.h"
 #include "common/counters.h"
+#include "common/framing.h"
 #include "common/media_types.h"
 #include "common/screen_phase.h"
 #include "common/timeline.h"
@@ -38,6 +39,8 @@ class EncoderPipeline {
     std::shared_ptr<InputHub> hub;
     std::shared_ptr<EchoTracker> echo;
     std::shared_ptr<ScreenPhase> phase;
+    std::shared_ptr<PlayerScreens> screens;
+    std::shared_ptr<const Framing> framing;
     std::shared_ptr<Letterbox> letterbox;
     EventSink events;
     /// Synchronisation source of the audio, the same over restarts.
@@ -85,6 +88,7 @@ class EncoderPipeline {
 
   void noteRest(bool isResting);
   void applyBitrate();
+  void applyStreamSize();
   void onNeedData();
   void onEncoded(GstPad* pad, const GstBuffer* buffer);
   void send(GstPad* pad, std::span<GstBuffer* const> buffers);
@@ -114,6 +118,8 @@ class EncoderPipeline {
   ObjectPtr<GstElement> encoder_;
   /// The encoder, and its payloader if it has one.
   ObjectPtr<GstElement> encoderBin_;
+  /// The capsfilter that sets the stream's size; null if frames stay on a GPU that does not scale them.
+  ObjectPtr<GstElement> sizeFilter_;
   /// Of webrtcbin, which gets only these caps through it.
   ObjectPtr<GstPad> videoInput_;
   CapsPtr videoCaps_;
@@ -131,6 +137,7 @@ class EncoderPipeline {
   bool isResting_ = false;
 
   // Touched by the video's streaming thread only.
+  FrameSize streamSize_;
   CapsPtr sourceCaps_;
   CapsPtr frameCaps_;
   /// Of the parts of a frame that have left the encoder so far.

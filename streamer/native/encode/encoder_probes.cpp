@@ -33,11 +33,19 @@ std::pair<int, int> sizeOf(const GstCaps* caps) {
 
 }  // namespace
 
+/// Between two frames, so that none of the old size is on its way. The encoder continues with a key frame.
+void EncoderPipeline::applyStreamSize() {
+  const FrameSize size = context_.framing->stream();
+  if (std::exchange(streamSize_, size) != size && sizeFilter_)
+    g_object_set(sizeFilter_.get(), "caps", withSize(filterCapsOf(sizeFilter_.get()).get(), size).get(), nullptr);
+}
+
 void EncoderPipeline::onNeedData() {
   std::optional<RawFrame> frame = context_.slot.take(taker_);
   if (!frame)
     return;
   noteRest(!frame->changed);
+  applyStreamSize();
   if (sourceCaps_.get() != frame->caps.get()) {
     gst_app_src_set_caps(videoSource_.get(), withFramerate(frame->caps.get(), context_.options.framerateFps).get());
     sourceCaps_ = std::move(frame->caps);

@@ -154,10 +154,13 @@ void DataChannels::State::handle(int streamId, GstBuffer* buffer) {
   const size_t size = meta->ppid == kBinaryPpid ? map.size : 0;
   const std::span<const uint8_t> message(map.data, size);
   const auto laterUs = decodePhase(message);
-  const bool accepted = !laterUs && context.hub->handle(*viewer, message);
+  const auto screen = decodeScreen(message);
+  const bool accepted = !laterUs && !screen && context.hub->handle(*viewer, message);
   gst_buffer_unmap(buffer, &map);
   if (laterUs)
     context.phase->report(*viewer, int64_t{*laterUs} * 1'000, context.timeline->now());
+  if (screen)
+    context.screens->report(*viewer, {screen->x, screen->y});
   if (!accepted)
     return;
   if (const auto seq = context.hub->lastSeq())

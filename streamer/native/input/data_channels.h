@@ -15,6 +15,7 @@
 #include "input_hub.h"
 #include "native/base/error.h"
 #include "native/base/gst_ptr.h"
+#include "player_screens.h"
 
 #include <gst/webrtc/webrtc.h>
 
@@ -31,6 +32,7 @@ class DataChannels {
     std::shared_ptr<InputHub> hub;
     std::shared_ptr<EchoTracker> echo;
     std::shared_ptr<ScreenPhase> phase;
+    std::shared_ptr<PlayerScreens> screens;
     std::shared_ptr<const Timeline> timeline;
     EventSink events;
   };

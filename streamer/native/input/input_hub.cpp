@@ -211,7 +211,8 @@ bool InputHub::apply(std::string_view name, Viewer& viewer, const InputMessage& 
       gamepads_.unplug(name, message.gamepadIndex);
       return true;
     case InputType::phase:
-      return false;  // it is about pictures, and whoever receives it keeps it from here
+    case InputType::screen:
+      return false;  // they concern the video; DataChannels handles them
   }
   return false;
 }

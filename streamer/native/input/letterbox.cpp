@@ -16,6 +16,12 @@ uint16_t withoutBorders(uint16_t position, double share) {
   return static_cast<uint16_t>(std::lround(std::clamp(place, 0.0, 1.0) * kEnd));
 }
 
+/// From a position on `lengthPx` pixels that begin at `startPx` to one on all `desktopPx`.
+uint16_t onWholeAxis(uint16_t position, int startPx, int lengthPx, int desktopPx) {
+  const double pixel = startPx + position / kEnd * (lengthPx - 1);
+  return static_cast<uint16_t>(std::lround(std::clamp(pixel / std::max(1, desktopPx - 1), 0.0, 1.0) * kEnd));
+}
+
 class LetterboxInjector final : public InputInjector {
  public:
   LetterboxInjector(std::unique_ptr<InputInjector> desktop, std::shared_ptr<const Letterbox> letterbox)
@@ -41,8 +47,17 @@ class LetterboxInjector final : public InputInjector {
 }  // namespace
 
 Letterbox::Place Letterbox::onDesktop(Place inFrame) const {
-  const Size desktop = desktop_.load();
-  const Size frame = frame_.load();
+  const Place place = inCapture(inFrame);
+  const auto viewport = framing_->viewport();
+  if (!viewport)
+    return place;
+  return {onWholeAxis(place.x, viewport->x, viewport->size.widthPx, viewport->desktop.widthPx),
+          onWholeAxis(place.y, viewport->y, viewport->size.heightPx, viewport->desktop.heightPx)};
+}
+
+Letterbox::Place Letterbox::inCapture(Place inFrame) const {
+  const FrameSize desktop = desktop_.load();
+  const FrameSize frame = frame_.load();
   // How wide each would be if both were as high as the product of their heights.
   const int64_t desktopWidth = int64_t{desktop.widthPx} * frame.heightPx;
   const int64_t frameWidth = int64_t{frame.widthPx} * desktop.heightPx;

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Maps pointer positions from the video frame to the desktop, which is letterboxed if its aspect ratio differs.
-// Thread-safe.
+// Maps pointer positions from the video frame to the desktop, or to its viewport, which is letterboxed if its
+// aspect ratio differs. Thread-safe.
 #pragma once
 
+#include "common/framing.h"
 #include "input_injector.h"
 
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <utility>
 
 namespace nestri {
 
@@ -20,7 +22,10 @@ class Letterbox {
     bool operator==(const Place&) const = default;
   };
 
-  /// Size of the desktop from now on. Until both sizes are known there are no borders.
+  explicit Letterbox(std::shared_ptr<const Framing> framing = std::make_shared<Framing>())
+      : framing_(std::move(framing)) {}
+
+  /// Size of the captured part of the desktop from now on. Until both sizes are known there are no borders.
   void setDesktop(int widthPx, int heightPx) { desktop_.store({widthPx, heightPx}); }
   /// Size of the pictures from now on.
   void setFrame(int widthPx, int heightPx) { frame_.store({widthPx, heightPx}); }
@@ -29,13 +34,11 @@ class Letterbox {
   [[nodiscard]] Place onDesktop(Place inFrame) const;
 
  private:
-  struct Size {
-    int32_t widthPx = 0;
-    int32_t heightPx = 0;
-  };
+  [[nodiscard]] Place inCapture(Place inFrame) const;
 
-  std::atomic<Size> desktop_{};
-  std::atomic<Size> frame_{};
+  const std::shared_ptr<const Framing> framing_;
+  std::atomic<FrameSize> desktop_{};
+  std::atomic<FrameSize> frame_{};
 };
 
 /// `desktop` for players who point into the picture.

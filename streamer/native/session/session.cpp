@@ -77,7 +77,7 @@ Result<void> Session::start() {
     return fail("ERR_STATE", "the session was already started");
   if (auto opened = openInput(); !opened)
     return opened;
-  producer_ = makeProducer({options_, *timeline_, slot_, *phase_, counters_, events_});
+  producer_ = makeProducer({options_, *timeline_, slot_, *phase_, *framing_, counters_, events_});
   Result<void> result = producer_->start();
   if (result)
     result = startEncoder(options_.encoder);
@@ -107,6 +107,8 @@ Result<void> Session::startEncoder(const EncoderOptions& options) {
                                                 .hub = hub_,
                                                 .echo = echo_,
                                                 .phase = phase_,
+                                                .screens = screens_,
+                                                .framing = framing_,
                                                 .letterbox = letterbox_,
                                                 .events = events_,
                                                 .audioSsrc = audioSsrc_});
@@ -226,6 +228,11 @@ void Session::setHalved(bool halved) {
   isHalved_ = halved;
   if (encoder_)
     encoder_->setHalved(halved);
+}
+
+void Session::setFraming(FrameSize stream, std::optional<Viewport> viewport) {
+  // Frames that stay on a GPU are not cropped.
+  framing_->set(stream, options_.source.gpu.empty() ? viewport : std::nullopt);
 }
 
 void Session::requestKeyFrame(KeyFrameReason reason) {

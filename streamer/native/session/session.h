@@ -24,6 +24,7 @@
 #include "input/letterbox.h"
 #include "native/base/error.h"
 
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -58,6 +59,10 @@ class Session {
   void setWatched(bool watched) { slot_.setWatched(watched); }
   /// Half the frames, each with twice the bits.
   void setHalved(bool halved);
+  /// The stream's size and the part of the desktop that it shows, from the next frame on.
+  void setFraming(FrameSize stream, std::optional<Viewport> viewport);
+  /// The window sizes that players have reported since the last call.
+  [[nodiscard]] std::map<std::string, FrameSize> takePlayerScreens() { return screens_->take(); }
   void requestKeyFrame(KeyFrameReason reason);
   /// Messages on that SCTP stream are input of `viewer` until the stream ends. Streams end with their encoder pipeline.
   void addInputStream(const std::string& viewer, int streamId);
@@ -85,7 +90,9 @@ class Session {
   const std::shared_ptr<const Timeline> timeline_ = std::make_shared<const Timeline>();
   const std::shared_ptr<EchoTracker> echo_ = std::make_shared<EchoTracker>();
   const std::shared_ptr<ScreenPhase> phase_ = std::make_shared<ScreenPhase>();
-  const std::shared_ptr<Letterbox> letterbox_ = std::make_shared<Letterbox>();
+  const std::shared_ptr<PlayerScreens> screens_ = std::make_shared<PlayerScreens>();
+  const std::shared_ptr<Framing> framing_ = std::make_shared<Framing>(FrameSize{options_.widthPx, options_.heightPx});
+  const std::shared_ptr<Letterbox> letterbox_ = std::make_shared<Letterbox>(framing_);
   const std::shared_ptr<Interrupt> interrupt_ = std::make_shared<Interrupt>();
   const uint32_t audioSsrc_;
   Counters counters_;

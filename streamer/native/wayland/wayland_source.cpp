@@ -142,12 +142,25 @@ void WaylandSource::run() {
       context_.events(ErrorEvent{"producer", "screencopy", "the compositor stopped delivering frames"});
       return;
     }
+    followViewport();
     giveWhenDue();
     if (waiting_ == nullptr && feed_.repeatsIn() <= 0)
       feed_.repeat();
     if (frame_ != nullptr || !context_.slot.isResting() || context_.timeline.now() >= nextAt_)
       askForFrame();
   }
+}
+
+/// The converter crops, not the compositor: a region that is pending while the output shrinks would lie outside of it.
+void WaylandSource::followViewport() {
+  const auto viewport = context_.framing.viewport();
+  if (viewport == converter_.viewport())
+    return;
+  converter_.setViewport(viewport);
+  // The pending request waits for damage, which a still window never causes.
+  endFrame();
+  filling_ = nullptr;
+  needsFrame_ = true;
 }
 
 /// Goes one step further towards the next frame, where nothing is to be waited for.
@@ -167,8 +180,8 @@ void WaylandSource::copyInto() {
   if (filling_ == nullptr)
     return;
   wantsCanvas_ = false;
-  wl_proxy_marshal_flags(frame_, screencopy::kCopyWithDamage, nullptr, wl_proxy_get_version(frame_), 0,
-                         filling_->buffer());
+  wl_proxy_marshal_flags(frame_, needsFrame_ ? screencopy::kCopy : screencopy::kCopyWithDamage, nullptr,
+                         wl_proxy_get_version(frame_), 0, filling_->buffer());
 }
 
 /// Null while all are in use, or the compositor has not said yet whether it takes the newest.
@@ -211,6 +224,7 @@ std::unique_ptr<WaylandCanvas> WaylandSource::newCanvas() {
 void WaylandSource::onReady(int64_t drawnAtNs) {
   endFrame();
   failures_ = 0;
+  needsFrame_ = false;
   if (waiting_ != nullptr)
     context_.counters.passedOver.fetch_add(1, std::memory_order_relaxed);
   waiting_ = std::exchange(filling_, nullptr);

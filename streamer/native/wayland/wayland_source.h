@@ -33,6 +33,7 @@ class WaylandSource final : public Producer {
   Result<void> connect();
   Result<void> openGpu();
   void run();
+  void followViewport();
   void askForFrame();
   void copyInto();
   void onReady(int64_t drawnAtNs);
@@ -61,6 +62,8 @@ class WaylandSource final : public Producer {
   int64_t nextAt_ = 0;
   /// The compositor has said what it wants, and a canvas is still to be found.
   bool wantsCanvas_ = false;
+  /// The next frame is copied even if nothing was drawn.
+  bool needsFrame_ = false;
   WaylandCanvas* filling_ = nullptr;
   /// The newest picture, which is not due yet, and when it was drawn.
   const WaylandCanvas* waiting_ = nullptr;

@@ -141,6 +141,10 @@ void X11Connection::mapKeycodes(uint8_t first, std::span<const uint32_t> keysyms
 void X11Connection::flush() {
   if (canSend())
     xcb_flush(connection_);
+  readEvents();
+}
+
+void X11Connection::readEvents() {
   // Reading is also how XCB learns that the server is gone.
   while (MallocPtr<xcb_generic_event_t> event{xcb_poll_for_event(connection_)}) {
     // Errors come here too (response_type 0), e.g. for a button that this server does not have: nothing to do.

@@ -45,6 +45,8 @@ class X11Connection {
   void mapKeycodes(uint8_t first, std::span<const uint32_t> keysyms);
   /// Sends what has been asked for and takes in what the server has told. Does not wait for answers.
   void flush();
+  /// Takes in what the server has reported, such as a new screen size. Does not wait.
+  void readEvents();
 
  private:
   X11Connection(xcb_connection_t* connection, const xcb_screen_t& screen);

@@ -76,8 +76,11 @@ class X11Injector final : public InputInjector {
   }
 
   void absolute(uint16_t x, uint16_t y) override {
-    if (isReady())
-      connection_->fakeMove(false, pixel(x, connection_->widthPx()), pixel(y, connection_->heightPx()));
+    if (!isReady())
+      return;
+    // The screen may have been resized since the last message.
+    connection_->readEvents();
+    connection_->fakeMove(false, pixel(x, connection_->widthPx()), pixel(y, connection_->heightPx()));
   }
 
   void locks(bool caps, bool num) override {

@@ -251,6 +251,11 @@ void X11Screen::listen() {
   sendRequest(connection_, damageExtension, subtract, true);
 }
 
+void X11Screen::setViewport(const std::optional<Viewport>& viewport) {
+  isDrawn_ = isDrawn_ || viewport != converter_.viewport();
+  converter_.setViewport(viewport);
+}
+
 BufferPtr X11Screen::take() {
   readEvents();
   // Before the picture: what is drawn meanwhile is told again.

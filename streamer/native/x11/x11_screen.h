@@ -33,6 +33,8 @@ class X11Screen {
   void listen();
   /// Whether the pointer has moved, or looks otherwise, since the last picture.
   bool isPointerChanged();
+  /// Captures only this part from now on. A change counts as a drawing.
+  void setViewport(const std::optional<Viewport>& viewport);
   /// Takes a picture, without a timestamp; null while the screen changes its size.
   BufferPtr take();
   /// Caps of the last picture.

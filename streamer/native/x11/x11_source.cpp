@@ -86,6 +86,7 @@ void X11Source::run() {
   int64_t pointerAt = context_.timeline.now();
   while (!stopping_) {
     handleDamage();
+    screen_->setViewport(context_.framing.viewport());
     const bool isDrawn = screen_->isDrawn();
     const int64_t now = context_.timeline.now();
     const int64_t dueIn = isDrawn ? dueAt() - now : std::min(pointerAt - now, feed_.repeatsIn());

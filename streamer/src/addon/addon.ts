@@ -4,8 +4,9 @@
 
 import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
+import type { Resolution } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
-import type { DirectOptions, NativeSource } from './options.ts'
+import type { DirectOptions, Framing, NativeSource } from './options.ts'
 
 /** A GStreamer property, as introspection shows it. */
 export interface NativeProperty {
@@ -165,6 +166,10 @@ export interface NativeSession {
   setWatched: (watched: boolean) => void
   /** Half the frames, each with twice the bits. */
   setHalved: (halved: boolean) => void
+  /** Takes effect at the next frame, on the same connection. Frames that stay on a GPU are not cropped. */
+  setFraming: (framing: Framing) => void
+  /** The last window size of each player who has reported one since the previous call. */
+  takePlayerScreens: () => { viewer: string; screen: Resolution }[]
   requestKeyFrame: (reason: 'join' | 'request' | 'drop') => void
   /** Opens a negotiated data channel at run time and sends what arrives on it to the injector as `channel` of `viewer`. */
   addInputStream: (options: { viewer: string; channel: 'input' | 'motion'; streamId: number }) => void
@@ -197,7 +202,7 @@ export interface NativeAddon {
   openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
 }
 
-export const NATIVE_INTERFACE_VERSION = 7
+export const NATIVE_INTERFACE_VERSION = 8
 
 export const ADDON_PATH: string = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),

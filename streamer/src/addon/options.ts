@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Schemas of the session options that the host sends to the encoder process in the form that the addon takes.
 
-import { name } from '@nestri/native'
+import { count, name } from '@nestri/native'
 import * as v from 'valibot'
 
 export const captureSource = v.variant('kind', [
@@ -32,6 +32,16 @@ const gamepads = v.object({
   socket: name,
 })
 export type NativeGamepads = v.InferOutput<typeof gamepads>
+
+export const frameSize = v.object({ widthPx: count, heightPx: count })
+
+/** A rectangle on a desktop of the size `desktop`, in pixels. */
+const viewport = v.object({ x: count, y: count, ...frameSize.entries, desktop: frameSize })
+export type Viewport = v.InferOutput<typeof viewport>
+
+/** The stream's size, and the part of the desktop that is scaled to it; null = the whole desktop. */
+export const framing = v.object({ size: frameSize, viewport: v.nullable(viewport) })
+export type Framing = v.InferOutput<typeof framing>
 
 /** Options that reach the addon unchanged. A new one is set in stream/session-request.ts and read in convert.cpp. */
 export const directOptions = v.object({

@@ -19,6 +19,7 @@ export interface EncoderBackend extends AsyncDisposable {
   setBitrate: (bitrateKbps: number) => void
   setWatched: (watched: boolean) => void
   setHalved: (halved: boolean) => void
+  setFraming: (framing: CommandOf<'framing'>['framing']) => void
   requestKeyFrame: (reason: 'join' | 'request' | 'drop') => void
   input: (viewer: string, message: Uint8Array) => void
   addInputStream: (stream: CommandOf<'input-stream'>) => void

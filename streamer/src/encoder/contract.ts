@@ -5,7 +5,7 @@
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
 import { encoderInfo, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
-import { captureSource, directOptions } from '../addon/options.ts'
+import { captureSource, directOptions, frameSize, framing } from '../addon/options.ts'
 import {
   audioSettings,
   codec,
@@ -55,6 +55,8 @@ const command = v.variant('type', [
   v.object({ type: v.literal('watched'), id, watched: v.boolean() }),
   /** Half the frames, each with twice the bits, for a player who prefers sharpness. */
   v.object({ type: v.literal('halved'), id, halved: v.boolean() }),
+  /** Until this is sent, the whole desktop is streamed at the size of the session request. */
+  v.object({ type: v.literal('framing'), id, framing }),
   v.object({ type: v.literal('keyframe'), id, reason: v.picklist(['join', 'request', 'drop']) }),
   /** For tests. In a room, input goes from the data channel straight to the injector. */
   v.object({ type: v.literal('input'), id, viewer: name, message: base64 }),
@@ -148,6 +150,8 @@ const event = v.variant('type', [
   v.object({ type: v.literal('video-stall'), stage: v.picklist(STAGES), stalledMs: count, attempt: count }),
   v.object({ type: v.literal('video-transition'), stage: name, before: longText, after: longText }),
   v.object({ type: v.literal('input-ready'), streamId: count }),
+  /** The size of a player's window as the player reports it, unchecked. */
+  v.object({ type: v.literal('player-screen'), viewer: name, screen: frameSize }),
   /** The session cannot go on, and the process ends. `encoder` = the candidate that failed, or empty. */
   v.object({ type: v.literal('error'), code: name, message: longText, encoder: name }),
 ])

@@ -200,6 +200,10 @@ export class GstreamerBackend implements EncoderBackend {
     this.#session().setHalved(halved)
   }
 
+  setFraming(framing: CommandOf<'framing'>['framing']): void {
+    this.#session().setFraming(framing)
+  }
+
   setBitrate(bitrateKbps: number): void {
     this.#session().setBitrate(bitrateKbps)
     const running = this.#running
@@ -339,6 +343,7 @@ export class GstreamerBackend implements EncoderBackend {
     if (running === undefined) return
     const nowMs = performance.now()
     const stats = running.session.stats()
+    for (const report of running.session.takePlayerScreens()) this.#events.emit({ type: 'player-screen', ...report })
     running.window = addSample(running.window, stats)
     // Half a tick of tolerance: timers are late, and a missed second would halve the rate of the figures.
     if (nowMs - running.window.startMs >= STATS_MS - TICK_MS / 2) {

@@ -22,6 +22,8 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return backend.setWatched(command.watched)
     case 'halved':
       return backend.setHalved(command.halved)
+    case 'framing':
+      return backend.setFraming(command.framing)
     case 'keyframe':
       return backend.requestKeyFrame(command.reason)
     case 'input':

@@ -33,6 +33,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     setBitrate: notStarted,
     setWatched: notStarted,
     setHalved: notStarted,
+    setFraming: notStarted,
     requestKeyFrame: notStarted,
     input: notStarted,
     addInputStream: notStarted,

@@ -90,6 +90,7 @@ test('motion goes over the unordered channel, everything else over the reliable 
     { type: 'locks', caps: true, num: false },
     { type: 'total', x: 1, y: 1 },
     { type: 'phase', laterUs: 1 },
+    { type: 'screen', widthPx: 1, heightPx: 1 },
     { type: 'clipboard', text: 'a', more: false },
   ]
   for (const event of others) assert.equal(channelOf(event), 'input')
@@ -146,6 +147,7 @@ function anyMessage(random: Random): InputMessage {
     () => ({ type: 'total', x: int32(), y: int32() }),
     () => ({ type: 'locks', caps: pressed, num: random(2) === 1 }),
     () => ({ type: 'phase', laterUs: int16() }),
+    () => ({ type: 'screen', widthPx: random(65536), heightPx: random(65536) }),
     () => ({ type: 'unplug', pad: random(16) }),
     () => ({ type: 'clipboard', text: anyText(random), more: pressed }),
     () => ({ type: 'voice', packet: Array.from({ length: random(300) }, () => random(256)) }),

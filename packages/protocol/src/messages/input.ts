@@ -14,6 +14,7 @@
 //   0x09 unplug   u8 type, u8 pad, u16 0, u32 seq                          i16 lx, ly, rx, ry, u8 lt, rt
 //   0x0a clipboard u8 type, u8 more, u16 byteLength,      0x15 voice    u8 type, u8 0, u16 byteLength, u32 seq, Opus
 //                 u32 seq, UTF-8
+//   0x0b screen   u8 type, u8 0, u16 0, u32 seq, u16 widthPx, u16 heightPx
 //   0x13 total    u8 type, u8 0, u16 0, u32 seq, i32 x, i32 y
 //
 // `code` is a Linux evdev code (linux/input-event-codes.h): KEY_* for keys, BTN_LEFT.. for buttons. `seq` counts every
@@ -32,7 +33,8 @@
 // the player's microphone.
 //
 // `phase` is no input: pictures are wanted that many microseconds later, or earlier, so that each arrives shortly before
-// the player's screen shows it.
+// the player's screen shows it. Nor is `screen`: the size of the player's video area in device pixels, sent every second
+// to rooms whose stats have `followsPlayer`.
 
 import { MAX_HELD_CODES } from '../messages/limits.ts'
 import { MAX_GAMEPADS } from './gamepad.ts'
@@ -64,6 +66,7 @@ export type InputEvent =
   /** The sum of all relative motion so far, wrapped to 32 bits. */
   | { type: 'total'; x: number; y: number }
   | { type: 'phase'; laterUs: number }
+  | { type: 'screen'; widthPx: number; heightPx: number }
   | ({ type: 'pad'; pad: number } & GamepadState)
   | { type: 'unplug'; pad: number }
   | { type: 'clipboard'; text: string; more: boolean }
@@ -82,6 +85,7 @@ const TYPE = {
   phase: 8,
   unplug: 9,
   clipboard: 10,
+  screen: 11,
   relative: 0x11,
   absolute: 0x12,
   total: 0x13,
@@ -112,16 +116,16 @@ export function encodeInput(message: InputMessage): Uint8Array<ArrayBuffer> {
       view.setUint16(2, message.code, true)
       break
     case 'wheel':
-      view.setInt16(8, int16(message.x), true)
-      view.setInt16(10, int16(message.y), true)
+      writePair(view, int16(message.x), int16(message.y))
       break
     case 'relative':
-      view.setInt16(8, int16(message.dx), true)
-      view.setInt16(10, int16(message.dy), true)
+      writePair(view, int16(message.dx), int16(message.dy))
       break
     case 'absolute':
-      view.setUint16(8, uint16(message.x), true)
-      view.setUint16(10, uint16(message.y), true)
+      writePair(view, uint16(message.x), uint16(message.y))
+      break
+    case 'screen':
+      writePair(view, uint16(message.widthPx), uint16(message.heightPx))
       break
     case 'held':
       view.setUint8(1, codes.length)
@@ -193,6 +197,12 @@ export function decodeInput(bytes: Uint8Array): InputMessage | undefined {
   }
 }
 
+/** Two 16-bit values, signed or not: a negative one is stored as its two's complement. */
+function writePair(view: DataView, first: number, second: number): void {
+  view.setUint16(HEADER_BYTES, first, true)
+  view.setUint16(HEADER_BYTES + 2, second, true)
+}
+
 function writeGamepad(view: DataView, { pad, buttons, sticks, triggers }: GamepadState & { pad: number }): void {
   view.setUint8(1, pad)
   view.setUint16(2, buttons, true)
@@ -219,7 +229,7 @@ function decodeGamepad(type: number, view: DataView): InputEvent | undefined {
   }
 }
 
-/** The messages that hold two distances or a position. */
+/** The messages that hold two distances, a position or a size. */
 function decodeMotion(type: number, view: DataView): InputEvent | undefined {
   if (view.byteLength !== HEADER_BYTES + (type === TYPE.total ? 8 : 4)) return undefined
   switch (type) {
@@ -229,6 +239,8 @@ function decodeMotion(type: number, view: DataView): InputEvent | undefined {
       return { type: 'relative', dx: view.getInt16(8, true), dy: view.getInt16(10, true) }
     case TYPE.absolute:
       return { type: 'absolute', x: view.getUint16(8, true), y: view.getUint16(10, true) }
+    case TYPE.screen:
+      return { type: 'screen', widthPx: view.getUint16(8, true), heightPx: view.getUint16(10, true) }
     case TYPE.total:
       return { type: 'total', x: view.getInt32(8, true), y: view.getInt32(12, true) }
     default:
@@ -299,6 +311,7 @@ function bodyLength(message: InputMessage, body: Uint8Array | undefined, codes: 
     case 'wheel':
     case 'relative':
     case 'absolute':
+    case 'screen':
       return 4
     case 'total':
       return 8

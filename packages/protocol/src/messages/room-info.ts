@@ -85,6 +85,8 @@ export const streamStats = v.object({
   choosesMoment: v.exactOptional(v.boolean()),
   /** What players may share with the room's programs beside input. Missing from runners that do not know it. */
   shares: v.exactOptional(v.object({ clipboard: v.boolean(), microphone: v.boolean() })),
+  /** Whether the video takes the size of the first player's window; players then send `screen` messages. Missing = no. */
+  followsPlayer: v.exactOptional(v.boolean()),
   /** Missing where the room has no program of its own, and from runners that do not know it. */
   game: v.exactOptional(gameInfo),
 })

@@ -28,18 +28,19 @@ void checkMessage(const InputMessage& message, const Json& expected) {
       {"held", InputType::held},         {"release", InputType::release},   {"text", InputType::text},
       {"relative", InputType::relative}, {"absolute", InputType::absolute}, {"locks", InputType::locks},
       {"phase", InputType::phase},       {"pad", InputType::gamepad},       {"unplug", InputType::unplug},
-      {"total", InputType::total},       {"voice", InputType::voice},       {"clipboard", InputType::clipboard}};
+      {"total", InputType::total},       {"voice", InputType::voice},       {"clipboard", InputType::clipboard},
+      {"screen", InputType::screen}};
   CHECK(message.type == types.at(expected["type"].text));
   CHECK(message.seq == static_cast<uint32_t>(expected["seq"].number));
   if (expected["code"].kind == Json::Kind::number) {
     CHECK(message.code == expected["code"].number);
     CHECK(message.pressed == expected["pressed"].boolean);
   }
-  for (const char* name : {"x", "dx"}) {
+  for (const char* name : {"x", "dx", "widthPx"}) {
     if (expected[name].kind == Json::Kind::number)
       CHECK(message.x == expected[name].number);
   }
-  for (const char* name : {"y", "dy"}) {
+  for (const char* name : {"y", "dy", "heightPx"}) {
     if (expected[name].kind == Json::Kind::number)
       CHECK(message.y == expected[name].number);
   }

@@ -4,6 +4,8 @@
 
 #include "input/letterbox.h"
 
+#include <cmath>
+
 using namespace nestri;
 using Place = Letterbox::Place;
 
@@ -30,4 +32,19 @@ TEST_CASE("a wide desktop has its borders above and below, and one of the pictur
   CHECK(letterbox.onDesktop({5, 60000}) == Place{5, 65535});
   letterbox.setDesktop(1024, 768);
   CHECK(letterbox.onDesktop({5, 16384}) == Place{5, 16384});
+}
+
+TEST_CASE("clicks on a scaled-up viewport land on its pixels of the desktop") {
+  const auto framing = std::make_shared<Framing>();
+  Letterbox letterbox(framing);
+  letterbox.setFrame(1280, 720);
+  letterbox.setDesktop(320, 240);
+  framing->set({1280, 720}, Viewport{480, 240, {320, 240}, {1280, 720}});
+  const auto pixelAt = [&](Place inFrame) {
+    const Place place = letterbox.onDesktop(inFrame);
+    return std::pair(std::lround(place.x * 1279.0 / 65535), std::lround(place.y * 719.0 / 65535));
+  };
+  CHECK(pixelAt({0, 0}) == std::pair(480L, 240L));
+  CHECK(pixelAt({8192 + 49151 / 4, 65535 / 4}) == std::pair(560L, 300L));
+  CHECK(pixelAt({65535, 65535}) == std::pair(799L, 479L));
 }

@@ -62,6 +62,7 @@ struct Rig {
   Timeline timeline;
   FrameSlot slot{60};
   ScreenPhase phase;
+  Framing framing;
   Counters counters;
   EventSink events = log.sink();
   std::unique_ptr<Producer> producer;
@@ -71,7 +72,7 @@ struct Rig {
     options.widthPx = 1280;
     options.heightPx = heightPx;
     options.framerateFps = 60;
-    producer = makeProducer({options, timeline, slot, phase, counters, events});
+    producer = makeProducer({options, timeline, slot, phase, framing, counters, events});
   }
   ~Rig() { producer->stop(); }
 };

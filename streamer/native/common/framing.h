@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which part of the desktop is streamed, and at what size. Both may change while a session runs. Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <mutex>
+#include <optional>
+
+namespace nestri {
+
+struct FrameSize {
+  int32_t widthPx = 0;
+  int32_t heightPx = 0;
+  bool operator==(const FrameSize&) const = default;
+};
+
+/// A rectangle on a desktop of the size `desktop`.
+struct Viewport {
+  int32_t x = 0;
+  int32_t y = 0;
+  FrameSize size;
+  FrameSize desktop;
+  bool operator==(const Viewport&) const = default;
+};
+
+class Framing {
+ public:
+  explicit Framing(FrameSize stream = {}) : stream_(stream) {}
+
+  /// Without a viewport, the whole desktop is streamed.
+  void set(FrameSize stream, std::optional<Viewport> viewport) {
+    const std::scoped_lock lock(mutex_);
+    stream_ = stream;
+    viewport_ = viewport;
+  }
+
+  [[nodiscard]] FrameSize stream() const {
+    const std::scoped_lock lock(mutex_);
+    return stream_;
+  }
+
+  [[nodiscard]] std::optional<Viewport> viewport() const {
+    const std::scoped_lock lock(mutex_);
+    return viewport_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  FrameSize stream_;
+  std::optional<Viewport> viewport_;
+};
+
+}  // namespace nestri
