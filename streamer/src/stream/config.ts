@@ -9,6 +9,7 @@ import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { LogLevel } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import type { NativeGamepads } from '../addon/options.ts'
+import type { SharedScreen } from './shared-screen.ts'
 
 export interface StreamerConfig {
   settings: StreamSettings
@@ -20,6 +21,8 @@ export interface StreamerConfig {
   gpu?: DrawingGpu
   /** Where players' gamepads are plugged in, for the room's own game. */
   gamepads?: NativeGamepads
+  /** Size and viewport of the room's own desktop. */
+  screen?: SharedScreen
   /** Environment of the encoder process: ours without what it needs not know. */
   encoderEnv: Readonly<Record<string, string>>
 }

@@ -228,6 +228,7 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
     case 'log':
     case 'video-transition':
     case 'input-ready':
+    case 'player-screen':
       return same(state)
   }
 }

@@ -14,6 +14,7 @@ import type { CommandBody, EncoderEvent } from '../encoder/contract.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
 import { gameAt } from './known-game.ts'
 import type { KnownGame } from './known-game.ts'
+import { PlayerFollower } from './player-follower.ts'
 import { RelayLink } from './relay-link.ts'
 import { openRunnerToken } from './runner-token.ts'
 import type { RunnerToken } from './runner-token.ts'
@@ -44,6 +45,8 @@ export class StreamHost implements AsyncDisposable {
   readonly #token: RunnerToken
   readonly #timers = new Set<NodeJS.Timeout>()
   readonly #ended: PromiseWithResolvers<SessionEnd> = Promise.withResolvers()
+  readonly #follower: PlayerFollower | undefined
+  readonly #unwatchScreen: (() => void) | undefined
   #state: SessionState
   #encoder: EncoderProcess | undefined
   #closing: Promise<void> = Promise.resolve()
@@ -54,7 +57,7 @@ export class StreamHost implements AsyncDisposable {
 
   /** @throws {ExitError} 78 where the token's file cannot be read */
   constructor(options: StreamHostOptions) {
-    const { settings } = options.config
+    const { settings, screen } = options.config
     this.#options = options
     this.#gate = openGate(settings.videoBitrateKbps, performance.now())
     this.#token = openRunnerToken({
@@ -73,6 +76,10 @@ export class StreamHost implements AsyncDisposable {
       onLost: (reason) => this.#dispatch({ type: 'relay-lost', reason }),
     })
     this.#state = { kind: 'stopped' }
+    this.#unwatchScreen = screen?.watch(() => this.#sendFraming())
+    if (settings.followPlayer && screen !== undefined) this.#follower = new PlayerFollower(screen, settings.resolution)
+    else if (settings.followPlayer)
+      options.log.warn('display.followPlayer has no effect: the room has no desktop of its own')
   }
 
   /** Runs until the session ends or `signal` aborts. */
@@ -96,6 +103,8 @@ export class StreamHost implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const timer of this.#timers) clearTimeout(timer)
     clearTimeout(this.#gateTimer)
+    this.#unwatchScreen?.()
+    this.#follower?.[Symbol.dispose]()
     this.#token[Symbol.dispose]()
     this.#link.close()
     this.#leaveEncoder()
@@ -164,7 +173,14 @@ export class StreamHost implements AsyncDisposable {
   #sendStats(stats: StreamStats): void {
     this.#stats = stats
     const game = this.#game === undefined ? {} : { game: gameAt(this.#game, performance.now()) }
-    this.#link.send({ type: 'stats', stats: { ...stats, ...game } })
+    const follows = this.#follower === undefined ? {} : { followsPlayer: true }
+    this.#link.send({ type: 'stats', stats: { ...stats, ...game, ...follows } })
+  }
+
+  #sendFraming(): void {
+    const framing = this.#options.config.screen?.framing
+    if (framing === undefined || this.#state.kind !== 'running' || this.#state.encoder.kind !== 'up') return
+    this.#command({ type: 'framing', framing })
   }
 
   #later(ms: number, action: () => void): void {
@@ -210,6 +226,7 @@ export class StreamHost implements AsyncDisposable {
       log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
       const info = { ...started.encoder, ...(renderer === undefined ? {} : { renderer }) }
       this.#dispatch({ type: 'encoder-started', started: { ...started, encoder: info } })
+      this.#sendFraming()
     }
     start().catch((error: unknown) => {
       // An ended process is told by onEnded.
@@ -271,6 +288,9 @@ export class StreamHost implements AsyncDisposable {
       case 'probing':
       case 'input-ready':
         log.debug({ event }, 'encoder process')
+        break
+      case 'player-screen':
+        if (this.#state.kind === 'running') this.#follower?.report(event, this.#state.holders)
         break
       case 'status':
       case 'offer':

@@ -3,8 +3,11 @@
 
 import type { Resolution } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
+import type { SharedScreen } from '../../stream/shared-screen.ts'
 
 export interface DesktopOptions {
+  /** The desktop takes its size from it, and reports its viewport there. */
+  screen?: SharedScreen
   resolution: Resolution
   framerateFps: number
   /** Layout of its keyboard, as XKB names it. */
