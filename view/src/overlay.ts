@@ -34,7 +34,7 @@ export class Overlay {
     title: 'Nestri',
     notice: [],
     statistics: [],
-    rights: { viewer: '', seated: false, keys: false, clipboard: false, microphone: false },
+    rights: { viewer: '', seated: false, keys: false, clipboard: false, microphone: false, screen: false },
   }
   #isFinished = false
   readonly #notes: string[] = []

@@ -2,7 +2,7 @@
 // One session in a room: passes the relay's offers to the window, manages the seat and updates the overlay.
 
 import { join } from 'node:path'
-import type { IceServer, RelayToViewer } from '@nestri/protocol'
+import type { IceServer, RelayToViewer, StreamStats } from '@nestri/protocol'
 import {
   type Connection,
   type Person,
@@ -240,13 +240,14 @@ export class ViewerSession implements Disposable {
         hasFrame: this.#hasFrame,
       }),
       statistics: this.#statistics.lines(window.output),
-      rights: this.#rights(stats?.shares),
+      rights: this.#rights(stats),
     })
     const frames = connection.kind === 'joined' && this.#state?.state === 'live'
     window.set({ type: 'expect', frames, rttMs: 20 * Math.round(rttMs / 20) })
   }
 
-  #rights(shares = { clipboard: false, microphone: false }): Content['rights'] {
+  #rights(stats: StreamStats | null): Content['rights'] {
+    const shares = stats?.shares ?? { clipboard: false, microphone: false }
     const { mine, hasKeys } = seatOffer(this.#seats)
     const seated = mine !== undefined
     const keys = seated && hasKeys
@@ -256,6 +257,7 @@ export class ViewerSession implements Disposable {
       keys,
       clipboard: keys && shares.clipboard,
       microphone: seated && shares.microphone,
+      screen: seated && stats?.followsPlayer === true,
     }
   }
 }

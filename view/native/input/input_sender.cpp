@@ -14,6 +14,8 @@ constexpr int kMotionMs = 4;
 constexpr int kSettledMs = 30;
 /// The room lets go of everything when it hears nothing.
 constexpr int kHeldMs = 250;
+/// A new runner, or one whose first player has left, learns the window's size within this time.
+constexpr int kScreenMs = 1000;
 
 std::string littleEndian(int bytesEach, const auto& values) {
   std::string bytes;
@@ -134,6 +136,14 @@ void InputSender::clipboard(std::string_view text) {
 
 void InputSender::voice(std::string_view packet) {
   send(Channel::motion, InputType::voice, 0, packet.size(), packet);
+}
+
+void InputSender::screen(int widthPx, int heightPx, int64_t nowMs) {
+  const Point size{std::min(widthPx, UINT16_MAX), std::min(heightPx, UINT16_MAX)};
+  if ((size == screen_ && nowMs < screenAtMs_) || !send(Channel::input, InputType::screen, 0, 0, littleEndian(2, size)))
+    return;
+  screen_ = size;
+  screenAtMs_ = nowMs + kScreenMs;
 }
 
 void InputSender::releaseAll() {

@@ -40,6 +40,8 @@ class InputSender {
   void unplug(uint8_t index);
   void clipboard(std::string_view text);
   void voice(std::string_view packet);
+  /// The window's size in pixels, for a room that follows it. Sent if it has changed, and otherwise once a second.
+  void screen(int widthPx, int heightPx, int64_t nowMs);
   /// Lets go of keys and buttons.
   void releaseAll();
   /// The room knows nothing of what was sent before: the seat or the connection is new.
@@ -77,6 +79,8 @@ class InputSender {
   bool isUnsettled_ = false;
   int64_t motionAtMs_ = 0;
   int64_t heldAtMs_ = 0;
+  Point screen_{};
+  int64_t screenAtMs_ = 0;
 };
 
 }  // namespace nestri::view

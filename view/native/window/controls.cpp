@@ -52,6 +52,8 @@ void Controls::handle(const SDL_Event& event) {
 }
 
 int Controls::tick(int64_t nowMs) {
+  if (rules_.reportsScreen)
+    sender_.screen(screen_.size().x, screen_.size().y, nowMs);
   const int fingersMs = fingers_.tick(nowMs);
   return std::min(fingersMs, sender_.tick(nowMs));
 }

@@ -18,6 +18,8 @@ struct InputRules {
   bool isRelative = true;
   bool sharesClipboard = false;
   bool hasMicrophone = false;
+  /// The room takes the size of its player's window.
+  bool reportsScreen = false;
   /// Names of shortcuts, by the letter that is pressed with Ctrl and the left Alt.
   std::map<SDL_Keycode, std::string> shortcuts;
 };

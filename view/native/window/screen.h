@@ -40,6 +40,8 @@ class Screen {
   [[nodiscard]] SDL_Window* window() const { return window_.get(); }
   [[nodiscard]] GstSample* frame() const { return frame_.get(); }
   [[nodiscard]] const GstVideoInfo& format() const { return format_; }
+  /// In pixels, as of the last draw().
+  [[nodiscard]] SDL_Point size() const { return size_; }
   [[nodiscard]] bool isFullscreen() const { return surface_.isFullscreen; }
   /// From 0..1 over the window to 0..1 over the picture.
   [[nodiscard]] std::pair<double, double> inFrame(double x, double y) const;

@@ -26,7 +26,9 @@ Window::Window(Events events, InputSender::Send send, Meter& meter)
     : events_(std::move(events)), meter_(meter), sender_([this, send](Channel channel, Bytes message) {
         if (!controls_.rules().isSeated || !send(channel, message))
           return false;
-        meter_.onPress(loadLe32(&message[4]));
+        // The room does not echo the window's size.
+        if (static_cast<InputType>(message[0]) != InputType::screen)
+          meter_.onPress(loadLe32(&message[4]));
         return true;
       }),
       controls_(*screen_, sender_, events_), gamepads_(sender_, events_) {}

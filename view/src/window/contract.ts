@@ -45,6 +45,8 @@ export type Surface = v.InferOutput<typeof surface>
 const rules = v.object({
   viewer: name,
   ...v.entriesFromList(['seated', 'keys', 'relative', 'clipboard', 'microphone'], flag),
+  /** Whether the window reports its size, which the room then takes. */
+  screen: flag,
   /** Names of shortcuts by their letter. */
   shortcuts: v.record(v.string(), name),
 })

@@ -21,6 +21,7 @@ import {
   unlockPointer,
 } from './input/pointer.ts'
 import { remember, remembered } from '../shared/storage.ts'
+import { ScreenReporter } from './screen-reporter.ts'
 import { TextBox } from './ui/text-box.ts'
 import type { MouseMode } from './ui/toolbar.ts'
 import type { TouchMode } from './input/touch-gestures.ts'
@@ -72,6 +73,7 @@ export class PlayControl {
   readonly sender: InputSender
   readonly gamepads: Gamepads
   readonly gamepadNotice: GamepadNotice = new GamepadNotice((text) => this.#options.onNote(text))
+  readonly screen: ScreenReporter
   readonly #options: PlayControlOptions
   readonly #capture: InputCapture
   /** Shows and hides the bars while a free mouse or a finger plays: a captured mouse could not reach them anyway. */
@@ -101,6 +103,7 @@ export class PlayControl {
       send: (channel, bytes) => options.permission() === 'yes' && options.send(channel, bytes),
       onSent: options.onSent,
     })
+    this.screen = new ScreenReporter(options.page, options.stage, this.sender)
     this.gamepads = new Gamepads({
       gamepads: () => [...physicalGamepads(), this.#touchGamepad],
       sender: this.sender,

@@ -134,6 +134,7 @@ export class RoomPage {
         this.#game = nextGameStatus(this.#game, message.stats?.game, performance.now())
         this.#stats.setRoom(message)
         this.#control.gamepadNotice.update(message.stats, this.#seats.viewer)
+        if (message.stats !== null) this.#control.screen.setWanted(message.stats.followsPlayer === true)
         break
       default:
         return

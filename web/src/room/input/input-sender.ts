@@ -150,6 +150,11 @@ export class InputSender {
     this.#transmit({ type: 'phase', laterUs: Math.round(1_000 * laterMs) }, 'input')
   }
 
+  /** Reports the size of the video area in device pixels. False = not sent. */
+  screen(widthPx: number, heightPx: number): boolean {
+    return this.#transmit({ type: 'screen', widthPx, heightPx }, 'input')
+  }
+
   /** Sends the motion that waits. What the channel does not take is kept and grows. */
   flush(): void {
     this.#flushTo('motion')
