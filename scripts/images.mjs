@@ -16,7 +16,7 @@ const USAGE = `usage: npm run images -- [NAME ...] [OPTION ...]
 Builds container images as localhost/nestri/NAME:VERSION, with their archives in ${join(cacheRoot(), 'images')}.
 Without names: ${usualNames.join(', ')}.
 
-${images.map(({ name, what }) => `  ${name.padEnd(16)}${what}`).join('\n')}
+${images.map(({ name, what }) => `  ${name.padEnd(18)}${what}`).join('\n')}
 
   --engine NAME        ${engineNames.join(', ')}; else the first of them that works
   --base FROM          registry: Debian's images; local: made by debootstrap (what buildah does by default)

@@ -52,7 +52,7 @@ test('each image has a Containerfile, is built on another one or on Debian, and 
 test('an image comes after what it is built on', () => {
   assert.deepEqual(
     lineage('runner-steam').map(({ name }) => name),
-    ['runner-base', 'runner-common', 'runner-steam'],
+    ['runner-base', 'runner-common', 'runner-launcher', 'runner-steam'],
   )
 })
 

@@ -10,8 +10,8 @@ const PARTS = {
   worker: "npm package with this processor's media worker",
   files: 'chart, npm package of the command nestri, packages of media workers, checksums',
 }
-/** Images of a release: those of rooms that name no image of their own, but for what needs somebody's consent. */
-const RELEASED = [...usualNames, 'runner-common']
+/** Images of a release. Steam's is experimental and Heroic's needs a package from elsewhere, so both are built by name. */
+const RELEASED = [...usualNames, 'runner-common', 'runner-retroarch', 'runner-launcher', 'runner-lutris']
 
 export const USAGE = `usage: npm run release -- [--registry HOST[/PATH]] [OPTION ...]
 
