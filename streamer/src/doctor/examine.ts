@@ -2,7 +2,7 @@
 // Looks at this machine for the doctor.
 
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs'
-import { release } from 'node:os'
+import { homedir, release } from 'node:os'
 import { createLogger, findProgram } from '@nestri/runtime'
 import type { StreamerConfig } from '../stream/config.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
@@ -10,12 +10,13 @@ import { listGpus } from '../gpu/inventory.ts'
 import type { Gpu } from '../gpu/inventory.ts'
 import { tryRenderNode } from '../gpu/render-trial.ts'
 import { outputOf } from '../system/output-of.ts'
+import { isContainer, probeSandbox } from '../system/sandbox-probe.ts'
 import { videoOf, preferenceOf } from '../stream/session-request.ts'
+import { has32BitDriver, readLimits } from './launcher-limits.ts'
 import { CHECKED_NAMES } from './machine-info.ts'
 import type { GpuInfo, MachineInfo } from './machine-info.ts'
 
 const LIBRARIES = ['/usr/lib/x86_64-linux-gnu', '/usr/lib/aarch64-linux-gnu', '/usr/lib64', '/usr/local/nvidia/lib64']
-const DRIVERS_32_BIT = ['/usr/lib/i386-linux-gnu/dri', '/usr/lib/i386-linux-gnu/libGLX_nvidia.so.0']
 const VULKAN_MS = 20_000
 
 /** Examines the machine; tells meanwhile what it is looking at. */
@@ -27,7 +28,7 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
   for (const gpu of listGpus()) gpus.push(await inspectGpu(gpu, env))
   const nvidia = nvidiaInfo(env)
   onStep('Vulkan')
-  const found = CHECKED_NAMES.filter((name) => isThere(name, path))
+  const found = CHECKED_NAMES.filter((name) => isThere(name, path, nvidia !== undefined))
   const vulkan = found.includes('vulkaninfo')
     ? ((await outputOf('vulkaninfo', ['--summary'], env, VULKAN_MS)) ?? '')
     : ''
@@ -35,14 +36,15 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
   return {
     system: /^PRETTY_NAME="?(.*?)"?$/m.exec(textOf('/etc/os-release'))?.[1] ?? 'unknown',
     kernel: release(),
-    isContainer:
-      ['/.dockerenv', '/run/.containerenv'].some((file) => existsSync(file)) || 'KUBERNETES_SERVICE_HOST' in env,
+    isContainer: isContainer(env),
     user: { id: process.getuid?.() ?? 0, groups: process.getgroups?.() ?? [] },
     gpus,
     ...(nvidia === undefined ? {} : { nvidia }),
     found,
     vulkan: [...vulkan.matchAll(/deviceName\s*=\s*(.+)/g)].map(([, name = '']) => name.trim()),
     ...(await encoderInfo(config)),
+    limits: readLimits(homedir()),
+    sandbox: await probeSandbox(env),
   }
 }
 
@@ -72,8 +74,8 @@ function nvidiaInfo(env: Readonly<Record<string, string>>): MachineInfo['nvidia'
   return { version, modeset, capabilities: env['NVIDIA_DRIVER_CAPABILITIES'] ?? '' }
 }
 
-function isThere(name: (typeof CHECKED_NAMES)[number], path: string): boolean {
-  if (name === '32-bit OpenGL') return DRIVERS_32_BIT.some((file) => existsSync(file))
+function isThere(name: (typeof CHECKED_NAMES)[number], path: string, isNvidia: boolean): boolean {
+  if (name === '32-bit OpenGL') return has32BitDriver(isNvidia)
   if (name.startsWith('lib')) return LIBRARIES.some((folder) => existsSync(`${folder}/${name}`))
   return findProgram(name, path) !== undefined
 }

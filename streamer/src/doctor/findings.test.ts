@@ -164,6 +164,12 @@ const BROKEN: readonly [what: string, info: MachineInfo, problem: RegExp, remedy
   ],
   ['Vulkan on the processor', machine({ vulkan: ['llvmpipe (LLVM 19.1.7)'] }), /Vulkan/, /mesa-vulkan-drivers/],
   ['no 32-bit drivers', machine({ found: without('32-bit OpenGL') }), /32-bit programs/, /libgl1-mesa-dri:i386/],
+  [
+    "no 32-bit driver of NVIDIA's in a container",
+    machine({ gpus: [NVIDIA], nvidia: DRIVER, isContainer: true, found: without('32-bit OpenGL') }),
+    /32-bit programs/,
+    /on the host\. CDI/,
+  ],
 ]
 
 for (const [what, info, problem, remedy] of BROKEN) {
@@ -178,4 +184,18 @@ for (const [what, info, problem, remedy] of BROKEN) {
 test('a machine that plays on its GPU has nothing to do', () => {
   assert.deepEqual(findingsOf(machine()), [])
   assert.match(reportOf(machine()), /What to do\n {2}nothing/)
+})
+
+test('limits that game launchers run into are listed apart, with the remedy for a machine or a container', () => {
+  const limits = { openFiles: 4096, mapCount: 65_530, shmBytes: 64 * 2 ** 20, freeHomeBytes: 2 ** 31 }
+  const sandbox = { detail: 'bwrap: no permission', remedy: 'Allow it', isCertain: true }
+  const launchers = (changes: Partial<MachineInfo>): string =>
+    reportOf(machine(changes)).split('For Steam, Heroic and Lutris\n')[1] ?? ''
+  assert.match(
+    launchers({ limits, sandbox }),
+    /refused: bwrap.*Allow it\..*only 2\.0 GiB.*only 64 MiB.*remount.*only 4096 files.*limits\.conf.*is 65530/s,
+  )
+  assert.match(launchers({ limits, isContainer: true }), /--shm-size 2g.*--ulimit nofile.*On the host: sudo sysctl/s)
+  const enough = { openFiles: 524_288, mapCount: 1_048_576, shmBytes: 2 ** 31, freeHomeBytes: undefined }
+  assert.equal(launchers({ limits: enough }), '  nothing to do\n')
 })

@@ -157,7 +157,7 @@ function withoutNvenc(problem: string, { gpus, found, nvidia, isContainer }: Mac
 }
 
 /** What some games miss. */
-function extras({ gpus, found, vulkan }: MachineInfo): Finding[] {
+function extras({ gpus, found, vulkan, isContainer }: MachineInfo): Finding[] {
   const drawing = gpus.find(({ renderer }) => renderer !== '' && !isSoftware(renderer))
   if (drawing === undefined) return []
   const findings: Finding[] = []
@@ -170,11 +170,18 @@ function extras({ gpus, found, vulkan }: MachineInfo): Finding[] {
     findings.push({ problem: 'Vulkan, which most Windows games need, has no driver for the GPU', remedy })
   }
   if (!found.includes('32-bit OpenGL')) {
-    findings.push({
-      problem: 'the CPU renders old games and Steam, which are 32-bit programs',
-      remedy:
-        'dpkg --add-architecture i386, then apt-get install --no-remove libgl1-mesa-dri:i386 mesa-vulkan-drivers:i386. You can skip this if you have none.',
-    })
+    const { problem, remedy } = no32BitDriver(drawing.vendor === 'nvidia', isContainer)
+    findings.push({ problem, remedy: `${remedy} You can skip this if you have no such games.` })
   }
   return findings
+}
+
+/** The finding for a GPU whose driver is there for 64-bit programs only. */
+export function no32BitDriver(isNvidia: boolean, isContainer: boolean): Finding {
+  const problem = 'the CPU renders old games and Steam, which are 32-bit programs'
+  if (isNvidia && isContainer) {
+    return { problem, remedy: "Install NVIDIA's 32-bit driver on the host. CDI may leave it out (docs/steam.md)." }
+  }
+  const packages = isNvidia ? 'nvidia-driver-libs:i386' : 'libgl1-mesa-dri:i386 mesa-vulkan-drivers:i386'
+  return { problem, remedy: `dpkg --add-architecture i386, then apt-get install --no-remove ${packages}.` }
 }

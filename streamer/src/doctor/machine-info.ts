@@ -4,6 +4,7 @@
 
 import type { ProbedEncoder } from '../encoder/contract.ts'
 import type { Gpu } from '../gpu/inventory.ts'
+import type { SandboxProblem } from '../system/sandbox-probe.ts'
 
 export interface GpuInfo extends Gpu {
   /** Who may open its render node; undefined = there is no such file. */
@@ -13,6 +14,16 @@ export interface GpuInfo extends Gpu {
   /** What it draws as, or why it does not draw. */
   renderer: string
   reason: string
+}
+
+/** Undefined means that a limit is unknown, or that there is none. */
+export interface LauncherLimits {
+  /** The hard limit; Node raises the soft one to it, and games inherit that. */
+  openFiles?: number | undefined
+  /** `vm.max_map_count`. */
+  mapCount?: number | undefined
+  shmBytes?: number | undefined
+  freeHomeBytes?: number | undefined
 }
 
 export interface MachineInfo {
@@ -37,6 +48,9 @@ export interface MachineInfo {
   vulkan: readonly string[]
   gstreamer: string
   encoders: readonly ProbedEncoder[]
+  limits?: LauncherLimits
+  /** Why game launchers cannot create their sandbox; undefined if they can. */
+  sandbox?: SandboxProblem | undefined
 }
 
 /** What is looked for: programs by their names, libraries by those of their files. */

@@ -3,6 +3,7 @@
 
 import { formatGpu } from '../gpu/choose-gpu.ts'
 import { findingsOf } from './findings.ts'
+import { limitFindings } from './launcher-limits.ts'
 import type { MachineInfo } from './machine-info.ts'
 
 /** The whole report. */
@@ -20,12 +21,23 @@ export function reportOf(info: MachineInfo): string {
       'What to do',
       findings.length === 0 ? ['nothing: the GPU draws and encodes games'] : findings.flatMap(findingLines),
     ),
+    section('For Steam, Heroic and Lutris', launcherLines(info)),
   ]
   return `${sections.join('\n\n')}\n`
 }
 
 function section(title: string, lines: readonly string[]): string {
   return [title, ...lines.map((line) => `  ${line}`)].join('\n')
+}
+
+function launcherLines({ sandbox, limits = {}, isContainer }: MachineInfo): string[] {
+  const findings = [
+    ...(sandbox === undefined
+      ? []
+      : [{ problem: `their sandbox is refused: ${sandbox.detail}`, remedy: `${sandbox.remedy}.` }]),
+    ...limitFindings(limits, isContainer),
+  ]
+  return findings.length === 0 ? ['nothing to do'] : findings.flatMap(findingLines)
 }
 
 function gpuLine(gpu: MachineInfo['gpus'][number]): string {

@@ -26,6 +26,8 @@ import type { Gamepads } from './game/gamepads.ts'
 import { startGamepadServer } from './game/gamepad-server.ts'
 import { gameGraceMs, gameStep } from './game/game.ts'
 import { takeHome } from './home/room-home.ts'
+import { prepareLaunch } from './launcher/launcher.ts'
+import type { Launch } from './launcher/launcher.ts'
 import { roomRules } from './steps/plan.ts'
 import type { RoomParts, StepId } from './steps/plan.ts'
 import { makePrivateFolder } from './private-folder.ts'
@@ -70,9 +72,9 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
   const gamepads = openGamepads(folder.path)
-  const steps = makeSteps({ ...options, onChange, chosen, gamepads, homeLost: home.lost }, reporter, mark, log).filter(
-    ({ id }) => id === 'streamer' || parts[id],
-  )
+  const launch = parts.game ? stack.use(await launchOf({ ...options, gamepads, chosen }, mark, log)) : undefined
+  const made = { ...options, onChange, chosen, gamepads, launch, homeLost: home.lost }
+  const steps = makeSteps(made, reporter, mark, log).filter(({ id }) => id === 'streamer' || parts[id])
   requirePrograms(steps)
   if (parts.desktop) requireSockets()
   await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
@@ -108,6 +110,24 @@ async function serveGamepads(
     // Marks match by prefix, so this name must not begin with `game`.
     env: serviceEnv(env, mark, 'pads'),
     log,
+  })
+}
+
+async function launchOf(
+  { settings, env, gamepads, chosen }: RunnerConfig & { gamepads: Gamepads; chosen: ChosenDesktop },
+  mark: Mark,
+  runnerLog: App['log'],
+): Promise<Launch> {
+  // Named, like that of the gamepads, so that the terminal shows its warnings.
+  const log = runnerLog.child({ name: settings.flavor })
+  return await prepareLaunch({
+    settings,
+    gameEnv: gameEnv(env, mark, {}),
+    serviceEnv: serviceEnv(env, mark, 'bus'),
+    gamepadEnv: gamepads.env,
+    folder: mark.folder,
+    gpu: chosen.gpu,
+    warn: (message) => log.warn(message),
   })
 }
 
@@ -156,12 +176,17 @@ function ofDesktop(renderer?: string, gpu?: DrawingGpu): Pick<StreamerConfig, 'r
 }
 
 function makeSteps(
-  options: RoomOptions & { chosen: ChosenDesktop; gamepads: Gamepads; homeLost: AbortSignal },
+  options: RoomOptions & {
+    chosen: ChosenDesktop
+    gamepads: Gamepads
+    launch: Launch | undefined
+    homeLost: AbortSignal
+  },
   reporter: GameReporter,
   mark: Mark,
   log: App['log'],
 ): Step[] {
-  const { settings, env, openStream, chosen, gamepads, onChange } = options
+  const { settings, env, openStream, chosen, gamepads, launch, onChange } = options
   let renderer: string | undefined
   return [
     desktopStep(chosen.kinds, {
@@ -200,10 +225,10 @@ function makeSteps(
       onStarted: (stream) => reporter.onStream((info) => stream.reportGame(info)),
     }),
     gameStep({
-      command: settings.launchCommand,
+      command: launch?.command ?? [],
       workingDirectory: partsOf(settings).game ? settings.workingDirectory : '',
       endsRoom: settings.onExit === 'end',
-      env: (offers) => withGamepads(gameEnv(env, mark, offers), gamepads),
+      env: (offers) => launch?.env(withGamepads(gameEnv(env, mark, offers), gamepads)) ?? {},
       graceMs: gameGraceMs(settings.graceSeconds),
       isBorrowed: existingDesktop(settings) !== undefined,
       kill: options.homeLost,

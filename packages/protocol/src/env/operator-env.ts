@@ -57,7 +57,11 @@ export const operatorEnv = {
   runnerImages: listVariable({
     name: 'NESTRI_RUNNER_IMAGES',
     description: 'Images of runners whose `spec.runner.image` is empty, by flavor.',
-    default: ['demo=localhost/nestri/runner-demo:0.1.0'],
+    default: [
+      'demo=localhost/nestri/runner-demo:0.1.0',
+      'lutris=localhost/nestri/runner-lutris:0.1.0',
+      'retroarch=localhost/nestri/runner-retroarch:0.1.0',
+    ],
     pattern: IMAGE_OF_FLAVOR,
     expected: 'FLAVOR=IMAGE, separated by commas',
   }),
@@ -97,7 +101,7 @@ export const operatorEnv = {
   sandboxSeccompProfile: textVariable({
     name: 'NESTRI_SANDBOX_SECCOMP_PROFILE',
     description:
-      "Localhost seccomp profile for flavors whose launcher builds its own sandbox (steam). Not set: the runtime's default, in which that sandbox does not start.",
+      "Localhost seccomp profile for rooms of the flavor steam or with `runner.allowSandbox`. Not set: the runtime's default, in which a game launcher's sandbox does not start.",
     default: '',
   }),
   inputResource: textVariable({

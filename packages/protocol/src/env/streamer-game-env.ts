@@ -27,6 +27,14 @@ export const gameVariables = {
     description: 'Whether the game builds a sandbox of its own. The runner then checks first that this works.',
     default: runner.allowSandbox,
   }),
+  libraryFolder: textVariable({
+    name: 'NESTRI_LIBRARY',
+    since: 'unreleased',
+    description: "Folder with installed games or ROMs. A game launcher's sandbox sees it, and RetroArch opens it.",
+    default: '',
+    pattern: /^\//,
+    expected: 'an absolute path',
+  }),
   acceptSteamLicense: booleanVariable({
     name: 'NESTRI_ACCEPT_STEAM_LICENSE',
     since: 'unreleased',

@@ -60,6 +60,7 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     workingDirectory: spec.runner.workingDirectory,
     onExit: spec.runner.onExit,
     allowSandbox: spec.runner.allowSandbox,
+    libraryFolder: spec.storage.library.existingClaim === '' ? '' : spec.storage.library.mountPath,
     acceptSteamLicense: spec.runner.acceptSteamLicense,
     capture: spec.capture,
     resolution,

@@ -34,6 +34,7 @@ const UNAVAILABLE: ReadonlySet<string> = new Set<ErrorCode>([
   'ERR_CAPTURE',
   'ERR_DISPLAY_FOLDER',
   'ERR_INPUT',
+  'ERR_SANDBOX',
 ])
 const REFUSED: ReadonlySet<string> = new Set<ErrorCode>([
   'ERR_TOKEN_MISSING',

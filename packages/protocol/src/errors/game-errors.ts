@@ -27,4 +27,14 @@ export const gameErrors = {
     hint: 'End that program or its room first, or set spec.storage.home to give this room a Wine prefix of its own (docs/saves.md).',
     retry: false,
   },
+  ERR_SANDBOX: {
+    message: 'the game cannot create its sandbox: {detail}',
+    hint: '{remedy} (docs/steam.md).',
+    retry: false,
+  },
+  ERR_STEAM_RUNNING: {
+    message: 'Steam already runs outside this room with the home folder {home}, as {programs}',
+    hint: 'Quit Steam first, or set spec.storage.home to give this room a Steam of its own (docs/steam.md).',
+    retry: false,
+  },
 } as const

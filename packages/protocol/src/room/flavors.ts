@@ -7,6 +7,9 @@ export * from './room-programs.ts'
 
 export type Flavor = NestriRoomSpec['flavor']
 
+/** Programs that install games and start them in a sandbox of their own. Each has a flavor of the same name. */
+export const GAME_LAUNCHERS: readonly string[] = ['steam', 'heroic', 'lutris'] satisfies Flavor[]
+
 /**
  * Program and arguments of a flavor; empty = the user must give one.
  * @param resolution size of the desktop, for programs that must be told

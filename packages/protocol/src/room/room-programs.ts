@@ -62,6 +62,8 @@ const PACKAGES: Readonly<Record<string, string>> = {
   'chocolate-doom': 'chocolate-doom freedoom',
   steam: 'steam-installer',
   etr: 'extremetuxracer',
+  // It plays nothing without cores.
+  retroarch: 'retroarch libretro-bsnes-mercury-performance libretro-gambatte libretro-mgba libretro-nestopia',
 }
 const SAME_NAME: ReadonlySet<string> = new Set([
   ...['pipewire', 'wireplumber', 'pipewire-pulse', 'pulseaudio', 'openssl', 'xterm', 'lutris', 'supertuxkart', 'wine'],

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// Prepares a room for a game launcher before it starts. Steam, Heroic, Lutris and any game with `allowSandbox` get the same:
+// a check of the sandbox and of the machine's limits, the room's folders inside the sandbox, and a bus.
+
+import { basename } from 'node:path'
+import { GAME_LAUNCHERS, NestriError } from '@nestri/protocol'
+import type { StreamSettings } from '@nestri/protocol'
+import { messageOf } from '@nestri/runtime'
+import { no32BitDriver } from '../../doctor/findings.ts'
+import { has32BitDriver, limitFindings, readLimits } from '../../doctor/launcher-limits.ts'
+import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
+import { isContainer, probeSandbox } from '../../system/sandbox-probe.ts'
+import { gameStart } from '../game/working-directory.ts'
+import { startBus } from './bus.ts'
+import { prepareRetroArch } from './retroarch.ts'
+import { sharedFolders, withSharedFolders } from './shared-folders.ts'
+import { acceptSteamLicense, requireNoOtherSteam } from './steam.ts'
+
+type Variables = Readonly<Record<string, string>>
+
+export interface LauncherOptions {
+  settings: Pick<
+    StreamSettings,
+    'flavor' | 'launchCommand' | 'allowSandbox' | 'acceptSteamLicense' | 'libraryFolder' | 'workingDirectory'
+  >
+  /** Environment of the game, without desktop and sound. */
+  gameEnv: Variables
+  /** Environment of the bus. */
+  serviceEnv: Variables
+  /** The variables that show the room's gamepads to a game. */
+  gamepadEnv: Variables
+  /** The run's private folder. */
+  folder: string
+  /** The GPU that draws the room. */
+  gpu: Pick<DrawingGpu, 'vendor'> | undefined
+  /** Told of what lets the launcher start but may break its games. */
+  warn: (message: string) => void
+}
+
+/** How the game is started. Disposing of it stops the bus. */
+export interface Launch extends AsyncDisposable {
+  command: readonly string[]
+  /** Completes the game's environment. */
+  env: (game: Variables) => Variables
+}
+
+/**
+ * Prepares what the room's game needs; for other games than launchers and RetroArch that is nothing.
+ * @throws {NestriError} ERR_SANDBOX, ERR_STEAM_RUNNING or ERR_WORKING_DIRECTORY
+ */
+export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
+  const { settings, gameEnv, gamepadEnv, folder, warn } = options
+  const { flavor, launchCommand, libraryFolder } = settings
+  const home = gameEnv['HOME'] ?? ''
+  const program = basename(launchCommand[0] ?? '')
+  const gameFolder =
+    settings.workingDirectory === '' ? '' : (gameStart(program, settings.workingDirectory, home).cwd ?? '')
+  if (flavor === 'retroarch') {
+    await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareRetroArch(gameEnv, gameFolder || libraryFolder))
+  }
+  if (!settings.allowSandbox && ![flavor, program].some((name) => GAME_LAUNCHERS.includes(name))) {
+    return { command: launchCommand, env: (game) => game, [Symbol.asyncDispose]: async () => undefined }
+  }
+  if (flavor === 'steam' || program === 'steam') requireNoOtherSteam(home)
+  const hasSandbox = await checkSandbox(options, settings.allowSandbox || program === 'steam')
+  warnOfLimits(options, home)
+  const shared = sharedFolders(gamepadEnv, [libraryFolder, gameFolder])
+  const wrappers = settings.acceptSteamLicense
+    ? await orWarn(warn, "Steam's installer will ask", () => acceptSteamLicense(folder, gameEnv['PATH'] ?? ''))
+    : undefined
+  const bus =
+    'DBUS_SESSION_BUS_ADDRESS' in gameEnv
+      ? undefined
+      : await orWarn(warn, 'the game has no D-Bus', async () => await startBus(folder, options.serviceEnv))
+  return {
+    command: program === 'heroic' ? electronCommand(launchCommand, hasSandbox) : launchCommand,
+    env: (game) => ({
+      ...bus?.env,
+      ...withSharedFolders(game, shared),
+      ...(wrappers !== undefined && { PATH: `${wrappers}:${game['PATH'] ?? ''}` }),
+    }),
+    [Symbol.asyncDispose]: async () => await bus?.[Symbol.asyncDispose](),
+  }
+}
+
+/** Heroic and Lutris run native and Wine games without a sandbox, so they start unless the room has asked for one. */
+async function checkSandbox({ gameEnv, warn }: LauncherOptions, isRequired: boolean): Promise<boolean> {
+  const problem = await probeSandbox(gameEnv)
+  if (problem === undefined) return true
+  const { detail, remedy, isCertain } = problem
+  if (isRequired && isCertain) throw new NestriError('ERR_SANDBOX', { detail, remedy })
+  warn(`games that use Proton need a sandbox, which is refused here. ${remedy} (${detail})`)
+  return false
+}
+
+function warnOfLimits({ gameEnv, gpu, warn }: LauncherOptions, home: string): void {
+  const inContainer = isContainer(gameEnv)
+  const isNvidia = gpu?.vendor === 'nvidia'
+  const lacksDriver = gpu !== undefined && process.arch === 'x64' && !has32BitDriver(isNvidia)
+  const findings = [
+    ...limitFindings(readLimits(home), inContainer),
+    ...(lacksDriver ? [no32BitDriver(isNvidia, inContainer)] : []),
+  ]
+  for (const { problem, remedy } of findings) warn(`${problem}. ${remedy}`)
+}
+
+/** Electron ends at once if it cannot create its own sandbox, or if it runs as root with one. */
+function electronCommand(command: readonly string[], hasSandbox: boolean): readonly string[] {
+  return hasSandbox && process.getuid?.() !== 0 ? command : command.toSpliced(1, 0, '--no-sandbox')
+}
+
+/** Runs a preparation that the room can do without. */
+async function orWarn<T>(
+  warn: LauncherOptions['warn'],
+  consequence: string,
+  prepare: () => T | Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await prepare()
+  } catch (error) {
+    warn(`${consequence}: ${messageOf(error)}`)
+    return undefined
+  }
+}
