@@ -28,7 +28,7 @@ const UNUSED_GPU =
 
 /** Condition types with their reasons. */
 export interface RoomReasons {
-  Accepted: 'Accepted' | 'InvalidSpec'
+  Accepted: 'Accepted' | 'InvalidSpec' | 'NoSandboxProfile'
   RelayAssigned:
     | 'Assigned'
     | 'ExternalRelay'
@@ -74,6 +74,7 @@ export interface RoomReasons {
     | 'NodeLost'
     | 'NodeRestarted'
     | 'HomeLocked'
+    | 'SandboxRefused'
     | 'Preempted'
     | 'PodDeleted'
     | 'Suspended'
@@ -87,6 +88,7 @@ export interface RoomReasons {
     | 'ExternalRelay'
     | 'Suspended'
   GPUUsed: 'Used' | 'DrawnOnCPU' | 'EncodedOnCPU' | 'NotKnown'
+  SizesFit: 'Fit' | 'TooSmall'
   Suspended:
     | 'NotSuspended'
     | 'UserSuspended'
@@ -108,6 +110,10 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     InvalidSpec: fault(
       '{field}={value} cannot be used: {expected}',
       'Change {field}. The room then continues by itself.',
+    ),
+    NoSandboxProfile: fault(
+      'spec.runner.allowSandbox needs a seccomp profile, and the operator has none',
+      'Set sandboxProfile.install=true in the chart (docs/steam.md), or spec.runner.allowSandbox to false.',
     ),
   },
   RelayAssigned: {
@@ -232,6 +238,10 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
       'the runner cannot lock its home: {detail}',
       'An earlier runner may still run on a node that is cut off (kubectl get nodes). Reconnect that node or switch it off. The operator retries by itself.',
     ),
+    SandboxRefused: fault(
+      'the runner ended because {detail}',
+      'Set sandboxProfile.install=true in the chart, and spec.runner.allowSandbox=true unless the flavor is steam (docs/steam.md). Then resume the room.',
+    ),
     Preempted: fault(
       'the runner had to make room for a pod of higher priority',
       'Raise spec.scheduling.priorityClassName, or resume the room later.',
@@ -274,6 +284,13 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     DrawnOnCPU: fault('{resource} is reserved, but the game is rendered on the CPU', UNUSED_GPU),
     EncodedOnCPU: fault('{resource} is reserved, but {encoder} encodes on the CPU: {detail}', UNUSED_GPU),
     NotKnown: { status: 'Unknown', message: 'no runner with a GPU streams', hint: '' },
+  },
+  SizesFit: {
+    Fit: ok('home and memory are large enough for the flavor'),
+    TooSmall: fault(
+      'the room is small for a game launcher: {detail}',
+      'It runs, but may fill its disk or be killed for lack of memory. examples/steam-room.yaml has sizes that fit.',
+    ),
   },
   Suspended: {
     NotSuspended: wait('the room should run'),
@@ -327,6 +344,7 @@ export const CONDITION_TYPES: readonly ConditionType[] = [
   'RelayConnected',
   'Streaming',
   'GPUUsed',
+  'SizesFit',
   'Suspended',
   'Ready',
 ]

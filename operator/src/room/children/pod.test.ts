@@ -123,6 +123,19 @@ test('the pod of a room that uses everything else', () => {
   assertGolden('everything', rendered(aRunnerPod(room, { config, inputDevice: true })))
 })
 
+test('only Steam and rooms that ask for a sandbox leave Pod Security restricted', () => {
+  const config = { ...CONFIG, sandboxSeccompProfile: 'nestri/sandbox.json' }
+  const exceptions = (flavor: Room['spec']['flavor'], allowSandbox: boolean): string[] =>
+    rendered(aRunnerPod(aRoom({ flavor, runner: { allowSandbox } }), { config })).match(
+      /Localhost|Unmasked|Unconfined/g,
+    ) ?? []
+  const all = ['Localhost', 'Unmasked', 'Unconfined']
+  assert.deepEqual(exceptions('steam', false), all)
+  for (const flavor of ['heroic', 'lutris', 'custom'] as const) {
+    assert.deepEqual([exceptions(flavor, false), exceptions(flavor, true)], [[], all], flavor)
+  }
+})
+
 test("a home is mounted where the room's own saves would be, and is the game's HOME", () => {
   const room = aRoom({ storage: { saves: { mountPath: '/home/player' }, home: { name: 'ada', size: '20Gi' } } })
   const { spec } = renderPod(aRunnerPod(room)) as {

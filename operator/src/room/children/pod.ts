@@ -13,6 +13,7 @@ import { quantityValue } from '../../kube/quantity.ts'
 import type { RoomConfig } from '../state/config.ts'
 import { claimDigest } from '../state/gpu.ts'
 import type { ClaimedGpu, GpuChoice } from '../state/gpu.ts'
+import { hasLauncher, usesSandbox } from '../state/launchers.ts'
 import { affinityOf } from './affinity.ts'
 import { gameVariables } from './game-env.ts'
 
@@ -45,6 +46,8 @@ const TOKEN_DIR = '/run/nestri'
 const REST_SECONDS = 5
 /** The desktop's, the browser's and GStreamer's shared frames. */
 const SHM_SIZE = '1Gi'
+/** A game launcher is a browser too, and Proton's fsync keeps its state there. */
+const LAUNCHER_SHM_SIZE = '2Gi'
 /** Keeps a game from filling its node's disk, and is large enough for installers that unpack there. */
 const TMP_SIZE = '10Gi'
 
@@ -156,10 +159,6 @@ function tolerations({ room, gpu, config }: RunnerPod): object[] {
   return [...theirs, ...[...keys].map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' }))]
 }
 
-function usesSandbox({ room, config }: RunnerPod): boolean {
-  return config.sandboxSeccompProfile !== '' && config.sandboxFlavors.includes(room.spec.flavor)
-}
-
 function podSecurity(pod: RunnerPod): object {
   const { deviceGroups, platformIds } = pod.config
   return {
@@ -263,7 +262,7 @@ function volumes({ room, token }: RunnerPod): object[] {
     { name: 'home', ...(saves === undefined ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: saves } }) },
     { name: 'tmp', emptyDir: { sizeLimit: tmpSize(room) } },
     { name: 'run', emptyDir: { medium: 'Memory', sizeLimit: '64Mi' } },
-    { name: 'shm', emptyDir: { medium: 'Memory', sizeLimit: SHM_SIZE } },
+    { name: 'shm', emptyDir: { medium: 'Memory', sizeLimit: hasLauncher(room) ? LAUNCHER_SHM_SIZE : SHM_SIZE } },
     ...(token === undefined
       ? []
       : [

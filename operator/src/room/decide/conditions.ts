@@ -9,6 +9,7 @@ import { relayNames } from '../../api/relay.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import { imageOf } from '../children/pod.ts'
+import { hasLauncher, smallSizes, usesSandbox } from '../state/launchers.ts'
 import { isNewEpoch, ownPod, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
 import type { Lifecycle, Suspension } from './lifecycle.ts'
@@ -18,8 +19,13 @@ import { RESTART_LIMIT } from './runner-end.ts'
 import type { Runner } from './runner.ts'
 import type { Stream } from './stream.ts'
 
-/** The conditions of a room by type. Only rooms that have streamed with a GPU have GPUUsed. */
-export type Conditions = Readonly<Record<Exclude<ConditionType, 'GPUUsed'>, Finding> & { GPUUsed: Finding | undefined }>
+/** Only rooms that have streamed with a GPU have GPUUsed, and only those with a game launcher have SizesFit. */
+type Optional = 'GPUUsed' | 'SizesFit'
+
+/** The conditions of a room by type. */
+export type Conditions = Readonly<
+  Record<Exclude<ConditionType, Optional>, Finding> & Record<Optional, Finding | undefined>
+>
 
 /** What was found out about a room that is meant to run. */
 export interface Situation {
@@ -47,7 +53,8 @@ export function conditionsOf(observed: Observed, situation: Situation): Conditio
     RunnerReady: failedBy === 'startTimeout' ? startTimeout(room, runner, [runs, connected, streams]) : runs,
     RelayConnected: connected,
     Streaming: streams,
-    GPUUsed: gpuUsed(room, runner, stream),
+    GPUUsed: gpuUsed(observed, runner, stream),
+    SizesFit: sizesFit(room),
     Suspended: condition(room, 'Suspended', 'NotSuspended'),
   }
   if (failedBy === undefined) return { ...conditions, Ready: ready(room, conditions, relay.kind === 'external') }
@@ -67,6 +74,7 @@ export function suspendedConditions(observed: Observed, why: Suspension): Condit
     RelayConnected: condition(room, 'RelayConnected', 'Suspended'),
     Streaming: condition(room, 'Streaming', 'Suspended'),
     GPUUsed: gpuNotKnown(room),
+    SizesFit: sizesFit(room),
     Suspended: because,
     Ready: { ...because, type: 'Ready', status: 'False' },
   }
@@ -86,6 +94,9 @@ export function accepted({ room, config }: Observed): Finding {
   if (imageOf(room, config) === undefined) {
     const expected = `the operator has no image for flavor ${room.spec.flavor}, so one must be named`
     return condition(room, 'Accepted', 'InvalidSpec', { field: 'spec.runner.image', value: "''", expected })
+  }
+  if (room.spec.runner.allowSandbox && config.sandboxSeccompProfile === '') {
+    return condition(room, 'Accepted', 'NoSandboxProfile')
   }
   const own = secretsOf(room).find(({ value }) => isOperatorsOwn(value))
   if (own === undefined) return condition(room, 'Accepted', 'Accepted')
@@ -229,27 +240,48 @@ function streaming(room: Room, stream: Stream): Finding {
 }
 
 /** Whether the GPU that the room has reserved draws and encodes, as far as the spec asks for that. */
-function gpuUsed(room: Room, { gpu, state, epoch }: Runner, stream: Stream): Finding | undefined {
+function gpuUsed(observed: Observed, { gpu, state, epoch }: Runner, stream: Stream): Finding | undefined {
+  const { room } = observed
   if (gpu === undefined || state !== 'running') return gpuNotKnown(room)
   if (stream.state !== 'live' || stream.isHardware === undefined) {
     // A runner keeps its GPU while it is away from its relay.
     const stored = isNewEpoch(room, epoch) ? undefined : storedCondition(room, 'GPUUsed')
     return stored === undefined ? gpuNotKnown(room) : asStored(stored)
   }
-  return gpuWork(room, gpu, stream)
+  return gpuWork(observed, gpu, stream)
 }
 
-function gpuWork(room: Room, gpu: NonNullable<Runner['gpu']>, stream: Extract<Stream, { state: 'live' }>): Finding {
+function gpuWork(
+  observed: Observed,
+  gpu: NonNullable<Runner['gpu']>,
+  stream: Extract<Stream, { state: 'live' }>,
+): Finding {
+  const { room } = observed
   const { pipeline, video } = room.spec
   const { renderer, name: encoder = '', fallbackReason: detail = '' } = stream.encoder ?? {}
-  const remedy =
-    gpu.vendor === 'nvidia'
-      ? "that NVIDIA's RuntimeClass brings the driver into the pod (gpu.runtimeClasses in the chart)"
-      : 'that the pod has the group of the render device (gpu.deviceGroups in the chart)'
+  const remedy = gpuRemedy(gpu.vendor === 'nvidia', usesSandbox(observed))
   const values = { resource: gpu.resource ?? 'a GPU', remedy, encoder, detail }
   if (renderer === 'software' && !pipeline.softwareRender) return condition(room, 'GPUUsed', 'DrawnOnCPU', values)
   const fellBack = !stream.isHardware && video.encoder.type === 'hardware' && video.encoder.name !== encoder
   return condition(room, 'GPUUsed', fellBack ? 'EncodedOnCPU' : 'Used', values)
+}
+
+/** A pod with a sandbox is in a user namespace, where no group of the node counts. */
+function gpuRemedy(isNvidia: boolean, hasSandbox: boolean): string {
+  if (isNvidia) {
+    const inSandbox = hasSandbox ? ', also in a user namespace (docs/steam.md)' : ''
+    return `that NVIDIA's RuntimeClass brings the driver into the pod (gpu.runtimeClasses in the chart)${inSandbox}`
+  }
+  return hasSandbox
+    ? "that the node's render device has mode 0666, which a pod with a sandbox needs (docs/steam.md)"
+    : 'that the pod has the group of the render device (gpu.deviceGroups in the chart)'
+}
+
+/** Whether home and memory suit a game launcher. It is a warning and keeps no room from running. */
+function sizesFit(room: Room): Finding | undefined {
+  if (!hasLauncher(room)) return storedCondition(room, 'SizesFit') && condition(room, 'SizesFit', 'Fit')
+  const small = smallSizes(room)
+  return condition(room, 'SizesFit', small.length === 0 ? 'Fit' : 'TooSmall', { detail: small.join(', and ') })
 }
 
 /** A condition that was published stays. */

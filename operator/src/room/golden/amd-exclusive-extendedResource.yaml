@@ -198,7 +198,7 @@ spec:
     - name: shm
       emptyDir:
         medium: Memory
-        sizeLimit: 1Gi
+        sizeLimit: 2Gi
     - name: token
       secret:
         secretName: doom-runner-token

@@ -121,6 +121,8 @@ spec:
           value: steam
         - name: NESTRI_LAUNCH_CMD
           value: steam -tenfoot -cef-force-gpu
+        - name: NESTRI_LIBRARY
+          value: /games
         - name: NESTRI_CAPTURE
           value: auto
         - name: RESOLUTION
@@ -238,7 +240,7 @@ spec:
     - name: shm
       emptyDir:
         medium: Memory
-        sizeLimit: 1Gi
+        sizeLimit: 2Gi
     - name: token
       secret:
         secretName: doom-runner-token

@@ -101,10 +101,8 @@ export interface RoomConfig {
   userNamespaces: 'auto' | 'true' | 'false'
   /** Leaves user and group ids to the platform, which has a range of them for each namespace. */
   platformIds: boolean
-  /** Localhost seccomp profile for `sandboxFlavors`; empty = no exception is made for them. */
+  /** Localhost seccomp profile for rooms with a sandbox (launchers.ts); empty = no exception is made for them. */
   sandboxSeccompProfile: string
-  /** Flavors whose launcher builds a sandbox of its own. */
-  sandboxFlavors: readonly NestriRoomSpec['flavor'][]
   /** Extended resource that gives a pod /dev/uinput; empty = none. */
   inputResource: string
   gpu: GpuConfig
@@ -136,7 +134,6 @@ export const DEFAULT_ROOM_CONFIG: RoomConfig = {
   userNamespaces: 'auto',
   platformIds: false,
   sandboxSeccompProfile: '',
-  sandboxFlavors: ['steam'],
   inputResource: '',
   gpu: DEFAULT_GPU_CONFIG,
   deviceGroups: [],
