@@ -15,13 +15,13 @@ images:
   # Whole image reference that replaces <registry>/<name>:<tag>.
   operator: ""
   relay: ""
-  # Image for each flavor of room. Empty: runner-<flavor>, and runner-common for custom. There is no image for lutris; name one
-  # here, or in spec.runner.image of the room.
+  # Image for each flavor of room. Empty: runner-<flavor>, and runner-common for custom.
   runners:
     demo: ""
     steam: ""
     heroic: ""
     lutris: ""
+    retroarch: ""
     custom: ""
 
 crds:
@@ -54,11 +54,22 @@ runners:
   # Which runner pods get their own user namespace (hostUsers: false). auto: those without a GPU and without an existingClaim, if
   # every node that they may land on supports it; true: all; false: none. See docs/operations.md, Security.
   userNamespaces: auto
-  # Localhost seccomp profile for flavors whose launcher builds its own sandbox (steam). Empty: RuntimeDefault, in which that
-  # sandbox does not start. See docs/steam.md.
+  # Localhost seccomp profile that you have put on the nodes, for rooms of the flavor steam or with runner.allowSandbox. Empty:
+  # that of sandboxProfile if it is installed, else none, and game launchers cannot create their sandbox. See docs/steam.md.
   sandboxSeccompProfile: ""
   # Extended resource that gives a pod /dev/uinput; empty: none.
   inputResource: ""
+
+# The seccomp profile for the sandboxes of Steam, Heroic and Lutris. See docs/steam.md.
+sandboxProfile:
+  # Copy it to every node with a DaemonSet, which runs as root without capabilities and mounts one folder of the node.
+  install: false
+  # An existing namespace for the DaemonSet, with the Pod Security level privileged. Empty: that of the release.
+  namespace: ""
+  # The kubelet's root folder. k0s has /var/lib/k0s/kubelet, MicroK8s /var/snap/microk8s/common/var/lib/kubelet.
+  kubeletRoot: /var/lib/kubelet
+  # Nodes that get the profile. Empty: all that run Linux, whatever their taints.
+  nodeSelector: {}
 
 gpu:
   # Vendor for rooms that name none while no node has a GPU. Set it for pools that scale from zero.

@@ -50,6 +50,7 @@ for (const { commit, chart, values, more } of UPGRADES) {
       then.filter((name) => !now.includes(name)),
       [],
     )
+    assert.match(await helm.run(['get', 'manifest', ...release]), /retroarch=\S*runner-retroarch/, 'a new flavor')
     await helm.run(['uninstall', ...release])
   })
 }

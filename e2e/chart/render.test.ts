@@ -68,6 +68,11 @@ const VARIANTS: readonly Variant[] = [
     set: ['networkPolicy.rooms=true'],
     adds: ['NetworkPolicy nestri-test-pod', 'NetworkPolicy nestri-test-room'],
   },
+  {
+    title: 'with the seccomp profile for sandboxes',
+    set: ['sandboxProfile.install=true', 'sandboxProfile.namespace=team-a', 'sandboxProfile.nodeSelector.gpu=yes'],
+    adds: ['ConfigMap nestri-sandbox-profile', 'DaemonSet nestri-sandbox-profile'],
+  },
   { title: 'without definitions', set: ['crds.install=false'], adds: [] },
   {
     title: 'with everything of the operator set',
@@ -184,8 +189,22 @@ for (const program of HELMS) {
         'custom=example.org/n/runner-common:v7',
         'demo=example.org/n/runner-demo:v7',
         'heroic=example.org/n/runner-heroic:v7',
+        'lutris=example.org/n/runner-lutris:v7',
+        'retroarch=example.org/n/runner-retroarch:v7',
         'steam=a/b@sha256:01',
       ])
+    })
+
+    test('it names the seccomp profile that it installs to the operator, unless another one is named', async () => {
+      const install = ['sandboxProfile.install=true', 'sandboxProfile.kubeletRoot=/var/lib/k0s/kubelet/']
+      const profileOf = (objects: Rendered[]): string =>
+        operatorEnv(objects).get('NESTRI_SANDBOX_SECCOMP_PROFILE') ?? ''
+      const objects = await render(helm, { set: install })
+      const { data } = objects.find(({ kind }) => kind === 'ConfigMap') as Rendered & { data: object }
+      assert.equal(profileOf(objects), `nestri/${Object.keys(data).join()}`)
+      assert.match(JSON.stringify(objects), /"path":"\/var\/lib\/k0s\/kubelet\/seccomp\/nestri"/)
+      const own = await render(helm, { set: [...install, 'runners.sandboxSeccompProfile=own.json'] })
+      assert.deepEqual([profileOf(own), profileOf(await render(helm))], ['own.json', ''])
     })
 
     test('it leaves ids to the platform where that is wanted, and says so to the operator', async () => {

@@ -43,14 +43,24 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 
 {{- define "nestri.runnerImages" -}}
 {{- $pairs := list }}
-{{- range $flavor, $override := .Values.images.runners }}
+{{- /* Not the keys of images.runners: values that are reused from an older chart lack the newer flavors. */}}
+{{- range $flavor := list "custom" "demo" "heroic" "lutris" "retroarch" "steam" }}
 {{- $name := eq $flavor "custom" | ternary "runner-common" (printf "runner-%s" $flavor) }}
-{{- /* The project has no image for lutris: without an override the operator says that a room must name one. */}}
-{{- if or $override (ne $flavor "lutris") }}
+{{- $override := get ($.Values.images.runners | default dict) $flavor }}
 {{- $pairs = append $pairs (printf "%s=%s" $flavor (include "nestri.image" (dict "root" $ "name" $name "override" $override))) }}
 {{- end }}
-{{- end }}
 {{- join "," $pairs }}
+{{- end }}
+
+{{- /* Named by its content, so that no room starts with an older profile and releases of two versions can share a node. */ -}}
+{{- define "nestri.sandboxProfileFile" -}}
+sandbox-{{ .Files.Get "files/seccomp/sandbox.json" | sha256sum | trunc 12 }}.json
+{{- end }}
+
+{{- define "nestri.sandboxSeccompProfile" -}}
+{{- if .Values.runners.sandboxSeccompProfile }}{{ .Values.runners.sandboxSeccompProfile }}
+{{- else if (.Values.sandboxProfile).install }}nestri/{{ include "nestri.sandboxProfileFile" . }}
+{{- end }}
 {{- end }}
 
 {{- /* Where notes, test and routes expect relays and rooms: beside the operator, if it watches there. */ -}}

@@ -64,7 +64,7 @@ spec:
             - {name: NESTRI_IMAGE_PULL_SECRETS, value: {{ join "," .Values.images.pullSecrets | quote }}}
             - {name: NESTRI_USER_NAMESPACES, value: {{ .Values.runners.userNamespaces | quote }}}
             - {name: NESTRI_PLATFORM_IDS, value: {{ (.Values.podSecurity).platformIds | default false | quote }}}
-            - {name: NESTRI_SANDBOX_SECCOMP_PROFILE, value: {{ .Values.runners.sandboxSeccompProfile | quote }}}
+            - {name: NESTRI_SANDBOX_SECCOMP_PROFILE, value: {{ include "nestri.sandboxSeccompProfile" . | quote }}}
             - {name: NESTRI_INPUT_RESOURCE, value: {{ .Values.runners.inputResource | quote }}}
             - {name: NESTRI_GPU_RESOURCES, value: {{ include "nestri.pairs" .Values.gpu.resources | default "none" | quote }}}
             - {name: NESTRI_GPU_SHARED_RESOURCES, value: {{ include "nestri.pairs" .Values.gpu.sharedResources | default "none" | quote }}}
