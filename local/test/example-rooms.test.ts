@@ -6,6 +6,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
+import { GAME_LAUNCHERS } from '@nestri/protocol'
 import { findProgram, waitFor } from '@nestri/runtime'
 import { line, startLauncher } from './support/launcher.ts'
 
@@ -31,7 +32,11 @@ function examples(): Example[] {
 }
 
 /** Packages of games that are called otherwise. */
-const PACKAGES: Readonly<Record<string, string>> = { etr: 'extremetuxracer' }
+const PACKAGES: Readonly<Record<string, string>> = {
+  etr: 'extremetuxracer',
+  retroarch: 'retroarch libretro-.*',
+  steam: 'steam-installer',
+}
 const PATH = `${process.env['PATH'] ?? '/usr/bin:/bin'}:/usr/games`
 
 test('the README and examples/ show rooms', () => {
@@ -40,11 +45,15 @@ test('the README and examples/ show rooms', () => {
 })
 
 for (const { name, text } of examples()) {
-  test(`${name} starts by npm start, or names the one package that it needs`, async () => {
+  test(`${name} starts by npm start, or names the one package that it needs`, async (t) => {
+    const [, program] = /launchCommand: \[([\w-]+)/.exec(text) ?? /flavor: (steam|lutris|retroarch)$/m.exec(text) ?? []
+    if (GAME_LAUNCHERS.includes(program ?? '') && findProgram(program ?? '', PATH) !== undefined) {
+      t.skip(`${program} is installed here, and would contact its servers`)
+      return
+    }
     const file = join(folder, `${name.replaceAll(/\W/g, '-')}.yaml`)
     writeFileSync(file, text)
     await using launcher = startLauncher(folder, [file])
-    const [, program] = /launchCommand: \[([\w-]+)/.exec(text) ?? []
     if (program !== undefined && findProgram(program, PATH) === undefined) {
       await launcher.child.exited
       await waitFor(() => launcher.err.length === 2, { what: 'the message', deadlineMs: 2_000 })
