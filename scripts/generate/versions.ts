@@ -23,7 +23,7 @@ const PLACES: readonly Place[] = [
   { files: 'operator/src/version.ts', before: "VERSION = '" },
   { files: 'packages/protocol/src/env/operator-env.ts', before: IMAGE },
   { files: '{streamer,tools/bench}/native/meson.build', before: "^  version: '" },
-  { files: 'examples/compose.yaml', before: 'NESTRI_VERSION:-' },
+  { files: 'examples/compose*.yaml', before: 'NESTRI_VERSION:-' },
   { files: 'docs/{docker,gpu}.md', before: IMAGE },
 ]
 

@@ -9,6 +9,7 @@ import { SLOW } from './slow.mjs'
 
 const MINUTE_MS = 60_000
 const TOOLS = ['helm3', 'kubeconform', 'kube-linter', 'kube-score', 'kube-router']
+const LAUNCHER_IMAGES = ['launcher', 'steam', 'heroic', 'lutris', 'retroarch'].map((name) => `runner-${name}`)
 const program = (name, ...args) => [process.execPath, join(root, 'scripts', name), ...args]
 const tools = (...names) => [
   node24,
@@ -116,6 +117,24 @@ export const parts = [
     name: 'pod-saves',
     what: 'Godot, Wine and LÖVE save when their room on a cluster is suspended',
     commands: [journeys('real-saves')],
+  },
+  {
+    name: 'launcher-rooms',
+    group: 'launchers',
+    what: 'RetroArch plays a ROM on one machine',
+    tests: tests(['e2e/local/launchers.test.ts']),
+  },
+  {
+    name: 'launcher-images',
+    group: 'launchers',
+    what: 'builds the images of Steam, Heroic, Lutris and RetroArch, and runs their smoke tests',
+    commands: [program('images.mjs', '--test', ...LAUNCHER_IMAGES)],
+  },
+  {
+    name: 'launcher-pods',
+    group: 'launchers',
+    what: 'Steam, Lutris and RetroArch start in pods, and a gamepad works in a sandbox under the seccomp profile',
+    commands: [journeys('launchers')],
   },
   {
     name: 'released-images',
