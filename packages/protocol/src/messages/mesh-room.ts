@@ -29,6 +29,8 @@ const pipedStreams = v.object({
     v.array(v.object({ id: shortText, kind: v.picklist(['video', 'audio']), rtpParameters: v.looseObject({}) })),
     v.maxLength(2),
   ),
+  /** The 5.1 stream. It is not in `media`, because relays of earlier releases accept only two streams there. */
+  surround: v.exactOptional(v.object({ id: shortText, rtpParameters: v.looseObject({}) })),
   echo: v.nullable(sctpStream),
 })
 export type PipedStreams = v.InferOutput<typeof pipedStreams>
