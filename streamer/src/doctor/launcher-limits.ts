@@ -58,7 +58,7 @@ export function limitFindings(limits: LauncherLimits, isContainer: boolean): Fin
   }
   if (mapCount < MIN_MAP_COUNT) {
     findings.push({
-      problem: `vm.max_map_count is ${mapCount}, and large games crash when they reach it`,
+      problem: `the sysctl vm.max_map_count is ${mapCount}, and large games crash when they reach it`,
       remedy: `${isContainer ? 'On the host: ' : ''}sudo sysctl vm.max_map_count=1048576`,
     })
   }
