@@ -14,7 +14,7 @@ import { givenOffers } from '../src/runner/room-desktop.ts'
 import { openWayland } from '../src/runner/desktop/wayland-client.ts'
 import { ordinaryEnv } from './support/environment.ts'
 import { desktopKinds, desktopName, HEIGHT, openDesktop, WIDTH } from './support/test-desktop.ts'
-import { CLOCK, TestRunner } from './support/test-runner.ts'
+import { CLOCK, TestRunner, WINDOW } from './support/test-runner.ts'
 import type { DesktopProgram, TestDesktop } from './support/test-desktop.ts'
 
 /** Evdev codes of keys by what an American keyboard has there. */
@@ -52,15 +52,19 @@ async function has(desktop: TestDesktop, title: string): Promise<boolean> {
 async function xev(desktop: TestDesktop, ...args: readonly string[]): Promise<DesktopProgram & { id: string }> {
   const program = desktop.start(['xev', ...args])
   const id = /0x[\da-f]+/.exec(await program.says(/^Outer window is/))?.[0] ?? ''
-  // A window is told of the focus a moment before keys follow it.
+  await untilFocused(desktop, program, 'KeyPress')
+  return { ...program, id }
+}
+
+/** A window is told of the focus a moment before keys follow it. `word` begins the program's lines about keys. */
+async function untilFocused(desktop: TestDesktop, program: DesktopProgram, word: string): Promise<void> {
   await waitFor(
     () => {
       desktop.type(KEY.leftShift)
-      return program.lines.some((line) => line.startsWith('KeyPress'))
+      return program.lines.some((line) => line.startsWith(word))
     },
     { what: 'the keyboard at the new window', deadlineMs: 30_000, everyMs: 50 },
   )
-  return { ...program, id }
 }
 
 for (const kind of await desktopKinds()) {
@@ -68,12 +72,13 @@ for (const kind of await desktopKinds()) {
 
   test(`${name}: the newest window has the keyboard, the one before gets it back, and a click takes it`, async () => {
     await using desktop = await openDesktop(kind)
-    const first = await xev(desktop, '-geometry', '300x200')
+    const first = await xev(desktop)
     desktop.type(KEY.a)
     await first.says(/gives 1 bytes: \(61\)/)
-    const second = await xev(desktop, '-geometry', '100x100')
+    const second = desktop.start([WINDOW, 'dialog', '100', '100'])
+    await untilFocused(desktop, second, 'key')
     desktop.type(KEY.q)
-    await second.says(/gives 1 bytes: \(71\)/)
+    await second.says(/^key 71/)
     assert.ok(!first.lines.some((line) => line.includes('(71)')))
     // The first is larger: its edge can be seen.
     const { x, y } = await placeOf(desktop, '-id', first.id)
@@ -86,16 +91,16 @@ for (const kind of await desktopKinds()) {
     await waitFor(
       () => {
         desktop.type(KEY.a)
-        return second.lines.slice(after).some((line) => line.includes('(61)'))
+        return second.lines.slice(after).some((line) => line === 'key 61')
       },
       { what: 'the keyboard back at the second window', deadlineMs: 5_000, everyMs: 200 },
     )
   })
 
-  test(`${name}: a small window stands in the middle, without a frame`, async () => {
+  test(`${name}: a dialog stands in the middle, without a frame`, async () => {
     await using desktop = await openDesktop(kind)
-    const { id } = await xev(desktop, '-geometry', '320x200')
-    const { x, y, w, h } = await placeOf(desktop, '-id', id)
+    await desktop.start([WINDOW, 'dialog', '320', '200']).says(/^size/)
+    const { x, y, w, h } = await placeOf(desktop, '-name', 'nestri-x11-window')
     assert.deepEqual([w, h], [320, 200])
     assert.ok(Math.abs(x - (WIDTH - w) / 2) <= 2, `x ${x}`)
     assert.ok(Math.abs(y - (HEIGHT - h) / 2) <= 2, `y ${y}`)

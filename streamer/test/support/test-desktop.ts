@@ -18,6 +18,7 @@ import type { NativeEvent, NativeSession } from '../../src/addon/addon.ts'
 import type { NativeSource } from '../../src/addon/options.ts'
 import type { DesktopKind } from '../../src/runner/desktop/desktop.ts'
 import { desktopStep } from '../../src/runner/desktop/desktop.ts'
+import { SharedScreen } from '../../src/stream/shared-screen.ts'
 import { ordinaryEnv } from './environment.ts'
 import { sessionOptions, startSession } from './native-session.ts'
 
@@ -35,6 +36,7 @@ export interface DesktopProgram {
 export interface TestDesktop extends AsyncDisposable {
   /** How its programs find it. */
   env: Readonly<Record<string, string>>
+  screen: SharedScreen
   session: NativeSession
   events: NativeEvent[]
   start: (command: readonly string[], env?: Readonly<Record<string, string>>) => DesktopProgram
@@ -75,14 +77,22 @@ export function desktopName(kind: DesktopKind): string {
 export async function startDesktop(
   kind: DesktopKind,
   keyboardLayout = 'us',
-): Promise<AsyncDisposable & Pick<TestDesktop, 'env'> & { source: Exclude<NativeSource, { kind: 'test' }> }> {
+  refreshRateHz = 0,
+): Promise<
+  AsyncDisposable & Pick<TestDesktop, 'env' | 'screen'> & { source: Exclude<NativeSource, { kind: 'test' }> }
+> {
   await using stack = new AsyncDisposableStack()
   const folder = mkdtempSync(join(tmpdir(), 'nestri-desktop-'))
   stack.defer(async () => await rm(folder, { recursive: true, force: true, maxRetries: 5 }))
   const { HOME: _, ...base } = ordinaryEnv()
+  const resolution = { widthPx: WIDTH, heightPx: HEIGHT }
+  const screen = new SharedScreen(resolution)
   const step = desktopStep([kind], {
-    resolution: { widthPx: WIDTH, heightPx: HEIGHT },
+    screen,
+    resolution,
     framerateFps: 30,
+    refreshRateHz,
+    followPlayer: false,
     keyboardLayout,
     folder,
     env: { ...base, XDG_RUNTIME_DIR: folder, HOME: folder },
@@ -100,13 +110,13 @@ export async function startDesktop(
   const { WAYLAND_DISPLAY: socket, DISPLAY: display = '' } = offers
   const source =
     socket === undefined ? ({ kind: 'x11', display } as const) : ({ kind: 'wayland', display: socket } as const)
-  return { env, source, [Symbol.asyncDispose]: end(stack.move()) }
+  return { env, screen, source, [Symbol.asyncDispose]: end(stack.move()) }
 }
 
 /** Starts a desktop and captures it. */
 export async function openDesktop(kind: DesktopKind, keyboardLayout = 'us'): Promise<TestDesktop> {
   await using stack = new AsyncDisposableStack()
-  const { env, source } = stack.use(await startDesktop(kind, keyboardLayout))
+  const { env, screen, source } = stack.use(await startDesktop(kind, keyboardLayout))
   // Xlib and XCB look for the cookie in their own environment, as they do in the encoder process.
   if (env['XAUTHORITY'] !== undefined) process.env['XAUTHORITY'] = env['XAUTHORITY']
   const input = source.kind === 'x11' ? { ...source, focuses: true } : { ...source, layout: keyboardLayout }
@@ -121,8 +131,17 @@ export async function openDesktop(kind: DesktopKind, keyboardLayout = 'us'): Pro
   }
   const { session, events } = await startSession(loadAddon(), options)
   stack.defer(async () => await session.close())
+  stack.defer(screen.watch(() => session.setFraming(screen.framing)))
   const own = stack.move()
-  return { env, session, events, ...handsOf(session), start: starter(env, own), [Symbol.asyncDispose]: end(own) }
+  return {
+    env,
+    screen,
+    session,
+    events,
+    ...handsOf(session),
+    start: starter(env, own),
+    [Symbol.asyncDispose]: end(own),
+  }
 }
 
 const end = (stack: AsyncDisposableStack) => async (): Promise<void> => await stack.disposeAsync()

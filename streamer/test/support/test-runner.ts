@@ -16,6 +16,9 @@ const PROGRAM = fileURLToPath(new URL('./runner-with-fake-stream.ts', import.met
 /** The X11 test program, built with the addon. */
 export const CLOCK: string = fileURLToPath(new URL('../../native/build/nestri-x11-clock', import.meta.url))
 
+/** A game window that reports its size and clicks (native/tools/x11-window.cpp). */
+export const WINDOW: string = fileURLToPath(new URL('../../native/build/nestri-x11-window', import.meta.url))
+
 /** Makes the fake stream fail. */
 export const FAIL = 'SIGUSR2'
 

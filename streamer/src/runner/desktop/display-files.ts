@@ -18,12 +18,15 @@ import { dirname, join } from 'node:path'
 import { NestriError } from '@nestri/protocol'
 import type { Resolution } from '@nestri/protocol'
 import { fileProblem, messageOf } from '@nestri/runtime'
+import { outputOf } from '../../system/output-of.ts'
 
 /** In the run's private folder: leads to the folder of the screen. The reaper knows it too. */
 export const SCREEN_LINK = 'screen'
 const MEMORY = '/dev/shm'
 const TMPFS = 0x0102_1994
 const BYTES_PER_PIXEL = 4
+/** The first page of the framebuffer file has its header. */
+const HEADER_BYTES = 4096
 /** Where X servers keep their sockets. They make it where it is missing. */
 const SOCKETS = '/tmp/.X11-unix'
 
@@ -85,6 +88,16 @@ export function makeScreenFolder(folder: string, { widthPx, heightPx }: Resoluti
   } catch {
     return undefined
   }
+}
+
+/**
+ * Frees the pages of a screen that is still black. Xvfb fills its whole framebuffer at the start, also the part beyond the
+ * screen; pages come back when it draws on them. If this fails, the memory stays in use.
+ */
+export async function releaseScreenMemory(screenFolder: string, env: Readonly<Record<string, string>>): Promise<void> {
+  const file = join(screenFolder, 'Xvfb_screen0')
+  const range = ['--offset', String(HEADER_BYTES), '--length', String(statSync(file).size)]
+  await outputOf('fallocate', ['--punch-hole', ...range, file], env)
 }
 
 /** Removes the folder of the screen that a private folder leads to. */

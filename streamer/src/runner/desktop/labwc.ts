@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The GPU desktop: headless labwc with Xwayland. Its output refreshes at twice the stream's frame rate, so a newly
-// drawn frame waits at most half a frame interval.
+// The GPU desktop: headless labwc with Xwayland. By default its output refreshes at twice the stream's frame rate, so a
+// newly drawn frame waits at most half a frame interval.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Resolution } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
 import { removeDisplay } from './display-files.ts'
 import type { DesktopOptions } from './options.ts'
@@ -13,6 +14,8 @@ import { layoutParts } from './keyboard-layout.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Step } from '../steps/step.ts'
 import { openWayland } from './wayland-client.ts'
+import { WindowFitter } from './window-fitter.ts'
+import { X11Connection } from './x11-connection.ts'
 import { probeDisplay } from './x11-probe.ts'
 import type { X11Probe } from './x11-probe.ts'
 
@@ -21,10 +24,12 @@ const READY_MS = 90_000
 const RETRY_MS = 20
 /** wlroots counts in whole milliseconds: above this rate a frame would have none. */
 const MOST_HZ = 500
+/** The output does not grow beyond the largest room. */
+const LARGEST: Resolution = { widthPx: 7680, heightPx: 4320 }
 
 /** labwc; offers WAYLAND_DISPLAY and DISPLAY. */
 export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined): Pick<Step, 'start'> {
-  const { resolution, framerateFps, folder, env, onDisplay, onRenderer, log } = options
+  const { folder, env, onDisplay, onRenderer, log } = options
   return {
     start: () => {
       const configuration = join(folder, 'labwc')
@@ -32,6 +37,7 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
       writeFileSync(join(configuration, 'rc.xml'), RC_XML)
       const names = Promise.withResolvers<string>()
       let number: string | undefined
+      const open = new DisposableStack()
       return startProcesses({
         programs: [
           {
@@ -50,22 +56,30 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
           number = display.replace(':', '')
           onDisplay(number)
           const path = join(folder, socket)
-          using desktop = await openWayland(path, READY_MS)
-          const refreshHz = Math.min(MOST_HZ, 2 * framerateFps)
-          await desktop.setMode({ widthPx: resolution.widthPx, heightPx: resolution.heightPx, refreshHz })
+          const wayland = open.use(await openWayland(path, READY_MS))
+          const refreshHz = labwcRefreshHz(options)
+          const resize = async (size: Resolution): Promise<void> => await wayland.setMode({ ...size, refreshHz })
+          await resize(options.screen.framing.size)
           // Xwayland answers: games may start.
           using probe = await untilAnswers(display, signal)
           // Without DRI3 its programs are drawn by the processor, whatever the compositor has.
           const isAccelerated = gpu !== undefined && (await probe.hasExtension('DRI3'))
           onRenderer(isAccelerated ? gpu.renderer : 'software')
+          const x11 = open.use(await X11Connection.open(display))
+          open.use(new WindowFitter({ x11, wayland, resize, largest: LARGEST, screen: options.screen, log }))
           return { WAYLAND_DISPLAY: path, DISPLAY: display, ...(gpu === undefined ? {} : gpuEnv(gpu)) }
         },
         cleanUp: async () => {
+          open.dispose()
           if (number !== undefined) await removeDisplay(number)
         },
       })
     },
   }
+}
+
+function labwcRefreshHz({ refreshRateHz, framerateFps }: DesktopOptions): number {
+  return refreshRateHz > 0 ? refreshRateHz : Math.min(MOST_HZ, 2 * framerateFps)
 }
 
 /** Xwayland starts with the first that asks; on a slow machine it takes longer than anybody waits for an answer. */

@@ -7,9 +7,13 @@ import type { SharedScreen } from '../../stream/shared-screen.ts'
 
 export interface DesktopOptions {
   /** The desktop takes its size from it, and reports its viewport there. */
-  screen?: SharedScreen
+  screen: SharedScreen
   resolution: Resolution
   framerateFps: number
+  /** 0 = chosen from the frame rate. */
+  refreshRateHz: number
+  /** Whether the screen may take other shapes than `resolution`. */
+  followPlayer: boolean
   /** Layout of its keyboard, as XKB names it. */
   keyboardLayout: string
   /** The run's private folder. */

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// A minimal Wayland client for the supervisor: lists and closes windows, and sets the output size. Implements the wire
-// protocol (Wayland, chapter 4), wlr-foreign-toplevel-management and wlr-output-management.
+// A minimal Wayland client for the supervisor: lists and controls windows, sets the output size and places the pointer.
+// Implements the wire protocol (Wayland, chapter 4), wlr-foreign-toplevel-management, wlr-output-management and
+// wlr-virtual-pointer.
 
 import { createConnection } from 'node:net'
 import type { Socket } from 'node:net'
 import { NestriError } from '@nestri/protocol'
+import type { Resolution } from '@nestri/protocol'
 import { messageOf, withDeadline } from '@nestri/runtime'
 
 /** A compositor that does not answer within this time counts as absent. */
@@ -18,11 +20,34 @@ export interface OutputMode {
   refreshHz: number
 }
 
+/** Requests of zwlr_foreign_toplevel_handle_v1. */
+const WINDOW_REQUESTS = { maximize: 0, restore: 3, close: 5 } as const
+
+/** A window of a Wayland or an X11 program. */
+export interface WaylandWindow {
+  /** Valid on this connection only. */
+  id: number
+  /** For X11 programs, one of the names in WM_CLASS. May be empty. */
+  appId: string
+  hasParent: boolean
+  isMaximized: boolean
+  isMinimized: boolean
+  isFullscreen: boolean
+}
+
 export interface WaylandDesktop extends Disposable {
-  /** Windows that are open, those of X11 programs included. Their ids are valid on this connection only. */
+  /** Ids of the windows that are open, the oldest first. */
   windows: () => Promise<number[]>
+  /** The same with their state. */
+  windowStates: () => Promise<WaylandWindow[]>
   /** Does what the close button of a window's frame does. */
   askToClose: (window: number) => Promise<void>
+  /** Called when a window opens, closes or changes its state. */
+  onWindowChange: () => void
+  /** Does what that button of a window's frame does. `restore` brings a minimized window back. */
+  ask: (window: number, request: keyof typeof WINDOW_REQUESTS) => Promise<void>
+  /** Moves the pointer to a pixel of an output of that size. */
+  movePointer: (x: number, y: number, output: Resolution) => void
   /** Gives the output a size and a rate. Throws where the compositor refuses. */
   setMode: (mode: OutputMode) => Promise<void>
 }
@@ -36,37 +61,81 @@ export async function openWayland(path: string, answerMs: number = ANSWER_MS): P
   const connection = new Connection(createConnection(path), answerMs)
   try {
     const globals = await connection.globals()
-    const shown = new Set<number>()
-    const toplevels = globals.get('zwlr_foreign_toplevel_manager_v1')
-    // The event `toplevel` (0) introduces a window, its event `closed` (6) ends it.
-    if (toplevels !== undefined) {
-      connection.bind(toplevels, 1, ({ opcode, body }) => {
-        if (opcode !== 0) return
-        const window = body.readUInt32LE(0)
-        shown.add(window)
-        connection.on(window, (event) => {
-          if (event.opcode === 6) shown.delete(window)
-        })
-      })
-    }
-    return {
-      windows: async () => {
+    const windows = watchWindows(connection, globals.get('zwlr_foreign_toplevel_manager_v1'), () =>
+      desktop.onWindowChange(),
+    )
+    let pointer: number | undefined
+    const desktop: WaylandDesktop = {
+      windows: async () => (await desktop.windowStates()).map(({ id }) => id),
+      askToClose: async (window) => await desktop.ask(window, 'close'),
+      windowStates: async () => {
         await connection.roundtrip()
-        return [...shown]
+        return [...windows.values()].map((window) => ({ ...window }))
       },
-      askToClose: async (window) => {
-        // The request `close` (5). A handle stays valid after its window is gone.
-        connection.send(window, 5)
+      onWindowChange: () => undefined,
+      ask: async (window, request) => {
+        // A handle stays valid after its window is gone.
+        connection.send(window, WINDOW_REQUESTS[request])
         await connection.roundtrip()
+      },
+      movePointer: (x, y, { widthPx, heightPx }) => {
+        pointer ??= createPointer(connection, globals.get('zwlr_virtual_pointer_manager_v1'))
+        // motion_absolute with the time 0, then frame.
+        connection.send(pointer, 1, 0, x, y, widthPx, heightPx)
+        connection.send(pointer, 4)
       },
       setMode: async (mode) => await setMode(connection, globals.get('zwlr_output_manager_v1'), mode),
       [Symbol.dispose]: () => connection.close(),
     }
+    return desktop
   } catch (error) {
     connection.close()
     const values = { source: `Wayland display ${path}`, detail: messageOf(error) }
     throw new NestriError('ERR_CAPTURE', values, { cause: error })
   }
+}
+
+/** The open windows by id, kept up to date. */
+function watchWindows(
+  connection: Connection,
+  manager: Global | undefined,
+  onChange: () => void,
+): Map<number, WaylandWindow> {
+  const windows = new Map<number, WaylandWindow>()
+  const onEvent = (window: WaylandWindow, { opcode, body }: Event): void => {
+    // app_id (1), state (4), closed (6) and parent (7). Titles change too often to be reported.
+    if (opcode === 1) window.appId = textAt(body, 0)
+    else if (opcode === 4) Object.assign(window, statesOf(body))
+    else if (opcode === 6) windows.delete(window.id)
+    else if (opcode === 7) window.hasParent = body.readUInt32LE(0) !== 0
+    else return
+    onChange()
+  }
+  if (manager === undefined) return windows
+  connection.bind(manager, 3, ({ opcode, body }) => {
+    // The event `toplevel` introduces a window.
+    if (opcode !== 0) return
+    const id = body.readUInt32LE(0)
+    const window = { id, appId: '', hasParent: false, isMaximized: false, isMinimized: false, isFullscreen: false }
+    windows.set(id, window)
+    connection.on(id, (event) => onEvent(window, event))
+    onChange()
+  })
+  return windows
+}
+
+function statesOf(array: Buffer): Pick<WaylandWindow, 'isMaximized' | 'isMinimized' | 'isFullscreen'> {
+  const states = Array.from({ length: array.readUInt32LE(0) / 4 }, (_, i) => array.readUInt32LE(4 + 4 * i))
+  return { isMaximized: states.includes(0), isMinimized: states.includes(1), isFullscreen: states.includes(3) }
+}
+
+function createPointer(connection: Connection, manager: Global | undefined): number {
+  if (manager === undefined) throw new Error('the compositor has no virtual pointer')
+  const id = connection.bind(manager, 1, () => undefined)
+  const pointer = connection.create()
+  // create_virtual_pointer, on the default seat.
+  connection.send(id, 0, 0, pointer)
+  return pointer
 }
 
 async function setMode(connection: Connection, manager: Global | undefined, mode: OutputMode): Promise<void> {
@@ -88,6 +157,9 @@ async function setMode(connection: Connection, manager: Global | undefined, mode
   connection.send(settings, 1, mode.widthPx, mode.heightPx, mode.refreshHz * 1000)
   connection.send(configuration, 2)
   const result = await connection.answer(answer.promise, 'the new size of the output')
+  // destroy, stop: otherwise each later mode would be reported to every earlier binding.
+  connection.send(configuration, 4)
+  connection.send(id, 1)
   if (result !== 0) throw new Error(`the compositor refuses ${mode.widthPx}x${mode.heightPx} at ${mode.refreshHz} Hz`)
 }
 

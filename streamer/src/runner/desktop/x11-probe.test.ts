@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { addressOf, authorityFile, cookieOf, probeDisplay } from './x11-probe.ts'
+import { addressOf, authorityFile, cookieOf } from './x11-connection.ts'
+import { probeDisplay } from './x11-probe.ts'
 
 test('a display name tells where its server listens', () => {
   assert.deepEqual(addressOf(':5'), { path: '/tmp/.X11-unix/X5', number: '5' })

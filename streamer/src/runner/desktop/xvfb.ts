@@ -7,22 +7,38 @@ import { join } from 'node:path'
 import type { Resolution } from '@nestri/protocol'
 import { findProgram, messageOf, withDeadline } from '@nestri/runtime'
 import type { DesktopOptions } from './options.ts'
-import { makeScreenFolder, unusedDisplayNumber, removeDisplay, removeScreenFolder } from './display-files.ts'
+import {
+  makeScreenFolder,
+  unusedDisplayNumber,
+  releaseScreenMemory,
+  removeDisplay,
+  removeScreenFolder,
+} from './display-files.ts'
 import { layoutParts } from './keyboard-layout.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, Step } from '../steps/step.ts'
 import { outputOf } from '../../system/output-of.ts'
+import { largestSides } from '../../stream/player-follower.ts'
+import { WindowFitter } from './window-fitter.ts'
 import { startWindowManager } from './window-manager.ts'
 import type { WindowManager } from './window-manager.ts'
-import { probeDisplay, authorityFile } from './x11-probe.ts'
+import { authorityFile, X11Connection } from './x11-connection.ts'
+import { openRandr } from './x11-randr.ts'
+import type { Resize } from './x11-randr.ts'
+import { warpPointer } from './x11-windows.ts'
 
 const READY_MS = 15_000
 /** A window manager that takes longer is not waited for. */
 const MANAGED_MS = 3_000
+/** The screen can grow to this size for a large window. Memory is used only for the part that is shown. */
+const RESERVE: Resolution = { widthPx: 2560, heightPx: 1600 }
+/** Games that time themselves by the refresh rate would slow down at the rate of a slower stream. */
+const USUAL_HZ = 60
 
 /** Xvfb; offers DISPLAY and XAUTHORITY. */
 export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
-  const { resolution, folder, env, onDisplay, onRenderer, log } = options
+  const { folder, env, onDisplay, onRenderer, log } = options
+  const largest = framebufferSize(options)
   return {
     start: () => {
       const authority = join(folder, 'Xauthority')
@@ -30,16 +46,14 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
       const number = Promise.withResolvers<string>()
       let chosen: string | undefined
       let manager: WindowManager | undefined
+      const open = new DisposableStack()
+      const screenFolder = makeScreenFolder(folder, largest)
       const running = startProcesses({
         programs: [
           {
             name: 'Xvfb',
             command: 'Xvfb',
-            args: xvfbArgs(resolution, {
-              authority,
-              screenFolder: makeScreenFolder(folder, resolution),
-              number: unusedDisplayNumber(),
-            }),
+            args: xvfbArgs(largest, { authority, screenFolder, number: unusedDisplayNumber() }),
             env,
             onStdout: number.resolve,
             onStderr: (line) => log.debug({ line }, 'desktop says'),
@@ -51,19 +65,20 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
           onDisplay(chosen)
           onRenderer('software')
           const offers = { DISPLAY: `:${chosen}`, XAUTHORITY: authority }
-          ;(await probeDisplay(offers.DISPLAY, readFileSync(authority)))[Symbol.dispose]()
+          const x11 = open.use(await X11Connection.open(offers.DISPLAY, readFileSync(authority)))
+          const resize = await shrinkScreen(x11, options, screenFolder)
           await setLayout(options, offers)
           if (findProgram('openbox', env['PATH'] ?? '') === undefined) {
             log.warn('openbox is not installed: dialogs and second windows of the game may get no keys')
           } else {
             manager = startWindowManager({ folder, env: { ...env, ...offers }, log })
-            await withDeadline(manager.ready, MANAGED_MS, 'the start of the window manager').catch((error: unknown) =>
-              log.warn(messageOf(error)),
-            )
+            await untilManaged(manager, options)
           }
+          open.use(new WindowFitter({ x11, resize, largest, screen: options.screen, log }))
           return offers
         },
         cleanUp: async () => {
+          open.dispose()
           await manager?.[Symbol.asyncDispose]()
           // With -displayfd it makes no lock, and a server that was killed leaves its socket behind.
           if (chosen !== undefined) await removeDisplay(chosen)
@@ -80,6 +95,33 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
       }
     },
   }
+}
+
+async function untilManaged({ ready }: WindowManager, { log }: DesktopOptions): Promise<void> {
+  await withDeadline(ready, MANAGED_MS, 'the start of the window manager').catch((error: unknown) =>
+    log.warn(messageOf(error)),
+  )
+}
+
+/** Xvfb cannot grow beyond the size that it was started with. */
+function framebufferSize({ resolution, followPlayer }: DesktopOptions): Resolution {
+  const { widthPx, heightPx } = followPlayer ? largestSides(resolution) : resolution
+  return { widthPx: Math.max(widthPx, RESERVE.widthPx), heightPx: Math.max(heightPx, RESERVE.heightPx) }
+}
+
+/** Takes a new server from the size of its framebuffer to the room's, and returns what resizes it later. */
+async function shrinkScreen(
+  x11: X11Connection,
+  { refreshRateHz, framerateFps, screen, env }: DesktopOptions,
+  screenFolder: string | undefined,
+): Promise<Resize> {
+  const refreshHz = refreshRateHz > 0 ? refreshRateHz : Math.max(USUAL_HZ, framerateFps)
+  const resize = await openRandr(x11, refreshHz)
+  const { size } = screen.framing
+  await resize(size)
+  warpPointer(x11, size.widthPx / 2, size.heightPx / 2)
+  if (screenFolder !== undefined) await releaseScreenMemory(screenFolder, env)
+  return resize
 }
 
 /** Gives the keyboard its layout; the server begins with `us`. */

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes the game fill the stream on the room's own desktop. After each change of a window or of the stream's size, it
+// reads the windows and carries out what window-layout.ts decides. Nothing runs while a game fills the desktop.
+
+import { isDeepStrictEqual } from 'node:util'
+import type { Resolution } from '@nestri/protocol'
+import { messageOf, pause } from '@nestri/runtime'
+import type { Logger } from '@nestri/runtime'
+import type { Viewport } from '../../addon/options.ts'
+import type { SharedScreen } from '../../stream/shared-screen.ts'
+import type { WaylandDesktop, WaylandWindow } from './wayland-client.ts'
+import {
+  desktopSize,
+  findOversized,
+  fitsInto,
+  fitWindows,
+  lastMinimized,
+  viewportOf,
+  withoutHelpers,
+} from './window-layout.ts'
+import type { DesktopWindow, Oversized } from './window-layout.ts'
+import type { X11Connection } from './x11-connection.ts'
+import type { Resize } from './x11-randr.ts'
+import { changeWindow, readPointer, readWindows, rectOf, warpPointer, watchWindows } from './x11-windows.ts'
+
+/** Windows change in bursts; this is also how often the pointer is checked while a viewport is shown. */
+const STEP_MS = 50
+/** A request that a window has just undone is not repeated within this time, or the two would take turns for ever. */
+const REPEAT_MS = 1_000
+
+export interface WindowFitterOptions {
+  x11: X11Connection
+  /** The compositor, if the X server is Xwayland. */
+  wayland?: WaylandDesktop
+  resize: Resize
+  /** The size beyond which the desktop cannot grow. */
+  largest: Resolution
+  screen: SharedScreen
+  log: Logger
+}
+
+/** The desktop must have the size of `screen` when this is created. The caller closes the connections. */
+export class WindowFitter implements Disposable {
+  readonly #options: WindowFitterOptions
+  readonly #stopping = new AbortController()
+  readonly #unwatch: () => void
+  /** When each request was last made. */
+  readonly #requests = new Map<string, number>()
+  #changed: PromiseWithResolvers<void> = Promise.withResolvers()
+  #isStale = true
+  #oversized: Oversized = new Map()
+  /** The size that was set last. A game may have chosen another mode since, and keeps that while it has a window. */
+  #size: Resolution
+  #windowCount = 0
+
+  constructor(options: WindowFitterOptions) {
+    this.#options = options
+    this.#size = options.screen.framing.size
+    this.#unwatch = options.screen.watch(() => this.#onChange())
+    if (options.wayland !== undefined) options.wayland.onWindowChange = () => this.#onChange()
+    void this.#run()
+  }
+
+  [Symbol.dispose](): void {
+    this.#stopping.abort()
+    this.#changed.resolve()
+    this.#unwatch()
+    this.#options.screen.update({ viewport: null })
+  }
+
+  #onChange(): void {
+    this.#isStale = true
+    this.#changed.resolve()
+  }
+
+  async #run(): Promise<void> {
+    const { x11, screen, log } = this.#options
+    const { signal } = this.#stopping
+    try {
+      await watchWindows(x11, () => this.#onChange())
+      while (!signal.aborted) {
+        if (this.#isStale) await this.#fit()
+        const { viewport } = screen.framing
+        await (viewport === null ? this.#changed.promise : this.#confinePointer(viewport))
+        await pause(STEP_MS, signal)
+      }
+    } catch (error) {
+      // The desktop is gone, which its supervisor reports.
+      log.debug({ error: messageOf(error) }, 'window fitting stopped')
+      if (!signal.aborted) screen.update({ viewport: null })
+    }
+  }
+
+  async #fit(): Promise<void> {
+    const { x11, wayland, screen } = this.#options
+    this.#isStale = false
+    this.#changed = Promise.withResolvers()
+    // In this order, so that each X11 window in the compositor's list is also in the second one.
+    const listed = await wayland?.windowStates()
+    const [windows, root] = await Promise.all([readWindows(x11), rectOf(x11, x11.root)])
+    if (root === undefined || this.#stopping.signal.aborted) return
+    const desktop = { widthPx: root.widthPx, heightPx: root.heightPx }
+    const managed = windows.filter(({ role }) => role !== 'popup')
+    const isAbandoned = this.#windowCount > 0 && withoutHelpers(windows).length === 0
+    this.#windowCount = withoutHelpers(windows).length
+    if (await this.#resize(windows, desktop, isAbandoned)) return
+    const actions = fitWindows(windows, desktop).filter((action) => this.#isDue(action, desktop))
+    const minimized = listed === undefined ? lastMinimized(withoutHelpers(managed)) : undefined
+    if (minimized !== undefined) actions.push({ kind: 'restore', window: minimized.id })
+    for (const action of actions) await changeWindow(x11, action)
+    if (listed !== undefined) await this.#fitWayland(listed, managed)
+    // The viewport waits for the result, so that a window is not zoomed in just before it is maximized.
+    if (actions.length > 0) return this.#onChange()
+    // The position of a Wayland program's window is not known.
+    const hasWaylandWindow = listed !== undefined && listed.length > managed.length
+    screen.update({ viewport: hasWaylandWindow ? null : viewportOf(windows, desktop) })
+  }
+
+  /** Gives the desktop the size that stream and windows need. Returns whether that has changed it. */
+  async #resize(windows: readonly DesktopWindow[], desktop: Resolution, isAbandoned: boolean): Promise<boolean> {
+    const { screen, largest, resize, log } = this.#options
+    const before = this.#oversized
+    this.#oversized = findOversized(windows, screen.framing.size, before)
+    for (const [id, need] of this.#oversized) {
+      if (fitsInto(need, largest) || isDeepStrictEqual(need, before.get(id))) continue
+      const sizes = `a window of ${need.widthPx}x${need.heightPx} is cut off at ${largest.widthPx}x${largest.heightPx}`
+      log.warn(`${sizes}; raise display.widthPixels and display.heightPixels, or lower the game's resolution`)
+    }
+    const size = desktopSize(screen.framing.size, this.#oversized, largest)
+    const isNew = isAbandoned || !isDeepStrictEqual(size, this.#size)
+    this.#size = size
+    if (!isNew || isDeepStrictEqual(size, desktop)) return false
+    screen.update({ viewport: null })
+    await resize(size).catch((error: unknown) => log.warn(`the desktop keeps its size: ${messageOf(error)}`))
+    this.#onChange()
+    return true
+  }
+
+  /** The compositor tells neither sizes nor size limits, so each Wayland window without a parent is maximized. */
+  async #fitWayland(listed: readonly WaylandWindow[], ofX11: readonly DesktopWindow[]): Promise<void> {
+    const { wayland } = this.#options
+    const minimized = lastMinimized(listed)
+    if (minimized !== undefined) await wayland?.ask(minimized.id, 'restore')
+    if (listed.length <= ofX11.length) return
+    for (const { id, appId, hasParent, isMaximized, isMinimized, isFullscreen } of listed) {
+      const isX11 = ofX11.some(({ classNames }) => classNames.includes(appId))
+      if (isX11 || hasParent || isMaximized || isMinimized || isFullscreen || !this.#isDue('maximize', id)) continue
+      await wayland?.ask(id, 'maximize')
+    }
+  }
+
+  #isDue(...request: readonly unknown[]): boolean {
+    const nowMs = performance.now()
+    for (const [old, atMs] of this.#requests) if (nowMs - atMs > REPEAT_MS) this.#requests.delete(old)
+    const key = JSON.stringify(request)
+    if (this.#requests.has(key)) return false
+    this.#requests.set(key, nowMs)
+    return true
+  }
+
+  /** A captured mouse moves the pointer by distances, and so could take it out of sight. */
+  async #confinePointer(viewport: Viewport): Promise<void> {
+    const { x11, wayland } = this.#options
+    const pointer = await readPointer(x11)
+    const x = Math.max(viewport.x, Math.min(pointer.x, viewport.x + viewport.widthPx - 1))
+    const y = Math.max(viewport.y, Math.min(pointer.y, viewport.y + viewport.heightPx - 1))
+    const isOutside = x !== pointer.x || y !== pointer.y
+    if (wayland === undefined) return isOutside ? warpPointer(x11, x, y) : undefined
+    // Xwayland sees the pointer only over its windows. Between two of them, the pointer must be able to cross.
+    if (isOutside || (!pointer.isOverWindow && this.#windowCount === 1)) wayland.movePointer(x, y, viewport.desktop)
+  }
+}

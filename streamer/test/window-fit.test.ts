@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+// The game fills the stream on every kind of desktop: windows are fitted, scaled and restored, and the desktop has a
+// refresh rate. e2e/local/screen.test.ts checks the pixels that a browser gets.
+
+import assert from 'node:assert/strict'
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { waitFor } from '@nestri/runtime'
+import { outputOf } from '../src/system/output-of.ts'
+import { desktopKinds, desktopName, HEIGHT, openDesktop, startDesktop, WIDTH } from './support/test-desktop.ts'
+import type { DesktopProgram, TestDesktop } from './support/test-desktop.ts'
+import { WINDOW } from './support/test-runner.ts'
+
+const KEY_M = 50
+const WITHIN = { deadlineMs: 20_000, everyMs: 50 }
+
+async function openWindow(
+  desktop: TestDesktop,
+  kind: string,
+  widthPx: number,
+  heightPx: number,
+): Promise<DesktopProgram> {
+  const window = desktop.start([WINDOW, kind, String(widthPx), String(heightPx)])
+  await window.says(/^size/)
+  return window
+}
+
+/** Waits until the frames that go to the encoder have this size. */
+async function captures({ events }: TestDesktop, widthPx: number, heightPx: number): Promise<void> {
+  const caps = `width=(int)${widthPx}, height=(int)${heightPx}`
+  const isSo = (): boolean => {
+    const last = events.findLast((event) => event.type === 'transition' && event.stage === 'capture')
+    return last?.type === 'transition' && last.after.includes(caps)
+  }
+  await waitFor(isSo, { what: `frames of ${widthPx}x${heightPx}`, ...WITHIN })
+}
+
+/** Does `click` until the window reports one within two pixels of the target. */
+async function hits(window: DesktopProgram, [x, y]: readonly [number, number], click: () => void): Promise<void> {
+  const from = window.lines.length
+  const isNear = (line: string): boolean => {
+    const [word, atX, atY] = line.split(' ')
+    return word === 'click' && Math.abs(Number(atX) - x) <= 2 && Math.abs(Number(atY) - y) <= 2
+  }
+  const isHit = (): boolean => {
+    click()
+    return window.lines.slice(from).some((line) => isNear(line))
+  }
+  await waitFor(isHit, { what: `a click at ${x},${y}`, ...WITHIN }).catch((error: unknown) => {
+    throw new Error(`${String(error)}\n${window.lines.slice(-5).join('\n')}`)
+  })
+}
+
+/** The current mode as xrandr prints it. */
+async function modeOf(env: TestDesktop['env']): Promise<{ size: string; hz: number }> {
+  const modes = (await outputOf('xrandr', [], env, 10_000)) ?? ''
+  const [, size = '', hz] = /^ +(\d+x\d+)\S* .*?([\d.]+)\*/m.exec(modes) ?? []
+  return { size, hz: Math.round(Number(hz)) }
+}
+
+for (const kind of await desktopKinds()) {
+  const name = desktopName(kind)
+
+  test(`${name}: resizable windows fill the desktop, also after it has changed, and a dialog keeps its size`, async () => {
+    await using desktop = await openDesktop(kind)
+    for (const [widthPx, heightPx] of [
+      [300, 200],
+      [1280, 800],
+    ] as const) {
+      const game = await openWindow(desktop, 'resizable', widthPx, heightPx)
+      await game.says(new RegExp(`^size ${WIDTH}x${HEIGHT}$`))
+      await hits(game, [10, 10], () => desktop.click(10, 10))
+    }
+    const game = await openWindow(desktop, 'resizable', 300, 200)
+    const dialog = await openWindow(desktop, 'dialog', 200, 100)
+    desktop.screen.update({ size: { widthPx: 480, heightPx: 800 } })
+    await game.says(/^size 480x800$/)
+    await captures(desktop, 480, 800)
+    assert.deepEqual(new Set(dialog.lines.filter((line) => line.startsWith('size'))), new Set(['size 200x100']))
+  })
+
+  test(`${name}: a fixed window that is too large is captured whole, and clicks reach its corners`, async () => {
+    await using desktop = await openDesktop(kind)
+    const game = await openWindow(desktop, 'fixed', 1200, 720)
+    await captures(desktop, 1200, 720)
+    await hits(game, [3, 3], () => desktop.click(2, 2))
+    await hits(game, [1196, 716], () => desktop.click(WIDTH - 3, HEIGHT - 3))
+    await game.child.stop({ graceMs: 200 })
+    await captures(desktop, WIDTH, HEIGHT)
+  })
+
+  test(`${name}: a small fixed window is captured alone, clicks are on target, and the pointer stays in sight`, async () => {
+    await using desktop = await openDesktop(kind)
+    const game = await openWindow(desktop, 'fixed', 400, 240)
+    await captures(desktop, 400, 240)
+    await hits(game, [50, 200], () => desktop.click(100, 400))
+    assert.equal((await modeOf(desktop.env)).size, `${WIDTH}x${HEIGHT}`, 'games still see the whole desktop')
+    const press = (): void => {
+      for (const pressed of [true, false]) desktop.play({ type: 'button', code: 0x110, pressed })
+    }
+    desktop.play({ type: 'relative', dx: -49, dy: -100 })
+    await hits(game, [1, 100], press)
+    desktop.play({ type: 'relative', dx: -100, dy: 0 })
+    await hits(game, [1, 100], press)
+  })
+
+  test(`${name}: a game that minimizes itself comes back and gets input`, async () => {
+    await using desktop = await openDesktop(kind)
+    const game = await openWindow(desktop, 'fixed', WIDTH, HEIGHT)
+    for (let round = 0; round < 2; round++) {
+      await hits(game, [100, 100], () => desktop.click(100, 100))
+      const from = game.lines.length
+      desktop.type(KEY_M)
+      await game.says(/^minimized$/, from)
+      await game.says(/^shown$/, game.lines.lastIndexOf('minimized'))
+    }
+    await hits(game, [100, 100], () => desktop.click(100, 100))
+  })
+
+  test(`${name}: games read a refresh rate of 60 Hz at 30 frames a second, or the one that the room sets`, async () => {
+    for (const [refreshRateHz, hz] of [
+      [0, 60],
+      [75, 75],
+    ] as const) {
+      await using desktop = await startDesktop(kind, 'us', refreshRateHz)
+      const mode = await modeOf(desktop.env)
+      // Xwayland derives its modes by the CVT formula, which misses the rate a little.
+      assert.ok(Math.abs(mode.hz - hz) <= 1, `${mode.hz} Hz`)
+      assert.equal(mode.size, `${WIDTH}x${HEIGHT}`)
+    }
+  })
+
+  if (kind.kind === 'xvfb') {
+    test(`${name}: the part of the framebuffer that is kept for large windows uses no memory`, async () => {
+      await using desktop = await openDesktop(kind)
+      await openWindow(desktop, 'fixed', WIDTH, HEIGHT)
+      const { blocks, size } = statSync(join(desktop.env['HOME'] ?? '', 'screen', 'Xvfb_screen0'))
+      assert.ok(512 * blocks < size / 4, `${512 * blocks} of ${size} bytes`)
+    })
+  } else {
+    test(`${name}: a window of a Wayland program is maximized`, async () => {
+      await using desktop = await openDesktop(kind)
+      await desktop
+        .start(['stdbuf', '-oL', 'wev', '-f', 'xdg_toplevel'])
+        .says(new RegExp(`width: ${WIDTH}; height: ${HEIGHT}`))
+    })
+  }
+}
