@@ -44,7 +44,7 @@ export const streamerAddon = building({
   folder: 'streamer/native',
   log: 'addon',
   targets: ['nestri_streamer.node', 'gamepads', 'gamepad/nestri-gamepads', 'encoders'],
-  forTests: ['nestri-x11-clock'],
+  forTests: ['nestri-x11-clock', 'nestri-x11-window'],
 })
 
 export const windowAddon = building({

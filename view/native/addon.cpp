@@ -73,8 +73,8 @@ Offer toOffer(const Fields& from) {
 }
 
 InputRules toRules(const Fields& from) {
-  InputRules rules{from.text("viewer"),   from.flag("seated"),    from.flag("keys"),
-                   from.flag("relative"), from.flag("clipboard"), from.flag("microphone")};
+  InputRules rules{from.text("viewer"),    from.flag("seated"),     from.flag("keys"),  from.flag("relative"),
+                   from.flag("clipboard"), from.flag("microphone"), from.flag("screen")};
   const Napi::Object shortcuts = from.object.Get("shortcuts").ToObject();
   for (char letter = 'a'; letter <= 'z'; ++letter) {
     if (const Napi::Value name = shortcuts.Get(std::string(1, letter)); name.IsString())

@@ -12,6 +12,7 @@ import { makeConfig } from '../stream/config.ts'
 import type { StreamerConfig } from '../stream/config.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { hasMicrophone, sessionRequest } from '../stream/session-request.ts'
+import { SharedScreen } from '../stream/shared-screen.ts'
 import type { StreamStatus } from '../stream/stream-host.ts'
 import { audioStep } from './audio.ts'
 import { killMarked, noteDisplay, startReaper } from './game/reaper.ts'
@@ -171,8 +172,8 @@ export function partsOf(settings: StreamSettings): RoomParts {
 }
 
 /** What draws the room, as far as it is known. */
-function ofDesktop(renderer?: string, gpu?: DrawingGpu): Pick<StreamerConfig, 'renderer' | 'gpu'> {
-  return { ...(renderer === undefined ? {} : { renderer }), ...(gpu === undefined ? {} : { gpu }) }
+function ofDesktop(screen: SharedScreen, renderer?: string, gpu?: DrawingGpu): Partial<StreamerConfig> {
+  return { ...(renderer === undefined ? {} : { renderer, screen }), ...(gpu === undefined ? {} : { gpu }) }
 }
 
 function makeSteps(
@@ -188,11 +189,11 @@ function makeSteps(
 ): Step[] {
   const { settings, env, openStream, chosen, gamepads, launch, onChange } = options
   let renderer: string | undefined
+  const screen = new SharedScreen(settings.resolution)
   return [
     desktopStep(chosen.kinds, {
-      resolution: settings.resolution,
-      framerateFps: settings.framerateFps,
-      keyboardLayout: settings.keyboardLayout,
+      ...settings,
+      screen,
       folder: mark.folder,
       env: serviceEnv(env, mark, 'desktop'),
       onDisplay: (number) => noteDisplay(mark.folder, number),
@@ -214,7 +215,7 @@ function makeSteps(
         const config = makeConfig(hostEnv(env, mark, offers), availableParallelism())
         // What cannot be asked for is told before anything is started.
         sessionRequest(config.settings, config.machine)
-        return openStream({ ...config, ...gamepads.ofStream, ...ofDesktop(renderer, chosen.gpu) }, onStatus)
+        return openStream({ ...config, ...gamepads.ofStream, ...ofDesktop(screen, renderer, chosen.gpu) }, onStatus)
       },
       onState: (state, reason) => {
         if (state === 'connecting') {
