@@ -58,10 +58,11 @@ async function xev(desktop: TestDesktop, ...args: readonly string[]): Promise<De
 
 /** A window is told of the focus a moment before keys follow it. `word` begins the program's lines about keys. */
 async function untilFocused(desktop: TestDesktop, program: DesktopProgram, word: string): Promise<void> {
+  const from = program.lines.length
   await waitFor(
     () => {
       desktop.type(KEY.leftShift)
-      return program.lines.some((line) => line.startsWith(word))
+      return program.lines.slice(from).some((line) => line.startsWith(word))
     },
     { what: 'the keyboard at the new window', deadlineMs: 30_000, everyMs: 50 },
   )
@@ -84,6 +85,7 @@ for (const kind of await desktopKinds()) {
     const { x, y } = await placeOf(desktop, '-id', first.id)
     desktop.click(x + 5, y + 5)
     await first.says(/^ButtonPress/)
+    await untilFocused(desktop, first, 'KeyPress')
     desktop.type(KEY.z)
     await first.says(/gives 1 bytes: \(7a\)/)
     await first.child.stop({ graceMs: 200 })
