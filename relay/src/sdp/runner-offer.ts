@@ -2,7 +2,8 @@
 // Converts a publisher's SDP offer (RFC 8866, JSEP RFC 9429) to the RTP parameters of producers. Supports webrtcbin and
 // any WHIP client, because payload types, extension ids and mids come from the offer. Pure; the input is untrusted.
 
-import { NestriError, OPUS, VIDEO_CODECS } from '@nestri/protocol'
+import { NestriError, offeredSurround, OPUS, SURROUND_OPUS, VIDEO_CODECS } from '@nestri/protocol'
+import type { SurroundStream } from '@nestri/protocol'
 import { parseParams } from 'sdp-transform'
 import type {
   IngestOffer,
@@ -58,7 +59,16 @@ export function readIngestOffer(sdp: string): IngestOffer {
   if (new Set(sections.map(({ mid }) => mid)).size !== sections.length) {
     throw new NestriError('ERR_SDP', { detail: 'two sections have the same mid' })
   }
-  return { remote: remoteDtls(session), sections }
+  const surround = seen.audio ? offeredSurround(sdp) : undefined
+  const offer = { remote: remoteDtls(session), sections }
+  return surround === undefined ? offer : { ...offer, surround: surroundParameters(surround, sections) }
+}
+
+/** The stream has no mid of its own, so it is recognised by its SSRC alone. */
+function surroundParameters({ payloadType, ssrc }: SurroundStream, sections: readonly OfferedSection[]): RtpParameters {
+  const stereo = sections.find((section) => section.use === 'media' && section.kind === 'audio')
+  const rtcp = stereo?.use === 'media' ? stereo.rtpParameters.rtcp : undefined
+  return { codecs: [{ ...SURROUND_OPUS, payloadType }], encodings: [{ ssrc }], rtcp: { ...rtcp } }
 }
 
 function rtpParametersOf(media: ParsedMedia, kind: 'audio' | 'video', mid: string): RtpParameters {

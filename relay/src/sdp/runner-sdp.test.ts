@@ -113,6 +113,18 @@ test('the answer repeats mids, payload types and extension ids of the offer', (t
   t.assert.fileSnapshot(answer, golden('webrtcbin-1.22.answer.sdp'), { serializers: [String] })
 })
 
+test('a 5.1 stream becomes a producer of its own, and changes neither the sections nor the answer', () => {
+  const stereo = readIngestOffer(offerSdp)
+  const offer = readIngestOffer(offerSdp.replace('a=mid:audio1', 'a=x-nestri-surround:111 77\r\n$&'))
+  assert.equal(stereo.surround, undefined)
+  assert.partialDeepStrictEqual(offer.surround, {
+    codecs: [{ mimeType: 'audio/multiopus', channels: 6, payloadType: 111 }],
+    encodings: [{ ssrc: 77 }],
+  })
+  assert.deepEqual(offer.sections, stereo.sections)
+  assert.equal(writeIngestAnswer(offer, TRANSPORT, '17'), writeIngestAnswer(stereo, TRANSPORT, '17'))
+})
+
 test('a profile-level-id that looks like a number stays text', () => {
   const { sections } = readIngestOffer(offerSdp.replace('42c01e', '640029'))
   const [video] = sections

@@ -2,7 +2,7 @@
 // Writes the relay's offer to a viewer and reads the answer. The relay makes the offer because consumers use the
 // router's payload types and extension ids.
 
-import { NestriError } from '@nestri/protocol'
+import { NestriError, SURROUND_ATTRIBUTE } from '@nestri/protocol'
 import type { RemoteDtls, RtpParameters, TransportDescription } from '../sfu/media-types.ts'
 import { remoteDtls } from './dtls.ts'
 import { parseSdp } from './parse.ts'
@@ -10,8 +10,16 @@ import { codecLines, codecName, sessionLines, transportLines } from './transport
 
 /** What is offered in one m-section. A section keeps its place for the transport's whole life (RFC 9429 §5.2.2). */
 export type ViewerSection =
-  /** `active` false = nothing is sent in this section at the moment; `parameters` are the last ones then. */
-  | { use: 'media'; kind: 'audio' | 'video'; mid: string; parameters: RtpParameters; active: boolean }
+  | {
+      use: 'media'
+      kind: 'audio' | 'video'
+      mid: string
+      parameters: RtpParameters
+      /** A 5.1 stream that the viewer may take instead. */
+      surround?: RtpParameters | undefined
+      /** False = nothing is sent in this section at the moment; `parameters` are the last ones then. */
+      active: boolean
+    }
   | { use: 'data'; mid: string }
 
 export interface ViewerOffer {
@@ -72,7 +80,7 @@ function dataLines(mid: string, transport: TransportDescription): string[] {
 }
 
 function mediaLines(
-  { kind, mid, parameters, active }: ViewerSection & { use: 'media' },
+  { kind, mid, parameters, surround, active }: ViewerSection & { use: 'media' },
   transport: TransportDescription,
   streams: ViewerOffer['streams'],
 ): string[] {
@@ -89,7 +97,12 @@ function mediaLines(
     ...codecLines(parameters),
     ...(parameters.headerExtensions ?? []).map(({ id, uri }) => `a=extmap:${id} ${uri}`),
     ...(active ? ssrcLines(parameters, msid) : []),
+    ...(surround === undefined ? [] : [surroundLine(surround)]),
   ]
+}
+
+function surroundLine({ codecs, encodings }: RtpParameters): string {
+  return `a=${SURROUND_ATTRIBUTE}:${codecs[0]?.payloadType} ${encodings?.[0]?.ssrc}`
 }
 
 /** Names the streams that are sent (RFC 5576), with those of their retransmissions. */

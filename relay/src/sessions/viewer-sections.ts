@@ -7,7 +7,8 @@ import type { ViewerMedia } from '../sfu/viewer-media.ts'
 /** Sections of the next offer: known ones keep their place, new ones follow (RFC 9429 §5.2.2). */
 export function nextSections(known: readonly ViewerSection[], media: ViewerMedia): ViewerSection[] {
   const current = media.sent.map(({ kind, mid, parameters, consumer }): ViewerSection => {
-    return { use: 'media', kind, mid, parameters, active: consumer !== undefined }
+    const surround = kind === 'audio' ? media.offeredSurround : undefined
+    return { use: 'media', kind, mid, parameters, surround, active: consumer !== undefined }
   })
   if (media.player) current.push({ use: 'data', mid: 'data' })
   const kept = known.map((section) => current.find(({ mid }) => mid === section.mid) ?? section)

@@ -3,6 +3,7 @@
 // to the room. The steps of a session run one at a time.
 
 import {
+  acceptsSurround,
   CONNECT_TIMEOUT_MS,
   NestriError,
   SIGNALING_VERSION,
@@ -312,6 +313,7 @@ export class ViewerSession {
     if (negotiation !== this.#awaiting || media === undefined || media.closed) return
     this.#awaiting = undefined
     if (media.connected) clearTimeout(this.#timers.answer)
+    media.chooseSound(acceptsSurround(sdp) ? 'surround' : 'stereo')
     await media.accept(readViewerAnswer(sdp, this.#sections))
     if (!this.#stale) return
     this.#stale = false
@@ -376,6 +378,7 @@ function isShowing({ connected, attached }: ViewerMedia): boolean {
 async function attach(media: ViewerMedia, source: MediaSource): Promise<boolean> {
   try {
     await media.attach(source)
+    await media.attachSurround(source)
     return true
   } catch (error) {
     if (source.closed || media.closed) return false

@@ -19,6 +19,7 @@ export class Ingest implements MediaSource {
   readonly description: TransportDescription
   video: Producer | undefined
   audio: Producer | undefined
+  surround: Producer | undefined
   echo: DataProducer | undefined
   #onEnd: ((reason: string) => void) | undefined
 
@@ -46,6 +47,9 @@ export class Ingest implements MediaSource {
       for (const section of offer.sections) {
         if (section.use === 'media') await ingest.#produce(section)
         if (section.use === 'data') await ingest.#produceEcho()
+      }
+      if (offer.surround !== undefined) {
+        ingest.surround = await transport.produce({ kind: 'audio', rtpParameters: offer.surround })
       }
     } catch (error) {
       transport.close()

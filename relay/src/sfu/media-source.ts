@@ -9,6 +9,8 @@ export interface MediaSource {
   readonly isOrigin: boolean
   readonly video: Producer | undefined
   readonly audio: Producer | undefined
+  /** The same sound in 5.1, if the room has six channels; `audio` is its stereo downmix then. */
+  readonly surround: Producer | undefined
   /** The runner's frame echo, for players. */
   readonly echo: DataProducer | undefined
   /** Whether packets can arrive. */

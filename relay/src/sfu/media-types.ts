@@ -57,4 +57,6 @@ export type OfferedSection =
 export interface IngestOffer {
   remote: RemoteDtls
   sections: readonly OfferedSection[]
+  /** The 5.1 stream that is sent beside the audio section's own. */
+  surround?: RtpParameters
 }

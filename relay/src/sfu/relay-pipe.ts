@@ -14,7 +14,8 @@ import type { RoomMedia } from './room-media.ts'
 import { consumerCounters, producerCounters, settledCounters } from './stream-counters.ts'
 import type { StreamCounters } from './stream-counters.ts'
 
-const KINDS = ['video', 'audio'] as const
+const STREAMS = ['video', 'audio', 'surround'] as const
+type Producers = Partial<Record<(typeof STREAMS)[number], Producer>>
 
 /** Which end of a pipe is ours. */
 export type PipeSide = 'origin' | 'edge'
@@ -96,7 +97,7 @@ export class RelayPipe {
     for (const consumer of before?.consumers ?? []) consumer.close()
     before?.echo?.close()
     if (source === undefined || source.closed) return { media: [], echo: null }
-    const producers = KINDS.flatMap((kind) => source[kind] ?? [])
+    const producers = STREAMS.flatMap((name) => source[name] ?? [])
     const consumers: Consumer[] = []
     for (const producer of producers) {
       const consumer = await this.#transport.consume({ producerId: producer.id })
@@ -106,8 +107,13 @@ export class RelayPipe {
     const { echo } = source
     const echoed = echo === undefined ? undefined : await this.#transport.consumeData({ dataProducerId: echo.id })
     this.#sent = { source, consumers, echo: echoed }
-    const media = consumers.map(({ producerId: id, kind, rtpParameters }) => ({ id, kind, rtpParameters }))
-    return { media, echo: echoed?.sctpStreamParameters ?? null }
+    const streams = consumers.map(({ producerId: id, kind, rtpParameters }) => ({ id, kind, rtpParameters }))
+    const surround = streams.find(({ id }) => id === source.surround?.id)
+    return {
+      media: streams.filter((stream) => stream !== surround),
+      ...(surround === undefined ? {} : { surround }),
+      echo: echoed?.sctpStreamParameters ?? null,
+    }
   }
 
   /** Origin: what is sent, or undefined. */
@@ -130,13 +136,17 @@ export class RelayPipe {
   }
 
   /** Edge: makes what the origin sends consumable here. */
-  async receive({ media, echo }: PipedStreams): Promise<MediaSource> {
-    const produced: Partial<Record<'video' | 'audio', Producer>> = {}
+  async receive({ media, surround, echo }: PipedStreams): Promise<MediaSource> {
+    const produced: Producers = {}
     try {
       return await this.#withPeerParameters(async () => {
         for (const { id, kind, rtpParameters } of media) {
           // No key-frame throttle: only the origin has one, delays of two hops would add up.
           produced[kind] = await this.#transport.produce({ id, kind, rtpParameters: rtpParameters as RtpParameters })
+        }
+        if (surround !== undefined) {
+          const rtpParameters = surround.rtpParameters as RtpParameters
+          produced.surround = await this.#transport.produce({ id: surround.id, kind: 'audio', rtpParameters })
         }
         const echoed = echo === null ? undefined : await this.#transport.produceData({ sctpStreamParameters: echo })
         this.#received = Object.values(produced)
@@ -182,18 +192,16 @@ class PipedSource implements MediaSource {
   readonly isOrigin = false
   readonly video: Producer | undefined
   readonly audio: Producer | undefined
+  readonly surround: Producer | undefined
   readonly echo: DataProducer | undefined
   readonly #transport: PipeTransport
   #closed = false
 
-  constructor(
-    transport: PipeTransport,
-    { video, audio }: Partial<Record<'video' | 'audio', Producer>>,
-    echo: DataProducer | undefined,
-  ) {
+  constructor(transport: PipeTransport, { video, audio, surround }: Producers, echo: DataProducer | undefined) {
     this.#transport = transport
     this.video = video
     this.audio = audio
+    this.surround = surround
     this.echo = echo
   }
 
@@ -207,6 +215,6 @@ class PipedSource implements MediaSource {
 
   close(): void {
     this.#closed = true
-    for (const part of [this.video, this.audio, this.echo]) part?.close()
+    for (const part of [this.video, this.audio, this.surround, this.echo]) part?.close()
   }
 }

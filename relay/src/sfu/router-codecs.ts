@@ -2,7 +2,7 @@
 // The codecs that a room's routers accept. A producer keeps its own format parameters; these are only used for
 // matching.
 
-import { OPUS, VIDEO_CODECS } from '@nestri/protocol'
+import { OPUS, SURROUND_OPUS, VIDEO_CODECS } from '@nestri/protocol'
 import type { RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'
 
 /**
@@ -37,6 +37,8 @@ export function routerCodecs(): RouterRtpCodecCapability[] {
     ),
     { kind: 'video', mimeType: VIDEO_CODECS.vp8.mimeType, clockRate: VIDEO_CODECS.vp8.clockRate },
     { kind: 'video', mimeType: VIDEO_CODECS.av1.mimeType, clockRate: VIDEO_CODECS.av1.clockRate },
+    // Last, so that the other codecs keep their payload types.
+    { kind: 'audio', ...SURROUND_OPUS },
   ]
 }
 

@@ -4,7 +4,7 @@
 
 import { INPUT_STREAM_ID, MAX_INPUT_BYTES, MOTION_LIFETIME_MS, MOTION_STREAM_ID } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
-import type { Consumer, DataConsumer, DataProducer, WebRtcTransport } from 'mediasoup/types'
+import type { Consumer, DataConsumer, DataProducer, Producer, WebRtcTransport } from 'mediasoup/types'
 import type { Outlet } from './dialects.ts'
 import type { MediaSource } from './media-source.ts'
 import type { RemoteDtls, RtpParameters, TransportDescription } from './media-types.ts'
@@ -42,6 +42,8 @@ export class ViewerMedia implements PlayerMedia {
   readonly #log: Logger
   readonly #outlet: Outlet
   #attached: MediaSource | undefined
+  /** Paused, and offered beside the stereo consumer until the answer chooses one of them. */
+  #surround: Consumer | undefined
   #connecting = false
   #isListening = false
 
@@ -88,6 +90,11 @@ export class ViewerMedia implements PlayerMedia {
     return this.#attached
   }
 
+  /** The 5.1 stream that the viewer may choose in its next answer. */
+  get offeredSurround(): RtpParameters | undefined {
+    return this.#surround?.rtpParameters
+  }
+
   consumer(kind: 'audio' | 'video'): Consumer | undefined {
     return this.sent.find((sent) => sent.kind === kind)?.consumer
   }
@@ -105,6 +112,25 @@ export class ViewerMedia implements PlayerMedia {
       this.echo?.close()
       this.echo = await this.transport.consumeData({ dataProducerId: source.echo.id })
     }
+  }
+
+  /** Also consumes the 5.1 stream of `source`, if it has one. `chooseSound` must follow with the viewer's answer. */
+  async attachSurround({ surround }: MediaSource): Promise<void> {
+    this.#surround?.close()
+    this.#surround = undefined
+    const audio = this.sent.find(({ kind }) => kind === 'audio')
+    if (surround !== undefined && audio !== undefined) this.#surround = await this.#openConsumer(surround, audio.mid)
+  }
+
+  /** Keeps one of the two audio consumers and closes the other. */
+  chooseSound(sound: 'stereo' | 'surround'): void {
+    const offered = this.#surround
+    this.#surround = undefined
+    const audio = this.sent.find(({ kind }) => kind === 'audio')
+    if (sound === 'surround' && offered !== undefined && audio !== undefined) {
+      audio.consumer?.close()
+      audio.consumer = offered
+    } else offered?.close()
   }
 
   /** Connects DTLS with the answer's end, once; then resumes what is paused as soon as the viewer can decrypt it. */
@@ -218,19 +244,25 @@ export class ViewerMedia implements PlayerMedia {
       if (sent !== undefined) sent.consumer = undefined
       return
     }
+    const mid = sent?.mid ?? kind
+    const consumer = await this.#openConsumer(producer, mid)
+    if (consumer === undefined) return
+    if (sent === undefined) this.sent.push({ kind, mid, parameters: consumer.rtpParameters, consumer })
+    else Object.assign(sent, { parameters: consumer.rtpParameters, consumer })
+  }
+
+  /** A paused consumer; undefined if the viewer takes no media of this kind. */
+  async #openConsumer(producer: Producer, mid: string): Promise<Consumer | undefined> {
     const router = await this.#outlet.router()
     const producerId = await this.#outlet.bring(producer)
-    if (producerId === undefined) return
-    const mid = sent?.mid ?? kind
+    if (producerId === undefined) return undefined
     const capabilities = this.#outlet.capabilities(router.rtpCapabilities)
-    const consumer = await this.transport.consume({
+    return await this.transport.consume({
       producerId,
       rtpCapabilities: this.player ? capabilities : withoutEstimate(capabilities),
       paused: true,
       mid,
     })
-    if (sent === undefined) this.sent.push({ kind, mid, parameters: consumer.rtpParameters, consumer })
-    else Object.assign(sent, { parameters: consumer.rtpParameters, consumer })
   }
 
   #resume(): void {
