@@ -50,7 +50,14 @@ Result<void> AudioSource::build() {
   if (!payloader || !GST_IS_RTP_BASE_PAYLOAD(payloader.get()))
     return fail("ERR_AUDIO", "the audio text does not end in a payloader");
   g_object_set(payloader.get(), "ssrc", ssrc_, nullptr);
-  g_object_set(sink.get(), "sync", FALSE, "max-buffers", 8, "drop", TRUE, "qos", FALSE, "enable-last-sample", FALSE,
+  listenTo(sink.get());
+  if (const ObjectPtr<GstElement> surround{gst_bin_get_by_name(GST_BIN(pipeline_.get()), "surround")})
+    listenTo(surround.get());
+  return {};
+}
+
+void AudioSource::listenTo(GstElement* sink) {
+  g_object_set(sink, "sync", FALSE, "max-buffers", 8, "drop", TRUE, "qos", FALSE, "enable-last-sample", FALSE,
                nullptr);
   GstAppSinkCallbacks callbacks{};
   callbacks.new_sample = [](GstAppSink* appsink, gpointer data) {
@@ -62,8 +69,7 @@ Result<void> AudioSource::build() {
     self.packets_(sample.get());
     return GST_FLOW_OK;
   };
-  gst_app_sink_set_callbacks(GST_APP_SINK(sink.get()), &callbacks, this, nullptr);
-  return {};
+  gst_app_sink_set_callbacks(GST_APP_SINK(sink), &callbacks, this, nullptr);
 }
 
 void AudioSource::stop() {

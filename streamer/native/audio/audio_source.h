@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Captures audio and packetizes it as RTP, with Timeline timestamps. It has its own pipeline, so video continues if
-// audio fails or is missing, and sequence numbers survive encoder restarts.
+// audio fails or is missing, and sequence numbers survive encoder restarts. If the launch text has an appsink
+// named `surround`, its packets are sent too, with the SSRC that the text gives them.
 #pragma once
 
 #include "common/bus_watch.h"
@@ -33,6 +34,7 @@ class AudioSource {
  private:
   Result<void> build();
   Result<void> play();
+  void listenTo(GstElement* sink);
 
   const AudioOptions options_;
   const uint32_t ssrc_;

@@ -196,6 +196,13 @@ test('sound is described for the sound server of a room and for the default one'
   })
 })
 
+test('six channels are sent as 5.1 and as a stereo downmix, within the bitrates that opusenc accepts', (t) => {
+  const audio = { server: '', device: 'nestri.monitor', bitrateKbps: 128, rateControl: 'cbr', channels: 6 } as const
+  matchesGolden(t, 'surround', { ...describeAudio(audio) })
+  const bitrates = describeAudio({ ...audio, bitrateKbps: 510 }).launch.match(/(?<=bitrate=)\d+/g)
+  assert.deepEqual(bitrates, ['650000', '510000'])
+})
+
 test('a session names the extensions and the echo stream of the protocol', (t) => {
   const video = someVideo()
   const { native } = describeEncoder(candidate(software, 'vp8enc'), video)

@@ -2,7 +2,14 @@
 // Turns settings and a chosen encoder into what the addon takes: texts of pipelines and caps. Pure; the golden files
 // beside it hold the results, one per encoder, so that a slip of a unit is seen in review.
 
-import { ECHO_STREAM_ID, HEADER_EXTENSIONS, OPUS, VIDEO_CODECS } from '@nestri/protocol'
+import {
+  ECHO_STREAM_ID,
+  HEADER_EXTENSIONS,
+  OPUS,
+  SURROUND_ATTRIBUTE,
+  SURROUND_OPUS,
+  VIDEO_CODECS,
+} from '@nestri/protocol'
 import type { VideoCodec } from '@nestri/protocol'
 import type { NativeAudio, NativeElement, NativeEncoder, ProbeOptions, SessionOptions } from '../addon/addon.ts'
 import type { DirectOptions, NativeSource } from '../addon/options.ts'
@@ -197,29 +204,45 @@ function rtpCapsOf(codec: VideoCodec): string {
 const MTU_BYTES = 1200
 /** Opus frames of 10 ms: half of the default's latency for a few per cent more bitrate. */
 const OPUS_FRAME_MS = 10
+/** The highest bitrate that opusenc accepts. */
+const OPUS_MAX_KBPS = 650
 /** 256 samples at 48 kHz: what sound servers deliver without dropping out. */
 const CAPTURE_PERIOD_US = 5_333
+/** Front left and right, centre, LFE, rear left and right. */
+const SURROUND_MASK = '(bitmask)0x3f'
+/** Any number will do: it only has to differ from the random SSRCs of the same connection. */
+const SURROUND_SSRC = 0x5151_5151
+/** The room's bitrate is meant for two channels. 5.1 has two pairs, a centre and an LFE channel with little content. */
+const SURROUND_BITRATE_FACTOR = 2.5
+/**
+ * 5.1 to stereo with the weights of ITU-R BS.775 plus the LFE channel, lowered by 6 dB as headroom. audioconvert's own
+ * matrix would lower a stereo game by 10 dB.
+ */
+const DOWNMIX = [
+  [0.5, 0, 0.354, 0.25, 0.354, 0],
+  [0, 0.5, 0.354, 0.25, 0, 0.354],
+]
 
-/** The addon's description of the sound. */
-export function describeAudio({ server, device, bitrateKbps, rateControl, channels }: AudioSettings): NativeAudio {
+/** The addon's description of the sound. Six channels are sent twice: as they are, and as a stereo downmix. */
+export function describeAudio(audio: AudioSettings): NativeAudio {
+  const { server, device, channels } = audio
+  const isSurround = channels === SURROUND_OPUS.channels
+  const capture = [
+    [
+      'pulsesrc client-name=nestri',
+      ...(server === '' ? [] : [`server=${quotedValue(server)}`]),
+      `device=${quotedValue(device)}`,
+      `buffer-time=${CAPTURE_PERIOD_US * 8} latency-time=${CAPTURE_PERIOD_US} provide-clock=false`,
+    ].join(' '),
+    'audioconvert',
+    'audioresample',
+    `audio/x-raw,format=S16LE,rate=${OPUS.clockRate},channels=${channels}${isSurround ? `,channel-mask=${SURROUND_MASK}` : ''}`,
+    'queue max-size-buffers=0 max-size-bytes=0 max-size-time=60000000 leaky=downstream',
+  ]
   return {
-    launch: [
-      [
-        'pulsesrc client-name=nestri',
-        ...(server === '' ? [] : [`server=${quotedValue(server)}`]),
-        `device=${quotedValue(device)}`,
-        `buffer-time=${CAPTURE_PERIOD_US * 8} latency-time=${CAPTURE_PERIOD_US} provide-clock=false`,
-      ].join(' '),
-      'audioconvert',
-      'audioresample',
-      `audio/x-raw,format=S16LE,rate=${OPUS.clockRate},channels=${channels}`,
-      'queue max-size-buffers=0 max-size-bytes=0 max-size-time=60000000 leaky=downstream',
-      [
-        `opusenc audio-type=restricted-lowdelay frame-size=${OPUS_FRAME_MS} bitrate=${bitrateKbps * 1000}`,
-        `bitrate-type=${rateControl === 'cbr' ? 'cbr' : 'constrained-vbr'}`,
-      ].join(' '),
-      `rtpopuspay name=audiopay pt=${OPUS.payloadType} mtu=${MTU_BYTES}`,
-    ].join(' ! '),
+    launch: [...capture, ...(isSurround ? surroundAndDownmix(audio) : []), opusText(audio, 'name=audiopay')].join(
+      ' ! ',
+    ),
     rtpCaps: [
       'application/x-rtp',
       'media=(string)audio',
@@ -227,8 +250,31 @@ export function describeAudio({ server, device, bitrateKbps, rateControl, channe
       `clock-rate=(int)${OPUS.clockRate}`,
       `encoding-params=(string)${OPUS.channels}`,
       `payload=(int)${OPUS.payloadType}`,
+      // webrtcbin turns `a-` fields into SDP attributes. It knows the clock rate of one payload type, so both share it.
+      ...(isSurround ? [`a-${SURROUND_ATTRIBUTE}=(string)"${OPUS.payloadType} ${SURROUND_SSRC}"`] : []),
     ].join(','),
   }
+}
+
+/** A branch that ends in the appsink `surround`, then the start of the stereo branch. */
+function surroundAndDownmix(audio: AudioSettings): string[] {
+  const bitrateKbps = Math.min(audio.bitrateKbps * SURROUND_BITRATE_FACTOR, OPUS_MAX_KBPS)
+  const matrix = DOWNMIX.map((row) => `<${row.map((weight) => `(float)${weight}`).join(',')}>`).join(',')
+  return [
+    'tee name=split',
+    opusText({ ...audio, bitrateKbps }, `ssrc=${SURROUND_SSRC}`),
+    'appsink name=surround async=false split.',
+    `audioconvert mix-matrix="<${matrix}>"`,
+    `audio/x-raw,channels=${OPUS.channels},channel-mask=(bitmask)0x3`,
+  ]
+}
+
+function opusText({ bitrateKbps, rateControl }: AudioSettings, payloaderProperty: string): string {
+  return [
+    `opusenc audio-type=restricted-lowdelay frame-size=${OPUS_FRAME_MS} bitrate=${bitrateKbps * 1000}`,
+    `bitrate-type=${rateControl === 'cbr' ? 'cbr' : 'constrained-vbr'}`,
+    `! rtpopuspay ${payloaderProperty} pt=${OPUS.payloadType} mtu=${MTU_BYTES}`,
+  ].join(' ')
 }
 
 /** From a player's Opus to the sink whose monitor programs record. */

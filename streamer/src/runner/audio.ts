@@ -3,8 +3,8 @@
 // Its socket lies in the run's private folder.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { SOUND_PROGRAMS } from '@nestri/protocol'
+import { dirname, join } from 'node:path'
+import { SOUND_PROGRAMS, SURROUND_OPUS } from '@nestri/protocol'
 import type { SoundServer } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
@@ -70,14 +70,30 @@ export function audioStep(options: AudioOptions): Step {
 type Program = Required<Pick<ChildOptions, 'command' | 'args'>>
 
 function pulseAudio({ folder, channels, microphone }: AudioOptions): Program[] {
-  const configuration = join(folder, 'daemon.conf')
-  writeFileSync(configuration, `default-fragments = 4\ndefault-fragment-size-msec = ${FRAGMENT_MS}\n`)
-  const args = pulseAudioArgs(join(folder, 'pulse.socket'), configuration, channels)
+  if (channels === SURROUND_OPUS.channels) writeFiles(folder, { '.config/pulse/daemon.conf': PULSEAUDIO_SURROUND })
+  const args = pulseAudioArgs(join(folder, 'pulse.socket'), channels)
   return [{ command: 'pulseaudio', args: microphone ? [...args, ...MICROPHONE_MODULES] : args }]
 }
 
+/**
+ * The sink, and programs such as Chromium, take their layout from the server's default. `default-sample-channels` must
+ * stay unset, or PulseAudio replaces the map with one that has no LFE channel.
+ * Stereo stays on the front speakers: copied to the centre, it would reach both sides of the downmix.
+ */
+const PULSEAUDIO_SURROUND = `default-channel-map = front-left,front-right,front-center,lfe,rear-left,rear-right
+remixing-use-all-sink-channels = no
+`
+
+/** Writes configuration files, given by their paths below `folder`. */
+function writeFiles(folder: string, files: Readonly<Record<string, string>>): void {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true, mode: 0o700 })
+    writeFileSync(join(folder, path), text)
+  }
+}
+
 /** Arguments of PulseAudio: nothing of the machine's configuration, no hardware, no session. Pure. */
-function pulseAudioArgs(socket: string, configuration: string, channels: number): string[] {
+function pulseAudioArgs(socket: string, channels: number): string[] {
   const flags = ['--daemonize=no', '--use-pid-file=no', '--exit-idle-time=-1', '--disallow-exit', '--realtime=no']
   const quiet = ['--high-priority=no', '--log-target=stderr', '--log-level=error', '--disable-shm=no']
   const format = `rate=${RATE_HZ} channels=${channels} format=s16le`
@@ -99,11 +115,7 @@ const MICROPHONE_MODULES: readonly string[] = [
 
 function pipeWire({ folder, channels, microphone }: AudioOptions): Program[] {
   const configuration = pipeWireConfiguration(channels) + (microphone ? PIPEWIRE_MICROPHONE : '')
-  const files: Record<string, string> = { 'pipewire/pipewire.conf.d': configuration, ...NO_HARDWARE }
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(join(folder, path), { recursive: true, mode: 0o700 })
-    writeFileSync(join(folder, path, path.endsWith('.lua.d') ? '80-nestri.lua' : 'nestri.conf'), text)
-  }
+  writeFiles(folder, { 'pipewire/pipewire.conf.d/nestri.conf': configuration, ...NO_HARDWARE })
   // The server, what connects streams to the sink, and what speaks PulseAudio's protocol.
   const [server = '', ...others] = SOUND_PROGRAMS.pipewire.filter((program) => program !== 'pactl')
   const socket = join(folder, 'pipewire-0')
@@ -114,12 +126,12 @@ function pipeWire({ folder, channels, microphone }: AudioOptions): Program[] {
 
 /** WirePlumber links streams and sink here and nothing else: it looks for no device and needs no D-Bus. 0.4 reads the first two. */
 const NO_HARDWARE: Readonly<Record<string, string>> = {
-  'wireplumber/main.lua.d': `${disabled('alsa_monitor', 'v4l2_monitor', 'libcamera_monitor', 'stream_defaults')}
+  'wireplumber/main.lua.d/80-nestri.lua': `${disabled('alsa_monitor', 'v4l2_monitor', 'libcamera_monitor', 'stream_defaults')}
 default_access.properties["enable-flatpak-portal"] = false
 device_defaults.properties["use-persistent-storage"] = false
 `,
-  'wireplumber/bluetooth.lua.d': disabled('bluez_monitor', 'bluez_midi_monitor'),
-  'wireplumber/wireplumber.conf.d': `wireplumber.profiles = {
+  'wireplumber/bluetooth.lua.d/80-nestri.lua': disabled('bluez_monitor', 'bluez_midi_monitor'),
+  'wireplumber/wireplumber.conf.d/nestri.conf': `wireplumber.profiles = {
   main = {
     hardware.audio = disabled
     hardware.bluetooth = disabled
@@ -162,7 +174,7 @@ const PIPEWIRE_MICROPHONE = `context.modules = [
 /** A fragment for PipeWire's configuration: the sink, and a quantum of 10 ms. Pure. */
 function pipeWireConfiguration(channels: number): string {
   const quantum = (RATE_HZ * FRAGMENT_MS) / 1000
-  const positions = channels === 1 ? '[ MONO ]' : '[ FL FR ]'
+  const positions = channels === 1 ? 'MONO' : ['FL', 'FR', 'FC', 'LFE', 'RL', 'RR'].slice(0, channels).join(' ')
   return `context.properties = {
   support.dbus = false
   default.clock.rate = ${RATE_HZ}
@@ -175,7 +187,7 @@ context.objects = [
       factory.name = support.null-audio-sink
       node.name = ${SINK}
       media.class = Audio/Sink
-      audio.position = ${positions}
+      audio.position = [ ${positions} ]
       monitor.channel-volumes = true
       priority.session = 2000
     }
