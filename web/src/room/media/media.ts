@@ -15,6 +15,7 @@ import {
   type RelayToViewer,
 } from '@nestri/protocol'
 import { hasDataChannels, refusedVideoCodec, withStereo } from './sdp.ts'
+import { surroundEdit } from './surround.ts'
 
 export type Offer = Extract<RelayToViewer, { type: 'offer' }>
 
@@ -90,10 +91,11 @@ export class MediaConnection {
 
   /** Applies an offer and returns the answer. Offers are applied one after the other by the caller. */
   async answer(offer: Offer): Promise<Answered> {
-    await this.pc.setRemoteDescription({ type: 'offer', sdp: offer.sdp })
+    const edit = await surroundEdit(offer.sdp)
+    await this.pc.setRemoteDescription({ type: 'offer', sdp: edit(offer.sdp) })
     if (this.#options.player && hasDataChannels(offer.sdp)) this.#openChannels(offer.echoStreamId)
     const answer = await this.pc.createAnswer()
-    const sdp = withStereo(answer.sdp ?? '')
+    const sdp = edit(withStereo(answer.sdp ?? ''))
     const refusedCodec = refusedVideoCodec(offer.sdp, sdp)
     if (refusedCodec !== undefined) return { refusedCodec }
     await this.pc.setLocalDescription({ type: 'answer', sdp })
