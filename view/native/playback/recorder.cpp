@@ -16,8 +16,12 @@ Result<void> Recorder::start(const Recording& recording, OnError onError) {
   const std::string source = " appsrc is-live=true format=time max-bytes=100000000 leaky-type=upstream name=";
   std::string text = "matroskamux name=mux ! filesink name=file async=false" + source +
                      "video caps=" + recording.launch + " ! mux.video_0";
+  // As SURROUND_OPUS in packages/protocol/src/media/surround.ts.
+  const char* layout = recording.isSurround ? "channel-mapping-family=1,channels=6,stream-count=4,coupled-count=2,"
+                                              "channel-mapping=(int)<0,4,1,2,3,5>"
+                                            : "channel-mapping-family=0,channels=2";
   if (recording.hasSound)
-    text += source + "audio caps=audio/x-opus,channel-mapping-family=0,channels=2,rate=48000 ! mux.audio_0";
+    text += source + "audio caps=\"audio/x-opus,rate=48000," + layout + "\" ! mux.audio_0";
   if (auto parsed = pipeline_.parse(text, std::move(onError)); !parsed)
     return parsed;
   g_object_set(elementOf(pipeline_.get(), "file").get(), "location", recording.path.c_str(), nullptr);

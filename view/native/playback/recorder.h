@@ -11,6 +11,7 @@ struct Recording {
   /// gst-launch text that begins with the caps of the frames.
   std::string launch;
   bool hasSound = false;
+  bool isSurround = false;
 };
 
 class Recorder {

@@ -7,7 +7,9 @@ namespace nestri::view {
 namespace {
 
 constexpr int kRateHz = 48'000;
-constexpr uint32_t kBytesPerMs = kRateHz / 1000 * 4;
+constexpr int kSurroundChannels = 6;
+/// Of one channel, like the limits below.
+constexpr uint32_t kBytesPerMs = kRateHz / 1000 * 2;
 /// If so much has waited all through kWatchedPackets, one of them is left out.
 constexpr uint32_t kSpareBytes = 20 * kBytesPerMs;
 constexpr int kWatchedPackets = 100;
@@ -16,19 +18,37 @@ constexpr uint32_t kMostQueuedBytes = 120 * kBytesPerMs;
 }  // namespace
 
 Result<void> Speaker::open() {
-  const SDL_AudioSpec wanted{.freq = kRateHz, .format = AUDIO_S16LSB, .channels = 2, .samples = 512};
-  if (SDL_InitSubSystem(SDL_INIT_AUDIO) == 0)
-    device_ = SDL_OpenAudioDevice(nullptr, SDL_FALSE, &wanted, nullptr, 0);
+  if (SDL_InitSubSystem(SDL_INIT_AUDIO) != 0)
+    return fail("ERR_SOUND", SDL_GetError());
+  return openDevice(2);
+}
+
+Result<void> Speaker::openDevice(int channels) {
+  channels_ = channels;
+  const SDL_AudioSpec wanted{
+      .freq = kRateHz, .format = AUDIO_S16LSB, .channels = static_cast<Uint8>(channels), .samples = 512};
+  // Closed first, because a card without a sound server can be opened only once.
+  SDL_CloseAudioDevice(device_);
+  device_ = SDL_OpenAudioDevice(nullptr, SDL_FALSE, &wanted, nullptr, 0);
   if (device_ == 0)
     return fail("ERR_SOUND", SDL_GetError());
   SDL_PauseAudioDevice(device_, SDL_FALSE);
   return {};
 }
 
-void Speaker::play(Bytes samples) {
+bool Speaker::hasSurround() {
+  if (const char* channels = SDL_getenv("SDL_AUDIO_CHANNELS"))
+    return SDL_atoi(channels) >= kSurroundChannels;
+  SDL_AudioSpec device{};
+  return SDL_GetDefaultAudioInfo(nullptr, &device, SDL_FALSE) == 0 && device.channels >= kSurroundChannels;
+}
+
+void Speaker::play(Bytes samples, int channels) {
+  if (channels != channels_ && !openDevice(channels))
+    return;
   if (device_ == 0 || isMuted)
     return;
-  const uint32_t waiting = SDL_GetQueuedAudioSize(device_);
+  const uint32_t waiting = SDL_GetQueuedAudioSize(device_) / static_cast<uint32_t>(channels);
   if (waiting > kMostQueuedBytes)
     SDL_ClearQueuedAudio(device_);
   leastBytes_ = std::min(leastBytes_, waiting);

@@ -12,12 +12,17 @@ namespace nestri::view {
 class Speaker {
  public:
   Result<void> open();
-  /// 48 kHz, stereo, 16 bits. One thread at a time.
-  void play(Bytes samples);
+  /// Whether the default device has speakers for 5.1. SDL_AUDIO_CHANNELS overrides what the sound server reports.
+  static bool hasSurround();
+  /// 48 kHz, 16 bits, stereo or 5.1; the device is reopened if that changes. One thread at a time.
+  void play(Bytes samples, int channels);
   std::atomic<bool> isMuted{false};
 
  private:
+  Result<void> openDevice(int channels);
+
   SDL_AudioDeviceID device_ = 0;
+  int channels_ = 0;
   /// The least that has waited, of so many packets.
   uint32_t leastBytes_ = 0;
   int packets_ = 0;

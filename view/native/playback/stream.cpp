@@ -43,10 +43,10 @@ Connection::Outlets Stream::outletsOf(int number) {
     if (number == audibleConnection_ && recorder_)
       recorder_->addOpus(packet, monotonicNs());
   };
-  const auto sound = [this, number](Bytes samples) {
+  const auto sound = [this, number](Bytes samples, int channels) {
     const std::scoped_lock lock(mutex_);
     if (number == audibleConnection_)
-      outlets_.onSound(samples);
+      outlets_.onSound(samples, channels);
   };
   return {events, frame, slices, opus, sound, outlets_.onMessage};
 }

@@ -14,7 +14,7 @@ class Stream {
   struct Outlets {
     Events events;
     OnSample onDecodedFrame;
-    std::function<void(Bytes)> onSound;
+    std::function<void(Bytes, int channels)> onSound;
     std::function<void(Bytes)> onMessage;
   };
 

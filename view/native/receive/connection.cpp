@@ -146,14 +146,19 @@ void Connection::openChannels() {
 }
 
 void Connection::onSoundTrack(GstPad* pad) {
+  const int channels = offer_.isSurround ? 6 : 2;
+  // GStreamer's default order for six channels is also SDL's.
   const std::string text =
-      "rtpopusdepay name=opus ! opusdec plc=true ! audioconvert ! audio/x-raw,format=S16LE,rate=48000,channels=2";
+      "rtpopusdepay name=opus ! opusdec plc=true ! audioconvert ! audio/x-raw,format=S16LE,rate=48000,channels=" +
+      std::to_string(channels);
   GError* raw = nullptr;
   GstElement* bin =
       gst_parse_bin_from_description_full((text + kOutlet).c_str(), TRUE, nullptr, GST_PARSE_FLAG_FATAL_ERRORS, &raw);
   if (const ErrorPtr error{raw})
     return outlets_.events("network-error", error->message);
-  listenTo(bin, [this](SamplePtr sample) { withBytes(gst_sample_get_buffer(sample.get()), outlets_.onSound); });
+  listenTo(bin, [this, channels](SamplePtr sample) {
+    withBytes(gst_sample_get_buffer(sample.get()), [&](Bytes samples) { outlets_.onSound(samples, channels); });
+  });
   const auto probe = [](GstPad*, GstPadProbeInfo* info, gpointer self) {
     static_cast<Connection*>(self)->outlets_.onOpus(GST_PAD_PROBE_INFO_BUFFER(info));
     return GST_PAD_PROBE_OK;

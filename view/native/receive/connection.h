@@ -16,6 +16,8 @@ struct Offer {
   std::vector<std::string> iceServers;
   VideoTrack video;
   bool hasInput = false;
+  /// Whether the sound is 5.1.
+  bool isSurround = false;
   /// -1 = there is none.
   int echoStreamId = -1;
 };
@@ -30,8 +32,8 @@ class Connection {
     /// The beginning of such a frame, while the rest is on its way.
     std::function<void(Bytes, FrameInfo)> onSlices;
     std::function<void(GstBuffer*)> onOpus;
-    /// 48 kHz, stereo, 16 bits.
-    std::function<void(Bytes)> onSound;
+    /// 48 kHz, 16 bits, stereo or 5.1.
+    std::function<void(Bytes, int channels)> onSound;
     /// What comes on the room's echo channel.
     std::function<void(Bytes)> onMessage;
   };
