@@ -6,7 +6,7 @@ import { waitFor } from '@nestri/runtime'
 import { type Browser, chromium, type Page, type ViewportSize } from 'playwright-core'
 // The newest playwright-core speaks to the newest Firefox alone: this one knows Debian's, which is up to a year older.
 import { firefox } from 'playwright-esr'
-import { CHROMIUM, FIREFOX, VERBOSE } from './config.ts'
+import { baseEnv, CHROMIUM, FIREFOX, VERBOSE } from './config.ts'
 import { watchPauses } from './frames.ts'
 import type { Relay } from './programs.ts'
 
@@ -44,12 +44,17 @@ const FIREFOX_PREFERENCES: Preferences = {
  * Starts a headless Firefox as people have it, over WebDriver BiDi. What it needs for H.264 is a plugin that it would
  * download: rooms for it send VP8.
  * @param preferences what its user has set in about:config
+ * @param env variables in addition to the base environment
  */
-export async function openFirefox(preferences: Preferences = {}): Promise<Browser> {
+export async function openFirefox(
+  preferences: Preferences = {},
+  env: Readonly<Record<string, string>> = {},
+): Promise<Browser> {
   const browser = await firefox.launch({
     channel: 'moz-firefox',
     executablePath: FIREFOX,
     headless: true,
+    env: { ...baseEnv(), ...env },
     firefoxUserPrefs: { ...FIREFOX_PREFERENCES, ...preferences },
   })
   return browser as Browser
