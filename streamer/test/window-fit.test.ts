@@ -82,6 +82,8 @@ for (const kind of await desktopKinds()) {
 
   test(`${name}: a fixed window that is too large is captured whole, and clicks reach its corners`, async () => {
     await using desktop = await openDesktop(kind)
+    // A launcher follows the desktop as it grows, and must not keep it large.
+    await (await openWindow(desktop, 'resizable', 300, 200)).says(new RegExp(`^size ${WIDTH}x${HEIGHT}$`))
     const game = await openWindow(desktop, 'fixed', 1200, 720)
     await captures(desktop, 1200, 720)
     await hits(game, [3, 3], () => desktop.click(2, 2))
@@ -103,6 +105,13 @@ for (const kind of await desktopKinds()) {
     await hits(game, [1, 100], press)
     desktop.play({ type: 'relative', dx: -100, dy: 0 })
     await hits(game, [1, 100], press)
+  })
+
+  test(`${name}: a resizable window that insists on its size gets it, and is captured whole`, async () => {
+    await using desktop = await openDesktop(kind)
+    const game = await openWindow(desktop, 'stubborn', 1000, 600)
+    await captures(desktop, 1000, 600)
+    await hits(game, [996, 596], () => desktop.click(WIDTH - 3, HEIGHT - 3))
   })
 
   test(`${name}: a game that minimizes itself comes back and gets input`, async () => {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A game window for tests: grey, with a red, green, blue and yellow corner. It prints its size, each click and each
-// key, and minimizes itself at the key M.
+// key, and minimizes itself at the key M. A `stubborn` window is resizable, but always asks for its own size again.
 //
-//   nestri-x11-window fixed|resizable|dialog WIDTH HEIGHT
+//   nestri-x11-window fixed|resizable|stubborn|dialog WIDTH HEIGHT
 #include <X11/Xatom.h>
 #include <X11/Xlib.h>
 #include <X11/Xutil.h>
@@ -33,7 +33,8 @@ Window openWindow(Display* display, std::string_view kind, int widthPx, int heig
   XChangeProperty(display, window, XInternAtom(display, "_NET_WM_WINDOW_TYPE", 0), XA_ATOM, 32, PropModeReplace,
                   reinterpret_cast<const unsigned char*>(&type), 1);
   XStoreName(display, window, "nestri-x11-window");
-  XSelectInput(display, window, ExposureMask | ButtonPressMask | KeyPressMask | PropertyChangeMask);
+  XSelectInput(display, window,
+               ExposureMask | StructureNotifyMask | ButtonPressMask | KeyPressMask | PropertyChangeMask);
   XMapWindow(display, window);
   return window;
 }
@@ -77,16 +78,21 @@ void printState(Display* display, Window window, Atom state) {
 int main(int argc, char** argv) {
   Display* display = argc == 4 ? XOpenDisplay(nullptr) : nullptr;
   if (display == nullptr) {
-    std::fputs("usage: DISPLAY=:N nestri-x11-window fixed|resizable|dialog WIDTH HEIGHT\n", stderr);
+    std::fputs("usage: DISPLAY=:N nestri-x11-window fixed|resizable|stubborn|dialog WIDTH HEIGHT\n", stderr);
     return 2;
   }
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
-  const Window window = openWindow(display, argv[1], std::atoi(argv[2]), std::atoi(argv[3]));
+  const std::string_view kind = argv[1];
+  const int widthPx = std::atoi(argv[2]);
+  const int heightPx = std::atoi(argv[3]);
+  const Window window = openWindow(display, kind, widthPx, heightPx);
   const Atom state = XInternAtom(display, "WM_STATE", 0);
   for (XEvent event;;) {
     XNextEvent(display, &event);
     if (event.type == Expose && event.xexpose.count == 0)
       draw(display, window);
+    else if (event.type == ConfigureNotify && kind == "stubborn" && event.xconfigure.width != widthPx)
+      XResizeWindow(display, window, widthPx, heightPx);
     else if (event.type == ButtonPress)
       std::printf("click %d %d\n", event.xbutton.x, event.xbutton.y);
     else if (event.type == KeyPress)

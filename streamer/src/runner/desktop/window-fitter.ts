@@ -8,6 +8,7 @@ import { messageOf, pause } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Viewport } from '../../addon/options.ts'
 import type { SharedScreen } from '../../stream/shared-screen.ts'
+import { StubbornWindows } from './stubborn-windows.ts'
 import type { WaylandDesktop, WaylandWindow } from './wayland-client.ts'
 import {
   desktopSize,
@@ -25,7 +26,7 @@ import { changeWindow, readPointer, readWindows, rectOf, warpPointer, watchWindo
 
 /** Windows change in bursts; this is also how often the pointer is checked while a viewport is shown. */
 const STEP_MS = 50
-/** A request that a window has just undone is not repeated within this time, or the two would take turns for ever. */
+/** A request that has had no lasting effect is repeated after this time. */
 const REPEAT_MS = 1_000
 
 export interface WindowFitterOptions {
@@ -46,6 +47,8 @@ export class WindowFitter implements Disposable {
   readonly #unwatch: () => void
   /** When each request was last made. */
   readonly #requests = new Map<string, number>()
+  readonly #stubborn = new StubbornWindows()
+  #retry: NodeJS.Timeout | undefined
   #changed: PromiseWithResolvers<void> = Promise.withResolvers()
   #isStale = true
   #oversized: Oversized = new Map()
@@ -64,6 +67,7 @@ export class WindowFitter implements Disposable {
   [Symbol.dispose](): void {
     this.#stopping.abort()
     this.#changed.resolve()
+    clearTimeout(this.#retry)
     this.#unwatch()
     this.#options.screen.update({ viewport: null })
   }
@@ -97,9 +101,10 @@ export class WindowFitter implements Disposable {
     this.#changed = Promise.withResolvers()
     // In this order, so that each X11 window in the compositor's list is also in the second one.
     const listed = await wayland?.windowStates()
-    const [windows, root] = await Promise.all([readWindows(x11), rectOf(x11, x11.root)])
+    const [found, root] = await Promise.all([readWindows(x11), rectOf(x11, x11.root)])
     if (root === undefined || this.#stopping.signal.aborted) return
     const desktop = { widthPx: root.widthPx, heightPx: root.heightPx }
+    const windows = this.#stubborn.asFixed(found, screen.framing.size)
     const managed = windows.filter(({ role }) => role !== 'popup')
     const isAbandoned = this.#windowCount > 0 && withoutHelpers(windows).length === 0
     this.#windowCount = withoutHelpers(windows).length
@@ -107,9 +112,11 @@ export class WindowFitter implements Disposable {
     const actions = fitWindows(windows, desktop).filter((action) => this.#isDue(action, desktop))
     const minimized = listed === undefined ? lastMinimized(withoutHelpers(managed)) : undefined
     if (minimized !== undefined) actions.push({ kind: 'restore', window: minimized.id })
-    for (const action of actions) await changeWindow(x11, action)
+    for (const action of actions) {
+      if (action.kind !== 'resize' || this.#stubborn.mayResize(action.window, desktop)) await changeWindow(x11, action)
+    }
     if (listed !== undefined) await this.#fitWayland(listed, managed)
-    // The viewport waits for the result, so that a window is not zoomed in just before it is maximized.
+    // The viewport waits for the result, so that a window is not zoomed in just before it is resized.
     if (actions.length > 0) return this.#onChange()
     // The position of a Wayland program's window is not known.
     const hasWaylandWindow = listed !== undefined && listed.length > managed.length
@@ -149,13 +156,16 @@ export class WindowFitter implements Disposable {
     }
   }
 
+  /** Whether a request may be made now. Either way, the windows are read again when it may be repeated. */
   #isDue(...request: readonly unknown[]): boolean {
     const nowMs = performance.now()
     for (const [old, atMs] of this.#requests) if (nowMs - atMs > REPEAT_MS) this.#requests.delete(old)
     const key = JSON.stringify(request)
-    if (this.#requests.has(key)) return false
-    this.#requests.set(key, nowMs)
-    return true
+    const isDue = !this.#requests.has(key)
+    if (isDue) this.#requests.set(key, nowMs)
+    clearTimeout(this.#retry)
+    this.#retry = setTimeout(() => this.#onChange(), REPEAT_MS + STEP_MS).unref()
+    return isDue
   }
 
   /** A captured mouse moves the pointer by distances, and so could take it out of sight. */

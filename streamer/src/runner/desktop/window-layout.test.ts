@@ -45,8 +45,10 @@ test('a fixed window that becomes full screen at its own size keeps the desktop 
   assert.equal(findOversized([resizable(rect(0, 0, 2000, 1124), { isFullscreen: true })], DESKTOP, before).size, 0)
 })
 
-test('a resizable main window is maximized, and no longer once it has become fixed', () => {
-  assert.deepEqual(fitWindows([resizable(rect(0, -40, 1280, 800))], DESKTOP), [{ kind: 'maximize', window: 1 }])
+test('a resizable main window gets the size of the desktop, and a fixed one does not stay maximized', () => {
+  assert.deepEqual(fitWindows([resizable(rect(0, -40, 1280, 800))], DESKTOP), [
+    { kind: 'resize', window: 1, rect: rect(0, 0, 1280, 720) },
+  ])
   assert.deepEqual(fitWindows([fixed(rect(0, 0, 640, 480), { isMaximized: true })], DESKTOP), [
     { kind: 'unmaximize', window: 1 },
   ])
@@ -54,10 +56,10 @@ test('a resizable main window is maximized, and no longer once it has become fix
 
 test('a window that reaches beyond the desktop is centred, and shrunk if it allows that', () => {
   assert.deepEqual(fitWindows([fixed(rect(900, -24, 640, 480))], DESKTOP), [
-    { kind: 'place', window: 1, rect: rect(320, 120, 640, 480) },
+    { kind: 'move', window: 1, rect: rect(320, 120, 640, 480) },
   ])
   assert.deepEqual(fitWindows([resizable(rect(0, 0, 400, 900), { role: 'dialog' })], DESKTOP), [
-    { kind: 'place', window: 1, rect: rect(440, 0, 400, 720) },
+    { kind: 'resize', window: 1, rect: rect(440, 0, 400, 720) },
   ])
 })
 
@@ -88,6 +90,12 @@ test("neither a dialog nor a game's second window is zoomed in", () => {
   const small = rect(500, 300, 300, 200)
   assert.equal(viewportOf([fixed(small, { role: 'dialog' })], DESKTOP), null)
   assert.equal(viewportOf([resizable(rect(0, 0, 1280, 720)), fixed(small, { id: 2 })], DESKTOP), null)
+})
+
+test('a window of the full height is centred and not scaled', () => {
+  const game = fixed(rect(0, 0, 960, 720))
+  assert.deepEqual(fitWindows([game], DESKTOP), [{ kind: 'move', window: 1, rect: rect(160, 0, 960, 720) }])
+  assert.equal(viewportOf([game], DESKTOP), null)
 })
 
 test('a full-screen window has no viewport, whatever size it reports', () => {

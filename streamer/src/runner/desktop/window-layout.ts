@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides how a game's windows fill the stream: how large the desktop must be, which windows are maximized, moved or
+// Decides how a game's windows fill the stream: how large the desktop must be, which windows are resized, moved or
 // restored, and which part of the desktop is shown (ADR 17). Pure.
 
 import { isDeepStrictEqual } from 'node:util'
@@ -10,6 +10,8 @@ import type { Viewport } from '../../addon/options.ts'
 const MIN_WINDOW_PX = 16
 /** Limits the zoom for tiny windows. */
 const MIN_VIEWPORT_PX = 160
+/** A smaller zoom is not worth the CPU time and the blur of scaling. */
+const MIN_ZOOM = 1.05
 /** A popup at the origin and at least this large is the full-screen window of an old game. */
 const SMALLEST_MODE: Resolution = { widthPx: 320, heightPx: 200 }
 
@@ -37,8 +39,8 @@ export interface DesktopWindow {
 }
 
 export type WindowAction =
-  | { kind: 'maximize' | 'unmaximize' | 'restore'; window: number }
-  | { kind: 'place'; window: number; rect: Rect }
+  | { kind: 'unmaximize' | 'restore'; window: number }
+  | { kind: 'move' | 'resize'; window: number; rect: Rect }
 
 /** The size that each window needs, for those that do not fit into the stream's size. */
 export type Oversized = ReadonlyMap<number, Resolution>
@@ -76,19 +78,20 @@ export function fitWindows(windows: readonly DesktopWindow[], desktop: Resolutio
     .flatMap((window) => fitWindow(window, desktop))
 }
 
+/** A window is resized, not maximized: SDL draws at the wrong size if a game's own resize request is refused. */
 function fitWindow(window: DesktopWindow, desktop: Resolution): WindowAction[] {
   const { id, role, rect, min, max, isMaximized } = window
-  const canFill = fitsInto(desktop, max) && !isDeepStrictEqual(min, max)
   if (isMaximized) return fitsInto(desktop, max) ? [] : [{ kind: 'unmaximize', window: id }]
-  if (role === 'main' && canFill) return [{ kind: 'maximize', window: id }]
   const side = (key: keyof Resolution): number =>
     Math.max(min[key], Math.min(desktop[key], role === 'main' ? max[key] : rect[key]))
   const [widthPx, heightPx] = [side('widthPx'), side('heightPx')]
-  const isWhole = isDeepStrictEqual(clip(rect, desktop), rect)
-  if (isWhole && widthPx === rect.widthPx && heightPx === rect.heightPx) return []
   const [x, y] = [Math.floor((desktop.widthPx - widthPx) / 2), Math.floor((desktop.heightPx - heightPx) / 2)]
   const centred = { x, y, widthPx, heightPx }
-  return isDeepStrictEqual(centred, rect) ? [] : [{ kind: 'place', window: id, rect: centred }]
+  if (widthPx !== rect.widthPx || heightPx !== rect.heightPx) return [{ kind: 'resize', window: id, rect: centred }]
+  const isWhole = isDeepStrictEqual(clip(rect, desktop), rect)
+  // A large main window gets no viewport that would centre it.
+  const mayStay = isWhole && (role !== 'main' || gainsByZoom(rect, desktop))
+  return mayStay || isDeepStrictEqual(centred, rect) ? [] : [{ kind: 'move', window: id, rect: centred }]
 }
 
 /** The newest minimized window, if no other one is shown. */
@@ -116,11 +119,15 @@ export function viewportOf(windows: readonly DesktopWindow[], desktop: Resolutio
   if (rects.length === 0) return null
   const [x, widthPx] = span(rects, 'x', 'widthPx', desktop)
   const [y, heightPx] = span(rects, 'y', 'heightPx', desktop)
-  return fitsInto(desktop, { widthPx, heightPx }) ? null : { x, y, widthPx, heightPx, desktop }
+  return gainsByZoom({ widthPx, heightPx }, desktop) ? { x, y, widthPx, heightPx, desktop } : null
 }
 
 export function fitsInto(inner: Resolution, outer: Resolution): boolean {
   return inner.widthPx <= outer.widthPx && inner.heightPx <= outer.heightPx
+}
+
+function gainsByZoom({ widthPx, heightPx }: Resolution, desktop: Resolution): boolean {
+  return Math.min(desktop.widthPx / widthPx, desktop.heightPx / heightPx) >= MIN_ZOOM
 }
 
 function shownOf(windows: readonly DesktopWindow[]): DesktopWindow[] {

@@ -18,6 +18,7 @@ const MASK = { structure: 1 << 17, substructure: 1 << 19, redirect: 1 << 20, pro
 const HINT = { minSize: 1 << 4, maxSize: 1 << 5 } as const
 /** EWMH's source of a request that is made on the user's behalf. */
 const PAGER = 2
+const REMOVE_STATE = 0
 const MAXIMIZED = ['_NET_WM_STATE_MAXIMIZED_VERT', '_NET_WM_STATE_MAXIMIZED_HORZ']
 /** Other properties, such as titles with a frame counter, do not affect the layout. */
 const WATCHED = ['WM_STATE', 'WM_NORMAL_HINTS', 'WM_TRANSIENT_FOR', '_NET_WM_STATE', '_NET_WM_WINDOW_TYPE']
@@ -140,12 +141,12 @@ export async function changeWindow(x11: X11Connection, action: WindowAction): Pr
   switch (action.kind) {
     case 'restore':
       return await sendClientMessage(x11, 'manager', { window, type: '_NET_ACTIVE_WINDOW', data: [PAGER] })
-    case 'maximize':
     case 'unmaximize': {
-      const data = [action.kind === 'maximize' ? 1 : 0, ...(await atomsOf(x11, MAXIMIZED)), PAGER]
+      const data = [REMOVE_STATE, ...(await atomsOf(x11, MAXIMIZED)), PAGER]
       return await sendClientMessage(x11, 'manager', { window, type: '_NET_WM_STATE', data })
     }
-    case 'place': {
+    case 'move':
+    case 'resize': {
       const { x, y, widthPx, heightPx } = action.rect
       // The mask names the four values that follow.
       return x11.send(OPCODE.configureWindow, words(window, 0b1111, x, y, widthPx, heightPx))
