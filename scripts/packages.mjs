@@ -131,6 +131,7 @@ export const testPackages = {
   bubblewrap: "the sandbox of Steam's games, in which gamepads must work",
   'dbus-daemon': 'the session bus of game launchers',
   'dbus-bin': 'calls that bus',
+  'libudev-dev': 'compiles a program that finds them through udev',
   gxmessage: 'a program of GTK that takes text',
   xterm: 'one without any toolkit',
   xdotool: 'presses keys and moves the mouse in the window of `nestri view`',

@@ -72,7 +72,7 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const chosen = parts.desktop ? await chooseDesktop(settings, env, log) : { kinds: [] }
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
-  const gamepads = openGamepads(folder.path)
+  const gamepads = stack.use(openGamepads(folder.path))
   const launch = parts.game ? stack.use(await launchOf({ ...options, gamepads, chosen }, mark, log)) : undefined
   const made = { ...options, onChange, chosen, gamepads, launch, homeLost: home.lost }
   const steps = makeSteps(made, reporter, mark, log).filter(({ id }) => id === 'streamer' || parts[id])
