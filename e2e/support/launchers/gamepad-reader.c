@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints its own word size, the name of the first gamepad, and each button event of that gamepad.
+// Waits for the first gamepad in /dev/input and in sysfs. Prints its own word size, the gamepad's name and its button events.
 
 #include <fcntl.h>
 #include <linux/input.h>
@@ -13,6 +13,7 @@ int main(void) {
   while ((gamepad = open("/dev/input/event0", O_RDONLY)) < 0) usleep(100000);
   char name[64] = "";
   if (ioctl(gamepad, EVIOCGNAME(sizeof name), name) < 0) perror("EVIOCGNAME");
+  while (access("/sys/class/input/event0/device/name", R_OK) < 0) usleep(100000);
   printf("%zu bits: %s\n", 8 * sizeof(long), name);
   struct input_event event;
   while (read(gamepad, &event, sizeof event) == sizeof event) {

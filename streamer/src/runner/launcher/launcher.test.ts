@@ -2,7 +2,18 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
@@ -59,6 +70,17 @@ test("the sandbox gets the room's folders in addition to those that its owner sh
   await using launch = await prepareLaunch({ ...room, gamepadEnv: { NESTRI_PADS: '/run/input' } })
   const env = launch.env({ PRESSURE_VESSEL_FILESYSTEMS_RW: '/mods:/games' })
   assert.equal(env['PRESSURE_VESSEL_FILESYSTEMS_RW'], `/mods:/games:/run/input:${room.folder}`)
+})
+
+test('the sandbox also gets the folder that a linked preload library is really in', async (t) => {
+  const room = aRoom(t, {})
+  const pads = join(room.folder, 'input')
+  write(join(room.folder, 'built', 'pads.so'), '')
+  mkdirSync(join(pads, 'lib', 'lib32'), { recursive: true })
+  symlinkSync(join(room.folder, 'built', 'pads.so'), join(pads, 'lib', 'lib32', 'pads.so'))
+  const gamepadEnv = { NESTRI_PADS: pads, LD_PRELOAD: `${pads}/lib/$LIB/pads.so` }
+  await using launch = await prepareLaunch({ ...room, gamepadEnv })
+  assert.equal(launch.env({})['PRESSURE_VESSEL_FILESYSTEMS_RO'], realpathSync(join(room.folder, 'built')))
 })
 
 test('a launcher has a bus that comes back after a crash and ends with the room', async (t) => {

@@ -22,10 +22,11 @@ export interface SharedFolders {
  */
 export function sharedFolders(gamepads: Variables, others: readonly string[]): SharedFolders {
   const { NESTRI_PADS: pads = '', LD_PRELOAD: preload } = gamepads
+  // The preload library is in the gamepads' folder, but only as links if that is mounted with noexec.
   const links = preload?.split('/$LIB')[0]
   return {
     writable: [pads, ...others].filter((folder) => folder !== ''),
-    readOnly: links === undefined ? [] : [links, ...linkedFolders(links)],
+    readOnly: links === undefined ? [] : [...linkedFolders(links)],
   }
 }
 
