@@ -8,7 +8,7 @@
 namespace nestri::view {
 namespace {
 
-constexpr int kInterfaceVersion = 2;
+constexpr int kInterfaceVersion = 3;
 using Call = const Napi::CallbackInfo&;
 
 /// A process has one, which is never destroyed: a decoder that hangs may call into it at any time.
@@ -65,6 +65,7 @@ Offer toOffer(const Fields& from) {
                         .captureTimeId = from.number("captureTimeId"),
                         .transportSeqId = from.number("transportSeqId")},
               .hasInput = from.flag("hasInput"),
+              .isSurround = from.flag("isSurround"),
               .echoStreamId = from.number("echoStreamId")};
   const auto servers = from.object.Get("iceServers").As<Napi::Array>();
   for (uint32_t i = 0; i < servers.Length(); ++i)
@@ -134,6 +135,7 @@ void defineWindow(Napi::Object exports, View* view) {
     view->window.setSurface(
         {from.text("title"), from.flag("fullscreen"), {from.text("notice"), from.text("note"), from.text("table")}});
   });
+  define(exports, "hasSurround", [](Call call) { return Napi::Boolean::New(call.Env(), Speaker::hasSurround()); });
   define(exports, "setInput", [view](Call call) { view->window.setRules(toRules(Fields(call))); });
   define(exports, "setClipboard", [view](Call call) { view->window.setClipboard(call[0].ToString()); });
   define(exports, "clipboard", [view](Call call) {
@@ -177,7 +179,7 @@ void defineStream(Napi::Object exports, View* view) {
   });
   define(exports, "record", [view](Call call) {
     const Fields from(call);
-    const Recording recording{from.text("path"), from.text("launch"), from.flag("hasSound")};
+    const Recording recording{from.text("path"), from.text("launch"), from.flag("hasSound"), from.flag("isSurround")};
     return view->later(call, [view, recording] { return view->stream.record(recording); });
   });
   define(exports, "setLossTimeout", [view](Call call) { view->stream.setLossTimeout(call[0].ToNumber()); });

@@ -26,6 +26,8 @@ export interface NativeOffer {
   /** Of packets that are sent again; 0 = there is none. */
   resentSsrc: number
   hasInput: boolean
+  /** Whether the sound is 5.1. */
+  isSurround: boolean
   /** -1 = there is none. */
   echoStreamId: number
   captureTimeId: number
@@ -56,6 +58,8 @@ export interface WindowAddon {
   /** Says what draws the window. All that follows needs it. */
   open: (request: WindowRequest, onEvent: (type: NativeEvent, bytes: Buffer) => void) => Promise<string>
   setSurface: (surface: Surface) => void
+  /** Whether the default audio device has speakers for 5.1. */
+  hasSurround: () => boolean
   setInput: (rules: InputRules) => void
   setClipboard: (text: string) => void
   clipboard: () => Promise<string>
@@ -66,7 +70,7 @@ export interface WindowAddon {
   connect: (offer: NativeOffer) => Promise<string>
   /** Ends connections, decoder and recording. */
   disconnect: () => Promise<void>
-  record: (recording: { path: string; launch: string; hasSound: boolean }) => Promise<void>
+  record: (recording: { path: string; launch: string; hasSound: boolean; isSurround: boolean }) => Promise<void>
   /** How long a lost packet is waited for. */
   setLossTimeout: (ms: number) => void
   requestKeyFrame: () => void
@@ -93,7 +97,7 @@ const NEEDED = {
 
 /** @throws {Error} with what is missing */
 export function loadWindowAddon(): WindowAddon {
-  const addon = loadNative<WindowAddon>(ADDON_PATH, 2)
+  const addon = loadNative<WindowAddon>(ADDON_PATH, 3)
   const missing = Object.entries(NEEDED).find(([element]) => !addon.hasElement(element))
   if (missing !== undefined) throw new Error(`GStreamer lacks ${missing[0]}, one of its "${missing[1]}" plugins`)
   return addon

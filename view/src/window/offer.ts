@@ -2,13 +2,19 @@
 // Extracts what the addon needs from a relay's SDP offer. Pure.
 
 import { CommandError } from '@nestri/native'
-import { HEADER_EXTENSIONS, type IceServer } from '@nestri/protocol'
+import { HEADER_EXTENSIONS, type IceServer, offeredSurround, withSurround } from '@nestri/protocol'
 import type { NativeOffer } from './addon.ts'
 import { type Codec, CODECS } from './codecs.ts'
 import type { Offer } from './contract.ts'
 
-/** @throws {CommandError} ERR_DECODER where its codec is not known */
-export function readOffer({ sdp, iceServers, echoStreamId }: Offer): NativeOffer & { hasSound: boolean } {
+/**
+ * @param hasSurround whether the speakers can play 5.1; asked only if the room offers it
+ * @throws {CommandError} ERR_DECODER where its codec is not known
+ */
+export function readOffer(
+  { sdp, iceServers, echoStreamId }: Offer,
+  hasSurround: () => boolean = () => false,
+): NativeOffer & { hasSound: boolean } {
   const section = (kind: string): string =>
     sdp.split(/^(?=m=)/m).find((text) => text.startsWith(`m=${kind} `) && !/^(m=\w+ 0 |a=inactive)/m.test(text)) ?? ''
   const video = section('video')
@@ -17,8 +23,11 @@ export function readOffer({ sdp, iceServers, echoStreamId }: Offer): NativeOffer
     throw new CommandError('ERR_DECODER', `the room sends ${name}, which this version cannot show`)
   const extensions = [...video.matchAll(/^a=extmap:(\d+) (\S+)/gm)]
   const idOf = ({ uri }: { uri: string }): number => Number(extensions.find((line) => line[2] === uri)?.[1] ?? -1)
+  const surround = offeredSurround(sdp)
+  const isSurround = surround !== undefined && hasSurround()
   return {
-    sdp,
+    sdp: isSurround ? withSurround(sdp, surround) : sdp,
+    isSurround,
     codec: name as Codec,
     iceServers: iceServers.flatMap(urlsOf),
     videoSsrc: Number(/^a=ssrc:(\d+)/m.exec(video)?.[1] ?? 0),

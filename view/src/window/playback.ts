@@ -29,7 +29,7 @@ export class Playback {
   readonly #now = { codec: '', decoder: '', format: '' }
   #decoder: Decoder | undefined
   #broken: NodeJS.Timeout | undefined
-  #hasSound = false
+  #sound = { hasSound: false, isSurround: false }
   #expects = false
   #isAnswered = false
   #isStreaming = false
@@ -62,10 +62,10 @@ export class Playback {
   }
 
   async answer(given: Offer): Promise<string> {
-    const offer = readOffer(given)
-    const { codec, hasSound } = offer
-    if (codec !== this.#decoder?.codec || hasSound !== this.#hasSound) {
-      this.#hasSound = hasSound
+    const offer = readOffer(given, this.#addon.hasSurround)
+    const { codec, hasSound, isSurround } = offer
+    if (codec !== this.#decoder?.codec || hasSound !== this.#sound.hasSound || isSurround !== this.#sound.isSurround) {
+      this.#sound = { hasSound, isSurround }
       await this.#addon.disconnect()
       this.#transition('codec', codec)
       await this.#use(await this.#choose(codec))
@@ -113,7 +113,7 @@ export class Playback {
   async #record(codec: Codec): Promise<void> {
     if (this.#request.record === '') return
     const path = freeName(this.#request.record)
-    await this.#addon.record({ path, launch: CODECS[codec].stored, hasSound: this.#hasSound }).then(
+    await this.#addon.record({ path, launch: CODECS[codec].stored, ...this.#sound }).then(
       () => this.#emit({ type: 'notification', what: 'recording', text: path }),
       (error: unknown) => this.#emit({ type: 'notification', what: 'record-error', text: messageOf(error) }),
     )
