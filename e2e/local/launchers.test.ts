@@ -60,7 +60,7 @@ async function startConfined(room: string, env: Readonly<Record<string, string>>
 test("games of 64 and 32 bits in a launcher's sandbox find the library and the player's gamepad", async () => {
   const [library, home] = [await makeFolder('library'), await makeFolder('home')]
   await fillLibrary(library)
-  const env = { ...SMALL, HOME: home, NESTRI_FLAVOR: 'lutris', NESTRI_LIBRARY: library }
+  const env = { ...SMALL, HOME: home, NESTRI_FLAVOR: 'lutris', ROOM_LIBRARY: library }
   await using _runner = await openRunner(relay, { room: 'sandbox', game: `sh ${library}/play.sh`, env })
   using player = await joinAsPlayer('sandbox')
   const read = async (file: string): Promise<string> => await readFile(join(home, file), 'utf8').catch(() => '')

@@ -121,7 +121,7 @@ spec:
           value: steam
         - name: NESTRI_LAUNCH_CMD
           value: steam -tenfoot -cef-force-gpu
-        - name: NESTRI_LIBRARY
+        - name: ROOM_LIBRARY
           value: /games
         - name: NESTRI_CAPTURE
           value: auto

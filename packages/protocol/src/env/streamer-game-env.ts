@@ -28,7 +28,8 @@ export const gameVariables = {
     default: runner.allowSandbox,
   }),
   libraryFolder: textVariable({
-    name: 'NESTRI_LIBRARY',
+    // Rooms of earlier releases get it too, and their images exit on an unknown name that starts with NESTRI_.
+    name: 'ROOM_LIBRARY',
     since: 'unreleased',
     description: "Folder with installed games or ROMs. A game launcher's sandbox sees it, and RetroArch opens it.",
     default: '',

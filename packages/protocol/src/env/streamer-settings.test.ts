@@ -242,6 +242,21 @@ test('an address of the predecessor is refused in words', () => {
   assert.match(problems[0]?.expected ?? '', /multiaddr/)
 })
 
+test('a room that uses only fields of 0.1.0 gets no variable on which an image of 0.1.0 exits', () => {
+  const newer = Object.values(streamerEnv).filter(
+    ({ name, since }) => since !== undefined && name.startsWith('NESTRI_'),
+  )
+  for (const flavor of ['demo', 'steam', 'heroic', 'lutris'] as const) {
+    const spec = { ...structuredClone(NESTRI_ROOM_DEFAULT_SPEC), flavor }
+    spec.storage.library.existingClaim = 'games'
+    const env = toStreamerEnv(spec, EXTRAS)
+    assert.deepEqual(
+      newer.map(({ name }) => name).filter((name) => name in env),
+      [],
+    )
+  }
+})
+
 function names(problems: readonly { name: string }[]): string[] {
   return problems.map(({ name }) => name)
 }
