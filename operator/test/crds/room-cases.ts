@@ -378,6 +378,22 @@ const words: Case[] = [
     ],
   },
   {
+    title: 'a room names its folder, gamepads, refresh rate and 5.1 sound',
+    spec: {
+      flavor: 'retroarch',
+      runner: { workingDirectory: '~/Spiele und ROMs/größer', onExit: 'end' },
+      display: { refreshRateHz: 60, followPlayer: true },
+      audio: { channels: 6 },
+      input: { gamepads: 0 },
+    },
+    refused: [],
+  },
+  {
+    title: 'a room has at most 16 gamepads',
+    spec: { input: { gamepads: 17 } },
+    refused: ['spec.input.gamepads: Invalid value: 17: spec.input.gamepads in body should be less than or equal to 16'],
+  },
+  {
     title: 'a room is one runner',
     spec: { replicas: 2 },
     refused: ['spec.replicas: Unsupported value: 2: supported values: "1"'],
