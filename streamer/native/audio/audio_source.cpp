@@ -57,8 +57,7 @@ Result<void> AudioSource::build() {
 }
 
 void AudioSource::listenTo(GstElement* sink) {
-  g_object_set(sink, "sync", FALSE, "max-buffers", 8, "drop", TRUE, "qos", FALSE, "enable-last-sample", FALSE,
-               nullptr);
+  g_object_set(sink, "sync", FALSE, "max-buffers", 8, "drop", TRUE, "qos", FALSE, "enable-last-sample", FALSE, nullptr);
   GstAppSinkCallbacks callbacks{};
   callbacks.new_sample = [](GstAppSink* appsink, gpointer data) {
     auto& self = *static_cast<AudioSource*>(data);

@@ -176,17 +176,14 @@ function ofDesktop(screen: SharedScreen, renderer?: string, gpu?: DrawingGpu): P
   return { ...(renderer === undefined ? {} : { renderer, screen }), ...(gpu === undefined ? {} : { gpu }) }
 }
 
-function makeSteps(
-  options: RoomOptions & {
-    chosen: ChosenDesktop
-    gamepads: Gamepads
-    launch: Launch | undefined
-    homeLost: AbortSignal
-  },
-  reporter: GameReporter,
-  mark: Mark,
-  log: App['log'],
-): Step[] {
+interface StepOptions extends RoomOptions {
+  chosen: ChosenDesktop
+  gamepads: Gamepads
+  launch: Launch | undefined
+  homeLost: AbortSignal
+}
+
+function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log: App['log']): Step[] {
   const { settings, env, openStream, chosen, gamepads, launch, onChange } = options
   let renderer: string | undefined
   const screen = new SharedScreen(settings.resolution)
