@@ -49,11 +49,13 @@ export function realGames(folder: string): RealGame[] {
   ]
 }
 
-/** Copies the games to `folder`, and compiles the one for Windows. */
+/** Copies the games to `folder`, and compiles those for Windows. */
 export async function copyGames(folder: string): Promise<void> {
   await installPackages([WINDOWS_COMPILER])
   await cp(`${ROOT}e2e/support/games`, folder, { recursive: true })
-  await execute('x86_64-w64-mingw32-gcc', ['-mwindows', 'windows.c', '-o', 'game.exe'], { cwd: folder })
+  for (const args of ['windows.c -o game.exe', 'xinput.c -o xinput.exe -lxinput9_1_0']) {
+    await execute('x86_64-w64-mingw32-gcc', ['-mwindows', ...args.split(' ')], { cwd: folder })
+  }
 }
 
 /** Installs Debian packages that are missing. Needs root. */
