@@ -94,6 +94,17 @@ export const parts = [
     tests: tests(['e2e/local/real-saves.test.ts']),
   },
   {
+    name: 'games',
+    what: 'fifteen emulators and games are played through the page',
+    tests: tests(['e2e/local/games.test.ts']),
+  },
+  {
+    name: 'screen',
+    group: 'rooms',
+    what: 'SuperTux and a large LÖVE window fill the video, and more encoders follow the size of the page',
+    tests: tests(['e2e/local/screen.test.ts']),
+  },
+  {
     name: 'clients',
     what: 'aiortc, pion, ffmpeg and GStreamer play and publish rooms; Caddy and Traefik (with cargo and micromamba)',
     tests: tests(['e2e/local/{clients,proxies}.test.ts']),

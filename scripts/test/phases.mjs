@@ -53,7 +53,9 @@ const BESIDE_A_CLUSTER = 'local/test/api-server.test.ts'
 export const SMOKE = ['e2e/local/input.test.ts', 'relay/test/admission.test.ts']
 
 /** They run on both desktops in the system of the runner's image. */
-const DESKTOP_TESTS = ['desktop', 'gamepads', 'sources', 'sound-servers'].map((name) => `streamer/test/${name}.test.ts`)
+const DESKTOP_TESTS = ['desktop', 'window-fit', 'gamepads', 'sources', 'sound-servers'].map(
+  (name) => `streamer/test/${name}.test.ts`,
+)
 
 /** The phases of a plain `npm test`. They need no Go build and no image. */
 export const SHORT_RUN = ['format', 'lint', 'typecheck', 'generate', 'unit', 'smoke']

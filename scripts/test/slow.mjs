@@ -37,7 +37,8 @@ export const SLOW = {
     'vp8enc follows',
     'too slow for its',
   ],
-  // The phase debian13 runs these three on both desktops.
+  // The phase debian13 runs these four on both desktops.
+  'streamer/test/window-fit.test.ts': ALL,
   'streamer/test/desktop.test.ts': ALL,
   'streamer/test/sound-servers.test.ts': ALL,
   'streamer/test/sources.test.ts': ALL,
@@ -53,8 +54,10 @@ export const SLOW = {
   'e2e/local/picture.test.ts': ALL,
   'e2e/local/pointer.test.ts': ALL,
   'e2e/local/proxies.test.ts': ['a proxy that is in the way', 'as Envoy does'],
+  'e2e/local/screen.test.ts': ['a phone that is held', 'the window of nestri view'],
   'e2e/local/seat.test.ts': ['is in one tab of a person', 'also on a slow device'],
   'e2e/local/sound.test.ts': ['a tone is heard within'],
+  'e2e/local/surround.test.ts': ['mixed down, in nestri view', 'gets the downmix', 'from PipeWire', 'viewers follow'],
 
   'e2e/chart/rights.test.ts': ALL,
   'e2e/simulated/operator.test.ts': ['the third room on two GPUs', 'another replica takes over'],
