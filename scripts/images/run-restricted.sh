@@ -17,6 +17,7 @@ ln -s /proc/self/fd "$tree/dev/fd"
 mkdir "$tree/dev/shm"
 mount -t tmpfs -o mode=1777 tmpfs "$tree/dev/shm"
 mount -t proc proc "$tree/proc"
+mount -t sysfs -o ro sysfs "$tree/sys"
 for path in $writable; do
   if [ -d "$tree$path" ]; then mount -t tmpfs -o mode=0777 tmpfs "$tree$path"; fi
 done
