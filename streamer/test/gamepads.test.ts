@@ -166,6 +166,8 @@ test('who reads too slowly is told that he has missed something, and then how it
   await old.says(/number 7, value 0/)
   for (const { child } of [event, old]) child.kill('SIGSTOP')
   for (let i = 0; i < 3_000; i++) move('anna', { sticks: [i % 2 === 0 ? -9_000 : 9_000, 0, 0, 0] })
+  move('ben', {})
+  await plugged(2)
   for (const { child } of [event, old]) child.kill('SIGCONT')
   await pause(200)
   move('anna', { sticks: [-32_768, 0, 0, 0] })

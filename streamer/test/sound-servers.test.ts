@@ -83,7 +83,8 @@ for (const method of servers) {
   for (const channels of [2, 6]) {
     test(`${method}, ${channels} channels: the game is recorded, and hears a player's microphone by default`, async () => {
       await withServer(method, channels, async (env) => {
-        assert.deepEqual(await heardOn(env, { source: MONITOR, recorded: ['front-left'] }), ['front-left'])
+        const left = ['front-left']
+        assert.deepEqual(await heardOn(env, { source: MONITOR, played: left, recorded: left }), left)
         assert.deepEqual(await heardOn(env, { sink: [`--device=${MICROPHONE_SINK}`] }), ['mono'])
       })
     })
