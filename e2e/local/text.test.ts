@@ -17,8 +17,8 @@ import { openRelay, openRunner, type Program, type Relay } from '../support/prog
 const ROOM = 'text'
 const TEXT = 'Grüße, Ωμέγα 日本語 🎮'
 /** Places in the two programs' windows. */
-const GTK = { x: 300, y: 170 }
-const GTK_OK = { x: 495, y: 220 }
+const GTK = { x: 200, y: 640 }
+const GTK_OK = { x: 1225, y: 690 }
 const XTERM = { x: 700, y: 400 }
 
 describe('a room with programs that take text', () => {
@@ -32,8 +32,8 @@ describe('a room with programs that take text', () => {
     folder = await mkdtemp(join(tmpdir(), 'nestri-text-'))
     const programs = [
       '#!/bin/sh',
-      `xterm -u8 -geometry 60x10+600+350 -e sh -c 'stty -echo; exec cat > ${folder}/xterm' &`,
-      `while :; do gxmessage -entry -geometry 500x200+50+50 'Say something' >> ${folder}/gtk; done`,
+      `xterm -u8 -e sh -c 'stty -echo; exec cat > ${folder}/xterm'`,
+      `while :; do gxmessage -entry 'Say something' >> ${folder}/gtk; done`,
     ]
     await writeFile(join(folder, 'programs.sh'), `${programs.join('\n')}\n`, { mode: 0o755 })
     relay = await openRelay()
@@ -99,6 +99,16 @@ describe('a room with programs that take text', () => {
     await pause(1_000)
   }
 
+  /** Each window fills the desktop, so the programs run one after the other. */
+  const closeXterm = async (): Promise<void> => {
+    await first.keyboard.press('Control+KeyD')
+    const isAnswered = async (): Promise<boolean> => {
+      await confirm(first)
+      return (await written('gtk')) !== ''
+    }
+    await waitFor(isAnswered, { what: "GTK's window", deadlineMs: 20_000 })
+  }
+
   test('takes what is typed in any script, whatever toolkit a program has', async () => {
     for (const [program, place] of [
       ['xterm', XTERM],
@@ -111,6 +121,7 @@ describe('a room with programs that take text', () => {
       await engaged(first)
       if (program === 'gtk') await confirm(first)
       await hasLines(program, TEXT)
+      if (program === 'xterm') await closeXterm()
     }
   })
 

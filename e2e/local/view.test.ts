@@ -83,7 +83,7 @@ describe('nestri view', () => {
     home = stack.use(
       await openListeningRoom(relay, screen.folder, {
         room: 'home',
-        env: { ...SOUND, RESOLUTION: '768x240', FRAMERATE: '5' },
+        env: { ...SOUND, RESOLUTION: '768x240', FRAMERATE: '5', NESTRI_GAMEPADS: '0' },
       }),
     )
     writeFileSync(file('user-dirs.dirs'), `XDG_PICTURES_DIR="${screen.folder}"\n`)
