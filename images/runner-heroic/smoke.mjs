@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 
-const LOOK = `cd /usr/lib/*-linux-gnu
+const LOOK = `cd /usr/lib/$(uname -m)-linux-gnu
 ls libgtk-3.so.0 libnss3.so libgbm.so.1 libasound.so.2 libsecret-1.so.0 libnotify.so.4
 if [ -e /opt/Heroic/heroic ]; then ldd /opt/Heroic/heroic; fi`
 
