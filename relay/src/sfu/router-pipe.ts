@@ -3,10 +3,23 @@
 // with requests whose rejections are unhandled, which would crash the relay.
 
 import type { PipeToRouterOptions, PipeToRouterResult, Router } from 'mediasoup/types'
+import { SOCKET_BUFFER_BYTES } from './media-workers.ts'
+
+/** The default socket buffer holds about 90 packets, and a GPU's key frame has up to 1,000. */
+const FOR_LARGE_FRAMES = {
+  listenInfo: {
+    protocol: 'udp',
+    ip: '127.0.0.1',
+    sendBufferSize: SOCKET_BUFFER_BYTES,
+    recvBufferSize: SOCKET_BUFFER_BYTES,
+  },
+  // The kernel may grant a smaller buffer.
+  enableRtx: true,
+} as const
 
 /** As `Router.pipeToRouter`, for a producer of media. */
 export async function pipeRouters(from: Router, options: PipeToRouterOptions): Promise<PipeToRouterResult> {
-  const ends = await from.pipeToRouter(options)
+  const ends = await from.pipeToRouter({ ...FOR_LARGE_FRAMES, ...options })
   const { pipeConsumer, pipeProducer } = ends
   for (const change of ['pause', 'resume'] as const) {
     pipeConsumer?.observer.removeAllListeners(change)
