@@ -12,7 +12,7 @@ export type GpuPreference = Pick<StreamSettings, 'gpuMode' | 'gpuVendor' | 'gpuN
 export interface DrawingGpu extends Gpu {
   /** What its driver calls itself. */
   renderer: string
-  /** Its place among the GPUs of its maker, by their addresses: so CUDA counts them. */
+  /** Its index among the usable GPUs of its vendor, in the order of their addresses. CUDA counts them the same way. */
   indexOfMaker: number
   /** Whether the machine has others, which programs might take for themselves. */
   hasOthers: boolean
@@ -30,11 +30,15 @@ export function isSoftware(renderer: string): boolean {
   return /^(llvmpipe|softpipe|swrast)/i.test(renderer)
 }
 
-/** Decides. Each GPU is tried at most once. */
+/**
+ * Chooses a GPU. Each one is tried at most once.
+ * @param canOpen whether this process may open a render node; sysfs lists all of the node's GPUs, even in a container
+ */
 export async function chooseGpu(
   gpus: readonly Gpu[],
   preference: GpuPreference,
   tryNode: (renderNode: string) => Promise<RenderTrial>,
+  canOpen: (renderNode: string) => boolean = () => true,
 ): Promise<GpuDecision> {
   if (preference.gpuMode === 'none') return { gpu: undefined, notes: [] }
   const fitting = gpus.filter((gpu) => isMeant(gpu, preference))
@@ -45,7 +49,7 @@ export async function chooseGpu(
     if (renderer === '') notes.push(`${formatGpu(gpu)} cannot be drawn on: ${reason}`)
     else if (isSoftware(renderer)) notes.push(`${formatGpu(gpu)} has no driver here: ${renderer} renders on the CPU`)
     else if (matches(`${gpu.name} ${renderer}`, preference.gpuName))
-      drawing.push({ ...gpu, renderer, ...amongOthers(gpu, gpus) })
+      drawing.push({ ...gpu, renderer, ...amongOthers(gpu, gpus, canOpen) })
     if (drawing.length > Math.max(0, preference.gpuIndex)) break
   }
   const gpu = drawing[Math.max(0, preference.gpuIndex)]
@@ -56,9 +60,13 @@ export async function chooseGpu(
   return { gpu, notes }
 }
 
-function amongOthers(gpu: Gpu, gpus: readonly Gpu[]): Pick<DrawingGpu, 'indexOfMaker' | 'hasOthers'> {
-  const same = gpus.filter(({ vendor }) => vendor === gpu.vendor).toSorted((a, b) => (a.address < b.address ? -1 : 1))
-  return { indexOfMaker: same.indexOf(gpu), hasOthers: gpus.length > 1 }
+function amongOthers(
+  gpu: Gpu,
+  gpus: readonly Gpu[],
+  canOpen: (renderNode: string) => boolean,
+): Pick<DrawingGpu, 'indexOfMaker' | 'hasOthers'> {
+  const before = gpus.filter(({ vendor, address }) => vendor === gpu.vendor && address < gpu.address)
+  return { indexOfMaker: before.filter(({ renderNode }) => canOpen(renderNode)).length, hasOthers: gpus.length > 1 }
 }
 
 /** Variables that make programs take this GPU and no other of the machine. */

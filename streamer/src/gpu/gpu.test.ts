@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { chooseGpu, gpuEnv } from './choose-gpu.ts'
 import type { GpuPreference } from './choose-gpu.ts'
-import { listGpus } from './inventory.ts'
+import { canOpenDevice, listGpus } from './inventory.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'nestri-gpus-'))
 after(() => rmSync(folder, { recursive: true }))
@@ -156,4 +156,19 @@ test('programs are led to the GPU that was chosen, where there are several', asy
     index: '1',
   })
   assert.deepEqual(await choose(AMD, NVIDIA), { __GLX_VENDOR_LIBRARY_NAME: 'nvidia', index: '0' })
+})
+
+test("a container with only the third of a node's four NVIDIA cards asks CUDA for device 0", async () => {
+  const root = machineWith(...[0, 1, 2, 3].map((i) => ({ ...NVIDIA, address: `0000:0${i + 1}:00.0`, node: 128 + i })))
+  mkdirSync(join(root, 'dev/dri'), { recursive: true })
+  const canOpen = (node: string): boolean => canOpenDevice(join(root, node))
+  const indexOfThird = async (): Promise<number | undefined> => {
+    const third = { ...ANY, gpuCardPath: '/dev/dri/renderD130' }
+    const { gpu } = await chooseGpu(listGpus(root), third, async () => ({ renderer: 'a card', reason: '' }), canOpen)
+    return gpu?.indexOfMaker
+  }
+  writeFileSync(join(root, 'dev/dri/renderD130'), '')
+  assert.equal(await indexOfThird(), 0)
+  writeFileSync(join(root, 'dev/dri/renderD128'), '')
+  assert.equal(await indexOfThird(), 1)
 })

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The GPUs of this machine, as the kernel lists them: those that programs can draw on, which have a render node.
 
-import { readdirSync, readFileSync, realpathSync } from 'node:fs'
+import { accessSync, constants, readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
 export const GPU_MAKERS = ['nvidia', 'amd', 'intel'] as const
@@ -50,6 +50,16 @@ export function listGpus(root = '/'): Gpu[] {
         address,
       }
     })
+}
+
+/** Whether this process may open a device. It does not open it, because that would wake a sleeping GPU. */
+export function canOpenDevice(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK | constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
 }
 
 /** NVIDIA's driver tells the model in a file of its own, AMD's where the board's maker has stored one. */

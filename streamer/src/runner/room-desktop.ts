@@ -9,7 +9,7 @@ import { findProgram } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { chooseGpu } from '../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
-import { listGpus } from '../gpu/inventory.ts'
+import { canOpenDevice, listGpus } from '../gpu/inventory.ts'
 import { tryRenderNode } from '../gpu/render-trial.ts'
 import { desktopKinds } from './desktop/desktop.ts'
 import type { DesktopKind } from './desktop/desktop.ts'
@@ -55,7 +55,12 @@ export interface ChosenDesktop {
 /** Chooses the GPU and the desktop of a room, and says what of the wishes cannot be had. */
 export async function chooseDesktop(settings: StreamSettings, env: Environment, log: Logger): Promise<ChosenDesktop> {
   const service = serviceEnv(env, { runId: '', folder: '' }, '')
-  const { gpu, notes } = await chooseGpu(listGpus(), settings, async (node) => await tryRenderNode(node, service))
+  const { gpu, notes } = await chooseGpu(
+    listGpus(),
+    settings,
+    async (node) => await tryRenderNode(node, service),
+    canOpenDevice,
+  )
   if (settings.capture === 'pipewire') {
     log.warn('NESTRI_CAPTURE=pipewire is the same as wayland here: the desktop is captured without PipeWire between')
   }
