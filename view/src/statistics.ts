@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The window's stats table: the same rows and lag diagnosis as the web page, plus recent stalls.
 
-import { lagCause, type LagStats, overlayRows, UNKNOWN } from '@nestri/protocol/viewer'
+import { lagCause, type LagStats, overlayRows, roomLagStats, UNKNOWN } from '@nestri/protocol/viewer'
 import type { WindowEvent, WindowStats } from './window/contract.ts'
 import { formatStall, type RelayMessage } from './messages.ts'
 
@@ -61,11 +61,11 @@ export class Statistics {
     ]
   }
 
-  #ofRoom(): Pick<LagStats, 'sentFps' | 'encodeMsP50' | 'encoderDropsFps' | 'targetBitrateKbps'> {
-    const { framesPerSecond: sentFps, encodeMsP50, targetBitrateKbps, drops } = this.room?.stats ?? {}
+  #ofRoom(): ReturnType<typeof roomLagStats> & Pick<LagStats, 'encoderDropsFps'> {
+    const drops = this.room?.stats?.drops
     const before = this.#roomDrops
     this.#roomDrops = drops === undefined ? undefined : drops.queue + drops.encoder
     const encoderDropsFps = before === undefined ? undefined : Math.max(0, (this.#roomDrops ?? 0) - before)
-    return { sentFps, encodeMsP50, targetBitrateKbps, encoderDropsFps }
+    return { ...roomLagStats(this.room?.stats), encoderDropsFps }
   }
 }

@@ -46,6 +46,8 @@ interface Running {
   shares: Shares
   /** Seconds in a row in which the encoder was too slow. */
   slowSeconds: number
+  /** The player has chosen sharper video, at half the frame rate. */
+  isHalved: boolean
   restarting: Promise<void> | undefined
   /** The encoder before the current one still sends. */
   overlaps: boolean
@@ -152,6 +154,7 @@ export class GstreamerBackend implements EncoderBackend {
       stats: statsOf(window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares }),
       shares,
       slowSeconds: 0,
+      isHalved: false,
       restarting: undefined,
       overlaps: false,
       timer: setInterval(() => this.#tick(), TICK_MS),
@@ -198,6 +201,7 @@ export class GstreamerBackend implements EncoderBackend {
 
   setHalved(halved: boolean): void {
     this.#session().setHalved(halved)
+    if (this.#running !== undefined) this.#running.isHalved = halved
   }
 
   setFraming(framing: CommandOf<'framing'>['framing']): void {
@@ -348,10 +352,12 @@ export class GstreamerBackend implements EncoderBackend {
     // Half a tick of tolerance: timers are late, and a missed second would halve the rate of the figures.
     if (nowMs - running.window.startMs >= STATS_MS - TICK_MS / 2) {
       const { shares, video } = running
-      running.stats = statsOf(running.window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares })
+      const framerateFps = running.isHalved ? video.framerateFps / 2 : video.framerateFps
+      const measured = statsOf(running.window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares })
+      running.stats = { ...measured, targetFramesPerSecond: framerateFps }
       running.window = openWindow(nowMs, stats)
       this.#events.emit({ type: 'stats', stats: running.stats })
-      const { seconds, warning } = countSlowSeconds(running.slowSeconds, running.stats, running.video)
+      const { seconds, warning } = countSlowSeconds(running.slowSeconds, running.stats, { ...video, framerateFps })
       running.slowSeconds = seconds
       if (warning !== undefined) this.#warn(running.candidate.name, warning)
     }

@@ -61,6 +61,8 @@ const gamepadInfo = v.object({
 /** The runner's figures of the last second. Times in milliseconds, rates in kbit/s. */
 export const streamStats = v.object({
   framesPerSecond: measure,
+  /** The room's frame rate, or half of it for sharper video. Missing from older runners and relays. */
+  targetFramesPerSecond: v.exactOptional(measure),
   bitrateKbps: measure,
   targetBitrateKbps: measure,
   encodeMsP50: measure,

@@ -9,6 +9,8 @@ function second(changes: Partial<LagStats> = {}): LagStats {
     hidden: false,
     fps: 60,
     sentFps: 60,
+    targetFps: 60,
+    sendJitterMs: 2,
     lossPercent: 0,
     rttMs: 8,
     jitterMs: 1,
@@ -53,6 +55,14 @@ test('a lossy network is named even though it also fills the buffer and lowers t
 
 test('a slow decoder is named before the buffer that it fills', () => {
   assert.equal(causeOf({ decodeMs: 25, jitterBufferMs: 60 }), 'decoder')
+})
+
+test('an overloaded room is not called an uneven network', () => {
+  const overloaded = second({ encodeMsP50: 68, sentFps: 8, fps: 8, jitterMs: 25 })
+  assert.match(lagCause([overloaded, overloaded, overloaded]).text, /^The room's encoder is too slow: 68\.0 ms/)
+  assert.equal(causeOf({ ...overloaded, targetFps: undefined }), 'encoder', 'an older runner names no frame rate')
+  assert.equal(causeOf({ jitterMs: 20, sendJitterMs: 45 }), 'encoder')
+  assert.equal(causeOf({ jitterMs: 4, sendJitterMs: 45 }), 'none')
 })
 
 test('one bad second alone is no cause', () => {

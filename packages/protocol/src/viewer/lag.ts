@@ -2,6 +2,8 @@
 // Says in plain words why a game feels slow. Pure: the figures of the last seconds in, one cause out. Causes are asked in
 // the order in which one hides the next: a lossy network also fills the jitter buffer, a starved decoder also drops.
 
+import type { StreamStats } from '../messages/room-info.ts'
+
 /** Figures of one second; undefined = not known. */
 export interface LagStats {
   /** The tab is not visible: browsers throttle it. */
@@ -10,6 +12,10 @@ export interface LagStats {
   fps: number | undefined
   /** Frames per second that the room sends. */
   sentFps: number | undefined
+  /** The frame rate that the room aims for. */
+  targetFps: number | undefined
+  /** How much longer than usual the slowest frames took from capture to send. */
+  sendJitterMs: number | undefined
   lossPercent: number | undefined
   rttMs: number | undefined
   jitterMs: number | undefined
@@ -65,6 +71,19 @@ export const LAG_LIMITS = {
 /** Seconds that a cause must show in: the median of them is judged, so that one bad second alone is no cause. */
 const JUDGED_SECONDS = 3
 
+/** The part of a second's figures that comes straight from the room's stats. */
+export function roomLagStats(
+  stats: StreamStats | null | undefined,
+): Pick<LagStats, 'sentFps' | 'targetFps' | 'sendJitterMs' | 'encodeMsP50' | 'targetBitrateKbps'> {
+  return {
+    sentFps: stats?.framesPerSecond,
+    targetFps: stats?.targetFramesPerSecond,
+    sendJitterMs: stats == null ? undefined : stats.captureToSendMsP99 - stats.captureToSendMsP50,
+    encodeMsP50: stats?.encodeMsP50,
+    targetBitrateKbps: stats?.targetBitrateKbps,
+  }
+}
+
 /** Judges the last seconds. `history` is oldest first, one entry per second; a minute of it is enough. */
 export function lagCause(history: readonly LagStats[]): Lag {
   const last = history.at(-1)
@@ -77,7 +96,8 @@ export function lagCause(history: readonly LagStats[]): Lag {
     roundTrip(now) ??
     inputBacklog(now) ??
     slowDecoder(now) ??
-    slowEncoder(now) ??
+    slowEncoder(now, history) ??
+    unevenRoom(now) ??
     jitter(now) ??
     slowGame(now, history) ??
     loweredBitrate(now, history) ??
@@ -113,9 +133,11 @@ function slowDecoder(now: Medians): Lag | undefined {
   return lag('decoder', `This device decodes too slowly: ${detail}. Close other programs or ask for a smaller picture.`)
 }
 
-function slowEncoder(now: Medians): Lag | undefined {
+function slowEncoder(now: Medians, history: readonly LagStats[]): Lag | undefined {
   const fps = Math.max(now.sentFps ?? 0, 1)
-  const slow = above(now.encodeMsP50, (1000 / fps) * LAG_LIMITS.intervalShare)
+  // A slow encoder lowers the rate that is sent, so it would always seem fast enough for that.
+  const targetFps = now.targetFps ?? highest(history.map((stats) => stats.sentFps)) ?? fps
+  const slow = above(now.encodeMsP50, (1000 / Math.max(targetFps, 1)) * LAG_LIMITS.intervalShare)
   if (!slow && !above(now.encoderDropsFps, Math.max(1, fps * LAG_LIMITS.dropShare))) return undefined
   if (!slow) {
     const dropped = round(now.encoderDropsFps)
@@ -126,6 +148,12 @@ function slowEncoder(now: Medians): Lag | undefined {
   }
   const perFrame = round(now.encodeMsP50, 1)
   return lag('encoder', `The room's encoder is too slow: ${perFrame} ms per frame. A GPU or a smaller picture helps.`)
+}
+
+/** RTP jitter is measured from the capture, so it includes the time that frames take in the room. */
+function unevenRoom(now: Medians): Lag | undefined {
+  if (!above(now.jitterMs, LAG_LIMITS.jitterMs) || !above(now.sendJitterMs, now.jitterMs ?? 0)) return undefined
+  return lag('encoder', `The room's machine is too busy: some frames leave it ${round(now.sendJitterMs)} ms late.`)
 }
 
 function jitter(now: Medians): Lag | undefined {
@@ -166,6 +194,8 @@ function medians(seconds: readonly LagStats[]): Medians {
   return {
     fps: median('fps'),
     sentFps: median('sentFps'),
+    targetFps: median('targetFps'),
+    sendJitterMs: median('sendJitterMs'),
     lossPercent: median('lossPercent'),
     rttMs: median('rttMs'),
     jitterMs: median('jitterMs'),

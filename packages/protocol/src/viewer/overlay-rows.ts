@@ -28,6 +28,8 @@ export interface OverlayStats
     Record<'codec' | 'decoder' | 'protocol', string | undefined> {
   room: { encoder: EncoderInfo | null; stats: StreamStats | null } | undefined
   glassToGlassMs: Latency | undefined
+  /** False if this browser has never reported a frame's capture time. */
+  hasCaptureTime?: boolean
   inputToPhotonMs: Latency | undefined
   /** This machine's clock beside that of the relay. */
   clock: { aheadMs: number; uncertaintyMs: number } | undefined
@@ -92,7 +94,8 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
 /** How the capture time of another machine was brought to the local clock. */
 export function clockNote(sample: OverlayStats): string {
   const { clock } = sample
-  if (sample.glassToGlassMs === undefined) return 'This browser does not report the capture time'
+  if (sample.hasCaptureTime === false) return 'This browser does not report the capture time'
+  if (sample.glassToGlassMs === undefined) return 'No frame could be timed in the last second'
   if (clock === undefined) return 'Capture to screen, if the clocks of both machines agree'
   if (clock.aheadMs === 0) return `Capture to screen; the clocks agree to ± ${ms(clock.uncertaintyMs)}`
   const side = clock.aheadMs < 0 ? 'behind' : 'ahead of'

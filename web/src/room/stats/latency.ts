@@ -69,6 +69,8 @@ export function glassToGlassMs(frame: PresentedFrame, capture: CaptureReport, cl
 
 /** Collects inputs, echoes, frames and capture reports in any order and yields latencies. */
 export class LatencyJoin {
+  /** Whether any capture time was reported. */
+  hasCaptureTime = false
   readonly #inputs = new Map<number, number>()
   readonly #frames: PresentedFrame[] = []
   #echoes: (FrameEcho & { atMs: number })[] = []
@@ -95,6 +97,7 @@ export class LatencyJoin {
 
   /** A packet's capture time became known. */
   addCapture(report: CaptureReport): void {
+    this.hasCaptureTime = true
     const last = this.#captures.at(-1)
     if (last?.rtpTimestamp !== report.rtpTimestamp) remember(this.#captures, report)
   }

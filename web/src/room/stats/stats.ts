@@ -3,7 +3,7 @@
 // calculations are in sample.ts, latency.ts and the protocol's lag.ts.
 
 import type { EncoderInfo, FrameEcho, StreamStats } from '@nestri/protocol'
-import { type Lag, lagCause, type LagStats, percentile } from '@nestri/protocol/viewer'
+import { type Lag, lagCause, type LagStats, percentile, roomLagStats } from '@nestri/protocol/viewer'
 import { type CaptureReport, LatencyJoin } from './latency.ts'
 import { RefreshRate } from './refresh-rate.ts'
 import { statsBetween, type Reading, readReport, RelayClock, type StatsEntry, type ViewerStats } from './sample.ts'
@@ -27,6 +27,8 @@ export interface ViewerSample extends ViewerStats {
   hidden: boolean
   /** Capture in the room to the screen here. Clocks of two machines are in it: see `clock`. */
   glassToGlassMs: Latency | undefined
+  /** Whether the browser has ever reported a frame's capture time. */
+  hasCaptureTime: boolean
   /** The browser's input event to the first picture that shows its effect. Local clock only. */
   inputToPhotonMs: Latency | undefined
   /** How far the local clock is ahead of the relay's, and how wrong that may be; undefined: taken for equal. */
@@ -150,6 +152,7 @@ export class StatsCollector {
       atMs,
       hidden: document.visibilityState === 'hidden',
       glassToGlassMs: latency(this.#glassSeen === 0 ? [] : this.join.glass.slice(-this.#glassSeen)),
+      hasCaptureTime: this.join.hasCaptureTime,
       inputToPhotonMs: latency(this.join.photons.slice(-20).map((photon) => photon.inputToPhotonMs)),
       clock: aheadMs === undefined ? undefined : { aheadMs, uncertaintyMs },
       inputBacklogBytes: this.#source.backlogBytes(),
@@ -164,20 +167,17 @@ export class StatsCollector {
   }
 
   #lagStats(sample: Omit<ViewerSample, 'lag'>): LagStats {
-    const stats = sample.room?.stats ?? undefined
     return {
+      ...roomLagStats(sample.room?.stats),
       hidden: sample.hidden,
       fps: sample.fps,
-      sentFps: stats?.framesPerSecond,
       lossPercent: sample.lossPercent,
       rttMs: sample.rttMs,
       jitterMs: sample.jitterMs,
       jitterBufferMs: sample.jitterBufferMs,
       decodeMs: sample.decodeMs,
       droppedFps: sample.droppedFps,
-      encodeMsP50: stats?.encodeMsP50,
       encoderDropsFps: this.#roomDrops?.perSecond,
-      targetBitrateKbps: stats?.targetBitrateKbps,
       inputBacklogBytes: sample.inputBacklogBytes,
     }
   }
