@@ -45,7 +45,7 @@ describe('a person who gets something wrong', () => {
   step('is told by kubectl apply about YAML that is none, unknown fields, and impossible combinations', async () => {
     assert.match(await refused('kind: NestriRoom\n  metadata: {'), /error parsing|yaml|YAML/)
     assert.match(await refusedRoom({ flavour: 'demo' }), /unknown field "spec\.flavour"/)
-    assert.match(await refusedRoom({ video: { codec: 'h265' } }), /h265 cannot be relayed/)
+    assert.match(await refusedRoom({ video: { bitDepth: 10 } }), /bitDepth 10 needs video.codec h265 or av1/)
     assert.match(await refusedRoom({ display: { widthPixels: 641 } }), /spec\.display\.widthPixels.*multiple of 2/)
     const hardware = { video: { encoder: { type: 'hardware', fallback: 'deny' } } }
     assert.match(await refusedRoom(hardware), /needs a GPU; set gpu\.mode, or video\.encoder\.fallback to allow/)

@@ -92,9 +92,9 @@ for (const [what, text, problem] of WRONG) {
 }
 
 test('rules over several fields are checked after the defaults are filled in', () => {
-  assert.deepEqual(problems(file('video:', '  bitrateKbps: 9000', '  codec: h265')), [
+  assert.deepEqual(problems(file('video:', '  bitrateKbps: 9000', '  bitDepth: 10')), [
     '6:5 spec: video.maxBitrateKbps must be at least bitrateKbps',
-    '7:12 spec: video.codec h265 cannot be relayed (mediasoup has carried no H.265 since 3.16.6); use h264, av1 or vp8',
+    '7:15 spec: video.bitDepth 10 needs video.codec h265 or av1',
   ])
   assert.deepEqual(problems(file('flavor: custom')), ['5:3 spec: flavor custom needs runner.launchCommand'])
   assert.deepEqual(problems(file('relayURL: ws://a', 'relayRef: {name: b}')), [

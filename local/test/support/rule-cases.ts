@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // For each CEL rule of the room's CRD that applies on creation, a spec that breaks it and one that just satisfies it.
 
-const TEN_BITS = 'video: {bitDepth: 10, codec: av1}'
 const SECRET = 'valueFrom: {secretKeyRef: {name: s, key: k}}'
 
 /** Fields of `spec`, in YAML's flow style. */
@@ -12,8 +11,7 @@ export const RULE_CASES: readonly [invalid: string, valid: string][] = [
     'gpu: {mode: none}, video: {encoder: {type: hardware, fallback: allow}}',
   ],
   ['pipeline: {zeroCopy: true, softwareRender: true}', 'pipeline: {zeroCopy: true}'],
-  [TEN_BITS, `${TEN_BITS}, pipeline: {zeroCopy: true}`],
-  ['video: {codec: h265}', 'video: {codec: vp8}'],
+  ['video: {bitDepth: 10}', 'video: {bitDepth: 10, codec: h265}'],
   ['video: {bitrateKbps: 5000, maxBitrateKbps: 4999}', 'video: {bitrateKbps: 5000, maxBitrateKbps: 5000}'],
   ['video: {bitrateKbps: 5000, minBitrateKbps: 5001}', 'video: {bitrateKbps: 5000, minBitrateKbps: 5000}'],
   ['audio: {bitrateKbps: 64, maxBitrateKbps: 63}', 'audio: {bitrateKbps: 64, maxBitrateKbps: 64}'],

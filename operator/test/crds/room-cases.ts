@@ -218,14 +218,12 @@ const combinations: Case[] = [
   {
     title: 'ten bits are refused for H.264',
     spec: { pipeline: { zeroCopy: true }, video: { bitDepth: 10 } },
-    refused: ['spec.video.bitDepth: Invalid value: video.bitDepth 10 needs pipeline.zeroCopy and video.codec av1'],
+    refused: ['spec.video.bitDepth: Invalid value: video.bitDepth 10 needs video.codec h265 or av1'],
   },
   {
-    title: 'H.265 is known and refused with the reason',
-    spec: { video: { codec: 'h265' } },
-    refused: [
-      'spec.video.codec: Invalid value: video.codec h265 cannot be relayed (mediasoup has carried no H.265 since 3.16.6); use h264, av1 or vp8',
-    ],
+    title: 'H.265 with ten bits needs no zero copy',
+    spec: { video: { codec: 'h265', bitDepth: 10, h264Profile: 'high', adaptiveResolution: false } },
+    refused: [],
   },
   {
     title: 'the highest video bitrate is not below the first',

@@ -154,12 +154,9 @@ spec:
                 - rule: '!self.pipeline.zeroCopy || (self.video.encoder.type == ''hardware'' && !self.pipeline.softwareRender)'
                   message: pipeline.zeroCopy needs video.encoder.type hardware and no pipeline.softwareRender
                   fieldPath: .pipeline.zeroCopy
-                - rule: self.video.bitDepth == 8 || (self.pipeline.zeroCopy && self.video.codec != 'h264' && self.video.codec != 'vp8')
-                  message: video.bitDepth 10 needs pipeline.zeroCopy and video.codec av1
+                - rule: self.video.bitDepth == 8 || self.video.codec == 'h265' || self.video.codec == 'av1'
+                  message: video.bitDepth 10 needs video.codec h265 or av1
                   fieldPath: .video.bitDepth
-                - rule: self.video.codec != 'h265'
-                  message: video.codec h265 cannot be relayed (mediasoup has carried no H.265 since 3.16.6); use h264, av1 or vp8
-                  fieldPath: .video.codec
                 - rule: self.video.maxBitrateKbps >= self.video.bitrateKbps
                   message: video.maxBitrateKbps must be at least bitrateKbps
                   fieldPath: .video.maxBitrateKbps
@@ -365,7 +362,7 @@ spec:
                       type: string
                       enum: [h264, h265, av1, vp8]
                       default: h264
-                      description: Video codec. h264 is decoded by every browser; h265 is known but refused until a relay can carry it.
+                      description: Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder.
                     encoder:
                       type: object
                       default: {}
@@ -404,7 +401,16 @@ spec:
                       format: int32
                       enum: [8, 10]
                       default: 8
-                      description: Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start.
+                      description: Bits per colour sample. 10 needs codec h265 or av1, and gives smoother gradients.
+                    h264Profile:
+                      type: string
+                      enum: [baseline, high]
+                      default: baseline
+                      description: Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner.
+                    adaptiveResolution:
+                      type: boolean
+                      default: true
+                      description: Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner.
                     bitrateKbps:
                       type: integer
                       format: int32
@@ -475,7 +481,7 @@ spec:
                       minimum: 6
                       maximum: 510
                       default: 192
-                      description: Has no effect, but must be at least bitrateKbps.
+                      description: Peak bitrate with rateControl vbr. At least bitrateKbps.
                     channels:
                       type: integer
                       format: int32

@@ -287,7 +287,8 @@ function volumes({ room, token }: RunnerPod): object[] {
 export function specDigest({ spec }: Room): string {
   const { flavor, capture, runner, display, video, audio, pipeline, gpu, scheduling, resources, input, storage } = spec
   // Bitrates are the relay's to steer, and a volume grows under the runner.
-  const fixedVideo = { ...video, bitrateKbps: 0, maxBitrateKbps: 0, minBitrateKbps: 0 }
+  const { h264Profile: _profile, adaptiveResolution: _adaptive, ...released } = video
+  const fixedVideo = { ...released, bitrateKbps: 0, maxBitrateKbps: 0, minBitrateKbps: 0 }
   const saves = { ...storage.saves, size: '', retain: true }
   // Fields that were added after the first release count only if they are set, so that an upgrade restarts no runner.
   const defaults = NESTRI_ROOM_DEFAULT_SPEC

@@ -7,6 +7,7 @@ import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
 import { parseCommand, quoteCommand } from './command-line.ts'
 import { booleanVariable, choiceVariable, enumVariable, integerVariable, textVariable, logVariables } from './env.ts'
 import type { EnvValues, Variable } from './env.ts'
+import { audioVariables } from './streamer-audio-env.ts'
 import { gameVariables } from './streamer-game-env.ts'
 import { lifecycleVariables } from './streamer-lifecycle-env.ts'
 import { STUN_PORT, STUN_SERVER } from './stun.ts'
@@ -188,7 +189,8 @@ export const streamerEnv = {
   }),
   videoCodec: enumVariable({
     name: 'VIDEO_CODEC',
-    description: 'Video codec. h265 can be encoded but not relayed.',
+    description:
+      'Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder.',
     values: ['h264', 'h265', 'av1', 'vp8'],
     synonyms: { avc: 'h264', hevc: 'h265', hev1: 'h265', 'h.264': 'h264', 'h.265': 'h265' },
     default: video.codec,
@@ -228,10 +230,22 @@ export const streamerEnv = {
   }),
   videoBitDepth: choiceVariable({
     name: 'VIDEO_BIT_DEPTH',
-    description:
-      'Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start.',
+    description: 'Bits per colour sample. 10 needs VIDEO_CODEC h265 or av1.',
     values: [8, 10],
     default: video.bitDepth,
+  }),
+  videoH264Profile: enumVariable({
+    name: 'NESTRI_H264_PROFILE',
+    since: 'unreleased',
+    description: "Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it.",
+    values: ['baseline', 'high'],
+    default: video.h264Profile,
+  }),
+  videoAdaptiveResolution: booleanVariable({
+    name: 'NESTRI_ADAPTIVE_RESOLUTION',
+    since: 'unreleased',
+    description: 'Whether the video is scaled down while the line is too slow for its size.',
+    default: video.adaptiveResolution,
   }),
   videoBitrateKbps: integerVariable({
     name: 'VIDEO_BITRATE',
@@ -273,46 +287,7 @@ export const streamerEnv = {
     min: 0,
     max: 60,
   }),
-  audioCaptureMethod: enumVariable({
-    name: 'AUDIO_CAPTURE_METHOD',
-    description: "The room's own sound server. alsa is pulseaudio for games that use ALSA; none streams no sound.",
-    values: ['pipewire', 'pulseaudio', 'alsa', 'none'],
-    default: audio.captureMethod,
-  }),
-  audioCodec: enumVariable({
-    name: 'AUDIO_CODEC',
-    description: 'Audio codec.',
-    values: ['opus'],
-    default: audio.codec,
-  }),
-  audioRateControl: enumVariable({
-    name: 'AUDIO_RATE_CONTROL',
-    description: 'Constant or variable audio bitrate.',
-    values: ['cbr', 'vbr'],
-    default: audio.rateControl,
-  }),
-  audioBitrateKbps: integerVariable({
-    name: 'AUDIO_BITRATE',
-    description: 'Audio bitrate.',
-    unit: 'kbit/s',
-    default: audio.bitrateKbps,
-    min: 6,
-    max: 510,
-  }),
-  audioMaxBitrateKbps: integerVariable({
-    name: 'AUDIO_BITRATE_MAX',
-    description: 'Has no effect, but must be at least AUDIO_BITRATE. Not set: the default, but at least AUDIO_BITRATE.',
-    unit: 'kbit/s',
-    default: audio.maxBitrateKbps,
-    min: 6,
-    max: 510,
-  }),
-  audioChannels: choiceVariable({
-    name: 'NESTRI_AUDIO_CHANNELS',
-    description: 'Audio channels; 6 is 5.1 sound.',
-    values: [1, 2, 6],
-    default: audio.channels,
-  }),
+  ...audioVariables,
   zeroCopy: booleanVariable({
     name: 'ZERO_COPY',
     aliases: ['DMA_BUF'],

@@ -28,6 +28,8 @@ const FIELDS: [keyof StreamSettings, string][] = [
   ['videoRateControl', 'video.rateControl'],
   ['videoCqp', 'video.cqp'],
   ['videoBitDepth', 'video.bitDepth'],
+  ['videoH264Profile', 'video.h264Profile'],
+  ['videoAdaptiveResolution', 'video.adaptiveResolution'],
   ['videoBitrateKbps', 'video.bitrateKbps'],
   ['videoMaxBitrateKbps', 'video.maxBitrateKbps'],
   ['videoMinBitrateKbps', 'video.minBitrateKbps'],

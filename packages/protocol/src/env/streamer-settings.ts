@@ -74,6 +74,8 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     videoRateControl: v.rateControl,
     videoCqp: v.cqp,
     videoBitDepth: v.bitDepth,
+    videoH264Profile: v.h264Profile,
+    videoAdaptiveResolution: v.adaptiveResolution,
     videoBitrateKbps: v.bitrateKbps,
     videoMaxBitrateKbps: v.maxBitrateKbps,
     videoMinBitrateKbps: v.minBitrateKbps,

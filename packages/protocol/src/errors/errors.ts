@@ -134,7 +134,7 @@ const catalogue = {
   },
   ERR_CODEC: {
     message: 'this browser cannot decode {codec}',
-    hint: 'Set spec.video.codec to vp8, or use a browser with {codec}.',
+    hint: 'Use nestri view or a browser with {codec}, or give the room another spec.video.codec or h264Profile.',
     status: 406,
     retry: false,
   },
@@ -228,6 +228,12 @@ const catalogue = {
   ERR_WORKER: {
     message: 'the media worker cannot be started: {detail}',
     hint: 'Build it with npm run setup, or name another one in MEDIASOUP_WORKER_BIN.',
+    retry: false,
+  },
+  ERR_WORKER_H265: {
+    message: "this relay's media worker is upstream's build, which cannot forward H.265",
+    hint: 'Start the relay with MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 and without MEDIASOUP_WORKER_BIN, or use another spec.video.codec.',
+    status: 400,
     retry: false,
   },
   ERR_ADDON: {

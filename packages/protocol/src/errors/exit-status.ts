@@ -57,6 +57,7 @@ const REFUSED: ReadonlySet<string> = new Set<ErrorCode>([
   'ERR_PLAIN',
   'ERR_SDP',
   'ERR_CODEC',
+  'ERR_WORKER_H265',
 ])
 
 /** The status of a runner that ends by `code`. Pure. */

@@ -13,8 +13,6 @@ export interface CodecInfo {
   payloadType: number
   /** Payload type of the matching RTX stream (RFC 4588). */
   rtxPayloadType: number
-  /** Whether a relay can forward it: mediasoup carries no H.265 since 3.16.6. */
-  relayed: boolean
   /** SDP format parameters (RFC 6184 for H.264: constrained baseline, level 4.2, single NAL or FU-A). */
   parameters: Readonly<Record<string, string | number>>
 }
@@ -28,7 +26,6 @@ export const VIDEO_CODECS: Readonly<Record<VideoCodec, CodecInfo>> = {
     clockRate: 90_000,
     payloadType: 96,
     rtxPayloadType: 98,
-    relayed: true,
     parameters: {
       'packetization-mode': 1,
       'level-asymmetry-allowed': 1,
@@ -40,7 +37,6 @@ export const VIDEO_CODECS: Readonly<Record<VideoCodec, CodecInfo>> = {
     clockRate: 90_000,
     payloadType: 100,
     rtxPayloadType: 101,
-    relayed: true,
     parameters: {},
   },
   av1: {
@@ -48,7 +44,6 @@ export const VIDEO_CODECS: Readonly<Record<VideoCodec, CodecInfo>> = {
     clockRate: 90_000,
     payloadType: 102,
     rtxPayloadType: 103,
-    relayed: true,
     parameters: {},
   },
   h265: {
@@ -56,8 +51,7 @@ export const VIDEO_CODECS: Readonly<Record<VideoCodec, CodecInfo>> = {
     clockRate: 90_000,
     payloadType: 104,
     rtxPayloadType: 105,
-    relayed: false,
-    parameters: {},
+    parameters: { 'profile-id': 1, 'tier-flag': 0, 'level-id': 123, 'tx-mode': 'SRST' },
   },
 }
 

@@ -58,13 +58,15 @@ export type RunnerMessage = v.InferOutput<typeof runnerMessage>
 
 const admitted = v.object({ type: v.literal('admitted'), room: roomName, id: shortText })
 const answer = v.object({ type: v.literal('answer'), negotiation: counter, sdp })
-/** At most once a second. Follows the estimate of the player in seat 0, never that of spectators. */
+/** Up to 20 times a second. Follows the line of the player in seat 0, never that of spectators. */
 const targetBitrate = v.object({
   type: v.literal('target-bitrate'),
   bitrateKbps: measure,
   reason: shortText,
   /** The player wants half the frames, each with twice the bits. */
   halved: v.exactOptional(v.boolean()),
+  /** Frames are to be skipped for so long, while the queue on the player's line drains. */
+  pauseMs: v.exactOptional(measure),
 })
 /** A connection that may hold a seat got an input stream towards the runner: open a negotiated channel with this id. */
 const inputStream = v.object({

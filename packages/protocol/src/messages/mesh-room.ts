@@ -3,6 +3,7 @@
 // One stream for each room and pair; media and input take a way of their own, from worker to worker.
 
 import * as v from 'valibot'
+import { linkReport } from '../media/link-control.ts'
 import { ERRORS, NestriError } from '../errors/errors.ts'
 import type { ErrorCode } from '../errors/errors.ts'
 import { linkChain } from './access.ts'
@@ -78,6 +79,8 @@ export const edgeMessage = v.variant('type', [
   v.object({ type: v.literal('input-closed'), viewer: shortText }),
   /** For the player in seat 0 only, every half second and at once when the estimate falls. */
   v.object({ type: v.literal('link'), viewer: shortText, figures: linkStats }),
+  /** For the same player, and only if the origin's `range` message had `takesReports`. */
+  v.object({ type: v.literal('link-report'), viewer: shortText, report: linkReport }),
   /** Whether the edge has viewers at all; without them nothing is sent. */
   v.object({ type: v.literal('flow'), flowing: v.boolean() }),
   v.object({ type: v.literal('heartbeat') }),
@@ -87,7 +90,7 @@ export type EdgeMessage = v.InferOutput<typeof edgeMessage>
 export const originMessage = v.variant('type', [
   v.object({ type: v.literal('pipe'), end: pipeEnd }),
   /** Upper end of what the encoder may be asked for. */
-  v.object({ type: v.literal('range'), maxKbps: measure }),
+  v.object({ type: v.literal('range'), maxKbps: measure, takesReports: v.exactOptional(v.boolean()) }),
   v.object({ type: v.literal('media'), streams: pipedStreams }),
   /** To all viewers of the edge. */
   v.object({ type: v.literal('all'), message: relayToViewer }),

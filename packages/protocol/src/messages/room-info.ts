@@ -73,7 +73,13 @@ export const streamStats = v.object({
   framesCaptured: counter,
   framesEncoded: counter,
   /** Frames dropped since start, by the stage that dropped them. */
-  drops: v.object({ capture: counter, queue: counter, encoder: counter, send: counter }),
+  drops: v.object({
+    capture: counter,
+    queue: counter,
+    encoder: counter,
+    send: counter,
+    network: v.exactOptional(counter),
+  }),
   keyFrames: keyFramesByReason,
   audioPackets: counter,
   inputEvents: counter,

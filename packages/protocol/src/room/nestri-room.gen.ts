@@ -438,7 +438,7 @@ export interface RoomAudioInput {
   rateControl?: 'cbr' | 'vbr'
   /** Audio bitrate. Unit: kbit/s. Range: 6 to 510. Default: 128. */
   bitrateKbps?: number
-  /** Has no effect, but must be at least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
+  /** Peak bitrate with rateControl vbr. At least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
   maxBitrateKbps?: number
   /** Audio channels; 6 is 5.1 sound. Default: 2. */
   channels?: 1 | 2 | 6
@@ -446,7 +446,7 @@ export interface RoomAudioInput {
 
 /** How the picture is encoded. */
 export interface RoomVideoInput {
-  /** Video codec. h264 is decoded by every browser; h265 is known but refused until a relay can carry it. Default: "h264". */
+  /** Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder. Default: "h264". */
   codec?: 'h264' | 'h265' | 'av1' | 'vp8'
   /** Which encoder is used. */
   encoder?: RoomVideoEncoderInput
@@ -454,8 +454,12 @@ export interface RoomVideoInput {
   rateControl?: 'cbr' | 'vbr' | 'cqp'
   /** Quantizer, used only with rateControl cqp. Lower is better and larger. Range: 1 to 51. Default: 26. */
   cqp?: number
-  /** Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start. Default: 8. */
+  /** Bits per colour sample. 10 needs codec h265 or av1, and gives smoother gradients. Default: 8. */
   bitDepth?: 8 | 10
+  /** Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner. Default: "baseline". */
+  h264Profile?: 'baseline' | 'high'
+  /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
+  adaptiveResolution?: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps?: number
   /** Highest bitrate, used when the player's link allows it. Unit: kbit/s. Range: 100 to 200000. Default: 8000. */
@@ -763,7 +767,7 @@ export interface RoomAudio {
   rateControl: 'cbr' | 'vbr'
   /** Audio bitrate. Unit: kbit/s. Range: 6 to 510. Default: 128. */
   bitrateKbps: number
-  /** Has no effect, but must be at least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
+  /** Peak bitrate with rateControl vbr. At least bitrateKbps. Unit: kbit/s. Range: 6 to 510. Default: 192. */
   maxBitrateKbps: number
   /** Audio channels; 6 is 5.1 sound. Default: 2. */
   channels: 1 | 2 | 6
@@ -771,7 +775,7 @@ export interface RoomAudio {
 
 /** How the picture is encoded. */
 export interface RoomVideo {
-  /** Video codec. h264 is decoded by every browser; h265 is known but refused until a relay can carry it. Default: "h264". */
+  /** Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder. Default: "h264". */
   codec: 'h264' | 'h265' | 'av1' | 'vp8'
   /** Which encoder is used. */
   encoder: RoomVideoEncoder
@@ -779,8 +783,12 @@ export interface RoomVideo {
   rateControl: 'cbr' | 'vbr' | 'cqp'
   /** Quantizer, used only with rateControl cqp. Lower is better and larger. Range: 1 to 51. Default: 26. */
   cqp: number
-  /** Bits per colour sample. Only 8 works; with 10, the runner refuses every encoder and the room does not start. Default: 8. */
+  /** Bits per colour sample. 10 needs codec h265 or av1, and gives smoother gradients. Default: 8. */
   bitDepth: 8 | 10
+  /** Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner. Default: "baseline". */
+  h264Profile: 'baseline' | 'high'
+  /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
+  adaptiveResolution: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps: number
   /** Highest bitrate, used when the player's link allows it. Unit: kbit/s. Range: 100 to 200000. Default: 8000. */
@@ -907,6 +915,8 @@ export const NESTRI_ROOM_DEFAULT_SPEC: NestriRoomSpec = {
     "rateControl": "cbr",
     "cqp": 26,
     "bitDepth": 8,
+    "h264Profile": "baseline",
+    "adaptiveResolution": true,
     "bitrateKbps": 6000,
     "maxBitrateKbps": 8000,
     "minBitrateKbps": 500,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says in plain words why a game feels slow. Pure: the figures of the last seconds in, one cause out. Causes are asked in
-// the order in which one hides the next: a lossy network also fills the jitter buffer, a starved decoder also drops.
+// the order in which one hides the next: a lossy network also fills the jitter buffer, a starved decoder also drops,
+// and a full line has jitter and skipped frames.
 
 import type { StreamStats } from '../messages/room-info.ts'
 
@@ -98,9 +99,9 @@ export function lagCause(history: readonly LagStats[]): Lag {
     slowDecoder(now) ??
     slowEncoder(now, history) ??
     unevenRoom(now) ??
+    loweredBitrate(now, history) ??
     jitter(now) ??
     slowGame(now, history) ??
-    loweredBitrate(now, history) ??
     lag('none', 'Everything runs as it should.')
   )
 }
