@@ -3,10 +3,9 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { enterOwnNetwork, type TestHost, TestNetwork } from '@nestri/cluster'
 import { pause } from '@nestri/runtime'
 import { drive } from './support/driving.ts'
-import { enterOwnNetwork, TestNetwork } from './support/hosts.ts'
-import type { TestHost } from './support/hosts.ts'
 import { anInvite, aRunner, makeKeys } from './support/keys.ts'
 import type { TestKeys } from './support/keys.ts'
 import { untilWhole } from './support/mesh.ts'

@@ -62,6 +62,7 @@ for (const [kernel, options] of [
     })
     const codecs = { mediaCodecs: [{ kind: 'video' as const, mimeType: VP8.mimeType, clockRate: VP8.clockRate }] }
     const [from, router] = await Promise.all([near.createRouter(codecs), far.createRouter(codecs)])
+    // oxlint-disable-next-line no-restricted-properties -- the test makes and counts the packets
     const [input, output] = await Promise.all([from.createDirectTransport(), router.createDirectTransport()])
     const rtpParameters = { codecs: [{ ...VP8, payloadType: 96 }], encodings: [{ ssrc: 1 }] }
     const producer = await input.produce({ kind: 'video', rtpParameters })

@@ -195,7 +195,7 @@ test("the installed command has our media worker, and begins with upstream's onl
   }
   const { notes, origin } = await provideWorker(programs, 'start', variables).finally(upstream.stop)
   assert.equal(origin, 'prebuilt')
-  assert.match(notes, /upstream's own build of the worker serves now/)
+  assert.match(notes, /using upstream's media worker/)
 })
 
 /** An archive such as upstream has of its worker. */

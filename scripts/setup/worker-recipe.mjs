@@ -5,7 +5,7 @@
 
 import { cp, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { availableParallelism, cpus } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { fetchSource } from './apt.mjs'
 import { run, withRetries } from './command.mjs'
 import { SetupError } from './errors.mjs'
@@ -14,6 +14,9 @@ import { compileInUnits } from './worker-units.mjs'
 
 /** Our own part of the build: subprojects that stand for downloads, and patches. */
 export const recipeFolder = join(root, 'relay', 'worker')
+
+/** A header of the overlay that the runner uses too. */
+export const sharedHeader = join(root, 'packages', 'native', 'rtp', 'link_meter.h')
 
 const upstreamFolder = join(root, 'node_modules', 'mediasoup', 'worker')
 /** Without these patches upstream's source is not built, or does not run, with the distribution's libraries. */
@@ -46,7 +49,10 @@ async function prepareSource(source, asUpstream) {
   const left = ['out', 'scripts', 'subprojects'].map((part) => join(upstreamFolder, part))
   await cp(upstreamFolder, source, { recursive: true, filter: (path) => !left.includes(path) })
   await cp(join(recipeFolder, 'subprojects'), join(source, 'subprojects'), { recursive: true })
-  if (!asUpstream) await cp(join(recipeFolder, 'overlay'), source, { recursive: true })
+  if (!asUpstream) {
+    await cp(join(recipeFolder, 'overlay'), source, { recursive: true })
+    await cp(sharedHeader, join(source, 'include', basename(sharedHeader)))
+  }
   const patches = (await readdir(join(recipeFolder, 'patches'))).filter((name) => name.endsWith('.patch')).sort()
   for (const name of asUpstream ? neededPatches : patches) {
     const input = join(recipeFolder, 'patches', name)

@@ -4,7 +4,7 @@
 
 import { mkdir, readFile, readlink, rename, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { debianRelease } from './apt.mjs'
 import { plainEnvironment, run } from './command.mjs'
 import { SetupError } from './errors.mjs'
@@ -13,7 +13,7 @@ import { duration, Progress } from './progress.mjs'
 import { broughtWorker } from './worker-brought.mjs'
 import { aboutWorker, binaryIn, checksum, fillFolder, isDue, postpone } from './worker-cache.mjs'
 import { downloadWorker } from './worker-download.mjs'
-import { buildWorker, neededPatches, recipeFolder } from './worker-recipe.mjs'
+import { buildWorker, neededPatches, recipeFolder, sharedHeader } from './worker-recipe.mjs'
 
 const packageFolder = join(root, 'node_modules', 'mediasoup')
 /** Where mediasoup looks for its worker when nothing else is said. */
@@ -27,7 +27,7 @@ async function mediasoupVersion() {
 /** The cache's folder for a worker that is built from these parts of the recipe. */
 async function folderOf(parts, ending = '') {
   const { codename } = await debianRelease()
-  const files = parts.map((part) => join(recipeFolder, part))
+  const files = parts.map((part) => resolve(recipeFolder, part))
   const programs = ['worker-recipe.mjs', 'worker-units.mjs'].map((name) => join(root, 'scripts', 'setup', name))
   const recipe = await hashOf([...files, ...programs])
   const key = `${await mediasoupVersion()}-${recipe.slice(0, 12)}-${codename}-${arch()}${ending}`
@@ -36,7 +36,7 @@ async function folderOf(parts, ending = '') {
 
 /** The cache's folder for the worker that this clone builds. */
 async function ownFolder() {
-  return await folderOf(['overlay', 'patches', 'subprojects'])
+  return await folderOf(['overlay', sharedHeader, 'patches', 'subprojects'])
 }
 
 /** The cache's folder for upstream's own build. */
@@ -143,9 +143,9 @@ async function obtain([own, upstream], progress) {
     try {
       await download(upstream, progress)
       progress.note(
-        "upstream's own build of the worker serves now; it takes half as much CPU again per packet as ours,",
+        "using upstream's media worker: it has no H.265, follows a full line slowly and needs more CPU time",
       )
-      progress.note('which MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 has built, in some minutes')
+      progress.note('MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 builds ours, in a few minutes')
       return upstream
     } catch (error) {
       const why = error.name === 'AbortError' ? 'no answer' : (error.cause?.code ?? error.message)

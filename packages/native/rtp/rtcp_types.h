@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// RTCP packet types and feedback formats (RFC 3550, 4585, 5104).
+// RTCP packet types and feedback formats (RFC 3550, 3611, 4585, 5104).
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@ enum RtcpType : uint8_t {
   rtcpReceiverReport = 201,
   rtcpTransportFeedback = 205,
   rtcpPayloadFeedback = 206,
+  rtcpExtendedReport = 207,
 };
 
 /// Of feedback about the transport, and about the payload.

@@ -14,7 +14,7 @@ const MAX_RUNNERS = 4_096
  */
 const NEW_RUNNER_FRAMES = 600
 
-const STAGES = ['capture', 'queue', 'encoder', 'send'] as const
+const STAGES = ['capture', 'queue', 'encoder', 'send', 'network'] as const
 const REASONS = ['start', 'join', 'pli', 'drop', 'request', 'unasked'] as const
 
 export class RunnerMetrics {
@@ -59,7 +59,7 @@ export class RunnerMetrics {
     for (const stage of STAGES)
       this.#drops.inc(
         { stage },
-        grown(({ drops }) => drops[stage]),
+        grown(({ drops }) => drops[stage] ?? 0),
       )
     for (const reason of REASONS)
       this.#keyFrames.inc(

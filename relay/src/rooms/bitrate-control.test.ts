@@ -42,6 +42,10 @@ function run(
 
 const quiet = (seconds: number): Partial<LinkSample>[] => Array.from({ length: 2 * seconds }, () => ({}))
 
+test('the target does not climb while little is sent', () => {
+  assert.deepEqual(run(quiet(20).map(() => ({ sentKbps: 150 }))).decisions, [])
+})
+
 test('a good link is climbed five percent a second up to the maximum and no further', () => {
   const { state, decisions } = run(quiet(20))
   assert.equal(state.targetKbps, RANGE.maxKbps)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Computes the encoder's target bitrate from measurements of one player's link. Pure: maps state and sample to state
-// and decision. The bandwidth estimate alone never lowers the target, because it follows the send rate and a static
+// The target bitrate for a player's link without link reports: with upstream's media worker, or behind an older relay.
+// Pure. The bandwidth estimate alone never lowers the target, because it follows the send rate and a static
 // scene looks like a slow link. Loss or growing delay must signal congestion first; the estimate then sets the size of
 // the cut.
 
@@ -118,6 +118,8 @@ const STEP = 1.05
 const CAREFUL_STEP = 1.015
 const NEAR_FULL = 0.85
 const ROOM_ABOVE = 1.2
+/** A target of which less is sent says nothing about the link. */
+const USED_SHARE = 0.4
 
 /** The state at the start of a connection, at `targetKbps`. */
 export function startBitrate(targetKbps: number, nowMs: number): BitrateState {
@@ -248,11 +250,12 @@ function bandwidthOf({ targetKbps, peak }: BitrateState, sample: LinkSample, fol
 
 function climb(
   state: BitrateState,
-  { atMs, estimateKbps }: LinkSample,
+  { atMs, estimateKbps, sentKbps }: LinkSample,
   range: BitrateRange,
 ): { state: BitrateState; decision: BitrateDecision | undefined } {
   const { targetKbps, changedAtMs, fullAtKbps } = state
   if (atMs - changedAtMs < STEP_MS || targetKbps >= range.maxKbps) return { state, decision: undefined }
+  if (sentKbps < targetKbps * USED_SHARE) return { state, decision: undefined }
   const roomAbove = estimateKbps !== undefined && estimateKbps > targetKbps * ROOM_ABOVE
   const near = fullAtKbps !== undefined && targetKbps > fullAtKbps * NEAR_FULL && targetKbps < fullAtKbps * STEP
   // Looks do not come exactly once a step: the climb is as steep whenever they come.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Samples the link of the player in seat 0 and sends the target bitrate to the runner. It samples every half second,
-// and immediately when the estimate falls. Spectators are never sampled.
+// Follows the link of the player in seat 0 and sends the target bitrate to the runner. It goes by link reports. Until
+// one comes, it samples mediasoup's estimate every half second and when that falls. Spectators do not count.
 
-import type { Quality, RelayToRunner } from '@nestri/protocol'
+import { controlLink, startLink } from '@nestri/protocol'
+import type { LinkReport, LinkState, Quality, RelayToRunner } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { PlayerMedia } from '../sfu/player-media.ts'
 import { decideBitrate, startBitrate } from './bitrate-control.ts'
@@ -31,12 +32,15 @@ const HEAL_AFTER_MS = 700
 const SMOOTHER_SHARE = 0.7
 /** Changes smaller than this are not worth an encoder's attention. */
 const MIN_CHANGE = 0.02
+const LOGGED_CUT = 0.7
 
 export class BitrateLoop implements Disposable {
   readonly #options: BitrateLoopOptions
   readonly #timer: NodeJS.Timeout
   #range: BitrateRange
   #state: BitrateState
+  /** Takes over from `#state` with the first report of a player's link. */
+  #link: LinkState | undefined
   #sentKbps: number
   #sentQuality: Quality = 'automatic'
   #media: PlayerMedia | undefined
@@ -59,7 +63,7 @@ export class BitrateLoop implements Disposable {
 
   /** What the encoder is asked for, in kbit/s. */
   get targetKbps(): number {
-    return this.#state.targetKbps
+    return Math.round(this.#link?.targetKbps ?? this.#state.targetKbps)
   }
 
   /** The runner's media was connected (again): its encoder starts at `startKbps` by itself. */
@@ -67,8 +71,9 @@ export class BitrateLoop implements Disposable {
     this.#range = range
     this.#sentKbps = range.startKbps
     this.#sentQuality = 'automatic'
-    const targetKbps = Math.min(range.maxKbps, Math.max(range.minKbps, this.#state.targetKbps))
+    const targetKbps = Math.min(range.maxKbps, Math.max(range.minKbps, this.targetKbps))
     this.#state = { ...this.#state, targetKbps }
+    this.#link &&= { ...this.#link, targetKbps }
     this.#sendTarget('start')
   }
 
@@ -91,7 +96,7 @@ export class BitrateLoop implements Disposable {
       return
     }
     if (this.#options.quality() !== this.#sentQuality) this.#sendTarget('wish')
-    if (this.#polling) return
+    if (this.#polling || this.#link !== undefined) return
     this.#polling = true
     this.#polledAtMs = performance.now()
     this.#sample(media)
@@ -106,14 +111,30 @@ export class BitrateLoop implements Disposable {
   #follow(media: PlayerMedia | undefined): void {
     this.#media = media
     this.#history = NO_HISTORY
-    this.#state = startBitrate(this.#state.targetKbps, performance.now())
+    this.#state = startBitrate(this.targetKbps, performance.now())
+    this.#link = undefined
     this.#unwatch?.()
-    this.#unwatch = media?.onEstimate(() => this.#poll())
+    this.#unwatch = media?.onFeedback((report) => (report === undefined ? this.#poll() : this.#onReport(media, report)))
+  }
+
+  #onReport(media: PlayerMedia, report: LinkReport): void {
+    const { log } = this.#options
+    const atMs = performance.now()
+    const before = this.#link ?? startLink(this.targetKbps)
+    const { state, decision } = controlLink(before, { report, atMs, range: this.#range })
+    this.#link = state
+    log.debug({ atMs, report, decision }, 'player link reported')
+    if (decision === undefined) return
+    // A full line is probed every few seconds, which is not worth a line in the log.
+    if (decision.targetKbps < before.targetKbps * LOGGED_CUT) log.info(decision, 'player link is congested')
+    this.#sendTarget(decision.reason, decision.pauseMs)
+    // The frame is made when the pause ends. An encoder that makes one for the new bitrate makes no second one then.
+    if (decision.wantsKeyFrame) this.#heal(media, 0)
   }
 
   async #sample(media: PlayerMedia): Promise<void> {
     const stats = await media.linkStats()
-    if (stats === undefined || this.#media !== media) return
+    if (stats === undefined || this.#media !== media || this.#link !== undefined) return
     const { estimateKbps, rttMs, recentLossFraction, ...counters } = stats
     const atMs = performance.now()
     const { history, measure } = measureLink(this.#history, { atMs, ...counters }, rttMs ?? 0)
@@ -125,20 +146,20 @@ export class BitrateLoop implements Disposable {
     if (decision === undefined) return
     if (decision.reason !== 'climb') this.#options.log.info({ ...sample, ...decision }, 'player link is congested')
     this.#sendTarget(decision.reason)
-    if (decision.reason === 'loss') this.#healLater(media)
+    if (decision.reason === 'loss') this.#heal(media, HEAL_AFTER_MS)
   }
 
-  #healLater(media: PlayerMedia): void {
+  #heal(media: PlayerMedia, afterMs: number): void {
     clearTimeout(this.#healTimer)
     this.#healTimer = setTimeout(() => {
       media.requestKeyFrame().catch((error: unknown) => {
         if (!media.closed) this.#options.log.warn({ err: error }, 'key frame could not be requested')
       })
-    }, HEAL_AFTER_MS)
+    }, afterMs)
   }
 
-  #sendTarget(reason: string): void {
-    const { targetKbps } = this.#state
+  #sendTarget(reason: string, pauseMs = 0): void {
+    const { targetKbps } = this
     const { minKbps, maxKbps } = this.#range
     const quality = this.#options.quality()
     const share = quality === 'smoother' ? SMOOTHER_SHARE : 1
@@ -146,10 +167,10 @@ export class BitrateLoop implements Disposable {
     const atBound = targetKbps === maxKbps || targetKbps === minKbps
     const change = Math.abs(bitrateKbps - this.#sentKbps) / this.#sentKbps
     const qualityChanged = quality !== this.#sentQuality
-    if (!qualityChanged && (change === 0 || (change < MIN_CHANGE && !atBound))) return
+    if (!qualityChanged && pauseMs === 0 && (change === 0 || (change < MIN_CHANGE && !atBound))) return
     this.#sentKbps = bitrateKbps
     this.#sentQuality = quality
     const halved = quality === 'sharper' ? { halved: true } : {}
-    this.#options.send({ type: 'target-bitrate', bitrateKbps, reason, ...halved })
+    this.#options.send({ type: 'target-bitrate', bitrateKbps, reason, ...halved, ...(pauseMs > 0 && { pauseMs }) })
   }
 }

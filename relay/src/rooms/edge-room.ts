@@ -218,6 +218,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     switch (update.type) {
       case 'range':
         this.range = { ...this.range, maxKbps: update.maxKbps }
+        if (this.#link !== undefined) this.#link.takesReports = update.takesReports === true
         return
       case 'all':
         if (update.message.type === 'seats') this.#seats = update.message

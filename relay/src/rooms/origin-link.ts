@@ -34,6 +34,8 @@ export interface OriginLinkOptions {
 const LINK_MS = 500
 
 export class OriginLink {
+  /** Relays of earlier releases do not know link reports. */
+  takesReports = false
   readonly #options: OriginLinkOptions
   readonly #stream: MeshStream
   readonly #queue: SerialQueue
@@ -97,7 +99,10 @@ export class OriginLink {
       )
     }
     const timer = setInterval(report, LINK_MS)
-    const unwatch = media.onEstimate(report)
+    const unwatch = media.onFeedback((feedback) => {
+      if (feedback === undefined) report()
+      else if (this.takesReports && !this.#closed) this.send({ type: 'link-report', viewer, report: feedback })
+    })
     return () => {
       ended = true
       clearInterval(timer)

@@ -2,6 +2,7 @@
 // A player of a local room who is connected to another relay. Input arrives on the pipe from that relay, which also
 // reports the player's link stats.
 
+import type { LinkReport } from '@nestri/protocol'
 import type { DataProducer } from '../sfu/media-types.ts'
 import type { LinkStats, PlayerMedia } from '../sfu/player-media.ts'
 import type { RelayPipe } from '../sfu/relay-pipe.ts'
@@ -11,7 +12,7 @@ export class RemotePlayer implements PlayerMedia {
   readonly motion: DataProducer
   readonly #pipe: RelayPipe
   readonly #onClosed: (() => void)[] = []
-  readonly #onEstimate = new Set<() => void>()
+  readonly #onFeedback = new Set<(report: LinkReport | undefined) => void>()
   #stats: LinkStats | undefined
   #closed = false
 
@@ -32,7 +33,11 @@ export class RemotePlayer implements PlayerMedia {
   /** Its relay has measured the link. */
   measured(stats: LinkStats): void {
     this.#stats = stats
-    for (const handler of this.#onEstimate) handler()
+    this.reported(undefined)
+  }
+
+  reported(report: LinkReport | undefined): void {
+    for (const handler of this.#onFeedback) handler(report)
   }
 
   /** Each measurement is given once: the same counters twice would look like a link that stands still. */
@@ -42,9 +47,9 @@ export class RemotePlayer implements PlayerMedia {
     return Promise.resolve(stats)
   }
 
-  onEstimate(handler: () => void): () => void {
-    this.#onEstimate.add(handler)
-    return () => void this.#onEstimate.delete(handler)
+  onFeedback(handler: (report: LinkReport | undefined) => void): () => void {
+    this.#onFeedback.add(handler)
+    return () => void this.#onFeedback.delete(handler)
   }
 
   async requestKeyFrame(): Promise<void> {

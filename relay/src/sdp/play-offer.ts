@@ -115,6 +115,11 @@ function videoPayloadType(section: ParsedMedia | undefined, video: RtpCodecParam
   const offered = (section?.rtp ?? [])
     .filter(({ codec }) => `video/${codec}`.toLowerCase() === video.mimeType.toLowerCase())
     .map(({ payload }) => ({ payload, parameters: parametersOf(section, payload) }))
+  if (video.mimeType.toLowerCase() === 'video/h265') {
+    // A player that names no profile takes what its decoder can.
+    const sent = Number(video.parameters?.['profile-id'] ?? 1)
+    return offered.find(({ parameters }) => Number(parameters['profile-id'] ?? sent) === sent)?.payload
+  }
   if (video.mimeType.toLowerCase() !== 'video/h264') return offered[0]?.payload
   const sent = h264ProfileOf(video.parameters?.['profile-level-id'])
   const differs = ({ constraints }: H264Profile): number => Number(constraints !== sent.constraints)

@@ -133,7 +133,7 @@ function carriedMimeType(name: string, parameters: Record<string, unknown>): str
   const lower = name.toLowerCase()
   if (lower === OPUS.mimeType) return OPUS.mimeType
   const info = Object.values(VIDEO_CODECS).find(({ mimeType }) => mimeType.toLowerCase() === lower)
-  if (info?.relayed !== true) return undefined
+  if (info === undefined) return undefined
   // Interleaved (2) is decoded by no browser; 0 cannot carry a slice that is larger than a packet.
   if (info === VIDEO_CODECS.h264 && parameters['packetization-mode'] !== 1) return undefined
   return info.mimeType

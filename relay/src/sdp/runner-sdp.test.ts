@@ -160,7 +160,7 @@ test('what cannot be published is refused with what is wrong', () => {
     [offerSdp.replace(/a=fingerprint.*\r?\n/g, ''), /fingerprint/],
     [offerSdp.replace(/sha-256/g, 'sha-1'), /fingerprint/],
     [offerSdp.replace(/a=fingerprint:sha-256 ../, 'a=fingerprint:sha-256 00'), /different fingerprints/],
-    [offerSdp.replace(/H264/g, 'H265'), /does not carry video as H265/],
+    [offerSdp.replace(/H264/g, 'H266'), /does not carry video as H266/],
     [offerSdp.replace('packetization-mode=1', 'packetization-mode=0'), /H264/],
     [offerSdp.replace('m=video 9', 'm=video 0'), /no video/],
     [offerSdp.replaceAll('audio1', 'video0'), /same mid/],

@@ -3,7 +3,7 @@
 // router's payload types and extension ids.
 
 import { NestriError, SURROUND_ATTRIBUTE } from '@nestri/protocol'
-import type { RemoteDtls, RtpParameters, TransportDescription } from '../sfu/media-types.ts'
+import type { RemoteDtls, RtpCodecParameters, RtpParameters, TransportDescription } from '../sfu/media-types.ts'
 import { remoteDtls } from './dtls.ts'
 import { parseSdp } from './parse.ts'
 import { codecLines, codecName, sessionLines, transportLines } from './transport.ts'
@@ -63,9 +63,14 @@ export function readViewerAnswer(sdp: string, sections: readonly ViewerSection[]
     const section = sections[index]
     if (section?.use !== 'media' || port !== 0 || bundleOnly !== undefined) return
     const [codec] = section.parameters.codecs
-    throw new NestriError('ERR_CODEC', { codec: codec === undefined ? section.kind : codecName(codec) })
+    throw new NestriError('ERR_CODEC', { codec: codec === undefined ? section.kind : nameWithProfile(codec) })
   })
   return remoteDtls(session)
+}
+
+/** A browser may have H.264 and lack this profile. */
+function nameWithProfile(codec: RtpCodecParameters): string {
+  return `${codecName(codec)}${String(codec.parameters?.['profile-level-id']).startsWith('64') ? ' High' : ''}`
 }
 
 function dataLines(mid: string, transport: TransportDescription): string[] {
@@ -95,6 +100,8 @@ function mediaLines(
     'a=rtcp-rsize',
     `a=${msid}`,
     ...codecLines(parameters),
+    // Without it a browser does not know the round trip, and repeats a request for a lost packet only after 100 ms.
+    ...(kind === 'video' ? ['a=rtcp-xr:rcvr-rtt=all'] : []),
     ...(parameters.headerExtensions ?? []).map(({ id, uri }) => `a=extmap:${id} ${uri}`),
     ...(active ? ssrcLines(parameters, msid) : []),
     ...(surround === undefined ? [] : [surroundLine(surround)]),

@@ -89,6 +89,8 @@ export class EdgeSession {
         const known = { estimateKbps: estimateKbps ?? undefined, rttMs: rttMs ?? undefined }
         return this.#players.get(message.viewer)?.measured({ ...stats, ...known })
       }
+      case 'link-report':
+        return this.#players.get(message.viewer)?.reported(message.report)
       case 'flow':
         return await this.#pipe?.flow(message.flowing)
     }
@@ -108,7 +110,7 @@ export class EdgeSession {
     this.#pipe = pipe
     pipe.onLost(() => this.#stream.close('the media worker of the room died'))
     this.#removeEdge = room.addEdge(this.#edge)
-    this.#send({ type: 'range', maxKbps: room.range.maxKbps })
+    this.#send({ type: 'range', maxKbps: room.range.maxKbps, takesReports: true })
     this.#send({ type: 'pipe', end: pipe.description })
     this.#options.log.info({ room: name, edge: peer }, 'edge relay joined the room')
   }
@@ -125,7 +127,7 @@ export class EdgeSession {
     const source = this.#room?.media.source
     if (!this.#connected || this.#room === undefined || this.#pipe === undefined || this.#pipe.source === source) return
     if (source?.isOrigin === false) return
-    this.#send({ type: 'range', maxKbps: this.#room.range.maxKbps })
+    this.#send({ type: 'range', maxKbps: this.#room.range.maxKbps, takesReports: true })
     try {
       this.#send({ type: 'media', streams: await this.#pipe.send(source) })
     } catch (error) {

@@ -4,6 +4,7 @@
 
 import { ECHO_STREAM_ID, NestriError } from '@nestri/protocol'
 import type { DataConsumer, DataProducer, Producer, WebRtcTransport } from 'mediasoup/types'
+import { isUnknownH265 } from './h265.ts'
 import type { IngestOffer, TransportDescription } from './media-types.ts'
 import type { MediaSource } from './media-source.ts'
 import type { Peer } from './media-workers.ts'
@@ -30,7 +31,7 @@ export class Ingest implements MediaSource {
 
   /**
    * Opens the transport and producers that `offer` describes.
-   * @throws {NestriError} ERR_SDP when a codec or parameter does not fit the router
+   * @throws {NestriError} ERR_SDP when a codec or parameter does not fit the router, ERR_WORKER_H265
    */
   static async open(location: TransportLocation, { offer, peer }: { offer: IngestOffer; peer: Peer }): Promise<Ingest> {
     const { transport, description } = await openTransport(location, peer, {
@@ -54,6 +55,7 @@ export class Ingest implements MediaSource {
     } catch (error) {
       transport.close()
       if (location.router.closed || error instanceof NestriError) throw error
+      if (isUnknownH265(error)) throw new NestriError('ERR_WORKER_H265', {}, { cause: error })
       const detail = error instanceof Error ? error.message : String(error)
       throw new NestriError('ERR_SDP', { detail: detail.slice(0, 200) }, { cause: error })
     }

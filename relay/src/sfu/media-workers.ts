@@ -4,15 +4,12 @@
 
 import { once } from 'node:events'
 import { NestriError } from '@nestri/protocol'
-import { backoffMs, freePorts, pause, withDeadline } from '@nestri/runtime'
+import { backoffMs, freePorts, pause, SOCKET_BUFFER_BYTES, socketBufferWarning, withDeadline } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { createWorker } from 'mediasoup'
 import type { TransportListenInfo, WebRtcServer, Worker } from 'mediasoup/types'
 import { closeLatecomers } from './latecomers.ts'
 import type { Candidate } from './media-types.ts'
-
-/** Bytes of the kernel's socket buffers: a key frame of 1080p to 50 viewers is about 5 MB in one burst. */
-export const SOCKET_BUFFER_BYTES: number = 4 * 1024 * 1024
 
 /** How long a connection waits for a worker that is being replaced, in ms; a start takes well under 1 s. */
 const REPLACE_DEADLINE_MS = 10_000
@@ -112,6 +109,8 @@ export class MediaWorkers implements AsyncDisposable {
       for (const slot of slots) slot.worker.close()
       throw error
     }
+    const warning = await socketBufferWarning()
+    if (warning !== undefined) options.log.warn(warning)
     return new MediaWorkers(options, slots)
   }
 

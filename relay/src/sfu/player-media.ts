@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The interface of a player's media connection, whether the player is connected to this relay or to another one.
 
+import type { LinkReport } from '@nestri/protocol'
 import type { DataProducer } from 'mediasoup/types'
 
 /** What is known of the way to a viewer. */
@@ -24,8 +25,11 @@ export interface PlayerMedia {
   readonly closed: boolean
   /** Measures the link; undefined while no video is sent on it, or when nothing new is known. */
   linkStats: () => Promise<LinkStats | undefined>
-  /** Calls `handler` when the bandwidth estimate was made anew, until the returned function is called. */
-  onEstimate: (handler: () => void) => () => void
+  /**
+   * Calls `handler` with each link report, and without one when mediasoup's bandwidth estimate was made anew, until the
+   * returned function is called.
+   */
+  onFeedback: (handler: (report: LinkReport | undefined) => void) => () => void
   /** Asks the origin for a key frame, as the viewer itself would by PLI; the origin throttles both. */
   requestKeyFrame: () => Promise<void>
   /** Calls `handler` when it is closed. */

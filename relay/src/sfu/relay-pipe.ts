@@ -5,10 +5,9 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { PipedStreams, PipeEnd } from '@nestri/protocol'
-import { messageOf } from '@nestri/runtime'
+import { messageOf, SOCKET_BUFFER_BYTES } from '@nestri/runtime'
 import type { Consumer, DataConsumer, DataProducer, PipeTransport, Producer } from 'mediasoup/types'
 import type { MediaSource } from './media-source.ts'
-import { SOCKET_BUFFER_BYTES } from './media-workers.ts'
 import type { RtpParameters, SctpStreamParameters, SrtpParameters } from './media-types.ts'
 import type { RoomMedia } from './room-media.ts'
 import { consumerCounters, producerCounters, settledCounters } from './stream-counters.ts'

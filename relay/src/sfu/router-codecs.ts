@@ -4,6 +4,7 @@
 
 import { OPUS, SURROUND_OPUS, VIDEO_CODECS } from '@nestri/protocol'
 import type { RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'
+import { H265_CODEC } from './h265.ts'
 
 /**
  * H.264 profiles that are taken in, each in packetization mode 1 (RFC 6184 §8.1): constrained baseline (our runner), main
@@ -39,6 +40,7 @@ export function routerCodecs(): RouterRtpCodecCapability[] {
     { kind: 'video', mimeType: VIDEO_CODECS.av1.mimeType, clockRate: VIDEO_CODECS.av1.clockRate },
     // Last, so that the other codecs keep their payload types.
     { kind: 'audio', ...SURROUND_OPUS },
+    H265_CODEC,
   ]
 }
 

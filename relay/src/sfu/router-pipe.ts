@@ -2,8 +2,8 @@
 // A pipe between two routers that tolerates the death of either worker. mediasoup mirrors one end's state to the other
 // with requests whose rejections are unhandled, which would crash the relay.
 
+import { SOCKET_BUFFER_BYTES } from '@nestri/runtime'
 import type { PipeToRouterOptions, PipeToRouterResult, Router } from 'mediasoup/types'
-import { SOCKET_BUFFER_BYTES } from './media-workers.ts'
 
 /** The default socket buffer holds about 90 packets, and a GPU's key frame has up to 1,000. */
 const FOR_LARGE_FRAMES = {
@@ -19,7 +19,7 @@ const FOR_LARGE_FRAMES = {
 
 /** As `Router.pipeToRouter`, for a producer of media. */
 export async function pipeRouters(from: Router, options: PipeToRouterOptions): Promise<PipeToRouterResult> {
-  const ends = await from.pipeToRouter({ ...FOR_LARGE_FRAMES, ...options })
+  const ends = await from.pipeToRouter({ ...FOR_LARGE_FRAMES, ...options } as PipeToRouterOptions)
   const { pipeConsumer, pipeProducer } = ends
   for (const change of ['pause', 'resume'] as const) {
     pipeConsumer?.observer.removeAllListeners(change)

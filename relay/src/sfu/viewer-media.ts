@@ -3,9 +3,18 @@
 // data producers for input, which are paused unless it holds a seat; a spectator has none.
 
 import { INPUT_STREAM_ID, MAX_INPUT_BYTES, MOTION_LIFETIME_MS, MOTION_STREAM_ID } from '@nestri/protocol'
+import type { LinkReport } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
-import type { Consumer, DataConsumer, DataProducer, Producer, WebRtcTransport } from 'mediasoup/types'
+import type {
+  Consumer,
+  DataConsumer,
+  DataProducer,
+  Producer,
+  TransportTraceEventData,
+  WebRtcTransport,
+} from 'mediasoup/types'
 import type { Outlet } from './dialects.ts'
+import { linkReportOf } from './link-reports.ts'
 import type { MediaSource } from './media-source.ts'
 import type { RemoteDtls, RtpParameters, TransportDescription } from './media-types.ts'
 import type { MediaWorkers } from './media-workers.ts'
@@ -190,10 +199,10 @@ export class ViewerMedia implements PlayerMedia {
     this.transport.on('listenserverclose', () => end('the media worker died'))
   }
 
-  /** Once a second, and at once when the estimate falls by a quarter. */
-  onEstimate(handler: () => void): () => void {
-    const onTrace = ({ type }: { type: string }): void => {
-      if (type === 'bwe') handler()
+  /** Estimates come once a second, and at once when they fall by a quarter. */
+  onFeedback(handler: (report: LinkReport | undefined) => void): () => void {
+    const onTrace = (trace: TransportTraceEventData): void => {
+      if (trace.type === 'bwe') handler(linkReportOf(trace))
     }
     this.transport.on('trace', onTrace)
     this.transport.enableTraceEvent(['bwe']).catch((error: unknown) => {

@@ -46,7 +46,7 @@ export interface RelayProcess extends AsyncDisposable {
   workerPids: () => Promise<number[]>
 }
 
-/** Another place than loopback (hosts.ts). */
+/** Another place than loopback (TestNetwork). */
 export interface RelayHost {
   address: string
   /** The command line that runs a program there. */

@@ -6,6 +6,7 @@ import { execFile, spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { spawnChild, withDeadline } from '@nestri/runtime'
+import { readConfig } from './tools/config.ts'
 
 const SPACES = ['--user', '--map-root-user', '--net', 'sh', '-ec']
 /** Set in the file's second process, the one with a network of its own. */
@@ -29,16 +30,17 @@ let segments = 0
  * @returns false inside that network, or why there cannot be one
  */
 export function enterOwnNetwork(url: string): string | false {
-  if (process.env[INSIDE] === '1') return false
+  const ours = readConfig().env
+  if (ours[INSIDE] === '1') return false
   // Users have no folders of system programs in their PATH.
-  const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`, [INSIDE]: '1' }
+  const env = { ...ours, PATH: `${ours['PATH'] ?? ''}:/usr/sbin:/sbin`, [INSIDE]: '1' }
   const trial = spawnSync('unshare', [...SPACES, TRIAL], { env, encoding: 'utf8' })
   if (trial.status !== 0) {
     const output = trial.stderr?.trim().split('\n').at(-1) ?? trial.error?.message ?? ''
     return `needs network namespaces, ip and nft: ${output}`
   }
   const program = `${QUIET}; exec setpriv --pdeathsig KILL -- "$0" "$@"`
-  const command = [process.execPath, ...process.execArgv, fileURLToPath(url)]
+  const command = [process.execPath, ...process.execArgv, fileURLToPath(url), ...process.argv.slice(2)]
   const { status } = spawnSync('unshare', [...SPACES, program, ...command], { env, stdio: 'inherit' })
   process.exit(status ?? 1)
 }
@@ -90,7 +92,7 @@ export class TestNetwork implements AsyncDisposable {
       name: 'host',
       command: 'unshare',
       args: ['--net', 'sh', '-c', 'echo started; exec sleep infinity'],
-      env: { PATH: process.env['PATH'] ?? '' },
+      env: { PATH: readConfig().env['PATH'] ?? '' },
       onStdout: () => resolve(),
     })
     this.#stack.use(holder)
