@@ -128,7 +128,7 @@ test('a process that exits, throws, or throws in a callback while it streams end
 })
 
 test('probes run side by side, and one that hangs answers in its time', async () => {
-  const probe = { format: 'BGRx', widthPx: 640, heightPx: 368, framerateFps: 30, frames: 5, timeoutMs: 15_000 } as const
+  const probe = { format: 'NV12', widthPx: 640, heightPx: 368, framerateFps: 30, frames: 5, timeoutMs: 15_000 } as const
   const [works, fails, hangs] = await Promise.all([
     addon.probeEncoder({
       ...probe,

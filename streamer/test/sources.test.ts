@@ -3,12 +3,18 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { waitFor } from '@nestri/runtime'
+import { spawnChild, waitFor } from '@nestri/runtime'
+import { loadAddon, type NativeEncoder } from '../src/addon/addon.ts'
 import type { SessionRequest } from '../src/encoder/contract.ts'
+import { listCandidates } from '../src/pipeline/choose.ts'
+import { describeEncoder } from '../src/pipeline/describe.ts'
+import { HARDWARE_ENCODERS } from '../src/pipeline/hardware-encoders.ts'
 import { startEncoder } from './support/encoder.ts'
 import type { TestEncoder } from './support/encoder.ts'
+import { sessionOptions, startSession } from './support/native-session.ts'
 import { aRequest } from './support/requests.ts'
 import { desktopKinds, desktopName, HEIGHT, startDesktop, WIDTH } from './support/test-desktop.ts'
+import { CLOCK } from './support/test-runner.ts'
 
 interface Open extends AsyncDisposable {
   source: SessionRequest['source']
@@ -58,5 +64,75 @@ for (const [name, open] of SOURCES) {
       const faults = encoder.events.filter(({ type }) => type === 'error' || type === 'video-stall')
       assert.deepEqual(faults, [])
     }
+  })
+}
+
+/** For all hardware encoders and bit depths: the format of the capture, and what the CPU does with it until the GPU. */
+function stagesBeforeGpu(): Map<string, { format: NativeEncoder['format']; stages: string[] }> {
+  const sinkCaps = ['(memory:CUDAMemory)', '(memory:VAMemory)', ''].map((memory) => `video/x-raw${memory}`).join('; ')
+  const everything = (name: string) => ({ name, klass: '', properties: [], sinkCaps, srcCaps: '' })
+  const all = HARDWARE_ENCODERS.flatMap(({ element, codec }) =>
+    (codec === 'h264' ? ([8] as const) : ([8, 10] as const)).flatMap((bitDepth) => {
+      const { video, preference } = aRequest({ preference: { element, codec, bitDepth, type: 'hardware' } })
+      const own = listCandidates(everything, preference).candidates.filter(({ record }) => record.element === element)
+      assert.ok(own.length > 0, element)
+      return own.map((candidate) => {
+        const { format, launch } = describeEncoder(candidate, video).native
+        const stages = launch.split(' ! ')
+        return {
+          format,
+          stages: stages.slice(
+            0,
+            stages.findIndex((stage) => /^(cuda|nv|va|qsv)/.test(stage)),
+          ),
+        }
+      })
+    }),
+  )
+  return new Map(all.map((one) => [JSON.stringify(one), one]))
+}
+
+for (const kind of await desktopKinds()) {
+  const open = async (refreshRateHz = 0) => {
+    const desktop = await startDesktop(kind, 'us', refreshRateHz)
+    if (desktop.env['XAUTHORITY'] !== undefined) process.env['XAUTHORITY'] = desktop.env['XAUTHORITY']
+    return desktop
+  }
+
+  test(`${desktopName(kind)}: every hardware encoder gets the captured frames without a conversion`, async (t) => {
+    await using desktop = await open()
+    const options = { ...sessionOptions(), source: desktop.source, audio: null }
+    for (const [name, { format, stages }] of stagesBeforeGpu()) {
+      // Without videoconvert, the pipeline runs only if that has nothing to do. x264 stands in for the GPU.
+      const passing = stages.map((stage) => (stage === 'videoconvert' ? 'identity' : stage))
+      assert.ok(
+        passing.every((stage) => /^(identity|video\/x-raw,)/.test(stage)),
+        name,
+      )
+      const gpu = [...passing, 'identity', `video/x-raw,format=${format}`, options.encoder.launch]
+      const encoder = { ...options.encoder, format, launch: gpu.join(' ! ') }
+      const { session, events } = await startSession(loadAddon(), { ...options, encoder })
+      t.after(async () => await session.close())
+      await waitFor(() => events.find(({ type }) => type === 'first-frame'), { what: name, deadlineMs: 20_000 })
+      await session.close()
+    }
+  })
+
+  if (kind.kind !== 'labwc') continue
+  test(`${desktopName(kind)}: of a game with twice the frame rate, only the frames that are sent are copied`, async (t) => {
+    await using desktop = await open(20)
+    await using _game = spawnChild({ name: 'game', command: CLOCK, args: ['--fps', '40'], env: desktop.env })
+    const options = { ...sessionOptions(), source: desktop.source, audio: null, framerateFps: 10 }
+    const { session } = await startSession(loadAddon(), options)
+    t.after(async () => await session.close())
+    const after = async (frames: number) =>
+      await waitFor(() => (session.stats().framesCaptured >= frames ? session.stats() : undefined), {
+        what: `${frames} frames`,
+        deadlineMs: 30_000,
+      })
+    const [first, last] = [await after(30), await after(70)]
+    const passedOver = last.drops.capture - first.drops.capture
+    assert.ok(last.choosesMoment && passedOver <= 12, `${passedOver} frames were copied in vain for 40 that were sent`)
+    await session.close()
   })
 }

@@ -84,6 +84,7 @@ struct Match : Cases... {
 
 EncoderOptions toEncoderOptions(const Napi::Object& from) {
   return {.codec = text(from, "codec"),
+          .format = text(from, "format"),
           .launch = text(from, "launch"),
           .bitrateProperty = text(from, "bitrateProperty"),
           .bitrateUnitsPerKbps = number(from, "bitrateUnitsPerKbps"),
@@ -126,7 +127,8 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
   options.stunServer = text(from, "stunServer");
   options.extensions = {.absCaptureTime = static_cast<unsigned>(number(extensions, "absCaptureTime")),
                         .playoutDelay = static_cast<unsigned>(number(extensions, "playoutDelay")),
-                        .mid = static_cast<unsigned>(number(extensions, "mid"))};
+                        .mid = static_cast<unsigned>(number(extensions, "mid")),
+                        .transportSeq = static_cast<unsigned>(number(extensions, "transportSeq"))};
   options.echoStreamId = number(from, "echoStreamId");
   return options;
 }
@@ -211,6 +213,15 @@ Napi::Value toJs(Napi::Env env, const Event& event) {
             return named("transition",
                          {{"stage", js(env, e.stage)}, {"before", js(env, e.before)}, {"after", js(env, e.after)}});
           },
+          [&](const LinkReport& e) {
+            return named("uplink", {{"report", make(env, {{"delayMs", js(env, e.delayUs / 1e3)},
+                                                          {"arrivedMs", js(env, e.arrivedUs / 1e3)},
+                                                          {"ageMs", js(env, e.ageUs / 1e3)},
+                                                          {"receivedBytes", js(env, e.receivedBytes)},
+                                                          {"lostBytes", js(env, e.lostBytes)},
+                                                          {"inFlightBytes", js(env, e.inFlightBytes)},
+                                                          {"mediaBytes", js(env, e.mediaBytes)}})}});
+          },
           [&](const WarningEvent& e) {
             return named("warning", {{"element", js(env, e.element)}, {"message", js(env, e.message)}});
           },
@@ -234,7 +245,8 @@ Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped) {
                     {"drops", make(env, {{"capture", js(env, stats.drops.capture)},
                                          {"queue", js(env, stats.drops.queue)},
                                          {"encoder", js(env, stats.drops.encoder)},
-                                         {"send", js(env, stats.drops.send)}})},
+                                         {"send", js(env, stats.drops.send)},
+                                         {"network", js(env, stats.drops.network)}})},
                     {"keyFrames", make(env, {{"start", count(KeyFrameReason::start)},
                                              {"join", count(KeyFrameReason::join)},
                                              {"pli", count(KeyFrameReason::pli)},

@@ -12,7 +12,7 @@
 namespace nestri::binding {
 namespace {
 
-/// Warnings leave room in the queue for what must not be missed.
+/// Warnings and link reports leave room in the queue for what must not be missed.
 constexpr int kWarningBound = EventLane::kBound / 2;
 
 Napi::Value toJsError(Napi::Env env, const Error& error) {
@@ -43,6 +43,7 @@ Napi::Function SessionWrap::define(Napi::Env env) {
       {InstanceMethod<&SessionWrap::start>("start"), InstanceMethod<&SessionWrap::setAnswer>("setAnswer"),
        InstanceMethod<&SessionWrap::setBitrate>("setBitrate"), InstanceMethod<&SessionWrap::setWatched>("setWatched"),
        InstanceMethod<&SessionWrap::setHalved>("setHalved"), InstanceMethod<&SessionWrap::setFraming>("setFraming"),
+       InstanceMethod<&SessionWrap::pause>("pause"),
        InstanceMethod<&SessionWrap::takePlayerScreens>("takePlayerScreens"),
        InstanceMethod<&SessionWrap::requestKeyFrame>("requestKeyFrame"),
        InstanceMethod<&SessionWrap::addInputStream>("addInputStream"),
@@ -63,7 +64,8 @@ SessionWrap::SessionWrap(const Napi::CallbackInfo& info) : Napi::ObjectWrap<Sess
   onEvent_ = std::make_shared<Napi::FunctionReference>(Napi::Persistent(info[1].As<Napi::Function>()));
   lane_ = std::make_shared<EventLane>(queue_);
   EventSink sink = [lane = lane_, onEvent = std::weak_ptr(onEvent_)](Event event) {
-    const int bound = std::holds_alternative<WarningEvent>(event) ? kWarningBound : EventLane::kBound;
+    const bool mayBeLost = std::holds_alternative<WarningEvent>(event) || std::holds_alternative<LinkReport>(event);
+    const int bound = mayBeLost ? kWarningBound : EventLane::kBound;
     lane->send(
         [onEvent, event = std::move(event)](Napi::Env taskEnv) {
           if (const auto callback = onEvent.lock())
@@ -166,6 +168,11 @@ void SessionWrap::setWatched(const Napi::CallbackInfo& info) {
 void SessionWrap::setHalved(const Napi::CallbackInfo& info) {
   if (!closing_)
     session_->setHalved(info[0].ToBoolean());
+}
+
+void SessionWrap::pause(const Napi::CallbackInfo& info) {
+  if (!closing_)
+    session_->pause(std::chrono::milliseconds(firstNumber(info)));
 }
 
 void SessionWrap::setFraming(const Napi::CallbackInfo& info) {

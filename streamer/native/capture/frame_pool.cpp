@@ -6,12 +6,12 @@
 
 namespace nestri {
 
-FramePool::FramePool(int widthPx, int heightPx, int framerateFps)
-    : caps_(gst_caps_new_simple("video/x-raw", "format", G_TYPE_STRING, "I420", "width", G_TYPE_INT, widthPx, "height",
-                                G_TYPE_INT, heightPx, "framerate", GST_TYPE_FRACTION, framerateFps, 1, "interlace-mode",
-                                G_TYPE_STRING, "progressive", "pixel-aspect-ratio", GST_TYPE_FRACTION, 1, 1,
-                                "colorimetry", G_TYPE_STRING, GST_VIDEO_COLORIMETRY_BT709, "chroma-site", G_TYPE_STRING,
-                                "jpeg", nullptr)) {
+FramePool::FramePool(int widthPx, int heightPx, int framerateFps, const std::string& format)
+    : caps_(gst_caps_new_simple("video/x-raw", "format", G_TYPE_STRING, format.c_str(), "width", G_TYPE_INT, widthPx,
+                                "height", G_TYPE_INT, heightPx, "framerate", GST_TYPE_FRACTION, framerateFps, 1,
+                                "interlace-mode", G_TYPE_STRING, "progressive", "pixel-aspect-ratio", GST_TYPE_FRACTION,
+                                1, 1, "colorimetry", G_TYPE_STRING, GST_VIDEO_COLORIMETRY_BT709, "chroma-site",
+                                G_TYPE_STRING, "jpeg", nullptr)) {
   gst_video_info_from_caps(&info_, caps_.get());
 }
 

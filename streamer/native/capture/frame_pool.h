@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A pool of I420 frames of one size. Memory is reused once no buffer refers to it. GStreamer's own pools discard memory
-// that buffer copies share. Frames are acquired on one thread.
+// A pool of frames of one size and format. Memory is reused once no buffer refers to it. GStreamer's own pools discard
+// memory that buffer copies share. Frames are acquired on one thread.
 #pragma once
 
 #include "native/base/gst_ptr.h"
@@ -13,7 +13,7 @@ namespace nestri {
 
 class FramePool {
  public:
-  FramePool(int widthPx, int heightPx, int framerateFps);
+  FramePool(int widthPx, int heightPx, int framerateFps, const std::string& format = "I420");
 
   [[nodiscard]] GstCaps* caps() const { return caps_.get(); }
   [[nodiscard]] const GstVideoInfo& info() const { return info_; }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "frame_slot.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace nestri {
+
+using Clock = std::chrono::steady_clock;
 
 void FrameSlot::put(RawFrame frame) {
   // Freed after the lock is released: freeing a picture may take long.
@@ -11,7 +14,7 @@ void FrameSlot::put(RawFrame frame) {
   {
     const std::scoped_lock lock(mutex_);
     if (frame_ && frame_->changed)
-      overtaken_.fetch_add(1, std::memory_order_relaxed);
+      (Clock::now() < pausedUntil_ ? skipped_ : overtaken_).fetch_add(1, std::memory_order_relaxed);
     old = std::exchange(frame_, std::move(frame));
   }
   changed_.notify_all();
@@ -19,8 +22,23 @@ void FrameSlot::put(RawFrame frame) {
 
 std::optional<RawFrame> FrameSlot::take(const Taker& taker) {
   std::unique_lock lock(mutex_);
-  changed_.wait(lock, [&] { return taker.interrupted_ || frame_; });
-  return taker.interrupted_ ? std::nullopt : std::exchange(frame_, std::nullopt);
+  while (!taker.interrupted_) {
+    const auto resumeAt = std::min(pausedUntil_, takenAt_ + std::chrono::nanoseconds(kRestingNs));
+    if (!frame_) {
+      changed_.wait(lock);
+    } else if (const auto now = Clock::now(); now < resumeAt) {
+      changed_.wait_until(lock, resumeAt);
+    } else {
+      takenAt_ = now;
+      return std::exchange(frame_, std::nullopt);
+    }
+  }
+  return std::nullopt;
+}
+
+void FrameSlot::pause(std::chrono::milliseconds duration) {
+  const std::scoped_lock lock(mutex_);
+  pausedUntil_ = std::max(pausedUntil_, Clock::now() + duration);
 }
 
 void FrameSlot::interrupt(Taker& taker) {

@@ -8,6 +8,7 @@
 #include "native/base/gst_ptr.h"
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
@@ -58,6 +59,10 @@ class FrameSlot {
   /// Time between two frames as it is now.
   [[nodiscard]] int64_t paceNs() const { return isResting() ? kRestingNs : periodNs_ * (isHalved() ? 2 : 1); }
 
+  /// Holds frames back for so long from now on, while a queue in the network drains. One frame still passes every
+  /// kRestingNs, so that no watchdog takes this for a stall.
+  void pause(std::chrono::milliseconds duration);
+
   /// Makes a waiting or future take() of this taker return nothing.
   void interrupt(Taker& taker);
   /// Drops the waiting frame, so that an encoder that starts late does not begin with an old picture.
@@ -65,16 +70,21 @@ class FrameSlot {
 
   /// New frames that were overtaken while the encoder was busy.
   [[nodiscard]] uint64_t overtaken() const { return overtaken_.load(std::memory_order_relaxed); }
+  /// New frames that were overtaken during a pause.
+  [[nodiscard]] uint64_t skipped() const { return skipped_.load(std::memory_order_relaxed); }
 
  private:
   const int64_t periodNs_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::optional<RawFrame> frame_;
+  std::chrono::steady_clock::time_point takenAt_;
+  std::chrono::steady_clock::time_point pausedUntil_;
   std::atomic<bool> awaited_{false};
   std::atomic<bool> watched_{true};
   std::atomic<bool> halved_{false};
   std::atomic<uint64_t> overtaken_{0};
+  std::atomic<uint64_t> skipped_{0};
 };
 
 }  // namespace nestri

@@ -4,6 +4,7 @@
 // arrive just before the player's screen refreshes. Pure; for one thread. Times are nanoseconds of one clock.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -25,6 +26,8 @@ class Pace {
   void shift(int64_t laterNs) { shiftNs_ += laterNs; }
 
   [[nodiscard]] int64_t dueAt() const { return dueAt_; }
+  /// The next drawing after this moment is probably the last one before dueAt().
+  [[nodiscard]] int64_t lastChanceAt() const { return dueAt_ - std::min(betweenNs_, periodNs_ / 2); }
   /// Whether the moment of a picture is chosen here. So it is where nobody tells of drawings.
   [[nodiscard]] bool isChosen() const { return isChosen_; }
 

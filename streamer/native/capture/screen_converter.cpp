@@ -35,6 +35,22 @@ uint32_t mix(uint32_t under, uint32_t over) {
   return over + dim(0) + dim(8) + dim(16);
 }
 
+void widen(const uint8_t* from, int count, int shift, uint8_t* to) {
+  std::transform(from, from + count, reinterpret_cast<uint16_t*>(to),
+                 [shift](uint8_t sample) { return static_cast<uint16_t>(sample << shift); });
+}
+
+template <typename Sample>
+void interleave(const ColourRows& from, int count, int shift, uint8_t* to) {
+  const uint8_t* __restrict cb = from.cb;
+  const uint8_t* __restrict cr = from.cr;
+  auto* __restrict pairs = reinterpret_cast<Sample*>(to);
+  for (ptrdiff_t x = 0; x < count; ++x) {
+    pairs[2 * x] = static_cast<Sample>(cb[x] << shift);
+    pairs[2 * x + 1] = static_cast<Sample>(cr[x] << shift);
+  }
+}
+
 bool contains(const ScreenPixels& screen, const Viewport& viewport) {
   const auto& [x, y, size, desktop] = viewport;
   return x >= 0 && y >= 0 && size.widthPx > 0 && size.heightPx > 0 && size.widthPx <= screen.widthPx - x &&
@@ -73,10 +89,45 @@ BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::option
   return convertAll({screen.format, first, screen.strideBytes, size.widthPx, size.heightPx}, moved);
 }
 
+void ScreenConverter::convertPair(const ColourRows& pixels, const GstVideoFrame& frame, int y, int next, int thread) {
+  const int width = pixels.widthPx;
+  const int half = (width + 1) / 2;
+  const GstVideoFormat format = GST_VIDEO_FRAME_FORMAT(&frame);
+  const bool isPlanar = GST_VIDEO_FRAME_N_PLANES(&frame) == 3;
+  const ColourRows target{pixels.upper,
+                          pixels.lower,
+                          width,
+                          nestri::rowOf(frame, 0, y),
+                          nestri::rowOf(frame, 0, next),
+                          nestri::rowOf(frame, 1, y / 2),
+                          isPlanar ? nestri::rowOf(frame, 2, y / 2) : nullptr};
+  if (format == GST_VIDEO_FORMAT_I420)
+    return convertRows_(target);
+  ColourRows rows = target;
+  rows.cb = samples_.data() + static_cast<ptrdiff_t>(thread) * 4 * width;
+  rows.cr = rows.cb + width;
+  if (format == GST_VIDEO_FORMAT_NV12) {
+    convertRows_(rows);
+    return interleave<uint8_t>(rows, half, 0, target.cb);
+  }
+  rows.upperLuma = rows.cr + width;
+  rows.lowerLuma = rows.upperLuma + width;
+  convertRows_(rows);
+  // A desktop has 8 bits. P010 keeps its 10 at the top of each sample.
+  const int shift = isPlanar ? 2 : 8;
+  widen(rows.upperLuma, width, shift, target.upperLuma);
+  widen(rows.lowerLuma, width, shift, target.lowerLuma);
+  if (!isPlanar)
+    return interleave<uint16_t>(rows, half, shift, target.cb);
+  widen(rows.cb, half, shift, target.cb);
+  widen(rows.cr, half, shift, target.cr);
+}
+
 BufferPtr ScreenConverter::convertAll(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
   const auto& [format, first, strideBytes, widthPx, heightPx] = screen;
   if (!frames_ || frames_->info().width != widthPx || frames_->info().height != heightPx) {
-    frames_.emplace(widthPx, heightPx, framerateFps_);
+    frames_.emplace(widthPx, heightPx, framerateFps_, format_);
+    samples_.resize(static_cast<size_t>(widthPx) * 8);
     rows_.resize(static_cast<size_t>(widthPx) * 4);
   }
   BufferPtr frame = frames_->take();
@@ -86,13 +137,8 @@ BufferPtr ScreenConverter::convertAll(const ScreenPixels& screen, const std::opt
   threads_.share(heightPx, [&](int firstRow, int rows, int thread) {
     for (int y = firstRow; y < firstRow + rows; y += 2) {
       const int next = std::min(y + 1, screen.heightPx - 1);
-      convertRows_({.upper = rowOf(screen, overlay, y, thread),
-                    .lower = rowOf(screen, overlay, next, thread),
-                    .widthPx = screen.widthPx,
-                    .upperLuma = nestri::rowOf(video, 0, y),
-                    .lowerLuma = nestri::rowOf(video, 0, next),
-                    .cb = nestri::rowOf(video, 1, y / 2),
-                    .cr = nestri::rowOf(video, 2, y / 2)});
+      convertPair({rowOf(screen, overlay, y, thread), rowOf(screen, overlay, next, thread), screen.widthPx}, video, y,
+                  next, thread);
     }
   });
   gst_video_frame_unmap(&video);

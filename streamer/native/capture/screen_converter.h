@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Converts captured screen pixels to I420, which every encoder accepts. For one thread.
+// Converts captured screen pixels to the format of the encoder, in one pass. For one thread.
 #pragma once
 
 #include "colour_rows.h"
@@ -34,7 +34,9 @@ struct ScreenOverlay {
 
 class ScreenConverter {
  public:
-  explicit ScreenConverter(int framerateFps) : framerateFps_(framerateFps) {}
+  /// `format` is I420, NV12, I420_10LE or P010_10LE.
+  explicit ScreenConverter(int framerateFps, std::string format = "I420")
+      : framerateFps_(framerateFps), format_(std::move(format)) {}
 
   /// A picture without a timestamp; null where there is no memory.
   BufferPtr convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay = std::nullopt);
@@ -48,12 +50,17 @@ class ScreenConverter {
   BufferPtr convertAll(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay);
   const uint8_t* rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y, int thread);
 
+  void convertPair(const ColourRows& pixels, const GstVideoFrame& frame, int y, int next, int thread);
+
   const int framerateFps_;
+  const std::string format_;
   const ConvertRows convertRows_ = fastestConversion();
   std::optional<Viewport> viewport_;
   std::optional<FramePool> frames_;
   /// Two rows for each thread, for what cannot be read where it lies.
   std::vector<uint32_t> rows_;
+  /// Two rows of I420 for each thread, on the way to another format. They stay in the cache.
+  std::vector<uint8_t> samples_;
   TwoThreads threads_;
 };
 

@@ -36,8 +36,8 @@ void offerExtensions(GstCaps* caps, const ExtensionIds& ids) {
   offer(ids.absCaptureTime, "http://www.webrtc.org/experiments/rtp-hdrext/abs-capture-time");
   offer(ids.playoutDelay, "http://www.webrtc.org/experiments/rtp-hdrext/playout-delay");
   offer(ids.mid, "urn:ietf:params:rtp-hdrext:sdes:mid");
-  // Without numbers for it the relay sends no transport-wide feedback, which nobody would read.
-  gst_caps_set_simple(caps, "rtcp-fb-nack", G_TYPE_BOOLEAN, TRUE, "rtcp-fb-transport-cc", G_TYPE_BOOLEAN, FALSE,
+  offer(ids.transportSeq, "http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01");
+  gst_caps_set_simple(caps, "rtcp-fb-nack", G_TYPE_BOOLEAN, TRUE, "rtcp-fb-transport-cc", G_TYPE_BOOLEAN, TRUE,
                       nullptr);
 }
 

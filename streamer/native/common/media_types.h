@@ -4,6 +4,7 @@
 #pragma once
 
 #include "gamepad_status.h"
+#include "native/rtp/link_meter.h"
 
 #include <cstdint>
 #include <functional>
@@ -36,6 +37,8 @@ struct InputOptions {
 
 struct EncoderOptions {
   std::string codec;
+  /// The pixel format in which a desktop is captured for it.
+  std::string format = "I420";
   std::string launch;
   std::string bitrateProperty;
   int bitrateUnitsPerKbps = 1;
@@ -58,6 +61,7 @@ struct ExtensionIds {
   unsigned absCaptureTime = 0;
   unsigned playoutDelay = 0;
   unsigned mid = 0;
+  unsigned transportSeq = 0;
 };
 
 struct SessionOptions {
@@ -111,7 +115,7 @@ struct ErrorEvent {
 };
 
 using Event = std::variant<OfferEvent, ConnectionEvent, FirstFrameEvent, InputReadyEvent, CopiedEvent, TransitionEvent,
-                           WarningEvent, ErrorEvent>;
+                           WarningEvent, ErrorEvent, LinkReport>;
 
 /// Takes events from any thread and never blocks.
 using EventSink = std::function<void(Event)>;
@@ -132,6 +136,7 @@ struct Stats {
     uint64_t queue = 0;
     uint64_t encoder = 0;
     uint64_t send = 0;
+    uint64_t network = 0;
   } drops;
   /// Indexed by KeyFrameReason.
   uint64_t keyFrames[kKeyFrameReasons] = {};

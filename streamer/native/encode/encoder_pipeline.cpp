@@ -171,7 +171,7 @@ Result<void> EncoderPipeline::linkOutlet() {
                               // SRTP cannot count a roll-over that comes before the first packet that arrives.
                               .firstSeq = static_cast<uint16_t>(g_random_int_range(0, 0x8000)),
                               .firstTimestamp = g_random_int()},
-                  *context_.timeline, [this] { requestKeyFrame(KeyFrameReason::pli); });
+                  *context_.timeline, std::bind_front(&EncoderPipeline::onFeedback, this));
   auto input = publisher_->addInput(kVideoStream);
   if (!input)
     return std::unexpected(input.error());
@@ -292,6 +292,13 @@ void EncoderPipeline::requestKeyFrame(KeyFrameReason reason) {
                      gst_video_event_new_upstream_force_key_unit(GST_CLOCK_TIME_NONE, TRUE, 0));
   // A key frame can only be made of a frame, and a picture at rest has few.
   context_.slot.setAwaited(true);
+}
+
+void EncoderPipeline::onFeedback(const VideoSender::Feedback& feedback) {
+  if (feedback.wantsKeyFrame)
+    requestKeyFrame(KeyFrameReason::pli);
+  if (feedback.link && !retired_.load())
+    context_.events(*feedback.link);
 }
 
 void EncoderPipeline::pushAudio(GstSample* sample) {

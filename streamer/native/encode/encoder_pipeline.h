@@ -89,11 +89,13 @@ class EncoderPipeline {
   void noteRest(bool isResting);
   void applyBitrate();
   void applyStreamSize();
+  void awaitEncoder();
   void onNeedData();
   void onEncoded(GstPad* pad, const GstBuffer* buffer);
   void send(GstPad* pad, std::span<GstBuffer* const> buffers);
   void offerVideo();
   void onConnection(bool connected);
+  void onFeedback(const VideoSender::Feedback& feedback);
   void noteSize(GstPad* encoderInput);
 
   static GstPadProbeReturn encoderInputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self);
@@ -140,6 +142,9 @@ class EncoderPipeline {
   FrameSize streamSize_;
   CapsPtr sourceCaps_;
   CapsPtr frameCaps_;
+  int64_t pushedCapturedAt_ = -1;
+  /// Times in a row that a frame did not leave the encoder without a next one.
+  int heldFrames_ = 0;
   /// Of the parts of a frame that have left the encoder so far.
   uint64_t frameBytes_ = 0;
   bool isKeyFrame_ = false;

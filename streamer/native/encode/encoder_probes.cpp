@@ -4,6 +4,7 @@
 #include "common/frame_parts.h"
 #include "encoder_pipeline.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 #include <vector>
@@ -40,10 +41,23 @@ void EncoderPipeline::applyStreamSize() {
     g_object_set(sizeFilter_.get(), "caps", withSize(filterCapsOf(sizeFilter_.get()).get(), size).get(), nullptr);
 }
 
+/// NVENC takes up to five frames before it blocks, which would be five frames of delay when it is too slow.
+void EncoderPipeline::awaitEncoder() {
+  constexpr std::chrono::milliseconds kLimit{250};
+  // An encoder that looks ahead gives nothing until it gets more.
+  constexpr int kMostHeldFrames = 3;
+  if (!connected_.load())
+    return;
+  const auto limit = heldFrames_ < kMostHeldFrames ? kLimit : std::chrono::milliseconds::zero();
+  heldFrames_ = tracker_.awaitEncoded(pushedCapturedAt_, limit) ? 0 : std::min(kMostHeldFrames, heldFrames_ + 1);
+}
+
 void EncoderPipeline::onNeedData() {
+  awaitEncoder();
   std::optional<RawFrame> frame = context_.slot.take(taker_);
   if (!frame)
     return;
+  pushedCapturedAt_ = frame->capturedAt;
   noteRest(!frame->changed);
   applyStreamSize();
   if (sourceCaps_.get() != frame->caps.get()) {

@@ -28,6 +28,8 @@ void FrameTracker::enteredEncoder(int64_t capturedAt, int64_t now) {
 
 FrameTracker::Encoded FrameTracker::leftEncoder(int64_t capturedAt, int64_t now, uint64_t bytes) {
   const std::scoped_lock lock(mutex_);
+  newestEncoded_ = capturedAt;
+  encoded_.notify_all();
   counters_.framesEncoded.fetch_add(1, std::memory_order_relaxed);
   counters_.bytesEncoded.fetch_add(bytes, std::memory_order_relaxed);
   raiseTo(counters_.largestFrameBytes, bytes);
@@ -44,6 +46,15 @@ FrameTracker::Encoded FrameTracker::leftEncoder(int64_t capturedAt, int64_t now,
   entry->left = true;
   counters_.encodeTimes.add(now - entry->enteredAt);
   return {entry->enteredAt};
+}
+
+bool FrameTracker::awaitEncoded(int64_t capturedAt, std::chrono::milliseconds limit) {
+  std::unique_lock lock(mutex_);
+  while (newestEncoded_ <= capturedAt - kSameFrameNs) {
+    if (encoded_.wait_for(lock, limit) == std::cv_status::timeout)
+      return false;
+  }
+  return true;
 }
 
 void FrameTracker::sent(int64_t capturedAt, int64_t now) {

@@ -6,6 +6,8 @@
 #include "common/counters.h"
 
 #include <array>
+#include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <mutex>
 #include <optional>
@@ -25,6 +27,9 @@ class FrameTracker {
   };
   /// The encoded frame of that capture time comes out. Older frames that did not come out were dropped by the encoder.
   Encoded leftEncoder(int64_t capturedAt, int64_t now, uint64_t bytes);
+
+  /// Waits until that frame or a newer one has come out. False = no frame came out for `limit`.
+  bool awaitEncoded(int64_t capturedAt, std::chrono::milliseconds limit);
 
   /// Its last packet is in the socket.
   void sent(int64_t capturedAt, int64_t now);
@@ -47,6 +52,8 @@ class FrameTracker {
   std::mutex mutex_;
   std::array<Entry, kEntries> entries_{};
   size_t next_ = 0;
+  std::condition_variable encoded_;
+  int64_t newestEncoded_ = -1;
   int64_t timedSince_ = INT64_MAX;
 };
 

@@ -2,6 +2,7 @@
 #include "video_sender.h"
 
 #include "native/rtp/rtcp_types.h"
+#include "native/rtp/transport_feedback.h"
 
 #include <algorithm>
 #include <utility>
@@ -12,8 +13,15 @@ namespace {
 constexpr size_t kRtpTimestampAt = 4;
 constexpr size_t kRtpSsrcAt = 8;
 constexpr size_t kRtpExtensionsAt = 16;
-/// The first of the extensions.
+/// The first two extensions.
 constexpr size_t kCaptureTimeAt = kRtpExtensionsAt + 1;
+constexpr size_t kTransportSeqAt = kCaptureTimeAt + 9;
+/// Less than half of the sequence numbers, so that none is ambiguous.
+constexpr size_t kMostKept = 30'000;
+constexpr int64_t kMinResendIntervalNs = 5'000'000;
+/// Block types of extended reports.
+constexpr uint8_t kReferenceTimeBlock = 4;
+constexpr uint32_t kDelayBlock = 5;
 
 /// RFC 3550, 5.1, with extensions of the short form (RFC 8285, 4.2).
 std::vector<uint8_t> rtpHeaderOf(const VideoStream& stream) {
@@ -26,6 +34,7 @@ std::vector<uint8_t> rtpHeaderOf(const VideoStream& stream) {
     header.insert(header.end(), value.begin(), value.end());
   };
   extend(stream.extensions.absCaptureTime, std::string(8, 0));
+  extend(stream.extensions.transportSeq, std::string(2, 0));
   // A playout delay of 0 to 0: the browser shows frames at once instead of smoothing them.
   extend(stream.extensions.playoutDelay, std::string(3, 0));
   extend(stream.extensions.mid, stream.mid);
@@ -37,9 +46,9 @@ std::vector<uint8_t> rtpHeaderOf(const VideoStream& stream) {
 
 }  // namespace
 
-VideoSender::VideoSender(VideoStream stream, SrtpCipher cipher, Wire wire)
-    : stream_(std::move(stream)), cipher_(std::move(cipher)), wire_(std::move(wire)), header_(rtpHeaderOf(stream_)),
-      index_(stream_.firstSeq) {}
+VideoSender::VideoSender(VideoStream stream, SrtpCipher cipher, Wire wire, Clock clock)
+    : stream_(std::move(stream)), cipher_(std::move(cipher)), wire_(std::move(wire)), clock_(std::move(clock)),
+      header_(rtpHeaderOf(stream_)), first_(stream_.firstSeq), unsent_(first_) {}
 
 void VideoSender::beginFrame(Moment capturedAt) {
   storeBe<4>(&header_[kRtpTimestampAt], stream_.timestampAt(capturedAt.ns));
@@ -47,51 +56,86 @@ void VideoSender::beginFrame(Moment capturedAt) {
 }
 
 void VideoSender::add(Bytes head, Bytes body, bool endsFrame) {
-  const uint64_t index = index_++;
-  Packet& packet = kept_[index % kKeptPackets];
-  packet.seq = static_cast<uint16_t>(index);
-  packet.size = 0;
+  const int64_t now = clock_();
+  forgetOld(now);
+  const uint64_t index = end();
   const size_t size = header_.size() + head.size() + body.size() + SrtpCipher::kTagBytes;
-  if (size > packet.bytes.size())
+  if (size > sizeof(Packet::bytes))
     return;
-  uint8_t* end = packet.bytes.data();
+  Packet& packet = kept_.emplace_back(Packet{now, std::nullopt, size});
+  uint8_t* next = packet.bytes.data();
   for (const Bytes part : {Bytes(header_), head, body})
-    end = std::ranges::copy(part, end).out;
+    next = std::ranges::copy(part, next).out;
   packet.bytes[1] |= endsFrame ? 0x80 : 0;
-  storeBe<2>(&packet.bytes[2], packet.seq);
+  storeBe<2>(&packet.bytes[2], index);
+  // Only this stream is numbered for feedback, and a retransmission is the same bytes.
+  storeBe<2>(&packet.bytes[kTransportSeqAt], index);
   if (!cipher_.protect({packet.bytes.data(), size}, header_.size(), index))
-    return;
-  packet.size = static_cast<uint16_t>(size);
+    return kept_.pop_back();
   payloadBytes_ += static_cast<uint32_t>(head.size() + body.size());
-  enqueue(packet);
-}
-
-void VideoSender::enqueue(const Packet& packet) {
-  batch_.emplace_back(packet.bytes.data(), packet.size);
-  if (batch_.size() == kMostBatch)
+  if ((end() - unsent_) % kMostBatch == 0)
     flush();
 }
 
+void VideoSender::forgetOld(int64_t now) {
+  for (; !kept_.empty() && (now - kept_.front().madeAt > kKeptNs || kept_.size() >= kMostKept); kept_.pop_front())
+    ++first_;
+  unsent_ = std::max(unsent_, first_);
+}
+
 void VideoSender::flush() {
-  if (!batch_.empty())
-    wire_(batch_);
-  batch_.clear();
+  forgetOld(clock_());
+  std::erase_if(resends_, [this](uint64_t index) { return index < first_; });
+  while (hasQueue() && sendBatch()) {
+  }
+}
+
+/// False = the rest has to wait.
+bool VideoSender::sendBatch() {
+  const int64_t now = clock_();
+  const bool isResend = !resends_.empty();
+  const size_t waiting = std::min<size_t>(isResend ? resends_.size() : end() - unsent_, kMostBatch);
+  std::array<Bytes, kMostBatch> batch;
+  size_t count = 0;
+  for (double allowance = pacer_.allowance(now); count < waiting && allowance > 0; ++count) {
+    const Packet& packet = kept_[(isResend ? resends_[count] : unsent_ + count) - first_];
+    batch[count] = {packet.bytes.data(), packet.size};
+    allowance -= static_cast<double>(packet.size);
+  }
+  const size_t taken = count == 0 ? 0 : wire_(std::span(batch).first(count));
+  for (const Bytes datagram : std::span(batch).first(taken)) {
+    pacer_.sent(datagram.size());
+    if (isResend)
+      resends_.pop_front();
+    else
+      meter_.sent(static_cast<uint16_t>(unsent_++), datagram.size(), true, now / 1000);
+  }
+  return taken == waiting;
 }
 
 /// RFC 4585, 6.2.1. A packet that never came is no replay to SRTP, so it needs no stream for retransmissions.
 void VideoSender::resend(Bytes missing) {
+  const int64_t now = clock_();
+  // A request within half a round trip was on its way before the last retransmission could arrive.
+  const int64_t holdNs = std::max(kMinResendIntervalNs, meter_.roundTripUs() * 1000 / 2);
   for (; missing.size() >= 4; missing = missing.subspan(4)) {
     uint16_t seq = loadBe16(missing.data());
     for (unsigned lost = 1U | loadBe16(&missing[2]) << 1; lost != 0; lost >>= 1, ++seq) {
-      if (const Packet& packet = kept_[seq % kKeptPackets]; (lost & 1) != 0 && packet.size > 0 && packet.seq == seq)
-        enqueue(packet);
+      const uint64_t index = first_ + static_cast<uint16_t>(seq - first_);
+      if ((lost & 1) == 0 || index >= unsent_ || resends_.size() >= kept_.size())
+        continue;
+      Packet& packet = kept_[index - first_];
+      if ((packet.resentAt && now - *packet.resentAt < holdNs) || !meter_.mayResend(packet.size, now / 1000))
+        continue;
+      packet.resentAt = now;
+      resends_.push_back(index);
     }
   }
   flush();
 }
 
-bool VideoSender::takeRtcp(Bytes compound) {
-  bool wantsKeyFrame = false;
+VideoSender::Feedback VideoSender::takeRtcp(Bytes compound) {
+  Feedback feedback;
   while (compound.size() >= 4) {
     const size_t size = 4 + size_t{4} * loadBe16(&compound[2]);
     if (size > compound.size())
@@ -105,22 +149,37 @@ bool VideoSender::takeRtcp(Bytes compound) {
     const bool isOurs = loadBe32(&message[8]) == stream_.ssrc;
     if (isOurs && is(rtcpTransportFeedback, rtcpNack))
       resend(message.subspan(12));
-    wantsKeyFrame |= isOurs && is(rtcpPayloadFeedback, rtcpPli);
+    if (is(rtcpTransportFeedback, rtcpArrivals))
+      readTransportFeedback(message.subspan(12), meter_);
+    if (message[1] == rtcpExtendedReport && message[8] == kReferenceTimeBlock && size >= 20)
+      reference_ = {loadBe32(&message[4]), loadBe32(&message[14]), clock_()};
+    feedback.wantsKeyFrame |= isOurs && is(rtcpPayloadFeedback, rtcpPli);
     // RFC 5104, 4.3.1: one that is repeated has the same number.
     for (size_t at = 12; is(rtcpPayloadFeedback, rtcpFir) && at + 8 <= size; at += 8)
-      wantsKeyFrame |=
+      feedback.wantsKeyFrame |=
           loadBe32(&message[at]) == stream_.ssrc && std::exchange(lastFir_, message[at + 4]) != message[at + 4];
   }
-  return wantsKeyFrame;
+  feedback.link = meter_.endFeedback(clock_() / 1000);
+  return feedback;
 }
 
-std::array<uint8_t, 28> VideoSender::report(Moment now) const {
-  std::array<uint8_t, 28> message{0x80, rtcpSenderReport, 0, 6};
+/// RFC 3550, 6.4.1, and RFC 3611, 4.5.
+std::vector<uint8_t> VideoSender::report(Moment now) const {
+  std::vector<uint8_t> message{0x80, rtcpSenderReport, 0, 6};
+  message.resize(reference_ ? 52 : 28);
   storeBe<4>(&message[4], stream_.ssrc);
   storeBe<8>(&message[8], now.ntp);
   storeBe<4>(&message[16], stream_.timestampAt(now.ns));
-  storeBe<4>(&message[20], index_ - stream_.firstSeq);
+  storeBe<4>(&message[20], end() - stream_.firstSeq);
   storeBe<4>(&message[24], payloadBytes_);
+  if (!reference_)
+    return message;
+  storeBe<4>(&message[28], 0x8000'0005 | rtcpExtendedReport << 16);
+  storeBe<4>(&message[32], stream_.ssrc);
+  storeBe<4>(&message[36], kDelayBlock << 24 | 3);
+  storeBe<4>(&message[40], reference_->ssrc);
+  storeBe<4>(&message[44], reference_->compactNtp);
+  storeBe<4>(&message[48], (clock_() - reference_->receivedAt) / 1000 * 65536 / 1'000'000);
   return message;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "video_uplink.h"
 
+#include "native/base/monotonic.h"
 #include "native/rtp/h264_payloads.h"
 #include "native/rtp/rtp_packet.h"
 
@@ -10,6 +11,7 @@ namespace nestri {
 namespace {
 
 constexpr int64_t kReportIntervalNs = 1'000'000'000;
+constexpr std::chrono::microseconds kDrainInterval{500};
 
 VideoSender::Wire wireOf(GstElement* nicesink) {
   NiceAgent* raw = nullptr;
@@ -24,16 +26,21 @@ VideoSender::Wire wireOf(GstElement* nicesink) {
           parts[i] = {datagrams[i].data(), datagrams[i].size()};
           messages[i] = {&parts[i], 1};
         }
-        // What a full socket refuses is lost like any packet: the relay asks for it.
-        nice_agent_send_messages_nonblocking(agent.get(), stream, component, messages.data(),
-                                             static_cast<guint>(datagrams.size()), nullptr, nullptr);
+        GError* rawError = nullptr;
+        const gint taken = nice_agent_send_messages_nonblocking(
+            agent.get(), stream, component, messages.data(), static_cast<guint>(datagrams.size()), nullptr, &rawError);
+        const ErrorPtr error(rawError);
+        if (taken >= 0)
+          return static_cast<size_t>(taken);
+        // Only a full socket is worth waiting for. After other errors the packets count as lost.
+        return g_error_matches(error.get(), G_IO_ERROR, G_IO_ERROR_WOULD_BLOCK) != FALSE ? 0 : datagrams.size();
       };
 }
 
 }  // namespace
 
-VideoUplink::VideoUplink(VideoStream stream, const Timeline& timeline, std::function<void()> onPictureLoss)
-    : stream_(std::move(stream)), timeline_(timeline), onPictureLoss_(std::move(onPictureLoss)) {}
+VideoUplink::VideoUplink(VideoStream stream, const Timeline& timeline, OnFeedback onFeedback)
+    : stream_(std::move(stream)), timeline_(timeline), onFeedback_(std::move(onFeedback)) {}
 
 Result<void> VideoUplink::open(GstElement* webrtc) {
   const std::scoped_lock lock(mutex_);
@@ -46,7 +53,7 @@ Result<void> VideoUplink::open(GstElement* webrtc) {
   auto cipher = SrtpCipher::forSending(webrtc);
   if (!cipher)
     return fail("ERR_WEBRTC", "it negotiated no key for SRTP_AES128_CM_SHA1_80, the profile used for video");
-  sender_.emplace(stream_, std::move(*cipher), wireOf(socket.get()));
+  sender_.emplace(stream_, std::move(*cipher), wireOf(socket.get()), monotonicNs);
   changed_.notify_all();
   return {};
 }
@@ -56,6 +63,20 @@ void VideoUplink::close() {
   isClosed_ = true;
   sender_.reset();
   changed_.notify_all();
+  queued_.notify_all();
+}
+
+void VideoUplink::drain() {
+  pthread_setname_np(pthread_self(), "pacer");
+  std::unique_lock lock(mutex_);
+  while (true) {
+    queued_.wait(lock, [this] { return isClosed_ || (sender_ && sender_->hasQueue()); });
+    if (queued_.wait_for(lock, kDrainInterval, [this] { return isClosed_; }))
+      return;
+    sender_->flush();
+    if (!sender_->hasQueue())
+      changed_.notify_all();
+  }
 }
 
 bool VideoUplink::send(const Part& part) {
@@ -78,6 +99,13 @@ bool VideoUplink::send(const Part& part) {
     });
   }
   sender_->flush();
+  if (sender_->hasQueue()) {
+    // Meanwhile newer frames replace each other before the encoder.
+    queued_.notify_all();
+    changed_.wait(lock, [this] { return isClosed_ || !sender_->hasQueue(); });
+    if (isClosed_)
+      return false;
+  }
   if (!isWhole || part.capturedAt < nextReportAt_)
     return isWhole;
   // Even a picture at rest is repeated twice a second, so reports need no timer.
@@ -90,10 +118,12 @@ bool VideoUplink::send(const Part& part) {
 
 void VideoUplink::onRtcp(Bytes compound) {
   std::unique_lock lock(mutex_);
-  const bool wantsKeyFrame = sender_ && sender_->takeRtcp(compound);
+  if (!sender_)
+    return;
+  const VideoSender::Feedback feedback = sender_->takeRtcp(compound);
+  (sender_->hasQueue() ? queued_ : changed_).notify_all();
   lock.unlock();
-  if (wantsKeyFrame)
-    onPictureLoss_();
+  onFeedback_(feedback);
 }
 
 }  // namespace nestri

@@ -9,6 +9,7 @@
 
 #include <condition_variable>
 #include <mutex>
+#include <thread>
 
 namespace nestri {
 
@@ -26,32 +27,40 @@ class VideoUplink {
     int64_t capturedAt;
   };
 
-  /// `onPictureLoss`: the relay asks for a key frame. On a streaming thread.
-  VideoUplink(VideoStream stream, const Timeline& timeline, std::function<void()> onPictureLoss);
+  /// Called on a streaming thread.
+  using OnFeedback = std::function<void(const VideoSender::Feedback&)>;
+
+  VideoUplink(VideoStream stream, const Timeline& timeline, OnFeedback onFeedback);
+  ~VideoUplink() { close(); }
 
   /// When `webrtc` is connected. Later calls do nothing. On its thread.
   Result<void> open(GstElement* webrtc);
   /// Nobody waits any more. Any thread.
   void close();
 
-  /// Waits for the connection. True = the frame has left whole. On the video's streaming thread.
+  /// Waits for the connection, and until the socket has taken the part. True = the frame has left whole. On the video's
+  /// streaming thread.
   bool send(const Part& part);
 
   [[nodiscard]] const VideoStream& stream() const { return stream_; }
 
  private:
   void onRtcp(Bytes compound);
+  void drain();
   [[nodiscard]] VideoSender::Moment momentAt(int64_t ns) const { return {ns, timeline_.ntpAt(ns)}; }
 
   const VideoStream stream_;
   const Timeline& timeline_;
-  const std::function<void()> onPictureLoss_;
+  const OnFeedback onFeedback_;
   RtcpPads rtcp_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::optional<VideoSender> sender_;
   bool isClosed_ = false;
   int64_t nextReportAt_ = 0;
+  /// Sends what could not leave at once. It sleeps while frames are small.
+  std::condition_variable queued_;
+  std::jthread drainer_{[this] { drain(); }};
 };
 
 }  // namespace nestri

@@ -296,6 +296,7 @@ Stats Session::stats() {
   stats.drops.queue = slot_.overtaken();
   stats.drops.encoder = counters_.droppedByEncoder.load();
   stats.drops.send = counters_.droppedWhenSending.load();
+  stats.drops.network = slot_.skipped();
   const auto keyFrames = keyFrames_.counts();
   std::copy(keyFrames.begin(), keyFrames.end(), stats.keyFrames);
   stats.largestFrameBytes = counters_.largestFrameBytes.load();

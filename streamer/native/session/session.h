@@ -57,6 +57,7 @@ class Session {
   void setBitrate(int bitrateKbps);
   /// Whether anybody sees the picture; until it is told somebody does.
   void setWatched(bool watched) { slot_.setWatched(watched); }
+  void pause(std::chrono::milliseconds duration) { slot_.pause(duration); }
   /// Half the frames, each with twice the bits.
   void setHalved(bool halved);
   /// The stream's size and the part of the desktop that it shows, from the next frame on.

@@ -78,3 +78,8 @@ if doctest.found() and x264.found()
   )
   test('x264', x264_tests, timeout: 120)
 endif
+
+foreach name : ['runner_input', 'runner_rtcp']
+  sources = ['fuzz' / name + '.cpp', '..' / shared / 'fuzz/driver.cpp']
+  test(name, executable(name, sources, dependencies: core, cpp_args: '-Wno-restrict', build_by_default: false))
+endforeach

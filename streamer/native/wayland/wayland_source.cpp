@@ -17,6 +17,9 @@ namespace {
 constexpr size_t kMostCanvases = 7;
 /// An output that changes its mode refuses a few copies; one that refuses for good is no output.
 constexpr int kMostFailures = 200;
+/// A copy into shared memory blocks the compositor. So for a program that is faster than the stream, only the last
+/// drawing before each frame is copied. After so many frames all are copied again, to see whether it is still faster.
+constexpr int kSparingFrames = 60;
 constexpr std::chrono::milliseconds kAfterFailure{5};
 constexpr std::chrono::seconds kFirstFrame{5};
 constexpr int64_t kNsPerSecond = 1'000'000'000;
@@ -52,8 +55,8 @@ struct WaylandSource::Listener {
 };
 
 WaylandSource::WaylandSource(const ProducerContext& context)
-    : context_(context), pace_(context.options.framerateFps), converter_(context.options.framerateFps),
-      feed_(context_) {}
+    : context_(context), pace_(context.options.framerateFps),
+      converter_(context.options.framerateFps, context.options.encoder.format), feed_(context_) {}
 
 WaylandSource::~WaylandSource() {
   stop();
@@ -132,7 +135,9 @@ void WaylandSource::stop() {
 void WaylandSource::run() {
   const int64_t periodNs = kNsPerSecond / context_.options.framerateFps;
   while (!stopping_) {
-    const int64_t nextIn = waiting_ == nullptr ? feed_.repeatsIn() : pace_.dueAt() - context_.timeline.now();
+    int64_t nextIn = waiting_ == nullptr ? feed_.repeatsIn() : pace_.dueAt() - context_.timeline.now();
+    if (frame_ == nullptr && waiting_ == nullptr && sparingFrames_ > 0 && !context_.slot.isResting())
+      nextIn = std::min(nextIn, pace_.lastChanceAt() - context_.timeline.now());
     if (!connection_->dispatch(std::chrono::nanoseconds(std::clamp<int64_t>(nextIn, 0, periodNs)))) {
       context_.events(
           ErrorEvent{"producer", "screencopy", "the Wayland display " + context_.options.source.display + " is gone"});
@@ -146,9 +151,16 @@ void WaylandSource::run() {
     giveWhenDue();
     if (waiting_ == nullptr && feed_.repeatsIn() <= 0)
       feed_.repeat();
-    if (frame_ != nullptr || !context_.slot.isResting() || context_.timeline.now() >= nextAt_)
+    if (frame_ != nullptr || wantsCopy())
       askForFrame();
   }
+}
+
+bool WaylandSource::wantsCopy() const {
+  const int64_t now = context_.timeline.now();
+  if (context_.slot.isResting())
+    return now >= nextAt_;
+  return sparingFrames_ == 0 || (waiting_ == nullptr && now >= pace_.lastChanceAt());
 }
 
 /// The converter crops, not the compositor: a region that is pending while the output shrinks would lie outside of it.
@@ -225,7 +237,8 @@ void WaylandSource::onReady(int64_t drawnAtNs) {
   endFrame();
   failures_ = 0;
   needsFrame_ = false;
-  if (waiting_ != nullptr)
+  const bool isPassedOver = waiting_ != nullptr;
+  if (isPassedOver)
     context_.counters.passedOver.fetch_add(1, std::memory_order_relaxed);
   waiting_ = std::exchange(filling_, nullptr);
   // When it was drawn: nothing that happens later can be in it.
@@ -233,13 +246,16 @@ void WaylandSource::onReady(int64_t drawnAtNs) {
   const int64_t now = context_.timeline.now();
   drawnAt_ = now - ageNs;
   pace_.drawn(drawnAt_);
+  if (isPassedOver && pace_.isChosen() && !gpu_)
+    sparingFrames_ = kSparingFrames;
+  const bool missesDrawings = sparingFrames_ > 0 || context_.slot.isResting();
   giveWhenDue();
-  if (context_.slot.isResting()) {
-    pace_.lose();
+  if (context_.slot.isResting())
     nextAt_ = now + kRestingNs;
-  } else {
+  if (missesDrawings)
+    pace_.lose();
+  else
     askForFrame();
-  }
 }
 
 void WaylandSource::giveWhenDue() {
@@ -247,6 +263,7 @@ void WaylandSource::giveWhenDue() {
   if (waiting_ == nullptr || now < pace_.dueAt())
     return;
   feed_.keep(pace_, now);
+  sparingFrames_ = pace_.isChosen() ? std::max(0, sparingFrames_ - 1) : 0;
   if (!give(*std::exchange(waiting_, nullptr), drawnAt_))
     failures_ = kMostFailures + 1;
 }

@@ -34,6 +34,7 @@ class WaylandSource final : public Producer {
   Result<void> openGpu();
   void run();
   void followViewport();
+  [[nodiscard]] bool wantsCopy() const;
   void askForFrame();
   void copyInto();
   void onReady(int64_t drawnAtNs);
@@ -72,6 +73,7 @@ class WaylandSource final : public Producer {
   std::vector<std::unique_ptr<WaylandCanvas>> canvases_;
   /// In which the encoder wants pictures of a GPU; none = any.
   std::optional<uint64_t> layout_;
+  int sparingFrames_ = 0;
   ScreenConverter converter_;
   FrameFeed feed_;
   int failures_ = 0;

@@ -142,7 +142,8 @@ struct X11Screen::PointerReply {
   }
 };
 
-Result<std::unique_ptr<X11Screen>> X11Screen::open(const std::string& display, int framerateFps) {
+Result<std::unique_ptr<X11Screen>> X11Screen::open(const std::string& display, int framerateFps,
+                                                   const std::string& frameFormat) {
   int number = 0;
   xcb_connection_t* connection = connectToDisplay(display, &number);
   const auto refuse = [&](const std::string& reason) {
@@ -159,15 +160,16 @@ Result<std::unique_ptr<X11Screen>> X11Screen::open(const std::string& display, i
   const GstVideoFormat format = formatOf(bitsPerPixel, visual->red_mask);
   if (format == GST_VIDEO_FORMAT_UNKNOWN)
     return refuse("its screen has " + std::to_string(screen->root_depth) + " bits a pixel; 24 can be captured");
-  std::unique_ptr<X11Screen> opened(new X11Screen(connection, *screen, format, bitsPerPixel, framerateFps));
+  std::unique_ptr<X11Screen> opened(
+      new X11Screen(connection, *screen, format, bitsPerPixel, framerateFps, frameFormat));
   opened->openFramebuffer(number);
   return opened;
 }
 
 X11Screen::X11Screen(xcb_connection_t* connection, const xcb_screen_t& screen, GstVideoFormat format, int bitsPerPixel,
-                     int framerateFps)
+                     int framerateFps, const std::string& frameFormat)
     : connection_(connection), root_(screen.root), format_(format), bitsPerPixel_(bitsPerPixel),
-      widthPx_(screen.width_in_pixels), heightPx_(screen.height_in_pixels), converter_(framerateFps) {
+      widthPx_(screen.width_in_pixels), heightPx_(screen.height_in_pixels), converter_(framerateFps, frameFormat) {
   const uint32_t mask = XCB_EVENT_MASK_STRUCTURE_NOTIFY;  // tells when the screen changes its size
   xcb_change_window_attributes(connection_, root_, XCB_CW_EVENT_MASK, &mask);
   openExtensions();

@@ -18,7 +18,8 @@ namespace nestri {
 
 class X11Screen {
  public:
-  static Result<std::unique_ptr<X11Screen>> open(const std::string& display, int framerateFps);
+  static Result<std::unique_ptr<X11Screen>> open(const std::string& display, int framerateFps,
+                                                 const std::string& frameFormat);
   ~X11Screen();
   X11Screen(const X11Screen&) = delete;
   X11Screen& operator=(const X11Screen&) = delete;
@@ -44,7 +45,7 @@ class X11Screen {
   struct PointerReply;
 
   X11Screen(xcb_connection_t* connection, const xcb_screen_t& screen, GstVideoFormat format, int bitsPerPixel,
-            int framerateFps);
+            int framerateFps, const std::string& frameFormat);
   void openExtensions();
   void openFramebuffer(int number);
   void readEvents();

@@ -25,7 +25,8 @@ X11Source::~X11Source() {
 }
 
 Result<void> X11Source::start() {
-  auto opened = X11Screen::open(context_.options.source.display, context_.options.framerateFps);
+  auto opened =
+      X11Screen::open(context_.options.source.display, context_.options.framerateFps, context_.options.encoder.format);
   if (!opened)
     return std::unexpected(opened.error());
   screen_ = std::move(*opened);

@@ -4,7 +4,7 @@
 
 import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
-import type { Resolution } from '@nestri/protocol'
+import type { LinkReport, Resolution } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
 import type { DirectOptions, Framing, NativeSource } from './options.ts'
 
@@ -33,9 +33,12 @@ export interface NativeElement {
   srcCaps: string
 }
 
+/** What the capture can convert a desktop to, in its one pass over the pixels. */
+export type CaptureFormat = 'I420' | 'NV12' | 'I420_10LE' | 'P010_10LE'
+
 export interface ProbeOptions {
   /** Pixels as the capture gives them. */
-  format: 'BGRx' | 'I420'
+  format: CaptureFormat
   /** Render node of the GPU on which the capture leaves them; absent: they come in memory of the machine. */
   gpu?: string
   /** gst-launch text from raw video to encoded video with one element named `encoder`, e.g. `videoconvert ! x264enc name=encoder tune=zerolatency`. */
@@ -68,6 +71,8 @@ export interface RenderTrial {
 
 export interface NativeEncoder {
   codec: 'h264' | 'vp8' | 'av1' | 'h265'
+  /** A session keeps that of its first encoder. The test pattern is always I420. */
+  format: CaptureFormat
   /** gst-launch text as in ProbeOptions, from raw video to encoded video; the element named `encoder` gets the key-frame events. */
   launch: string
   /** Property of `encoder` that takes the bitrate, and how many of its units are one kbit/s (1 or 1000). */
@@ -103,7 +108,7 @@ export interface SessionOptions extends DirectOptions {
   /** gst-launch text that plays a player's Opus where programs record, or empty: microphones are not allowed. */
   microphone: string
   /** Ids of the RTP header extensions that are put on every video packet (packages/protocol/src/media/codecs.ts). */
-  extensions: { absCaptureTime: number; playoutDelay: number; mid: number }
+  extensions: { absCaptureTime: number; playoutDelay: number; mid: number; transportSeq: number }
   /** SCTP stream id of the frame echo channel, opened negotiated at start. */
   echoStreamId: number
 }
@@ -117,7 +122,7 @@ export interface NativeStats {
   encodeMsP99: number
   captureToSendMsP50: number
   captureToSendMsP99: number
-  drops: { capture: number; queue: number; encoder: number; send: number }
+  drops: { capture: number; queue: number; encoder: number; send: number; network: number }
   keyFrames: { start: number; join: number; pli: number; drop: number; request: number; unasked: number }
   largestFrameBytes: number
   /** Whether pictures can be moved to suit the player's screen. */
@@ -150,6 +155,7 @@ export type NativeEvent =
   | { type: 'copied'; bytes: number }
   /** Caps, frame rate or memory of a stage changed. */
   | { type: 'transition'; stage: string; before: string; after: string }
+  | { type: 'uplink'; report: LinkReport }
   | { type: 'warning'; element: string; message: string }
   /** The pipeline `part` cannot go on; the others still run. */
   | { type: 'error'; part: 'producer' | 'encoder' | 'audio'; element: string; message: string }
@@ -166,6 +172,8 @@ export interface NativeSession {
   setWatched: (watched: boolean) => void
   /** Half the frames, each with twice the bits. */
   setHalved: (halved: boolean) => void
+  /** Skips frames for so long from now on. */
+  pause: (ms: number) => void
   /** Takes effect at the next frame, on the same connection. Frames that stay on a GPU are not cropped. */
   setFraming: (framing: Framing) => void
   /** The last window size of each player who has reported one since the previous call. */
@@ -202,7 +210,7 @@ export interface NativeAddon {
   openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
 }
 
-export const NATIVE_INTERFACE_VERSION = 8
+export const NATIVE_INTERFACE_VERSION = 9
 
 export const ADDON_PATH: string = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),

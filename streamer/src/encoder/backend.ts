@@ -17,6 +17,7 @@ export interface EncoderBackend extends AsyncDisposable {
   answer: (sdp: string) => Promise<void>
   /** Takes effect at the next frame. */
   setBitrate: (bitrateKbps: number) => void
+  pause: (ms: number) => void
   setWatched: (watched: boolean) => void
   setHalved: (halved: boolean) => void
   setFraming: (framing: CommandOf<'framing'>['framing']) => void

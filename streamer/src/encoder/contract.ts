@@ -3,7 +3,7 @@
 // are inferred from the schemas.
 
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
-import { encoderInfo, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
+import { encoderInfo, linkReport, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
 import { captureSource, directOptions, frameSize, framing } from '../addon/options.ts'
 import {
@@ -51,6 +51,8 @@ const command = v.variant('type', [
   }),
   v.object({ type: v.literal('answer'), id, sdp }),
   v.object({ type: v.literal('bitrate'), id, bitrateKbps: kbps }),
+  /** Skips frames for so long, while a queue in the network drains. */
+  v.object({ type: v.literal('pause'), id, ms: count }),
   /** Whether anybody is watching; true until this is sent. */
   v.object({ type: v.literal('watched'), id, watched: v.boolean() }),
   /** Half the frames, each with twice the bits, for a player who prefers sharpness. */
@@ -149,6 +151,8 @@ const event = v.variant('type', [
   v.object({ type: v.literal('stats'), stats: streamStats }),
   v.object({ type: v.literal('video-stall'), stage: v.picklist(STAGES), stalledMs: count, attempt: count }),
   v.object({ type: v.literal('video-transition'), stage: name, before: longText, after: longText }),
+  /** The relay's feedback about the way to it, ten times a second. */
+  v.object({ type: v.literal('uplink'), report: linkReport }),
   v.object({ type: v.literal('input-ready'), streamId: count }),
   /** The size of a player's window as the player reports it, unchecked. */
   v.object({ type: v.literal('player-screen'), viewer: name, screen: frameSize }),

@@ -100,7 +100,7 @@ export class GstreamerBackend implements EncoderBackend {
     const { candidate, info } = await chooseEncoder(
       this.#registry,
       preference,
-      async (one) => await this.#probe(one, video, { format: source.kind === 'test' ? 'I420' : 'BGRx', ...gpuOf(one) }),
+      async (one) => await this.#probe(one, video, gpuOf(one)),
       this.#addon.gstreamerVersion(),
     )
     this.#events.emit({ type: 'probing', name: '' })
@@ -130,7 +130,7 @@ export class GstreamerBackend implements EncoderBackend {
     running.startFaults = undefined
     for (const fault of faults) this.#onFault(fault)
     this.#events.emit({ type: 'status', state: 'ready', reason: '' })
-    const encoder = { ...info, capture: source.kind, copies: copiesOf(candidate) }
+    const encoder = { ...info, capture: source.kind, copies: copiesOf(candidate, source.kind) }
     return { encoder, missing: [...missing], liveBitrate: liveBitrateOf(candidate) }
   }
 
@@ -169,7 +169,7 @@ export class GstreamerBackend implements EncoderBackend {
   async #probe(
     candidate: Candidate,
     video: VideoSettings,
-    frames: Pick<ProbeOptions, 'format' | 'gpu'>,
+    frames: Pick<ProbeOptions, 'gpu'>,
   ): ReturnType<NativeAddon['probeEncoder']> {
     this.#events.emit({ type: 'probing', name: candidate.name })
     const { unfit } = describeEncoder(candidate, video)
@@ -181,7 +181,7 @@ export class GstreamerBackend implements EncoderBackend {
     const found = await probeAll(command, {
       registry: this.#registry,
       version: this.#addon.gstreamerVersion(),
-      probe: async (candidate) => await this.#probe(candidate, command.video, { format: 'BGRx' }),
+      probe: async (candidate) => await this.#probe(candidate, command.video, {}),
     })
     this.#events.emit({ type: 'probing', name: '' })
     return found
@@ -193,6 +193,10 @@ export class GstreamerBackend implements EncoderBackend {
     } catch (error) {
       throw new NestriError('ERR_SDP', { detail: messageOf(error) }, { cause: error })
     }
+  }
+
+  pause(ms: number): void {
+    this.#session().pause(ms)
   }
 
   setWatched(watched: boolean): void {
@@ -282,6 +286,8 @@ export class GstreamerBackend implements EncoderBackend {
         return emit({ type: 'log', level: 'debug', message: `a program copied text of ${event.bytes} bytes` })
       case 'input-ready':
         return emit({ type: 'input-ready', streamId: event.streamId })
+      case 'uplink':
+        return emit(event)
       case 'transition':
         return emit({ type: 'video-transition', stage: event.stage, before: event.before, after: event.after })
       case 'warning':

@@ -18,6 +18,8 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return await backend.answer(command.sdp)
     case 'bitrate':
       return backend.setBitrate(command.bitrateKbps)
+    case 'pause':
+      return backend.pause(command.ms)
     case 'watched':
       return backend.setWatched(command.watched)
     case 'halved':

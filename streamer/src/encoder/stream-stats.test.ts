@@ -15,7 +15,7 @@ function sample(changes: Partial<NativeStats> = {}): NativeStats {
     encodeMsP99: 5,
     captureToSendMsP50: 4,
     captureToSendMsP99: 7,
-    drops: { capture: 1, queue: 2, encoder: 3, send: 4 },
+    drops: { capture: 1, queue: 2, encoder: 3, send: 4, network: 0 },
     keyFrames: { start: 1, join: 0, pli: 2, drop: 0, request: 0, unasked: 0 },
     largestFrameBytes: 0,
     choosesMoment: false,

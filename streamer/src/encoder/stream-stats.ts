@@ -25,7 +25,7 @@ const NOTHING: NativeStats = {
   encodeMsP99: 0,
   captureToSendMsP50: 0,
   captureToSendMsP99: 0,
-  drops: { capture: 0, queue: 0, encoder: 0, send: 0 },
+  drops: { capture: 0, queue: 0, encoder: 0, send: 0, network: 0 },
   keyFrames: { start: 0, join: 0, pli: 0, drop: 0, request: 0, unasked: 0 },
   largestFrameBytes: 0,
   choosesMoment: false,

@@ -31,6 +31,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     probe: async () => unavailable(),
     answer: async () => notStarted(),
     setBitrate: notStarted,
+    pause: notStarted,
     setWatched: notStarted,
     setHalved: notStarted,
     setFraming: notStarted,

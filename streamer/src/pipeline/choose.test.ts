@@ -15,6 +15,7 @@ function aPreference(changes: Partial<EncoderPreference> = {}): EncoderPreferenc
     type: 'hardware',
     fallback: 'allow',
     bitDepth: 8,
+    h264Profile: 'baseline',
     gpu: { mode: 'shared', vendor: 'auto', index: -1, cardPath: '' },
     frameMemory: 'system',
     excluded: [],

@@ -5,7 +5,7 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { EncoderInfo } from '@nestri/protocol'
-import type { NativeElement, ProbeResult } from '../addon/addon.ts'
+import type { CaptureFormat, NativeElement, ProbeResult } from '../addon/addon.ts'
 import type { EncoderRecord, GpuDevice, GstreamerVersion, LiveBitrate, MemoryPath, Registry } from './encoder-record.ts'
 import { ENCODERS, encoderRecord } from './encoders.ts'
 import type { EncoderPreference, Rejection } from './settings.ts'
@@ -23,6 +23,8 @@ export interface Candidate {
   info: NativeElement
   /** Names that replace those in the path's text on another than the first GPU. */
   renamed: Readonly<Record<string, string>>
+  /** What it is to encode. `high` is that profile of H.264. */
+  variant: 'plain' | 'high' | '10-bit'
   /** False = taken only because what was asked for does not work. */
   asked: boolean
 }
@@ -71,18 +73,27 @@ function candidatesOf({ record, registry, preference, version, rejected }: Listi
     rejected.push({ name: record.element, reason: reason ?? `${element} is not registered` })
     return []
   }
-  const taken = new Set<string>()
   const paths = record.paths.filter(({ from }) => from === 'system' || preference.frameMemory === from)
   return paths.flatMap((path) => {
     const name = paths.length === 1 ? record.element : `${record.element} (${path.memory})`
-    // Another way through the same memory is for elements that cannot go the first one.
-    if (taken.has(name)) return []
     const why = pathUnfit({ path, info, registry }) ?? preference.excluded.find((known) => known.name === name)?.reason
-    if (why === undefined) taken.add(name)
-    if (why === undefined) return [{ name, record, path, element, info, renamed, asked: isAsked(record, preference) }]
+    const asked = isAsked(record, preference)
+    if (why === undefined)
+      return [{ name, record, path, element, info, renamed, variant: variantOf(record, preference), asked }]
     rejected.push({ name, reason: why })
     return []
   })
+}
+
+function variantOf({ highProfile }: EncoderRecord, { bitDepth, h264Profile }: EncoderPreference): Candidate['variant'] {
+  if (bitDepth === 10) return '10-bit'
+  return h264Profile === 'high' && highProfile !== undefined ? 'high' : 'plain'
+}
+
+/** The format in which a desktop is captured for a candidate. */
+export function formatOf({ path, variant }: Candidate): CaptureFormat {
+  if (variant !== '10-bit') return path.format
+  return path.format === 'I420' ? 'I420_10LE' : 'P010_10LE'
 }
 
 /** Why it cannot be used with this version of GStreamer. */
@@ -99,7 +110,7 @@ function isBefore(version: readonly number[], other: GstreamerVersion): boolean 
 
 /** Why a record does not fit the wish at all. */
 function unfit(record: EncoderRecord, { bitDepth, gpu }: EncoderPreference): string | undefined {
-  if (bitDepth !== 8) return `encodes 8 bits per sample, not ${bitDepth}`
+  if (bitDepth !== 8 && record.hasTenBits !== true) return `encodes 8 bits per sample, not ${bitDepth}`
   if (record.type === 'software') return undefined
   if (gpu.mode === 'none') return 'needs a GPU, and NESTRI_GPU_MODE is none'
   const { vendor } = gpu
@@ -191,10 +202,11 @@ export function liveBitrateOf({ record: { liveBitrate }, info }: Candidate): Liv
 }
 
 /** Stages in which the processor copies every frame on its way from the desktop to a candidate. */
-export function copiesOf({ record, path }: Candidate): string[] {
-  if (record.type === 'software') return path.from === 'system' ? ['capture', 'encoder'] : ['encoder']
-  if (path.from !== 'system') return []
-  return ['capture', ...(path.memory === 'system' ? ['conversion'] : []), 'upload']
+export function copiesOf(candidate: Candidate, source = 'x11'): string[] {
+  const isSoftware = candidate.record.type === 'software'
+  if (candidate.path.from !== 'system') return isSoftware ? ['encoder'] : []
+  const converts = source === 'test' && formatOf(candidate) !== 'I420'
+  return ['capture', ...(converts ? ['conversion'] : []), isSoftware ? 'encoder' : 'upload']
 }
 
 /** Why what was asked for was not taken, in one line. */

@@ -47,6 +47,7 @@ const PREFERENCE = {
   type: 'hardware',
   fallback: 'allow',
   bitDepth: 8,
+  h264Profile: 'baseline',
   gpu: { mode: 'shared', vendor: 'auto', index: -1, cardPath: '' },
   frameMemory: 'system',
   excluded: [],
@@ -77,6 +78,9 @@ const GOLDEN: readonly [file: string, registry: Registry, name: string, frameMem
   ['x264enc-gpu', nvidia126, 'x264enc (GLMemory)', 'DMABuf'],
   ['qsvh264enc-1.22', qsv122, 'qsvh264enc'],
   ['qsvh264enc-1.26', qsv126, 'qsvh264enc'],
+  ['nvh265enc', nvidia126, 'nvh265enc (CUDAMemory)'],
+  ['vah265enc', va, 'vah265enc (VAMemory)'],
+  ['qsvh265enc', qsv126, 'qsvh265enc'],
   ['nvav1enc', nvidia126, 'nvav1enc (CUDAMemory)'],
   ['vaav1enc', va, 'vaav1enc (VAMemory)'],
   ['qsvav1enc', qsv126, 'qsvav1enc'],
@@ -143,7 +147,7 @@ test('what an element has no property for is reported, with the spellings that w
 })
 
 test('very large pictures get the fastest preset', () => {
-  const large = { widthPx: 3840, heightPx: 2160, framerateFps: 120 }
+  const large = { widthPx: 2560, heightPx: 1440, framerateFps: 120 }
   assert.equal(value(launchOf(nvidia126, 'nvh264enc (system)', large), 'preset'), 'p1')
   assert.equal(value(launchOf(nvidia122, 'nvh264enc (system)', large), 'preset'), 'low-latency-hp')
 })
@@ -159,9 +163,9 @@ test('a quantizer that an element does not take is not set', () => {
 
 test('a probe encodes with the very settings of the session', () => {
   const one = candidate(va, 'vah264enc (VAMemory)')
-  const probe = describeProbe(one, someVideo(), { format: 'BGRx' })
+  const probe = describeProbe(one, someVideo(), {})
   assert.equal(probe.launch, describeEncoder(one, someVideo()).native.launch)
-  assert.equal(probe.widthPx, 1280)
+  assert.deepEqual([probe.widthPx, probe.format], [1280, 'NV12'])
 })
 
 test('an encoder that cannot keep a bitrate is of no use, and says what its machine lacks', () => {
@@ -180,6 +184,41 @@ test("NVENC's buffer is large enough for the highest bitrate, and that of VA fol
   assert.deepEqual([native.bufferProperty, native.bufferSeconds], ['cpb-size', 0.5])
 })
 
+test('the offered level covers size, rate and bitrate', () => {
+  const offered = (name: string, widthPx: number, heightPx: number, changes: Partial<VideoSettings> = {}) => {
+    const { rtpCaps } = describeEncoder(candidate(software, name), someVideo({ widthPx, heightPx, ...changes })).native
+    return /level-id=\(string\)(\w+)/.exec(rtpCaps)?.[1]
+  }
+  assert.equal(offered('x264enc', 1920, 1080), '42e02a')
+  assert.equal(offered('x264enc', 1920, 1080, { maxBitrateKbps: 80_000 }), '42e032')
+  assert.equal(offered('x264enc', 2560, 1440), '42e033')
+  assert.equal(offered('x264enc', 2560, 1440, { framerateFps: 120 }), '42e034')
+  assert.equal(offered('x264enc', 3840, 2160), '42e034')
+  assert.equal(offered('x265enc', 1920, 1080), '123')
+  assert.equal(offered('x265enc', 3840, 2160), '153')
+})
+
+test('High profile changes the tools, the caps and the offer of a GPU, and nothing of a CPU', () => {
+  const { candidates } = listCandidates(va, { ...PREFERENCE, h264Profile: 'high' })
+  const [gpu, cpu] = ['vah264enc (VAMemory)', 'x264enc'].map(
+    (name) => describeEncoder(candidates.find((one) => one.name === name) ?? assert.fail(name), someVideo()).native,
+  )
+  assert.match(`${gpu?.launch} ${gpu?.rtpCaps}`, /dct8x8=true cabac=true .*profile=high,.*=\(string\)64002a/)
+  assert.match(`${cpu?.launch} ${cpu?.rtpCaps}`, /profile=constrained-baseline,.*=\(string\)42e02a/)
+})
+
+test('10 bits change the capture, the path, the caps and the offer', () => {
+  const { candidates } = listCandidates(va, { ...PREFERENCE, codec: 'h265', bitDepth: 10 })
+  const described = candidates.map((one) => describeEncoder(one, someVideo()).native)
+  assert.deepEqual(
+    described.map(({ format }) => format),
+    ['P010_10LE', 'P010_10LE', 'I420_10LE'],
+  )
+  for (const { format, launch, rtpCaps } of described) {
+    assert.match(`${launch} ${rtpCaps}`, new RegExp(`format=${format} .*profile=main-10,.*profile-id=\\(string\\)2`))
+  }
+})
+
 test('the second GPU is named in the whole path', () => {
   const gpu = { ...PREFERENCE.gpu, index: 1 }
   const [first] = listCandidates(nvidia126, { ...PREFERENCE, gpu }).candidates
@@ -191,13 +230,27 @@ test('the second GPU is named in the whole path', () => {
 test('sound is described for the sound server of a room and for the default one', (t) => {
   const room = { server: 'unix:/run/room/pulse', device: 'nestri.monitor' }
   matchesGolden(t, 'audio', {
-    ...describeAudio({ ...room, bitrateKbps: 128, rateControl: 'cbr', channels: 2 }),
-    default: describeAudio({ ...room, server: '', bitrateKbps: 96, rateControl: 'vbr', channels: 1 }).launch,
+    ...describeAudio({ ...room, bitrateKbps: 128, maxBitrateKbps: 192, rateControl: 'cbr', channels: 2 }),
+    default: describeAudio({
+      ...room,
+      server: '',
+      bitrateKbps: 96,
+      maxBitrateKbps: 128,
+      rateControl: 'vbr',
+      channels: 1,
+    }).launch,
   })
 })
 
 test('six channels are sent as 5.1 and as a stereo downmix, within the bitrates that opusenc accepts', (t) => {
-  const audio = { server: '', device: 'nestri.monitor', bitrateKbps: 128, rateControl: 'cbr', channels: 6 } as const
+  const audio = {
+    server: '',
+    device: 'nestri.monitor',
+    bitrateKbps: 128,
+    maxBitrateKbps: 510,
+    rateControl: 'cbr',
+    channels: 6,
+  } as const
   matchesGolden(t, 'surround', { ...describeAudio(audio) })
   const bitrates = describeAudio({ ...audio, bitrateKbps: 510 }).launch.match(/(?<=bitrate=)\d+/g)
   assert.deepEqual(bitrates, ['650000', '510000'])

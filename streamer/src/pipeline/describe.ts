@@ -10,11 +10,12 @@ import {
   SURROUND_OPUS,
   VIDEO_CODECS,
 } from '@nestri/protocol'
-import type { VideoCodec } from '@nestri/protocol'
 import type { NativeAudio, NativeElement, NativeEncoder, ProbeOptions, SessionOptions } from '../addon/addon.ts'
 import type { DirectOptions, NativeSource } from '../addon/options.ts'
+import { formatOf } from './choose.ts'
 import type { Candidate } from './choose.ts'
 import type { BitrateProperty, BufferProperty, Setting, VideoInfo } from './encoder-record.ts'
+import { rtpParametersOf } from './rtp-parameters.ts'
 import type { AudioSettings, SoundDevice, VideoSettings } from './settings.ts'
 
 /** Quality of variable bitrate where the encoder takes a quality: visually good for moving pictures. */
@@ -38,13 +39,14 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
     pathText(candidate, video),
     [candidate.element, 'name=encoder', ...properties].join(' '),
     // A text that becomes a bin cannot end in bare caps.
-    `capsfilter caps=${quotedValue(record.outputCaps)}`,
+    `capsfilter caps=${quotedValue(outputCapsOf(candidate))}`,
   ].join(' ! ')
   return {
     missing,
     unfit,
     native: {
       codec,
+      format: formatOf(candidate),
       launch,
       bitrateProperty: bitrate.property,
       bitrateUnitsPerKbps: unitsPerKbit(bitrate),
@@ -53,7 +55,7 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
       bufferSeconds: buffer === undefined ? 0 : bufferSeconds(buffer, video),
       restingShare: record.restingShare ?? 1,
       payloader: payloaderOf(record),
-      rtpCaps: rtpCapsOf(codec),
+      rtpCaps: rtpCapsOf(candidate, video),
     },
   }
 }
@@ -62,10 +64,11 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
 export function describeProbe(
   candidate: Candidate,
   video: VideoSettings,
-  frames: Pick<ProbeOptions, 'format' | 'gpu'>,
+  frames: Pick<ProbeOptions, 'gpu'>,
 ): ProbeOptions {
   return {
     ...frames,
+    format: formatOf(candidate),
     launch: describeEncoder(candidate, video).native.launch,
     widthPx: video.widthPx,
     heightPx: video.heightPx,
@@ -76,10 +79,17 @@ export function describeProbe(
   }
 }
 
-function pathText({ path, renamed }: Candidate, { widthPx, heightPx }: VideoInfo): string {
+function outputCapsOf({ record: { outputCaps }, variant }: Candidate): string {
+  if (variant === 'high') return outputCaps.replace('profile=constrained-baseline', 'profile=high')
+  return variant === '10-bit' ? outputCaps.replace('profile=main', 'profile=main-10') : outputCaps
+}
+
+function pathText(candidate: Candidate, { widthPx, heightPx }: VideoInfo): string {
+  const { path, renamed } = candidate
   // Square pixels: one of another shape gets borders instead.
   const size = path.scales === true ? `,width=${widthPx},height=${heightPx},pixel-aspect-ratio=1/1` : ''
   return `${path.launch}${size}`
+    .replace(`format=${path.format}`, `format=${formatOf(candidate)}`)
     .split(' ')
     .map((word) => renamed[word] ?? word)
     .join(' ')
@@ -89,11 +99,11 @@ function propertiesOf(
   candidate: Candidate,
   video: VideoSettings,
 ): { properties: string[]; missing: string[]; unfit: string } {
-  const { record, info } = candidate
+  const { info } = candidate
   const chosen = new Map<string, string>()
   const missing: string[] = []
   let unfit = ''
-  for (const { anyOf, why, orElse } of settingsOf(record, video)) {
+  for (const { anyOf, why, orElse } of settingsOf(candidate, video)) {
     const found = anyOf.find((text) => fits(text, info))
     if (found !== undefined) chosen.set(propertyOf(found), found)
     else missing.push(`${anyOf.join(' or ')} (${why})`)
@@ -102,7 +112,7 @@ function propertiesOf(
   return { properties: [...chosen.values()].map(quoted), missing, unfit }
 }
 
-function settingsOf(record: Candidate['record'], video: VideoSettings): Setting[] {
+function settingsOf({ record, variant }: Candidate, video: VideoSettings): Setting[] {
   const { bitrateKbps, rateControl } = video
   const maxBitrateKbps = Math.max(bitrateKbps, video.maxBitrateKbps)
   const quantizer = rateControl === 'cqp' ? video.quantizer : VBR_QUANTIZER
@@ -111,6 +121,7 @@ function settingsOf(record: Candidate['record'], video: VideoSettings): Setting[
   return [
     ...record.lowLatency(video),
     ...(video.latency === 'highest-quality' ? record.highQuality(video) : []),
+    ...(variant === 'high' ? (record.highProfile ?? []) : []),
     ...record.rateControl[rateControl]({ bitrateKbps, maxBitrateKbps, quantizer }),
     rate(bitrate, bitrateKbps, 'bitrate'),
     ...peak,
@@ -187,8 +198,9 @@ function payloaderOf({ codec, sendsParameterSets }: Candidate['record']): string
   }
 }
 
-function rtpCapsOf(codec: VideoCodec): string {
-  const { mimeType, clockRate, payloadType, parameters } = VIDEO_CODECS[codec]
+function rtpCapsOf(candidate: Candidate, video: VideoInfo): string {
+  const { mimeType, clockRate, payloadType } = VIDEO_CODECS[candidate.record.codec]
+  const parameters = rtpParametersOf(candidate, video)
   const encodingName = mimeType.slice(mimeType.indexOf('/') + 1).toUpperCase()
   return [
     'application/x-rtp',
@@ -262,17 +274,22 @@ function surroundAndDownmix(audio: AudioSettings): string[] {
   const matrix = DOWNMIX.map((row) => `<${row.map((weight) => `(float)${weight}`).join(',')}>`).join(',')
   return [
     'tee name=split',
-    opusText({ ...audio, bitrateKbps }, `ssrc=${SURROUND_SSRC}`),
+    opusText(
+      { ...audio, bitrateKbps, maxBitrateKbps: audio.maxBitrateKbps * SURROUND_BITRATE_FACTOR },
+      `ssrc=${SURROUND_SSRC}`,
+    ),
     'appsink name=surround async=false split.',
     `audioconvert mix-matrix="<${matrix}>"`,
     `audio/x-raw,channels=${OPUS.channels},channel-mask=(bitmask)0x3`,
   ]
 }
 
-function opusText({ bitrateKbps, rateControl }: AudioSettings, payloaderProperty: string): string {
+function opusText({ bitrateKbps, maxBitrateKbps, rateControl }: AudioSettings, payloaderProperty: string): string {
+  // Opus has no peak bitrate, but a largest packet.
+  const packetBytes = Math.ceil((Math.min(maxBitrateKbps, OPUS_MAX_KBPS) * OPUS_FRAME_MS) / 8)
   return [
     `opusenc audio-type=restricted-lowdelay frame-size=${OPUS_FRAME_MS} bitrate=${bitrateKbps * 1000}`,
-    `bitrate-type=${rateControl === 'cbr' ? 'cbr' : 'constrained-vbr'}`,
+    rateControl === 'cbr' ? 'bitrate-type=cbr' : `bitrate-type=vbr max-payload-size=${packetBytes}`,
     `! rtpopuspay ${payloaderProperty} pt=${OPUS.payloadType} mtu=${MTU_BYTES}`,
   ].join(' ')
 }
@@ -296,7 +313,7 @@ export interface SessionParts extends DirectOptions {
 /** The addon's description of a whole session. */
 export function describeSession(parts: SessionParts): SessionOptions {
   const { source, video, encoder, audio, microphone, ...direct } = parts
-  const { absCaptureTime, playoutDelay, mid } = HEADER_EXTENSIONS
+  const { absCaptureTime, playoutDelay, mid, transportWideCc } = HEADER_EXTENSIONS
   return {
     source,
     widthPx: video.widthPx,
@@ -310,6 +327,7 @@ export function describeSession(parts: SessionParts): SessionOptions {
       absCaptureTime: absCaptureTime.id,
       playoutDelay: playoutDelay.id,
       mid: mid.id,
+      transportSeq: transportWideCc.id,
     },
     echoStreamId: ECHO_STREAM_ID,
   }

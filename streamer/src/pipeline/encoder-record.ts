@@ -10,7 +10,7 @@ import type { VideoSettings } from './settings.ts'
 export type Registry = (element: string) => NativeElement | null
 
 /** What an encoder's properties may depend on. */
-export type VideoInfo = Pick<VideoSettings, 'cores' | 'widthPx' | 'heightPx' | 'framerateFps'>
+export type VideoInfo = Pick<VideoSettings, 'cores' | 'widthPx' | 'heightPx' | 'framerateFps' | 'maxBitrateKbps'>
 
 /**
  * Something to set on the element: `property=value` texts of which the first that the element really has is taken,
@@ -30,6 +30,8 @@ export interface MemoryPath {
   memory: string
   /** Memory in which the capture hands over its frames for this path. */
   from: 'system' | 'DMABuf'
+  /** The 8-bit format that the encoder gets. A capture into system memory delivers it, so nothing converts again. */
+  format: 'I420' | 'NV12'
   /** Texts that the encoder's sink caps must contain, e.g. `memory:CUDAMemory`. */
   features: readonly string[]
   /** Elements besides the encoder that the path needs. */
@@ -117,7 +119,11 @@ export interface EncoderRecord {
   rateControl: Readonly<Record<RateControl, (rate: RateSettings) => readonly Setting[]>>
   /** It is known to put the parameter sets before each key frame itself. */
   sendsParameterSets?: true
-  /** Caps after the encoder. */
+  /** Whether it can encode 10 bits per sample. */
+  hasTenBits?: true
+  /** Settings that replace those of the same property for H.264's High profile. Absent = it stays with baseline. */
+  highProfile?: readonly Setting[]
+  /** Caps after the encoder, with 8 bits and the lowest profile. */
   outputCaps: string
   liveBitrate: LiveBitrate | ((info: NativeElement) => LiveBitrate)
   /** First version of GStreamer in which it does what a room needs, and what it does before. */

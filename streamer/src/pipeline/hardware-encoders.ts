@@ -12,47 +12,32 @@ import type {
   Registry,
   Setting,
 } from './encoder-record.ts'
-import { AV1_CAPS, OPENGL, VBV_FRAMES } from './software-encoders.ts'
+import { AV1_CAPS, converted, H265_CAPS, OPENGL, VBV_FRAMES } from './software-encoders.ts'
 
 const NO_REORDERING = 'a reordered frame waits for the next one'
 const NO_LOOKAHEAD = 'each frame looked ahead is a frame of latency'
 const NO_DELIMITER = 'RTP marks the end of a frame'
 
-/** Above this many pixels a second NVENC's fourth preset gets too slow for the frame time: 1440p at 120 Hz. */
-const NVENC_FAST_ABOVE = 2560 * 1440 * 120
+/** From this many pixels a second NVENC's fourth preset gets too slow for the frame time: 1440p at 120 Hz. */
+const NVENC_FAST_FROM = 2560 * 1440 * 120
 
-/** From 1.26 on NVENC converts what desktops have by itself. Debian's GStreamer has no cudaconvert: it needs NVRTC. */
-const CUDA_DIRECT: MemoryPath = {
-  memory: 'CUDAMemory',
-  from: 'system',
-  features: ['memory:CUDAMemory', 'BGRx'],
-  needs: ['videoconvert', 'cudaupload'],
-  // Costs nothing where the pixels are like that already.
-  launch: 'videoconvert ! video/x-raw,format=BGRx ! cudaupload',
-}
+const SYSTEM_PATH = converted('NV12')
 
 const CUDA_PATH: MemoryPath = {
+  ...SYSTEM_PATH,
   memory: 'CUDAMemory',
-  from: 'system',
   features: ['memory:CUDAMemory'],
-  needs: ['cudaupload', 'cudaconvert'],
-  launch: 'cudaupload ! cudaconvert ! video/x-raw(memory:CUDAMemory),format=NV12',
+  needs: [...SYSTEM_PATH.needs, 'cudaupload'],
+  launch: `${SYSTEM_PATH.launch} ! cudaupload`,
 }
 
 /** OpenGL hands it on to CUDA without the processor. */
 const NVENC_ZERO_COPY: MemoryPath = { ...OPENGL, features: ['memory:GLMemory'] }
 
-const SYSTEM_PATH: MemoryPath = {
-  memory: 'system',
-  from: 'system',
-  features: [],
-  needs: ['videoconvert'],
-  launch: 'videoconvert ! video/x-raw,format=NV12',
-}
-
 const VA_PATH: MemoryPath = {
   memory: 'VAMemory',
   from: 'system',
+  format: 'NV12',
   features: ['memory:VAMemory'],
   needs: ['vapostproc'],
   launch: 'vapostproc ! video/x-raw(memory:VAMemory),format=NV12',
@@ -69,7 +54,7 @@ const VA_ZERO_COPY: MemoryPath = {
 const H264_CAPS = 'video/x-h264,profile=constrained-baseline,stream-format=byte-stream,alignment=au'
 
 function nvLowLatency({ widthPx, heightPx, framerateFps }: VideoInfo): readonly Setting[] {
-  const fast = widthPx * heightPx * framerateFps > NVENC_FAST_ABOVE
+  const fast = widthPx * heightPx * framerateFps >= NVENC_FAST_FROM
   // Up to 1.22 the preset alone says what preset and tune say together later.
   const [preset, oldPreset] = fast ? ['preset=p1', 'preset=low-latency-hp'] : ['preset=p4', 'preset=low-latency-hq']
   return [
@@ -85,7 +70,7 @@ function nvLowLatency({ widthPx, heightPx, framerateFps }: VideoInfo): readonly 
   ]
 }
 
-const NV_H264 = [
+const NV_HEADERS = [
   setting('repeat-sequence-header=true', 'whoever joins needs the parameter sets with the key frame'),
   setting('aud=false', NO_DELIMITER),
 ]
@@ -110,12 +95,12 @@ const nvenc: Omit<EncoderRecord, 'element' | 'rank' | 'onDevice' | 'quirks'> = {
   codec: 'h264',
   type: 'hardware',
   vendors: ['nvidia'],
-  paths: [NVENC_ZERO_COPY, CUDA_DIRECT, CUDA_PATH, SYSTEM_PATH],
+  paths: [NVENC_ZERO_COPY, CUDA_PATH, SYSTEM_PATH],
   bitrate: { property: 'bitrate', unit: 'kbit' },
   peakBitrate: { property: 'max-bitrate', unit: 'kbit', in: ['vbr'] },
   buffers: [{ property: 'vbv-buffer-size', unit: 'kbit', frames: VBV_FRAMES }],
   keyFrameDistance: { property: 'gop-size', infinite: -1 },
-  lowLatency: (video) => [...nvLowLatency(video), ...NV_H264],
+  lowLatency: (video) => [...nvLowLatency(video), ...NV_HEADERS],
   highQuality: nvHighQuality,
   rateControl: {
     cbr: () => [anyOf(['rc-mode=cbr', 'rate-control=cbr'], 'constant bitrate')],
@@ -125,7 +110,7 @@ const nvenc: Omit<EncoderRecord, 'element' | 'rank' | 'onDevice' | 'quirks'> = {
   outputCaps: H264_CAPS,
   // The first NVENC element opens its session anew for each property, up to 1.22.
   liveBitrate: ({ name, properties }) =>
-    name.startsWith('nvh264') && !properties.some((property) => property.name === 'tune') ? 'key-frame' : 'smooth',
+    name.startsWith('nvh26') && !properties.some((property) => property.name === 'tune') ? 'key-frame' : 'smooth',
 }
 
 const NVENC_QUIRKS = [
@@ -137,12 +122,11 @@ const NVENC_QUIRKS = [
 /** Names of NVENC's elements on the GPU with that CUDA index; the first GPU has the plain names. */
 function onCudaDevice({ index }: GpuDevice): Readonly<Record<string, string>> {
   if (index === 0) return {}
+  const numbered = ['nvh264', 'nvcudah264', 'nvh265', 'nvcudah265', 'nvav1']
+  const withProperty = ['nvautogpuh264enc', 'nvautogpuh265enc', 'cudaupload']
   return {
-    nvh264enc: `nvh264device${index}enc`,
-    nvcudah264enc: `nvcudah264device${index}enc`,
-    nvautogpuh264enc: `nvautogpuh264enc cuda-device-id=${index}`,
-    cudaupload: `cudaupload cuda-device-id=${index}`,
-    cudaconvert: `cudaconvert cuda-device-id=${index}`,
+    ...Object.fromEntries(numbered.map((name) => [`${name}enc`, `${name}device${index}enc`])),
+    ...Object.fromEntries(withProperty.map((name) => [name, `${name} cuda-device-id=${index}`])),
   }
 }
 
@@ -163,8 +147,6 @@ function vaLowLatency(): readonly Setting[] {
     setting('target-usage=6', 'close to the fastest; 7 visibly costs quality on Intel'),
     setting('b-frames=0', NO_REORDERING),
     setting('ref-frames=1', 'fewer reference frames to search'),
-    setting('dct8x8=false', 'constrained baseline has none'),
-    setting('cabac=false', 'constrained baseline has none'),
     setting('mbbrc=disabled', 'the bitrate is followed more closely'),
     setting('aud=false', NO_DELIMITER),
   ]
@@ -180,7 +162,7 @@ const FOR_STILL = 'a still frame must not spend bits on noise'
  */
 function onVaDevice({ renderNode }: GpuDevice, registry: Registry): Readonly<Record<string, string>> | string {
   if (renderNode === '') return {}
-  const names = ['vah264enc', 'vah264lpenc', 'vaav1enc', 'vaav1lpenc', 'vapostproc']
+  const names = ['vah264enc', 'vah264lpenc', 'vah265enc', 'vah265lpenc', 'vaav1enc', 'vaav1lpenc', 'vapostproc']
   const own = Object.fromEntries(names.map((name) => [name, name.replace(/^va/, `va${renderNode}`)]))
   if (Object.entries(own).some(([name, renamed]) => name !== 'vapostproc' && registry(renamed) !== null)) return own
   const first = registry('vapostproc')?.devicePath ?? ''
@@ -215,7 +197,11 @@ const va: Omit<EncoderRecord, 'element' | 'rank' | 'quirks'> = {
   // A buffer below half a second of bitrate is replaced by two seconds of it, without a warning.
   buffers: [{ property: 'cpb-size', unit: 'kbit', frames: VBV_FRAMES, leastSeconds: 0.5, follows: true }],
   keyFrameDistance: { property: 'key-int-max', infinite: 1024, most: 1024 },
-  lowLatency: vaLowLatency,
+  lowLatency: () => [
+    ...vaLowLatency(),
+    setting('dct8x8=false', 'constrained baseline has none'),
+    setting('cabac=false', 'constrained baseline has none'),
+  ],
   highQuality: () => [setting('target-usage=3', 'quality goes first'), setting('mbbrc=enabled', 'quality goes first')],
   rateControl: vaRateControl(setting('min-qp=20', FOR_STILL), ['qpi', 'qpp']),
   outputCaps: H264_CAPS,
@@ -261,6 +247,14 @@ const QSV_LOW_LATENCY = [
   setting('ref-frames=1', 'fewer reference frames to search'),
 ]
 
+const QSV_H26X = [
+  ...QSV_LOW_LATENCY,
+  setting('b-frames=0', NO_REORDERING),
+  setting('disable-hrd-conformance=true', 'otherwise each bitrate change makes a key frame'),
+]
+/** The largest frame, in average frames of the highest bitrate. */
+const QSV_KEY_FRAME_FRAMES = 3
+
 /** Intel's own interface to its encoders. Behind VA: that one needs no library beside the driver. */
 const qsv: EncoderRecord = {
   element: 'qsvh264enc',
@@ -273,10 +267,13 @@ const qsv: EncoderRecord = {
   peakBitrate: { property: 'max-bitrate', unit: 'kbit', in: ['vbr'] },
   buffers: [],
   keyFrameDistance: { property: 'gop-size', infinite: QSV_FRAMES, most: QSV_FRAMES },
-  lowLatency: () => [
-    ...QSV_LOW_LATENCY,
-    setting('b-frames=0', NO_REORDERING),
+  lowLatency: ({ maxBitrateKbps, framerateFps }) => [
+    ...QSV_H26X,
     setting('cabac=off', 'constrained baseline has none'),
+    setting(
+      `max-frame-size=${Math.ceil((maxBitrateKbps * 125 * QSV_KEY_FRAME_FRAMES) / framerateFps)}`,
+      'bounds a key frame',
+    ),
   ],
   highQuality: () => [setting('target-usage=3', 'quality goes first')],
   rateControl: {
@@ -321,8 +318,7 @@ const AV1_ENCODERS: readonly EncoderRecord[] = [
     rank: 60,
     lowLatency: nvLowLatency,
     outputCaps: AV1_CAPS,
-    onDevice: ({ index }) =>
-      index === 0 ? {} : { nvav1enc: `nvav1device${index}enc`, ...onCudaDevice({ index, renderNode: '' }) },
+    onDevice: onCudaDevice,
     quirks: ['from the RTX 4000 series on'],
   },
   { ...vaAv1, element: 'vaav1enc', rank: 40 },
@@ -333,9 +329,37 @@ const AV1_ENCODERS: readonly EncoderRecord[] = [
     codec: 'av1',
     lowLatency: () => QSV_LOW_LATENCY,
     outputCaps: AV1_CAPS,
+    // It has no property that turns HRD conformance off.
+    liveBitrate: 'key-frame',
     onDevice: (device, registry) => onQsvDevice('av1enc', device, registry),
   },
 ]
 
-/** All hardware encoders. */
-export const HARDWARE_ENCODERS: readonly EncoderRecord[] = [...NVENC_ENCODERS, ...VA_ENCODERS, qsv, ...AV1_ENCODERS]
+/** The H.265 encoder that has the properties of an H.264 one, without those of its profiles. */
+function forH265(record: EncoderRecord, changes: Partial<EncoderRecord> = {}): EncoderRecord {
+  const element = record.element.replace('h264', 'h265')
+  return { ...record, element, codec: 'h265', outputCaps: H265_CAPS, ...changes }
+}
+
+const H265_ENCODERS: readonly EncoderRecord[] = [
+  ...NVENC_ENCODERS.map((record) => forH265(record)),
+  ...VA_ENCODERS.map((record) => forH265(record, { lowLatency: vaLowLatency })),
+  forH265(qsv, {
+    lowLatency: () => QSV_H26X,
+    onDevice: (device, registry) => onQsvDevice('h265enc', device, registry),
+  }),
+]
+
+const HIGH = 'High profile'
+
+/** All hardware encoders. Whether a card has 10 bits is found out by the probe. */
+export const HARDWARE_ENCODERS: readonly EncoderRecord[] = [
+  // NVENC chooses CABAC by the profile.
+  ...NVENC_ENCODERS.map((record) => ({ ...record, highProfile: [] })),
+  ...VA_ENCODERS.map((record) => ({
+    ...record,
+    highProfile: [setting('dct8x8=true', HIGH), setting('cabac=true', HIGH)],
+  })),
+  { ...qsv, highProfile: [setting('cabac=on', HIGH)] },
+  ...[...H265_ENCODERS, ...AV1_ENCODERS].map((record) => ({ ...record, hasTenBits: true as const })),
+]

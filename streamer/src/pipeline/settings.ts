@@ -39,6 +39,8 @@ export const encoderPreference = v.object({
   /** Whether another encoder may be used if the preferred one does not work. */
   fallback: v.picklist(['allow', 'deny']),
   bitDepth: v.picklist([8, 10]),
+  /** Of hardware encoders. On a CPU, High costs more time than it saves bits. */
+  h264Profile: v.picklist(['baseline', 'high']),
   gpu: v.object({
     /** `none`: no GPU may be used. */
     mode: v.picklist(['exclusive', 'shared', 'none']),
@@ -65,6 +67,8 @@ export type SoundDevice = v.InferOutput<typeof soundDevice>
 export const audioSettings = v.object({
   ...soundDevice.entries,
   bitrateKbps: kbps,
+  /** The peak with `vbr`. */
+  maxBitrateKbps: kbps,
   rateControl: v.picklist(['cbr', 'vbr']),
   channels: v.picklist([1, 2, 6]),
 })

@@ -23,10 +23,12 @@ function vp8Threads({ cores }: VideoInfo): number {
 /** The number that means "never" to elements that only take a distance. */
 const NEVER = 2 ** 31 - 1
 
-function converted(format: string): MemoryPath {
+/** videoconvert passes the frames of a desktop through. It converts only the test pattern. */
+export function converted(format: MemoryPath['format']): MemoryPath {
   return {
     memory: 'system',
     from: 'system',
+    format,
     features: [],
     needs: ['videoconvert'],
     launch: `videoconvert ! video/x-raw,format=${format}`,
@@ -37,6 +39,7 @@ function converted(format: string): MemoryPath {
 export const OPENGL: MemoryPath = {
   memory: 'GLMemory',
   from: 'DMABuf',
+  format: 'NV12',
   features: [],
   needs: ['glupload', 'glcolorconvert'],
   launch: 'glupload ! glcolorconvert ! video/x-raw(memory:GLMemory),format=NV12',
@@ -225,6 +228,8 @@ const vp8: EncoderRecord = {
   quirks: ['encode time varies more than that of x264enc'],
 }
 
+export const H265_CAPS = 'video/x-h265,profile=main,stream-format=byte-stream,alignment=au'
+
 const x265: EncoderRecord = {
   element: 'x265enc',
   codec: 'h265',
@@ -235,10 +240,16 @@ const x265: EncoderRecord = {
   bitrate: { property: 'bitrate', unit: 'kbit' },
   buffers: [],
   keyFrameDistance: { property: 'key-int-max', infinite: NEVER },
-  lowLatency: () => [
+  lowLatency: ({ maxBitrateKbps, framerateFps }) => [
     setting('tune=zerolatency', 'a frame goes out before the next one comes in'),
     setting('speed-preset=ultrafast', 'the game needs the CPU more'),
-    setting('option-string=scenecut=0:bframes=0:rc-lookahead=0', ON_DEMAND),
+    // With an open GOP, a requested key frame is no IDR, and a viewer cannot start at it. With a buffer and no peak
+    // rate, x265 keeps whatever bitrate it is given.
+    setting(
+      `option-string=scenecut=0:bframes=0:rc-lookahead=0:open-gop=0:info=0:vbv-bufsize=${Math.ceil((maxBitrateKbps * VBV_FRAMES) / framerateFps)}`,
+      ON_DEMAND,
+    ),
+    setting('log-level=error', 'each start would print a page'),
   ],
   highQuality: () => [setting('speed-preset=superfast', 'quality goes first')],
   rateControl: {
@@ -246,9 +257,10 @@ const x265: EncoderRecord = {
     vbr: () => [],
     cqp: ({ quantizer }) => [setting(`qp=${quantizer}`, 'constant quantizer')],
   },
-  outputCaps: 'video/x-h265,profile=main,stream-format=byte-stream,alignment=au',
-  liveBitrate: 'smooth',
-  quirks: ['too slow for 60 fps on two cores', 'no relay carries H.265'],
+  hasTenBits: true,
+  outputCaps: H265_CAPS,
+  liveBitrate: 'key-frame',
+  quirks: ['too slow for 60 fps on two cores', 'starts again with a key frame on each bitrate change'],
 }
 
 export const AV1_CAPS = 'video/x-av1,stream-format=obu-stream,alignment=tu'
@@ -318,6 +330,7 @@ const svtAv1: EncoderRecord = {
     vbr: () => [],
     cqp: ({ quantizer }) => [setting(`cqp=${vp8Quantizer(quantizer)}`, 'constant quantizer')],
   },
+  hasTenBits: true,
   outputCaps: AV1_CAPS,
   liveBitrate: 'key-frame',
   quirks: ['holds some frames back, which is felt', 'keeps the bitrate that it was started with'],

@@ -36,8 +36,27 @@ test('a rise waits for its time, a cut does not', () => {
 
 test('an encoder that pays with key frames is changed rarely and only by much', () => {
   assert.deepEqual(decide(5500, 5000, 'key-frame'), { kind: 'none' })
-  assert.deepEqual(decide(3000, 400, 'key-frame'), { kind: 'wait', ms: 600 })
-  assert.deepEqual(decide(3000, 1000, 'key-frame'), { kind: 'set', bitrateKbps: 3000 })
+  assert.deepEqual(decide(7000, 5000, 'key-frame'), { kind: 'none' })
+  const { gate, decision } = pass(openGate(6000, 0), 3000, 100, 'key-frame')
+  assert.deepEqual(decision, { kind: 'set', bitrateKbps: 3000 })
+  assert.deepEqual(pass(gate, 2000, 200, 'key-frame').decision, { kind: 'wait', ms: 400 })
+  assert.deepEqual(pass(gate, 4000, 1100, 'key-frame').decision, { kind: 'wait', ms: 3000 })
+})
+
+test('such an encoder climbs from 6 to 80 Mbit/s with six key frames', () => {
+  let gate = openGate(6000, 0)
+  const steps = []
+  for (let nowMs = 0; nowMs < 10_000; nowMs += 50) {
+    const passed = passTarget(gate, {
+      targetKbps: 80_000,
+      range: { minKbps: 500, maxKbps: 80_000 },
+      live: 'key-frame',
+      nowMs,
+    })
+    gate = passed.gate
+    if (passed.decision.kind === 'set') steps.push(passed.decision.bitrateKbps)
+  }
+  assert.deepEqual([steps.length, steps.at(-1)], [6, 80_000])
 })
 
 test('time counts from the last change', () => {

@@ -15,19 +15,45 @@ export interface BitrateGate {
   currentKbps: number
   /** When it was told, monotonic ms. */
   changedAtMs: number
+  /** Whether that was a decrease. */
+  wasCut: boolean
   /** A target that waits for its time. */
   pendingKbps: number | undefined
 }
 
-/** Changes that are not worth it, as a share of the current bitrate, and the time between rises. */
-const LIMITS: Readonly<Record<LiveBitrate, { share: number; intervalMs: number }>> = {
-  smooth: { share: 0.02, intervalMs: 100 },
-  'key-frame': { share: 0.1, intervalMs: 1_000 },
+interface Limits {
+  /** Smaller changes are ignored, as shares of the current bitrate. */
+  minCut: number
+  minRise: number
+  /** The largest step up, as a factor. */
+  maxRise: number
+  cutAfterCutMs: number
+  riseAfterCutMs: number
+  riseAfterRiseMs: number
+}
+
+const LIMITS: Readonly<Record<LiveBitrate, Limits>> = {
+  smooth: {
+    minCut: 0.02,
+    minRise: 0.02,
+    maxRise: Infinity,
+    cutAfterCutMs: 0,
+    riseAfterCutMs: 100,
+    riseAfterRiseMs: 100,
+  },
+  'key-frame': {
+    minCut: 0.1,
+    minRise: 0.25,
+    maxRise: 1.6,
+    cutAfterCutMs: 500,
+    riseAfterCutMs: 4_000,
+    riseAfterRiseMs: 1_000,
+  },
 }
 
 /** A gate for an encoder that starts at `startKbps`. */
 export function openGate(startKbps: number, nowMs: number): BitrateGate {
-  return { currentKbps: startKbps, changedAtMs: nowMs, pendingKbps: undefined }
+  return { currentKbps: startKbps, changedAtMs: nowMs, wasCut: false, pendingKbps: undefined }
 }
 
 export type GateDecision =
@@ -42,19 +68,20 @@ export function passTarget(
   { targetKbps, range, live, nowMs }: { targetKbps: number; range: BitrateRange; live: LiveBitrate; nowMs: number },
 ): { gate: BitrateGate; decision: GateDecision } {
   const bitrateKbps = Math.round(Math.max(range.minKbps, Math.min(range.maxKbps, targetKbps)))
-  const { share, intervalMs } = LIMITS[live]
+  const limits = LIMITS[live]
+  const isCut = bitrateKbps < gate.currentKbps
   const change = Math.abs(bitrateKbps - gate.currentKbps)
   const atEnd = bitrateKbps === range.minKbps || bitrateKbps === range.maxKbps
-  if (change === 0 || (change < gate.currentKbps * share && !atEnd)) {
+  if (change === 0 || (change < gate.currentKbps * (isCut ? limits.minCut : limits.minRise) && !atEnd)) {
     return { gate: { ...gate, pendingKbps: undefined }, decision: { kind: 'none' } }
   }
-  const waitMs = gate.changedAtMs + intervalMs - nowMs
-  // Even a cut waits where each change costs a key frame, which is the last thing that a full link needs twice a second.
-  const atOnce = live === 'smooth' && bitrateKbps < gate.currentKbps
-  if (waitMs > 0 && !atOnce)
-    return { gate: { ...gate, pendingKbps: bitrateKbps }, decision: { kind: 'wait', ms: waitMs } }
+  const [afterCutMs, afterRiseMs] = isCut ? [limits.cutAfterCutMs, 0] : [limits.riseAfterCutMs, limits.riseAfterRiseMs]
+  const waitMs = gate.changedAtMs + (gate.wasCut ? afterCutMs : afterRiseMs) - nowMs
+  if (waitMs > 0) return { gate: { ...gate, pendingKbps: bitrateKbps }, decision: { kind: 'wait', ms: waitMs } }
+  const currentKbps = Math.min(bitrateKbps, Math.round(gate.currentKbps * limits.maxRise))
+  const pendingKbps = currentKbps < bitrateKbps ? bitrateKbps : undefined
   return {
-    gate: { currentKbps: bitrateKbps, changedAtMs: nowMs, pendingKbps: undefined },
-    decision: { kind: 'set', bitrateKbps },
+    gate: { currentKbps, changedAtMs: nowMs, wasCut: isCut, pendingKbps },
+    decision: { kind: 'set', bitrateKbps: currentKbps },
   }
 }

@@ -100,12 +100,11 @@ test('the STUN server is given the scheme that webrtcbin wants, however it is wr
   }
 })
 
-test('what cannot be captured or relayed is refused by name', () => {
+test('what cannot be captured is refused by name', () => {
   const refused = (env: Record<string, string>): (() => unknown) => {
     const { settings, machine } = configOf([], env)
     return () => sessionRequest(settings, machine)
   }
   assert.throws(refused({ NESTRI_CAPTURE: 'wayland' }), /captured from wayland/)
   assert.throws(refused({ DISPLAY: '', NESTRI_CAPTURE: 'auto' }), /DISPLAY is not set/)
-  assert.throws(refused({ VIDEO_CODEC: 'h265' }), /relays cannot forward H\.265/)
 })

@@ -18,7 +18,7 @@ export const MICROPHONE_SINK = 'nestri-microphone'
  * The request of a session.
  * @param change what the settings do not say: the bitrate that the relay asked for, encoders that must not be tried, the GPU, and
  * whether the desktop is the room's own, where its game finds gamepads
- * @throws {NestriError} ERR_CAPTURE or ERR_CODEC where the settings ask for what cannot be
+ * @throws {NestriError} ERR_CAPTURE where the settings ask for what cannot be
  */
 export function sessionRequest(
   settings: StreamSettings,
@@ -31,10 +31,6 @@ export function sessionRequest(
     gamepads?: NativeGamepads
   } = {},
 ): SessionRequest {
-  const { videoCodec } = settings
-  if (videoCodec === 'h265') {
-    throw new NestriError('ERR_ENCODER_UNAVAILABLE', { codec: videoCodec, reasons: 'relays cannot forward H.265' })
-  }
   const source = sourceOf(settings)
   return {
     source,
@@ -104,6 +100,7 @@ export function preferenceOf(
     type: settings.videoEncoderType,
     fallback: settings.encoderFallback,
     bitDepth: settings.videoBitDepth,
+    h264Profile: settings.videoH264Profile,
     gpu: {
       mode: settings.gpuMode,
       vendor: gpu === undefined || gpu.vendor === 'other' ? settings.gpuVendor : gpu.vendor,
@@ -121,8 +118,13 @@ export function hasMicrophone({ microphone, audioCaptureMethod }: StreamSettings
 }
 
 function audioOf(settings: StreamSettings, { pulseServer }: Machine): AudioSettings | null {
-  const { audioCaptureMethod, audioBitrateKbps, audioRateControl, audioChannels } = settings
-  const rate = { bitrateKbps: audioBitrateKbps, rateControl: audioRateControl, channels: audioChannels }
+  const { audioCaptureMethod, audioBitrateKbps, audioMaxBitrateKbps, audioRateControl, audioChannels } = settings
+  const rate = {
+    bitrateKbps: audioBitrateKbps,
+    maxBitrateKbps: audioMaxBitrateKbps,
+    rateControl: audioRateControl,
+    channels: audioChannels,
+  }
   // PipeWire speaks PulseAudio's protocol on the same socket.
   return audioCaptureMethod === 'none' ? null : { ...rate, server: pulseServer, device: ROOM_MONITOR }
 }

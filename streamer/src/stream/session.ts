@@ -81,7 +81,7 @@ export type Effect =
   /** Ask the encoder for a new offer; `failures` in a row set the wait before it. `overlap`: the old connection goes on. */
   | { kind: 'restart-encoder'; failures: number; overlap: boolean }
   | { kind: 'command'; body: CommandBody }
-  | { kind: 'target'; bitrateKbps: number; reason: string }
+  | { kind: 'target'; bitrateKbps: number; reason: string; pauseMs?: number }
   | { kind: 'send'; message: RunnerMessage }
   /** Report `media-timeout` unless the negotiation has led to a connection by then. */
   | { kind: 'await-media'; negotiation: number }
@@ -229,6 +229,7 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
     case 'video-transition':
     case 'input-ready':
     case 'player-screen':
+    case 'uplink':
       return same(state)
   }
 }
@@ -347,9 +348,9 @@ function onRelayMessage(state: RunningState, message: RelayToRunner): Step {
 }
 
 function onTarget(state: RunningState, message: Extract<RelayToRunner, { type: 'target-bitrate' }>): Step {
-  const { bitrateKbps, reason, halved = false } = message
+  const { type: _, halved = false, ...target } = message
   const applied = applyOverrides(state, { halved })
-  return { ...applied, effects: [...applied.effects, { kind: 'target', bitrateKbps, reason }] }
+  return { ...applied, effects: [...applied.effects, { kind: 'target', ...target }] }
 }
 
 /** Changes what holds for this encoder and those to come. */

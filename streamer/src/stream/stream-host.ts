@@ -5,16 +5,16 @@
 import { CommandError } from '@nestri/native'
 import { TERMINATED_MESSAGE, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomPreferences } from '@nestri/protocol'
 import type { GameInfo, RunnerMessage, StreamStats } from '@nestri/protocol'
-import { backoffMs, messageOf } from '@nestri/runtime'
+import { backoffMs, messageOf, socketBufferWarning } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
-import { openGate, passTarget } from './bitrate-gate.ts'
-import type { BitrateGate } from './bitrate-gate.ts'
+import type { Framing } from '../addon/options.ts'
 import type { StreamerConfig } from './config.ts'
 import type { CommandBody, EncoderEvent } from '../encoder/contract.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
 import { gameAt } from './known-game.ts'
 import type { KnownGame } from './known-game.ts'
 import { PlayerFollower } from './player-follower.ts'
+import { RateGovernor } from './rate-governor.ts'
 import { RelayLink } from './relay-link.ts'
 import { openRunnerToken } from './runner-token.ts'
 import type { RunnerToken } from './runner-token.ts'
@@ -24,6 +24,8 @@ import type { Effect, SessionEnd, SessionEvent, SessionState, Step } from './ses
 
 /** Waits before the encoder process, or its webrtcbin, is started again. */
 const START_BACKOFF = { baseMs: 250, maxMs: 5_000 }
+/** Up to this bitrate, the kernel's default socket buffers are enough. */
+const SMALL_BUFFERS_KBPS = 20_000
 
 export interface StreamStatus {
   type: 'status'
@@ -42,6 +44,7 @@ export interface StreamHostOptions {
 export class StreamHost implements AsyncDisposable {
   readonly #options: StreamHostOptions
   readonly #link: RelayLink
+  readonly #governor: RateGovernor
   readonly #token: RunnerToken
   readonly #timers = new Set<NodeJS.Timeout>()
   readonly #ended: PromiseWithResolvers<SessionEnd> = Promise.withResolvers()
@@ -50,8 +53,6 @@ export class StreamHost implements AsyncDisposable {
   #state: SessionState
   #encoder: EncoderProcess | undefined
   #closing: Promise<void> = Promise.resolve()
-  #gate: BitrateGate
-  #gateTimer: NodeJS.Timeout | undefined
   #game: KnownGame | undefined
   #stats: StreamStats | undefined
 
@@ -59,7 +60,15 @@ export class StreamHost implements AsyncDisposable {
   constructor(options: StreamHostOptions) {
     const { settings, screen } = options.config
     this.#options = options
-    this.#gate = openGate(settings.videoBitrateKbps, performance.now())
+    this.#governor = new RateGovernor({
+      settings,
+      log: options.log,
+      liveBitrate: () =>
+        this.#state.kind === 'running' && this.#state.encoder.kind === 'up'
+          ? this.#state.encoder.liveBitrate
+          : undefined,
+      command: (body) => this.#command(body),
+    })
     this.#token = openRunnerToken({
       token: settings.token,
       tokenFile: settings.tokenFile,
@@ -89,6 +98,7 @@ export class StreamHost implements AsyncDisposable {
     this.#apply(startSession())
     this.#link.open()
     if (signal.aborted) stop()
+    await this.#checkBuffers()
     const end = await this.#ended.promise
     signal.removeEventListener('abort', stop)
     return end
@@ -102,13 +112,19 @@ export class StreamHost implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const timer of this.#timers) clearTimeout(timer)
-    clearTimeout(this.#gateTimer)
+    this.#governor[Symbol.dispose]()
     this.#unwatchScreen?.()
     this.#follower?.[Symbol.dispose]()
     this.#token[Symbol.dispose]()
     this.#link.close()
     this.#leaveEncoder()
     await this.#closing
+  }
+
+  async #checkBuffers(): Promise<void> {
+    if (this.#options.config.settings.videoMaxBitrateKbps <= SMALL_BUFFERS_KBPS) return
+    const warning = await socketBufferWarning()
+    if (warning !== undefined) this.#options.log.warn(warning)
   }
 
   #announce(): RunnerMessage {
@@ -151,7 +167,7 @@ export class StreamHost implements AsyncDisposable {
       case 'command':
         return this.#command(effect.body)
       case 'target':
-        return this.#onTarget(effect.bitrateKbps)
+        return this.#governor.onRelayTarget(effect.bitrateKbps, effect.pauseMs)
       case 'send':
         if (effect.message.type === 'stats') this.#sendStats(effect.message.stats)
         else this.#link.send(effect.message)
@@ -178,9 +194,19 @@ export class StreamHost implements AsyncDisposable {
   }
 
   #sendFraming(): void {
-    const framing = this.#options.config.screen?.framing
-    if (framing === undefined || this.#state.kind !== 'running' || this.#state.encoder.kind !== 'up') return
-    this.#command({ type: 'framing', framing })
+    if (this.#state.kind !== 'running' || this.#state.encoder.kind !== 'up') return
+    const { size, viewport } = this.#framing()
+    this.#command({ type: 'framing', framing: { size: this.#governor.sizeFor(size), viewport } })
+  }
+
+  #framing(): Framing {
+    const { screen, settings } = this.#options.config
+    return screen?.framing ?? { size: settings.resolution, viewport: null }
+  }
+
+  #reviewSize({ targetFramesPerSecond }: StreamStats): void {
+    const framerateFps = targetFramesPerSecond ?? this.#options.config.settings.framerateFps
+    if (this.#governor.reviewSize(this.#framing().size, framerateFps)) this.#sendFraming()
   }
 
   #later(ms: number, action: () => void): void {
@@ -208,7 +234,7 @@ export class StreamHost implements AsyncDisposable {
       },
     })
     this.#encoder = encoder
-    const { currentKbps: bitrateKbps } = this.#gate
+    const { bitrateKbps } = this.#governor
     const start = async (): Promise<void> => {
       const capabilities = await encoder.hello()
       log.info({ capabilities, pid: encoder.pid }, 'encoder process started')
@@ -284,6 +310,10 @@ export class StreamHost implements AsyncDisposable {
         break
       case 'connection':
         log.debug({ connection: event.state }, 'media connection')
+        if (event.state === 'connected') this.#governor.onConnected()
+        break
+      case 'uplink':
+        this.#governor.onUplink(event.report)
         break
       case 'probing':
       case 'input-ready':
@@ -292,27 +322,14 @@ export class StreamHost implements AsyncDisposable {
       case 'player-screen':
         if (this.#state.kind === 'running') this.#follower?.report(event, this.#state.holders)
         break
+      case 'stats':
+        this.#reviewSize(event.stats)
+        break
       case 'status':
       case 'offer':
-      case 'stats':
         break
     }
     this.#dispatch({ type: 'encoder-event', event })
-  }
-
-  #onTarget(targetKbps: number): void {
-    if (this.#state.kind !== 'running' || this.#state.encoder.kind !== 'up') return
-    clearTimeout(this.#gateTimer)
-    const { videoMinBitrateKbps: minKbps, videoMaxBitrateKbps: maxKbps } = this.#options.config.settings
-    const { gate, decision } = passTarget(this.#gate, {
-      targetKbps,
-      range: { minKbps, maxKbps },
-      live: this.#state.encoder.liveBitrate,
-      nowMs: performance.now(),
-    })
-    this.#gate = gate
-    if (decision.kind === 'set') this.#command({ type: 'bitrate', bitrateKbps: decision.bitrateKbps })
-    if (decision.kind === 'wait') this.#gateTimer = setTimeout(() => this.#onTarget(targetKbps), decision.ms)
   }
 }
 

@@ -89,6 +89,7 @@ export const nvidia126: Registry = registryOf(
   ...['cudaupload', 'glupload', 'glcolorconvert', 'gldownload'].map((name) => element(name)),
   ...['nvh264enc', 'nvh264device1enc', 'nvautogpuh264enc'].map((name) => encoder('1.26', 'nvh264enc', CUDA_126, name)),
   encoder('1.26', 'nvav1enc', CUDA_126),
+  encoder('1.26', 'nvh265enc', CUDA_126),
 )
 
 /** What Intel's fixed-function unit offers where its firmware is not loaded: a constant quantizer alone. */
@@ -109,7 +110,7 @@ export const vaOnSecondNode: Registry = registryOf(
 export const qsv122: Registry = registryOf(...SOFTWARE, encoder('1.22', 'qsvh264enc', QSV))
 export const qsv126: Registry = registryOf(
   ...SOFTWARE,
-  ...['qsvh264enc', 'qsvav1enc'].map((name) => encoder('1.26', name, QSV)),
+  ...['qsvh264enc', 'qsvh265enc', 'qsvav1enc'].map((name) => encoder('1.26', name, QSV)),
 )
 
 /** An Intel GPU with the low-power unit, and a second GPU on renderD129. */
@@ -119,6 +120,7 @@ export const va: Registry = registryOf(
   encoder('1.26', 'vah264enc', VA),
   encoder('1.26', 'vah264enc', VA, 'vah264lpenc'),
   encoder('1.26', 'vaav1enc', VA),
+  encoder('1.26', 'vah265enc', VA),
   element('varenderD129postproc'),
   encoder('1.26', 'vah264enc', VA, 'varenderD129h264enc'),
 )

@@ -12,6 +12,7 @@ export function sessionOptions(): SessionOptions {
     framerateFps: 30,
     encoder: {
       codec: 'h264',
+      format: 'I420',
       launch:
         'videoconvert ! x264enc name=encoder tune=zerolatency speed-preset=ultrafast key-int-max=2147483647 bitrate=2000 ! video/x-h264,profile=constrained-baseline',
       bitrateProperty: 'bitrate',
@@ -38,6 +39,7 @@ export function sessionOptions(): SessionOptions {
       absCaptureTime: HEADER_EXTENSIONS.absCaptureTime.id,
       playoutDelay: HEADER_EXTENSIONS.playoutDelay.id,
       mid: HEADER_EXTENSIONS.mid.id,
+      transportSeq: HEADER_EXTENSIONS.transportWideCc.id,
     },
     echoStreamId: 100,
   }
@@ -54,6 +56,10 @@ export async function startSession(
     events.push(event)
     if (event.type === 'offer') resolve(event.sdp)
   })
-  await session.start()
+  // An open session would keep the test's process alive.
+  await session.start().catch(async (error: unknown) => {
+    await session.close()
+    throw error
+  })
   return { session, events, offer }
 }

@@ -32,6 +32,7 @@ export function aRequest({
       type: 'software',
       fallback: 'allow',
       bitDepth: 8,
+      h264Profile: 'baseline',
       gpu: { mode: 'shared', vendor: 'auto', index: -1, cardPath: '' },
       frameMemory: 'system',
       excluded: [],

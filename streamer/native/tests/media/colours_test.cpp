@@ -100,6 +100,32 @@ TEST_CASE("a screen's colours become those of BT.709 in video range") {
   }
 }
 
+TEST_CASE("each format of an encoder has the samples of I420") {
+  constexpr int kWidthPx = 67;
+  constexpr int kHeightPx = 35;
+  std::vector<uint8_t> pixels(size_t{4} * kWidthPx * kHeightPx);
+  std::ranges::generate(pixels, std::mt19937(2));
+  const ScreenPixels screen{GST_VIDEO_FORMAT_BGRx, pixels.data(), kWidthPx * 4, kWidthPx, kHeightPx};
+  // GStreamer reads a row as A, Y, U, V, with 8 or 16 bits.
+  const auto samplesOf = [&](const char* format) {
+    ScreenConverter converter(60, format);
+    Video video(converter, screen);
+    const GstVideoFormatInfo* info = video.frame.info.finfo;
+    REQUIRE(std::string(info->name) == format);
+    const size_t step = info->bits > 8 ? 2 : 1;
+    std::vector<uint8_t> samples, row(4 * step * (kWidthPx + 1));
+    for (int y = 0; y < kHeightPx; ++y) {
+      info->unpack_func(info, GST_VIDEO_PACK_FLAG_NONE, row.data(), video.frame.data, video.frame.info.stride, 0, y,
+                        kWidthPx);
+      for (size_t i = 0; i < size_t{4} * kWidthPx; ++i)
+        samples.push_back(row[i * step + step - 1]);
+    }
+    return samples;
+  };
+  for (const char* format : {"NV12", "I420_10LE", "P010_10LE"})
+    CHECK_MESSAGE(samplesOf(format) == samplesOf("I420"), format);
+}
+
 TEST_CASE("screens with other pixels have the same colours") {
   const std::array<uint8_t, 8> red16{0x00, 0xF8, 0x00, 0xF8, 0x00, 0xF8, 0x00, 0xF8};
   const std::array<uint8_t, 16> redFirst{255, 0, 0, 0, 255, 0, 0, 0, 255, 0, 0, 0, 255, 0, 0, 0};

@@ -24,6 +24,7 @@ using HarnessPtr = CPtr<GstHarness, &gst_harness_teardown>;
 using Data = std::vector<uint8_t>;
 
 constexpr uint32_t kSsrc = 0x01020304;
+constexpr int64_t kMs = 1'000'000;
 
 Data masterKey() {
   Data key(30);
@@ -50,15 +51,35 @@ Data dataOf(const BufferPtr& buffer) {
 struct Sent {
   std::vector<Data> datagrams;
   std::vector<size_t> batches;
+  int64_t now = 0;
+  /// Datagrams that the socket still takes.
+  size_t space = SIZE_MAX;
   VideoSender sender;
 
   explicit Sent(uint16_t firstSeq)
-      : sender({kSsrc, 96, "video0", {.absCaptureTime = 7, .playoutDelay = 8, .mid = 1}, firstSeq, 1000}, cipher(),
-               [this](std::span<const Bytes> batch) {
-                 batches.push_back(batch.size());
-                 for (const Bytes datagram : batch)
-                   datagrams.emplace_back(datagram.begin(), datagram.end());
-               }) {}
+      : sender(
+            {kSsrc,
+             96,
+             "video0",
+             {.absCaptureTime = 7, .playoutDelay = 8, .mid = 1, .transportSeq = 5},
+             firstSeq,
+             1000},
+            cipher(),
+            [this](std::span<const Bytes> batch) {
+              batch = batch.first(std::min(batch.size(), space));
+              space -= batch.size();
+              batches.push_back(batch.size());
+              for (const Bytes datagram : batch)
+                datagrams.emplace_back(datagram.begin(), datagram.end());
+              return batch.size();
+            },
+            [this] { return now; }) {}
+
+  /// Lets time pass until all has left.
+  void drain() {
+    for (; sender.hasQueue(); sender.flush())
+      now += kMs / 2;
+  }
 
   /// Each payload begins with its number.
   void frame(size_t packets, size_t bytes = 100) {
@@ -111,7 +132,8 @@ TEST_CASE("libsrtp decrypts each packet, also where the numbers roll over, and e
   Sent sent(65'500);
   sent.sender.beginFrame({.ns = 2'000'000'000, .ntp = 0x1122334455667788});
   sent.frame(70, VideoSender::kMostPayloadBytes);
-  CHECK(sent.batches == std::vector<size_t>{32, 32, 6});
+  CHECK(sent.batches == std::vector<size_t>{32, 32, 3});
+  sent.drain();
   const HarnessPtr harness = srtpdec();
   for (size_t i = 0; i < 70; ++i) {
     REQUIRE(gst_harness_push(harness.get(), bufferOf(sent.datagrams.at(i))) == GST_FLOW_OK);
@@ -132,6 +154,7 @@ TEST_CASE("libsrtp decrypts each packet, also where the numbers roll over, and e
     };
     CHECK(extension(7) == "\x11\x22\x33\x44\x55\x66\x77\x88");
     CHECK(extension(8) == std::string(3, 0));
+    CHECK(loadBe16(reinterpret_cast<const uint8_t*>(extension(5).data())) == gst_rtp_buffer_get_seq(&rtp));
     CHECK(extension(1) == "video0");
     CHECK(dataOf(BufferPtr(gst_rtp_buffer_get_payload_buffer(&rtp))) ==
           joined({{static_cast<uint8_t>(i)}, Data(VideoSender::kMostPayloadBytes - 1, 0xAB)}));
@@ -145,26 +168,120 @@ TEST_CASE("what the relay misses is sent again as it was, unless it is forgotten
   const std::vector<Data> first = std::exchange(sent.datagrams, {});
   // 65,535 and the first and the 14th after it; the 16th is still to come.
   const Data nack = feedback(205, 1, kSsrc, {0xFF, 0xFF, 0xA0, 0x01});
-  CHECK_FALSE(sent.sender.takeRtcp(joined({feedback(201, 0, 0), nack})));
+  CHECK_FALSE(sent.sender.takeRtcp(joined({feedback(201, 0, 0), nack})).wantsKeyFrame);
   CHECK(sent.datagrams == std::vector{first[5], first[6], first[19]});
-  sent.frame(2 + VideoSender::kKeptPackets);
   sent.datagrams.clear();
-  CHECK_FALSE(sent.sender.takeRtcp(nack));
-  CHECK_FALSE(sent.sender.takeRtcp(feedback(205, 1, kSsrc + 1, {0, 100, 0, 0})));
+  CHECK_FALSE(sent.sender.takeRtcp(nack).wantsKeyFrame);
+  CHECK_MESSAGE(sent.datagrams.empty(), "the first retransmission is still on its way");
+  sent.now += VideoSender::kKeptNs + 1;
+  CHECK_FALSE(sent.sender.takeRtcp(nack).wantsKeyFrame);
+  CHECK_FALSE(sent.sender.takeRtcp(feedback(205, 1, kSsrc + 1, {0, 100, 0, 0})).wantsKeyFrame);
   CHECK(sent.datagrams.empty());
+}
+
+TEST_CASE("a frame of 1,000 packets is paced, and waits for a full socket without loss") {
+  Sent sent(0);
+  sent.space = 100;
+  sent.frame(1000, VideoSender::kMostPayloadBytes);
+  CHECK(sent.datagrams.size() == 67);
+  for (; sent.now < 50 * kMs; sent.now += kMs)
+    sent.sender.flush();
+  CHECK(sent.datagrams.size() == 100);
+  sent.space = SIZE_MAX;
+  sent.drain();
+  REQUIRE(sent.datagrams.size() == 1000);
+  for (size_t i = 0; i < 1000; ++i)
+    CHECK(loadBe16(&sent.datagrams[i][2]) == i);
+  // 833 packets at 80 Mbit/s.
+  CHECK(sent.now / kMs == doctest::Approx(150).epsilon(0.02));
+}
+
+TEST_CASE("at 80 Mbit/s a frame hardly waits, and a packet can be sent again for a second") {
+  Sent sent(0);
+  int64_t waitedNs = 0;
+  for (int64_t frame = 0; frame < 119; ++frame) {
+    const int64_t start = sent.now = frame * 1000 * kMs / 120;
+    sent.frame(70, VideoSender::kMostPayloadBytes);
+    sent.drain();
+    waitedNs = sent.now - start;
+  }
+  CHECK(waitedNs <= kMs / 2);
+  CHECK_FALSE(sent.sender.takeRtcp(feedback(205, 1, kSsrc, {0, 0, 0, 0})).wantsKeyFrame);
+  sent.drain();
+  CHECK(sent.datagrams.back() == sent.datagrams.front());
+}
+
+TEST_CASE("transport-wide feedback becomes a report of delay, loss and bytes in flight") {
+  Sent sent(65'534);
+  sent.frame(30);
+  const auto bytes = static_cast<int64_t>(sent.datagrams[0].size());
+  sent.now = 40 * kMs;
+  // From 65,534 on, 23 packets, at 64 ms. A run of 2; one bit each for 14, of which the first 12 are lost; two bits
+  // each for 7, of which the last has a long delta.
+  const Data body{0xFF, 0xFE, 0, 23, 0, 0, 1, 0, 0x20, 2, 0x80, 3, 0xC0, 2, 4, 4, 4, 4, 1, 144};
+  const auto report = sent.sender.takeRtcp(feedback(205, 15, kSsrc, body)).link;
+  REQUIRE(report);
+  const auto [delayUs, arrivedUs, ageUs, received, lost, inFlight, media] = *report;
+  CHECK(std::vector{delayUs, arrivedUs, ageUs} == std::vector<int64_t>{65'000, 168'000, 40'000});
+  CHECK(std::vector{received, lost, inFlight, media} == std::vector{5 * bytes, 18 * bytes, 7 * bytes, 30 * bytes});
+  sent.now += 100 * kMs;
+  CHECK_FALSE_MESSAGE(sent.sender.takeRtcp(feedback(205, 15, kSsrc, body)).link, "a repeated message says nothing");
+}
+
+TEST_CASE("retransmissions stay within what arrived lately, and stop while a queue grows") {
+  LinkMeter meter;
+  const auto resendable = [&](int64_t nowUs) {
+    int count = 0;
+    while (count < 1000 && meter.mayResend(1000, nowUs))
+      ++count;
+    return count;
+  };
+  uint16_t seq = 0;
+  const auto deliver = [&](int packets, int64_t nowUs, int64_t delayUs) {
+    for (int i = 0; i < packets; ++i) {
+      meter.sent(seq, 1000, true, nowUs - delayUs);
+      meter.arrived(seq++, nowUs);
+    }
+    REQUIRE(meter.endFeedback(nowUs));
+  };
+  CHECK_MESSAGE(resendable(0) == 1000, "a receiver without feedback has no budget");
+  deliver(100, 50'000, 15'000);
+  CHECK(resendable(50'000) == 112);
+  deliver(100, 200'000, 115'000);
+  CHECK(resendable(200'000) == 0);
+  CHECK(resendable(350'000) > 50);
+  CHECK_MESSAGE(resendable(9'000'000) >= 11, "a still picture is repaired too");
+}
+
+TEST_CASE("a report answers the relay's reference time, which tells it the round trip") {
+  Sent sent(0);
+  CHECK_FALSE(
+      sent.sender.takeRtcp(Data{0x80, 207, 0, 4, 0, 0, 0, 9, 4, 0, 0, 2, 1, 2, 3, 4, 5, 6, 7, 8}).wantsKeyFrame);
+  sent.now += 500 * kMs;
+  const BufferPtr report(bufferOf(sent.sender.report({})));
+  REQUIRE(gst_rtcp_buffer_validate(report.get()));
+  GstRTCPBuffer rtcp = GST_RTCP_BUFFER_INIT;
+  GstRTCPPacket packet;
+  REQUIRE(gst_rtcp_buffer_map(report.get(), GST_MAP_READ, &rtcp));
+  REQUIRE((gst_rtcp_buffer_get_first_packet(&rtcp, &packet) && gst_rtcp_packet_move_to_next(&packet)));
+  guint32 ssrc = 0, time = 0, delay = 0;
+  REQUIRE(
+      (gst_rtcp_packet_xr_first_rb(&packet) && gst_rtcp_packet_xr_get_dlrr_block(&packet, 0, &ssrc, &time, &delay)));
+  CHECK(std::vector{ssrc, time, delay} == std::vector<guint32>{9, 0x03040506, 0x8000});
+  gst_rtcp_buffer_unmap(&rtcp);
 }
 
 TEST_CASE("a key frame is wanted by a PLI and by each new FIR of this stream, and not by what is cut off") {
   Sent sent(0);
   const Data pli = feedback(206, 1, kSsrc);
-  CHECK(sent.sender.takeRtcp(joined({feedback(201, 0, 0), pli})));
-  CHECK_FALSE(sent.sender.takeRtcp(feedback(206, 1, kSsrc + 1)));
+  CHECK(sent.sender.takeRtcp(joined({feedback(201, 0, 0), pli})).wantsKeyFrame);
+  CHECK_FALSE(sent.sender.takeRtcp(feedback(206, 1, kSsrc + 1)).wantsKeyFrame);
   const auto fir = [](uint8_t number) { return feedback(206, 4, 0, {1, 2, 3, 4, number, 0, 0, 0}); };
-  CHECK(sent.sender.takeRtcp(fir(0)));
-  CHECK_FALSE(sent.sender.takeRtcp(fir(0)));
-  CHECK(sent.sender.takeRtcp(fir(1)));
+  CHECK(sent.sender.takeRtcp(fir(0)).wantsKeyFrame);
+  CHECK_FALSE(sent.sender.takeRtcp(fir(0)).wantsKeyFrame);
+  CHECK(sent.sender.takeRtcp(fir(1)).wantsKeyFrame);
   for (size_t size = 0; size < pli.size(); ++size)
-    CHECK_FALSE(sent.sender.takeRtcp(Data(pli.begin(), pli.begin() + size)));
+    CHECK_FALSE(sent.sender.takeRtcp(Data(pli.begin(), pli.begin() + size)).wantsKeyFrame);
 }
 
 TEST_CASE("a sender report ties the wall clock to the timestamps, and counts what was sent") {
@@ -187,6 +304,7 @@ TEST_CASE("a sender report ties the wall clock to the timestamps, and counts wha
 TEST_CASE("view: a packet is decrypted once, in any order, and never if it was changed") {
   Sent sent(65'530);
   sent.frame(20 + SrtpReader::kWindow);
+  sent.drain();
   SrtpReader reader(cipher());
   const auto numberOf = [&](const Data& datagram) {
     const auto packet = RtpPacket::read(reader.read(datagram));

@@ -75,7 +75,7 @@ TEST_CASE(
   CHECK(countOf(sdp, " rtx/") == 0);
   CHECK(countOf(sdp, "a=rtcp-fb:96 nack\r") == 1);
   CHECK(countOf(sdp, "a=rtcp-fb:96 nack pli\r") == 1);
-  CHECK(countOf(sdp, "a=rtcp-fb:96 transport-cc") == 0);
+  CHECK(countOf(sdp, "a=rtcp-fb:96 transport-cc") == 1);
   CHECK(countOf(sdp, "a=sendonly") == 2);
   CHECK(countOf(sdp, "a=mid:video0\r") == 1);
   CHECK(countOf(sdp, "a=mid:audio1\r") == 1);
@@ -107,6 +107,28 @@ TEST_CASE("media flows, every video packet is stamped, and nothing is lost behin
   CHECK(link.keyFrames(KeyFrameReason::start) == 1);
   CHECK(link.keyFrames(KeyFrameReason::unasked) == 0);
   link.session.close();
+}
+
+TEST_CASE("an encoder with a queue in front holds one frame, and one that looks ahead still gets more") {
+  SessionOptions options = smallSession();
+  // 100 ms a frame. A full queue would add 500.
+  options.encoder.launch = "queue max-size-buffers=5 ! identity sleep-time=100000 ! " + options.encoder.launch;
+  Link link(std::move(options));
+  link.start();
+  const auto queued = [&] {
+    const Stats stats = link.session.stats();
+    return stats.framesCaptured - stats.drops.queue - stats.framesEncoded;
+  };
+  REQUIRE(eventually([&] { return link.peer->videoFrames > 12; }));
+  // One is being painted, one is in the slot, one in the encoder, and the first may have been cleared.
+  CHECK(queued() <= 4);
+
+  EncoderOptions lookingAhead = x264(2000);
+  lookingAhead.launch = "queue min-threshold-buffers=3 ! " + lookingAhead.launch;
+  REQUIRE(link.session.restartEncoder(lookingAhead));
+  link.connect();
+  // With a wait of 250 ms for each, this would take 30 s.
+  CHECK(eventually([&] { return link.peer->videoFrames > 120; }));
 }
 
 TEST_CASE("VP8 flows as well") {

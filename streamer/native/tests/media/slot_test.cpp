@@ -31,6 +31,20 @@ TEST_CASE("the slot gives out the newest frame and counts the one that was overt
   CHECK(slot.overtaken() == 1);
 }
 
+TEST_CASE("a pause skips frames, but lets one pass before a watchdog would notice") {
+  FrameSlot slot(60);
+  slot.put(frameAt(0));
+  const auto start = std::chrono::steady_clock::now();
+  REQUIRE(slot.take(FrameSlot::Taker()));
+  slot.pause(std::chrono::hours(1));
+  slot.put(frameAt(17 * kMs));
+  slot.put(frameAt(33 * kMs));
+  CHECK(slot.take(FrameSlot::Taker())->capturedAt == 33 * kMs);
+  CHECK(std::chrono::steady_clock::now() - start >= std::chrono::nanoseconds(kRestingNs));
+  CHECK(slot.skipped() == 1);
+  CHECK(slot.overtaken() == 0);
+}
+
 TEST_CASE("a repeated picture that is overtaken is no loss") {
   FrameSlot slot(60);
   RawFrame repeated = frameAt(0);

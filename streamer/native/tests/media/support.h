@@ -99,7 +99,7 @@ inline SessionOptions smallSession() {
   options.heightPx = 480;
   options.framerateFps = 30;
   options.encoder = x264(2000);
-  options.extensions = {.absCaptureTime = 7, .playoutDelay = 8, .mid = 1};
+  options.extensions = {.absCaptureTime = 7, .playoutDelay = 8, .mid = 1, .transportSeq = 5};
   options.echoStreamId = 1;
   return options;
 }
