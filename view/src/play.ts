@@ -4,7 +4,7 @@
 import { access, constants } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { CommandError } from '@nestri/native'
-import { type App, isExpectedError, pause, untilAborted } from '@nestri/runtime'
+import { type App, isExpectedError, pause, socketBufferWarning, untilAborted } from '@nestri/runtime'
 import type { ViewConfig } from './config.ts'
 import { Overlay } from './overlay.ts'
 import { failure } from './failure.ts'
@@ -35,6 +35,8 @@ export async function play(
   const failed = new Promise<never>((_resolve, reject) => window.on('failed', reject))
   const runSession = async (): Promise<void> => {
     await window.open()
+    const warning = await socketBufferWarning()
+    if (warning !== undefined) log.warn(warning)
     const link = config.link ?? (await copiedLink(window, overlay))
     overlay.show({ notice: [`Joining ${link.room}`] })
     const tls = await trustRelay(link.relay, config, async (question) => {

@@ -68,13 +68,14 @@ BufferPtr partOf(Bytes bytes) {
 
 Result<void> Decoder::start(const std::string& launch, OnSample onDecodedFrame, OnError onError) {
   const std::string text = "appsrc name=in is-live=true format=time max-bytes=0 caps=" + launch +
-                           " ! videoconvert ! video/x-raw,format={I420,NV12}" + kOutlet;
+                           " ! videoconvert name=convert ! video/x-raw,format={I420,NV12}" + kOutlet;
   if (auto parsed = pipeline_.parse(text, std::move(onError)); !parsed)
     return parsed;
   source_ = elementOf(pipeline_.get(), "in");
   takesSlices_ = launch.contains("alignment=nal");
   listenTo(pipeline_.get(), std::move(onDecodedFrame));
-  gst_pad_add_probe(staticPad(elementOf(pipeline_.get(), "out").get(), "sink").get(),
+  // Before the converter, which would take the decoder's pool for itself when it reduces 10 bits to 8.
+  gst_pad_add_probe(staticPad(elementOf(pipeline_.get(), "convert").get(), "sink").get(),
                     GST_PAD_PROBE_TYPE_QUERY_DOWNSTREAM, answerAllocation, GINT_TO_POINTER(launch.contains("avdec_")),
                     nullptr);
   return pipeline_.play();

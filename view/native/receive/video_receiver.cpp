@@ -19,7 +19,9 @@ constexpr double kNtpToUnixSeconds = 2'208'988'800;
 VideoReceiver::VideoReceiver(VideoTrack track, Outlets outlets, Meter& meter)
     : track_(std::move(track)), outlets_(std::move(outlets)), meter_(meter),
       order_(std::bind_front(&VideoReceiver::onPacket, this)), reception_(track_.ssrc) {
-  if (track_.codec == "AV1")
+  if (track_.codec == "H265")
+    units_ = H265Units();
+  else if (track_.codec == "AV1")
     units_ = Av1Units();
   else if (track_.codec == "VP8")
     units_ = Vp8Units();

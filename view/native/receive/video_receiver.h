@@ -6,6 +6,7 @@
 #include "av1_units.h"
 #include "common/meter.h"
 #include "h264_units.h"
+#include "h265_units.h"
 #include "packet_order.h"
 #include "rtcp.h"
 #include "vpx_units.h"
@@ -17,7 +18,7 @@ namespace nestri::view {
 
 /// What an offer says of the picture.
 struct VideoTrack {
-  /// H264, AV1, VP8 or VP9.
+  /// H264, H265, AV1, VP8 or VP9.
   std::string codec;
   uint32_t ssrc = 0;
   /// Of packets that are sent again (RFC 4588); 0 = they come as they did before.
@@ -70,7 +71,7 @@ class VideoReceiver {
   PacketOrder order_;
   Reception reception_;
   Arrivals arrivals_;
-  std::variant<H264Units, Av1Units, Vp8Units, Vp9Units> units_;
+  std::variant<H264Units, H265Units, Av1Units, Vp8Units, Vp9Units> units_;
   FrameInfo info_;
   unsigned lossTimeoutMs_ = 0;
   unsigned ticks_ = 0;

@@ -34,3 +34,9 @@ if doctest.found()
     timeout: 120,
   )
 endif
+
+foreach name, more : {'view_frames': [], 'view_packets': ['../receive/rtcp.cpp', '../receive/video_receiver.cpp']}
+  sources = ['fuzz' / name + '.cpp', '..' / shared / 'fuzz/driver.cpp'] + more
+  flags = ['-Wno-restrict', '-Wno-maybe-uninitialized']
+  test(name, executable(name, sources, include_directories: includes, cpp_args: flags, build_by_default: false))
+endforeach

@@ -3,6 +3,7 @@
 #include "common/pipeline.h"
 #include "native/rtp/rtp_packet.h"
 #include "receive/h264_units.h"
+#include "receive/h265_units.h"
 #include "receive/vpx_units.h"
 
 #include <doctest/doctest.h>
@@ -48,9 +49,12 @@ void checkUnits(auto units, const std::string& encoder, const std::string& paylo
   CHECK(count == frames.size());
 }
 
-TEST_CASE("view: the frames of H.264, VP8 and VP9 are those that their encoders made") {
+TEST_CASE("view: the frames of H.264, H.265, VP8 and VP9 are those that their encoders made") {
   checkUnits(H264Units(), "x264enc tune=zerolatency threads=1 aud=false ! video/x-h264,stream-format=byte-stream",
              "rtph264pay aggregate-mode=zero-latency");
+  checkUnits(H265Units(),
+             "x265enc tune=zerolatency speed-preset=ultrafast log-level=none option-string=info=0:scenecut=0",
+             "rtph265pay aggregate-mode=zero-latency");
   checkUnits(Vp8Units(), "vp8enc deadline=1 cpu-used=-8 lag-in-frames=0", "rtpvp8pay picture-id-mode=15-bit");
   checkUnits(Vp9Units(), "vp9enc deadline=1 cpu-used=-8 lag-in-frames=0", "rtpvp9pay picture-id-mode=15-bit");
 }

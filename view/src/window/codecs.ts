@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The GStreamer caps and parsers for decoding and recording each codec.
 
-export type Codec = 'H264' | 'AV1' | 'VP8' | 'VP9'
+export type Codec = 'H264' | 'H265' | 'AV1' | 'VP8' | 'VP9'
 
 interface CodecWay {
   /** Caps for a decoder that reads the headers itself. With `alignment=nal` it gets slices as they come. */
@@ -15,6 +15,7 @@ interface CodecWay {
 }
 
 const H264 = 'video/x-h264,stream-format=byte-stream,alignment=au'
+const H265 = 'video/x-h265,stream-format=byte-stream,alignment=au'
 const AV1 = 'video/x-av1,stream-format=obu-stream,alignment=tu'
 
 export const CODECS: Readonly<Record<Codec, CodecWay>> = {
@@ -28,6 +29,16 @@ export const CODECS: Readonly<Record<Codec, CodecWay>> = {
       'dddddddddddddddXXXXXXXXXXXXXXXXXXXXV1111111111111111111111111111111111111111111111111111111111111111' +
       '1111111111111111111111111111111111111111111111111111111111111111111111111111111111111111111111111111' +
       '11111111111111111111111111111111111111111111111111111111JXXXXXXXXXXXXXXXXXXXgA==',
+  },
+  H265: {
+    unparsed: H265,
+    parsed: `${H265} ! h265parse`,
+    // With hev1 the size may change within a file.
+    stored: `${H265} ! h265parse config-interval=-1 ! video/x-h265,stream-format=hev1`,
+    sample:
+      'AAAAAUABDAH//wFgAAADAJAAAAMAAAMAP7oCQAAAAAFCAQEBYAAAAwCQAAADAAADAD+gCggPFlukpML/8AAQABagwMDAgAAAAwCA' +
+      'AAAPBAAAAAFEAcBxgxIAAAABKAGsGsQXbFpUlUDv3jP/cmU/0H9nzh//3keAvNgo8hOlq/Ovy6xA4k8g1okyPzr8tenL0NY5VL86' +
+      '/LXptgCjgE45noUCSqwAAVtULXptgAAAAwBdQAJZWAAAAwAAEjAAAAMAAAMAAAMBE8jz2LuYJoSAAAADAAADACCg',
   },
   AV1: {
     unparsed: AV1,

@@ -19,6 +19,7 @@ export interface Decoder {
 /** Threads that take a frame each would hold back as many. */
 const SOFTWARE: Readonly<Record<Codec, readonly string[]>> = {
   H264: ['avdec_h264 thread-type=slice', 'openh264dec'],
+  H265: ['avdec_h265 thread-type=slice', 'libde265dec'],
   AV1: ['dav1ddec max-frame-delay=1', 'av1dec'],
   VP8: ['vp8dec', 'avdec_vp8 thread-type=slice'],
   VP9: ['vp9dec', 'avdec_vp9 thread-type=slice'],

@@ -235,7 +235,13 @@ function noPathScreen(input: ScreenInput, untilMs: number): Screen {
 
 /** The codec that an ERR_CODEC is about, as its message names it. */
 export function codecOf(refusal: Refusal): string {
-  return /decode ([\w.]+)/.exec(refusal.message)?.[1] ?? "the room's video"
+  return /decode ([\w.]+(?: High)?)/.exec(refusal.message)?.[1] ?? "the room's video"
+}
+
+/** For formats that even current browsers may lack. */
+const REMEDIES: Readonly<Record<string, string>> = {
+  H265: 'Use nestri view, or Chrome or Safari on a device that decodes H.265, or ask the host to set spec.video.codec to h264.',
+  'H264 High': 'Use Chrome, Edge or nestri view, or ask the host to set spec.video.h264Profile to baseline.',
 }
 
 function undecodableScreen({ firefox }: ScreenInput, codec: string): Screen {
@@ -250,7 +256,7 @@ function undecodableScreen({ firefox }: ScreenInput, codec: string): Screen {
     tone: 'bad',
     title: `This browser cannot decode ${codec}`,
     text,
-    hint: `${help} or ask the host to set spec.video.codec to vp8.`,
+    hint: REMEDIES[codec] ?? `${help} or ask the host to set spec.video.codec to vp8.`,
     code: 'ERR_CODEC',
     actions: [{ action: 'reload', label: 'Try again' }, ROOMS],
   })
