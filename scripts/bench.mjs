@@ -15,6 +15,7 @@ const BUILDS = {
   desktops: MEDIA,
   fanout: MEDIA,
   hop: MEDIA,
+  lines: MEDIA,
   reconcile: ['go-modules', 'api-server'],
   directory: MEDIA,
 }

@@ -8,7 +8,7 @@ import { type Browser, chromium, type Page, type ViewportSize } from 'playwright
 import { firefox } from 'playwright-esr'
 import { baseEnv, CHROMIUM, FIREFOX, VERBOSE } from './config.ts'
 import { watchPauses } from './frames.ts'
-import type { Relay } from './programs.ts'
+import { OUTPUT, type Relay } from './programs.ts'
 
 /** The command line of a browser: it decodes in software and talks to nobody but who it is told to. */
 export const BROWSER_ARGS: readonly string[] = [
@@ -63,6 +63,16 @@ export async function openFirefox(
 /** The processor draws these pages, and pays for each of their pixels with each frame: a window for who only looks on. */
 export const SMALL_WINDOW = { width: 480, height: 270 } as const
 
+/** Passes the page's console and errors on to OUTPUT. */
+export function logPage(page: Page): void {
+  const log = (line: string): void => {
+    OUTPUT.publish({ source: 'page', line })
+    if (VERBOSE) process.stderr.write(`[page] ${line}\n`)
+  }
+  page.on('console', (message) => log(message.text()))
+  page.on('pageerror', (error) => log(String(error)))
+}
+
 /** Opens a viewer's link in a page of its own session. */
 export async function openPage(
   browser: Browser,
@@ -72,7 +82,7 @@ export async function openPage(
   const context = await browser.newContext({ viewport })
   await watchPauses(context)
   const page = await context.newPage()
-  if (VERBOSE) page.on('console', (message) => process.stderr.write(`[page] ${message.text()}\n`))
+  logPage(page)
   await page.goto(link)
   return page
 }
@@ -143,6 +153,7 @@ export async function openProxiedPage(
     }
   }, ports)
   const page = await context.newPage()
+  logPage(page)
   await page.goto(link)
   await waitFor(async () => ((await inboundStats(page))?.framesDecoded ?? 0) > 30, {
     what: 'a picture',

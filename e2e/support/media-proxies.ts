@@ -15,11 +15,15 @@ export interface MediaProxies extends AsyncDisposable {
 }
 
 /** Opens proxies for the two media workers that relays of journeys have. */
-export async function openMediaProxies(relay: Relay, room: string): Promise<MediaProxies> {
+export async function openMediaProxies(
+  relay: Relay,
+  room: string,
+  open: (target: number, port: number) => Promise<UdpProxy> = openUdpProxy,
+): Promise<MediaProxies> {
   await using stack = new AsyncDisposableStack()
   const first = await freePorts(2)
   const all: UdpProxy[] = []
-  for (const worker of [0, 1]) all.push(stack.use(await openUdpProxy(relay.mediaPort + worker, first + worker)))
+  for (const worker of [0, 1]) all.push(stack.use(await open(relay.mediaPort + worker, first + worker)))
   const ports = all.map(({ port }, worker) => [relay.mediaPort + worker, port] as const)
   const opened = stack.move()
   return {

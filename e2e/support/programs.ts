@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The real programs, started as their users start them: by command line and environment, each in its own process.
 
+import { type Channel, channel } from 'node:diagnostics_channel'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,6 +9,9 @@ import type { RoomInfo, RoomList } from '@nestri/protocol'
 import { type Child, freePorts, spawnChild, waitFor } from '@nestri/runtime'
 import { baseEnv, NODE, ROOT, VERBOSE, X11_CLOCK } from './config.ts'
 import { inviteClaims, type Keys, makeKeys, operatorClaims, runnerClaims } from './keys.ts'
+
+/** Every line of every program and page, as `{ source, line }`. */
+export const OUTPUT: Channel = channel('nestri-e2e-output')
 
 /** A program with everything it printed. */
 export interface Program extends AsyncDisposable {
@@ -28,9 +32,17 @@ export function startProgram({ name, command, args = [], env = {} }: ProgramOpti
   const lines: string[] = []
   const onLine = (line: string): void => {
     lines.push(line)
+    OUTPUT.publish({ source: `${name}-${child.pid}`, line })
     if (VERBOSE) process.stderr.write(`[${name}] ${line}\n`)
   }
-  const child = spawnChild({ name, command, args, env: { ...baseEnv(), ...env }, onStdout: onLine, onStderr: onLine })
+  const child: Child = spawnChild({
+    name,
+    command,
+    args,
+    env: { ...baseEnv(), ...env },
+    onStdout: onLine,
+    onStderr: onLine,
+  })
   return {
     child,
     lines,
@@ -63,6 +75,8 @@ export interface Relay extends AsyncDisposable {
   link: (room: string, role: 'player' | 'spectator') => Promise<string>
   /** What the operator sees of a room, or undefined. */
   room: (name: string) => Promise<RoomInfo | undefined>
+  /** What it asks its only room's encoder for at this moment; the room's stats are up to a second old. */
+  targetKbps: () => Promise<number>
   /** Sends everybody to other relays, and waits until neither room nor viewer is left. */
   drain: () => Promise<void>
   /** kill -9, then the same relay again on the same ports with the same keys. */
@@ -108,6 +122,10 @@ export async function openRelay(env: Readonly<Record<string, string>> = {}, shar
       const response = await fetch(`${url}/api/rooms`, { headers: { authorization: `Bearer ${operator}` } })
       const list = (await response.json()) as RoomList
       return list.rooms.find(({ room }) => room === name)
+    },
+    targetKbps: async () => {
+      const metrics = await (await fetch(`http://127.0.0.1:${port + 3}/metrics`)).text()
+      return Number(/^nestri_relay_target_bitrate_bits_per_second\{stat="mean"\} (\S+)/m.exec(metrics)?.[1]) / 1_000
     },
     drain: async () => {
       const isEmpty = async (): Promise<boolean> => {

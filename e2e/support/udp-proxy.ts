@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A bad network: a UDP proxy on loopback that limits the rate, delays and drops what passes, per direction. Stands
-// between a viewer and a relay, because not every kernel has netem. It decides per packet and reads none.
+// between a viewer and a relay, because not every kernel has netem. It decides per packet.
 
+import { fork } from 'node:child_process'
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 
-/** What happens to packets on the way to the client; the way back is only delayed, and loses `lossToRelay`. */
+/** What happens to packets on the way to the client; the way back has the same delay and queue. */
 export interface Impairment {
   /** Bottleneck in kbit/s; Infinity = none. */
   rateKbps: number
@@ -18,6 +19,9 @@ export interface Impairment {
   /** Share of packets that is lost, 0..1. */
   loss: number
   lossToRelay: number
+  rateToRelayKbps: number
+  /** Chooses packets to the client that are lost. */
+  loses?: (packet: Buffer) => boolean
 }
 
 export const CLEAN: Impairment = {
@@ -27,6 +31,7 @@ export const CLEAN: Impairment = {
   jitterMs: 0,
   loss: 0,
   lossToRelay: 0,
+  rateToRelayKbps: Number.POSITIVE_INFINITY,
 }
 
 export interface UdpProxy extends AsyncDisposable {
@@ -37,6 +42,39 @@ export interface UdpProxy extends AsyncDisposable {
   counts: () => { packets: number; bytes: number; dropped: number }
 }
 
+/** A bottleneck with its queue, then a delay. Packets keep their order. */
+class Direction {
+  readonly #waiting: { atMs: number; send: () => void }[] = []
+  #freeAtMs = 0
+  #timer: NodeJS.Timeout | undefined
+
+  /** False = the packet is dropped. */
+  pass(bytes: number, { rateKbps, queueMs, delayMs, jitterMs, loss }: Impairment, send: () => void): boolean {
+    const nowMs = performance.now()
+    const startMs = Math.max(nowMs, this.#freeAtMs)
+    if (startMs - nowMs > queueMs || Math.random() < loss) return false
+    this.#freeAtMs = startMs + (bytes * 8) / rateKbps
+    this.#waiting.push({ atMs: this.#freeAtMs + delayMs + jitterMs * Math.random(), send })
+    if (this.#waiting.length === 1) this.#release()
+    return true
+  }
+
+  close(): void {
+    clearTimeout(this.#timer)
+  }
+
+  #release(): void {
+    for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
+      const ms = next.atMs - performance.now()
+      if (ms >= 1) {
+        this.#timer = setTimeout(() => this.#release(), ms)
+        return
+      }
+      this.#waiting.shift()?.send()
+    }
+  }
+}
+
 /** Opens a proxy on `port` of 127.0.0.1 (0 = any) that forwards to `target` on 127.0.0.1; each client gets its own socket. */
 export async function openUdpProxy(target: number, port = 0): Promise<UdpProxy> {
   const front = createSocket('udp4')
@@ -45,55 +83,38 @@ export async function openUdpProxy(target: number, port = 0): Promise<UdpProxy> 
   front.setSendBufferSize(4_000_000)
   front.setRecvBufferSize(4_000_000)
   const backs = new Map<string, Socket>()
-  const timers = new Set<NodeJS.Timeout>()
+  const [down, up] = [new Direction(), new Direction()]
   let now = { ...CLEAN }
-  let freeAtMs = 0
-  let leavesAtMs = 0
   let counted = { packets: 0, bytes: 0, dropped: 0 }
 
-  const later = (ms: number, send: () => void): void => {
-    if (ms < 1) {
-      send()
-      return
-    }
-    const timer = setTimeout(() => {
-      timers.delete(timer)
-      send()
-    }, ms)
-    timers.add(timer)
-  }
   const toClient = (data: Buffer, client: RemoteInfo): void => {
-    const atMs = performance.now()
-    const startMs = Math.max(atMs, freeAtMs)
-    if (startMs - atMs > now.queueMs || Math.random() < now.loss) {
+    if (
+      now.loses?.(data) === true ||
+      !down.pass(data.length, now, () => front.send(data, client.port, client.address))
+    ) {
       counted.dropped++
       return
     }
-    freeAtMs = startMs + (data.length * 8) / now.rateKbps
     counted.packets++
     counted.bytes += data.length
-    leavesAtMs = Math.max(leavesAtMs, freeAtMs + now.delayMs + now.jitterMs * Math.random())
-    later(leavesAtMs - atMs, () => front.send(data, client.port, client.address))
   }
   front.on('message', (data, client) => {
     const key = `${client.address}:${client.port}`
     let back = backs.get(key)
     if (back === undefined) {
-      back = createSocket('udp4')
+      back = createSocket({ type: 'udp4', recvBufferSize: 4_000_000 })
       back.bind(0, '127.0.0.1')
       back.on('message', (reply) => toClient(reply, client))
       backs.set(key, back)
     }
     const socket = back
-    if (Math.random() < now.lossToRelay) counted.dropped++
-    else later(now.delayMs, () => socket.send(data, target, '127.0.0.1'))
+    const way = { ...now, rateKbps: now.rateToRelayKbps, loss: now.lossToRelay, jitterMs: 0 }
+    if (!up.pass(data.length, way, () => socket.send(data, target, '127.0.0.1'))) counted.dropped++
   })
   return {
     port: front.address().port,
     impair: (impairment) => {
       now = { ...now, ...impairment }
-      freeAtMs = 0
-      leavesAtMs = 0
     },
     counts: () => {
       const result = counted
@@ -101,10 +122,35 @@ export async function openUdpProxy(target: number, port = 0): Promise<UdpProxy> 
       return result
     },
     [Symbol.asyncDispose]: async () => {
-      for (const timer of timers) clearTimeout(timer)
+      down.close()
+      up.close()
       for (const socket of backs.values()) socket.close()
       front.close()
       await once(front, 'close')
     },
   }
+}
+
+/** The same in a process of its own, so that the line does not stand still while the caller is busy. It counts nothing. */
+export async function openUdpProxyProcess(target: number, port: number): Promise<UdpProxy> {
+  const child = fork(import.meta.filename, [String(target), String(port)], { serialization: 'advanced' })
+  await once(child, 'message')
+  return {
+    port,
+    impair: (impairment) => void child.send(impairment),
+    counts: () => {
+      throw new Error('a proxy in another process has no counts')
+    },
+    [Symbol.asyncDispose]: async () => {
+      child.disconnect()
+      await once(child, 'exit')
+    },
+  }
+}
+
+if (import.meta.main) {
+  await using proxy = await openUdpProxy(Number(process.argv[2]), Number(process.argv[3]))
+  process.on('message', (impairment: Partial<Impairment>) => proxy.impair(impairment))
+  process.send?.('ready')
+  await once(process, 'disconnect')
 }

@@ -13,6 +13,7 @@ import { median } from './stats.ts'
 import { buildNativePrograms } from './support/native-programs.ts'
 import { Publisher } from './support/publisher.ts'
 import { differencesMs, Receivers } from './support/receivers.ts'
+import { expectingRestarts } from './support/restarts.ts'
 import { progress, runBench } from './support/run-bench.ts'
 
 const ROOM = 'bench'
@@ -58,8 +59,9 @@ async function openMesh(count: number, stack: AsyncDisposableStack): Promise<Rel
 async function measureStart(): Promise<Start> {
   const start: Start = { directMs: [], hopMs: [] }
   if (wants(options, 'latency') || wants(options, 'keyframes') || wants(options, 'heal')) await measureStream(start)
-  if (wants(options, 'kill')) start.killBlackMs = await blackMs(1, kill)
-  if (wants(options, 'drain')) start.drainBlackMs = await blackMs(0, async (relay) => await relay.drain())
+  if (wants(options, 'kill')) start.killBlackMs = await expectingRestarts(async () => await blackMs(1, kill))
+  if (wants(options, 'drain'))
+    start.drainBlackMs = await expectingRestarts(async () => await blackMs(0, async (relay) => await relay.drain()))
   return start
 }
 
@@ -93,16 +95,17 @@ async function measureStream(start: Start): Promise<void> {
     const direct = await requests(origin)
     start.extraKeyFrames = (await requests(edge)) - direct
   }
-  if (wants(options, 'heal')) {
-    const { child } = origin.program
-    child.signal('SIGSTOP')
-    await wait(SPLIT_MS)
-    await untilListed(edge, false)
-    child.signal('SIGCONT')
-    const healedAt = performance.now()
-    await untilListed(edge)
-    start.healMs = performance.now() - healedAt
-  }
+  if (wants(options, 'heal')) start.healMs = await expectingRestarts(async () => await healMs(origin, edge))
+}
+
+async function healMs({ program: { child } }: Relay, edge: Relay): Promise<number> {
+  child.signal('SIGSTOP')
+  await wait(SPLIT_MS)
+  await untilListed(edge, false)
+  child.signal('SIGCONT')
+  const healedAt = performance.now()
+  await untilListed(edge)
+  return performance.now() - healedAt
 }
 
 /** Waits until `relay` knows who carries the room, or that nobody does. */

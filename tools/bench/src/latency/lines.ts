@@ -2,7 +2,7 @@
 // The same room over long lines: a proxy between relay and page delays what passes, loses some of it, or lets it wait by chance.
 
 import { setTimeout as wait } from 'node:timers/promises'
-import { openBrowser, openMediaProxies, openRelay, openRunner, X11_CLOCK } from '@nestri/e2e'
+import { openBrowser, openMediaProxies, openRelay, openRunner, openUdpProxyProcess, X11_CLOCK } from '@nestri/e2e'
 import { startRecording, takeRecording } from './page-reader.ts'
 import { LINES } from './rows.ts'
 import type { Line } from './rows.ts'
@@ -18,7 +18,7 @@ export async function measureLines(seconds: number): Promise<Record<Line, number
   const game = `${X11_CLOCK} --fps 60`
   const env = { FRAMERATE: '60', VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '6000' }
   await using _runner = await openRunner(relay, { room: ROOM, game, env })
-  await using proxies = await openMediaProxies(relay, ROOM)
+  await using proxies = await openMediaProxies(relay, ROOM, openUdpProxyProcess)
   await using browser = await openBrowser()
   const page = await proxies.openPage(browser, 'player')
   await startRecording(page)

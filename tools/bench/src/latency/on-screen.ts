@@ -3,7 +3,7 @@
 // one. That screen has no refresh, so it shows a stream as evenly as it comes.
 
 import { setImmediate, setTimeout as wait } from 'node:timers/promises'
-import { baseEnv, BROWSER_ARGS, CHROMIUM, openScreen, type Screen } from '@nestri/e2e'
+import { baseEnv, BROWSER_ARGS, CHROMIUM, logPage, openScreen, type Screen } from '@nestri/e2e'
 import { clockAgeMs } from '@nestri/protocol'
 import { chromium } from 'playwright-core'
 
@@ -16,17 +16,22 @@ export interface ShownFrames {
   agesMs: number[]
   /** Time since the one before. */
   gapsMs: number[]
+  /** When it appeared, by `performance.now()`. */
+  timesMs: number[]
 }
 
 /** Plays a page in full screen. */
-export async function openChromiumOn(link: string, { env }: Screen): Promise<AsyncDisposable> {
+export async function openChromiumOn(
+  link: string,
+  { env }: Screen,
+  launch: { executablePath: string; args: string[] } = { executablePath: CHROMIUM, args: [] },
+): Promise<AsyncDisposable> {
   await using stack = new AsyncDisposableStack()
   // Where there is no GPU, this is its cheapest way to draw.
-  const args = [...BROWSER_ARGS, '--disable-gpu']
-  const browser = stack.use(
-    await chromium.launch({ executablePath: CHROMIUM, headless: false, args, env: { ...baseEnv(), ...env } }),
-  )
+  const args = [...BROWSER_ARGS, '--disable-gpu', ...launch.args]
+  const browser = stack.use(await chromium.launch({ ...launch, headless: false, args, env: { ...baseEnv(), ...env } }))
   const page = await browser.newPage({ viewport: null })
+  logPage(page)
   await page.goto(link)
   // Gives up the seat.
   stack.defer(async () => void (await page.goto('about:blank')))
@@ -61,7 +66,7 @@ export async function watchScreen(screen: Screen, seconds: number): Promise<Show
     }
     await setImmediate()
   }
-  return { agesMs, gapsMs: timesMs.slice(1).map((atMs, i) => atMs - (timesMs[i] ?? atMs)) }
+  return { agesMs, timesMs, gapsMs: timesMs.slice(1).map((atMs, i) => atMs - (timesMs[i] ?? atMs)) }
 }
 
 /** What Chromium shows of a page, on a screen of its own. */

@@ -15,4 +15,12 @@ export interface Room extends AsyncDisposable {
   relay?: () => ProcessInfo[]
 }
 
-export type OpenRoom = (work: { framerateFps: number; bitrateKbps: number; gameFps: number }) => Promise<Room>
+export type OpenRoom = (work: {
+  framerateFps: number
+  bitrateKbps: number
+  gameFps: number
+  /** Where it listens, instead of loopback. */
+  address?: string
+  /** For a system that has other transports too. */
+  isWebRtc?: boolean
+}) => Promise<Room>

@@ -37,9 +37,9 @@ const rooms: Readonly<Record<string, OpenRoom>> = { selkies: openSelkies }
 /** What `--peer` takes. */
 export const ROOM_PEERS: readonly string[] = Object.keys(rooms)
 
-const openOurs: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps }) => {
+export const openOurs: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps, address }) => {
   await using stack = new AsyncDisposableStack()
-  const relay = stack.use(await openRelay())
+  const relay = stack.use(await openRelay(address === undefined ? {} : { NESTRI_LISTEN_ADDRESS: '0.0.0.0' }))
   const bitrate = String(bitrateKbps)
   const runner = stack.use(
     await openRunner(relay, {
@@ -48,7 +48,9 @@ const openOurs: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps }) => {
       env: { FRAMERATE: String(framerateFps), VIDEO_BITRATE: bitrate, VIDEO_BITRATE_MAX: bitrate },
     }),
   )
-  const [link, spectatorLink] = [await relay.link(OURS, 'player'), await relay.link(OURS, 'spectator')]
+  const linkOf = async (role: 'player' | 'spectator'): Promise<string> =>
+    (await relay.link(OURS, role)).replace('127.0.0.1', address ?? '127.0.0.1')
+  const [link, spectatorLink] = [await linkOf('player'), await linkOf('spectator')]
   const opened = stack.move()
   return {
     link,

@@ -14,9 +14,20 @@ import type { OpenRoom } from './open-room.ts'
 const VERSION = '2.1.0'
 const READY_MS = 30_000
 
+/** Installs Selkies once, and returns its command. */
+export async function prepareSelkies(): Promise<string> {
+  return join(await pythonWith(`selkies==${VERSION}`), 'selkies')
+}
+
 /** Starts an X server, Selkies and the game. */
-export const openSelkies: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps }) => {
-  const selkies = join(await pythonWith(`selkies==${VERSION}`), 'selkies')
+export const openSelkies: OpenRoom = async ({
+  framerateFps,
+  bitrateKbps,
+  gameFps,
+  address = '127.0.0.1',
+  isWebRtc = false,
+}) => {
+  const selkies = await prepareSelkies()
   await using stack = new AsyncDisposableStack()
   const folder = await mkdtemp(join(tmpdir(), 'nestri-selkies-'))
   stack.defer(async () => await rm(folder, { recursive: true, force: true }))
@@ -40,12 +51,17 @@ export const openSelkies: OpenRoom = async ({ framerateFps, bitrateKbps, gameFps
   const display = { DISPLAY: `:${await start('Xvfb', server, {}, /^\d+$/)}` }
   const port = await freePorts(1)
   const settings = settingsOf({ port, framerateFps, bitrateKbps })
-  await start(selkies, [], { ...display, ...settings }, /server running on/)
+  await start(
+    selkies,
+    [],
+    { ...display, ...settings, SELKIES_ADDR: address, SELKIES_MODE: isWebRtc ? 'webrtc' : 'websockets' },
+    /server running on/,
+  )
   await start(X11_CLOCK, ['--fps', String(gameFps)], display, /^ready/)
   const opened = stack.move()
   return {
-    link: `http://127.0.0.1:${port}/`,
-    spectatorLink: `http://127.0.0.1:${port}/#shared`,
+    link: `http://${address}:${port}/`,
+    spectatorLink: `http://${address}:${port}/#shared`,
     processes: () => {
       const all = listProcesses()
       return programs.flatMap(({ child }) => processTree(all, child.pid ?? 0))
@@ -61,8 +77,6 @@ function settingsOf({
   bitrateKbps,
 }: Record<'port' | 'framerateFps' | 'bitrateKbps', number>): Record<string, string> {
   return {
-    SELKIES_MODE: 'websockets',
-    SELKIES_ADDR: '127.0.0.1',
     SELKIES_PORT: String(port),
     SELKIES_ENABLE_BASIC_AUTH: 'false',
     SELKIES_ENCODER: 'h264enc',

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What every bench's main does around its measuring: header of the report, table, file.
 
+import { join } from 'node:path'
 import { ROOT } from '@nestri/e2e'
 import { describeCommit, describeMachine } from '../machine.ts'
 import type { BenchOptions } from '../options.ts'
-import { formatTable, type Row, writeReport } from '../report.ts'
+import { formatTable, type Report, type Row, valueRow, writeReport } from '../report.ts'
+import { RestartWatch } from './restarts.ts'
 
 /**
  * Runs a bench: prints its table, writes its report.
@@ -17,11 +19,16 @@ export async function runBench(
   measure: (save: (rows: Row[]) => Promise<void>) => Promise<Row[]>,
 ): Promise<void> {
   const head = { bench, commit: await describeCommit(ROOT), machine: describeMachine(), settings: options.text }
+  using restarts = new RestartWatch(join(ROOT, 'build', 'log', `bench-${bench}-${Date.now()}.log`), progress)
+  const reportOf = (rows: Row[]): Report => {
+    const row = valueRow({ name: 'unexpected-restarts', unit: 'restarts', target: { value: 0 } }, [restarts.count])
+    return { ...head, rows: restarts.count === 0 ? rows : [...rows, row] }
+  }
   const save = async (rows: Row[]): Promise<void> => {
-    if (options.json !== undefined) await writeReport(options.json, { ...head, rows })
+    if (options.json !== undefined) await writeReport(options.json, reportOf(rows))
   }
   const rows = await measure(save)
-  process.stdout.write(`\n${formatTable({ ...head, rows })}\n`)
+  process.stdout.write(`\n${formatTable(reportOf(rows))}\n`)
   await save(rows)
 }
 

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// The bad lines of `bench:lines`, and their targets.
+
+import { setTimeout as wait } from 'node:timers/promises'
+import type { Impairment } from '@nestri/e2e'
+import type { Target } from '../report.ts'
+
+export type Figure = 'stale' | 'oldest' | 'lowest-bitrate' | 'used' | 'back-after' | 'key-frames'
+
+export interface Scenario {
+  /** Whether the line is between runner and relay, and not between relay and player. */
+  isUplink?: true
+  env?: Readonly<Record<string, string>>
+  /** Its length, as a multiple of `--seconds`. */
+  length?: number
+  /** The bottleneck for a stream of `streamKbps`, if there is one. */
+  capacityKbps?: (streamKbps: number) => number
+  /** Holds throughout. */
+  impairment?: Partial<Impairment>
+  /** Holds for `ms` in every 4 s. */
+  periodic?: { ms: number; impairment: Partial<Impairment> }
+  figures: Readonly<Partial<Record<Figure, Target | null>>>
+}
+
+export const CLEAN_LINE: Impairment = {
+  rateKbps: 30_000,
+  rateToRelayKbps: 30_000,
+  queueMs: 200,
+  delayMs: 15,
+  jitterMs: 0,
+  loss: 0,
+  lossToRelay: 0,
+}
+
+const STAYS_UP = { atLeast: 70 }
+const USES_LINE = { atLeast: 60 }
+const PERIOD_MS = 4_000
+
+export const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  clean: { figures: { stale: { value: 0.5 } } },
+  'drop-1.5M': {
+    capacityKbps: () => 1_500,
+    impairment: { queueMs: 800 },
+    figures: { stale: { value: 15 }, oldest: { value: 2_000 }, used: USES_LINE, 'back-after': { value: 10 } },
+  },
+  'outage-200ms': {
+    periodic: { ms: 200, impairment: { loss: 1 } },
+    figures: { stale: null, 'lowest-bitrate': STAYS_UP, 'key-frames': null },
+  },
+  'loss-2%': { impairment: { loss: 0.02 }, figures: { stale: { value: 1 }, 'lowest-bitrate': STAYS_UP } },
+  'loss-5%': { impairment: { loss: 0.05 }, figures: { stale: { value: 4 }, 'lowest-bitrate': STAYS_UP } },
+  // Wi-Fi: nothing for 150 ms, then all at once.
+  'stall-150ms': {
+    periodic: { ms: 150, impairment: { delayMs: 165 } },
+    figures: { stale: null, 'lowest-bitrate': null },
+  },
+  'upload-85%': {
+    isUplink: true,
+    // x264 spends three quarters of its target.
+    env: { VIDEO_BITRATE: '1300', VIDEO_BITRATE_MAX: '1300' },
+    length: 2.25,
+    capacityKbps: (streamKbps) => 0.85 * streamKbps,
+    impairment: { queueMs: 1_000 },
+    figures: { stale: { value: 12 }, oldest: null, used: USES_LINE },
+  },
+}
+
+/** Impairs the line for `ms`, and leaves it clean. */
+export async function play(
+  { impairment, periodic, isUplink }: Scenario,
+  impair: (impairment: Partial<Impairment>) => void,
+  { ms, capacityKbps }: { ms: number; capacityKbps: number | undefined },
+): Promise<void> {
+  const rate = capacityKbps === undefined ? {} : { [isUplink ? 'rateToRelayKbps' : 'rateKbps']: capacityKbps }
+  const steady = { ...CLEAN_LINE, ...impairment, ...rate }
+  impair(steady)
+  for (const endMs = Date.now() + ms; Date.now() < endMs; ) {
+    if (periodic !== undefined) {
+      impair(periodic.impairment)
+      await wait(periodic.ms)
+      impair(steady)
+    }
+    await wait(Math.max(1, Math.min(endMs - Date.now(), PERIOD_MS - (periodic?.ms ?? 0))))
+  }
+  impair(CLEAN_LINE)
+}
