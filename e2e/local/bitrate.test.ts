@@ -9,6 +9,9 @@ import {
   countFrames,
   FULL_RATE,
   inboundStats,
+  inviteClaims,
+  linkThrough,
+  openReceiver,
   type MediaProxies,
   openBrowser,
   openMediaProxies,
@@ -18,9 +21,10 @@ import {
   type Program,
   type Relay,
 } from '../support/index.ts'
+import '../support/end-process.ts'
 
 const ROOM = 'bitrate'
-const RANGE = { VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '8000', NESTRI_VIDEO_BITRATE_MIN: '800' }
+const RANGE = { VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '8000', NESTRI_VIDEO_BITRATE_MIN: '500' }
 
 describe('a room whose viewers have links of their own', () => {
   let relay: Relay
@@ -41,17 +45,10 @@ describe('a room whose viewers have links of their own', () => {
     await relay?.[Symbol.asyncDispose]()
   })
 
-  /** What the relay asks the encoder for at this moment; the room's own figures would be up to a second old. */
-  const targetKbps = async (): Promise<number> => {
-    const metrics = await (await fetch(`http://127.0.0.1:${relay.metricsPort}/metrics`)).text()
-    return (
-      Number(/^nestri_relay_target_bitrate_bits_per_second\{stat="mean"\} (\S+)/m.exec(metrics)?.[1] ?? Number.NaN) /
-      1000
-    )
-  }
+  const targetKbps = async (): Promise<number> => await relay.targetKbps()
   const encodedKbps = async (): Promise<number> => (await relay.room(ROOM))?.stats?.bitrateKbps ?? Number.NaN
 
-  test('the target falls within 3 s when the player is throttled to 2 Mbit/s, and comes back', async (t) => {
+  test('the target falls within 3 s when the player is throttled to 2 Mbit/s; a thinner line gets a smaller video; both come back', async (t) => {
     const page = await line.openPage(browser, 'player')
     t.after(async () => await page.context().close())
     await pause(1_000)
@@ -73,19 +70,23 @@ describe('a room whose viewers have links of their own', () => {
     await pause(3_000)
     const { packets, dropped } = proxy.counts()
     assert.ok(dropped < packets * 0.05, `${dropped} packets beside ${packets} are lost on the thin link`)
-    assert.ok((await encodedKbps()) <= 2_100, `the encoder still makes ${await encodedKbps()} kbit/s`)
+    assert.ok((await encodedKbps()) <= 2_300, `the encoder still makes ${await encodedKbps()} kbit/s`)
     const held = await targetKbps()
-    // It climbs until the link is full, and x264 spends three quarters of it.
-    assert.ok(held >= 700 && held <= 2_000 / 0.75, `the target is ${held} kbit/s on a link of 2000`)
+    // x264 spends three quarters of it, and it probes beyond the link's rate every few seconds.
+    assert.ok(held >= 700 && held <= 4_000, `the target is ${held} kbit/s on a link of 2000`)
+    proxy.impair({ rateKbps: 800 })
+    const widthPx = async (): Promise<number> => (await inboundStats(page))?.frameWidth ?? Number.NaN
+    await waitFor(async () => (await widthPx()) < 1280, { what: 'a smaller video', deadlineMs: 20_000 })
     proxy.impair({ rateKbps: Number.POSITIVE_INFINITY })
     await waitFor(async () => (await targetKbps()) >= before * 0.8, {
       what: 'the old target',
-      deadlineMs: 90_000,
+      deadlineMs: 20_000,
       everyMs: 200,
     })
     t.diagnostic(
       `back at ${await targetKbps()} kbit/s ${Math.round(performance.now() - startedAt)} ms after the throttle`,
     )
+    await waitFor(async () => (await widthPx()) === 1280, { what: 'the full size', deadlineMs: 20_000 })
   })
 
   test('a throttled spectator changes nothing for the player', async () => {
@@ -113,4 +114,42 @@ describe('a room whose viewers have links of their own', () => {
     await spectator.context().close()
     await player.context().close()
   })
+})
+
+test("the encoder follows the runner's upload, also without a player", async () => {
+  await using relay = await openRelay()
+  await using line = await openMediaProxies(relay, ROOM)
+  using proxied = await linkThrough(line, relay, `ws://127.0.0.1:${relay.port}`)
+  await using _streamer = await openStreamer(relay, { room: ROOM, env: { ...RANGE, RELAY_URL: proxied.href } })
+  using spectator = openReceiver({
+    url: relay.url,
+    room: ROOM,
+    token: await relay.keys.sign(inviteClaims(ROOM, 'spectator')),
+  })
+  await spectator.playing()
+  const reaches = async (holds: (kbps: number) => boolean): Promise<void> => {
+    const look = async (): Promise<boolean> => holds((await relay.room(ROOM))?.stats?.targetBitrateKbps ?? Number.NaN)
+    await waitFor(look, { what: `a bitrate with ${String(holds)}`, deadlineMs: 15_000 })
+  }
+  line.impair({ rateToRelayKbps: 1_500, queueMs: 1_000 })
+  await reaches((kbps) => kbps < 2_200)
+  assert.ok(((await relay.room(ROOM))?.stats?.drops.network ?? 0) > 0, 'frames were skipped while the queue drained')
+  line.impair({ rateToRelayKbps: Number.POSITIVE_INFINITY })
+  await reaches((kbps) => kbps > 4_800)
+  assert.equal(spectator.received.lost, 0)
+})
+
+test("the encoder follows a player's line on another relay", async () => {
+  const mesh = { NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false' }
+  await using origin = await openRelay(mesh)
+  await using edge = await openRelay({ ...mesh, NESTRI_MESH_PEERS: `127.0.0.1:${origin.port}` }, origin.keys)
+  await using _streamer = await openStreamer(origin, { room: ROOM, env: RANGE })
+  await using line = await openMediaProxies(edge, ROOM)
+  await using browser = await openBrowser()
+  await line.openPage(browser, 'player')
+  line.impair({ rateKbps: 1_500, queueMs: 800 })
+  // Only link reports lead to pauses.
+  const follows = async (): Promise<boolean> =>
+    (await origin.targetKbps()) < 2_200 && ((await origin.room(ROOM))?.stats?.drops.network ?? 0) > 0
+  await waitFor(follows, { what: 'a lower target and skipped frames', deadlineMs: 10_000 })
 })

@@ -149,4 +149,25 @@ describe('programs of others', { skip: !LONG && 'they are installed for npm run 
       assert.fail(`${String(error)}: ${player.lines.slice(-20).join('\n')}`),
     )
   })
+
+  for (const [bits, format] of [
+    ['8', 'I420'],
+    ['10', 'I420_10LE'],
+  ] as const) {
+    test(`GStreamer plays H.265 with ${bits} bits`, { skip: without('cargo') }, async () => {
+      const line = (await documented('whepclientsrc')).replace('whepclientsrc', '$& video-codecs="<H265>"')
+      const play = await withGstreamer(line.replaceAll(/auto(video|audio)sink/g, 'fakesink name=$1 silent=false -v'))
+      const [room, size] = [`hevc-${bits}`, { RESOLUTION: '640x360', FRAMERATE: '10' }]
+      await using _runner = await openRunner(relay, {
+        room,
+        env: { ...size, VIDEO_CODEC: 'h265', VIDEO_BIT_DEPTH: bits },
+      })
+      await using player = play(`${relay.url}/whep/${room}`, await relay.keys.sign(inviteClaims(room, 'spectator')))
+      const plays = (): boolean => player.lines.filter((one) => one.includes('(video:sink) (')).length > 30
+      await waitFor(plays, { what: 'video', deadlineMs: 30_000, everyMs: 200 }).catch((error: unknown) =>
+        assert.fail(`${String(error)}: ${player.lines.slice(-20).join('\n')}`),
+      )
+      assert.ok(player.lines.some((one) => one.includes(`video/x-raw, format=(string)${format},`)))
+    })
+  }
 })

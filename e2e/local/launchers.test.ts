@@ -10,6 +10,7 @@ import { after, before, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import {
   CHROMIUM,
+  descendants,
   LONG,
   NODE,
   openReceiver,
@@ -54,7 +55,15 @@ async function joinAsPlayer(room: string): Promise<Receiver> {
 async function startConfined(room: string, env: Readonly<Record<string, string>>): Promise<Program> {
   const runner = [NODE, '--conditions=source', join(ROOT, 'streamer/src/runner/main.ts')]
   const all = await runnerEnv(relay, { room, env: { ...SMALL, HOME: await makeFolder(room), ...env } })
-  return startProgram({ name: room, command: 'bwrap', args: [...CONFINED, ...runner], env: all })
+  const program = startProgram({ name: room, command: 'bwrap', args: [...CONFINED, ...runner], env: all })
+  return {
+    ...program,
+    // bwrap passes no signal on, and would end while the game still writes to its home.
+    [Symbol.asyncDispose]: async () => {
+      for (const pid of descendants(program.child.pid ?? 0, /^(?!bwrap).*runner\/main/)) process.kill(pid, 'SIGTERM')
+      await program.child.exited
+    },
+  }
 }
 
 test("games of 64 and 32 bits in a launcher's sandbox find the library and the player's gamepad", async () => {

@@ -39,6 +39,30 @@ test('after 3 s without any packet the picture is back at once, by a key frame',
   assert.ok((after?.keyFramesDecoded ?? 0) > (before?.keyFramesDecoded ?? 0), 'and got one')
 })
 
+test('a retransmission that is lost too is repeated after a round trip, not after 100 ms', async (t) => {
+  await using relay = await openRelay()
+  await using _streamer = await openStreamer(relay, { room: ROOM })
+  await using line = await openMediaProxies(relay, ROOM)
+  line.impair({ delayMs: 10 })
+  await using browser = await openBrowser()
+  const page = await line.openPage(browser, 'player')
+  // Some reports must have been exchanged.
+  await waitFor(async () => ((await inboundStats(page))?.framesDecoded ?? 0) > 80, { what: '4 s', deadlineMs: 20_000 })
+  const [VIDEO, RTX] = [101, 102]
+  const lostAtMs: number[] = []
+  line.impair({
+    loses: (packet) => {
+      const isLost = lostAtMs.length < 6 && packet.readUInt8(1) % 128 === (lostAtMs.length === 0 ? VIDEO : RTX)
+      if (isLost) lostAtMs.push(performance.now())
+      return isLost
+    },
+  })
+  await waitFor(() => lostAtMs.length === 6, { what: 'five retransmissions', deadlineMs: 10_000 })
+  const gapsMs = lostAtMs.slice(2).map((atMs, i) => Math.round(atMs - (lostAtMs[i + 1] ?? 0)))
+  t.diagnostic(`repeated after ${gapsMs.join(', ')} ms`)
+  assert.ok(gapsMs.filter((ms) => ms < 80).length >= 2)
+})
+
 test('what is lost between runner and relay is sent again, and needs no key frame', async (t) => {
   await using relay = await openRelay()
   await using line = await openMediaProxies(relay, ROOM)

@@ -141,7 +141,7 @@ const STREAM: DashboardSpec = {
       },
       {
         title: 'Dropped frames',
-        text: 'By the stage that dropped them. Only drops at capture are normal, because it runs faster than the stream.',
+        text: 'By the stage that dropped them. Drops at capture are normal, because it runs faster than the stream. network: skipped because a line was full.',
         unit: 'ops',
         queries: { '{{stage}}': rate(relay('runner_frames_dropped_total'), 'stage') },
       },

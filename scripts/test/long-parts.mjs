@@ -71,6 +71,11 @@ export const parts = [
     ),
   },
   {
+    name: 'parsers',
+    what: 'libFuzzer runs ten minutes on each native parser',
+    tests: tests(['e2e/local/fuzz.test.ts']),
+  },
+  {
     name: 'input',
     group: 'rooms',
     what: '10,000 clicks and taps, and a phone in the demo',
@@ -79,8 +84,8 @@ export const parts = [
   {
     name: 'video',
     group: 'rooms',
-    what: 'other frame sizes and codecs, and long lines',
-    tests: tests(['e2e/local/{far,sizes}.test.ts']),
+    what: 'other frame sizes and codecs, long lines, and a minute at 80 Mbit/s',
+    tests: tests(['e2e/local/{far,h265,high-rate,sizes}.test.ts']),
   },
   {
     name: 'install',

@@ -48,6 +48,7 @@ export const SLOW = {
   'e2e/local/far.test.ts': ALL,
   'e2e/local/firefox.test.ts': ['^in Chromium', 'blocks all video', 'has not downloaded its H.264'],
   'e2e/local/game.test.ts': ALL,
+  'e2e/local/h265.test.ts': ['with 8 bits', "upstream's worker"],
   'e2e/local/lag.test.ts': ALL,
   'e2e/local/launchers.test.ts': ['Heroic opens its window'],
   'e2e/local/loss.test.ts': ['after 3 s without any packet'],

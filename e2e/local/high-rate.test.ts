@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// A stream of a GPU's bitrate and frame rate, through the runner's sender and the relay.
+
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setTimeout as wait } from 'node:timers/promises'
+import { waitFor } from '@nestri/runtime'
+import { LONG, openReceiver, openRelay, startOurs } from '../support/index.ts'
+import '../support/end-process.ts'
+
+const [ROOM, KBPS, FPS, SECONDS] = ['fast', 80_000, 120, LONG ? 60 : 5]
+
+type Stats = { framesEncoded: number; bytesEncoded: number; drops: { encoder: number; send: number } }
+
+test('80 Mbit/s at 120 frames a second reach three receivers without a lost frame', async (t) => {
+  await using relay = await openRelay({ NESTRI_AUTH: 'open' })
+  const args = [`ws://127.0.0.1:${relay.port}`, ROOM, String(KBPS), String(FPS)]
+  await using runner = startOurs('streamer/test/support/padded-stream.ts', {}, args)
+  const stats = async (): Promise<Stats> => {
+    const seen = runner.lines.length
+    const next = () => runner.lines.slice(seen).find((line) => line.startsWith('{"frames'))
+    return JSON.parse(await waitFor(next, { what: 'stats', deadlineMs: 20_000, everyMs: 5 })) as Stats
+  }
+  await waitFor(async () => (await stats()).framesEncoded > 10, { what: 'video', deadlineMs: 20_000 })
+
+  using stack = new DisposableStack()
+  const receivers = (['player', 'spectator', 'spectator'] as const).map((role) =>
+    stack.use(openReceiver({ url: relay.url, room: ROOM, role })),
+  )
+  for (const receiver of receivers) await receiver.playing()
+  const before = receivers.map(({ received }) => ({ ...received }))
+  const sentBefore = await stats()
+  await wait(SECONDS * 1_000)
+  const sent = await stats()
+  const frames = sent.framesEncoded - sentBefore.framesEncoded
+  const kbps = ((sent.bytesEncoded - sentBefore.bytesEncoded) * 8) / frames / (1_000 / FPS)
+  t.diagnostic(`${frames} frames in ${SECONDS} s, at ${Math.round(kbps)} kbit/s`)
+  assert.ok(kbps > KBPS * 0.98 && frames > SECONDS * FPS * (LONG ? 0.95 : 0.5))
+  assert.deepEqual([sent.drops.encoder, sent.drops.send], [0, 0])
+  for (const [i, { received }] of receivers.entries()) {
+    const hasAll = (): boolean => received.frames - (before[i]?.frames ?? 0) >= frames
+    await waitFor(hasAll, { what: 'all frames', deadlineMs: 10_000 })
+    assert.deepEqual([received.lost, received.keyFrames], [0, before[i]?.keyFrames])
+  }
+})
