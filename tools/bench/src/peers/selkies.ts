@@ -2,7 +2,7 @@
 // Selkies, which streams a desktop to one player: its release from PyPI on an X server like that of our rooms, with a
 // setting for each thing that ours has too. Whatever is not named is as Selkies has it.
 
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pythonWith, startProgram, X11_CLOCK } from '@nestri/e2e'
@@ -51,12 +51,14 @@ export const openSelkies: OpenRoom = async ({
   const display = { DISPLAY: `:${await start('Xvfb', server, {}, /^\d+$/)}` }
   const port = await freePorts(1)
   const settings = settingsOf({ port, framerateFps, bitrateKbps })
-  await start(
-    selkies,
-    [],
-    { ...display, ...settings, SELKIES_ADDR: address, SELKIES_MODE: isWebRtc ? 'webrtc' : 'websockets' },
-    /server running on/,
-  )
+  // Its default STUN and TURN servers are on the Internet, and ICE would wait for them.
+  const iceServers = join(folder, 'rtc.json')
+  await writeFile(iceServers, JSON.stringify({ iceServers: [] }))
+  // In this mode it connects to itself at localhost. Only a bench with a network of its own uses it.
+  const mode = isWebRtc
+    ? { SELKIES_MODE: 'webrtc', SELKIES_RTC_CONFIG_JSON: iceServers, SELKIES_ADDR: '0.0.0.0' }
+    : { SELKIES_MODE: 'websockets', SELKIES_ADDR: address }
+  await start(selkies, [], { ...display, ...settings, ...mode }, /server running on/)
   await start(X11_CLOCK, ['--fps', String(gameFps)], display, /^ready/)
   const opened = stack.move()
   return {
