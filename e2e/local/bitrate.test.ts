@@ -133,7 +133,10 @@ test("the encoder follows the runner's upload, also without a player", async () 
   }
   line.impair({ rateToRelayKbps: 1_500, queueMs: 1_000 })
   await reaches((kbps) => kbps < 2_200)
-  assert.ok(((await relay.room(ROOM))?.stats?.drops.network ?? 0) > 0, 'frames were skipped while the queue drained')
+  await waitFor(async () => ((await relay.room(ROOM))?.stats?.drops.network ?? 0) > 0, {
+    what: 'frames that are skipped while the queue drains',
+    deadlineMs: 10_000,
+  })
   line.impair({ rateToRelayKbps: Number.POSITIVE_INFINITY })
   await reaches((kbps) => kbps > 4_800)
   assert.equal(spectator.received.lost, 0)

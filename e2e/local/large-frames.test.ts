@@ -68,6 +68,10 @@ test('a player, a spectator on another worker and one on another relay have vide
     assert.ok(first.packetsReceived >= 1_000, `the key frame has only ${first.packetsReceived} packets`)
     const later = await waitFor(async () => await decoded(5), { what: 'five frames', deadlineMs: 20_000 })
     t.diagnostic(`${role}: ${first.packetsReceived} packets, ${later.packetsLost} lost`)
-    assert.deepEqual([later.keyFramesDecoded, (await keyFrames()) - before], [1, 1])
+    assert.equal(first.keyFramesDecoded, 1)
+    // Chromium asks again when a key frame takes over 200 ms, so there can be a second one. None may be lost.
+    const noneLost = async (): Promise<boolean> =>
+      (await keyFrames()) - before === (await inboundStats(page))?.keyFramesDecoded
+    await waitFor(noneLost, { what: 'as many decoded key frames as were encoded', deadlineMs: 10_000 })
   }
 })

@@ -78,7 +78,9 @@ test('the summary has ten rows, and each of them is recorded', async () => {
 
 test('no recorded time, rate or memory size has a target', async () => {
   const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
-  const rows = (await readReports(RESULTS)).flatMap((one) => one.rows).filter(({ unit }) => absolute.has(unit))
+  // The times of `lines` follow from the emulated line, and not from the machine.
+  const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines')
+  const rows = reports.flatMap((one) => one.rows).filter(({ unit }) => absolute.has(unit))
   assert.ok(rows.length > 100)
   assert.deepEqual(
     rows.filter(({ target }) => target !== null).map(({ name }) => name),
