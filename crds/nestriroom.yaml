@@ -710,8 +710,24 @@ spec:
                 storage:
                   type: object
                   default: {}
-                  description: Volumes of the room. Without a cluster only home matters.
+                  description: Volumes of the room. Without a cluster only home and folders matter.
                   properties:
+                    folders:
+                      type: array
+                      maxItems: 32
+                      description: Folders of this machine that a game in the sandbox of npm start sees. Not used on a cluster.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [path]
+                      items:
+                        type: object
+                        required: [path]
+                        properties:
+                          path:
+                            type: string
+                            maxLength: 1024
+                            pattern: ^~?/[^\x00-\x1f]*$
+                            description: An absolute path, or one that starts with ~/ for your own home folder.
+                          readOnly: {type: boolean, default: true, description: "Whether the game can only read it."}
                     saves:
                       type: object
                       default: {}

@@ -5,8 +5,8 @@
 import { request as httpRequest } from 'node:http'
 import type { IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
-import { MAX_ROOM_LIST_CHARS, roomList } from '@nestri/protocol'
-import type { RoomList } from '@nestri/protocol'
+import { linkListAnswer, MAX_ROOM_LIST_CHARS, parseMessage, roomList } from '@nestri/protocol'
+import type { LinkList, RoomList } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
 import * as v from 'valibot'
@@ -29,7 +29,7 @@ export interface RelayClientOptions {
   name: string
   host: string
   port: number
-  /** The relay's certificate as PEM if it serves HTTPS; undefined = HTTP. */
+  /** The relay's certificate as PEM if it serves HTTPS, or `system` if an authority has signed it; undefined = HTTP. */
   ca?: string | undefined
   sign: Sign
   clock: Clock
@@ -44,6 +44,17 @@ export interface WatchOptions {
   /** The watch fails after this long without data. */
   silenceMs?: number | undefined
   maxEventChars?: number | undefined
+}
+
+/** The relay has answered with an error. */
+export class RelayRefusal extends Error {
+  /** Its code of the error catalogue; empty if it has none. */
+  readonly code: string
+
+  constructor(message: string) {
+    super(message)
+    this.code = /"code":"(\w+)"/.exec(message)?.[1] ?? ''
+  }
 }
 
 export class RelayClient {
@@ -74,12 +85,29 @@ export class RelayClient {
     path: string,
     { signal, body }: { signal: AbortSignal; body?: object | undefined },
   ): Promise<void> {
+    await this.#call(method, path, { signal, body, mayBeGone: true })
+  }
+
+  /**
+   * Replaces the short links of a room, and returns the positions of those that a player has removed.
+   * @throws {Error} as `send`
+   */
+  async putLinks(room: string, body: LinkList, signal: AbortSignal): Promise<number[]> {
+    const text = await this.#call('PUT', `/api/rooms/${room}/links`, { signal, body, mayBeGone: false })
+    return parseMessage(linkListAnswer, text).removed
+  }
+
+  async #call(
+    method: string,
+    path: string,
+    { signal, body, mayBeGone }: { signal: AbortSignal; body: object | undefined; mayBeGone: boolean },
+  ): Promise<string> {
     const request = { signal: withTimeout(signal, REQUEST_MS), token: await this.#token(), body }
     const response = await this.#open(method, path, request)
     const status = response.statusCode ?? 0
     const text = await readLimited(response)
-    if ((status >= 200 && status < 300) || status === 404) return
-    throw new Error(`${this.#options.name} answered ${method} ${path} with ${status}: ${text}`)
+    if ((status >= 200 && status < 300) || (status === 404 && mayBeGone)) return text
+    throw new RelayRefusal(`${this.#options.name} answered ${method} ${path} with ${status}: ${text}`)
   }
 
   /**
@@ -142,12 +170,13 @@ export class RelayClient {
     const text = body === undefined ? '' : JSON.stringify(body)
     const headers = {
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
-      ...(method === 'POST' && { 'content-length': Buffer.byteLength(text) }),
+      ...(['POST', 'PUT'].includes(method) && { 'content-length': Buffer.byteLength(text) }),
     }
     // No keep-alive: a new relay may take over the address of an old one.
     const options = { host, port, method, path, headers, signal, agent: false }
     return await new Promise((resolve, reject) => {
-      const request = ca === undefined ? httpRequest(options, resolve) : httpsRequest({ ...options, ca }, resolve)
+      const secure = { ...options, ...(ca !== 'system' && { ca }) }
+      const request = ca === undefined ? httpRequest(options, resolve) : httpsRequest(secure, resolve)
       request.on('error', reject).end(text)
     })
   }

@@ -8,6 +8,7 @@ import type { Logger, LogLevel } from './log.ts'
 import { flushOutput, ignoreOutputErrors, standardError } from './output.ts'
 import { parentGone } from './process/child-process.ts'
 import { formatExitMessage } from './process/exit-message.ts'
+import { forThisSystem } from './this-system.ts'
 
 export interface App {
   /** Aborts on SIGINT and SIGTERM, and when the parent is gone where `endWithParent` is set. */
@@ -92,7 +93,7 @@ function report(error: unknown, log: Logger): number {
     return error.exitCode
   }
   if (isExpectedError(error)) {
-    standardError.write(`${formatExitMessage(error)}\n${error.hint}\n`)
+    standardError.write(`${formatExitMessage(error)}\n${forThisSystem(error.hint)}\n`)
     return error.exitCode ?? 1
   }
   const problem = fileProblem(error)

@@ -168,6 +168,25 @@ export const relayEnv = {
     default: undefined,
     expected: 'a path',
   }),
+  publicCert: textVariable<string | undefined>({
+    name: 'NESTRI_PUBLIC_TLS_CERT',
+    description:
+      'A second certificate chain, for clients from the Internet and those that ask for a name. It may appear and change while the relay runs.',
+    default: undefined,
+    expected: 'a path',
+  }),
+  publicKey: textVariable<string | undefined>({
+    name: 'NESTRI_PUBLIC_TLS_KEY',
+    description: 'PEM file with the key of that certificate.',
+    default: undefined,
+    expected: 'a path',
+  }),
+  onePort: booleanVariable({
+    name: 'NESTRI_ONE_PORT',
+    description:
+      'Media over TCP uses ENDPOINT_PORT instead of the media ports, and a public address may hold 256 connections to it. Not for a relay behind an HTTP proxy.',
+    default: false,
+  }),
   plain: enumVariable({
     name: 'NESTRI_PLAIN',
     description:

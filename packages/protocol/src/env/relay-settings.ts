@@ -13,8 +13,15 @@ export function fromRelayEnv(env: Environment): { settings: RelaySettings; probl
   return { settings, problems: problems.length > 0 ? problems : crossProblems(settings) }
 }
 
-function crossProblems({ tlsCert, tlsKey, udpStart, udpEnd, endpointPort, mediaPort }: RelaySettings): EnvProblem[] {
-  const problems: EnvProblem[] = []
+function publicTlsProblems({ tlsCert, publicCert, publicKey }: RelaySettings): EnvProblem[] {
+  if ((publicCert ?? publicKey) === undefined || ![tlsCert, publicCert, publicKey].includes(undefined)) return []
+  const expected = 'a path, together with NESTRI_PUBLIC_TLS_KEY and NESTRI_TLS_CERT'
+  return [{ name: 'NESTRI_PUBLIC_TLS_CERT', value: publicCert ?? '', expected }]
+}
+
+function crossProblems(settings: RelaySettings): EnvProblem[] {
+  const { tlsCert, tlsKey, udpStart, udpEnd, endpointPort, mediaPort } = settings
+  const problems = publicTlsProblems(settings)
   if (tlsCert === undefined && tlsKey !== undefined) {
     problems.push({ name: 'NESTRI_TLS_CERT', value: '', expected: 'the certificate of the key in NESTRI_TLS_KEY' })
   }

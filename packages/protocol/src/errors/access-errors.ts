@@ -20,6 +20,18 @@ export const accessErrors = {
     status: 401,
     retry: false,
   },
+  ERR_TOKEN_UNKNOWN: {
+    message: 'this link is wrong, or was revoked',
+    hint: 'Copy the whole link again, or ask the host of the room for a new one.',
+    status: 401,
+    retry: false,
+  },
+  ERR_TOKEN_HOME: {
+    message: 'the key of home {home} is only for rooms whose names start with "{home}."',
+    hint: 'Use the line that the relay printed for your home.',
+    status: 403,
+    retry: false,
+  },
   ERR_TOKEN_EXPIRED: {
     message: 'the link has expired',
     hint: 'Ask the host of the room for a new link.',
@@ -58,7 +70,7 @@ export const accessErrors = {
   },
   ERR_REMOVE: {
     message: 'this viewer cannot be removed: {detail}',
-    hint: 'Give each friend a link of their own. To revoke all links, raise session.accessGeneration or restart npm start.',
+    hint: 'Give each friend a link of their own. To revoke all links, raise session.accessGeneration. A plain npm start also revokes them when it ends.',
     status: 409,
     retry: false,
   },

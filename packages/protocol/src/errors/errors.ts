@@ -4,6 +4,7 @@
 
 import { accessErrors } from './access-errors.ts'
 import { gameErrors } from './game-errors.ts'
+import { hostErrors } from './host-errors.ts'
 
 export interface ErrorInfo {
   /** What went wrong, one sentence, no full stop; `{name}` is replaced by the value. */
@@ -283,7 +284,7 @@ const catalogue = {
   },
   ERR_PORT_REFUSED: {
     message: 'this user may not listen on port {port}',
-    hint: 'Set ENDPOINT_PORT to a port above 1023.',
+    hint: 'Set --port or ENDPOINT_PORT to a port above 1023, or allow lower ones: sudo sysctl net.ipv4.ip_unprivileged_port_start=80',
     retry: false,
   },
   ERR_START_TIMEOUT: {
@@ -297,6 +298,7 @@ const catalogue = {
     retry: false,
   },
   ...gameErrors,
+  ...hostErrors,
   ERR_MESH_PATH: {
     message: 'relay {peer} can be reached only through a third one, which carries no media',
     hint: 'Let the relays reach each other directly, or open the room at the relay that carries it.',

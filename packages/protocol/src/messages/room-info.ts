@@ -204,6 +204,21 @@ export const runnerRefusal = v.object({
 })
 export type RunnerRefusal = v.InferOutput<typeof runnerRefusal>
 
+/** Whether a viewer of a room with short links got video. */
+export const joinResult = v.object({
+  /** A ULID. */
+  id: shortText,
+  room: roomName,
+  /** The start of the hash of the listed link that it came by. */
+  link: shortText,
+  name: v.exactOptional(chosenName),
+  /** Whether it came from a public address. */
+  isOutside: v.boolean(),
+  /** `unreachable`: no media port answered it. `unanswered`: it did not accept the offer. */
+  result: v.picklist(['video', 'unreachable', 'unanswered']),
+})
+export type JoinResult = v.InferOutput<typeof joinResult>
+
 /** An IP address or the name of a host. */
 const hostText = v.pipe(v.string(), v.maxLength(253))
 
@@ -238,6 +253,8 @@ export const roomList = v.object({
   mesh: v.exactOptional(meshInfo),
   /** Told to operators only; missing from relays that do not know it. */
   reach: v.exactOptional(reachInfo),
+  /** For operators and homes: the latest results, oldest first. Missing if there are none. */
+  joins: v.exactOptional(v.array(joinResult)),
   /** For operators only: rooms with removed links. Missing from relays that do not serve `POST /api/access`. */
   removals: v.exactOptional(v.array(v.object({ room: roomName, links: removedLinks }))),
 })

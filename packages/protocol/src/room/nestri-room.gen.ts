@@ -234,7 +234,7 @@ export interface NestriRoomSpecInput {
   session?: RoomSessionInput
   /** What the cluster may do to a running room. */
   disruption?: RoomDisruptionInput
-  /** Volumes of the room. Without a cluster only home matters. */
+  /** Volumes of the room. Without a cluster only home and folders matter. */
   storage?: RoomStorageInput
   /** What service meshes, policies and cost tools need to see on the runner pod. A change applies to the next runner. */
   pod?: RoomPodInput
@@ -292,8 +292,10 @@ export interface RoomPodInput {
   serviceAccountName?: string
 }
 
-/** Volumes of the room. Without a cluster only home matters. */
+/** Volumes of the room. Without a cluster only home and folders matter. */
 export interface RoomStorageInput {
+  /** Folders of this machine that a game in the sandbox of npm start sees. Not used on a cluster. Range: at most 32 items. */
+  folders?: RoomStorageFoldersItemInput[]
   /** Home folder of the game, kept over suspension. */
   saves?: RoomStorageSavesInput
   /** Home folder of a person, which several rooms use one after another. It takes the place of saves. */
@@ -336,6 +338,13 @@ export interface RoomStorageSavesInput {
   retain?: boolean
   /** Where it is mounted, or home in its place. Range: at most 256 characters. Default: "/home/nestri". */
   mountPath?: string
+}
+
+export interface RoomStorageFoldersItemInput {
+  /** An absolute path, or one that starts with ~/ for your own home folder. Range: at most 1024 characters. */
+  path: string
+  /** Whether the game can only read it. Default: true. */
+  readOnly?: boolean
 }
 
 /** What the cluster may do to a running room. */
@@ -550,7 +559,7 @@ export interface NestriRoomSpec {
   session: RoomSession
   /** What the cluster may do to a running room. */
   disruption: RoomDisruption
-  /** Volumes of the room. Without a cluster only home matters. */
+  /** Volumes of the room. Without a cluster only home and folders matter. */
   storage: RoomStorage
   /** What service meshes, policies and cost tools need to see on the runner pod. A change applies to the next runner. */
   pod?: RoomPod
@@ -621,8 +630,10 @@ export interface RoomPod {
   serviceAccountName: string
 }
 
-/** Volumes of the room. Without a cluster only home matters. */
+/** Volumes of the room. Without a cluster only home and folders matter. */
 export interface RoomStorage {
+  /** Folders of this machine that a game in the sandbox of npm start sees. Not used on a cluster. Range: at most 32 items. */
+  folders?: RoomStorageFoldersItem[]
   /** Home folder of the game, kept over suspension. */
   saves: RoomStorageSaves
   /** Home folder of a person, which several rooms use one after another. It takes the place of saves. */
@@ -665,6 +676,13 @@ export interface RoomStorageSaves {
   retain: boolean
   /** Where it is mounted, or home in its place. Range: at most 256 characters. Default: "/home/nestri". */
   mountPath: string
+}
+
+export interface RoomStorageFoldersItem {
+  /** An absolute path, or one that starts with ~/ for your own home folder. Range: at most 1024 characters. */
+  path: string
+  /** Whether the game can only read it. Default: true. */
+  readOnly: boolean
 }
 
 /** What the cluster may do to a running room. */

@@ -2,6 +2,7 @@
 // Reads the links that ../links.ts writes. Pure.
 
 import { MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '../messages/limits.ts'
+import { isLinkSecret, UNNAMED_ROOM } from '../messages/short-links.ts'
 import type { Role } from '../messages/tokens.ts'
 
 interface Parameters {
@@ -20,14 +21,15 @@ export interface Link {
   role: Role | undefined
 }
 
-/** Reads `/?room=NAME&role=player#token=...`. A fragment without a name is taken for the token itself. */
+/** Reads `/?room=NAME&role=player#token=...` and `/#SECRET`. A fragment without a name is taken for the token itself. */
 export function readLink(url: { hash: string; searchParams: Parameters }): Link {
   const fragment = url.hash.slice(1)
   const named = new URLSearchParams(fragment).get('token')
   const token = cleanToken(named ?? (fragment.includes('=') ? undefined : fragment))
   const role = url.searchParams.get('role')
   return {
-    room: cleanRoom(url.searchParams.get('room')) ?? roomOfToken(token),
+    room:
+      cleanRoom(url.searchParams.get('room')) ?? roomOfToken(token) ?? (isLinkSecret(token) ? UNNAMED_ROOM : undefined),
     token,
     role: role === 'player' || role === 'spectator' ? role : undefined,
   }
