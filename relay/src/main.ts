@@ -16,6 +16,8 @@ import { Reach } from './exposure/reach.ts'
 import { CLOSE } from './sessions/message-socket.ts'
 import type { RouteDeps } from './http/routes.ts'
 import { openHttpServer, portError } from './http/server.ts'
+import type { HttpServerOptions } from './http/server.ts'
+import type { TlsFiles } from './http/tls-files.ts'
 import { StaticFiles } from './http/static-files.ts'
 import { IceServers } from './exposure/ice-servers.ts'
 import { RunnerSession } from './sessions/runner-session.ts'
@@ -52,6 +54,7 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
   const registry = stack.use(
     new RoomRegistry({ workers, access: accessFile.list, log, maxRooms, maxViewers, open, reach: () => reach.status }),
   )
+  keys.onHomeRevoked = (home) => registry.revokeHome(home)
   const metrics = new RelayMetrics()
   let closing = false
   const isClosing = (): boolean => closing
@@ -74,6 +77,7 @@ async function relay({ signal, stack, log }: App, config: RelayConfig): Promise<
   // First: a relay that says it is ready can be scraped.
   if (settings.metrics) await serveMetrics(listeners)
   const { port, tls } = await openListeners(listeners)
+  if (settings.onePort) workers.tcpPort = port
   const host = await mesh.open(port, stack)
   if (host !== undefined) others = joinRooms({ host, registry, exposure, config, port, tls, log }, stack)
   if (exposure.current === undefined) {
@@ -163,7 +167,7 @@ async function serveMetrics({ config, metrics, registry, workers, others, stack 
 /** Opens the public port. At the end everybody is told first, then it is closed. */
 async function openListeners(listeners: Listeners): Promise<{ port: number; tls: boolean }> {
   const { config, keys, registry, metrics, mesh, others, stack, log } = listeners
-  const { auth, endpointPort, listenAddress, tlsCert, tlsKey, plain } = config.settings
+  const { auth, plain } = config.settings
   const admission = new Admission(keys, auth, registry.access)
   const onRefused = (code: string): void => {
     metrics.refused(code)
@@ -177,7 +181,7 @@ async function openListeners(listeners: Listeners): Promise<{ port: number; tls:
   }
   const gate = gateOf(listeners)
   const ice = new IceServers(config.settings, log)
-  const tls = tlsCert === undefined || tlsKey === undefined ? undefined : { cert: tlsCert, key: tlsKey }
+  const { tls, ...port } = portOf(listeners)
   const viewerRelays = (): string[] => others()?.redirector.viewerRelays() ?? []
   const runnerRelays = (): string[] => others()?.redirector.runnerRelays() ?? []
   const media = stack.use(
@@ -185,8 +189,7 @@ async function openListeners(listeners: Listeners): Promise<{ port: number; tls:
   )
   const http = stack.use(
     await openHttpServer({
-      port: endpointPort,
-      address: listenAddress,
+      ...port,
       tls,
       routes: {
         ...gate,
@@ -219,6 +222,22 @@ async function openListeners(listeners: Listeners): Promise<{ port: number; tls:
     for (const session of sessions) session.close(new NestriError('ERR_DRAINING'), CLOSE.goingAway)
   })
   return { port: http.port, tls: tls !== undefined }
+}
+
+function portOf({
+  config,
+  workers,
+}: Listeners): Pick<HttpServerOptions, 'port' | 'address' | 'tls' | 'publicTls' | 'findWorker'> {
+  const { endpointPort, listenAddress, tlsCert, tlsKey, publicCert, publicKey, onePort } = config.settings
+  const pair = (cert?: string, key?: string): TlsFiles | undefined =>
+    cert === undefined || key === undefined ? undefined : { cert, key }
+  return {
+    port: endpointPort,
+    address: listenAddress,
+    tls: pair(tlsCert, tlsKey),
+    publicTls: pair(publicCert, publicKey),
+    findWorker: onePort ? (usernameFragment) => workers.find(usernameFragment) : undefined,
+  }
 }
 
 /** A viewer's media is connected. */

@@ -3,14 +3,17 @@
 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { accessRecord, NestriError } from '@nestri/protocol'
-import type { AccessRecord } from '@nestri/protocol'
+import { accessRecord, NestriError, storedRoom } from '@nestri/protocol'
 import { messageOf, replaceFile } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import * as v from 'valibot'
 import { AccessList } from './access-list.ts'
 
-const accessFile = v.object({ version: v.literal(1), rooms: v.array(accessRecord) })
+const accessFile = v.object({
+  version: v.literal(1),
+  rooms: v.array(accessRecord),
+  shortLinks: v.optional(v.array(storedRoom)),
+})
 
 export class AccessFile implements AsyncDisposable {
   readonly list: AccessList
@@ -21,17 +24,17 @@ export class AccessFile implements AsyncDisposable {
   #isQueued = false
   #hasFailed = false
 
-  private constructor(file: string, stored: readonly AccessRecord[], log: Logger) {
+  private constructor(file: string, list: AccessList, log: Logger) {
     this.#file = file
     this.#log = log
-    this.list = new AccessList(stored)
+    this.list = list
     this.#unwatch = this.list.onChange(() => this.#queueWrite())
   }
 
   /** @throws {NestriError} ERR_ACCESS_FILE: a relay that ignored a damaged file would admit revoked links */
   static async open(folder: string, log: Logger): Promise<AccessFile> {
     const file = join(folder, 'access.json')
-    return new AccessFile(file, await readRecords(file), log)
+    return new AccessFile(file, await readList(file), log)
   }
 
   /** Resolves when all changes so far are on disk, or writing them has failed. */
@@ -54,7 +57,9 @@ export class AccessFile implements AsyncDisposable {
   async #write(): Promise<void> {
     this.#isQueued = false
     try {
-      await replaceFile(this.#file, JSON.stringify({ version: 1, rooms: this.list.all }))
+      const shortLinks = this.list.shortLinks.all
+      const stored = { version: 1, rooms: this.list.all, ...(shortLinks.length > 0 && { shortLinks }) }
+      await replaceFile(this.#file, JSON.stringify(stored))
       this.#hasFailed = false
     } catch (error) {
       const claims = { file: this.#file, reason: messageOf(error) }
@@ -64,12 +69,13 @@ export class AccessFile implements AsyncDisposable {
   }
 }
 
-async function readRecords(file: string): Promise<AccessRecord[]> {
+async function readList(file: string): Promise<AccessList> {
   try {
-    return v.parse(accessFile, JSON.parse(await readFile(file, 'utf8'))).rooms
+    const { rooms, shortLinks } = v.parse(accessFile, JSON.parse(await readFile(file, 'utf8')))
+    return new AccessList(rooms, shortLinks)
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined
-    if (code === 'ENOENT' || code === 'ENOTDIR') return []
+    if (code === 'ENOENT' || code === 'ENOTDIR') return new AccessList()
     throw new NestriError('ERR_ACCESS_FILE', { file, detail: messageOf(error).slice(0, 200) }, { cause: error })
   }
 }

@@ -3,20 +3,24 @@
 // room's record, so a revocation or removal closes it immediately.
 
 import { isDeepStrictEqual } from 'node:util'
-import type { AccessRecord, NestriError, RunnerClaims } from '@nestri/protocol'
+import { NestriError } from '@nestri/protocol'
+import type { AccessRecord, RunnerClaims, StoredRoom } from '@nestri/protocol'
 import { emptyRecord, mergeRecords, runnerRefusal, viewerRefusal, withRunner } from './access-record.ts'
 import type { Credentials } from './access-record.ts'
+import { ShortLinks } from './short-links.ts'
 
 /** Beyond this, the record that changed longest ago is dropped. Only holders of a valid token or key can add one. */
 const MAX_RECORDS = 50_000
 
 export class AccessList {
+  readonly shortLinks: ShortLinks
   readonly #records: Map<string, AccessRecord>
   readonly #handlers = new Set<(room: string) => void>()
   /** By room. */
   readonly #watchers = new Map<string, Set<() => void>>()
 
-  constructor(stored: readonly AccessRecord[] = []) {
+  constructor(stored: readonly AccessRecord[] = [], shortLinks: readonly StoredRoom[] = []) {
+    this.shortLinks = new ShortLinks(shortLinks, (room) => this.#changed(room))
     this.#records = new Map(stored.map((record) => [record.room, record]))
   }
 
@@ -38,8 +42,7 @@ export class AccessList {
     this.#records.set(room, record)
     const [oldest] = this.#records.keys()
     if (this.#records.size > MAX_RECORDS && oldest !== undefined) this.#records.delete(oldest)
-    for (const check of [...(this.#watchers.get(room) ?? [])]) check()
-    for (const handler of this.#handlers) handler(room)
+    this.#changed(room)
   }
 
   /** Merges some facts about a room into its record. */
@@ -58,7 +61,7 @@ export class AccessList {
       if (watchers.delete(check) && watchers.size === 0) this.#watchers.delete(room)
     }
     const check = (): void => {
-      const refusal = viewerRefusal(this.get(room), viewer)
+      const refusal = this.#refusal(room, viewer)
       if (refusal === undefined) return
       unwatch()
       onRefused(refusal)
@@ -69,7 +72,7 @@ export class AccessList {
 
   /** @throws {NestriError} ERR_TOKEN_GENERATION or ERR_TOKEN_REMOVED */
   assertAdmits(room: string, viewer: Credentials): void {
-    const refusal = viewerRefusal(this.get(room), viewer)
+    const refusal = this.#refusal(room, viewer)
     if (refusal !== undefined) throw refusal
   }
 
@@ -88,6 +91,16 @@ export class AccessList {
   onChange(handler: (room: string) => void): () => void {
     this.#handlers.add(handler)
     return () => this.#handlers.delete(handler)
+  }
+
+  #refusal(room: string, viewer: Credentials): NestriError | undefined {
+    if (this.shortLinks.refuses(room, viewer)) return new NestriError('ERR_TOKEN_REMOVED')
+    return viewerRefusal(this.get(room), viewer)
+  }
+
+  #changed(room: string): void {
+    for (const check of [...(this.#watchers.get(room) ?? [])]) check()
+    for (const handler of this.#handlers) handler(room)
   }
 }
 

@@ -3,7 +3,7 @@
 // limits, and sessions watch the access list for revocations.
 
 import { createHash } from 'node:crypto'
-import { NestriError } from '@nestri/protocol'
+import { isLinkSecret, NestriError } from '@nestri/protocol'
 import type {
   GuestClaims,
   InviteClaims,
@@ -19,7 +19,7 @@ import { AccessList } from './access-list.ts'
 import { isCurrentSession } from './access-record.ts'
 import type { Credentials } from './access-record.ts'
 import type { KeyFolder } from './key-folder.ts'
-import { readToken, verifyToken } from './tokens.ts'
+import { assertOfHome, readToken, verifyToken } from './tokens.ts'
 
 /** What a link grants. */
 interface LinkGrant extends Credentials {
@@ -39,7 +39,11 @@ export interface ViewerGrant extends LinkGrant {
 }
 
 /** What an API caller may see. */
-export type Caller = { kind: 'anybody' } | { kind: 'operator' } | { kind: 'room'; room: string }
+export type Caller =
+  | { kind: 'anybody' }
+  | { kind: 'operator' }
+  | { kind: 'home'; home: string }
+  | { kind: 'room'; room: string }
 
 type Hello = Extract<ViewerMessage, { type: 'hello' }>
 type Announce = Extract<RunnerMessage, { type: 'announce' }>
@@ -118,8 +122,13 @@ export class Admission {
    */
   async caller(token: string | undefined): Promise<Caller> {
     if (token === undefined) return { kind: 'anybody' }
-    const { claims } = await verifyToken(this.#keys, token, ['operator', 'runner', 'resume', ...LINK_USES])
-    if (claims.use === 'operator') return { kind: 'operator' }
+    if (isLinkSecret(token)) {
+      const link = this.#access.shortLinks.find(token)
+      this.#access.assertAdmits(link.room, link)
+      return { kind: 'room', room: link.room }
+    }
+    const { claims, home } = await verifyToken(this.#keys, token, ['operator', 'runner', 'resume', ...LINK_USES])
+    if (claims.use === 'operator') return home === undefined ? { kind: 'operator' } : { kind: 'home', home }
     const { room, generation } = claims
     if (claims.use === 'runner') this.#access.assertAdmitsRunner(claims)
     else
@@ -132,14 +141,30 @@ export class Admission {
 
   /**
    * Lets only an operator through, and returns when its token was issued, in Unix seconds.
+   * @param room the only room that the request is about; a home passes for its own
    * @throws {NestriError} ERR_TOKEN_*
    */
-  async operator(token: string | undefined): Promise<number> {
+  async operator(token: string | undefined, room = ''): Promise<number> {
     if (token === undefined) throw new NestriError('ERR_TOKEN_MISSING')
-    return (await verifyToken(this.#keys, token, ['operator'])).issuedAt
+    const { issuedAt, home } = await verifyToken(this.#keys, token, ['operator'])
+    if (home !== undefined) assertOfHome(home, room)
+    return issuedAt
+  }
+
+  /**
+   * The room that a viewer wants. A short link does not name it.
+   * @throws {NestriError} ERR_TOKEN_UNKNOWN or ERR_TOKEN_EXPIRED
+   */
+  roomOf({ room, token }: Pick<Hello, 'room' | 'token'>): string {
+    return isLinkSecret(token) ? this.#access.shortLinks.find(token).room : room
   }
 
   async #invited(room: string, token: string): Promise<LinkGrant> {
+    if (isLinkSecret(token)) {
+      const link = this.#access.shortLinks.find(token)
+      assertRoom(link.room, room)
+      return link
+    }
     const { claims } = await verifyToken(this.#keys, token, LINK_USES)
     assertRoom(claims.room, room)
     const { role, generation, exp } = claims

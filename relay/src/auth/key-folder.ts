@@ -17,7 +17,11 @@ export type KeyUse = 'invite' | 'mesh'
 export interface VerifyKey {
   kid: string
   use: KeyUse
+  /** Set if the key is only for the rooms of this home. */
+  home?: string
   publicKey: CryptoKey
+  /** The public key as its file has it. */
+  x?: string
   /** Present where the file holds the private part. */
   privateKey: CryptoKey | undefined
 }
@@ -26,7 +30,8 @@ const base64url = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{43}$/, 'is not 32 b
 const keyFile = v.object({
   kty: v.literal('OKP'),
   crv: v.literal('Ed25519'),
-  use: v.picklist(['invite', 'mesh']),
+  /** `home` is an invite key whose id is a home's name. Earlier releases skip it, and so do not take it for all rooms. */
+  use: v.picklist(['invite', 'mesh', 'home']),
   x: base64url,
   d: v.optional(base64url),
 })
@@ -37,6 +42,8 @@ const POLL_MS = 2_000
 const REREAD_MS = 1_000
 
 export class KeyFolder implements Disposable {
+  /** Called when a home's key was removed or replaced. */
+  onHomeRevoked: (home: string) => void = () => undefined
   readonly #folder: string
   readonly #log: Logger
   readonly #timer: NodeJS.Timeout
@@ -63,7 +70,9 @@ export class KeyFolder implements Disposable {
   /** The key of a token, read from the folder again when it is not known yet. */
   async find(kid: string): Promise<VerifyKey | undefined> {
     const known = this.#keys.get(kid)
-    if (known !== undefined || performance.now() - this.#readAtMs < REREAD_MS) return known
+    // A home's key keeps its id when it is replaced.
+    if ((known !== undefined && known.home === undefined) || performance.now() - this.#readAtMs < REREAD_MS)
+      return known
     await this.#read()
     return this.#keys.get(kid)
   }
@@ -111,8 +120,10 @@ export class KeyFolder implements Disposable {
     }
     // A mesh key that lives in memory only must outlive changes of the folder.
     for (const [kid, key] of this.#keys) if (kid.startsWith(MEMORY_PREFIX)) keys.set(kid, key)
+    const revoked = [...this.#keys.values()].filter(({ kid, x }) => keys.get(kid)?.x !== x)
     this.#fingerprint = fingerprint
     this.#keys = keys
+    for (const { home } of revoked) if (home !== undefined) this.onHomeRevoked(home)
     this.#log.info({ folder: this.#folder, kids: [...keys.keys()] }, 'keys read')
   }
 
@@ -145,5 +156,5 @@ async function readKey(file: string, kid: string): Promise<VerifyKey> {
   const { kty, crv, use, x, d } = v.parse(keyFile, JSON.parse(await readFile(file, 'utf8')))
   const publicKey = (await importJWK({ kty, crv, x }, 'EdDSA')) as CryptoKey
   const privateKey = d === undefined ? undefined : ((await importJWK({ kty, crv, x, d }, 'EdDSA')) as CryptoKey)
-  return { kid, use, publicKey, privateKey }
+  return { kid, x, publicKey, privateKey, ...(use === 'home' ? { use: 'invite', home: kid } : { use }) }
 }

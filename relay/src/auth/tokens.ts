@@ -34,6 +34,8 @@ const KEY_USE: Readonly<Record<TokenUse, KeyUse>> = {
 export interface Verified<U extends TokenUse> {
   claims: Extract<TokenClaims, { use: U }>
   issuedAt: number
+  /** Set if a home's key has signed it. */
+  home?: string
 }
 
 /**
@@ -66,7 +68,18 @@ export async function readToken<U extends TokenUse>(
   const claims = parsed.output
   if (KEY_USE[claims.use] !== key.use) throw new NestriError('ERR_TOKEN_KEY')
   if (!isOneOf(claims, uses)) throw new NestriError('ERR_TOKEN_USE', { use: claims.use })
-  return { claims, issuedAt: payload.iat ?? 0, isExpired }
+  const { home } = key
+  if (home !== undefined && 'room' in parsed.output) assertOfHome(home, parsed.output.room)
+  return { claims, issuedAt: payload.iat ?? 0, isExpired, ...(home !== undefined && { home }) }
+}
+
+export function isOfHome(home: string, room: string): boolean {
+  return room.startsWith(`${home}.`)
+}
+
+/** @throws {NestriError} ERR_TOKEN_HOME */
+export function assertOfHome(home: string, room: string): void {
+  if (!isOfHome(home, room)) throw new NestriError('ERR_TOKEN_HOME', { home })
 }
 
 /** Signs a resume token with the newest mesh key. */

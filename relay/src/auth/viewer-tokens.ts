@@ -4,9 +4,11 @@
 
 import { randomBytes } from 'node:crypto'
 import { MAX_LINK_DEPTH } from '@nestri/protocol'
-import type { RelayToViewer } from '@nestri/protocol'
+import type { RelayToViewer, Role, StoredLink } from '@nestri/protocol'
 import type { ViewerGrant } from './admission.ts'
 import type { KeyFolder } from './key-folder.ts'
+import { hashOf, newSecret } from './short-links.ts'
+import type { ShortLinks } from './short-links.ts'
 import { signGuest, signResume } from './tokens.ts'
 
 export type ViewerTokens = Omit<Extract<RelayToViewer, { type: 'resume-token' }>, 'type'>
@@ -20,14 +22,46 @@ export function hasExpired({ linkExp }: ViewerGrant): boolean {
   return linkExp !== undefined && Date.now() >= linkExp * 1_000
 }
 
-/** Signs the tokens of a viewer who holds `seat`. The links differ with each call. */
+/** Short links that a player has been sent, for friends. They open nothing until `giveAway` has stored them. */
+export interface SpareLinks {
+  guest: string
+  playAlong: string
+}
+
+export function spareLinks(): SpareLinks {
+  return { guest: newSecret(), playAlong: newSecret() }
+}
+
+export function giveAway(links: ShortLinks, grant: ViewerGrant, { guest, playAlong }: SpareLinks): void {
+  if (!mayInvite(grant)) return
+  const { room, generation, link } = grant
+  const minted = (secret: string, role: Role, seconds: number): StoredLink => ({
+    hash: hashOf(secret),
+    role,
+    generation,
+    parents: [...link],
+    exp: expiryIn(grant, seconds),
+  })
+  links.add(room, [minted(guest, 'spectator', GUEST_SECONDS), minted(playAlong, 'player', PLAY_ALONG_SECONDS)])
+}
+
+function mayInvite(grant: ViewerGrant): boolean {
+  return grant.role === 'player' && !hasExpired(grant) && grant.link.length < MAX_LINK_DEPTH
+}
+
+function expiryIn({ linkExp }: ViewerGrant, seconds: number): number {
+  return Math.min(Math.floor(Date.now() / 1_000) + seconds, linkExp ?? Infinity)
+}
+
+/** Signs the tokens of a viewer who holds `seat`. Its links for friends are `spare`, or else differ with each call. */
 export async function signViewerTokens(
   keys: KeyFolder,
   grant: ViewerGrant,
   seat: number | undefined,
+  spare?: SpareLinks,
 ): Promise<ViewerTokens> {
   const { room, role, generation, viewer, link, linkExp } = grant
-  const expIn = (seconds: number): number => Math.min(Math.floor(Date.now() / 1_000) + seconds, linkExp ?? Infinity)
+  const expIn = (seconds: number): number => expiryIn(grant, seconds)
   const resume = await signResume(keys, {
     use: 'resume',
     room,
@@ -38,7 +72,8 @@ export async function signViewerTokens(
     ...(linkExp !== undefined && { link: { ids: [...link], exp: linkExp } }),
     exp: expIn(RESUME_SECONDS),
   })
-  if (role !== 'player' || hasExpired(grant) || link.length >= MAX_LINK_DEPTH) return { resume }
+  if (!mayInvite(grant)) return { resume }
+  if (spare !== undefined) return { resume, ...spare }
   const minted = { room, generation, parents: [...link], jti: randomBytes(6).toString('base64url') }
   const [guest, playAlong] = await Promise.all([
     signGuest(keys, { ...minted, use: 'guest', role: 'spectator', exp: expIn(GUEST_SECONDS) }),

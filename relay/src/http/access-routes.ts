@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operator's access routes: updating the generation and epoch of rooms, and listing and removing viewers.
+// The operator's access routes: updating the generation and epoch of rooms, their short links, and listing and
+// removing viewers.
 
 import type { IncomingMessage } from 'node:http'
-import { accessUpdate, NestriError, parseMessage } from '@nestri/protocol'
+import { accessUpdate, linkList, NestriError, parseMessage } from '@nestri/protocol'
 import type { AccessList } from '../auth/access-list.ts'
 import { withOperator } from '../auth/access-record.ts'
+import { idOf } from '../auth/short-links.ts'
 import { removeViewer } from '../rooms/removal.ts'
 import type { ModeratedRoom } from '../rooms/removal.ts'
 import { readBody } from './body.ts'
 
 export const ACCESS_PATH = '/api/access'
+export const LINKS_PATH: RegExp = /^\/api\/rooms\/([^/]+)\/links$/
 /** Holds the largest update that the schema allows. */
 export const MAX_ACCESS_BYTES: number = 1024 * 1024
 
@@ -21,6 +24,22 @@ export const MAX_ACCESS_BYTES: number = 1024 * 1024
 export async function updateAccess(request: IncomingMessage, list: AccessList, issuedAt: number): Promise<void> {
   const { rooms } = parseMessage(accessUpdate, await readBody(request, MAX_ACCESS_BYTES), MAX_ACCESS_BYTES)
   for (const access of rooms) list.update(access.room, (record) => withOperator(record, access, issuedAt))
+}
+
+/**
+ * `PUT /api/rooms/<room>/links`.
+ * @throws {NestriError} ERR_MESSAGE_SIZE, ERR_MESSAGE_FORMAT or ERR_RELAY_FULL
+ */
+export async function updateLinks(
+  request: IncomingMessage,
+  list: AccessList,
+  { room, issuedAt }: { room: string; issuedAt: number },
+): Promise<{ removed: number[] }> {
+  const { uid, generation, links } = parseMessage(linkList, await readBody(request, MAX_ACCESS_BYTES))
+  list.shortLinks.list(room, { generation, links })
+  list.update(room, (record) => withOperator(record, { room, uid, generation, epoch: 1, removedLinks: [] }, issuedAt))
+  const removed = new Set(list.get(room).removedLinks.map(({ id }) => id))
+  return { removed: links.flatMap((link, position) => (removed.has(idOf(link)) ? [position] : [])) }
 }
 
 /**

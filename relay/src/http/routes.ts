@@ -8,7 +8,7 @@ import type { Logger } from '@nestri/runtime'
 import type { Admission } from '../auth/admission.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import { listViewers } from '../rooms/removal.ts'
-import { ACCESS_PATH, MAX_ACCESS_BYTES, removeById, updateAccess } from './access-routes.ts'
+import { ACCESS_PATH, LINKS_PATH, MAX_ACCESS_BYTES, removeById, updateAccess, updateLinks } from './access-routes.ts'
 import { LostSockets } from './lost-sockets.ts'
 import type { MediaEndpoint } from './media-endpoint.ts'
 import { isAllowedOrigin } from './origin.ts'
@@ -45,7 +45,7 @@ export interface RouteDeps {
 }
 
 const READ = ['GET', 'HEAD']
-/** Nobody has a body to send us, except to WHIP, WHEP and ACCESS_PATH. */
+/** Nobody has a body to send us, except to WHIP, WHEP and the access routes. */
 const MAX_BODY_BYTES = 1024
 
 /** Handles one request; never throws and never rejects. */
@@ -98,10 +98,11 @@ async function handle(
 
 /** Refuses a body that is too large, and discards one that no route reads. */
 function limitBody(request: IncomingMessage, path: string): void {
-  const limit = path === ACCESS_PATH ? MAX_ACCESS_BYTES : MAX_BODY_BYTES
+  const isRead = path === ACCESS_PATH || LINKS_PATH.test(path)
+  const limit = isRead ? MAX_ACCESS_BYTES : MAX_BODY_BYTES
   const size = request.headers['content-length'] ?? '0'
   if (Number(size) > limit) throw new NestriError('ERR_MESSAGE_SIZE', { size, limit })
-  if (path !== ACCESS_PATH) request.resume()
+  if (!isRead) request.resume()
 }
 
 /** Answers what is under /api/. False = there is no such thing and nothing was sent. */
@@ -124,7 +125,7 @@ async function handleApi(request: IncomingMessage, response: ServerResponse, dep
     sendJson(response, 200, {})
     return true
   }
-  if (await handleViewers(request, response, deps)) return true
+  if ((await handleViewers(request, response, deps)) || (await handleLinks(request, response, deps))) return true
   const [, name = '', what] = /^\/api\/rooms\/([^/]+)\/(close|outlook)$/.exec(path) ?? []
   if (what === undefined) return false
   allow(request, `/api/rooms/<room>/${what}`, ['POST'])
@@ -149,6 +150,19 @@ async function handleViewers(request: IncomingMessage, response: ServerResponse,
   return true
 }
 
+/** False = the path is another one. */
+async function handleLinks(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
+  const [, name] = LINKS_PATH.exec(locationOf(request).path) ?? []
+  if (name === undefined) return false
+  allow(request, '/api/rooms/<room>/links', ['PUT'])
+  const room = roomNameOf(name)
+  const issuedAt = await assertOperator(request, deps, room)
+  const answer = await updateLinks(request, deps.registry.access, { room, issuedAt })
+  await deps.flushAccess()
+  sendJson(response, 200, answer)
+  return true
+}
+
 function assertReady({ isClosing, registry, unready }: RouteDeps): void {
   if (isClosing() || registry.draining) throw new NestriError('ERR_DRAINING')
   const problem = unready()
@@ -163,13 +177,17 @@ async function drain(request: IncomingMessage, response: ServerResponse, deps: R
   sendJson(response, 200, { draining: deps.registry.draining, ...deps.registry.counts() })
 }
 
-/** Returns when the operator's token was issued, in Unix seconds. */
-async function assertOperator(request: IncomingMessage, { admission, allowedOrigins }: RouteDeps): Promise<number> {
+/** Returns when the operator's token was issued, in Unix seconds. The home that owns `room` passes too. */
+async function assertOperator(
+  request: IncomingMessage,
+  { admission, allowedOrigins }: RouteDeps,
+  room?: string,
+): Promise<number> {
   const { origin, host } = request.headers
   if (!isAllowedOrigin(origin, host, allowedOrigins())) {
     throw new NestriError('ERR_ORIGIN', { origin: String(origin).slice(0, 100) })
   }
-  return await admission.operator(bearerToken(request))
+  return await admission.operator(bearerToken(request), room)
 }
 
 function allow(request: IncomingMessage, path: string, methods: readonly string[]): void {

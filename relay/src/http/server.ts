@@ -4,7 +4,7 @@
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { IncomingMessage, Server } from 'node:http'
+import type { IncomingMessage, RequestListener, Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -13,6 +13,9 @@ import type { Logger } from '@nestri/runtime'
 import { WebSocketServer } from 'ws'
 import type { WebSocket } from 'ws'
 import { byteStreamOf } from './byte-stream.ts'
+import { forwardIceTcp } from './ice-tcp.ts'
+import type { FindWorker } from './ice-tcp.ts'
+import { PublicTls } from './public-tls.ts'
 import { refuseUpgrade } from './replies.ts'
 import { createRequestHandler } from './routes.ts'
 import type { RouteDeps } from './routes.ts'
@@ -27,6 +30,9 @@ export interface HttpServerOptions {
   /** Address to listen on; empty = all. */
   address: string
   tls: TlsFiles | undefined
+  publicTls?: TlsFiles | undefined
+  /** Set if media over TCP comes to this port too. */
+  findWorker?: FindWorker | undefined
   routes: RouteDeps
   log: Logger
   /** @param address IP address that he comes from; that of a proxy where there is one that is not trusted */
@@ -53,6 +59,12 @@ const MAX_CONNECTIONS = 16_384
 const STALL_MS = 15_000
 /** Longer than proxies keep an idle connection: they would send a request into one that we are closing. */
 const KEEP_ALIVE_MS = 75_000
+const LIMITS = {
+  headersTimeout: 10_000,
+  requestTimeout: 15_000,
+  keepAliveTimeout: KEEP_ALIVE_MS,
+  maxHeaderSize: 16 * 1024,
+}
 /** Larger messages end the socket before they are read whole (close code 1009); smaller ones that are too large get a code. */
 const MAX_PAYLOAD_BYTES = 4 * MAX_MESSAGE_BYTES
 
@@ -61,32 +73,22 @@ const MAX_PAYLOAD_BYTES = 4 * MAX_MESSAGE_BYTES
  * @throws {NestriError} ERR_PORT_IN_USE
  */
 export async function openHttpServer(options: HttpServerOptions): Promise<HttpServer> {
-  const { port, address, tls, log, onMesh } = options
-  const limits = {
-    headersTimeout: 10_000,
-    requestTimeout: 15_000,
-    keepAliveTimeout: KEEP_ALIVE_MS,
-    maxHeaderSize: 16 * 1024,
-  }
+  const { port, address, onMesh, findWorker } = options
   const upgrades = new Upgrades(options.routes)
   const handler = createRequestHandler(options.routes, upgrades)
   await using stack = new AsyncDisposableStack()
-  const plain = createServer(limits, handler)
-  const servers: Server[] = [plain]
-  let secure: ReturnType<typeof createTlsServer> | undefined
-  if (tls !== undefined) {
-    const pair = await readTls(tls)
-    secure = createTlsServer({ ...limits, ...pair, handshakeTimeout: 10_000, minVersion: 'TLSv1.2' }, handler)
-    stack.use(reloadTls(secure, tls, log))
-    secure.on('tlsClientError', () => {
-      // A client that does not like our certificate, or junk: nothing of ours failed.
-    })
-    servers.push(secure)
-  }
-  const isAlone = secure === undefined && onMesh === undefined
+  const plain = createServer(LIMITS, handler)
+  const secure = await openSecureServers(options, handler, stack)
+  const servers = [plain, ...secure.servers] as const
+  const isAlone = servers.length === 1 && onMesh === undefined && findWorker === undefined
   const { server, dropUndecided } = isAlone
     ? { server: plain, dropUndecided: () => undefined }
-    : createSharedPort({ secure, plain, onMesh: onMesh && ((socket) => onMesh(socket, originOf(socket, false))) })
+    : createSharedPort({
+        servers,
+        secureFor: secure.choose,
+        onMesh: onMesh && ((socket) => onMesh(socket, originOf(socket, false))),
+        onMedia: findWorker && ((socket) => forwardIceTcp(socket, findWorker)),
+      })
   server.maxConnections = MAX_CONNECTIONS
   const sockets = acceptSockets(servers, upgrades, options)
   stack.defer(async () => {
@@ -102,6 +104,26 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
     port: (server.address() as AddressInfo).port,
     [Symbol.asyncDispose]: async () => await opened.disposeAsync(),
   }
+}
+
+async function openSecureServers(
+  { tls, publicTls, log }: HttpServerOptions,
+  handler: RequestListener,
+  stack: AsyncDisposableStack,
+): Promise<{ servers: Server[]; choose: (socket: Socket) => Server | undefined }> {
+  if (tls === undefined) return { servers: [], choose: () => undefined }
+  const options = { ...LIMITS, ...(await readTls(tls)), handshakeTimeout: 10_000, minVersion: 'TLSv1.2' } as const
+  const second = publicTls && stack.use(new PublicTls(publicTls, options, handler, log))
+  await second?.reload()
+  const first = createTlsServer(
+    { ...options, SNICallback: (name, done) => done(null, second?.contextFor(name)) },
+    handler,
+  )
+  stack.use(reloadTls(first, tls, log))
+  const servers = second === undefined ? [first] : [first, second.server]
+  // A client that does not like our certificate, or junk: nothing of ours failed.
+  for (const server of servers) server.on('tlsClientError', () => undefined)
+  return { servers, choose: (socket) => (second?.takes(socket) === true ? second.server : first) }
 }
 
 function originOf({ remoteAddress = '', remotePort = 0 }: Socket, webSocket: boolean): MeshOrigin {

@@ -3,10 +3,20 @@
 // is carried here or by another relay (room-locations.ts). Watchers are notified of changes.
 
 import { NestriError } from '@nestri/protocol'
-import type { ReachInfo, RoomInfo, RoomList, RoomWaitStatus, RunnerClaims, RunnerMessage } from '@nestri/protocol'
+import type {
+  JoinResult,
+  ReachInfo,
+  RoomInfo,
+  RoomList,
+  RoomWaitStatus,
+  RunnerClaims,
+  RunnerMessage,
+} from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
+import { ulid } from 'ulid'
 import type { AccessList } from '../auth/access-list.ts'
 import type { Caller, ViewerGrant } from '../auth/admission.ts'
+import { isOfHome } from '../auth/tokens.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import { EdgeRoom } from './edge-room.ts'
@@ -19,6 +29,9 @@ import type { Room } from './room.ts'
 import { checkRunner } from './runner-access.ts'
 
 type Announce = Extract<RunnerMessage, { type: 'announce' }>
+
+/** Watchers hear of them within 100 ms, so few are enough. */
+const MAX_JOINS = 32
 
 export interface RoomRegistryOptions {
   workers: MediaWorkers
@@ -41,6 +54,7 @@ export class RoomRegistry implements Disposable {
   readonly #locations: RoomLocations
   readonly #watchers = new Set<() => void>()
   readonly #refusals = new Refusals()
+  #joins: readonly JoinResult[] = []
   #draining = false
   #ending = false
 
@@ -126,6 +140,20 @@ export class RoomRegistry implements Disposable {
     this.#changed()
   }
 
+  /** Tells the room's host whether a viewer got video. */
+  reportJoin(join: Omit<JoinResult, 'id'>): void {
+    this.#joins = [...this.#joins, { id: ulid(), ...join }].slice(-MAX_JOINS)
+    this.#changed()
+  }
+
+  /** Ends the rooms and links of a home whose key was revoked. */
+  revokeHome(home: string): void {
+    const { shortLinks } = this.access
+    for (const { name } of this.rooms)
+      if (isOfHome(home, name)) this.close(name, "the relay has revoked the host's key")
+    for (const { room } of shortLinks.all) if (isOfHome(home, room)) shortLinks.list(room, { generation: 0, links: [] })
+  }
+
   /**
    * Takes a viewer into its room, which may be carried elsewhere or still be waiting for its runner.
    * @throws {NestriError} ERR_RELAY_FULL, ERR_DRAINING and what Room.join throws
@@ -182,7 +210,8 @@ export class RoomRegistry implements Disposable {
 
   /** What `caller` may know: an operator the rooms of this relay and who was refused, others rooms of the whole mesh. */
   list(caller: Caller): RoomList {
-    const list = { rooms: this.#status(caller), draining: this.#draining }
+    const joins = this.#joins.filter(({ room }) => isHost(caller, room))
+    const list = { rooms: this.#status(caller), draining: this.#draining, ...(joins.length > 0 && { joins }) }
     if (caller.kind !== 'operator') return { ...list, refusals: [] }
     const mesh = this.#locations.meshStatus()
     const reach = this.#options.reach()
@@ -256,7 +285,7 @@ export class RoomRegistry implements Disposable {
   }
 
   #visible(status: RoomInfo, caller: Caller): boolean {
-    if (caller.kind === 'operator') return true
+    if (isHost(caller, status.room)) return true
     if (status.public || this.#options.open) return true
     return caller.kind === 'room' && caller.room === status.room
   }
@@ -264,4 +293,8 @@ export class RoomRegistry implements Disposable {
   #changed(): void {
     for (const handler of this.#watchers) handler()
   }
+}
+
+function isHost(caller: Caller, room: string): boolean {
+  return caller.kind === 'operator' || (caller.kind === 'home' && isOfHome(caller.home, room))
 }

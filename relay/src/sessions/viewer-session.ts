@@ -18,8 +18,7 @@ import type { Logger } from '@nestri/runtime'
 import type { WebSocket } from 'ws'
 import type { Admission, ViewerGrant } from '../auth/admission.ts'
 import type { KeyFolder } from '../auth/key-folder.ts'
-import { hasExpired, signViewerTokens } from '../auth/viewer-tokens.ts'
-import type { ViewerTokens } from '../auth/viewer-tokens.ts'
+import { hasExpired } from '../auth/viewer-tokens.ts'
 import { CLOSE, MessageSocket } from './message-socket.ts'
 import type { IceServers } from '../exposure/ice-servers.ts'
 import { filterCandidates } from '../exposure/candidate-filter.ts'
@@ -30,6 +29,7 @@ import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
 import { readViewerAnswer, writeViewerOffer } from '../sdp/viewer-offer.ts'
 import type { ViewerSection } from '../sdp/viewer-offer.ts'
+import { ViewerPass } from './viewer-pass.ts'
 import { nextSections } from './viewer-sections.ts'
 
 /** When a resume token is replaced while the viewer is connected. */
@@ -60,6 +60,7 @@ interface Joined {
   /** Replaced when the room comes to this relay or goes to another one. */
   room: ViewerRoom
   viewer: RoomViewer
+  pass: ViewerPass
 }
 
 export class ViewerSession {
@@ -126,6 +127,7 @@ export class ViewerSession {
         this.#dropMedia()
         return await this.#negotiate()
       case 'new-links':
+        this.#joined?.pass.onLinkGiven()
         return await this.#renewResume()
       default:
         this.#ask(message)
@@ -136,7 +138,7 @@ export class ViewerSession {
     if (hello.version !== SIGNALING_VERSION) {
       throw new NestriError('ERR_PROTOCOL_VERSION', { version: hello.version, supported: SIGNALING_VERSION })
     }
-    const grant = await this.#deps.admission.viewer(hello)
+    const grant = await this.#deps.admission.viewer({ ...hello, room: this.#deps.admission.roomOf(hello) })
     this.#socket.admit()
     if (this.#socket.closed) return
     const viewer = this.#asRoomViewer(grant, hello)
@@ -149,8 +151,8 @@ export class ViewerSession {
     }
     this.#unwatchAccess = this.#deps.registry.access.watch(grant.room, grant, (error) => this.#onRevoked(error))
     const room = this.#deps.registry.join(roomViewer, grant)
-    this.#joined = { grant, room, viewer: roomViewer }
-    const tokens = await this.#tokens(this.#joined)
+    this.#joined = { grant, room, viewer: roomViewer, pass: new ViewerPass(this.#deps, grant, hello.name) }
+    const tokens = await this.#joined.pass.tokens(room.seatOf(viewer.id))
     const iceServers = await this.#deps.ice.for(viewer.id)
     if (this.#socket.closed) return
     const { room: name, role } = grant
@@ -235,11 +237,8 @@ export class ViewerSession {
 
   async #renewResume(): Promise<void> {
     if (this.#joined === undefined) return
-    this.#socket.send({ type: 'resume-token', ...(await this.#tokens(this.#joined)) })
-  }
-
-  async #tokens({ grant, room }: Joined): Promise<ViewerTokens> {
-    return await signViewerTokens(this.#deps.keys, grant, room.seatOf(grant.viewer))
+    const { pass, room, viewer } = this.#joined
+    this.#socket.send({ type: 'resume-token', ...(await pass.tokens(room.seatOf(viewer.id))) })
   }
 
   /** Offers what the room sends at the moment; on a new transport where there is none. */
@@ -269,13 +268,14 @@ export class ViewerSession {
     this.#old = old
   }
 
-  async #openMedia({ room, viewer }: Joined): Promise<void> {
+  async #openMedia({ room, viewer, pass }: Joined): Promise<void> {
     const media = await room.media.openViewer(viewer.role, room.range.maxKbps)
     if (this.#socket.closed) {
       media.close()
       return
     }
     this.#media = media
+    pass.onOffer()
     this.#sections = []
     this.#sessionId = String(Date.now())
     this.#version = 0
@@ -284,6 +284,7 @@ export class ViewerSession {
     media.onEnd((reason) => this.#queue.add(() => this.#onMediaLost(media, reason)))
     media.onConnected((mediaAddress) => {
       clearTimeout(this.#timers.answer)
+      pass.onMedia('video')
       this.#deps.onJoined(performance.now() - this.#openedAtMs, this.#deps.address, mediaAddress)
     })
   }
@@ -338,6 +339,8 @@ export class ViewerSession {
 
   /** Closes the newest connection. An older one goes on for its time: it may be all that the viewer sees. */
   #dropMedia(): void {
+    if (this.#media !== undefined)
+      this.#joined?.pass.onMedia(this.#awaiting === undefined ? 'unreachable' : 'unanswered')
     clearTimeout(this.#timers.answer)
     this.#media?.close()
     this.#media = undefined

@@ -7,7 +7,7 @@ import { NestriError } from '@nestri/protocol'
 import { backoffMs, freePorts, pause, SOCKET_BUFFER_BYTES, socketBufferWarning, withDeadline } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { createWorker } from 'mediasoup'
-import type { TransportListenInfo, WebRtcServer, Worker } from 'mediasoup/types'
+import type { TransportListenInfo, WebRtcServer, WebRtcTransport, Worker } from 'mediasoup/types'
 import { closeLatecomers } from './latecomers.ts'
 import type { Candidate } from './media-types.ts'
 
@@ -56,27 +56,33 @@ export interface WorkerSlot {
 /** Who is told candidates: viewers come from outside, runners nearly always from next door. */
 export type Peer = 'viewer' | 'runner'
 
-/** Places where a port can be reached: UDP before TCP, from outside first for viewers, as we see ourselves first for runners. Pure. */
-export function candidatesOf({
-  port,
-  own,
-  exposure,
-  peer,
-}: {
+interface Place {
   port: number
   own: readonly string[]
   exposure: ExternalAddresses
   peer: Peer
-}): Candidate[] {
+}
+
+/** Places where a port can be reached: UDP before TCP, from outside first for viewers, as we see ourselves first for runners. Pure. */
+export function candidatesOf({ tcpPort, ...place }: Place & { tcpPort?: number | undefined }): Candidate[] {
+  return [
+    ...endpointsOf(place).map((endpoint) => ({ ...endpoint, protocol: 'udp' as const })),
+    ...endpointsOf({ ...place, port: tcpPort ?? place.port }).map((endpoint) => ({
+      ...endpoint,
+      protocol: 'tcp' as const,
+    })),
+  ]
+}
+
+function endpointsOf({ port, own, exposure, peer }: Place): Omit<Candidate, 'protocol'>[] {
   const outsidePort = exposure.ports.get(port) ?? port
   const outside = exposure.addresses.map((address) => ({ address, port: outsidePort }))
   const inside = own.map((address) => ({ address, port }))
   const endpoints = peer === 'viewer' ? [...outside, ...inside] : [...inside, ...outside]
-  const different = endpoints.filter(
+  return endpoints.filter(
     (endpoint, index) =>
       index === endpoints.findIndex((other) => other.address === endpoint.address && other.port === endpoint.port),
   )
-  return (['udp', 'tcp'] as const).flatMap((protocol) => different.map((endpoint) => ({ ...endpoint, protocol })))
 }
 
 export class MediaWorkers implements AsyncDisposable {
@@ -87,6 +93,9 @@ export class MediaWorkers implements AsyncDisposable {
   readonly #waiting = new Map<WorkerSlot, PromiseWithResolvers<void>>()
   /** Workers that died since the start. */
   deaths = 0
+  /** The page's port, if it takes media over TCP for all workers. */
+  tcpPort: number | undefined
+  readonly #transports = new Map<WebRtcTransport, WorkerSlot>()
 
   private constructor(options: MediaWorkersOptions, slots: readonly WorkerSlot[]) {
     this.#options = options
@@ -160,7 +169,28 @@ export class MediaWorkers implements AsyncDisposable {
 
   /** Where transports of `slot` can be reached, best first for `peer`. */
   candidates({ port }: WorkerSlot, peer: Peer): Candidate[] {
-    return candidatesOf({ port, own: this.#options.ownAddresses(), exposure: this.#options.exposure(), peer })
+    const { ownAddresses, exposure } = this.#options
+    return candidatesOf({ port, tcpPort: this.tcpPort, own: ownAddresses(), exposure: exposure(), peer })
+  }
+
+  /** Counts a transport for its slot until it closes. */
+  add(transport: WebRtcTransport, slot: WorkerSlot): void {
+    slot.connections++
+    this.#transports.set(transport, slot)
+    transport.observer.once('close', () => {
+      slot.connections--
+      this.#transports.delete(transport)
+    })
+  }
+
+  /** Where this machine reaches the worker of the transport with that ICE user name. */
+  find(usernameFragment: string): { host: string; port: number } | undefined {
+    const [listening = ''] = this.#options.listenAddresses
+    const host = { '0.0.0.0': '127.0.0.1', '::': '::1' }[listening] ?? listening
+    for (const [{ iceParameters }, { port }] of this.#transports) {
+      if (iceParameters.usernameFragment === usernameFragment) return { host, port }
+    }
+    return undefined
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -39,8 +39,7 @@ export async function openTransport(
     iceConsentTimeout: ICE_CONSENT_TIMEOUT_SECONDS,
     ...options,
   } as WebRtcTransportOptions)
-  slot.connections++
-  transport.observer.once('close', () => slot.connections--)
+  workers.add(transport, slot)
   return { transport, description: describe(transport, workers.candidates(slot, peer)) }
 }
 

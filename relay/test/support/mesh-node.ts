@@ -56,8 +56,9 @@ export async function startNode(options: MeshNodeOptions = {}): Promise<MeshNode
   const http = createServer((_request, response) => response.end('ok'))
   let isOpen = false
   const { server, dropUndecided } = createSharedPort({
-    secure: undefined,
-    plain: http,
+    servers: [http],
+    secureFor: () => undefined,
+    onMedia: undefined,
     onMesh: (socket) => {
       // The port opens before the host does. As in the relay, a peer that comes too early is dropped and dials again.
       if (!isOpen) socket.destroy()
