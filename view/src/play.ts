@@ -4,6 +4,7 @@
 import { access, constants } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { CommandError } from '@nestri/native'
+import { UNNAMED_ROOM } from '@nestri/protocol'
 import { type App, isExpectedError, pause, socketBufferWarning, untilAborted } from '@nestri/runtime'
 import type { ViewConfig } from './config.ts'
 import { Overlay } from './overlay.ts'
@@ -38,7 +39,7 @@ export async function play(
     const warning = await socketBufferWarning()
     if (warning !== undefined) log.warn(warning)
     const link = config.link ?? (await copiedLink(window, overlay))
-    overlay.show({ notice: [`Joining ${link.room}`] })
+    overlay.show({ notice: [`Joining ${link.room === UNNAMED_ROOM ? 'the room' : link.room}`] })
     const tls = await trustRelay(link.relay, config, async (question) => {
       overlay.show({ notice: question.split('\n') })
       await pressed(window, 'trust')
@@ -48,7 +49,7 @@ export async function play(
       new ViewerSession({ link, person: config.person, sockets: socketsTo(link.relay, tls), window, overlay }),
     )
     await session.stay()
-    print(`${link.room} has ended.`)
+    print(`${link.room === UNNAMED_ROOM ? 'The room' : link.room} has ended.`)
   }
   try {
     await Promise.race([runSession(), left, failed])

@@ -148,6 +148,7 @@ export class RoomMenu {
     const what = role === 'player' ? 'play along' : 'watch'
     const isCopied = await copyText(href)
     this.#options.onNote(isCopied ? `Copied. Whoever opens the link can ${what}.` : 'The browser refused to copy.')
+    await this.#menu.showCode(href, `QR code of the link to ${what}`).catch(console.warn)
   }
 
   /** Saves what is shown now, in the size in which it came. */

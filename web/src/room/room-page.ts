@@ -33,7 +33,8 @@ const SOUND_OFF = 'The browser keeps the sound off. Use the sound button.'
 
 /** One room in `root`. */
 export class RoomPage {
-  readonly #room: string
+  /** A short link does not name it, but `welcome` does. */
+  #room: string
   readonly #stage: HTMLElement = el('div', {
     class: 'stage',
     attributes: { tabindex: '0', 'aria-label': 'Game video' },
@@ -114,6 +115,7 @@ export class RoomPage {
     this.#menu.onMessage(message)
     switch (message.type) {
       case 'welcome':
+        this.#room = message.room
         this.#iceServers = iceServersOf(message)
         this.#seats.welcome(message.viewer, message.role)
         this.#media.rejoined()
@@ -325,7 +327,6 @@ export class RoomPage {
 
   #makeMenu(): RoomMenu {
     return new RoomMenu({
-      // The menu is made before the constructor has set the name.
       room: () => this.#room,
       control: () => this.#control,
       role: () => this.#seats.role,

@@ -52,6 +52,7 @@ export class Menu {
   readonly #name: HTMLInputElement
   readonly #player: HTMLButtonElement
   readonly #spectator: HTMLButtonElement
+  readonly #code: HTMLElement = el('div', { attributes: { hidden: '' } })
   readonly #viewers: ViewerList
   readonly #quality: HTMLSelectElement
   readonly #clipboard: Switch
@@ -90,6 +91,7 @@ export class Menu {
       el('label', { class: 'menu-row' }, 'Picture', this.#quality),
       this.#spectator,
       this.#player,
+      this.#code,
       this.#viewers.element,
       button('Save a screenshot', () => handlers.onScreenshot()),
       this.#clipboard.element,
@@ -109,8 +111,16 @@ export class Menu {
 
   set isOpen(isOpen: boolean) {
     this.element.hidden = !isOpen
+    this.#code.hidden = true
     // Not the first field: on a phone that would bring the keyboard up.
     if (isOpen) this.element.focus()
+  }
+
+  /** Until the menu closes. */
+  async showCode(link: string, label: string): Promise<void> {
+    const { qrCode } = await import('../../shared/qr-code.ts')
+    this.#code.replaceChildren(qrCode(link, label))
+    this.#code.hidden = false
   }
 
   show(state: MenuState): void {
