@@ -3,9 +3,13 @@
 
 import { spawnSync } from 'node:child_process'
 import { setupOrExit } from './setup.mjs'
+import { reportNeeds } from './setup/needs.mjs'
 import { node24, ownProgram } from './setup/paths.mjs'
+import { hasApt } from './setup/system.mjs'
 
 const args = process.argv.slice(2)
+// With apt, the set-up installs what is missing.
+if (!args.includes('--help') && !hasApt() && !reportNeeds()) process.exit(1)
 await setupOrExit('start', {
   only: args.includes('--help') ? ['npm', 'node'] : ['npm', 'node', 'packages', 'addon', 'programs'],
 })

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every Debian package that the project needs, with the reason. The names are the same in Debian 12 and 13; all are
+// Every Debian package that the project needs, with the reason. The names are the same in Debian 12 and 13 and in Ubuntu; all are
 // installed without recommended packages.
 
-/** What the native parts are built with. */
-const buildPackages = {
+/** What the media worker is built with. A relay needs nothing else. */
+export const workerPackages = {
   // Building the addon and the mediasoup worker.
   'g++': 'compiles the addon and the worker',
   meson: 'build system of both',
@@ -18,7 +18,11 @@ const buildPackages = {
   'libsrtp2-dev': 'SRTP where libsrtp cannot be built with OpenSSL; says which version to build',
   'libssl-dev': 'DTLS and the ciphers of SRTP; the addon needs these too',
   'libuv1-dev': 'event loop and sockets',
-  // Libraries of the addon.
+}
+
+/** What the native parts are built with. */
+const buildPackages = {
+  ...workerPackages,
   'libgstreamer1.0-dev': 'pipelines',
   'libgstreamer-plugins-base1.0-dev': 'RTP, SDP and video helpers of GStreamer',
   'libgstreamer-plugins-bad1.0-0': "GStreamer's WebRTC library; its headers are fetched alone",
@@ -46,6 +50,7 @@ export const roomPackages = {
   'chocolate-doom': 'the default game',
   freedoom: 'its free data',
   openssl: 'makes the certificate of `npm start --lan`',
+  bubblewrap: "the sandbox of a room, and that of Steam's games",
 }
 
 /** The sound servers that a room can start for itself. It needs one of them: see `soundPackagesFor`. */
@@ -128,7 +133,6 @@ export const testPackages = {
   evtest: 'reads gamepads as games do, and makes them rumble',
   joystick: 'reads them as old games do',
   'libsdl2-tests': 'reads them as most games do',
-  bubblewrap: "the sandbox of Steam's games, in which gamepads must work",
   'dbus-daemon': 'the session bus of game launchers',
   'dbus-bin': 'calls that bus',
   'libudev-dev': 'compiles a program that finds them through udev',
@@ -154,6 +158,9 @@ export const testPackages = {
   'clang-format': 'checks the format of C++',
   iproute2: 'joins the hosts between which tests put relays',
   nftables: 'plays the NAT of home routers for them',
+  'miniupnpd-nftables': 'opens ports in those routers',
+  pebble: 'the certificate authority of those tests',
+  'libnss3-tools': 'makes Chromium trust it',
 }
 
 /** Whether a build can find or miss a package: headers and libraries, and what builds. */
@@ -165,6 +172,7 @@ export function isForBuilding(name) {
 export const idleServices = {
   coturn: 'coturn.service',
   'docker-registry': 'docker-registry.service',
+  'miniupnpd-nftables': 'miniupnpd.service',
   nginx: 'nginx.service',
   prometheus: 'prometheus.service',
 }

@@ -21,7 +21,7 @@ ${steps.map(({ title, why }) => `  ${title.padEnd(23)}${why}`).join('\n')}
 NESTRI_CACHE            folder for build results, instead of ~/.cache/nestri
 MEDIASOUP_WORKER_BIN    your own mediasoup worker
 KUBEBUILDER_ASSETS      folder with your own etcd and kube-apiserver
-NESTRI_SKIP_PACKAGES=1  install no Debian packages
+NESTRI_SKIP_PACKAGES=1  install no packages, and miss none
 NESTRI_SKIP_SETUP=1     set up nothing
 `
 

@@ -5,6 +5,7 @@ import { realpath } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { run } from '../setup/command.mjs'
 import { SetupError } from '../setup/errors.mjs'
+import { hasApt } from '../setup/system.mjs'
 
 /** In every Debian system. */
 const ALWAYS_THERE = /^(libc6|libgcc-s1|libstdc\+\+6)$/
@@ -14,7 +15,9 @@ const ALWAYS_THERE = /^(libc6|libgcc-s1|libstdc\+\+6)$/
  * @param {string} context folder of the relay's build context
  */
 export async function workerPackages(context) {
-  const worker = join(context, 'root', 'opt', 'nestri', 'bin', 'mediasoup-worker')
+  const worker = join(context, 'worker', 'bin', 'mediasoup-worker')
+  // A worker that the user brings to a system without dpkg.
+  if (!hasApt()) return 'libssl3'
   const listed = await run('ldd', [worker])
   const missing = /^\s*(\S+) => not found/m.exec(listed)?.[1]
   if (missing !== undefined) throw new SetupError(`the mediasoup worker needs ${missing}, which this machine lacks`)

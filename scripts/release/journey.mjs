@@ -190,6 +190,7 @@ test("the installed command has our media worker, and begins with upstream's onl
   await rm(brought, { recursive: true })
   const variables = {
     NESTRI_CACHE: join(folder, 'cache'),
+    // Ours cannot be compiled here: mediasoup's source was left out above.
     MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD: '',
     MEDIASOUP_WORKER_PREBUILT_DOWNLOAD_BASE_URL: upstream.url,
   }

@@ -48,7 +48,7 @@ async function portableWorker() {
 async function linkedComponents() {
   const format = '${Package} ${Version} ${Architecture} ${source:Package}\n'
   const listed = await run('dpkg-query', ['--show', `--showformat=${format}`, ...LINKED])
-  const distro = `debian-${(await debianRelease()).version}`
+  const distro = `debian-${debianRelease().version}`
   return listed
     .trim()
     .split('\n')

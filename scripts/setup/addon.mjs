@@ -43,7 +43,7 @@ function building({ folder, log, targets: always, forTests, packages }) {
 export const streamerAddon = building({
   folder: 'streamer/native',
   log: 'addon',
-  targets: ['nestri_streamer.node', 'gamepads', 'gamepad/nestri-gamepads', 'encoders'],
+  targets: ['nestri_streamer.node', 'gamepads', 'gamepad/nestri-gamepads', 'encoders', 'nestri-confine'],
   forTests: ['nestri-x11-clock', 'nestri-x11-window'],
 })
 

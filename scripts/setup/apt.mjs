@@ -3,38 +3,27 @@
 // leaves the system's own lists and sources alone.
 
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { asRoot } from './as-root.mjs'
 import { plainEnvironment, run, withRetries } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { INSTALL_FLAGS, installScript } from './install-script.mjs'
+import { thisSystem } from './system.mjs'
 
-/** Debian releases that the set-up knows, by VERSION_CODENAME. */
-const KNOWN_RELEASES = ['bookworm', 'trixie']
 /** What Debian's archives are signed with; every Debian system has it. */
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg'
 
 /**
  * The running system's Debian release.
- * @returns {Promise<{codename: string, version: string}>}
  * @throws {SetupError} on any other system
  */
-export async function debianRelease() {
-  const text = await readFile('/etc/os-release', 'utf8').catch(() => '')
-  const field = (name) => new RegExp(`^${name}="?([^"\n]*)"?$`, 'm').exec(text)?.[1] ?? ''
-  const codename = field('VERSION_CODENAME')
-  if (field('ID') === 'debian' && KNOWN_RELEASES.includes(codename)) return { codename, version: field('VERSION_ID') }
-  const system = field('PRETTY_NAME') || `${process.platform} without /etc/os-release`
-  throw new SetupError(`this system is ${system}; the set-up knows Debian 12 (bookworm) and 13 (trixie) only`, {
-    whatToDo: 'Use a Debian 12 or 13 machine or container.',
+export function debianRelease() {
+  const system = thisSystem()
+  if (system.isDebian) return system
+  throw new SetupError(`this needs Debian 12 or 13, not ${system.name}`, {
+    whatToDo: 'Use a Debian machine or container.',
   })
-}
-
-/** Whether this system is Debian or one of its kin. */
-export function hasApt() {
-  return existsSync('/etc/debian_version')
 }
 
 /**
@@ -183,7 +172,7 @@ async function sourceLines(codename) {
  * @returns {Promise<string>} the unpacked source's folder
  */
 export async function fetchSource(binaryPackage, folder) {
-  const { codename } = await debianRelease()
+  const { codename } = debianRelease()
   const format = '${source:Package}=${source:Version}'
   const wanted = (await run('dpkg-query', ['-W', `-f=${format}`, binaryPackage])).trim()
   const at = (...parts) => join(folder, 'apt', ...parts)

@@ -7,10 +7,12 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { dirname, join } from 'node:path'
-import { isForBuilding, smallPackages, startPackages, testPackages } from '../packages.mjs'
-import { hasApt, missingPackages } from './apt.mjs'
+import { isForBuilding, smallPackages, startPackages, testPackages, viewPackages } from '../packages.mjs'
+import { missingPackages } from './apt.mjs'
 import { plainEnvironment, run } from './command.mjs'
+import { modulesOf, needs, versionsOf } from './needs.mjs'
 import { cacheRoot, readIfThere, root } from './paths.mjs'
+import { hasApt, thisSystem } from './system.mjs'
 
 const HEADERS = join(root, 'packages', 'native', 'webrtc-headers.sh')
 /** Debian's names of the processors. */
@@ -18,18 +20,22 @@ const MULTIARCH = { x64: 'x86_64-linux-gnu', arm64: 'aarch64-linux-gnu' }
 const STAMP = 'nestri-configured-on.json'
 
 /**
- * What a build folder that is configured now will remember: where the sources lie, the system's release, and which packages
- * it cannot find.
+ * What a build folder that is configured now will remember: where the sources lie, the system's release, the versions of
+ * compiler and libraries, and which packages it cannot find.
  * @param {string} source
  * @param {Record<string, string>[]} [lists] of the packages that it looks for
  * @returns {Promise<string>}
  */
 export async function surroundings(source, lists = [startPackages, smallPackages, testPackages]) {
-  const release = /^VERSION_CODENAME=(.*)$/m.exec((await readIfThere('/etc/os-release')) ?? '')?.[1] ?? ''
+  const { release } = thisSystem()
+  const isWindow = lists.includes(viewPackages)
+  const versions = versionsOf(
+    isWindow ? ['gstreamer-1.0', 'libcrypto', 'sdl2', 'pangocairo'] : [...modulesOf(needs.addon), 'x264'],
+  )
   const listed = lists.flatMap((list) => Object.keys(list)).filter(isForBuilding)
   // Whoever brings the packages himself may have no dpkg.
   const missing = process.env.NESTRI_SKIP_PACKAGES || !hasApt() ? [] : missingPackages(listed)
-  return `${JSON.stringify({ source, release, missing }, null, 2)}\n`
+  return `${JSON.stringify({ source, release, versions, missing }, null, 2)}\n`
 }
 
 /**

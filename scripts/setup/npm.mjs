@@ -3,6 +3,7 @@
 // newer Node, and the binaries of the bundler and the linter are such.
 
 import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { access, constants, mkdir, mkdtemp, readFile, realpath, rename, rm } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
@@ -51,9 +52,13 @@ export async function findNpm() {
       () => true,
       () => false,
     )
-    if (found) return realpath(file)
+    if (!found) continue
+    const real = await realpath(file)
+    // A version manager's shim is no JavaScript. Its Node has npm beside it.
+    const beside = join(dirname(process.execPath), '..', 'lib', 'node_modules', 'npm', 'bin', 'npm-cli.js')
+    return real.endsWith('.js') || !existsSync(beside) ? real : beside
   }
-  throw new SetupError('npm is not installed', { whatToDo: 'Install it, e.g. with: apt-get install --no-remove npm' })
+  throw new SetupError('npm is not installed', { whatToDo: "Install your system's package npm." })
 }
 
 /** Downloads the Node that the lock file names, with the checksum that it names. */

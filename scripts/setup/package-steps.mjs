@@ -14,17 +14,12 @@ import {
   startPackages,
   testPackages,
   viewPackages,
+  workerPackages,
 } from '../packages.mjs'
-import {
-  beginPackages,
-  debianRelease,
-  hasApt,
-  installCommand,
-  installPackages,
-  missingPackages,
-  refuseRemovals,
-} from './apt.mjs'
+import { beginPackages, installCommand, installPackages, missingPackages, refuseRemovals } from './apt.mjs'
 import { SetupError } from './errors.mjs'
+import { explainNeeds, missingNeeds, needs } from './needs.mjs'
+import { hasApt, thisSystem } from './system.mjs'
 
 /**
  * All packages that a goal needs on this machine, installed or not.
@@ -34,8 +29,9 @@ import { SetupError } from './errors.mjs'
  */
 export async function packagesFor(goal, machine) {
   if (goal === 'view') return Object.keys(viewPackages)
-  const { codename, withGpu } = machine ?? { ...(await debianRelease()), withGpu: await hasGpu() }
+  const { codename, withGpu } = machine ?? { ...thisSystem(), withGpu: await hasGpu() }
   if (goal === 'cluster') return Object.keys(clusterPackages)
+  if (goal === 'relay') return [...Object.keys(workerPackages), 'openssl']
   const ofGpu = goal !== 'images' && withGpu ? gpuPackagesFor({ codename, arch: arch() }) : []
   const ofTests =
     goal === 'test' ? [...Object.keys({ ...testPackages, ...viewPackages }), ...smallPackagesFor(arch())] : []
@@ -50,6 +46,22 @@ async function hasGpu() {
 }
 
 /**
+ * Without apt, nothing is installed: the person gets one command for all that a room lacks.
+ * @param {import('./steps.mjs').Goal} goal
+ * @throws {SetupError}
+ */
+function requireNeeds(goal) {
+  // docs/view.md lists the window's. Tests and a cluster say themselves what they miss.
+  if (goal !== 'start' && goal !== 'relay') return
+  const required = goal === 'relay' ? needs.relay : [...needs.addon, ...needs.room, ...needs.relay]
+  if (missingNeeds(required).length === 0) return
+  const { problem, whatToDo } = explainNeeds(
+    missingNeeds([...required, ...needs.worker, ...(goal === 'start' ? needs.sandbox : [])]),
+  )
+  throw new SetupError(problem, { whatToDo })
+}
+
+/**
  * The work of a step that installs some of a goal's packages.
  * @param {(name: string, goal: import('./steps.mjs').Goal) => boolean} isOwn
  */
@@ -60,15 +72,19 @@ function installing(isOwn) {
   return {
     whatToDo: 'Check the network and the sources in /etc/apt, then run the command again.',
     async isDone(goal) {
-      // On other systems people install the window's by hand.
-      if (process.env.NESTRI_SKIP_PACKAGES || (goal === 'view' && !hasApt())) return true
+      // Elsewhere, images compile all that they need inside their builds.
+      if (process.env.NESTRI_SKIP_PACKAGES || (goal === 'images' && !thisSystem().isDebian)) return true
+      if (!hasApt()) {
+        requireNeeds(goal)
+        return true
+      }
       // dpkg calls packages installed before it has ended.
       if (wait !== undefined) return false
       const missing = missingPackages(await packagesFor(goal))
       if (missing.length === 0 || process.getuid() === 0) return !missing.some((name) => isOwn(name, goal))
       await refuseRemovals(missing)
       // Said at once, and of all: nobody shall wait for other steps first, or ask root twice.
-      throw new SetupError(`${missing.length} Debian packages are missing, and installing them needs root`, {
+      throw new SetupError(`${missing.length} packages are missing, and installing them needs root`, {
         whatToDo: `Run this, then the same command again:\n\n  ${installCommand(missing)}\n`,
       })
     },
@@ -101,8 +117,8 @@ const comesLater = (name, goal) =>
 /** @type {import('./steps.mjs').Step} */
 export const systemPackages = {
   name: 'packages',
-  title: 'Debian packages',
-  why: 'compilers, libraries and what tests and a node need come from Debian',
+  title: 'system packages',
+  why: 'compilers, libraries and what tests and a node need come from the system',
   ...installing((name, goal) => !comesLater(name, goal)),
 }
 
@@ -110,6 +126,6 @@ export const systemPackages = {
 export const roomPrograms = {
   name: 'programs',
   title: 'programs of a room',
-  why: "GStreamer's plugins, the X display, sound and the game come from Debian while the rest is built",
+  why: "GStreamer's plugins, the X display, sound and the game are installed while the rest is built",
   ...installing(comesLater),
 }

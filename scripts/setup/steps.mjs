@@ -14,7 +14,7 @@ import { roomPrograms, systemPackages } from './package-steps.mjs'
 import { hashOf, node24, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
 import { provideWorker, workerIsReady } from './worker.mjs'
 
-/** @typedef {'node' | 'start' | 'view' | 'images' | 'test' | 'cluster'} Goal */
+/** @typedef {'node' | 'start' | 'relay' | 'view' | 'images' | 'test' | 'cluster'} Goal */
 
 /**
  * @typedef {object} Step
@@ -39,6 +39,7 @@ export const stepsOf = {
   /** The npm packages and Node 24, for whoever only asks something: nothing is installed on the system. */
   node: ['npm', 'node'],
   start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'programs'],
+  relay: ['npm', 'node', 'packages', 'worker', 'viewer'],
   view: ['npm', 'node', 'packages', 'window'],
   images: ['npm', 'node', 'packages', 'worker', 'viewer'],
   test: ['npm', 'node', 'packages', 'go-modules', 'worker', 'addon', 'viewer', 'window', 'api-server'],
@@ -95,7 +96,7 @@ const addon = {
   title: 'streamer addon',
   undoneBy: ['packages', 'npm'],
   why: 'it captures, encodes and publishes',
-  whatToDo: "The log has the compiler's output.",
+  whatToDo: "The log has the compiler's output. npm start -- --check lists what this machine lacks.",
   ...streamerAddon,
 }
 

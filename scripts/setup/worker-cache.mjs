@@ -15,7 +15,7 @@ const ABANDONED_AFTER_MS = 24 * 60 * 60_000
 /**
  * @typedef {object} About
  * @property {'built' | 'prebuilt'} origin by our recipe, or by upstream
- * @property {'openssl' | 'nss'} srtp what ciphers its packets; nss takes twice the CPU
+ * @property {'openssl' | 'nss' | 'system'} srtp what ciphers its packets; nss takes twice the CPU
  * @property {string} sha256 of the binary
  * @property {string} [triedAt] when a better one could last not be made
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Downloads upstream's own build of the mediasoup worker, for a first room within minutes.
+// Downloads upstream's own build of the mediasoup worker, for a machine on which ours cannot be built.
 
 import { createHash } from 'node:crypto'
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises'
@@ -42,7 +42,7 @@ async function publishedDigest(base, version, file) {
 /**
  * Downloads upstream's binary into `folder`.
  * @returns {Promise<{binary: string, checksum: 'verified' | 'not published'}>}
- * @throws {Error} when it cannot be had; the caller then builds one
+ * @throws {Error} when it cannot be had
  */
 export async function downloadWorker(version, folder, progress) {
   const base =

@@ -2,14 +2,16 @@
 // Provides the mediasoup worker: one tested binary per version, recipe and platform in the cache, and a link where
 // mediasoup looks for it. A binary that fails its DTLS test never gets into the cache.
 
+import { createHash } from 'node:crypto'
 import { mkdir, readFile, readlink, rename, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { debianRelease } from './apt.mjs'
 import { plainEnvironment, run } from './command.mjs'
 import { SetupError } from './errors.mjs'
+import { explainNeeds, missingNeeds, modulesOf, needs, versionsOf } from './needs.mjs'
 import { cacheRoot, hashOf, node24, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
 import { duration, Progress } from './progress.mjs'
+import { thisSystem } from './system.mjs'
 import { broughtWorker } from './worker-brought.mjs'
 import { aboutWorker, binaryIn, checksum, fillFolder, isDue, postpone } from './worker-cache.mjs'
 import { downloadWorker } from './worker-download.mjs'
@@ -24,13 +26,34 @@ async function mediasoupVersion() {
   return JSON.parse(await readFile(join(packageFolder, 'package.json'), 'utf8')).version
 }
 
+/** What a build of the worker depends on, of this machine. */
+function toolsState() {
+  return `${versionsOf(modulesOf(needs.worker))}; missing: ${missingNeeds(needs.worker)
+    .map(([, name]) => name)
+    .join()}\n`
+}
+
+/** Holds the `toolsState` with which our build has failed. */
+function failureMark(own) {
+  return `${own}.failed`
+}
+
+/** Only who wants to play takes upstream's: what is tested, measured and put into images is our own build. */
+function mayTakeUpstream(goal) {
+  return ['start', 'relay'].includes(goal) && !process.env.MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD
+}
+
 /** The cache's folder for a worker that is built from these parts of the recipe. */
 async function folderOf(parts, ending = '') {
-  const { codename } = await debianRelease()
+  const { release, isDebian } = thisSystem()
+  // Other systems have few static libraries, so there a new version needs a new worker.
+  const system = isDebian
+    ? release
+    : `${release}-${createHash('sha256').update(toolsState()).digest('hex').slice(0, 8)}`
   const files = parts.map((part) => resolve(recipeFolder, part))
   const programs = ['worker-recipe.mjs', 'worker-units.mjs'].map((name) => join(root, 'scripts', 'setup', name))
   const recipe = await hashOf([...files, ...programs])
-  const key = `${await mediasoupVersion()}-${recipe.slice(0, 12)}-${codename}-${arch()}${ending}`
+  const key = `${await mediasoupVersion()}-${recipe.slice(0, 12)}-${system}-${arch()}${ending}`
   return join(cacheRoot(), 'mediasoup-worker', key)
 }
 
@@ -70,9 +93,13 @@ async function identity(binary) {
 /** Folders of the cache whose worker serves a goal, the best one first. */
 export async function foldersFor(goal) {
   const own = await ownFolder()
-  // Only who wants to play now takes upstream's: what is tested, measured and put into images is our own build.
-  if (goal !== 'start' || process.env.MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD) return [own]
-  return [own, await prebuiltFolder()]
+  const failure = mayTakeUpstream(goal) ? await readIfThere(failureMark(own)) : undefined
+  return failure !== undefined && failure === toolsState() ? [own, await prebuiltFolder()] : [own]
+}
+
+/** A worker of another system would not run in Debian's image. */
+export function isBuiltInImage() {
+  return !thisSystem().isDebian && !process.env.MEDIASOUP_WORKER_BIN
 }
 
 /**
@@ -80,6 +107,7 @@ export async function foldersFor(goal) {
  * @param {import('./steps.mjs').Goal} goal
  */
 export async function workerIsReady(goal) {
+  if (goal === 'images' && isBuiltInImage()) return true
   const own = process.env.MEDIASOUP_WORKER_BIN
   if (own) return (await readIfThere(ownStamp)) === (await identity(own))
   const folder = dirname(await readlink(expectedBinary).catch(() => ''))
@@ -117,7 +145,9 @@ async function build(folder, progress, options) {
     const made = await buildWorker(making, progress, options)
     progress.update('testing a DTLS handshake')
     await smoke(made.binary)
-    return { origin: 'built', ...made, took: duration(Date.now() - startedMs) }
+    // Only Debian's source of libsrtp is fetched, so elsewhere there is no better one to wait for.
+    const srtp = thisSystem().isDebian ? made.srtp : 'system'
+    return { origin: 'built', ...made, srtp, took: duration(Date.now() - startedMs) }
   })
 }
 
@@ -136,22 +166,30 @@ async function takeBrought(folder, progress) {
   }
 }
 
-/** Makes a worker for the goal, and returns its folder. */
-async function obtain([own, upstream], progress) {
+/** Makes a worker for the goal, and returns its folder. Upstream's is the last resort. */
+async function obtain(goal, progress) {
+  const own = await ownFolder()
   if (await takeBrought(own, progress)) return own
-  if (upstream !== undefined) {
-    try {
-      await download(upstream, progress)
-      progress.note(
-        "using upstream's media worker: it has no H.265, follows a full line slowly and needs more CPU time",
-      )
-      progress.note('MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 builds ours, in a few minutes')
-      return upstream
-    } catch (error) {
-      const why = error.name === 'AbortError' ? 'no answer' : (error.cause?.code ?? error.message)
-      progress.note(`upstream's prebuilt binary is not usable here (${why}); building from source, which takes minutes`)
-    }
+  try {
+    const missing = missingNeeds(needs.worker)
+    if (missing.length > 0) throw new SetupError(explainNeeds(missing).problem, explainNeeds(missing))
+    return await compile(own, progress)
+  } catch (error) {
+    if (!mayTakeUpstream(goal)) throw error
+    const upstream = await prebuiltFolder()
+    if ((await aboutWorker(upstream)) === undefined)
+      await download(upstream, progress).catch(() => {
+        throw error
+      })
+    await writeFile(failureMark(own), toolsState())
+    progress.note(`our media worker cannot be built: ${error.message}`)
+    progress.note("using upstream's media worker: it has no H.265, follows a full line slowly and needs more CPU time")
+    progress.note('MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD=1 tries ours again, and says what it lacks')
+    return upstream
   }
+}
+
+async function compile(own, progress) {
   const secondBest = await aboutWorker(own)
   if (secondBest === undefined || !isDue(secondBest)) {
     await build(own, progress)
@@ -173,7 +211,7 @@ async function findOrMake(goal, progress) {
     const about = await aboutWorker(folder)
     if (about !== undefined && !isDue(about) && (await stillWorks(folder, progress))) return folder
   }
-  return await obtain(folders, progress)
+  return await obtain(goal, progress)
 }
 
 /**

@@ -73,11 +73,10 @@ test('images carry our own build, whatever npm start runs', async (t) => {
   const print = 'console.log(JSON.stringify(await worker.foldersFor(process.argv[1])))'
   const foldersFor = async (goal, env) =>
     JSON.parse(await ask(cache, print.replace('process.argv[1]', `'${goal}'`), env))
-  const [own, upstream] = await foldersFor('start')
-  assert.match(upstream, /upstream/)
-  for (const goal of ['test', 'images']) assert.deepEqual(await foldersFor(goal), [own])
-  assert.deepEqual(await foldersFor('start', { MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD: '1' }), [own])
+  const [own] = await foldersFor('start')
+  for (const goal of ['start', 'test', 'images']) assert.deepEqual(await foldersFor(goal), [own])
 
+  const upstream = own.replace(/-[0-9a-f]{12}-.*-/, '-upstream-')
   await fillFolder(upstream, async (making) => ({ ...(await build('openssl', [])(making)), origin: 'prebuilt' }))
   const forImages = 'console.log(JSON.stringify(await worker.workerForImages().catch(({ message }) => message)))'
   assert.match(await ask(cache, forImages), /has not been built/)

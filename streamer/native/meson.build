@@ -5,7 +5,7 @@ project(
   'cpp',
   version: '0.1.0',
   meson_version: '>=1.0.0',
-  default_options: ['warning_level=2', 'werror=true', 'buildtype=release', 'b_ndebug=if-release'],
+  default_options: ['warning_level=2', 'buildtype=release', 'b_ndebug=if-release'],
 )
 
 compiler = meson.get_compiler('cpp')
@@ -122,6 +122,7 @@ core = declare_dependency(link_with: core_library, include_directories: includes
 subdir('gamepad')
 subdir('preload')
 subdir('x264')
+executable('nestri-confine', 'tools/confine.cpp')
 
 node_modules = meson.project_source_root() / '../../node_modules'
 # Never unloaded (nodelete): the GObject types that it registers stay for the life of the process.

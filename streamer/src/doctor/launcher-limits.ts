@@ -2,7 +2,7 @@
 // Limits of a machine or container that game launchers and their games run into, each with its remedy.
 
 import { existsSync, readFileSync, statfsSync } from 'node:fs'
-import { sysctl } from '../system/sandbox-probe.ts'
+import { sysctl } from '@nestri/runtime'
 import type { Finding } from './findings.ts'
 import type { LauncherLimits } from './machine-info.ts'
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run doctor`, and `--doctor` of the images: what this machine draws and encodes with, and what keeps it from its GPU.
 
-import { runApp } from '@nestri/runtime'
+import { forThisSystem, runApp } from '@nestri/runtime'
 import { capabilitiesConfig } from '../stream/config.ts'
 import { examine } from './examine.ts'
 import { reportOf } from './report.ts'
@@ -22,6 +22,6 @@ export async function runDoctor(args: readonly string[]): Promise<void> {
   await runApp({ name: 'doctor', logLevel: 'error' }, async () => {
     const onStep = (what: string): void => void (process.stderr.isTTY && process.stderr.write(`looking at ${what}\n`))
     const info = await examine(capabilitiesConfig(), onStep)
-    process.stdout.write(args.includes('--json') ? `${JSON.stringify(info, null, 2)}\n` : reportOf(info))
+    process.stdout.write(args.includes('--json') ? `${JSON.stringify(info, null, 2)}\n` : forThisSystem(reportOf(info)))
   })
 }

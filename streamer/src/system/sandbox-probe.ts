@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tests whether this user can create the sandbox in which Steam and Proton start games: a user namespace with mounts.
 
-import { existsSync, readFileSync } from 'node:fs'
-import { findProgram, printable, spawnChild } from '@nestri/runtime'
+import {
+  APPARMOR_SETTING,
+  findProgram,
+  isContainer,
+  printable,
+  spawnChild,
+  sysctl,
+  userNamespaceRemedy,
+} from '@nestri/runtime'
 
 type Variables = Readonly<Record<string, string>>
 
@@ -21,21 +28,6 @@ const PROBES = [
   ['unshare', '--user', '--map-root-user', '--mount', 'true'],
 ] as const
 const PROBE_MS = 10_000
-const APPARMOR = 'kernel.apparmor_restrict_unprivileged_userns'
-
-/** Whether this process runs in a container of Docker, Podman or Kubernetes. */
-export function isContainer(env: Variables): boolean {
-  return 'KUBERNETES_SERVICE_HOST' in env || ['/.dockerenv', '/run/.containerenv'].some((file) => existsSync(file))
-}
-
-/** The number that a kernel setting such as `vm.max_map_count` has; undefined if this kernel lacks it. */
-export function sysctl(name: string): number | undefined {
-  try {
-    return Number(readFileSync(`/proc/sys/${name.replaceAll('.', '/')}`, 'utf8'))
-  } catch {
-    return undefined
-  }
-}
 
 /** Why no sandbox can be created; undefined if one can, or if no program is there to try it. */
 export async function probeSandbox(env: Variables): Promise<SandboxProblem | undefined> {
@@ -61,12 +53,11 @@ function causeOf(env: Variables): Omit<SandboxProblem, 'detail'> {
   if (isContainer(env)) {
     return { remedy: 'Start the container with the security_opt of examples/compose-launcher.yaml', isCertain: true }
   }
-  if (sysctl(APPARMOR) === 1) {
-    return { remedy: `Give the game launcher an AppArmor profile, or run: sudo sysctl ${APPARMOR}=0`, isCertain: false }
+  if (sysctl(APPARMOR_SETTING) === 1) {
+    return {
+      remedy: `Give the game launcher an AppArmor profile, or run: sudo sysctl ${APPARMOR_SETTING}=0`,
+      isCertain: false,
+    }
   }
-  const setting =
-    sysctl('kernel.unprivileged_userns_clone') === 0
-      ? 'kernel.unprivileged_userns_clone=1'
-      : 'user.max_user_namespaces=15000'
-  return { remedy: `Allow user namespaces: sudo sysctl ${setting}`, isCertain: true }
+  return { remedy: userNamespaceRemedy(), isCertain: true }
 }

@@ -6,7 +6,7 @@ absl_strings_dep = dependency('absl_strings', static: true)
 absl_types_dep = [
   dependency('absl_optional', static: true),
   dependency('absl_variant', static: true),
-  dependency('absl_bad_optional_access', static: true),
+  dependency('absl_bad_optional_access', static: true, required: false),
 ]
 absl_container_dep = [
   dependency('absl_flat_hash_map', static: true),

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a room needs of any Linux: programs, pkg-config modules and GStreamer elements, with the packages that have them.
+// The names for dnf, pacman and zypper are from those systems' package lists, and were not tried there.
+
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { asRoot } from './as-root.mjs'
+import { plainEnvironment } from './command.mjs'
+import { hasApt, hasProgram, thisSystem } from './system.mjs'
+
+const MANAGERS = ['apt', 'dnf', 'pacman', 'zypper']
+const INSTALL = {
+  apt: 'apt-get install --no-remove',
+  dnf: 'dnf install',
+  pacman: 'pacman -S --needed',
+  zypper: 'zypper install',
+}
+const BASE_DEV =
+  'libgstreamer-plugins-base1.0-dev, gstreamer1-plugins-base-devel, gst-plugins-base-libs, gstreamer-plugins-base-devel'
+const BAD = 'gstreamer1.0-plugins-bad, gstreamer1-plugins-bad-free, gst-plugins-bad, gstreamer-plugins-bad'
+
+/**
+ * Kind, name, and the packages of each of MANAGERS; one package stands for all. Kinds: `program`, `module` with its least
+ * version, `header` (a module that the set-up fetches itself where there is apt) and `element` with its plugin.
+ */
+const ADDON = [
+  ['program', 'c++', 'g++, gcc-c++, gcc, gcc-c++'],
+  ['program', 'meson', 'meson'],
+  ['program', 'ninja', 'ninja-build, ninja-build, ninja, ninja'],
+  ['program', 'pkg-config', 'pkg-config, pkgconf-pkg-config, pkgconf, pkgconf-pkg-config'],
+  ['module', 'gstreamer-1.0 >= 1.22', 'libgstreamer1.0-dev, gstreamer1-devel, gstreamer, gstreamer-devel'],
+  ['module', 'gstreamer-video-1.0', BASE_DEV],
+  [
+    'header',
+    'gstreamer-webrtc-1.0',
+    'libgstreamer-plugins-bad1.0-dev, gstreamer1-plugins-bad-free-devel, gst-plugins-bad-libs, gstreamer-plugins-bad-devel',
+  ],
+  ['header', 'nice', 'libnice-dev, libnice-devel, libnice, libnice-devel'],
+  ['module', 'libcrypto >= 3.0', 'libssl-dev, openssl-devel, openssl, libopenssl-devel'],
+  ['module', 'wayland-client', 'libwayland-dev, wayland-devel, wayland, wayland-devel'],
+  ['module', 'xcb', 'libxcb1-dev, libxcb-devel, libxcb, libxcb-devel'],
+  ['module', 'xkbcommon', 'libxkbcommon-dev, libxkbcommon-devel, libxkbcommon, libxkbcommon-devel'],
+]
+const ROOM = [
+  [
+    'element',
+    'opusenc opus',
+    'gstreamer1.0-plugins-base, gstreamer1-plugins-base, gst-plugins-base, gstreamer-plugins-base',
+  ],
+  [
+    'element',
+    'rtpbin rtpmanager',
+    'gstreamer1.0-plugins-good, gstreamer1-plugins-good, gst-plugins-good, gstreamer-plugins-good',
+  ],
+  [
+    'element',
+    'pulsesrc pulseaudio',
+    'gstreamer1.0-plugins-good, gstreamer1-plugins-good, gst-plugins-good, gstreamer-plugins-good',
+  ],
+  ['element', 'webrtcbin webrtc', BAD],
+  ['element', 'srtpenc srtp', BAD],
+  ['element', 'sctpenc sctp', BAD],
+  ['element', 'nicesink nice', 'gstreamer1.0-nice, libnice-gstreamer1, libnice, gstreamer-libnice'],
+  [
+    'element',
+    'x264enc x264 openh264',
+    'gstreamer1.0-plugins-ugly, gstreamer1-plugin-openh264, gst-plugins-ugly, gstreamer-plugin-openh264',
+  ],
+  ['program', 'Xvfb', 'xvfb, xorg-x11-server-Xvfb, xorg-server-xvfb, xorg-x11-server-Xvfb'],
+  ['program', 'openbox', 'openbox'],
+  ['program', 'pactl', 'pulseaudio-utils, pulseaudio-utils, libpulse, pulseaudio-utils'],
+  [
+    'program',
+    'pipewire-pulse pulseaudio',
+    'pipewire-pulse wireplumber, pipewire-pulseaudio wireplumber, pipewire-pulse wireplumber, pipewire-pulseaudio wireplumber',
+  ],
+]
+const RELAY = [
+  ['program', 'openssl', 'openssl'],
+  ['program', 'setpriv', 'util-linux'],
+]
+/** To compile our media worker. */
+const WORKER = [
+  ...ADDON.filter(([kind, name]) => kind === 'program' || name.startsWith('libcrypto')),
+  ['program', 'patch', 'patch'],
+  ['program', 'flatc', 'flatbuffers-compiler, flatbuffers-compiler, flatbuffers, flatbuffers-devel'],
+  ['module', 'flatbuffers', 'libflatbuffers-dev, flatbuffers-devel, flatbuffers, flatbuffers-devel'],
+  ['module', 'absl_strings', 'libabsl-dev, abseil-cpp-devel, abseil-cpp, abseil-cpp-devel'],
+  ['module', 'libsrtp2', 'libsrtp2-dev, libsrtp-devel, libsrtp, libsrtp2-devel'],
+  ['module', 'libuv', 'libuv1-dev, libuv-devel, libuv, libuv-devel'],
+]
+const SANDBOX = [['program', 'bwrap', 'bubblewrap']]
+
+/** A room starts without `worker` and `sandbox`, unless it is asked for those. */
+export const needs = { addon: ADDON, room: ROOM, relay: RELAY, worker: WORKER, sandbox: SANDBOX }
+
+function pkgConfig(...args) {
+  return spawnSync('pkg-config', args, { encoding: 'utf8', env: plainEnvironment() })
+}
+
+/**
+ * The versions of the compiler and of libraries, so that a build can tell when a rolling system has changed one.
+ * @param {string[]} modules of pkg-config
+ */
+export function versionsOf(modules) {
+  const compiler = spawnSync('c++', ['-dumpfullversion'], { encoding: 'utf8', env: plainEnvironment() }).stdout ?? ''
+  const versions = modules.map((name) => `${name} ${pkgConfig('--modversion', name).stdout?.trim() ?? ''}`)
+  return [`c++ ${compiler.trim()}`, ...versions].join(', ')
+}
+
+/** @param {string[][]} list of `needs` */
+export function modulesOf(list) {
+  return list.filter(([kind]) => kind === 'module').map(([, name]) => name.split(' ')[0])
+}
+
+/** Plugins are looked up as files, because gst-inspect-1.0 is a package of its own. */
+function pluginFolders() {
+  const own = pkgConfig('--variable=pluginsdir', 'gstreamer-1.0').stdout?.trim()
+  const usual = ['lib64', 'lib', 'lib/x86_64-linux-gnu', 'lib/aarch64-linux-gnu'].map(
+    (lib) => `/usr/${lib}/gstreamer-1.0`,
+  )
+  return [...(own ? [own] : usual), ...(process.env.GST_PLUGIN_PATH ?? '').split(':')]
+}
+
+/**
+ * @param {string[][]} list of `needs`
+ * @returns {string[][]} those that this machine lacks
+ */
+export function missingNeeds(list) {
+  const folders = list.some(([kind]) => kind === 'element') ? pluginFolders() : []
+  const has = {
+    program: (name) => name.split(' ').some(hasProgram),
+    module: (name) => pkgConfig('--exists', name).status === 0,
+    header: (name) => hasApt() || has.module(name),
+    element: (name) =>
+      name
+        .split(' ')
+        .slice(1)
+        .some((plugin) => folders.some((folder) => existsSync(join(folder, `libgst${plugin}.so`)))),
+  }
+  return [...new Set(list)].filter(([kind, name]) => !has[kind](name))
+}
+
+/**
+ * One line that names what is missing with its package, and the command that installs it.
+ * @param {string[][]} missing
+ * @returns {{problem: string, whatToDo: string}}
+ */
+export function explainNeeds(missing, { name, manager } = thisSystem()) {
+  const packageOf = ([, , packages]) => packages.split(', ')[MANAGERS.indexOf(manager ?? 'apt')] ?? packages
+  const named = missing.map(
+    (need) =>
+      `${need[0] === 'module' ? need[1] : need[1].split(' ')[0]} (${manager ? '' : 'on Debian: '}${packageOf(need)})`,
+  )
+  const problem = `${name} lacks ${named.join(', ')}`
+  const image = 'use the image, which needs none of this (docs/docker.md)'
+  if (manager === undefined) return { problem, whatToDo: `Install these, or ${image}.` }
+  const command = asRoot(`${INSTALL[manager]} ${[...new Set(missing.map(packageOf))].join(' ')}`)
+  return {
+    problem,
+    whatToDo: `Run this, then the same command again. If a version is still too old, ${image}.\n\n  ${command}\n`,
+  }
+}
+
+/**
+ * Prints what this machine lacks, for `--check` and `doctor`.
+ * @returns {boolean} whether the addon can be built
+ */
+export function reportNeeds() {
+  const missing = missingNeeds(Object.values(needs).flat())
+  if (missing.length === 0) return true
+  const { problem, whatToDo } = explainNeeds(missing)
+  process.stdout.write(
+    `Note: ${problem}.\n${hasApt() ? 'npm start installs these, or prints the command for root.' : whatToDo}\n`,
+  )
+  return !missing.some((need) => ADDON.includes(need))
+}
