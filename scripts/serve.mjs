@@ -1,23 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-// `nestri relay` and `nestri runner`: one of the two programs behind a room, by its own variables (docs/docker.md), after
-// the set-up of what it needs.
+// `nestri relay`, `nestri runner` and `nestri link`: sets up what the program needs, and becomes it. Without options, relay
+// and runner take their settings from variables (docs/docker.md).
 
 import { setupOrExit } from './setup.mjs'
 import { becomeProgram, forgetSetupVariables } from './setup/become.mjs'
-
-const PROGRAMS = {
-  relay: { program: 'relay/src/main', needs: ['npm', 'node', 'packages', 'worker', 'viewer'] },
-  runner: { program: 'streamer/src/runner/main', needs: ['npm', 'node', 'packages', 'addon', 'programs'] },
-}
+import { stepsOf } from './setup/steps.mjs'
 
 const [name, ...args] = process.argv.slice(2)
-const { program, needs } = PROGRAMS[name]
-if (args.includes('--help') || args.includes('-h')) {
+const wantsHelp = args.includes('--help') || args.includes('-h')
+
+function choose() {
+  if (name === 'link') return { program: 'local/src/link-main', goal: 'node' }
+  if (name === 'runner') {
+    return {
+      program: 'streamer/src/runner/main',
+      goal: 'start',
+      only: ['npm', 'node', 'packages', 'addon', 'programs'],
+    }
+  }
+  if (args.length === 0) return { program: 'relay/src/main', goal: 'relay' }
+  return { program: 'local/src/relay-main', goal: args.includes('--public') && !wantsHelp ? 'relay' : 'node' }
+}
+
+if (name === 'runner' && wantsHelp) {
   process.stdout.write(
-    `nestri ${name} takes its settings from environment variables. docs/configuration.md lists them, docs/docker.md has an example.\n`,
+    'nestri runner takes its settings from environment variables. docs/configuration.md lists them, docs/docker.md has an example.\n',
   )
   process.exit(0)
 }
-await setupOrExit('start', { only: needs })
+const { program, goal, only = stepsOf[goal] } = choose()
+await setupOrExit(goal, { only })
 forgetSetupVariables()
 becomeProgram(program, args)

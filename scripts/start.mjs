@@ -6,6 +6,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { constants } from 'node:os'
 import { setupOrExit } from './setup.mjs'
 import { forgetSetupVariables, requireNode24 } from './setup/become.mjs'
+import { reportNeeds } from './setup/needs.mjs'
 import { compileCache, node24, ownProgram } from './setup/paths.mjs'
 import { answer } from './start/answer.mjs'
 
@@ -78,6 +79,7 @@ if (answered.text !== undefined) {
   stream.write(`${answered.text}\n`, () => process.exit(answered.status))
 } else {
   await (answered.onlyChecks ? setupOrExit('node') : setupOrExit('start', { before: refuseWrongRoom() }))
+  if (answered.onlyChecks) reportNeeds()
   requireNode24()
   forgetSetupVariables()
   process.env.NODE_COMPILE_CACHE ??= compileCache

@@ -11,6 +11,12 @@ const NONE = {
   check: false,
   help: false,
   verbose: false,
+  internet: false,
+  relay: undefined,
+  address: undefined,
+  sandbox: false,
+  agreeTos: false,
+  acmeUrl: undefined,
 }
 
 test('without arguments the example is run', () => {
@@ -20,7 +26,19 @@ test('without arguments the example is run', () => {
 test('every flag is read, before and after the file', () => {
   const parsed = parseArguments(['--lan', 'room.yaml', '--port', '9000', '--display', ':1', '--check', '-h', '-v'])
   const value = { file: 'room.yaml', lan: true, port: 9000, display: ':1', check: true, help: true, verbose: true }
-  assert.deepEqual(parsed, { ok: true, value })
+  assert.deepEqual(parsed, { ok: true, value: { ...NONE, ...value } })
+})
+
+test('friends from the Internet get a sandbox unless the host says otherwise', () => {
+  const read = (line: string) => {
+    const parsed = parseArguments(line.split(' '))
+    return parsed.ok && [parsed.value.sandbox, parsed.value.relay, parsed.value.file]
+  }
+  assert.deepEqual(read('--internet'), [true, undefined, undefined])
+  assert.deepEqual(read('--relay room.yaml'), [true, '', 'room.yaml'])
+  assert.deepEqual(read('--relay https://a/#b --without-sandbox'), [false, 'https://a/#b', undefined])
+  assert.deepEqual(read('--lan'), [false, undefined, undefined])
+  assert.deepEqual(read('--lan --sandbox'), [true, undefined, undefined])
 })
 
 for (const [args, problem] of [
@@ -28,6 +46,9 @@ for (const [args, problem] of [
   [['a.yaml', 'b.yaml'], /^one room file can be given, not 2$/],
   [['--port', 'x'], /^--port must be a whole number from 0 to 65000, not x$/],
   [['--port', '65001'], /65001/],
+  [['--internet', '--display', ':0'], /needs --without-sandbox/],
+  [['--internet', '--relay'], /cannot be combined/],
+  [['--lan', '--address', 'https://example.org'], /without https/],
   [['--display', '1'], /^--display must be an X display such as :0, not 1$/],
 ] as const) {
   test(`${args.join(' ')} is refused in one sentence`, () => {

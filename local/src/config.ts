@@ -6,7 +6,7 @@ import { isAbsolute, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { relayEnv, streamerEnv, withoutServiceAddresses } from '@nestri/protocol'
 import type { Environment } from '@nestri/protocol'
-import { firstUsable, standardOutput } from '@nestri/runtime'
+import { firstUsable, isInDist, standardOutput } from '@nestri/runtime'
 import { withNpmOptions } from './arguments.mjs'
 
 export interface LaunchConfig {
@@ -25,11 +25,15 @@ export interface LaunchConfig {
   runsFolder: () => string
   /** Folder that outlives runs. */
   dataFolder: string
+  /** The user's own. */
+  homeFolder: string
   colour: boolean
+  /** Whether a person reads and types. */
+  isTerminal: boolean
 }
 
-/** Root of the repository. */
-export const ROOT: string = fileURLToPath(new URL('../../', import.meta.url))
+/** Root of the repository, or of our files in an image. */
+export const ROOT: string = fileURLToPath(new URL(isInDist(import.meta.url) ? '../../../' : '../../', import.meta.url))
 
 /** Reads everything that the launcher takes from its surroundings, and prints a note for each variable that it ignores. */
 export function readConfig(): LaunchConfig {
@@ -48,6 +52,8 @@ export function readConfig(): LaunchConfig {
     workingFolder: env['INIT_CWD'] ?? process.cwd(),
     runsFolder: () => firstUsable({ XDG_RUNTIME_DIR: env['XDG_RUNTIME_DIR'] ?? '', TMPDIR: tmpdir(), '/tmp': '/tmp' }),
     dataFolder: join(isAbsolute(dataHome) ? dataHome : join(homedir(), '.local', 'share'), 'nestri'),
+    homeFolder: homedir(),
+    isTerminal: process.stdout.isTTY && process.stdin.isTTY,
     colour: process.stdout.isTTY && (env['NO_COLOR'] ?? '') === '',
   }
 }

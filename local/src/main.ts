@@ -1,34 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 // The launcher behind `npm start`: a host with one room. All wiring is here.
 
-import { runApp, standardOutput, systemClock } from '@nestri/runtime'
+import { join } from 'node:path'
+import { freePorts, runApp, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import { USAGE } from './arguments.mjs'
 import { readConfig } from './config.ts'
+import { withDemo } from './demo.ts'
+import { FriendLinks } from './friend-links.ts'
+import { hasConsent } from './friends/public-certificate.ts'
+import { readLine, saveLine } from './friends/relay-line.ts'
 import { Host } from './host.ts'
-import { loadRoom, readArguments, startNotes, withPrograms } from './prepare.ts'
+import { Internet } from './internet.ts'
+import { loadRoom, programsPath, readArguments, startNotes, withPrograms } from './prepare.ts'
 import { RoomRun, takeHome } from './room-run.ts'
 import type { RoomRunOptions } from './room-run.ts'
+import { openSandbox, sandboxNotes } from './sandbox/sandbox.ts'
 import { GameQuit } from './terminal/game-quit.ts'
-import { Screen } from './terminal/screen.ts'
+import { openScreen } from './terminal/open-screen.ts'
 import { summary } from './terminal/summary.ts'
 
 /** Time for everything but the game to end, in ms. */
 const CLOSE_MS = 4_700
+/** Time to close the router's ports. */
+const ROUTER_CLOSE_MS = 5_000
 /** npm forwards the Ctrl-C that the terminal has already sent us, late on a busy machine. That must not kill a game that saves. */
 const NPM_SAME_SIGNAL_MS = 1_000
 /** Exit status after a second Ctrl-C (runApp). */
 const EXIT_SECOND_SIGNAL = 130
 
 const config = readConfig()
-const screen = new Screen({
-  write: standardOutput.write,
-  colour: config.colour,
-  now: systemClock.monotonicMs,
-  clock: () => new Date().toTimeString().slice(0, 8),
-})
+const screen = openScreen(config)
 
 let quit: GameQuit | undefined
+let internet: Internet | undefined
 
 async function main(app: App): Promise<void> {
   const args = readArguments(config.args)
@@ -36,10 +41,14 @@ async function main(app: App): Promise<void> {
     screen.line(USAGE)
     return
   }
-  const room = loadRoom(args.file, config.workingFolder)
+  const given = loadRoom(args.file, config.workingFolder)
+  const room = args.display === undefined ? withDemo(given, programsPath(config), args.file === undefined) : given
+  // A wrong line is told before anything is built.
+  if (args.relay !== undefined) await readLine(args.relay, config.dataFolder)
   if (args.check) {
     screen.line(`${room.file} is a valid NestriRoom`)
-    for (const note of startNotes(room, config, args)) screen.line(`Note: ${note}.`)
+    const notes = [...startNotes(room, config, args), ...(args.sandbox ? await sandboxNotes(config) : [])]
+    for (const note of notes) screen.line(`Note: ${note}.`)
     return
   }
   quit = new GameQuit(room.room, args.display)
@@ -51,15 +60,23 @@ async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Pro
   const { args, room, quit, signal } = options
   // First taken and last released: the next room that waits for this home may want the same ports.
   const home = stack.use(await takeHome(options, config))
-  const host = stack.use(await Host.open({ args, config, screen, gameGraceMs: quit.graceMs }))
+  const sandbox = args.sandbox && home !== undefined ? await openSandbox(room, home.folder, config) : undefined
+  const host = await openHost(stack, options)
   screen.line(`${summary(room, args.display)}\n`)
   // Ctrl-Z would stop only this process, and leave the game running without supervision.
   process.on('SIGTSTP', () =>
     screen.status('Ctrl-Z does not stop a room. Ctrl-C ends it; if you see the shell prompt, type fg first'),
   )
-  await host.start(signal)
+  if (sandbox !== undefined) screen.step(sandbox.summary)
+  await Promise.race([(internet ?? host).start(signal), untilAborted(signal)])
   if (signal.aborted) return
-  const run = stack.use(new RoomRun(host, home, options))
+  const uid = crypto.randomUUID()
+  const { dataFolder } = config
+  const hasFriends = args.internet || args.relay !== undefined
+  const friends = hasFriends ? new FriendLinks(host, { ...options, uid, dataFolder, internet }) : undefined
+  await friends?.send(signal)
+  if (args.relay !== undefined) await saveLine(await readLine(args.relay, dataFolder), dataFolder)
+  const run = stack.use(new RoomRun(host, { uid, home, sandbox, friends }, options))
   // A second Ctrl-C exits without disposing of anything. After any other exit the children shut down by themselves, so
   // that the game can save.
   process.once('exit', (code) => {
@@ -72,11 +89,24 @@ async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Pro
   await run.follow()
 }
 
+async function openHost(stack: AsyncDisposableStack, { args, room, quit, signal }: RoomRunOptions): Promise<Host> {
+  const common = { args, config, screen, gameGraceMs: quit.graceMs }
+  const remote = args.relay === undefined ? undefined : await readLine(args.relay, config.dataFolder)
+  if (!args.internet) return stack.use(await Host.open({ ...common, remote }))
+  const folder = join(config.dataFolder, 'internet', room.metadata.name)
+  // The router must know the ports before the relay starts.
+  const port = args.port === 0 ? await freePorts(3) : args.port
+  const host = stack.use(await Host.open({ ...common, args: { ...args, lan: true, port }, publicFolder: folder }))
+  const isAgreed = host.brought === undefined && (await hasConsent(config, args, signal))
+  internet = stack.use(new Internet(host, { args, screen, folder, hasConsent: isAgreed }))
+  return host
+}
+
 await runApp(
   {
     name: 'local',
     logLevel: 'warn',
-    closeDeadlineMs: () => CLOSE_MS + (quit?.graceMs ?? 0),
+    closeDeadlineMs: () => CLOSE_MS + (quit?.graceMs ?? 0) + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
     ...(config.env['npm_lifecycle_event'] === undefined ? {} : { sameSignalMs: NPM_SAME_SIGNAL_MS }),
   },
   main,

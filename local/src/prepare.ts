@@ -85,11 +85,17 @@ function wrongRoom(text: string, count: number): ExitError {
   return new ExitError(EXIT_CONFIG, `${text}\n${total} (ERR_ROOM_FILE). ${ERRORS.ERR_ROOM_FILE.hint}`)
 }
 
+export type RelayArguments = Pick<Arguments, 'lan' | 'port' | 'address' | 'verbose'>
+
 /**
  * The relay's settings: its variables in the launcher's own environment, then the command line.
  * @throws {ExitError} 78 with all problems
  */
-export function relaySettings({ env }: LaunchConfig, { port, verbose }: Arguments): RelaySettings {
+export function relaySettings(
+  { env }: LaunchConfig,
+  { port, verbose }: RelayArguments,
+  isPublic = false,
+): RelaySettings {
   const { settings, problems } = fromRelayEnv(env)
   if (problems.length > 0) throw new ExitError(EXIT_CONFIG, formatEnvProblems(problems))
   const base = port ?? settings.endpointPort
@@ -97,8 +103,16 @@ export function relaySettings({ env }: LaunchConfig, { port, verbose }: Argument
     ...settings,
     endpointPort: base,
     // Media stands above the page, also where the page was moved.
-    mediaPort: hasMediaPort(env, settings) ? settings.mediaPort : base === 0 ? 0 : base + 1,
+    mediaPort: hasMediaPort(env, settings)
+      ? settings.mediaPort
+      : base === 0
+        ? 0
+        : base < 1024 && isPublic
+          ? settings.mediaPort
+          : base + 1,
     verbose: settings.verbose || verbose,
+    // Each worker needs a port in the router or firewall, and one is enough for a home's line.
+    ...(isPublic && settings.workers === 0 && { workers: 1 }),
   }
 }
 
@@ -141,13 +155,15 @@ export function machineAddresses(): string[] {
 export async function claimRelayPorts(
   settings: RelaySettings,
   { env }: LaunchConfig,
-  { lan }: Arguments,
+  { lan }: RelayArguments,
+  isPublic = false,
 ): Promise<RelaySettings> {
   const { endpointPort, mediaPort, udpStart, workers } = settings
   const free = await claimPorts({
     endpointPort,
     mediaPort: udpStart === 0 ? mediaPort : udpStart,
-    anyMediaPort: !hasMediaPort(env, settings),
+    // A router or a firewall has been told the number.
+    anyMediaPort: !hasMediaPort(env, settings) && !isPublic,
     workers: workers === 0 ? availableParallelism() : workers,
     address: lan ? '' : '127.0.0.1',
   })
@@ -155,7 +171,7 @@ export async function claimRelayPorts(
 }
 
 /** Where programs are looked for: Debian keeps games in folders that root's PATH leaves out. */
-function programsPath({ path }: LaunchConfig): string {
+export function programsPath({ path }: LaunchConfig): string {
   return `${path}:/usr/local/games:/usr/games`
 }
 

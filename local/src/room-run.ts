@@ -9,13 +9,16 @@ import { untilAborted } from '@nestri/runtime'
 import type { SupervisedProcess } from '@nestri/runtime'
 import type { Arguments } from './arguments.mjs'
 import type { LaunchConfig } from './config.ts'
+import type { FriendLinks } from './friend-links.ts'
 import { openHome } from './home.ts'
 import type { Home } from './home.ts'
 import type { Host } from './host.ts'
-import { markOf } from './plan/plan-input.ts'
+import { markOf, nameAtRelay } from './plan/plan-input.ts'
 import { endMarkedProcesses } from './process/marked-processes.ts'
 import { programCommand, withStartTimeout } from './process/programs.ts'
 import { superviseProgram } from './process/supervise.ts'
+import { SANDBOX_FOLDER } from './sandbox/sandbox.ts'
+import type { Sandbox } from './sandbox/sandbox.ts'
 import { parseStepChange } from './terminal/child-output.ts'
 import { GameOutput } from './terminal/game-output.ts'
 import type { GameQuit } from './terminal/game-quit.ts'
@@ -37,12 +40,24 @@ export interface RoomRunOptions {
   signal: AbortSignal
 }
 
-/** Locks the home that the room names, and waits while another room has it. A room on an existing display has none. */
+export interface RoomParts {
+  /** Tells this run of the room from earlier ones. */
+  uid: string
+  home: Home | undefined
+  sandbox: Sandbox | undefined
+  /** Undefined if the links end with the run. */
+  friends: FriendLinks | undefined
+}
+
+/**
+ * Locks the home that the room names, and waits while another room has it. A room on an existing display has none,
+ * and one in a sandbox always has one.
+ */
 export async function takeHome(
   { room, args, screen, signal }: RoomRunOptions,
   { dataFolder, path }: LaunchConfig,
 ): Promise<Home | undefined> {
-  const name = room.spec.storage.home?.name
+  const name = room.spec.storage.home?.name ?? (args.sandbox ? `room.${room.metadata.name}` : undefined)
   if (name === undefined || args.display !== undefined) return undefined
   const onWait = (message: string): void => screen.step(message)
   const home = await openHome({ name, room: room.metadata.name, dataFolder, path, signal, onWait })
@@ -55,16 +70,18 @@ export class RoomRun implements AsyncDisposable {
   readonly #host: Host
   readonly #options: RoomRunOptions
   readonly #subject: TokenSubject
+  readonly #friends: FriendLinks | undefined
   readonly #runner: SupervisedProcess
   readonly #closed = new AbortController()
   #wasLive = false
 
   /** @param host must be started */
-  constructor(host: Host, home: Home | undefined, options: RoomRunOptions) {
+  constructor(host: Host, parts: RoomParts, options: RoomRunOptions) {
     this.#host = host
     this.#options = options
-    this.#subject = { name: options.room.metadata.name, session: options.room.spec.session }
-    this.#runner = this.#startRunner(home)
+    this.#subject = { name: nameAtRelay(host.input, options.room), session: options.room.spec.session }
+    this.#friends = parts.friends
+    this.#runner = this.#startRunner(parts)
   }
 
   /**
@@ -77,7 +94,8 @@ export class RoomRun implements AsyncDisposable {
     const ending = AbortSignal.any([signal, this.#closed.signal])
     const live = Promise.withResolvers<RoomInfo>()
     let before: RoomInfo | undefined
-    void this.#host.watchRoom(this.#subject.name, ending, (after) => {
+    void this.#host.watchRoom(this.#subject.name, ending, (after, joins) => {
+      this.#friends?.onJoins(joins)
       if (this.#wasLive) for (const line of statusLines(before, after, gpu)) screen.status(line)
       if (after?.state === 'live') live.resolve(after)
       before = after
@@ -88,8 +106,8 @@ export class RoomRun implements AsyncDisposable {
     this.#wasLive = true
     for (const line of encoderLines(undefined, info, gpu)) screen.step(line)
     screen.step(`room live${info.encoder === null ? '' : `, encoded by ${info.encoder.name} (${info.encoder.type})`}`)
-    await this.#showLinks()
-    await ended
+    if (this.#friends === undefined) await this.#showLinks()
+    await Promise.race([ended, this.#friends?.follow(ending) ?? ended])
   }
 
   /** Kills the runner without waiting. */
@@ -105,10 +123,9 @@ export class RoomRun implements AsyncDisposable {
     }
   }
 
-  #startRunner(home: Home | undefined): SupervisedProcess {
-    const { plan, runId, sign } = this.#host
+  #startRunner({ uid, home, sandbox }: RoomParts): SupervisedProcess {
+    const { plan, input, sign } = this.#host
     const { room, args, screen, quit, signal } = this.#options
-    const uid = crypto.randomUUID()
     const output = new GameOutput(room.spec.runner.workingDirectory)
     const onStdout = (line: string): void => {
       const change = parseStepChange(line)
@@ -122,12 +139,14 @@ export class RoomRun implements AsyncDisposable {
       name: 'the runner',
       start: async (epoch) => {
         const token = await sign(runnerClaims(this.#subject, { uid, epoch }))
-        const env = plan.runnerEnv({ room, display: args.display, home: home?.folder }, { epoch, token })
-        return programCommand('runner', { env, screen, verbose: args.verbose, onStdout })
+        const place = { room, display: args.display, home: home?.folder, sandboxFolder: sandbox && SANDBOX_FOLDER }
+        const env = plan.runnerEnv(place, { epoch, token })
+        const within = sandbox?.commandFor(env['NODE_EXTRA_CA_CERTS'])
+        return programCommand('runner', { env, screen, verbose: args.verbose, onStdout, within })
       },
       everWorked: () => this.#wasLive,
       retriesItself: true,
-      sweep: (epoch) => endMarkedProcesses(markOf(runId, 'runner', epoch), { graceMs: 0 }),
+      sweep: (epoch) => endMarkedProcesses(markOf(input.runId, 'runner', epoch), { graceMs: 0 }),
       onStatus: (line) => screen.status(line),
       graceMs: RUNNER_GRACE_MS + quit.graceMs,
     })
@@ -142,10 +161,13 @@ export class RoomRun implements AsyncDisposable {
       const token = await sign({ ...inviteClaims(this.#subject, role), exp })
       return plan.origins.map((origin) => roomLink({ origin, room: this.#subject.name, token }))
     }
+    const player = await linksOf('player')
+    const { lan, display, sandbox: isSandboxed } = args
     screen.links({
-      player: await linksOf('player'),
+      player,
       spectator: await linksOf('spectator'),
-      notes: linkNotes({ notes, fingerprint, lan: args.lan, links: plan.origins.length, display: args.display }),
+      code: lan ? player[0] : undefined,
+      notes: linkNotes({ notes, fingerprint, lan, links: plan.origins.length, display, isSandboxed }),
     })
   }
 }

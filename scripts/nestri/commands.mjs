@@ -4,15 +4,21 @@
 /** @type {Record<string, {takes: string, what: string, script: string, before?: string[]}>} */
 export const commands = {
   start: {
-    takes: '[FILE] [--lan]',
+    takes: '[FILE] [--lan|--internet]',
     what: 'runs a game on this machine and prints links to play it',
     script: 'start.mjs',
   },
   view: { takes: 'LINK', what: 'plays a room in a window, without a browser', script: 'view.mjs' },
+  link: {
+    takes: '[add|revoke NAME]',
+    what: "lists, adds and revokes friends' links",
+    script: 'serve.mjs',
+    before: ['link'],
+  },
   doctor: { takes: '', what: 'shows what draws and encodes on this machine', script: 'doctor.mjs' },
   relay: {
-    takes: '',
-    what: 'runs a relay, configured by environment variables',
+    takes: '[--public]',
+    what: 'runs a relay, through which friends can join',
     script: 'serve.mjs',
     before: ['relay'],
   },
@@ -39,7 +45,7 @@ const OTHERS = [
 /** The help. */
 export function usage() {
   const rows = [...Object.entries(commands).map(([name, { takes, what }]) => [name, takes, what]), ...OTHERS]
-  const lines = rows.map(([name, takes, what]) => `  ${`nestri ${name} ${takes}`.trimEnd().padEnd(33)}${what}`)
+  const lines = rows.map(([name, takes, what]) => `  ${`nestri ${name} ${takes}`.trimEnd().padEnd(40)}${what}`)
   return `Self-hosted cloud gaming: play a game on this machine in your browser.
 
 ${lines.join('\n')}
@@ -48,7 +54,18 @@ nestri COMMAND --help explains more. The first start installs and builds what is
 }
 
 /** Options of \`start\`, which is what most people type. */
-const OPTIONS = ['--lan', '--port', '--display', '--check', '--verbose', '--help']
+const OPTIONS = [
+  '--lan',
+  '--internet',
+  '--relay',
+  '--address',
+  '--sandbox',
+  '--port',
+  '--display',
+  '--check',
+  '--verbose',
+  '--help',
+]
 
 /**
  * A script that makes a shell complete the commands and room files.

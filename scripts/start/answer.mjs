@@ -13,7 +13,9 @@ const WRONG = 78
  * launcher puts it together.
  */
 function isTornByNpm(env) {
-  return Object.keys(OPTIONS).some((name) => !['', 'false'].includes(env[`npm_config_${name}`] ?? ''))
+  return Object.keys(OPTIONS).some(
+    (name) => !['', 'false'].includes(env[`npm_config_${name.replaceAll('-', '_')}`] ?? ''),
+  )
 }
 
 function problemWithFile(file, folder) {

@@ -4,6 +4,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { missingPrograms, NestriError, NOT_INSTALLED } from '@nestri/protocol'
 import { describeExit, makeFolder, spawnChild } from '@nestri/runtime'
@@ -27,7 +28,7 @@ const OPENSSL_MS = 20_000
 export interface CertificateOptions {
   /** Folder that keeps it. */
   folder: string
-  /** Addresses that it is made for, beside this machine's own names. */
+  /** Addresses and names that it is made for, beside this machine's own names. */
   addresses: readonly string[]
   nowUnixMs: number
   path: string
@@ -102,7 +103,10 @@ function openSslTime(unixMs: number): string {
 
 /** Configuration of an authority: only as one does the program date a certificate back. */
 function authority(addresses: readonly string[]): string {
-  const names = ['DNS:localhost', ...['127.0.0.1', '::1', ...addresses].map((address) => `IP:${address}`)]
+  const names = [
+    'DNS:localhost',
+    ...['127.0.0.1', '::1', ...addresses].map((one) => `${isIP(one) === 0 ? 'DNS' : 'IP'}:${one}`),
+  ]
   return `[ca]
 default_ca = here
 [here]

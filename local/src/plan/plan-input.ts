@@ -15,6 +15,12 @@ export interface HostInput {
   addresses: readonly string[]
   /** Certificate for HTTPS; undefined = HTTP. */
   certificate: { certFile: string; keyFile: string } | undefined
+  /** For clients from the Internet, and those that ask for its name. */
+  publicCertificate?: { certFile: string; keyFile: string } | undefined
+  /** Set if friends come from the Internet. */
+  exposureFile?: string | undefined
+  /** Set if the relay is a public one elsewhere. */
+  remote?: { origin: string; home: string } | undefined
   runId: string
   folders: { keys: string; relay: string; runner: string }
   /** The launcher's environment. */
@@ -28,6 +34,8 @@ export interface RoomInput extends HostInput {
   display: string | undefined
   /** Home folder of the game; undefined = the user's own. */
   home: string | undefined
+  /** The runner's folder inside its sandbox; undefined = there is no sandbox. */
+  sandboxFolder?: string | undefined
 }
 
 /**
@@ -36,4 +44,9 @@ export interface RoomInput extends HostInput {
  */
 export function markOf(runId: string, program: 'relay' | 'runner', attempt: number): string {
   return `${runId}-${attempt}-${program}`
+}
+
+/** A public relay keeps the rooms of its homes apart by their names. */
+export function nameAtRelay({ remote }: Pick<HostInput, 'remote'>, room: NestriRoom): string {
+  return remote === undefined ? room.metadata.name : `${remote.home}.${room.metadata.name}`
 }

@@ -15,7 +15,7 @@ export function relayEnvironment(input: HostInput, attempt: number): Record<stri
 }
 
 function relayEnvOf(
-  { lan, relay, addresses, certificate, runId, folders }: HostInput,
+  { lan, relay, addresses, certificate, publicCertificate, exposureFile, runId, folders }: HostInput,
   attempt: number,
 ): Record<string, string> {
   return formatEnv(relayEnv, {
@@ -30,6 +30,10 @@ function relayEnvOf(
     autoAddLocalIp: true,
     tlsCert: certificate?.certFile,
     tlsKey: certificate?.keyFile,
+    publicCert: publicCertificate?.certFile,
+    publicKey: publicCertificate?.keyFile,
+    // NESTRI_AUTH=open must never reach the Internet by accident.
+    ...(exposureFile !== undefined && { exposureFile, onePort: true, auth: 'token' as const }),
     // A bare host's network is not a cluster's: nothing but pages that are sent on is served without TLS.
     ...(certificate === undefined ? {} : { plain: 'deny' as const }),
     // One machine, one room: there is nobody to find, and not looking starts sooner.

@@ -3,7 +3,7 @@
 
 import { streamerEnv, toGameEnv, toStreamerEnv } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
-import { LOOPBACK, markOf } from './plan-input.ts'
+import { LOOPBACK, markOf, nameAtRelay } from './plan-input.ts'
 import type { RoomInput } from './plan-input.ts'
 import { ordinaryEnv } from './session-environment.ts'
 
@@ -20,42 +20,45 @@ export function runnerEnvironment(input: RoomInput, attempt: Attempt): Record<st
 }
 
 function runnerEnvOf(
-  { room, relay, display, runId, folders, certificate, home, env: own }: RoomInput,
+  { room, relay, display, runId, folders, certificate, home, remote, sandboxFolder, env: own }: RoomInput,
   { epoch, token, secure }: Attempt,
 ): Record<string, string> {
   const spec: NestriRoomSpec = display === undefined ? room.spec : { ...room.spec, capture: 'x11' }
   const env = toStreamerEnv(spec, {
-    relayUrl: `${secure ? 'wss' : 'ws'}://${LOOPBACK}:${relay.endpointPort}`,
-    room: room.metadata.name,
+    relayUrl: remote?.origin.replace('http', 'ws') ?? `${secure ? 'wss' : 'ws'}://${LOOPBACK}:${relay.endpointPort}`,
+    room: nameAtRelay({ remote }, room),
     token,
     epoch,
     display,
     runId: markOf(runId, 'runner', epoch),
-    runDir: folders.runner,
+    runDir: sandboxFolder ?? folders.runner,
     graceSeconds: spec.session.terminationGracePeriodSeconds,
-    // Rooms without a home of their own share the user's.
-    homeLock: home === undefined ? 'off' : 'on',
+    // Rooms without a home of their own share the user's. From a sandbox, the holder of a lock cannot be seen.
+    homeLock: home === undefined || sandboxFolder !== undefined ? 'off' : 'on',
     parentStdin: true,
     verbose: relay.verbose,
     debug: relay.debug,
   })
-  const uinput = spec.input.uinput ? own[streamerEnv.uinput.name] : undefined
+  const trusted = certificate?.certFile ?? (remote && own['NODE_EXTRA_CA_CERTS'])
+  // With uinput, a guest could type into the host's desktop.
+  const uinput = spec.input.uinput && sandboxFolder === undefined ? own[streamerEnv.uinput.name] : undefined
   return {
     ...env,
     // The runner trusts the certificate that the relay was just given, and nothing else changes.
-    ...(certificate === undefined ? {} : { NODE_EXTRA_CA_CERTS: certificate.certFile }),
+    ...(trusted === undefined ? {} : { NODE_EXTRA_CA_CERTS: trusted }),
     ...(uinput === undefined ? {} : { [streamerEnv.uinput.name]: uinput }),
   }
 }
 
 /** What the room sets is for the game: none of its names may disturb the runner. */
-function runnerBase({ room, env, display, home }: RoomInput): Record<string, string> {
+function runnerBase({ room, env, display, home, sandboxFolder }: RoomInput): Record<string, string> {
   const own = room.spec.runner.env.map(({ name, value = '' }) => [name, value] as const)
   const authority = display === undefined ? undefined : env['XAUTHORITY']
   return {
     ...(home === undefined ? ordinaryEnv(env) : withoutOwnFolders(ordinaryEnv(env))),
     ...toGameEnv({ ...(home !== undefined && { HOME: home }), ...Object.fromEntries(own) }),
     ...(authority === undefined ? {} : { XAUTHORITY: authority }),
+    ...(sandboxFolder !== undefined && { HOME: home ?? sandboxFolder, TMPDIR: '/tmp' }),
     PATH: withGames(env['PATH'] ?? '/usr/bin:/bin'),
   }
 }

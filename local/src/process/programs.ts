@@ -2,12 +2,18 @@
 // How the launcher starts the relay and the runner, shows their output, and limits the time that they take to start.
 
 import { NestriError } from '@nestri/protocol'
-import { DeadlineError, ownProgram, printable, withDeadline } from '@nestri/runtime'
+import { DeadlineError, isInDist, ownProgram, printable, withDeadline } from '@nestri/runtime'
 import type { ChildOptions } from '@nestri/runtime'
 import { isWorthShowing, parseLogLine } from '../terminal/child-output.ts'
 import type { Screen } from '../terminal/screen.ts'
 
-const ENTRY_POINTS = { relay: '../../../relay/src/main', runner: '../../../streamer/src/runner/main' }
+const ENTRY_POINTS = isInDist(import.meta.url)
+  ? { relay: '../../../../relay/dist/src/main', runner: '../../../../streamer/dist/src/runner/main' }
+  : { relay: '../../../relay/src/main', runner: '../../../streamer/src/runner/main' }
+/** Node with what it needs to find our libraries. Images have them compiled. */
+export const NODE: readonly string[] = [process.execPath, ...(isInDist(import.meta.url) ? [] : ['--conditions=source'])]
+/** V8 sizes its heap by the machine's memory, and a flood of connections would fill all of it with garbage. */
+const V8_FLAGS = { relay: ['--max-semi-space-size=2', '--heap-growing-percent=30'], runner: [] }
 /** A start that takes longer hangs in a way that nothing else reports. */
 const START_MS = 90_000
 
@@ -17,20 +23,23 @@ export interface ProgramOptions {
   /** Show every line of the program's output, not only its problems. */
   verbose: boolean
   onStdout?: (line: string) => void
+  /** The command that runs it, such as a sandbox. */
+  within?: readonly string[] | undefined
 }
 
 /** The command for one of our programs. It notices when the launcher dies, and then shuts down by itself. */
 export function programCommand(
   name: 'relay' | 'runner',
-  { env, screen, verbose, onStdout }: ProgramOptions,
+  { env, screen, verbose, onStdout, within = [] }: ProgramOptions,
 ): ChildOptions {
   const echo = (line: string): void => {
     if (verbose) screen.line(`${name}: ${printable(line)}`)
   }
+  const [command, ...args] = [...within, ...NODE, ...V8_FLAGS[name], ownProgram(ENTRY_POINTS[name], import.meta.url)]
   return {
     name,
-    command: process.execPath,
-    args: ['--conditions=source', ownProgram(ENTRY_POINTS[name], import.meta.url)],
+    command,
+    args,
     env,
     dieWithParent: false,
     onStdout: (line) => {

@@ -3,13 +3,14 @@
 // nothing behind. It waits as a small shell, and starts Node with sweep-main.ts only when needed.
 
 import { ownProgram, startGuard } from '@nestri/runtime'
+import { NODE } from './programs.ts'
 
 /** Starts the reaper of the runs in `parent`. Disposing it ends it without clearing up. */
 export function startReaper(parent: string, path: string): AsyncDisposable {
   return startGuard({
     name: 'reaper',
     script: 'exec "$@"',
-    args: [process.execPath, '--conditions=source', ownProgram('./sweep-main', import.meta.url), parent],
+    args: [...NODE, ownProgram('./sweep-main', import.meta.url), parent],
     path,
   })
 }

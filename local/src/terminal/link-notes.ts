@@ -12,26 +12,33 @@ export interface LinksGiven {
   links: number
   /** The existing X display that is streamed; undefined = the room has a desktop of its own. */
   display: string | undefined
+  isSandboxed?: boolean
+  /** Whether the links are short ones for friends. */
+  areKept?: boolean
 }
 
 const NO_SANDBOX = [
   'There is no sandbox: a player can do whatever your user can do on this machine.',
-  'Give the Play link only to people you trust. For others, use a container (docs/docker.md).',
+  'Give the Play link only to people you trust. For others, use the sandbox (docs/sandbox.md).',
 ]
 
 /** Lines below the links. */
-export function linkNotes({ notes, fingerprint, lan, links, display }: LinksGiven): string[] {
+export function linkNotes(given: LinksGiven): string[] {
+  const { notes, fingerprint, lan, links, display, isSandboxed = false, areKept = false } = given
   return [
     ...notes.map((note) => `Note: ${note}.`),
     ...(fingerprint === undefined
       ? []
       : [
-          `Browsers ask once whether to trust the certificate, because this machine made it. Its SHA-256 fingerprint is`,
+          `${areKept ? 'At home, browsers' : 'Browsers'} ask once whether to trust the certificate, because this machine made it. Its SHA-256 fingerprint is`,
           fingerprint,
         ]),
+    ...(areKept ? ['The links stay the same at the next start. nestri link lists, adds and revokes them.'] : []),
     ...(lan ? [] : ['Only this machine can open the links. With --lan, your network can, too.']),
-    ...(lan && links === 1 ? ['This machine is not connected to a network, so nobody else can open the links.'] : []),
-    ...(lan ? NO_SANDBOX : []),
+    ...(lan && links === 1 && !areKept
+      ? ['This machine is not connected to a network, so nobody else can open the links.']
+      : []),
+    ...(lan && !isSandboxed ? NO_SANDBOX : []),
     ...(display === undefined
       ? []
       : [`--display ${display} hands your real desktop, with keyboard and mouse, to whoever has the Play link.`]),

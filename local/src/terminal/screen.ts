@@ -2,14 +2,27 @@
 // The launcher's terminal output: the timed steps of the start, the links, and then one line for each event.
 
 import { printable } from '@nestri/runtime'
+import { renderUnicodeCompact } from 'uqr'
 
 export interface ScreenOptions {
   write: (text: string) => void
   colour: boolean
+  /** Logs get no QR codes. */
+  isTerminal?: boolean
   /** Monotonic milliseconds. */
   now: () => number
   /** Wall clock as text, e.g. `12:03:04`. */
   clock: () => string
+}
+
+export interface ShownLinks {
+  player: string[]
+  spectator: string[]
+  /** The host's own, where those above are for friends. */
+  own?: { title: string; links: string[] }
+  /** The link for a QR code. */
+  code?: string | undefined
+  notes: string[]
 }
 
 export class Screen {
@@ -35,14 +48,30 @@ export class Screen {
   }
 
   /** The links; what follows are events of a running room. */
-  links({ player, spectator, notes }: { player: string[]; spectator: string[]; notes: string[] }): void {
+  links({ player, spectator, own, code, notes }: ShownLinks): void {
     const block = (title: string, links: string[]): string[] =>
       links.map((link, i) => `  ${(i === 0 ? title : '').padEnd(12)}${this.#bold(link)}`)
+    if (code !== undefined) this.qrCode(code)
     this.line('')
-    for (const line of [...block('Play', player), ...block('Watch', spectator)]) this.line(line)
+    const all = [...block('Play', player), ...block('Watch', spectator), ...block(own?.title ?? '', own?.links ?? [])]
+    for (const line of all) this.line(line)
     this.line('')
     for (const note of notes) this.line(note)
+    this.run()
+  }
+
+  /** The start is over. */
+  run(): void {
     this.#running = true
+  }
+
+  qrCode(link: string): void {
+    if (this.#options.isTerminal !== true) return
+    this.line('')
+    // The blocks are the light modules. Without colours, the terminal is taken to be dark.
+    for (const row of renderUnicodeCompact(link, { border: 2 }).split('\n')) {
+      this.line(`  ${this.#options.colour ? `\u001b[97;40m${row}\u001b[0m` : row}`)
+    }
   }
 
   line(text: string): void {
