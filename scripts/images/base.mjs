@@ -2,13 +2,14 @@
 // Base images where no registry can be reached: Debian's smallest system, made by debootstrap from the mirror that this
 // machine uses, without documentation and translations.
 
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { installCommand, installPackages, missingPackages } from '../setup/apt.mjs'
 import { run } from '../setup/command.mjs'
 import { makeDebian } from '../setup/debootstrap.mjs'
 import { SetupError } from '../setup/errors.mjs'
 import { cacheRoot } from '../setup/paths.mjs'
+import { hasApt, thisSystem } from '../setup/system.mjs'
 import { imagePackages } from '../packages.mjs'
 import { hasImage, importTree } from './engine.mjs'
 
@@ -32,7 +33,7 @@ export function registryBase(release) {
 
 /** Installs what building without docker needs. */
 export async function provideImagePackages(progress) {
-  if (process.env.NESTRI_SKIP_PACKAGES) return
+  if (process.env.NESTRI_SKIP_PACKAGES || !hasApt()) return
   const missing = missingPackages(Object.keys(imagePackages))
   if (missing.length === 0) return
   if (process.getuid() !== 0) {
@@ -91,8 +92,8 @@ rm -f etc/hostname etc/resolv.conf etc/machine-id && : >etc/machine-id`
   await run('sh', ['-ec', script, 'sh', tree])
 }
 
-/** The release that a file of this machine was built on. */
-export async function hostRelease() {
-  const text = await readFile('/etc/os-release', 'utf8').catch(() => '')
-  return /^VERSION_CODENAME="?([a-z]+)/m.exec(text)?.[1] ?? 'bookworm'
+/** The release that the media worker is built on. */
+export function hostRelease() {
+  const { isDebian, codename } = thisSystem()
+  return isDebian ? codename : 'bookworm'
 }

@@ -10,8 +10,9 @@ const RUNNER_RELEASE = 'trixie'
  * @property {string} what one line for `--help`
  * @property {string} [release] Debian release that it is built on; `host` = the one that the mediasoup worker runs on
  * @property {string} [parent] image that it is built on
+ * @property {string} [takes] image from which it copies files, as the build argument TAKES
  * @property {string} [workspace] npm workspace whose compiled files and packages go into it
- * @property {('node' | 'viewer' | 'worker' | 'native')[]} [parts] what else goes into it
+ * @property {('node' | 'viewer' | 'worker' | 'native' | 'rooms')[]} [parts] what else goes into it
  * @property {boolean} [onDemand] built only where its name is given
  */
 
@@ -37,6 +38,15 @@ export const images = [
     name: 'runner-common',
     what: "runner-base with Mesa's OpenGL, Vulkan and VA-API",
     parent: 'runner-base',
+    onDemand: true,
+  },
+  {
+    name: 'nestri',
+    what: 'npm start as one image: runner-common with the launcher, the relay and the demo',
+    parent: 'runner-common',
+    takes: 'relay',
+    workspace: 'local',
+    parts: ['rooms'],
     onDemand: true,
   },
   { name: 'runner-retroarch', what: 'RetroArch with cores', parent: 'runner-common', onDemand: true },
@@ -81,5 +91,5 @@ export function imageNamed(name) {
 /** The image and everything that it is built on, the lowest first. */
 export function lineage(name) {
   const image = imageNamed(name)
-  return image.parent === undefined ? [image] : [...lineage(image.parent), image]
+  return [...[image.parent, image.takes].flatMap((below) => (below === undefined ? [] : lineage(below))), image]
 }

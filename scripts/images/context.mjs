@@ -10,7 +10,9 @@ import { basename, dirname, join, relative } from 'node:path'
 import { run } from '../setup/command.mjs'
 import { SetupError } from '../setup/errors.mjs'
 import { cacheRoot, hashOf, root } from '../setup/paths.mjs'
-import { workerForImages } from '../setup/worker.mjs'
+import { hasProgram } from '../setup/system.mjs'
+import { sharedHeader } from '../setup/worker-recipe.mjs'
+import { isBuiltInImage, workerForImages } from '../setup/worker.mjs'
 import { compiledSources } from './compile.mjs'
 import { closureOf, isUsed } from './packages.mjs'
 
@@ -32,11 +34,9 @@ export async function makeContext(image, folder) {
     const viewer = join('web', 'dist')
     await copyTree(join(root, viewer), join(target, 'opt', 'nestri', viewer), () => true)
   }
-  if (parts.includes('worker')) {
-    const { binary, about } = await workerForImages()
-    const inside = join(target, 'opt', 'nestri', 'bin', 'mediasoup-worker')
-    await copyOne(binary, inside, 0o755)
-    await writeFile(`${inside}.json`, `${JSON.stringify(about, null, 2)}\n`)
+  if (parts.includes('worker')) await (isBuiltInImage() ? copyWorkerSource : copyWorker)(join(folder, 'worker'))
+  for (const path of parts.includes('rooms') ? ['crds', 'examples'] : []) {
+    await copyTree(join(root, path), join(target, 'opt', 'nestri', path), () => true)
   }
   if (parts.includes('native')) {
     const native = join(folder, 'native')
@@ -48,6 +48,23 @@ export async function makeContext(image, folder) {
     }
   }
   await settle(folder)
+}
+
+async function copyWorker(target) {
+  const { binary, about } = await workerForImages()
+  await copyOne(binary, join(target, 'bin', 'mediasoup-worker'), 0o755)
+  await writeFile(join(target, 'bin', 'mediasoup-worker.json'), `${JSON.stringify(about, null, 2)}\n`)
+}
+
+/** What build-worker.mjs needs, laid out as in a clone. */
+async function copyWorkerSource(target) {
+  const isSource = (path) => !/^out\/|\.test\.mjs$/.test(path)
+  for (const path of ['scripts/setup', 'relay/worker', 'node_modules/mediasoup/worker']) {
+    await copyTree(join(root, path), join(target, path), isSource)
+  }
+  const files = ['scripts/packages.mjs', 'scripts/images/build-worker.mjs', 'node_modules/mediasoup/package.json']
+  for (const file of [...files, relative(root, sharedHeader)]) await copyOne(join(root, file), join(target, file))
+  await copyOne(await strippedNode(), join(target, 'node'), 0o755)
 }
 
 /** Whether the addon is built from this file. Other files would only invalidate the builder's cache. */
@@ -73,9 +90,10 @@ async function copyWorkspace(workspace, target) {
   }
 }
 
-/** Node without its symbols, made once. */
+/** Node without its symbols, made once, where the machine has binutils. */
 async function strippedNode() {
   const source = join(root, 'node_modules', `node-linux-${arch()}`, 'bin', 'node')
+  if (!hasProgram('strip')) return source
   const { version } = JSON.parse(await readFile(join(dirname(source), '..', 'package.json'), 'utf8'))
   const file = join(cacheRoot(), 'images', `node-${version}-${arch()}`)
   if (!existsSync(file)) {

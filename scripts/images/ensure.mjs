@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { lockSetup } from '../setup/lock.mjs'
 import { cacheRoot, readIfThere, root } from '../setup/paths.mjs'
 import { Progress } from '../setup/progress.mjs'
+import { isBuiltInImage } from '../setup/worker.mjs'
 import { hostRelease, localBase, provideImagePackages, registryBase } from './base.mjs'
 import { imageNamed, lineage } from './catalog.mjs'
 import { compile } from './compile.mjs'
@@ -112,12 +113,13 @@ async function prepare(workshop, image) {
   const args = { VERSION: version, ...given }
   const below = []
   if (image.parent === undefined) {
-    const release = image.release === 'host' ? await hostRelease() : image.release
+    const release = image.release === 'host' ? hostRelease() : image.release
     below.push(base, release)
-    if (image.parts?.includes('worker')) args.WORKER_PACKAGES = await workerPackages(context)
+    if (image.parts?.includes('worker') && !isBuiltInImage()) args.WORKER_PACKAGES = await workerPackages(context)
   } else {
     below.push((await prepare(workshop, imageNamed(image.parent))).hash)
   }
+  if (image.takes !== undefined) args.TAKES = (await prepare(workshop, imageNamed(image.takes))).exact
   const hash = await contextHash(context, [...below, JSON.stringify(args)])
   const repository = `localhost/nestri/${image.name}`
   const prepared = { context, args, hash, ref: `${repository}:${version}`, exact: `${repository}:${hash}`, repository }
@@ -147,6 +149,7 @@ export async function ensureImage(workshop, image) {
     }
   }
   const from = await baseOf(workshop, image)
+  if (image.takes !== undefined) await ensureImage(workshop, imageNamed(image.takes))
   progress.start(`image ${image.name}`)
   try {
     await buildImage(engine, {
@@ -169,7 +172,7 @@ export async function ensureImage(workshop, image) {
 
 async function baseOf(workshop, image) {
   if (image.parent !== undefined) return (await ensureImage(workshop, imageNamed(image.parent))).exact
-  const release = image.release === 'host' ? await hostRelease() : image.release
+  const release = image.release === 'host' ? hostRelease() : image.release
   if (workshop.base === 'registry') return registryBase(release)
   await provideImagePackages(workshop.progress)
   return await localBase(workshop.engine, release, workshop.progress)
