@@ -94,6 +94,23 @@ export const parts = [
     tests: tests(['e2e/local/upstream-worker.test.ts', 'local/test/installed.test.ts']),
   },
   {
+    name: 'friends',
+    what: 'friends play through routers and a public relay, in network namespaces',
+    tests: tests(['e2e/friends/{public-relay,router,sandbox}.test.ts']),
+  },
+  {
+    name: 'other-systems',
+    group: 'systems',
+    what: "the set-up with the os-release of Ubuntu, Fedora and Arch, and conda-forge's newest GCC (with micromamba)",
+    tests: tests(['e2e/friends/other-systems.test.ts']),
+  },
+  {
+    name: 'one-image',
+    group: 'systems',
+    what: 'builds the image nestri, and plays it',
+    commands: [program('images.mjs', '--test', 'nestri')],
+  },
+  {
     name: 'saves',
     what: 'Godot, Wine and LÖVE save at Ctrl-C, and Wine runs inside and outside a room',
     tests: tests(['e2e/local/real-saves.test.ts']),

@@ -12,7 +12,14 @@ import { root } from '../setup/paths.mjs'
 
 const PROJECTS = [{ folder: 'streamer/native' }, { folder: 'view/native', packages: [viewPackages, testPackages] }]
 // -O1: sanitizers make the compiler slow, and at -O2 slower than all tests together.
-const OPTIONS = ['-Ddebug=true', '-Doptimization=1', '-Db_sanitize=address,undefined', '-Db_lundef=false']
+// Warnings are errors only here, so that a newer compiler does not stop a user's build.
+const OPTIONS = [
+  '-Dwerror=true',
+  '-Ddebug=true',
+  '-Doptimization=1',
+  '-Db_sanitize=address,undefined',
+  '-Db_lundef=false',
+]
 
 const env = plainEnvironment({
   // GLib's own allocator for small pieces would hide errors from the sanitizer.

@@ -149,7 +149,7 @@ export const phases = [
     deadlineMs: 40 * MINUTE_MS,
     builds: [...MEDIA, 'window'],
     tests: {
-      files: ['{streamer,view,relay,local,packages/*}/test/**/*.test.ts', 'e2e/local/**/*.test.ts'],
+      files: ['{streamer,view,relay,local,packages/*}/test/**/*.test.ts', 'e2e/{local,friends}/**/*.test.ts'],
       except: [...UNTIMED, BESIDE_A_CLUSTER],
       timeoutMs: 5 * MINUTE_MS,
       // One by one: media at 60 frames a second does not share two cores with another test.

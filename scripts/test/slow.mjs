@@ -61,6 +61,10 @@ export const SLOW = {
   'e2e/local/sound.test.ts': ['a tone is heard within'],
   'e2e/local/surround.test.ts': ['mixed down, in nestri view', 'gets the downmix', 'from PipeWire', 'viewers follow'],
 
+  'e2e/friends/other-systems.test.ts': ['^arch rolling', '^opensuse'],
+  'e2e/friends/public-relay.test.ts': ['links survive restarts', 'is renewed during play', 'holds up under'],
+  'e2e/friends/router.test.ts': ALL,
+
   'e2e/chart/rights.test.ts': ALL,
   'e2e/simulated/operator.test.ts': ['the third room on two GPUs', 'another replica takes over'],
   'tools/cluster/test/node/node.test.ts': ALL,

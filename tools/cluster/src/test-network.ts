@@ -74,7 +74,7 @@ export interface HostOptions {
 export class TestNetwork implements AsyncDisposable {
   readonly #stack = new AsyncDisposableStack()
 
-  /** Makes a switch, with the test at it or not. `prefix` must be of private or documentation addresses. */
+  /** Makes a switch, with the test at it or not. Any `prefix` will do, because no packet leaves. */
   async segment(prefix: string, isOurs = true): Promise<Segment> {
     const bridge = `switch${++segments}`
     await shell(`

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a program in a room's sandbox can and cannot reach. The same program outside shows that each attempt can succeed.
+
+import assert from 'node:assert/strict'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { waitFor } from '@nestri/runtime'
+import { clockRoom, openLauncher, ROOT, startProgram, X11_CLOCK } from '../support/index.ts'
+
+const SMALL = '  display: { widthPixels: 640, heightPixels: 360, framerate: 10 }\n'
+
+test("a game in the sandbox cannot reach the host's files, keys, display or processes, and saves at Ctrl-C", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-sandbox-'))
+  const [home = '', runs = '', game = '', saves = ''] = ['home', 'runs', 'home/game', 'home/saves'].map((name) =>
+    join(folder.path, name),
+  )
+  for (const path of [home, runs, game, saves]) mkdirSync(path)
+  writeFileSync(join(home, 'diary'), 'secret')
+  // Without a cookie, as desktops admit their own user.
+  await using desktop = startProgram({ name: 'Xvfb', command: 'Xvfb', args: ['-displayfd', '1', '-nolisten', 'tcp'] })
+  const display = await waitFor(() => desktop.lines.find((line) => /^\d+$/.test(line)), {
+    what: 'a display',
+    deadlineMs: 10_000,
+  })
+  const attempts = {
+    file: `cat ${home}/diary`,
+    keys: `cat ${runs}/*/keys/*`,
+    display: `xdpyinfo -display :${display}`,
+    process: `grep -q Xvfb /proc/${desktop.child.pid}/cmdline`,
+    'game-folder': `touch ${game}/changed`,
+    'own-display': 'xdpyinfo',
+    sound: 'pactl info',
+    gamepad: 'test -e /dev/input/event0',
+    'inner-sandbox': 'bwrap --ro-bind / / --unshare-user true',
+  }
+  const lines = Object.entries(attempts).map(([name, command]) => `${command} >/dev/null 2>&1 && echo ${name}`)
+  const script = `#!/bin/sh\n(${lines.join('\n')}) >${saves}/part; mv ${saves}/part ${saves}/reached
+    trap : TERM; ${X11_CLOCK} --fps 10; sleep 0.5; echo yes >${saves}/saved\n`
+  writeFileSync(join(game, 'run'), script, { mode: 0o755 })
+  const room = clockRoom(
+    'guest',
+    `${SMALL}  session: { terminationGracePeriodSeconds: 4 }\n  storage: { folders: [{ path: ~/saves, readOnly: false }] }\n`,
+    [join(game, 'run')],
+  )
+  const reached = async (args: string[]): Promise<string[]> => {
+    for (const name of ['reached', 'saved']) writeFileSync(join(saves, name), '')
+    const read = (name: string): string => readFileSync(join(saves, name), 'utf8').trim()
+    {
+      await using _launcher = await openLauncher(room, { HOME: home, XDG_RUNTIME_DIR: runs, NESTRI_WORKERS: '1' }, args)
+      await waitFor(() => read('reached') !== '', { what: 'the attempts', deadlineMs: 20_000 })
+    }
+    assert.equal(read('saved'), 'yes')
+    return read('reached').split('\n')
+  }
+  assert.deepEqual(await reached(['--sandbox']), ['own-display', 'sound', 'gamepad', 'inner-sandbox'])
+  assert.ok(existsSync(join(home, '.local/share/nestri/homes/room.guest')))
+  assert.deepEqual(await reached([]), Object.keys(attempts))
+})
+
+test('where no sandbox can be made, the start is refused with the reason and the flag', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-sandbox-'))
+  const file = join(folder.path, 'room.yaml')
+  writeFileSync(file, clockRoom('guest'))
+  const args = ['--unshare-user', '--disable-userns', '--dev-bind', '/', '/', process.execPath, '--conditions=source']
+  const main = [`${ROOT}local/src/main.ts`, file, '--sandbox', '--port', '0']
+  await using launcher = startProgram({
+    name: 'launcher',
+    command: 'bwrap',
+    args: [...args, ...main],
+    env: { HOME: folder.path },
+  })
+  assert.equal((await launcher.child.exited).code, 1)
+  assert.match(launcher.lines.join('\n'), /cannot be put into a sandbox: bwrap: [^]*With --without-sandbox/)
+})
