@@ -71,7 +71,7 @@ describe('builds', { skip: skip || (!LONG && 'they run in npm run verify:long') 
     })
   }
 
-  test("the addon compiles with conda-forge's newest GCC", async (t) => {
+  test("the addons compile with conda-forge's newest GCC", async (t) => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-gcc-'))
     await execute('micromamba', [
       'create',
@@ -85,19 +85,22 @@ describe('builds', { skip: skip || (!LONG && 'they run in npm run verify:long') 
     ])
     const compiler = `${folder.path}/gcc/bin/x86_64-conda-linux-gnu-g++`
     t.diagnostic(execFileSync(compiler, ['-dumpfullversion'], { encoding: 'utf8' }).trim())
-    const all = JSON.parse(readFileSync(`${ROOT}streamer/native/build/compile_commands.json`, 'utf8')) as Record<
-      'directory' | 'command' | 'output',
-      string
-    >[]
-    const ours = all.filter(({ output }) =>
-      /^(libnestri_core|nestri_streamer|nestri-confine|gamepad|x264)/.test(output),
+    const all = ['streamer', 'view'].flatMap(
+      (name) =>
+        JSON.parse(readFileSync(`${ROOT}${name}/native/build/compile_commands.json`, 'utf8')) as Record<
+          'directory' | 'command' | 'output',
+          string
+        >[],
     )
+    const ours = all.filter(({ output }) => !output.startsWith('tests/'))
     assert.ok(ours.length > 5)
     await Promise.all(
       ours.map(async ({ directory, command }) => {
         const flags = command.replace(/^(\S*ccache )?\S+/, '').replaceAll(/ -(MD|MQ \S+|MF \S+|o \S+|O\d)/g, '')
         const system = `-idirafter /usr/include -idirafter ${dirname(globSync('/usr/include/*/openssl')[0] ?? '')}`
-        await execute('sh', ['-c', `${compiler} ${flags} ${system} -o /dev/null`], { cwd: directory })
+        await execute('sh', ['-c', `${compiler} ${flags} ${system} -fno-diagnostics-color -o /dev/null`], {
+          cwd: directory,
+        })
       }),
     )
   })

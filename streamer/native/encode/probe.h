@@ -3,6 +3,7 @@
 // missing are registered too, and fail on their first buffer.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
