@@ -27,6 +27,8 @@ export function generateTypes({ kind, group, version, schema, source }: TypeOpti
     const names = { name: `${kind}Status`, prefix: `${short}Status` }
     writeInterface(writer, names, schema.properties['status'], 'written')
   }
+  const required = spec.required?.map(literal).join(' | ')
+  const defaults = required === undefined ? `${kind}Spec` : `Omit<${kind}Spec, ${required}>`
   return `// SPDX-License-Identifier: Apache-2.0
 // Generated from ${source} by scripts/generate.ts; do not edit. ${kind} is a resource as the API server stores it, with
 // all defaults filled in; ${kind}Input is what a user may write.
@@ -66,7 +68,7 @@ export interface ${kind}Input {
 
 ${[...out.values()].reverse().join('\n')}
 /** The spec that results when nothing is given. */
-export const ${constantName(kind)}_DEFAULT_SPEC: ${kind}Spec = ${JSON.stringify(defaultSpec(spec), undefined, 2)}
+export const ${constantName(kind)}_DEFAULT_SPEC: ${defaults} = ${JSON.stringify(defaultSpec(spec), undefined, 2)}
 `
 }
 

@@ -4,4 +4,5 @@
 export * from './claims.ts'
 export * from './deadlines.ts'
 export * from './relay-client.ts'
+export * from './session.ts'
 export * from './signer.ts'

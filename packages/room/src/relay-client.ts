@@ -102,7 +102,7 @@ export class RelayClient {
     path: string,
     { signal, body, mayBeGone }: { signal: AbortSignal; body: object | undefined; mayBeGone: boolean },
   ): Promise<string> {
-    const request = { signal: withTimeout(signal, REQUEST_MS), token: await this.#token(), body }
+    const request = { signal: withTimeout(signal, REQUEST_MS), token: await this.token(), body }
     const response = await this.#open(method, path, request)
     const status = response.statusCode ?? 0
     const text = await readLimited(response)
@@ -142,7 +142,7 @@ export class RelayClient {
 
   /** The timeout applies only until the headers arrive, so the request gets a signal of its own. */
   async #openWatch(signal: AbortSignal): Promise<IncomingMessage> {
-    const token = await this.#token()
+    const token = await this.token()
     const starting = withTimeout(signal, REQUEST_MS)
     starting.throwIfAborted()
     const request = new AbortController()
@@ -155,7 +155,8 @@ export class RelayClient {
     }
   }
 
-  async #token(): Promise<string> {
+  /** A new operator token. */
+  async token(): Promise<string> {
     const { sign, clock } = this.#options
     return await sign({ use: 'operator', exp: expiry(clock.unixMs(), TOKEN_LIFETIME_SECONDS) })
   }
@@ -186,7 +187,8 @@ function withTimeout(signal: AbortSignal, timeoutMs: number): AbortSignal {
   return AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
 }
 
-async function readLimited(response: IncomingMessage): Promise<string> {
+/** The beginning of a response's body. */
+export async function readLimited(response: IncomingMessage): Promise<string> {
   response.setEncoding('utf8')
   response.setTimeout(REQUEST_MS, () => response.destroy())
   let text = ''

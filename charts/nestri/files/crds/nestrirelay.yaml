@@ -222,6 +222,17 @@ spec:
                   enum: [same, all]
                   default: same
                   description: Which rooms the relay carries, those of its own namespace or of all.
+                portal:
+                  type: object
+                  description: Makes the relay's front page the library of the namespace's NestriGames. It needs portal.enabled in the chart.
+                  properties:
+                    maxSessions:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 200
+                      default: 4
+                      description: Most sessions at once. The host can set a lower number on the library's page.
                 stunServers:
                   type: array
                   maxItems: 8

@@ -5,6 +5,7 @@
 import { accessErrors } from './access-errors.ts'
 import { gameErrors } from './game-errors.ts'
 import { hostErrors } from './host-errors.ts'
+import { libraryErrors } from './library-errors.ts'
 
 export interface ErrorInfo {
   /** What went wrong, one sentence, no full stop; `{name}` is replaced by the value. */
@@ -299,6 +300,7 @@ const catalogue = {
   },
   ...gameErrors,
   ...hostErrors,
+  ...libraryErrors,
   ERR_MESH_PATH: {
     message: 'relay {peer} can be reached only through a third one, which carries no media',
     hint: 'Let the relays reach each other directly, or open the room at the relay that carries it.',

@@ -2,7 +2,7 @@
 // Facts about a running room that several messages carry: what encodes it, how it is doing, who sits where.
 
 import * as v from 'valibot'
-import { removedLinks } from './access.ts'
+import { linkId, removedLinks } from './access.ts'
 import { MAX_GAMEPADS } from './gamepad.ts'
 import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
 
@@ -174,6 +174,8 @@ export const roomInfo = v.object({
   outlook: v.exactOptional(v.nullable(waitStatus)),
   /** Told to operators only: whether a player wants the room to be woken. */
   wake: v.exactOptional(v.boolean()),
+  /** For the host of a library's session: the ids in the passes of its viewers, on all relays. */
+  passes: v.exactOptional(v.array(linkId)),
   epoch: counter,
   state: v.picklist(roomStates),
   code: v.picklist(roomCodes),

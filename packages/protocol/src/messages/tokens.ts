@@ -4,7 +4,7 @@
 
 import * as v from 'valibot'
 import { linkChain, linkId, MAX_REMOVED_LINKS } from './access.ts'
-import { counter, measure, roomName, shortText } from './message.ts'
+import { chosenName, counter, measure, roomName, shortText } from './message.ts'
 
 /** `iss` and `aud` of every token of ours. */
 export const TOKEN_ISSUER = 'nestri'
@@ -39,6 +39,19 @@ const guest = v.object({ ...minted, use: v.literal('guest'), role: v.literal('sp
 /** Lets a friend play. */
 const playAlong = v.object({ ...minted, use: v.literal('play-along'), role: v.literal('player') })
 
+/** Lets one person into a session of the library. Its holder cannot wake the room, invite others or remove them. */
+const pass = v.object({
+  use: v.literal('pass'),
+  room: roomName,
+  role,
+  /** Ids of the admission and of the device. They are removed like links. */
+  link: v.pipe(linkChain, v.nonEmpty()),
+  /** A second device with the same id takes over the seat. Missing for guests, like `name`. */
+  viewer: v.exactOptional(shortText),
+  name: v.exactOptional(chosenName),
+  exp: counter,
+})
+
 /** What a viewer gets for its invite: self-contained, so that any relay of the mesh can take the viewer back in. */
 const resume = v.object({
   use: v.literal('resume'),
@@ -51,6 +64,8 @@ const resume = v.object({
   seat: v.exactOptional(counter),
   /** The link that the viewer joined with, and its expiry. Missing without a link, and in tokens of earlier releases. */
   link: v.exactOptional(v.object({ ids: linkChain, exp: counter })),
+  /** Set if the viewer joined with a pass. */
+  pass: v.exactOptional(v.pick(pass, ['name'])),
   exp: counter,
 })
 
@@ -88,7 +103,7 @@ const relay = v.object({
   exp: counter,
 })
 
-export const tokenClaims = v.variant('use', [invite, guest, playAlong, resume, runner, operator, relay])
+export const tokenClaims = v.variant('use', [invite, guest, playAlong, pass, resume, runner, operator, relay])
 export type TokenClaims = v.InferOutput<typeof tokenClaims>
 export type TokenUse = TokenClaims['use']
 export type InviteClaims = v.InferOutput<typeof invite>

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a client can ask of the portal: `POST /portal/<command>` with a JSON body. A refusal is `{code, message, hint}`.
+// Browsers are known by their cookie, and programs by `Authorization: Bearer`.
+
+import * as v from 'valibot'
+import { chosenName, shortText } from '../messages/message.ts'
+import type { Role } from '../messages/tokens.ts'
+
+export const MAX_GAMES = 5_000
+export const MAX_PEOPLE = 500
+/** Of one person. */
+export const MAX_DEVICES = 10
+export const MAX_GROUPS = 16
+export const MAX_SESSIONS = 200
+export const MAX_COVER_BYTES = 4 * 1024 * 1024
+/** A client asks its player after this long without input, and ends the session `UNTOUCHED_GRACE_MS` later. */
+export const UNTOUCHED_MS = 20 * 60_000
+export const UNTOUCHED_GRACE_MS = 60_000
+
+/** Names a person and their home for ever. A double hyphen would collide with second homes, `HANDLE--NAME`. */
+export const handle = v.pipe(
+  v.string(),
+  v.regex(/^(?=.{1,24}$)[a-z\d]+(-[a-z\d]+)*$/, 'must be up to 24 lower-case letters and digits, with single hyphens'),
+)
+export const gameId = v.pipe(v.string(), v.maxLength(63))
+export const groupList = v.pipe(
+  v.array(v.pipe(v.string(), v.trim(), v.nonEmpty(), v.maxLength(63))),
+  v.maxLength(MAX_GROUPS, `at most ${MAX_GROUPS} groups are allowed`),
+)
+/** `waiting`: signed in through a provider, and not admitted by a host yet. */
+export const personRole = v.picklist(['host', 'player', 'waiting'])
+export type PersonRole = v.InferOutput<typeof personRole>
+
+/** 0 = no limit. */
+const minutes = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(1_440))
+/** A missing one is the library's. */
+export const ownLimits = v.object({
+  minutesPerSession: v.exactOptional(minutes),
+  minutesPerDay: v.exactOptional(minutes),
+})
+export type OwnLimits = v.InferOutput<typeof ownLimits>
+export const libraryLimits = v.object({
+  /** Sessions at once; 0 = the default of the machine or cluster. */
+  sessions: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(MAX_SESSIONS)),
+  minutesPerSession: minutes,
+  minutesPerDay: minutes,
+  /** IANA name. A day ends at its midnight. */
+  timeZone: shortText,
+})
+export type LibraryLimits = v.InferOutput<typeof libraryLimits>
+
+const name = v.pipe(v.string(), v.trim(), chosenName)
+const nothing = v.object({})
+
+/** Commands that need no sign-in. */
+export const publicCommands = {
+  /** Reads the invite of `#invite=SECRET` without spending it. */
+  'read-invite': v.object({ secret: shortText }),
+  /** `timeZone` becomes the library's when the first host signs in. */
+  'accept-invite': v.object({ secret: shortText, timeZone: v.exactOptional(shortText) }),
+  /** Starts a sign-in by code, to be confirmed at `#code=CODE`. Browsers leave `device` out. */
+  'new-code': v.object({ device: v.exactOptional(name) }),
+  /** Every 2 s. `bearer` asks for a token instead of a cookie. */
+  'poll-code': v.object({ secret: shortText, bearer: v.exactOptional(v.boolean()) }),
+  /** A pass for the link `#guest=SECRET`. */
+  'guest-pass': v.object({ secret: shortText }),
+  /** Makes another person of this device the current one. */
+  switch: v.object({ person: handle }),
+  'sign-out': nothing,
+}
+
+/** Commands of any signed-in device. */
+export const playerCommands = {
+  /** Starts a session or joins the queue. Repeating it changes nothing. `replace` ends the session of another game. */
+  play: v.object({ game: gameId, replace: v.exactOptional(v.boolean()) }),
+  /** Ends one's own session, or leaves the queue. */
+  end: v.object({ untouched: v.exactOptional(v.boolean()) }),
+  /** Clears `LibraryState.ended`. */
+  dismiss: nothing,
+  /** A pass for the session of `owner`, by default one's own. Each connection needs a new one. */
+  pass: v.object({ owner: v.exactOptional(handle) }),
+  /** Opens one's session for watching. Closing it removes the friends who only watch. */
+  open: v.object({ isOpen: v.boolean() }),
+  /** Asks to play along. */
+  ask: v.object({ owner: handle }),
+  /** The owner's answer to the visitor `id`. */
+  answer: v.object({ id: shortText, yes: v.boolean() }),
+  /** Removes a visitor for the rest of the session, or withdraws a guest link. */
+  'remove-visitor': v.object({ id: shortText }),
+}
+
+/** Commands that a device which signed in by code may not send. */
+export const accountCommands = {
+  'guest-link': v.object({ role: v.picklist(['player', 'spectator']) }),
+  /** Case, spaces and hyphens of a code do not count. */
+  'read-code': v.object({ code: shortText }),
+  'confirm-code': v.object({ code: shortText }),
+  rename: v.object({ name }),
+  /** One's own; a host's may be anybody's. */
+  'remove-device': v.object({ id: shortText }),
+}
+
+export const hostCommands = {
+  /** Adds a person. The handle is made from the name unless it is given. */
+  invite: v.object({ name, handle: v.exactOptional(handle), groups: v.exactOptional(groupList) }),
+  /** A new link for a known person. It replaces their unused one. */
+  'invite-again': v.object({ person: handle }),
+  'edit-person': v.object({
+    person: handle,
+    name: v.exactOptional(name),
+    role: v.exactOptional(v.picklist(['host', 'player'])),
+    groups: v.exactOptional(groupList),
+    limits: v.exactOptional(ownLimits),
+  }),
+  'remove-person': v.object({ person: handle }),
+  'end-session': v.object({ person: handle }),
+  'set-limits': libraryLimits,
+  /** Shares discovered games with `groups` (empty = everybody), or hides them again. */
+  share: v.object({ games: v.pipe(v.array(gameId), v.maxLength(MAX_GAMES)), isShared: v.boolean(), groups: groupList }),
+}
+
+type Schemas = typeof publicCommands & typeof playerCommands & typeof accountCommands & typeof hostCommands
+export type Command = keyof Schemas
+export type CommandBody<C extends Command> = v.InferOutput<Schemas[C]>
+
+/** What `hello` needs. It lasts 60 s; the relay's resume token takes over from there. */
+export interface Pass {
+  room: string
+  token: string
+  role: Role
+  /** Of the game. */
+  title: string
+}
+
+interface Invite {
+  handle: string
+  secret: string
+  expiresUnixMs: number
+}
+
+interface Results {
+  'read-invite': { name: string; role: PersonRole }
+  'new-code': { code: string; secret: string; expiresInSeconds: number }
+  'poll-code': { isConfirmed: boolean; token?: string }
+  'guest-pass': Pass
+  pass: Pass
+  'guest-link': { secret: string }
+  'read-code': { device: string; address: string }
+  invite: Invite
+  'invite-again': Invite
+}
+export type CommandResult<C extends Command> = C extends keyof Results ? Results[C] : Record<string, never>

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+// The contracts of the game library: between the portal and its clients, and between the portal and whoever starts rooms.
+
+export * from './commands.ts'
+export * from './texts.ts'
+export * from './tunnel.ts'
+export * from './views.ts'
+export * from './wishes.ts'

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the page and the window of `nestri view` say about a session. Pure.
+
+import type { EndReason, LibraryState, SessionView, Step } from './views.ts'
+
+export const STEP_TEXTS: Readonly<Record<Step, string>> = {
+  queue: 'Waiting for a free place',
+  node: 'Finding a machine',
+  volume: 'Opening your saved games',
+  image: "Loading the game's image",
+  game: 'Starting the game',
+  ready: 'Playing',
+}
+
+const END_TEXTS: Readonly<Record<EndReason, string>> = {
+  left: 'has ended.',
+  quit: 'has quit.',
+  idle: 'ended because you were away.',
+  untouched: 'ended because nobody was playing.',
+  time: 'ended because your time is up.',
+  host: 'was ended by the host.',
+  removed: 'is no longer in your library.',
+  failed: 'could not run. The host can see why.',
+}
+
+export function endText({ title, reason, detail }: NonNullable<LibraryState['ended']>): string {
+  return `${title} ${END_TEXTS[reason]}${detail === undefined ? '' : ` (${detail.replace(/\.$/, '')})`}`
+}
+
+export function minutesText(minutes: number): string {
+  return minutes === 1 ? '1 minute' : `${minutes} minutes`
+}
+
+/** What is known about the wait, beside its step. */
+export function waitText({ position, latestUnixMs, detail = '' }: SessionView, nowMs: number): string {
+  const place =
+    position === undefined ? '' : position === 1 ? 'You are next in line.' : `You are number ${position} in line.`
+  const time =
+    latestUnixMs === undefined
+      ? ''
+      : `About ${minutesText(Math.max(1, Math.ceil((latestUnixMs - nowMs) / 60_000)))} at most.`
+  return [detail, place, time].filter((text) => text !== '').join(' ')
+}
+
+/** It changes five minutes and one minute before the end. */
+export function timeWarning(
+  { endsUnixMs = Infinity }: Pick<SessionView, 'endsUnixMs'>,
+  nowMs: number,
+): string | undefined {
+  const minutes = [1, 5].find((limit) => endsUnixMs - nowMs <= limit * 60_000)
+  return minutes === undefined ? undefined : `Less than ${minutesText(minutes)} left. Save your game.`
+}
+
+/** Whether its room exists, so that a client can wait at the relay for the first frame. */
+export function isJoinable({ step }: SessionView): boolean {
+  return ['image', 'game', 'ready'].includes(step)
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the portal shows to a client: `GET /portal/me`, and the server-sent events of `GET /portal/events`.
+
+import type { Role } from '../messages/tokens.ts'
+import type { LibraryLimits, OwnLimits, PersonRole } from './commands.ts'
+
+export interface Named {
+  handle: string
+  name: string
+}
+
+/** `GET /portal/me`. A relay without a library answers 204, and 503 while its portal is away. */
+export interface Greeting {
+  /** Who is signed in on this device, the current person first. */
+  people: Named[]
+  /** The provider's name, if `portal/oidc-login` signs in. A failed sign-in returns to `#problem=ERROR_CODE`. */
+  oidc?: string
+  /** Whether `portal/proxy-login` signs in. It fails in the same way. */
+  proxy: boolean
+}
+
+export interface GameView {
+  id: string
+  title: string
+  seats: number
+  /** The cover is at `portal/covers/<id>?v=<cover>`. It may still fail to load. */
+  cover?: string
+  /** Whose saves it uses. */
+  home: 'person' | 'none' | 'host'
+  /** Why it cannot be played. */
+  problem?: string
+}
+
+/** What a session waits for, in this order. */
+export const STEPS = ['queue', 'node', 'volume', 'image', 'game', 'ready'] as const
+export type Step = (typeof STEPS)[number]
+
+/** `left`: its owner ended it. `quit`: the game ended. `idle`: its owner was away. `removed`: the game or the right to it is gone. */
+export const END_REASONS = ['left', 'quit', 'idle', 'untouched', 'time', 'host', 'removed', 'failed'] as const
+export type EndReason = (typeof END_REASONS)[number]
+
+export interface VisitorView {
+  id: string
+  /** Missing for a guest link. */
+  name?: string
+  role: Role
+  isHere: boolean
+  /** Whether they wait for an answer to play along. */
+  asks: boolean
+}
+
+export interface SessionView {
+  /** Stays the same from the queue to the end. */
+  id: string
+  game: string
+  title: string
+  step: Step
+  /** More about the step, as a sentence. */
+  detail?: string
+  /** In the queue, or among the rooms that wait for a GPU; 1 = next. */
+  position?: number
+  /** Set only if limits imply when the wait ends. */
+  latestUnixMs?: number
+  sinceUnixMs: number
+  /** When its minutes run out. */
+  endsUnixMs?: number
+  isOpen: boolean
+  visitors: VisitorView[]
+}
+
+/** Somebody else who plays. The game of a private session is not named. */
+export interface FriendView extends Named {
+  game?: string
+  /** What a pass would allow. If it changes during a visit, join again with a new pass and without the resume token. */
+  access?: Role
+  request?: 'asked' | 'declined'
+}
+
+export interface DeviceView {
+  id: string
+  name: string
+  usedUnixMs: number
+  playsOnly: boolean
+}
+
+export interface LibraryState {
+  me: Named & { role: PersonRole; device: string; playsOnly: boolean; minutesLeftToday?: number }
+  /** The library's address in links for others, if it may differ from the page's own. */
+  url?: string
+  devices: DeviceView[]
+  /** Ids of games, the last played first. */
+  recent: string[]
+  session?: SessionView
+  /** How the last session ended, unless its owner ended it. */
+  ended?: { title: string; reason: EndReason; detail?: string }
+  friends: FriendView[]
+}
+
+export interface PersonView extends Named {
+  role: PersonRole
+  groups: string[]
+  limits: OwnLimits
+  minutesToday: number
+  devices: DeviceView[]
+  /** Set while they have an unused invite. */
+  invitedUntilUnixMs?: number
+}
+
+export interface AuditEntry {
+  atUnixMs: number
+  actor: string
+  action: string
+  target: string
+  address: string
+  /** `ok`, an error code, or why a session ended. */
+  result: string
+}
+
+export interface HostView {
+  /** Running ones, then the queue. */
+  sessions: (SessionView & { owner: Named })[]
+  limits: LibraryLimits
+  /** The meaning of `limits.sessions` 0, and its highest value. */
+  capacity: { usual: number; most: number }
+  /** Broken files and failed sessions. */
+  problems: { message: string; hint?: string }[]
+  /** The last 200, newest first. */
+  audit: AuditEntry[]
+}
+
+/** A discovered game. One whose `home` is `host` runs outside the sandbox, where players reach the host's files and the accounts. */
+export interface FoundView extends GameView {
+  source: string
+  isShared: boolean
+  groups: string[]
+}
+
+/** Each event has the whole value. It is sent at the start and after each change. A stream keeps its person's place in the queue. */
+export interface PortalEvents {
+  /** The portal's time in Unix ms, first and then about every 5 s. */
+  clock: number
+  /** Sorted by title. */
+  games: GameView[]
+  state: LibraryState
+  /** These three need `?host=1` and a host. */
+  host: HostView
+  people: PersonView[]
+  found: FoundView[]
+  /** The stream ends, and the next one gets status 401. */
+  'signed-out': null
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rooms that the portal asks for. It cannot create any: the operator or the launcher reads this part of its sessions
+// document, starts each room once, and ends a room when its entry is gone.
+
+import * as v from 'valibot'
+import { counter } from '../messages/message.ts'
+import { gameId, handle, MAX_SESSIONS } from './commands.ts'
+
+/** A session's room. The digits keep it apart from a room that somebody has called `portal-2`. */
+export const SESSION_ROOM = /^portal-[a-f\d]{12}$/
+
+export const wish = v.object({
+  person: handle,
+  game: gameId,
+  room: v.pipe(v.string(), v.regex(SESSION_ROOM)),
+  /** For `storage.home.name`; empty unless the game's home is `of: person`. */
+  home: v.pipe(v.string(), v.regex(/^([a-z\d]([a-z\d-]{0,38}[a-z\d])?)?$/)),
+  /** The longest time from Ready, in case the portal is down; 0 = no limit. It changes with the host's limits. */
+  seconds: counter,
+  /** Whether the portal has seen the room. If somebody deletes it then, it is not made again. */
+  hasRoom: v.optional(v.boolean(), false),
+})
+export type Wish = v.InferOutput<typeof wish>
+
+export const wishList = v.object({ version: v.literal(1), sessions: v.pipe(v.array(wish), v.maxLength(MAX_SESSIONS)) })

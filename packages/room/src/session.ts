@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// The room of a library's session, as the operator and the launcher make it from a game. Pure.
+
+import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
+import type { Wish } from '@nestri/protocol/library'
+
+/** A room's time counts from its runner's start and the portal's from Ready. The portal, which warns, should be first. */
+const SLACK_SECONDS = 60
+/** The highest `maxDurationSeconds`. */
+const WEEK_SECONDS = 604_800
+
+/** Without a wish, it is what all sessions of the game have in common. */
+export function sessionSpec(
+  game: NestriGameSpec,
+  wish: Pick<Wish, 'home' | 'seconds'> = { home: '', seconds: 0 },
+): NestriRoomSpec {
+  const spec: NestriRoomSpec = { ...NESTRI_ROOM_DEFAULT_SPEC, ...game.room }
+  const { storage, session } = spec
+  const { of, ...volume } = game.home
+  const limits = [session.maxDurationSeconds, wish.seconds && wish.seconds + SLACK_SECONDS].filter(
+    (seconds) => seconds > 0,
+  )
+  return {
+    ...spec,
+    session: { ...session, maxDurationSeconds: limits.length === 0 ? 0 : Math.min(WEEK_SECONDS, ...limits) },
+    storage: {
+      ...storage,
+      saves: { ...storage.saves, enabled: storage.saves.existingClaim !== '' },
+      ...(of === 'person' && { home: { ...volume, name: wish.home } }),
+    },
+  }
+}
