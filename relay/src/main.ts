@@ -14,6 +14,7 @@ import { OutsideNames } from './exposure/names.ts'
 import { ExposureFile, NO_EXPOSURE } from './exposure/exposure.ts'
 import { Reach } from './exposure/reach.ts'
 import { CLOSE } from './sessions/message-socket.ts'
+import { PortalTunnel } from './http/portal-tunnel.ts'
 import type { RouteDeps } from './http/routes.ts'
 import { openHttpServer, portError } from './http/server.ts'
 import type { HttpServerOptions } from './http/server.ts'
@@ -167,7 +168,7 @@ async function serveMetrics({ config, metrics, registry, workers, others, stack 
 /** Opens the public port. At the end everybody is told first, then it is closed. */
 async function openListeners(listeners: Listeners): Promise<{ port: number; tls: boolean }> {
   const { config, keys, registry, metrics, mesh, others, stack, log } = listeners
-  const { auth, plain } = config.settings
+  const { auth, plain, allowedOrigins, persistDir } = config.settings
   const admission = new Admission(keys, auth, registry.access)
   const onRefused = (code: string): void => {
     metrics.refused(code)
@@ -197,10 +198,8 @@ async function openListeners(listeners: Listeners): Promise<{ port: number; tls:
         registry,
         flushAccess: async () => await listeners.accessFile.flush(),
         media,
-        files: new StaticFiles(config.viewerFolder, {
-          roams: config.settings.mesh === 'on',
-          frames: config.settings.allowedOrigins,
-        }),
+        files: new StaticFiles(config.viewerFolder, { roams: config.settings.mesh === 'on', frames: allowedOrigins }),
+        portal: new PortalTunnel({ ...gate, keys, persistDir, log }),
         plain: tls === undefined ? undefined : plain,
         log,
         onRefused,

@@ -31,6 +31,9 @@ const WELL: Readonly<Record<string, string>> = {
   [`nestri_relay_directory_behind_seconds{${RELAY}}`]: '0x60',
   [`nestri_relay_mesh_members{${RELAY}}`]: '2x60',
   [`nestri_relay_directory_relays{${RELAY}}`]: '2x60',
+  'nestri_portal_relays_connected{namespace="games"}': '1x60',
+  'nestri_portal_storage_errors_total{namespace="games"}': '0x45 1x15',
+  'nestri_portal_queue_length{namespace="games"}': '0x40 2x20',
 }
 
 /** What is different, by the alert that must fire. Undefined = the series is gone. */
@@ -52,6 +55,9 @@ const ILL: Readonly<Record<string, Readonly<Record<string, string | undefined>>>
   NestriPacketLoss: { [`nestri_relay_video_packets_lost_total{${RELAY},direction="out"}`]: '0+6000x60' },
   NestriEncodingSlow: { [`nestri_relay_runner_capture_to_send_p99_seconds{${RELAY},stat="max"}`]: '0.08x60' },
   NestriMeshDisagrees: { [`nestri_relay_directory_relays{${RELAY}}`]: '1x60' },
+  NestriLibraryDown: { 'nestri_portal_relays_connected{namespace="games"}': '1x20 stale' },
+  NestriLibraryCannotStore: { 'nestri_portal_storage_errors_total{namespace="games"}': '0+60x60' },
+  NestriLibraryQueue: { 'nestri_portal_queue_length{namespace="games"}': '1x60' },
 }
 
 /** A test in promtool's form: after 50 minutes these alerts fire, each once. */

@@ -21,6 +21,7 @@ import { TestViewer } from './support/viewer.ts'
 
 const DASHBOARDS = new URL('../../charts/nestri/dashboards/', import.meta.url)
 const OPERATOR = fileURLToPath(new URL('../../operator/test/support/sample-metrics-main.ts', import.meta.url))
+const PORTAL = fileURLToPath(new URL('../../portal/test/sample-metrics-main.ts', import.meta.url))
 
 /** The viewers of this test do not tell what a round trip is measured by: the series is there and empty. */
 const BROWSERS_ONLY = 'Round trip to viewers'
@@ -51,16 +52,16 @@ async function queries(): Promise<Map<string, string>> {
   )
 }
 
-async function startOperatorSample(): Promise<{ child: Child; port: number }> {
+async function startSample(program: string): Promise<{ child: Child; port: number }> {
   let port = 0
   const child = spawnChild({
-    name: 'operator metrics',
+    name: 'sample metrics',
     command: process.execPath,
-    args: ['--conditions=source', '--disable-warning=ExperimentalWarning', OPERATOR],
+    args: ['--conditions=source', '--disable-warning=ExperimentalWarning', program],
     env: INHERITED_ENV,
     onStdout: (line) => (port = Number(line)),
   })
-  await waitFor(() => port > 0, { what: "the operator's metrics", deadlineMs: 10_000 })
+  await waitFor(() => port > 0, { what: program, deadlineMs: 10_000 })
   return { child, port }
 }
 
@@ -86,12 +87,15 @@ async function allShow(prometheus: Prometheus, wanted: ReadonlyMap<string, strin
 test('every panel of the dashboards shows something, and every alert can be evaluated', async (t) => {
   await using mesh = await startMesh(2)
   const [a, b] = mesh.relays as [RelayProcess, RelayProcess]
-  const operator = await startOperatorSample()
+  const operator = await startSample(OPERATOR)
+  const portal = await startSample(PORTAL)
+  t.after(async () => await portal.child.stop())
   t.after(async () => await operator.child.stop())
   await using prometheus = await startPrometheus([
     { port: a.metricsPort, labels: { namespace: 'nestri', pod: 'relay-0' } },
     { port: b.metricsPort, labels: { namespace: 'nestri', pod: 'relay-1' } },
     { port: operator.port, labels: { namespace: 'nestri', pod: 'operator-0' } },
+    { port: portal.port, labels: { namespace: 'nestri', pod: 'portal-0' } },
   ])
   // Growth shows only where somebody looked before.
   const isWatched = async (): Promise<boolean> =>
@@ -120,7 +124,7 @@ test('every panel of the dashboards shows something, and every alert can be eval
   }
 
   const rules = await prometheus.rules()
-  assert.equal(rules.length, 12)
+  assert.equal(rules.length, 15)
   assert.deepEqual(
     rules.filter(({ health, state }) => health !== 'ok' || state === 'firing'),
     [],

@@ -19,13 +19,17 @@ import { AccessList } from './access-list.ts'
 import { isCurrentSession } from './access-record.ts'
 import type { Credentials } from './access-record.ts'
 import type { KeyFolder } from './key-folder.ts'
-import { assertOfHome, readToken, verifyToken } from './tokens.ts'
+import { NEVER } from './short-links.ts'
+import { assertCovers, readToken, verifyToken } from './tokens.ts'
 
 /** What a link grants. */
 interface LinkGrant extends Credentials {
   role: Role
   /** When the link expires, in Unix seconds; undefined = there is no link. */
   linkExp: number | undefined
+  /** Set if it is a pass of the library. */
+  pass?: { name?: string }
+  viewer?: string
 }
 
 /** A viewer that may join. */
@@ -43,6 +47,7 @@ export type Caller =
   | { kind: 'anybody' }
   | { kind: 'operator' }
   | { kind: 'home'; home: string }
+  | { kind: 'portal'; namespace: string }
   | { kind: 'room'; room: string }
 
 type Hello = Extract<ViewerMessage, { type: 'hello' }>
@@ -127,7 +132,9 @@ export class Admission {
       this.#access.assertAdmits(link.room, link)
       return { kind: 'room', room: link.room }
     }
-    const { claims, home } = await verifyToken(this.#keys, token, ['operator', 'runner', 'resume', ...LINK_USES])
+    const { claims, key } = await verifyToken(this.#keys, token, ['operator', 'runner', 'resume', ...LINK_USES])
+    const { home, namespace } = key
+    if (namespace !== undefined) return { kind: 'portal', namespace }
     if (claims.use === 'operator') return home === undefined ? { kind: 'operator' } : { kind: 'home', home }
     const { room, generation } = claims
     if (claims.use === 'runner') this.#access.assertAdmitsRunner(claims)
@@ -141,13 +148,13 @@ export class Admission {
 
   /**
    * Lets only an operator through, and returns when its token was issued, in Unix seconds.
-   * @param room the only room that the request is about; a home passes for its own
+   * @param room the only room that the request is about; a home or a portal passes for its own
    * @throws {NestriError} ERR_TOKEN_*
    */
   async operator(token: string | undefined, room = ''): Promise<number> {
     if (token === undefined) throw new NestriError('ERR_TOKEN_MISSING')
-    const { issuedAt, home } = await verifyToken(this.#keys, token, ['operator'])
-    if (home !== undefined) assertOfHome(home, room)
+    const { issuedAt, key } = await verifyToken(this.#keys, token, ['operator'])
+    assertCovers(key, room)
     return issuedAt
   }
 
@@ -165,8 +172,13 @@ export class Admission {
       assertRoom(link.room, room)
       return link
     }
-    const { claims } = await verifyToken(this.#keys, token, LINK_USES)
+    const { claims } = await verifyToken(this.#keys, token, [...LINK_USES, 'pass'])
     assertRoom(claims.room, room)
+    if (claims.use === 'pass') {
+      const { role, link, viewer = ulid(), name } = claims
+      // The expiry is only for joining. The visit lasts until the portal removes it.
+      return { role, link, viewer, generation: 0, linkExp: NEVER, pass: name === undefined ? {} : { name } }
+    }
     const { role, generation, exp } = claims
     return { role, generation, link: chainOf(claims, token), linkExp: exp }
   }
@@ -184,8 +196,8 @@ export class Admission {
 
   /** The link that a resume token was issued for. */
   async #linkBehind(claims: ResumeClaims, token: string | undefined): Promise<Omit<LinkGrant, 'role'>> {
-    const { room, role, generation, viewer, link, exp } = claims
-    if (link !== undefined) return { generation, link: link.ids, linkExp: link.exp }
+    const { room, role, generation, viewer, link, pass, exp } = claims
+    if (link !== undefined) return { generation, link: link.ids, linkExp: link.exp, ...(pass && { pass }) }
     if (generation === WITHOUT_LINK.generation) return WITHOUT_LINK
     // Resume tokens of earlier releases do not name their link, but pages send the link along.
     const sent = token === undefined ? undefined : await this.#invited(room, token).catch(() => undefined)

@@ -12,13 +12,15 @@ import { ulid } from 'ulid'
 import * as v from 'valibot'
 
 /** What a key may vouch for. */
-export type KeyUse = 'invite' | 'mesh'
+export type KeyUse = 'invite' | 'mesh' | 'portal'
 
 export interface VerifyKey {
   kid: string
   use: KeyUse
   /** Set if the key is only for the rooms of this home. */
   home?: string
+  /** Set for a portal's key, which is only for the sessions of this namespace. */
+  namespace?: string
   publicKey: CryptoKey
   /** The public key as its file has it. */
   x?: string
@@ -31,7 +33,8 @@ const keyFile = v.object({
   kty: v.literal('OKP'),
   crv: v.literal('Ed25519'),
   /** `home` is an invite key whose id is a home's name. Earlier releases skip it, and so do not take it for all rooms. */
-  use: v.picklist(['invite', 'mesh', 'home']),
+  use: v.picklist(['invite', 'mesh', 'home', 'portal']),
+  namespace: v.optional(v.string(), ''),
   x: base64url,
   d: v.optional(base64url),
 })
@@ -75,6 +78,15 @@ export class KeyFolder implements Disposable {
       return known
     await this.#read()
     return this.#keys.get(kid)
+  }
+
+  /** Whether a key that `find` has returned is still in the folder. */
+  isCurrent({ kid, x }: VerifyKey): boolean {
+    return this.#keys.get(kid)?.x === x
+  }
+
+  hasHome(home: string): boolean {
+    return this.#keys.get(home)?.home === home
   }
 
   /** The newest key that can sign for `use`: ids are ULIDs, the greatest is the newest. */
@@ -153,8 +165,9 @@ export class KeyFolder implements Disposable {
 const MEMORY_PREFIX = 'memory-'
 
 async function readKey(file: string, kid: string): Promise<VerifyKey> {
-  const { kty, crv, use, x, d } = v.parse(keyFile, JSON.parse(await readFile(file, 'utf8')))
+  const { kty, crv, use, namespace, x, d } = v.parse(keyFile, JSON.parse(await readFile(file, 'utf8')))
   const publicKey = (await importJWK({ kty, crv, x }, 'EdDSA')) as CryptoKey
   const privateKey = d === undefined ? undefined : ((await importJWK({ kty, crv, x, d }, 'EdDSA')) as CryptoKey)
+  if (use === 'portal') return { kid, x, publicKey, privateKey, use, namespace }
   return { kid, x, publicKey, privateKey, ...(use === 'home' ? { use: 'invite', home: kid } : { use }) }
 }

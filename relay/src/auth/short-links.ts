@@ -8,7 +8,7 @@ import type { LinkList, Role, StoredLink, StoredRoom } from '@nestri/protocol'
 import type { Credentials } from './access-record.ts'
 
 /** A listed link lasts until it is revoked. */
-const NEVER = 2 ** 32 - 1
+export const NEVER: number = 2 ** 32 - 1
 /** Of one listed link. Beyond this, the oldest is dropped, so a player can push out only his own friends' links. */
 const MAX_MINTED = 64
 const MAX_ROOMS_PER_HOME = 100

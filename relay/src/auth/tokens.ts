@@ -11,6 +11,7 @@ import {
   tokenClaims,
 } from '@nestri/protocol'
 import type { GuestClaims, PlayAlongClaims, RelayClaims, ResumeClaims, TokenClaims, TokenUse } from '@nestri/protocol'
+import { SESSION_ROOM } from '@nestri/protocol/library'
 import { decodeProtectedHeader, errors, jwtVerify, SignJWT } from 'jose'
 import type { JWTPayload } from 'jose'
 import * as v from 'valibot'
@@ -20,22 +21,22 @@ import type { KeyFolder, KeyUse, VerifyKey } from './key-folder.ts'
 const ALGORITHMS = ['EdDSA', 'Ed25519']
 
 /** Which kind of key vouches for which kind of token: a relay's own key cannot make invites. */
-const KEY_USE: Readonly<Record<TokenUse, KeyUse>> = {
-  invite: 'invite',
-  runner: 'invite',
-  operator: 'invite',
-  guest: 'mesh',
-  'play-along': 'mesh',
-  resume: 'mesh',
-  relay: 'mesh',
+const KEY_USE: Readonly<Record<TokenUse, readonly KeyUse[]>> = {
+  invite: ['invite'],
+  runner: ['invite'],
+  operator: ['invite', 'portal'],
+  pass: ['invite', 'portal'],
+  guest: ['mesh'],
+  'play-along': ['mesh'],
+  resume: ['mesh'],
+  relay: ['mesh'],
 }
 
 /** Claims that are accepted, and when the token was issued (Unix seconds, 0 = it does not say). */
 export interface Verified<U extends TokenUse> {
   claims: Extract<TokenClaims, { use: U }>
   issuedAt: number
-  /** Set if a home's key has signed it. */
-  home?: string
+  key: VerifyKey
 }
 
 /**
@@ -66,20 +67,31 @@ export async function readToken<U extends TokenUse>(
   const parsed = v.safeParse(tokenClaims, payload)
   if (!parsed.success) throw new NestriError('ERR_TOKEN_MALFORMED')
   const claims = parsed.output
-  if (KEY_USE[claims.use] !== key.use) throw new NestriError('ERR_TOKEN_KEY')
+  if (!KEY_USE[claims.use].includes(key.use)) throw new NestriError('ERR_TOKEN_KEY')
   if (!isOneOf(claims, uses)) throw new NestriError('ERR_TOKEN_USE', { use: claims.use })
-  const { home } = key
-  if (home !== undefined && 'room' in parsed.output) assertOfHome(home, parsed.output.room)
-  return { claims, issuedAt: payload.iat ?? 0, isExpired, ...(home !== undefined && { home }) }
+  if ('room' in parsed.output) assertCovers(key, parsed.output.room)
+  return { claims, issuedAt: payload.iat ?? 0, isExpired, key }
 }
 
 export function isOfHome(home: string, room: string): boolean {
   return room.startsWith(`${home}.`)
 }
 
-/** @throws {NestriError} ERR_TOKEN_HOME */
-export function assertOfHome(home: string, room: string): void {
-  if (!isOfHome(home, room)) throw new NestriError('ERR_TOKEN_HOME', { home })
+/** Whether a room is a session of a library, with or without a namespace or home before its name. */
+export function isSession(room: string): boolean {
+  return SESSION_ROOM.test(room.slice(room.indexOf('.') + 1))
+}
+
+export function isSessionOf(namespace: string, room: string): boolean {
+  return isOfHome(namespace, room) && isSession(room)
+}
+
+/** @throws {NestriError} ERR_TOKEN_HOME or ERR_TOKEN_ROOM if the key is for other rooms */
+export function assertCovers({ home, namespace }: VerifyKey, room: string): void {
+  if (home !== undefined && !isOfHome(home, room)) throw new NestriError('ERR_TOKEN_HOME', { home })
+  if (namespace !== undefined && !isSessionOf(namespace, room)) {
+    throw new NestriError('ERR_TOKEN_ROOM', { granted: `${namespace}.portal-*`, asked: room || '*' })
+  }
 }
 
 /** Signs a resume token with the newest mesh key. */

@@ -3,8 +3,8 @@
 // invalid when the viewer's own link expires, is revoked or is removed.
 
 import { randomBytes } from 'node:crypto'
-import { MAX_LINK_DEPTH } from '@nestri/protocol'
-import type { RelayToViewer, Role, StoredLink } from '@nestri/protocol'
+import { MAX_LINK_DEPTH, NestriError } from '@nestri/protocol'
+import type { RelayToViewer, Role, StoredLink, ViewerMessage } from '@nestri/protocol'
 import type { ViewerGrant } from './admission.ts'
 import type { KeyFolder } from './key-folder.ts'
 import { hashOf, newSecret } from './short-links.ts'
@@ -18,8 +18,15 @@ const GUEST_SECONDS = 86_400
 const PLAY_ALONG_SECONDS = 30 * 86_400
 
 /** Whether the viewer's link has expired. It stays connected, but cannot rejoin, wake the room or invite. */
-export function hasExpired({ linkExp }: ViewerGrant): boolean {
+function hasExpired({ linkExp }: ViewerGrant): boolean {
   return linkExp !== undefined && Date.now() >= linkExp * 1_000
+}
+
+/** @throws {NestriError} if the viewer's token does not allow this request */
+export function assertMayAsk(grant: ViewerGrant, request: ViewerMessage['type']): void {
+  if (request === 'wake' && hasExpired(grant)) throw new NestriError('ERR_TOKEN_EXPIRED')
+  // The portal decides when a session runs and who is in it.
+  if (grant.pass !== undefined && !request.startsWith('seat-')) throw new NestriError('ERR_TOKEN_USE', { use: 'pass' })
 }
 
 /** Short links that a player has been sent, for friends. They open nothing until `giveAway` has stored them. */
@@ -46,7 +53,7 @@ export function giveAway(links: ShortLinks, grant: ViewerGrant, { guest, playAlo
 }
 
 function mayInvite(grant: ViewerGrant): boolean {
-  return grant.role === 'player' && !hasExpired(grant) && grant.link.length < MAX_LINK_DEPTH
+  return grant.role === 'player' && grant.pass === undefined && !hasExpired(grant) && grant.link.length < MAX_LINK_DEPTH
 }
 
 function expiryIn({ linkExp }: ViewerGrant, seconds: number): number {
@@ -60,7 +67,7 @@ export async function signViewerTokens(
   seat: number | undefined,
   spare?: SpareLinks,
 ): Promise<ViewerTokens> {
-  const { room, role, generation, viewer, link, linkExp } = grant
+  const { room, role, generation, viewer, link, linkExp, pass } = grant
   const expIn = (seconds: number): number => expiryIn(grant, seconds)
   const resume = await signResume(keys, {
     use: 'resume',
@@ -70,6 +77,7 @@ export async function signViewerTokens(
     viewer,
     ...(seat !== undefined && { seat }),
     ...(linkExp !== undefined && { link: { ids: [...link], exp: linkExp } }),
+    ...(pass && { pass }),
     exp: expIn(RESUME_SECONDS),
   })
   if (!mayInvite(grant)) return { resume }

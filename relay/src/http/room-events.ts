@@ -13,7 +13,7 @@ const COALESCE_MS = 100
 /** Figures change every second without an event; this is how old they may get. Also keeps proxies from timing out. */
 const REFRESH_MS = 5_000
 
-/** Everybody who may watch at the same time, as pages that show the list. Operators and homes are let in all the same. */
+/** Everybody who may watch at the same time, as pages that show the list. Operators, homes and portals are let in all the same. */
 const MAX_WATCHERS = 256
 /** After this time a watcher has to show its token again. */
 const LONGEST_MS = 3_600_000
@@ -25,7 +25,7 @@ const LONGEST_MS = 3_600_000
 export function streamRooms(response: ServerResponse, registry: RoomRegistry, caller: Caller): void {
   // Whoever left while the token was checked would be a watcher for an hour.
   if (response.destroyed) return
-  if (!['operator', 'home'].includes(caller.kind) && registry.watcherCount >= MAX_WATCHERS)
+  if (!['operator', 'home', 'portal'].includes(caller.kind) && registry.watcherCount >= MAX_WATCHERS)
     throw new NestriError('ERR_RELAY_FULL')
   let last = ''
   let timer: NodeJS.Timeout | undefined

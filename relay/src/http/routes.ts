@@ -4,6 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { BlockList } from 'node:net'
 import { NestriError, readWaitStatus } from '@nestri/protocol'
+import { PORTAL_PATH } from '@nestri/protocol/library'
 import type { Logger } from '@nestri/runtime'
 import type { Admission } from '../auth/admission.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
@@ -15,6 +16,7 @@ import { isAllowedOrigin } from './origin.ts'
 import { isProgramPath, mayBePlain, refusePlain } from './plain.ts'
 import type { PlainMode } from './plain.ts'
 import { isMediaPath } from './media-path.ts'
+import type { PortalTunnel } from './portal-tunnel.ts'
 import { bearerToken, sendError, sendJson, sendText } from './replies.ts'
 import { streamRooms } from './room-events.ts'
 import { roomNameOf } from './room-name.ts'
@@ -29,6 +31,7 @@ export interface RouteDeps {
   /** WHIP and WHEP. */
   media: MediaEndpoint
   files: StaticFiles
+  portal: PortalTunnel
   allowedOrigins: () => readonly string[]
   /** What keeps the relay from serving rooms right now, or undefined. */
   unready: () => NestriError | undefined
@@ -45,7 +48,7 @@ export interface RouteDeps {
 }
 
 const READ = ['GET', 'HEAD']
-/** Nobody has a body to send us, except to WHIP, WHEP and the access routes. */
+/** Nobody has a body to send us, except to WHIP, WHEP, the portal and the access routes. */
 const MAX_BODY_BYTES = 1024
 
 /** Handles one request; never throws and never rejects. */
@@ -76,6 +79,7 @@ async function handle(
   }
   limitBody(request, path)
   if (!mayBePlain(request, deps.plain, isProgramPath(path))) return refusePlain(request, response, deps.publicUrl())
+  if (path.startsWith(PORTAL_PATH)) return deps.portal.forward(request, response)
   const lost = sockets.why(request, path)
   if (lost !== undefined) throw lost
   if (path === '/health') {
@@ -98,7 +102,7 @@ async function handle(
 
 /** Refuses a body that is too large, and discards one that no route reads. */
 function limitBody(request: IncomingMessage, path: string): void {
-  const isRead = path === ACCESS_PATH || LINKS_PATH.test(path)
+  const isRead = path === ACCESS_PATH || LINKS_PATH.test(path) || path.startsWith(PORTAL_PATH)
   const limit = isRead ? MAX_ACCESS_BYTES : MAX_BODY_BYTES
   const size = request.headers['content-length'] ?? '0'
   if (Number(size) > limit) throw new NestriError('ERR_MESSAGE_SIZE', { size, limit })
@@ -125,7 +129,7 @@ async function handleApi(request: IncomingMessage, response: ServerResponse, dep
     sendJson(response, 200, {})
     return true
   }
-  if ((await handleViewers(request, response, deps)) || (await handleLinks(request, response, deps))) return true
+  for (const route of [handleViewers, handleLinks, handlePasses]) if (await route(request, response, deps)) return true
   const [, name = '', what] = /^\/api\/rooms\/([^/]+)\/(close|outlook)$/.exec(path) ?? []
   if (what === undefined) return false
   allow(request, `/api/rooms/<room>/${what}`, ['POST'])
@@ -163,6 +167,19 @@ async function handleLinks(request: IncomingMessage, response: ServerResponse, d
   return true
 }
 
+/** False = the path is another one. */
+async function handlePasses(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
+  const [, name, id = ''] = /^\/api\/rooms\/([^/]+)\/passes\/([\w-]{11})$/.exec(locationOf(request).path) ?? []
+  if (name === undefined) return false
+  allow(request, '/api/rooms/<room>/passes/<id>', ['DELETE'])
+  const room = roomNameOf(name)
+  await assertOperator(request, deps, room)
+  deps.registry.removePass(room, id)
+  await deps.flushAccess()
+  sendJson(response, 200, {})
+  return true
+}
+
 function assertReady({ isClosing, registry, unready }: RouteDeps): void {
   if (isClosing() || registry.draining) throw new NestriError('ERR_DRAINING')
   const problem = unready()
@@ -177,7 +194,7 @@ async function drain(request: IncomingMessage, response: ServerResponse, deps: R
   sendJson(response, 200, { draining: deps.registry.draining, ...deps.registry.counts() })
 }
 
-/** Returns when the operator's token was issued, in Unix seconds. The home that owns `room` passes too. */
+/** Returns when the operator's token was issued, in Unix seconds. The home or portal that owns `room` passes too. */
 async function assertOperator(
   request: IncomingMessage,
   { admission, allowedOrigins }: RouteDeps,

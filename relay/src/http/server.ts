@@ -9,6 +9,7 @@ import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { MAX_MESSAGE_BYTES, NestriError } from '@nestri/protocol'
+import { MAX_TUNNEL_MESSAGE_BYTES, TUNNEL_PATH } from '@nestri/protocol/library'
 import type { Logger } from '@nestri/runtime'
 import { WebSocketServer } from 'ws'
 import type { WebSocket } from 'ws'
@@ -93,6 +94,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   const sockets = acceptSockets(servers, upgrades, options)
   stack.defer(async () => {
     sockets.close()
+    options.routes.portal.close()
     server.close()
     dropUndecided()
     for (const inner of servers) inner.closeAllConnections()
@@ -152,9 +154,11 @@ async function listen(server: NetServer, port: number, address: string): Promise
 function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: HttpServerOptions): WebSocketServer {
   const { routes, log, onViewer, onRunner, onMesh } = options
   const webSockets = new WebSocketServer({ noServer: true, maxPayload: MAX_PAYLOAD_BYTES, perMessageDeflate: false })
+  const tunnels = new WebSocketServer({ noServer: true, maxPayload: MAX_TUNNEL_MESSAGE_BYTES })
   const handlers: Record<string, SocketHandler> = {
     '/signal': (socket, _, address) => onViewer(socket, address),
     '/runner': onRunner,
+    [TUNNEL_PATH]: (socket, request) => routes.portal.accept(socket, request),
   }
   if (onMesh !== undefined) {
     for (const path of MESH_PATHS) {
@@ -174,15 +178,18 @@ function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: 
     const refusal = upgrades.refusalOf(request, path)
     if (refusal !== undefined) return refuse(refusal)
     const address = upgrades.addressOf(request)
-    webSockets.handleUpgrade(request, socket, head, (webSocket) => {
-      upgrades.add(webSocket, address)
-      try {
-        handler(webSocket, request, address)
-      } catch (error) {
-        log.error({ err: error }, 'socket could not be served')
-        webSocket.terminate()
-      }
-    })
+    const upgrade = (): void =>
+      (path === TUNNEL_PATH ? tunnels : webSockets).handleUpgrade(request, socket, head, (webSocket) => {
+        upgrades.add(webSocket, address)
+        try {
+          handler(webSocket, request, address)
+        } catch (error) {
+          log.error({ err: error }, 'socket could not be served')
+          webSocket.terminate()
+        }
+      })
+    if (path === TUNNEL_PATH) routes.portal.admit(request).then(upgrade, refuse)
+    else upgrade()
   }
   for (const server of servers) {
     server.timeout = STALL_MS

@@ -5,6 +5,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { BlockList } from 'node:net'
 import { NestriError } from '@nestri/protocol'
+import { TUNNEL_PATH } from '@nestri/protocol/library'
 import { ADMITTED } from '../sessions/message-socket.ts'
 import { clientAddress } from './client-address.ts'
 import { isAllowedOrigin } from './origin.ts'
@@ -60,7 +61,8 @@ export class Upgrades {
     if (isClosing()) return new NestriError('ERR_DRAINING')
     // Relays encrypt what they say themselves.
     const mode = MESH_PATHS.includes(path) ? undefined : plain
-    if (!mayBePlain(request, mode, path === '/runner')) return new NestriError('ERR_PLAIN', { path })
+    if (!mayBePlain(request, mode, path === '/runner' || path === TUNNEL_PATH))
+      return new NestriError('ERR_PLAIN', { path })
     const problem = unready()
     if (problem?.code === 'ERR_EXPOSURE') return problem
     return this.#isFull(this.addressOf(request)) ? new NestriError('ERR_RELAY_FULL') : undefined

@@ -16,7 +16,7 @@ import type { Logger } from '@nestri/runtime'
 import { ulid } from 'ulid'
 import type { AccessList } from '../auth/access-list.ts'
 import type { Caller, ViewerGrant } from '../auth/admission.ts'
-import { isOfHome } from '../auth/tokens.ts'
+import { isOfHome, isSession, isSessionOf } from '../auth/tokens.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import { EdgeRoom } from './edge-room.ts'
@@ -217,7 +217,8 @@ export class RoomRegistry implements Disposable {
     const reach = this.#options.reach()
     const refusals = this.#refusals.list(Date.now())
     const removals = this.access.all
-      .filter(({ removedLinks }) => removedLinks.length > 0)
+      // The name of a session is never used again.
+      .filter(({ room, removedLinks }) => removedLinks.length > 0 && (!isSession(room) || this.carried(room)))
       .map(({ room, removedLinks }) => ({ room, links: removedLinks }))
     return { ...list, refusals, removals, ...(mesh !== undefined && { mesh }), ...(reach !== undefined && { reach }) }
   }
@@ -226,8 +227,11 @@ export class RoomRegistry implements Disposable {
     const isOperator = caller.kind === 'operator'
     const here = this.rooms.map((room) => {
       const { uid } = room.life
-      if (!isOperator) return room.status()
-      return { ...room.status(), ...room.waitStatus.forOperator, ...(uid !== undefined && { uid }) }
+      const status = room.status()
+      if (isSession(room.name) && isHost(caller, room.name))
+        status.passes = [...new Set(room.viewers.flatMap(({ link }) => link))]
+      if (!isOperator) return status
+      return { ...status, ...room.waitStatus.forOperator, ...(uid !== undefined && { uid }) }
     })
     const elsewhere = isOperator ? [] : this.#locations.remoteRoomStatuses()
     return [...here, ...elsewhere]
@@ -245,6 +249,14 @@ export class RoomRegistry implements Disposable {
     // The operator closes the room of a deleted NestriRoom, and sends no further update about it.
     const { managed, uid } = this.access.get(name)
     if (managed && uid === room.life.uid) this.access.merge({ room: name, epoch: room.life.epoch + 1 })
+  }
+
+  /** Disconnects the viewers whose pass has this id, and refuses them from now on. */
+  removePass(room: string, id: string): void {
+    this.access.merge({ room, removedLinks: [{ id, generation: 0 }] })
+    // The record holds a limited number of ids.
+    for (const viewer of this.#locations.get(room)?.localViewers ?? [])
+      if (viewer.link.includes(id)) viewer.end(new NestriError('ERR_TOKEN_REMOVED'))
   }
 
   /**
@@ -296,5 +308,6 @@ export class RoomRegistry implements Disposable {
 }
 
 function isHost(caller: Caller, room: string): boolean {
+  if (caller.kind === 'portal') return isSessionOf(caller.namespace, room)
   return caller.kind === 'operator' || (caller.kind === 'home' && isOfHome(caller.home, room))
 }

@@ -18,7 +18,7 @@ import type { Logger } from '@nestri/runtime'
 import type { WebSocket } from 'ws'
 import type { Admission, ViewerGrant } from '../auth/admission.ts'
 import type { KeyFolder } from '../auth/key-folder.ts'
-import { hasExpired } from '../auth/viewer-tokens.ts'
+import { assertMayAsk } from '../auth/viewer-tokens.ts'
 import { CLOSE, MessageSocket } from './message-socket.ts'
 import type { IceServers } from '../exposure/ice-servers.ts'
 import { filterCandidates } from '../exposure/candidate-filter.ts'
@@ -166,7 +166,7 @@ export class ViewerSession {
     await this.#negotiate()
   }
 
-  #asRoomViewer({ viewer, role, generation, link }: ViewerGrant, hello: Hello): RoomViewer {
+  #asRoomViewer({ viewer, role, generation, link, pass }: ViewerGrant, hello: Hello): RoomViewer {
     const { takesSeat = true, name, quality = 'automatic' } = hello
     return {
       id: viewer,
@@ -175,7 +175,7 @@ export class ViewerSession {
       link,
       sinceMs: this.#openedAtMs,
       takesSeat,
-      name,
+      name: pass?.name ?? name,
       quality,
       send: (message) => this.#send(message),
       mediaChanged: () => void this.#queue.add(() => this.#negotiate()),
@@ -220,7 +220,7 @@ export class ViewerSession {
     if (this.#joined === undefined) return
     const { grant, room, viewer } = this.#joined
     try {
-      if (message.type === 'wake' && hasExpired(grant)) throw new NestriError('ERR_TOKEN_EXPIRED')
+      assertMayAsk(grant, message.type)
       if (message.type === 'wake') room.wake(viewer)
       else if (message.type === 'list-viewers' || message.type === 'remove-viewer') room.moderate(viewer, message)
       else room.seatAction(viewer, message)

@@ -4,11 +4,11 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { TOKEN_AUDIENCE, TOKEN_ISSUER } from '@nestri/protocol'
-import type { InviteClaims, OperatorClaims, ResumeClaims, RunnerClaims } from '@nestri/protocol'
+import type { InviteClaims, OperatorClaims, RunnerClaims, TokenClaims } from '@nestri/protocol'
 import { exportJWK, generateKeyPair, SignJWT } from 'jose'
 import type { CryptoKey } from 'jose'
 
-export type AnyClaims = InviteClaims | RunnerClaims | OperatorClaims | ResumeClaims
+export type AnyClaims = TokenClaims
 
 export interface TestKeys {
   folder: string
@@ -17,7 +17,7 @@ export interface TestKeys {
   /** Signs with the key of another file. */
   signWith: (kid: string, claims: AnyClaims) => Promise<string>
   /** Adds a key to the folder. */
-  add: (kid: string, use: 'invite' | 'mesh') => Promise<void>
+  add: (kid: string, use: 'invite' | 'mesh' | 'portal', namespace?: string) => Promise<void>
 }
 
 export const INVITE_KID = '01J0000000000000000000000A'
@@ -26,12 +26,12 @@ export const MESH_KID = '01J0000000000000000000000B'
 /** Makes `folder` hold an invite key and a mesh key. */
 export async function makeKeys(folder: string): Promise<TestKeys> {
   const privateKeys = new Map<string, CryptoKey>()
-  const add = async (kid: string, use: 'invite' | 'mesh'): Promise<void> => {
+  const add = async (kid: string, use: 'invite' | 'mesh' | 'portal', namespace?: string): Promise<void> => {
     const { privateKey } = await generateKeyPair('EdDSA', { crv: 'Ed25519', extractable: true })
     privateKeys.set(kid, privateKey)
     await writeFile(
       join(folder, `${kid}.json`),
-      JSON.stringify({ ...(await exportJWK(privateKey)), alg: 'EdDSA', use, kid }),
+      JSON.stringify({ ...(await exportJWK(privateKey)), alg: 'EdDSA', use, kid, namespace }),
     )
   }
   const signWith = async (kid: string, claims: AnyClaims): Promise<string> => {
