@@ -16,16 +16,17 @@ type Confined = keyof typeof CONFINED
 
 const BASE = ['protocol', 'runtime']
 /** Every workspace that is not a program. Nothing imports a program. */
-const LIBRARIES = [...BASE, 'room', 'native', 'cluster', 'deploy', 'e2e']
+const LIBRARIES = [...BASE, 'room', 'native', 'portal', 'cluster', 'deploy', 'e2e']
 
 /** Files, the workspaces that they may import, and the confined packages that they may import. The last match counts. */
 const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
   ['packages/{protocol,runtime}/**', []],
   ['packages/{room,native}/**', BASE],
   ['{streamer,view}/**', [...BASE, 'native']],
-  ['{operator,local}/src/**', [...BASE, 'room']],
+  ['portal/**', [...BASE, 'room']],
+  ['{operator,local}/src/**', [...BASE, 'room', 'portal']],
   ['operator/src/kube/**', ['runtime'], ['kubernetes']],
-  ['operator/test/**', [...BASE, 'room', 'cluster'], ['kubernetes']],
+  ['operator/test/**', [...BASE, 'room', 'portal', 'cluster'], ['kubernetes']],
   ['relay/src/**', BASE],
   ['relay/src/sfu/**', BASE, ['mediasoup']],
   ['relay/test/**', [...BASE, 'cluster'], ['mediasoup']],

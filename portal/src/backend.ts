@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the portal needs from its surroundings. The launcher provides it on one machine, and operator/src/portal on a cluster.
+
+import type { EndReason, Step } from '@nestri/protocol/library'
+import type { RelayClientOptions, Sign } from '@nestri/room'
+
+export interface Game {
+  /** A DNS label that stays the same over restarts. */
+  id: string
+  title: string
+  /** Who sees it; empty = everybody. */
+  groups: readonly string[]
+  /** `name` selects a second home, and has at most 14 characters. */
+  home: { of: 'person' | 'none' | 'host'; name?: string | undefined }
+  seats: number
+  /** Changes with the cover; undefined = there is none. */
+  cover?: string | undefined
+  /** Set if it was discovered, e.g. `Steam`. It is hidden until the host shares it. */
+  source?: string | undefined
+  /** Why it cannot be played. */
+  problem?: string | undefined
+}
+
+export type RoomStatus =
+  | { step: Exclude<Step, 'queue'>; detail?: string; position?: number; latestUnixMs?: number }
+  | { step: 'ended'; reason: EndReason; detail?: string; hint?: string }
+
+/** One JSON document. The portal never overlaps its calls, and reads again after a failed write. */
+export interface DocumentStore {
+  /** For messages: a path, or `Secret games/relay-portal-people`. */
+  name: string
+  /** Undefined only if it was never written. */
+  read: () => Promise<string | undefined>
+  /** Replaces it atomically. Rejects if somebody else has written it since our last read or write. */
+  write: (text: string) => Promise<void>
+}
+
+export type RelayAddress = Omit<RelayClientOptions, 'sign' | 'clock'>
+
+/** The synchronous functions are called often, and must be cheap and complete from the start. */
+export interface Backend {
+  /** Returns the same array until a game changes. */
+  games: () => readonly Game[]
+  /** Sentences for the host about games that could not be read. */
+  problems: () => readonly string[]
+  /** The portal checks the content. */
+  cover: (game: string) => Promise<Uint8Array | undefined>
+  people: DocumentStore
+  /** A `wishList` with further fields. Writing it starts and ends rooms. */
+  sessions: DocumentStore
+  /** By the wish's `room`. A room is listed, also as `ended`, until its wish is gone and it has shut down. */
+  rooms: () => ReadonlyMap<string, RoomStatus>
+  /** Sessions at once: the default, and the most that the host may set. */
+  capacity: () => { usual: number; most: number }
+  /** The portal connects to each one, to watch its rooms and to receive its `/portal/` requests. It opens no port itself. */
+  relays: () => readonly RelayAddress[]
+  /** The address for friends, if the host's own browser may use another. */
+  publicUrl?: () => string
+  /** What stands before a room's name at the relays: `NAMESPACE.`, `HOME.` or nothing. */
+  roomPrefix: string
+  sign: Sign
+  /** Registers the portal's listener for changes of games, rooms, capacity and relays. */
+  onChange: (listener: () => void) => void
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Moves sessions along: ends what must end, counts minutes, and starts what has a place. It runs after every change and
+// once a second, and depends only on the documents and the facts, so it continues after any crash.
+
+import type { Person, Session, State } from './documents.ts'
+import { MINUTE_MS } from './facts.ts'
+import type { End, Facts } from './facts.ts'
+import { count, countedUntilMs, leftMs } from './minutes.ts'
+import { findPerson, homeOf, maySee } from './people.ts'
+import { endSession, maxSessions } from './sessions.ts'
+import { dropStaleVisitors } from './visitors.ts'
+
+/** How long an owner may be away: if nobody waits, and otherwise. The latter also holds in the queue. */
+const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
+const NO_ROOM_MS = 2 * MINUTE_MS
+const MAX_RECENT = 6
+
+export function decide(state: State, facts: Facts): void {
+  const { accounts, play } = state
+  const people = new Map(accounts.people.map((person) => [person.handle, person]))
+  // The queue comes first: somebody who has left it shortens no session.
+  for (const session of [...play.queue, ...play.sessions]) {
+    const owner = people.get(session.person)
+    const end = owner === undefined ? { reason: 'removed' as const } : endOf(state, owner, session, facts)
+    if (end !== undefined) endSession(state, session, end, facts)
+    else if (owner !== undefined) follow(state, owner, session, facts)
+  }
+  const closing = play.closing.filter(({ room }) => facts.rooms.has(room))
+  if (closing.length < play.closing.length) play.closing = closing
+  startQueued(state, facts)
+}
+
+function endOf({ accounts, play }: State, owner: Person, session: Session, facts: Facts): End | undefined {
+  const { nowMs } = facts
+  const game = facts.games.get(session.game)
+  // A running game goes on while its file is being edited, or has gone.
+  const needsGame = game !== undefined || session.startedAt === undefined
+  if (needsGame && !maySee(accounts, owner, game)) return { reason: 'removed' }
+  const ofRoom = roomEnd(session, facts)
+  if (ofRoom !== undefined) return ofRoom
+  if (leftMs(accounts.limits, owner, session, nowMs) <= 0) return { reason: 'time' }
+  const seenMs =
+    session.readyAt === undefined
+      ? Math.max(session.askedAt, facts.pageSeenMs(owner.handle))
+      : Math.max(session.readyAt, facts.passSeenMs(session.pass))
+  return nowMs - seenMs >= (isWanted({ accounts, play }, session, facts) ? AWAY_MS.contended : AWAY_MS.alone)
+    ? { reason: 'idle' }
+    : undefined
+}
+
+/** Whether somebody waits for what this session holds. Each press passes through the queue, so its length says little. */
+function isWanted(state: State, session: Session, facts: Facts): boolean {
+  const { queue, sessions } = state.play
+  if (session.startedAt === undefined) return true
+  if (session.usesHostHome && queue.some(({ game }) => facts.games.get(game)?.home.of === 'host')) return true
+  const waitsForGpu = sessions.some(({ room }) => 'position' in (facts.rooms.get(room) ?? {}))
+  return waitsForGpu || (queue.length > 0 && sessions.length + queue.length > maxSessions(state, facts))
+}
+
+function roomEnd({ room, hasRoom, startedAt = Infinity }: Session, { rooms, nowMs }: Facts): End | undefined {
+  const status = rooms.get(room)
+  if (status !== undefined) return status.step === 'ended' ? status : undefined
+  if (hasRoom) return { reason: 'host' }
+  if (nowMs - startedAt < NO_ROOM_MS) return undefined
+  return {
+    reason: 'failed',
+    detail: 'No room was created.',
+    hint: 'Check that the operator runs, and read the events of the NestriRelay.',
+  }
+}
+
+function follow(state: State, owner: Person, session: Session, facts: Facts): void {
+  const { limits } = state.accounts
+  const { nowMs } = facts
+  const status = facts.rooms.get(session.room)
+  if (status !== undefined) session.hasRoom = true
+  if (status?.step === 'ready' && session.readyAt === undefined) {
+    session.readyAt = nowMs
+    owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT)
+  }
+  const { readyAt = nowMs } = session
+  // All sessions are counted at the full minute, in one write.
+  if (countedUntilMs(owner, readyAt) < nowMs - (nowMs % MINUTE_MS)) count(limits, owner, session, nowMs)
+  const lengthMs = nowMs - readyAt + leftMs(limits, owner, session, nowMs)
+  session.seconds = Number.isFinite(lengthMs) ? Math.ceil(lengthMs / 1_000) : 0
+  dropStaleVisitors(state.accounts, session, facts)
+}
+
+function startQueued(state: State, facts: Facts): void {
+  const { accounts, play } = state
+  const taken = new Set([...play.sessions.map(({ room }) => room), ...facts.rooms.keys()])
+  let free = maxSessions(state, facts) - taken.size
+  for (const session of [...play.queue]) {
+    const game = facts.games.get(session.game)
+    const owner = findPerson(accounts, session.person)
+    if (free <= 0) return
+    if (game === undefined || owner === undefined) continue
+    const usesHostHome = game.home.of === 'host'
+    // Others may pass. The room in the way frees a place when it goes, and this session is still first then.
+    const isBlocked = [...play.sessions, ...play.closing].some(
+      (other) => other.person === session.person || (other.usesHostHome && usesHostHome),
+    )
+    if (isBlocked) continue
+    free--
+    play.queue = play.queue.filter(({ room }) => room !== session.room)
+    play.sessions.push({ ...session, home: homeOf(owner, game), usesHostHome, startedAt: facts.nowMs })
+    facts.report({ type: 'start', person: session.person, game: game.id, waitedMs: facts.nowMs - session.askedAt })
+  }
+}

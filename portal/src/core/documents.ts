@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// The two documents that hold everything the portal stores. Secrets appear only as SHA-256 hashes. Times are Unix ms.
+
+import { NestriError } from '@nestri/protocol'
+import { END_REASONS, handle, libraryLimits, ownLimits, personRole, wish } from '@nestri/protocol/library'
+import * as v from 'valibot'
+
+const names = v.array(v.string())
+const hash = v.pipe(v.string(), v.length(43))
+
+const device = v.object({
+  hash,
+  name: v.string(),
+  by: v.picklist(['invite', 'code', 'oidc', 'proxy']),
+  usedAt: v.number(),
+  /** When the provider has to vouch for the person again. */
+  until: v.exactOptional(v.number()),
+})
+
+const person = v.object({
+  handle,
+  name: v.string(),
+  role: personRole,
+  groups: names,
+  /** Set for a person of a provider or proxy, and replaced at each sign-in. */
+  providerGroups: v.exactOptional(names),
+  limits: ownLimits,
+  devices: v.array(device),
+  invite: v.exactOptional(v.object({ hash, until: v.number() })),
+  /** Time is counted up to `until`, so counting again after a crash adds nothing twice. */
+  played: v.exactOptional(v.object({ day: v.string(), ms: v.number(), until: v.number() })),
+  recent: names,
+})
+
+export const accountsDocument = v.object({
+  version: v.literal(1),
+  people: v.pipe(
+    v.array(person),
+    v.check((people) => new Set(people.map((one) => one.handle)).size === people.length, 'a handle appears twice'),
+  ),
+  /** Handles of removed people. Their homes still exist. */
+  retired: names,
+  limits: v.pipe(
+    libraryLimits,
+    v.check(({ timeZone }) => timeZone === '' || isTimeZone(timeZone), 'the time zone is unknown'),
+  ),
+  /** Groups by the id of a discovered game. */
+  shared: v.record(v.string(), names),
+})
+
+const visitor = v.object({
+  /** In their passes. */
+  id: v.string(),
+  /** A friend has a handle, and a guest link a hash. */
+  person: v.exactOptional(handle),
+  hash: v.exactOptional(hash),
+  role: v.picklist(['player', 'spectator']),
+  request: v.exactOptional(v.picklist(['asked', 'declined'])),
+  isRemoved: v.exactOptional(v.boolean()),
+})
+
+const session = v.object({
+  ...wish.entries,
+  title: v.string(),
+  usesHostHome: v.boolean(),
+  /** In the owner's passes. */
+  pass: v.string(),
+  askedAt: v.number(),
+  startedAt: v.exactOptional(v.number()),
+  readyAt: v.exactOptional(v.number()),
+  isOpen: v.boolean(),
+  visitors: v.array(visitor),
+})
+
+export const sessionsDocument = v.object({
+  version: v.literal(1),
+  sessions: v.array(session),
+  queue: v.array(session),
+  /** Ended sessions whose game may still be saving. They keep their place and their home. */
+  closing: v.array(v.pick(session, ['person', 'room', 'usesHostHome'])),
+  ended: v.array(
+    v.object({
+      person: handle,
+      title: v.string(),
+      reason: v.picklist(END_REASONS),
+      detail: v.exactOptional(v.string()),
+    }),
+  ),
+})
+
+export type Device = v.InferOutput<typeof device>
+export type Person = v.InferOutput<typeof person>
+export type Visitor = v.InferOutput<typeof visitor>
+export type Session = v.InferOutput<typeof session>
+export type Accounts = v.InferOutput<typeof accountsDocument>
+export type Play = v.InferOutput<typeof sessionsDocument>
+
+export interface State {
+  accounts: Accounts
+  play: Play
+}
+
+export const EMPTY: State = {
+  accounts: {
+    version: 1,
+    people: [],
+    retired: [],
+    limits: { sessions: 0, minutesPerSession: 0, minutesPerDay: 0, timeZone: '' },
+    shared: {},
+  },
+  play: { version: 1, sessions: [], queue: [], closing: [], ended: [] },
+}
+
+/** @throws {NestriError} ERR_PORTAL_DOCUMENT */
+export function parseDocument<T>(schema: v.GenericSchema<unknown, T>, text: string, name: string): T {
+  const result = v.safeParse(v.pipe(v.string(), v.trim(), v.parseJson(undefined, 'it is not JSON'), schema), text)
+  if (result.success) return result.output
+  const [issue] = result.issues
+  const path = v.getDotPath(issue)
+  const isNewer = path === 'version' && Number(issue.input) > 1
+  const detail = isNewer ? 'a newer release has written it' : `${path === null ? '' : `${path}: `}${issue.message}`
+  throw new NestriError('ERR_PORTAL_DOCUMENT', { name, detail: detail.slice(0, 200) })
+}
+
+export function isTimeZone(timeZone: string): boolean {
+  try {
+    return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone !== ''
+  } catch {
+    return false
+  }
+}

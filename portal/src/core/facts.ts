@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the core knows besides its documents. Its functions change a draft of the state, and do no I/O.
+
+import { createHash } from 'node:crypto'
+import { NestriError } from '@nestri/protocol'
+import type { EndReason } from '@nestri/protocol/library'
+import type { Game, RoomStatus } from '../backend.ts'
+
+export const MINUTE_MS = 60_000
+export const DAY_MS = 24 * 60 * MINUTE_MS
+
+export interface Facts {
+  nowMs: number
+  random: (bytes: number) => Buffer
+  games: ReadonlyMap<string, Game>
+  rooms: ReadonlyMap<string, RoomStatus>
+  capacity: { usual: number; most: number }
+  /** When a person last had a page open, or a pass was last in its room. Infinity = now. */
+  pageSeenMs: (person: string) => number
+  passSeenMs: (id: string) => number
+  /** Logged and counted once the change is stored. */
+  report: (event: SessionEvent) => void
+}
+
+export interface End {
+  reason: EndReason
+  detail?: string
+  hint?: string
+}
+
+export type SessionEvent = { person: string; game: string } & (
+  | { type: 'start'; waitedMs: number }
+  | ({ type: 'end'; title: string } & End)
+)
+
+export function hashOf(secret: string): string {
+  return createHash('sha256').update(secret).digest('base64url')
+}
+
+/** 128 bits by default. */
+export function newSecret({ random }: Pick<Facts, 'random'>, bytes = 16): string {
+  return random(bytes).toString('base64url')
+}
+
+/** In the form that relays know from links. */
+export function newPassId(facts: Facts): string {
+  return newSecret(facts, 8)
+}
+
+export function refusal(detail: string): NestriError {
+  return new NestriError('ERR_LIBRARY_STATE', { detail })
+}

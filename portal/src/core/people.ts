@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// People: their handles, roles and invites, and which games they see.
+
+import { createHash } from 'node:crypto'
+import { NestriError } from '@nestri/protocol'
+import { MAX_PEOPLE } from '@nestri/protocol/library'
+import type { CommandBody, CommandResult } from '@nestri/protocol/library'
+import type { Game } from '../backend.ts'
+import type { Accounts, Person } from './documents.ts'
+import { DAY_MS, hashOf, newSecret, refusal } from './facts.ts'
+import type { Facts } from './facts.ts'
+
+const INVITE_MS = 7 * DAY_MS
+const PROVIDER_HANDLE = /^id-[a-f\d]{20}$/
+
+export function findPerson({ people }: Accounts, handle: string | undefined): Person | undefined {
+  return people.find((person) => person.handle === handle)
+}
+
+export function personOf(accounts: Accounts, handle: string): Person {
+  const person = findPerson(accounts, handle)
+  if (person === undefined) throw refusal(`there is no person ${handle}`)
+  return person
+}
+
+/** Homes are named after this. Changing the rule would give people empty homes. */
+export function providerHandle(issuer: string, subject: string): string {
+  return `id-${hexOf(`${issuer}\n${subject}`, 20)}`
+}
+
+/** The same warning holds for this rule. */
+export function homeOf({ handle }: Pick<Person, 'handle'>, { home }: Pick<Game, 'home'>): string {
+  if (home.of !== 'person') return ''
+  return home.name === undefined ? handle : `${handle}--${home.name}`
+}
+
+export function groupsOf({ groups, providerGroups = [] }: Person): string[] {
+  return [...groups, ...providerGroups].map((group) => group.toLowerCase())
+}
+
+export function maySee({ shared }: Accounts, person: Person | undefined, game: Game | undefined): boolean {
+  if (person === undefined || game === undefined || person.role === 'waiting') return false
+  const groups = game.source === undefined ? game.groups : shared[game.id]
+  if (groups === undefined) return false
+  return (
+    person.role === 'host' || groups.length === 0 || groups.some((one) => groupsOf(person).includes(one.toLowerCase()))
+  )
+}
+
+export function addPerson(accounts: Accounts, given: Pick<Person, 'handle' | 'name' | 'role' | 'groups'>): Person {
+  if (accounts.people.length >= MAX_PEOPLE) throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_PEOPLE} people` })
+  const person = { ...given, limits: {}, devices: [], recent: [] }
+  accounts.people.push(person)
+  return person
+}
+
+export function addPlayer(accounts: Accounts, { name, handle, groups = [] }: CommandBody<'invite'>): Person {
+  if (handle !== undefined && isTaken(accounts, handle))
+    throw refusal(`the handle ${handle} is taken, and names the saved games of somebody else`)
+  return addPerson(accounts, { handle: handle ?? freeHandle(accounts, name), name, role: 'player', groups })
+}
+
+/** The host who signs in by link. They are added if there is none. */
+export function firstHost(accounts: Accounts): Person {
+  const host = accounts.people.find(({ role, providerGroups }) => role === 'host' && providerGroups === undefined)
+  return host ?? addPerson(accounts, { handle: freeHandle(accounts, 'Host'), name: 'Host', role: 'host', groups: [] })
+}
+
+export function invite(person: Person, facts: Facts): CommandResult<'invite'> {
+  const secret = newSecret(facts)
+  person.invite = { hash: hashOf(secret), until: facts.nowMs + INVITE_MS }
+  return { handle: person.handle, secret, expiresUnixMs: person.invite.until }
+}
+
+export function invitedPerson({ people }: Accounts, secret: string, nowMs: number): Person {
+  const hash = hashOf(secret)
+  const person = people.find(({ invite }) => invite?.hash === hash && invite.until > nowMs)
+  if (person === undefined) throw new NestriError('ERR_INVITE')
+  return person
+}
+
+export function editPerson(accounts: Accounts, { person: handle, ...changes }: CommandBody<'edit-person'>): void {
+  Object.assign(personOf(accounts, handle), changes)
+  if (changes.role !== undefined) accounts.retired = accounts.retired.filter((other) => other !== handle)
+  assertHasHost(accounts)
+}
+
+export function removePerson(accounts: Accounts, handle: string): void {
+  const person = personOf(accounts, handle)
+  accounts.people = accounts.people.filter((other) => other !== person)
+  if (!accounts.retired.includes(handle)) accounts.retired.push(handle)
+  assertHasHost(accounts)
+}
+
+function assertHasHost({ people }: Accounts): void {
+  if (!people.some(({ role }) => role === 'host')) throw refusal('the library needs at least one host')
+}
+
+function isTaken(accounts: Accounts, handle: string): boolean {
+  return PROVIDER_HANDLE.test(handle) || accounts.retired.includes(handle) || findPerson(accounts, handle) !== undefined
+}
+
+function freeHandle(accounts: Accounts, name: string): string {
+  const words = name
+    .normalize('NFKD')
+    .replaceAll(/\p{M}/gu, '')
+    .toLowerCase()
+    .match(/[a-z\d]+/g)
+  const base = words?.join('-').slice(0, 18).replace(/-$/, '') ?? `p${hexOf(name, 8)}`
+  for (let number = 1; ; number++) {
+    const handle = number === 1 ? base : `${base}-${number}`
+    if (!isTaken(accounts, handle)) return handle
+  }
+}
+
+function hexOf(text: string, digits: number): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, digits)
+}

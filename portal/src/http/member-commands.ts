@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands of signed-in people. Each runs within one change of the state, where the caller's rights are checked.
+
+import { NestriError } from '@nestri/protocol'
+import { accountCommands, hostCommands } from '@nestri/protocol/library'
+import type { Command, CommandBody, publicCommands } from '@nestri/protocol/library'
+import { addDevice, isHost, removeDevice } from '../core/devices.ts'
+import type { Caller } from '../core/devices.ts'
+import { isTimeZone } from '../core/documents.ts'
+import type { Session, State } from '../core/documents.ts'
+import { refusal } from '../core/facts.ts'
+import type { Facts } from '../core/facts.ts'
+import { addPlayer, editPerson, invite, personOf, removePerson } from '../core/people.ts'
+import { dismiss, endSession, play, sessionOf } from '../core/sessions.ts'
+import {
+  addGuestLink,
+  answer,
+  ask,
+  devicePassId,
+  join,
+  removeVisitor,
+  setOpen,
+  visibleSession,
+} from '../core/visitors.ts'
+import { currentCaller, signPass } from './context.ts'
+import type { Context } from './context.ts'
+
+export type MemberCommand = Exclude<Command, keyof typeof publicCommands>
+
+interface Change extends Context, Caller {
+  state: State
+  facts: Facts
+}
+
+interface Outcome {
+  /** For the audit log. */
+  target?: string
+  result?: object
+  /** Runs once the change is stored, and gives the result. */
+  after?: () => Promise<object> | object
+}
+
+function ownSession(change: Change): Session {
+  return visibleSession(change.state, change, change.person.handle, change.facts)
+}
+
+const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) => Outcome } = {
+  play: (body, { state, person, facts, rates }) => {
+    if (sessionOf(state.play, person.handle)?.game === body.game) return {}
+    play(state, person, body, facts)
+    rates.take('starts', person.handle)
+    return { target: body.game }
+  },
+  end: ({ untouched }, { state, person, facts }) => {
+    const session = sessionOf(state.play, person.handle)
+    if (session !== undefined) endSession(state, session, { reason: untouched === true ? 'untouched' : 'left' }, facts)
+    return {}
+  },
+  dismiss: (_, { state, person }) => {
+    dismiss(state.play, person.handle)
+    return {}
+  },
+  pass: ({ owner }, change) => {
+    const { state, person, device, facts } = change
+    const session = visibleSession(state, change, owner ?? person.handle, facts)
+    const { id, role } = join(session, change, facts)
+    const admission = {
+      room: session.room,
+      title: session.title,
+      role,
+      link: [id, devicePassId(id, device)],
+      viewer: id,
+      name: person.name,
+    }
+    return { target: session.person, after: async () => await signPass(change, admission) }
+  },
+  open: ({ isOpen }, change) => {
+    setOpen(change.state.accounts, ownSession(change), isOpen, change.facts)
+    return { target: isOpen ? 'open' : 'private' }
+  },
+  ask: ({ owner }, change) => {
+    change.rates.take('requests to play along', change.person.handle)
+    ask(visibleSession(change.state, change, owner, change.facts), change, change.facts)
+    return { target: owner }
+  },
+  answer: ({ id, yes }, change) => ({ target: `${answer(ownSession(change), id, yes)}: ${yes ? 'yes' : 'no'}` }),
+  'remove-visitor': ({ id }, change) => ({ target: removeVisitor(ownSession(change), id, change.facts) }),
+
+  'guest-link': ({ role }, change) => ({
+    target: role,
+    result: { secret: addGuestLink(ownSession(change), role, change.facts) },
+  }),
+  'read-code': ({ code }, { rates, codes, person }) => {
+    const { device, address } = rates.guess('wrong codes', person.handle, () => codes.find(code))
+    return { result: { device, address } }
+  },
+  'confirm-code': ({ code }, { rates, codes, person, device: { until }, facts }) => {
+    const open = rates.guess('wrong codes', person.handle, () => codes.find(code))
+    const token = addDevice(person, { name: open.device, by: 'code', ...(until !== undefined && { until }) }, facts)
+    const after = (): object => {
+      open.token = token
+      return {}
+    }
+    return { target: `${open.device} at ${open.address}`, after }
+  },
+  rename: ({ name }, { person }) => {
+    person.name = name
+    return { target: name }
+  },
+  'remove-device': ({ id }, change) => {
+    const owner = (isHost(change) ? change.state.accounts.people : [change.person]).find((one) => removeDevice(one, id))
+    if (owner === undefined) throw refusal('there is no such device')
+    return { target: owner.handle }
+  },
+
+  invite: (body, { state, facts }) => {
+    const result = invite(addPlayer(state.accounts, body), facts)
+    return { target: result.handle, result }
+  },
+  'invite-again': ({ person }, { state, facts }) => ({
+    target: person,
+    result: invite(personOf(state.accounts, person), facts),
+  }),
+  'edit-person': (body, { state }) => {
+    editPerson(state.accounts, body)
+    const { person, limits, ...rest } = body
+    return { target: `${person}: ${describe({ ...rest, ...limits })}` }
+  },
+  'remove-person': ({ person }, { state }) => {
+    removePerson(state.accounts, person)
+    return { target: person }
+  },
+  'end-session': ({ person }, { state, facts }) => {
+    const session = sessionOf(state.play, person)
+    if (session !== undefined) endSession(state, session, { reason: 'host' }, facts)
+    return { target: person }
+  },
+  'set-limits': (limits, { state, facts: { capacity } }) => {
+    if (!isTimeZone(limits.timeZone)) throw refusal(`${limits.timeZone} is not a time zone, such as Europe/Paris`)
+    if (limits.sessions > capacity.most) throw refusal(`at most ${capacity.most} sessions can run here`)
+    state.accounts.limits = limits
+    return { target: describe(limits) }
+  },
+  share: ({ games, isShared, groups }, { state, facts }) => {
+    for (const id of games) {
+      if (facts.games.get(id)?.source === undefined) throw new NestriError('ERR_NO_GAME')
+      if (isShared) state.accounts.shared[id] = groups
+      else delete state.accounts.shared[id]
+    }
+    return {
+      target: `${games.length === 1 ? games.join() : `${games.length} games`}: ${describe({ isShared, groups })}`,
+    }
+  },
+}
+
+function describe(fields: object): string {
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}=${String(value)}`)
+    .join(' ')
+}
+
+/** @throws {NestriError} ERR_SIGNED_OUT, ERR_NOT_ADMITTED or ERR_NOT_ALLOWED */
+export function authorize(command: MemberCommand, context: Context): Caller {
+  const caller = currentCaller(context)
+  if (caller.person.role === 'waiting') throw new NestriError('ERR_NOT_ADMITTED')
+  if (caller.device.by === 'code' && (command in accountCommands || command in hostCommands))
+    throw new NestriError('ERR_NOT_ALLOWED', { detail: 'a device that signed in by code can only play' })
+  if (command in hostCommands && !isHost(caller))
+    throw new NestriError('ERR_NOT_ALLOWED', { detail: 'only a host can do this' })
+  return caller
+}
+
+export async function runMemberCommand<C extends MemberCommand>(
+  command: C,
+  body: CommandBody<C>,
+  context: Context,
+): Promise<object> {
+  const { target, result, after } = await context.library.update((state, facts) => {
+    // An earlier change in the queue may have taken the right away.
+    const { person, device } = authorize(command, context)
+    return HANDLERS[command](body, {
+      ...context,
+      state,
+      facts,
+      device,
+      person: personOf(state.accounts, person.handle),
+    })
+  })
+  context.exchange.target = target
+  return (await after?.()) ?? result ?? {}
+}

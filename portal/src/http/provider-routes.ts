@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// The routes that a browser passes when a provider or a proxy signs it in.
+
+import { NestriError } from '@nestri/protocol'
+import { PORTAL_PATH } from '@nestri/protocol/library'
+import { messageOf } from '@nestri/runtime'
+import { providerHandle } from '../core/people.ts'
+import { signInVouched } from '../core/provider-accounts.ts'
+import type { Identity } from '../core/provider-accounts.ts'
+import type { Oidc } from '../sign-in/oidc.ts'
+import { proxyIdentity } from '../sign-in/proxy.ts'
+import { signIn } from './context.ts'
+import type { Context } from './context.ts'
+
+const COOKIE = 'nestri-oidc'
+const COOKIE_SECONDS = 900
+
+export const PROVIDER_ROUTES: Readonly<Record<string, (context: Context, url: URL) => Promise<void>>> = {
+  'oidc-login': async (context) => {
+    const { location, checks } = await withProvider(context, async (oidc, callback) => await oidc.begin(callback))
+    context.exchange.setCookie(COOKIE, checks, COOKIE_SECONDS)
+    context.exchange.redirect(location)
+  },
+  'oidc-callback': async (context, { search }) => {
+    const checks = context.exchange.cookie(COOKIE)
+    context.exchange.setCookie(COOKIE, '', 0)
+    await admit(
+      context,
+      await withProvider(context, async (oidc, callback) => await oidc.finish(new URL(callback + search), checks)),
+    )
+  },
+  'proxy-login': async (context) => {
+    const { rates, exchange, settings } = context
+    await admit(
+      context,
+      rates.guess('sign-ins', exchange.address, () => proxyIdentity(exchange.request.headers, settings)),
+    )
+  },
+}
+
+async function withProvider<T>(context: Context, step: (oidc: Oidc, callback: string) => Promise<T>): Promise<T> {
+  const { oidc, settings, exchange, rates, log } = context
+  rates.take('sign-ins', exchange.address)
+  if (oidc === undefined) throw new NestriError('ERR_PROVIDER')
+  try {
+    return await step(oidc, `${settings.url.replace(/\/$/, '') || exchange.origin}${PORTAL_PATH}oidc-callback`)
+  } catch (error) {
+    // The whole error may hold the provider's response, with tokens.
+    const { cause, error: code } = error as { cause?: unknown; error?: string }
+    log.warn({ reason: messageOf(error), cause: cause instanceof Error ? cause.message : code }, 'OIDC sign-in failed')
+    throw new NestriError('ERR_PROVIDER')
+  }
+}
+
+async function admit(context: Context, identity: Identity): Promise<void> {
+  const { exchange, library, settings: rules } = context
+  const device = exchange.deviceName
+  exchange.actor = providerHandle(identity.issuer, identity.subject)
+  exchange.target = device
+  const token = await library.update(({ accounts }, facts) =>
+    signInVouched(accounts, { identity, device, rules }, facts),
+  )
+  if (token === undefined) throw new NestriError('ERR_NOT_ADMITTED')
+  signIn(context, token)
+  exchange.redirect('../')
+}

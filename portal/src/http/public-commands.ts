@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands that need no sign-in. A wrong secret is refused before it takes a turn among the changes.
+
+import { NestriError } from '@nestri/protocol'
+import type { CommandBody, CommandResult, publicCommands } from '@nestri/protocol/library'
+import { addDevice, deviceId, removeDevice } from '../core/devices.ts'
+import { isTimeZone } from '../core/documents.ts'
+import type { Person } from '../core/documents.ts'
+import { invitedPerson, personOf } from '../core/people.ts'
+import { guestOf } from '../core/visitors.ts'
+import { callersOf, currentCaller, signIn, signPass } from './context.ts'
+import type { Context } from './context.ts'
+
+type Handlers = {
+  [C in keyof typeof publicCommands]: (
+    body: CommandBody<C>,
+    context: Context,
+  ) => CommandResult<C> | Promise<CommandResult<C>>
+}
+
+function invited(secret: string, { rates, exchange, library, now }: Context): Person {
+  return rates.guess('wrong links', exchange.address, () => invitedPerson(library.state.accounts, secret, now()))
+}
+
+export const PUBLIC_HANDLERS: Handlers = {
+  'read-invite': ({ secret }, context) => {
+    const { name, role } = invited(secret, context)
+    return { name, role }
+  },
+  'accept-invite': async ({ secret, timeZone = '' }, context) => {
+    const { exchange, library } = context
+    exchange.actor = invited(secret, context).handle
+    exchange.target = exchange.deviceName
+    const token = await library.update(({ accounts }, facts) => {
+      const person = invitedPerson(accounts, secret, facts.nowMs)
+      delete person.invite
+      if (person.role === 'host' && isTimeZone(timeZone)) accounts.limits.timeZone ||= timeZone
+      return addDevice(person, { name: exchange.deviceName, by: 'invite' }, facts)
+    })
+    signIn(context, token)
+    return {}
+  },
+  'new-code': ({ device }, { rates, codes, exchange }) => {
+    rates.take('new codes', exchange.address)
+    return codes.add(device ?? exchange.deviceName, exchange.address)
+  },
+  'poll-code': ({ secret, bearer }, context) => {
+    const token = context.codes.poll(secret)
+    if (token === undefined) return { isConfirmed: false }
+    if (bearer === true) return { isConfirmed: true, token }
+    signIn(context, token)
+    return { isConfirmed: true }
+  },
+  'guest-pass': async ({ secret }, context) => {
+    const { rates, exchange, library } = context
+    const { session, visitor } = rates.guess('wrong links', exchange.address, () => guestOf(library.state, secret))
+    rates.take('guest joins', visitor.id)
+    exchange.target = session.person
+    return await signPass(context, { room: session.room, title: session.title, role: visitor.role, link: [visitor.id] })
+  },
+  switch: ({ person }, context) => {
+    const caller = callersOf(context).find((one) => one.person.handle === person)
+    if (caller === undefined) throw new NestriError('ERR_SIGNED_OUT')
+    signIn(context, caller.token)
+    return {}
+  },
+  'sign-out': async (_, context) => {
+    const { exchange, library } = context
+    const { person, device, token } = currentCaller(context)
+    exchange.target = device.name
+    await library.update(({ accounts }) => removeDevice(personOf(accounts, person.handle), deviceId(device)))
+    exchange.keepTokens(exchange.tokens.filter((other) => other !== token))
+    return {}
+  },
+}

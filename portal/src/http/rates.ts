@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// How often an address or a person may do something within a minute.
+
+import { NestriError } from '@nestri/protocol'
+import { MINUTE_MS } from '../core/facts.ts'
+
+const PER_MINUTE = {
+  'wrong links': 10,
+  'new codes': 10,
+  'wrong codes': 5,
+  starts: 6,
+  'requests to play along': 6,
+  'sign-ins': 30,
+  'guest joins': 60,
+}
+type Kind = keyof typeof PER_MINUTE
+/** Beyond this, the oldest count is forgotten. */
+const MAX_COUNTS = 50_000
+
+export class Rates {
+  readonly #now: () => number
+  /** Oldest first. */
+  readonly #counts = new Map<string, { untilMs: number; count: number }>()
+
+  constructor(now: () => number) {
+    this.#now = now
+  }
+
+  /** @throws {NestriError} ERR_TOO_OFTEN */
+  take(what: Kind, who: string): void {
+    this.#allowed(what, who).count++
+  }
+
+  /** Runs a lookup by a secret, and counts it only if it throws. */
+  guess<T>(what: Kind, who: string, lookUp: () => T): T {
+    const entry = this.#allowed(what, who)
+    entry.count++
+    const found = lookUp()
+    entry.count--
+    return found
+  }
+
+  #allowed(what: Kind, who: string): { count: number } {
+    const nowMs = this.#now()
+    for (const [key, { untilMs }] of this.#counts) {
+      if (untilMs > nowMs && this.#counts.size < MAX_COUNTS) break
+      this.#counts.delete(key)
+    }
+    const entry = this.#counts.get(`${what} ${who}`) ?? { untilMs: nowMs + MINUTE_MS, count: 0 }
+    this.#counts.set(`${what} ${who}`, entry)
+    if (entry.count >= PER_MINUTE[what]) throw new NestriError('ERR_TOO_OFTEN', { what })
+    return entry
+  }
+}

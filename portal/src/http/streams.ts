@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// `GET /portal/events`: sends each client its views whenever they change.
+
+import type { Http2ServerResponse } from 'node:http2'
+import { NestriError } from '@nestri/protocol'
+import { MAX_GAMES } from '@nestri/protocol/library'
+import type { HostView, PortalEvents } from '@nestri/protocol/library'
+import { callerOf, isHost } from '../core/devices.ts'
+import type { Person } from '../core/documents.ts'
+import type { Facts } from '../core/facts.ts'
+import { groupsOf } from '../core/people.ts'
+import { foundViews, gameViews, libraryState, named, personViews, sessionView } from '../core/views.ts'
+import type { Services, SignedIn } from './context.ts'
+
+/** The relay ends a response that is silent for 15 s. */
+const CLOCK_MS = 5_000
+const COALESCE_MS = 10
+const MAX_PER_PERSON = 30
+/** Lists of games that are kept, each for one set of groups. */
+const MAX_CACHED = 32
+
+interface Stream {
+  token: string
+  handle: string
+  wantsHost: boolean
+  response: Http2ServerResponse
+  /** By event: what was sent last, or a name for it. */
+  sent: Map<string, string>
+}
+
+export class Streams implements Disposable {
+  readonly #services: Services
+  readonly #streams = new Set<Stream>()
+  readonly #clock = setInterval(() => this.publish(), CLOCK_MS)
+  #timer: NodeJS.Timeout | undefined
+  #catalog = { games: {}, shared: {}, version: 0, events: new Map<string, Buffer>() }
+
+  constructor(services: Services) {
+    this.#services = services
+  }
+
+  add({ token, person: { handle } }: SignedIn, response: Http2ServerResponse, wantsHost: boolean): void {
+    if (response.stream.destroyed) return
+    if ([...this.#streams].filter((other) => other.handle === handle).length >= MAX_PER_PERSON)
+      throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_PER_PERSON} open pages for one person` })
+    const stream: Stream = { token, handle, wantsHost, response, sent: new Map() }
+    const { library } = this.#services
+    const count = (): boolean => library.pages.set([...this.#streams].map((one) => one.handle))
+    this.#streams.add(stream)
+    count()
+    response.once('close', () => this.#streams.delete(stream) && count())
+    response.on('drain', () => this.#update(stream, library.facts()))
+    response.writeHead(200, { 'content-type': 'text/event-stream; charset=utf-8', 'x-accel-buffering': 'no' })
+    this.#update(stream, library.facts())
+  }
+
+  publish(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined
+      const facts = this.#services.library.facts()
+      for (const stream of this.#streams) this.#update(stream, facts)
+      // Everybody sees who plays, so a large library batches more changes.
+    }, COALESCE_MS + this.#streams.size)
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#clock)
+    clearTimeout(this.#timer)
+  }
+
+  #update({ token, wantsHost, response, sent }: Stream, facts: Facts): void {
+    // A slow client skips states, and gets the newest when it has caught up.
+    if (response.writableEnded || response.stream.destroyed || response.stream.writableNeedDrain) return
+    const { state } = this.#services.library
+    const caller = callerOf(state.accounts, token, facts.nowMs)
+    if (caller === undefined) return void response.end(format('signed-out', null))
+    const send = (name: keyof PortalEvents, version: string, event: () => string | Buffer = () => version): void => {
+      if (sent.get(name) !== version) response.write(event())
+      sent.set(name, version)
+    }
+    const catalog = this.#catalogVersion(facts)
+    const audience = JSON.stringify([catalog, caller.person.role, groupsOf(caller.person)])
+    send('clock', String(Math.floor(facts.nowMs / CLOCK_MS)), () => format('clock', facts.nowMs))
+    send('games', audience, () => this.#games(audience, caller.person, facts))
+    const url = this.#services.settings.url || this.#services.backend.publicUrl?.()
+    send('state', format('state', { ...libraryState(state, caller, facts), ...(url && { url }) }))
+    if (!wantsHost || !isHost(caller)) return
+    send('people', format('people', personViews(state, facts)))
+    send('found', catalog, () => format('found', foundViews(state.accounts, facts)))
+    send('host', format('host', this.#hostView(facts)))
+  }
+
+  #catalogVersion({ games }: Facts): string {
+    const { shared } = this.#services.library.state.accounts
+    if (this.#catalog.games !== games || this.#catalog.shared !== shared)
+      this.#catalog = { games, shared, version: this.#catalog.version + 1, events: new Map() }
+    return String(this.#catalog.version)
+  }
+
+  #games(audience: string, person: Person, facts: Facts): Buffer {
+    const { events } = this.#catalog
+    const event =
+      events.get(audience) ??
+      Buffer.from(format('games', gameViews(this.#services.library.state.accounts, person, facts)))
+    if (events.size < MAX_CACHED) events.set(audience, event)
+    return event
+  }
+
+  #hostView(facts: Facts): HostView {
+    const {
+      library: { state },
+      backend,
+      audit,
+    } = this.#services
+    const surplus = backend.games().length - MAX_GAMES
+    const tooMany = surplus > 0 ? [`A library holds at most ${MAX_GAMES} games, so ${surplus} are left out.`] : []
+    return {
+      sessions: [...state.play.sessions, ...state.play.queue].map((session) => ({
+        ...sessionView(state, session, facts),
+        owner: named(state.accounts, session.person),
+      })),
+      limits: state.accounts.limits,
+      capacity: facts.capacity,
+      problems: [
+        ...audit.failures,
+        ...[...tooMany, ...backend.problems().slice(0, 100)].map((message) => ({ message })),
+      ],
+      audit: audit.entries,
+    }
+  }
+}
+
+function format<E extends keyof PortalEvents>(name: E, data: PortalEvents[E]): string {
+  return `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`
+}

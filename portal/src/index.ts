@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+// The portal, as the launcher and the operator's image run it.
+
+export type * from './backend.ts'
+export * from './portal.ts'

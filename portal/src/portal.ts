@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+// The portal put together: its state, its connections to the relays, and the requests that come over them.
+
+import { randomBytes } from 'node:crypto'
+import { createServer } from 'node:http2'
+import { NestriError } from '@nestri/protocol'
+import type { PortalSettings } from '@nestri/protocol'
+import type { AuditEntry } from '@nestri/protocol/library'
+import type { Logger } from '@nestri/runtime'
+import type { Registry } from 'prom-client'
+import type { Backend } from './backend.ts'
+import type { State } from './core/documents.ts'
+import { firstHost, invite } from './core/people.ts'
+import { admittedIds } from './core/visitors.ts'
+import type { Services } from './http/context.ts'
+import { Exchange } from './http/exchange.ts'
+import { Rates } from './http/rates.ts'
+import { handle } from './http/routes.ts'
+import { Streams } from './http/streams.ts'
+import { Relays } from './relays/relays.ts'
+import { DeviceCodes } from './sign-in/codes.ts'
+import { Oidc } from './sign-in/oidc.ts'
+import { Audit } from './state/audit.ts'
+import { Library } from './state/library.ts'
+import { PortalMetrics } from './state/metrics.ts'
+
+const TICK_MS = 1_000
+/** Node counts unsent responses, and every page gets its list of games at once after a restart. They share one buffer. */
+const MAX_UNSENT_MB = 1_024
+
+export interface PortalOptions {
+  backend: Backend
+  settings: PortalSettings
+  log: Logger
+  onAudit: (entry: AuditEntry) => void
+  registry?: Registry
+  /** Unix ms. */
+  now?: () => number
+}
+
+export class Portal implements AsyncDisposable {
+  readonly relays: Relays
+  readonly registry: Registry
+  readonly #failure = Promise.withResolvers<never>()
+  readonly #services: Services
+  readonly #streams: Streams
+  #timer: NodeJS.Timeout | undefined
+  #ticking: Promise<void> | undefined
+  #isTickWanted = false
+
+  constructor({ backend, settings, log, onAudit, registry, now = Date.now }: PortalOptions) {
+    const library = new Library({ backend, now, random: randomBytes })
+    const metrics = new PortalMetrics(registry)
+    const audit = new Audit(now, (entry) => {
+      try {
+        onAudit(entry)
+      } catch (error) {
+        log.error({ err: error, entry }, 'audit log not written')
+      }
+      this.#streams.publish()
+    })
+    const oidc = settings.oidcIssuer === '' ? undefined : new Oidc(settings)
+    const parts = { backend, settings, log, now, library, metrics, audit, oidc }
+    this.#services = {
+      ...parts,
+      rates: new Rates(now),
+      codes: new DeviceCodes(now),
+      onError: (error) => this.#onError(error),
+    }
+    this.#streams = new Streams(this.#services)
+    const server = createServer({ maxSessionMemory: MAX_UNSENT_MB }, (request, response) => {
+      void handle({ ...this.#services, exchange: new Exchange(request, response) }, this.#streams)
+    })
+    this.registry = metrics.registry
+    this.relays = new Relays(backend, server, log).on('rooms', () => this.#checkViewers())
+    library.on('change', (before) => this.#onChange(before))
+    library.on('session', (event) => {
+      metrics.onSession(event)
+      audit.onSession(event)
+    })
+  }
+
+  /** Rejects if a document turns out to be damaged. The program has to end then. */
+  get failed(): Promise<never> {
+    return this.#failure.promise
+  }
+
+  /**
+   * Reads the documents, and begins to connect to the relays.
+   * @throws {NestriError} ERR_PORTAL_DOCUMENT, or the store's error
+   */
+  async start(): Promise<void> {
+    const { library, backend } = this.#services
+    await library
+      .update(() => undefined)
+      .catch((error: unknown) => {
+        throw (error as Error).cause ?? error
+      })
+    this.#timer = setInterval(() => this.#tick(), TICK_MS)
+    backend.onChange(() => {
+      this.#tick()
+      this.#streams.publish()
+    })
+    this.#tick()
+  }
+
+  /** A new one-time link for the host, as the part after the library's address. It is also the way back in. */
+  async hostInvite(): Promise<string> {
+    const { library, audit } = this.#services
+    const { handle, secret } = await library.update(({ accounts }, facts) => invite(firstHost(accounts), facts))
+    audit.record({ actor: '', action: 'host-link', target: handle, address: '', result: 'ok' })
+    return `/#invite=${secret}`
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#timer)
+    this.#timer = undefined
+    this.relays[Symbol.dispose]()
+    await this.#ticking
+    this.#streams[Symbol.dispose]()
+  }
+
+  #tick(): void {
+    if (this.#timer === undefined) return
+    this.#isTickWanted = this.#ticking !== undefined
+    if (this.#isTickWanted) return
+    const { library, backend, metrics, onError } = this.#services
+    this.relays.follow(backend.relays())
+    this.#checkViewers()
+    metrics.relays.set(this.relays.openCount)
+    this.#ticking = library
+      .update(() => undefined)
+      .then(() => metrics.observe(library.state, library.facts()), onError)
+      .finally(() => {
+        this.#ticking = undefined
+        if (this.#isTickWanted) this.#tick()
+      })
+  }
+
+  #onChange({ play }: State): void {
+    const { library, metrics } = this.#services
+    // A visitor who is away still has a resume token, and may come back while the portal is down.
+    for (const { room, visitors } of library.state.play.sessions) {
+      for (const { id } of play.sessions.find((before) => before.room === room)?.visitors ?? [])
+        if (!visitors.some((visitor) => visitor.id === id)) this.relays.removePass(room, id)
+    }
+    this.#checkViewers()
+    metrics.observe(library.state, library.facts())
+    this.#streams.publish()
+  }
+
+  /** Notes who is here, and removes everybody who is not admitted. That also covers a relay that has lost its records. */
+  #checkViewers(): void {
+    const { library } = this.#services
+    const { accounts, play } = library.state
+    const { passes } = this.relays
+    const admitted = new Map(play.sessions.map((session) => [session.room, admittedIds(accounts, session)]))
+    for (const { room, id } of passes) if (admitted.get(room)?.has(id) !== true) this.relays.removePass(room, id)
+    if (library.passes.set(passes.map(({ id }) => id))) this.#streams.publish()
+  }
+
+  #onError(error: unknown): void {
+    const code = error instanceof NestriError ? error.code : undefined
+    if (code === 'ERR_PORTAL_DOCUMENT') return this.#failure.reject(error)
+    if (code === 'ERR_PORTAL_STORAGE') this.#services.metrics.storageErrors.inc()
+    this.#services.log.error({ err: error }, 'portal request failed')
+  }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stays connected to every relay: receives its requests, and learns from its room list who is in each session.
+
+import { EventEmitter } from 'node:events'
+import type { Http2Server } from 'node:http2'
+import type { RoomInfo } from '@nestri/protocol'
+import { RelayClient } from '@nestri/room'
+import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
+import type { Logger } from '@nestri/runtime'
+import type { Backend, RelayAddress } from '../backend.ts'
+import { runTunnel } from './tunnel.ts'
+
+/** Short, because a removed viewer may be back on a restarted relay before we are. */
+const RETRY = { baseMs: 100, maxMs: 1_000 }
+
+interface Connection {
+  client: RelayClient
+  end: AbortController
+  isOpen: boolean
+  /** Kept while the relay is out of reach, so that our own trouble ends nobody's session. */
+  rooms: RoomInfo[]
+}
+
+export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: unknown] }> implements Disposable {
+  readonly #backend: Backend
+  readonly #server: Http2Server
+  readonly #log: Logger
+  readonly #connections = new Map<string, Connection>()
+
+  constructor(backend: Backend, server: Http2Server, log: Logger) {
+    super()
+    this.#backend = backend
+    this.#server = server
+    this.#log = log
+  }
+
+  get openCount(): number {
+    return [...this.#connections.values()].filter(({ isOpen }) => isOpen).length
+  }
+
+  /** The ids in the passes of all viewers, with their session's room. */
+  get passes(): { room: string; id: string }[] {
+    const { roomPrefix } = this.#backend
+    return [...this.#connections.values()].flatMap(({ rooms }) =>
+      rooms.flatMap(({ room, passes = [] }) => passes.map((id) => ({ room: room.slice(roomPrefix.length), id }))),
+    )
+  }
+
+  /** Connects to new relays, and lets go of the others. */
+  follow(relays: readonly RelayAddress[]): void {
+    const wanted = new Map(relays.map((relay) => [`${relay.host} ${relay.port}`, relay]))
+    for (const [key, { end }] of this.#connections) if (!wanted.has(key) && this.#connections.delete(key)) end.abort()
+    for (const [key, relay] of wanted) if (!this.#connections.has(key)) this.#connections.set(key, this.#connect(relay))
+  }
+
+  /** A failure needs no retry here: the viewer stays in the room list, and is removed again. */
+  removePass(room: string, id: string): void {
+    const path = `/api/rooms/${this.#backend.roomPrefix}${room}/passes/${id}`
+    for (const { client, end, isOpen } of this.#connections.values()) {
+      if (isOpen)
+        client
+          .send('DELETE', path, end)
+          .catch((error: unknown) => this.#log.info({ err: error, room }, 'pass not removed'))
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.follow([])
+  }
+
+  #connect(relay: RelayAddress): Connection {
+    const client = new RelayClient({ ...relay, sign: this.#backend.sign, clock: systemClock })
+    const connection: Connection = { client, end: new AbortController(), isOpen: false, rooms: [] }
+    const { signal } = connection.end
+    const onOpen = (): void => {
+      connection.isOpen = true
+      this.#log.info({ relay: relay.name }, 'relay connected')
+      this.emit('open')
+    }
+    const onRooms = ({ rooms }: { rooms: RoomInfo[] }): void => {
+      connection.rooms = rooms
+      this.emit('rooms')
+    }
+    void this.#repeat(relay, signal, async () => await client.watchRooms({ signal, onRooms }))
+    void this.#repeat(relay, signal, async () => {
+      try {
+        await runTunnel(relay, { token: await client.token(), server: this.#server, signal, onOpen })
+      } catch (error) {
+        this.emit('failed', error)
+        throw error
+      } finally {
+        connection.isOpen = false
+      }
+    })
+    return connection
+  }
+
+  async #repeat({ name }: RelayAddress, signal: AbortSignal, run: () => Promise<void>): Promise<void> {
+    let last = ''
+    for (let attempt = 0; !signal.aborted; attempt++) {
+      const reason = await run().then(() => 'closed', messageOf)
+      if (reason !== last && !signal.aborted) {
+        this.#log.info({ relay: name, reason }, 'relay connection ended')
+        attempt = 0
+      }
+      last = reason
+      await pause(backoffMs(attempt, RETRY), signal)
+    }
+  }
+}

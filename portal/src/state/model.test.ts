@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+// Random presses, limits, failed writes, crashes and restarts. The model knows only what an outsider could see: the stored
+// documents, the rooms and the clock.
+
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { NestriError } from '@nestri/protocol'
+import fc from 'fast-check'
+import { GAMES, World } from '../../test/world.ts'
+import type { Accounts, Play } from '../core/documents.ts'
+import { addPlayer, editPerson, removePerson } from '../core/people.ts'
+import { endSession, sessionOf } from '../core/sessions.ts'
+
+const NAMES = ['Ada', 'ada', 'Ada Steam', 'ada--steam', 'Ada 2', '李']
+const ACTIONS = [
+  'press',
+  'press',
+  'press',
+  'twice',
+  'end',
+  'wait',
+  'wait',
+  'wait',
+  'operate',
+  'settle',
+  'settle',
+  'leave',
+  'crash',
+  'fault',
+  'fail',
+  'delete',
+  'limits',
+  'invite',
+  'rename',
+  'remove',
+] as const
+type Step = [action: (typeof ACTIONS)[number], a: number, b: number]
+
+function pick<T>(list: readonly T[], n: number): T {
+  return list[n % list.length] as T
+}
+
+class Model {
+  readonly world: World
+  /** Each account has a group of its own, which tells it from a later one with the same handle. */
+  #accounts = 0
+  readonly #homeOwners = new Map<string, string | undefined>()
+  readonly #roomOwners = new Map<string, string>()
+  readonly #playedMs = new Map<string, number>()
+  readonly #roomMs = new Map<string, number>()
+  #queue: string[] = []
+
+  constructor(world: World) {
+    this.world = world
+  }
+
+  get #stored(): Accounts {
+    return JSON.parse(this.world.texts.people ?? '') as Accounts
+  }
+
+  async run([action, a, b]: Step): Promise<void> {
+    const { world } = this
+    const update = world.library.update.bind(world.library)
+    const person = pick(this.#stored.people, a).handle
+    const room = pick([...world.rooms.keys()], a)
+    const limits = { sessions: a % 5, minutesPerSession: pick([0, 1, 2], b), minutesPerDay: pick([0, 2, 3, 1], b) }
+    const actions: Record<Step[0], () => unknown> = {
+      press: async () => await world.press(person, pick(GAMES, b).id, b % 2 === 0),
+      twice: async () => await Promise.allSettled([world.press(person), world.press(person, pick(GAMES, b).id)]),
+      end: async () =>
+        await update((state, facts) => {
+          const session = sessionOf(state.play, person)
+          if (session !== undefined) endSession(state, session, { reason: 'left' }, facts)
+        }),
+      wait: async () => await this.#wait(a % 60),
+      operate: () => world.operate('game'),
+      settle: async () => await world.settle(),
+      leave: () => (b % 2 === 0 ? world.library.pages : world.library.passes).set([]),
+      crash: () => world.restart(),
+      fault: () => (world.faults = [a, b].map((n) => pick(['none', 'lost', 'unconfirmed'] as const, n))),
+      fail: () => room && world.rooms.set(room, { step: 'ended', reason: 'failed' }),
+      delete: () => world.rooms.delete(room),
+      limits: async () => await update(({ accounts }) => void Object.assign(accounts.limits, limits)),
+      invite: async () =>
+        await update(
+          ({ accounts }) => void addPlayer(accounts, { name: pick(NAMES, b), groups: [`${this.#accounts++}`] }),
+        ),
+      rename: async () => await update(({ accounts }) => editPerson(accounts, { person, name: pick(NAMES, b) })),
+      remove: async () => await update(({ accounts }) => removePerson(accounts, person)),
+    }
+    try {
+      await actions[action]()
+    } catch (error) {
+      if (!(error instanceof NestriError) || error.code === 'ERR_PORTAL_DOCUMENT') throw error
+    }
+    this.#check()
+  }
+
+  async #wait(seconds: number): Promise<void> {
+    const { world } = this
+    await world.tick()
+    this.#check()
+    for (const { person, room } of world.wishes.filter((wish) => world.rooms.get(wish.room)?.step === 'ready')) {
+      this.#playedMs.set(person, (this.#playedMs.get(person) ?? 0) + seconds * 1_000)
+      this.#roomMs.set(room, (this.#roomMs.get(room) ?? 0) + seconds * 1_000)
+    }
+    await world.tick(seconds)
+    const { minutesPerDay, minutesPerSession } = this.#stored.limits
+    for (const { person, room } of world.wishes) {
+      assert.ok((this.#playedMs.get(person) ?? 0) < (minutesPerDay || Infinity) * 60_000, 'minutes per day')
+      assert.ok((this.#roomMs.get(room) ?? 0) < (minutesPerSession || Infinity) * 60_000, 'minutes per session')
+    }
+  }
+
+  #check(): void {
+    const { wishes, rooms, texts } = this.world
+    const { queue = [] } = JSON.parse(texts.sessions ?? '{}') as Partial<Play>
+    const { people, limits } = this.#stored
+    const alive = new Set([...wishes.map(({ room }) => room), ...rooms.keys()])
+    for (const { room, person, home, game } of wishes.filter((wish) => !this.#roomOwners.has(wish.room))) {
+      const account = people.find(({ handle }) => handle === person)?.groups[0]
+      assert.ok(alive.size <= Math.min(3, limits.sessions || 2), 'a session started without a free place')
+      assert.ok(game !== 'horror' || person === 'host', 'a hidden game started')
+      if (home !== '' && this.#homeOwners.has(home))
+        assert.equal(this.#homeOwners.get(home), account, `home ${home} changed its owner`)
+      this.#homeOwners.set(home, account)
+      this.#roomOwners.set(room, person)
+    }
+    assertUnique(
+      [...wishes, ...queue].map(({ person }) => person),
+      'a person has two sessions',
+    )
+    assertUnique(
+      [...alive].map((room) => this.#roomOwners.get(room)),
+      'a person has two rooms',
+    )
+    assert.ok(wishes.filter(({ game }) => game === 'own').length <= 1, "two sessions use the host's home")
+    const now = queue.map(({ room }) => room)
+    const stayed = this.#queue.filter((room) => now.includes(room))
+    assert.deepEqual(now.slice(0, stayed.length), stayed, 'the queue changed its order')
+    this.#queue = now
+  }
+}
+
+function assertUnique(list: unknown[], message: string): void {
+  assert.equal(new Set(list).size, list.length, message)
+}
+
+test('nobody has two sessions, no limit is exceeded, no room is left over, and no home changes its owner', async () => {
+  const steps = fc.array(fc.noBias(fc.tuple(fc.constantFrom(...ACTIONS), fc.nat(599), fc.nat(599))), {
+    maxLength: 150,
+    size: 'max',
+  })
+  const property = fc.asyncProperty(steps, async (sequence) => {
+    const world = await World.with()
+    const model = new Model(world)
+    for (const name of [0, 1, 2]) await model.run(['invite', 0, name])
+    for (const step of sequence) await model.run(step)
+    world.faults = []
+    world.restart()
+    for (const seconds of [301, 301, 0]) await world.tick(seconds).then(() => world.operate())
+    const { sessions, queue, closing } = world.state.play
+    assert.deepEqual([...world.rooms, ...sessions, ...queue, ...closing], [])
+  })
+  await fc.assert(property, { seed: 1, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 10_000 : 300 })
+})

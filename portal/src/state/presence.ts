@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Remembers when somebody was last here. It is not stored: after a restart, everybody counts as seen just then.
+
+import { MINUTE_MS } from '../core/facts.ts'
+
+/** Longer than any decision looks back. */
+const REMEMBER_MS = 10 * MINUTE_MS
+
+export class Presence {
+  readonly #now: () => number
+  readonly #startedMs: number
+  readonly #leftMs = new Map<string, number>()
+  #here: ReadonlySet<string> = new Set()
+
+  constructor(now: () => number) {
+    this.#now = now
+    this.#startedMs = now()
+  }
+
+  /** Replaces who is here, and returns whether that is a change. */
+  set(ids: Iterable<string>): boolean {
+    const [before, nowMs] = [this.#here, this.#now()]
+    this.#here = new Set(ids)
+    const gone = [...before].filter((id) => !this.#here.has(id))
+    for (const [id, atMs] of this.#leftMs) if (nowMs - atMs > REMEMBER_MS) this.#leftMs.delete(id)
+    for (const id of gone) this.#leftMs.set(id, nowMs)
+    return gone.length > 0 || before.size !== this.#here.size
+  }
+
+  /** Infinity while they are here. */
+  seenMs(id: string): number {
+    return this.#here.has(id) ? Infinity : (this.#leftMs.get(id) ?? this.#startedMs)
+  }
+}

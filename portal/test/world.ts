@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// The portal's state with the clock, the stores and the rooms in a test's hands.
+
+import { createHash } from 'node:crypto'
+import type { DocumentStore, Game, RoomStatus } from '../src/backend.ts'
+import type { Play, State } from '../src/core/documents.ts'
+import { addPlayer, firstHost, personOf } from '../src/core/people.ts'
+import { play } from '../src/core/sessions.ts'
+import { Library } from '../src/state/library.ts'
+
+const game = (id: string, more: Partial<Game> = {}): Game => ({
+  id,
+  title: id,
+  groups: [],
+  seats: 1,
+  home: { of: 'person' },
+  ...more,
+})
+export const GAMES = [
+  game('kart'),
+  game('store', { home: { of: 'person', name: 'steam' } }),
+  game('demo', { home: { of: 'none' } }),
+  game('own', { home: { of: 'host' } }),
+  game('horror', { groups: ['Adults'] }),
+]
+
+export class World {
+  nowMs = Date.UTC(2027, 0, 5, 12)
+  readonly rooms = new Map<string, RoomStatus>()
+  readonly texts: { people?: string; sessions?: string } = {}
+  /** What happens to the next writes. */
+  faults: ('none' | 'lost' | 'unconfirmed')[] = []
+  library = this.restart()
+  #count = 0
+
+  static async with(...names: string[]): Promise<World> {
+    const world = new World()
+    await world.library.update(({ accounts }) => {
+      firstHost(accounts)
+      for (const name of names) addPlayer(accounts, { name })
+    })
+    return world
+  }
+
+  get state(): State {
+    return this.library.state
+  }
+
+  /** As stored. */
+  get wishes(): Play['sessions'] {
+    return (JSON.parse(this.texts.sessions ?? '{"sessions":[]}') as Play).sessions
+  }
+
+  restart(): Library {
+    return (this.library = new Library({
+      now: () => this.nowMs,
+      random: (bytes) =>
+        createHash('sha256')
+          .update(String(this.#count++))
+          .digest()
+          .subarray(0, bytes),
+      backend: {
+        games: () => GAMES,
+        people: this.#store('people'),
+        sessions: this.#store('sessions'),
+        rooms: () => this.rooms,
+        capacity: () => ({ usual: 2, most: 3 }),
+      },
+    }))
+  }
+
+  async press(person: string, id = 'kart', replace = false): Promise<void> {
+    await this.library.update((state, facts) =>
+      play(state, personOf(state.accounts, person), { game: id, replace }, facts),
+    )
+  }
+
+  async tick(seconds = 0): Promise<void> {
+    this.nowMs += seconds * 1_000
+    await this.library.update(() => undefined)
+  }
+
+  /** The operator's part: a room for each wish, and no other. */
+  operate(step: 'game' | 'ready' = 'ready'): void {
+    const { wishes, rooms } = this
+    for (const room of rooms.keys()) if (!wishes.some((wish) => wish.room === room)) rooms.delete(room)
+    for (const { room, hasRoom } of wishes)
+      if (rooms.has(room) ? rooms.get(room)?.step === 'game' : !hasRoom) rooms.set(room, { step })
+  }
+
+  /** Rooms are ready, and everybody is at their screen. */
+  async settle(): Promise<void> {
+    this.operate()
+    this.library.passes.set(this.wishes.map(({ pass }) => pass))
+    this.library.pages.set(this.state.accounts.people.map(({ handle }) => handle))
+    await this.tick()
+  }
+
+  #store(name: 'people' | 'sessions'): DocumentStore {
+    return {
+      name,
+      read: async () => this.texts[name],
+      write: async (text) => {
+        const fault = this.faults.shift() ?? 'none'
+        if (fault !== 'lost') this.texts[name] = text
+        if (fault !== 'none') throw new Error(fault)
+      },
+    }
+  }
+}
