@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The entry point: joins the room named in the URL, or shows the room list if there is none.
+// The entry point: joins the room named in the URL. Without one it shows the library, or the room list if there is none.
 
 import './styles/game.css'
 import './styles/menu.css'
@@ -10,14 +10,22 @@ import { openRoomList } from './rooms/room-list.ts'
 import { RoomPage } from './room/room-page.ts'
 
 const root = document.getElementById('app') ?? document.body
-const link = readLink(new URL(location.href))
+const url = new URL(location.href)
+const link = readLink(url)
 
 // Another token in the same page's address is another visit.
 addEventListener('hashchange', () => location.reload())
 
+async function openFrontPage(): Promise<void> {
+  const answer = url.searchParams.has('rooms') ? undefined : await fetch('portal/me').catch(() => undefined)
+  if (answer?.status !== 200 && answer?.status !== 503) return openRoomList(root)
+  const { openLibrary } = await import('./library/app.tsx')
+  openLibrary(root)
+}
+
 if (link.room === undefined) {
-  openRoomList(root)
   publishDiagnostics(NO_ROOM)
+  void openFrontPage()
 } else {
   publishDiagnostics(new RoomPage(root, { ...link, room: link.room }).diagnostics())
 }

@@ -2,22 +2,30 @@
 // Connects the signalling client to the browser: WebSockets, storage, and the tab's lifecycle events.
 
 import { type Link, type Refusal, type SignalHandlers, SignalLink, type SignalSocket } from '@nestri/protocol/viewer'
+import type { Visit } from './visit.ts'
 
-export function signalLinkOfPage(link: Link & { room: string }, handlers: SignalHandlers): SignalLink {
+export function signalLinkOfPage(link: Link & { room: string }, handlers: SignalHandlers, visit?: Visit): SignalLink {
   const key = `nestri:resume:${link.room}`
   const relay = new URL('.', document.baseURI).href
   const signal = new SignalLink(link, handlers, {
     relay,
     open: (url) => new WebSocket(url) as SignalSocket,
     whyClosed: async () => await whyClosed(relay),
-    resume: { kept: stored(key), keep: (token) => store(key, token) },
+    // A pass keeps the seat by itself, and may have another role or person than the last one.
+    ...(visit === undefined && { resume: { kept: stored(key), keep: (token) => store(key, token) } }),
   })
-  addEventListener('online', () => signal.retryNow())
-  addEventListener('pageshow', (event) => {
-    // The browser brought the page back from its cache.
-    if (event.persisted) signal.revive()
-  })
-  addEventListener('pagehide', () => signal.leave())
+  const until = visit && { signal: visit.signal }
+  visit?.signal.addEventListener('abort', () => signal.leave())
+  addEventListener('online', () => signal.retryNow(), until)
+  addEventListener(
+    'pageshow',
+    (event) => {
+      // The browser brought the page back from its cache.
+      if (event.persisted) signal.revive()
+    },
+    until,
+  )
+  addEventListener('pagehide', () => signal.leave(), until)
   return signal
 }
 

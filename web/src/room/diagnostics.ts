@@ -97,5 +97,5 @@ export function publishDiagnostics(source: DiagnosticsSource): void {
     const member = METHODS.includes(name) ? { value: read } : { get: read }
     Object.defineProperty(nestri, name, { ...member, enumerable: true })
   }
-  Object.defineProperty(window, 'nestri', { value: Object.freeze(nestri), enumerable: true })
+  Object.defineProperty(window, 'nestri', { value: Object.freeze(nestri), enumerable: true, configurable: true })
 }

@@ -31,8 +31,10 @@ import { TouchGamepad } from './input/touch-gamepad.ts'
 export type Permission = 'yes' | 'paused' | 'no'
 
 export interface PlayControlOptions {
+  /** Aborts when the room is closed. */
+  signal: AbortSignal
   stage: HTMLElement
-  /** Element that goes to full screen: the stage and the bars. Gets the grip that shows the bars. */
+  /** The stage and the bars. Gets the grip that shows the bars. */
   page: HTMLElement
   video: () => HTMLVideoElement | undefined
   permission: () => Permission
@@ -105,18 +107,13 @@ export class PlayControl {
     })
     this.screen = new ScreenReporter(options.page, options.stage, this.sender)
     this.gamepads = new Gamepads({
-      gamepads: () => [...physicalGamepads(), this.#touchGamepad],
+      gamepads: () => (options.signal.aborted ? [] : [...physicalGamepads(), this.#touchGamepad]),
       sender: this.sender,
       clock,
       onJoin: options.onJoin,
     })
-    for (const type of ['gamepadconnected', 'gamepaddisconnected']) {
-      addEventListener(type, () => {
-        this.gamepads.start()
-        this.update()
-      })
-    }
     this.#capture = new InputCapture({
+      signal: options.signal,
       stage: options.stage,
       sender: this.sender,
       video: options.video,
@@ -134,12 +131,31 @@ export class PlayControl {
     options.stage.addEventListener('click', () => {
       if (!this.#capture.engaged || !this.#holdsPointer()) this.play()
     })
-    this.#fingers.addEventListener('change', () => this.update())
-    document.addEventListener('fullscreenchange', () => options.onChange())
+    this.#watchPage(options)
+  }
+
+  #watchPage({ signal, onChange }: PlayControlOptions): void {
+    signal.addEventListener('abort', () => this.screen.setWanted(false))
+    for (const type of ['gamepadconnected', 'gamepaddisconnected']) {
+      addEventListener(
+        type,
+        () => {
+          this.gamepads.start()
+          this.update()
+        },
+        { signal },
+      )
+    }
+    this.#fingers.addEventListener('change', () => this.update(), { signal })
+    document.addEventListener('fullscreenchange', onChange, { signal })
     // Ctrl+W may be crouch and walk; without keyboard lock it closes the tab, so the browser asks first.
-    addEventListener('beforeunload', (event) => {
-      if (this.engaged && BROWSER_KEYS.some((code) => this.sender.held.has(code))) event.preventDefault()
-    })
+    addEventListener(
+      'beforeunload',
+      (event) => {
+        if (this.engaged && BROWSER_KEYS.some((code) => this.sender.held.has(code))) event.preventDefault()
+      },
+      { signal },
+    )
   }
 
   get engaged(): boolean {
@@ -277,7 +293,7 @@ export class PlayControl {
     }
     // The lock first: going to full screen uses the click up.
     this.play()
-    if (!(await enterFullscreen(this.#options.page))) this.#options.onNote('The browser refused full screen.')
+    if (!(await enterFullscreen(document.documentElement))) this.#options.onNote('The browser refused full screen.')
   }
 
   /** Presses Esc in the room: without keyboard lock the browser keeps that key. */
@@ -343,6 +359,6 @@ export class PlayControl {
 }
 
 /** Pads of this device. Pages without HTTPS are shown none by some browsers, whatever their types say. */
-function physicalGamepads(): readonly (Gamepad | null)[] {
+export function physicalGamepads(): readonly (Gamepad | null)[] {
   return 'getGamepads' in navigator ? navigator.getGamepads() : []
 }

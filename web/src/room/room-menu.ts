@@ -14,6 +14,10 @@ import { SharedClipboard } from './input/shared-clipboard.ts'
 import { remember, remembered } from '../shared/storage.ts'
 
 export interface RoomMenuOptions {
+  /** Aborts when the room is closed. */
+  signal: AbortSignal
+  /** False in a session of the library, which invites and removes people itself. */
+  hasLinks: boolean
   room: () => string
   control: () => PlayControl
   role: () => Role | undefined
@@ -47,10 +51,12 @@ export class RoomMenu {
 
   constructor(options: RoomMenuOptions) {
     this.#options = options
-    const { onNote, onChange } = options
+    const { onNote, onChange, signal } = options
+    signal.addEventListener('abort', () => this.#microphone.stop())
     this.clipboard = new SharedClipboard({
       isOpen: () => this.#shares?.clipboard === true && isPlaying(options.plays()),
       send: (text, more) => options.control().sender.clipboard(text, more),
+      signal,
       clock,
       onNote,
       onChange,
@@ -95,7 +101,7 @@ export class RoomMenu {
     if (message.type === 'welcome' || message.type === 'resume-token') {
       this.#tokens = { spectator: message.guest, player: message.playAlong }
     }
-    if (message.type === 'seats') this.#canRemove = message.canRemove === true
+    if (message.type === 'seats') this.#canRemove = message.canRemove === true && this.#options.hasLinks
     if (message.type === 'viewers') this.#viewers = message.viewers
     if (message.type !== 'room-stats') return
     this.#shares = message.stats?.shares
@@ -108,7 +114,8 @@ export class RoomMenu {
     if (this.#microphone.isOn && !seated) this.#microphone.stop()
     this.#menu.show({
       // A spectator passes on its own link.
-      invites: isPlayer ? ROLES.filter((role) => this.#tokens[role] !== undefined) : ['spectator'],
+      invites:
+        isPlayer || !this.#options.hasLinks ? ROLES.filter((role) => this.#tokens[role] !== undefined) : ['spectator'],
       viewers: this.#options.isFirst() ? this.#viewers : [],
       quality: seated && this.#options.isFirst() ? this.#quality : undefined,
       clipboard: this.clipboard.isShared,

@@ -4,11 +4,9 @@
 
 import type { IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
 import { nextGameStatus } from '@nestri/protocol/viewer'
-import type { Connection, GameStatus, Link, Refusal, SignalLink } from '@nestri/protocol/viewer'
+import type { Connection, GameStatus, Link, Refusal, SignalHandlers, SignalLink } from '@nestri/protocol/viewer'
 import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
-import { el } from '../shared/dom.ts'
-import { icon } from '../shared/icons.ts'
 import { iceServersOf, type MediaConnection } from './media/media.ts'
 import { MediaPath } from './media/media-path.ts'
 import { Toast } from './ui/toast.ts'
@@ -24,79 +22,86 @@ import { SeatKeeper } from './seat-keeper.ts'
 import { runShortcut } from './input/shortcuts.ts'
 import { StatsCollector, type ViewerSample } from './stats/stats.ts'
 import { Toolbar } from './ui/toolbar.ts'
+import { RoomFrame } from './ui/room-frame.ts'
+import { SoundControl } from './sound-control.ts'
+import type { Visit } from './visit.ts'
 
 /** The screen is drawn anew at least as often: countdowns and standstills come from the clock alone. */
 const TICK_MS = 250
-/** Bars go away when neither mouse nor keyboard was used for so long. */
-const IDLE_MS = 3_000
-const SOUND_OFF = 'The browser keeps the sound off. Use the sound button.'
 
 /** One room in `root`. */
 export class RoomPage {
   /** A short link does not name it, but `welcome` does. */
   #room: string
-  readonly #stage: HTMLElement = el('div', {
-    class: 'stage',
-    attributes: { tabindex: '0', 'aria-label': 'Game video' },
-  })
-  readonly #page: HTMLElement = el('main', { class: 'room' })
+  readonly #visit: Visit | undefined
+  readonly #closed = new AbortController()
+  readonly #frame = new RoomFrame()
   readonly #toast: Toast = new Toast()
   readonly #screen: ScreenView = new ScreenView((action) => this.#onAction(action))
   readonly #overlay: StatsOverlay = new StatsOverlay()
-  readonly #toolbar: Toolbar = this.#makeToolbar()
+  readonly #toolbar: Toolbar
   readonly #seats: SeatKeeper = new SeatKeeper({
     send: (message) => this.#send(message),
     onAsk: (seat) => this.#start(seat),
   })
   #iceServers: readonly IceServer[] = []
-  readonly #player: Player = new Player(this.#stage, {
+  readonly #player: Player = new Player(this.#frame.stage, this.#closed.signal, {
     onFrame: (metadata, shownMs) => this.#onFrame(metadata, shownMs),
-    onSilenced: () => this.#toast.show(SOUND_OFF),
+    onSilenced: () => this.#sound.onRefused(),
+  })
+  readonly #sound: SoundControl = new SoundControl({
+    player: this.#player,
+    onNote: (text) => this.#toast.show(text),
+    onChange: () => this.#render(),
   })
   readonly #freezes: FreezeDetector = new FreezeDetector()
   readonly #signal: SignalLink
   readonly #media: MediaPath = this.#makeMediaPath()
   readonly #stats: StatsCollector = this.#makeStats()
-  readonly #menu: RoomMenu = this.#makeMenu()
+  readonly #menu: RoomMenu
   readonly #control: PlayControl = this.#makeControl()
   #roomState: ScreenInput['roomState']
   #viewers: number | undefined
   #game: GameStatus | undefined
   #started = false
-  #volume = 1
+  #isPaused = false
   #shown: Screen | undefined
-  #activeAtMs = performance.now()
 
-  constructor(root: HTMLElement, link: Link & { room: string }) {
-    this.#room = link.room
-    this.#stage.append(this.#screen.play, this.#screen.element)
-    this.#page.append(
-      this.#toolbar.top,
-      this.#stage,
-      this.#overlay.element,
-      this.#toolbar.card,
-      this.#seats.bar.requests,
-      this.#toast.element,
-      this.#menu.element,
-      el('footer', { class: 'bar' }, this.#seats.bar.element, this.#toolbar.controls),
-      el('p', { class: 'rotate' }, icon('rotate'), 'Turn the phone for a larger picture.'),
-      this.#screen.live,
-    )
-    root.replaceChildren(this.#page)
-    for (const type of ['pointermove', 'pointerdown', 'keydown', 'focusin']) {
-      this.#page.addEventListener(type, () => this.#onActivity(), { passive: true })
-    }
-    this.#seats.bar.requests.after(el('div', { class: 'asks' }, this.#menu.clipboard.question))
-    this.#signal = signalLinkOfPage(link, {
-      person: () => ({ ...this.#menu.person, takesSeat: !this.#control.isTouchDevice }),
+  constructor(root: HTMLElement, link: Link & { room: string }, visit?: Visit) {
+    this.#room = visit?.title ?? link.room
+    this.#visit = visit
+    this.#screen.leaveLabel = visit && 'Library'
+    this.#toolbar = this.#makeToolbar()
+    this.#menu = this.#makeMenu()
+    this.#frame.mount(root, {
+      ...{ screen: this.#screen, toolbar: this.#toolbar, seats: this.#seats.bar, stats: this.#overlay.element },
+      ...{ toast: this.#toast.element, menu: this.#menu.element, question: this.#menu.clipboard.question },
+    })
+    const handlers: SignalHandlers = {
+      person: () => ({ ...this.#menu.person, takesSeat: visit !== undefined || !this.#control.isTouchDevice }),
       onMessage: (message) => this.#onMessage(message),
       onConnection: (connection) => this.#onConnection(connection),
       onNotice: (refusal) => this.#onNotice(refusal),
-    })
+    }
+    this.#signal = signalLinkOfPage(link, handlers, visit)
     this.#signal.start()
-    this.#stats.start()
-    setInterval(() => this.#tick(), TICK_MS)
+    this.#stats.start(this.#closed.signal)
+    const timer = setInterval(() => this.#tick(), TICK_MS)
+    visit?.signal.addEventListener('abort', () => {
+      clearInterval(timer)
+      this.#started = false
+      this.#closed.abort()
+      this.#end()
+    })
     this.#render()
+  }
+
+  /** A dialog of the library takes the input, or gives it back. */
+  setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return
+    if (isPaused) this.#control.releaseInput()
+    this.#isPaused = isPaused
+    this.#control.play()
   }
 
   /** What `window.nestri` reads. */
@@ -115,7 +120,7 @@ export class RoomPage {
     this.#menu.onMessage(message)
     switch (message.type) {
       case 'welcome':
-        this.#room = message.room
+        this.#room = this.#visit?.title ?? message.room
         this.#iceServers = iceServersOf(message)
         this.#seats.welcome(message.viewer, message.role)
         this.#media.rejoined()
@@ -147,6 +152,7 @@ export class RoomPage {
   #onConnection(connection: Connection): void {
     if (connection.kind !== 'joined') this.#seats.forget()
     if (connection.kind === 'refused' || connection.kind === 'finished') this.#end()
+    if (connection.kind === 'refused' && connection.refusal.code.startsWith('ERR_TOKEN')) this.#visit?.onPassRefused()
     this.#control.update()
     this.#render()
   }
@@ -175,21 +181,15 @@ export class RoomPage {
       retry: () => this.#signal.dialNow(),
       restart: () => this.#media.restart('the viewer asked for it'),
       reload: () => location.reload(),
-      rooms: () => location.assign('../'),
+      rooms: this.#visit?.onLeave ?? (() => location.assign('./')),
     }
     actions[action]()
   }
 
   /** The click that starts everything: sound, a free seat or the one that is asked for, mouse and keyboard. */
   #start(seat: number | undefined = this.#seats.free): void {
-    if (!this.#started || this.#player.paused) {
-      const muted = this.#started && this.#player.muted
-      this.#started = true
-      void this.#player.start(muted).then((asRequested) => {
-        if (!asRequested) this.#toast.show(SOUND_OFF)
-        this.#render()
-      })
-    }
+    if (!this.#started || this.#player.paused) this.#sound.start(this.#started && this.#player.muted)
+    this.#started = true
     this.#seats.take(seat)
     this.#control.play()
     this.#render()
@@ -208,7 +208,7 @@ export class RoomPage {
     const { kind } = this.#signal.connection
     if (kind === 'refused' || kind === 'finished') return 'no'
     const ready = kind === 'joined' && isKnown && this.#roomState?.state === 'live'
-    return ready ? 'yes' : 'paused'
+    return ready && !this.#isPaused ? 'yes' : 'paused'
   }
 
   #onTracks(connection: MediaConnection, video?: MediaStreamTrack, audio?: MediaStreamTrack): void {
@@ -216,6 +216,9 @@ export class RoomPage {
     this.#player.show(video, audio, () => {
       this.#media.promote(connection)
       this.#stats.restart()
+      this.#visit?.onVideo?.()
+      // Play was pressed in the library. Its cover has to go before the stage can take the focus.
+      if (this.#visit !== undefined && !this.#started) setTimeout(() => this.#start())
       this.#render()
     })
   }
@@ -231,11 +234,6 @@ export class RoomPage {
     this.#overlay.update(this.#stats.history)
   }
 
-  #onActivity(): void {
-    this.#activeAtMs = performance.now()
-    this.#page.dataset['idle'] = 'false'
-  }
-
   #tick(): void {
     const live = this.#signal.connection.kind === 'joined' && this.#roomState?.state === 'live'
     const waiting = live && this.#media.state.kind === 'connected' && !this.#player.paused
@@ -248,6 +246,7 @@ export class RoomPage {
   }
 
   #render(): void {
+    if (this.#closed.signal.aborted) return
     const nowMs = performance.now()
     const screen = screenOf({
       room: this.#room,
@@ -267,17 +266,14 @@ export class RoomPage {
     this.#screen.show(screen)
     this.#seats.show()
     this.#menu.show()
-    this.#page.dataset['state'] = screen.kind
-    this.#page.dataset['cover'] = screen.cover
-    this.#page.dataset['idle'] = String(nowMs - this.#activeAtMs > IDLE_MS)
-    this.#page.dataset['engaged'] = String(this.#control.fillsScreen)
-    this.#page.dataset['role'] = this.#seats.role ?? ''
+    const { kind: state, cover } = screen
+    this.#frame.show({ state, cover, engaged: this.#control.fillsScreen, role: this.#seats.role ?? '' })
     this.#toolbar.show({
       room: this.#room,
       live: this.#roomState?.state === 'live' && this.#signal.connection.kind === 'joined',
       viewers: this.#viewers,
       muted: this.#player.muted,
-      volume: this.#volume,
+      volume: this.#sound.volume,
       mouseMode: this.#seats.role === 'player' ? this.#control.mouseMode : undefined,
       mouseSpeed: this.#control.mouseSpeed,
       touchGamepad: this.#control.touchGamepad,
@@ -302,17 +298,9 @@ export class RoomPage {
 
   #makeToolbar(): Toolbar {
     return new Toolbar({
-      onMute: () => {
-        if (this.#player.muted) void this.#player.start().then(() => this.#render())
-        else this.#player.setMuted(true)
-        this.#render()
-      },
-      onVolume: (volume) => {
-        this.#volume = volume
-        this.#player.setVolume(volume)
-        if (this.#player.muted && volume > 0) void this.#player.start()
-        this.#render()
-      },
+      onSession: this.#visit?.onMenu,
+      onMute: () => this.#sound.toggle(),
+      onVolume: (volume) => this.#sound.setVolume(volume),
       onMouseMode: () => this.#control.toggleMouseMode(),
       onMouseSpeed: (speed) => (this.#control.mouseSpeed = speed),
       onText: () => this.#control.toggleText(),
@@ -327,6 +315,8 @@ export class RoomPage {
 
   #makeMenu(): RoomMenu {
     return new RoomMenu({
+      signal: this.#closed.signal,
+      hasLinks: this.#visit === undefined,
       room: () => this.#room,
       control: () => this.#control,
       role: () => this.#seats.role,
@@ -375,13 +365,18 @@ export class RoomPage {
 
   #makeControl(): PlayControl {
     return new PlayControl({
-      stage: this.#stage,
-      page: this.#page,
+      signal: this.#closed.signal,
+      stage: this.#frame.stage,
+      page: this.#frame.page,
       video: () => this.#player.element,
       permission: () => this.#permission(),
       hasKeys: () => this.#seats.offer.hasKeys,
       send: (channel, bytes) => this.#media.inputConnection?.send(channel, bytes) ?? false,
-      onSent: (seq, atMs) => this.#stats.join.addInput(seq, atMs),
+      onSent: (seq, atMs, event) => {
+        this.#stats.join.addInput(seq, atMs)
+        this.#sound.onInput()
+        this.#visit?.onInput?.(event)
+      },
       onShortcut: (code) =>
         runShortcut(code, {
           toggleStats: () => this.#toggleStats(),

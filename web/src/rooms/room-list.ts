@@ -22,7 +22,7 @@ export function openRoomList(root: HTMLElement): void {
       { class: 'home' },
       el('header', { class: 'home-head' }, el('span', { class: 'brand' }, logo(), 'Nestri')),
       el('h1', { text: 'Pick a room and play' }),
-      el('p', { class: 'home-lead', text: 'Games run on this cluster. Your browser is all you need.' }),
+      el('p', { class: 'home-lead', text: 'The host runs the games. Your browser is all you need.' }),
       pasteForm(),
       el('h2', { class: 'rooms-title', text: 'Public rooms' }),
       note,

@@ -21,7 +21,9 @@ function copyBySelection(text: string): boolean {
   const before = document.activeElement
   const field = el('textarea', { class: 'unseen', attributes: { readonly: '', 'aria-hidden': 'true' } })
   field.value = text
-  document.body.append(field)
+  // Nothing outside a modal dialog can be selected.
+  const parent = before?.closest('dialog') ?? document.body
+  parent.append(field)
   field.select()
   try {
     // oxlint-disable-next-line typescript/no-deprecated -- the only way on pages without HTTPS

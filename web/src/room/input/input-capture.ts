@@ -10,6 +10,8 @@ import { isFullscreen, isPointerLocked } from './pointer.ts'
 import { TouchGestures, type TouchMode } from './touch-gestures.ts'
 
 export interface InputCaptureOptions {
+  /** Aborts when the room is closed. */
+  signal: AbortSignal
   /** Element that holds the picture, the pointer lock and the focus. */
   stage: HTMLElement
   sender: InputSender
@@ -58,15 +60,15 @@ export class InputCapture {
       speed: options.speed,
       onLongPress: () => 'vibrate' in navigator && navigator.vibrate(20),
     })
-    const { stage } = options
-    addEventListener('keydown', (event) => this.#key(event, true), { capture: true })
-    addEventListener('keyup', (event) => this.#key(event, false), { capture: true })
+    const { stage, signal } = options
+    addEventListener('keydown', (event) => this.#key(event, true), { capture: true, signal })
+    addEventListener('keyup', (event) => this.#key(event, false), { capture: true, signal })
     stage.addEventListener('pointerdown', (event) => this.#touch(event, true))
-    addEventListener('pointerup', (event) => this.#touch(event, false))
-    addEventListener('pointercancel', (event) => this.#touch(event, false))
+    addEventListener('pointerup', (event) => this.#touch(event, false), { signal })
+    addEventListener('pointercancel', (event) => this.#touch(event, false), { signal })
     // A second button while one is down raises pointermove, not pointerdown; mouse events tell each button.
     stage.addEventListener('mousedown', (event) => this.#mouse(event, true))
-    addEventListener('mouseup', (event) => this.#mouse(event, false))
+    addEventListener('mouseup', (event) => this.#mouse(event, false), { signal })
     stage.addEventListener('pointerrawupdate', (event) => {
       if (event instanceof PointerEvent) this.#motion(event, true)
     })
@@ -74,8 +76,8 @@ export class InputCapture {
     stage.addEventListener('wheel', (event) => this.#wheel(event), { passive: false })
     stage.addEventListener('contextmenu', (event) => event.preventDefault())
     // A control that was clicked keeps the focus, and with it the keys that are meant for the game.
-    addEventListener('click', () => this.#takeFocus())
-    this.#watchLosses()
+    addEventListener('click', () => this.#takeFocus(), { signal })
+    this.#watchLosses(signal)
   }
 
   get engaged(): boolean {
@@ -98,21 +100,33 @@ export class InputCapture {
     this.#options.sender.releaseAll({ always: true })
   }
 
-  #watchLosses(): void {
+  #watchLosses(signal: AbortSignal): void {
     const { stage, sender, locks } = this.#options
-    addEventListener('blur', () => this.#lose('blur'))
-    document.addEventListener('visibilitychange', () => {
-      if (document.visibilityState === 'hidden') this.#lose('hidden')
-    })
-    document.addEventListener('pointerlockchange', () => {
-      if (isPointerLocked(stage)) sender.flush()
-      else if (locks()) this.#lose('pointer-lock')
-    })
-    document.addEventListener('fullscreenchange', () => {
-      const left = this.#wasFullscreen && !isFullscreen()
-      this.#wasFullscreen = isFullscreen()
-      if (left) this.#lose('fullscreen')
-    })
+    addEventListener('blur', () => this.#lose('blur'), { signal })
+    document.addEventListener(
+      'visibilitychange',
+      () => {
+        if (document.visibilityState === 'hidden') this.#lose('hidden')
+      },
+      { signal },
+    )
+    document.addEventListener(
+      'pointerlockchange',
+      () => {
+        if (isPointerLocked(stage)) sender.flush()
+        else if (locks()) this.#lose('pointer-lock')
+      },
+      { signal },
+    )
+    document.addEventListener(
+      'fullscreenchange',
+      () => {
+        const left = this.#wasFullscreen && !isFullscreen()
+        this.#wasFullscreen = isFullscreen()
+        if (left) this.#lose('fullscreen')
+      },
+      { signal },
+    )
   }
 
   #lose(why: ReleaseReason): void {

@@ -9,6 +9,8 @@ import type { Clock } from './input-sender.ts'
 import { remember, remembered } from '../../shared/storage.ts'
 
 export interface SharedClipboardOptions {
+  /** Aborts when the room is closed. */
+  signal: AbortSignal
   /** Whether the room shares its clipboard, and we have its keyboard. */
   isOpen: () => boolean
   /** Sends a part of a text; false = the channel is full. */
@@ -45,7 +47,7 @@ export class SharedClipboard {
       button('Share the clipboard', () => this.share(true), { class: 'button small primary' }),
       button('No', () => this.share(false), { class: 'button small' }),
     )
-    document.addEventListener('paste', (event) => this.#onPaste(event))
+    document.addEventListener('paste', (event) => this.#onPaste(event), { signal: options.signal })
   }
 
   /** Undefined = not asked yet, or the room shares none. */

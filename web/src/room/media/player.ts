@@ -29,15 +29,19 @@ export class Player {
   #muted = true
   #volume = 1
 
-  constructor(stage: HTMLElement, handlers: PlayerHandlers) {
+  constructor(stage: HTMLElement, signal: AbortSignal, handlers: PlayerHandlers) {
     this.#stage = stage
     this.#handlers = handlers
     // What phones paused in the background they let go on when the page is seen again.
-    document.addEventListener('visibilitychange', () => {
-      if (document.visibilityState === 'hidden' || this.#current?.element.paused !== true) return
-      this.#current.resumed = false
-      void this.#resume(this.#current)
-    })
+    document.addEventListener(
+      'visibilitychange',
+      () => {
+        if (document.visibilityState === 'hidden' || this.#current?.element.paused !== true) return
+        this.#current.resumed = false
+        void this.#resume(this.#current)
+      },
+      { signal },
+    )
   }
 
   /** The element that is shown; another one after a stream was replaced. */

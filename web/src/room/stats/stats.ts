@@ -72,10 +72,11 @@ export class StatsCollector {
     this.#onSample = onSample
   }
 
-  start(): void {
-    setInterval(() => {
+  start(signal: AbortSignal): void {
+    const timer = setInterval(() => {
       if (!this.#busy) void this.#collect()
     }, INTERVAL_MS)
+    signal.addEventListener('abort', () => clearInterval(timer))
   }
 
   get history(): readonly ViewerSample[] {

@@ -13,6 +13,8 @@ export class ScreenView {
   readonly play: HTMLButtonElement
   /** Reads states to screen readers; countdowns are left out. */
   readonly live: HTMLElement = el('p', { class: 'sr-only', attributes: { role: 'status', 'aria-live': 'polite' } })
+  /** Replaces the label of the way out, if that leads to the library. */
+  leaveLabel: string | undefined
   readonly #title: HTMLElement = el('h1', { class: 'screen-title' })
   readonly #text: HTMLElement = el('p', { class: 'screen-text' })
   readonly #hint: HTMLElement = el('p', { class: 'screen-hint' })
@@ -74,7 +76,7 @@ export class ScreenView {
     this.#shownActions = key
     this.#actions.replaceChildren(
       ...actions.map(({ action, label }, i) =>
-        button(label, () => this.#onAction(action), {
+        button(action === 'rooms' ? (this.leaveLabel ?? label) : label, () => this.#onAction(action), {
           class: i === 0 && action !== 'rooms' ? 'button primary' : 'button',
         }),
       ),

@@ -5,6 +5,7 @@
 import type { Role, RoomState, ViewerWaitStatus } from '@nestri/protocol'
 import { type Connection, type Refusal, type GameStatus, gameMessage, formatWaitStatus } from '@nestri/protocol/viewer'
 import type { MediaState } from '../media/media-path.ts'
+import { sentence } from '../../shared/text.ts'
 
 /** Everything that decides what is shown over the picture. */
 export interface ScreenInput {
@@ -306,13 +307,6 @@ function screen(kind: ScreenKind, parts: ScreenParts): Screen {
 
 function reasonOf(input: ScreenInput): string {
   return sentence(input.roomState?.reason ?? '')
-}
-
-/** A catalogue message (no capital, no full stop) as a sentence. */
-function sentence(message: string): string {
-  if (message === '') return ''
-  const capital = message.charAt(0).toUpperCase() + message.slice(1)
-  return /[.!?]$/.test(capital) ? capital : `${capital}.`
 }
 
 function inSeconds(ms: number): string {

@@ -8,6 +8,8 @@ import { icon, type IconName, logo } from '../../shared/icons.ts'
 export type MouseMode = 'captured' | 'free'
 
 export interface ToolbarHandlers {
+  /** Set in a session of the library. */
+  onSession: (() => void) | undefined
   onMute(): void
   onVolume(volume: number): void
   onMouseMode(): void
@@ -65,13 +67,15 @@ export class Toolbar {
   readonly #cardFullscreen: HTMLButtonElement
 
   constructor(handlers: ToolbarHandlers) {
+    const home = handlers.onSession ? 'Nestri, library' : 'Nestri, all rooms'
     this.top = el(
       'header',
       { class: 'top' },
-      el('a', { class: 'brand', attributes: { href: '../../', 'aria-label': 'Nestri, all rooms' } }, logo(), 'Nestri'),
+      el('a', { class: 'brand', attributes: { href: './', 'aria-label': home } }, logo(), 'Nestri'),
       el('span', { class: 'top-live', text: 'Live' }),
       this.#room,
       this.#viewers,
+      handlers.onSession && button('Session', handlers.onSession, { class: 'button session-button' }),
     )
     this.#mute = tool(() => handlers.onMute())
     this.#volume = el('input', {

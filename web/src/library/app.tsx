@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// The library: chooses the screen from the address and the store.
+
+import '../styles/library.css'
+import '../styles/library-panels.css'
+import '../styles/library-games.css'
+import type { GameView, LibraryState } from '@nestri/protocol/library'
+import { render, type VNode } from 'preact'
+import { connect, followScreen, followVisibility } from './data/portal.ts'
+import { fragment, go, onUpdate, query, store } from './data/store.ts'
+import { HostPage } from './host/host-page.tsx'
+import { startNavigation } from './input/navigation.ts'
+import { Gate } from './parts/page.tsx'
+import { Account } from './screens/account.tsx'
+import { GameScreen } from './screens/game.tsx'
+import { Home } from './screens/home.tsx'
+import { AcceptInvite, ConfirmCode, Refused, SignIn, Waiting, WhoPlays } from './screens/sign-in.tsx'
+import { OwnSession } from './session/own-session.tsx'
+import { FriendVisit, GuestVisit } from './session/visit.tsx'
+
+export function openLibrary(root: HTMLElement): void {
+  const show = (): void => {
+    followScreen()
+    const away =
+      store.isAway && store.state !== undefined && query('play') === null
+        ? 'The library does not answer. Trying again.'
+        : null
+    render(
+      <>
+        {screen()}
+        <p class="notice" role="status">
+          {store.notice || away}
+        </p>
+      </>,
+      root,
+    )
+  }
+  // An effect may change the store in the middle of a render.
+  onUpdate(() => queueMicrotask(show))
+  document.addEventListener('visibilitychange', followVisibility)
+  startNavigation(() =>
+    location.search === '' ? document.querySelector<HTMLElement>('.masthead a')?.focus() : go('./'),
+  )
+  void connect().then(() => {
+    if ((store.greeting?.people.length ?? 0) > 1 && location.search + location.hash === '') go('?who', 'replaceState')
+  })
+}
+
+function screen(): VNode | null {
+  const { greeting, state, games } = store
+  const [guest, invite] = [fragment('guest'), fragment('invite')]
+  if (greeting === undefined) return loading()
+  if (guest !== undefined) return <GuestVisit secret={guest} />
+  if (invite !== undefined) return <AcceptInvite secret={invite} />
+  if (greeting.people.length === 0 || query('sign-in') !== null || fragment('problem') !== undefined)
+    return <SignIn greeting={greeting} />
+  if (query('who') !== null) return <WhoPlays greeting={greeting} />
+  return state === undefined || games === undefined ? loading() : memberScreen(state, games)
+}
+
+function loading(): VNode | null {
+  if (!store.isAway) return null
+  return (
+    <Gate title="The library is offline">
+      <p>Its host may have switched it off. This page opens it as soon as it is back.</p>
+    </Gate>
+  )
+}
+
+function memberScreen(state: LibraryState, games: GameView[]): VNode {
+  const { me, session, friends } = state
+  const [code, game, owner, tab] = [fragment('code'), query('game'), query('watch'), query('host')]
+  if (me.role === 'waiting') return <Waiting />
+  if (code !== undefined) return <ConfirmCode code={code} />
+  if (query('play') !== null) return <OwnSession session={session} />
+  if (owner !== null) return <FriendVisit key={owner} friend={friends.find(({ handle }) => handle === owner)} />
+  if (game !== null) return <GameScreen id={game} />
+  if (query('account') !== null) return <Account state={state} />
+  if (tab === null) return <Home state={state} games={games} />
+  if (me.role === 'host' && !me.playsOnly) return <HostPage tab={tab} />
+  return <Refused title="This page is for hosts" problem="It needs a host's device that did not sign in by code." />
+}

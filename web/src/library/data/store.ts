@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Everything that the library's screens show, and the address that selects the screen.
+
+import type { Greeting, PortalEvents } from '@nestri/protocol/library'
+
+export interface Store extends Partial<Omit<PortalEvents, 'clock' | 'signed-out'>> {
+  greeting?: Greeting
+  /** Whether the portal has not answered for a while. */
+  isAway: boolean
+  /** The portal's clock minus ours. */
+  skewMs: number
+  /** A refusal or confirmation, for a few seconds. */
+  notice: string
+}
+
+const NOTICE_MS = 8_000
+
+export const store: Store = { isAway: false, skewMs: 0, notice: '' }
+let listener = (): void => undefined
+let noticeTimer: ReturnType<typeof setTimeout> | undefined
+
+export function onUpdate(render: () => void): void {
+  listener = render
+  addEventListener('popstate', render)
+}
+
+export function update(change: Partial<Store> = {}): void {
+  Object.assign(store, change)
+  listener()
+}
+
+export function notify(notice: string): void {
+  clearTimeout(noticeTimer)
+  noticeTimer = setTimeout(() => update({ notice: '' }), NOTICE_MS)
+  update({ notice })
+}
+
+export function portalNowMs(): number {
+  return Date.now() + store.skewMs
+}
+
+/** Stays in the document, because a navigation would end full screen. */
+export function go(href: string, how: 'pushState' | 'replaceState' = 'pushState'): void {
+  history[how](null, '', href)
+  update({ notice: '' })
+}
+
+export function query(name: string): string | null {
+  return new URLSearchParams(location.search).get(name)
+}
+
+/** Secrets are in the fragment, which reaches no server and no log. Chats may add a full stop or a bracket. */
+export function fragment(name: string): string | undefined {
+  return /^[\w-]*/.exec(new URLSearchParams(location.hash.slice(1)).get(name) ?? '')?.[0] || undefined
+}
+
+/** A link for another device. */
+export function linkTo(name: 'invite' | 'guest' | 'code', value: string): string {
+  const base = store.state?.url ?? new URL('.', location.href).href
+  return `${base.replace(/\/$/, '')}/#${name}=${value}`
+}

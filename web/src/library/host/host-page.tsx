@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+// The host's page: its tabs, who plays, and the audit log.
+
+import { STEP_TEXTS } from '@nestri/protocol/library'
+import type { AuditEntry, HostView } from '@nestri/protocol/library'
+import type { VNode } from 'preact'
+import { act } from '../data/portal.ts'
+import { store } from '../data/store.ts'
+import { Avatar } from '../parts/art.tsx'
+import { Link } from '../parts/controls.tsx'
+import { Confirm } from '../parts/dialog.tsx'
+import { Page, Row, Section } from '../parts/page.tsx'
+import { FoundGames } from './found-games.tsx'
+import { Limits } from './limits.tsx'
+import { InviteButton, People } from './people.tsx'
+
+const TABS = { '': 'Now', people: 'People', games: 'Games', limits: 'Limits', log: 'Log' }
+
+export function HostPage({ tab }: { tab: string }): VNode {
+  const { host, people = [], found = [] } = store
+  const waiting = people.filter(({ role }) => role === 'waiting').length
+  const content = (view: HostView): VNode =>
+    new Map([
+      ['people', <People people={people} />],
+      ['games', <FoundGames games={found} />],
+      ['limits', <Limits host={view} />],
+      ['log', <Log entries={view.audit} />],
+    ]).get(tab) ?? <Now host={view} />
+  return (
+    <Page title="Host">
+      <div class="heading">
+        <h1>Host</h1>
+        <InviteButton />
+      </div>
+      {!isSecureContext && (
+        <p class="callout">
+          This library has no HTTPS. Anybody on the network can take over a sign-in, and some browsers hide gamepads.
+        </p>
+      )}
+      <nav class="tabs" aria-label="Host">
+        {Object.entries(TABS).map(([id, text]) => (
+          <Link key={id} class="tab" href={`?host=${id}`} isCurrent={id === tab} first={id === tab}>
+            {id === 'people' && waiting > 0 ? `${text} (${waiting} waiting)` : text}
+          </Link>
+        ))}
+      </nav>
+      {host && content(host)}
+    </Page>
+  )
+}
+
+function Now({ host: { sessions, limits, capacity, problems } }: { host: HostView }): VNode {
+  const queue = sessions.filter(({ step }) => step === 'queue')
+  const running = sessions.filter(({ step }) => step !== 'queue')
+  return (
+    <>
+      <Section
+        title="Playing"
+        tools={
+          <p>
+            {running.length} of {Math.min(capacity.most, limits.sessions || capacity.usual)} places taken
+          </p>
+        }
+      >
+        {running.length === 0 ? <p class="panel">Nobody is playing.</p> : <Sessions sessions={running} />}
+      </Section>
+      {queue.length > 0 && (
+        <Section title="In line">
+          <Sessions sessions={queue} />
+        </Section>
+      )}
+      {problems.length > 0 && (
+        <Section title="Problems">
+          <ul class="stack">
+            {problems.map(({ message, hint }, i) => (
+              <li key={i} class="callout">
+                {message}
+                <p>{hint}</p>
+              </li>
+            ))}
+          </ul>
+        </Section>
+      )}
+    </>
+  )
+}
+
+function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
+  const time = (unixMs: number): string => new Date(unixMs).toLocaleTimeString([], { timeStyle: 'short' })
+  return (
+    <ul class="rows">
+      {sessions.map(({ id, owner: { handle, name }, title, step, detail, sinceUnixMs, endsUnixMs }) => (
+        <Row
+          key={id}
+          icon={<Avatar name={name} />}
+          title={name}
+          text={[
+            title,
+            `${STEP_TEXTS[step]} since ${time(sinceUnixMs)}`,
+            endsUnixMs !== undefined && `until ${time(endsUnixMs)}`,
+            detail,
+          ]}
+        >
+          {step === 'ready' && handle !== store.state?.me.handle && (
+            <Link class="button" href={`?watch=${handle}`}>
+              Watch
+            </Link>
+          )}
+          <Confirm
+            text="End"
+            label={`End the session of ${name}`}
+            question={`End the session of ${name}?`}
+            onConfirm={() => act('end-session', { person: handle })}
+          >
+            The game is asked to quit, and gets time to save.
+          </Confirm>
+        </Row>
+      ))}
+    </ul>
+  )
+}
+
+function Log({ entries }: { entries: AuditEntry[] }): VNode {
+  const names = new Map(store.people?.map(({ handle, name }) => [handle, name]))
+  return (
+    <Section title="Latest events">
+      <div class="table" role="region" aria-label="Audit log" tabIndex={0}>
+        <table>
+          <thead>
+            <tr>
+              {['Time', 'Who', 'Action', 'Target', 'Address', 'Result'].map((text) => (
+                <th key={text} scope="col">
+                  {text}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {entries.map(({ atUnixMs, actor, action, target, address, result }, i) => (
+              <tr key={i}>
+                <td>{new Date(atUnixMs).toLocaleString([], { dateStyle: 'short', timeStyle: 'medium' })}</td>
+                <td>
+                  <bdi>{names.get(actor)}</bdi> <small>{actor}</small>
+                </td>
+                {[action, target, address, result].map((text, column) => (
+                  <td key={column}>{text}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </Section>
+  )
+}

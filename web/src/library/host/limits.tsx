@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// The library's limits.
+
+import type { HostView, OwnLimits } from '@nestri/protocol/library'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { act } from '../data/portal.ts'
+import { notify } from '../data/store.ts'
+import { Button, Field, Form, Stepper } from '../parts/controls.tsx'
+import { Section } from '../parts/page.tsx'
+
+export function Limits({ host: { limits: stored, capacity } }: { host: HostView }): VNode {
+  const [limits, setLimits] = useState({
+    ...stored,
+    timeZone: stored.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone,
+  })
+  const change = (part: Partial<typeof limits>): void => setLimits((before) => ({ ...before, ...part }))
+  return (
+    <div class="columns">
+      <Section title="For everybody">
+        <Form onSubmit={() => act('set-limits', limits, () => notify('Saved.'))}>
+          <Stepper
+            label="Sessions at once"
+            step={1}
+            max={capacity.most}
+            zero={`Automatic (${capacity.usual})`}
+            value={limits.sessions}
+            onChange={(sessions) => change({ sessions })}
+          />
+          <Minutes limits={limits} onChange={change} />
+          <Field
+            required
+            label="Time zone in which a day ends"
+            value={limits.timeZone}
+            onChange={(timeZone) => change({ timeZone: timeZone.trim() })}
+          />
+          <p>Minutes also apply to sessions that are running. Under People, a person can have limits of their own.</p>
+          <Button kind="primary">Save limits</Button>
+        </Form>
+      </Section>
+    </div>
+  )
+}
+
+export function Minutes({ limits, onChange }: { limits: OwnLimits; onChange: (part: OwnLimits) => void }): VNode {
+  const common = { step: 15, max: 1_440, zero: 'No limit' }
+  return (
+    <>
+      <Stepper
+        {...common}
+        label="Minutes per session"
+        value={limits.minutesPerSession ?? 0}
+        onChange={(minutesPerSession) => onChange({ minutesPerSession })}
+      />
+      <Stepper
+        {...common}
+        label="Minutes per day"
+        value={limits.minutesPerDay ?? 0}
+        onChange={(minutesPerDay) => onChange({ minutesPerDay })}
+      />
+    </>
+  )
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+// Inviting, editing and removing people.
+
+import { MAX_NAME_CHARS } from '@nestri/protocol'
+import type { PersonView } from '@nestri/protocol/library'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { commaList, counted, matches } from '../../shared/text.ts'
+import { act } from '../data/portal.ts'
+import { linkTo, store } from '../data/store.ts'
+import { Avatar } from '../parts/art.tsx'
+import { Button, Field, Form, Search, Switch } from '../parts/controls.tsx'
+import { Confirm, Dialog, LinkDialog } from '../parts/dialog.tsx'
+import { useGrowing } from '../parts/hooks.ts'
+import { Row, Section } from '../parts/page.tsx'
+import { Devices } from '../screens/account.tsx'
+import { Minutes } from './limits.tsx'
+
+const GROUPS = { label: 'Groups, separated by commas', placeholder: 'None' }
+
+export function InviteButton(): VNode {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <>
+      <Button kind="primary" onClick={() => setOpen(true)}>
+        Invite a friend
+      </Button>
+      {isOpen && <Invite onClose={() => setOpen(false)} />}
+    </>
+  )
+}
+
+function Invite({ onClose }: { onClose: () => void }): VNode {
+  const [fallback] = useState(`Friend ${store.people?.length ?? 1}`)
+  const [typed, setTyped] = useState('')
+  const [groups, setGroups] = useState('')
+  const [handle, setHandle] = useState('')
+  const [secret, setSecret] = useState('')
+  const name = typed.trim() || fallback
+  if (secret !== '') return <InviteLink name={name} secret={secret} onClose={onClose} />
+  return (
+    <Dialog title="Invite a friend" onClose={onClose}>
+      <Form
+        onSubmit={() =>
+          act('invite', { name, groups: commaList(groups), ...(handle !== '' && { handle }) }, (made) =>
+            setSecret(made.secret),
+          )
+        }
+      >
+        <Field label="Name" placeholder={fallback} maxLength={MAX_NAME_CHARS} value={typed} onChange={setTyped} />
+        <Field {...GROUPS} value={groups} onChange={setGroups} />
+        <Field
+          label="Handle of their saved games"
+          placeholder="Automatic"
+          value={handle}
+          onChange={(text) => setHandle(text.trim().toLowerCase())}
+        />
+        <div class="actions">
+          <Button kind="primary">Create link</Button>
+          <Button onClick={onClose}>Cancel</Button>
+        </div>
+      </Form>
+    </Dialog>
+  )
+}
+
+function InviteLink({ name, secret, onClose }: { name: string; secret: string; onClose: () => void }): VNode {
+  return (
+    <LinkDialog title={`Invite for ${name}`} link={linkTo('invite', secret)} onClose={onClose}>
+      It signs in one device, within 7 days.
+    </LinkDialog>
+  )
+}
+
+export function People({ people }: { people: PersonView[] }): VNode {
+  const [search, setSearch] = useState('')
+  const [chosen, setChosen] = useState('')
+  const found = people.filter(({ name, handle, groups }) => matches([name, handle, ...groups].join(' '), search))
+  const [shown, list] = useGrowing(found.sort((a, b) => Number(b.role === 'waiting') - Number(a.role === 'waiting')))
+  const edited = people.find(({ handle }) => handle === chosen)
+  return (
+    <Section title="People" tools={<Search label="Search people" value={search} onChange={setSearch} />}>
+      <ul class="rows" ref={list}>
+        {shown.map(({ handle, name, role, groups, devices, minutesToday, invitedUntilUnixMs }) => (
+          <Row
+            key={handle}
+            icon={<Avatar name={name} />}
+            title={name}
+            text={[
+              { host: 'Host', player: 'Player', waiting: 'Waits for you' }[role],
+              groups.join(', '),
+              counted(devices.length, 'device'),
+              `${minutesToday} min today`,
+              invitedUntilUnixMs !== undefined && 'unused invite',
+            ]}
+          >
+            {role === 'waiting' && (
+              <Button
+                kind="primary"
+                label={`Let in ${name}`}
+                onClick={() => act('edit-person', { person: handle, role: 'player' })}
+              >
+                Let in
+              </Button>
+            )}
+            <Button label={`Edit ${name}`} onClick={() => setChosen(handle)}>
+              Edit
+            </Button>
+          </Row>
+        ))}
+      </ul>
+      {edited && <EditPerson known={edited} onClose={() => setChosen('')} />}
+    </Section>
+  )
+}
+
+function EditPerson({ known, onClose }: { known: PersonView; onClose: () => void }): VNode {
+  const { handle: person } = known
+  const [name, setName] = useState(known.name)
+  const [groups, setGroups] = useState(known.groups.join(', '))
+  const [role, setRole] = useState(known.role)
+  const [limits, setLimits] = useState(known.limits)
+  const [secret, setSecret] = useState('')
+  const hasLimits = Object.keys(limits).length > 0
+  const { minutesPerDay = 0, minutesPerSession = 0 } = store.host?.limits ?? {}
+  return (
+    <Dialog title={`${known.name} (${person})`} onClose={onClose}>
+      <Form
+        onSubmit={() =>
+          act(
+            'edit-person',
+            { person, name, groups: commaList(groups), limits, ...(role !== 'waiting' && { role }) },
+            onClose,
+          )
+        }
+      >
+        <Field required label="Name" maxLength={MAX_NAME_CHARS} value={name} onChange={setName} />
+        <Field {...GROUPS} value={groups} onChange={setGroups} />
+        <Switch label="Is a host" value={role === 'host'} onChange={(isHost) => setRole(isHost ? 'host' : 'player')} />
+        <Switch
+          label="Has limits of their own"
+          value={hasLimits}
+          onChange={(has) => setLimits(has ? { minutesPerDay, minutesPerSession } : {})}
+        />
+        {hasLimits && <Minutes limits={limits} onChange={(part) => setLimits({ ...limits, ...part })} />}
+        <div class="actions even">
+          <Button kind="primary">Save</Button>
+          <Button onClick={onClose}>Cancel</Button>
+        </div>
+      </Form>
+      <Devices devices={known.devices} />
+      <div class="actions even">
+        <Button onClick={() => act('invite-again', { person }, (made) => setSecret(made.secret))}>
+          New invite link
+        </Button>
+        <Confirm
+          text="Remove person"
+          question={`Remove ${known.name}?`}
+          onConfirm={() => act('remove-person', { person }, onClose)}
+        >
+          Their devices are signed out and their session ends. Their saved games stay on the disk, and nobody else gets
+          them.
+        </Confirm>
+      </div>
+      {secret !== '' && <InviteLink name={known.name} secret={secret} onClose={() => setSecret('')} />}
+    </Dialog>
+  )
+}

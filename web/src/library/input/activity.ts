@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells a person's input from what a page sends by itself, such as repeats and a stick's drift. Pure.
+
+import type { InputEvent } from '@nestri/protocol'
+
+const BY_HAND: readonly InputEvent['type'][] = ['key', 'button', 'wheel', 'text', 'relative', 'absolute', 'total']
+/** A quarter of a stick's way. */
+const DRIFT = 8_192
+
+export class Activity {
+  atMs: number
+  /** By gamepad: buttons and axes when it last counted. */
+  readonly #counted = new Map<number, { buttons: number; axes: number[] }>()
+
+  constructor(nowMs: number) {
+    this.atMs = nowMs
+  }
+
+  take(event: InputEvent, nowMs: number): void {
+    if (BY_HAND.includes(event.type)) this.atMs = nowMs
+    if (event.type !== 'pad') return
+    const axes = [...event.sticks, ...event.triggers.map((value) => value * 128)]
+    const before = this.#counted.get(event.pad)
+    if (before?.buttons === event.buttons && axes.every((value, i) => Math.abs(value - (before.axes[i] ?? 0)) < DRIFT))
+      return
+    this.#counted.set(event.pad, { buttons: event.buttons, axes })
+    this.atMs = nowMs
+  }
+}

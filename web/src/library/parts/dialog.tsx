@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// Modal dialogs. The browser keeps the focus inside, and gives it back when one closes.
+
+import type { VNode } from 'preact'
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { copyText } from '../../shared/copy-text.ts'
+import { notify, store } from '../data/store.ts'
+import { QrCode } from './art.tsx'
+import { Button, type Parent } from './controls.tsx'
+
+interface DialogProps extends Parent {
+  title: string
+  onClose: () => void
+}
+
+export function Dialog({ title, onClose, children }: DialogProps): VNode {
+  const ref = useRef<HTMLDialogElement>(null)
+  const id = useId()
+  const [earlierNotice] = useState(store.notice)
+  useLayoutEffect(() => {
+    const dialog = ref.current
+    dialog?.showModal()
+    dialog?.querySelector<HTMLElement>('[data-first]')?.focus()
+    return () => dialog?.close()
+  }, [])
+  return (
+    <dialog
+      ref={ref}
+      class="panel"
+      aria-labelledby={id}
+      onClose={(event) => event.currentTarget.isConnected && onClose()}
+    >
+      <div class="stack">
+        <h2 id={id}>{title}</h2>
+        {children}
+        <p class="callout" role="status">
+          {store.notice === earlierNotice ? null : store.notice || null}
+        </p>
+      </div>
+    </dialog>
+  )
+}
+
+interface ConfirmProps extends Parent {
+  /** On the button, and on the one that confirms. */
+  text: string
+  question: string
+  label?: string
+  kind?: 'primary large' | 'large'
+  first?: boolean
+  onConfirm: () => void
+}
+
+/** A button that asks first. */
+export function Confirm({ text, question, onConfirm, children, ...button }: ConfirmProps): VNode {
+  const [isOpen, setOpen] = useState(false)
+  const confirm = (): void => {
+    setOpen(false)
+    onConfirm()
+  }
+  return (
+    <>
+      <Button {...button} onClick={() => setOpen(true)}>
+        {text}
+      </Button>
+      {isOpen && (
+        <Dialog title={question} onClose={() => setOpen(false)}>
+          <p>{children}</p>
+          <div class="actions">
+            <Button first onClick={() => setOpen(false)}>
+              Cancel
+            </Button>
+            <Button kind="danger" onClick={confirm}>
+              {text}
+            </Button>
+          </div>
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+export function LinkDialog({ link, children, ...dialog }: DialogProps & { link: string }): VNode {
+  const copy = async (): Promise<void> =>
+    notify((await copyText(link)) ? 'Copied.' : 'The browser refused to copy. Select the link instead.')
+  return (
+    <Dialog {...dialog}>
+      <p>{children}</p>
+      <QrCode link={link} />
+      <input type="text" readOnly aria-label="Link" value={link} onFocus={(event) => event.currentTarget.select()} />
+      {/^\w+:\/\/(localhost|127\.)/.test(link) && (
+        <p class="callout">
+          This address works only on this machine. For others, start the library with --lan or --internet.
+        </p>
+      )}
+      <div class="actions">
+        <Button first kind="primary" onClick={() => void copy()}>
+          Copy link
+        </Button>
+        <Button onClick={dialog.onClose}>Done</Button>
+      </div>
+    </Dialog>
+  )
+}

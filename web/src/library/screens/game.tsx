@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// One game, large, with its Play button: at the top of the library, and as a screen of its own.
+
+import { STEP_TEXTS } from '@nestri/protocol/library'
+import type { GameView } from '@nestri/protocol/library'
+import type { VNode } from 'preact'
+import { counted, sentence } from '../../shared/text.ts'
+import { findGame, play } from '../data/play.ts'
+import { act } from '../data/portal.ts'
+import { store } from '../data/store.ts'
+import { Cover } from '../parts/art.tsx'
+import { Button, Link, type Parent } from '../parts/controls.tsx'
+import { Confirm } from '../parts/dialog.tsx'
+import { Gate, Page } from '../parts/page.tsx'
+
+const HOMES = { person: 'Your own saved games', none: 'Progress is not kept', host: "The host's saved games" }
+
+export function Hero({
+  game,
+  lead,
+  first,
+  children,
+}: Parent & { game: GameView; lead: string; first: boolean }): VNode {
+  const { session } = store.state ?? {}
+  const step = session?.game === game.id ? session.step : undefined
+  return (
+    <section class="hero">
+      <Cover game={game} />
+      <div class="stack">
+        <p class="lead">{step === undefined ? lead : step === 'ready' ? 'Still running' : STEP_TEXTS[step]}</p>
+        <h1>
+          <bdi>{game.title}</bdi>
+        </h1>
+        <p class="actions">
+          <span class="chip">{counted(game.seats, 'seat')}</span>
+          <span class="chip">{HOMES[game.home]}</span>
+        </p>
+      </div>
+      <div class="actions">
+        <PlayButtons game={game} first={first} />
+        {children}
+      </div>
+    </section>
+  )
+}
+
+function PlayButtons({ game, first }: { game: GameView; first: boolean }): VNode {
+  const { session } = store.state ?? {}
+  if (session?.game === game.id) {
+    return (
+      <>
+        <Button first kind="primary large" onClick={() => play(game)}>
+          Continue
+        </Button>
+        <EndButton kind="large" />
+      </>
+    )
+  }
+  if (game.problem !== undefined) return <p class="callout">This game cannot start: {sentence(game.problem)}</p>
+  if (session === undefined)
+    return (
+      <Button first={first} kind="primary large" onClick={() => play(game)}>
+        Play
+      </Button>
+    )
+  return (
+    <Confirm
+      first
+      kind="primary large"
+      text="Play"
+      question={`End ${session.title}?`}
+      onConfirm={() => play(game, true)}
+    >
+      You can play one game at a time. Progress that the game does not save on quitting is lost.
+    </Confirm>
+  )
+}
+
+export function EndButton(look: { kind?: 'large' }): VNode {
+  return (
+    <Confirm
+      {...look}
+      text="End session"
+      question={`End ${store.state?.session?.title}?`}
+      onConfirm={() => act('end', {})}
+    >
+      The game is asked to quit. Progress that it does not save then is lost.
+    </Confirm>
+  )
+}
+
+export function GameScreen({ id }: { id: string }): VNode {
+  const game = findGame(id)
+  const back = (
+    <Link first class="button large" href="./">
+      All games
+    </Link>
+  )
+  if (game === undefined) return <Gate title="This game is not in your library">{back}</Gate>
+  return (
+    <Page title={game.title} art={game}>
+      <Hero first game={game} lead={game.problem === undefined ? 'Ready to play' : 'Not available'}>
+        {back}
+      </Hero>
+    </Page>
+  )
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+// The library's first screen: the game to continue, friends who play, and all games.
+
+import { endText } from '@nestri/protocol/library'
+import type { FriendView, GameView, LibraryState } from '@nestri/protocol/library'
+import type { VNode } from 'preact'
+import { useMemo } from 'preact/hooks'
+import { counted, matches, plain } from '../../shared/text.ts'
+import { findGame } from '../data/play.ts'
+import { act } from '../data/portal.ts'
+import { update } from '../data/store.ts'
+import { Avatar, Cover } from '../parts/art.tsx'
+import { Button, Link, Search } from '../parts/controls.tsx'
+import { useGrowing } from '../parts/hooks.ts'
+import { Page, Row, Section } from '../parts/page.tsx'
+import { Hero } from './game.tsx'
+
+/** With more games, there are recent ones and letters to jump to. */
+const FEW_GAMES = 24
+/** Outlives the screen, so that coming back finds the same tile. */
+const browsing = { search: '', letter: '', position: 0 }
+
+export function Home({ state, games }: { state: LibraryState; games: GameView[] }): VNode {
+  const { session, friends } = state
+  const recent = state.recent.flatMap((id) => findGame(id) ?? [])
+  const running =
+    session && (findGame(session.game) ?? { id: session.game, title: session.title, seats: 1, home: 'person' as const })
+  const featured = running ?? recent[0] ?? games.find(({ problem }) => problem === undefined) ?? games[0]
+  return (
+    <Page title="Library" art={featured}>
+      <Ended ended={state.ended} />
+      {featured === undefined ? (
+        <Empty isHost={state.me.role === 'host'} />
+      ) : (
+        <Hero first={false} game={featured} lead={recent.length > 0 ? 'Play again' : 'Start here'} />
+      )}
+      {friends.length > 0 && (
+        <Section title="Friends who play">
+          <ul class="rows friends">
+            {friends.map((friend) => (
+              <Friend key={friend.handle} friend={friend} />
+            ))}
+          </ul>
+        </Section>
+      )}
+      {games.length > FEW_GAMES && recent.length > 1 && (
+        <Section title="Recently played">
+          <ul class="tiles">
+            {recent.map((game) => (
+              <Tile key={game.id} id={`recent-${game.id}`} game={game} />
+            ))}
+          </ul>
+        </Section>
+      )}
+      {games.length > 0 && <AllGames games={games} />}
+    </Page>
+  )
+}
+
+function Ended({ ended }: { ended: LibraryState['ended'] }): VNode | null {
+  if (ended === undefined || ended.reason === 'quit') return null
+  return (
+    <div class="callout heading ended" role="alert">
+      <span>{endText(ended)}</span>
+      <Button onClick={() => act('dismiss', {})}>OK</Button>
+    </div>
+  )
+}
+
+function Empty({ isHost }: { isHost: boolean }): VNode {
+  return (
+    <section class="stack empty">
+      <h1>No games yet</h1>
+      <p>
+        {isHost
+          ? 'Add a NestriGame, or share a game that is installed on this machine.'
+          : 'They appear here as soon as the host shares some with you.'}
+      </p>
+      {isHost && (
+        <Link first class="button primary" href="?host=games">
+          Share games
+        </Link>
+      )}
+    </section>
+  )
+}
+
+function Friend({ friend }: { friend: FriendView }): VNode {
+  const { handle, name, access, game, request } = friend
+  return (
+    <Row
+      icon={<Avatar name={name} />}
+      title={name}
+      text={[findGame(game)?.title ?? 'Private session', request === 'declined' && 'said not now']}
+    >
+      {access !== undefined && (
+        <Link class={access === 'player' ? 'button primary' : 'button'} href={`?watch=${handle}`}>
+          {access === 'player' ? 'Play along' : 'Watch'}
+        </Link>
+      )}
+      <AskButton friend={friend} />
+    </Row>
+  )
+}
+
+export function AskButton({ friend: { handle, access, request } }: { friend: FriendView }): VNode | null {
+  if (access === 'player') return null
+  return (
+    <Button onClick={() => act('ask', { owner: handle })}>
+      {request === 'asked' ? 'Waiting for an answer' : 'Ask to play along'}
+    </Button>
+  )
+}
+
+function letterOf({ title }: GameView): string {
+  return /^[a-z]/.exec(plain(title))?.[0].toUpperCase() ?? '#'
+}
+
+function browse(search: string, letter: string): void {
+  Object.assign(browsing, { search, letter, position: 0 })
+  update()
+}
+
+function AllGames({ games }: { games: GameView[] }): VNode {
+  const { search, letter } = browsing
+  const letters = useMemo(() => ['', ...new Set(games.map(letterOf))], [games])
+  const found = useMemo(
+    () => games.filter((game) => matches(game.title, search) && (letter === '' || letterOf(game) === letter)),
+    [games, search, letter],
+  )
+  const [shown, list] = useGrowing(found, browsing.position)
+  const tools = (
+    <>
+      <p role="status">{found.length === 0 ? 'No game matches' : counted(found.length, 'game')}</p>
+      <Search label="Search games" value={search} onChange={(text) => browse(text, '')} />
+    </>
+  )
+  return (
+    <Section title="All games" tools={tools}>
+      {games.length > FEW_GAMES && (
+        <div class="letters" role="group" aria-label="First letter">
+          {letters.map((one) => (
+            <button key={one} type="button" class="tab" aria-pressed={one === letter} onClick={() => browse('', one)}>
+              {one || 'All'}
+            </button>
+          ))}
+        </div>
+      )}
+      <ul class="tiles" ref={list}>
+        {shown.map((game, i) => (
+          <Tile key={game.id} id={`game-${game.id}`} game={game} onFocus={() => (browsing.position = i)} />
+        ))}
+      </ul>
+    </Section>
+  )
+}
+
+function Tile({ id, game, onFocus }: { id: string; game: GameView; onFocus?: () => void }): VNode {
+  return (
+    <li onFocusIn={onFocus}>
+      <Link first id={id} class="tile" href={`?game=${game.id}`}>
+        <Cover game={game} />
+        <bdi>{game.title}</bdi>
+        {game.problem !== undefined && <span class="chip">Not available</span>}
+      </Link>
+    </li>
+  )
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Small helpers for text that people read or type. Pure.
+
+/** A catalogue message (no capital, no full stop) as a sentence. */
+export function sentence(message: string): string {
+  if (message === '') return ''
+  const capital = message.charAt(0).toUpperCase() + message.slice(1)
+  return /[.!?]$/.test(capital) ? capital : `${capital}.`
+}
+
+/** In lower case and without accents. */
+export function plain(text: string): string {
+  return text.normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase()
+}
+
+/** Whether every word of a search is in the text. */
+export function matches(text: string, search: string): boolean {
+  return (
+    search === '' ||
+    plain(search)
+      .split(/\s+/)
+      .every((word) => plain(text).includes(word))
+  )
+}
+
+export function commaList(text: string): string[] {
+  return text
+    .split(/[,;]/)
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
+}
+
+export function counted(count: number, thing: string): string {
+  return `${count} ${thing}${count === 1 ? '' : 's'}`
+}
