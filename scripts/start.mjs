@@ -60,7 +60,8 @@ function runAsChild(command) {
 
 /** Once the launcher can run, it says what is wrong with the room before anything is built for it. */
 function refuseWrongRoom() {
-  let isChecked = false
+  // A library starts in spite of a broken file.
+  let isChecked = answered.isLibrary === true
   return async ({ name }, settle) => {
     if (isChecked || ['packages', 'npm', 'node'].includes(name)) return
     isChecked = true

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util'
 
 /**
  * @typedef {object} Arguments
- * @property {string | undefined} file room file; undefined = the example
+ * @property {string | undefined} file room file or folder of games; undefined = the example
  * @property {boolean} lan whether other devices of the network may join
  * @property {number | undefined} port TCP port of the page; media takes the ports above it. 0 picks free ones;
  *   undefined = from the environment
@@ -16,6 +16,7 @@ import { parseArgs } from 'node:util'
  * @property {string | undefined} relay the line of a public relay; empty = the one that was used last
  * @property {string | undefined} address the address or name in links
  * @property {boolean} sandbox whether the room runs in one
+ * @property {boolean} withoutSandbox whether the host accepts games outside one
  * @property {boolean} agreeTos consent to getting a certificate
  * @property {string | undefined} acmeUrl
  * @property {boolean} check only validate the file
@@ -25,22 +26,23 @@ import { parseArgs } from 'node:util'
 
 export const USAGE = `Runs a game on this machine and prints a link to play it in your browser.
 
-  npm start -- [FILE] [OPTION ...]       in a clone
-  nestri start [FILE] [OPTION ...]       where it is installed
+  npm start -- [FILE | FOLDER] [OPTION ...]       in a clone
+  nestri start [FILE | FOLDER] [OPTION ...]       where it is installed
 
   FILE               the room (a NestriRoom, see docs/local.md); default examples/local-room.yaml
+  FOLDER             a library, where friends sign in and press Play (docs/library.md); try examples/games
   --lan              let other devices on your network join, over HTTPS
   --internet         let friends join through your router (docs/friends.md)
   --relay [LINE]     let friends join through a public relay; LINE is needed only once
   --address A        the address or name that goes into links, with --lan or --internet
   --agree-tos        get a certificate for --internet from Let's Encrypt without asking
   --acme-url URL     get it from another authority
-  --sandbox          keep the game from your files; --internet and --relay always do
-  --without-sandbox  do not, even with them
+  --sandbox          keep the game from your files; --internet, --relay and a library always do
+  --without-sandbox  do not, even with them; a library still does for each game that allows it
   --port N           port of the page; media takes the ports above it (default 8088)
   --display D        stream the existing X display D, e.g. :0, instead of a new desktop;
                      this hands your real desktop, with keyboard and mouse, to every player
-  --check            only check FILE and this machine
+  --check            only check FILE or FOLDER, and this machine
   --verbose          show everything that relay and runner log
   --help             this text
 
@@ -75,7 +77,7 @@ export function parseArguments(args) {
     const port = values.port === undefined ? undefined : Number(values.port)
     const friends = { internet, relay, address, agreeTos: values['agree-tos'] === true, acmeUrl: values['acme-url'] }
     const value = { file: positionals[0], lan, port, display, check, help, verbose, sandbox: isSandboxed(values) }
-    return { ok: true, value: { ...value, ...friends } }
+    return { ok: true, value: { ...value, ...friends, withoutSandbox: values['without-sandbox'] === true } }
   } catch (error) {
     // Node explains at length; the first sentence says what is wrong.
     const [sentence = ''] = (error instanceof Error ? error.message : String(error)).split('. ')

@@ -4,6 +4,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { RelayAddress } from '@nestri/portal'
 import type { JoinResult, RoomInfo } from '@nestri/protocol'
 import { RelayClient } from '@nestri/room'
 import type { Sign } from '@nestri/room'
@@ -55,7 +56,7 @@ export interface HostOptions {
 interface HostParts {
   input: HostInput
   sign: Sign
-  client: RelayClient
+  endpoint: RelayAddress
   fingerprint?: string | undefined
   brought?: BroughtCertificate | undefined
 }
@@ -84,7 +85,7 @@ async function ownRelay({ args, config, publicFolder }: HostOptions, run: Run): 
   return {
     input: { ...run, ...outside, lan, relay, addresses, certificate, folders },
     sign,
-    client: new RelayClient({ ...endpoint, sign, clock: systemClock }),
+    endpoint,
     fingerprint: brought === undefined ? certificate?.fingerprint : undefined,
     brought,
   }
@@ -102,7 +103,7 @@ async function remoteRelay({ args, config }: HostOptions, run: Run, remote: Rela
   return {
     input: { ...run, remote, lan: false, relay: relaySettings(config, args), addresses: [], certificate: undefined },
     sign,
-    client: new RelayClient({ ...endpoint, sign, clock: systemClock }),
+    endpoint,
   }
 }
 
@@ -111,6 +112,7 @@ export class Host implements AsyncDisposable {
   readonly input: HostInput
   readonly plan: Plan
   readonly sign: Sign
+  readonly endpoint: RelayAddress
   readonly client: RelayClient
   /** SHA-256 of the self-signed certificate; undefined = HTTP, or the host has brought one. */
   readonly fingerprint: string | undefined
@@ -144,7 +146,8 @@ export class Host implements AsyncDisposable {
     this.input = parts.input
     this.plan = makePlan(parts.input)
     this.sign = parts.sign
-    this.client = parts.client
+    this.endpoint = parts.endpoint
+    this.client = new RelayClient({ ...parts.endpoint, sign: parts.sign, clock: systemClock })
     this.fingerprint = parts.fingerprint
     this.brought = parts.brought
     this.#options = options

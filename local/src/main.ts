@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The launcher behind `npm start`: a host with one room. All wiring is here.
+// The launcher behind `npm start`: a host with one room, or with a library. All wiring is here.
 
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { freePorts, runApp, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import { USAGE } from './arguments.mjs'
+import type { Arguments } from './arguments.mjs'
 import { readConfig } from './config.ts'
 import { withDemo } from './demo.ts'
 import { FriendLinks } from './friend-links.ts'
@@ -32,7 +34,7 @@ const EXIT_SECOND_SIGNAL = 130
 const config = readConfig()
 const screen = openScreen(config)
 
-let quit: GameQuit | undefined
+let graceMs = 0
 let internet: Internet | undefined
 
 async function main(app: App): Promise<void> {
@@ -41,18 +43,32 @@ async function main(app: App): Promise<void> {
     screen.line(USAGE)
     return
   }
-  const given = loadRoom(args.file, config.workingFolder)
-  const room = args.display === undefined ? withDemo(given, programsPath(config), args.file === undefined) : given
   // A wrong line is told before anything is built.
   if (args.relay !== undefined) await readLine(args.relay, config.dataFolder)
+  const folder = resolve(config.workingFolder, args.file ?? '')
+  if (args.file && existsSync(`${folder}/`)) return await launchLibrary(app, args, folder)
+  const given = loadRoom(args.file, config.workingFolder)
+  const room = args.display === undefined ? withDemo(given, programsPath(config), args.file === undefined) : given
   if (args.check) {
     screen.line(`${room.file} is a valid NestriRoom`)
     const notes = [...startNotes(room, config, args), ...(args.sandbox ? await sandboxNotes(config) : [])]
     for (const note of notes) screen.line(`Note: ${note}.`)
     return
   }
-  quit = new GameQuit(room.room, args.display)
+  const quit = new GameQuit(room.room, args.display)
   await launch(app.stack, { ...withPrograms(room, config, args), args, screen, quit, signal: app.signal })
+}
+
+async function launchLibrary(app: App, args: Arguments, folder: string): Promise<void> {
+  const { runLibrary } = await import('./library/run.ts')
+  // Accounts would mean nothing at a relay that admits everybody.
+  config.env = { ...config.env, NESTRI_AUTH: 'token' }
+  const open = async (gameGraceMs: number): Promise<{ host: Host; internet: Internet | undefined }> => {
+    // No room can have this name.
+    const host = await openHost(app.stack, { args, name: '_library', gameGraceMs, signal: app.signal })
+    return { host, internet }
+  }
+  await runLibrary({ folder, args, config, screen, openHost: open, onKill }, app)
 }
 
 /** Runs the room until its signal aborts. */
@@ -61,12 +77,8 @@ async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Pro
   // First taken and last released: the next room that waits for this home may want the same ports.
   const home = stack.use(await takeHome(options, config))
   const sandbox = args.sandbox && home !== undefined ? await openSandbox(room, home.folder, config) : undefined
-  const host = await openHost(stack, options)
+  const host = await openHost(stack, { args, name: room.metadata.name, gameGraceMs: quit.graceMs, signal })
   screen.line(`${summary(room, args.display)}\n`)
-  // Ctrl-Z would stop only this process, and leave the game running without supervision.
-  process.on('SIGTSTP', () =>
-    screen.status('Ctrl-Z does not stop a room. Ctrl-C ends it; if you see the shell prompt, type fg first'),
-  )
   if (sandbox !== undefined) screen.step(sandbox.summary)
   await Promise.race([(internet ?? host).start(signal), untilAborted(signal)])
   if (signal.aborted) return
@@ -77,10 +89,7 @@ async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Pro
   await friends?.send(signal)
   if (args.relay !== undefined) await saveLine(await readLine(args.relay, dataFolder), dataFolder)
   const run = stack.use(new RoomRun(host, { uid, home, sandbox, friends }, options))
-  // A second Ctrl-C exits without disposing of anything. After any other exit the children shut down by themselves, so
-  // that the game can save.
-  process.once('exit', (code) => {
-    if (code !== EXIT_SECOND_SIGNAL) return
+  onKill(() => {
     run.kill()
     host.kill()
     const message = quit.killedMessage()
@@ -89,11 +98,27 @@ async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Pro
   await run.follow()
 }
 
-async function openHost(stack: AsyncDisposableStack, { args, room, quit, signal }: RoomRunOptions): Promise<Host> {
-  const common = { args, config, screen, gameGraceMs: quit.graceMs }
+/**
+ * A second Ctrl-C exits without disposing of anything. After any other exit the children shut down by themselves, so that
+ * games can save.
+ */
+function onKill(kill: () => void): void {
+  process.once('exit', (code) => code === EXIT_SECOND_SIGNAL && kill())
+}
+
+async function openHost(
+  stack: AsyncDisposableStack,
+  { args, name, gameGraceMs, signal }: { args: Arguments; name: string; gameGraceMs: number; signal: AbortSignal },
+): Promise<Host> {
+  graceMs = gameGraceMs
+  // Ctrl-Z would stop only this process, and leave games running without supervision.
+  process.on('SIGTSTP', () =>
+    screen.status('Ctrl-Z does not stop a room. Ctrl-C ends it; if you see the shell prompt, type fg first'),
+  )
+  const common = { args, config, screen, gameGraceMs }
   const remote = args.relay === undefined ? undefined : await readLine(args.relay, config.dataFolder)
   if (!args.internet) return stack.use(await Host.open({ ...common, remote }))
-  const folder = join(config.dataFolder, 'internet', room.metadata.name)
+  const folder = join(config.dataFolder, 'internet', name)
   // The router must know the ports before the relay starts.
   const port = args.port === 0 ? await freePorts(3) : args.port
   const host = stack.use(await Host.open({ ...common, args: { ...args, lan: true, port }, publicFolder: folder }))
@@ -106,7 +131,7 @@ await runApp(
   {
     name: 'local',
     logLevel: 'warn',
-    closeDeadlineMs: () => CLOSE_MS + (quit?.graceMs ?? 0) + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
+    closeDeadlineMs: () => CLOSE_MS + graceMs + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
     ...(config.env['npm_lifecycle_event'] === undefined ? {} : { sameSignalMs: NPM_SAME_SIGNAL_MS }),
   },
   main,

@@ -3,7 +3,7 @@
 
 import { roomLink } from '@nestri/protocol'
 import type { NestriRoom, Role, RoomInfo } from '@nestri/protocol'
-import { expiry, INVITE_LIFETIME_SECONDS, inviteClaims, runnerClaims } from '@nestri/room'
+import { expiry, INVITE_LIFETIME_SECONDS, inviteClaims } from '@nestri/room'
 import type { TokenSubject } from '@nestri/room'
 import { untilAborted } from '@nestri/runtime'
 import type { SupervisedProcess } from '@nestri/runtime'
@@ -13,21 +13,15 @@ import type { FriendLinks } from './friend-links.ts'
 import { openHome } from './home.ts'
 import type { Home } from './home.ts'
 import type { Host } from './host.ts'
-import { markOf, nameAtRelay } from './plan/plan-input.ts'
-import { endMarkedProcesses } from './process/marked-processes.ts'
-import { programCommand, withStartTimeout } from './process/programs.ts'
-import { superviseProgram } from './process/supervise.ts'
-import { SANDBOX_FOLDER } from './sandbox/sandbox.ts'
+import { nameAtRelay } from './plan/plan-input.ts'
+import { withStartTimeout } from './process/programs.ts'
+import { startRunner } from './runner.ts'
 import type { Sandbox } from './sandbox/sandbox.ts'
-import { parseStepChange } from './terminal/child-output.ts'
 import { GameOutput } from './terminal/game-output.ts'
 import type { GameQuit } from './terminal/game-quit.ts'
 import { linkNotes } from './terminal/link-notes.ts'
 import type { Screen } from './terminal/screen.ts'
 import { encoderLines, statusLines } from './terminal/status-lines.ts'
-
-/** Runner and relay end one after the other. Together they take less than 5 s, plus the game's grace period. */
-const RUNNER_GRACE_MS = 3_400
 
 export interface RoomRunOptions {
   room: NestriRoom
@@ -124,31 +118,20 @@ export class RoomRun implements AsyncDisposable {
   }
 
   #startRunner({ uid, home, sandbox }: RoomParts): SupervisedProcess {
-    const { plan, input, sign } = this.#host
     const { room, args, screen, quit, signal } = this.#options
     const output = new GameOutput(room.spec.runner.workingDirectory)
-    const onStdout = (line: string): void => {
-      const change = parseStepChange(line)
-      if (change === undefined) return
-      const message = quit.onChange(change, signal.aborted)
-      if (message !== undefined) screen.status(message)
-      for (const text of output.linesOf(change)) screen.status(text)
-      if (change.endsRoom === true) this.#closed.abort()
-    }
-    return superviseProgram({
-      name: 'the runner',
-      start: async (epoch) => {
-        const token = await sign(runnerClaims(this.#subject, { uid, epoch }))
-        const place = { room, display: args.display, home: home?.folder, sandboxFolder: sandbox && SANDBOX_FOLDER }
-        const env = plan.runnerEnv(place, { epoch, token })
-        const within = sandbox?.commandFor(env['NODE_EXTRA_CA_CERTS'])
-        return programCommand('runner', { env, screen, verbose: args.verbose, onStdout, within })
+    return startRunner(this.#host, {
+      ...{ room, uid, sandbox, args, screen },
+      runId: this.#host.input.runId,
+      home: home?.folder,
+      gameGraceMs: quit.graceMs,
+      wasLive: () => this.#wasLive,
+      onStep: (change) => {
+        const message = quit.onChange(change, signal.aborted)
+        if (message !== undefined) screen.status(message)
+        for (const text of output.linesOf(change)) screen.status(text)
+        if (change.endsRoom === true) this.#closed.abort()
       },
-      everWorked: () => this.#wasLive,
-      retriesItself: true,
-      sweep: (epoch) => endMarkedProcesses(markOf(input.runId, 'runner', epoch), { graceMs: 0 }),
-      onStatus: (line) => screen.status(line),
-      graceMs: RUNNER_GRACE_MS + quit.graceMs,
     })
   }
 

@@ -11,7 +11,7 @@ const USAGE = `nestri uninstall [--keep-cache]
 Removes the copy of the programs, the certificate for --lan and everything built for them. Saved games stay.`
 
 /** What may be removed from the data folder. The rest stays, because it also holds players' homes. */
-const OWN = /^(programs|trusted-relays|lan-.*)$/
+const OWN = /^(programs|trusted-relays|view-tokens|lan-.*)$/
 
 /** @param {string} folder */
 const entriesOf = (folder) => (existsSync(folder) ? readdirSync(folder) : [])

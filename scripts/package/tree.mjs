@@ -17,6 +17,7 @@ const WORKSPACES = [
   'streamer',
   'view',
   'relay',
+  'portal',
   'operator',
   'local',
   'tools/cluster',

@@ -18,18 +18,12 @@ function isTornByNpm(env) {
   )
 }
 
-function problemWithFile(file, folder) {
-  const found = statSync(resolve(folder, file), { throwIfNoEntry: false })
-  if (found === undefined) return `${file} cannot be read: there is no such file`
-  return found.isDirectory() ? `${file} cannot be read: it is a folder` : undefined
-}
-
 /**
  * Reads the command line as far as that needs nothing installed.
  * @param {string[]} args
  * @param {Record<string, string | undefined>} env
  * @param {string} folder in which a relative file is looked for
- * @returns {{status: number, text: string} | {onlyChecks: boolean}} the answer, or whether only a check is wanted
+ * @returns {{status: number, text: string} | {onlyChecks: boolean, isLibrary?: true}} the answer, or whether only a check is wanted
  */
 export function answer(args, env, folder) {
   if (isTornByNpm(env)) return { onlyChecks: (env.npm_config_check ?? '') !== '' || args.includes('--check') }
@@ -37,6 +31,8 @@ export function answer(args, env, folder) {
   if (!parsed.ok) return { status: WRONG, text: `${parsed.problem}\n\n${USAGE}` }
   const { help, file, check } = parsed.value
   if (help) return { status: 0, text: USAGE }
-  const missing = file === undefined ? undefined : problemWithFile(file, folder)
-  return missing === undefined ? { onlyChecks: check } : { status: WRONG, text: missing }
+  if (file === undefined) return { onlyChecks: check }
+  const found = statSync(resolve(folder, file), { throwIfNoEntry: false })
+  if (found === undefined) return { status: WRONG, text: `${file} cannot be read: there is no such file` }
+  return { onlyChecks: check, ...(found.isDirectory() && { isLibrary: true }) }
 }

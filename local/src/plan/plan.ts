@@ -16,7 +16,7 @@ export interface Plan {
   relayEnv: (attempt: number) => Record<string, string>
   /** Environment of one attempt of a room's runner. */
   runnerEnv: (
-    room: Omit<RoomInput, keyof HostInput>,
+    room: Omit<RoomInput, keyof HostInput> & { runId?: string },
     attempt: { epoch: number; token: string },
   ) => Record<string, string>
 }

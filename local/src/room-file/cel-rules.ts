@@ -26,10 +26,19 @@ export function isTransition(rule: string): boolean {
   return /\boldSelf\b/.test(rule)
 }
 
+const programs = new Map<string, ReturnType<typeof parse>>()
+
+/** A library has thousands of files and the same rules for each. */
+function compiled(rule: string): ReturnType<typeof parse> {
+  const program = programs.get(rule) ?? parse(rule)
+  programs.set(rule, program)
+  return program
+}
+
 function check(schema: Schema, self: unknown, path: Path): Violation[] {
   if (self === undefined) return []
   const own = (schema['x-kubernetes-validations'] ?? [])
-    .filter(({ rule }) => !isTransition(rule) && parse(rule)({ self }) !== true)
+    .filter(({ rule }) => !isTransition(rule) && compiled(rule)({ self }) !== true)
     .map((rule) => ({ path: [...path, ...fieldOf(rule)], of: path, message: rule.message }))
   const hasChildren = self instanceof Map || Array.isArray(self)
   const children = hasChildren ? [...(self as Map<string, unknown> | unknown[]).entries()] : []

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a NestriRoom from YAML as a cluster would: schema, defaults and CEL rules. Reports all problems at once, each
+// Reads a NestriRoom or NestriGames from YAML as a cluster would: schema, defaults and CEL rules. Reports all problems at once, each
 // with its line, column and field. Pure.
 
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
-import type { NestriRoom } from '@nestri/protocol'
+import type { NestriGame, NestriRoom } from '@nestri/protocol'
 import { Ajv } from 'ajv'
 import { isMap, isNode, parse } from 'yaml'
 import type { Document, LineCounter, YAMLMap } from 'yaml'
@@ -50,41 +50,78 @@ export function readRoom(text: string, crdSchema: Schema): RoomFileResult {
   if (text.length > MAX_ROOM_FILE_CHARS) {
     return { ok: false, problems: [whole(`the file has more than ${MAX_ROOM_FILE_CHARS} characters`)] }
   }
-  const validate = compile(crdSchema)
-  const result = readBy('kubectl', text, crdSchema, validate)
+  const result = readBy('kubectl', text, crdSchema)
   if (result.ok) return result
   const [first = whole('the file is not a room')] = result.problems
-  const other = readBy('yaml-1.2', text, crdSchema, validate)
+  const other = readBy('yaml-1.2', text, crdSchema)
   if (other.ok) return { ...other, notes: [...other.notes, `a cluster refuses line ${first.line}: ${first.message}`] }
   const added = addedByCopying(text)
   return added === undefined ? result : { ok: false, problems: [added] }
 }
 
-function readBy(rules: Rules, text: string, crdSchema: Schema, validate: Validate): RoomFileResult {
+function readBy(rules: Rules, text: string, crdSchema: Schema): RoomFileResult {
   const read = readDocuments(text, rules)
   if (!read.ok) return read
   const one = oneRoom(read)
   if (!one.ok) return one
-  const { document, notes } = one
-  const value = withoutEmpty(one.value, crdSchema)
-  const positionOf = positionsOf(document, read.lines)
+  const { value, problems } = check('NestriRoom', one, read.lines, crdSchema)
+  return problems.length === 0 ? { ok: true, room: value as NestriRoom, notes: one.notes } : { ok: false, problems }
+}
 
-  const foreign = foreignResource(value)
-  if (foreign !== undefined)
-    return { ok: false, problems: [{ ...positionOf([foreign.field], false), message: foreign.message }] }
-  if (!validate(value)) {
-    const problems = findings(validate.errors ?? []).map(({ path, message, key }) => ({
-      ...positionOf(path, key),
-      message: `${formatPath(path)} ${message}`,
-    }))
-    return { ok: false, problems: inOrder(problems) }
+export interface GameFileResult {
+  games: NestriGame[]
+  problems: RoomProblem[]
+}
+
+/** What a folder of games may also hold for a cluster. */
+const BESIDE_GAMES = ['Kustomization', 'ConfigMap', 'Secret', 'Namespace', 'PersistentVolumeClaim', 'NestriRelay']
+
+/** Reads every NestriGame of a file, as `readRoom` reads a room. A wrong one does not cost the others. */
+export function readGames(text: string, crdSchema: Schema): GameFileResult {
+  const result = readGamesBy('kubectl', text, crdSchema)
+  if (result.problems.length === 0) return result
+  const other = readGamesBy('yaml-1.2', text, crdSchema)
+  if (other.games.length > result.games.length) return other
+  const added = addedByCopying(text)
+  return added === undefined ? result : { ...result, problems: [added] }
+}
+
+function readGamesBy(rules: Rules, text: string, crdSchema: Schema): GameFileResult {
+  const read = readDocuments(text, rules, Math.min(20, text.split(/^---/m).length))
+  if (!read.ok) return { games: [], problems: read.problems }
+  if (read.documents.length === 0) return { games: [], problems: [whole('the file is empty')] }
+  const checked = read.documents
+    .filter(({ value }) => !BESIDE_GAMES.includes(kindOf(value)))
+    .map((one) => check('NestriGame', one, read.lines, crdSchema))
+  return {
+    games: checked.flatMap(({ value, problems }) => (problems.length === 0 ? [value as NestriGame] : [])),
+    problems: checked.flatMap(({ problems }) => problems),
   }
-  const room = value as NestriRoom
-  const problems = checkRules(crdSchema, room).map(({ path, of, message }) => ({
-    ...positionOf(path, false),
-    message: of.length === 0 ? message : `${formatPath(of)}: ${message}`,
-  }))
-  return problems.length === 0 ? { ok: true, room, notes } : { ok: false, problems: inOrder(problems) }
+}
+
+/** Without problems, the value is a resource of this kind with its defaults. */
+function check(
+  kind: string,
+  given: Documents['documents'][number],
+  lines: LineCounter,
+  crdSchema: Schema,
+): { value: unknown; problems: RoomProblem[] } {
+  const value = withoutEmpty(given.value, crdSchema)
+  const positionOf = positionsOf(given.document, lines)
+  const foreign = foreignResource(value, kind)
+  if (foreign !== undefined)
+    return { value, problems: [{ ...positionOf([foreign.field], false), message: foreign.message }] }
+  const validate = compile(crdSchema, kind)
+  const problems = validate(value)
+    ? checkRules(crdSchema, value as object).map(({ path, of, message }) => ({
+        ...positionOf(path, false),
+        message: of.length === 0 ? message : `${formatPath(of)}: ${message}`,
+      }))
+    : findings(validate.errors ?? []).map(({ path, message, key }) => ({
+        ...positionOf(path, key),
+        message: `${formatPath(path)} ${message}`,
+      }))
+  return { value, problems: inOrder(problems) }
 }
 
 /** Nobody reads more at once, and many of them often have one cause. */
@@ -129,14 +166,15 @@ function whole(message: string): RoomProblem {
   return { line: 1, column: 1, message }
 }
 
-/** Another resource than a NestriRoom: everything else would only be noise. */
-function foreignResource(value: unknown): { field: string; message: string } | undefined {
+/** Another resource than the wanted one: everything else would only be noise. */
+function foreignResource(value: unknown, wanted: string): { field: string; message: string } | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    return { field: '', message: 'the file must hold a NestriRoom: a map with apiVersion, kind, metadata and spec' }
+    return { field: '', message: `the file must hold a ${wanted}: a map with apiVersion, kind, metadata and spec` }
   }
   const { apiVersion, kind } = value as Record<string, unknown>
-  if (kind !== undefined && kind !== 'NestriRoom') {
-    return { field: 'kind', message: `kind must be NestriRoom, not ${JSON.stringify(kind)}` }
+  if (kind !== undefined && kind !== wanted) {
+    const hint = kind === 'NestriGame' ? '; to play it, start its folder' : ''
+    return { field: 'kind', message: `kind must be ${wanted}, not ${JSON.stringify(kind)}${hint}` }
   }
   if (apiVersion !== undefined && apiVersion !== NESTRI_ROOM_API_VERSION) {
     return {
@@ -149,9 +187,13 @@ function foreignResource(value: unknown): { field: string; message: string } | u
 
 type Validate = ReturnType<Ajv['compile']>
 
-function compile(crdSchema: Schema): Validate {
-  const ajv = new Ajv({ allErrors: true, useDefaults: true, verbose: true, strict: false, validateFormats: false })
-  return ajv.compile(roomSchema(crdSchema))
+const validators = new WeakMap<Schema, Validate>()
+
+function compile(crdSchema: Schema, kind: string): Validate {
+  const options = { allErrors: true, useDefaults: true, verbose: true, strict: false, validateFormats: false }
+  const validate = validators.get(crdSchema) ?? new Ajv(options).compile(roomSchema(crdSchema, kind))
+  validators.set(crdSchema, validate)
+  return validate
 }
 
 type Path = readonly (string | number)[]

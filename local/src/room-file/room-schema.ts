@@ -31,8 +31,8 @@ export interface Rule {
 /** Names of Kubernetes objects (RFC 1123 subdomain); a room's must fit into a label, 63 characters. */
 export const NAME_PATTERN = '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
 
-/** The schema that a room file is checked against. */
-export function roomSchema(crdSchema: Schema): Schema {
+/** The schema that a room or game file is checked against. */
+export function roomSchema(crdSchema: Schema, kind = 'NestriRoom'): Schema {
   const closed = close(crdSchema)
   return {
     ...closed,
@@ -40,7 +40,7 @@ export function roomSchema(crdSchema: Schema): Schema {
     properties: {
       ...closed.properties,
       apiVersion: { type: 'string', enum: [NESTRI_ROOM_API_VERSION] },
-      kind: { type: 'string', enum: ['NestriRoom'] },
+      kind: { type: 'string', enum: [kind] },
       metadata: {
         type: 'object',
         required: ['name'],

@@ -43,14 +43,22 @@ const OPTIONS: Readonly<Record<Rules, ParseOptions & DocumentOptions & SchemaOpt
   'yaml-1.2': {},
 }
 
-/** Reads all documents of a file; those without content are left out. */
-export function readDocuments(text: string, rules: Rules): Documents | { ok: false; problems: TextProblem[] } {
+/**
+ * Reads all documents of a file; those without content are left out.
+ * @param count multiplies the limit on its length
+ */
+export function readDocuments(
+  text: string,
+  rules: Rules,
+  count = 1,
+): Documents | { ok: false; problems: TextProblem[] } {
   const whole = (message: string): { ok: false; problems: TextProblem[] } => ({
     ok: false,
     problems: [{ line: 1, column: 1, message }],
   })
   let tokens = 0
-  for (const _ of new Lexer().lex(text)) if (++tokens > MAX_TOKENS) return whole('the file is too long for a room')
+  for (const _ of new Lexer().lex(text))
+    if (++tokens > MAX_TOKENS * count) return whole('the file is too long for a room')
   const lines = new LineCounter()
   const parsed = parseAllDocuments(text, {
     lineCounter: lines,

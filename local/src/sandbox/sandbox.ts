@@ -45,10 +45,18 @@ const BWRAP = ['bwrap', '--unshare-user', '--unshare-pid', '--unshare-ipc', '--u
 /** SIGTERM goes to the whole process group. bubblewrap must outlive it, so that the game can save. */
 const PATIENTLY = ['sh', '-c', 'trap "" TERM; exec "$@"', 'sh']
 
-/** @throws {NestriError} ERR_NO_SANDBOX or ERR_SHARED_FOLDER */
-export async function openSandbox({ spec }: NestriRoom, home: string, config: LaunchConfig): Promise<Sandbox> {
+/**
+ * @param probed the result of an earlier `probeSandbox`
+ * @throws {NestriError} ERR_NO_SANDBOX or ERR_SHARED_FOLDER
+ */
+export async function openSandbox(
+  { spec }: NestriRoom,
+  home: string,
+  config: LaunchConfig,
+  probed?: string[],
+): Promise<Sandbox> {
   const { homeFolder: hostHome, dataFolder, env } = config
-  const confine = await probe(config)
+  const confine = probed ?? (await probeSandbox(config))
   const runs = config.runsFolder()
   // The folder of runs may be /tmp, of which only ours are secret.
   const ours = [
@@ -87,7 +95,7 @@ export async function openSandbox({ spec }: NestriRoom, home: string, config: La
 export async function sandboxNotes(config: LaunchConfig): Promise<string[]> {
   // Before the first start there is nothing to try it with.
   if (!existsSync(CONFINE)) return []
-  return await probe(config).then(
+  return await probeSandbox(config).then(
     () => [],
     (error: unknown) => {
       if (!(error instanceof NestriError)) throw error
@@ -143,7 +151,7 @@ function privateFiles(folder: string): string[] {
  * Tries a sandbox, and returns the command that keeps it from the host's abstract sockets.
  * @throws {NestriError} ERR_NO_SANDBOX
  */
-async function probe({ path, env }: LaunchConfig): Promise<string[]> {
+export async function probeSandbox({ path, env }: LaunchConfig): Promise<string[]> {
   const refuse = (detail: string, remedy: string): NestriError => new NestriError('ERR_NO_SANDBOX', { detail, remedy })
   if (findProgram('bwrap', path) === undefined) throw refuse('bwrap is not installed', 'Install the package bubblewrap')
   const [command, ...args] = [...BWRAP, '--ro-bind', '/', '/', '--proc', '/proc', '--dev', '/dev', CONFINE, 'true']

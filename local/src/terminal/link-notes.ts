@@ -27,12 +27,7 @@ export function linkNotes(given: LinksGiven): string[] {
   const { notes, fingerprint, lan, links, display, isSandboxed = false, areKept = false } = given
   return [
     ...notes.map((note) => `Note: ${note}.`),
-    ...(fingerprint === undefined
-      ? []
-      : [
-          `${areKept ? 'At home, browsers' : 'Browsers'} ask once whether to trust the certificate, because this machine made it. Its SHA-256 fingerprint is`,
-          fingerprint,
-        ]),
+    ...certificateNotes(fingerprint, areKept),
     ...(areKept ? ['The links stay the same at the next start. nestri link lists, adds and revokes them.'] : []),
     ...(lan ? [] : ['Only this machine can open the links. With --lan, your network can, too.']),
     ...(lan && links === 1 && !areKept
@@ -43,5 +38,14 @@ export function linkNotes(given: LinksGiven): string[] {
       ? []
       : [`--display ${display} hands your real desktop, with keyboard and mouse, to whoever has the Play link.`]),
     'Ctrl-C ends the room.',
+  ]
+}
+
+export function certificateNotes(fingerprint: string | undefined, isOnlyAtHome: boolean): string[] {
+  if (fingerprint === undefined) return []
+  const who = isOnlyAtHome ? 'At home, browsers' : 'Browsers'
+  return [
+    `${who} ask once whether to trust the certificate, because this machine made it. Its SHA-256 fingerprint is`,
+    fingerprint,
   ]
 }

@@ -49,12 +49,14 @@ export class Screen {
 
   /** The links; what follows are events of a running room. */
   links({ player, spectator, own, code, notes }: ShownLinks): void {
-    const block = (title: string, links: string[]): string[] =>
-      links.map((link, i) => `  ${(i === 0 ? title : '').padEnd(12)}${this.#bold(link)}`)
     if (code !== undefined) this.qrCode(code)
+    this.linkTable({ Play: player, Watch: spectator, ...(own && { [own.title]: own.links }) }, notes)
+  }
+
+  linkTable(byTitle: Readonly<Record<string, readonly string[]>>, notes: readonly string[]): void {
     this.line('')
-    const all = [...block('Play', player), ...block('Watch', spectator), ...block(own?.title ?? '', own?.links ?? [])]
-    for (const line of all) this.line(line)
+    for (const [title, links] of Object.entries(byTitle))
+      for (const [i, link] of links.entries()) this.line(`  ${(i === 0 ? title : '').padEnd(12)}${this.#bold(link)}`)
     this.line('')
     for (const note of notes) this.line(note)
     this.run()

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reading other programs' folders, in which anything may be missing, huge or no file at all.
+
+import { existsSync } from 'node:fs'
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+
+const IMAGE = /\.(png|jpe?g|webp)$/i
+
+/** The files in a folder and `depth` levels below it, sorted, without hidden ones. A folder that cannot be read has none. */
+export async function filesIn(folder: string, depth = 0): Promise<string[]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch(() => [])
+  const files: string[][] = []
+  for (const entry of entries.filter(({ name }) => !name.startsWith('.'))) {
+    const path = join(folder, entry.name)
+    const kind = entry.isSymbolicLink() ? await stat(path).catch(() => entry) : entry
+    if (kind.isFile()) files.push([path])
+    else if (kind.isDirectory() && depth > 0) files.push(await filesIn(path, depth - 1))
+  }
+  return files.flat().sort()
+}
+
+/** Looks images up by their path without the extension, in any case. */
+export function imagesAmong(files: readonly string[]): (stem: string) => string | undefined {
+  const images = new Map(
+    files.filter((file) => IMAGE.test(file)).map((file) => [file.replace(IMAGE, '').toLowerCase(), file]),
+  )
+  return (stem) => images.get(stem.toLowerCase())
+}
+
+export function firstExisting(paths: readonly string[]): string | undefined {
+  return paths.find((path) => existsSync(path))
+}
+
+export async function readSmall(file: string, maxBytes: number): Promise<Buffer> {
+  const stats = await stat(file)
+  if (!stats.isFile()) throw new Error('it is not a file')
+  if (stats.size > maxBytes) throw new Error(`it has more than ${maxBytes} bytes`)
+  return await readFile(file)
+}
+
+/** Without a byte order mark. */
+export async function readUtf8(file: string): Promise<string> {
+  return new TextDecoder().decode(await readSmall(file, 64 * 1024 * 1024))
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a library keeps on this machine: the accounts and the audit log. Only one library runs on them at a time.
+
+import { appendFileSync, renameSync, statSync } from 'node:fs'
+import { readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { DocumentStore } from '@nestri/portal'
+import type { AuditEntry } from '@nestri/protocol/library'
+import { ExitError, lockFile, makeFolder, replaceFile } from '@nestri/runtime'
+import type { LaunchConfig } from '../config.ts'
+
+/** A larger log replaces the one before. */
+const MAX_LOG_BYTES = 10 * 1024 * 1024
+
+export interface LibraryData extends AsyncDisposable {
+  people: DocumentStore
+  scratchFolder: string
+  audit: (entry: AuditEntry) => void
+}
+
+/** @throws {ExitError} if another library runs */
+export async function openData({ dataFolder, path }: LaunchConfig): Promise<LibraryData> {
+  const folder = join(dataFolder, 'library')
+  const [name, log, scratchFolder] = [join(folder, 'people.json'), join(folder, 'audit.log'), join(folder, 'scratch')]
+  await makeFolder(folder, { mode: 0o700 })
+  const busy = new AbortController()
+  const lock = await lockFile(join(folder, 'lock'), {
+    env: { PATH: path },
+    hint: `Make ${folder} writable.`,
+    signal: busy.signal,
+    onWait: () =>
+      busy.abort(new ExitError(1, `Another library already runs with the accounts in ${folder}. End it first.`)),
+  })
+  // A game can leave folders that cannot be removed. They are in nobody's way.
+  await Promise.allSettled([rm(scratchFolder, { recursive: true, force: true })])
+  const read = async (): Promise<string | undefined> =>
+    await readFile(name, 'utf8').catch((error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+      return undefined
+    })
+  return {
+    people: { name, read, write: async (text) => await replaceFile(name, text) },
+    scratchFolder,
+    audit: (entry) => {
+      if ((statSync(log, { throwIfNoEntry: false })?.size ?? 0) > MAX_LOG_BYTES) renameSync(log, `${log}.1`)
+      appendFileSync(log, `${JSON.stringify(entry)}\n`, { mode: 0o600 })
+    },
+    [Symbol.asyncDispose]: async () => await lock[Symbol.asyncDispose](),
+  }
+}

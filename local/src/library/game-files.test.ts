@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, dirname, join } from 'node:path'
+import { test } from 'node:test'
+import { sessionSpec } from '@nestri/room'
+import { GameFiles, type Reading } from './game-files.ts'
+
+const game = (name: string, more = '', title = 'Café'): string =>
+  `apiVersion: nestri.io/v1alpha1\nkind: NestriGame\nmetadata: {name: ${name}}\nspec:\n  title: ${title}\n${more}${more.includes('room:') ? '' : '  room: {}\n'}`
+
+async function read(files: Record<string, string | Buffer>): Promise<Reading> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'nestri-games-'))
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder.path, name)), { recursive: true })
+    writeFileSync(join(folder.path, name), content)
+  }
+  return await new GameFiles(folder.path, 'games').read()
+}
+
+test('reads files as editors and Windows save them, and leaves other files alone', async () => {
+  const { games, problems } = await read({
+    'a.YAML': `\ufeff${game('a').replaceAll('\n', '\r\n')}`,
+    'b.yml': Buffer.from(`\ufeff${game('b', '  home:\n  groups:\n')}`, 'utf16le'),
+    'c.yaml.txt': `---\n${game('c')}---\nkind: ConfigMap\n---\n${game('d')}---\n`,
+    'A.JPG': '',
+    '._a.yaml': '\0',
+    'a.yaml~': game('a'),
+    'kart/levels.json': '{',
+  })
+  assert.deepEqual(problems, [])
+  assert.deepEqual(
+    games.map(({ id, spec }) => id + spec.title),
+    ['aCafé', 'bCafé', 'cCafé', 'dCafé'],
+  )
+  assert.equal(basename(games[0]?.coverFile ?? ''), 'A.JPG')
+})
+
+test('a wrong game costs only itself, and its sentence has the file, the line and the field', async () => {
+  const { games, problems } = await read({
+    'a.yaml': `${game('a')}---\n${game('b', '  home: {of: none, name: steam}\n')}`,
+    'b.yaml': game('a'),
+    'c.yaml': game('c', '  room: {flavor: custom}\n'),
+    'd.yaml': game('d', '  room: {suspend: true}\n'),
+    'e.yaml': game('e', '', '2048'),
+  })
+  assert.deepEqual(
+    games.map(({ id }) => id),
+    ['a'],
+  )
+  assert.match(
+    problems.join('\n'),
+    /^games\/a.yaml:13:26 spec: home.name needs.*\ngames\/b.yaml: .*used in games\/a.yaml\n.*:6:9 spec.room: flavor custom needs.*\n.*spec.room.suspend .*\n.*:5:10 spec.title .*quot.*$/,
+  )
+})
+
+test("a relative program counts from the game's file, and quitting ends the session", async () => {
+  const { games } = await read({ 'kart/game.yaml': game('kart', '  room: {runner: {launchCommand: [./kart]}}\n') })
+  const runners = games.map(({ spec }) => sessionSpec(spec).runner)
+  assert.deepEqual(
+    runners.map(({ workingDirectory, onExit }) => [basename(workingDirectory), onExit]),
+    [['kart', 'end']],
+  )
+})

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the NestriGames of a folder and its subfolders. A broken file costs only its own games.
+
+import { readFileSync } from 'node:fs'
+import { readFile, stat } from 'node:fs/promises'
+import { dirname, join, relative, resolve } from 'node:path'
+import type { NestriGame, NestriGameSpec } from '@nestri/protocol'
+import { MAX_GAMES } from '@nestri/protocol/library'
+import { sessionSpec } from '@nestri/room'
+import { fileProblem, messageOf } from '@nestri/runtime'
+import { ROOT } from '../config.ts'
+import { filesIn, imagesAmong } from '../discovery/files.ts'
+import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readGames } from '../room-file/room-file.ts'
+import { readText } from '../room-file/room-text.ts'
+
+export interface LocalGame {
+  id: string
+  spec: NestriGameSpec
+  coverFile?: string | undefined
+  /** Set if it was discovered. */
+  source?: string | undefined
+}
+
+export interface Reading {
+  games: LocalGame[]
+  problems: string[]
+}
+
+export class GameFiles {
+  readonly #folder: string
+  /** The folder as the user knows it. */
+  readonly #shown: string
+  readonly #schema = crdSchemaOf(readFileSync(join(ROOT, 'crds/nestrigame.yaml'), 'utf8'))
+  readonly #cache = new Map<string, Reading & { stamp: string }>()
+
+  constructor(folder: string, shown: string) {
+    this.#folder = folder
+    this.#shown = shown
+  }
+
+  /** Parses only the files that have changed. */
+  async read(): Promise<Reading> {
+    const files = await filesIn(this.#folder, 2)
+    const imageOf = imagesAmong(files)
+    const places = new Map<string, string>()
+    const all: Reading = { games: [], problems: [] }
+    for (const file of files.filter((name) => /\.(ya?ml|json)(\.txt)?$/i.test(name))) {
+      const name = relative(this.#folder, file)
+      const shown = join(this.#shown, name)
+      if (all.games.length >= MAX_GAMES) {
+        all.problems.push(`A library holds at most ${MAX_GAMES} games, so ${shown} and the files after it are left out`)
+        break
+      }
+      const { games, problems } = await this.#readFile(file, shown, name.includes('/')).catch(
+        (error: unknown): Reading => ({ games: [], problems: [fileProblem(error) ?? `${shown}: ${messageOf(error)}`] }),
+      )
+      all.problems.push(...problems)
+      for (const game of games) {
+        const coverFile = imageOf(join(dirname(file), game.id)) ?? imageOf(file.replace(/\.\w+$/, ''))
+        if (places.has(game.id))
+          all.problems.push(`${shown}: the name ${game.id} is already used in ${places.get(game.id)}`)
+        else all.games.push({ ...game, coverFile })
+        places.set(game.id, places.get(game.id) ?? shown)
+      }
+    }
+    return all
+  }
+
+  async #readFile(file: string, shown: string, isBelow: boolean): Promise<Reading> {
+    const { size, ctimeMs } = await stat(file)
+    const stamp = `${size} ${ctimeMs}`
+    const known = this.#cache.get(file)
+    if (known?.stamp === stamp) return known
+    const tooLarge = { line: 1, column: 1, message: `the file has more than ${MAX_ROOM_FILE_CHARS} bytes` }
+    const read = size > MAX_ROOM_FILE_CHARS ? { ok: false as const, problem: tooLarge } : readText(await readFile(file))
+    // A subfolder may be a game's own, with data files that are not meant for us.
+    const isForeign = isBelow && !(read.ok && read.text.includes('NestriGame'))
+    const { games = [], problems = [] } = isForeign
+      ? {}
+      : read.ok
+        ? readGames(read.text, this.#schema)
+        : { problems: [read.problem] }
+    const reading = {
+      stamp,
+      games: games.map((game) => withPathsFrom(dirname(file), game)),
+      problems: problems.length === 0 ? [] : formatRoomProblems(shown, problems).split('\n'),
+    }
+    this.#cache.set(file, reading)
+    return reading
+  }
+}
+
+/** Relative paths count from the game's file, so that a library can be moved and started from anywhere. */
+function withPathsFrom(folder: string, { metadata, spec }: NestriGame): LocalGame {
+  const { runner } = sessionSpec(spec)
+  const given = runner.workingDirectory || (/^[^/~]+\//.test(runner.launchCommand[0] ?? '') ? '.' : '')
+  const workingDirectory = /^(~|$)/.test(given) ? given : resolve(folder, given)
+  return { id: metadata.name, spec: { ...spec, room: { ...spec.room, runner: { ...runner, workingDirectory } } } }
+}

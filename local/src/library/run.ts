@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+// `npm start -- FOLDER`: the portal inside the launcher, with one relay and a runner for each session.
+
+import { once } from 'node:events'
+import { availableParallelism } from 'node:os'
+import { Portal } from '@nestri/portal'
+import type { Backend } from '@nestri/portal'
+import {
+  formatEnvProblems,
+  NestriError,
+  parseEnv,
+  portalEnv,
+  relayEnv,
+  streamerEnv,
+  variableNames,
+} from '@nestri/protocol'
+import type { PortalSettings } from '@nestri/protocol'
+import { MAX_SESSIONS } from '@nestri/protocol/library'
+import type { AuditEntry } from '@nestri/protocol/library'
+import { RelayRefusal } from '@nestri/room'
+import { EXIT_CONFIG, ExitError, messageOf, openMetricsServer, untilAborted } from '@nestri/runtime'
+import type { App } from '@nestri/runtime'
+import type { Arguments } from '../arguments.mjs'
+import type { LaunchConfig } from '../config.ts'
+import { readLine, saveLine } from '../friends/relay-line.ts'
+import type { Host } from '../host.ts'
+import type { Internet } from '../internet.ts'
+import { LOOPBACK } from '../plan/plan-input.ts'
+import { probeSandbox, sandboxNotes } from '../sandbox/sandbox.ts'
+import type { Screen } from '../terminal/screen.ts'
+import { Catalog } from './catalog.ts'
+import { openData } from './data.ts'
+import { Sessions } from './sessions.ts'
+import { eventLine, librarySummary, publicOrigin, showLinks } from './terminal.ts'
+
+export interface LibraryRunOptions {
+  folder: string
+  args: Arguments
+  config: LaunchConfig
+  screen: Screen
+  openHost: (gameGraceMs: number) => Promise<{ host: Host; internet: Internet | undefined }>
+  /** Registers what a second Ctrl-C does. */
+  onKill: (kill: () => void) => void
+}
+
+const CAPACITY = { usual: Math.max(1, Math.floor(availableParallelism() / 2)), most: MAX_SESSIONS }
+
+/** Runs the library until the signal aborts, or only checks it. */
+export async function runLibrary(options: LibraryRunOptions, app: App): Promise<void> {
+  const { folder, args, config, screen } = options
+  if (args.display !== undefined)
+    throw new ExitError(EXIT_CONFIG, '--display needs a room file: each session of a library has its own desktop')
+  const { values: settings, problems } = parseEnv(portalEnv, config.env, [relayEnv, streamerEnv].flatMap(variableNames))
+  if (problems.length > 0) throw new ExitError(EXIT_CONFIG, formatEnvProblems(problems))
+  const catalog = new Catalog(folder, args, config)
+  const broken = await catalog.scan()
+  screen.line(librarySummary(catalog, args.file ?? folder))
+  for (const problem of catalog.problems) screen.line(problem)
+  if (!args.check) return await serve(catalog, { ...settings, url: settings.url.replace(/\/$/, '') }, options, app)
+  for (const note of await sandboxNotes(config)) screen.line(`Note: ${note}.`)
+  if (broken.length > 0) throw new ExitError(EXIT_CONFIG, 'The library would start without the games of these files.')
+}
+
+async function serve(
+  catalog: Catalog,
+  settings: PortalSettings,
+  options: LibraryRunOptions,
+  { stack, signal, log }: App,
+): Promise<void> {
+  const { args, config, screen } = options
+  screen.line('')
+  const data = stack.use(await openData(config))
+  // Once, because the desktops of sessions would later be taken for the host's own. Each of them has a cookie.
+  const confine = await probeSandbox(config).catch((error: unknown) => {
+    if (!args.withoutSandbox) throw error
+    screen.step(`${messageOf(error)}; players can reach your files, the accounts and each other's saved games`)
+    return undefined
+  })
+  const { host, internet } = await options.openHost(catalog.graceMs)
+  await Promise.race([(internet ?? host).start(signal), untilAborted(signal)])
+  if (signal.aborted) return
+  let onChange = (): void => undefined
+  const sessions = stack.use(
+    new Sessions({ ...options, host, catalog, confine, scratchFolder: data.scratchFolder, onChange: () => onChange() }),
+  )
+  options.onKill(() => {
+    sessions.kill()
+    host.kill()
+  })
+  const backend: Backend = {
+    ...backendOf(host, internet, catalog),
+    people: data.people,
+    sessions,
+    rooms: () => sessions.rooms,
+    onChange: (listener) => (onChange = listener),
+  }
+  const onAudit = (entry: AuditEntry): void => {
+    const line = eventLine(entry, catalog)
+    if (line !== undefined) screen.status(line)
+    data.audit(entry)
+  }
+  const portal = stack.use(new Portal({ backend, settings, log, onAudit }))
+  const { metricsPort: port, url } = settings
+  if (port !== undefined) stack.use(await openMetricsServer({ port, address: LOOPBACK, registry: portal.registry }))
+  await portal.start()
+  const ended = Promise.race([host.failed, portal.failed, refusedByRelay(portal, host), untilAborted(signal)])
+  await Promise.race([ended, once(portal.relays, 'open')])
+  if (signal.aborted) return
+  if (args.relay !== undefined) await saveLine(await readLine(args.relay, config.dataFolder), config.dataFolder)
+  showLinks(screen, host, internet, { invite: await portal.hostInvite(), url })
+  let origin = publicOrigin(host, internet)
+  void catalog.follow(signal, (problems) => {
+    for (const problem of problems) screen.status(problem)
+    if (origin !== publicOrigin(host, internet))
+      screen.status(`the library has a new address, where friends need a new invite: ${publicOrigin(host, internet)}/`)
+    origin = publicOrigin(host, internet)
+    onChange()
+  })
+  await ended
+}
+
+function backendOf(
+  host: Host,
+  internet: Internet | undefined,
+  catalog: Catalog,
+): Omit<Backend, 'people' | 'sessions' | 'rooms' | 'onChange'> {
+  const { remote, lan } = host.input
+  return {
+    games: () => catalog.games,
+    problems: () => catalog.problems,
+    cover: async (game) => await catalog.cover(game),
+    capacity: () => CAPACITY,
+    relays: () => [host.endpoint],
+    ...(lan && { publicUrl: () => publicOrigin(host, internet) }),
+    roomPrefix: remote === undefined ? '' : `${remote.home}.`,
+    sign: host.sign,
+  }
+}
+
+/** Rejects if a public relay refuses this home, or cannot be reached at the start. */
+async function refusedByRelay({ relays }: Portal, { input: { remote } }: Host): Promise<never> {
+  let wasOpen = false
+  relays.once('open', () => (wasOpen = true))
+  return await new Promise((_, reject) => {
+    relays.on('failed', (error) => {
+      if (remote === undefined) return
+      const { origin, home } = remote
+      const code = error instanceof RelayRefusal ? error.code : ''
+      if (code === 'ERR_PORTAL_TAKEN') reject(new NestriError(code))
+      else if (code === 'ERR_TOKEN_KEY') reject(new NestriError('ERR_HOME_KEY', { origin, home }))
+      else if (!wasOpen)
+        reject(new NestriError('ERR_RELAY_UNREACHABLE', { origin, detail: messageOf(error).slice(0, 200) }))
+    })
+  })
+}
