@@ -4,8 +4,8 @@
 
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { formatEnvProblems, operatorEnv, parseEnv } from '@nestri/protocol'
-import type { Environment, NestriRoomSpec, OperatorSettings } from '@nestri/protocol'
+import { formatEnvProblems, operatorEnv, parseEnv, portalEnv, variableNames } from '@nestri/protocol'
+import type { Environment, NestriRoomSpec, OperatorSettings, PortalSettings } from '@nestri/protocol'
 import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { AccessEnvironment } from './kube/kube-config.ts'
 import { DEFAULT_RELAY_CONFIG } from './relay/config.ts'
@@ -19,6 +19,7 @@ export interface OperatorConfig {
   identity: string
   room: RoomConfig
   relay: RelayConfig
+  portal: PortalSettings
   /** Where kubeconfig and service account are looked for. */
   access: AccessEnvironment
 }
@@ -42,11 +43,14 @@ export function commandLine(): readonly string[] {
  * @throws {ExitError} 78 with all problems, one per line
  */
 export function makeConfig(env: Environment, fallbackIdentity: string): OperatorConfig {
-  const { values: settings, problems } = parseEnv(operatorEnv, env)
+  const { values: settings, problems } = parseEnv(operatorEnv, env, variableNames(portalEnv))
+  const portal = parseEnv(portalEnv, env, Object.keys(env))
+  problems.push(...portal.problems)
   if (problems.length > 0) throw new ExitError(EXIT_CONFIG, formatEnvProblems(problems))
   return {
     settings,
     identity: settings.podName ?? fallbackIdentity,
+    portal: portal.values,
     room: roomConfig(settings),
     relay: {
       ...DEFAULT_RELAY_CONFIG,

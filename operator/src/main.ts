@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The operator: turns NestriRoom and NestriRelay resources into running rooms and relays. `self-test` is its other use.
+// The operator: turns NestriRoom and NestriRelay resources into running rooms and relays. Its image also runs the
+// self-test and the library's portal.
 
 import { setFlagsFromString } from 'node:v8'
 import { ExitError, runApp, systemClock } from '@nestri/runtime'
@@ -9,22 +10,34 @@ import type { OperatorConfig } from './config.ts'
 import { findCluster } from './kube/kube-config.ts'
 import { createKube } from './kube/kube.ts'
 import { runOperator } from './operator.ts'
+import { printHostLink } from './portal/host-link.ts'
 import { readSelfTestArguments, selfTest } from './self-test.ts'
 
 const USAGE = `Usage: operator [self-test [--namespace NAME] [--relay NAME] [--timeout-seconds N] [--pod-ip ADDRESS]]
+       operator portal RELAY
+       operator host-link
 
 Runs the NestriRoom and NestriRelay resources of a cluster. It finds the cluster by KUBECONFIG, the pod's service account
 or ~/.kube/config, and takes its settings from environment variables (docs/configuration.md).
 
   self-test   start a room with a test pattern, wait until it streams, and delete it. With --pod-ip, the address of
               the pod in which this runs, also check that the room's network policy blocks its game from that pod
+  portal      serve the game library of the NestriRelay RELAY in NESTRI_NAMESPACE
+  host-link   in the portal's container: print a link that signs the host in, once
 `
 
-async function main({ signal, log }: App, config: OperatorConfig): Promise<void> {
+async function main(app: App, config: OperatorConfig): Promise<void> {
+  const { signal, log } = app
   const [command, ...args] = commandLine()
   if (command === '--help' || command === 'help') {
     process.stdout.write(USAGE)
     return
+  }
+  if (command === 'host-link') return await printHostLink()
+  if (command === 'portal') {
+    if (args[0] === undefined) throw new ExitError(64, `portal needs the name of a NestriRelay\n\n${USAGE}`)
+    const { runPortal } = await import('./portal/run.ts')
+    return await runPortal(args[0], config, await findCluster(config.access), app)
   }
   if (command !== undefined && command !== 'self-test') {
     throw new ExitError(64, `"${command}" is not a command\n\n${USAGE}`)

@@ -3,6 +3,7 @@
 
 import type { Clock, Logger } from '@nestri/runtime'
 import { pause } from '@nestri/runtime'
+import { GAMES } from './api/game.ts'
 import { MANAGED_BY_SELECTOR } from './api/labels.ts'
 import { RELAYS } from './api/relay.ts'
 import { ROOMS } from './api/room.ts'
@@ -18,6 +19,9 @@ import { runManager } from './kube/manager.ts'
 import type { ManagedInformer } from './kube/manager.ts'
 import { createKubeMetrics } from './kube/metrics.ts'
 import { resources } from './kube/objects.ts'
+import { createGameController } from './library/game-controller.ts'
+import { SESSION_INDEXERS, sharingRoomParts } from './library/informers.ts'
+import { createSessionController } from './library/session-controller.ts'
 import { createRelayWatcher } from './relay-pods/watcher.ts'
 import { createRelayController } from './relay/controller.ts'
 import { RELAY_INDEXERS } from './relay/informers.ts'
@@ -82,18 +86,18 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
     log,
     clock,
   })
-  const common = { client: kube.client, watcher, recorder, metrics, log, clock }
+  const common = { client: kube.client, informers: caches, config: config.room, watcher, recorder, metrics, log, clock }
   const controllers = [
     createClaimController({ client: kube.client, claims: caches.claims, metrics, log, clock }),
-    createRelayController({ ...common, informers: caches, keys, config: config.relay }),
+    createRelayController({ ...common, keys, config: config.relay }),
     createRoomController({
       ...common,
-      informers: caches,
       signers: keys,
-      config: config.room,
       workers: settings.roomWorkers,
       watchNamespaces: settings.watchNamespaces,
     }),
+    createGameController(common),
+    createSessionController(common),
   ]
   await runManager(
     {
@@ -132,8 +136,14 @@ function createElection({ config, log, clock }: OperatorOptions, kube: Kube): Le
 function createCaches(kube: Kube, namespaces: readonly string[]) {
   const children = { namespaces, labelSelector: MANAGED_BY_SELECTOR }
   return {
-    rooms: kube.informer(ROOMS, { namespaces, indexers: ROOM_INDEXERS, transform: sharingParts() }),
+    rooms: kube.informer(ROOMS, {
+      namespaces,
+      indexers: { ...ROOM_INDEXERS, ...SESSION_INDEXERS },
+      transform: sharingParts(),
+    }),
     relays: kube.informer(RELAYS, { namespaces }),
+    // The definitions and rights of an older chart do not have them.
+    games: kube.informer(GAMES, { namespaces, optional: true, transform: sharingRoomParts() }),
     pods: kube.informer(resources.pods, {
       ...children,
       indexers: { ...POD_INDEXERS, ...RELAY_INDEXERS },

@@ -139,6 +139,8 @@ export interface NestriRelaySpecInput {
   publicURL?: string
   /** Which rooms the relay carries, those of its own namespace or of all. Default: "same". */
   allowedNamespaces?: 'same' | 'all'
+  /** Makes the relay's front page the library of the namespace's NestriGames. It needs portal.enabled in the chart. */
+  portal?: RelayPortalInput
   /** STUN servers for browsers, HOST:PORT. Not needed if the exposed addresses are right. Range: at most 8 items. Default: []. */
   stunServers?: string[]
   /** TURN servers for networks that let nothing else through. */
@@ -281,6 +283,12 @@ export interface RelayTurnInput {
   secretName?: string
 }
 
+/** Makes the relay's front page the library of the namespace's NestriGames. It needs portal.enabled in the chart. */
+export interface RelayPortalInput {
+  /** Most sessions at once. The host can set a lower number on the library's page. Range: 1 to 200. Default: 4. */
+  maxSessions?: number
+}
+
 /** How browsers reach each pod. */
 export interface RelayExposureInput {
   /** HostPort takes the ports of the pod's node, one pod per node; NodePort and LoadBalancer make a Service per pod; ClusterIP is reached from inside the cluster or by a proxy of your own. Default: "HostPort". */
@@ -325,6 +333,8 @@ export interface NestriRelaySpec {
   publicURL: string
   /** Which rooms the relay carries, those of its own namespace or of all. Default: "same". */
   allowedNamespaces: 'same' | 'all'
+  /** Makes the relay's front page the library of the namespace's NestriGames. It needs portal.enabled in the chart. */
+  portal?: RelayPortal
   /** STUN servers for browsers, HOST:PORT. Not needed if the exposed addresses are right. Range: at most 8 items. Default: []. */
   stunServers: string[]
   /** TURN servers for networks that let nothing else through. */
@@ -478,6 +488,12 @@ export interface RelayTurn {
   servers: string[]
   /** Secret in the namespace whose key secret is what the relay shares with these servers (static-auth-secret of coturn). Empty if they need no credentials. Range: at most 253 characters. Default: "". */
   secretName: string
+}
+
+/** Makes the relay's front page the library of the namespace's NestriGames. It needs portal.enabled in the chart. */
+export interface RelayPortal {
+  /** Most sessions at once. The host can set a lower number on the library's page. Range: 1 to 200. Default: 4. */
+  maxSessions: number
 }
 
 /** How browsers reach each pod. */

@@ -28,6 +28,9 @@ export const relayNames = {
   exposure: (relay: string): string => `${relay}-exposure`,
   signingKeys: (relay: string): string => `${relay}-signing-keys`,
   relayKeys: (relay: string): string => `${relay}-relay-keys`,
+  portalKey: (relay: string): string => `${relay}-portal-key`,
+  portalPeople: (relay: string): string => `${relay}-portal-people`,
+  portalSessions: (relay: string): string => `${relay}-portal-sessions`,
 } as const
 
 /** A text of the spec as it is meant for one pod: `{pod}` stands for its name, `{ordinal}` for its number. */

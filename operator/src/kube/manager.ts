@@ -27,8 +27,8 @@ export interface ManagedInformer extends Runnable {
 export interface ManagerOptions {
   log: Logger
   registry: Registry
-  /** For `nestri_build_info`. */
-  version: string
+  /** For `nestri_build_info`, by which alerts and dashboards know an operator. */
+  version?: string
   /** Of /healthz and /readyz; port 0 picks a free one. */
   probes: { port: number; address: string }
   metrics: { port: number; address: string }
@@ -119,8 +119,9 @@ async function runControllers(options: ManagerOptions, signal: AbortSignal, lost
 }
 
 /** Metrics of the process, and which version it is. */
-export function declareProcessMetrics(registry: Registry, version: string): void {
+export function declareProcessMetrics(registry: Registry, version: string | undefined): void {
   collectDefaultMetrics({ register: registry })
+  if (version === undefined) return
   const build = new Gauge({
     name: 'nestri_build_info',
     help: 'Always 1; the labels say what runs',

@@ -157,7 +157,7 @@ async function makeKey(use: 'invite' | 'mesh', nowUnix: number): Promise<{ kid: 
   return { kid, jwk: { ...(await exportJWK(privateKey)), alg: 'EdDSA', use, kid } }
 }
 
-function secretOf(
+export function secretOf(
   relay: Relay,
   name: string,
   { annotations, data }: { annotations: Record<string, string>; data: Record<string, string> },
@@ -199,6 +199,6 @@ function fileOf(kid: string): string {
   return `${kid}.json`
 }
 
-function encode(jwk: JWK): string {
+export function encode(jwk: JWK): string {
   return Buffer.from(`${JSON.stringify(jwk)}\n`).toString('base64')
 }

@@ -15,6 +15,7 @@ import type { ObjectKey, Secret } from '../kube/objects.ts'
 import { nextKeyStep, signingKid } from './key-plan.ts'
 import type { KeysObserved, KeyStep } from './key-plan.ts'
 import { changeOf, newRelayKeys, newSigningKeys, readRelayKeys, readSigningKeys, signingJwk } from './key-secrets.ts'
+import { ensurePortalKey } from './portal-key.ts'
 
 export interface RelayKeysOptions {
   client: KubeClient
@@ -125,7 +126,10 @@ class SecretKeys implements RelayKeys {
       for (let steps = 0; steps < MAX_STEPS; steps += 1) {
         const observed = this.#observe(relay, remembered, podsStartedAt)
         const step = nextKeyStep(observed)
-        if (step.do === 'wait') return stateOf(observed, step.untilUnix)
+        if (step.do === 'wait') {
+          remembered.relay &&= await ensurePortalKey(this.#options.client, relay, remembered.relay, signal)
+          return stateOf(observed, step.untilUnix)
+        }
         remembered = await this.#carryOut(relay, remembered, step, signal)
         this.#remembered.set(text, remembered)
       }

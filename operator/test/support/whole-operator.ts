@@ -28,12 +28,12 @@ async function chartRules(): Promise<object[]> {
 }
 
 /** Gives the operator its rights in the whole cluster. */
-export async function grantChartRights(server: ApiServer): Promise<void> {
+export async function grantChartRights(server: ApiServer, more: readonly object[] = []): Promise<void> {
   const apiGroup = 'rbac.authorization.k8s.io'
   const metadata = { name: USER }
   const subjects = [{ apiGroup, kind: 'User', name: USER }]
   for (const [plural, body] of [
-    ['clusterroles', { metadata, rules: await chartRules() }],
+    ['clusterroles', { metadata, rules: [...(await chartRules()), ...more] }],
     ['clusterrolebindings', { metadata, subjects, roleRef: { apiGroup, kind: 'ClusterRole', name: USER } }],
   ] as const) {
     const { status, text } = await server.request('POST', `/apis/${apiGroup}/v1/${plural}`, { body })

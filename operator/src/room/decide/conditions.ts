@@ -90,7 +90,7 @@ function condition<Type extends ConditionType>(
 }
 
 /** Whether the spec can be carried out. */
-export function accepted({ room, config }: Observed): Finding {
+export function accepted({ room, config }: Pick<Observed, 'room' | 'config'>): Finding {
   if (imageOf(room, config) === undefined) {
     const expected = `the operator has no image for flavor ${room.spec.flavor}, so one must be named`
     return condition(room, 'Accepted', 'InvalidSpec', { field: 'spec.runner.image', value: "''", expected })
@@ -115,7 +115,8 @@ function secretsOf({ spec }: Room): { field: string; value: string }[] {
 
 /** Whether a Secret has a name of those that hold keys and tokens of rooms and relays. */
 function isOperatorsOwn(secret: string): boolean {
-  return [childNames.runnerToken, childNames.invites, relayNames.signingKeys, relayNames.relayKeys].some((nameOf) =>
+  const { signingKeys, relayKeys, portalKey, portalPeople } = relayNames
+  return [childNames.runnerToken, childNames.invites, signingKeys, relayKeys, portalKey, portalPeople].some((nameOf) =>
     secret.endsWith(nameOf('')),
   )
 }

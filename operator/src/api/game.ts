@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// NestriGame as the operator handles it, and what marks the objects of a library.
+
+import type { NestriGame } from '@nestri/protocol'
+import { resourceType } from '../kube/objects.ts'
+import type { KubeObject, ResourceType } from '../kube/objects.ts'
+
+export type Game = NestriGame & KubeObject
+
+export const GAMES: ResourceType<Game> = resourceType('nestri.io/v1alpha1', 'NestriGame', 'nestrigames')
+
+/** On sessions and the portal's documents: the NestriRelay whose library they belong to. */
+export const LIBRARY_LABEL = 'nestri.io/library'
+/** On sessions. */
+export const GAME_LABEL = 'nestri.io/game'
+export const PERSON_LABEL = 'nestri.io/person'
+
+/** The entries of the portal's ConfigMap and Secrets. */
+export const PORTAL_FILES = { sessions: 'sessions.json', people: 'people.json', key: 'key.json' } as const

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns a portal's wishes into NestriRooms. The portal faces the Internet, so a wish chooses only among the games of the
+// namespace, and within the relay's `maxSessions`.
+
+import { NESTRI_ROOM_API_VERSION, parseMessage } from '@nestri/protocol'
+import { wishList } from '@nestri/protocol/library'
+import type { Wish } from '@nestri/protocol/library'
+import { sessionSpec } from '@nestri/room'
+import { messageOf } from '@nestri/runtime'
+import { GAME_LABEL, LIBRARY_LABEL, PERSON_LABEL, PORTAL_FILES } from '../api/game.ts'
+import { MANAGED_BY } from '../api/labels.ts'
+import { relayNames, relayOwner } from '../api/relay.ts'
+import type { Relay } from '../api/relay.ts'
+import { ROOMS } from '../api/room.ts'
+import type { Room } from '../api/room.ts'
+import type { ReconcileResult } from '../kube/contract.ts'
+import { createController } from '../kube/controller.ts'
+import type { Controller } from '../kube/controller.ts'
+import { isOwnedBy, keyOf, keyText, resources } from '../kube/objects.ts'
+import { gameAccepted } from './game-controller.ts'
+import { namedBy } from './informers.ts'
+import type { LibraryOptions } from './informers.ts'
+
+const RETRY = { requeueAfterMs: 5_000 }
+
+interface Pass extends LibraryOptions {
+  relay: Relay
+  namespace: string
+  signal: AbortSignal
+}
+
+export function createSessionController(options: LibraryOptions): Controller {
+  const { relays, rooms, configMaps } = options.informers
+  const controller = createController({
+    ...options,
+    name: 'library',
+    workers: 1,
+    reconcile: async (key, { signal }) => {
+      const relay = relays.get(key)
+      // Its rooms go with it.
+      if (relay === undefined || relay.metadata.deletionTimestamp !== undefined) return undefined
+      return await reconcile({ ...options, relay, namespace: key.namespace, signal })
+    },
+  })
+  controller.watch(relays)
+  controller.watch(configMaps, namedBy(LIBRARY_LABEL))
+  controller.watch(rooms, namedBy(LIBRARY_LABEL))
+  return controller
+}
+
+async function reconcile(pass: Pass): Promise<ReconcileResult> {
+  const { client, informers, relay, namespace, signal } = pass
+  const wishes = await readWishes(pass)
+  if (wishes === undefined) return undefined
+  const rooms = informers.rooms.byIndex(LIBRARY_LABEL, keyText(keyOf(relay))).filter((room) => isOwnedBy(room, relay))
+  for (const room of rooms)
+    await follow(
+      pass,
+      room,
+      wishes.find((wish) => wish.room === room.metadata.name),
+    )
+  const isMissingIn = (list: readonly Room[]) => (wish: Wish) =>
+    !wish.hasRoom && !list.some(({ metadata }) => metadata.name === wish.room)
+  if (!wishes.some(isMissingIn(rooms))) return undefined
+  // The cache may not have our last rooms yet, and the limit must hold.
+  const live = await client.list(ROOMS, { namespace, labelSelector: `${LIBRARY_LABEL}=${relay.metadata.name}`, signal })
+  let result: ReconcileResult
+  for (const wish of wishes.filter(isMissingIn(live))) {
+    try {
+      live.push(await create(pass, wish, live.length))
+    } catch (error) {
+      warn(pass, `no room for ${wish.person}: ${messageOf(error)}`)
+      result = RETRY
+    }
+  }
+  return result
+}
+
+/** Undefined = they are not known, and the rooms stay as they are. */
+async function readWishes(pass: Pass): Promise<Wish[] | undefined> {
+  const { informers, relay, namespace } = pass
+  if (relay.spec.portal === undefined) return []
+  const name = relayNames.portalSessions(relay.metadata.name)
+  const stored = informers.configMaps.get({ namespace, name })
+  if (stored === undefined) {
+    await applyDocuments(pass)
+    return undefined
+  }
+  const text = stored.data?.[PORTAL_FILES.sessions]
+  try {
+    return text === undefined ? [] : parseMessage(wishList, text, Infinity).sessions
+  } catch (error) {
+    warn(pass, `ConfigMap ${name}: ${messageOf(error)}`)
+    return undefined
+  }
+}
+
+/** They have no owner, so that the accounts outlive the relay and the chart. Data that is there stays. */
+async function applyDocuments({ client, relay, namespace, signal }: Pass): Promise<void> {
+  const { name } = relay.metadata
+  const common = { namespace, labels: { 'app.kubernetes.io/managed-by': MANAGED_BY, [LIBRARY_LABEL]: name } }
+  const people = { apiVersion: 'v1', kind: 'Secret', metadata: { ...common, name: relayNames.portalPeople(name) } }
+  const sessions = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { ...common, name: relayNames.portalSessions(name) },
+  }
+  await client.apply(resources.secrets, people, signal)
+  await client.apply(resources.configMaps, sessions, signal)
+}
+
+async function follow(
+  { client, informers, namespace, signal }: Pass,
+  room: Room,
+  wish: Wish | undefined,
+): Promise<void> {
+  if (wish === undefined) return await client.delete(ROOMS, keyOf(room), { signal })
+  const game = informers.games.get({ namespace, name: room.metadata.labels?.[GAME_LABEL] ?? '' })
+  if (game === undefined) return
+  const { maxDurationSeconds } = sessionSpec(game.spec, wish).session
+  if (maxDurationSeconds !== room.spec.session.maxDurationSeconds)
+    await client.mergePatch(ROOMS, keyOf(room), { spec: { session: { maxDurationSeconds } } }, signal)
+}
+
+async function create(
+  { client, informers, config, relay, namespace, signal }: Pass,
+  wish: Wish,
+  running: number,
+): Promise<Room> {
+  const game = informers.games.get({ namespace, name: wish.game })
+  if (game === undefined) throw new Error(`there is no NestriGame ${wish.game}`)
+  const { status, message } = gameAccepted(game, config)
+  if (status === 'False') throw new Error(message)
+  if (running >= (relay.spec.portal?.maxSessions ?? 0)) throw new Error('spec.portal.maxSessions is reached')
+  const { name } = relay.metadata
+  const labels = { [LIBRARY_LABEL]: name, [GAME_LABEL]: wish.game, [PERSON_LABEL]: wish.person }
+  const room = {
+    apiVersion: NESTRI_ROOM_API_VERSION,
+    kind: 'NestriRoom',
+    metadata: { namespace, name: wish.room, labels, ownerReferences: [relayOwner(relay)] },
+    spec: { ...sessionSpec(game.spec, wish), relayRef: { name } },
+  }
+  return await client.create(ROOMS, room, signal)
+}
+
+function warn({ recorder, relay }: Pass, note: string): void {
+  recorder.record(relay, { type: 'Warning', reason: 'SessionRefused', action: 'StartSession', note })
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a session's NestriRoom waits for, in words for its player. Pure.
+
+import type { RoomStatus } from '@nestri/portal'
+import type { EndReason } from '@nestri/protocol/library'
+import { conditionOf } from '../api/conditions.ts'
+import type { ReasonOf } from '../api/reasons.ts'
+import type { Room } from '../api/room.ts'
+
+const ENDS: Partial<Record<string, EndReason>> = {
+  UserSuspended: 'host',
+  IdleTimeout: 'idle',
+  SpectatorTimeout: 'idle',
+  MaxDuration: 'time',
+  GameQuit: 'quit',
+  Preempted: 'host',
+  RunnerEnded: 'quit',
+} satisfies Record<Exclude<ReasonOf<'Suspended'>, 'NotSuspended'>, EndReason>
+
+const WAITS: Partial<Record<string, RoomStatus>> = {
+  WaitingForGPU: { step: 'node', detail: 'All graphics cards are in use.' },
+  NoGPUNode: { step: 'node', detail: 'No machine has the graphics card that this game needs.' },
+  Unschedulable: { step: 'node', detail: 'No machine has room for this game yet.' },
+  QuotaExceeded: { step: 'node', detail: 'The library has used up its share of the cluster.' },
+  HomeInUse: { step: 'volume', detail: 'Your last game is still saving.' },
+  SaveVolumePending: { step: 'volume' },
+  SaveVolumeTerminating: { step: 'volume' },
+  SaveVolumeInUse: { step: 'volume' },
+  LibraryPending: { step: 'volume' },
+  HomeLocked: { step: 'volume' },
+  ImagePullFailed: { step: 'image', detail: "The game's image cannot be downloaded at the moment." },
+} satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady'>, RoomStatus>>
+
+export function statusOf({ status: { conditions, queue } = {} }: Room): RoomStatus {
+  const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
+  const reason = ENDS[reasonOf('Suspended')]
+  if (reason !== undefined) return { step: 'ended', reason }
+  if (reasonOf('Ready') === 'Failed' || ['InvalidSpec', 'AdmissionRefused'].includes(reasonOf('PodScheduled')))
+    return { step: 'ended', reason: 'failed', hint: conditionOf(conditions, 'Ready')?.message ?? '' }
+  if (reasonOf('Ready') === 'Ready') return { step: 'ready' }
+  const wait = WAITS[reasonOf('PodScheduled')] ?? WAITS[reasonOf('RunnerReady')]
+  if (wait !== undefined) return { ...wait, ...(queue?.position !== undefined && { position: queue.position }) }
+  if (reasonOf('PodScheduled') !== 'Scheduled') return { step: 'node' }
+  return { step: reasonOf('RunnerReady') === 'Running' ? 'game' : 'image' }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// The operator's part of a library, on a real API server. The test plays a portal that cannot be trusted.
+
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import { applyCrds, startApiServer } from '@nestri/cluster'
+import { createLogger, waitFor } from '@nestri/runtime'
+import { GAMES } from '../../src/api/game.ts'
+import { RELAYS } from '../../src/api/relay.ts'
+import { ROOMS } from '../../src/api/room.ts'
+import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
+import { createKube } from '../../src/kube/kube.ts'
+import { resources, type ResourceType } from '../../src/kube/objects.ts'
+import { documentStore } from '../../src/portal/document-store.ts'
+import { grantChartRights, runWholeOperator } from '../support/whole-operator.ts'
+
+const stack = new AsyncDisposableStack()
+after(async () => await stack.disposeAsync())
+const server = stack.use(await startApiServer())
+await applyCrds(server, new URL('../../../crds', import.meta.url).pathname)
+await grantChartRights(server, [
+  { apiGroups: ['nestri.io'], resources: ['nestrirooms'], verbs: ['create', 'patch', 'delete'] },
+])
+stack.use(await runWholeOperator(server))
+const access = await fromKubeConfigFiles([await server.kubeconfigFile()])
+const { client } = stack.use(createKube({ access, userAgent: 'test', log: createLogger('test', 'silent') }))
+
+const key = (name: string) => ({ namespace: 'default', name })
+const until = async <T>(what: string, condition: () => Promise<T>) =>
+  await waitFor(condition, { what, deadlineMs: 30_000 })
+const create = async (type: ResourceType, name: string, spec: object) =>
+  await client.create(type, { apiVersion: 'nestri.io/v1alpha1', kind: type.kind, metadata: key(name), ...{ spec } })
+const says = async (game: string, reason: string) =>
+  await until(reason, async () => (await client.get(GAMES, key(game)))?.status?.conditions?.at(-1)?.reason === reason)
+const roomName = (n: number): string => `portal-${String(n).repeat(12)}`
+const roomsAre = async (...numbers: number[]) =>
+  await until(
+    'the rooms',
+    async () => (await client.list(ROOMS)).map(({ metadata }) => metadata.name).join() === numbers.map(roomName).join(),
+  )
+const wish = (n: number, more = {}) => ({
+  person: `p${n}`,
+  game: 'kart',
+  room: roomName(n),
+  home: `p${n}`,
+  seconds: 0,
+  ...more,
+})
+const ask = async (...sessions: object[]) =>
+  await client.mergePatch(resources.configMaps, key('main-portal-sessions'), {
+    data: { 'sessions.json': JSON.stringify({ version: 1, sessions }) },
+  })
+
+test("the API server checks a game's own rules and those of its room", async () => {
+  for (const [spec, message] of [
+    [{ title: ' ' }, /must not be blank/],
+    [{ home: { of: 'none', name: 'steam' } }, /needs home.of person/],
+    [{ home: { name: 'Steam' } }, /lower-case/],
+    [{ room: { flavor: 'custom' } }, /needs runner.launchCommand/],
+    [{ room: { session: { visibility: 'public' } } }, /decides who joins/],
+    [{ room: { storage: { saves: { existingClaim: 'a' } } } }, /needs home.of none/],
+  ] as const)
+    await assert.rejects(create(GAMES, 'wrong', { title: 'A', room: {}, ...spec }), message)
+})
+
+test('the status of a game says why it cannot be played', async () => {
+  await create(GAMES, 'kart', { title: 'Kart', room: {} })
+  await create(GAMES, 'own', { title: 'Own', room: {}, home: { of: 'host' } })
+  const env = [{ name: 'A', valueFrom: { secretKeyRef: { name: 'main-portal-people', key: 'people.json' } } }]
+  await create(GAMES, 'thief', { title: 'Thief', room: { runner: { env } } })
+  await Promise.all([says('kart', 'NoLibrary'), says('own', 'HostHome'), says('thief', 'InvalidSpec')])
+  await create(RELAYS, 'main', { exposure: { type: 'ClusterIP' }, portal: { maxSessions: 2 } })
+  await says('kart', 'Listed')
+})
+
+test('wishes become rooms only for accepted games, within maxSessions, and once', async () => {
+  await until('the ConfigMap', async () => await client.get(resources.configMaps, key('main-portal-sessions')))
+  await ask(
+    wish(1, { game: 'thief' }),
+    wish(2, { hasRoom: true }),
+    wish(3, { runner: { image: 'evil' } }),
+    wish(4),
+    wish(5),
+  )
+  await roomsAre(3, 4)
+  await until('two sessions', async () => (await client.get(GAMES, key('kart')))?.status?.sessions === 2)
+  await ask(wish(3, { seconds: 600 }), wish(5))
+  await roomsAre(3, 5)
+  assert.partialDeepStrictEqual((await client.get(ROOMS, key(roomName(3))))?.spec, {
+    runner: { image: '', onExit: 'end' },
+    relayRef: { name: 'main' },
+    session: { maxDurationSeconds: 660 },
+    storage: { home: { name: 'p3' }, saves: { enabled: false } },
+  })
+})
+
+test('a stale portal cannot overwrite the accounts, which outlive the library with its rooms and its key', async () => {
+  const open = () => documentStore(client, resources.secrets, key('main-portal-people'), 'people.json')
+  const [first, second] = [open(), open()]
+  assert.deepEqual([await first.read(), await second.read()], [undefined, undefined])
+  await first.write('Zoë')
+  await assert.rejects(second.write('other'), /modified/)
+  const keysAre = async (files: string) =>
+    await until(
+      `the keys ${files}`,
+      async () =>
+        Object.keys((await client.get(resources.secrets, key('main-relay-keys')))?.data ?? {})
+          .filter((file) => file.startsWith('portal'))
+          .join() === files,
+    )
+  await client.mergePatch(RELAYS, key('main'), { spec: { auth: { keyGeneration: 7 } } })
+  await keysAre('portal-7.json')
+  await client.mergePatch(RELAYS, key('main'), { spec: { portal: null } })
+  await Promise.all([roomsAre(), keysAre('')])
+  assert.equal(await second.read(), 'Zoë')
+  assert.equal((await client.get(resources.secrets, key('main-portal-people')))?.metadata.ownerReferences, undefined)
+})
