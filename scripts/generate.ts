@@ -9,6 +9,7 @@ import { generateAlerts } from './generate/alerts.ts'
 import { generateChartReadme } from './generate/chart.ts'
 import { generateDashboards } from './generate/dashboard-json.ts'
 import type { ReasonCatalogue } from './generate/errors.ts'
+import { withOpaqueRoom, withRoomSpec } from './generate/game-crd.ts'
 import { generateTypes } from './generate/types.ts'
 import { generateVersions } from './generate/versions.ts'
 
@@ -16,11 +17,21 @@ const ROOT = new URL('../', import.meta.url)
 
 const ROOM_CRD = 'crds/nestriroom.yaml'
 const RELAY_CRD = 'crds/nestrirelay.yaml'
+const GAME_CRD = 'crds/nestrigame.yaml'
 
-/** The room's CRD with its generated rule. */
-function roomCrd(): Record<string, string> {
+/** The CRDs that have generated parts. */
+function crds(): Record<string, string> {
   const file = new URL(ROOM_CRD, ROOT)
-  return { [ROOM_CRD]: withImmutableFields(readFileSync(file, 'utf8'), readCrdSchema(file).schema) }
+  const { schema } = readCrdSchema(file)
+  return {
+    [ROOM_CRD]: withImmutableFields(readFileSync(file, 'utf8'), schema),
+    [GAME_CRD]: withRoomSpec(readFileSync(new URL(GAME_CRD, ROOT), 'utf8'), schema),
+  }
+}
+
+function gameResource(): ReturnType<typeof readCrdSchema> {
+  const game = readCrdSchema(new URL(GAME_CRD, ROOT))
+  return { ...game, schema: withOpaqueRoom(game.schema) }
 }
 
 /** The types of the custom resources, by path from the repository's root. */
@@ -28,6 +39,7 @@ function generatedTypes(): Record<string, string> {
   const types = (source: string): string => generateTypes({ ...readCrdSchema(new URL(source, ROOT)), source })
   return {
     'packages/protocol/src/room/nestri-room.gen.ts': types(ROOM_CRD),
+    'packages/protocol/src/room/nestri-game.gen.ts': generateTypes({ ...gameResource(), source: GAME_CRD }),
     'operator/src/api/nestri-relay.gen.ts': types(RELAY_CRD),
   }
 }
@@ -40,6 +52,7 @@ async function generatedDocs(): Promise<Record<string, string>> {
     'docs/configuration.md': generateConfiguration({
       room: readCrdSchema(new URL(ROOM_CRD, ROOT)),
       relay: readCrdSchema(new URL(RELAY_CRD, ROOT)),
+      game: gameResource(),
     }),
     'docs/errors.md': generateErrors({
       room: await reasonsOf('reasons.ts', 'ROOM_REASONS'),
@@ -62,7 +75,7 @@ function monitoring(): Record<string, string> {
 
 /** The definitions as the chart carries them: helm takes no file from outside of a chart's folder. */
 function chartCopies(): Record<string, string> {
-  const paths = [ROOM_CRD, RELAY_CRD]
+  const paths = [ROOM_CRD, RELAY_CRD, GAME_CRD]
   return Object.fromEntries(
     paths.map((path) => [`charts/nestri/files/${path}`, readFileSync(new URL(path, ROOT), 'utf8')]),
   )
@@ -80,7 +93,7 @@ async function reasonsOf(file: string, name: string): Promise<ReasonCatalogue> {
 export async function generated(): Promise<Record<string, string>> {
   return {
     ...generateVersions(),
-    ...roomCrd(),
+    ...crds(),
     ...generatedTypes(),
     ...chartCopies(),
     ...chartReadme(),
@@ -119,7 +132,7 @@ if (import.meta.main) {
   } else {
     // These two change files that the others are generated from.
     write(generateVersions())
-    write(roomCrd())
+    write(crds())
     write({ ...generatedTypes(), ...chartCopies(), ...chartReadme(), ...monitoring() })
     write(await generatedDocs())
   }

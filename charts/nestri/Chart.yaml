@@ -22,6 +22,11 @@ annotations:
       name: nestrirelays.nestri.io
       displayName: Relay
       description: Fans rooms out to browsers
+    - kind: NestriGame
+      version: v1alpha1
+      name: nestrigames.nestri.io
+      displayName: Game
+      description: A game of the library, which gives each player a room
   artifacthub.io/crdsExamples: |
     - apiVersion: nestri.io/v1alpha1
       kind: NestriRelay

@@ -60,6 +60,60 @@ runners:
   # Extended resource that gives a pod /dev/uinput; empty: none.
   inputResource: ""
 
+# The game library, where people sign in and press Play. Its relay needs spec.portal. See docs/library.md.
+portal:
+  # Run the portal.
+  enabled: false
+  # The NestriRelay whose front page it is.
+  relay: nestri
+  # Namespace of that relay and of the games. Empty: that of the release, or the first that the operator watches.
+  namespace: ""
+  # The library's address, if it is not the relay's publicURL.
+  url: ""
+  # Groups of the provider or proxy that are admitted; * is everybody. Empty: newcomers wait for a host.
+  playerGroups: []
+  # Groups of the provider or proxy whose members are hosts.
+  hostGroups: []
+  oidc:
+    # URL of the provider. Empty: no OIDC.
+    issuer: ""
+    # The portal's id there.
+    clientID: nestri
+    # A Secret in the library's namespace, with the client secret under the key `secret`.
+    secretName: ""
+    # The provider's name on the button.
+    name: ""
+    # Scopes beside openid. Empty: profile and groups, as far as the provider lists them.
+    scopes: []
+    # The claim with the groups.
+    groupsClaim: groups
+  proxy:
+    # A Secret with what an authenticating proxy sends as proof, under the key `secret`. Empty: no such proxy.
+    secretName: ""
+    # The header with the user's permanent id.
+    userHeader: X-Forwarded-User
+    # The header with the user's name.
+    nameHeader: X-Forwarded-Preferred-Username
+    # The header with the user's groups.
+    groupsHeader: X-Forwarded-Groups
+  # Of its container.
+  resources:
+    requests: {cpu: 20m, memory: 128Mi}
+    limits: {memory: 512Mi}
+
+# A DaemonSet that keeps images on the game nodes, so that a start waits for no download.
+prepull:
+  # Flavors whose runner images it keeps.
+  flavors: []
+  # Further images. Each needs the program `sleep`.
+  images: []
+  # The game nodes. Empty: all that run Linux.
+  nodeSelector: {}
+  # Their taints.
+  tolerations:
+    - {key: nvidia.com/gpu, operator: Exists}
+    - {key: amd.com/gpu, operator: Exists}
+
 # The seccomp profile for the sandboxes of Steam, Heroic and Lutris. See docs/steam.md.
 sandboxProfile:
   # Copy it to every node with a DaemonSet, which runs as root without capabilities and mounts one folder of the node.

@@ -39,7 +39,7 @@ test('dashboards and alerts ask for metrics that are documented', () => {
   const asked = expressions.flatMap(
     (text) => text.match(/\b(nestri|workqueue|controller_runtime|rest_client)_\w+/g) ?? [],
   )
-  const unknown = asked.filter((name) => !known.has(name) && !known.has(name.replace(/_bucket$/, '')))
+  const unknown = asked.filter((name) => !known.has(name) && !known.has(name.replace(/_(bucket|sum|count)$/, '')))
   assert.ok(asked.length > 50)
   assert.deepEqual(unknown, [])
 })

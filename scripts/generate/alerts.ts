@@ -119,6 +119,31 @@ export const ALERTS: Readonly<Record<string, AlertRule>> = {
     summary: 'Relay {{ $labels.pod }} does not know what the others carry',
     description: 'Viewers who come to it may not find rooms of other relays.',
   },
+  NestriLibraryDown: {
+    severity: 'critical',
+    expr: [
+      'max by (namespace) (nestri_portal_relays_connected) == 0',
+      'or (max by (namespace) (max_over_time(nestri_portal_relays_connected[6h]))',
+      'unless max by (namespace) (nestri_portal_relays_connected))',
+    ].join(' '),
+    for: '5m',
+    summary: 'Nobody reaches the library in {{ $labels.namespace }}',
+    description: 'Games play on, but nobody can start one. The portal is gone, or has no connection to a relay.',
+  },
+  NestriLibraryCannotStore: {
+    severity: 'critical',
+    expr: 'sum by (namespace) (increase(nestri_portal_storage_errors_total[5m])) > 3',
+    for: '5m',
+    summary: 'The library in {{ $labels.namespace }} cannot store changes',
+    description: 'Sign-ins and starts are refused, and minutes are not stored.',
+  },
+  NestriLibraryQueue: {
+    severity: 'warning',
+    expr: 'max by (namespace) (nestri_portal_queue_length) > 0',
+    for: '30m',
+    summary: 'People wait to play in {{ $labels.namespace }}',
+    description: 'The queue has not been empty for half an hour. It has {{ $value }} now.',
+  },
 }
 
 /** The text of charts/nestri/files/alerts.yaml. The chart puts the place of the runbook where RUNBOOK stands. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes docs/configuration.md from the tables that the programs read and the schemas of the custom resources. Pure.
 
-import { IGNORED_STREAMER_NAMES, operatorEnv, relayEnv, streamerEnv } from '@nestri/protocol'
+import { IGNORED_STREAMER_NAMES, operatorEnv, portalEnv, relayEnv, streamerEnv } from '@nestri/protocol'
 import type { EnvTable, Variable } from '@nestri/protocol'
 import { defaultOf, rangeOf, unitOf } from './crd.ts'
 import type { Schema } from './crd.ts'
@@ -16,7 +16,7 @@ export interface Resource {
 }
 
 /** The text of docs/configuration.md. */
-export function generateConfiguration({ room, relay }: { room: Resource; relay: Resource }): string {
+export function generateConfiguration({ room, relay, game }: Record<'room' | 'relay' | 'game', Resource>): string {
   return `<!-- Generated from crds/ and packages/protocol/src/env/ by npm run generate; do not edit. -->
 # Configuration
 
@@ -24,6 +24,7 @@ export function generateConfiguration({ room, relay }: { room: Resource; relay: 
 | --- | --- | --- |
 | [\`npm start FILE\`](local.md) | a NestriRoom | [NestriRoom](#nestriroom) |
 | a cluster | NestriRooms and NestriRelays | [NestriRoom](#nestriroom), [NestriRelay](#nestrirelay) |
+| [a library](library.md) | NestriGames | [NestriGame](#nestrigame), [Portal](#portal) |
 | containers, \`nestri relay\`, \`nestri runner\` | environment variables | [Runner](#runner), [Relay](#relay) |
 | the operator without its chart | environment variables | [Operator](#operator) |
 | \`nestri view\` | options and environment variables | [nestri view](#nestri-view) |
@@ -33,9 +34,7 @@ export function generateConfiguration({ room, relay }: { room: Resource; relay: 
 Typing errors are found. \`kubectl\` refuses unknown fields, and a program refuses unknown names that start with
 \`NESTRI_\`. It lists every wrong value at once and ends with status 78.
 
-${resourceSection(room)}
-
-${resourceSection(relay)}
+${[room, relay, game].map(resourceSection).join('\n\n')}
 
 ## Runner
 
@@ -57,6 +56,12 @@ ${variables(relayEnv)}
 The chart sets these from its values.
 
 ${variables(operatorEnv)}
+
+## Portal
+
+\`npm start -- FOLDER\` reads these, and the chart sets them from \`portal\`.
+
+${variables(portalEnv)}
 
 ## nestri view
 

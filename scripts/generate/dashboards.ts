@@ -13,6 +13,7 @@ import {
   RELAY_VARIABLES,
 } from './dashboard-spec.ts'
 import type { DashboardSpec } from './dashboard-spec.ts'
+import { LIBRARY } from './library-dashboard.ts'
 
 const ROOMS: DashboardSpec = {
   id: 'rooms',
@@ -387,4 +388,4 @@ const OPERATOR: DashboardSpec = {
 }
 
 /** All dashboards. */
-export const DASHBOARDS: readonly DashboardSpec[] = [ROOMS, STREAM, MESH, OPERATOR]
+export const DASHBOARDS: readonly DashboardSpec[] = [ROOMS, STREAM, MESH, OPERATOR, LIBRARY]

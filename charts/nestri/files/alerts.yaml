@@ -110,3 +110,30 @@ groups:
           summary: Relay {{ $labels.pod }} does not know what the others carry
           description: Viewers who come to it may not find rooms of other relays.
           runbook_url: RUNBOOK/alerts.md#nestrimeshdisagrees
+      - alert: NestriLibraryDown
+        expr: max by (namespace) (nestri_portal_relays_connected) == 0 or (max by (namespace) (max_over_time(nestri_portal_relays_connected[6h])) unless max by (namespace) (nestri_portal_relays_connected))
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Nobody reaches the library in {{ $labels.namespace }}
+          description: Games play on, but nobody can start one. The portal is gone, or has no connection to a relay.
+          runbook_url: RUNBOOK/alerts.md#nestrilibrarydown
+      - alert: NestriLibraryCannotStore
+        expr: sum by (namespace) (increase(nestri_portal_storage_errors_total[5m])) > 3
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The library in {{ $labels.namespace }} cannot store changes
+          description: Sign-ins and starts are refused, and minutes are not stored.
+          runbook_url: RUNBOOK/alerts.md#nestrilibrarycannotstore
+      - alert: NestriLibraryQueue
+        expr: max by (namespace) (nestri_portal_queue_length) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: People wait to play in {{ $labels.namespace }}
+          description: The queue has not been empty for half an hour. It has {{ $value }} now.
+          runbook_url: RUNBOOK/alerts.md#nestrilibraryqueue

@@ -69,6 +69,19 @@ sandbox-{{ .Files.Get "files/seccomp/sandbox.json" | sha256sum | trunc 12 }}.jso
 {{- if or (not $watched) (has .Release.Namespace $watched) }}{{ .Release.Namespace }}{{ else }}{{ first $watched }}{{ end }}
 {{- end }}
 
+{{- define "nestri.portalNamespace" -}}
+{{ .Values.portal.namespace | default (include "nestri.roomNamespace" .) }}
+{{- end }}
+
+{{- define "nestri.pullSecrets" -}}
+{{- with .Values.images.pullSecrets -}}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* Nodes for the operator's image. */ -}}
 {{- define "nestri.placement" -}}
 {{- $selector := merge (dict) .Values.operator.nodeSelector }}
@@ -96,10 +109,10 @@ seccompProfile: {type: RuntimeDefault}
 {{- /* Rights inside the namespaces that are watched. Each verb is used; a test compares with the API server's audit log. */ -}}
 {{- define "nestri.roomRules" -}}
 - apiGroups: [nestri.io]
-  resources: [nestrirooms, nestrirelays]
+  resources: [nestrirooms, nestrirelays, nestrigames]
   verbs: [list, watch]
 - apiGroups: [nestri.io]
-  resources: [nestrirooms/status, nestrirelays/status]
+  resources: [nestrirooms/status, nestrirelays/status, nestrigames/status]
   verbs: [patch]
 # Asked for by OwnerReferencesPermissionEnforcement, which OpenShift has on: what is made for a room or relay blocks its deletion.
 - apiGroups: [nestri.io]

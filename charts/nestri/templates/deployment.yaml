@@ -30,12 +30,7 @@ spec:
       {{- with .Values.operator.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      {{- with .Values.images.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . }}
-        {{- end }}
-      {{- end }}
+      {{- include "nestri.pullSecrets" . | nindent 6 }}
       securityContext: {{- include "nestri.podSecurityContext" . | nindent 8 }}
       {{- include "nestri.placement" . | nindent 6 }}
       {{- with .Values.operator.affinity }}

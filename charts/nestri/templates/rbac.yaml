@@ -102,7 +102,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [nestri.io]
-    resources: [nestrirooms, nestrirelays, nestrirooms/status, nestrirelays/status, nestrirelays/scale]
+    resources: [nestrirooms, nestrirelays, nestrigames, nestrirooms/status, nestrirelays/status, nestrigames/status, nestrirelays/scale]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -115,5 +115,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [nestri.io]
-    resources: [nestrirooms, nestrirelays, nestrirelays/scale]
+    resources: [nestrirooms, nestrirelays, nestrigames, nestrirelays/scale]
     verbs: [create, update, patch, delete, deletecollection]

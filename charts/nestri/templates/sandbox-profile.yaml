@@ -34,12 +34,7 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: 1
-      {{- with .Values.images.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . }}
-        {{- end }}
-      {{- end }}
+      {{- include "nestri.pullSecrets" . | nindent 6 }}
       nodeSelector: {{ toJson $nodes }}
       # Nodes with GPUs are often tainted.
       tolerations: [{operator: Exists}]

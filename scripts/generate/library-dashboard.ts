@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// The dashboard of the game library.
+
+import { quantiles, rate } from './dashboard-spec.ts'
+import type { DashboardSpec } from './dashboard-spec.ts'
+
+function portal(name: string): string {
+  return `nestri_portal_${name}{namespace=~"$namespace"}`
+}
+
+function growth(name: string, by: string): string {
+  return `sum by (${by}) (increase(${portal(name)}[$__rate_interval]))`
+}
+
+export const LIBRARY: DashboardSpec = {
+  id: 'library',
+  title: 'Library',
+  text: 'What people play, how long they wait, and why sessions end.',
+  variables: { namespace: { label: 'Namespace', query: 'label_values(nestri_portal_queue_length, namespace)' } },
+  rows: {
+    Sessions: [
+      {
+        title: 'Sessions by game',
+        text: 'Starting and playing.',
+        unit: 'short',
+        show: 'stack',
+        queries: { '{{game}}': `sum by (game) (${portal('sessions')})` },
+      },
+      {
+        title: 'Places and queue',
+        text: 'People wait when all places are taken.',
+        unit: 'short',
+        queries: {
+          places: `sum(${portal('session_limit')})`,
+          taken: `sum(${portal('sessions')}) or vector(0)`,
+          waiting: `sum(${portal('queue_length')})`,
+        },
+      },
+      {
+        title: 'Ends',
+        text: "By reason. The host's page explains each failure.",
+        unit: 'short',
+        show: 'stack',
+        queries: { '{{reason}}': growth('session_ends_total', 'reason') },
+      },
+    ],
+    Waiting: [
+      {
+        title: 'Wait for a place',
+        text: 'From Play until the session starts.',
+        unit: 's',
+        queries: quantiles(portal, 'queue_wait_seconds', 0.5, 0.95),
+      },
+      {
+        title: 'Steps of a start',
+        text: "Mean time of each. If image is slow, list the image in the chart's prepull.",
+        unit: 's',
+        queries: {
+          '{{step}}': ['sum', 'count'].map((part) => rate(portal(`start_step_seconds_${part}`), 'step')).join(' / '),
+        },
+      },
+    ],
+    Access: [
+      {
+        title: 'Sign-ins',
+        text: 'Many refusals mean guessing, or a provider that is down.',
+        unit: 'short',
+        queries: { '{{method}} {{result}}': growth('sign_ins_total', 'method, result') },
+      },
+      {
+        title: 'Connected relays',
+        text: 'At 0, nobody reaches the library.',
+        unit: 'short',
+        queries: { '{{namespace}}': portal('relays_connected') },
+      },
+    ],
+  },
+}
