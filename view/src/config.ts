@@ -9,19 +9,20 @@ import { cleanName } from '@nestri/protocol/viewer'
 import { ExitError, messageOf, printable } from '@nestri/runtime'
 import type { WindowRequest } from './window/contract.ts'
 import { DECODERS, FAMILIES } from './window/decoders.ts'
-import { findLink, type RoomLink } from './room-link.ts'
+import { findLibrary, findLink, type LibraryLink, type RoomLink } from './room-link.ts'
 import { shortcutLines } from './shortcuts.ts'
 
-export const USAGE: string = `Usage: nestri view [options] 'LINK'
+export const USAGE: string = `Usage: nestri view [options] 'LINK' | ADDRESS
 
-Plays a room in a window. Without a link, it waits for one on the clipboard.
+Plays a room, or the games of the library at ADDRESS, in a window.
+Without a link, it waits for one on the clipboard.
 
   --fullscreen         the default on a television; --no-fullscreen for a window
   --size WxH           of the window (1280x720)
   --name NAME          what other players see
   --watch              leave free seats alone
   --mouse MODE         game (relative) or desktop (absolute)
-  --quality PREFERENCE       automatic, sharper or smoother
+  --quality PREFERENCE automatic, sharper or smoother
   --mute, --stats      begin without sound, or with statistics
   --clipboard          copy and paste between this machine and the room
   --microphone         speak into the room
@@ -45,6 +46,7 @@ export type Switches = Record<'fullscreen' | 'stats' | 'mouse' | 'mute' | 'clipb
 export interface ViewConfig {
   task: 'play' | 'help' | 'doctor' | 'install-desktop'
   link: RoomLink | undefined
+  library?: LibraryLink
   person: { name: string | undefined; takesSeat: boolean; quality: Quality }
   window: WindowRequest
   /** `mouse`: that of games. `fullscreen` is undefined where the screen decides. */
@@ -97,7 +99,7 @@ export function readConfig(args: string[], env: Environment = process.env): View
   const { fullscreen, stats, mute, clipboard, microphone, vsync, verbose } = values
   return {
     task: (['help', 'doctor', 'install-desktop'] as const).find((task) => values[task]) ?? 'play',
-    link: linkOf(positionals.join(' ')),
+    ...linkOf(positionals.join(' ')),
     person: {
       name: cleanName(values.name) || undefined,
       takesSeat: !values.watch,
@@ -144,9 +146,13 @@ function oneOf<const T extends string>(given: Given, known: readonly T[]): T {
   return known.find((one) => one === given[1].toLowerCase()) ?? refuse(given, `one of ${known.join(', ')}`)
 }
 
-function linkOf(text: string): RoomLink | undefined {
-  if (text === '') return undefined
-  return findLink(text) ?? refuse(['The link', text], "all of it, in quotes, like 'https://host/?room=doom#token=...'")
+function linkOf(text: string): Pick<ViewConfig, 'link' | 'library'> {
+  const link = findLink(text)
+  if (text === '' || link !== undefined) return { link }
+  const library = findLibrary(text)
+  return library
+    ? { link, library }
+    : refuse(['The link', text], "all of it, in quotes, like 'https://host/?room=doom#token=...'")
 }
 
 function sizeOf(text: string): { widthPx: number; heightPx: number } {

@@ -21,9 +21,20 @@ const SWITCHED: Partial<Record<keyof Switches, readonly [string, string]>> = {
 export interface Content {
   title: string
   notice: readonly string[]
+  /** Dark modules by row, below this notice. */
+  qrCode?: readonly (readonly boolean[])[] | undefined
   statistics: readonly string[]
   /** What the room allows this player. */
   rights: Omit<InputRules, 'relative' | 'shortcuts'>
+}
+
+export const NO_RIGHTS: Content['rights'] = {
+  viewer: '',
+  seated: false,
+  keys: false,
+  clipboard: false,
+  microphone: false,
+  screen: false,
 }
 
 export class Overlay {
@@ -34,7 +45,7 @@ export class Overlay {
     title: 'Nestri',
     notice: [],
     statistics: [],
-    rights: { viewer: '', seated: false, keys: false, clipboard: false, microphone: false, screen: false },
+    rights: NO_RIGHTS,
   }
   #isFinished = false
   readonly #notes: string[] = []
@@ -53,8 +64,8 @@ export class Overlay {
   show(change: Partial<Content> = {}): void {
     if (this.#isFinished) return
     const before = this.#content.notice[0]
-    this.#content = { ...this.#content, ...change }
-    const { title, statistics, rights } = this.#content
+    this.#content = { ...this.#content, ...(change.notice && { qrCode: undefined }), ...change }
+    const { title, statistics, rights, qrCode } = this.#content
     const notice = this.#content.notice.filter((line) => line !== '')
     if (notice[0] !== before) for (const line of notice) this.#print(line)
     const { fullscreen, mute, stats, help, mouse } = this.#switches
@@ -63,7 +74,7 @@ export class Overlay {
     const table = help ? shortcutLines() : stats ? statistics : []
     const texts = {
       title: microphone ? `${title} (microphone on)` : title,
-      notice: notice.join('\n'),
+      notice: notice.join('\n') + (qrCode === undefined ? '' : `\f${qrCode.flat().map(Number).join('')}`),
       note: this.#notes.slice(-3).join('\n'),
       table: table.join('\n'),
     }
@@ -76,7 +87,7 @@ export class Overlay {
 
   /** The last that it shows. The terminal is told by whoever ends the program. */
   finish(notice: readonly string[]): void {
-    this.#content = { ...this.#content, notice }
+    this.#content = { ...this.#content, notice, qrCode: undefined }
     this.show()
     this.#isFinished = true
   }

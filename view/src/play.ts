@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One run of `nestri view`: opens the window, reads the link, checks the certificate and joins the room.
+// One run of `nestri view`: opens the window, reads the link, checks the certificate and joins the room or library.
 
 import { access, constants } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -7,6 +7,8 @@ import { CommandError } from '@nestri/native'
 import { UNNAMED_ROOM } from '@nestri/protocol'
 import { type App, isExpectedError, pause, socketBufferWarning, untilAborted } from '@nestri/runtime'
 import type { ViewConfig } from './config.ts'
+import { LibraryBrowser } from './library/browse.ts'
+import { PortalClient } from './library/client.ts'
 import { Overlay } from './overlay.ts'
 import { failure } from './failure.ts'
 import { SupervisedWindow } from './supervised-window.ts'
@@ -15,7 +17,7 @@ import type { Shortcut } from './shortcuts.ts'
 import { socketsTo } from './signal.ts'
 import { isTelevision } from './television.ts'
 import { trustRelay } from './trust.ts'
-import { ViewerSession } from './viewer-session.ts'
+import { ViewerSession, type ViewerSessionOptions } from './viewer-session.ts'
 
 /** Who has started it from a menu sees no terminal, and reads in the window why it ends. */
 const FINAL_NOTICE_MS = 6_000
@@ -32,24 +34,40 @@ export async function play(
     { ...config.switches, fullscreen: config.switches.fullscreen ?? isTelevision(config.env) },
     print,
   )
-  const left = Promise.race([pressed(window, 'leave'), untilAborted(signal)])
+  // In a library, leaving a game leads to the list.
+  let isBrowsing = false
+  const closed = Promise.race([pressed(window, 'close'), untilAborted(signal)])
+  const left = Promise.race([closed, pressed(window, 'leave').then(async () => isBrowsing && (await closed))])
   const failed = new Promise<never>((_resolve, reject) => window.on('failed', reject))
   const runSession = async (): Promise<void> => {
     await window.open()
     const warning = await socketBufferWarning()
     if (warning !== undefined) log.warn(warning)
-    const link = config.link ?? (await copiedLink(window, overlay))
-    overlay.show({ notice: [`Joining ${link.room === UNNAMED_ROOM ? 'the room' : link.room}`] })
+    const link = config.link ?? config.library ?? (await copiedLink(window, overlay))
+    const name = 'room' in link && link.room !== UNNAMED_ROOM ? link.room : undefined
+    overlay.show({ notice: [`Joining ${name ?? ('room' in link ? 'the room' : 'the library')}`] })
     const tls = await trustRelay(link.relay, config, async (question) => {
       overlay.show({ notice: question.split('\n') })
       await pressed(window, 'trust')
     })
     // It leaves at once when it fails, and with the program when the player does.
-    using session = stack.use(
-      new ViewerSession({ link, person: config.person, sockets: socketsTo(link.relay, tls), window, overlay }),
-    )
+    const join = (target: ViewerSessionOptions['link']): ViewerSession =>
+      stack.use(
+        new ViewerSession({
+          link: target,
+          person: config.person,
+          sockets: socketsTo(link.relay, tls),
+          window,
+          overlay,
+        }),
+      )
+    const client = new PortalClient(link.relay, tls, config.dataFolder)
+    const target = 'room' in link ? link : link.guest && (await client.send('guest-pass', { secret: link.guest }))
+    isBrowsing = !target
+    if (!target) return await new LibraryBrowser({ client, window, overlay, join }).run()
+    using session = join(target)
     await session.stay()
-    print(`${link.room === UNNAMED_ROOM ? 'The room' : link.room} has ended.`)
+    print(`${name ?? 'The room'} has ended.`)
   }
   try {
     await Promise.race([runSession(), left, failed])
@@ -63,7 +81,7 @@ export async function play(
   }
 }
 
-async function pressed(window: SupervisedWindow, name: Shortcut): Promise<void> {
+async function pressed(window: SupervisedWindow, name: Shortcut | 'close'): Promise<void> {
   await new Promise<void>((resolve) => {
     window.on('event', (event) => {
       if (event.type === 'notification' && event.what === 'shortcut' && event.text === name) resolve()

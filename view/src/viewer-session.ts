@@ -17,7 +17,7 @@ import { ExpectedError, makeFolder, messageOf, printable } from '@nestri/runtime
 import type { WindowEvent } from './window/contract.ts'
 import { freeName } from './window/free-name.ts'
 import { picturesFolder } from './desktop.ts'
-import type { Content, Overlay } from './overlay.ts'
+import { type Content, NO_RIGHTS, type Overlay } from './overlay.ts'
 import { failure } from './failure.ts'
 import type { SupervisedWindow } from './supervised-window.ts'
 import type { RoomLink } from './room-link.ts'
@@ -29,7 +29,7 @@ const FIRST_DIALS = 3
 const STALL_CODES = { network: 'ERR_NO_MEDIA', frames: 'ERR_NO_MEDIA', decoder: 'ERR_DECODER', window: 'ERR_STALLED' }
 
 export interface ViewerSessionOptions {
-  link: RoomLink
+  link: Omit<RoomLink, 'href' | 'relay'> & { title?: string }
   person: Person
   sockets: SignalPlatform
   window: SupervisedWindow
@@ -47,6 +47,7 @@ export class ViewerSession implements Disposable {
   #iceServers: readonly IceServer[] = []
   #state: RelayMessage<'room-state'> | undefined
   #offer: RelayMessage<'offer'> | undefined
+  readonly #stack = new DisposableStack()
   #hasFrame = false
   #isStalled = false
   /** First the runner has gone and now the relay, which is how `nestri start` ends. */
@@ -65,10 +66,18 @@ export class ViewerSession implements Disposable {
       },
       sockets,
     )
-    window.on('event', (event) => this.#onWindow(event))
-    window.on('reopened', () => {
+    const onEvent = (event: WindowEvent): void => this.#onWindow(event)
+    const onReopened = (): void => {
       overlay.note('The window had ended unexpectedly, and is open again.')
       this.#reconnect('the window was opened again')
+    }
+    window.on('event', onEvent).on('reopened', onReopened)
+    // In a library, the window goes on to the next game.
+    this.#stack.defer(() => {
+      this.#signal.leave()
+      window.off('event', onEvent).off('reopened', onReopened)
+      window.set({ type: 'expect', frames: false, rttMs: 0 })
+      overlay.show({ rights: NO_RIGHTS, statistics: [] })
     })
   }
 
@@ -80,7 +89,7 @@ export class ViewerSession implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#signal.leave()
+    this.#stack.dispose()
   }
 
   #onConnection(connection: Connection): void {
@@ -221,11 +230,8 @@ export class ViewerSession implements Disposable {
   }
 
   #show(): void {
-    const {
-      window,
-      overlay,
-      link: { room },
-    } = this.#options
+    const { window, overlay, link } = this.#options
+    const room = link.title ?? link.room
     const { connection, rttMs = 0 } = this.#signal
     if (connection.kind === 'finished' || connection.kind === 'refused' || this.#state?.state === 'ended') return
     const stats = this.#statistics.room?.stats ?? null

@@ -4,6 +4,7 @@
 #include <pango/pangocairo.h>
 
 #include <algorithm>
+#include <cmath>
 
 namespace nestri::view {
 namespace {
@@ -43,15 +44,32 @@ GObjectPtr<PangoLayout> layOut(PanelKind kind, const std::string& text, SDL_Poin
   return layout;
 }
 
+/// `modules` has `side` rows of `side` digits, with 1 for a dark module.
+void drawQrCode(cairo_t* pen, std::string_view modules, int side, SDL_Point corner, int modulePx) {
+  for (int i = 0; i < side * side; i++) {
+    const double level = modules[static_cast<size_t>(i)] == '1' ? 0 : 1;
+    cairo_set_source_rgb(pen, level, level, level);
+    cairo_rectangle(pen, corner.x + i % side * modulePx, corner.y + i / side * modulePx, modulePx, modulePx);
+    cairo_fill(pen);
+  }
+}
+
 }  // namespace
 
 SurfacePtr drawPanel(PanelKind kind, const std::string& text, SDL_Point window) {
-  const auto layout = layOut(kind, text, window);
+  // A QR code may follow the text, after a form feed.
+  const size_t end = text.find('\f');
+  const std::string modules = end == std::string::npos ? "" : text.substr(end + 1);
+  const int side = static_cast<int>(std::sqrt(modules.size()));
+  const int modulePx = letterPx(window) / 2;
+  const auto layout = layOut(kind, text.substr(0, end), window);
   PangoRectangle box;
   pango_layout_get_pixel_extents(layout.get(), nullptr, &box);
   const int margin = letterPx(window) * (kind == PanelKind::notice ? 6 : 3) / 4;
-  SurfacePtr panel(SDL_CreateRGBSurfaceWithFormat(
-      0, box.width + 2 * margin, std::min(window.y, box.height + 2 * margin), 32, SDL_PIXELFORMAT_ARGB8888));
+  const int codeTop = box.height + 2 * margin;
+  const int height = codeTop + (side > 0 ? side * modulePx + margin : 0);
+  SurfacePtr panel(SDL_CreateRGBSurfaceWithFormat(0, box.width + 2 * margin, std::min(window.y, height), 32,
+                                                  SDL_PIXELFORMAT_ARGB8888));
   if (!panel)
     return panel;
   const CPtr<cairo_surface_t, &cairo_surface_destroy> target(cairo_image_surface_create_for_data(
@@ -62,6 +80,7 @@ SurfacePtr drawPanel(PanelKind kind, const std::string& text, SDL_Point window) 
   cairo_set_source_rgb(pen.get(), .95, .95, .95);
   cairo_move_to(pen.get(), margin - box.x, margin - box.y);
   pango_cairo_show_layout(pen.get(), layout.get());
+  drawQrCode(pen.get(), modules, side, {(panel->w - side * modulePx) / 2, codeTop}, modulePx);
   return panel;
 }
 

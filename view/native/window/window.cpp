@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "window.h"
 
+#include "input/menu_keys.h"
 #include "native/base/bytes.h"
 
 namespace nestri::view {
@@ -96,7 +97,14 @@ void Window::run(int maxFps) {
 
 void Window::handle(const SDL_Event& event) {
   if (event.type == SDL_QUIT)
-    events_("shortcut", "leave");
+    events_("shortcut", "close");
+  if (const char* key = menuKeyOf(event); key != nullptr && !controls_.rules().isSeated)
+    events_("menu", key);
+  // Rarely, because it only has to tell a player from an empty sofa.
+  if (isByHand(event) && monotonicMs() >= nextTouchedMs_) {
+    nextTouchedMs_ = monotonicMs() + 10'000;
+    events_("touched", "");
+  }
   isStale_ |= event.type == SDL_WINDOWEVENT;
   controls_.handle(event);
   gamepads_.handle(event);

@@ -69,6 +69,7 @@ class Window {
   InputSender sender_;
   Controls controls_;
   Gamepads gamepads_;
+  int64_t nextTouchedMs_ = 0;
   std::optional<Microphone> microphone_;
   bool isStale_ = false;
 };

@@ -99,6 +99,8 @@ export type WindowStats = v.InferOutput<typeof stats>
 /** Events of the addon that may be shown to the player. */
 const notification = v.picklist([
   'shortcut',
+  'menu',
+  'touched',
   'captured',
   'gamepad',
   'gamepad-unknown',
