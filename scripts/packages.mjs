@@ -49,6 +49,9 @@ export const roomPackages = {
   'libasound2-plugins': 'brings the sound of programs that know ALSA alone',
   'chocolate-doom': 'the default game',
   freedoom: 'its free data',
+  blobby: 'a game of examples/games',
+  kobodeluxe: 'another one',
+  lbreakouthd: 'a third one',
   openssl: 'makes the certificate of `npm start --lan`',
   bubblewrap: "the sandbox of a room, and that of Steam's games",
 }

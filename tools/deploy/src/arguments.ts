@@ -11,8 +11,9 @@ export const UP_USAGE: string = `Puts Nestri with a room into a Kubernetes, and 
   npm run up -- [OPTION ...]      npm run down -- [OPTION ...]      in a clone
   nestri up [OPTION ...]          nestri down [OPTION ...]          where it is installed
 
-up starts a Kubernetes on this machine, builds the images, installs the chart, a relay and a room, and prints the room's
-links. It is safe to run again: what is there is kept, and what has changed is updated. down removes what up made.
+up starts a Kubernetes on this machine, builds the images, installs the chart, a relay, a room and the library of
+examples/games, and prints their links.
+It is safe to run again: what is there is kept, and what has changed is updated. down removes what up made.
 
 Both need root, unless KUBECONFIG names a cluster that you have. They then use that one and start none:
 

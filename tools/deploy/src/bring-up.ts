@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// `npm run up`: cluster, images, chart, relay, room, links; each as soon as what it needs is there.
+// `npm run up`: cluster, images, chart, relay, room, library, links; each as soon as what it needs is there.
 
 import { readFile } from 'node:fs/promises'
 import { ClusterError, clusterTarget, kubeconfigOfUser, nameOption } from '@nestri/cluster'
 import type { ClusterTarget } from '@nestri/cluster'
 import { messageOf } from '@nestri/runtime'
-import { parseAllDocuments } from 'yaml'
+import { parseAllDocuments, parseDocument } from 'yaml'
 import type { UpArguments } from './arguments.ts'
 import { clientsFor, installChart, RELEASE, requireAnswer } from './chart.ts'
 import type { Clients } from './chart.ts'
@@ -13,6 +13,7 @@ import { callOf } from './config.ts'
 import { buildImages, IMAGES, loadBuilt, registryRefs } from './images.ts'
 import type { ImageRefs } from './images.ts'
 import { makeNamespace } from './own-namespace.ts'
+import { ROOT } from './paths.ts'
 import { untilCondition } from './progress.ts'
 import type { Conditioned } from './progress.ts'
 
@@ -38,13 +39,15 @@ export async function bringUp(args: UpArguments, context: Context): Promise<void
   const { target, clients, images } = await prepare(args, context)
   log(`installing the chart into namespace ${args.namespace}`)
   await makeNamespace(clients.kubectl, args.namespace, { signal })
-  await installChart(clients, { namespace: args.namespace, images, signal })
+  const values = ['portal.enabled=true', `portal.relay=${relay.name}`]
+  await installChart(clients, { namespace: args.namespace, images, values, signal })
   log('the operator is ready')
   const { kubectl } = clients
   const apply = async ({ text, object, file }: Manifest): Promise<void> => {
     log((await kubectl.apply(args.namespace, text, { signal })).split('\n').join(', ') || `${object} of ${file}`)
   }
-  await apply(relay)
+  await apply(withPortal(relay))
+  await kubectl.run(['apply', '-n', args.namespace, '-k', `${ROOT}examples/games`], { signal })
   await wait(kubectl, relay, 'Available', RELAY_WITHIN_MS, args, context)
   await apply(room)
   const streaming = await wait(kubectl, room, 'Streaming', ROOM_WITHIN_MS, args, context)
@@ -121,6 +124,7 @@ async function requireLoading(target: ClusterTarget): Promise<void> {
 interface Manifest {
   file: string
   text: string
+  name: string
   /** Kind and name, such as `nr/doom`. */
   object: string
 }
@@ -138,7 +142,14 @@ async function manifest(file: string, kind: string): Promise<Manifest> {
   if (documents.length !== 1 || object?.kind !== kind) throw wrong(`does not hold one ${kind}`)
   const name = object.metadata?.name
   if (name === undefined) throw wrong('has no metadata.name')
-  return { file, text, object: `${SHORT_NAMES[kind] ?? kind}/${name}` }
+  return { file, text, name, object: `${SHORT_NAMES[kind] ?? kind}/${name}` }
+}
+
+/** From the start, because a running pod would get the portal's key only after a minute. */
+function withPortal(relay: Manifest): Manifest {
+  const document = parseDocument(relay.text, { schema: 'failsafe' })
+  if (!document.hasIn(['spec', 'portal'])) document.setIn(['spec', 'portal'], {})
+  return { ...relay, text: document.toString() }
 }
 
 interface RoomObject extends Conditioned {
@@ -150,10 +161,12 @@ async function printLinks(
   { kubeconfig, cluster, own }: ClusterTarget,
   { kubectl, programs }: Clients,
   room: RoomObject,
-  { print }: Context,
+  { print, signal }: Context,
 ): Promise<void> {
   const { name } = room.metadata
   const links = await kubectl.secret(args.namespace, room.status?.inviteSecretName ?? `${name}-invites`)
+  const hostLink = ['exec', '-n', args.namespace, `deploy/${RELEASE}-portal`, '--', 'host-link']
+  const library = await kubectl.call(hostLink, { timeoutMs: RELAY_WITHIN_MS, signal })
   // With KUBECONFIG set, `npm run down` would take that for a cluster of the user's own making, and leave it.
   const ours = `alias kubectl='${programs.kubectl} --kubeconfig ${kubeconfig}'`
   const inNamespace = args.namespace === RELEASE ? '' : ` --namespace ${args.namespace}`
@@ -165,10 +178,14 @@ The room ${name} streams.
   player     ${links?.['player-link'] ?? 'its relay is open: see status.joinURL'}
   spectator  ${links?.['spectator-link'] ?? 'its relay is open: see status.joinURL'}
 
+The library has four games. This link signs you in as its host, once:
+
+  library    ${library.status === 0 ? library.stdout.trim() : `not ready yet; try: kubectl ${hostLink.join(' ')}`}
+
 Who has a link can use it. To look around:
 
   ${access}
-  kubectl get nr,nrl,pods -n ${args.namespace}
+  kubectl get nr,nrl,ng,pods -n ${args.namespace}
   kubectl delete nr ${name} -n ${args.namespace}
 
 ${callOf('down', downOptions)} takes everything away.`)
