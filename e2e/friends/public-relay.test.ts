@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { enterOwnNetwork } from '@nestri/cluster'
+import { waitFor } from '@nestri/runtime'
 import { descendants, inboundStats, NODE, PROCESS } from '../support/index.ts'
 import { hasVideo, mediaPath, plays, roomFile, startRelay, startRoom, visit } from './support/friend.ts'
 import { Lab } from './support/lab.ts'
@@ -23,13 +24,21 @@ test('a friend plays through a public relay, by UDP or by TCP 443 alone, until t
   const browser = await lab.browser()
   const first = await plays(lab, await visit(browser, room.play))
   await room.says(/a friend \(link play, from the Internet\) has video/)
-  const { used, offer } = await mediaPath(first)
-  assert.equal(used, 'udp 11.0.0.10:8089')
+  // TCP may answer first. The browser then moves to UDP.
+  await waitFor(async () => (await mediaPath(first)).used === 'udp 11.0.0.10:8089', { what: 'UDP', deadlineMs: 30_000 })
+  const { offer } = await mediaPath(first)
   assert.doesNotMatch(offer, /11\.0\.0\.3|100\.64\.|192\.168\./, "the home's addresses are hidden")
+  // A closed tab may not get to say goodbye, and its seat would be kept for 30 s.
+  await first.getByText('Give up seat').dispatchEvent('click')
+  await first.getByText('Give up seat').waitFor({ state: 'hidden' })
   await first.close()
 
   const added = await lab.nestri(lab.home, ['link', 'add', 'ada']).says(/ada +plays +(\S+)/)
-  await new Promise((resolve) => setTimeout(resolve, 1_500))
+  const probe = await visit(browser, new URL('/health', added).href)
+  const headers = { authorization: `Bearer ${added.slice(-22)}` }
+  const isKnown = async (): Promise<boolean> =>
+    await probe.evaluate(async (init) => (await fetch('/api/rooms', init)).ok, { headers })
+  await waitFor(isKnown, { what: 'the link at the relay', deadlineMs: 30_000, everyMs: 200 })
   lab.restrictFriend('tcp dport 443')
   const second = await plays(lab, await visit(browser, added))
   assert.equal((await mediaPath(second)).used, 'tcp 11.0.0.10:443')
