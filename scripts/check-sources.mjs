@@ -9,7 +9,7 @@ import { projectFiles } from './project-files.mjs'
 import { root } from './setup/paths.mjs'
 
 const LICENCE = 'SPDX-License-Identifier: Apache-2.0'
-const SOURCE = /\.(ts|mjs|js|cpp|hpp|h|c|css)$/
+const SOURCE = /\.(tsx?|mjs|js|cpp|hpp|h|c|css)$/
 const NATIVE = /\.(cpp|hpp|h|c)$/
 const MAX_NATIVE_LINES = 400
 const ADDON_LOADER = 'packages/native/src/load-addon.ts'

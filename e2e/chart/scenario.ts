@@ -55,6 +55,8 @@ export class Scenario {
         ...spec,
       })
     await room('plain', {})
+    await this.#make('nestrigames', 'kart', { title: 'Kart' })
+    await this.#until('its status', 'nestrigames', 'kart', ({ status }) => status !== undefined)
     await this.#post('/apis/storage.k8s.io/v1/storageclasses', {
       ...{ metadata: { name: 'grows' }, provisioner: 'nestri.io/none', allowVolumeExpansion: true },
     })
@@ -103,7 +105,7 @@ export class Scenario {
   }
 
   async #make(plural: string, name: string, spec: object): Promise<void> {
-    const kind = plural === 'nestrirooms' ? 'NestriRoom' : 'NestriRelay'
+    const kind = { nestrirooms: 'NestriRoom', nestrirelays: 'NestriRelay', nestrigames: 'NestriGame' }[plural]
     await this.#post(this.#path(plural), { apiVersion: 'nestri.io/v1alpha1', kind, metadata: { name }, spec })
   }
 

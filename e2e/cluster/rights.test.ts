@@ -31,6 +31,9 @@ const RARE: readonly string[] = [
   'update nestrirelays/finalizers.nestri.io',
 ]
 
+/** The chart grants these with a portal, in its namespace. That Role has gone with the library's journey. */
+const WITH_PORTAL = ['create', 'patch', 'delete'].map((verb) => `${verb} nestrirooms.nestri.io`)
+
 /** Server-side apply of what is not there yet is a patch that needs the right to create; a watch lists by itself where the server can. */
 function impliedBy(used: ReadonlySet<string>, right: string): boolean {
   const [verb = '', resource = ''] = right.split(' ')
@@ -68,7 +71,7 @@ describe('the rights of the operator', async () => {
   step('are all that it asked for', async () => {
     const has = await granted()
     assert.ok(wanted.size > 0, 'the audit log tells what the operator did')
-    assert.deepEqual([...wanted].filter((right) => !has.has(right)).toSorted(), [])
+    assert.deepEqual([...wanted].filter((right) => !has.has(right) && !WITH_PORTAL.includes(right)).toSorted(), [])
   })
 
   step('are no more than that', async (t) => {

@@ -12,7 +12,7 @@ import { freePorts, pause, spawnChild, waitFor } from '@nestri/runtime'
 import type { Browser } from 'playwright-core'
 import { openBrowser, openPage } from '../support/browser.ts'
 import { LONG } from '../support/config.ts'
-import { condaWith, without } from '../support/foreign-programs.ts'
+import { condaWith, without } from '../support/foreign/foreign-programs.ts'
 import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
 
 const ROOM = 'behind'

@@ -3,8 +3,9 @@
 
 export * from './browser.ts'
 export * from './config.ts'
+export * from './foreign/debian-package.ts'
 export * from './debian13.ts'
-export * from './foreign-programs.ts'
+export * from './foreign/foreign-programs.ts'
 export * from './frames.ts'
 export * from './gamepad.ts'
 export * from './keys.ts'

@@ -26,7 +26,8 @@ const tests = (files, atOnce = 1) => ({ files, atOnce, timeoutMs: 30 * MINUTE_MS
  */
 
 /**
- * A part for the files of a phase of `npm test` that have slow tests. They run as `npm test -- --all` runs them.
+ * A part for the files of a phase of `npm test` that have slow tests. They run as `npm test -- --all` runs them. The
+ * library has parts of its own.
  * @returns {Part}
  */
 function slowOf(name) {
@@ -38,7 +39,10 @@ function slowOf(name) {
     options: { long: false },
     // A getter, because listing files needs the set-up and --help does not.
     get tests() {
-      return { ...phase.tests, files: filesOf(phase.tests).filter((file) => file in SLOW) }
+      return {
+        ...phase.tests,
+        files: filesOf(phase.tests).filter((file) => file in SLOW && !file.includes('/library')),
+      }
     },
   }
 }
@@ -55,8 +59,11 @@ export const parts = [
   },
   {
     name: 'models',
-    what: 'many more random sequences against access control and the decision about a room',
-    tests: tests(['relay/src/auth/access-model.test.ts', 'operator/src/room/model.test.ts'], 2),
+    what: 'many more random sequences against access control, the decision about a room, and the portal',
+    tests: tests(
+      ['relay/src/auth/access-model.test.ts', 'operator/src/room/model.test.ts', 'portal/src/state/model.test.ts'],
+      2,
+    ),
   },
   {
     name: 'relays',
@@ -97,6 +104,18 @@ export const parts = [
     name: 'friends',
     what: 'friends play through routers and a public relay, in network namespaces',
     tests: tests(['e2e/friends/{public-relay,router,sandbox}.test.ts']),
+  },
+  {
+    name: 'library-machine',
+    group: 'library',
+    what: "the library's journeys on one machine, with screenshots in build/screenshots",
+    tests: tests(['e2e/library/*.test.ts', 'e2e/friends/library.test.ts']),
+  },
+  {
+    name: 'library-cluster',
+    group: 'library',
+    what: "the library's journeys on a cluster",
+    commands: [journeys('library,library-journeys')],
   },
   {
     name: 'other-systems',

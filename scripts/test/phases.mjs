@@ -39,7 +39,7 @@ export const MEDIA = ['worker', 'addon', 'viewer']
 /** Tests of sockets, files and processes. They mostly wait, and no frame in them has to arrive on time. */
 const UNTIMED = [
   'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,revocation,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
-  'relay/test/{consent,game,play,seats,whep-mesh}.test.ts',
+  'relay/test/{consent,game,play,portal,seats,whep-mesh}.test.ts',
   'relay/test/mesh-{garbage,host,hosts,multicast,port,strangers}.test.ts',
   'streamer/test/{game-life,game-quit,home-lock,pod,relay-link,runner,stream-host}.test.ts',
   'local/test/{foreign-variables,game-quit,homes,installed,launch,released,shells}.test.ts',
@@ -101,7 +101,7 @@ export const phases = [
     deadlineMs: 5 * MINUTE_MS,
     tests: {
       files: [
-        '{streamer,view,relay,operator,local,packages/*,tools/*}/src/**/*.test.ts',
+        '{streamer,view,relay,portal,operator,local,packages/*,tools/*}/src/**/*.test.ts',
         'web/src/**/*.test.ts',
         'e2e/{released,support}/**/*.test.ts',
         'scripts/**/*.test.{ts,mjs}',
@@ -146,14 +146,14 @@ export const phases = [
   {
     name: 'process',
     what: 'tests with real GStreamer, mediasoup and Chromium',
-    deadlineMs: 40 * MINUTE_MS,
+    deadlineMs: 55 * MINUTE_MS,
     builds: [...MEDIA, 'window'],
     tests: {
-      files: ['{streamer,view,relay,local,packages/*}/test/**/*.test.ts', 'e2e/{local,friends}/**/*.test.ts'],
+      files: ['{streamer,view,relay,local,packages/*}/test/**/*.test.ts', 'e2e/{local,friends,library}/**/*.test.ts'],
       except: [...UNTIMED, BESIDE_A_CLUSTER],
       timeoutMs: 5 * MINUTE_MS,
       // One by one: media at 60 frames a second does not share two cores with another test.
-      fileDeadlineMs: 8 * MINUTE_MS,
+      fileDeadlineMs: 12 * MINUTE_MS,
     },
   },
   {

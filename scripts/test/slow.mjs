@@ -61,6 +61,12 @@ export const SLOW = {
   'e2e/local/sound.test.ts': ['a tone is heard within'],
   'e2e/local/surround.test.ts': ['mixed down, in nestri view', 'gets the downmix', 'from PipeWire', 'viewers follow'],
 
+  'e2e/library/examples.test.ts': ALL,
+  'e2e/library/journeys.test.ts': ALL,
+  'e2e/library/discovery.test.ts': ALL,
+  'e2e/library/sign-in.test.ts': ['^Glewlwyd', '^oauth2-proxy'],
+
+  'e2e/friends/library.test.ts': ALL,
   'e2e/friends/other-systems.test.ts': ['^arch rolling', '^opensuse'],
   'e2e/friends/public-relay.test.ts': ['links survive restarts', 'is renewed during play', 'holds up under'],
   'e2e/friends/router.test.ts': ALL,

@@ -38,7 +38,7 @@ async function up(signal: AbortSignal): Promise<void> {
     images,
   }
   await writeFile(file, JSON.stringify(suite))
-  await install(await openSuite())
+  await install(await openSuite(file))
   log('the chart is installed')
 }
 
@@ -46,7 +46,7 @@ async function down(): Promise<void> {
   const text = await readFile(file, 'utf8').catch(() => '')
   const suite = text === '' ? undefined : (JSON.parse(text) as SuiteFile)
   if (suite?.own === false) {
-    const { helm, kubectl, ...rest } = await openSuite()
+    const { helm, kubectl, ...rest } = await openSuite(file)
     const all = { helm, kubectl, ...rest }
     if (await isInstalled(all)) await helm.run(['uninstall', 'nestri', '--namespace', OPERATOR_NAMESPACE, '--wait'])
     await kubectl.run(['delete', 'namespace', OPERATOR_NAMESPACE, '--ignore-not-found'])

@@ -35,8 +35,7 @@ export interface Suite extends Clients {
 }
 
 /** The suite that this journey is part of. */
-export async function openSuite(): Promise<Suite> {
-  const path = process.env['NESTRI_E2E_SUITE']
+export async function openSuite(path: string | undefined = process.env['NESTRI_E2E_SUITE']): Promise<Suite> {
   if (path === undefined) throw new Error('journeys on a cluster are run by: npm run e2e')
   const file = JSON.parse(readFileSync(path, 'utf8')) as SuiteFile
   return {

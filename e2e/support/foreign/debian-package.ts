@@ -8,7 +8,7 @@ import { access, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { readToolsConfig } from '@nestri/cluster'
-import { baseEnv } from '@nestri/e2e'
+import { baseEnv } from '../config.ts'
 
 const run = promisify(execFile)
 /** Works for everybody: it changes nothing of the system. */

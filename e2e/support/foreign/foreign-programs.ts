@@ -9,7 +9,7 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { readToolsConfig } from '@nestri/cluster'
-import { ROOT } from './config.ts'
+import { ROOT } from '../config.ts'
 
 const execute = promisify(execFile)
 const INSTALL_MS = 20 * 60_000

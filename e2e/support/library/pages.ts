@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// What people do on the library's page.
+
+import assert from 'node:assert/strict'
+import type { Command, CommandBody, CommandResult } from '@nestri/protocol/library'
+import { waitFor } from '@nestri/runtime'
+import axe from 'axe-core'
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
+import { inboundStats, logPage } from '../browser.ts'
+import { LONG, ROOT } from '../config.ts'
+import { plugInGamepad, pressGamepad } from '../gamepad.ts'
+
+export const PAD = { a: 0, b: 1, up: 12, down: 13, left: 14, right: 15, menu: [4, 5, 8, 9] } as const
+const SCREENS = {
+  desktop: { width: 1440, height: 900 },
+  phone: { width: 375, height: 740 },
+  tv: { width: 1920, height: 1080 },
+}
+
+export async function until<T>(
+  what: string,
+  condition: () => T | Promise<T>,
+  deadlineMs = 60_000,
+): Promise<Exclude<T, undefined | false>> {
+  return await waitFor(condition, { what, deadlineMs, everyMs: 100 })
+}
+
+/** A browser of its own, with a gamepad. */
+export async function openDevice(browser: Browser, link: string, options: BrowserContextOptions = {}): Promise<Page> {
+  const page = await browser.newPage({ viewport: { width: 800, height: 600 }, ...options })
+  page.setDefaultTimeout(60_000)
+  await page.addInitScript(plugInGamepad)
+  logPage(page)
+  await page.goto(link)
+  return page
+}
+
+export function control(within: Page | Locator, name: string | RegExp): Locator {
+  return within
+    .getByRole('button', { name, exact: true })
+    .or(within.getByRole('link', { name, exact: true }))
+    .last()
+}
+
+export async function click(page: Page, ...names: (string | RegExp)[]): Promise<void> {
+  for (const name of names) await control(page, name).click()
+}
+
+export async function sees(page: Page, text: string | RegExp, timeout = 60_000): Promise<void> {
+  await page
+    .getByText(text)
+    .first()
+    .waitFor({ timeout })
+    .catch(async (cause: unknown) => {
+      throw new Error(`the page lacks ${String(text)}:\n${await page.innerText('body')}`, { cause })
+    })
+}
+
+export async function signIn(browser: Browser, link: string, options?: BrowserContextOptions): Promise<Page> {
+  const page = await openDevice(browser, link, options)
+  await click(page, 'Sign in')
+  await control(page, 'Library').waitFor()
+  return page
+}
+
+/** Sends a command as the page's person. A refusal has `code`. */
+export async function command<C extends Command>(
+  page: Page,
+  name: C,
+  body: CommandBody<C>,
+): Promise<CommandResult<C> & { code?: string }> {
+  const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+  return await page.evaluate(async ([path, request]) => (await (await fetch(path, request)).json()) as never, [
+    `portal/${name}`,
+    init,
+  ] as const)
+}
+
+export function urlOf(page: Page, rest = ''): string {
+  return new URL(`./${rest}`, page.url()).href
+}
+
+/** Invites somebody, who signs in. */
+export async function newFriend(host: Page, name: string, options?: BrowserContextOptions): Promise<Page> {
+  const { secret } = await command(host, 'invite', { name })
+  return await signIn(host.context().browser() as Browser, urlOf(host, `#invite=${secret}`), options)
+}
+
+export async function pressPlay(page: Page, title: string | RegExp = 'Doom'): Promise<void> {
+  await click(page, title, 'Play')
+}
+
+/** Waits for the game, and five more frames. */
+export async function showsGame(page: Page): Promise<void> {
+  await page
+    .locator('.stream:not([inert]) .room[data-state="playing"]')
+    .waitFor()
+    .catch(async (cause: unknown) => {
+      throw new Error(`no game on the page:\n${await page.innerText('body')}`, { cause })
+    })
+  const decoded = async (): Promise<number> => (await inboundStats(page))?.framesDecoded ?? 0
+  let lowest = Infinity
+  await until('video', async () => (await decoded()) - (lowest = Math.min(lowest, await decoded())) > 5)
+}
+
+/** Presses buttons until the page has read them, and releases them. Both happen in the page, or a slow test would cause repeats. */
+export async function tap(page: Page, ...buttons: number[]): Promise<void> {
+  await page.evaluate(async (which) => {
+    const { played } = window as unknown as { played: { press: (button: number, isDown: boolean) => void } }
+    for (const isDown of [true, false]) {
+      for (const button of which) played.press(button, isDown)
+      // Timers fire in order, and the page polls every 16 ms.
+      await new Promise((resolve) => setTimeout(resolve, 40))
+    }
+  }, buttons)
+}
+
+/** Walks to a control with the gamepad's directions, and presses A. */
+export async function padClick(page: Page, name: string | RegExp): Promise<void> {
+  for (let presses = 0; presses < 30; presses++) {
+    const button = await control(page, name).evaluate((target) => {
+      if (target === document.activeElement) return 'a'
+      const [to, from] = [
+        target.getBoundingClientRect(),
+        (document.activeElement ?? document.body).getBoundingClientRect(),
+      ]
+      return to.top >= from.bottom ? 'down' : to.bottom <= from.top ? 'up' : to.left > from.left ? 'right' : 'left'
+    })
+    await tap(page, PAD[button])
+    if (button === 'a') return
+  }
+  assert.fail(`the gamepad does not reach ${String(name)}`)
+}
+
+/** Presses a button until `size` grows. */
+export async function padReaches(page: Page, size: () => Promise<string>): Promise<void> {
+  const before = Number(await size())
+  let isDown = false
+  await until('a button in the game', async () => {
+    await pressGamepad(page, 3, (isDown = !isDown))
+    return Number(await size()) > before
+  })
+  await pressGamepad(page, 3, false)
+}
+
+/** Checks the screen against WCAG 2.2 AA. The long run does so in three sizes, and keeps screenshots in build/screenshots. */
+export async function inspect(page: Page, name: string): Promise<void> {
+  const own = page.viewportSize() ?? SCREENS.desktop
+  if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source)
+  for (const [kind, size] of Object.entries(LONG ? SCREENS : { own })) {
+    await page.setViewportSize(size)
+    // Colours in the middle of a transition have any contrast.
+    await page.waitForFunction(() => !document.getAnimations().some((one) => one instanceof CSSTransition))
+    if (LONG) await page.screenshot({ path: `${ROOT}build/screenshots/library/${name}.${kind}.png` })
+    const problems = await page.evaluate(async () => {
+      const runOnly = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
+      const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({ runOnly })
+      const overflow = document.body.scrollWidth > innerWidth ? ['the page is wider than the screen'] : []
+      return [
+        ...overflow,
+        ...violations.flatMap(({ id, nodes }) =>
+          nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`),
+        ),
+      ]
+    })
+    assert.deepEqual(problems, [], `${name} on ${kind}`)
+  }
+  await page.setViewportSize(own)
+}
