@@ -16,6 +16,7 @@ const BUILDS = {
   fanout: MEDIA,
   hop: MEDIA,
   lines: MEDIA,
+  portal: MEDIA,
   reconcile: ['go-modules', 'api-server'],
   directory: MEDIA,
 }

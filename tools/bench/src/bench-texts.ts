@@ -284,6 +284,26 @@ plays; a frame under a notice does not count.`,
     ],
   },
   {
+    bench: 'portal',
+    title: 'The library',
+    command: 'sudo npm run bench:portal',
+    about: `Chromium plays the demo from a library, on one machine and on the cluster of \`npm run up\`. Starts and joins are measured
+in alternating pairs, with and without the library. Then the library grows to 200 games and 50 people, and to 2,000 and 500.
+Everybody is signed in and has a stream of events open.`,
+    rows: {
+      'play-extra': 'The median of `play` minus that of `bare-start`.',
+      play: 'From Play to the first frame. The home exists, and on the cluster the image is on the node.',
+      'bare-start': 'From starting the runner without a sandbox, or from creating the NestriRoom, to the first frame.',
+      'continue-extra': 'The median of `continue` minus that of `plain-join`.',
+      continue: 'From Continue to the first frame of the running game.',
+      'plain-join': 'From opening a link into the same room to its first frame, with the loading of the page.',
+      'first-covers': 'From opening the library with an empty cache, at 1080p, until a loaded cover has the focus.',
+      'memory-extra': 'The portal’s peak memory, above that with four games.',
+      memory: 'The portal’s peak resident memory.',
+    },
+    plots: [],
+  },
+  {
     bench: 'reconcile',
     title: 'The operator',
     command: 'npm run bench:reconcile',

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+// `npm run bench:portal`: what the library adds to a start and a join, and how it copes with 2,000 games and 500 people.
+
+import { execFile } from 'node:child_process'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { baseEnv, NODE, openRelay, ROOT, runnerClaims, startOurs } from '@nestri/e2e'
+import {
+  LIBRARY_NAMESPACE,
+  linksOf,
+  openClusterSite,
+  openMachineSite,
+  openSuite,
+  signIn,
+  type Suite,
+  type TestGame,
+  until,
+  writeGames,
+} from '@nestri/e2e/library'
+import { NESTRI_ROOM_DEFAULT_SPEC, toStreamerEnv } from '@nestri/protocol'
+import { readOptions, wants } from './options.ts'
+import { COVER, measureSizes } from './portal/crowd.ts'
+import { DEMO, DEMO_ROOM, measureStarts, toFirstFrame } from './portal/timings.ts'
+import { type Row, valueRow } from './report.ts'
+import { progress, runBench } from './support/run-bench.ts'
+
+const options = readOptions(
+  'portal',
+  ['machine', 'cluster'],
+  { starts: 20, seconds: 1, warmUpSeconds: 0 },
+  process.argv.slice(2),
+)
+const { starts, quick: isQuick } = options
+let bareRooms = 0
+
+async function onMachine(): Promise<Row[]> {
+  await using site = await openMachineSite({ games: [DEMO] })
+  await using relay = await openRelay()
+  const host = await signIn(site.browser, site.hostLink)
+  // Only the runner starts, without a sandbox: the relay runs, and the page already waits.
+  const bareStart = async (): Promise<number> => {
+    const room = `bare-${++bareRooms}`
+    const spec = { ...NESTRI_ROOM_DEFAULT_SPEC, gpu: { ...NESTRI_ROOM_DEFAULT_SPEC.gpu, mode: 'none' as const } }
+    const env = toStreamerEnv(spec, {
+      relayUrl: relay.url.replace('http', 'ws'),
+      room,
+      epoch: 1,
+      token: await relay.keys.sign(runnerClaims(room)),
+    })
+    await host.goto(await relay.link(room, 'player'))
+    await using stack = new AsyncDisposableStack()
+    return await toFirstFrame(host, () =>
+      stack.use(
+        startOurs('streamer/src/runner/main.ts', { ...env, HOME: site.home, PATH: `${baseEnv()['PATH']}:/usr/games` }),
+      ),
+    )
+  }
+  const addGames = async (games: TestGame[]): Promise<void> => {
+    for (const { metadata } of games) await writeFile(join(site.home, 'games', `${metadata.name}.jpg`), COVER)
+    await writeGames(join(site.home, 'games'), games)
+  }
+  return [
+    ...(await measureStarts('machine', site, host, starts, bareStart)),
+    ...(await measureSizes(site, host, { where: 'machine', isQuick, addGames })),
+  ]
+}
+
+async function onCluster(suite: Suite): Promise<Row[]> {
+  const { kubectl } = suite
+  const here = ['-n', LIBRARY_NAMESPACE]
+  // The whole cluster goes afterwards, which is faster than emptying the namespace.
+  const site = await openClusterSite(suite, [DEMO])
+  await using _browser = site.browser
+  const host = await signIn(site.browser, site.hostLink)
+  const create = async (...items: object[]): Promise<string> =>
+    await kubectl.run(['create', ...here, '--validate=false', '-f', '-'], {
+      input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
+      timeoutMs: 600_000,
+    })
+  const bareStart = async (): Promise<number> => {
+    const name = `bare-${++bareRooms}`
+    await host.goto('about:blank')
+    await create({
+      ...DEMO,
+      kind: 'NestriRoom',
+      metadata: { name },
+      spec: { ...DEMO_ROOM, storage: { home: { name: 'bare' } } },
+    })
+    const ms = await toFirstFrame(
+      host,
+      async () => await host.goto((await linksOf(suite, LIBRARY_NAMESPACE, name)).player),
+    )
+    await kubectl.run(['delete', ...here, 'nr', name])
+    await until('no room', async () => (await site.countRooms()) === 0)
+    return ms
+  }
+  const binaryData = { 'cover.jpg': COVER.toString('base64') }
+  // The portal reads a cover only when a page shows it.
+  const addGames = async (games: TestGame[]): Promise<void> =>
+    void (await create(
+      ...games.slice(0, 120).map(({ metadata }) => ({
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name: `${metadata.name}-cover` },
+        binaryData,
+      })),
+      ...games,
+    ))
+  let baseMiB: number | undefined
+  const measure = async (games: number): Promise<Row[]> => {
+    const status = await kubectl.run(['exec', ...here, 'deploy/nestri-portal', '--', 'cat', '/proc/1/status'])
+    const mib = Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1_024
+    if (baseMiB !== undefined)
+      return [
+        valueRow({ name: `memory-extra cluster ${games} games`, unit: 'MiB', target: { value: 150 } }, [mib - baseMiB]),
+      ]
+    baseMiB = mib
+    return [valueRow({ name: `memory cluster ${games} games`, unit: 'MiB' }, [mib])]
+  }
+  return [
+    ...(await measureStarts('cluster', site, host, starts, bareStart)),
+    ...(await measureSizes(site, host, { where: 'cluster', isQuick, addGames, measure })),
+  ]
+}
+
+async function withCluster(): Promise<Row[]> {
+  if (process.getuid?.() !== 0) {
+    progress('the part cluster is left out, because it needs root')
+    return []
+  }
+  await using stack = new AsyncDisposableStack()
+  const file = join(stack.use(await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))).path, 'suite.json')
+  // Without KUBECONFIG: thousands of objects belong in a cluster of our own.
+  const prepare = async (command: string): Promise<void> =>
+    void (await promisify(execFile)('env', [
+      '-u',
+      'KUBECONFIG',
+      NODE,
+      '--conditions=source',
+      `${ROOT}e2e/support/cluster/prepare-main.ts`,
+      command,
+      'bench',
+      file,
+    ]))
+  progress('starting a cluster')
+  stack.defer(async () => await prepare('down'))
+  await prepare('up')
+  return await onCluster(await openSuite(file))
+}
+
+await runBench('portal', options, async () => [
+  ...(wants(options, 'machine') ? await onMachine() : []),
+  ...(wants(options, 'cluster') ? await withCluster() : []),
+])
