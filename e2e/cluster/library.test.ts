@@ -25,7 +25,7 @@ step('the example games appear with their covers, and their image is kept on the
   )
   assert.deepEqual([row['TITLE'], row['SESSIONS'], row['REASON']], ['Kobo Deluxe', '0', 'Listed'])
   const [kept] = await table(suite, ['-n', OPERATOR_NAMESPACE, 'daemonset', 'nestri-prepull'])
-  assert.equal(kept?.['READY'], kept?.['DESIRED'])
+  assert.deepEqual([kept?.['READY'], kept?.['DESIRED']], ['1', '1'])
 })
 
 step(

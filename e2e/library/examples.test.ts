@@ -12,7 +12,7 @@ import {
   newFriend,
   pressPlay,
   sees,
-  showsGame,
+  drawsGame,
   signIn,
   until,
 } from '../support/library/pages.ts'
@@ -32,7 +32,7 @@ test('each example game has its cover and plays', async () => {
   const friend = await newFriend(host, 'Player 2', { ignoreHTTPSErrors: true })
   for (const title of await host.locator('.tile').allInnerTexts()) {
     await pressPlay(friend, title)
-    await showsGame(friend)
+    await drawsGame(friend)
     await command(friend, 'open', { isOpen: true })
     await inspect(host, 'friends')
     await inspect(friend, `game-${title.split(' ')[0]}`)

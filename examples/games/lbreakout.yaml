@@ -6,7 +6,9 @@ spec:
   title: LBreakoutHD
   room:
     flavor: demo # on a cluster, its image has this game
-    runner: {launchCommand: [lbreakouthd]}
+    runner:
+      launchCommand: [lbreakouthd]
+      env: [{name: SDL_RENDER_DRIVER, value: software}] # it asks for OpenGL, which the demo image does not have
     gpu: {mode: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}

@@ -103,6 +103,18 @@ export async function showsGame(page: Page): Promise<void> {
   await until('video', async () => (await decoded()) - (lowest = Math.min(lowest, await decoded())) > 5)
 }
 
+/** Waits for video with many colours, which the empty desktop does not have. */
+export async function drawsGame(page: Page): Promise<void> {
+  await showsGame(page)
+  const colours = async (): Promise<number> =>
+    await page.locator('video').evaluate((video: HTMLVideoElement) => {
+      const canvas = new OffscreenCanvas(64, 64).getContext('2d')
+      canvas?.drawImage(video, 0, 0, 64, 64)
+      return new Set(canvas?.getImageData(0, 0, 64, 64).data).size
+    })
+  await until('what the game draws', async () => (await colours()) > 100)
+}
+
 /** Presses buttons until the page has read them, and releases them. Both happen in the page, or a slow test would cause repeats. */
 export async function tap(page: Page, ...buttons: number[]): Promise<void> {
   await page.evaluate(async (which) => {
