@@ -70,6 +70,9 @@ spec:
                 - rule: self.title.matches('[^ ]')
                   message: title must not be blank
                   fieldPath: .title
+                - rule: "!has(self.home.name) || self.home.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"
+                  message: home.name must consist of lower-case letters, digits and hyphens, and begin and end with a letter or digit, e.g. steam
+                  fieldPath: .home.name
                 - rule: self.home.of == 'person' || !has(self.home.name)
                   message: home.name needs home.of person
                   fieldPath: .home.name
@@ -91,10 +94,6 @@ spec:
                   type: object
                   default: {}
                   description: Where its saved games are.
-                  x-kubernetes-validations:
-                    - rule: "!has(self.name) || self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"
-                      message: name must consist of lower-case letters, digits and hyphens, and begin and end with a letter or digit, e.g. steam
-                      fieldPath: .name
                   properties:
                     of:
                       type: string

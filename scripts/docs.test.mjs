@@ -113,7 +113,7 @@ function hasField(schema, [name, ...rest]) {
 const FOREIGN = new Set(['status.addresses'])
 
 test('fields of resources that documents name are in a definition', () => {
-  const schemas = ['crds/nestriroom.yaml', 'crds/nestrirelay.yaml'].map(
+  const schemas = ['crds/nestriroom.yaml', 'crds/nestrirelay.yaml', 'crds/nestrigame.yaml'].map(
     (file) => parse(read(file)).spec.versions[0].schema.openAPIV3Schema,
   )
   const problems = [...documents].flatMap(([file, text]) =>

@@ -32,13 +32,19 @@ interface StatefulSetSpec {
 
 /** The pods that helm renders, with everything that adds to a pod switched on. */
 async function chartPods(): Promise<Found[]> {
-  const set = ['images.pullSecrets={registry}', 'operator.podAnnotations.a=b', 'operator.podLabels.a=b']
+  const set = [
+    'images.pullSecrets={registry}',
+    'operator.podAnnotations.a=b',
+    'operator.podLabels.a=b',
+    'portal.enabled=true',
+    'prepull.flavors={demo}',
+  ]
   const objects = await render(await helmFor(), { set })
   const found: Found[] = []
   for (const { kind, metadata, spec } of objects) {
     const source = `the chart's ${kind} ${metadata.name}`
-    // The operator and the test are clients of the API.
-    const exceptions = { token: true, probes: kind === 'Pod' }
+    // The operator, the portal and the test are clients of the API. The DaemonSet only sleeps.
+    const exceptions = { token: kind !== 'DaemonSet', probes: kind !== 'Deployment' }
     if (kind === 'Pod') found.push({ source, metadata, spec: spec as PodSpec, exceptions })
     else if (isTemplated(spec)) found.push({ source, ...spec.template, exceptions })
   }

@@ -15,6 +15,7 @@ const NONE = {
   relay: undefined,
   address: undefined,
   sandbox: false,
+  withoutSandbox: false,
   agreeTos: false,
   acmeUrl: undefined,
 }

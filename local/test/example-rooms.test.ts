@@ -21,10 +21,12 @@ interface Example {
 }
 
 function examples(): Example[] {
-  const files = readdirSync(join(ROOT, 'examples')).map((name) => ({
-    name: `examples/${name}`,
-    text: readFileSync(join(ROOT, 'examples', name), 'utf8'),
-  }))
+  const files = readdirSync(join(ROOT, 'examples'))
+    .filter((name) => name.endsWith('.yaml'))
+    .map((name) => ({
+      name: `examples/${name}`,
+      text: readFileSync(join(ROOT, 'examples', name), 'utf8'),
+    }))
   const blocks = [...readFileSync(join(ROOT, 'README.md'), 'utf8').matchAll(/^```yaml\n([^]*?)^```$/gm)]
   return [...files, ...blocks.map(([, text = ''], i) => ({ name: `room ${i + 1} of the README`, text }))].filter(
     ({ text }) => IS_ROOM.test(text),

@@ -29,7 +29,7 @@ test('the short run needs no Go build', () => {
 })
 
 test('verify:long runs every test that CI leaves out', () => {
-  const run = filesOfAll(parts.filter(({ group }) => group === 'slow'))
+  const run = filesOfAll(parts.filter(({ group }) => group === 'slow' || group === 'library'))
   assert.deepEqual(
     Object.keys(SLOW).filter((file) => !run.includes(file) && !OF_E2E.test(file)),
     [],

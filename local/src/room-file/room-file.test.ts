@@ -32,7 +32,7 @@ test('a room without any field has every default', () => {
   assert.deepEqual(result.room.spec, NESTRI_ROOM_DEFAULT_SPEC)
 })
 
-for (const name of readdirSync(new URL('examples/', ROOT))) {
+for (const name of readdirSync(new URL('examples/', ROOT)).filter((one) => one.endsWith('.yaml'))) {
   const text = readFileSync(new URL(`examples/${name}`, ROOT), 'utf8')
   if (!text.includes('kind: NestriRoom\n')) continue
   test(`examples/${name} is a valid room that this machine can run`, () => {

@@ -317,7 +317,11 @@ test('the kinds have short names and a category', async () => {
   }>('GET', '/apis/nestri.io/v1alpha1')
   const named = json.resources.filter(({ name }) => !name.includes('/'))
   const described = Object.fromEntries(named.map(({ name, ...rest }) => [name, [rest.shortNames, rest.categories]]))
-  assert.deepEqual(described, { nestrirelays: [['nrl'], ['nestri']], nestrirooms: [['nr'], ['nestri']] })
+  assert.deepEqual(described, {
+    nestrigames: [['ng'], ['nestri']],
+    nestrirelays: [['nrl'], ['nestri']],
+    nestrirooms: [['nr'], ['nestri']],
+  })
 })
 
 /** Where resources are made that examples show; others are the business of programs that are not here. */
@@ -331,7 +335,9 @@ const PLACES: Readonly<Record<string, string>> = {
 test('every resource of examples/ and of the page about saved games can be applied', async () => {
   const page = readFileSync(fileURLToPath(new URL('../../../docs/saves.md', import.meta.url)), 'utf8')
   const blocks = [...page.matchAll(/^```yaml\n([^]*?)^```$/gm)].map(([, text = '']) => text)
-  const files = readdirSync(EXAMPLES_FOLDER).map((file) => readFileSync(join(EXAMPLES_FOLDER, file), 'utf8'))
+  const files = readdirSync(EXAMPLES_FOLDER)
+    .filter((name) => name.endsWith('.yaml'))
+    .map((file) => readFileSync(join(EXAMPLES_FOLDER, file), 'utf8'))
   const shown = [...files, ...blocks]
     .flatMap((text) => parseAllDocuments(text))
     .map((document) => document.toJS() as Partial<Stored>)
