@@ -150,7 +150,8 @@ async function withCluster(): Promise<Row[]> {
   return await onCluster(await openSuite(file))
 }
 
-await runBench('portal', options, async () => [
-  ...(wants(options, 'machine') ? await onMachine() : []),
-  ...(wants(options, 'cluster') ? await withCluster() : []),
-])
+await runBench('portal', options, async (save) => {
+  const rows = wants(options, 'machine') ? await onMachine() : []
+  await save(rows)
+  return wants(options, 'cluster') ? [...rows, ...(await withCluster())] : rows
+})
