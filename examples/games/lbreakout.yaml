@@ -7,8 +7,13 @@ spec:
   room:
     flavor: demo # on a cluster, its image has this game
     runner:
-      launchCommand: [lbreakouthd]
-      env: [{name: SDL_RENDER_DRIVER, value: software}] # it asks for OpenGL, which the demo image does not have
+      # The image has no OpenGL. Without it the game draws only in a window, which the first start selects.
+      env: [{name: SDL_RENDER_DRIVER, value: software}]
+      launchCommand:
+        - sh
+        - -c
+        - mkdir ~/.lbreakouthd 2>/dev/null && echo mode=1 >~/.lbreakouthd/lbreakouthd.conf; exec lbreakouthd
+    display: {widthPixels: 856, heightPixels: 480}
     gpu: {mode: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}
