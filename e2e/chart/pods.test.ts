@@ -98,7 +98,7 @@ describe('every pod', () => {
 
   test('is among those that are looked at', () => {
     const count = (start: string): number => pods.filter(({ source }) => source.startsWith(start)).length
-    assert.equal(count("the chart's"), 2)
+    assert.equal(count("the chart's"), 4)
     assert.ok(count(ROOM_PODS) >= 10, `${count(ROOM_PODS)} runners`)
     assert.ok(count(RELAY_PODS) >= 4, `${count(RELAY_PODS)} relays`)
   })

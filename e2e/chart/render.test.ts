@@ -59,7 +59,9 @@ const VARIANTS: readonly Variant[] = [
   {
     title: 'with dashboards',
     set: ['dashboards.enabled=true', 'dashboards.annotations.grafana_folder=Games'],
-    adds: ['operator', 'relay-mesh', 'rooms', 'stream-quality'].map((name) => `ConfigMap nestri-dashboard-${name}`),
+    adds: ['library', 'operator', 'relay-mesh', 'rooms', 'stream-quality'].map(
+      (name) => `ConfigMap nestri-dashboard-${name}`,
+    ),
   },
   { title: 'with monitors that the cluster does not know', set: MONITORS, adds: [] },
   { title: 'with a network policy', set: ['networkPolicy.enabled=true'], adds: ['NetworkPolicy nestri-operator'] },
