@@ -42,7 +42,7 @@ test('a file that is not there is told before anything is installed', () => {
     status: 78,
     text: 'room.yaml cannot be read: there is no such file',
   })
-  assert.deepEqual(answer([tmpdir()], {}, '/'), { onlyChecks: false })
+  assert.deepEqual(answer([tmpdir()], {}, '/'), { onlyChecks: false, isLibrary: true })
   assert.deepEqual(answer([basename(THIS)], {}, dirname(THIS)), { onlyChecks: false })
 })
 
