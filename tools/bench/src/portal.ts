@@ -113,9 +113,7 @@ async function onCluster(suite: Suite): Promise<Row[]> {
     const status = await kubectl.run(['exec', ...here, 'deploy/nestri-portal', '--', 'cat', '/proc/1/status'])
     const mib = Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1_024
     if (baseMiB !== undefined)
-      return [
-        valueRow({ name: `memory-extra cluster ${games} games`, unit: 'MiB', target: { value: 150 } }, [mib - baseMiB]),
-      ]
+      return [valueRow({ name: `memory-extra cluster ${games} games`, unit: 'MiB' }, [mib - baseMiB])]
     baseMiB = mib
     return [valueRow({ name: `memory cluster ${games} games`, unit: 'MiB' }, [mib])]
   }

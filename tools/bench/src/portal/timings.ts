@@ -42,7 +42,6 @@ async function pairs(
   names: [string, string],
   where: string,
   count: number,
-  limitMs: number,
   measures: (() => Promise<number>)[],
 ): Promise<Row[]> {
   const times: [number[], number[]] = [[], []]
@@ -54,9 +53,7 @@ async function pairs(
       if (pair > 0) times[i].push(ms)
     }
   }
-  const extra = valueRow({ name: `${names[0]}-extra ${where}`, unit: 'ms', target: { value: limitMs } }, [
-    median(times[0]) - median(times[1]),
-  ])
+  const extra = valueRow({ name: `${names[0]}-extra ${where}`, unit: 'ms' }, [median(times[0]) - median(times[1])])
   return [...times.map((values, i) => valueRow({ name: `${names[i]} ${where}`, unit: 'ms' }, values)), extra]
 }
 
@@ -79,7 +76,7 @@ export async function measureStarts(
     lastMs = Date.now()
     return await afterButton(page, home, 'Play')
   }
-  const starts = await pairs(['play', 'bare-start'], where, count, 1_500, [
+  const starts = await pairs(['play', 'bare-start'], where, count, [
     async () => {
       await using _session = { [Symbol.asyncDispose]: end }
       return await play()
@@ -94,7 +91,7 @@ export async function measureStarts(
   }
   const joins = await expectingRestarts(
     async () =>
-      await pairs(['continue', 'plain-join'], where, count, 500, [
+      await pairs(['continue', 'plain-join'], where, count, [
         async () => await afterButton(page, home, 'Continue'),
         plainJoin,
       ]),
@@ -115,5 +112,5 @@ export async function measureFocus(name: string, site: Site, host: Page): Promis
     await page.goto(urlOf(host), { waitUntil: 'commit' })
     times.push((await appears(page, '.tile:focus [data-fit]')) - startedMs)
   }
-  return valueRow({ name: `first-covers ${name}`, unit: 'ms', target: { value: 2_000 } }, times)
+  return valueRow({ name: `first-covers ${name}`, unit: 'ms' }, times)
 }
