@@ -15,6 +15,8 @@ import { CACHE, LONG, NODE, type Program, ROOT, startProgram } from '../support/
 const skip = process.getuid?.() !== 0 && 'needs root'
 const execute = promisify(execFile)
 const WORKER = `${ROOT}node_modules/mediasoup/worker/out/Release/mediasoup-worker`
+/** Systems without apt have these headers in a package. Debian's set-up keeps them in its cache. */
+const WEBRTC_HEADERS = { PKG_CONFIG_PATH: globSync(`${CACHE}/gstreamer-headers/*/usr/lib/*/pkgconfig`).join(':') }
 
 function on(system: string, script: string, env: Readonly<Record<string, string>> = {}): Program {
   const args = [...system.split(' '), NODE, ...`scripts/${script}`.split(' ')]
@@ -43,7 +45,7 @@ for (const [system, name, command] of [
     skip,
   }, async () => {
     for (const script of ['start.mjs', 'start.mjs --check', 'doctor.mjs']) {
-      await using program = on(system, script, { HIDE: XKB })
+      await using program = on(system, script, { HIDE: XKB, ...WEBRTC_HEADERS })
       const output = await outputOf(program)
       assert.ok(output.includes(`lacks xkbcommon (${name})`) && output.includes(`  ${command} ${name}\n`), output)
     }
@@ -60,9 +62,7 @@ describe('builds', { skip: skip || (!LONG && 'they run in npm run verify:long') 
 
   for (const system of ['fedora 43 noapt', 'arch rolling noapt']) {
     test(`${system}: without Doom, the test pattern goes live and says why`, async () => {
-      // These systems have the WebRTC headers in a package. Debian's set-up keeps them in its cache.
-      const headers = globSync(`${CACHE}/gstreamer-headers/*/usr/lib/*/pkgconfig`).join(':')
-      const env = { HIDE: '/usr/games/chocolate-doom', MEDIASOUP_WORKER_BIN: WORKER, PKG_CONFIG_PATH: headers }
+      const env = { HIDE: '/usr/games/chocolate-doom', MEDIASOUP_WORKER_BIN: WORKER, ...WEBRTC_HEADERS }
       await using program = on(system, 'start.mjs --port 0', env)
       assert.match(
         await outputOf(program, /Ctrl-C ends/),
