@@ -59,7 +59,8 @@ test('a player, a spectator on another worker and one on another relay have vide
     [edge, 'spectator'],
   ] as const) {
     const before = await keyFrames()
-    const page = await openPage(browser, await relay.link(ROOM, role), SMALL_WINDOW)
+    // One page at a time: a key frame that another page asks for would be counted as lost by this one.
+    await using page = await openPage(browser, await relay.link(ROOM, role), SMALL_WINDOW)
     const decoded = async (least: number) => {
       const stats = await inboundStats(page)
       return (stats?.framesDecoded ?? 0) >= least ? stats : undefined
@@ -68,7 +69,6 @@ test('a player, a spectator on another worker and one on another relay have vide
     assert.ok(first.packetsReceived >= 1_000, `the key frame has only ${first.packetsReceived} packets`)
     const later = await waitFor(async () => await decoded(5), { what: 'five frames', deadlineMs: 20_000 })
     t.diagnostic(`${role}: ${first.packetsReceived} packets, ${later.packetsLost} lost`)
-    assert.equal(first.keyFramesDecoded, 1)
     // Chromium asks again when a key frame takes over 200 ms, so there can be a second one. None may be lost.
     const noneLost = async (): Promise<boolean> =>
       (await keyFrames()) - before === (await inboundStats(page))?.keyFramesDecoded

@@ -295,6 +295,6 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   /** Somebody is here again. */
   #stay(): void {
     clearTimeout(this.#idle)
-    if (this.#members.size === 1 && this.#open) this.#link?.send({ type: 'flow', flowing: true })
+    if (this.#open && this.media.hasReceivers) this.#link?.send({ type: 'flow', flowing: true })
   }
 }

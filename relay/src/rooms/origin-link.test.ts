@@ -29,7 +29,7 @@ function openLink(): { link: OriginLink; stream: MeshStream; receive: (message: 
   }
   const link = new OriginLink({
     room: 'demo',
-    media: {} as RoomMedia,
+    media: { onReceiver: () => () => undefined } as unknown as RoomMedia,
     stream,
     log: createLogger('test', 'silent'),
     onOpen: () => events.push('open'),

@@ -40,13 +40,14 @@ export class OriginLink {
   readonly #stream: MeshStream
   readonly #queue: SerialQueue
   readonly #heartbeat: Heartbeat
+  readonly #unwatchReceivers: () => void
   #pipe: RelayPipe | undefined
   #source: MediaSource | undefined
   #closed = false
   #reportLoss: (() => void) | undefined
 
   constructor(options: OriginLinkOptions) {
-    const { stream, room } = options
+    const { stream, room, media } = options
     this.#options = options
     this.#stream = stream
     this.#queue = new SerialQueue((error) => this.#onError(error))
@@ -55,8 +56,11 @@ export class OriginLink {
       this.#heartbeat.heard()
       this.#queue.add(() => this.#handle(checkMessage(originMessage, value)))
     })
+    this.#unwatchReceivers = media.onReceiver(() => this.send({ type: 'flow', flowing: true }))
     stream.onClosed((reason) => this.#onClosed(reason))
     this.send({ type: 'open', room })
+    // The pipe starts with a key frame. A viewer that is still connecting would miss it and wait for the next one.
+    if (!media.hasReceivers) this.send({ type: 'flow', flowing: false })
   }
 
   /** Peer id of the relay that carries the room. */
@@ -159,6 +163,7 @@ export class OriginLink {
     if (this.#closed) return
     this.#closed = true
     this.#heartbeat.stop()
+    this.#unwatchReceivers()
     this.#pipe?.close()
     this.#reportLoss = () => this.#options.onLost(reason)
     // The origin's last messages, such as its reason for refusing us, may have arrived with the end and still be queued.

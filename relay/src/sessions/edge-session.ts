@@ -119,8 +119,9 @@ export class EdgeSession {
     const { remoteAddress } = this.#stream
     if (this.#pipe === undefined || remoteAddress === undefined || this.#connected) return
     this.#connected = true
-    await this.#pipe.connect(remoteAddress, end)
+    // A consumer that is created on a connected pipe requests a key frame before it can be paused.
     await this.#sendMedia()
+    await this.#pipe.connect(remoteAddress, end)
   }
 
   async #sendMedia(): Promise<void> {

@@ -36,6 +36,7 @@ export class RoomMedia implements Disposable {
   readonly #routers = new Map<WorkerSlot, Promise<Router>>()
   readonly #workerPipes: WorkerPipes
   readonly #viewers = new Set<ViewerMedia>()
+  readonly #onReceiver = new Set<() => void>()
   readonly #dialects: DialectRouters = new DialectRouters(() => this.router(this.home))
   #source: MediaSource | undefined
   /** The newest connection that a runner was promised. */
@@ -58,6 +59,17 @@ export class RoomMedia implements Disposable {
   /** What the room shows at the moment, or undefined. */
   get source(): MediaSource | undefined {
     return this.#source
+  }
+
+  /** Whether a viewer on this relay has a media connection that can take a key frame. */
+  get hasReceivers(): boolean {
+    return [...this.#viewers].some(({ connected }) => connected)
+  }
+
+  /** Calls `handler` when a viewer becomes ready for its first key frame, until the returned function is called. */
+  onReceiver(handler: () => void): () => void {
+    this.#onReceiver.add(handler)
+    return () => void this.#onReceiver.delete(handler)
   }
 
   /** Opens the runner's transport and producers. The room's media stays the old one until `use`. */
@@ -170,8 +182,13 @@ export class RoomMedia implements Disposable {
   }
 
   async #openOn(outlet: Outlet, options: ViewerMediaOptions): Promise<ViewerMedia> {
+    const listen = (): (() => void) => {
+      const stop = outlet.listen()
+      for (const handler of this.#onReceiver) handler()
+      return stop
+    }
     try {
-      const media = await ViewerMedia.open(this, outlet, options)
+      const media = await ViewerMedia.open(this, { ...outlet, listen }, options)
       this.#viewers.add(media)
       media.transport.observer.once('close', () => {
         this.#viewers.delete(media)

@@ -81,7 +81,7 @@ export const edgeMessage = v.variant('type', [
   v.object({ type: v.literal('link'), viewer: shortText, figures: linkStats }),
   /** For the same player, and only if the origin's `range` message had `takesReports`. */
   v.object({ type: v.literal('link-report'), viewer: shortText, report: linkReport }),
-  /** Whether the edge has viewers at all; without them nothing is sent. */
+  /** Whether the edge has connected viewers; without them nothing is sent. */
   v.object({ type: v.literal('flow'), flowing: v.boolean() }),
   v.object({ type: v.literal('heartbeat') }),
 ])
