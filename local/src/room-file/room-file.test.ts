@@ -161,6 +161,10 @@ test('what was copied along with a file is named: spaces that are none, and the 
   assert.deepEqual(problems(file('runner: {env: [{name: A, value: "a,\u00a0b"}]}')), [])
 })
 
+test('names a comment with slashes as the reason why JSON cannot be read', () => {
+  assert.deepEqual(problems('\n// Mine\n{\n  "kind": "NestriRoom"\n}\n'), ['2:1 a comment must begin with #'])
+})
+
 test('thousands of problems are told in a moment, and a few of them', () => {
   const fields = Array.from({ length: 2_000 }, (_, i) => `unknown${i}: 1`)
   const told = problems(file(...fields))

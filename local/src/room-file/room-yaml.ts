@@ -75,7 +75,7 @@ export function readDocuments(
       const { line, col } = lines.linePos(pos[0])
       return { line, column: col, message: `is not YAML: ${message}` }
     })
-  if (problems.length > 0) return { ok: false, problems }
+  if (problems.length > 0) return { ok: false, problems: slashComments(text) ?? problems }
   try {
     const read = documents.map((document) => ({
       document,
@@ -85,6 +85,12 @@ export function readDocuments(
   } catch (error) {
     return whole(`is not YAML: ${error instanceof Error ? error.message : String(error)}`)
   }
+}
+
+/** Editors allow these in JSON. The parser stumbles only in later lines, and does not name them. */
+function slashComments(text: string): TextProblem[] | undefined {
+  const line = text.split('\n').findIndex((one) => /^\s*\/[/*]/.test(one)) + 1
+  return line === 0 ? undefined : [{ line, column: 1, message: 'a comment must begin with #' }]
 }
 
 /** What pages and programs add to a file that is copied from them, at the end of each match. */
