@@ -2,4 +2,5 @@
 // The portal, as the launcher and the operator's image run it.
 
 export type * from './backend.ts'
+export { coverType } from './http/covers.ts'
 export * from './portal.ts'

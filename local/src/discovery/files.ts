@@ -21,9 +21,9 @@ export async function filesIn(folder: string, depth = 0): Promise<string[]> {
 }
 
 /** Looks images up by their path without the extension, in any case. */
-export function imagesAmong(files: readonly string[]): (stem: string) => string | undefined {
+export function imagesAmong(files: readonly string[], extension: RegExp = IMAGE): (stem: string) => string | undefined {
   const images = new Map(
-    files.filter((file) => IMAGE.test(file)).map((file) => [file.replace(IMAGE, '').toLowerCase(), file]),
+    files.filter((file) => extension.test(file)).map((file) => [file.replace(extension, '').toLowerCase(), file]),
   )
   return (stem) => images.get(stem.toLowerCase())
 }

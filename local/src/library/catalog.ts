@@ -19,6 +19,7 @@ import { readSmall } from '../discovery/files.ts'
 import type { Found } from '../discovery/scan.ts'
 import { programsPath, withPrograms } from '../prepare.ts'
 import { localCheck } from '../room-file/local-checks.ts'
+import { CoverChecks } from './cover-checks.ts'
 import { GameFiles } from './game-files.ts'
 import type { LocalGame } from './game-files.ts'
 
@@ -32,6 +33,7 @@ export class Catalog {
   problems: readonly string[] = []
   readonly #folder: string
   readonly #files: GameFiles
+  readonly #covers = new CoverChecks()
   readonly #args: Arguments
   readonly #config: LaunchConfig
   #byId = new Map<string, LocalGame>()
@@ -104,8 +106,9 @@ export class Catalog {
   async #describe(game: LocalGame, problems: string[]): Promise<Game> {
     const { id, spec, source, coverFile } = game
     const stats = coverFile === undefined ? undefined : await stat(coverFile).catch(() => undefined)
-    if ((stats?.size ?? 0) > MAX_COVER_BYTES)
-      problems.push(`${coverFile} is not shown: a cover may have at most ${MAX_COVER_BYTES / 2 ** 20} MiB`)
+    // The covers of found games are in other programs' caches, where the host should change nothing.
+    const coverProblem = source === undefined && coverFile && stats && (await this.#covers.problemOf(coverFile, stats))
+    if (coverProblem) problems.push(coverProblem)
     const { title, groups, home } = spec
     const described = {
       id,

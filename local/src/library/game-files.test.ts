@@ -25,6 +25,9 @@ test('reads files as editors and Windows save them, and leaves other files alone
     'b.yml': Buffer.from(`\ufeff${game('b', '  home:\n  groups:\n')}`, 'utf16le'),
     'c.yaml.txt': `---\n${game('c')}---\nkind: ConfigMap\n---\n${game('d')}---\n`,
     'A.JPG': '',
+    'a.gif': '',
+    'b.jfif': '',
+    'c.png': '',
     '._a.yaml': '\0',
     'a.yaml~': game('a'),
     'kart/levels.json': '{',
@@ -34,7 +37,10 @@ test('reads files as editors and Windows save them, and leaves other files alone
     games.map(({ id, spec }) => id + spec.title),
     ['aCafé', 'bCafé', 'cCafé', 'dCafé'],
   )
-  assert.equal(basename(games[0]?.coverFile ?? ''), 'A.JPG')
+  assert.deepEqual(
+    games.map(({ coverFile = '' }) => basename(coverFile)),
+    ['A.JPG', 'b.jfif', 'c.png', 'c.png'],
+  )
 })
 
 test('a wrong game costs only itself, and its sentence has the file, the line and the field', async () => {

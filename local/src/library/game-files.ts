@@ -13,6 +13,9 @@ import { filesIn, imagesAmong } from '../discovery/files.ts'
 import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readGames } from '../room-file/room-file.ts'
 import { readText } from '../room-file/room-text.ts'
 
+/** Browsers save covers with these extensions too. Their content decides, and the host is told if it does not fit. */
+const OTHER_IMAGE = /\.(jfif|avif|gif|svg|heic|bmp)$/i
+
 export interface LocalGame {
   id: string
   spec: NestriGameSpec
@@ -41,7 +44,7 @@ export class GameFiles {
   /** Parses only the files that have changed. */
   async read(): Promise<Reading> {
     const files = await filesIn(this.#folder, 2)
-    const imageOf = imagesAmong(files)
+    const lookups = [imagesAmong(files), imagesAmong(files, OTHER_IMAGE)]
     const places = new Map<string, string>()
     const all: Reading = { games: [], problems: [] }
     for (const file of files.filter((name) => /\.(ya?ml|json)(\.txt)?$/i.test(name))) {
@@ -56,7 +59,8 @@ export class GameFiles {
       )
       all.problems.push(...problems)
       for (const game of games) {
-        const coverFile = imageOf(join(dirname(file), game.id)) ?? imageOf(file.replace(/\.\w+$/, ''))
+        const stems = [join(dirname(file), game.id), file.replace(/\.\w+(\.txt)?$/i, '')]
+        const [coverFile] = lookups.flatMap((imageOf) => stems.flatMap((stem) => imageOf(stem) ?? []))
         if (places.has(game.id))
           all.problems.push(`${shown}: the name ${game.id} is already used in ${places.get(game.id)}`)
         else all.games.push({ ...game, coverFile })

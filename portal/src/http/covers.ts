@@ -11,6 +11,12 @@ import type { Context } from './context.ts'
 /** The first bytes, in hexadecimal. */
 const SIGNATURES = { 'image/png': /^89504e470d0a1a0a/, 'image/jpeg': /^ffd8ff/, 'image/webp': /^52494646.{8}57454250/ }
 
+/** The media type, if a cover may have it. */
+export function coverType(bytes: Uint8Array): string | undefined {
+  const start = Buffer.from(bytes.subarray(0, 12)).toString('hex')
+  return Object.entries(SIGNATURES).find(([, pattern]) => pattern.test(start))?.[0]
+}
+
 export async function serveCover(context: Context, id: string): Promise<void> {
   const { library, backend, exchange } = context
   const caller = currentCaller(context)
@@ -18,8 +24,7 @@ export async function serveCover(context: Context, id: string): Promise<void> {
   if (game === undefined || !(isHost(caller) || maySee(library.state.accounts, caller.person, game)))
     throw new NestriError('ERR_NO_GAME')
   const bytes = (await backend.cover(id)) ?? new Uint8Array()
-  const start = Buffer.from(bytes.subarray(0, 12)).toString('hex')
-  const [type] = Object.entries(SIGNATURES).find(([, pattern]) => pattern.test(start)) ?? []
+  const type = coverType(bytes)
   if (type === undefined || bytes.length > MAX_COVER_BYTES) exchange.response.writeHead(204).end()
   else
     exchange.response

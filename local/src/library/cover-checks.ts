@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says why a cover is not shown. The page draws its own instead, so the host would not learn the reason there.
+
+import type { Stats } from 'node:fs'
+import { open } from 'node:fs/promises'
+import { coverType } from '@nestri/portal'
+import { MAX_COVER_BYTES } from '@nestri/protocol/library'
+import { messageOf } from '@nestri/runtime'
+
+export class CoverChecks {
+  readonly #known = new Map<string, { ctimeMs: number; problem: string | undefined }>()
+
+  /** Reads the file only if it has changed. */
+  async problemOf(file: string, { size, ctimeMs }: Stats): Promise<string | undefined> {
+    if (this.#known.get(file)?.ctimeMs !== ctimeMs) {
+      const reason = await check(file, size).catch(messageOf)
+      this.#known.set(file, { ctimeMs, problem: reason && `${file} is not shown: ${reason}` })
+    }
+    return this.#known.get(file)?.problem
+  }
+}
+
+async function check(file: string, size: number): Promise<string | undefined> {
+  if (size > MAX_COVER_BYTES) return `a cover may have at most ${MAX_COVER_BYTES / 2 ** 20} MiB`
+  await using handle = await open(file)
+  const { buffer } = await handle.read()
+  return coverType(buffer) === undefined ? 'its content is not PNG, JPEG or WebP' : undefined
+}
