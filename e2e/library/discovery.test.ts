@@ -2,12 +2,13 @@
 // A library of games that were found in a home.
 
 import assert from 'node:assert/strict'
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
+import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { startProgram } from '../support/index.ts'
+import { LONG, startProgram } from '../support/index.ts'
+import { pressRom, SAVED_PRESS } from '../support/launchers/press-rom.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import {
   click,
@@ -25,6 +26,7 @@ import {
   until,
 } from '../support/library/pages.ts'
 import { MARKUP } from '../support/library/site.ts'
+import { installPackages } from '../support/real-games.ts'
 
 const WORDS = ['Amber', 'Brass', 'Cobalt', 'Dusk', 'Écho', 'Frost', 'Granite', 'Hollow', 'Iron', '星空', 'Zephyr']
 
@@ -96,4 +98,28 @@ test('2,000 found games stay hidden until the host shares them, a broken file is
   await site.launcher()[Symbol.asyncDispose]()
   await sees(friend, 'The library does not answer')
   await inspect(friend, 'offline')
+})
+
+test("a ROM in the library's folder is played with the gamepad, and saves into the player's home", {
+  skip: !LONG && 'RetroArch is installed for npm run verify:long',
+}, async () => {
+  await installPackages(['retroarch', 'libretro-gambatte'])
+  const title = "Let's Press (Europe) [!]"
+  await using site = await openMachineSite({
+    games: [],
+    prepare: (home) => {
+      mkdirSync(join(home, 'games/roms/gb'), { recursive: true })
+      writeFileSync(join(home, `games/roms/gb/${title}.gb`), pressRom())
+    },
+  })
+  const host = await signIn(site.browser, site.hostLink)
+  await click(host, 'Host', 'Games', /^Share/, 'Share')
+  const friend = await newFriend(host, 'Ada')
+  await pressPlay(friend, title)
+  await showsGame(friend)
+  await until('the save', async () => {
+    await tap(friend, PAD.a)
+    const [save] = globSync(`${site.home}/.local/share/nestri/homes/ada/.config/retroarch/**/*.srm`)
+    return save !== undefined && readFileSync(save, 'latin1').startsWith(SAVED_PRESS)
+  })
 })

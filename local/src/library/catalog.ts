@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto'
 import { stat } from 'node:fs/promises'
+import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Game } from '@nestri/portal'
 import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_API_VERSION, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
@@ -142,7 +143,8 @@ function gameOf({
 }: Found): LocalGame {
   const { runner, storage, session } = NESTRI_ROOM_DEFAULT_SPEC
   const room = {
-    flavor: 'custom',
+    // The flavor gives RetroArch a profile for the players' gamepads.
+    flavor: basename(command[0] ?? '') === 'retroarch' ? 'retroarch' : 'custom',
     // A launcher ends before or after its game.
     runner: { ...runner, launchCommand: command, workingDirectory, onExit: launcher === 'store' ? 'restart' : 'end' },
     storage: { ...storage, folders: folders.map((path) => ({ path, readOnly: true })) },
