@@ -62,6 +62,7 @@ export const SLOW = {
   'e2e/local/surround.test.ts': ['mixed down, in nestri view', 'gets the downmix', 'from PipeWire', 'viewers follow'],
 
   'e2e/library/examples.test.ts': ALL,
+  'e2e/library/firefox.test.ts': ALL,
   'e2e/library/journeys.test.ts': ALL,
   'e2e/library/discovery.test.ts': ALL,
   'e2e/library/sign-in.test.ts': ['^Glewlwyd', '^oauth2-proxy'],
