@@ -70,7 +70,7 @@ try {
 }
 await runApp(
   {
-    name: 'operator',
+    name: commandLine()[0] === 'portal' ? 'portal' : 'operator',
     logLevel: config?.settings.verbose === true ? 'debug' : 'info',
   },
   async (app) => {
