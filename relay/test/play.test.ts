@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { encodeEcho, encodeInput } from '@nestri/protocol'
+import { ECHO_STREAM_ID, encodeEcho, encodeInput } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { helloText } from './support/ask.ts'
 import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
 import { startRelay } from './support/relay-process.ts'
@@ -49,4 +50,20 @@ test('a player and a spectator see the room, and only the player in the seat rea
 
   publisher.echo(encodeEcho({ rtpTimestamp: 7, seq: 1 }))
   await waitFor(() => player.echoes.length === 1, { what: 'the frame echo', deadlineMs: 5_000 })
+})
+
+test("no player's input gets the stream of the runner's echo, however many have joined", async () => {
+  await using relay = await startRelay()
+  const { url, keys } = relay
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  await publisher.flowing()
+  const hello = helloText('demo', { token: await keys.sign(anInvite('demo', 'player')) })
+  const ids = (): number[] => publisher.messages.flatMap((one) => (one.type === 'input-stream' ? [one.streamId] : []))
+  for (let streams = 2; streams <= ECHO_STREAM_ID + 4; streams += 2) {
+    const socket = new WebSocket(`${url.replace(/^http/, 'ws')}/signal`)
+    socket.addEventListener('open', () => socket.send(hello))
+    await waitFor(() => ids().length === streams, { what: `${streams} input streams`, deadlineMs: 10_000, everyMs: 5 })
+    socket.close()
+  }
+  assert.deepEqual(ids().slice(-6), [98, 99, 101, 102, 103, 104])
 })

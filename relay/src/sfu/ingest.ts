@@ -22,6 +22,7 @@ export class Ingest implements MediaSource {
   audio: Producer | undefined
   surround: Producer | undefined
   echo: DataProducer | undefined
+  #inputStreams = 0
   #onEnd: ((reason: string) => void) | undefined
 
   private constructor(transport: WebRtcTransport, description: TransportDescription) {
@@ -96,7 +97,14 @@ export class Ingest implements MediaSource {
 
   /** Lets a player's data reach the runner; the consumer's stream id is what the runner opens. */
   async consumeInput(producer: DataProducer): Promise<DataConsumer> {
-    return await this.transport.consumeData({ dataProducerId: producer.id })
+    // mediasoup numbers streams in the order of the calls, and closing one closes it in both directions. A paused
+    // consumer takes the echo's id for good, or the player who got it would close the echo by leaving.
+    const echo = this.#inputStreams++ === ECHO_STREAM_ID ? this.echo : undefined
+    const [, consumer] = await Promise.all([
+      echo && this.transport.consumeData({ dataProducerId: echo.id, paused: true }),
+      this.transport.consumeData({ dataProducerId: producer.id }),
+    ])
+    return consumer
   }
 
   close(): void {
