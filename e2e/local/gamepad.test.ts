@@ -18,6 +18,7 @@ import {
   type Relay,
   rumblesOf,
   runnerClaims,
+  SMALL_WINDOW,
   tiltGamepad,
   X11_CLOCK,
 } from '../support/index.ts'
@@ -100,5 +101,23 @@ describe('two players with a gamepad each', () => {
     })
     assert.ok((await rumblesOf(second)).some(({ strongMagnitude }) => strongMagnitude > 0.3))
     assert.deepEqual(await rumblesOf(first), [])
+  })
+
+  test('a seat that is handed over keeps its gamepad in the game, also when it is handed back', async () => {
+    const [first] = pages as [Page]
+    const context = await browser.newContext({ viewport: SMALL_WINDOW })
+    await context.addInitScript(plugInGamepad)
+    const third = await context.newPage()
+    await third.goto(await relay.link(ROOM, 'player'))
+    for (const [from, to, button, event] of [
+      [first, third, 4, /\(BTN_TL\), value 1/],
+      [third, first, 5, /\(BTN_TR\), value 1/],
+    ] as const) {
+      await to.locator('.seat').getByText('Ask to play').dispatchEvent('click')
+      await from.getByRole('button', { name: 'Hand over' }).dispatchEvent('click')
+      await to.getByText('Give up seat').waitFor({ state: 'attached' })
+      await pressGamepad(to, button, true)
+      await hears(0, event)
+    }
   })
 })

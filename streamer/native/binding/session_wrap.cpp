@@ -35,26 +35,38 @@ int firstNumber(const Napi::CallbackInfo& info) {
   return info[0].IsNumber() ? info[0].As<Napi::Number>().Int32Value() : 0;
 }
 
+std::vector<std::string> firstTexts(const Napi::CallbackInfo& info) {
+  const auto list = info[0].As<Napi::Array>();
+  std::vector<std::string> texts(list.Length());
+  for (uint32_t i = 0; i < texts.size(); ++i)
+    texts[i] = list.Get(i).ToString().Utf8Value();
+  return texts;
+}
+
 }  // namespace
 
 Napi::Function SessionWrap::define(Napi::Env env) {
-  return DefineClass(
-      env, "NativeSession",
-      {InstanceMethod<&SessionWrap::start>("start"), InstanceMethod<&SessionWrap::setAnswer>("setAnswer"),
-       InstanceMethod<&SessionWrap::setBitrate>("setBitrate"), InstanceMethod<&SessionWrap::setWatched>("setWatched"),
-       InstanceMethod<&SessionWrap::setHalved>("setHalved"), InstanceMethod<&SessionWrap::setFraming>("setFraming"),
-       InstanceMethod<&SessionWrap::pause>("pause"),
-       InstanceMethod<&SessionWrap::takePlayerScreens>("takePlayerScreens"),
-       InstanceMethod<&SessionWrap::requestKeyFrame>("requestKeyFrame"),
-       InstanceMethod<&SessionWrap::addInputStream>("addInputStream"),
-       InstanceMethod<&SessionWrap::removeInputStream>("removeInputStream"),
-       InstanceMethod<&SessionWrap::releaseInput>("releaseInput"),
-       InstanceMethod<&SessionWrap::setGamepadsOnly>("setGamepadsOnly"),
-       InstanceMethod<&SessionWrap::injectInput>("injectInput"),
-       InstanceMethod<&SessionWrap::restartEncoder>("restartEncoder"),
-       InstanceMethod<&SessionWrap::replaceEncoder>("replaceEncoder"),
-       InstanceMethod<&SessionWrap::leaveOldEncoder>("leaveOldEncoder"), InstanceMethod<&SessionWrap::stats>("stats"),
-       InstanceMethod<&SessionWrap::close>("close")});
+  return DefineClass(env, "NativeSession",
+                     {InstanceMethod<&SessionWrap::start>("start"),
+                      InstanceMethod<&SessionWrap::setAnswer>("setAnswer"),
+                      InstanceMethod<&SessionWrap::setBitrate>("setBitrate"),
+                      InstanceMethod<&SessionWrap::setWatched>("setWatched"),
+                      InstanceMethod<&SessionWrap::setHalved>("setHalved"),
+                      InstanceMethod<&SessionWrap::setFraming>("setFraming"),
+                      InstanceMethod<&SessionWrap::pause>("pause"),
+                      InstanceMethod<&SessionWrap::takePlayerScreens>("takePlayerScreens"),
+                      InstanceMethod<&SessionWrap::requestKeyFrame>("requestKeyFrame"),
+                      InstanceMethod<&SessionWrap::addInputStream>("addInputStream"),
+                      InstanceMethod<&SessionWrap::removeInputStream>("removeInputStream"),
+                      InstanceMethod<&SessionWrap::releaseInput>("releaseInput"),
+                      InstanceMethod<&SessionWrap::setGamepadsOnly>("setGamepadsOnly"),
+                      InstanceMethod<&SessionWrap::setSeats>("setSeats"),
+                      InstanceMethod<&SessionWrap::injectInput>("injectInput"),
+                      InstanceMethod<&SessionWrap::restartEncoder>("restartEncoder"),
+                      InstanceMethod<&SessionWrap::replaceEncoder>("replaceEncoder"),
+                      InstanceMethod<&SessionWrap::leaveOldEncoder>("leaveOldEncoder"),
+                      InstanceMethod<&SessionWrap::stats>("stats"),
+                      InstanceMethod<&SessionWrap::close>("close")});
 }
 
 SessionWrap::SessionWrap(const Napi::CallbackInfo& info) : Napi::ObjectWrap<SessionWrap>(info) {
@@ -213,12 +225,13 @@ void SessionWrap::releaseInput(const Napi::CallbackInfo& info) {
 }
 
 void SessionWrap::setGamepadsOnly(const Napi::CallbackInfo& info) {
-  const auto list = info[0].As<Napi::Array>();
-  std::vector<std::string> viewers(list.Length());
-  for (uint32_t i = 0; i < viewers.size(); ++i)
-    viewers[i] = list.Get(i).ToString().Utf8Value();
   if (!closing_)
-    session_->setGamepadsOnly(std::move(viewers));
+    session_->setGamepadsOnly(firstTexts(info));
+}
+
+void SessionWrap::setSeats(const Napi::CallbackInfo& info) {
+  if (!closing_)
+    session_->setSeats(firstTexts(info));
 }
 
 Napi::Value SessionWrap::injectInput(const Napi::CallbackInfo& info) {

@@ -98,6 +98,11 @@ void InputHub::setGamepadsOnly(std::vector<std::string> viewers) {
   injector_->flush();
 }
 
+void InputHub::setSeats(std::vector<std::string> holders) {
+  const std::scoped_lock lock(mutex_);
+  gamepads_.setSeats(std::move(holders));
+}
+
 void InputHub::release(std::string_view viewer) {
   const std::scoped_lock lock(mutex_);
   gamepads_.leave(viewer, now_());

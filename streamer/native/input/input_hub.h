@@ -58,6 +58,8 @@ class InputHub {
   void use(Extras extras);
   /// Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before.
   void setGamepadsOnly(std::vector<std::string> viewers);
+  /// The holder of each seat, or an empty name.
+  void setSeats(std::vector<std::string> holders);
 
   /// Lets go of everything that `viewer` holds and forgets it (also its sequence numbers): call it when one of its
   /// channels closes.

@@ -246,6 +246,11 @@ void Session::setGamepadsOnly(std::vector<std::string> viewers) {
     hub->setGamepadsOnly(std::move(viewers));
 }
 
+void Session::setSeats(std::vector<std::string> holders) {
+  if (const auto hub = inputHub())
+    hub->setSeats(std::move(holders));
+}
+
 void Session::releaseInput(std::string_view viewer) {
   const std::shared_ptr<InputHub> hub = inputHub();
   if (hub)

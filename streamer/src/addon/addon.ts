@@ -186,6 +186,8 @@ export interface NativeSession {
   releaseInput: (viewer: string) => void
   /** Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before. */
   setGamepadsOnly: (viewers: readonly string[]) => void
+  /** The holder of each seat, or an empty name. Gamepads stay with their seat. */
+  setSeats: (holders: readonly string[]) => void
   /** Feeds one binary input message as if it had come from `viewer` (for tests). False = refused as malformed. */
   injectInput: (viewer: string, message: Uint8Array) => boolean
   /** Replaces encoder pipeline and webrtcbin; the producer (and the game) go on. A new offer follows. */

@@ -2,7 +2,7 @@
 // What the command loop drives: the addon, or a stub where the addon cannot be loaded. One backend lives as long as its
 // process and runs at most one session.
 
-import type { Failure } from '@nestri/native'
+import { CommandError, type Failure } from '@nestri/native'
 import type { StreamStats } from '@nestri/protocol'
 import type { Capabilities, CommandBody, EncoderEvent, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 
@@ -27,6 +27,7 @@ export interface EncoderBackend extends AsyncDisposable {
   removeInputStream: (streamId: number) => void
   release: (viewer: string) => void
   setGamepadsOnly: (viewers: readonly string[]) => void
+  setSeats: (holders: readonly string[]) => void
   restartEncoder: (overlap: boolean) => Promise<void>
   /** Figures of the last second. */
   stats: () => StreamStats
@@ -37,4 +38,8 @@ export interface BackendEvents {
   emit: (event: EncoderEvent) => void
   /** The session cannot go on: the process is to end. Called at most once. */
   onFatal: (failure: Failure & { encoder: string }) => void
+}
+
+export function notStarted(): never {
+  throw new CommandError('not-started', 'no session was started')
 }

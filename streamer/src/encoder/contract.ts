@@ -74,6 +74,8 @@ const command = v.variant('type', [
   v.object({ type: v.literal('release'), id, viewer: name }),
   /** Viewers who have neither keyboard nor mouse. Replaces the previous list. */
   v.object({ type: v.literal('pads-only'), id, viewers: v.pipe(v.array(name), v.readonly()) }),
+  /** The holder of each seat, or an empty name. */
+  v.object({ type: v.literal('seats'), id, holders: v.pipe(v.array(v.string()), v.readonly()) }),
   /**
    * Replaces encoder and webrtcbin while capture and game go on; a new offer follows. With `overlap`, the old connection
    * stays until the new one has taken over.

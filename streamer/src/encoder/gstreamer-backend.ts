@@ -14,7 +14,7 @@ import type { VideoSettings } from '../pipeline/settings.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
-import type { BackendEvents, CommandOf, EncoderBackend } from './backend.ts'
+import { type BackendEvents, type CommandOf, type EncoderBackend, notStarted } from './backend.ts'
 import { probeAll } from './probe-all.ts'
 import { countSlowSeconds } from './slow-encoder.ts'
 import { startFailure } from './start-failure.ts'
@@ -242,9 +242,13 @@ export class GstreamerBackend implements EncoderBackend {
     this.#session().setGamepadsOnly(viewers)
   }
 
+  setSeats(holders: readonly string[]): void {
+    this.#session().setSeats(holders)
+  }
+
   async restartEncoder(overlap: boolean): Promise<void> {
     const running = this.#running
-    if (running === undefined) throw notStarted()
+    if (running === undefined) notStarted()
     running.connected = false
     running.overlaps = overlap
     const { native } = describeEncoder(running.candidate, running.video)
@@ -257,7 +261,7 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   stats(): StreamStats {
-    if (this.#running === undefined) throw notStarted()
+    if (this.#running === undefined) notStarted()
     return this.#running.stats
   }
 
@@ -269,7 +273,7 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   #session(): NativeSession {
-    if (this.#running === undefined) throw notStarted()
+    if (this.#running === undefined) notStarted()
     return this.#running.session
   }
 
@@ -391,8 +395,4 @@ export class GstreamerBackend implements EncoderBackend {
         )
     }
   }
-}
-
-function notStarted(): CommandError {
-  return new CommandError('not-started', 'no session was started')
 }

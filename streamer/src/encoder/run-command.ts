@@ -38,6 +38,8 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return backend.release(command.viewer)
     case 'pads-only':
       return backend.setGamepadsOnly(command.viewers)
+    case 'seats':
+      return backend.setSeats(command.holders)
     case 'restart-encoder':
       return await backend.restartEncoder(command.overlap === true)
     case 'stats':

@@ -2,9 +2,8 @@
 // Speaks the contract where the addon cannot be loaded: says so in its capabilities and fails every start at once with
 // the reason, so that nobody waits for a picture that cannot come.
 
-import { CommandError } from '@nestri/native'
 import { NestriError } from '@nestri/protocol'
-import type { EncoderBackend } from './backend.ts'
+import { type EncoderBackend, notStarted } from './backend.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities } from './contract.ts'
 
@@ -13,9 +12,6 @@ export function openStubBackend(reason: string): EncoderBackend {
   const detail = reason === '' ? 'the stub was asked for' : reason
   const unavailable = (): never => {
     throw new NestriError('ERR_ADDON', { detail })
-  }
-  const notStarted = (): never => {
-    throw new CommandError('not-started', 'no session was started')
   }
   const capabilities: Capabilities = {
     version: ENCODER_CONTRACT_VERSION,
@@ -41,6 +37,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     removeInputStream: notStarted,
     release: notStarted,
     setGamepadsOnly: notStarted,
+    setSeats: notStarted,
     restartEncoder: async () => notStarted(),
     stats: notStarted,
     [Symbol.asyncDispose]: async () => {},

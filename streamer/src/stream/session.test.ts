@@ -213,10 +213,11 @@ test('input streams reach the encoder only over a connection', () => {
 
 test('what a seat holds down is released when its holder changes, is lost, or the relay is lost', () => {
   const held = relay({ type: 'seat', seat: 0, holder: 'ann', connected: true })
-  assert.deepEqual(reported(run(...STREAMING, held).effects), [])
+  const seats = { kind: 'command', body: { type: 'seats', holders: ['ann'] } }
+  assert.deepEqual(run(...STREAMING, held).effects, [seats])
   const releasesAnn = (effects: readonly Effect[]): void => {
     assert.deepEqual(
-      effects.filter(({ kind }) => kind === 'command'),
+      effects.filter((effect) => effect.kind === 'command' && effect.body.type !== 'seats'),
       [{ kind: 'command', body: { type: 'release', viewer: 'ann' } }],
     )
   }
@@ -237,6 +238,20 @@ test('a player without keyboard and mouse is known to each encoder, and to a rel
   const lent = relay({ ...seat, seat: 1, holder: 'bob', keys: true })
   assert.deepEqual(gamepadsOnly(run(...STREAMING, second, lent).effects), [{ type: 'pads-only', viewers: [] }])
   assert.deepEqual(gamepadsOnly(run(...STREAMING, relay({ ...seat, seat: 1, holder: 'bob' })).effects), [])
+})
+
+test('a restarted encoder is told the seats, and a player who moved to another one still has no keyboard', () => {
+  const seat = (seat: number, holder: string | null) =>
+    relay({ type: 'seat', seat, holder, connected: true, keys: false })
+  const crash = { type: 'encoder-ended', reason: 'gone', crashed: true } as const
+  const { effects } = run(...STREAMING, seat(2, 'bob'), seat(1, 'bob'), seat(2, null), crash, STARTED)
+  assert.deepEqual(
+    effects.flatMap((effect) => (effect.kind === 'command' ? [effect.body] : [])),
+    [
+      { type: 'pads-only', viewers: ['bob'] },
+      { type: 'seats', holders: ['', 'bob', ''] },
+    ],
+  )
 })
 
 test('a player who wants it sharper gets half the frames, also from the next encoder', () => {

@@ -10,7 +10,7 @@ import type { EncoderInfo, RelayToRunner, RunnerMessage } from '@nestri/protocol
 import type { CommandBody, EncoderEvent, Started } from '../encoder/contract.ts'
 import type { Rejection } from '../pipeline/settings.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
-import { commandsFor, NO_OVERRIDES } from './encoder-overrides.ts'
+import { commandsFor, NO_OVERRIDES, withSeat } from './encoder-overrides.ts'
 import type { EncoderOverrides } from './encoder-overrides.ts'
 
 /** The encoder process. */
@@ -379,18 +379,15 @@ function toEncoder(state: RunningState, body: CommandBody): Step {
 }
 
 function onSeat(state: RunningState, message: Extract<RelayToRunner, { type: 'seat' }>): Step {
-  const { seat, holder, connected, keys = true } = message
+  const { seat, holder, connected } = message
   const before = state.holders[seat]
   const { [seat]: _, ...others } = state.holders
   const holders = holder === null ? others : { ...others, [seat]: holder }
   const gone = before !== undefined && (before !== holder || !connected)
-  const rest = state.overrides.gamepadsOnly.filter((viewer) => viewer !== before && viewer !== holder)
-  const applied = applyOverrides(
-    { ...state, holders },
-    { gamepadsOnly: holder === null || keys ? rest : [...rest, holder] },
-  )
+  const applied = applyOverrides({ ...state, holders }, withSeat(state.overrides, message))
   const releases = gone && state.encoder.kind === 'up' ? [release(before)] : []
-  return { ...applied, effects: [...releases, ...applied.effects] }
+  // Release last, so that a late gamepad message of the old holder cannot undo it.
+  return { ...applied, effects: [...applied.effects, ...releases] }
 }
 
 /** Whether a refusal of the relay with this code is for good. */

@@ -3,7 +3,7 @@
 // runner offers (webrtcbin) and the relay answers. The socket carries parameters and figures, never media or input.
 
 import * as v from 'valibot'
-import { MAX_OTHER_RELAYS } from './limits.ts'
+import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { encoderInfo, streamStats } from './room-info.ts'
 
@@ -33,7 +33,7 @@ const announce = v.object({
   wishes: v.optional(
     v.object({
       public: v.boolean(),
-      seats: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(16)),
+      seats: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(MAX_SEATS)),
       maxViewers: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000)),
     }),
   ),

@@ -53,6 +53,7 @@ export const MAX_INPUT_BYTES = 1_032
 /** Keys and buttons held at once that one snapshot can name. More than ten fingers, fewer than a forged list. */
 export const MAX_HELD_CODES = 32
 
+export const MAX_SEATS = 16
 /** How long a seat stays reserved for a player whose connection was lost. */
 export const SEAT_GRACE_MS = 30_000
 

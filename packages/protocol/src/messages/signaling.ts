@@ -3,7 +3,7 @@
 // round trip). The first message of a viewer is `hello`; every request is answered, refusals with a code of errors.ts.
 
 import * as v from 'valibot'
-import { MAX_OTHER_RELAYS } from './limits.ts'
+import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { chosenName, counter, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { encoderInfo, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
 
@@ -138,7 +138,7 @@ const offer = v.object({
 })
 const seats = v.object({
   type: v.literal('seats'),
-  seats: v.pipe(v.array(seatInfo), v.maxLength(16)),
+  seats: v.pipe(v.array(seatInfo), v.maxLength(MAX_SEATS)),
   /** Viewers that ask the holder of a seat for it. */
   asks: v.pipe(
     v.array(v.object({ seat: counter, viewer: shortText, name: v.exactOptional(chosenName) })),

@@ -3,6 +3,7 @@
 // verifying live with the programs, because they need a crypto library.
 
 import * as v from 'valibot'
+import { MAX_SEATS } from './limits.ts'
 import { linkChain, linkId, MAX_REMOVED_LINKS } from './access.ts'
 import { chosenName, counter, measure, roomName, shortText } from './message.ts'
 
@@ -80,7 +81,7 @@ const runner = v.object({
   /** Whether the room list shows the room to callers without a token. */
   public: v.boolean(),
   /** Number of seats: how many players may send input at the same time. */
-  seats: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(16)),
+  seats: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(MAX_SEATS)),
   maxViewers: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000)),
   /** Ids of removed links, so that a relay without stored state refuses them before any media flows. */
   removed: v.exactOptional(v.pipe(v.array(linkId), v.maxLength(MAX_REMOVED_LINKS))),

@@ -135,6 +135,47 @@ TEST_CASE("who comes when somebody has left for good goes on with his pad") {
   CHECK(rig.press("ben", 2) == "0 ben 2");
 }
 
+TEST_CASE("a seat's gamepads go to its next holder at once, also if messages cross the change") {
+  Rig rig;
+  rig.slots.setSeats({"anna", "cleo"});
+  rig.press("cleo", 1);
+  rig.press("anna", 1);
+  rig.press("anna", 1, 1);
+  CHECK(rig.press("ben", 2) == "2 anna 1");
+  rig.slots.setSeats({"ben", "cleo"});
+  rig.slots.leave("anna", rig.now);
+  CHECK(rig.press("anna", 4) == "2 anna 0");
+  rig.seq = 0;
+  CHECK(rig.press("ben", 2, 5) == "1 ben 2");
+  CHECK(rig.press("ben", 4, 6) == "2 ben 4");
+}
+
+TEST_CASE("a player who reloads gets the gamepad back from a newcomer who had the seat meanwhile") {
+  Rig rig;
+  rig.slots.setSeats({"anna", ""});
+  rig.press("anna", 1);
+  rig.slots.setSeats({"", ""});
+  rig.slots.leave("anna", rig.now);
+  rig.slots.setSeats({"ben", ""});
+  CHECK(rig.press("ben", 2) == "0 ben 2");
+  rig.slots.setSeats({"anna", "ben"});
+  rig.slots.leave("ben", rig.now);
+  CHECK(rig.press("ben", 2) == "1 ben 2");
+  CHECK(rig.press("anna", 4) == "0 anna 4");
+}
+
+TEST_CASE("a gamepad is kept for as long as its player has the seat, also after a restart of the encoder") {
+  Rig rig;
+  rig.played->plugged = {{0, {"anna", 0}}};
+  GamepadSlots slots(rig.played);
+  slots.setSeats({"anna", "ben", "cleo"});
+  CHECK(slots.set("ben", 0, 1, {.buttons = 2}, rig.now));
+  CHECK(rig.played->done.back() == "1 ben 2");
+  slots.setSeats({"", "ben", "cleo"});
+  CHECK(slots.set("cleo", 0, 1, {.buttons = 4}, rig.now));
+  CHECK(rig.played->done.back() == "0 cleo 4");
+}
+
 TEST_CASE("a pad whose page has fallen silent is let go, one at rest may be silent") {
   Rig rig;
   rig.press("anna", 1);
