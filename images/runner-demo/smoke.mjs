@@ -33,6 +33,7 @@ export async function smoke({ start, freePort, until, say }) {
     if (picture.room === 'game') {
       const shown = async () => runner.wrote((line) => /"step":"game","state":"ready"/.test(line))
       await until('the game shows its window', shown, LIVE_WITHIN_MS, [relay, runner])
+      assert.doesNotMatch(runner.lines.join('\n'), /window manager did not start|openbox is not installed/)
     }
     say(`${picture.room}: live after ${(liveMs / 1000).toFixed(1)} s`)
     assert.equal(await runner.stop(8_000), 0, runner.lastLines())

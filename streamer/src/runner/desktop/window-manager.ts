@@ -4,7 +4,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { SupervisedProcess } from '@nestri/runtime'
+import { describeExit, SupervisedProcess } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 
 export interface WindowManagerOptions {
@@ -15,7 +15,7 @@ export interface WindowManagerOptions {
 }
 
 export interface WindowManager extends AsyncDisposable {
-  /** Resolves when it takes care of windows: one that is opened while it starts would never be shown. */
+  /** Resolves when it manages windows: one that is opened while it starts is never shown. Rejects if it cannot start. */
   ready: Promise<void>
 }
 
@@ -24,6 +24,16 @@ export function startWindowManager({ folder, env, log }: WindowManagerOptions): 
   const configuration = join(folder, 'openbox.xml')
   writeFileSync(configuration, OPENBOX)
   const ready = Promise.withResolvers<void>()
+  let hasStarted = false
+  let lastLine = ''
+  const onLine = (line: string): void => {
+    log.debug({ line }, 'window manager output')
+    // openbox prints its errors on standard output too.
+    if (line === 'ready') {
+      hasStarted = true
+      ready.resolve()
+    } else if (line.trim() !== '') lastLine = line
+  }
   const kept = new SupervisedProcess({
     start: () => ({
       name: 'openbox',
@@ -32,11 +42,16 @@ export function startWindowManager({ folder, env, log }: WindowManagerOptions): 
       args: ['--config-file', configuration, '--sm-disable', '--startup', 'echo ready'],
       env,
       stdin: 'ignore',
-      onStdout: () => ready.resolve(),
-      onStderr: (line) => log.debug({ line }, 'window manager output'),
+      onStdout: onLine,
+      onStderr: onLine,
     }),
+    onEnd: (status) => {
+      // Each failing start may swallow a game's request to show its window, and the game would wait forever.
+      if (!hasStarted) throw new Error(`the window manager did not start (${describeExit(status)}): ${lastLine}`)
+    },
     graceMs: 200,
   })
+  kept.failed.catch(ready.reject)
   return { ready: ready.promise, [Symbol.asyncDispose]: async () => await kept[Symbol.asyncDispose]() }
 }
 
