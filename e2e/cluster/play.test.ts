@@ -3,21 +3,20 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
-import { pause, waitFor } from '@nestri/runtime'
+import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
-import { difference, framesDecoded, pageState, videoMoves, thumbnail } from '../support/cluster/screenshots.ts'
+import { framesDecoded, pageState, videoMoves } from '../support/cluster/screenshots.ts'
 import { viewerPlace, type ViewerPlace } from '../support/cluster/place.ts'
 import { condition, example, linksOf, relayIs, roomIs, roomOf, untilGone } from '../support/cluster/rooms.ts'
 import type { RelayObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step, table } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
+import { reacts } from '../support/game-picture.ts'
 import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-play'
 const ROOM = 'doom'
-/** Seconds of turning left, and of watching without a key. */
-const POLL_MS = 1_500
 
 describe('a person with a cluster', () => {
   let suite: Suite
@@ -74,21 +73,11 @@ describe('a person with a cluster', () => {
     assert.equal(status.relay?.name, 'nestri')
   })
 
-  step('plays: a key changes the picture, and without it the picture stays as it was', async (t) => {
+  step('plays: a key changes the picture, and without it the picture stays as it was', async () => {
     await page.mouse.click(640, 360)
     await waitFor(async () => (await pageState(page)).engaged, { what: 'the seat', deadlineMs: 10_000 })
-    // The first click also fires; what that leaves behind passes.
-    await pause(2_000)
-    const before = await thumbnail(page)
-    await pause(POLL_MS)
-    const without = difference(before, await thumbnail(page))
-    await page.keyboard.down('ArrowLeft')
-    await pause(POLL_MS / 2)
-    await page.keyboard.up('ArrowLeft')
-    await pause(POLL_MS / 2)
-    const withKey = difference(before, await thumbnail(page))
-    t.diagnostic(`the picture differs by ${withKey.toFixed(1)} with the key and by ${without.toFixed(1)} without`)
-    assert.ok(withKey > 3 * without && withKey > 5, `${withKey} with the key, ${without} without`)
+    // The picture also changes in the first seconds, while the runner fits the game's window.
+    await reacts(page, { press: { key: 'ArrowLeft' }, back: 'never', times: 1, share: 0.03 }, 30_000)
   })
 
   step('sees in kubectl who watches', async () => {

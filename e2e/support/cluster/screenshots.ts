@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a viewer sees: whether the video advances, and how much it changed.
+// What a viewer sees: whether the video advances, and what it shows.
 
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
@@ -27,12 +27,6 @@ export async function thumbnail(page: Page): Promise<Thumbnail> {
     },
     [COLUMNS, ROWS] as const,
   )
-}
-
-/** Mean difference of two pictures, 0 to 255. */
-export function difference(one: Thumbnail, other: Thumbnail): number {
-  const sum = one.reduce((total, value, at) => total + Math.abs(value - (other[at] ?? 0)), 0)
-  return sum / one.length
 }
 
 /** Frames that the page's newest connection has decoded. */
