@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
-import { openPage } from '../support/browser.ts'
+import { openPage, switchLink } from '../support/browser.ts'
 import { pageState, videoMoves } from '../support/cluster/screenshots.ts'
 import { viewerPlace, type ViewerPlace } from '../support/cluster/place.ts'
 import {
@@ -107,8 +107,8 @@ describe('a room that is asleep', () => {
       const link = (await linksOf(suite, NAMESPACE, ROOM)).player
       return link !== links.player && link
     }
-    await player.goto(await waitFor(newLink, { what: 'a new link', deadlineMs: 30_000 }))
-    await waitFor(async () => (await pageState(player).catch(() => undefined))?.seat === 0, {
+    await switchLink(player, await waitFor(newLink, { what: 'a new link', deadlineMs: 30_000 }))
+    await waitFor(async () => (await pageState(player)).seat === 0, {
       what: 'the seat',
       deadlineMs: 30_000,
     })

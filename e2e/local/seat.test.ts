@@ -6,7 +6,7 @@ import { after, before, describe, test } from 'node:test'
 import type { SeatInfo } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
-import { openBrowser, openPage, SMALL_WINDOW } from '../support/browser.ts'
+import { openBrowser, openPage, SMALL_WINDOW, switchLink } from '../support/browser.ts'
 import { openRelay, openStreamer, type Program, type Relay } from '../support/programs.ts'
 
 const ROOM = 'seat'
@@ -134,7 +134,7 @@ describe('the seat of a player', () => {
     await refusal.waitFor()
     await friend.reload()
     await refusal.waitFor()
-    await friend.goto(kept)
+    await switchLink(friend, kept)
     await page.getByRole('button', { name: 'Give up seat' }).click()
     await sits(friend)
     for (const one of [friend, page]) {

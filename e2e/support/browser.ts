@@ -87,6 +87,11 @@ export async function openPage(
   return page
 }
 
+/** Opens another link of the page's room. Only the fragment differs, so `goto` returns before the page reloads. */
+export async function switchLink(page: Page, link: string): Promise<void> {
+  await Promise.all([page.waitForEvent('load'), page.goto(link)])
+}
+
 /** Inbound video figures of the page's newest peer connection (W3C webrtc-stats, RTCInboundRtpStreamStats). */
 export interface VideoStats {
   framesDecoded: number
