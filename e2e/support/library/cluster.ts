@@ -2,14 +2,17 @@
 // A library in the suite's cluster.
 
 import { inRunner, type PodObject, relayIs, relayObject } from '../cluster/rooms.ts'
-import { viewerPlace } from '../cluster/place.ts'
+import { viewerPlace, type ViewerPlace } from '../cluster/place.ts'
 import { install, openNamespace, OPERATOR_NAMESPACE, type Suite } from '../cluster/suite.ts'
 import { GAMES, type Site, type TestGame } from './site.ts'
 
 export const LIBRARY_NAMESPACE = 'e2e-library'
 const VALUES = ['portal.enabled=true', `portal.namespace=${LIBRARY_NAMESPACE}`, 'prepull.flavors={demo}']
 
-export async function openClusterSite(suite: Suite, games: readonly TestGame[] = GAMES): Promise<Site> {
+export async function openClusterSite(
+  suite: Suite,
+  games: readonly TestGame[] = GAMES,
+): Promise<Site & { viewers: ViewerPlace }> {
   const { kubectl } = suite
   const namespace = LIBRARY_NAMESPACE
   await using stack = new AsyncDisposableStack()
@@ -19,10 +22,11 @@ export async function openClusterSite(suite: Suite, games: readonly TestGame[] =
   await install(suite, VALUES)
   await relayIs(suite, namespace, 'nestri', 'Available')
   const hostLink = await kubectl.run(['exec', '-n', namespace, 'deploy/nestri-portal', '--', 'host-link'])
-  const { browser } = stack.use(await viewerPlace(suite.cluster))
+  const viewers = stack.use(await viewerPlace(suite.cluster))
   const opened = stack.move()
   return {
-    browser,
+    viewers,
+    browser: viewers.browser,
     hostLink,
     parts: ['portal', 'operator', 'relay'],
     countRooms: async () => {

@@ -72,7 +72,7 @@ async function onCluster(suite: Suite): Promise<Row[]> {
   const here = ['-n', LIBRARY_NAMESPACE]
   // The whole cluster goes afterwards, which is faster than emptying the namespace.
   const site = await openClusterSite(suite, [DEMO])
-  await using _browser = site.browser
+  await using _viewers = site.viewers
   const host = await signIn(site.browser, site.hostLink)
   const create = async (...items: object[]): Promise<string> =>
     await kubectl.run(['create', ...here, '--validate=false', '-f', '-'], {
