@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { ROOT } from '@nestri/e2e'
+import { baseEnv, ROOT } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
 import { distributionRow, type Row, valueRow } from './report.ts'
 import { progress, runBench } from './support/run-bench.ts'
@@ -43,7 +43,10 @@ async function encodersAt(bitrateKbps: number): Promise<Encoder[]> {
   const { widthPx, heightPx, framerateFps } = VIDEO
   const flags = ['--video-bitrate', bitrateKbps, '--resolution', `${widthPx}x${heightPx}`, '--framerate', framerateFps]
   const program = ['--conditions=source', join(ROOT, 'streamer', 'src', 'main.ts'), '--capabilities', '--json']
-  const { stdout } = await run(process.execPath, [...program, ...flags.map(String)], { timeout: DEADLINE_MS })
+  const { stdout } = await run(process.execPath, [...program, ...flags.map(String)], {
+    env: baseEnv(),
+    timeout: DEADLINE_MS,
+  })
   const { encoders } = JSON.parse(stdout) as { encoders: Encoder[] }
   return encoders.filter(({ works, codec }) => works && CODECS.includes(codec) && wants(options, codec))
 }
