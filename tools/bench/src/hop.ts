@@ -95,15 +95,23 @@ async function measureStream(start: Start): Promise<void> {
     const direct = await requests(origin)
     start.extraKeyFrames = (await requests(edge)) - direct
   }
-  if (wants(options, 'heal')) start.healMs = await expectingRestarts(async () => await healMs(origin, edge))
+  if (!wants(options, 'heal')) return
+  start.healMs = await expectingRestarts(async () => {
+    // Viewers still rejoin after the room is listed, so restarts are expected until the relays have ended.
+    await using _mesh = stack.move()
+    return await healMs(origin, edge)
+  })
 }
 
-async function healMs({ program: { child } }: Relay, edge: Relay): Promise<number> {
+async function healMs(origin: Relay, edge: Relay): Promise<number> {
+  const { child } = origin.program
   child.signal('SIGSTOP')
   await wait(SPLIT_MS)
   await untilListed(edge, false)
   child.signal('SIGCONT')
   const healedAt = performance.now()
+  // The freeze has outlasted the runner's heartbeat, so the runner connects again.
+  await using _publisher = await Publisher.open(origin, STREAM)
   await untilListed(edge)
   return performance.now() - healedAt
 }
