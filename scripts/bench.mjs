@@ -22,7 +22,7 @@ const BUILDS = {
 }
 const BENCHES = Object.keys(BUILDS)
 const USAGE = `usage: npm run bench            run ${BENCHES.join(', ')}, write tools/bench/results/*.json, render docs/benchmarks.md
-       npm run bench -- --quick  check in a few minutes that all of them run; writes nothing
+       npm run bench -- --quick  check in about 15 minutes that all of them run; writes nothing
        npm run bench:NAME -- [--json FILE] [--help] ...
 `
 

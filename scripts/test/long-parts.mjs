@@ -219,6 +219,11 @@ export const parts = [
     commands: [program('fresh-debian.mjs', 'trixie', 'root')],
   },
   {
+    name: 'benches',
+    what: 'every benchmark runs briefly and exits',
+    commands: [program('bench.mjs', '--quick')],
+  },
+  {
     name: 'operator',
     what: 'an operator with 10,000 rooms; it measures, so the machine must be idle',
     commands: [program('bench.mjs', 'reconcile', '--json', join(root, 'build', 'reconcile.json'))],
