@@ -2,6 +2,7 @@
 // The linter's rules. IMPORTS says which workspaces and which confined npm packages each folder may import.
 
 import { defineConfig } from 'oxlint'
+import { EXEMPT } from './scripts/checks/exempt.mjs'
 
 /** npm packages that only one folder may import. */
 const CONFINED = {
@@ -104,7 +105,7 @@ export default defineConfig({
     })),
     { files: ['**/config.ts', 'scripts/**'], rules: { 'node/no-process-env': 'off' } },
     {
-      files: ['{scripts,images}/**/*.mjs'],
+      files: EXEMPT.filter((file) => /^(scripts|images)\/.*\.mjs$/.test(file)),
       rules: {
         'typescript/no-unsafe-argument': 'off',
         'typescript/no-unsafe-assignment': 'off',

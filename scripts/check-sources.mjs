@@ -4,6 +4,7 @@
 
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { uncheckedScripts } from './checks/exempt.mjs'
 import { crowdedFolders, importCycles } from './checks/layout.mjs'
 import { projectFiles } from './project-files.mjs'
 import { root } from './setup/paths.mjs'
@@ -36,6 +37,7 @@ const problems = [
   ...[...sources].flatMap(([file, text]) => problemsOf(file, text)),
   ...crowdedFolders(projectFiles(/./).filter((file) => folders.has(dirname(file)))),
   ...importCycles(sources),
+  ...uncheckedScripts(sources),
 ]
 for (const problem of problems) process.stderr.write(`${problem}\n`)
 if (problems.length > 0) process.exit(1)

@@ -91,6 +91,7 @@ const cases = [
 async function seedTree() {
   const tree = await mkdtemp(join(tmpdir(), 'nestri-lint-'))
   await cp(join(root, 'oxlint.config.ts'), join(tree, 'oxlint.config.ts'))
+  await cp(join(root, 'scripts', 'checks'), join(tree, 'scripts', 'checks'), { recursive: true })
   await symlink(join(root, 'node_modules'), join(tree, 'node_modules'))
   const compilerOptions = {
     strict: true,

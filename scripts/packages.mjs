@@ -159,6 +159,7 @@ export const testPackages = {
   prometheus: 'asks the queries of dashboards, and tests alerts',
   'docker-registry': 'takes what a release publishes',
   'clang-format': 'checks the format of C++',
+  'clang-tidy-19': 'finds bugs in new C++ files',
   iproute2: 'joins the hosts between which tests put relays',
   nftables: 'plays the NAT of home routers for them',
   'miniupnpd-nftables': 'opens ports in those routers',

@@ -130,6 +130,13 @@ export const phases = [
     },
   },
   {
+    name: 'tidy',
+    what: 'clang-tidy on the C++ files that are not exempt',
+    deadlineMs: 10 * MINUTE_MS,
+    builds: ['addon', 'window'],
+    commands: [script('check-native-tidy.mjs')],
+  },
+  {
     name: 'native',
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
     deadlineMs: 20 * MINUTE_MS,

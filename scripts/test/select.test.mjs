@@ -58,7 +58,7 @@ test('every slow test is in its file', () => {
   }
 })
 
-test('CI replays both releases', () => {
+test('CI replays every release', () => {
   const replays = projectFiles(/(^e2e\/released\/[^/]+|\/released)\.test\.ts$/)
   assert.ok(replays.length >= 5)
   assert.deepEqual(
@@ -72,7 +72,7 @@ test('narrowing keeps checks, and drops phases without a selected file', () => {
   const kept = narrow(phases, (file) => file === 'relay/test/whip.test.ts')
   assert.deepEqual(
     kept.map(({ name }) => name),
-    ['format', 'lint', 'typecheck', 'generate', 'sockets'],
+    ['format', 'lint', 'typecheck', 'generate', 'tidy', 'sockets'],
   )
   assert.deepEqual(kept.at(-1).tests.files, ['relay/test/whip.test.ts'])
 })

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// @ts-check
+// Runs clang-tidy on the files given as arguments, or on every C++ file that is not exempt. The rules are in .clang-tidy.
+
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { filesToTidy } from './checks/exempt.mjs'
+import { projectFiles } from './project-files.mjs'
+import { root } from './setup/paths.mjs'
+
+/** The first version that reads libstdc++'s std::expected. Debian 12 and 13 and Ubuntu 24.04 have it. */
+const CLANG_TIDY = 'clang-tidy-19'
+
+/**
+ * The include folders and macros of a file's addon. Headers and the parts of a unity build have no compile command of
+ * their own, so these are collected from all commands.
+ * @param {string} file
+ * @returns {string[]}
+ */
+function flagsFor(file) {
+  const source = join(root, file.startsWith('view/') ? 'view' : 'streamer', 'native')
+  const database = join(source, 'build', 'compile_commands.json')
+  const commands = existsSync(database) ? readFileSync(database, 'utf8') : ''
+  const built = [...commands.matchAll(/ -(?:I|isystem)([^\s"]+)/g)].map(([, path = '']) =>
+    resolve(source, 'build', path),
+  )
+  const folders = [source, join(root, 'packages'), ...built]
+  const macros = commands.match(/(?<= )-D(?:GST|NAPI|NODE)_[\w=]+/g) ?? []
+  const language = file.endsWith('.cpp') ? '-xc++' : '-xc++-header'
+  // As system headers, so that the macros of libraries and exempt files raise nothing in the file that uses them.
+  return [language, '-std=c++2b', ...new Set([...folders.map((folder) => `-isystem${folder}`), ...macros])]
+}
+
+const named = process.argv.slice(2)
+for (const file of named.length > 0 ? named : filesToTidy(projectFiles(/./))) {
+  const args = ['--quiet', `--config-file=${join(root, '.clang-tidy')}`, file, '--', ...flagsFor(file)]
+  const { status, error, stdout, stderr } = spawnSync(CLANG_TIDY, args, { cwd: root, encoding: 'utf8' })
+  if (error) {
+    process.stderr.write(
+      `${CLANG_TIDY} could not run (${error.message}): install it with npm run setup -- --for test\n`,
+    )
+    process.exit(1)
+  }
+  if (status === 0) continue
+  process.stderr.write(`${stdout}${stderr}`)
+  process.exitCode = 1
+}
