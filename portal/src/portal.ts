@@ -3,6 +3,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { createServer } from 'node:http2'
+import type { Http2Server } from 'node:http2'
 import { NestriError } from '@nestri/protocol'
 import type { PortalSettings } from '@nestri/protocol'
 import type { AuditEntry } from '@nestri/protocol/library'
@@ -39,6 +40,8 @@ export interface PortalOptions {
 }
 
 export class Portal implements AsyncDisposable {
+  /** Listens on no port. It is handed the connections to the relays. */
+  readonly server: Http2Server
   readonly relays: Relays
   readonly registry: Registry
   readonly #failure = Promise.withResolvers<never>()
@@ -68,11 +71,11 @@ export class Portal implements AsyncDisposable {
       onError: (error) => this.#onError(error),
     }
     this.#streams = new Streams(this.#services)
-    const server = createServer({ maxSessionMemory: MAX_UNSENT_MB }, (request, response) => {
-      void handle({ ...this.#services, exchange: new Exchange(request, response) }, this.#streams)
+    this.server = createServer({ maxSessionMemory: MAX_UNSENT_MB }, (request, response) => {
+      void handle(this.#services, new Exchange(request, response), this.#streams)
     })
     this.registry = metrics.registry
-    this.relays = new Relays(backend, server, log).on('rooms', () => this.#checkViewers())
+    this.relays = new Relays(backend, this.server, log).on('rooms', () => this.#checkViewers())
     library.on('change', (before) => this.#onChange(before))
     library.on('session', (event) => {
       metrics.onSession(event)

@@ -6,7 +6,7 @@ import type { DocumentStore, Game, RoomStatus } from '../src/backend.ts'
 import type { Play, State } from '../src/core/documents.ts'
 import { addPlayer, firstHost, personOf } from '../src/core/people.ts'
 import { play } from '../src/core/sessions.ts'
-import { Library } from '../src/state/library.ts'
+import { Library, type LibraryOptions } from '../src/state/library.ts'
 
 const game = (id: string, more: Partial<Game> = {}): Game => ({
   id,
@@ -30,6 +30,13 @@ export class World {
   readonly texts: { people?: string; sessions?: string } = {}
   /** What happens to the next writes. */
   faults: ('none' | 'lost' | 'unconfirmed')[] = []
+  readonly backend: LibraryOptions['backend'] = {
+    games: () => GAMES,
+    people: this.#store('people'),
+    sessions: this.#store('sessions'),
+    rooms: () => this.rooms,
+    capacity: () => ({ usual: 2, most: 3 }),
+  }
   library = this.restart()
   #count = 0
 
@@ -59,13 +66,7 @@ export class World {
           .update(String(this.#count++))
           .digest()
           .subarray(0, bytes),
-      backend: {
-        games: () => GAMES,
-        people: this.#store('people'),
-        sessions: this.#store('sessions'),
-        rooms: () => this.rooms,
-        capacity: () => ({ usual: 2, most: 3 }),
-      },
+      backend: this.backend,
     }))
   }
 

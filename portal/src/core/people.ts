@@ -85,6 +85,15 @@ export function editPerson(accounts: Accounts, { person: handle, ...changes }: C
   assertHasHost(accounts)
 }
 
+/** Sets the name that a person has chosen. Only a host may look like one. */
+export function rename({ people }: Accounts, person: Person, name: string): void {
+  const { compare } = new Intl.Collator('en', { sensitivity: 'base', ignorePunctuation: true })
+  const reserved = ['Host', ...people.filter(({ role }) => role === 'host').map((host) => host.name)]
+  if (person.role !== 'host' && name !== person.name && reserved.some((other) => compare(name, other) === 0))
+    throw refusal(`the name ${name} would be mistaken for a host's`)
+  person.name = name
+}
+
 export function removePerson(accounts: Accounts, handle: string): void {
   const person = personOf(accounts, handle)
   accounts.people = accounts.people.filter((other) => other !== person)

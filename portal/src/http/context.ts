@@ -7,15 +7,17 @@ import type { Pass } from '@nestri/protocol/library'
 import { expiry } from '@nestri/room'
 import type { Logger } from '@nestri/runtime'
 import type { Backend } from '../backend.ts'
-import { callerOf } from '../core/devices.ts'
+import { callerOf, isHost } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
 import type { DeviceCodes } from '../sign-in/codes.ts'
+import { networkOf } from '../sign-in/networks.ts'
 import type { Oidc } from '../sign-in/oidc.ts'
 import type { Audit } from '../state/audit.ts'
 import type { Library } from '../state/library.ts'
 import type { PortalMetrics } from '../state/metrics.ts'
 import type { Exchange } from './exchange.ts'
 import type { Rates } from './rates.ts'
+import type { Route } from './route-table.ts'
 
 const PASS_SECONDS = 60
 
@@ -36,6 +38,7 @@ export interface Services {
 
 export interface Context extends Services {
   exchange: Exchange
+  route: Route
 }
 
 export type SignedIn = Caller & { token: string }
@@ -54,6 +57,34 @@ export function currentCaller(context: Context): SignedIn {
   if (caller === undefined) throw new NestriError('ERR_SIGNED_OUT')
   context.exchange.actor = caller.person.handle
   return caller
+}
+
+/**
+ * Returns the signed-in caller, if they are of the kind that the route asks for.
+ * @throws {NestriError} ERR_SIGNED_OUT, ERR_NOT_ADMITTED or ERR_NOT_ALLOWED
+ */
+export function authorize(context: Context): SignedIn {
+  const kind = context.route.caller
+  const caller = currentCaller(context)
+  if (kind === 'signed-in') return caller
+  if (caller.person.role === 'waiting') throw new NestriError('ERR_NOT_ADMITTED')
+  if (kind !== 'player' && caller.device.by === 'code')
+    throw new NestriError('ERR_NOT_ALLOWED', { detail: 'a device that signed in by code can only play' })
+  if (kind === 'host' && !isHost(caller))
+    throw new NestriError('ERR_NOT_ALLOWED', { detail: 'only a host can do this' })
+  return caller
+}
+
+/** Whom the route's rates count. */
+export function rateKey({ route, exchange }: Context): string {
+  return route.caller === 'anybody' ? networkOf(exchange.address) : exchange.actor
+}
+
+/** Runs a lookup by a secret. If it throws, that counts against the route's `guesses`. */
+export function guess<T>(context: Context, lookUp: () => T): T {
+  const { guesses } = context.route
+  if (guesses === undefined) throw new Error('a route that checks a secret needs a limit on guesses')
+  return context.rates.guess(guesses, rateKey(context), lookUp)
 }
 
 /** Makes the token's person the current one of this browser. Tokens that we do not know may be those of a library on another port. */

@@ -2,7 +2,6 @@
 // The commands of signed-in people. Each runs within one change of the state, where the caller's rights are checked.
 
 import { NestriError } from '@nestri/protocol'
-import { accountCommands, hostCommands } from '@nestri/protocol/library'
 import type { Command, CommandBody, publicCommands } from '@nestri/protocol/library'
 import { addDevice, isHost, removeDevice } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
@@ -10,7 +9,7 @@ import { isTimeZone } from '../core/documents.ts'
 import type { Session, State } from '../core/documents.ts'
 import { refusal } from '../core/facts.ts'
 import type { Facts } from '../core/facts.ts'
-import { addPlayer, editPerson, invite, personOf, removePerson } from '../core/people.ts'
+import { addPlayer, editPerson, invite, personOf, removePerson, rename } from '../core/people.ts'
 import { dismiss, endSession, play, sessionOf } from '../core/sessions.ts'
 import {
   addGuestLink,
@@ -22,7 +21,7 @@ import {
   setOpen,
   visibleSession,
 } from '../core/visitors.ts'
-import { currentCaller, signPass } from './context.ts'
+import { authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 
 export type MemberCommand = Exclude<Command, keyof typeof publicCommands>
@@ -79,7 +78,6 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     return { target: isOpen ? 'open' : 'private' }
   },
   ask: ({ owner }, change) => {
-    change.rates.take('requests to play along', change.person.handle)
     ask(visibleSession(change.state, change, owner, change.facts), change, change.facts)
     return { target: owner }
   },
@@ -90,12 +88,14 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     target: role,
     result: { secret: addGuestLink(ownSession(change), role, change.facts) },
   }),
-  'read-code': ({ code }, { rates, codes, person }) => {
-    const { device, address } = rates.guess('wrong codes', person.handle, () => codes.find(code))
+  'read-code': ({ code }, change) => {
+    const { device, address } = guess(change, () => change.codes.find(code))
     return { result: { device, address } }
   },
-  'confirm-code': ({ code }, { rates, codes, person, device: { until }, facts }) => {
-    const open = rates.guess('wrong codes', person.handle, () => codes.find(code))
+  'confirm-code': ({ code }, change) => {
+    const { codes, person, facts } = change
+    const { until } = change.device
+    const open = guess(change, () => codes.find(code))
     const token = addDevice(person, { name: open.device, by: 'code', ...(until !== undefined && { until }) }, facts)
     const after = (): object => {
       open.token = token
@@ -103,8 +103,8 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     }
     return { target: `${open.device} at ${open.address}`, after }
   },
-  rename: ({ name }, { person }) => {
-    person.name = name
+  rename: ({ name }, { state, person }) => {
+    rename(state.accounts, person, name)
     return { target: name }
   },
   'remove-device': ({ id }, change) => {
@@ -159,17 +159,6 @@ function describe(fields: object): string {
     .join(' ')
 }
 
-/** @throws {NestriError} ERR_SIGNED_OUT, ERR_NOT_ADMITTED or ERR_NOT_ALLOWED */
-export function authorize(command: MemberCommand, context: Context): Caller {
-  const caller = currentCaller(context)
-  if (caller.person.role === 'waiting') throw new NestriError('ERR_NOT_ADMITTED')
-  if (caller.device.by === 'code' && (command in accountCommands || command in hostCommands))
-    throw new NestriError('ERR_NOT_ALLOWED', { detail: 'a device that signed in by code can only play' })
-  if (command in hostCommands && !isHost(caller))
-    throw new NestriError('ERR_NOT_ALLOWED', { detail: 'only a host can do this' })
-  return caller
-}
-
 export async function runMemberCommand<C extends MemberCommand>(
   command: C,
   body: CommandBody<C>,
@@ -177,7 +166,7 @@ export async function runMemberCommand<C extends MemberCommand>(
 ): Promise<object> {
   const { target, result, after } = await context.library.update((state, facts) => {
     // An earlier change in the queue may have taken the right away.
-    const { person, device } = authorize(command, context)
+    const { person, device } = authorize(context)
     return HANDLERS[command](body, {
       ...context,
       state,

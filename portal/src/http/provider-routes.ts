@@ -9,13 +9,15 @@ import { signInVouched } from '../core/provider-accounts.ts'
 import type { Identity } from '../core/provider-accounts.ts'
 import type { Oidc } from '../sign-in/oidc.ts'
 import { proxyIdentity } from '../sign-in/proxy.ts'
-import { signIn } from './context.ts'
+import { guess, signIn } from './context.ts'
 import type { Context } from './context.ts'
 
 const COOKIE = 'nestri-oidc'
 const COOKIE_SECONDS = 900
 
-export const PROVIDER_ROUTES: Readonly<Record<string, (context: Context, url: URL) => Promise<void>>> = {
+type ProviderPath = 'oidc-login' | 'oidc-callback' | 'proxy-login'
+
+export const PROVIDER_ROUTES: Readonly<Record<ProviderPath, (context: Context, url: URL) => Promise<void>>> = {
   'oidc-login': async (context) => {
     const { location, checks } = await withProvider(context, async (oidc, callback) => await oidc.begin(callback))
     context.exchange.setCookie(COOKIE, checks, COOKIE_SECONDS)
@@ -30,17 +32,16 @@ export const PROVIDER_ROUTES: Readonly<Record<string, (context: Context, url: UR
     )
   },
   'proxy-login': async (context) => {
-    const { rates, exchange, settings } = context
+    const { exchange, settings } = context
     await admit(
       context,
-      rates.guess('sign-ins', exchange.address, () => proxyIdentity(exchange.request.headers, settings)),
+      guess(context, () => proxyIdentity(exchange.request.headers, settings)),
     )
   },
 }
 
 async function withProvider<T>(context: Context, step: (oidc: Oidc, callback: string) => Promise<T>): Promise<T> {
-  const { oidc, settings, exchange, rates, log } = context
-  rates.take('sign-ins', exchange.address)
+  const { oidc, settings, exchange, log } = context
   if (oidc === undefined) throw new NestriError('ERR_PROVIDER')
   try {
     return await step(oidc, `${settings.url.replace(/\/$/, '') || exchange.origin}${PORTAL_PATH}oidc-callback`)
@@ -57,6 +58,7 @@ async function admit(context: Context, identity: Identity): Promise<void> {
   const device = exchange.deviceName
   exchange.actor = providerHandle(identity.issuer, identity.subject)
   exchange.target = device
+  context.rates.take('sign-ins', exchange.actor)
   const token = await library.update(({ accounts }, facts) =>
     signInVouched(accounts, { identity, device, rules }, facts),
   )

@@ -8,7 +8,7 @@ import { isTimeZone } from '../core/documents.ts'
 import type { Person } from '../core/documents.ts'
 import { invitedPerson, personOf } from '../core/people.ts'
 import { guestOf } from '../core/visitors.ts'
-import { callersOf, currentCaller, signIn, signPass } from './context.ts'
+import { callersOf, currentCaller, guess, signIn, signPass } from './context.ts'
 import type { Context } from './context.ts'
 
 type Handlers = {
@@ -18,8 +18,9 @@ type Handlers = {
   ) => CommandResult<C> | Promise<CommandResult<C>>
 }
 
-function invited(secret: string, { rates, exchange, library, now }: Context): Person {
-  return rates.guess('wrong links', exchange.address, () => invitedPerson(library.state.accounts, secret, now()))
+function invited(secret: string, context: Context): Person {
+  const { library, now } = context
+  return guess(context, () => invitedPerson(library.state.accounts, secret, now()))
 }
 
 export const PUBLIC_HANDLERS: Handlers = {
@@ -40,10 +41,7 @@ export const PUBLIC_HANDLERS: Handlers = {
     signIn(context, token)
     return {}
   },
-  'new-code': ({ device }, { rates, codes, exchange }) => {
-    rates.take('new codes', exchange.address)
-    return codes.add(device ?? exchange.deviceName, exchange.address)
-  },
+  'new-code': ({ device }, { codes, exchange }) => codes.add(device ?? exchange.deviceName, exchange.address),
   'poll-code': ({ secret, bearer }, context) => {
     const token = context.codes.poll(secret)
     if (token === undefined) return { isConfirmed: false }
@@ -53,7 +51,7 @@ export const PUBLIC_HANDLERS: Handlers = {
   },
   'guest-pass': async ({ secret }, context) => {
     const { rates, exchange, library } = context
-    const { session, visitor } = rates.guess('wrong links', exchange.address, () => guestOf(library.state, secret))
+    const { session, visitor } = guess(context, () => guestOf(library.state, secret))
     rates.take('guest joins', visitor.id)
     exchange.target = session.person
     return await signPass(context, { room: session.room, title: session.title, role: visitor.role, link: [visitor.id] })

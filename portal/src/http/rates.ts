@@ -4,7 +4,9 @@
 import { NestriError } from '@nestri/protocol'
 import { MINUTE_MS } from '../core/facts.ts'
 
-const PER_MINUTE = {
+export const PER_MINUTE = {
+  commands: 60,
+  'logged refusals': 30,
   'wrong links': 10,
   'new codes': 10,
   'wrong codes': 5,
@@ -13,7 +15,7 @@ const PER_MINUTE = {
   'sign-ins': 30,
   'guest joins': 60,
 }
-type Kind = keyof typeof PER_MINUTE
+export type RateName = keyof typeof PER_MINUTE
 /** Beyond this, the oldest count is forgotten. */
 const MAX_COUNTS = 50_000
 
@@ -27,12 +29,17 @@ export class Rates {
   }
 
   /** @throws {NestriError} ERR_TOO_OFTEN */
-  take(what: Kind, who: string): void {
+  take(what: RateName, who: string): void {
     this.#allowed(what, who).count++
   }
 
+  /** Like `take`, but returns whether it was within the limit. */
+  tryTake(what: RateName, who: string): boolean {
+    return this.#entry(what, who).count++ < PER_MINUTE[what]
+  }
+
   /** Runs a lookup by a secret, and counts it only if it throws. */
-  guess<T>(what: Kind, who: string, lookUp: () => T): T {
+  guess<T>(what: RateName, who: string, lookUp: () => T): T {
     const entry = this.#allowed(what, who)
     entry.count++
     const found = lookUp()
@@ -40,7 +47,13 @@ export class Rates {
     return found
   }
 
-  #allowed(what: Kind, who: string): { count: number } {
+  #allowed(what: RateName, who: string): { count: number } {
+    const entry = this.#entry(what, who)
+    if (entry.count >= PER_MINUTE[what]) throw new NestriError('ERR_TOO_OFTEN', { what })
+    return entry
+  }
+
+  #entry(what: RateName, who: string): { count: number } {
     const nowMs = this.#now()
     for (const [key, { untilMs }] of this.#counts) {
       if (untilMs > nowMs && this.#counts.size < MAX_COUNTS) break
@@ -48,7 +61,6 @@ export class Rates {
     }
     const entry = this.#counts.get(`${what} ${who}`) ?? { untilMs: nowMs + MINUTE_MS, count: 0 }
     this.#counts.set(`${what} ${who}`, entry)
-    if (entry.count >= PER_MINUTE[what]) throw new NestriError('ERR_TOO_OFTEN', { what })
     return entry
   }
 }

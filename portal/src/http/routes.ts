@@ -1,83 +1,79 @@
 // SPDX-License-Identifier: Apache-2.0
-// Routes a request, and logs and counts its outcome.
+// Checks a request against the route table, runs it, and logs and counts its outcome.
 
 import { ERRORS, NestriError, parseMessage } from '@nestri/protocol'
 import { accountCommands, hostCommands, playerCommands, PORTAL_PATH, publicCommands } from '@nestri/protocol/library'
-import type { Greeting } from '@nestri/protocol/library'
+import type { Command, Greeting } from '@nestri/protocol/library'
+import { isHost } from '../core/devices.ts'
 import { DAY_MS } from '../core/facts.ts'
 import { findPerson } from '../core/people.ts'
-import type { SignInMethod } from '../state/metrics.ts'
-import { callersOf, currentCaller } from './context.ts'
-import type { Context } from './context.ts'
+import { authorize, callersOf, currentCaller, rateKey } from './context.ts'
+import type { Context, Services } from './context.ts'
 import { serveCover } from './covers.ts'
-import { authorize, runMemberCommand } from './member-commands.ts'
+import type { Exchange } from './exchange.ts'
+import { runMemberCommand } from './member-commands.ts'
 import { PROVIDER_ROUTES } from './provider-routes.ts'
 import { PUBLIC_HANDLERS } from './public-commands.ts'
+import { findRoute, ROUTES } from './route-table.ts'
+import type { GetPath, RoutePath } from './route-table.ts'
 import type { Streams } from './streams.ts'
 
-const MEMBER_COMMANDS = { ...playerCommands, ...accountCommands, ...hostCommands }
-const MAX_BODY_CHARS = { usual: 4_096, share: 512 * 1024 }
-/** The `read-` commands and `oidc-login` count only when they fail. */
-const SIGN_INS = new Map<string, SignInMethod>([
-  ['read-invite', 'invite'],
-  ['accept-invite', 'invite'],
-  ['read-code', 'code'],
-  ['confirm-code', 'code'],
-  ['oidc-login', 'oidc'],
-  ['oidc-callback', 'oidc'],
-  ['proxy-login', 'proxy'],
-])
-/** A stranger can cause these without limit, and could flush the audit log with them. */
-const UNLOGGED = /^ERR_(TOO_OFTEN|SIGNED_OUT|NOT_FOUND|PORTAL_ORIGIN|MESSAGE_)/
+const SCHEMAS = { ...publicCommands, ...playerCommands, ...accountCommands, ...hostCommands }
+/** These say nothing about a person or a secret. */
+const UNLOGGED = /^ERR_(TOO_OFTEN|SIGNED_OUT|PORTAL_ORIGIN|MESSAGE_)/
+
+const GET_HANDLERS: Record<GetPath, (context: Context, url: URL, streams: Streams) => Promise<void> | void> = {
+  ...PROVIDER_ROUTES,
+  me: (context) => context.exchange.json(200, greeting(context)),
+  'covers/:id': async (context, { pathname }) =>
+    await serveCover(context, pathname.slice(`${PORTAL_PATH}covers/`.length)),
+  events: (context, { searchParams }, streams) => {
+    touch(context)
+    streams.add(currentCaller(context), context.exchange.response, searchParams.has('host'))
+  },
+}
 
 /** Never rejects. */
-export async function handle(context: Context, streams: Streams): Promise<void> {
-  const { exchange, onError } = context
+export async function handle(services: Services, exchange: Exchange, streams: Streams): Promise<void> {
   const url = URL.parse(exchange.request.url, 'http://portal') ?? new URL('http://portal')
-  const action = url.pathname.slice(PORTAL_PATH.length)
-  const { method } = exchange.request
+  const path = findRoute(exchange.request.method, url.pathname.slice(PORTAL_PATH.length))
+  if (path === undefined)
+    return refuse(exchange, new NestriError('ERR_NOT_FOUND', { path: url.pathname.slice(0, 100) }))
+  const route = ROUTES[path]
+  const context = { ...services, exchange, route }
   try {
-    if (method === 'POST') exchange.json(200, await runCommand(context, action))
-    else if (method === 'GET') await get(context, streams, action, url)
-    else throw notFound(action)
-    if (exchange.target !== undefined) record(context, action, 'ok')
+    admit(context)
+    if (isKeyOf(GET_HANDLERS, path)) await GET_HANDLERS[path](context, url, streams)
+    else exchange.json(200, await runCommand(context, path))
+    if (exchange.target !== undefined) record(context, path, 'ok')
   } catch (error) {
-    const { code, message, hint } = error instanceof NestriError ? error : new NestriError('ERR_INTERNAL')
-    if (['ERR_INTERNAL', 'ERR_PORTAL_STORAGE', 'ERR_PORTAL_DOCUMENT'].includes(code)) onError(error)
-    if (!UNLOGGED.test(code) && !/^(poll-code|covers\/)/.test(action)) record(context, action, code)
-    exchange.request.resume()
-    if (exchange.response.headersSent) exchange.response.destroy()
-    else if (isKeyOf(PROVIDER_ROUTES, action)) exchange.redirect(`../#problem=${code}`)
-    else exchange.json(ERRORS[code].status ?? 500, { code, message, hint })
+    const refusal = error instanceof NestriError ? error : new NestriError('ERR_INTERNAL')
+    if (['ERR_INTERNAL', 'ERR_PORTAL_STORAGE', 'ERR_PORTAL_DOCUMENT'].includes(refusal.code)) services.onError(error)
+    if (!UNLOGGED.test(refusal.code) && !route.isQuiet) record(context, path, refusal.code)
+    refuse(exchange, refusal, route.isNavigation)
   }
 }
 
-async function runCommand(context: Context, command: string): Promise<object> {
-  const { exchange } = context
-  const limit = command === 'share' ? MAX_BODY_CHARS.share : MAX_BODY_CHARS.usual
-  exchange.assertFromOurPage()
-  if (isKeyOf(publicCommands, command))
-    return await PUBLIC_HANDLERS[command](
-      parseMessage(publicCommands[command], await exchange.body(limit)) as never,
-      context,
-    )
-  if (!isKeyOf(MEMBER_COMMANDS, command)) throw notFound(command)
-  authorize(command, context)
-  return await runMemberCommand(
-    command,
-    parseMessage(MEMBER_COMMANDS[command], await exchange.body(limit), limit),
-    context,
-  )
+function admit(context: Context): void {
+  const { route, exchange, rates } = context
+  if (route.method === 'POST') exchange.assertFromOurPage()
+  const isFromHost = route.caller !== 'anybody' && isHost(authorize(context))
+  if (route.rate === 'unlimited' || (route.rate === 'commands' && isFromHost)) return
+  rates.take(route.rate, rateKey(context))
 }
 
-async function get(context: Context, streams: Streams, path: string, url: URL): Promise<void> {
-  const { exchange } = context
-  if (path === 'me') return exchange.json(200, greeting(context))
-  if (path.startsWith('covers/')) return await serveCover(context, path.slice('covers/'.length))
-  if (Object.hasOwn(PROVIDER_ROUTES, path)) return await PROVIDER_ROUTES[path]?.(context, url)
-  if (path !== 'events') throw notFound(path)
-  touch(context)
-  streams.add(currentCaller(context), exchange.response, url.searchParams.has('host'))
+function refuse(exchange: Exchange, { code, message, hint }: NestriError, isNavigation = false): void {
+  exchange.request.resume()
+  if (exchange.response.headersSent) exchange.response.destroy()
+  else if (isNavigation) exchange.redirect(`../#problem=${code}`)
+  else exchange.json(ERRORS[code].status ?? 500, { code, message, hint })
+}
+
+async function runCommand(context: Context, command: Command): Promise<object> {
+  const { maxBodyChars } = context.route
+  const body = parseMessage(SCHEMAS[command], await context.exchange.body(maxBodyChars), maxBodyChars) as never
+  if (isKeyOf(PUBLIC_HANDLERS, command)) return await PUBLIC_HANDLERS[command](body, context)
+  return await runMemberCommand(command, body, context)
 }
 
 function greeting(context: Context): Greeting {
@@ -100,17 +96,15 @@ function touch(context: Context): void {
     .catch(onError)
 }
 
-function record({ audit, metrics, exchange }: Context, action: string, result: string): void {
+function record({ audit, metrics, exchange, route, rates }: Context, action: RoutePath, result: string): void {
   const { actor, target = '', address } = exchange
-  const method = SIGN_INS.get(action)
+  const method = route.signIn
   if (method !== undefined) metrics.signIns.inc({ method, result: result === 'ok' ? 'ok' : 'refused' })
-  audit.record({ actor, action, target, address, result })
+  // All strangers share one count, so that many addresses cannot rotate the log away either.
+  if (result === 'ok' || rates.tryTake('logged refusals', actor))
+    audit.record({ actor, action, target, address, result })
 }
 
 function isKeyOf<T extends object>(table: T, key: string): key is string & keyof T {
   return Object.hasOwn(table, key)
-}
-
-function notFound(path: string): NestriError {
-  return new NestriError('ERR_NOT_FOUND', { path: `${PORTAL_PATH}${path.slice(0, 100)}` })
 }

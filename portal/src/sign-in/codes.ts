@@ -5,6 +5,7 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { NestriError } from '@nestri/protocol'
 import type { CommandResult } from '@nestri/protocol/library'
 import { hashOf, MINUTE_MS, newSecret } from '../core/facts.ts'
+import { networkOf } from './networks.ts'
 
 /** Without vowels, a code spells no word (RFC 8628 §6.1). */
 const LETTERS = 'BCDFGHJKLMNPQRSTVWXZ'
@@ -30,7 +31,7 @@ export class DeviceCodes {
   }
 
   add(device: string, address: string): CommandResult<'new-code'> {
-    if (this.#open().size >= MAX_OPEN) throw new NestriError('ERR_TOO_OFTEN', { what: 'devices that ask for a code' })
+    if (this.#open().size >= MAX_OPEN) this.#evict()
     const code = Array.from({ length: 8 }, () => LETTERS.charAt(randomInt(LETTERS.length))).join('')
     const secret = newSecret({ random: randomBytes })
     this.#codes.set(hashOf(secret), { code, device, address, untilMs: this.#now() + LIFETIME_MS })
@@ -53,6 +54,13 @@ export class DeviceCodes {
     if (found === undefined) throw new NestriError('ERR_DEVICE_CODE')
     if (found.token !== undefined) this.#codes.delete(hashOf(secret))
     return found.token
+  }
+
+  /** Drops the oldest code of the site that holds the most, so that a flood displaces only itself. */
+  #evict(): void {
+    const bySite = Map.groupBy(this.#codes, ([, { address }]) => networkOf(address, 48))
+    const [oldest] = [...bySite.values()].reduce((most, codes) => (codes.length > most.length ? codes : most))
+    if (oldest !== undefined) this.#codes.delete(oldest[0])
   }
 
   #open(): Map<string, OpenCode> {

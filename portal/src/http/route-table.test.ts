@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// Every route against every kind of caller. The expectations are written out here, and not read from the table.
+
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { type Client, Site } from '../../test/site.ts'
+import { DAY_MS, MINUTE_MS } from '../core/facts.ts'
+import { PER_MINUTE } from './rates.ts'
+import { type RoutePath, ROUTES } from './route-table.ts'
+
+/** Who is refused, and how. */
+type Refusals = Record<string, string>
+const ANYBODY: Refusals = {}
+const SIGNED_IN: Refusals = Object.fromEntries(
+  ['stranger', 'forged', 'expired', 'signedOut', 'removedPerson', 'removedDevice'].map((kind) => [
+    kind,
+    'ERR_SIGNED_OUT',
+  ]),
+)
+const PLAYERS: Refusals = { ...SIGNED_IN, waiting: 'ERR_NOT_ADMITTED' }
+const ACCOUNTS: Refusals = { ...PLAYERS, playerTv: 'ERR_NOT_ALLOWED', hostTv: 'ERR_NOT_ALLOWED' }
+const HOSTS: Refusals = { ...ACCOUNTS, player: 'ERR_NOT_ALLOWED' }
+
+/** The outcome is that of all other callers. An error there comes from the handler, so the caller was let through. */
+const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: string]> = {
+  me: [ANYBODY, {}, 'ok'],
+  events: [SIGNED_IN, {}, 'ok'],
+  'covers/:id': [{ ...SIGNED_IN, waiting: 'ERR_NO_GAME' }, {}, 'ok'],
+  'oidc-login': [ANYBODY, {}, 'ERR_PROVIDER'],
+  'oidc-callback': [ANYBODY, {}, 'ERR_PROVIDER'],
+  'proxy-login': [ANYBODY, {}, 'ERR_PROXY_LOGIN'],
+  'read-invite': [ANYBODY, { secret: 'wrong' }, 'ERR_INVITE'],
+  'accept-invite': [ANYBODY, { secret: 'wrong' }, 'ERR_INVITE'],
+  'new-code': [ANYBODY, {}, 'ok'],
+  'poll-code': [ANYBODY, { secret: 'wrong' }, 'ERR_DEVICE_CODE'],
+  'guest-pass': [ANYBODY, { secret: 'wrong' }, 'ERR_GUEST_LINK'],
+  switch: [
+    { ...SIGNED_IN, waiting: 'ERR_SIGNED_OUT', host: 'ERR_SIGNED_OUT', hostTv: 'ERR_SIGNED_OUT' },
+    { person: 'ada' },
+    'ok',
+  ],
+  'sign-out': [SIGNED_IN, {}, 'ok'],
+  play: [PLAYERS, { game: 'kart' }, 'ok'],
+  end: [PLAYERS, {}, 'ok'],
+  dismiss: [PLAYERS, {}, 'ok'],
+  pass: [PLAYERS, {}, 'ERR_NO_SESSION'],
+  open: [PLAYERS, { isOpen: true }, 'ERR_NO_SESSION'],
+  ask: [PLAYERS, { owner: 'ada' }, 'ERR_NO_SESSION'],
+  answer: [PLAYERS, { id: 'unknown', yes: true }, 'ERR_NO_SESSION'],
+  'remove-visitor': [PLAYERS, { id: 'unknown' }, 'ERR_NO_SESSION'],
+  'guest-link': [ACCOUNTS, { role: 'player' }, 'ERR_NO_SESSION'],
+  'read-code': [ACCOUNTS, { code: 'wrong' }, 'ERR_DEVICE_CODE'],
+  'confirm-code': [ACCOUNTS, { code: 'wrong' }, 'ERR_DEVICE_CODE'],
+  rename: [ACCOUNTS, { name: 'Zoë' }, 'ok'],
+  'remove-device': [ACCOUNTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
+  invite: [HOSTS, { name: 'Eve' }, 'ok'],
+  'invite-again': [HOSTS, { person: 'host' }, 'ok'],
+  'edit-person': [HOSTS, { person: 'ada', role: 'host' }, 'ok'],
+  'remove-person': [HOSTS, { person: 'ada' }, 'ok'],
+  'end-session': [HOSTS, { person: 'ada' }, 'ok'],
+  'set-limits': [HOSTS, { sessions: 1, minutesPerSession: 0, minutesPerDay: 0, timeZone: 'UTC' }, 'ok'],
+  share: [HOSTS, { games: [], isShared: true, groups: [] }, 'ok'],
+}
+
+async function everyCaller(site: Site): Promise<Record<string, Client>> {
+  const { host } = site
+  const [stranger, forged, expired, waiting] = [site.client(), site.client(), site.client(), site.client()]
+  forged.cookies.set('nestri', 'a'.repeat(43))
+  await expired.signInByProxy('old', 'admins')
+  site.world.nowMs += 7 * DAY_MS
+  await waiting.signInByProxy('new')
+  const [player, removedPerson] = [await site.invite('Ada'), await site.invite('Bo')]
+  const [removedDevice, signedOut] = [await site.invite('Cy'), await site.invite('Di')]
+  await host.send('remove-person', { person: 'bo' })
+  await host.send('remove-device', { id: (await removedDevice.view('state')).me.device })
+  const token = signedOut.cookies.get('nestri') ?? ''
+  await signedOut.send('sign-out', {})
+  signedOut.cookies.set('nestri', token)
+  const [playerTv, hostTv] = [await site.client().signInByCode(player), await site.client().signInByCode(host)]
+  return { stranger, forged, expired, signedOut, removedPerson, removedDevice, waiting, playerTv, hostTv, player, host }
+}
+
+for (const [key, { method, maxBodyChars, rate, guesses }] of Object.entries(ROUTES)) {
+  const [refusals, fields, outcome] = CASES[key as RoutePath]
+  const [path, body] = [key.replace(':id', 'kart'), JSON.stringify(fields)]
+
+  test(`${method} ${key} admits only its callers, and a refusal stores nothing`, async () => {
+    await using site = await Site.open({ hostGroups: ['admins'] })
+    for (const [kind, client] of Object.entries(await everyCaller(site))) {
+      site.world.nowMs += MINUTE_MS
+      const before = { ...site.world.texts }
+      assert.equal((await client.request(method, path, body)).outcome, refusals[kind] ?? outcome, kind)
+      if (kind in refusals) assert.deepEqual(site.world.texts, before, kind)
+    }
+  })
+
+  test(`${method} ${key} checks method, origin, size and rate`, async () => {
+    await using site = await Site.open()
+    const ada = await site.invite('Ada')
+    for (const other of ['GET', 'POST', 'PUT', 'DELETE'].filter((one) => one !== method))
+      assert.equal((await site.host.request(other, path, body)).outcome, 'ERR_NOT_FOUND')
+    if (method === 'POST') {
+      for (const headers of [{ origin: 'http://library.test:1' }, { 'content-type': 'text/plain' }])
+        assert.equal((await site.host.request(method, path, body, headers)).outcome, 'ERR_PORTAL_ORIGIN')
+      assert.equal((await site.host.request(method, path, body.padEnd(maxBodyChars + 1))).outcome, 'ERR_MESSAGE_SIZE')
+    }
+    const limit = outcome === 'ok' ? rate : (guesses ?? rate)
+    if (limit === 'unlimited' || refusals === HOSTS) return
+    site.world.nowMs += MINUTE_MS
+    for (let i = 0; i < PER_MINUTE[limit]; i++) assert.equal((await ada.request(method, path, body)).outcome, outcome)
+    assert.equal((await ada.request(method, path, body)).outcome, 'ERR_TOO_OFTEN')
+  })
+}

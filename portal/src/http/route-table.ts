@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// Every route below `/portal/`, with who may call it, how large its body may be, and how often. routes.ts enforces it.
+
+import type { Command } from '@nestri/protocol/library'
+import type { SignInMethod } from '../state/metrics.ts'
+import type { RateName } from './rates.ts'
+
+/**
+ * Each kind needs what the one before needs, and more:
+ * `signed-in` a device's token, `player` a person whom the host has let in, `account` a device that did not sign in by
+ * code, and `host` that role.
+ */
+export type CallerKind = 'anybody' | 'signed-in' | 'player' | 'account' | 'host'
+
+export interface Route {
+  method: 'GET' | 'POST'
+  caller: CallerKind
+  maxBodyChars: number
+  /** Counts every request: by network if anybody may call, else by person. Hosts may send any number of commands. */
+  rate: RateName | 'unlimited'
+  /** Counts wrong secrets in the same way, also those of hosts. */
+  guesses?: RateName
+  /** Its label in the metric of sign-ins. */
+  signIn?: SignInMethod
+  /** Its refusals are routine, and stay out of the audit log. */
+  isQuiet?: true
+  /** A browser navigates to it, so a refusal leads back to the page. */
+  isNavigation?: true
+}
+
+export type GetPath = 'me' | 'events' | 'covers/:id' | 'oidc-login' | 'oidc-callback' | 'proxy-login'
+export type RoutePath = GetPath | Command
+
+const BODY_CHARS = 4_096
+/** Enough for the ids of all games. */
+const GAME_LIST_CHARS = 512 * 1024
+
+function get(caller: CallerKind, rate: Route['rate'], more: Partial<Route> = {}): Route {
+  return { method: 'GET', caller, rate, maxBodyChars: 0, ...more }
+}
+
+function post(caller: CallerKind, rate: Route['rate'], more: Partial<Route> = {}): Route {
+  return { method: 'POST', caller, rate, maxBodyChars: BODY_CHARS, ...more }
+}
+
+/** Ending and signing out are unlimited, so that a stolen device cannot use up its owner's means against it. */
+export const ROUTES: Readonly<Record<RoutePath, Route>> = {
+  me: get('anybody', 'unlimited'),
+  events: get('signed-in', 'unlimited'),
+  'covers/:id': get('signed-in', 'unlimited', { isQuiet: true }),
+  'oidc-login': get('anybody', 'sign-ins', { signIn: 'oidc', isNavigation: true }),
+  'oidc-callback': get('anybody', 'sign-ins', { signIn: 'oidc', isNavigation: true }),
+  'proxy-login': get('anybody', 'unlimited', { guesses: 'sign-ins', signIn: 'proxy', isNavigation: true }),
+
+  'read-invite': post('anybody', 'unlimited', { guesses: 'wrong links', signIn: 'invite' }),
+  'accept-invite': post('anybody', 'unlimited', { guesses: 'wrong links', signIn: 'invite' }),
+  'new-code': post('anybody', 'new codes'),
+  'poll-code': post('anybody', 'unlimited', { isQuiet: true }),
+  'guest-pass': post('anybody', 'unlimited', { guesses: 'wrong links' }),
+  switch: post('signed-in', 'commands'),
+  'sign-out': post('signed-in', 'unlimited'),
+
+  play: post('player', 'commands'),
+  end: post('player', 'unlimited'),
+  dismiss: post('player', 'commands'),
+  pass: post('player', 'commands'),
+  open: post('player', 'commands'),
+  ask: post('player', 'requests to play along'),
+  answer: post('player', 'commands'),
+  'remove-visitor': post('player', 'commands'),
+
+  'guest-link': post('account', 'commands'),
+  'read-code': post('account', 'commands', { guesses: 'wrong codes', signIn: 'code' }),
+  'confirm-code': post('account', 'commands', { guesses: 'wrong codes', signIn: 'code' }),
+  rename: post('account', 'commands'),
+  'remove-device': post('account', 'unlimited'),
+
+  invite: post('host', 'unlimited'),
+  'invite-again': post('host', 'unlimited'),
+  'edit-person': post('host', 'unlimited'),
+  'remove-person': post('host', 'unlimited'),
+  'end-session': post('host', 'unlimited'),
+  'set-limits': post('host', 'unlimited'),
+  share: post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
+}
+
+/** The table's key for a request, or undefined if no route has this method and path. */
+export function findRoute(method: string, path: string): RoutePath | undefined {
+  const key = (path.startsWith('covers/') ? 'covers/:id' : path) as RoutePath
+  return Object.hasOwn(ROUTES, key) && ROUTES[key].method === method ? key : undefined
+}
