@@ -51,7 +51,7 @@ export class Client {
     if (!stream.writableEnded) stream.end(sent)
     const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders]
     this.#keepCookies(headers['set-cookie'] ?? [])
-    let body    let body = ''
+    let body = ''
     if (headers['content-type']?.startsWith('text/event-stream')) {
       const last = path.includes('host') ? /event: host\n.*\n\n/ : /event: state\n.*\n\n/
       for await (const chunk of stream.setEncoding('utf8')) if (last.test((body += String(chunk)))) break
