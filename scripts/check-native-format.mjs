@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process'
 import { projectFiles } from './project-files.mjs'
 import { root } from './setup/paths.mjs'
+import { SKIPPED } from './test/run-phase.mjs'
 
 const VERSION = '14'
 
@@ -16,6 +17,7 @@ if (error || version !== VERSION) {
   process.stderr.write(
     `format of C++ not checked: clang-format is ${version ?? 'missing'}, the project's is ${VERSION}\n`,
   )
+  process.exit(SKIPPED)
 } else {
   const how = process.argv.includes('--write') ? ['-i'] : ['--dry-run', '--Werror']
   const { status } = spawnSync('clang-format', [...how, ...files], { cwd: root, stdio: 'inherit' })

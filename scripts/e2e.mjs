@@ -7,9 +7,8 @@ import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { node24, root } from './setup/paths.mjs'
-import { duration } from './setup/progress.mjs'
 import { affectedBy, changedOrExit } from './test/changed.mjs'
-import { endCurrent, runPhase } from './test/run-phase.mjs'
+import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
 import { runsInCi } from './test/slow.mjs'
 
@@ -128,6 +127,7 @@ function phasesFor({ name, keep, long, files }) {
       what: 'cluster, images, chart',
       deadlineMs: PREPARE_WITHIN_MS,
       commands: [prepare('up')],
+      isRequired: true,
     },
     journeys: [
       run('play', 'a room is played', FIRST),
@@ -207,35 +207,6 @@ const machineFiles = {
   commands: [[node24, join(root, 'scripts', 'machine.mjs')]],
 }
 
-async function timed(phase, options, rows) {
-  process.stdout.write(`\n== ${phase.name}: ${phase.what}\n`)
-  const startedMs = Date.now()
-  // Each phase has its own files.
-  const result = await runPhase(phase, { ...options, files: [] })
-  const ms = Date.now() - startedMs
-  rows.push({ name: phase.name, ms, result })
-  process.stdout.write(`== ${phase.name} ${result.failed > 0 ? 'FAILED' : 'ok'} in ${duration(ms)}\n`)
-  return result
-}
-
-function report(rows, startedMs) {
-  process.stdout.write('\n')
-  for (const { name, ms, result } of rows) {
-    const verdict = result.failed > 0 ? 'FAILED' : 'ok'
-    process.stdout.write(`  ${name.padEnd(12)}${verdict.padEnd(8)}${duration(ms).padStart(6)}\n`)
-  }
-  for (const { result } of rows) {
-    for (const { name, ms } of result.slowest ?? []) {
-      if (ms >= 10_000) process.stdout.write(`    ${(ms / 1000).toFixed(1).padStart(6)} s ${name}\n`)
-    }
-    for (const name of result.unsteady ?? []) process.stdout.write(`  unsteady, passed the second time: ${name}\n`)
-    for (const why of result.why) process.stdout.write(`  failed: ${why}\n`)
-  }
-  const sum = (key) => rows.reduce((total, { result }) => total + result[key], 0)
-  process.stdout.write(`\nin ${duration(Date.now() - startedMs)}\n${sum('passed')} passed, ${sum('failed')} failed\n`)
-  return sum('failed') > 0 ? 1 : 0
-}
-
 async function main(options) {
   const startedMs = Date.now()
   await setupOrExit('node')
@@ -253,18 +224,14 @@ async function main(options) {
   }
   await setupOrExit('test')
   await setupOrExit('cluster')
-  const ending = endOnSignals(phases.clean, options)
-  const rows = []
-  const run = async (list) => {
-    for (const phase of list) if (!ending.hasBegun) await timed(phase, options, rows)
+  const chosen = needsCluster ? [...parts, phases.prepare, ...onCluster] : parts
+  const cleanUp = needsCluster ? phases.clean : undefined
+  const again = (name) => {
+    const only = name === MACHINE ? [MACHINE] : onCluster.find((phase) => phase.name === name)?.tests.files
+    return only === undefined ? 'npm run e2e' : `npm run e2e -- --only ${only.join()}`
   }
-  await run(parts)
-  if (!needsCluster) process.exit(report(rows, startedMs))
-  const prepared = await timed(phases.prepare, options, rows)
-  if (prepared.failed === 0) await run(onCluster)
-  if (ending.hasBegun) return await new Promise(() => undefined)
-  if (phases.clean !== undefined) await timed(phases.clean, options, rows)
-  process.exit(report(rows, startedMs))
+  // Each phase has its own files.
+  process.exit(await runInOrder(chosen, { ...options, files: [] }, { startedMs, again, cleanUp }))
 }
 
 /** What is run without a cluster. */
@@ -272,26 +239,6 @@ function before(parts, options) {
   if (options.build) return [toolsOf(options), imagesOf('they are built', []), machineFiles]
   if (options.machine) return [machine]
   return options.files.length === 0 && (process.env.KUBECONFIG ?? '') === '' ? parts : []
-}
-
-/** Takes everything away where somebody ends the run. */
-function endOnSignals(clean, options) {
-  const ending = { hasBegun: false }
-  for (const [signal, number] of [
-    ['SIGINT', 2],
-    ['SIGTERM', 15],
-    ['SIGHUP', 1],
-  ]) {
-    process.on(signal, () => {
-      endCurrent('SIGTERM')
-      if (ending.hasBegun) return
-      ending.hasBegun = true
-      // What was prepared goes, whatever was at work.
-      const gone = clean === undefined ? Promise.resolve() : runPhase(clean, options)
-      gone.then(() => process.exit(128 + number))
-    })
-  }
-  return ending
 }
 
 await main(parseArguments(process.argv.slice(2)))

@@ -8,11 +8,14 @@ import { waitFor } from '@nestri/runtime'
 import { LONG, openReceiver, openRelay, startOurs } from '../support/index.ts'
 import '../support/end-process.ts'
 
-const [ROOM, KBPS, FPS, SECONDS] = ['fast', 80_000, 120, LONG ? 60 : 5]
+const ROOM = 'fast'
+/** The short run sends frames of the same size at half the rate, which two shared cores can carry. */
+const [KBPS, FPS, SECONDS] = LONG ? [80_000, 120, 60] : [40_000, 60, 5]
+const MIN_SHARE = 0.95
 
 type Stats = { framesEncoded: number; bytesEncoded: number; drops: { encoder: number; send: number } }
 
-test('80 Mbit/s at 120 frames a second reach three receivers without a lost frame', async (t) => {
+test(`${KBPS / 1_000} Mbit/s at ${FPS} frames a second reach three receivers without a lost frame`, async (t) => {
   await using relay = await openRelay({ NESTRI_AUTH: 'open' })
   const args = [`ws://127.0.0.1:${relay.port}`, ROOM, String(KBPS), String(FPS)]
   await using runner = startOurs('streamer/test/support/padded-stream.ts', {}, args)
@@ -30,12 +33,16 @@ test('80 Mbit/s at 120 frames a second reach three receivers without a lost fram
   for (const receiver of receivers) await receiver.playing()
   const before = receivers.map(({ received }) => ({ ...received }))
   const sentBefore = await stats()
+  const startedMs = performance.now()
   await wait(SECONDS * 1_000)
   const sent = await stats()
+  const elapsedMs = performance.now() - startedMs
   const frames = sent.framesEncoded - sentBefore.framesEncoded
-  const kbps = ((sent.bytesEncoded - sentBefore.bytesEncoded) * 8) / frames / (1_000 / FPS)
-  t.diagnostic(`${frames} frames in ${SECONDS} s, at ${Math.round(kbps)} kbit/s`)
-  assert.ok(kbps > KBPS * 0.98 && frames > SECONDS * FPS * (LONG ? 0.95 : 0.5))
+  const kbps = ((sent.bytesEncoded - sentBefore.bytesEncoded) * 8) / elapsedMs
+  const fps = (frames * 1_000) / elapsedMs
+  const measured = `${fps.toFixed(1)} frames a second, ${Math.round(kbps)} kbit/s`
+  t.diagnostic(measured)
+  assert.ok(kbps > KBPS * MIN_SHARE && fps > FPS * MIN_SHARE, measured)
   assert.deepEqual([sent.drops.encoder, sent.drops.send], [0, 0])
   for (const [i, { received }] of receivers.entries()) {
     const hasAll = (): boolean => received.frames - (before[i]?.frames ?? 0) >= frames

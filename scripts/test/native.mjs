@@ -48,11 +48,10 @@ function results(build) {
 const ENDED_WELL = ['OK', 'EXPECTEDFAIL', 'SKIP']
 const hasFailed = ({ result }) => !ENDED_WELL.includes(result)
 
-function summarize(tests, unsteady) {
+function summarize(tests) {
   const of = (...words) => tests.filter(({ result }) => words.includes(result))
   const failures = tests.filter(hasFailed)
   return {
-    unsteady,
     passed: of('OK', 'EXPECTEDFAIL').length,
     skipped: of('SKIP').length,
     failed: failures.length,
@@ -79,44 +78,17 @@ async function buildTests(source, packages) {
   return build
 }
 
-/**
- * Runs the named tests, or all if none is named.
- * @param {string} build
- * @param {...string} names
- */
-function runTests(build, ...names) {
-  const status = run('meson', 'test', '-C', build, '--print-errorlogs', '--no-rebuild', ...names)
-  return { status, tests: results(build) }
-}
-
-/**
- * Runs all tests, and retries failed ones once: they have deadlines, and share the machine with other programs.
- * @param {string} build
- * @returns {{status: number, tests: object[], unsteady: string[]}}
- */
-function runWithRetry(build) {
-  const { status, tests } = runTests(build)
+const all = []
+for (const { folder, packages } of PROJECTS) {
+  const source = join(root, folder)
+  const build = await buildTests(source, packages)
+  const status = run('meson', 'test', '-C', build, '--print-errorlogs', '--no-rebuild')
+  const tests = results(build)
   if (tests.length === 0) {
     process.stderr.write('the build has no tests: is doctest-dev installed?\n')
     process.exit(1)
   }
-  const names = tests.filter(hasFailed).map(({ name }) => name.replace(/^.*:/, ''))
-  if (names.length === 0) return { status, tests, unsteady: [] }
-  process.stdout.write(`-- ${names.join(', ')}, once more\n`)
-  const retry = runTests(build, ...names)
-  return {
-    status: retry.status,
-    tests: [...tests.filter((one) => !hasFailed(one)), ...retry.tests],
-    unsteady: retry.tests.filter((one) => !hasFailed(one)).map(({ name }) => name),
-  }
-}
-
-const all = { tests: [], unsteady: [] }
-for (const { folder, packages } of PROJECTS) {
-  const source = join(root, folder)
-  const { status, tests, unsteady } = runWithRetry(await buildTests(source, packages))
-  all.tests.push(...tests.map((one) => ({ ...one, file: join(source, 'tests') })))
-  all.unsteady.push(...unsteady)
+  all.push(...tests.map((one) => ({ ...one, file: join(source, 'tests') })))
   if (status !== 0) process.exitCode = status
 }
-if (process.argv[2]) writeFileSync(process.argv[2], JSON.stringify(summarize(all.tests, all.unsteady)))
+if (process.argv[2]) writeFileSync(process.argv[2], JSON.stringify(summarize(all)))

@@ -17,6 +17,7 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
  * @property {string[][]} [commands] run one after the other; each counts as one check
  * @property {string[]} [program] a command that counts its tests itself, and gets the file for the counts as argument
  * @property {Tests} [tests]
+ * @property {boolean} [isRequired] if it fails, the later phases do not run
  * @property {{long?: boolean}} [options] replace those of the run
  * @property {string[]} [covers] for `--changed`: the tests that `program` or `commands` run, as files or folders
  */

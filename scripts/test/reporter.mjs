@@ -9,7 +9,8 @@ const LONGEST_REASON = 300
 function isTest({ type, data }) {
   if (type !== 'test:pass' && type !== 'test:fail') return false
   const holdsTests = data.details?.type === 'suite' || (data.nesting === 0 && data.name === data.file)
-  return type === 'test:fail' || !holdsTests
+  // The tests of a skipped suite are never reported, so it counts in their place.
+  return type === 'test:fail' || !holdsTests || data.skip !== undefined
 }
 
 /**
@@ -23,21 +24,28 @@ function reasonOf({ error }) {
   return (last ?? (first.endsWith(':') ? text.replaceAll(/\s+/g, ' ') : first)).slice(0, LONGEST_REASON)
 }
 
+function failureOf(details = {}) {
+  return { reason: reasonOf(details), isFromSubtests: details.error?.failureType === 'subtestsFailed' }
+}
+
 export default async function* report(events) {
   const counts = { passed: 0, failed: 0, skipped: 0 }
   const failures = []
+  const skips = []
   const tests = []
   for await (const event of events) {
     if (!isTest(event)) continue
     const { name, file, line, skip, todo, details } = event.data
     tests.push({ name, ms: Math.round(details?.duration_ms ?? 0) })
-    if (skip !== undefined || todo !== undefined) counts.skipped += 1
-    else if (event.type === 'test:pass') counts.passed += 1
+    if (skip !== undefined || todo !== undefined) {
+      counts.skipped += 1
+      skips.push(typeof skip === 'string' ? `${name} (${skip})` : name)
+    } else if (event.type === 'test:pass') counts.passed += 1
     else {
       counts.failed += 1
-      failures.push({ name, file, line, reason: reasonOf(details ?? {}) })
+      failures.push({ name, file, line, ...failureOf(details) })
     }
   }
   tests.sort((a, b) => b.ms - a.ms)
-  yield `${JSON.stringify({ ...counts, failures, slowest: tests.slice(0, SLOWEST) })}\n`
+  yield `${JSON.stringify({ ...counts, failures, skips, slowest: tests.slice(0, SLOWEST) })}\n`
 }

@@ -7,10 +7,12 @@ import { endCurrent, runPhase } from './run-phase.mjs'
 function printTable(rows) {
   const width = Math.max(9, ...rows.map(({ name }) => name.length)) + 2
   const line = (cells) =>
-    `  ${cells[0].padEnd(width)}${cells[1].padEnd(8)}${cells[2].padStart(6)}${cells[3].padStart(9)}\n`
-  process.stdout.write(`\n${line(['phase', 'result', 'time', 'passed'])}`)
+    `  ${cells[0].padEnd(width)}${cells[1].padEnd(8)}${cells[2].padStart(6)}${cells[3].padStart(9)}${cells[4].padStart(9)}\n`
+  process.stdout.write(`\n${line(['phase', 'result', 'time', 'passed', 'skipped'])}`)
   for (const { name, ms, result } of rows) {
-    process.stdout.write(line([name, result.failed > 0 ? 'FAILED' : 'ok', duration(ms), String(result.passed)]))
+    process.stdout.write(
+      line([name, result.failed > 0 ? 'FAILED' : 'ok', duration(ms), String(result.passed), String(result.skipped)]),
+    )
   }
 }
 
@@ -24,7 +26,15 @@ function printFailures(rows, again) {
   }
 }
 
-function endWithSignals() {
+function printSkips(rows) {
+  const lines = rows.flatMap(({ name, result }) => (result.skips ?? []).map((test) => `skipped in ${name}: ${test}\n`))
+  if (lines.length > 0) process.stdout.write(`\n${lines.join('')}`)
+}
+
+/** Ends the run on a signal, after the clean-up. The result's `done` is set once that has begun. */
+function endWithSignals(cleanUp, options) {
+  /** @type {{done?: Promise<never>}} */
+  const ending = {}
   for (const [signal, number] of [
     ['SIGINT', 2],
     ['SIGTERM', 15],
@@ -32,9 +42,10 @@ function endWithSignals() {
   ]) {
     process.on(signal, () => {
       endCurrent('SIGTERM')
-      process.exit(128 + number)
+      ending.done ??= Promise.resolve(cleanUp && runPhase(cleanUp, options)).then(() => process.exit(128 + number))
     })
   }
+  return ending
 }
 
 /**
@@ -46,15 +57,17 @@ function endWithSignals() {
  * @param {(name: string) => string} run.again the command that repeats a phase
  * @param {string[]} [run.notes] lines to print before the counts
  * @param {(row: {name: string, ms: number, result: {failed: number}}) => void} [run.onResult] called after each phase
+ * @param {import('./phases.mjs').Phase} [run.cleanUp] runs last, also after a failure or a signal
  * @returns {Promise<number>} exit status
  */
-export async function runInOrder(chosen, options, { startedMs, again, notes = [], onResult }) {
-  endWithSignals()
+export async function runInOrder(chosen, options, { startedMs, again, notes = [], onResult, cleanUp }) {
+  const ending = endWithSignals(cleanUp, options)
   const rows = [{ name: 'set-up', ms: Date.now() - startedMs, result: { passed: 1, failed: 0, skipped: 0, why: [] } }]
-  for (const phase of chosen) {
+  const run = async (phase) => {
     process.stdout.write(`\n== ${phase.name}: ${phase.what}\n`)
     const phaseStartedMs = Date.now()
     const result = await runPhase(phase, { ...options, ...phase.options })
+    await ending.done
     const ms = Date.now() - phaseStartedMs
     rows.push({ name: phase.name, ms, result })
     onResult?.(rows.at(-1))
@@ -62,7 +75,14 @@ export async function runInOrder(chosen, options, { startedMs, again, notes = []
     for (const { name, ms: testMs } of result.slowest ?? []) {
       if (testMs >= 5_000) process.stdout.write(`   ${(testMs / 1000).toFixed(1)} s ${name}\n`)
     }
+    return result
   }
+  for (const phase of chosen) {
+    const { failed } = await run(phase)
+    if (failed > 0 && phase.isRequired) break
+  }
+  if (cleanUp !== undefined) await run(cleanUp)
+  printSkips(rows)
   printTable(rows)
   printFailures(rows, again)
   if (notes.length > 0) process.stdout.write(`\n${notes.join('\n')}\n`)

@@ -10,11 +10,14 @@ import { passOnIdleness } from '../setup/idleness.mjs'
 import { compileCache, logFolder, node24, root } from '../setup/paths.mjs'
 import { expand, filesOf } from './select.mjs'
 import { skipOptions } from './slow.mjs'
+import { mayRetry } from './timed.mjs'
 
 const reporter = fileURLToPath(new URL('./reporter.mjs', import.meta.url))
 /** Between the request to end and the end by force. */
 const GRACE_MS = 5_000
 const LATE = 'its deadline passed'
+/** The exit status of a check that cannot run on this machine, as in Automake and Meson. */
+export const SKIPPED = 77
 const running = new Set()
 
 /** Ends what runs now, when `npm test` itself is told to end. */
@@ -111,8 +114,7 @@ function testCommand({ tests: { timeoutMs } }, files, options, summary) {
 /**
  * Runs test files each within a deadline of its own: one that hangs does not cost the others. `atOnce` of them run at the
  * same time (default 1), and `beside` them those that mostly wait; then what each writes is shown when it has ended. A file
- * that fails is run once more at the end, alone, and what passes then is told as unsteady: media in real time shares its machine with
- * whatever else its host runs.
+ * in which only timed media tests failed runs once more at the end, alone, and is reported as unsteady if it passes.
  */
 async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
   const { fileDeadlineMs, atOnce = 1, beside = [] } = phase.tests
@@ -131,7 +133,7 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
   const unsteady = []
   const runAgain = async (file) => {
     const first = results.get(file)
-    if (first.failed === 0 || Date.now() >= phaseDeadlineAtMs) return
+    if (first.late || !mayRetry(file, first.failures ?? []) || Date.now() >= phaseDeadlineAtMs) return
     const second = await runFile(file, `${file}, once more`)
     if (second.failed === 0) unsteady.push(...first.why)
     results.set(file, second)
@@ -150,7 +152,7 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
   const sum = (key) => all.reduce((total, result) => total + result[key], 0)
   const list = (key) => all.flatMap((result) => result[key] ?? [])
   const counts = { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') }
-  return { ...counts, why: list('why'), unsteady, slowest: list('slowest') }
+  return { ...counts, why: list('why'), unsteady, skips: list('skips'), slowest: list('slowest') }
 }
 
 async function runCommands(phase, options, deadlineAtMs) {
@@ -158,6 +160,7 @@ async function runCommands(phase, options, deadlineAtMs) {
   for (const command of phase.commands) {
     const how = await runCommand(command, environment(options), deadlineAtMs)
     if (how === '') result.passed += 1
+    else if (how === `exit status ${SKIPPED}`) result.skipped += 1
     else {
       result.failed += 1
       result.why.push(`${command.join(' ').replaceAll(`${root}/`, '')}: ${how}`)
@@ -171,7 +174,7 @@ async function runCommands(phase, options, deadlineAtMs) {
  * @param {import('./phases.mjs').Phase} phase
  * @param {{long: boolean, ci?: boolean, files: string[], deadlineMs?: number}} options `ci`: without the slow tests;
  *   `deadlineMs`: replaces the phase's
- * @returns {Promise<{passed: number, failed: number, skipped: number, why: string[], unsteady?: string[], slowest?: {name: string, ms: number}[]}>}
+ * @returns {Promise<{passed: number, failed: number, skipped: number, why: string[], unsteady?: string[], skips?: string[], slowest?: {name: string, ms: number}[]}>}
  */
 export function runPhase(phase, options) {
   const deadlineAtMs = Date.now() + (options.deadlineMs ?? (options.long ? phase.deadlineMs * 6 : phase.deadlineMs))
