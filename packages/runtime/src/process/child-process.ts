@@ -5,8 +5,7 @@
 import { spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { createInterface } from 'node:readline'
-import type { Readable } from 'node:stream'
+import { readLines } from './read-lines.ts'
 
 /** How a process ended: an exit status, or a signal. */
 export interface ExitStatus {
@@ -36,8 +35,6 @@ export interface ChildOptions {
 const STDERR_DRAIN_MS = 20
 /** Lines of standard error that are kept for a message about the child's end. */
 const STDERR_TAIL_LINES = 12
-/** Longest line that is passed on; a program that prints without line ends must not fill our memory. */
-const MAX_LINE_CHARS = 64 * 1024
 
 export class Child implements AsyncDisposable {
   readonly name: string
@@ -151,11 +148,4 @@ export function describeExit({ code, signal }: ExitStatus): string {
 export async function parentGone(signal: AbortSignal): Promise<void> {
   process.stdin.resume()
   await once(process.stdin, 'close', { signal }).catch(() => undefined)
-}
-
-function readLines(stream: Readable | null, onLine: (line: string) => void): void {
-  if (stream === null) return
-  createInterface({ input: stream, crlfDelay: Number.POSITIVE_INFINITY }).on('line', (line) => {
-    onLine(line.slice(0, MAX_LINE_CHARS))
-  })
 }
