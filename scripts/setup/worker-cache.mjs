@@ -54,7 +54,13 @@ export function isDue({ srtp, triedAt }, nowMs = Date.now()) {
 /** Notes that a better worker could not be made just now. */
 export async function postpone(folder, about) {
   const text = JSON.stringify({ ...about, triedAt: new Date().toISOString() }, null, 2)
-  await writeFile(join(folder, 'about.json'), `${text}\n`)
+  const draft = join(folder, 'about.json.part')
+  try {
+    await writeFile(draft, `${text}\n`)
+    await rename(draft, join(folder, 'about.json'))
+  } finally {
+    await rm(draft, { force: true })
+  }
 }
 
 /** Removes what interrupted builds of other versions left, and nobody went on with for a day. */

@@ -2,12 +2,12 @@
 // The self-signed certificate of `--lan`. Keyboard lock, clipboard and gamepads need a secure context, and no CA signs
 // for private addresses. It is stored and reused, so that a browser's exception for it stays valid.
 
-import { X509Certificate } from 'node:crypto'
-import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { missingPrograms, NestriError, NOT_INSTALLED } from '@nestri/protocol'
-import { describeExit, makeFolder, spawnChild } from '@nestri/runtime'
+import { describeExit, makeFolder, spawnChild, replaceFile } from '@nestri/runtime'
 
 export interface Certificate {
   certFile: string
@@ -65,8 +65,9 @@ function files(folder: string): { certFile: string; keyFile: string } {
 async function readCertificate(folder: string): Promise<X509Certificate | undefined> {
   const { certFile, keyFile } = files(folder)
   try {
-    await readFile(keyFile)
-    return new X509Certificate(await readFile(certFile))
+    const certificate = new X509Certificate(await readFile(certFile))
+    // A crash between the two writes leaves a key and a certificate that do not belong together.
+    return certificate.checkPrivateKey(createPrivateKey(await readFile(keyFile))) ? certificate : undefined
   } catch {
     return undefined
   }
@@ -74,7 +75,6 @@ async function readCertificate(folder: string): Promise<X509Certificate | undefi
 
 async function makeCertificate(options: CertificateOptions): Promise<void> {
   const { certFile, keyFile } = files(options.folder)
-  // Half a pair is never taken for a whole one.
   const draft = await mkdtemp(join(options.folder, 'making-'))
   try {
     await writeFile(join(draft, 'issued'), '')
@@ -89,8 +89,8 @@ async function makeCertificate(options: CertificateOptions): Promise<void> {
     ]
     const self = ['-selfsign', '-batch', '-notext', '-config', 'authority.cnf', '-keyfile', 'key.pem']
     await openssl(['ca', ...self, ...dates, '-in', 'request.pem', '-out', 'cert.pem'], draft, options)
-    await rename(join(draft, 'cert.pem'), certFile)
-    await rename(join(draft, 'key.pem'), keyFile)
+    await replaceFile(keyFile, await readFile(join(draft, 'key.pem')))
+    await replaceFile(certFile, await readFile(join(draft, 'cert.pem')))
   } finally {
     await rm(draft, { recursive: true, force: true })
   }

@@ -2,9 +2,9 @@
 // Token keys: a folder with one JWK file per key (docs/protocol.md, section Keys), reloaded when it changes. An
 // unreadable file is skipped with a warning, and the last valid key set stays in use until there is a new one.
 
-import { readdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
+import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { makeFolder } from '@nestri/runtime'
+import { replaceFile } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { exportJWK, generateKeyPair, importJWK } from 'jose'
 import type { CryptoKey } from 'jose'
@@ -144,10 +144,8 @@ export class KeyFolder implements Disposable {
     const kid = ulid()
     const file = join(this.#folder, `${kid}.json`)
     try {
-      await makeFolder(this.#folder)
       const jwk = { ...(await exportJWK(privateKey)), alg: 'EdDSA', use: 'mesh', kid }
-      await writeFile(`${file}.part`, `${JSON.stringify(jwk)}\n`, { mode: 0o600 })
-      await rename(`${file}.part`, file)
+      await replaceFile(file, `${JSON.stringify(jwk)}\n`)
       await this.#read()
       this.#log.info({ folder: this.#folder, kid }, 'mesh key created')
     } catch (error) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Forwards `/portal/` to the library's portal, over the connection that the portal has opened (ADR 22).
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http'
 import { connect } from 'node:http2'
 import type { ClientHttp2Session } from 'node:http2'
@@ -15,7 +15,7 @@ import {
   TUNNEL_PING_MS,
   TUNNEL_WINDOW_BYTES,
 } from '@nestri/protocol/library'
-import { keepAlive } from '@nestri/runtime'
+import { keepAlive, replaceFileSync } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { WebSocket } from 'ws'
 import type { KeyFolder, VerifyKey } from '../auth/key-folder.ts'
@@ -61,7 +61,8 @@ export class PortalTunnel {
     try {
       const owner = this.#owner()
       if (owner !== undefined && owner !== key.home) throw new NestriError('ERR_PORTAL_TAKEN')
-      if (owner === undefined && key.home !== undefined) writeFileSync(this.#homeFile, key.home)
+      // Synchronous, so that two homes cannot both find the place free.
+      if (owner === undefined && key.home !== undefined) replaceFileSync(this.#homeFile, key.home)
     } catch (error) {
       if (error instanceof NestriError) throw error
       log.error({ err: error }, "the library's home could not be stored")
