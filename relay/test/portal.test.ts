@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2'
+import { connect } from 'node:net'
 import { after, test } from 'node:test'
 import type { RoomList } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
@@ -114,6 +115,45 @@ test('large answers pass side by side, and a client that stops reading holds nob
   for (let round = 0; round < 5; round++)
     assert.ok(cover.equals(await (await fetch(`${origin.url}/portal/covers/a`)).bytes()))
   await stalled.body?.cancel()
+})
+
+const head = (line: string, ...headers: string[]): string =>
+  [`${line} HTTP/1.1`, 'Host: a', ...headers, '', ''].join('\r\n')
+const UNUSUAL = {
+  'GETs with a body': `${head('GET /portal/me', 'Content-Length: 1')}x`,
+  'DELETEs with a body': `${head('DELETE /portal/me', 'Content-Length: 1')}x`,
+  'broken-off POSTs': `${head('POST /portal/read-invite', 'Content-Length: 50')}{`,
+  'GETs whose clients leave at once': head('GET /portal/me'),
+  'event streams whose clients leave at once': head('GET /portal/events'),
+  'GETs with 200 headers': head('GET /portal/me', ...Array.from({ length: 200 }, (_, i) => `x-${i}: 1`)),
+  'GETs with odd headers': head('GET /portal/me', 'Priority: ?!', 'X-A: \té\t', 'X-B:', 'Trailer: x'),
+}
+
+for (const [what, bytes] of Object.entries(UNUSUAL)) {
+  test(`an event stream outlives 1,500 ${what}`, async () => {
+    let page: Http2ServerResponse | undefined
+    await connectPortal((request, response) => {
+      page ??= response
+      if (request.url.endsWith('events')) response.write('first ')
+      else request.resume().once('end', () => response.end())
+    })
+    const events = await fetch(`${origin.url}/portal/events`)
+    const sendOne = async (): Promise<unknown> =>
+      await once(connect(origin.port, '127.0.0.1').end(bytes).resume(), 'close')
+    for (let round = 0; round < 30; round++) {
+      await Promise.allSettled(Array.from({ length: 50 }, sendOne))
+      assert.equal((await fetch(`${origin.url}/portal/me`)).status, 200)
+    }
+    page?.end('last')
+    assert.equal(await events.text(), 'first last')
+  })
+}
+
+test('the portal learns that a page has closed its event stream', async () => {
+  let isClosed = false
+  await connectPortal((_, response) => response.once('close', () => (isClosed = true)).write('first'))
+  await (await fetch(`${origin.url}/portal/events`)).body?.cancel()
+  await waitFor(() => isClosed, WITHIN)
 })
 
 test('a portal that dies or sends garbage in the middle of requests fails only those', async () => {

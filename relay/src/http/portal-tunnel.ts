@@ -20,6 +20,7 @@ import type { Logger } from '@nestri/runtime'
 import type { WebSocket } from 'ws'
 import type { KeyFolder, VerifyKey } from '../auth/key-folder.ts'
 import { verifyToken } from '../auth/tokens.ts'
+import { AbandonedStreams } from './abandoned-streams.ts'
 import { byteStreamOf } from './byte-stream.ts'
 import { clientAddress } from './client-address.ts'
 import { ownOrigin } from './origin.ts'
@@ -33,8 +34,12 @@ export interface PortalTunnelOptions {
   log: Logger
 }
 
-/** They describe one connection, and HTTP/2 forbids most of them (RFC 9113 §8.2.2). */
-const HOP_HEADER = /^(connection|expect|host|http2-settings|keep-alive|proxy-connection|te|transfer-encoding|upgrade)$/
+/**
+ * They describe one connection, and HTTP/2 forbids most of them (RFC 9113 §8.2.2). A length that the body then misses
+ * would be a protocol error, and 1,000 of those end the tunnel.
+ */
+const HOP_HEADER =
+  /^(connection|content-length|expect|host|http2-settings|keep-alive|proxy-connection|te|transfer-encoding|upgrade)$/
 const RESPONSE_HEADER = /^(cache-control|content-length|content-type|location|set-cookie|x-accel-buffering)$/
 /** A public relay has other homes, whose links a script at its origin could read. */
 const NO_SCRIPTS = { 'content-security-policy': "default-src 'none'; sandbox" }
@@ -48,6 +53,7 @@ export class PortalTunnel {
   readonly #admitted = new WeakMap<IncomingMessage, VerifyKey>()
   readonly #pending = new Map<ServerResponse, string>()
   #tunnel: { socket: WebSocket; session: ClientHttp2Session; key: VerifyKey } | undefined
+  #abandoned = new AbandonedStreams()
 
   constructor(options: PortalTunnelOptions) {
     this.#options = options
@@ -86,6 +92,7 @@ export class PortalTunnel {
     session.once('close', () => socket.terminate())
     socket.once('close', () => session.destroy())
     this.#tunnel = { socket, session, key }
+    this.#abandoned = new AbandonedStreams()
     this.#options.log.info('portal connected')
   }
 
@@ -94,7 +101,7 @@ export class PortalTunnel {
     const session = this.#session()
     if (session === undefined) return this.#answerAlone(request, response)
     const address = clientAddress(request, this.#options.trustedProxies)
-    this.#count(response, address)
+    this.#assertRoomFor(address)
     const stream = session.request({
       ...headersWhere(request.headers, (name) => !HOP_HEADER.test(name)),
       ':method': request.method,
@@ -102,15 +109,22 @@ export class PortalTunnel {
       [ADDRESS_HEADER]: address,
       [ORIGIN_HEADER]: ownOrigin(request, this.#options.publicUrl()),
     })
+    // Counted until the portal answers, also if the client leaves first.
+    this.#pending.set(response, address)
+    stream.once('close', () => this.#pending.delete(response))
     if (!stream.writableEnded) request.pipe(stream)
     stream.once('response', (headers) => {
       this.#pending.delete(response)
+      if (response.destroyed) return
       const allowed = headersWhere(headers, (name) => RESPONSE_HEADER.test(name))
       stream.pipe(response.writeHead(headers[':status'] ?? 502, { ...allowed, ...COMMON_HEADERS, ...NO_SCRIPTS }))
     })
     stream.on('error', (error) => this.#options.log.debug({ err: error }, 'portal request failed'))
     stream.once('close', () => response.writableEnded || sendError(response, new NestriError('ERR_PORTAL_AWAY')))
-    response.once('close', () => stream.destroy())
+    response.once('close', () => {
+      request.unpipe(stream).resume()
+      this.#abandoned.add(stream)
+    })
   }
 
   close(): void {
@@ -135,11 +149,9 @@ export class PortalTunnel {
     response.writeHead(204, { ...COMMON_HEADERS, 'cache-control': 'no-store' }).end()
   }
 
-  #count(response: ServerResponse, address: string): void {
+  #assertRoomFor(address: string): void {
     const own = [...this.#pending.values()].filter((other) => other === address).length
     if (this.#pending.size >= MAX_PENDING.all || own >= MAX_PENDING.perAddress) throw new NestriError('ERR_RELAY_FULL')
-    this.#pending.set(response, address)
-    response.once('close', () => this.#pending.delete(response))
   }
 
   #owner(): string | undefined {
