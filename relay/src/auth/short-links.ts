@@ -48,10 +48,14 @@ export class ShortLinks {
 
   /**
    * Replaces the listed links. Those that were minted from a missing one go with it.
-   * @throws {NestriError} ERR_RELAY_FULL
+   * @throws {NestriError} ERR_RELAY_FULL, or ERR_NOT_ALLOWED if one of them is a link of another home
    */
   list(room: string, { generation, links }: Omit<LinkList, 'uid'>): void {
-    const home = room.slice(0, room.indexOf('.') + 1)
+    const home = prefixOf(room)
+    // Everybody who was sent a link knows its hash.
+    if (links.some(({ hash }) => prefixOf(this.#byHash.get(hash)?.room ?? room) !== home)) {
+      throw new NestriError('ERR_NOT_ALLOWED', { detail: 'one of these links belongs to another home of this relay' })
+    }
     const ofHome = [...this.#rooms.keys()].filter((name) => name.startsWith(home))
     if (!this.has(room) && ofHome.length >= MAX_ROOMS_PER_HOME) throw new NestriError('ERR_RELAY_FULL')
     const before = this.#rooms.get(room)
@@ -94,6 +98,11 @@ export function hashOf(secret: string): string {
 /** The link's id, as removals name it. */
 export function idOf({ hash }: { hash: string }): string {
   return hash.slice(0, 11)
+}
+
+/** The home with its dot; empty for a room without one. */
+function prefixOf(room: string): string {
+  return room.slice(0, room.indexOf('.') + 1)
 }
 
 function chainOf(link: StoredLink): string[] {
