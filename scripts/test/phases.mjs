@@ -40,7 +40,7 @@ export const MEDIA = ['worker', 'addon', 'viewer']
 /** Tests of sockets, files and processes. They mostly wait, and no frame in them has to arrive on time. */
 const UNTIMED = [
   'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,revocation,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
-  'relay/test/{consent,game,play,portal,seats,whep-mesh}.test.ts',
+  'relay/test/{consent,game,play,portal,routes,seats,whep-mesh}.test.ts',
   'relay/test/mesh-{garbage,host,hosts,multicast,port,strangers}.test.ts',
   'streamer/test/{game-life,game-quit,home-lock,pod,relay-link,runner,stream-host}.test.ts',
   'local/test/{foreign-variables,game-quit,homes,installed,launch,released,shells}.test.ts',

@@ -10,11 +10,7 @@ import { idOf } from '../auth/short-links.ts'
 import { removeViewer } from '../rooms/removal.ts'
 import type { ModeratedRoom } from '../rooms/removal.ts'
 import { readBody } from './body.ts'
-
-export const ACCESS_PATH = '/api/access'
-export const LINKS_PATH: RegExp = /^\/api\/rooms\/([^/]+)\/links$/
-/** Holds the largest update that the schema allows. */
-export const MAX_ACCESS_BYTES: number = 1024 * 1024
+import { JSON_BYTES } from './route-table.ts'
 
 /**
  * `POST /api/access`.
@@ -22,20 +18,20 @@ export const MAX_ACCESS_BYTES: number = 1024 * 1024
  * @throws {NestriError} ERR_MESSAGE_SIZE, ERR_MESSAGE_FORMAT or ERR_ROOM_NAME
  */
 export async function updateAccess(request: IncomingMessage, list: AccessList, issuedAt: number): Promise<void> {
-  const { rooms } = parseMessage(accessUpdate, await readBody(request, MAX_ACCESS_BYTES), MAX_ACCESS_BYTES)
+  const { rooms } = parseMessage(accessUpdate, await readBody(request, JSON_BYTES), JSON_BYTES)
   for (const access of rooms) list.update(access.room, (record) => withOperator(record, access, issuedAt))
 }
 
 /**
  * `PUT /api/rooms/<room>/links`.
- * @throws {NestriError} ERR_MESSAGE_SIZE, ERR_MESSAGE_FORMAT or ERR_RELAY_FULL
+ * @throws {NestriError} ERR_MESSAGE_SIZE, ERR_MESSAGE_FORMAT, ERR_NOT_ALLOWED or ERR_RELAY_FULL
  */
 export async function updateLinks(
   request: IncomingMessage,
   list: AccessList,
   { room, issuedAt }: { room: string; issuedAt: number },
 ): Promise<{ removed: number[] }> {
-  const { uid, generation, links } = parseMessage(linkList, await readBody(request, MAX_ACCESS_BYTES))
+  const { uid, generation, links } = parseMessage(linkList, await readBody(request, JSON_BYTES))
   list.shortLinks.list(room, { generation, links })
   list.update(room, (record) => withOperator(record, { room, uid, generation, epoch: 1, removedLinks: [] }, issuedAt))
   const removed = new Set(list.get(room).removedLinks.map(({ id }) => id))

@@ -6,9 +6,8 @@ import type { IncomingMessage } from 'node:http'
 import { NestriError } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { Upgrades } from './upgrades.ts'
+import { ROUTES } from './route-table.ts'
 
-/** Where pages and runners open WebSockets. */
-const SOCKET_PATHS: readonly string[] = ['/signal', '/runner']
 /** Different causes that are logged; each is logged once. */
 const MAX_LOGGED = 20
 
@@ -24,7 +23,7 @@ export class LostSockets {
 
   /** Why no WebSocket opens at `path`; undefined = none is expected there. */
   why(request: IncomingMessage, path: string): NestriError | undefined {
-    if (!SOCKET_PATHS.includes(path)) return undefined
+    if (!ROUTES.lostSocket.paths.includes(path)) return undefined
     const refusal = this.#upgrades.refusalOf(request, path)
     if (refusal === undefined) {
       this.#logOnce('a proxy in front of the relay does not pass WebSockets on', { path })

@@ -81,14 +81,13 @@ export class MediaEndpoint implements Disposable {
   }
 
   /**
-   * Answers a request to a path of `isMediaPath`.
+   * Answers a request to one of the route table's WHIP and WHEP rows.
    * @throws {NestriError} what the caller has to answer
    */
   async handle(request: IncomingMessage, response: ServerResponse, text: string): Promise<void> {
     const path = parseMediaPath(text)
     if (path === undefined) throw new NestriError('ERR_NOT_FOUND', { path: text.slice(0, 100) })
     try {
-      this.#share(request, response)
       const exchange = { request, response, path, room: roomNameOf(path.room) }
       await (path.session === undefined ? this.#atEndpoint(exchange) : this.#atSession(exchange, path.session))
     } catch (error) {
@@ -107,7 +106,7 @@ export class MediaEndpoint implements Disposable {
   }
 
   /** Lets pages of allowed origins read the answer (CORS). */
-  #share({ headers }: IncomingMessage, response: ServerResponse): void {
+  share({ headers }: IncomingMessage, response: ServerResponse): void {
     const { origin, host } = headers
     if (origin === undefined) return
     if (!isAllowedOrigin(origin, host, this.#deps.allowedOrigins())) {
@@ -123,9 +122,6 @@ export class MediaEndpoint implements Disposable {
     const { method = '' } = request
     if (method === 'OPTIONS') return await this.#options(exchange)
     if (READ.includes(method)) return acknowledge(response)
-    if (method !== 'POST') {
-      throw new NestriError('ERR_METHOD', { method, path: `/${path.kind}/<room>`, allow: 'POST, OPTIONS, GET, HEAD' })
-    }
     const body = await readBody(request, MAX_SDP_CHARS)
     // A player that sends nothing wants an offer.
     if (body !== '' || path.kind === 'whip') expectType(request, [SDP_TYPE])
@@ -235,10 +231,6 @@ export class MediaEndpoint implements Disposable {
       return
     }
     if (READ.includes(method)) return acknowledge(response)
-    if (method !== 'PATCH') {
-      const allow = 'PATCH, DELETE, OPTIONS, GET, HEAD'
-      throw new NestriError('ERR_METHOD', { method, path: `/${path.kind}/<room>/<session>`, allow })
-    }
     await this.#patch(exchange, entry)
   }
 

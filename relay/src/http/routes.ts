@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// The relay's HTTP routes. Unknown paths and methods are refused with an error code.
+// Serves the requests of the route table. Unknown paths and methods are refused with an error code.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { BlockList } from 'node:net'
 import { NestriError, readWaitStatus } from '@nestri/protocol'
-import { PORTAL_PATH } from '@nestri/protocol/library'
 import type { Logger } from '@nestri/runtime'
-import type { Admission } from '../auth/admission.ts'
+import type { Admission, Caller } from '../auth/admission.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import { listViewers } from '../rooms/removal.ts'
-import { ACCESS_PATH, LINKS_PATH, MAX_ACCESS_BYTES, removeById, updateAccess, updateLinks } from './access-routes.ts'
+import { removeById, updateAccess, updateLinks } from './access-routes.ts'
+import { clientAddress } from './client-address.ts'
 import { LostSockets } from './lost-sockets.ts'
 import type { MediaEndpoint } from './media-endpoint.ts'
 import { isAllowedOrigin } from './origin.ts'
@@ -18,8 +18,11 @@ import type { PlainMode } from './plain.ts'
 import { isMediaPath } from './media-path.ts'
 import type { PortalTunnel } from './portal-tunnel.ts'
 import { bearerToken, sendError, sendJson, sendText } from './replies.ts'
+import { RequestRates } from './request-rates.ts'
 import { streamRooms } from './room-events.ts'
 import { roomNameOf } from './room-name.ts'
+import { findRoute, ROUTES } from './route-table.ts'
+import type { Match, RequestName, Route } from './route-table.ts'
 import type { StaticFiles } from './static-files.ts'
 import type { Upgrades } from './upgrades.ts'
 
@@ -47,9 +50,83 @@ export interface RouteDeps {
   onRefused: (code: string) => void
 }
 
-const READ = ['GET', 'HEAD']
-/** Nobody has a body to send us, except to WHIP, WHEP, the portal and the access routes. */
-const MAX_BODY_BYTES = 1024
+interface Exchange extends RouteDeps {
+  request: IncomingMessage
+  response: ServerResponse
+  sockets: LostSockets
+  rates: RequestRates
+}
+
+interface Admitted {
+  caller: Caller
+  /** Of an operator's token, in Unix seconds. */
+  issuedAt: number
+}
+
+/** A request that has passed its row of the table. */
+interface Call extends Exchange, Admitted, Match {
+  path: string
+  query: URLSearchParams
+}
+
+const HANDLERS: Record<RequestName, (call: Call) => void | Promise<void>> = {
+  publish: serveMedia,
+  play: serveMedia,
+  mediaSession: serveMedia,
+  mediaOptions: serveMedia,
+  mediaProbe: serveMedia,
+  readPortal: ({ portal, request, response }) => portal.forward(request, response),
+  commandPortal: ({ portal, request, response }) => portal.forward(request, response),
+  lostSocket: ({ sockets, request, path }) => {
+    throw sockets.why(request, path) ?? new NestriError('ERR_NOT_FOUND', { path })
+  },
+  health: ({ response }) => sendText(response, 200, 'ok'),
+  ready: ({ isClosing, registry, unready, response }) => {
+    const problem = isClosing() || registry.draining ? new NestriError('ERR_DRAINING') : unready()
+    if (problem !== undefined) throw problem
+    sendText(response, 200, 'ok')
+  },
+  rooms: ({ registry, caller, query, response }) => {
+    if (query.get('watch') === '1') streamRooms(response, registry, caller)
+    else sendJson(response, 200, registry.list(caller))
+  },
+  drain: ({ registry, request, response }) => {
+    registry.draining = request.method === 'POST'
+    sendJson(response, 200, { draining: registry.draining, ...registry.counts() })
+  },
+  access: async ({ registry, issuedAt, request, response }) => {
+    await updateAccess(request, registry.access, issuedAt)
+    sendJson(response, 200, {})
+  },
+  close: ({ registry, params, response }) => {
+    registry.close(roomOf(params), 'the room was closed by its operator')
+    sendJson(response, 200, {})
+  },
+  outlook: ({ registry, params, query, response }) => {
+    registry.setWaitStatus(roomOf(params), readWaitStatus(query))
+    sendJson(response, 200, {})
+  },
+  viewers: serveViewers,
+  removeViewer: serveViewers,
+  links: async ({ registry, params, issuedAt, flushAccess, request, response }) => {
+    const answer = await updateLinks(request, registry.access, { room: roomOf(params), issuedAt })
+    await flushAccess()
+    sendJson(response, 200, answer)
+  },
+  removePass: async ({ registry, params, flushAccess, response }) => {
+    registry.removePass(roomOf(params), params.id ?? '')
+    await flushAccess()
+    sendJson(response, 200, {})
+  },
+  page: async ({ files, request, response, path }) => {
+    if (!(await files.serve(request, response, path)))
+      sendText(response, 503, 'The viewer is not built: run npm run setup.\n')
+  },
+  files: async ({ files, request, response, path }) => {
+    if (!(await files.serve(request, response, path)))
+      throw new NestriError('ERR_NOT_FOUND', { path: path.slice(0, 100) })
+  },
+}
 
 /** Handles one request; never throws and never rejects. */
 export function createRequestHandler(
@@ -57,8 +134,9 @@ export function createRequestHandler(
   upgrades: Upgrades,
 ): (request: IncomingMessage, response: ServerResponse) => void {
   const sockets = new LostSockets(upgrades, deps.log)
+  const rates = new RequestRates()
   return (request, response) => {
-    handle(request, response, { ...deps, sockets }).catch((error: unknown) => {
+    handle({ ...deps, request, response, sockets, rates }).catch((error: unknown) => {
       if (!(error instanceof NestriError)) deps.log.error({ err: error, path: request.url }, 'request failed')
       const refusal = error instanceof NestriError ? error : new NestriError('ERR_INTERNAL')
       deps.onRefused(refusal.code)
@@ -67,149 +145,57 @@ export function createRequestHandler(
   }
 }
 
-async function handle(
-  request: IncomingMessage,
-  response: ServerResponse,
-  { sockets, ...deps }: RouteDeps & { sockets: LostSockets },
-): Promise<void> {
-  const { path } = locationOf(request)
-  if (isMediaPath(path)) {
-    if (!mayBePlain(request, deps.plain, isProgramPath(path))) throw new NestriError('ERR_PLAIN', { path })
-    return await deps.media.handle(request, response, path)
-  }
-  limitBody(request, path)
-  if (!mayBePlain(request, deps.plain, isProgramPath(path))) return refusePlain(request, response, deps.publicUrl())
-  if (path.startsWith(PORTAL_PATH)) return deps.portal.forward(request, response)
-  const lost = sockets.why(request, path)
-  if (lost !== undefined) throw lost
-  if (path === '/health') {
-    allow(request, path, READ)
-    return sendText(response, 200, 'ok')
-  }
-  if (path === '/readyz') {
-    allow(request, path, READ)
-    assertReady(deps)
-    return sendText(response, 200, 'ok')
-  }
-  if (path.startsWith('/api/') && (await handleApi(request, response, deps))) return
-  if (READ.includes(request.method ?? '') && (await deps.files.serve(request, response, path))) return
-  if (path === '/') {
-    allow(request, path, READ)
-    return sendText(response, 503, 'The viewer is not built: run npm run setup.\n')
-  }
-  throw new NestriError('ERR_NOT_FOUND', { path: path.slice(0, 100) })
-}
-
-/** Refuses a body that is too large, and discards one that no route reads. */
-function limitBody(request: IncomingMessage, path: string): void {
-  const isRead = path === ACCESS_PATH || LINKS_PATH.test(path) || path.startsWith(PORTAL_PATH)
-  const limit = isRead ? MAX_ACCESS_BYTES : MAX_BODY_BYTES
-  const size = request.headers['content-length'] ?? '0'
-  if (Number(size) > limit) throw new NestriError('ERR_MESSAGE_SIZE', { size, limit })
-  if (!isRead) request.resume()
-}
-
-/** Answers what is under /api/. False = there is no such thing and nothing was sent. */
-async function handleApi(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
+async function handle(exchange: Exchange): Promise<void> {
+  const { request, response, plain, media, rates, trustedProxies } = exchange
   const { path, query } = locationOf(request)
-  if (path === '/api/rooms') {
-    allow(request, path, READ)
-    const caller = await deps.admission.caller(bearerToken(request))
-    if (query.get('watch') === '1') streamRooms(response, deps.registry, caller)
-    else sendJson(response, 200, deps.registry.list(caller))
-    return true
+  if (!mayBePlain(request, plain, isProgramPath(path))) {
+    if (isMediaPath(path)) throw new NestriError('ERR_PLAIN', { path })
+    return refusePlain(request, response, exchange.publicUrl())
   }
-  if (path === '/api/drain') {
-    await drain(request, response, deps)
-    return true
-  }
-  if (path === ACCESS_PATH) {
-    allow(request, path, ['POST'])
-    await updateAccess(request, deps.registry.access, await assertOperator(request, deps))
-    sendJson(response, 200, {})
-    return true
-  }
-  for (const route of [handleViewers, handleLinks, handlePasses]) if (await route(request, response, deps)) return true
-  const [, name = '', what] = /^\/api\/rooms\/([^/]+)\/(close|outlook)$/.exec(path) ?? []
-  if (what === undefined) return false
-  allow(request, `/api/rooms/<room>/${what}`, ['POST'])
-  await assertOperator(request, deps)
-  if (what === 'close') deps.registry.close(roomNameOf(name), 'the room was closed by its operator')
-  else deps.registry.setWaitStatus(roomNameOf(name), readWaitStatus(query))
-  sendJson(response, 200, {})
-  return true
+  // First, so that a page of another origin can read a refusal too.
+  if (isMediaPath(path)) media.share(request, response)
+  const { name, params } = findRoute(request.method ?? '', path)
+  const route = ROUTES[name]
+  // A chunked body has no length. Whoever reads one limits it, and Node discards the others.
+  const size = request.headers['content-length'] ?? '0'
+  if (Number(size) > route.maxBodyBytes) throw new NestriError('ERR_MESSAGE_SIZE', { size, limit: route.maxBodyBytes })
+  const { caller, issuedAt } = await admit(exchange, route, params)
+  // Also by caller, so that a stranger behind the same proxy cannot use up a home's requests.
+  const who = JSON.stringify([name, caller, clientAddress(request, trustedProxies)])
+  if (caller.kind !== 'operator') rates.take(who, route.perSecond)
+  await HANDLERS[name]({ ...exchange, name, params, path, query, caller, issuedAt })
 }
 
-/** Lists the viewers of a room, or removes one. False = the path is another one. */
-async function handleViewers(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
-  const [, name, viewer] = /^\/api\/rooms\/([^/]+)\/viewers(?:\/([^/]+))?$/.exec(locationOf(request).path) ?? []
-  if (name === undefined) return false
-  if (viewer === undefined) allow(request, '/api/rooms/<room>/viewers', READ)
-  else allow(request, '/api/rooms/<room>/viewers/<viewer>', ['DELETE'])
-  await assertOperator(request, deps)
-  const room = deps.registry.here(roomNameOf(name))
-  if (viewer !== undefined) removeById(room, viewer)
-  await deps.flushAccess()
-  sendJson(response, 200, { viewers: listViewers(room) })
-  return true
-}
-
-/** False = the path is another one. */
-async function handleLinks(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
-  const [, name] = LINKS_PATH.exec(locationOf(request).path) ?? []
-  if (name === undefined) return false
-  allow(request, '/api/rooms/<room>/links', ['PUT'])
-  const room = roomNameOf(name)
-  const issuedAt = await assertOperator(request, deps, room)
-  const answer = await updateLinks(request, deps.registry.access, { room, issuedAt })
-  await deps.flushAccess()
-  sendJson(response, 200, answer)
-  return true
-}
-
-/** False = the path is another one. */
-async function handlePasses(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<boolean> {
-  const [, name, id = ''] = /^\/api\/rooms\/([^/]+)\/passes\/([\w-]{11})$/.exec(locationOf(request).path) ?? []
-  if (name === undefined) return false
-  allow(request, '/api/rooms/<room>/passes/<id>', ['DELETE'])
-  const room = roomNameOf(name)
-  await assertOperator(request, deps, room)
-  deps.registry.removePass(room, id)
-  await deps.flushAccess()
-  sendJson(response, 200, {})
-  return true
-}
-
-function assertReady({ isClosing, registry, unready }: RouteDeps): void {
-  if (isClosing() || registry.draining) throw new NestriError('ERR_DRAINING')
-  const problem = unready()
-  if (problem !== undefined) throw problem
-}
-
-/** POST takes in nobody new from now on, DELETE takes that back. Both may be repeated. */
-async function drain(request: IncomingMessage, response: ServerResponse, deps: RouteDeps): Promise<void> {
-  allow(request, '/api/drain', ['POST', 'DELETE'])
-  await assertOperator(request, deps)
-  deps.registry.draining = request.method === 'POST'
-  sendJson(response, 200, { draining: deps.registry.draining, ...deps.registry.counts() })
-}
-
-/** Returns when the operator's token was issued, in Unix seconds. The home or portal that owns `room` passes too. */
-async function assertOperator(
-  request: IncomingMessage,
-  { admission, allowedOrigins }: RouteDeps,
-  room?: string,
-): Promise<number> {
+async function admit(
+  { request, admission, allowedOrigins }: Exchange,
+  { caller }: Route,
+  params: Match['params'],
+): Promise<Admitted> {
+  const token = bearerToken(request)
+  if (caller === 'reader') return { caller: await admission.caller(token), issuedAt: 0 }
+  if (caller !== 'operator' && caller !== 'owner') return { caller: { kind: 'anybody' }, issuedAt: 0 }
   const { origin, host } = request.headers
   if (!isAllowedOrigin(origin, host, allowedOrigins())) {
     throw new NestriError('ERR_ORIGIN', { origin: String(origin).slice(0, 100) })
   }
-  return await admission.operator(bearerToken(request), room)
+  if (caller === 'operator') return { issuedAt: await admission.operator(token), caller: { kind: 'operator' } }
+  return { issuedAt: await admission.operator(token, roomOf(params)), caller: await admission.caller(token) }
 }
 
-function allow(request: IncomingMessage, path: string, methods: readonly string[]): void {
-  const method = request.method ?? ''
-  if (!methods.includes(method)) throw new NestriError('ERR_METHOD', { method, path, allow: methods.join(', ') })
+async function serveMedia({ media, request, response, path }: Call): Promise<void> {
+  await media.handle(request, response, path)
+}
+
+/** Lists a room's viewers, after removing the one that the path names. */
+async function serveViewers({ registry, params, flushAccess, response }: Call): Promise<void> {
+  const room = registry.here(roomOf(params))
+  if (params.viewer !== undefined) removeById(room, params.viewer)
+  await flushAccess()
+  sendJson(response, 200, { viewers: listViewers(room) })
+}
+
+function roomOf({ room = '' }: Match['params']): string {
+  return roomNameOf(room)
 }
 
 function locationOf({ url = '/' }: IncomingMessage): { path: string; query: URLSearchParams } {

@@ -8,8 +8,7 @@ import type { IncomingMessage, RequestListener, Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { MAX_MESSAGE_BYTES, NestriError } from '@nestri/protocol'
-import { MAX_TUNNEL_MESSAGE_BYTES, TUNNEL_PATH } from '@nestri/protocol/library'
+import { NestriError } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import { WebSocketServer } from 'ws'
 import type { WebSocket } from 'ws'
@@ -18,12 +17,14 @@ import { forwardIceTcp } from './ice-tcp.ts'
 import type { FindWorker } from './ice-tcp.ts'
 import { PublicTls } from './public-tls.ts'
 import { refuseUpgrade } from './replies.ts'
+import { ROUTES } from './route-table.ts'
+import type { SocketName } from './route-table.ts'
 import { createRequestHandler } from './routes.ts'
 import type { RouteDeps } from './routes.ts'
 import { createSharedPort } from './shared-port.ts'
 import { readTls, reloadTls } from './tls-files.ts'
 import type { TlsFiles } from './tls-files.ts'
-import { MESH_PATHS, Upgrades } from './upgrades.ts'
+import { Upgrades } from './upgrades.ts'
 
 export interface HttpServerOptions {
   /** TCP port; 0 picks a free one. */
@@ -66,8 +67,6 @@ const LIMITS = {
   keepAliveTimeout: KEEP_ALIVE_MS,
   maxHeaderSize: 16 * 1024,
 }
-/** Larger messages end the socket before they are read whole (close code 1009); smaller ones that are too large get a code. */
-const MAX_PAYLOAD_BYTES = 4 * MAX_MESSAGE_BYTES
 
 /**
  * Opens the port.
@@ -93,7 +92,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   server.maxConnections = MAX_CONNECTIONS
   const sockets = acceptSockets(servers, upgrades, options)
   stack.defer(async () => {
-    sockets.close()
+    for (const one of sockets) one.close()
     options.routes.portal.close()
     server.close()
     dropUndecided()
@@ -151,35 +150,35 @@ async function listen(server: NetServer, port: number, address: string): Promise
   }
 }
 
-function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: HttpServerOptions): WebSocketServer {
+function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: HttpServerOptions): WebSocketServer[] {
   const { routes, log, onViewer, onRunner, onMesh } = options
-  const webSockets = new WebSocketServer({ noServer: true, maxPayload: MAX_PAYLOAD_BYTES, perMessageDeflate: false })
-  const tunnels = new WebSocketServer({ noServer: true, maxPayload: MAX_TUNNEL_MESSAGE_BYTES })
-  const handlers: Record<string, SocketHandler> = {
-    '/signal': (socket, _, address) => onViewer(socket, address),
-    '/runner': onRunner,
-    [TUNNEL_PATH]: (socket, request) => routes.portal.accept(socket, request),
+  const handlers: Record<SocketName, SocketHandler | undefined> = {
+    viewerSocket: (socket, _, address) => onViewer(socket, address),
+    runnerSocket: onRunner,
+    portalSocket: (socket, request) => routes.portal.accept(socket, request),
+    meshSocket:
+      onMesh &&
+      ((socket, request, address) => onMesh(byteStreamOf(socket), { ...originOf(request.socket, true), address })),
   }
-  if (onMesh !== undefined) {
-    for (const path of MESH_PATHS) {
-      handlers[path] = (socket, request, address) =>
-        onMesh(byteStreamOf(socket), { ...originOf(request.socket, true), address })
-    }
-  }
+  const served = Object.entries(handlers).map(([name, handler]) => {
+    const route = ROUTES[name as SocketName]
+    return { route, handler, webSockets: new WebSocketServer({ noServer: true, maxPayload: route.maxBodyBytes }) }
+  })
   const onUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     socket.on('error', () => socket.destroy())
     const [path = ''] = (request.url ?? '').split('?', 1)
-    const handler = Object.hasOwn(handlers, path) ? handlers[path] : undefined
+    const found = served.find(({ route }) => route.paths.includes(path))
     const refuse = (error: NestriError): void => {
       routes.onRefused(error.code)
       refuseUpgrade(socket, error)
     }
-    if (handler === undefined) return refuse(new NestriError('ERR_NOT_FOUND', { path: path.slice(0, 100) }))
+    if (found?.handler === undefined) return refuse(new NestriError('ERR_NOT_FOUND', { path: path.slice(0, 100) }))
+    const { route, handler, webSockets } = found
     const refusal = upgrades.refusalOf(request, path)
     if (refusal !== undefined) return refuse(refusal)
     const address = upgrades.addressOf(request)
     const upgrade = (): void =>
-      (path === TUNNEL_PATH ? tunnels : webSockets).handleUpgrade(request, socket, head, (webSocket) => {
+      webSockets.handleUpgrade(request, socket, head, (webSocket) => {
         upgrades.add(webSocket, address)
         try {
           handler(webSocket, request, address)
@@ -188,7 +187,7 @@ function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: 
           webSocket.terminate()
         }
       })
-    if (path === TUNNEL_PATH) routes.portal.admit(request).then(upgrade, refuse)
+    if (route.caller === 'library') routes.portal.admit(request).then(upgrade, refuse)
     else upgrade()
   }
   for (const server of servers) {
@@ -196,5 +195,5 @@ function acceptSockets(servers: readonly Server[], upgrades: Upgrades, options: 
     server.on('clientError', (_error, socket) => socket.destroy())
     server.on('upgrade', onUpgrade)
   }
-  return webSockets
+  return served.map(({ webSockets }) => webSockets)
 }

@@ -11,6 +11,7 @@ import { clientAddress } from './client-address.ts'
 import { isAllowedOrigin } from './origin.ts'
 import { mayBePlain } from './plain.ts'
 import type { PlainMode } from './plain.ts'
+import { ROUTES } from './route-table.ts'
 
 export interface UpgradesOptions {
   allowedOrigins: () => readonly string[]
@@ -32,8 +33,6 @@ interface Counted {
  * proxy that is not trusted everybody has the same.
  */
 const LIMITS = { sockets: 8_192, unauthenticatedPerAddress: 512 }
-/** Paths for relays that come by WebSocket: the one to name in a proxy, and the only one that libp2p can ask for. */
-export const MESH_PATHS: readonly string[] = ['/ws', '/']
 
 export class Upgrades {
   readonly #options: UpgradesOptions
@@ -60,7 +59,7 @@ export class Upgrades {
     }
     if (isClosing()) return new NestriError('ERR_DRAINING')
     // Relays encrypt what they say themselves.
-    const mode = MESH_PATHS.includes(path) ? undefined : plain
+    const mode = ROUTES.meshSocket.paths.includes(path) ? undefined : plain
     if (!mayBePlain(request, mode, path === '/runner' || path === TUNNEL_PATH))
       return new NestriError('ERR_PLAIN', { path })
     const problem = unready()

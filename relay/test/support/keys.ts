@@ -17,7 +17,7 @@ export interface TestKeys {
   /** Signs with the key of another file. */
   signWith: (kid: string, claims: AnyClaims) => Promise<string>
   /** Adds a key to the folder. */
-  add: (kid: string, use: 'invite' | 'mesh' | 'portal', namespace?: string) => Promise<void>
+  add: (kid: string, use: 'invite' | 'mesh' | 'home' | 'portal', namespace?: string) => Promise<void>
 }
 
 export const INVITE_KID = '01J0000000000000000000000A'
@@ -26,7 +26,7 @@ export const MESH_KID = '01J0000000000000000000000B'
 /** Makes `folder` hold an invite key and a mesh key. */
 export async function makeKeys(folder: string): Promise<TestKeys> {
   const privateKeys = new Map<string, CryptoKey>()
-  const add = async (kid: string, use: 'invite' | 'mesh' | 'portal', namespace?: string): Promise<void> => {
+  const add = async (kid: string, use: 'invite' | 'mesh' | 'home' | 'portal', namespace?: string): Promise<void> => {
     const { privateKey } = await generateKeyPair('EdDSA', { crv: 'Ed25519', extractable: true })
     privateKeys.set(kid, privateKey)
     await writeFile(
