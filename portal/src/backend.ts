@@ -35,6 +35,12 @@ export interface DocumentStore {
   write: (text: string) => Promise<void>
 }
 
+/** Something that the host has to act on. */
+export interface Warning {
+  message: string
+  hint: string
+}
+
 export type RelayAddress = Omit<RelayClientOptions, 'sign' | 'clock'>
 
 /** The synchronous functions are called often, and must be cheap and complete from the start. */
@@ -43,6 +49,8 @@ export interface Backend {
   games: () => readonly Game[]
   /** Sentences for the host about games that could not be read. */
   problems: () => readonly string[]
+  /** Set while the disk of the saved games is nearly full. */
+  diskWarning?: () => Warning | undefined
   /** The portal checks the content. */
   cover: (game: string) => Promise<Uint8Array | undefined>
   people: DocumentStore

@@ -7,9 +7,10 @@ import type { Http2Server } from 'node:http2'
 import { NestriError } from '@nestri/protocol'
 import type { PortalSettings } from '@nestri/protocol'
 import type { AuditEntry } from '@nestri/protocol/library'
+import { messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Registry } from 'prom-client'
-import type { Backend } from './backend.ts'
+import type { Backend, Warning } from './backend.ts'
 import type { State } from './core/documents.ts'
 import { firstHost, invite } from './core/people.ts'
 import { admittedIds } from './core/visitors.ts'
@@ -24,8 +25,11 @@ import { Oidc } from './sign-in/oidc.ts'
 import { Audit } from './state/audit.ts'
 import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
+import { Warnings } from './state/warnings.ts'
 
 const TICK_MS = 1_000
+/** How long a shutdown waits for the stores. */
+const LAST_SAVE_MS = 2_000
 /** Node counts unsent responses, and every page gets its list of games at once after a restart. They share one buffer. */
 const MAX_UNSENT_MB = 1_024
 
@@ -34,6 +38,8 @@ export interface PortalOptions {
   settings: PortalSettings
   log: Logger
   onAudit: (entry: AuditEntry) => void
+  /** Called once when a warning begins. By default, it is logged. */
+  onWarning?: (warning: Warning) => void
   registry?: Registry
   /** Unix ms. */
   now?: () => number
@@ -51,19 +57,25 @@ export class Portal implements AsyncDisposable {
   #ticking: Promise<void> | undefined
   #isTickWanted = false
 
-  constructor({ backend, settings, log, onAudit, registry, now = Date.now }: PortalOptions) {
+  constructor({ backend, settings, log, onAudit, onWarning, registry, now = Date.now }: PortalOptions) {
     const library = new Library({ backend, now, random: randomBytes })
     const metrics = new PortalMetrics(registry)
+    const warnings = new Warnings(onWarning ?? (({ message, hint }) => log.warn({ hint }, message)))
     const audit = new Audit(now, (entry) => {
       try {
         onAudit(entry)
+        // On a full disk, a short line may still fit after a longer one has failed.
+        if (backend.diskWarning?.() === undefined) warnings.set('audit', undefined)
       } catch (error) {
-        log.error({ err: error, entry }, 'audit log not written')
+        warnings.set('audit', {
+          message: `The audit log cannot be written: ${messageOf(error)}.`,
+          hint: 'Host → Log still shows the latest events.',
+        })
       }
       this.#streams.publish()
     })
     const oidc = settings.oidcIssuer === '' ? undefined : new Oidc(settings)
-    const parts = { backend, settings, log, now, library, metrics, audit, oidc }
+    const parts = { backend, settings, log, now, library, metrics, audit, warnings, oidc }
     this.#services = {
       ...parts,
       rates: new Rates(now),
@@ -77,6 +89,7 @@ export class Portal implements AsyncDisposable {
     this.registry = metrics.registry
     this.relays = new Relays(backend, this.server, log).on('rooms', () => this.#checkViewers())
     library.on('change', (before) => this.#onChange(before))
+    library.on('unsaved', (error) => this.#onError(error))
     library.on('session', (event) => {
       metrics.onSession(event)
       audit.onSession(event)
@@ -110,7 +123,7 @@ export class Portal implements AsyncDisposable {
   /** A new one-time link for the host, as the part after the library's address. It is also the way back in. */
   async hostInvite(): Promise<string> {
     const { library, audit } = this.#services
-    const { handle, secret } = await library.update(({ accounts }, facts) => invite(firstHost(accounts), facts))
+    const { handle, secret } = await library.updateNow(({ accounts }, facts) => invite(firstHost(accounts), facts))
     audit.record({ actor: '', action: 'host-link', target: handle, address: '', result: 'ok' })
     return `/#invite=${secret}`
   }
@@ -120,6 +133,7 @@ export class Portal implements AsyncDisposable {
     this.#timer = undefined
     this.relays[Symbol.dispose]()
     await this.#ticking
+    await this.#services.library.save(LAST_SAVE_MS)
     this.#streams[Symbol.dispose]()
   }
 
@@ -131,8 +145,9 @@ export class Portal implements AsyncDisposable {
     this.relays.follow(backend.relays())
     this.#checkViewers()
     metrics.relays.set(this.relays.openCount)
+    this.#checkWarnings()
     this.#ticking = library
-      .update(() => undefined)
+      .updateNow(() => undefined)
       .then(() => metrics.observe(library.state, library.facts()), onError)
       .finally(() => {
         this.#ticking = undefined
@@ -162,10 +177,19 @@ export class Portal implements AsyncDisposable {
     if (library.passes.set(passes.map(({ id }) => id))) this.#streams.publish()
   }
 
+  #checkWarnings(): void {
+    const { library, backend, warnings } = this.#services
+    const message = library.storageProblems.join(' ')
+    const hint = 'Sessions can still be ended and people removed, but a restart before this is fixed would undo that.'
+    warnings.set('storage', message === '' ? undefined : { message, hint })
+    warnings.set('disk', backend.diskWarning?.())
+  }
+
   #onError(error: unknown): void {
     const code = error instanceof NestriError ? error.code : undefined
     if (code === 'ERR_PORTAL_DOCUMENT') return this.#failure.reject(error)
-    if (code === 'ERR_PORTAL_STORAGE') this.#services.metrics.storageErrors.inc()
-    this.#services.log.error({ err: error }, 'portal request failed')
+    if (code !== 'ERR_PORTAL_STORAGE') return this.#services.log.error({ err: error }, 'portal request failed')
+    this.#services.metrics.storageErrors.inc()
+    this.#checkWarnings()
   }
 }

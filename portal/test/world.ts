@@ -30,6 +30,8 @@ export class World {
   readonly texts: { people?: string; sessions?: string } = {}
   /** What happens to the next writes. */
   faults: ('none' | 'lost' | 'unconfirmed')[] = []
+  /** Runs before each write, and may fail or delay it. */
+  beforeWrite: (name: 'people' | 'sessions') => Promise<void> | void = () => undefined
   readonly backend: LibraryOptions['backend'] = {
     games: () => GAMES,
     people: this.#store('people'),
@@ -78,7 +80,7 @@ export class World {
 
   async tick(seconds = 0): Promise<void> {
     this.nowMs += seconds * 1_000
-    await this.library.update(() => undefined)
+    await this.library.updateNow(() => undefined)
   }
 
   /** The operator's part: a room for each wish, and no other. */
@@ -102,6 +104,7 @@ export class World {
       name,
       read: async () => this.texts[name],
       write: async (text) => {
+        await this.beforeWrite(name)
         const fault = this.faults.shift() ?? 'none'
         if (fault !== 'lost') this.texts[name] = text
         if (fault !== 'none') throw new Error(fault)

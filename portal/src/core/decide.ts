@@ -25,7 +25,7 @@ export function decide(state: State, facts: Facts): void {
     if (end !== undefined) endSession(state, session, end, facts)
     else if (owner !== undefined) follow(state, owner, session, facts)
   }
-  const closing = play.closing.filter(({ room }) => facts.rooms.has(room))
+  const closing = play.closing.filter(({ room }) => facts.rooms.has(room) || facts.isWishStored(room))
   if (closing.length < play.closing.length) play.closing = closing
   startQueued(state, facts)
 }
@@ -88,7 +88,7 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
 
 function startQueued(state: State, facts: Facts): void {
   const { accounts, play } = state
-  const taken = new Set([...play.sessions.map(({ room }) => room), ...facts.rooms.keys()])
+  const taken = new Set([...[...play.sessions, ...play.closing].map(({ room }) => room), ...facts.rooms.keys()])
   let free = maxSessions(state, facts) - taken.size
   for (const session of [...play.queue]) {
     const game = facts.games.get(session.game)

@@ -18,7 +18,9 @@ export interface Facts {
   /** When a person last had a page open, or a pass was last in its room. Infinity = now. */
   pageSeenMs: (person: string) => number
   passSeenMs: (id: string) => number
-  /** Logged and counted once the change is stored. */
+  /** Whether the store may still list a session, so that its room could yet be created. */
+  isWishStored: (room: string) => boolean
+  /** Logged and counted once the change counts. */
   report: (event: SessionEvent) => void
 }
 

@@ -13,8 +13,9 @@ import type { DeviceCodes } from '../sign-in/codes.ts'
 import { networkOf } from '../sign-in/networks.ts'
 import type { Oidc } from '../sign-in/oidc.ts'
 import type { Audit } from '../state/audit.ts'
-import type { Library } from '../state/library.ts'
+import type { Change, Library } from '../state/library.ts'
 import type { PortalMetrics } from '../state/metrics.ts'
+import type { Warnings } from '../state/warnings.ts'
 import type { Exchange } from './exchange.ts'
 import type { Rates } from './rates.ts'
 import type { Route } from './route-table.ts'
@@ -26,6 +27,7 @@ export interface Services {
   library: Library
   settings: PortalSettings
   audit: Audit
+  warnings: Warnings
   metrics: PortalMetrics
   rates: Rates
   codes: DeviceCodes
@@ -73,6 +75,11 @@ export function authorize(context: Context): SignedIn {
   if (kind === 'host' && !isHost(caller))
     throw new NestriError('ERR_NOT_ALLOWED', { detail: 'only a host can do this' })
   return caller
+}
+
+/** Changes the state: at once if the route works from memory, else once the change is stored. */
+export async function applyChange<T>({ library, route }: Context, change: Change<T>): Promise<T> {
+  return await (route.fromMemory ? library.updateNow(change) : library.update(change))
 }
 
 /** Whom the route's rates count. */

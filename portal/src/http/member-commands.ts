@@ -21,7 +21,7 @@ import {
   setOpen,
   visibleSession,
 } from '../core/visitors.ts'
-import { authorize, guess, signPass } from './context.ts'
+import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 
 export type MemberCommand = Exclude<Command, keyof typeof publicCommands>
@@ -35,7 +35,7 @@ interface Outcome {
   /** For the audit log. */
   target?: string
   result?: object
-  /** Runs once the change is stored, and gives the result. */
+  /** Runs once the change counts, and gives the result. */
   after?: () => Promise<object> | object
 }
 
@@ -164,7 +164,7 @@ export async function runMemberCommand<C extends MemberCommand>(
   body: CommandBody<C>,
   context: Context,
 ): Promise<object> {
-  const { target, result, after } = await context.library.update((state, facts) => {
+  const { target, result, after } = await applyChange(context, (state, facts) => {
     // An earlier change in the queue may have taken the right away.
     const { person, device } = authorize(context)
     return HANDLERS[command](body, {

@@ -8,7 +8,7 @@ import { isTimeZone } from '../core/documents.ts'
 import type { Person } from '../core/documents.ts'
 import { invitedPerson, personOf } from '../core/people.ts'
 import { guestOf } from '../core/visitors.ts'
-import { callersOf, currentCaller, guess, signIn, signPass } from './context.ts'
+import { applyChange, callersOf, currentCaller, guess, signIn, signPass } from './context.ts'
 import type { Context } from './context.ts'
 
 type Handlers = {
@@ -29,10 +29,10 @@ export const PUBLIC_HANDLERS: Handlers = {
     return { name, role }
   },
   'accept-invite': async ({ secret, timeZone = '' }, context) => {
-    const { exchange, library } = context
+    const { exchange } = context
     exchange.actor = invited(secret, context).handle
     exchange.target = exchange.deviceName
-    const token = await library.update(({ accounts }, facts) => {
+    const token = await applyChange(context, ({ accounts }, facts) => {
       const person = invitedPerson(accounts, secret, facts.nowMs)
       delete person.invite
       if (person.role === 'host' && isTimeZone(timeZone)) accounts.limits.timeZone ||= timeZone
@@ -63,10 +63,10 @@ export const PUBLIC_HANDLERS: Handlers = {
     return {}
   },
   'sign-out': async (_, context) => {
-    const { exchange, library } = context
+    const { exchange } = context
     const { person, device, token } = currentCaller(context)
     exchange.target = device.name
-    await library.update(({ accounts }) => removeDevice(personOf(accounts, person.handle), deviceId(device)))
+    await applyChange(context, ({ accounts }) => removeDevice(personOf(accounts, person.handle), deviceId(device)))
     exchange.keepTokens(exchange.tokens.filter((other) => other !== token))
     return {}
   },

@@ -20,6 +20,8 @@ export interface Route {
   rate: RateName | 'unlimited'
   /** Counts wrong secrets in the same way, also those of hosts. */
   guesses?: RateName
+  /** Its change counts at once, also while the disk is full. Other changes are refused unless they can be stored. */
+  fromMemory?: true
   /** Its label in the metric of sign-ins. */
   signIn?: SignInMethod
   /** Its refusals are routine, and stay out of the audit log. */
@@ -58,28 +60,28 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'poll-code': post('anybody', 'unlimited', { isQuiet: true }),
   'guest-pass': post('anybody', 'unlimited', { guesses: 'wrong links' }),
   switch: post('signed-in', 'commands'),
-  'sign-out': post('signed-in', 'unlimited'),
+  'sign-out': post('signed-in', 'unlimited', { fromMemory: true }),
 
   play: post('player', 'commands'),
-  end: post('player', 'unlimited'),
-  dismiss: post('player', 'commands'),
-  pass: post('player', 'commands'),
-  open: post('player', 'commands'),
+  end: post('player', 'unlimited', { fromMemory: true }),
+  dismiss: post('player', 'commands', { fromMemory: true }),
+  pass: post('player', 'commands', { fromMemory: true }),
+  open: post('player', 'commands', { fromMemory: true }),
   ask: post('player', 'requests to play along'),
   answer: post('player', 'commands'),
-  'remove-visitor': post('player', 'commands'),
+  'remove-visitor': post('player', 'commands', { fromMemory: true }),
 
   'guest-link': post('account', 'commands'),
   'read-code': post('account', 'commands', { guesses: 'wrong codes', signIn: 'code' }),
   'confirm-code': post('account', 'commands', { guesses: 'wrong codes', signIn: 'code' }),
   rename: post('account', 'commands'),
-  'remove-device': post('account', 'unlimited'),
+  'remove-device': post('account', 'unlimited', { fromMemory: true }),
 
   invite: post('host', 'unlimited'),
   'invite-again': post('host', 'unlimited'),
   'edit-person': post('host', 'unlimited'),
-  'remove-person': post('host', 'unlimited'),
-  'end-session': post('host', 'unlimited'),
+  'remove-person': post('host', 'unlimited', { fromMemory: true }),
+  'end-session': post('host', 'unlimited', { fromMemory: true }),
   'set-limits': post('host', 'unlimited'),
   share: post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
 }

@@ -89,7 +89,7 @@ function touch(context: Context): void {
   if (now() - device.usedAt < DAY_MS) return
   exchange.keepTokens(exchange.tokens)
   library
-    .update(({ accounts }, { nowMs }) => {
+    .updateNow(({ accounts }, { nowMs }) => {
       for (const one of findPerson(accounts, person.handle)?.devices ?? [])
         if (one.hash === device.hash) one.usedAt = nowMs
     })

@@ -122,6 +122,7 @@ export class Streams implements Disposable {
       limits: state.accounts.limits,
       capacity: facts.capacity,
       problems: [
+        ...this.#services.warnings.all,
         ...audit.failures,
         ...[...tooMany, ...backend.problems().slice(0, 100)].map((message) => ({ message })),
       ],

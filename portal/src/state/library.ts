@@ -1,19 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-// Holds the state. Changes run one at a time, and count only once they are stored.
+// Holds the state in memory, and keeps the stores up to date. What grants something counts only once it is stored. What
+// ends or revokes something counts at once, and is written until the store takes it.
 
 import { EventEmitter } from 'node:events'
 import { NestriError } from '@nestri/protocol'
 import { MAX_GAMES } from '@nestri/protocol/library'
+import { messageOf } from '@nestri/runtime'
 import { produce } from 'immer'
 import type { Backend, DocumentStore, Game } from '../backend.ts'
 import { decide } from '../core/decide.ts'
 import { accountsDocument, EMPTY, parseDocument, sessionsDocument } from '../core/documents.ts'
-import type { State } from '../core/documents.ts'
+import type { Play, State } from '../core/documents.ts'
 import type { Facts, SessionEvent } from '../core/facts.ts'
 import { Presence } from './presence.ts'
+import { StoredDocument } from './stored-document.ts'
 
 /** A Secret or ConfigMap holds 1 MiB. The rest is for what `decide` adds, which cannot be refused. */
 const MAX_DOCUMENT_BYTES = 1_000_000
+/** A working store has a change before its caller is answered. One that hangs delays the answer only by this. */
+const ANSWER_WITHIN_MS = 200
+/** Bounds the memory while a store fails for days. */
+const MAX_UNSAVED_CHANGES = 1_000
+const PARTS = ['accounts', 'play'] as const
+
+type Part = (typeof PARTS)[number]
+/** It may run more than once, and must not return a part of the draft. */
+export type Change<T> = (draft: State, facts: Facts) => T
+
+interface Draft<T> {
+  before: State
+  after: State
+  result: T
+  events: SessionEvent[]
+}
+
+interface Events {
+  change: [before: State]
+  session: [SessionEvent]
+  /** A write in the background has failed. The next update tries again. */
+  unsaved: [error: unknown]
+}
 
 export interface LibraryOptions {
   backend: Pick<Backend, 'games' | 'people' | 'sessions' | 'rooms' | 'capacity'>
@@ -21,13 +47,16 @@ export interface LibraryOptions {
   random: Facts['random']
 }
 
-export class Library extends EventEmitter<{ change: [before: State]; session: [SessionEvent] }> {
+export class Library extends EventEmitter<Events> {
   readonly pages: Presence
   readonly passes: Presence
   readonly #options: LibraryOptions
+  readonly #documents: Record<Part, StoredDocument<State[Part]>>
+  /** Changes that the store lacks. They are applied again if somebody replaces the document meanwhile. */
+  readonly #unsaved: Record<Part, Change<unknown>[]> = { accounts: [], play: [] }
+  readonly #saving = new Map<Part, Promise<void>>()
   #state = EMPTY
-  /** Whether the stores may hold something else than `#state`. */
-  #isStale = true
+  #isLoaded = false
   #last: Promise<unknown> = Promise.resolve()
   #games: { from: readonly Game[]; byId: Map<string, Game> } | undefined
 
@@ -37,6 +66,18 @@ export class Library extends EventEmitter<{ change: [before: State]; session: [S
     this.#options = options
     this.pages = new Presence(options.now)
     this.passes = new Presence(options.now)
+    const { people, sessions } = options.backend
+    this.#documents = {
+      accounts: this.#open('accounts', people, (text) => parseDocument(accountsDocument, text, people.name)),
+      play: this.#open('play', sessions, (text) => parseDocument(sessionsDocument, text, sessions.name)),
+    }
+  }
+
+  /** A sentence for each store that fails. */
+  get storageProblems(): string[] {
+    return Object.values(this.#documents)
+      .filter(({ failure }) => failure !== undefined)
+      .map(({ name, failure }) => `${name} cannot be written: ${messageOf(failure)}.`)
   }
 
   /** Frozen. Parts that did not change keep their identity. */
@@ -63,71 +104,146 @@ export class Library extends EventEmitter<{ change: [before: State]; session: [S
       },
       pageSeenMs: (person) => this.pages.seenMs(person),
       passSeenMs: (id) => this.passes.seenMs(id),
+      isWishStored: (room) =>
+        this.#documents.play.possibleValues.some((play) => (play as Play).sessions.some((wish) => wish.room === room)),
     }
   }
 
   /**
-   * Applies a change and what follows from it.
-   * @param change must not return a part of the draft
+   * Stores a change, and then applies it with what follows from it. These changes run one at a time.
    * @throws {NestriError} what `change` throws, ERR_PORTAL_STORAGE or ERR_PORTAL_DOCUMENT
    */
-  async update<T>(change: (draft: State, facts: Facts) => T): Promise<T> {
-    const run = async (): Promise<T> => await this.#apply(change)
-    const result = this.#last.then(run, run)
-    this.#last = result
-    return await result
+  async update<T>(change: Change<T>): Promise<T> {
+    const run = async (): Promise<T> => await this.#storeAndCommit(change)
+    const committed = this.#last.then(run, run)
+    this.#last = committed
+    const result = await committed
+    await this.save(ANSWER_WITHIN_MS)
+    return result
   }
 
-  async #apply<T>(change: (draft: State, facts: Facts) => T): Promise<T> {
-    const shown = this.#state
-    if (this.#isStale) await this.#read()
-    const before = this.#state
+  /**
+   * Applies a change at once, also if a store fails or hangs.
+   * @throws {NestriError} what `change` throws
+   */
+  async updateNow<T>(change: Change<T>): Promise<T> {
+    if (!this.#isLoaded) await this.update(() => undefined)
+    const draft = this.#draft(change)
+    assertFits(draft, 'play')
+    for (const part of changedParts(draft))
+      this.#unsaved[part] = [...this.#unsaved[part], change].slice(-MAX_UNSAVED_CHANGES)
+    this.#commit(draft.after, draft.events)
+    await this.save(ANSWER_WITHIN_MS)
+    return draft.result
+  }
+
+  /** Writes what the stores lack, and waits for that at most `withinMs`. Never rejects. */
+  async save(withinMs: number): Promise<void> {
+    const parts = PARTS.filter((part) => this.#isLoaded && !this.#documents[part].holds(this.#state[part]))
+    for (const part of parts) if (!this.#saving.has(part)) this.#saving.set(part, this.#savePart(part))
+    const late = Promise.withResolvers<void>()
+    using _timer = setTimeout(late.resolve, withinMs)
+    await Promise.race([Promise.all(this.#saving.values()), late.promise])
+  }
+
+  async #savePart(part: Part): Promise<void> {
+    const document = this.#documents[part]
+    const write = async (): Promise<void> => {
+      const included = new Set(this.#unsaved[part])
+      if (!document.holds(this.#state[part])) await document.write(this.#state[part])
+      this.#unsaved[part] = this.#unsaved[part].filter((change) => !included.has(change))
+    }
+    try {
+      while (!document.holds(this.#state[part])) await document.inTurn(write)
+    } catch (error) {
+      this.emit('unsaved', error)
+    } finally {
+      this.#saving.delete(part)
+    }
+  }
+
+  async #storeAndCommit<T>(change: Change<T>): Promise<T> {
+    if (!this.#isLoaded) {
+      const { accounts, play } = this.#documents
+      this.#state = { accounts: await accounts.read(), play: await play.read() } as State
+      this.#isLoaded = true
+    }
+    for (;;) {
+      const draft = this.#draft(change)
+      for (const part of PARTS) assertFits(draft, part)
+      // A change of the sessions touches the accounts only to count minutes, and these can follow later.
+      const part = changedParts(draft).at(-1)
+      if (part === undefined) this.#commit(draft.after, draft.events)
+      else if (!(await this.#documents[part].inTurn(async () => await this.#tryStore(draft, part)))) continue
+      return draft.result
+    }
+  }
+
+  /** False = `updateNow` has overtaken the draft, and may have removed its author. */
+  async #tryStore({ before, after, events }: Draft<unknown>, part: Part): Promise<boolean> {
+    const isCurrent = (): boolean => this.#state.accounts === before.accounts && this.#state[part] === before[part]
+    if (!isCurrent()) return false
+    await this.#documents[part].write(after[part])
+    if (!isCurrent()) return false
+    this.#unsaved[part] = []
+    this.#commit({ ...this.#state, accounts: after.accounts, [part]: after[part] }, events)
+    return true
+  }
+
+  #draft<T>(change: Change<T>): Draft<T> {
     const events: SessionEvent[] = []
     const facts = this.facts((event) => events.push(event))
     let result: T | undefined
-    const asked = produce(before, (draft) => void (result = change(draft, facts)))
-    assertFits(before, asked)
-    const after = produce(asked, (draft) => decide(draft, facts))
-    const { people, sessions } = this.#options.backend
-    this.#isStale = true
-    // Minutes first: a crash in between then ends a session late, and never forgets its time.
-    if (after.accounts !== before.accounts) await stored(people.write(JSON.stringify(after.accounts)))
-    if (after.play !== before.play) await stored(sessions.write(JSON.stringify(after.play)))
-    this.#isStale = false
-    this.#state = after
-    for (const event of events) this.emit('session', event)
-    if (after !== shown) this.emit('change', shown)
-    return result as T
+    const after = produce(this.#state, (draft) => void (result = change(draft, facts)))
+    return { before: this.#state, after, result: result as T, events }
   }
 
-  async #read(): Promise<void> {
-    const { people, sessions } = this.#options.backend
-    const [accounts, play] = await stored(Promise.all([people.read(), sessions.read()]))
-    if (accounts === undefined && this.#state.accounts !== EMPTY.accounts) throw vanished(people)
-    this.#state = {
-      accounts: accounts === undefined ? EMPTY.accounts : parseDocument(accountsDocument, accounts, people.name),
-      play: play === undefined ? EMPTY.play : parseDocument(sessionsDocument, play, sessions.name),
-    }
-    this.#isStale = false
+  #commit(state: State, events: SessionEvent[], shown = this.#state): void {
+    this.#state = state
+    const decided = this.#draft(decide)
+    this.#state = decided.after
+    for (const event of [...events, ...decided.events]) this.emit('session', event)
+    if (this.#state !== shown) this.emit('change', shown)
   }
+
+  #open(part: Part, store: DocumentStore, parse: (text: string) => State[Part]): StoredDocument<State[Part]> {
+    return new StoredDocument({
+      store,
+      parse: (text) => {
+        if (text === undefined && part === 'accounts' && this.#isLoaded) throw vanished(store)
+        return text === undefined ? EMPTY[part] : parse(text)
+      },
+      onReplaced: (value) => this.#adopt(part, value),
+    })
+  }
+
+  #adopt(part: Part, value: State[Part]): void {
+    const shown = this.#state
+    this.#state = { ...shown, [part]: value }
+    for (const change of this.#unsaved[part]) {
+      try {
+        this.#state = { ...shown, [part]: this.#draft(change).after[part] }
+      } catch (error) {
+        // A refusal means that the new document lacks what the change was about.
+        if (!(error instanceof NestriError)) throw error
+      }
+    }
+    this.#commit(this.#state, [], shown)
+  }
+}
+
+function changedParts({ before, after }: Draft<unknown>): Part[] {
+  return PARTS.filter((part) => after[part] !== before[part])
 }
 
 function vanished({ name }: DocumentStore): NestriError {
   return new NestriError('ERR_PORTAL_DOCUMENT', { name, detail: 'it was deleted while the portal ran' })
 }
 
-async function stored<T>(access: Promise<T>): Promise<T> {
-  return await access.catch((cause: unknown) => {
-    throw new NestriError('ERR_PORTAL_STORAGE', {}, { cause })
-  })
-}
-
-function assertFits(before: State, after: State): void {
-  for (const part of ['accounts', 'play'] as const) {
-    const bytesOf = (state: State): number => Buffer.byteLength(JSON.stringify(state[part]))
-    if (after[part] !== before[part] && bytesOf(after) > MAX_DOCUMENT_BYTES && bytesOf(after) > bytesOf(before))
-      throw new NestriError('ERR_LIBRARY_FULL', {
-        limit: `1 MB for ${part === 'play' ? 'sessions' : 'people, devices and shared games'}`,
-      })
-  }
+function assertFits({ before, after }: Draft<unknown>, part: Part): void {
+  const bytesOf = (state: State): number => Buffer.byteLength(JSON.stringify(state[part]))
+  if (after[part] !== before[part] && bytesOf(after) > MAX_DOCUMENT_BYTES && bytesOf(after) > bytesOf(before))
+    throw new NestriError('ERR_LIBRARY_FULL', {
+      limit: `1 MB for ${part === 'play' ? 'sessions' : 'people, devices and shared games'}`,
+    })
 }

@@ -61,6 +61,7 @@ class Model {
   async run([action, a, b]: Step): Promise<void> {
     const { world } = this
     const update = world.library.update.bind(world.library)
+    const updateNow = world.library.updateNow.bind(world.library)
     const person = pick(this.#stored.people, a).handle
     const room = pick([...world.rooms.keys()], a)
     const limits = { sessions: a % 5, minutesPerSession: pick([0, 1, 2], b), minutesPerDay: pick([0, 2, 3, 1], b) }
@@ -68,7 +69,7 @@ class Model {
       press: async () => await world.press(person, pick(GAMES, b).id, b % 2 === 0),
       twice: async () => await Promise.allSettled([world.press(person), world.press(person, pick(GAMES, b).id)]),
       end: async () =>
-        await update((state, facts) => {
+        await updateNow((state, facts) => {
           const session = sessionOf(state.play, person)
           if (session !== undefined) endSession(state, session, { reason: 'left' }, facts)
         }),
@@ -86,7 +87,7 @@ class Model {
           ({ accounts }) => void addPlayer(accounts, { name: pick(NAMES, b), groups: [`${this.#accounts++}`] }),
         ),
       rename: async () => await update(({ accounts }) => editPerson(accounts, { person, name: pick(NAMES, b) })),
-      remove: async () => await update(({ accounts }) => removePerson(accounts, person)),
+      remove: async () => await updateNow(({ accounts }) => removePerson(accounts, person)),
     }
     try {
       await actions[action]()
@@ -98,18 +99,25 @@ class Model {
 
   async #wait(seconds: number): Promise<void> {
     const { world } = this
-    await world.tick()
-    this.#check()
+    await this.#tickUntilStored(0)
     for (const { person, room } of world.wishes.filter((wish) => world.rooms.get(wish.room)?.step === 'ready')) {
       this.#playedMs.set(person, (this.#playedMs.get(person) ?? 0) + seconds * 1_000)
       this.#roomMs.set(room, (this.#roomMs.get(room) ?? 0) + seconds * 1_000)
     }
-    await world.tick(seconds)
+    await this.#tickUntilStored(seconds)
     const { minutesPerDay, minutesPerSession } = this.#stored.limits
     for (const { person, room } of world.wishes) {
       assert.ok((this.#playedMs.get(person) ?? 0) < (minutesPerDay || Infinity) * 60_000, 'minutes per day')
       assert.ok((this.#roomMs.get(room) ?? 0) < (minutesPerSession || Infinity) * 60_000, 'minutes per session')
     }
+  }
+
+  async #tickUntilStored(seconds: number): Promise<void> {
+    this.world.nowMs += seconds * 1_000
+    do {
+      await this.world.tick()
+      this.#check()
+    } while (this.world.library.storageProblems.length > 0)
   }
 
   #check(): void {
@@ -138,7 +146,8 @@ class Model {
     const now = queue.map(({ room }) => room)
     const stayed = this.#queue.filter((room) => now.includes(room))
     assert.deepEqual(now.slice(0, stayed.length), stayed, 'the queue changed its order')
-    this.#queue = now
+    // A refused change may have reached the store, and is taken back by the next write.
+    this.#queue = this.world.library.storageProblems.length > 0 ? [] : now
   }
 }
 
