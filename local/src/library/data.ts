@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a library keeps on this machine: the accounts and the audit log. Only one library runs on them at a time.
 
-import { appendFileSync, renameSync, statSync } from 'node:fs'
-import { readFile, rm } from 'node:fs/promises'
+import { appendFileSync, renameSync, statSync, truncateSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DocumentStore } from '@nestri/portal'
 import type { AuditEntry } from '@nestri/protocol/library'
-import { ExitError, lockFile, makeFolder, replaceFile } from '@nestri/runtime'
+import { ExitError, lockFile, makeFolder } from '@nestri/runtime'
 import type { LaunchConfig } from '../config.ts'
+import { reservedFile } from './reserved-file.ts'
 
 /** A larger log replaces the one before. */
 const MAX_LOG_BYTES = 10 * 1024 * 1024
@@ -33,18 +34,23 @@ export async function openData({ dataFolder, path }: LaunchConfig): Promise<Libr
   })
   // A game can leave folders that cannot be removed. They are in nobody's way.
   await Promise.allSettled([rm(scratchFolder, { recursive: true, force: true })])
-  const read = async (): Promise<string | undefined> =>
-    await readFile(name, 'utf8').catch((error: unknown) => {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
-      return undefined
-    })
   return {
-    people: { name, read, write: async (text) => await replaceFile(name, text) },
+    people: reservedFile(name),
     scratchFolder,
-    audit: (entry) => {
-      if ((statSync(log, { throwIfNoEntry: false })?.size ?? 0) > MAX_LOG_BYTES) renameSync(log, `${log}.1`)
-      appendFileSync(log, `${JSON.stringify(entry)}\n`, { mode: 0o600 })
-    },
+    audit: (entry) => appendEntry(log, entry),
     [Symbol.asyncDispose]: async () => await lock[Symbol.asyncDispose](),
+  }
+}
+
+function appendEntry(log: string, entry: AuditEntry): void {
+  const sizeOf = (): number => statSync(log, { throwIfNoEntry: false })?.size ?? 0
+  if (sizeOf() > MAX_LOG_BYTES) renameSync(log, `${log}.1`)
+  const before = sizeOf()
+  try {
+    appendFileSync(log, `${JSON.stringify(entry)}\n`, { mode: 0o600 })
+  } catch (error) {
+    // Half a line would also spoil the next one.
+    if (sizeOf() > before) truncateSync(log, before)
+    throw error
   }
 }

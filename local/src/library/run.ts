@@ -2,9 +2,10 @@
 // `npm start -- FOLDER`: the portal inside the launcher, with one relay and a runner for each session.
 
 import { once } from 'node:events'
-import { availableParallelism } from 'node:os'
+import { availableParallelism, tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { Portal } from '@nestri/portal'
-import type { Backend } from '@nestri/portal'
+import type { Backend, PortalOptions } from '@nestri/portal'
 import {
   formatEnvProblems,
   NestriError,
@@ -16,7 +17,6 @@ import {
 } from '@nestri/protocol'
 import type { PortalSettings } from '@nestri/protocol'
 import { MAX_SESSIONS } from '@nestri/protocol/library'
-import type { AuditEntry } from '@nestri/protocol/library'
 import { RelayRefusal } from '@nestri/room'
 import { EXIT_CONFIG, ExitError, messageOf, openMetricsServer, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
@@ -30,6 +30,8 @@ import { probeSandbox, sandboxNotes } from '../sandbox/sandbox.ts'
 import type { Screen } from '../terminal/screen.ts'
 import { Catalog } from './catalog.ts'
 import { openData } from './data.ts'
+import type { LibraryData } from './data.ts'
+import { explainFullDisk, watchSpace } from './disk-space.ts'
 import { Sessions } from './sessions.ts'
 import { eventLine, librarySummary, publicOrigin, showLinks } from './terminal.ts'
 
@@ -56,7 +58,12 @@ export async function runLibrary(options: LibraryRunOptions, app: App): Promise<
   const broken = await catalog.scan()
   screen.line(librarySummary(catalog, args.file ?? folder))
   for (const problem of catalog.problems) screen.line(problem)
-  if (!args.check) return await serve(catalog, { ...settings, url: settings.url.replace(/\/$/, '') }, options, app)
+  if (!args.check)
+    return await serve(catalog, { ...settings, url: settings.url.replace(/\/$/, '') }, options, app).catch(
+      async (error: unknown) => {
+        throw await explainFullDisk(error, [config.dataFolder, tmpdir()])
+      },
+    )
   for (const note of await sandboxNotes(config)) screen.line(`Note: ${note}.`)
   if (broken.length > 0) throw new ExitError(EXIT_CONFIG, 'The library would start without the games of these files.')
 }
@@ -90,16 +97,12 @@ async function serve(
   const backend: Backend = {
     ...backendOf(host, internet, catalog),
     people: data.people,
+    diskWarning: watchSpace([config.dataFolder, join(config.dataFolder, 'homes')], signal),
     sessions,
     rooms: () => sessions.rooms,
     onChange: (listener) => (onChange = listener),
   }
-  const onAudit = (entry: AuditEntry): void => {
-    const line = eventLine(entry, catalog)
-    if (line !== undefined) screen.status(line)
-    data.audit(entry)
-  }
-  const portal = stack.use(new Portal({ backend, settings, log, onAudit }))
+  const portal = stack.use(new Portal({ backend, settings, log, ...reporters(screen, catalog, data) }))
   const { metricsPort: port, url } = settings
   if (port !== undefined) stack.use(await openMetricsServer({ port, address: LOOPBACK, registry: portal.registry }))
   await portal.start()
@@ -117,6 +120,17 @@ async function serve(
     onChange()
   })
   await ended
+}
+
+function reporters(screen: Screen, catalog: Catalog, data: LibraryData): Pick<PortalOptions, 'onAudit' | 'onWarning'> {
+  return {
+    onAudit: (entry) => {
+      const line = eventLine(entry, catalog)
+      if (line !== undefined) screen.status(line)
+      data.audit(entry)
+    },
+    onWarning: ({ message, hint }) => screen.status(`Warning: ${message} ${hint}`),
+  }
 }
 
 function backendOf(
