@@ -141,6 +141,7 @@ export const testPackages = {
   'libudev-dev': 'compiles a program that finds them through udev',
   retroarch: 'a real game that finds them through udev',
   'libretro-gambatte': 'its Game Boy',
+  'libretro-nestopia': 'its NES',
   mednafen: 'one that finds them in sysfs',
   dosbox: 'one that looks for them only at its start',
   gxmessage: 'a program of GTK that takes text',

@@ -146,7 +146,9 @@ test("RetroArch's existing settings and profiles stay, and ours goes where it is
   const room = aRoom(t, { flavor: 'retroarch', workingDirectory: '~/roms$&', libraryFolder: '/games' })
   mkdirSync(join(room.folder, 'roms$&'))
   const file = join(room.folder, '.retroarch.cfg')
-  const settings = (roms: string): string => `joypad_autoconfig_dir = "~/pads"\nrgui_browser_directory = "${roms}"\n`
+  const sorted = 'sort_savefiles_by_content_enable = "true"\nsort_savestates_by_content_enable = "true"\n'
+  const settings = (roms: string): string =>
+    `${sorted}joypad_autoconfig_dir = "~/pads"\nrgui_browser_directory = "${roms}"\n`
   const ours = join(room.folder, 'pads/udev/nestri-gamepad.cfg')
   write(file, settings('default'))
   write(join(room.folder, 'pads/udev/own.cfg'), 'input_device = "Microsoft X-Box 360 pad"\n')

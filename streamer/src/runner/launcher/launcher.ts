@@ -13,6 +13,7 @@ import { probeSandbox } from '../../system/sandbox-probe.ts'
 import { gameStart } from '../game/working-directory.ts'
 import { startBus } from './bus.ts'
 import { prepareRetroArch } from './retroarch.ts'
+import { separateSaves } from './retroarch-saves.ts'
 import { sharedFolders, withSharedFolders } from './shared-folders.ts'
 import { acceptSteamLicense, requireNoOtherSteam } from './steam.ts'
 
@@ -55,11 +56,9 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
   const program = basename(launchCommand[0] ?? '')
   const gameFolder =
     settings.workingDirectory === '' ? '' : (gameStart(program, settings.workingDirectory, home).cwd ?? '')
-  if (flavor === 'retroarch') {
-    await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareRetroArch(gameEnv, gameFolder || libraryFolder))
-  }
+  const command = flavor === 'retroarch' ? await retroArchCommand(options, gameFolder) : launchCommand
   if (!settings.allowSandbox && ![flavor, program].some((name) => GAME_LAUNCHERS.includes(name))) {
-    return { command: launchCommand, env: (game) => game, [Symbol.asyncDispose]: async () => undefined }
+    return { command, env: (game) => game, [Symbol.asyncDispose]: async () => undefined }
   }
   if (flavor === 'steam' || program === 'steam') requireNoOtherSteam(home)
   const hasSandbox = await checkSandbox(options, settings.allowSandbox || program === 'steam')
@@ -73,7 +72,7 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
       ? undefined
       : await orWarn(warn, 'the game has no D-Bus', async () => await startBus(folder, options.serviceEnv))
   return {
-    command: program === 'heroic' ? electronCommand(launchCommand, hasSandbox) : launchCommand,
+    command: program === 'heroic' ? electronCommand(command, hasSandbox) : command,
     env: (game) => ({
       ...bus?.env,
       ...withSharedFolders(game, shared),
@@ -81,6 +80,17 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
     }),
     [Symbol.asyncDispose]: async () => await bus?.[Symbol.asyncDispose](),
   }
+}
+
+async function retroArchCommand(
+  { settings, gameEnv: env, warn }: LauncherOptions,
+  gameFolder: string,
+): Promise<readonly string[]> {
+  const { launchCommand: command, libraryFolder } = settings
+  const [romFolder, cwd] = [gameFolder || libraryFolder, gameFolder || (env['HOME'] ?? '')]
+  await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareRetroArch(env, romFolder, command))
+  const consequence = 'RetroArch may miss older saves, or mix up those of ROMs with the same name'
+  return (await orWarn(warn, consequence, () => separateSaves({ env, command, cwd, romFolder }))) ?? command
 }
 
 /** Heroic and Lutris run native and Wine games without a sandbox, so they start unless the room has asked for one. */

@@ -2,10 +2,12 @@
 // Prepares RetroArch's settings in the game's home. RetroArch ignores a gamepad for which it has no autoconfig profile,
 // and Debian ships none.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-
-type Settings = Readonly<Record<string, string | number>>
+import { UntrustedFolder } from '../home/untrusted-folder.ts'
+import { RetroArchConfig, withSettings } from './retroarch-config.ts'
+import type { Settings } from './retroarch-config.ts'
+import { readCommand } from './retroarch-roms.ts'
 
 const GAMEPAD_NAME = 'Microsoft X-Box 360 pad'
 /** What RetroArch itself starts a new configuration from. It names the folders of cores and assets. */
@@ -40,6 +42,8 @@ const FIRST_SETTINGS: Settings = {
   // In seconds. Otherwise a cartridge's saves reach the disk only at a clean exit.
   autosave_interval: 10,
 }
+/** We never learn which ROM the menu loads, so there the core tells `a.gb` from `a.nes` beside it. */
+const FIRST_MENU_SETTINGS: Settings = { sort_savefiles_enable: 'true', sort_savestates_enable: 'true' }
 
 /**
  * Adds the gamepad's profile and first settings if the home lacks them, and makes the file browser open `romFolder`.
@@ -47,43 +51,34 @@ const FIRST_SETTINGS: Settings = {
  * @param romFolder empty leaves the file browser as it is
  * @throws {Error} if the home cannot be written
  */
-export function prepareRetroArch(env: Readonly<Record<string, string>>, romFolder: string): void {
-  const home = env['HOME'] ?? ''
-  const folder = join(env['XDG_CONFIG_HOME'] || join(home, '.config'), 'retroarch')
-  const usual = join(folder, 'retroarch.cfg')
-  const file = [usual, join(home, '.retroarch.cfg')].find((path) => existsSync(path)) ?? usual
-  const before = textOf(file)
-  const start = before ?? withSettings(textOf(SKELETON) ?? '', FIRST_SETTINGS)
-  const text = withSettings(start, romFolder === '' ? {} : { rgui_browser_directory: romFolder })
-  mkdirSync(folder, { recursive: true })
-  if (text !== before) writeFileSync(file, text)
-  const profiles = /^joypad_autoconfig_dir\s*=\s*"([~/].*)"/m.exec(text)?.[1]?.replace(/^~/, () => home)
-  addProfile(profiles ?? join(folder, 'autoconfig'))
+export function prepareRetroArch(
+  env: Readonly<Record<string, string>>,
+  romFolder: string,
+  command: readonly string[],
+): void {
+  const config = new RetroArchConfig(env)
+  if (!config.exists) {
+    const isNew = !config.filesAt(config.folder).has(config.folder)
+    const ofMenu = isNew && readCommand(command).romIndex === undefined ? FIRST_MENU_SETTINGS : {}
+    config.set({ ...FIRST_SETTINGS, ...ofMenu }, existsSync(SKELETON) ? readFileSync(SKELETON, 'utf8') : '')
+  }
+  if (romFolder !== '') config.set({ rgui_browser_directory: romFolder })
+  addProfile(config)
 }
 
 /** RetroArch reads the driver's subfolder if that has any profile, and otherwise the folder itself. */
-function addProfile(base: string): void {
+function addProfile(config: RetroArchConfig): void {
+  const base = config.pathOf('joypad_autoconfig_dir', 'autoconfig')
+  const own = config.filesAt(base)
+  // Some systems ship their profiles there.
+  const files = base.startsWith('/usr/') ? new UntrustedFolder('/usr') : own
+  const profilesIn = (folder: string): string[] =>
+    files
+      .list(folder)
+      .filter((entry) => entry.isFile() && entry.name.endsWith('.cfg'))
+      .map(({ name }) => join(folder, name))
   const ofDriver = join(base, 'udev')
   const folder = profilesIn(ofDriver).length > 0 ? ofDriver : base
-  if (profilesIn(folder).some((file) => textOf(file)?.includes(`"${GAMEPAD_NAME}"`) === true)) return
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(join(folder, 'nestri-gamepad.cfg'), withSettings('', PROFILE))
-}
-
-function profilesIn(folder: string): string[] {
-  const names = existsSync(folder) ? readdirSync(folder) : []
-  return names.filter((name) => name.endsWith('.cfg')).map((name) => join(folder, name))
-}
-
-/** The text of a configuration file with these settings changed or added. */
-function withSettings(text: string, settings: Settings): string {
-  return Object.entries(settings).reduce((result, [key, value]) => {
-    const [line, existing] = [`${key} = "${value}"`, new RegExp(String.raw`^${key}\s*=.*$`, 'm')]
-    if (existing.test(result)) return result.replace(existing, () => line)
-    return `${result}${result === '' || result.endsWith('\n') ? '' : '\n'}${line}\n`
-  }, text)
-}
-
-function textOf(file: string): string | undefined {
-  return existsSync(file) ? readFileSync(file, 'utf8') : undefined
+  if (profilesIn(folder).some((file) => files.read(file)?.includes(`"${GAMEPAD_NAME}"`) === true)) return
+  own.write(join(folder, 'nestri-gamepad.cfg'), withSettings('', PROFILE))
 }
