@@ -1,40 +1,129 @@
 // SPDX-License-Identifier: Apache-2.0
-// `nestri uninstall`: removes what nestri has made outside its package. It never removes saved games.
+// @ts-check
+// `nestri uninstall`: removes what nestri has made outside its package and can make again, and lists what stays.
 
-import { existsSync, readdirSync, rmSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
 import { cacheRoot } from '../setup/paths.mjs'
+import { isOwnCacheEntry, SHARED_FOLDER } from './cache-entries.mjs'
 import { copiesFolder, isClone, isInUse } from './home.mjs'
 
 const USAGE = `nestri uninstall [--keep-cache]
 
-Removes the copy of the programs, the certificate for --lan and everything built for them. Saved games stay.`
+Removes the copy of the programs, everything built for them, the certificate for --lan and the sign-ins of nestri view.
+Saved games, accounts, links, keys and other people's files stay, and are listed.`
 
-/** What may be removed from the data folder. The rest stays, because it also holds players' homes. */
-const OWN = /^(programs|trusted-relays|view-tokens|lan-.*)$/
+const OWN_DATA = /^(programs|trusted-relays|view-tokens|lan-(cert|key)\.pem)$/
+/** @type {[name: RegExp, contents: string][]} */
+const KEPT_DATA = [
+  [/^homes$/, 'saved games'],
+  [/^library$/, "the library's accounts and audit log"],
+  [/^links$/, "friends' links, which are secret"],
+  [/^relay-line$/, 'the secret key for a public relay'],
+  [/^internet$/, 'private keys and certificates of --internet'],
+  [/^public-relay$/, "the public relay's private keys, homes and links"],
+  [/^consent-/, "your answer to a certificate authority's terms"],
+]
 
-/** @param {string} folder */
-const entriesOf = (folder) => (existsSync(folder) ? readdirSync(folder) : [])
+/** @typedef {{removed: string[], kept: string[], failed: string[]}} Report */
 
 /**
+ * Removes our files, as far as it can. The status is 1 if a room runs or something could not be removed.
  * @param {string[]} args
  * @returns {[text: string, status?: number]}
  */
 export function uninstall(args) {
   const unknown = args.find((arg) => arg !== '--keep-cache')
   if (unknown !== undefined) return [USAGE, ['--help', '-h'].includes(unknown) ? 0 : 64]
-  const data = dirname(copiesFolder())
   if (isInUse(copiesFolder())) return ['a room is still running: end it first, with Ctrl-C where you started it', 1]
-  const own = entriesOf(data).filter((name) => OWN.test(name))
-  const cache = args.includes('--keep-cache') || !existsSync(cacheRoot()) ? [] : [cacheRoot()]
-  const paths = [...own.map((name) => join(data, name)), ...cache]
-  for (const path of paths) rmSync(path, { recursive: true, force: true })
-  const keeps = entriesOf(data).length > 0
-  if (!keeps && existsSync(data)) rmSync(data, { recursive: true })
-  rmSync(join(dirname(data), 'applications', 'nestri-view.desktop'), { force: true })
-  const removed = paths.length === 0 ? 'There was nothing to remove.' : `Removed ${paths.join(', ')}.`
-  const rest = isClone
-    ? 'This clone is yours to delete.'
-    : 'npm uninstall -g nestri-on-kubernetes removes the command. Debian packages stay, because other programs may use them.'
-  return [[removed, ...(keeps ? [`Saved games stay in ${data}.`] : []), rest].join('\n')]
+  /** @type {Report} */
+  const report = { removed: [], kept: [], failed: [] }
+  cleanData(dirname(copiesFolder()), report)
+  const cache = resolve(cacheRoot())
+  if (!args.includes('--keep-cache')) cleanCache(cache, '', report)
+  else if (existsSync(cache)) report.kept.push(`${cache}: the cache`)
+  const lines = [
+    ...(report.removed.length === 0 ? ['Nothing was removed.'] : section('Removed these:', report.removed)),
+    ...section('These stay:', report.kept),
+    ...section('These could not be removed:', report.failed),
+    isClone
+      ? 'This clone is yours to delete.'
+      : 'npm uninstall -g nestri-on-kubernetes removes the command. Debian packages stay, because other programs may use them.',
+  ]
+  return [lines.join('\n'), report.failed.length > 0 ? 1 : 0]
+}
+
+/**
+ * @param {string} data
+ * @param {Report} report
+ */
+function cleanData(data, report) {
+  for (const { name } of entriesOf(data, report)) {
+    const contents = KEPT_DATA.find(([pattern]) => pattern.test(name))?.[1]
+    if (OWN_DATA.test(name)) remove(join(data, name), report)
+    else report.kept.push(join(data, name) + (contents === undefined ? '' : `: ${contents}`))
+  }
+  removeIfEmpty(data)
+  const menuEntry = join(dirname(data), 'applications', 'nestri-view.desktop')
+  if (existsSync(menuEntry)) remove(menuEntry, report)
+}
+
+/**
+ * @param {string} cache
+ * @param {string} folder relative to it
+ * @param {Report} report
+ */
+function cleanCache(cache, folder, report) {
+  const isDedicated = basename(cache) === 'nestri'
+  const entries = entriesOf(join(cache, folder), report)
+  for (const entry of entries) {
+    const path = join(folder, entry.name)
+    if (entry.isDirectory() && SHARED_FOLDER.test(path)) cleanCache(cache, path, report)
+    else if (!entry.isSymbolicLink() && isOwnCacheEntry(path, isDedicated)) remove(join(cache, path), report)
+    else report.kept.push(`${join(cache, path)}: not known to be nestri's`)
+  }
+  if (isDedicated || (folder !== '' && entries.length > 0)) removeIfEmpty(join(cache, folder))
+}
+
+/**
+ * @param {string} folder
+ * @param {Report} report
+ */
+function entriesOf(folder, report) {
+  try {
+    return existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : []
+  } catch (error) {
+    report.failed.push(`${folder}: ${String(error)}`)
+    return []
+  }
+}
+
+/**
+ * @param {string} path
+ * @param {Report} report
+ */
+function remove(path, report) {
+  try {
+    rmSync(path, { recursive: true })
+    report.removed.push(path)
+  } catch (error) {
+    report.failed.push(`${path}: ${String(error)}`)
+  }
+}
+
+/** @param {string} folder */
+function removeIfEmpty(folder) {
+  try {
+    rmdirSync(folder)
+  } catch {
+    // It is missing, a link or a mount point, or its contents are listed.
+  }
+}
+
+/**
+ * @param {string} title
+ * @param {string[]} items
+ */
+function section(title, items) {
+  return items.length === 0 ? [] : [title, ...items.map((item) => `  ${item}`)]
 }
