@@ -81,11 +81,13 @@ portal:
     clientID: nestri
     # A Secret in the library's namespace, with the client secret under the key `secret`.
     secretName: ""
+    # How the secret is sent: client_secret_basic or client_secret_post. Empty: whichever the provider accepts.
+    authMethod: ""
     # The provider's name on the button.
     name: ""
     # Scopes beside openid. Empty: profile and groups, as far as the provider lists them.
     scopes: []
-    # The claim with the groups.
+    # The claim with the groups, or a path such as realm_access.roles.
     groupsClaim: groups
   proxy:
     # A Secret with what an authenticating proxy sends as proof, under the key `secret`. Empty: no such proxy.
@@ -94,7 +96,7 @@ portal:
     userHeader: X-Forwarded-User
     # The header with the user's name.
     nameHeader: X-Forwarded-Preferred-Username
-    # The header with the user's groups.
+    # The header with the user's groups. If only userHeader is changed, it makes no new hosts until a host confirms it.
     groupsHeader: X-Forwarded-Groups
   # Of its container.
   resources:

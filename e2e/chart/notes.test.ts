@@ -56,6 +56,27 @@ for (const program of HELMS) {
       assert.doesNotMatch(notes, /<no value>|%!|<nil>/)
     })
 
+    test('warn if only the user header of the proxy is changed', async () => {
+      const notesWith = async (value: string): Promise<string> =>
+        await helm.run([
+          'upgrade',
+          'nestri',
+          CHART,
+          '-n',
+          NAMESPACE,
+          '--dry-run=client',
+          '--set',
+          `portal.enabled=true,portal.proxy.secretName=proxy,${value}`,
+        ])
+      const warning = /Warning: .*portal\.proxy\.groupsHeader/
+      assert.match(await notesWith('portal.proxy.userHeader=Remote-User'), warning)
+      assert.doesNotMatch(await notesWith('portal.proxy.userHeader=x-forwarded-user'), warning)
+      assert.doesNotMatch(
+        await notesWith('portal.proxy.userHeader=Remote-User,portal.proxy.groupsHeader=Remote-Groups'),
+        warning,
+      )
+    })
+
     test('lead from an empty namespace to a link', async () => {
       const [relay = '', relayIs = '', room = '', roomIs = '', link = ''] = commandsOf(notes)
       assert.match(await shell(relay), /nestri created/)

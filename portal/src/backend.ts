@@ -53,6 +53,8 @@ export interface Backend {
   diskWarning?: () => Warning | undefined
   /** The portal checks the content. */
   cover: (game: string) => Promise<Uint8Array | undefined>
+  /** The names of all homes that exist, also those of rooms outside the library. */
+  homes: () => Promise<string[]>
   people: DocumentStore
   /** A `wishList` with further fields. Writing it starts and ends rooms. */
   sessions: DocumentStore

@@ -22,6 +22,7 @@ import { Streams } from './http/streams.ts'
 import { Relays } from './relays/relays.ts'
 import { DeviceCodes } from './sign-in/codes.ts'
 import { Oidc } from './sign-in/oidc.ts'
+import { groupsHeaderWarning } from './sign-in/proxy.ts'
 import { Audit } from './state/audit.ts'
 import { Library } from './state/library.ts'
 import { PortalMetrics } from './state/metrics.ts'
@@ -144,6 +145,7 @@ export class Portal implements AsyncDisposable {
     const { library, backend, metrics, onError } = this.#services
     this.relays.follow(backend.relays())
     this.#checkViewers()
+    library.inputs.set(this.relays.inputCounts)
     metrics.relays.set(this.relays.openCount)
     this.#checkWarnings()
     this.#ticking = library
@@ -163,6 +165,7 @@ export class Portal implements AsyncDisposable {
         if (!visitors.some((visitor) => visitor.id === id)) this.relays.removePass(room, id)
     }
     this.#checkViewers()
+    this.#checkWarnings()
     metrics.observe(library.state, library.facts())
     this.#streams.publish()
   }
@@ -178,10 +181,11 @@ export class Portal implements AsyncDisposable {
   }
 
   #checkWarnings(): void {
-    const { library, backend, warnings } = this.#services
+    const { library, backend, warnings, settings } = this.#services
     const message = library.storageProblems.join(' ')
     const hint = 'Sessions can still be ended and people removed, but a restart before this is fixed would undo that.'
     warnings.set('storage', message === '' ? undefined : { message, hint })
+    warnings.set('proxy', groupsHeaderWarning(settings, library.state.accounts))
     warnings.set('disk', backend.diskWarning?.())
   }
 

@@ -106,6 +106,7 @@ export class Site implements AsyncDisposable {
   readonly audit: AuditEntry[] = []
   /** Warnings and errors, each as JSON. */
   readonly logged: string[] = []
+  readonly homes: string[] = []
   readonly host = this.client()
   readonly settings: PortalSettings = { ...parseEnv(portalEnv, {}).values, proxySecret: PROXY_SECRET }
   portal!: Portal
@@ -146,6 +147,7 @@ export class Site implements AsyncDisposable {
         ...this.world.backend,
         problems: () => [],
         cover: async () => undefined,
+        homes: async () => this.homes,
         relays: () => [],
         roomPrefix: '',
         sign: async (claims) => JSON.stringify(claims),

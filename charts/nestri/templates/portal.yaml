@@ -23,6 +23,8 @@ metadata: {{- toYaml $metadata | nindent 2 }}
 rules:
   - {apiGroups: [nestri.io], resources: [nestrigames, nestrirooms, nestrirelays], verbs: [list, watch]}
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
+  # So that an invite does not hand over a home that exists.
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list]}
   - {apiGroups: [""], resources: [configmaps], verbs: [get]}
   - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $relay }}-portal-sessions], verbs: [patch]}
   - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $relay }}-portal-people], verbs: [get, patch]}
@@ -84,6 +86,7 @@ spec:
             {{- $proxy := $portal.proxy | default dict }}
             {{- range $variable, $value := dict "URL" $portal.url "PLAYER_GROUPS" $portal.playerGroups "HOST_GROUPS" $portal.hostGroups
               "OIDC_ISSUER" $oidc.issuer "OIDC_CLIENT_ID" $oidc.clientID "OIDC_NAME" $oidc.name "OIDC_SCOPES" $oidc.scopes "OIDC_GROUPS_CLAIM" $oidc.groupsClaim
+              "OIDC_AUTH_METHOD" $oidc.authMethod
               "PROXY_USER_HEADER" $proxy.userHeader "PROXY_NAME_HEADER" $proxy.nameHeader "PROXY_GROUPS_HEADER" $proxy.groupsHeader }}
             {{- with $value }}
             - {name: NESTRI_PORTAL_{{ $variable }}, value: {{ join "," . | quote }}}

@@ -2,19 +2,20 @@
 // What a library keeps on this machine: the accounts and the audit log. Only one library runs on them at a time.
 
 import { appendFileSync, renameSync, statSync, truncateSync } from 'node:fs'
-import { rm } from 'node:fs/promises'
+import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DocumentStore } from '@nestri/portal'
 import type { AuditEntry } from '@nestri/protocol/library'
 import { ExitError, lockFile, makeFolder } from '@nestri/runtime'
 import type { LaunchConfig } from '../config.ts'
-import { reservedFile } from './reserved-file.ts'
+import { reservedFile, unlessMissing } from './reserved-file.ts'
 
 /** A larger log replaces the one before. */
 const MAX_LOG_BYTES = 10 * 1024 * 1024
 
 export interface LibraryData extends AsyncDisposable {
   people: DocumentStore
+  homes: () => Promise<string[]>
   scratchFolder: string
   audit: (entry: AuditEntry) => void
 }
@@ -36,6 +37,7 @@ export async function openData({ dataFolder, path }: LaunchConfig): Promise<Libr
   await Promise.allSettled([rm(scratchFolder, { recursive: true, force: true })])
   return {
     people: reservedFile(name),
+    homes: async () => (await readdir(join(dataFolder, 'homes')).catch(unlessMissing)) ?? [],
     scratchFolder,
     audit: (entry) => appendEntry(log, entry),
     [Symbol.asyncDispose]: async () => await lock[Symbol.asyncDispose](),

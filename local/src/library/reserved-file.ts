@@ -65,6 +65,7 @@ async function usableBytes(reserve: string): Promise<number> {
   return stats?.nlink === 1 ? stats.size : 0
 }
 
-function unlessMissing(error: unknown): undefined {
+/** For `catch`: a missing file gives undefined, and other errors pass. */
+export function unlessMissing(error: unknown): undefined {
   if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
 }

@@ -97,6 +97,7 @@ async function serve(
   const backend: Backend = {
     ...backendOf(host, internet, catalog),
     people: data.people,
+    homes: data.homes,
     diskWarning: watchSpace([config.dataFolder, join(config.dataFolder, 'homes')], signal),
     sessions,
     rooms: () => sessions.rooms,
@@ -137,7 +138,7 @@ function backendOf(
   host: Host,
   internet: Internet | undefined,
   catalog: Catalog,
-): Omit<Backend, 'people' | 'sessions' | 'rooms' | 'onChange'> {
+): Omit<Backend, 'people' | 'homes' | 'sessions' | 'rooms' | 'onChange'> {
   const { remote, lan } = host.input
   return {
     games: () => catalog.games,

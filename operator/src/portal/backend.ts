@@ -9,7 +9,7 @@ import type { Game } from '../api/game.ts'
 import { relayNames, RELAYS } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
 import { ROOMS } from '../api/room.ts'
-import type { Informer } from '../kube/contract.ts'
+import type { Informer, KubeClient } from '../kube/contract.ts'
 import type { Kube } from '../kube/kube.ts'
 import type { ManagedInformer } from '../kube/manager.ts'
 import { resources, resourceType } from '../kube/objects.ts'
@@ -53,6 +53,7 @@ export function clusterBackend(kube: Kube, { namespace, name }: ObjectKey): Clus
       const stored = await client.get(resources.configMaps, { namespace, name: `${game}-cover` })
       return Buffer.from(Object.values(stored?.binaryData ?? {})[0] ?? '', 'base64')
     },
+    homes: async () => await homesIn(client, namespace),
     people: documentStore(
       client,
       resources.secrets,
@@ -84,6 +85,12 @@ export function clusterBackend(kube: Kube, { namespace, name }: ObjectKey): Clus
       })
     },
   }
+}
+
+/** By name and not by label, because a room also mounts a claim that was restored or made by hand. */
+async function homesIn(client: KubeClient, namespace: string): Promise<string[]> {
+  const claims = await client.list(resources.persistentVolumeClaims, { namespace })
+  return claims.flatMap(({ metadata }) => /^(.+)-home$/.exec(metadata.name)?.[1] ?? [])
 }
 
 function gameOf({ metadata, spec, status }: Game): PortalGame {

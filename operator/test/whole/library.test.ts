@@ -11,6 +11,7 @@ import { ROOMS } from '../../src/api/room.ts'
 import { fromKubeConfigFiles } from '../../src/kube/kube-config.ts'
 import { createKube } from '../../src/kube/kube.ts'
 import { resources, type ResourceType } from '../../src/kube/objects.ts'
+import { clusterBackend } from '../../src/portal/backend.ts'
 import { documentStore } from '../../src/portal/document-store.ts'
 import { grantChartRights, runWholeOperator } from '../support/whole-operator.ts'
 
@@ -23,7 +24,8 @@ await grantChartRights(server, [
 ])
 stack.use(await runWholeOperator(server))
 const access = await fromKubeConfigFiles([await server.kubeconfigFile()])
-const { client } = stack.use(createKube({ access, userAgent: 'test', log: createLogger('test', 'silent') }))
+const kube = stack.use(createKube({ access, userAgent: 'test', log: createLogger('test', 'silent') }))
+const { client } = kube
 
 const key = (name: string) => ({ namespace: 'default', name })
 const until = async <T>(what: string, condition: () => Promise<T>) =>
@@ -71,6 +73,15 @@ test('the status of a game says why it cannot be played', async () => {
   await Promise.all([says('kart', 'NoLibrary'), says('own', 'HostHome'), says('thief', 'InvalidSpec')])
   await create(RELAYS, 'main', { exposure: { type: 'ClusterIP' }, portal: { maxSessions: 2 } })
   await says('kart', 'Listed')
+})
+
+test('the portal finds existing homes, also in claims that the operator did not make', async () => {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+  for (const name of ['ada-home', 'bo--steam-home', 'doom-saves']) {
+    const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: key(name), spec }
+    await client.create(resources.persistentVolumeClaims, claim)
+  }
+  assert.deepEqual(await clusterBackend(kube, key('main')).homes(), ['ada', 'bo--steam'])
 })
 
 test('wishes become rooms only for accepted games, within maxSessions, and once', async () => {

@@ -2,22 +2,27 @@
 // Moves sessions along: ends what must end, counts minutes, and starts what has a place. It runs after every change and
 // once a second, and depends only on the documents and the facts, so it continues after any crash.
 
+import { UNTOUCHED_GRACE_MS, UNTOUCHED_MS } from '@nestri/protocol/library'
 import type { Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
 import { findPerson, homeOf, maySee } from './people.ts'
+import { followPlayingAlong } from './playing-along.ts'
 import { endSession, maxSessions } from './sessions.ts'
 import { dropStaleVisitors } from './visitors.ts'
 
 /** How long an owner may be away: if nobody waits, and otherwise. The latter also holds in the queue. */
 const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
 const NO_ROOM_MS = 2 * MINUTE_MS
+/** Later than a client's own limit, so that a client that asks its player comes first. */
+const NO_INPUT_MS = UNTOUCHED_MS + UNTOUCHED_GRACE_MS + 2 * MINUTE_MS
 const MAX_RECENT = 6
 
 export function decide(state: State, facts: Facts): void {
   const { accounts, play } = state
   const people = new Map(accounts.people.map((person) => [person.handle, person]))
+  followPlayingAlong(state, facts)
   // The queue comes first: somebody who has left it shortens no session.
   for (const session of [...play.queue, ...play.sessions]) {
     const owner = people.get(session.person)
@@ -39,6 +44,7 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   const ofRoom = roomEnd(session, facts)
   if (ofRoom !== undefined) return ofRoom
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0) return { reason: 'time' }
+  if (isUntouched(session, facts)) return { reason: 'untouched' }
   const seenMs =
     session.readyAt === undefined
       ? Math.max(session.askedAt, facts.pageSeenMs(owner.handle))
@@ -46,6 +52,10 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   return nowMs - seenMs >= (isWanted({ accounts, play }, session, facts) ? AWAY_MS.contended : AWAY_MS.alone)
     ? { reason: 'idle' }
     : undefined
+}
+
+function isUntouched({ room, readyAt }: Session, { lastInputMs, nowMs }: Facts): boolean {
+  return nowMs - Math.max(readyAt ?? nowMs, lastInputMs(room) ?? nowMs) >= NO_INPUT_MS
 }
 
 /** Whether somebody waits for what this session holds. Each press passes through the queue, so its length says little. */

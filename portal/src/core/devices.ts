@@ -9,6 +9,8 @@ import type { Facts } from './facts.ts'
 
 /** From the last use. */
 export const DEVICE_MS = 90 * DAY_MS
+/** How long a device of a provider's person lasts without a new sign-in there. */
+export const VOUCHED_MS = 7 * DAY_MS
 
 export interface Caller {
   person: Person
@@ -40,7 +42,11 @@ export function callerOf({ people }: Accounts, token: string, nowMs: number): Ca
 }
 
 /** Returns the token. At the limit, a link or a provider replaces the oldest device, because the person may have lost all. */
-export function addDevice(person: Person, device: Pick<Device, 'name' | 'by' | 'until'>, facts: Facts): string {
+export function addDevice(
+  person: Person,
+  device: Pick<Device, 'name' | 'by' | 'until' | 'creators' | 'lock'>,
+  facts: Facts,
+): string {
   const others = person.devices.filter((other) => isValid(other, facts.nowMs)).sort((a, b) => a.usedAt - b.usedAt)
   if (device.by === 'code' && others.length >= MAX_DEVICES)
     throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_DEVICES} devices for one person` })

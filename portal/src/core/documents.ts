@@ -7,6 +7,8 @@ import * as v from 'valibot'
 
 const names = v.array(v.string())
 const hash = v.pipe(v.string(), v.length(43))
+/** See creators.ts. Missing if the terminal, a provider or an earlier release made it. */
+const creators = v.exactOptional(names)
 
 const device = v.object({
   hash,
@@ -15,6 +17,9 @@ const device = v.object({
   usedAt: v.number(),
   /** When the provider has to vouch for the person again. */
   until: v.exactOptional(v.number()),
+  creators,
+  /** Set until its person's PIN is entered. */
+  lock: v.exactOptional(v.object({ wrongPins: v.number() })),
 })
 
 const person = v.object({
@@ -24,11 +29,16 @@ const person = v.object({
   groups: names,
   /** Set for a person of a provider or proxy, and replaced at each sign-in. */
   providerGroups: v.exactOptional(names),
+  /** What the provider or proxy calls them, for the host. */
+  login: v.exactOptional(v.string()),
+  pin: v.exactOptional(v.object({ salt: v.string(), hash })),
   limits: ownLimits,
   devices: v.array(device),
-  invite: v.exactOptional(v.object({ hash, until: v.number() })),
+  invite: v.exactOptional(v.object({ hash, until: v.number(), creators })),
   /** Time is counted up to `until`, so counting again after a crash adds nothing twice. */
   played: v.exactOptional(v.object({ day: v.string(), ms: v.number(), until: v.number() })),
+  /** Set while they play in somebody else's session. */
+  playsAlongSince: v.exactOptional(v.number()),
   recent: names,
 })
 
@@ -46,6 +56,8 @@ export const accountsDocument = v.object({
   ),
   /** Groups by the id of a discovered game. */
   shared: v.record(v.string(), names),
+  /** The proxy's user header at the time when a host confirmed the default groups header. */
+  groupsTrustedWith: v.exactOptional(v.string()),
 })
 
 const visitor = v.object({
@@ -54,6 +66,8 @@ const visitor = v.object({
   /** A friend has a handle, and a guest link a hash. */
   person: v.exactOptional(handle),
   hash: v.exactOptional(hash),
+  /** The id of the owner's device that made this guest link. The link ends with it. */
+  device: v.exactOptional(v.string()),
   role: v.picklist(['player', 'spectator']),
   request: v.exactOptional(v.picklist(['asked', 'declined'])),
   isRemoved: v.exactOptional(v.boolean()),

@@ -18,6 +18,9 @@ export interface Facts {
   /** When a person last had a page open, or a pass was last in its room. Infinity = now. */
   pageSeenMs: (person: string) => number
   passSeenMs: (id: string) => number
+  isPassConnected: (id: string) => boolean
+  /** When a room last got input. Undefined = nothing reports it at the moment. */
+  lastInputMs: (room: string) => number | undefined
   /** Whether the store may still list a session, so that its room could yet be created. */
   isWishStored: (room: string) => boolean
   /** Logged and counted once the change counts. */

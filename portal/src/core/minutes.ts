@@ -39,11 +39,12 @@ export function playedTodayMs(
 ): number {
   const { name, startMs } = dayOf(limits, nowMs)
   const stored = person.played?.day === name ? person.played.ms : 0
-  if (session?.readyAt === undefined) return stored
-  return stored + Math.max(0, nowMs - Math.max(startMs, countedUntilMs(person, session.readyAt)))
+  // Time in one's own session and in a friend's at once counts once.
+  const sinceMs = Math.min(session?.readyAt ?? Infinity, person.playsAlongSince ?? Infinity)
+  return stored + Math.max(0, nowMs - Math.max(startMs, countedUntilMs(person, sinceMs)))
 }
 
-export function count(limits: LibraryLimits, person: Person, session: Session, untilMs: number): void {
+export function count(limits: LibraryLimits, person: Person, session: Session | undefined, untilMs: number): void {
   person.played = {
     day: dayOf(limits, untilMs).name,
     ms: playedTodayMs(limits, person, session, untilMs),

@@ -6,6 +6,8 @@ import { NestriError } from '@nestri/protocol'
 import { MAX_PEOPLE } from '@nestri/protocol/library'
 import type { CommandBody, CommandResult } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
+import { revoke, revokeInvites } from './creators.ts'
+import { addDevice, VOUCHED_MS } from './devices.ts'
 import type { Accounts, Person } from './documents.ts'
 import { DAY_MS, hashOf, newSecret, refusal } from './facts.ts'
 import type { Facts } from './facts.ts'
@@ -34,17 +36,20 @@ export function homeOf({ handle }: Pick<Person, 'handle'>, { home }: Pick<Game, 
   return home.name === undefined ? handle : `${handle}--${home.name}`
 }
 
+/** The form in which groups are compared: without case, and without the slash that begins Keycloak's paths. */
+export function groupKey(group: string): string {
+  return group.toLowerCase().replace(/^\//, '')
+}
+
 export function groupsOf({ groups, providerGroups = [] }: Person): string[] {
-  return [...groups, ...providerGroups].map((group) => group.toLowerCase())
+  return [...groups, ...providerGroups].map(groupKey)
 }
 
 export function maySee({ shared }: Accounts, person: Person | undefined, game: Game | undefined): boolean {
   if (person === undefined || game === undefined || person.role === 'waiting') return false
   const groups = game.source === undefined ? game.groups : shared[game.id]
   if (groups === undefined) return false
-  return (
-    person.role === 'host' || groups.length === 0 || groups.some((one) => groupsOf(person).includes(one.toLowerCase()))
-  )
+  return person.role === 'host' || groups.length === 0 || groups.some((one) => groupsOf(person).includes(groupKey(one)))
 }
 
 export function addPerson(accounts: Accounts, given: Pick<Person, 'handle' | 'name' | 'role' | 'groups'>): Person {
@@ -54,10 +59,26 @@ export function addPerson(accounts: Accounts, given: Pick<Person, 'handle' | 'na
   return person
 }
 
-export function addPlayer(accounts: Accounts, { name, handle, groups = [] }: CommandBody<'invite'>): Person {
+/** Only a handle that the host has given can be that of one of the existing `homes`. */
+export function addPlayer(accounts: Accounts, body: CommandBody<'invite'>, homes: readonly string[] = []): Person {
+  const { name, groups = [] } = body
+  return addPerson(accounts, { handle: newHandle(accounts, body, homes), name, role: 'player', groups })
+}
+
+/** The given handle if nobody has had it, or else one from the name that has none of the `homes`. */
+export function newHandle(
+  accounts: Accounts,
+  { name, handle }: CommandBody<'read-handle'>,
+  homes: readonly string[] = [],
+): string {
   if (handle !== undefined && isTaken(accounts, handle))
     throw refusal(`the handle ${handle} is taken, and names the saved games of somebody else`)
-  return addPerson(accounts, { handle: handle ?? freeHandle(accounts, name), name, role: 'player', groups })
+  return handle ?? freeHandle(accounts, name, homes)
+}
+
+/** Whether a person with this handle would get one of the homes, as their first or as a second one. */
+export function hasHome(handle: string, homes: readonly string[]): boolean {
+  return homes.some((home) => home === handle || home.startsWith(`${handle}--`))
 }
 
 /** The host who signs in by link. They are added if there is none. */
@@ -66,9 +87,9 @@ export function firstHost(accounts: Accounts): Person {
   return host ?? addPerson(accounts, { handle: freeHandle(accounts, 'Host'), name: 'Host', role: 'host', groups: [] })
 }
 
-export function invite(person: Person, facts: Facts): CommandResult<'invite'> {
+export function invite(person: Person, facts: Facts, creators?: string[]): CommandResult<'invite'> {
   const secret = newSecret(facts)
-  person.invite = { hash: hashOf(secret), until: facts.nowMs + INVITE_MS }
+  person.invite = { hash: hashOf(secret), until: facts.nowMs + INVITE_MS, ...(creators && { creators }) }
   return { handle: person.handle, secret, expiresUnixMs: person.invite.until }
 }
 
@@ -79,8 +100,24 @@ export function invitedPerson({ people }: Accounts, secret: string, nowMs: numbe
   return person
 }
 
+/** Spends the person's invite on a new device, and returns its token. */
+export function acceptInvite(person: Person, deviceName: string, facts: Facts): string {
+  const creators = person.invite?.creators
+  delete person.invite
+  const expiry = person.providerGroups && { until: facts.nowMs + VOUCHED_MS }
+  return addDevice(person, { name: deviceName, by: 'invite', ...expiry, ...(creators && { creators }) }, facts)
+}
+
+/** Who stops being a host loses their unused invites, because one for another host would be a way back. */
+export function setRole(accounts: Accounts, person: Person, role: Person['role']): void {
+  if (person.role === 'host' && role !== 'host') revokeInvites(accounts, { person })
+  person.role = role
+}
+
 export function editPerson(accounts: Accounts, { person: handle, ...changes }: CommandBody<'edit-person'>): void {
-  Object.assign(personOf(accounts, handle), changes)
+  const person = personOf(accounts, handle)
+  setRole(accounts, person, changes.role ?? person.role)
+  Object.assign(person, changes)
   if (changes.role !== undefined) accounts.retired = accounts.retired.filter((other) => other !== handle)
   assertHasHost(accounts)
 }
@@ -96,6 +133,7 @@ export function rename({ people }: Accounts, person: Person, name: string): void
 
 export function removePerson(accounts: Accounts, handle: string): void {
   const person = personOf(accounts, handle)
+  revoke(accounts, { person })
   accounts.people = accounts.people.filter((other) => other !== person)
   if (!accounts.retired.includes(handle)) accounts.retired.push(handle)
   assertHasHost(accounts)
@@ -109,7 +147,7 @@ function isTaken(accounts: Accounts, handle: string): boolean {
   return PROVIDER_HANDLE.test(handle) || accounts.retired.includes(handle) || findPerson(accounts, handle) !== undefined
 }
 
-function freeHandle(accounts: Accounts, name: string): string {
+function freeHandle(accounts: Accounts, name: string, homes: readonly string[] = []): string {
   const words = name
     .normalize('NFKD')
     .replaceAll(/\p{M}/gu, '')
@@ -118,7 +156,7 @@ function freeHandle(accounts: Accounts, name: string): string {
   const base = words?.join('-').slice(0, 18).replace(/-$/, '') ?? `p${hexOf(name, 8)}`
   for (let number = 1; ; number++) {
     const handle = number === 1 ? base : `${base}-${number}`
-    if (!isTaken(accounts, handle)) return handle
+    if (!isTaken(accounts, handle) && !hasHome(handle, homes)) return handle
   }
 }
 

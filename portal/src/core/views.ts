@@ -42,7 +42,15 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
   const left = Math.max(0, Math.ceil(leftTodayMs(state.accounts.limits, person, session, facts.nowMs) / MINUTE_MS))
   const playsOnly = device.by === 'code'
   return {
-    me: { handle, name, role, device: deviceId(device), playsOnly, ...(left < Infinity && { minutesLeftToday: left }) },
+    me: {
+      handle,
+      name,
+      role,
+      device: deviceId(device),
+      playsOnly,
+      ...(left < Infinity && { minutesLeftToday: left }),
+      ...(person.pin && { hasPin: true }),
+    },
     devices: playsOnly ? [] : deviceViews(person, facts),
     recent,
     ...(session && { session: sessionView(state, session, facts) }),
@@ -58,10 +66,12 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
 
 export function personViews({ accounts, play }: State, facts: Facts): PersonView[] {
   return accounts.people.map((person) => {
-    const { handle, name, role, groups, limits, invite } = person
+    const { handle, name, role, groups, limits, invite, pin, login } = person
     const todayMs = playedTodayMs(accounts.limits, person, sessionOf(play, handle), facts.nowMs)
     return {
       ...{ handle, name, role, groups, limits },
+      ...(pin && { hasPin: true }),
+      ...(login !== undefined && { login }),
       minutesToday: Math.floor(todayMs / MINUTE_MS),
       devices: deviceViews(person, facts),
       ...(invite !== undefined && invite.until > facts.nowMs && { invitedUntilUnixMs: invite.until }),

@@ -66,9 +66,9 @@ export function removeVisitor(session: Session, id: string, facts: Facts): strin
   return person ?? 'guest link'
 }
 
-export function addGuestLink(session: Session, role: Role, facts: Facts): string {
+export function addGuestLink(session: Session, role: Role, device: Device, facts: Facts): string {
   const secret = newSecret(facts)
-  add(session, { id: newPassId(facts), hash: hashOf(secret), role })
+  add(session, { id: newPassId(facts), hash: hashOf(secret), role, device: deviceId(device) })
   return secret
 }
 
@@ -87,10 +87,15 @@ export function setOpen(accounts: Accounts, session: Session, isOpen: boolean, f
   for (const visitor of session.visitors) if (!isAdmitted(accounts, session, visitor)) visitor.id = newPassId(facts)
 }
 
-/** Drops friends who were removed from the library, or have lost the right to the game or to watch as a host. */
+/**
+ * Drops friends who were removed from the library, or have lost the right to the game or to watch as a host, and the guest
+ * links of devices that are gone.
+ */
 export function dropStaleVisitors(accounts: Accounts, session: Session, { games }: Facts): void {
   const game = games.get(session.game)
   const kept = session.visitors.filter((visitor) => {
+    if (visitor.device !== undefined)
+      return findPerson(accounts, session.person)?.devices.some((device) => deviceId(device) === visitor.device)
     if (visitor.person === undefined || visitor.isRemoved === true) return true
     const person = findPerson(accounts, visitor.person)
     const hasRight = game === undefined ? person !== undefined : maySee(accounts, person, game)

@@ -9,6 +9,7 @@ import type { Logger } from '@nestri/runtime'
 import type { Backend } from '../backend.ts'
 import { callerOf, isHost } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
+import { lock } from '../core/pins.ts'
 import type { DeviceCodes } from '../sign-in/codes.ts'
 import { networkOf } from '../sign-in/networks.ts'
 import type { Oidc } from '../sign-in/oidc.ts'
@@ -63,11 +64,13 @@ export function currentCaller(context: Context): SignedIn {
 
 /**
  * Returns the signed-in caller, if they are of the kind that the route asks for.
- * @throws {NestriError} ERR_SIGNED_OUT, ERR_NOT_ADMITTED or ERR_NOT_ALLOWED
+ * @throws {NestriError} ERR_SIGNED_OUT, ERR_PROFILE_LOCKED, ERR_NOT_ADMITTED or ERR_NOT_ALLOWED
  */
 export function authorize(context: Context): SignedIn {
   const kind = context.route.caller
   const caller = currentCaller(context)
+  if (kind === 'device') return caller
+  if (caller.device.lock !== undefined) throw new NestriError('ERR_PROFILE_LOCKED')
   if (kind === 'signed-in') return caller
   if (caller.person.role === 'waiting') throw new NestriError('ERR_NOT_ADMITTED')
   if (kind !== 'player' && caller.device.by === 'code')
@@ -94,10 +97,19 @@ export function guess<T>(context: Context, lookUp: () => T): T {
   return context.rates.guess(guesses, rateKey(context), lookUp)
 }
 
+/** Locks this browser's profiles that have a PIN, except the one with the token `keep`. It counts at once. */
+export function lockProfiles(context: Context, keep?: string): void {
+  for (const caller of callersOf(context)) {
+    if (caller.token === keep || caller.person.pin === undefined || caller.device.lock !== undefined) continue
+    context.library.updateNow(({ accounts }) => lock(accounts, caller)).catch(context.onError)
+  }
+}
+
 /** Makes the token's person the current one of this browser. Tokens that we do not know may be those of a library on another port. */
 export function signIn(context: Context, token: string): void {
   const { exchange, library, now } = context
   const handleOf = (one: string): string | undefined => callerOf(library.state.accounts, one, now())?.person.handle
+  lockProfiles(context, token)
   exchange.keepTokens([token, ...exchange.tokens.filter((other) => handleOf(other) !== handleOf(token))])
 }
 

@@ -3,13 +3,17 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { Command, CommandBody, publicCommands } from '@nestri/protocol/library'
-import { addDevice, isHost, removeDevice } from '../core/devices.ts'
+import { messageOf } from '@nestri/runtime'
+import { creatorsOf, previewRemoval, revoke } from '../core/creators.ts'
+import { addDevice, deviceId, isHost } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
 import { isTimeZone } from '../core/documents.ts'
 import type { Session, State } from '../core/documents.ts'
 import { refusal } from '../core/facts.ts'
 import type { Facts } from '../core/facts.ts'
-import { addPlayer, editPerson, invite, personOf, removePerson, rename } from '../core/people.ts'
+import { addPlayer, editPerson, hasHome, invite, newHandle, personOf, removePerson, rename } from '../core/people.ts'
+import { removePin, setPin } from '../core/pins.ts'
+import { hasMinutes } from '../core/playing-along.ts'
 import { dismiss, endSession, play, sessionOf } from '../core/sessions.ts'
 import {
   addGuestLink,
@@ -29,6 +33,8 @@ export type MemberCommand = Exclude<Command, keyof typeof publicCommands>
 interface Change extends Context, Caller {
   state: State
   facts: Facts
+  /** Listed only for the commands that choose a handle. */
+  homes: readonly string[]
 }
 
 interface Outcome {
@@ -41,6 +47,20 @@ interface Outcome {
 
 function ownSession(change: Change): Session {
   return visibleSession(change.state, change, change.person.handle, change.facts)
+}
+
+/** One of the caller's own devices, or anybody's for a host. */
+function removableDevice(change: Change, id: string): Caller {
+  for (const person of isHost(change) ? change.library.state.accounts.people : [change.person]) {
+    const device = person.devices.find((one) => deviceId(one) === id)
+    if (device !== undefined) return { person, device }
+  }
+  throw refusal('there is no such device')
+}
+
+/** Reads the accounts from before the change, because walking a whole draft is slow. */
+function creators(change: Change): string[] {
+  return creatorsOf(change.library.state.accounts, change)
 }
 
 const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) => Outcome } = {
@@ -78,6 +98,7 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     return { target: isOpen ? 'open' : 'private' }
   },
   ask: ({ owner }, change) => {
+    if (!hasMinutes(change.state, change.person, change.facts.nowMs)) throw new NestriError('ERR_NO_MINUTES')
     ask(visibleSession(change.state, change, owner, change.facts), change, change.facts)
     return { target: owner }
   },
@@ -86,7 +107,7 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
 
   'guest-link': ({ role }, change) => ({
     target: role,
-    result: { secret: addGuestLink(ownSession(change), role, change.facts) },
+    result: { secret: addGuestLink(ownSession(change), role, change.device, change.facts) },
   }),
   'read-code': ({ code }, change) => {
     const { device, address } = guess(change, () => change.codes.find(code))
@@ -96,7 +117,11 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     const { codes, person, facts } = change
     const { until } = change.device
     const open = guess(change, () => codes.find(code))
-    const token = addDevice(person, { name: open.device, by: 'code', ...(until !== undefined && { until }) }, facts)
+    const token = addDevice(
+      person,
+      { name: open.device, by: 'code', creators: creators(change), ...(until !== undefined && { until }) },
+      facts,
+    )
     const after = (): object => {
       open.token = token
       return {}
@@ -107,25 +132,48 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     rename(state.accounts, person, name)
     return { target: name }
   },
+  'set-pin': ({ pin }, { person, facts }) => {
+    if (pin === null) removePin(person)
+    else setPin(person, pin, facts)
+    return { target: pin === null ? 'removed' : 'set' }
+  },
+  'read-device-removal': ({ id }, change) => ({
+    result: previewRemoval(change.state, removableDevice(change, id), change.facts.nowMs),
+  }),
   'remove-device': ({ id }, change) => {
-    const owner = (isHost(change) ? change.state.accounts.people : [change.person]).find((one) => removeDevice(one, id))
-    if (owner === undefined) throw refusal('there is no such device')
-    return { target: owner.handle }
+    const removed = removableDevice(change, id)
+    revoke(change.state.accounts, removed)
+    return { target: removed.person.handle }
   },
 
-  invite: (body, { state, facts }) => {
-    const result = invite(addPlayer(state.accounts, body), facts)
+  'read-handle': (body, { state, homes }) => {
+    const handle = newHandle(state.accounts, body)
+    return { result: { handle, hasHome: hasHome(handle, homes) } }
+  },
+  invite: (body, change) => {
+    const result = invite(addPlayer(change.state.accounts, body, change.homes), change.facts, creators(change))
     return { target: result.handle, result }
   },
-  'invite-again': ({ person }, { state, facts }) => ({
+  'invite-again': ({ person }, change) => ({
     target: person,
-    result: invite(personOf(state.accounts, person), facts),
+    result: invite(personOf(change.state.accounts, person), change.facts, creators(change)),
   }),
   'edit-person': (body, { state }) => {
     editPerson(state.accounts, body)
     const { person, limits, ...rest } = body
     return { target: `${person}: ${describe({ ...rest, ...limits })}` }
   },
+  'remove-pin': ({ person }, { state }) => {
+    removePin(personOf(state.accounts, person))
+    return { target: person }
+  },
+  'trust-groups-header': (_, { state, settings }) => {
+    state.accounts.groupsTrustedWith = settings.proxyUserHeader
+    return { target: settings.proxyGroupsHeader }
+  },
+  'read-person-removal': ({ person }, { state, facts }) => ({
+    result: previewRemoval(state, { person: personOf(state.accounts, person) }, facts.nowMs),
+  }),
   'remove-person': ({ person }, { state }) => {
     removePerson(state.accounts, person)
     return { target: person }
@@ -159,11 +207,18 @@ function describe(fields: object): string {
     .join(' ')
 }
 
+async function listHomes({ backend }: Context): Promise<string[]> {
+  return await backend.homes().catch((error: unknown) => {
+    throw refusal(`the existing homes cannot be listed: ${messageOf(error)}`)
+  })
+}
+
 export async function runMemberCommand<C extends MemberCommand>(
   command: C,
   body: CommandBody<C>,
   context: Context,
 ): Promise<object> {
+  const homes = command === 'invite' || command === 'read-handle' ? await listHomes(context) : []
   const { target, result, after } = await applyChange(context, (state, facts) => {
     // An earlier change in the queue may have taken the right away.
     const { person, device } = authorize(context)
@@ -171,6 +226,7 @@ export async function runMemberCommand<C extends MemberCommand>(
       ...context,
       state,
       facts,
+      homes,
       device,
       person: personOf(state.accounts, person.handle),
     })

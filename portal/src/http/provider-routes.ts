@@ -5,10 +5,10 @@ import { NestriError } from '@nestri/protocol'
 import { PORTAL_PATH } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import { providerHandle } from '../core/people.ts'
-import { signInVouched } from '../core/provider-accounts.ts'
+import { signInVouched, turnAway } from '../core/provider-accounts.ts'
 import type { Identity } from '../core/provider-accounts.ts'
 import type { Oidc } from '../sign-in/oidc.ts'
-import { proxyIdentity } from '../sign-in/proxy.ts'
+import { isGroupsHeaderUntrusted, proxyIdentity } from '../sign-in/proxy.ts'
 import { guess, signIn } from './context.ts'
 import type { Context } from './context.ts'
 
@@ -32,11 +32,9 @@ export const PROVIDER_ROUTES: Readonly<Record<ProviderPath, (context: Context, u
     )
   },
   'proxy-login': async (context) => {
-    const { exchange, settings } = context
-    await admit(
-      context,
-      guess(context, () => proxyIdentity(exchange.request.headers, settings)),
-    )
+    const { exchange, settings, library } = context
+    const identity = guess(context, () => proxyIdentity(exchange.request.headers, settings))
+    await admit(context, { ...identity, areGroupsUntrusted: isGroupsHeaderUntrusted(settings, library.state.accounts) })
   },
 }
 
@@ -59,6 +57,14 @@ async function admit(context: Context, identity: Identity): Promise<void> {
   exchange.actor = providerHandle(identity.issuer, identity.subject)
   exchange.target = device
   context.rates.take('sign-ins', exchange.actor)
+  if (await library.updateNow(({ accounts }) => turnAway(accounts, identity, rules))) {
+    const { login, groups, areGroupsWithheld } = identity
+    context.log.warn(
+      { login, groups, areGroupsWithheld, playerGroups: rules.playerGroups },
+      'sign-in refused: no admitted group',
+    )
+    throw new NestriError('ERR_NOT_ADMITTED')
+  }
   const token = await library.update(({ accounts }, facts) =>
     signInVouched(accounts, { identity, device, rules }, facts),
   )

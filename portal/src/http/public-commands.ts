@@ -3,12 +3,13 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { CommandBody, CommandResult, publicCommands } from '@nestri/protocol/library'
-import { addDevice, deviceId, removeDevice } from '../core/devices.ts'
+import { deviceId, removeDevice } from '../core/devices.ts'
 import { isTimeZone } from '../core/documents.ts'
 import type { Person } from '../core/documents.ts'
-import { invitedPerson, personOf } from '../core/people.ts'
+import { acceptInvite, invitedPerson, personOf } from '../core/people.ts'
+import { unlock } from '../core/pins.ts'
 import { guestOf } from '../core/visitors.ts'
-import { applyChange, callersOf, currentCaller, guess, signIn, signPass } from './context.ts'
+import { applyChange, callersOf, currentCaller, guess, lockProfiles, signIn, signPass } from './context.ts'
 import type { Context } from './context.ts'
 
 type Handlers = {
@@ -34,9 +35,8 @@ export const PUBLIC_HANDLERS: Handlers = {
     exchange.target = exchange.deviceName
     const token = await applyChange(context, ({ accounts }, facts) => {
       const person = invitedPerson(accounts, secret, facts.nowMs)
-      delete person.invite
       if (person.role === 'host' && isTimeZone(timeZone)) accounts.limits.timeZone ||= timeZone
-      return addDevice(person, { name: exchange.deviceName, by: 'invite' }, facts)
+      return acceptInvite(person, exchange.deviceName, facts)
     })
     signIn(context, token)
     return {}
@@ -56,10 +56,21 @@ export const PUBLIC_HANDLERS: Handlers = {
     exchange.target = session.person
     return await signPass(context, { room: session.room, title: session.title, role: visitor.role, link: [visitor.id] })
   },
-  switch: ({ person }, context) => {
+  switch: async ({ person, pin }, context) => {
     const caller = callersOf(context).find((one) => one.person.handle === person)
     if (caller === undefined) throw new NestriError('ERR_SIGNED_OUT')
+    if (caller.device.lock !== undefined) {
+      if (pin === undefined) throw new NestriError('ERR_PROFILE_LOCKED')
+      context.rates.take('PIN attempts', person)
+      context.exchange.target = person
+      if (!(await applyChange(context, ({ accounts }) => unlock(accounts, caller, pin))))
+        throw new NestriError('ERR_WRONG_PIN')
+    }
     signIn(context, caller.token)
+    return {}
+  },
+  lock: (_, context) => {
+    lockProfiles(context)
     return {}
   },
   'sign-out': async (_, context) => {

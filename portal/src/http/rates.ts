@@ -10,6 +10,7 @@ export const PER_MINUTE = {
   'wrong links': 10,
   'new codes': 10,
   'wrong codes': 5,
+  'PIN attempts': 10,
   starts: 6,
   'requests to play along': 6,
   'sign-ins': 30,

@@ -11,12 +11,13 @@ import { type RoutePath, ROUTES } from './route-table.ts'
 /** Who is refused, and how. */
 type Refusals = Record<string, string>
 const ANYBODY: Refusals = {}
-const SIGNED_IN: Refusals = Object.fromEntries(
+const DEVICES: Refusals = Object.fromEntries(
   ['stranger', 'forged', 'expired', 'signedOut', 'removedPerson', 'removedDevice'].map((kind) => [
     kind,
     'ERR_SIGNED_OUT',
   ]),
 )
+const SIGNED_IN: Refusals = { ...DEVICES, locked: 'ERR_PROFILE_LOCKED' }
 const PLAYERS: Refusals = { ...SIGNED_IN, waiting: 'ERR_NOT_ADMITTED' }
 const ACCOUNTS: Refusals = { ...PLAYERS, playerTv: 'ERR_NOT_ALLOWED', hostTv: 'ERR_NOT_ALLOWED' }
 const HOSTS: Refusals = { ...ACCOUNTS, player: 'ERR_NOT_ALLOWED' }
@@ -35,10 +36,17 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'poll-code': [ANYBODY, { secret: 'wrong' }, 'ERR_DEVICE_CODE'],
   'guest-pass': [ANYBODY, { secret: 'wrong' }, 'ERR_GUEST_LINK'],
   switch: [
-    { ...SIGNED_IN, waiting: 'ERR_SIGNED_OUT', host: 'ERR_SIGNED_OUT', hostTv: 'ERR_SIGNED_OUT' },
+    {
+      ...DEVICES,
+      locked: 'ERR_SIGNED_OUT',
+      waiting: 'ERR_SIGNED_OUT',
+      host: 'ERR_SIGNED_OUT',
+      hostTv: 'ERR_SIGNED_OUT',
+    },
     { person: 'ada' },
     'ok',
   ],
+  lock: [DEVICES, {}, 'ok'],
   'sign-out': [SIGNED_IN, {}, 'ok'],
   play: [PLAYERS, { game: 'kart' }, 'ok'],
   end: [PLAYERS, {}, 'ok'],
@@ -52,10 +60,16 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'read-code': [ACCOUNTS, { code: 'wrong' }, 'ERR_DEVICE_CODE'],
   'confirm-code': [ACCOUNTS, { code: 'wrong' }, 'ERR_DEVICE_CODE'],
   rename: [ACCOUNTS, { name: 'Zoë' }, 'ok'],
+  'set-pin': [ACCOUNTS, { pin: '1234' }, 'ok'],
+  'read-device-removal': [ACCOUNTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'remove-device': [ACCOUNTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
+  'read-handle': [HOSTS, { name: 'Eve' }, 'ok'],
   invite: [HOSTS, { name: 'Eve' }, 'ok'],
   'invite-again': [HOSTS, { person: 'host' }, 'ok'],
   'edit-person': [HOSTS, { person: 'ada', role: 'host' }, 'ok'],
+  'remove-pin': [HOSTS, { person: 'ada' }, 'ok'],
+  'trust-groups-header': [HOSTS, {}, 'ok'],
+  'read-person-removal': [HOSTS, { person: 'ada' }, 'ok'],
   'remove-person': [HOSTS, { person: 'ada' }, 'ok'],
   'end-session': [HOSTS, { person: 'ada' }, 'ok'],
   'set-limits': [HOSTS, { sessions: 1, minutesPerSession: 0, minutesPerDay: 0, timeZone: 'UTC' }, 'ok'],
@@ -77,7 +91,23 @@ async function everyCaller(site: Site): Promise<Record<string, Client>> {
   await signedOut.send('sign-out', {})
   signedOut.cookies.set('nestri', token)
   const [playerTv, hostTv] = [await site.client().signInByCode(player), await site.client().signInByCode(host)]
-  return { stranger, forged, expired, signedOut, removedPerson, removedDevice, waiting, playerTv, hostTv, player, host }
+  const locked = await site.client().accept(await host.send('invite-again', { person: 'host' }))
+  await locked.send('set-pin', { pin: '1234' })
+  await locked.send('lock', {})
+  return {
+    stranger,
+    locked,
+    forged,
+    expired,
+    signedOut,
+    removedPerson,
+    removedDevice,
+    waiting,
+    playerTv,
+    hostTv,
+    player,
+    host,
+  }
 }
 
 for (const [key, { method, maxBodyChars, rate, guesses }] of Object.entries(ROUTES)) {

@@ -7,10 +7,10 @@ import type { RateName } from './rates.ts'
 
 /**
  * Each kind needs what the one before needs, and more:
- * `signed-in` a device's token, `player` a person whom the host has let in, `account` a device that did not sign in by
- * code, and `host` that role.
+ * `device` a valid token, `signed-in` a profile that no PIN locks, `player` a person whom the host has let in, `account` a
+ * device that did not sign in by code, and `host` that role.
  */
-export type CallerKind = 'anybody' | 'signed-in' | 'player' | 'account' | 'host'
+export type CallerKind = 'anybody' | 'device' | 'signed-in' | 'player' | 'account' | 'host'
 
 export interface Route {
   method: 'GET' | 'POST'
@@ -59,7 +59,8 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'new-code': post('anybody', 'new codes'),
   'poll-code': post('anybody', 'unlimited', { isQuiet: true }),
   'guest-pass': post('anybody', 'unlimited', { guesses: 'wrong links' }),
-  switch: post('signed-in', 'commands'),
+  switch: post('device', 'commands', { fromMemory: true }),
+  lock: post('device', 'unlimited', { fromMemory: true }),
   'sign-out': post('signed-in', 'unlimited', { fromMemory: true }),
 
   play: post('player', 'commands'),
@@ -75,11 +76,17 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'read-code': post('account', 'commands', { guesses: 'wrong codes', signIn: 'code' }),
   'confirm-code': post('account', 'commands', { guesses: 'wrong codes', signIn: 'code' }),
   rename: post('account', 'commands'),
+  'set-pin': post('account', 'commands'),
+  'read-device-removal': post('account', 'unlimited', { fromMemory: true }),
   'remove-device': post('account', 'unlimited', { fromMemory: true }),
 
+  'read-handle': post('host', 'unlimited'),
   invite: post('host', 'unlimited'),
   'invite-again': post('host', 'unlimited'),
   'edit-person': post('host', 'unlimited'),
+  'remove-pin': post('host', 'unlimited'),
+  'trust-groups-header': post('host', 'unlimited'),
+  'read-person-removal': post('host', 'unlimited', { fromMemory: true }),
   'remove-person': post('host', 'unlimited', { fromMemory: true }),
   'end-session': post('host', 'unlimited', { fromMemory: true }),
   'set-limits': post('host', 'unlimited'),

@@ -7,7 +7,7 @@ import type { Command, Greeting } from '@nestri/protocol/library'
 import { isHost } from '../core/devices.ts'
 import { DAY_MS } from '../core/facts.ts'
 import { findPerson } from '../core/people.ts'
-import { authorize, callersOf, currentCaller, rateKey } from './context.ts'
+import { authorize, callersOf, currentCaller, lockProfiles, rateKey } from './context.ts'
 import type { Context, Services } from './context.ts'
 import { serveCover } from './covers.ts'
 import type { Exchange } from './exchange.ts'
@@ -20,7 +20,7 @@ import type { Streams } from './streams.ts'
 
 const SCHEMAS = { ...publicCommands, ...playerCommands, ...accountCommands, ...hostCommands }
 /** These say nothing about a person or a secret. */
-const UNLOGGED = /^ERR_(TOO_OFTEN|SIGNED_OUT|PORTAL_ORIGIN|MESSAGE_)/
+const UNLOGGED = /^ERR_(TOO_OFTEN|SIGNED_OUT|PROFILE_LOCKED|PORTAL_ORIGIN|MESSAGE_)/
 
 const GET_HANDLERS: Record<GetPath, (context: Context, url: URL, streams: Streams) => Promise<void> | void> = {
   ...PROVIDER_ROUTES,
@@ -57,6 +57,8 @@ export async function handle(services: Services, exchange: Exchange, streams: St
 function admit(context: Context): void {
   const { route, exchange, rates } = context
   if (route.method === 'POST') exchange.assertFromOurPage()
+  // A PIN may have been set elsewhere while somebody else was using this browser.
+  lockProfiles(context, exchange.tokens[0])
   const isFromHost = route.caller !== 'anybody' && isHost(authorize(context))
   if (route.rate === 'unlimited' || (route.rate === 'commands' && isFromHost)) return
   rates.take(route.rate, rateKey(context))
@@ -78,8 +80,18 @@ async function runCommand(context: Context, command: Command): Promise<object> {
 
 function greeting(context: Context): Greeting {
   const { oidc, settings } = context
-  const people = callersOf(context).map(({ person: { handle, name } }) => ({ handle, name }))
-  return { people, proxy: settings.proxySecret !== '', ...(oidc && { oidc: oidc.name }) }
+  const callers = callersOf(context)
+  const people = callers.map(({ person: { handle, name, pin } }) => ({
+    handle,
+    name,
+    ...(pin && { hasPin: true as const }),
+  }))
+  return {
+    people,
+    proxy: settings.proxySecret !== '',
+    ...(oidc && { oidc: oidc.name }),
+    ...(callers[0]?.device.lock && { isLocked: true }),
+  }
 }
 
 /** Extends the life of the device and its cookie, with at most one write a day. */

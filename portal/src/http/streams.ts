@@ -10,6 +10,7 @@ import type { Person } from '../core/documents.ts'
 import type { Facts } from '../core/facts.ts'
 import { groupsOf } from '../core/people.ts'
 import { foundViews, gameViews, libraryState, named, personViews, sessionView } from '../core/views.ts'
+import { isGroupsHeaderUntrusted } from '../sign-in/proxy.ts'
 import type { Services, SignedIn } from './context.ts'
 
 /** The relay ends a response that is silent for 15 s. */
@@ -73,7 +74,7 @@ export class Streams implements Disposable {
     if (response.writableEnded || response.stream.destroyed || response.stream.writableNeedDrain) return
     const { state } = this.#services.library
     const caller = callerOf(state.accounts, token, facts.nowMs)
-    if (caller === undefined) return void response.end(format('signed-out', null))
+    if (caller === undefined || caller.device.lock !== undefined) return void response.end(format('signed-out', null))
     const send = (name: keyof PortalEvents, version: string, event: () => string | Buffer = () => version): void => {
       if (sent.get(name) !== version) response.write(event())
       sent.set(name, version)
@@ -111,6 +112,7 @@ export class Streams implements Disposable {
       library: { state },
       backend,
       audit,
+      settings,
     } = this.#services
     const surplus = backend.games().length - MAX_GAMES
     const tooMany = surplus > 0 ? [`A library holds at most ${MAX_GAMES} games, so ${surplus} are left out.`] : []
@@ -126,6 +128,7 @@ export class Streams implements Disposable {
         ...audit.failures,
         ...[...tooMany, ...backend.problems().slice(0, 100)].map((message) => ({ message })),
       ],
+      ...(isGroupsHeaderUntrusted(settings, state.accounts) && { untrustedGroupsHeader: settings.proxyGroupsHeader }),
       audit: audit.entries,
     }
   }

@@ -8,6 +8,7 @@ import { RelayClient } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Backend, RelayAddress } from '../backend.ts'
+import type { InputCount } from '../state/input-times.ts'
 import { runTunnel } from './tunnel.ts'
 
 /** Short, because a removed viewer may be back on a restarted relay before we are. */
@@ -19,6 +20,8 @@ interface Connection {
   isOpen: boolean
   /** Kept while the relay is out of reach, so that our own trouble ends nobody's session. */
   rooms: RoomInfo[]
+  /** Whether `rooms` is up to date. */
+  isWatching: boolean
 }
 
 export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: unknown] }> implements Disposable {
@@ -46,6 +49,16 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
     )
   }
 
+  /** The input messages that each room's runner has counted. Rooms without current stats are left out. */
+  get inputCounts(): InputCount[] {
+    const { roomPrefix } = this.#backend
+    return [...this.#connections.values()]
+      .flatMap(({ rooms, isWatching }) => (isWatching ? rooms : []))
+      .flatMap(({ room, stats }) =>
+        stats === null ? [] : { room: room.slice(roomPrefix.length), count: stats.inputEvents + stats.inputRejected },
+      )
+  }
+
   /** Connects to new relays, and lets go of the others. */
   follow(relays: readonly RelayAddress[]): void {
     const wanted = new Map(relays.map((relay) => [`${relay.host} ${relay.port}`, relay]))
@@ -70,7 +83,7 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
 
   #connect(relay: RelayAddress): Connection {
     const client = new RelayClient({ ...relay, sign: this.#backend.sign, clock: systemClock })
-    const connection: Connection = { client, end: new AbortController(), isOpen: false, rooms: [] }
+    const connection: Connection = { client, end: new AbortController(), isOpen: false, rooms: [], isWatching: false }
     const { signal } = connection.end
     const onOpen = (): void => {
       connection.isOpen = true
@@ -79,9 +92,15 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
     }
     const onRooms = ({ rooms }: { rooms: RoomInfo[] }): void => {
       connection.rooms = rooms
+      connection.isWatching = true
       this.emit('rooms')
     }
-    void this.#repeat(relay, signal, async () => await client.watchRooms({ signal, onRooms }))
+    const onStale = (): void => void (connection.isWatching = false)
+    void this.#repeat(
+      relay,
+      signal,
+      async () => await client.watchRooms({ signal, onRooms, onInvalid: onStale }).finally(onStale),
+    )
     void this.#repeat(relay, signal, async () => {
       try {
         await runTunnel(relay, { token: await client.token(), server: this.#server, signal, onOpen })

@@ -11,6 +11,15 @@ export function displayName(...candidates: unknown[]): string {
   return names.find((name) => name !== '') ?? 'Player'
 }
 
+const MAX_LOGIN_CHARS = 128
+
+/** The different texts among the candidates, as one line. */
+export function loginText(...candidates: unknown[]): string {
+  const texts = new Set(candidates.filter((text) => typeof text === 'string').filter(Boolean))
+  const line = [...texts].join(', ').replaceAll(/\p{C}/gu, '')
+  return line.length > MAX_LOGIN_CHARS ? `${line.slice(0, MAX_LOGIN_CHARS)}…` : line
+}
+
 /** The first match counts: each of these also claims to be the later ones. */
 const BROWSERS = { Edge: /Edg/, Firefox: /Firefox|FxiOS/, Chrome: /Chrom|CriOS/, Safari: /Safari/ }
 const SYSTEMS = {

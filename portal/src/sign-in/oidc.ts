@@ -4,19 +4,26 @@
 import type { PortalSettings } from '@nestri/protocol'
 import * as client from 'openid-client'
 import type { Identity } from '../core/provider-accounts.ts'
-import { displayName } from './names.ts'
+import { displayName, loginText } from './names.ts'
 
-/** The relay waits 15 s for our answer, and a sign-in makes up to three requests. */
+/** The relay waits 15 s for our answer, and a sign-in usually makes up to three requests. */
 const TIMEOUT_SECONDS = 4
+const SECRET_METHODS = { client_secret_basic: client.ClientSecretBasic, client_secret_post: client.ClientSecretPost }
+
+type SecretMethod = keyof typeof SECRET_METHODS
+type Claims = Record<string, unknown>
 
 export class Oidc {
   readonly name: string
   readonly #settings: PortalSettings
   /** Discovered at the first sign-in, so that the portal starts while the provider is down. */
   #configuration: client.Configuration | undefined
+  /** The setting, until the provider turns out to want the method that is not the usual one. */
+  #method: SecretMethod | 'auto'
 
   constructor(settings: PortalSettings) {
     this.#settings = settings
+    this.#method = settings.oidcAuthMethod
     this.name = settings.oidcName || new URL(settings.oidcIssuer).hostname
   }
 
@@ -43,7 +50,7 @@ export class Oidc {
     const [expectedState, expectedNonce, pkceCodeVerifier] = checks.split('.')
     if (!expectedState || !expectedNonce || !pkceCodeVerifier) throw new Error('this browser has not begun a sign-in')
     const configuration = this.#configuration ?? (await this.#discover())
-    const tokens = await client.authorizationCodeGrant(configuration, callback, {
+    const tokens = await this.#redeem(configuration, callback, {
       expectedState,
       expectedNonce,
       pkceCodeVerifier,
@@ -52,26 +59,50 @@ export class Oidc {
     if (id === undefined) throw new Error('the provider sent no ID token')
     // Some providers give the name and the groups only here.
     const hasUserInfo = configuration.serverMetadata().userinfo_endpoint !== undefined
-    const claims: Record<string, unknown> = {
+    const claims: Claims = {
       ...id,
       ...(hasUserInfo && (await client.fetchUserInfo(configuration, tokens.access_token, id.sub))),
     }
+    const { oidcGroupsClaim } = this.#settings
+    const groups = claimAt(claims, oidcGroupsClaim)
     return {
       by: 'oidc',
       issuer: id.iss,
       subject: id.sub,
       name: displayName(claims['name'], claims['preferred_username'], claims['nickname']),
-      groups: [claims[this.#settings.oidcGroupsClaim]].flat().filter((group) => typeof group === 'string'),
+      login: loginText(claims['email_verified'] !== false && claims['email'], claims['preferred_username']),
+      groups: [groups].flat().filter((group) => typeof group === 'string'),
+      areGroupsWithheld: groups === undefined && claimAt(claims, `_claim_names.${oidcGroupsClaim}`) !== undefined,
     }
   }
 
-  async #discover(): Promise<client.Configuration> {
+  /** A provider lists all of its methods, but may accept only the one that our client was registered with. */
+  async #redeem(
+    configuration: client.Configuration,
+    callback: URL,
+    checks: client.AuthorizationCodeGrantChecks,
+  ): ReturnType<typeof client.authorizationCodeGrant> {
+    try {
+      return await client.authorizationCodeGrant(configuration, callback, checks)
+    } catch (error) {
+      const { oidcClientSecret, oidcAuthMethod } = this.#settings
+      if (oidcAuthMethod !== 'auto' || oidcClientSecret === '' || !isClientRefused(error)) throw error
+      this.#method = 'auto'
+      const other =
+        usualMethod(configuration.serverMetadata()) === 'client_secret_post'
+          ? 'client_secret_basic'
+          : 'client_secret_post'
+      const tokens = await client.authorizationCodeGrant(await this.#discover(other), callback, checks)
+      this.#method = other
+      return tokens
+    }
+  }
+
+  async #discover(method = this.#method): Promise<client.Configuration> {
     const { oidcIssuer, oidcClientId, oidcClientSecret: secret } = this.#settings
     const authenticate: client.ClientAuth = (server, ...rest) => {
-      // Some providers do not undo the escaping of a Basic secret.
-      const takesPost = server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true
-      const method = takesPost ? client.ClientSecretPost : client.ClientSecretBasic
-      return (secret === '' ? client.None() : method(secret))(server, ...rest)
+      const withSecret = SECRET_METHODS[method === 'auto' ? usualMethod(server) : method]
+      return (secret === '' ? client.None() : withSecret(secret))(server, ...rest)
     }
     const execute = oidcIssuer.startsWith('http:') ? [client.allowInsecureRequests] : []
     this.#configuration = await client.discovery(new URL(oidcIssuer), oidcClientId, undefined, authenticate, {
@@ -80,4 +111,20 @@ export class Oidc {
     })
     return this.#configuration
   }
+}
+
+/** POST if it is offered, because some providers do not undo the escaping of a Basic secret. */
+function usualMethod({ token_endpoint_auth_methods_supported: offered }: client.ServerMetadata): SecretMethod {
+  return offered?.includes('client_secret_post') ? 'client_secret_post' : 'client_secret_basic'
+}
+
+/** RFC 6749 §5.2. */
+function isClientRefused(error: unknown): boolean {
+  const { status, error: code } = error as { status?: number; error?: string }
+  return status === 401 || code === 'invalid_client'
+}
+
+/** The claim of this very name, which may be a URL with dots, or else the value at the dotted path. */
+function claimAt(claims: Claims, path: string): unknown {
+  return claims[path] ?? path.split('.').reduce<unknown>((value, key) => (value as Claims | undefined)?.[key], claims)
 }

@@ -12,6 +12,7 @@ import { decide } from '../core/decide.ts'
 import { accountsDocument, EMPTY, parseDocument, sessionsDocument } from '../core/documents.ts'
 import type { Play, State } from '../core/documents.ts'
 import type { Facts, SessionEvent } from '../core/facts.ts'
+import { InputTimes } from './input-times.ts'
 import { Presence } from './presence.ts'
 import { StoredDocument } from './stored-document.ts'
 
@@ -50,6 +51,7 @@ export interface LibraryOptions {
 export class Library extends EventEmitter<Events> {
   readonly pages: Presence
   readonly passes: Presence
+  readonly inputs: InputTimes
   readonly #options: LibraryOptions
   readonly #documents: Record<Part, StoredDocument<State[Part]>>
   /** Changes that the store lacks. They are applied again if somebody replaces the document meanwhile. */
@@ -66,6 +68,7 @@ export class Library extends EventEmitter<Events> {
     this.#options = options
     this.pages = new Presence(options.now)
     this.passes = new Presence(options.now)
+    this.inputs = new InputTimes(options.now)
     const { people, sessions } = options.backend
     this.#documents = {
       accounts: this.#open('accounts', people, (text) => parseDocument(accountsDocument, text, people.name)),
@@ -104,6 +107,8 @@ export class Library extends EventEmitter<Events> {
       },
       pageSeenMs: (person) => this.pages.seenMs(person),
       passSeenMs: (id) => this.passes.seenMs(id),
+      isPassConnected: (id) => this.passes.isHere(id),
+      lastInputMs: (room) => this.inputs.lastMs(room),
       isWishStored: (room) =>
         this.#documents.play.possibleValues.some((play) => (play as Play).sessions.some((wish) => wish.room === room)),
     }

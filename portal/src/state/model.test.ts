@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random presses, limits, failed writes, crashes and restarts. The model knows only what an outsider could see: the stored
-// documents, the rooms and the clock.
+// documents, the rooms and the clock. A second model does the same for invites, devices, guest links and removals.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NestriError } from '@nestri/protocol'
 import fc from 'fast-check'
+import { ACCESS_ACTIONS, AccessModel } from '../../test/access-model.ts'
+import { Site } from '../../test/site.ts'
 import { GAMES, World } from '../../test/world.ts'
 import type { Accounts, Play } from '../core/documents.ts'
 import { addPlayer, editPerson, removePerson } from '../core/people.ts'
@@ -49,6 +51,8 @@ class Model {
   readonly #playedMs = new Map<string, number>()
   readonly #roomMs = new Map<string, number>()
   #queue: string[] = []
+  /** The highest limit since writes began to fail, because a start may be stored after the limit was lowered. */
+  #earlierPlaces = 0
 
   constructor(world: World) {
     this.world = world
@@ -124,10 +128,12 @@ class Model {
     const { wishes, rooms, texts } = this.world
     const { queue = [] } = JSON.parse(texts.sessions ?? '{}') as Partial<Play>
     const { people, limits } = this.#stored
+    const places = Math.max(this.#earlierPlaces, Math.min(3, limits.sessions || 2))
+    this.#earlierPlaces = this.world.library.storageProblems.length > 0 ? places : 0
     const alive = new Set([...wishes.map(({ room }) => room), ...rooms.keys()])
     for (const { room, person, home, game } of wishes.filter((wish) => !this.#roomOwners.has(wish.room))) {
       const account = people.find(({ handle }) => handle === person)?.groups[0]
-      assert.ok(alive.size <= Math.min(3, limits.sessions || 2), 'a session started without a free place')
+      assert.ok(alive.size <= places, 'a session started without a free place')
       assert.ok(game !== 'horror' || person === 'host', 'a hidden game started')
       if (home !== '' && this.#homeOwners.has(home))
         assert.equal(this.#homeOwners.get(home), account, `home ${home} changed its owner`)
@@ -172,4 +178,20 @@ test('nobody has two sessions, no limit is exceeded, no room is left over, and n
     assert.deepEqual([...world.rooms, ...sessions, ...queue, ...closing], [])
   })
   await fc.assert(property, { seed: 1, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 10_000 : 300 })
+})
+
+test('nothing that a removed person or device created admits anybody as them or as a host, and a session can always be ended', async () => {
+  const steps = fc.array(fc.noBias(fc.tuple(fc.constantFrom(...ACCESS_ACTIONS), fc.nat(59), fc.nat(59))), {
+    maxLength: 80,
+    size: 'max',
+  })
+  const property = fc.asyncProperty(steps, async (sequence) => {
+    await using site = await Site.open()
+    const model = new AccessModel(site)
+    for (const action of ['invite', 'accept'] as const) await model.run([action, 0, 0])
+    for (const action of ['promote', 'play'] as const) await model.run([action, 0, 1])
+    for (const step of sequence) await model.run(step)
+    await model.run(['restart', 0, 0])
+  })
+  await fc.assert(property, { seed: 1, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 1_000 : 60 })
 })

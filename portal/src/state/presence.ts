@@ -27,6 +27,10 @@ export class Presence {
     return gone.length > 0 || before.size !== this.#here.size
   }
 
+  isHere(id: string): boolean {
+    return this.#here.has(id)
+  }
+
   /** Infinity while they are here. */
   seenMs(id: string): number {
     return this.#here.has(id) ? Infinity : (this.#leftMs.get(id) ?? this.#startedMs)

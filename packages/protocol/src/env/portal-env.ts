@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The portal's environment. The chart sets it on a cluster, and the launcher reads it on one machine.
 
-import { integerVariable, listVariable, textVariable } from './env.ts'
+import { enumVariable, integerVariable, listVariable, textVariable } from './env.ts'
 import type { EnvValues } from './env.ts'
 
 export const portalEnv = {
@@ -30,6 +30,13 @@ export const portalEnv = {
     default: '',
     secret: true,
   }),
+  oidcAuthMethod: enumVariable({
+    name: 'NESTRI_PORTAL_OIDC_AUTH_METHOD',
+    description: 'How the client secret is sent. `auto` tries the other way if the provider refuses one.',
+    values: ['auto', 'client_secret_basic', 'client_secret_post'],
+    default: 'auto',
+    since: 'unreleased',
+  }),
   oidcName: textVariable({
     name: 'NESTRI_PORTAL_OIDC_NAME',
     description: "The provider's name on the button. Not set: its host name.",
@@ -42,7 +49,7 @@ export const portalEnv = {
   }),
   oidcGroupsClaim: textVariable({
     name: 'NESTRI_PORTAL_OIDC_GROUPS_CLAIM',
-    description: 'The claim with the groups.',
+    description: 'The claim with the groups, or a path such as `realm_access.roles`.',
     default: 'groups',
   }),
   proxySecret: textVariable({

@@ -38,6 +38,18 @@ export const libraryErrors = {
     status: 401,
     retry: false,
   },
+  ERR_PROFILE_LOCKED: {
+    message: 'this profile is locked with a PIN',
+    hint: 'Reload the page, choose the profile and enter its PIN.',
+    status: 403,
+    retry: false,
+  },
+  ERR_WRONG_PIN: {
+    message: 'this PIN is wrong',
+    hint: 'Ten wrong PINs in a row sign the profile out here. A host can remove a forgotten PIN.',
+    status: 403,
+    retry: false,
+  },
   ERR_INVITE: {
     message: 'this invite was used already, has expired or is incomplete',
     hint: 'Ask the host for a new link.',

@@ -16,6 +16,7 @@ export const MAX_COVER_BYTES = 4 * 1024 * 1024
 /** A client asks its player after this long without input, and ends the session `UNTOUCHED_GRACE_MS` later. */
 export const UNTOUCHED_MS = 20 * 60_000
 export const UNTOUCHED_GRACE_MS = 60_000
+export const PIN_DIGITS = { min: 4, max: 8 }
 
 /** Names a person and their home for ever. A double hyphen would collide with second homes, `HANDLE--NAME`. */
 export const handle = v.pipe(
@@ -50,6 +51,13 @@ export const libraryLimits = v.object({
 export type LibraryLimits = v.InferOutput<typeof libraryLimits>
 
 const name = v.pipe(v.string(), v.trim(), chosenName)
+const pin = v.pipe(
+  v.string(),
+  v.regex(
+    new RegExp(`^\\d{${PIN_DIGITS.min},${PIN_DIGITS.max}}$`),
+    `must be ${PIN_DIGITS.min} to ${PIN_DIGITS.max} digits`,
+  ),
+)
 const nothing = v.object({})
 
 /** Commands that need no sign-in. */
@@ -64,8 +72,10 @@ export const publicCommands = {
   'poll-code': v.object({ secret: shortText, bearer: v.exactOptional(v.boolean()) }),
   /** A pass for the link `#guest=SECRET`. */
   'guest-pass': v.object({ secret: shortText }),
-  /** Makes another person of this device the current one. */
-  switch: v.object({ person: handle }),
+  /** Makes another person of this device the current one. A locked profile needs its PIN. */
+  switch: v.object({ person: handle, pin: v.exactOptional(shortText) }),
+  /** Locks every profile of this device that has a PIN. */
+  lock: nothing,
   'sign-out': nothing,
 }
 
@@ -96,12 +106,18 @@ export const accountCommands = {
   'read-code': v.object({ code: shortText }),
   'confirm-code': v.object({ code: shortText }),
   rename: v.object({ name }),
+  /** Null removes it. */
+  'set-pin': v.object({ pin: v.nullable(pin) }),
+  /** What `remove-device` would also revoke. */
+  'read-device-removal': v.object({ id: shortText }),
   /** One's own; a host's may be anybody's. */
   'remove-device': v.object({ id: shortText }),
 }
 
 export const hostCommands = {
-  /** Adds a person. The handle is made from the name unless it is given. */
+  /** The handle under which this person may have played before, and whether it has a home. */
+  'read-handle': v.object({ name, handle: v.exactOptional(handle) }),
+  /** Adds a person. A given handle comes with its home, if there is one. Otherwise they get a handle without a home. */
   invite: v.object({ name, handle: v.exactOptional(handle), groups: v.exactOptional(groupList) }),
   /** A new link for a known person. It replaces their unused one. */
   'invite-again': v.object({ person: handle }),
@@ -112,6 +128,11 @@ export const hostCommands = {
     groups: v.exactOptional(groupList),
     limits: v.exactOptional(ownLimits),
   }),
+  'remove-pin': v.object({ person: handle }),
+  /** Confirms that the proxy overwrites the default groups header, although its user header is another one. */
+  'trust-groups-header': nothing,
+  /** What `remove-person` would also revoke. */
+  'read-person-removal': v.object({ person: handle }),
   'remove-person': v.object({ person: handle }),
   'end-session': v.object({ person: handle }),
   'set-limits': libraryLimits,
@@ -138,7 +159,19 @@ interface Invite {
   expiresUnixMs: number
 }
 
+/** What goes with a person or device, because they created it. */
+export interface Removal {
+  /** `owner` is a name. */
+  devices: { id: string; name: string; owner: string }[]
+  /** The names of the people whose unused invites end. */
+  invites: string[]
+  guestLinks: number
+}
+
 interface Results {
+  'read-handle': { handle: string; hasHome: boolean }
+  'read-device-removal': Removal
+  'read-person-removal': Removal
   'read-invite': { name: string; role: PersonRole }
   'new-code': { code: string; secret: string; expiresInSeconds: number }
   'poll-code': { isConfirmed: boolean; token?: string }

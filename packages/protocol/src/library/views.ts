@@ -12,7 +12,9 @@ export interface Named {
 /** `GET /portal/me`. A relay without a library answers 204, and 503 while its portal is away. */
 export interface Greeting {
   /** Who is signed in on this device, the current person first. */
-  people: Named[]
+  people: (Named & { hasPin?: true })[]
+  /** Set if the current person has to enter their PIN, by `switch`. */
+  isLocked?: true
   /** The provider's name, if `portal/oidc-login` signs in. A failed sign-in returns to `#problem=ERROR_CODE`. */
   oidc?: string
   /** Whether `portal/proxy-login` signs in. It fails in the same way. */
@@ -84,7 +86,7 @@ export interface DeviceView {
 }
 
 export interface LibraryState {
-  me: Named & { role: PersonRole; device: string; playsOnly: boolean; minutesLeftToday?: number }
+  me: Named & { role: PersonRole; device: string; playsOnly: boolean; minutesLeftToday?: number; hasPin?: true }
   /** The library's address in links for others, if it may differ from the page's own. */
   url?: string
   devices: DeviceView[]
@@ -104,6 +106,9 @@ export interface PersonView extends Named {
   devices: DeviceView[]
   /** Set while they have an unused invite. */
   invitedUntilUnixMs?: number
+  hasPin?: true
+  /** Their user name and e-mail address at the provider or proxy. */
+  login?: string
 }
 
 export interface AuditEntry {
@@ -122,8 +127,10 @@ export interface HostView {
   limits: LibraryLimits
   /** The meaning of `limits.sessions` 0, and its highest value. */
   capacity: { usual: number; most: number }
-  /** Broken files and failed sessions. */
+  /** Warnings, broken files and failed sessions. */
   problems: { message: string; hint?: string }[]
+  /** A header that waits for `trust-groups-header`. */
+  untrustedGroupsHeader?: string
   /** The last 200, newest first. */
   audit: AuditEntry[]
 }

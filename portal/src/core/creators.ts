@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records who created each invite and device, and revokes them with their creator. A record lists the whole chain, people
+// as `@HANDLE` and devices by id, so signing out a device in the middle hides nothing.
+
+import type { Removal } from '@nestri/protocol/library'
+import { deviceId, isValid } from './devices.ts'
+import type { Caller } from './devices.ts'
+import type { Accounts, Device, Person, State } from './documents.ts'
+
+/** A person, or only one of their devices. */
+export interface Creator {
+  person: Person
+  device?: Device
+}
+
+/** The record for something that the caller creates. Creators that no longer exist are left out, which bounds its size. */
+export function creatorsOf({ people }: Accounts, { person, device }: Caller): string[] {
+  const existing = new Set(people.flatMap((one) => [keyOf({ person: one }), ...one.devices.map(deviceId)]))
+  const inherited = (device.creators ?? []).filter((key) => existing.has(key))
+  return [...new Set([keyOf({ person }), deviceId(device), ...inherited])]
+}
+
+/** Lists what goes with a creator, besides the creator itself. Changes nothing. */
+export function previewRemoval({ accounts, play }: State, creator: Creator, nowMs: number): Removal {
+  const devices = revokedDevices(accounts, creator)
+  const ids = new Set(devices.map(({ device }) => deviceId(device)))
+  const guestLinks = play.sessions.flatMap(({ person, visitors }) => {
+    const endsWhole = creator.device === undefined && person === creator.person.handle
+    return visitors.filter(({ hash, device = '' }) => hash !== undefined && (endsWhole || ids.has(device)))
+  })
+  return {
+    devices: devices
+      .filter(({ device }) => device.hash !== creator.device?.hash && isValid(device, nowMs))
+      .map(({ person, device }) => ({ id: deviceId(device), name: device.name, owner: person.name })),
+    invites: invitedBy(accounts, creator)
+      .filter(({ invite }) => (invite?.until ?? 0) > nowMs)
+      .map(({ name }) => name),
+    guestLinks: guestLinks.length,
+  }
+}
+
+/**
+ * Signs out the device, or all devices of the person, with their unused invites and the devices that they admitted as that
+ * person or as a host. Invited players stay. `decide` then drops the guest links.
+ */
+export function revoke(accounts: Accounts, creator: Creator): void {
+  for (const { person, device } of revokedDevices(accounts, creator))
+    person.devices = person.devices.filter(({ hash }) => hash !== device.hash)
+  revokeInvites(accounts, creator)
+}
+
+/** Withdraws only the creator's unused invites. */
+export function revokeInvites(accounts: Accounts, creator: Creator): void {
+  for (const person of invitedBy(accounts, creator)) delete person.invite
+}
+
+function revokedDevices({ people }: Accounts, creator: Creator): Caller[] {
+  const key = keyOf(creator)
+  return people
+    .filter(({ handle, role }) => role === 'host' || handle === creator.person.handle)
+    .flatMap((person) => person.devices.map((device) => ({ person, device })))
+    .filter(({ person, device }) => [keyOf({ person }), deviceId(device), ...(device.creators ?? [])].includes(key))
+}
+
+function invitedBy({ people }: Accounts, creator: Creator): Person[] {
+  return people.filter(({ invite }) => invite?.creators?.includes(keyOf(creator)))
+}
+
+function keyOf({ person, device }: Creator): string {
+  return device === undefined ? `@${person.handle}` : deviceId(device)
+}
