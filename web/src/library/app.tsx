@@ -54,7 +54,7 @@ function screen(): VNode | null {
   if (invite !== undefined) return <AcceptInvite secret={invite} />
   if (greeting.people.length === 0 || query('sign-in') !== null || fragment('problem') !== undefined)
     return <SignIn greeting={greeting} />
-  if (query('who') !== null) return <WhoPlays greeting={greeting} />
+  if (query('who') !== null || greeting.isLocked) return <WhoPlays greeting={greeting} />
   return state === undefined || games === undefined ? loading() : memberScreen(state, games)
 }
 

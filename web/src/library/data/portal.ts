@@ -61,9 +61,9 @@ export async function connect(): Promise<void> {
   disconnect()
   const greeting = await call<Greeting>('me').catch(onLost)
   if (greeting === undefined) return
-  if (store.state?.me.handle !== greeting.people[0]?.handle)
+  if (greeting.isLocked || store.state?.me.handle !== greeting.people[0]?.handle)
     for (const name of ['state', 'games', 'host', 'people', 'found'] as const) delete store[name]
-  if (greeting.people.length > 0) listen()
+  if (greeting.people.length > 0 && !greeting.isLocked) listen()
   else onAnswer()
   update({ greeting })
 }

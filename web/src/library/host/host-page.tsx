@@ -49,7 +49,8 @@ export function HostPage({ tab }: { tab: string }): VNode {
   )
 }
 
-function Now({ host: { sessions, limits, capacity, problems } }: { host: HostView }): VNode {
+function Now({ host }: { host: HostView }): VNode {
+  const { sessions, limits, capacity, problems, untrustedGroupsHeader } = host
   const queue = sessions.filter(({ step }) => step === 'queue')
   const running = sessions.filter(({ step }) => step !== 'queue')
   return (
@@ -79,6 +80,17 @@ function Now({ host: { sessions, limits, capacity, problems } }: { host: HostVie
               </li>
             ))}
           </ul>
+          {untrustedGroupsHeader !== undefined && (
+            <div class="actions">
+              <Confirm
+                text="Trust the header"
+                question={`Does your proxy always overwrite ${untrustedGroupsHeader}?`}
+                onConfirm={() => act('trust-groups-header', {})}
+              >
+                If it does not, anybody who can sign in there can become a host.
+              </Confirm>
+            </div>
+          )}
         </Section>
       )}
     </>

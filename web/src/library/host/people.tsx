@@ -6,11 +6,12 @@ import type { PersonView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { commaList, counted, matches } from '../../shared/text.ts'
-import { act } from '../data/portal.ts'
+import { act, send } from '../data/portal.ts'
 import { linkTo, store } from '../data/store.ts'
 import { Avatar } from '../parts/art.tsx'
+import { ConfirmRemoval } from '../parts/confirm-removal.tsx'
 import { Button, Field, Form, Search, Switch } from '../parts/controls.tsx'
-import { Confirm, Dialog, LinkDialog } from '../parts/dialog.tsx'
+import { Dialog, LinkDialog } from '../parts/dialog.tsx'
 import { useGrowing } from '../parts/hooks.ts'
 import { Row, Section } from '../parts/page.tsx'
 import { Devices } from '../screens/account.tsx'
@@ -36,17 +37,36 @@ function Invite({ onClose }: { onClose: () => void }): VNode {
   const [groups, setGroups] = useState('')
   const [handle, setHandle] = useState('')
   const [secret, setSecret] = useState('')
+  const [home, setHome] = useState('')
   const name = typed.trim() || fallback
+  const typedHandle = handle === '' ? {} : { handle }
+  const invite = (chosen: { handle?: string }): void =>
+    act('invite', { name, groups: commaList(groups), ...chosen }, (made) => setSecret(made.secret))
+  const submit = (): void =>
+    act('read-handle', { name, ...typedHandle }, (found) =>
+      found.hasHome ? setHome(found.handle) : invite(typedHandle),
+    )
   if (secret !== '') return <InviteLink name={name} secret={secret} onClose={onClose} />
+  if (home !== '')
+    return (
+      <Dialog key="home" title={`The home ${home} already exists`} onClose={onClose}>
+        <p>
+          It may hold saved games and logins. Hand it over only if they belong to <bdi>{name}</bdi>.
+        </p>
+        <div class="actions">
+          <Button first kind="primary" onClick={() => invite({})}>
+            Use a new home
+          </Button>
+          <Button kind="danger" onClick={() => invite({ handle: home })}>
+            Hand it over
+          </Button>
+          <Button onClick={onClose}>Cancel</Button>
+        </div>
+      </Dialog>
+    )
   return (
     <Dialog title="Invite a friend" onClose={onClose}>
-      <Form
-        onSubmit={() =>
-          act('invite', { name, groups: commaList(groups), ...(handle !== '' && { handle }) }, (made) =>
-            setSecret(made.secret),
-          )
-        }
-      >
+      <Form onSubmit={submit}>
         <Field label="Name" placeholder={fallback} maxLength={MAX_NAME_CHARS} value={typed} onChange={setTyped} />
         <Field {...GROUPS} value={groups} onChange={setGroups} />
         <Field
@@ -75,19 +95,22 @@ function InviteLink({ name, secret, onClose }: { name: string; secret: string; o
 export function People({ people }: { people: PersonView[] }): VNode {
   const [search, setSearch] = useState('')
   const [chosen, setChosen] = useState('')
-  const found = people.filter(({ name, handle, groups }) => matches([name, handle, ...groups].join(' '), search))
+  const found = people.filter(({ name, handle, login, groups }) =>
+    matches([name, handle, login, ...groups].join(' '), search),
+  )
   const [shown, list] = useGrowing(found.sort((a, b) => Number(b.role === 'waiting') - Number(a.role === 'waiting')))
   const edited = people.find(({ handle }) => handle === chosen)
   return (
     <Section title="People" tools={<Search label="Search people" value={search} onChange={setSearch} />}>
       <ul class="rows" ref={list}>
-        {shown.map(({ handle, name, role, groups, devices, minutesToday, invitedUntilUnixMs }) => (
+        {shown.map(({ handle, name, role, login, groups, devices, minutesToday, invitedUntilUnixMs }) => (
           <Row
             key={handle}
             icon={<Avatar name={name} />}
             title={name}
             text={[
               { host: 'Host', player: 'Player', waiting: 'Waits for you' }[role],
+              login,
               groups.join(', '),
               counted(devices.length, 'device'),
               `${minutesToday} min today`,
@@ -153,14 +176,16 @@ function EditPerson({ known, onClose }: { known: PersonView; onClose: () => void
         <Button onClick={() => act('invite-again', { person }, (made) => setSecret(made.secret))}>
           New invite link
         </Button>
-        <Confirm
+        {known.hasPin && <Button onClick={() => act('remove-pin', { person })}>Remove PIN</Button>}
+        <ConfirmRemoval
           text="Remove person"
-          question={`Remove ${known.name}?`}
+          name={known.name}
+          read={async () => await send('read-person-removal', { person })}
           onConfirm={() => act('remove-person', { person }, onClose)}
         >
           Their devices are signed out and their session ends. Their saved games stay on the disk, and nobody else gets
           them.
-        </Confirm>
+        </ConfirmRemoval>
       </div>
       {secret !== '' && <InviteLink name={known.name} secret={secret} onClose={() => setSecret('')} />}
     </Dialog>

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// A person's name and devices.
+// A person's name, PIN and devices.
 
 import { MAX_NAME_CHARS } from '@nestri/protocol'
 import type { DeviceView, LibraryState } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { act } from '../data/portal.ts'
+import { act, send } from '../data/portal.ts'
 import { go, notify, store } from '../data/store.ts'
+import { ConfirmRemoval } from '../parts/confirm-removal.tsx'
 import { Button, Field, Form, Link } from '../parts/controls.tsx'
 import { Confirm } from '../parts/dialog.tsx'
 import { Page, Row, Section } from '../parts/page.tsx'
+import { PinDialog } from '../parts/pin-dialog.tsx'
 import { enter } from './sign-in.tsx'
 
 export function Account({ state: { me, devices } }: { state: LibraryState }): VNode {
@@ -55,12 +57,40 @@ export function Account({ state: { me, devices } }: { state: LibraryState }): VN
               </Form>
             </Section>
           </div>
+          <Pin hasPin={me.hasPin === true} />
           <Section title="Devices">
             <Devices devices={devices} />
           </Section>
         </>
       )}
     </Page>
+  )
+}
+
+function Pin({ hasPin }: { hasPin: boolean }): VNode {
+  const [isOpen, setOpen] = useState(false)
+  const [first, setFirst] = useState('')
+  const close = (): void => {
+    setOpen(false)
+    setFirst('')
+  }
+  const submit = (pin: string): void => {
+    if (first === '') return setFirst(pin)
+    close()
+    if (pin === first) act('set-pin', { pin }, () => notify('Your PIN is set.'))
+    else notify('The two PINs differ. Nothing was changed.')
+  }
+  return (
+    <Section title="PIN">
+      <p>With a PIN, nobody else on a shared browser can switch to you. Choose Switch person before you leave it.</p>
+      <div class="actions">
+        <Button onClick={() => setOpen(true)}>{hasPin ? 'Change PIN' : 'Set a PIN'}</Button>
+        {hasPin && <Button onClick={() => act('set-pin', { pin: null })}>Remove PIN</Button>}
+      </div>
+      {isOpen && (
+        <PinDialog title={first === '' ? 'Choose a PIN' : 'Repeat the PIN'} onSubmit={submit} onClose={close} />
+      )}
+    </Section>
   )
 }
 
@@ -78,14 +108,15 @@ export function Devices({ devices }: { devices: DeviceView[] }): VNode {
           ]}
         >
           {id !== own && (
-            <Confirm
+            <ConfirmRemoval
               text="Remove"
               label={`Remove ${name}`}
-              question={`Remove ${name}?`}
+              name={name}
+              read={async () => await send('read-device-removal', { id })}
               onConfirm={() => act('remove-device', { id })}
             >
               It is signed out at once, also in a running game.
-            </Confirm>
+            </ConfirmRemoval>
           )}
         </Row>
       ))}

@@ -2,7 +2,7 @@
 // The ways in: an invite, a code, a provider or a proxy, and choosing among the people of a device.
 
 import { ERRORS, type ErrorCode, NestriError } from '@nestri/protocol'
-import type { Greeting } from '@nestri/protocol/library'
+import type { Greeting, Named } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { act, connect, explain, isPassing, send } from '../data/portal.ts'
@@ -11,6 +11,7 @@ import { Avatar, QrCode } from '../parts/art.tsx'
 import { Button, Link } from '../parts/controls.tsx'
 import { useAnswer } from '../parts/hooks.ts'
 import { Gate } from '../parts/page.tsx'
+import { PinDialog } from '../parts/pin-dialog.tsx'
 
 const POLL_MS = 2_000
 
@@ -138,11 +139,18 @@ export function ConfirmCode({ code }: { code: string }): VNode {
 }
 
 export function WhoPlays({ greeting }: { greeting: Greeting }): VNode {
+  const [asked, setAsked] = useState<Named | undefined>(undefined)
+  // Otherwise Back would lead into the last person's profile without their PIN.
+  useEffect(() => act('lock', {}, () => void connect()), [])
   return (
     <Gate title="Who is playing?">
       <div class="profiles">
-        {greeting.people.map(({ handle, name }) => (
-          <Button first key={handle} onClick={() => act('switch', { person: handle }, enter)}>
+        {greeting.people.map(({ handle, name, hasPin }) => (
+          <Button
+            first
+            key={handle}
+            onClick={() => (hasPin ? setAsked({ handle, name }) : act('switch', { person: handle }, enter))}
+          >
             <Avatar name={name} />
             <bdi>{name}</bdi>
           </Button>
@@ -151,6 +159,13 @@ export function WhoPlays({ greeting }: { greeting: Greeting }): VNode {
       <Link class="button" href="?sign-in">
         Add a person
       </Link>
+      {asked && (
+        <PinDialog
+          title={`Enter the PIN of ${asked.name}`}
+          onSubmit={(pin) => act('switch', { person: asked.handle, pin }, enter)}
+          onClose={() => setAsked(undefined)}
+        />
+      )}
     </Gate>
   )
 }
