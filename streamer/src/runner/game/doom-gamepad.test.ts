@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -19,4 +19,17 @@ test("Doom's exit screen does not delay the end of the demo, unless the player's
   assert.match(prepared(), /^show_endoom 0$/m)
   assert.match(prepared('joystick_index 0\n'), /^joystick_index 0\n+show_endoom 0\n$/)
   assert.equal(prepared('show_endoom    1\n'), 'show_endoom    1\n')
+})
+
+test("does not write Doom's settings through a link that the game has left", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'nestri-doom-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  const [HOME, outside] = [join(folder, 'home'), join(folder, 'outside')]
+  const file = join(HOME, '.local/share/chocolate-doom/chocolate-doom.cfg')
+  prepareDoom(['chocolate-doom'], { HOME })
+  writeFileSync(outside, 'mine')
+  rmSync(file)
+  symlinkSync(outside, file)
+  prepareDoom(['chocolate-doom'], { HOME })
+  assert.equal(readFileSync(outside, 'utf8'), 'mine')
 })

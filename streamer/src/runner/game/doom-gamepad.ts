@@ -2,8 +2,8 @@
 // chocolate-doom, the demo game, uses a gamepad only if its settings name one. This writes default settings for our
 // virtual gamepad and keeps existing ones.
 
-import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { UntrustedFolder } from '../home/untrusted-folder.ts'
 
 /** The pad as SDL numbers it: bus, a checksum of its name, maker, product, version. */
 const GAMEPAD_GUID = '030003f05e0400008e02000010010000'
@@ -29,23 +29,25 @@ export function prepareDoom(command: readonly string[], env: Readonly<Record<str
   if (basename(command[0] ?? '') !== 'chocolate-doom') return
   const data = env['XDG_DATA_HOME'] ?? join(env['HOME'] ?? '', '.local', 'share')
   const folder = join(data, 'chocolate-doom')
+  const files = UntrustedFolder.around(data, env['HOME'] ?? '')
   try {
-    if (!Object.keys(SETTINGS).some((name) => existsSync(join(folder, name)))) writeSettings(folder)
-    skipExitScreen(join(folder, 'chocolate-doom.cfg'))
+    if (!Object.keys(SETTINGS).some((name) => files.has(join(folder, name)))) writeSettings(files, folder)
+    skipExitScreen(files, join(folder, 'chocolate-doom.cfg'))
   } catch {
     // A home that cannot be written is the game's to complain of; it plays with keys.
   }
 }
 
-function writeSettings(folder: string): void {
-  mkdirSync(folder, { recursive: true })
+function writeSettings(files: UntrustedFolder, folder: string): void {
   for (const [name, settings] of Object.entries(SETTINGS)) {
     const lines = Object.entries(settings).map(([key, value]) => `${key.padEnd(30)}${value}\n`)
-    writeFileSync(join(folder, name), lines.join(''))
+    files.write(join(folder, name), lines.join(''))
   }
 }
 
 /** That screen opens a window of its own and waits for a key, which adds a second to the end of the room. */
-function skipExitScreen(file: string): void {
-  if (!/^show_endoom\s/m.test(readFileSync(file, 'latin1'))) appendFileSync(file, '\nshow_endoom 0\n')
+function skipExitScreen(files: UntrustedFolder, file: string): void {
+  const text = files.read(file)?.toString('latin1')
+  if (text !== undefined && !/^show_endoom\s/m.test(text))
+    files.write(file, Buffer.from(`${text}\nshow_endoom 0\n`, 'latin1'))
 }

@@ -91,7 +91,8 @@ export class UntrustedFolder {
     if (!this.contains(folder)) throw new Error(`${folder} is outside ${this.#root}`)
     using stack = new DisposableStack()
     const enter = (path: string, flags: number): string => {
-      if (mode === 'make' && !lstatSync(path, { throwIfNoEntry: false })) mkdirSync(path)
+      if (mode === 'make' && !lstatSync(path, { throwIfNoEntry: false }))
+        mkdirSync(path, { recursive: path === this.#root })
       return `/proc/self/fd/${stack.adopt(openSync(path, O_DIRECTORY | flags), closeSync)}`
     }
     try {
