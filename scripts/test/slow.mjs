@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tests that CI leaves to `npm run verify:long`. `npm test -- --all` and `npm run e2e` run them too. Each feature keeps a
-// real test in CI; add a row only if another test there shows the same feature.
+// The tests that CI leaves to `npm run verify:long`. `npm test -- --all` and `npm run e2e` run them too. Add a row
+// only if another test in CI shows the same feature.
 
 /** Leaves out the whole file. */
 const ALL = 'all'
