@@ -17,6 +17,8 @@ const OURS = '/apis/nestri.io/v1alpha1'
 export const KEPT: Readonly<Record<string, string>> = {
   nestrirelays: OURS,
   nestrirooms: OURS,
+  nestrigames: OURS,
+  endpointslices: '/apis/discovery.k8s.io/v1',
   statefulsets: '/apis/apps/v1',
   services: '/api/v1',
   configmaps: '/api/v1',
@@ -72,8 +74,8 @@ export class PlayedCluster implements AsyncDisposable {
     return json
   }
 
-  /** Makes a NestriRoom or a NestriRelay. */
-  async make(kind: 'NestriRoom' | 'NestriRelay', name: string, spec: object): Promise<void> {
+  /** Makes one of our resources. */
+  async make(kind: 'NestriRoom' | 'NestriRelay' | 'NestriGame', name: string, spec: object): Promise<void> {
     const body = { apiVersion: 'nestri.io/v1alpha1', kind, metadata: { name }, spec }
     await this.ask('POST', pathOf(`${kind.toLowerCase()}s`), body)
   }

@@ -11,6 +11,7 @@ import {
   IGNORED_STREAMER_NAMES,
   operatorEnv,
   parseEnv,
+  portalEnv,
   relayEnv,
   streamerEnv,
   variableNames,
@@ -38,7 +39,7 @@ export async function recordMachine(out: string): Promise<void> {
   )
 
   // The launcher's own module: no command makes the certificate without opening the machine to its network.
-  const module = join(ROOT, 'local', 'src', 'certificate.ts')
+  const module = join(ROOT, 'local', 'src', 'network', 'certificate.ts')
   const { openCertificate } = (await import(module)) as { openCertificate: (options: object) => Promise<unknown> }
   const path = process.env['PATH'] ?? ''
   await openCertificate({ folder: join(out, 'lan'), addresses: ['192.0.2.10'], nowUnixMs: Date.now(), path })
@@ -66,11 +67,12 @@ function environmentOf(text: string): Environment {
 
 /** @throws Error where a value is wrong */
 function settingsOf(file: string, env: Environment): object {
+  const other = file.startsWith('portal') ? parseEnv(portalEnv, env) : parseEnv(operatorEnv, env)
   const { settings, problems } = file.startsWith('relay')
     ? fromRelayEnv(env)
     : file.startsWith('runner')
       ? fromStreamerEnv(env)
-      : { settings: parseEnv(operatorEnv, env).values, problems: parseEnv(operatorEnv, env).problems }
+      : { settings: other.values, problems: other.problems }
   if (problems.length > 0) throw new Error(`${file}: ${JSON.stringify(problems)}`)
   return settings
 }

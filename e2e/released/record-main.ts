@@ -12,6 +12,9 @@ import { startOperator } from '../support/operator.ts'
 import { startOurs } from '../support/programs.ts'
 import type { Program } from '../support/programs.ts'
 import { recordFolders } from './record-folders.ts'
+import { recordFriends } from './record-friends.ts'
+import { recordLibrary } from './record-library.ts'
+import { playInLibrary } from './record-cluster-library.ts'
 import { recordMachine } from './record-machine.ts'
 import { KEPT, NAMESPACE, pathOf, PlayedCluster } from './record-cluster.ts'
 import { readSurface } from './record-surface.ts'
@@ -179,7 +182,7 @@ async function main(out: string): Promise<void> {
   stack.use(await startOperator(await cluster.server.kubeconfigFile(), { ...OPERATOR, METRICS_PORT: metricsPort }))
 
   const persistence = { enabled: true }
-  await cluster.make('NestriRelay', 'main', { exposure: { type: 'NodePort' }, persistence })
+  await cluster.make('NestriRelay', 'main', { exposure: { type: 'NodePort' }, persistence, portal: {} })
   await cluster.playStatefulSet('main', FIRST)
   const keys = join(folder, 'keys')
   await mkdir(keys)
@@ -197,6 +200,9 @@ async function main(out: string): Promise<void> {
   const { guest } = talk.find(({ message }) => message.type === 'welcome')?.message ?? { guest: '' }
   await write(join(out, 'guest.json'), await playInBrowser(linkTo('doom', String(guest))))
   await cluster.phase('doom', 'Idle')
+  const devices = await playInLibrary(cluster, FIRST, async (room) =>
+    stack.use(await play(cluster, room, `ws://${FIRST}:${PORT}`)),
+  )
   await write(join(out, 'page.json'), talk)
   await write(join(out, 'runner.json'), runnerTalk)
   const understood = { page: relayToViewer, runner: relayToRunner, operator: roomList }
@@ -205,7 +211,12 @@ async function main(out: string): Promise<void> {
   for (const plural of Object.keys(KEPT)) await write(join(out, 'cluster', `${plural}.json`), await cluster.all(plural))
   const metrics = { relay: `http://${FIRST}:3030/metrics`, operator: `http://127.0.0.1:${metricsPort}/metrics` }
   await write(join(out, 'surface.json'), await readSurface(`http://${FIRST}:${PORT}`, metrics))
-  await write(join(out, 'recorded.json'), { atUnixMs: Date.now(), peers: relays.map(peerOf), operator: OPERATOR })
+  await write(join(out, 'recorded.json'), {
+    atUnixMs: Date.now(),
+    peers: relays.map(peerOf),
+    operator: OPERATOR,
+    devices,
+  })
   await recordMachine(out)
   await recordFolders(out)
   for (const relay of relays) await relay[Symbol.asyncDispose]()
@@ -215,4 +226,6 @@ async function main(out: string): Promise<void> {
 const [out] = process.argv.slice(2)
 if (out === undefined) throw new Error('say where to: record-main.ts FOLDER')
 await main(out)
+await recordLibrary(out)
+await recordFriends(out)
 process.exit(0)

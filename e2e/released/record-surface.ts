@@ -20,9 +20,23 @@ export interface Surface {
 }
 
 /** Scripts of `scripts/`, with the words that their command line begins with. */
-const HELP = ['start', 'test', 'setup', 'images', 'cluster', 'up up', 'e2e', 'bench', 'release', 'fresh-debian']
+const HELP = [
+  'start',
+  'test',
+  'setup',
+  'images',
+  'cluster',
+  'up up',
+  'e2e',
+  'bench',
+  'release',
+  'fresh-debian',
+  'verify-long',
+]
 /** Those of the installed command. */
-const NESTRI = ['start', 'view', 'doctor', 'relay', 'runner', 'up', 'down', 'uninstall'].map((name) => `nestri ${name}`)
+const NESTRI = ['start', 'view', 'link', 'doctor', 'relay', 'relay --public', 'runner', 'up', 'down', 'uninstall'].map(
+  (name) => `nestri ${name}`,
+)
 const REQUESTS = [
   'GET /',
   'GET /health',
@@ -30,6 +44,12 @@ const REQUESTS = [
   'GET /api/rooms',
   'POST /api/rooms/games.doom/close',
   'POST /api/rooms/games.doom/outlook?state=asleep&generation=1',
+  'POST /api/access',
+  'GET /api/rooms/games.doom/viewers',
+  'DELETE /api/rooms/games.doom/viewers/somebody',
+  'PUT /api/rooms/games.doom/links',
+  'DELETE /api/rooms/games.doom/passes/admission-1',
+  'GET /portal/events',
   'POST /api/drain',
   'DELETE /api/drain',
   'POST /whip/games.doom',
@@ -70,7 +90,7 @@ export async function explained(line: string): Promise<string[]> {
 }
 
 /** Types of metrics by their names, of Prometheus' text format. */
-function typesOf(text: string): Record<string, string> {
+export function typesOf(text: string): Record<string, string> {
   const types = [...text.matchAll(/^# TYPE (nestri_\S+) (\S+)$/gm)]
   return Object.fromEntries(types.map(([, name = '', type = '']): [string, string] => [name, type]))
 }

@@ -7,7 +7,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { fromRelayEnv, fromStreamerEnv, operatorEnv, parseEnv } from '@nestri/protocol'
+import { fromRelayEnv, fromStreamerEnv, operatorEnv, parseEnv, portalEnv } from '@nestri/protocol'
 import type { Environment } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { parse } from 'yaml'
@@ -28,9 +28,10 @@ after(() => rmSync(folder, { recursive: true }))
 
 /** Settings of a program's environment, and what is wrong with it. */
 function read(program: string, env: Environment): { settings: object; problems: readonly unknown[] } {
-  if (program.startsWith('relay')) return fromRelayEnv(env)
+  // Compose's service `room` is the launcher, which takes the relay's variables.
+  if (program.startsWith('relay') || program === 'room') return fromRelayEnv(env)
   if (program.startsWith('runner')) return fromStreamerEnv(env)
-  const { values, problems } = parseEnv(operatorEnv, env)
+  const { values, problems } = program.startsWith('portal') ? parseEnv(portalEnv, env) : parseEnv(operatorEnv, env)
   return { settings: values, problems }
 }
 

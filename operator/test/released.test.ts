@@ -2,14 +2,15 @@
 // Clusters as earlier releases left them (e2e/released): today's operator takes over, and people keep what they have.
 
 import assert from 'node:assert/strict'
-import { readdir, readFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { applyCrds, startApiServer } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
-import { createLogger, systemClock, waitFor, withDeadline } from '@nestri/runtime'
+import { createLogger, spawnChild, systemClock, waitFor, withDeadline } from '@nestri/runtime'
 import { parseAllDocuments } from 'yaml'
 import { makeConfig } from '../src/config.ts'
 import { fromKubeConfigFiles } from '../src/kube/kube-config.ts'
@@ -32,6 +33,8 @@ const SOON_MS = 60_000
 const STORED: Readonly<Record<string, { api: string; place: string }>> = {
   nestrirelays: { api: '/apis/nestri.io/v1alpha1', place: 'nestri.io/nestrirelays' },
   nestrirooms: { api: '/apis/nestri.io/v1alpha1', place: 'nestri.io/nestrirooms' },
+  nestrigames: { api: '/apis/nestri.io/v1alpha1', place: 'nestri.io/nestrigames' },
+  endpointslices: { api: '/apis/discovery.k8s.io/v1', place: 'endpointslices' },
   statefulsets: { api: '/apis/apps/v1', place: 'statefulsets' },
   services: { api: '/api/v1', place: 'services/specs' },
   configmaps: { api: '/api/v1', place: 'configmaps' },
@@ -93,7 +96,8 @@ async function store(place: string, object: AnyObject): Promise<void> {
 
 async function restoreCluster(): Promise<void> {
   for (const [plural, { place }] of Object.entries(STORED)) {
-    const text = await readFile(join(folder, 'cluster', `${plural}.json`), 'utf8')
+    const file = join(folder, 'cluster', `${plural}.json`)
+    const text = existsSync(file) ? await readFile(file, 'utf8') : '[]'
     for (const object of JSON.parse(text.replaceAll(RECORDED_IP, RELAY_IP)) as AnyObject[]) {
       await store(place, object)
       const { name } = object.metadata
@@ -279,7 +283,7 @@ async function startsOldImages(): Promise<void> {
 }
 
 async function takesManifests(): Promise<void> {
-  for (const part of ['rooms', 'relays']) {
+  for (const part of ['rooms', 'relays', 'games'].filter((name) => existsSync(join(folder, name)))) {
     for (const file of await readdir(join(folder, part))) {
       const documents = parseAllDocuments(await readFile(join(folder, part, file), 'utf8'), { version: '1.1' })
       const ours = documents
@@ -314,6 +318,37 @@ async function wakesRoom(): Promise<void> {
   await assertStartsWith('sleeps', 'sleeps-saves')
 }
 
+/** Today's relay and portal, as processes, on the release's keys, accounts and sessions. */
+async function keepsLibrary(): Promise<void> {
+  type Recorded = { atUnixMs: number; devices: { cy: string } }
+  const { atUnixMs, devices } = JSON.parse(await readFile(join(folder, 'recorded.json'), 'utf8')) as Recorded
+  const keys = join(server.folder, `keys-${atUnixMs}`)
+  await mkdir(keys)
+  for (const [file, text] of Object.entries((await now('secrets', 'main-relay-keys'))?.data ?? {}))
+    await writeFile(join(keys, file), text, 'base64')
+  for (const part of [operator, relay]) await part[Symbol.asyncDispose]()
+  const NODE_OPTIONS = `--conditions=source --import=file://${RELEASED}clock.mjs#${atUnixMs - Date.now()}`
+  const common = { NODE_OPTIONS, PATH: process.env['PATH'] ?? '', TMPDIR: server.folder }
+  const start = (name: string, env: Record<string, string>, ...args: string[]): AsyncDisposable =>
+    spawnChild({
+      name,
+      command: process.execPath,
+      args: [`${CRDS}/../${name}/src/main.ts`, ...args],
+      env: { ...common, ...env },
+    })
+  const alone = { NESTRI_LISTEN_ADDRESS: RELAY_IP, NESTRI_MESH: 'off', NESTRI_WORKERS: '1' }
+  await using _relay = start('relay', { ...alone, NESTRI_KEYS_DIR: keys, PERSIST_DIR: server.folder })
+  const inPod = { NESTRI_NAMESPACE: NAMESPACE, METRICS_PORT: '0', NESTRI_PROBE_PORT: '0' }
+  await using _portal = start('operator', { ...inPod, KUBECONFIG: await server.kubeconfigFile() }, 'portal', 'main')
+  const url = `http://${RELAY_IP}:8088/portal`
+  const isUp = async (): Promise<boolean> => (await fetch(`${url}/me`).catch(() => undefined))?.status === 200
+  await waitFor(isUp, { what: 'the portal', deadlineMs: SOON_MS })
+  const headers = { authorization: `Bearer ${devices.cy}`, 'content-type': 'application/json' }
+  const pass: unknown = await (await fetch(`${url}/pass`, { method: 'POST', headers, body: '{}' })).json()
+  const [room] = stored('nestrirooms').find(([name]) => name.startsWith('portal-')) ?? []
+  assert.partialDeepStrictEqual(pass, { room: `${NAMESPACE}.${room}`, role: 'player', title: 'Kart' })
+}
+
 const releases = JSON.parse(await readFile(join(RELEASED, 'releases.json'), 'utf8')) as {
   commit: string
   folder: string
@@ -342,5 +377,8 @@ for (const [index, release] of releases.entries()) {
     if (index === 0) return
     test('homes keep their volumes, and a room that waited for a home starts when it is free', keepsHomes)
     test('a player wakes a room that fell asleep before the upgrade, and it has its saved games', wakesRoom)
+    // The second had no library.
+    if (index === 1) return
+    test('a player of the library is still signed in, and rejoins the session that was running', keepsLibrary)
   })
 }

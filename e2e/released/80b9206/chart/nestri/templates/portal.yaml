@@ -1,0 +1,126 @@
+{{- if (.Values.portal).enabled }}
+{{- /* Values that are reused from an older chart lack the defaults. */}}
+{{- $portal := .Values.portal }}
+{{- $relay := $portal.relay | default "nestri" }}
+{{- $name := printf "%s-portal" (include "nestri.name" .) }}
+{{- $namespace := include "nestri.portalNamespace" . }}
+{{- if and .Values.operator.watchNamespaces (not (has $namespace .Values.operator.watchNamespaces)) }}
+{{- fail "portal.namespace must be one of operator.watchNamespaces" }}
+{{- end }}
+{{- $own := dict "app.kubernetes.io/name" "nestri-portal" "app.kubernetes.io/instance" .Release.Name }}
+{{- $labels := merge (dict) $own (include "nestri.labels" . | fromYaml) }}
+{{- $metadata := dict "name" $name "namespace" $namespace "labels" $labels }}
+{{- $forOperator := merge (dict "name" (printf "%s-sessions" $name)) $metadata -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- toYaml $metadata | nindent 2 }}
+automountServiceAccountToken: false
+---
+# The portal cannot create rooms. It writes wishes into one ConfigMap, and the operator checks them.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- toYaml $metadata | nindent 2 }}
+rules:
+  - {apiGroups: [nestri.io], resources: [nestrigames, nestrirooms, nestrirelays], verbs: [list, watch]}
+  - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
+  - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $relay }}-portal-sessions], verbs: [patch]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $relay }}-portal-people], verbs: [get, patch]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ $relay }}-portal-key], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- toYaml $metadata | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote $namespace }}}
+---
+# The operator creates rooms only in the library's namespace.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- toYaml $forOperator | nindent 2 }}
+rules:
+  - {apiGroups: [nestri.io], resources: [nestrirooms], verbs: [create, patch, delete]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- toYaml $forOperator | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $forOperator.name }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ include "nestri.serviceAccountName" . }}, namespace: {{ quote .Release.Namespace }}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+  annotations:
+    ignore-check.kube-linter.io/unset-cpu-requirements: a limit would only slow it down; portal.resources can set one
+spec:
+  # One portal holds the device codes and the relays' connections. Games go on while it is replaced.
+  replicas: 1
+  strategy: {type: Recreate}
+  selector:
+    matchLabels: {{- toYaml $own | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- toYaml $labels | nindent 8 }}
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
+    spec:
+      serviceAccountName: {{ $name }}
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      {{- include "nestri.pullSecrets" . | nindent 6 }}
+      securityContext: {{- include "nestri.podSecurityContext" . | nindent 8 }}
+      {{- include "nestri.placement" . | nindent 6 }}
+      containers:
+        - name: portal
+          image: {{ include "nestri.operatorImage" . }}
+          imagePullPolicy: {{ .Values.images.pullPolicy }}
+          args: [portal, {{ quote $relay }}]
+          securityContext: {{- include "nestri.securityContext" . | nindent 12 }}
+          env:
+            - {name: NESTRI_NAMESPACE, value: {{ quote $namespace }}}
+            {{- $oidc := $portal.oidc | default dict }}
+            {{- $proxy := $portal.proxy | default dict }}
+            {{- range $variable, $value := dict "URL" $portal.url "PLAYER_GROUPS" $portal.playerGroups "HOST_GROUPS" $portal.hostGroups
+              "OIDC_ISSUER" $oidc.issuer "OIDC_CLIENT_ID" $oidc.clientID "OIDC_NAME" $oidc.name "OIDC_SCOPES" $oidc.scopes "OIDC_GROUPS_CLAIM" $oidc.groupsClaim
+              "PROXY_USER_HEADER" $proxy.userHeader "PROXY_NAME_HEADER" $proxy.nameHeader "PROXY_GROUPS_HEADER" $proxy.groupsHeader }}
+            {{- with $value }}
+            - {name: NESTRI_PORTAL_{{ $variable }}, value: {{ join "," . | quote }}}
+            {{- end }}
+            {{- end }}
+            {{- range $variable, $secret := dict "OIDC_CLIENT" $oidc.secretName "PROXY" $proxy.secretName }}
+            {{- with $secret }}
+            - {name: NESTRI_PORTAL_{{ $variable }}_SECRET, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: secret}}}
+            {{- end }}
+            {{- end }}
+          ports:
+            - {name: metrics, containerPort: 8080}
+            - {name: probes, containerPort: 8081}
+          livenessProbe:
+            httpGet: {path: /healthz, port: probes}
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: probes}
+            periodSeconds: 2
+          resources: {{ $portal.resources | default .Values.operator.resources | toJson }}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+{{- if and .Values.metrics.relayPodMonitor.enabled (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PodMonitor") }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels: {{- merge (dict) .Values.metrics.relayPodMonitor.labels $labels | toYaml | nindent 4 }}
+spec:
+  namespaceSelector: {matchNames: [{{ quote $namespace }}]}
+  selector:
+    matchLabels: {{- toYaml $own | nindent 6 }}
+  podMetricsEndpoints:
+    - {port: metrics, interval: {{ .Values.metrics.relayPodMonitor.interval }}}
+{{- end }}
+{{- end }}

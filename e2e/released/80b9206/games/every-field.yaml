@@ -1,0 +1,12 @@
+apiVersion: nestri.io/v1alpha1
+kind: NestriGame
+metadata: {name: every-field}
+spec:
+  title: Every field
+  groups: [Family, adults]
+  home: {of: person, name: steam, size: 50Gi, storageClassName: fast}
+  room:
+    flavor: custom
+    runner: {launchCommand: [xev]}
+    display: {widthPixels: 320, heightPixels: 240, framerate: 10}
+    gpu: {mode: none}

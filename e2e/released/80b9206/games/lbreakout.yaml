@@ -1,0 +1,20 @@
+# Paddle, ball and bricks, from the package lbreakouthd.
+apiVersion: nestri.io/v1alpha1
+kind: NestriGame
+metadata: {name: lbreakout}
+spec:
+  title: LBreakoutHD
+  room:
+    flavor: demo # on a cluster, its image has this game
+    runner:
+      # The image has no OpenGL. Without it the game draws only in a window, which the first start selects.
+      env: [{name: SDL_RENDER_DRIVER, value: software}]
+      launchCommand:
+        - sh
+        - -c
+        - mkdir ~/.lbreakouthd 2>/dev/null && echo mode=1 >~/.lbreakouthd/lbreakouthd.conf; exec lbreakouthd
+    display: {widthPixels: 856, heightPixels: 480}
+    gpu: {mode: none}
+    resources:
+      requests: {cpu: 250m, memory: 512Mi}
+      limits: {memory: 2Gi}
