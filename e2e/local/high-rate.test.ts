@@ -13,7 +13,7 @@ const ROOM = 'fast'
 const [KBPS, FPS, SECONDS] = LONG ? [80_000, 120, 60] : [40_000, 60, 5]
 const MIN_SHARE = 0.95
 
-type Stats = { framesEncoded: number; bytesEncoded: number; drops: { encoder: number; send: number } }
+type Stats = { atMs: number; framesEncoded: number; bytesEncoded: number; drops: { encoder: number; send: number } }
 
 test(`${KBPS / 1_000} Mbit/s at ${FPS} frames a second reach three receivers without a lost frame`, async (t) => {
   await using relay = await openRelay({ NESTRI_AUTH: 'open' })
@@ -33,10 +33,10 @@ test(`${KBPS / 1_000} Mbit/s at ${FPS} frames a second reach three receivers wit
   for (const receiver of receivers) await receiver.playing()
   const before = receivers.map(({ received }) => ({ ...received }))
   const sentBefore = await stats()
-  const startedMs = performance.now()
   await wait(SECONDS * 1_000)
   const sent = await stats()
-  const elapsedMs = performance.now() - startedMs
+  // By the sender's clock: this process is busy with its receivers, and reads the lines late.
+  const elapsedMs = sent.atMs - sentBefore.atMs
   const frames = sent.framesEncoded - sentBefore.framesEncoded
   const kbps = ((sent.bytesEncoded - sentBefore.bytesEncoded) * 8) / elapsedMs
   const fps = (frames * 1_000) / elapsedMs

@@ -29,4 +29,4 @@ const link: RelayLink = new RelayLink({
   onLost: () => process.exit(1),
 })
 link.open()
-setInterval(() => process.stdout.write(`${JSON.stringify(session.stats())}\n`), 100)
+setInterval(() => process.stdout.write(`${JSON.stringify({ ...session.stats(), atMs: performance.now() })}\n`), 100)
