@@ -50,7 +50,8 @@ for (const { commit, chart, values, more } of UPGRADES) {
       then.filter((name) => !now.includes(name)),
       [],
     )
-    assert.match(await helm.run(['get', 'manifest', ...release]), /retroarch=\S*runner-retroarch/, 'a new flavor')
+    const [, image = 'runner-retroarch'] = /^ +retroarch: (\S+)/m.exec(readFileSync(`${chart}/${values}`, 'utf8')) ?? []
+    assert.match(await helm.run(['get', 'manifest', ...release]), new RegExp(`retroarch=\\S*${image}`), 'a new flavor')
     await helm.run(['uninstall', ...release])
   })
 }
