@@ -3,12 +3,11 @@
 
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { fileURLToPath } from 'node:url'
-import { findProgram, makeFolder } from '@nestri/runtime'
+import { findProgram, replaceFile } from '@nestri/runtime'
 import type { ViewConfig } from './config.ts'
 
 const ENTRY = 'nestri-view.desktop'
@@ -39,8 +38,7 @@ export async function installDesktopEntry({ dataFolder, env }: ViewConfig): Prom
     installed === undefined
       ? [process.execPath, fileURLToPath(new URL('../../scripts/view.mjs', import.meta.url))]
       : [findProgram('node', path) ?? process.execPath, installed, 'view']
-  await makeFolder(folder)
-  await writeFile(join(folder, ENTRY), desktopEntry(command))
+  await replaceFile(join(folder, ENTRY), desktopEntry(command))
   spawnSync('xdg-mime', ['default', ENTRY, SCHEME], { env, timeout: 10_000 })
   return join(folder, ENTRY)
 }

@@ -4,11 +4,11 @@
 
 import type { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { appendFile, readFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { connect, type ConnectionOptions } from 'node:tls'
-import { makeFolder } from '@nestri/runtime'
+import { replaceFile } from '@nestri/runtime'
 import type { ViewConfig } from './config.ts'
 import { failure } from './failure.ts'
 import { keysOf } from './shortcuts.ts'
@@ -42,8 +42,7 @@ export async function trustRelay(
       : `Trust ${url.host}?`
     const text = `Its certificate is not signed by a trusted authority. Press ${keysOf('trust')} if its host sees the same fingerprint:`
     if (trust === undefined) await ask([title, text, fingerprint.slice(0, 48), fingerprint.slice(48)].join('\n'))
-    await makeFolder(folder)
-    await appendFile(file, `${line}\n`)
+    await replaceFile(file, [...known.filter((one) => one !== ''), line, ''].join('\n'))
   }
   return {
     ca: certificate.toString(),
