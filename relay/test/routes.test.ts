@@ -100,6 +100,7 @@ const EXPECTED: Record<keyof typeof ROUTES, [callers: string[], status: number]>
   removeViewer: [['operator'], 404],
   links: [OWNERS, 200],
   removePass: [OWNERS, 200],
+  endRunner: [OWNERS, 200],
   page: [ALL, 200],
   files: [ALL, 200],
   viewerSocket: [[...LINKS, 'pass'], 101],

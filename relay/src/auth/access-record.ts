@@ -51,6 +51,11 @@ export function withRunner(record: AccessRecord, claims: RunnerClaims): AccessRe
   return mergeRecords(record, { room, uid, epoch, generation, removedLinks, managed: false, asOfUnixMs })
 }
 
+/** The record after the run with this uid has ended for good: it refuses all its runners. Another run's record stays. */
+export function withEndedRun(record: AccessRecord, uid: string): AccessRecord {
+  return isOtherRoom(record, uid) ? record : { ...record, uid, epoch: Number.MAX_SAFE_INTEGER }
+}
+
 /** Why a viewer may not be in the room; undefined = it may. */
 export function viewerRefusal(record: AccessRecord, { generation, link }: Credentials): NestriError | undefined {
   if (generation < record.generation) return new NestriError('ERR_TOKEN_GENERATION', { generation })

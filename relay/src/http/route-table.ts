@@ -74,6 +74,7 @@ export type RequestName =
   | 'removeViewer'
   | 'links'
   | 'removePass'
+  | 'endRunner'
   | 'page'
   | 'files'
 
@@ -98,6 +99,7 @@ export const ROUTES: Readonly<Record<RequestName | SocketName, Route>> = {
   removeViewer: route(['DELETE'], ['/api/rooms/<room>/viewers/<viewer>'], 'operator', IGNORED_BYTES, UNLIMITED),
   links: route(['PUT'], ['/api/rooms/<room>/links'], 'owner', JSON_BYTES, COSTLY),
   removePass: route(['DELETE'], ['/api/rooms/<room>/passes/<id>'], 'owner', IGNORED_BYTES, UNLIMITED),
+  endRunner: route(['DELETE'], ['/api/rooms/<room>/runners/<uid>'], 'owner', IGNORED_BYTES, UNLIMITED),
   page: route(READ, ['/'], 'anybody', IGNORED_BYTES, UNLIMITED),
   files: route(READ, ['/*'], 'anybody', IGNORED_BYTES, UNLIMITED),
   viewerSocket: route(['WS'], ['/signal'], 'viewer', SIGNAL_BYTES, UNLIMITED),
@@ -116,7 +118,7 @@ const PATTERNS = Object.entries(ROUTES)
 export interface Match {
   name: RequestName
   /** The `<name>` segments, still percent-encoded. */
-  params: Readonly<Partial<Record<'room' | 'viewer' | 'id', string>>>
+  params: Readonly<Partial<Record<'room' | 'viewer' | 'id' | 'uid', string>>>
 }
 
 /**
@@ -149,6 +151,8 @@ function route(
 }
 
 function patternOf(path: string): RegExp {
-  const group = (name: string): string => `(?${name}${name === '<id>' ? '[\\w-]{11}' : '[^/]+'})`
+  // Ids are stored in access records.
+  const forms: Partial<Record<string, string>> = { '<id>': '[\\w-]{11}', '<uid>': '[\\w-]{1,36}' }
+  const group = (name: string): string => `(?${name}${forms[name] ?? '[^/]+'})`
   return new RegExp(`^${path.replace('*', '.*').replaceAll(/<\w+>/g, group)}$`)
 }

@@ -8,6 +8,7 @@ import type { Logger } from '@nestri/runtime'
 import type { Admission, Caller } from '../auth/admission.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import { listViewers } from '../rooms/removal.ts'
+import { withEndedRun } from '../auth/access-record.ts'
 import { removeById, updateAccess, updateLinks } from './access-routes.ts'
 import { clientAddress } from './client-address.ts'
 import { LostSockets } from './lost-sockets.ts'
@@ -116,6 +117,10 @@ const HANDLERS: Record<RequestName, (call: Call) => void | Promise<void>> = {
   removePass: async ({ registry, params, flushAccess, response }) => {
     registry.removePass(roomOf(params), params.id ?? '')
     await flushAccess()
+    sendJson(response, 200, {})
+  },
+  endRunner: ({ registry, params, response }) => {
+    registry.access.update(roomOf(params), (record) => withEndedRun(record, params.uid ?? ''))
     sendJson(response, 200, {})
   },
   page: async ({ files, request, response, path }) => {
