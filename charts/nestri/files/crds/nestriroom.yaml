@@ -827,10 +827,18 @@ spec:
                     priorityClassName: {type: string, maxLength: 253, default: "", description: "PriorityClass of the pod."}
                     queueName: {type: string, maxLength: 253, default: "", description: "Kueue LocalQueue that the pod waits in."}
                     schedulerName: {type: string, maxLength: 253, default: "", description: "Scheduler of the pod. Empty uses the cluster's."}
+                sandbox:
+                  type: object
+                  description: The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach.
+                  properties:
+                    network:
+                      type: string
+                      enum: [none, internet, host]
+                      description: What the game can connect to. internet leaves out the LAN and this machine; host includes them. If it is not set, the option --network decides, and otherwise it is host.
                 resources:
                   type: object
                   default: {}
-                  description: CPU and memory of the runner's container on a cluster.
+                  description: CPU and memory of the runner's container on a cluster. A limit of memory other than the default also applies in the sandbox of npm start.
                   properties:
                     requests:
                       type: object

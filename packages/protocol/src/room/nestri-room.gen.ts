@@ -240,7 +240,9 @@ export interface NestriRoomSpecInput {
   pod?: RoomPodInput
   /** Where the runner pod may run on a cluster. */
   scheduling?: RoomSchedulingInput
-  /** CPU and memory of the runner's container on a cluster. */
+  /** The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach. */
+  sandbox?: RoomSandbox
+  /** CPU and memory of the runner's container on a cluster. A limit of memory other than the default also applies in the sandbox of npm start. */
   resources?: RoomResourcesInput
   /** How input reaches the game. */
   input?: RoomInputInput
@@ -258,7 +260,7 @@ export interface RoomInputInput {
   clipboard?: boolean
 }
 
-/** CPU and memory of the runner's container on a cluster. */
+/** CPU and memory of the runner's container on a cluster. A limit of memory other than the default also applies in the sandbox of npm start. */
 export interface RoomResourcesInput {
   /** What is reserved. */
   requests?: Record<string, number | string>
@@ -565,7 +567,9 @@ export interface NestriRoomSpec {
   pod?: RoomPod
   /** Where the runner pod may run on a cluster. */
   scheduling: RoomScheduling
-  /** CPU and memory of the runner's container on a cluster. */
+  /** The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach. */
+  sandbox?: RoomSandbox
+  /** CPU and memory of the runner's container on a cluster. A limit of memory other than the default also applies in the sandbox of npm start. */
   resources: RoomResources
   /** How input reaches the game. */
   input: RoomInput
@@ -583,12 +587,18 @@ export interface RoomInput {
   clipboard: boolean
 }
 
-/** CPU and memory of the runner's container on a cluster. */
+/** CPU and memory of the runner's container on a cluster. A limit of memory other than the default also applies in the sandbox of npm start. */
 export interface RoomResources {
   /** What is reserved. */
   requests: Record<string, number | string>
   /** What the pod must not exceed. Limits that leave memory out keep its default, if the request for memory fits into that. */
   limits: Record<string, number | string>
+}
+
+/** The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach. */
+export interface RoomSandbox {
+  /** What the game can connect to. internet leaves out the LAN and this machine; host includes them. If it is not set, the option --network decides, and otherwise it is host. */
+  network?: 'none' | 'internet' | 'host'
 }
 
 /** Where the runner pod may run on a cluster. */
