@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "x11_requests.h"
 
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <mutex>
 
 namespace nestri {
@@ -15,6 +22,25 @@ struct QueryVersionRequest {
   uint32_t wantedMinor;
 };
 static_assert(sizeof(QueryVersionRequest) == 12);
+
+/// xcb_connect() tries a display's abstract socket first, which may be that of another desktop on this network.
+xcb_connection_t* connectToSocket(const std::string& path) {
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  path.copy(address.sun_path, sizeof(address.sun_path) - 1);
+  const int descriptor = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0) {
+    close(descriptor);
+    return xcb_connect_to_fd(-1, nullptr);  // a connection in the error state
+  }
+  // The runner writes an authority file with one entry, which ends with the cookie.
+  const char* authority = std::getenv("XAUTHORITY");
+  std::ifstream file(authority == nullptr ? "" : authority, std::ios::binary);
+  std::array<char, 16> cookie{};
+  file.seekg(-std::ssize(cookie), std::ios::end).read(cookie.data(), cookie.size());
+  std::string name = "MIT-MAGIC-COOKIE-1";
+  xcb_auth_info_t auth{static_cast<int>(name.size()), name.data(), cookie.size(), cookie.data()};
+  return xcb_connect_to_fd(descriptor, file ? &auth : nullptr);
+}
 
 }  // namespace
 
@@ -31,6 +57,8 @@ const xcb_query_extension_reply_t* openExtension(xcb_connection_t* connection, x
 }
 
 xcb_connection_t* connectToDisplay(const std::string& display, int* screen) {
+  if (display.starts_with('/'))
+    return connectToSocket(display);
   static std::mutex mutex;
   const std::scoped_lock lock(mutex);
   return xcb_connect(display.empty() ? nullptr : display.c_str(), screen);

@@ -52,6 +52,7 @@ const xcb_query_extension_reply_t* openExtension(xcb_connection_t* connection, x
 const xcb_screen_t* screenOf(xcb_connection_t* connection, int number);
 
 /// xcb_connect() for several threads: libXau finds the display's cookie by one buffer for all of them.
+/// `display` may also be the path of the socket of a room's own desktop; `screen` then stays as it is.
 xcb_connection_t* connectToDisplay(const std::string& display, int* screen = nullptr);
 
 /// The server's number for a name; 0 = it does not answer.

@@ -4,6 +4,7 @@
 
 import { fromGameEnv, isGameVariable, streamerEnv, variableNames } from '@nestri/protocol'
 import type { Environment } from '@nestri/protocol'
+import { CONFINE } from '../system/confined.ts'
 import type { Offers } from './steps/step.ts'
 
 export interface Mark {
@@ -27,7 +28,9 @@ const FOR_SERVICES =
 /** Environment of desktop and sound server. */
 export function serviceEnv(env: Environment, mark: Mark, name: string): Record<string, string> {
   const kept = Object.entries(env).filter(([key, value]) => FOR_SERVICES.test(key) && value !== undefined)
-  return { PATH: DEFAULT_PATH, ...definite(Object.fromEntries(kept)), ...ofRun(mark, name) }
+  // The runner's own TMPDIR is hidden from confined programs.
+  const confinement = env[CONFINE] ? { [CONFINE]: env[CONFINE], TMPDIR: '/tmp' } : {}
+  return { PATH: DEFAULT_PATH, ...definite(Object.fromEntries(kept)), ...confinement, ...ofRun(mark, name) }
 }
 
 /** Environment of the streamer host: what the runner was told, and where picture and sound are. */
@@ -44,9 +47,18 @@ export function hostEnv(env: Environment, mark: Mark, offers: Offers): Record<st
     ...offers,
     ...capture,
     ...ofRun(mark, 'streamer'),
+    ...(env[CONFINE] ? besideConfinedGame(env, offers) : {}),
     NESTRI_RUN_DIR: mark.folder,
     NESTRI_PARENT_STDIN: 'true',
   }
+}
+
+/**
+ * The encoder stays on the host's network, where the display's number may be that of the host's desktop. And GStreamer
+ * maps generated code from files in XDG_RUNTIME_DIR, so the game must not be able to write there.
+ */
+function besideConfinedGame(env: Environment, offers: Offers): Record<string, string> {
+  return definite({ DISPLAY: offers['DISPLAY']?.replace(':', '/tmp/.X11-unix/X'), XDG_RUNTIME_DIR: env['TMPDIR'] })
 }
 
 /**
@@ -78,6 +90,8 @@ export function gameEnv(env: Environment, mark: Mark, offers: Offers): Record<st
     XDG_RUNTIME_DIR: mark.folder,
     ...withoutSecrets(fromGameEnv(env)),
   }
+  const confine = env[streamerEnv.confineGame.name]
+  if (confine) wanted[CONFINE] = confine
   return { ...wanted, ...offers, PATH: withGames(wanted['PATH'] ?? DEFAULT_PATH), NESTRI_RUN_ID: idOf(mark, 'game') }
 }
 

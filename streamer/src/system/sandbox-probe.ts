@@ -10,6 +10,7 @@ import {
   sysctl,
   userNamespaceRemedy,
 } from '@nestri/runtime'
+import { CONFINE, confined } from './confined.ts'
 
 type Variables = Readonly<Record<string, string>>
 
@@ -34,7 +35,8 @@ export async function probeSandbox(env: Variables): Promise<SandboxProblem | und
   const path = env['PATH'] ?? ''
   const [command, ...args] = PROBES.find(([program]) => findProgram(program, path) !== undefined) ?? []
   if (command === undefined) return undefined
-  const child = spawnChild({ name: command, command, args, env: { PATH: path }, stdin: 'ignore' })
+  const own = { PATH: path, [CONFINE]: env[CONFINE] ?? '' }
+  const child = spawnChild(confined({ name: command, command, args, env: own, stdin: 'ignore' }))
   const timer = setTimeout(() => child.signal('SIGKILL'), PROBE_MS)
   const { code } = await child.exited
   clearTimeout(timer)

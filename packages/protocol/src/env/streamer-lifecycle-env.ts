@@ -43,6 +43,20 @@ export const lifecycleVariables = {
     min: 0,
     max: 86_400,
   }),
+  confine: textVariable({
+    name: 'NESTRI_CONFINE',
+    since: 'unreleased',
+    description: "Set by the launcher's sandbox: the command that confines desktop, sound server and bus.",
+    default: '',
+    expected: 'words with spaces between them',
+  }),
+  confineGame: textVariable({
+    name: 'NESTRI_CONFINE_GAME',
+    since: 'unreleased',
+    description: "Set by the launcher's sandbox: the command that confines the game.",
+    default: '',
+    expected: 'words with spaces between them',
+  }),
   terminationLog: textVariable({
     name: 'NESTRI_TERMINATION_LOG',
     description: 'File that gets one sentence about how the runner ended, if it exists and can be written.',

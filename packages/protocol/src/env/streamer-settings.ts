@@ -28,6 +28,8 @@ export type StreamerExtras = Partial<
     | 'runDir'
     | 'graceSeconds'
     | 'homeLock'
+    | 'confine'
+    | 'confineGame'
     | 'terminationLog'
     | 'parentStdin'
     | 'verbose'

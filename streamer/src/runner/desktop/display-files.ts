@@ -65,6 +65,15 @@ export function unusedDisplayNumber(
   return number
 }
 
+/**
+ * The number of a display that a desktop has announced. A game can write to the desktop's output too.
+ * @throws if it is not the name of a local display
+ */
+export function displayNumber(display: string): string {
+  if (!/^:\d+$/.test(display)) throw new Error('the desktop has announced no X display')
+  return display.slice(1)
+}
+
 /** Removes socket and lock of a display whose server is gone, unless another server has taken its number since. */
 export async function removeDisplay(number: string): Promise<void> {
   const path = `${SOCKETS}/X${number}`

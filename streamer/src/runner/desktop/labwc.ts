@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Resolution } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
-import { removeDisplay } from './display-files.ts'
+import { displayNumber, removeDisplay } from './display-files.ts'
 import type { DesktopOptions } from './options.ts'
 import { gpuEnv } from '../../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
@@ -53,7 +53,7 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
         readyMs: READY_MS,
         ready: async (_children, signal) => {
           const [socket = '', display = ''] = (await names.promise).split(' ')
-          number = display.replace(':', '')
+          number = displayNumber(display)
           onDisplay(number)
           const path = join(folder, socket)
           const wayland = open.use(await openWayland(path, READY_MS))

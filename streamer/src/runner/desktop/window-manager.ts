@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeExit, SupervisedProcess } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
+import { confined } from '../../system/confined.ts'
 
 export interface WindowManagerOptions {
   /** The run's private folder. */
@@ -35,16 +36,17 @@ export function startWindowManager({ folder, env, log }: WindowManagerOptions): 
     } else if (line.trim() !== '') lastLine = line
   }
   const kept = new SupervisedProcess({
-    start: () => ({
-      name: 'openbox',
-      command: 'openbox',
-      // It runs the command when it is ready; by its properties on the screen it is so too early.
-      args: ['--config-file', configuration, '--sm-disable', '--startup', 'echo ready'],
-      env,
-      stdin: 'ignore',
-      onStdout: onLine,
-      onStderr: onLine,
-    }),
+    start: () =>
+      confined({
+        name: 'openbox',
+        command: 'openbox',
+        // It runs the command when it is ready; by its properties on the screen it is so too early.
+        args: ['--config-file', configuration, '--sm-disable', '--startup', 'echo ready'],
+        env,
+        stdin: 'ignore',
+        onStdout: onLine,
+        onStderr: onLine,
+      }),
     onEnd: (status) => {
       // Each failing start may swallow a game's request to show its window, and the game would wait forever.
       if (!hasStarted) throw new Error(`the window manager did not start (${describeExit(status)}): ${lastLine}`)

@@ -8,6 +8,7 @@ import type { Resolution } from '@nestri/protocol'
 import { findProgram, messageOf, withDeadline } from '@nestri/runtime'
 import type { DesktopOptions } from './options.ts'
 import {
+  displayNumber,
   makeScreenFolder,
   unusedDisplayNumber,
   releaseScreenMemory,
@@ -61,7 +62,7 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
         ],
         readyMs: READY_MS,
         ready: async () => {
-          chosen = await number.promise
+          chosen = displayNumber(`:${await number.promise}`)
           onDisplay(chosen)
           onRenderer('software')
           const offers = { DISPLAY: `:${chosen}`, XAUTHORITY: authority }

@@ -5,6 +5,7 @@ import { basename } from 'node:path'
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import { pause, printable } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
+import { CONFINE, SYSTEM_PATH } from '../../system/confined.ts'
 import { killMarked } from './reaper.ts'
 import { prepareDoom } from './doom-gamepad.ts'
 import { GameProcesses } from './game-processes.ts'
@@ -92,7 +93,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
       return {}
     },
     descendants: processes,
-    cleanUp: async () => await killMarked(mark, env['PATH'] ?? ''),
+    cleanUp: async () => await killMarked(mark, CONFINE in env ? SYSTEM_PATH : (env['PATH'] ?? '')),
     fatal: () => wineProblem,
   })
   const ended = running.ended.then(async (end): Promise<StepEnd> => {

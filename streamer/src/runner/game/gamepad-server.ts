@@ -5,6 +5,7 @@
 import { fileURLToPath } from 'node:url'
 import { describeExit, isInDist, SupervisedProcess } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
+import { confined } from '../../system/confined.ts'
 
 const PROGRAM = fileURLToPath(
   new URL(
@@ -32,14 +33,15 @@ export async function startGamepadServer(options: GamepadServerOptions): Promise
   const { socket, folder, atStart, byKernel, env, log } = options
   const started = Promise.withResolvers<void>()
   const server = new SupervisedProcess({
-    start: () => ({
-      name: 'the gamepad server',
-      command: PROGRAM,
-      args: [socket, folder, String(atStart), byKernel ? 'uinput' : 'sockets'],
-      env,
-      onStdout: () => started.resolve(),
-      onStderr: (line) => log.warn(line),
-    }),
+    start: () =>
+      confined({
+        name: 'the gamepad server',
+        command: PROGRAM,
+        args: [socket, folder, String(atStart), byKernel ? 'uinput' : 'sockets'],
+        env,
+        onStdout: () => started.resolve(),
+        onStderr: (line) => log.warn(line),
+      }),
     onEnd: (status) => {
       log.warn(`the gamepad server ended with ${describeExit(status)}; starting it again`)
       started.resolve()

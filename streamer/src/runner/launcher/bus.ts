@@ -5,6 +5,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram, SupervisedProcess, withDeadline } from '@nestri/runtime'
+import { confined } from '../../system/confined.ts'
 
 type Variables = Readonly<Record<string, string>>
 
@@ -37,7 +38,7 @@ export async function startBus(folder: string, env: Variables): Promise<Bus> {
   const daemon = new SupervisedProcess({
     start: () => {
       rmSync(socket, { force: true })
-      return {
+      return confined({
         name: DAEMON,
         command: DAEMON,
         args: [`--config-file=${file}`, '--nofork', '--nosyslog', '--print-address'],
@@ -47,7 +48,7 @@ export async function startBus(folder: string, env: Variables): Promise<Bus> {
         onStderr: (line) => {
           lastLine = line
         },
-      }
+      })
     },
     onEnd: () => ready.reject(new Error(`${DAEMON} ended: ${lastLine}`)),
     graceMs: 200,

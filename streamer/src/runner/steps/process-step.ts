@@ -4,6 +4,7 @@
 
 import { messageOf, spawnChild, withDeadline } from '@nestri/runtime'
 import type { Child, ChildOptions } from '@nestri/runtime'
+import { confined } from '../../system/confined.ts'
 import { reasonOf } from './step.ts'
 import type { Offers, RunningStep, StepEnd } from './step.ts'
 
@@ -34,7 +35,7 @@ export interface Descendants {
 export function startProcesses(options: ProcessStepOptions): RunningStep {
   const { programs, ready, readyMs, descendants, cleanUp, fatal } = options
   const ending = new AbortController()
-  const children = programs.map((program) => spawnChild(program))
+  const children = programs.map((program) => spawnChild(confined(program)))
   let failure: string | undefined
 
   const end = async (): Promise<StepEnd> => {
