@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the portal needs from its surroundings. The launcher provides it on one machine, and operator/src/portal on a cluster.
 
-import type { EndReason, Step } from '@nestri/protocol/library'
+import type { ChangedFile, EndReason, Network, SandboxView, Step } from '@nestri/protocol/library'
 import type { RelayClientOptions, Sign } from '@nestri/room'
 
 export interface Game {
@@ -19,6 +19,18 @@ export interface Game {
   source?: string | undefined
   /** Why it cannot be played. */
   problem?: string | undefined
+  /** Set if it runs in the sandbox of one machine. Only hosts see it. */
+  sandbox?: SandboxView | undefined
+}
+
+/** What a host decides about the sandboxes of one machine. Each call resolves when `Backend.games` shows its result. */
+export interface SandboxControls {
+  changedFiles: () => readonly ChangedFile[]
+  confirm: (file: string) => Promise<void>
+  /** Undefined goes back to each game's own network. */
+  setNetwork: (games: readonly string[], network: Network | undefined) => Promise<void>
+  /** Found games are no longer shared. */
+  onHidden: (games: readonly string[]) => Promise<void>
 }
 
 export type RoomStatus =
@@ -55,6 +67,7 @@ export interface Backend {
   cover: (game: string) => Promise<Uint8Array | undefined>
   /** The names of all homes that exist, also those of rooms outside the library. */
   homes: () => Promise<string[]>
+  sandbox?: SandboxControls
   people: DocumentStore
   /** A `wishList` with further fields. Writing it starts and ends rooms. */
   sessions: DocumentStore

@@ -9,6 +9,7 @@ import type {
   LibraryState,
   Named,
   PersonView,
+  SandboxedGame,
   SessionView,
 } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
@@ -27,10 +28,23 @@ export function gameViews(accounts: Accounts, person: Person, { games }: Facts):
 }
 
 export function foundViews({ shared }: Accounts, { games }: Facts): FoundView[] {
-  return [...games.values()].flatMap(({ source, ...game }) =>
+  return [...games.values()].flatMap(({ source, sandbox, ...game }) =>
     source === undefined
       ? []
-      : { ...gameView(game), source, isShared: game.id in shared, groups: shared[game.id] ?? [] },
+      : {
+          ...gameView(game),
+          source,
+          isShared: game.id in shared,
+          groups: shared[game.id] ?? [],
+          ...(sandbox && { sandbox }),
+        },
+  )
+}
+
+/** The sandboxes of the games that people can play. */
+export function sandboxViews({ shared }: Accounts, { games }: Facts): SandboxedGame[] {
+  return [...games.values()].flatMap(({ id, title, source, sandbox }) =>
+    sandbox !== undefined && (source === undefined || id in shared) ? { id, title, ...sandbox } : [],
   )
 }
 

@@ -189,16 +189,33 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     state.accounts.limits = limits
     return { target: describe(limits) }
   },
-  share: ({ games, isShared, groups }, { state, facts }) => {
+  share: ({ games, isShared, groups }, { state, facts, backend }) => {
     for (const id of games) {
       if (facts.games.get(id)?.source === undefined) throw new NestriError('ERR_NO_GAME')
       if (isShared) state.accounts.shared[id] = groups
       else delete state.accounts.shared[id]
     }
     return {
-      target: `${games.length === 1 ? games.join() : `${games.length} games`}: ${describe({ isShared, groups })}`,
+      target: `${nameGames(games)}: ${describe({ isShared, groups })}`,
+      after: async () => (isShared ? undefined : await backend.sandbox?.onHidden(games)),
     }
   },
+  'set-network': ({ games, network }, { facts, backend }) => {
+    if (games.some((id) => facts.games.get(id)?.sandbox === undefined)) throw new NestriError('ERR_NO_GAME')
+    return {
+      target: `${nameGames(games)}: ${network}`,
+      after: async () => await backend.sandbox?.setNetwork(games, network === 'default' ? undefined : network),
+    }
+  },
+  'confirm-file': ({ file }, { backend: { sandbox } }) => {
+    const changed = sandbox?.changedFiles().find(({ id }) => id === file)
+    if (changed === undefined) throw refusal('the file has changed again, or is gone')
+    return { target: changed.path, after: async () => await sandbox?.confirm(file) }
+  },
+}
+
+function nameGames(games: readonly string[]): string {
+  return games.length === 1 ? games.join() : `${games.length} games`
 }
 
 function describe(fields: object): string {

@@ -74,6 +74,8 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'end-session': [HOSTS, { person: 'ada' }, 'ok'],
   'set-limits': [HOSTS, { sessions: 1, minutesPerSession: 0, minutesPerDay: 0, timeZone: 'UTC' }, 'ok'],
   share: [HOSTS, { games: [], isShared: true, groups: [] }, 'ok'],
+  'set-network': [HOSTS, { games: [], network: 'none' }, 'ok'],
+  'confirm-file': [HOSTS, { file: 'unknown' }, 'ERR_LIBRARY_STATE'],
 }
 
 async function everyCaller(site: Site): Promise<Record<string, Client>> {

@@ -91,6 +91,8 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'end-session': post('host', 'unlimited', { fromMemory: true }),
   'set-limits': post('host', 'unlimited'),
   share: post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
+  'set-network': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
+  'confirm-file': post('host', 'unlimited'),
 }
 
 /** The table's key for a request, or undefined if no route has this method and path. */

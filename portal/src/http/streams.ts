@@ -9,7 +9,7 @@ import { callerOf, isHost } from '../core/devices.ts'
 import type { Person } from '../core/documents.ts'
 import type { Facts } from '../core/facts.ts'
 import { groupsOf } from '../core/people.ts'
-import { foundViews, gameViews, libraryState, named, personViews, sessionView } from '../core/views.ts'
+import { foundViews, gameViews, libraryState, named, personViews, sandboxViews, sessionView } from '../core/views.ts'
 import { isGroupsHeaderUntrusted } from '../sign-in/proxy.ts'
 import type { Services, SignedIn } from './context.ts'
 
@@ -88,6 +88,7 @@ export class Streams implements Disposable {
     if (!wantsHost || !isHost(caller)) return
     send('people', format('people', personViews(state, facts)))
     send('found', catalog, () => format('found', foundViews(state.accounts, facts)))
+    send('sandboxes', catalog, () => format('sandboxes', sandboxViews(state.accounts, facts)))
     send('host', format('host', this.#hostView(facts)))
   }
 
@@ -129,6 +130,7 @@ export class Streams implements Disposable {
         ...[...tooMany, ...backend.problems().slice(0, 100)].map((message) => ({ message })),
       ],
       ...(isGroupsHeaderUntrusted(settings, state.accounts) && { untrustedGroupsHeader: settings.proxyGroupsHeader }),
+      ...(backend.sandbox && { changedFiles: backend.sandbox.changedFiles() }),
       audit: audit.entries,
     }
   }

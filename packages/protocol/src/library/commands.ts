@@ -3,6 +3,7 @@
 // Browsers are known by their cookie, and programs by `Authorization: Bearer`.
 
 import * as v from 'valibot'
+import { NETWORKS } from './sandbox.ts'
 import { chosenName, shortText } from '../messages/message.ts'
 import type { Role } from '../messages/tokens.ts'
 
@@ -24,6 +25,7 @@ export const handle = v.pipe(
   v.regex(/^(?=.{1,24}$)[a-z\d]+(-[a-z\d]+)*$/, 'must be up to 24 lower-case letters and digits, with single hyphens'),
 )
 export const gameId = v.pipe(v.string(), v.maxLength(63))
+const gameIds = v.pipe(v.array(gameId), v.maxLength(MAX_GAMES))
 export const groupList = v.pipe(
   v.array(v.pipe(v.string(), v.trim(), v.nonEmpty(), v.maxLength(63))),
   v.maxLength(MAX_GROUPS, `at most ${MAX_GROUPS} groups are allowed`),
@@ -137,7 +139,10 @@ export const hostCommands = {
   'end-session': v.object({ person: handle }),
   'set-limits': libraryLimits,
   /** Shares discovered games with `groups` (empty = everybody), or hides them again. */
-  share: v.object({ games: v.pipe(v.array(gameId), v.maxLength(MAX_GAMES)), isShared: v.boolean(), groups: groupList }),
+  share: v.object({ games: gameIds, isShared: v.boolean(), groups: groupList }),
+  'set-network': v.object({ games: gameIds, network: v.picklist([...NETWORKS, 'default']) }),
+  /** `file` is the id of a `ChangedFile`. */
+  'confirm-file': v.object({ file: v.pipe(v.string(), v.maxLength(64)) }),
 }
 
 type Schemas = typeof publicCommands & typeof playerCommands & typeof accountCommands & typeof hostCommands

@@ -20,7 +20,7 @@ const END_TEXTS: Readonly<Record<EndReason, string>> = {
   time: 'ended because your time is up.',
   host: 'was ended by the host.',
   removed: 'is no longer in your library.',
-  failed: "could not run. The host's page has the details.",
+  failed: "has stopped. The host's page has the details.",
 }
 
 export function endText({ title, reason, detail }: NonNullable<LibraryState['ended']>): string {

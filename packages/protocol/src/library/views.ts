@@ -3,6 +3,7 @@
 
 import type { Role } from '../messages/tokens.ts'
 import type { LibraryLimits, OwnLimits, PersonRole } from './commands.ts'
+import type { ChangedFile, SandboxedGame, SandboxView } from './sandbox.ts'
 
 export interface Named {
   handle: string
@@ -131,6 +132,8 @@ export interface HostView {
   problems: { message: string; hint?: string }[]
   /** A header that waits for `trust-groups-header`. */
   untrustedGroupsHeader?: string
+  /** Missing on a cluster. */
+  changedFiles?: readonly ChangedFile[]
   /** The last 200, newest first. */
   audit: AuditEntry[]
 }
@@ -138,6 +141,7 @@ export interface HostView {
 /** A discovered game. One whose `home` is `host` runs outside the sandbox, where players reach the host's files and the accounts. */
 export interface FoundView extends GameView {
   source: string
+  sandbox?: SandboxView
   isShared: boolean
   groups: string[]
 }
@@ -149,10 +153,11 @@ export interface PortalEvents {
   /** Sorted by title. */
   games: GameView[]
   state: LibraryState
-  /** These three need `?host=1` and a host. */
+  /** These four need `?host=1` and a host. */
   host: HostView
   people: PersonView[]
   found: FoundView[]
+  sandboxes: SandboxedGame[]
   /** The stream ends, and the next one gets status 401. */
   'signed-out': null
 }

@@ -62,7 +62,7 @@ export async function connect(): Promise<void> {
   const greeting = await call<Greeting>('me').catch(onLost)
   if (greeting === undefined) return
   if (greeting.isLocked || store.state?.me.handle !== greeting.people[0]?.handle)
-    for (const name of ['state', 'games', 'host', 'people', 'found'] as const) delete store[name]
+    for (const name of ['state', 'games', 'host', 'people', 'found', 'sandboxes'] as const) delete store[name]
   if (greeting.people.length > 0 && !greeting.isLocked) listen()
   else onAnswer()
   update({ greeting })
@@ -71,7 +71,7 @@ export async function connect(): Promise<void> {
 function listen(): void {
   disconnect()
   source = new EventSource(query('host') === null ? 'portal/events' : 'portal/events?host=1')
-  for (const name of ['games', 'state', 'host', 'people', 'found'])
+  for (const name of ['games', 'state', 'host', 'people', 'found', 'sandboxes'])
     source.addEventListener(name, ({ data }) => update({ [name]: JSON.parse(String(data)) as unknown }))
   source.addEventListener('clock', ({ data }) => {
     store.skewMs = Number(data) - Date.now()

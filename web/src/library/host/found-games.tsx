@@ -11,6 +11,7 @@ import { Button, Field, Form, Search } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useGrowing } from '../parts/hooks.ts'
 import { Row, Section } from '../parts/page.tsx'
+import { Facts, NETWORK_TEXTS } from './sandbox.tsx'
 
 export function FoundGames({ games }: { games: FoundView[] }): VNode {
   const [search, setSearch] = useState('')
@@ -67,6 +68,16 @@ export function FoundGames({ games }: { games: FoundView[] }): VNode {
 function Share({ games, onClose }: { games: FoundView[]; onClose: () => void }): VNode {
   const [groups, setGroups] = useState('')
   const exposed = games.filter(({ home }) => home === 'host').length
+  const sandboxes = games.flatMap(({ sandbox }) => sandbox ?? [])
+  // The shortest paths show the most, so a long list must not cut them off.
+  const folders = sandboxes
+    .flatMap((sandbox) => sandbox.folders)
+    .sort((a, b) => a.split('/').length - b.split('/').length)
+  const reach = [
+    ...sandboxes.flatMap(({ warnings }) => warnings.map((text) => `Warning: ${text}`)),
+    ...sandboxes.map(({ network }) => NETWORK_TEXTS[network]),
+    ...(folders.length === 0 ? ['None of your folders'] : folders),
+  ]
   return (
     <Dialog title={`Share ${games.length === 1 ? games[0]?.title : counted(games.length, 'game')}`} onClose={onClose}>
       {exposed > 0 && (
@@ -74,6 +85,12 @@ function Share({ games, onClose }: { games: FoundView[]; onClose: () => void }):
           {games.length === 1 ? 'This game' : `${exposed} of them`} will run as your user, without a sandbox. A player
           can reach your files, your logins and this library's accounts. Share only with people you trust.
         </p>
+      )}
+      {sandboxes.length > 0 && (
+        <div>
+          <p>In the sandbox, players can reach:</p>
+          <Facts label="What players can reach" texts={reach} />
+        </div>
       )}
       <Form
         onSubmit={() =>

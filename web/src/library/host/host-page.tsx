@@ -13,16 +13,20 @@ import { Page, Row, Section } from '../parts/page.tsx'
 import { FoundGames } from './found-games.tsx'
 import { Limits } from './limits.tsx'
 import { InviteButton, People } from './people.tsx'
+import { Sandboxes } from './sandbox.tsx'
 
-const TABS = { '': 'Now', people: 'People', games: 'Games', limits: 'Limits', log: 'Log' }
+const TABS = { '': 'Now', people: 'People', games: 'Games', sandbox: 'Sandbox', limits: 'Limits', log: 'Log' }
 
 export function HostPage({ tab }: { tab: string }): VNode {
-  const { host, people = [], found = [] } = store
+  const { host, people = [], found = [], sandboxes = [] } = store
   const waiting = people.filter(({ role }) => role === 'waiting').length
+  const warned = sandboxes.filter(({ warnings }) => warnings.length > 0)
+  const tabs = Object.entries(TABS).filter(([id]) => id !== 'sandbox' || host?.changedFiles !== undefined)
   const content = (view: HostView): VNode =>
     new Map([
       ['people', <People people={people} />],
       ['games', <FoundGames games={found} />],
+      ['sandbox', <Sandboxes games={sandboxes} changed={view.changedFiles ?? []} />],
       ['limits', <Limits host={view} />],
       ['log', <Log entries={view.audit} />],
     ]).get(tab) ?? <Now host={view} />
@@ -38,12 +42,23 @@ export function HostPage({ tab }: { tab: string }): VNode {
         </p>
       )}
       <nav class="tabs" aria-label="Host">
-        {Object.entries(TABS).map(([id, text]) => (
+        {tabs.map(([id, text]) => (
           <Link key={id} class="tab" href={`?host=${id}`} isCurrent={id === tab} first={id === tab}>
             {id === 'people' && waiting > 0 ? `${text} (${waiting} waiting)` : text}
           </Link>
         ))}
       </nav>
+      {tab === '' && warned.length > 0 && (
+        <div class="callout heading">
+          <span>
+            {warned[0]?.title}: {warned[0]?.warnings[0]}.
+            {warned.length > 1 && ` ${warned.length} games have a warning.`}
+          </span>
+          <Link class="button" href="?host=sandbox">
+            Review
+          </Link>
+        </div>
+      )}
       {host && content(host)}
     </Page>
   )
