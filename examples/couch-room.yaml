@@ -14,3 +14,5 @@ spec:
     seats: 4
   input:
     gamepads: 4
+  sandbox:
+    network: none

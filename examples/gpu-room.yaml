@@ -10,3 +10,5 @@ spec:
     launchCommand: [etr]
   gpu:
     mode: exclusive
+  sandbox:
+    network: none

@@ -19,3 +19,5 @@ spec:
     captureMethod: pulseaudio
   gpu:
     mode: none
+  sandbox:
+    network: none

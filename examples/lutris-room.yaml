@@ -16,3 +16,5 @@ spec:
   resources:
     requests: {cpu: "4", memory: 8Gi}
     limits: {memory: 16Gi}
+  sandbox:
+    network: internet

@@ -26,3 +26,5 @@ spec:
   resources:
     requests: {cpu: "2", memory: 1Gi}
     limits: {memory: 2Gi}
+  sandbox:
+    network: none

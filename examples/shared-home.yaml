@@ -11,3 +11,5 @@ spec:
   storage:
     home:
       name: ada
+  sandbox:
+    network: none

@@ -17,3 +17,5 @@ spec:
   resources:
     requests: {cpu: "4", memory: 8Gi}
     limits: {memory: 16Gi}
+  sandbox:
+    network: internet

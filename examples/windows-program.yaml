@@ -10,3 +10,5 @@ spec:
     launchCommand: [wine, winemine]
   gpu:
     mode: none
+  sandbox:
+    network: none

@@ -20,3 +20,5 @@ spec:
     captureMethod: none
   gpu:
     mode: none
+  sandbox:
+    network: none

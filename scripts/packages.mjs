@@ -27,6 +27,7 @@ const buildPackages = {
   'libgstreamer-plugins-base1.0-dev': 'RTP, SDP and video helpers of GStreamer',
   'libgstreamer-plugins-bad1.0-0': "GStreamer's WebRTC library; its headers are fetched alone",
   libnice10: 'settings of ICE inside webrtcbin; the same',
+  'libseccomp-dev': "the sandbox's filter of system calls",
   'libwayland-dev': 'connection to a Wayland desktop',
   'libx264-dev': 'the encoder of rooms without a GPU',
   'libxcb1-dev': 'connection to the X display: pictures, keyboard and mouse',
@@ -54,6 +55,8 @@ export const roomPackages = {
   lbreakouthd: 'a third one',
   openssl: 'makes the certificate of `npm start --lan`',
   bubblewrap: "the sandbox of a room, and that of Steam's games",
+  slirp4netns: "connects a game's own network to the Internet",
+  nftables: 'keeps that network from the LAN',
 }
 
 /** The sound servers that a room can start for itself. It needs one of them: see `soundPackagesFor`. */
@@ -162,8 +165,7 @@ export const testPackages = {
   'clang-format': 'checks the format of C++',
   'clang-tidy-19': 'finds bugs in new C++ files',
   iproute2: 'joins the hosts between which tests put relays',
-  nftables: 'plays the NAT of home routers for them',
-  'miniupnpd-nftables': 'opens ports in those routers',
+  'miniupnpd-nftables': 'opens ports in their home routers',
   pebble: 'the certificate authority of those tests',
   'libnss3-tools': 'makes Chromium trust it',
 }

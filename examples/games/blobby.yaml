@@ -11,6 +11,7 @@ spec:
     session: {seats: 2}
     input: {gamepads: 2}
     gpu: {mode: none}
+    sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}
       limits: {memory: 2Gi}

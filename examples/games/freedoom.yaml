@@ -7,6 +7,7 @@ spec:
   room:
     flavor: demo # on a cluster, its image has this game
     gpu: {mode: none}
+    sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}
       limits: {memory: 2Gi}

@@ -9,6 +9,7 @@ spec:
     runner: {launchCommand: [kobodl]}
     display: {widthPixels: 960, heightPixels: 720}
     gpu: {mode: none}
+    sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}
       limits: {memory: 2Gi}

@@ -15,6 +15,7 @@ spec:
         - mkdir ~/.lbreakouthd 2>/dev/null && echo mode=1 >~/.lbreakouthd/lbreakouthd.conf; exec lbreakouthd
     display: {widthPixels: 856, heightPixels: 480}
     gpu: {mode: none}
+    sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}
       limits: {memory: 2Gi}

@@ -17,12 +17,20 @@ import { parseArgs } from 'node:util'
  * @property {string | undefined} address the address or name in links
  * @property {boolean} sandbox whether the room runs in one
  * @property {boolean} withoutSandbox whether the host accepts games outside one
+ * @property {typeof NETWORKS[number] | undefined} network of sandboxed games that name none
+ * @property {Partial<Record<typeof LIMITS[number], number>>} limits of each sandbox; Infinity = lifted
+ * @property {boolean} confirm whether the host accepts a room file that has changed in a folder that a game can write
  * @property {boolean} agreeTos consent to getting a certificate
  * @property {string | undefined} acmeUrl
  * @property {boolean} check only validate the file
  * @property {boolean} help
  * @property {boolean} verbose print everything that relay and runner log
  */
+
+const NETWORKS = /** @type {const} */ (['none', 'internet', 'host'])
+const LIMITS = /** @type {const} */ (['memory', 'processes', 'tmpfs', 'free-disk'])
+/** A smaller size is a number whose unit was forgotten. */
+const MIN_SIZE_BYTES = 2 ** 20
 
 export const USAGE = `Runs a game on this machine and prints a link to play it in your browser.
 
@@ -39,6 +47,10 @@ export const USAGE = `Runs a game on this machine and prints a link to play it i
   --acme-url URL     get it from another authority
   --sandbox          keep the game from your files; --internet, --relay and a library always do
   --without-sandbox  do not, even with them; a library still does for each game that allows it
+  --network N        what sandboxed games reach unless their file says: none, internet, or host (with your LAN)
+  --limit NAME=N     change a limit of each sandbox, such as memory=12Gi, processes=8000, tmpfs=2Gi or
+                     free-disk=500Mi; NAME=none lifts it
+  --confirm          accept FILE after it has changed in a folder that a game can write
   --port N           port of the page; media takes the ports above it (default 8088)
   --display D        stream the existing X display D, e.g. :0, instead of a new desktop;
                      this hands your real desktop, with keyboard and mouse, to every player
@@ -77,7 +89,7 @@ export function parseArguments(args) {
     const port = values.port === undefined ? undefined : Number(values.port)
     const friends = { internet, relay, address, agreeTos: values['agree-tos'] === true, acmeUrl: values['acme-url'] }
     const value = { file: positionals[0], lan, port, display, check, help, verbose, sandbox: isSandboxed(values) }
-    return { ok: true, value: { ...value, ...friends, withoutSandbox: values['without-sandbox'] === true } }
+    return { ok: true, value: { ...value, ...friends, ...sandboxArguments(values) } }
   } catch (error) {
     // Node explains at length; the first sentence says what is wrong.
     const [sentence = ''] = (error instanceof Error ? error.message : String(error)).split('. ')
@@ -98,6 +110,43 @@ function problemOf(files, { port = '0', display = ':0' }) {
 }
 
 /** @typedef {ReturnType<typeof parseArgs<{options: typeof OPTIONS}>>['values']} Values */
+
+/**
+ * @param {Values} values
+ * @returns {Pick<Arguments, 'withoutSandbox' | 'network' | 'limits' | 'confirm'>}
+ * @throws {Error} with one sentence
+ */
+function sandboxArguments({ network: given, limit = [], confirm = false, 'without-sandbox': withoutSandbox = false }) {
+  const network = NETWORKS.find((name) => name === given)
+  if (network !== given) throw new Error(`--network must be none, internet or host, not ${given}`)
+  const limits = Object.fromEntries(limit.flatMap((list) => list.split(/[,\s]+/)).map(parseLimit))
+  return { withoutSandbox, network, limits, confirm }
+}
+
+/**
+ * @param {string} word
+ * @returns {[string, number]}
+ */
+function parseLimit(word) {
+  const name = LIMITS.find((one) => word.startsWith(`${one}=`))
+  if (name === undefined) throw new Error(`--limit must be NAME=N with one of ${LIMITS.join(', ')}, not ${word}`)
+  const text = word.slice(name.length + 1)
+  const amount = text === 'none' ? Infinity : (parseAmount(text) ?? 0)
+  if (amount >= (name === 'processes' ? 1 : MIN_SIZE_BYTES)) return [name, amount]
+  const expected = name === 'processes' ? 'a number such as 8000' : 'a size such as 500Mi or 2Gi'
+  throw new Error(`--limit ${name} must be ${expected}, or none, not ${text}`)
+}
+
+/**
+ * A whole amount from a text such as `8000`, `1.5G`, `512Mi` or `2GiB`. Undefined if it is none, or zero.
+ * @param {string} text
+ * @returns {number | undefined}
+ */
+export function parseAmount(text) {
+  const [, number, unit = ' ', binary] = /^(\d+(?:\.\d+)?)(?:([kmgt])(i)?b?)?$/.exec(text.toLowerCase()) ?? []
+  const amount = Math.floor(Number(number) * (binary ? 1024 : 1000) ** ' kmgt'.indexOf(unit))
+  return Number.isSafeInteger(amount) && amount > 0 ? amount : undefined
+}
 
 /** @param {string} word */
 function isLine(word) {
@@ -156,7 +205,7 @@ export function withNpmOptions(env, words) {
     return [`--${name}`, ...(at < 0 ? [] : rest.splice(at, 1))]
   })
   // A word after them may have been taken for their value.
-  const switches = ['lan', 'check', 'internet', 'sandbox', 'without-sandbox', 'agree-tos'].flatMap((name) =>
+  const switches = ['lan', 'check', 'internet', 'sandbox', 'without-sandbox', 'agree-tos', 'confirm'].flatMap((name) =>
     given(name) === '' ? [] : [`--${name}`, ...(given(name) === 'true' ? [] : [given(name)])],
   )
   // npm knows -l, -a and -n, and reads --lan as these three.
@@ -173,6 +222,8 @@ const VALUES = {
   display: /^[\w.-]*:\d+(\.\d+)?$/,
   relay: /#/,
   'acme-url': /^https:/,
+  network: /^(none|internet|host)$/,
+  limit: /^[a-z-]+=/,
   address: /^(?!.*\.(ya?ml|json)$)[\w.:-]+$/,
 }
 
@@ -185,6 +236,9 @@ export const OPTIONS = /** @type {const} */ ({
   'acme-url': { type: 'string' },
   sandbox: { type: 'boolean' },
   'without-sandbox': { type: 'boolean' },
+  network: { type: 'string' },
+  limit: { type: 'string', multiple: true },
+  confirm: { type: 'boolean' },
   port: { type: 'string' },
   display: { type: 'string' },
   check: { type: 'boolean' },

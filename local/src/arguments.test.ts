@@ -16,6 +16,9 @@ const NONE = {
   address: undefined,
   sandbox: false,
   withoutSandbox: false,
+  network: undefined,
+  limits: {},
+  confirm: false,
   agreeTos: false,
   acmeUrl: undefined,
 }

@@ -5,9 +5,12 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { lockFile, makeFolder } from '@nestri/runtime'
+import { removeGameFolder } from './sandbox/remove-folder.ts'
 
 export interface Home extends AsyncDisposable {
   folder: string
+  /** For what sandboxed games of this home save beside their files. */
+  layerFolder: string
 }
 
 export interface HomeOptions {
@@ -42,8 +45,24 @@ export async function openHome({ name, room, dataFolder, path, signal, onWait }:
         () => undefined,
       ),
   })
-  await writeFile(file, `${room}\n`)
-  return { folder, [Symbol.asyncDispose]: async () => await held[Symbol.asyncDispose]() }
+  // The name only improves the message of a waiting room, so a full disk must not stop the start here.
+  await Promise.allSettled([writeFile(file, `${room}\n`)])
+  return {
+    folder,
+    layerFolder: join(dataFolder, 'layers', name),
+    [Symbol.asyncDispose]: async () => await held[Symbol.asyncDispose](),
+  }
+}
+
+/** A home in `parent` for a game that keeps nothing. Disposing of it removes `parent`. */
+export async function openScratchHome(parent: string): Promise<Home> {
+  const folder = join(parent, 'home')
+  await makeFolder(folder, { mode: 0o700 })
+  return {
+    folder,
+    layerFolder: join(parent, 'layers'),
+    [Symbol.asyncDispose]: async () => await removeGameFolder(parent),
+  }
 }
 
 function waitMessage(home: string, user: string): string {

@@ -45,8 +45,6 @@ export interface HostOptions {
   args: RelayArguments
   config: LaunchConfig
   screen: Screen
-  /** Time that a game has to save and quit if the launcher is killed. */
-  gameGraceMs: number
   /** Set if friends come from the Internet: where the relay keeps its keys, links and certificate between runs. */
   publicFolder?: string | undefined
   /** Set if a public relay is used instead of one of our own. */
@@ -119,6 +117,11 @@ export class Host implements AsyncDisposable {
   readonly brought: BroughtCertificate | undefined
   /** Rejects when the relay cannot be kept running; never resolves. */
   readonly failed: Promise<never>
+  /** The longest time to save of the games that were started. The shutdown and the reaper wait that long at most. */
+  gameGraceMs = 0
+  /** The address or name at which friends reach this machine, if it is known. */
+  publicAddress: string | undefined
+  readonly #folders: RunFolder
   readonly #options: HostOptions
   readonly #stack: AsyncDisposableStack
   readonly #fail: (error: unknown) => void
@@ -129,20 +132,21 @@ export class Host implements AsyncDisposable {
    * @throws {NestriError} if a port is in use or no certificate can be made
    */
   static async open(options: HostOptions): Promise<Host> {
-    const { config, screen, gameGraceMs, remote } = options
+    const { config, screen, remote } = options
     const runs = config.runsFolder()
     await sweepRuns(runs, (ms) => screen.step(`waiting up to ${ms / 1000} s for the game of an earlier room to quit`))
     await using stack = new AsyncDisposableStack()
     const runId = ulid().toLowerCase()
-    const folders = await makeRunFolder(runs, runId, gameGraceMs)
+    const folders = await makeRunFolder(runs, runId)
     // Disposed last, so that it still cleans up if the launcher dies while it closes.
     stack.use(startReaper(runs, config.path))
     const run = { runId, folders: stack.use(folders), env: config.env }
     const parts = await (remote === undefined ? ownRelay(options, run) : remoteRelay(options, run, remote))
-    return new Host(options, parts, stack.move())
+    return new Host(options, parts, folders, stack.move())
   }
 
-  private constructor(options: HostOptions, parts: HostParts, stack: AsyncDisposableStack) {
+  private constructor(options: HostOptions, parts: HostParts, folders: RunFolder, stack: AsyncDisposableStack) {
+    this.#folders = folders
     this.input = parts.input
     this.plan = makePlan(parts.input)
     this.sign = parts.sign
@@ -161,6 +165,7 @@ export class Host implements AsyncDisposable {
   /** Tells the relay where friends reach it, and returns the origin of their links. Call it before `start`, and at each change. */
   async expose({ address, pagePort, mediaPort }: PublicAddress): Promise<string> {
     const { relay, exposureFile = '' } = this.input
+    this.publicAddress = address
     const publicURL = originOf({ secure: true, host: address, port: pagePort })
     const ports = { [relay.endpointPort]: pagePort, ...(mediaPort > 0 && { [relay.mediaPort]: mediaPort }) }
     await replaceFile(exposureFile, JSON.stringify({ addresses: [address], ports, publicURL }))
@@ -210,6 +215,13 @@ export class Host implements AsyncDisposable {
         .catch(() => undefined)
       await pause(WATCH_RETRY_MS, signal)
     }
+  }
+
+  /** Call it before a game starts that may take this long to save. */
+  allowGrace(ms: number): void {
+    if (ms <= this.gameGraceMs) return
+    this.#folders.setGrace(ms)
+    this.gameGraceMs = ms
   }
 
   /** Kills the relay without waiting. */

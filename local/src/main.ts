@@ -2,7 +2,7 @@
 // The launcher behind `npm start`: a host with one room, or with a library. All wiring is here.
 
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { freePorts, runApp, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import { USAGE } from './arguments.mjs'
@@ -14,10 +14,10 @@ import { hasConsent } from './friends/public-certificate.ts'
 import { readLine, saveLine } from './friends/relay-line.ts'
 import { Host } from './host.ts'
 import { Internet } from './internet.ts'
-import { loadRoom, programsPath, readArguments, startNotes, withPrograms } from './prepare.ts'
-import { RoomRun, takeHome } from './room-run.ts'
+import { loadRoom, programsPath, readArguments, requireSafeStart, startNotes, withPrograms } from './prepare.ts'
+import { makeRoomRun, playRoom, sandboxWarnings } from './room-run.ts'
 import type { RoomRunOptions } from './room-run.ts'
-import { openSandbox, sandboxNotes } from './sandbox/sandbox.ts'
+import { sandboxNotes } from './sandbox/probe.ts'
 import { GameQuit } from './terminal/game-quit.ts'
 import { openScreen } from './terminal/open-screen.ts'
 import { summary } from './terminal/summary.ts'
@@ -34,7 +34,7 @@ const EXIT_SECOND_SIGNAL = 130
 const config = readConfig()
 const screen = openScreen(config)
 
-let graceMs = 0
+let openedHost: Host | undefined
 let internet: Internet | undefined
 
 async function main(app: App): Promise<void> {
@@ -47,7 +47,8 @@ async function main(app: App): Promise<void> {
   if (args.relay !== undefined) await readLine(args.relay, config.dataFolder)
   const folder = resolve(config.workingFolder, args.file ?? '')
   if (args.file && existsSync(`${folder}/`)) return await launchLibrary(app, args, folder)
-  const given = loadRoom(args.file, config.workingFolder)
+  const given = loadRoom(args.file, config.workingFolder, args.sandbox)
+  await requireSafeStart(given, args, config)
   const room = args.display === undefined ? withDemo(given, programsPath(config), args.file === undefined) : given
   if (args.check) {
     screen.line(`${room.file} is a valid NestriRoom`)
@@ -56,30 +57,39 @@ async function main(app: App): Promise<void> {
     return
   }
   const quit = new GameQuit(room.room, args.display)
-  await launch(app.stack, { ...withPrograms(room, config, args), args, screen, quit, signal: app.signal })
+  await launch(app.stack, {
+    ...withPrograms(room, config, args),
+    path: given.path,
+    args,
+    screen,
+    quit,
+    signal: app.signal,
+  })
 }
 
 async function launchLibrary(app: App, args: Arguments, folder: string): Promise<void> {
   const { runLibrary } = await import('./library/run.ts')
   // Accounts would mean nothing at a relay that admits everybody.
   config.env = { ...config.env, NESTRI_AUTH: 'token' }
-  const open = async (gameGraceMs: number): Promise<{ host: Host; internet: Internet | undefined }> => {
+  const open = async (): Promise<{ host: Host; internet: Internet | undefined }> => {
     // No room can have this name.
-    const host = await openHost(app.stack, { args, name: '_library', gameGraceMs, signal: app.signal })
+    const host = await openHost(app.stack, { args, name: '_library', signal: app.signal })
     return { host, internet }
   }
   await runLibrary({ folder, args, config, screen, openHost: open, onKill }, app)
 }
 
 /** Runs the room until its signal aborts. */
-async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Promise<void> {
-  const { args, room, quit, signal } = options
+async function launch(stack: AsyncDisposableStack, given: RoomRunOptions): Promise<void> {
+  const { args, room, quit, signal } = given
   // First taken and last released: the next room that waits for this home may want the same ports.
-  const home = stack.use(await takeHome(options, config))
-  const sandbox = args.sandbox && home !== undefined ? await openSandbox(room, home.folder, config) : undefined
-  const host = await openHost(stack, { args, name: room.metadata.name, gameGraceMs: quit.graceMs, signal })
+  const run = stack.use(await makeRoomRun(given, config))
+  await run.prepare()
+  if (run.home !== undefined) screen.step(`home ${basename(run.home.folder)} is ${run.home.folder}`)
+  const options = { ...given, notes: [...given.notes, ...sandboxWarnings(run, args)] }
+  const host = await openHost(stack, { args, name: room.metadata.name, signal })
   screen.line(`${summary(room, args.display)}\n`)
-  if (sandbox !== undefined) screen.step(sandbox.summary)
+  if (run.sandbox !== undefined) screen.step(run.sandbox.summary)
   await Promise.race([(internet ?? host).start(signal), untilAborted(signal)])
   if (signal.aborted) return
   const uid = crypto.randomUUID()
@@ -88,14 +98,14 @@ async function launch(stack: AsyncDisposableStack, options: RoomRunOptions): Pro
   const friends = hasFriends ? new FriendLinks(host, { ...options, uid, dataFolder, internet }) : undefined
   await friends?.send(signal)
   if (args.relay !== undefined) await saveLine(await readLine(args.relay, dataFolder), dataFolder)
-  const run = stack.use(new RoomRun(host, { uid, home, sandbox, friends }, options))
+  stack.defer(async () => await run.stop())
   onKill(() => {
     run.kill()
     host.kill()
     const message = quit.killedMessage()
     if (message !== undefined) screen.status(message)
   })
-  await run.follow()
+  await playRoom(run, { host, uid, friends }, options)
 }
 
 /**
@@ -108,20 +118,20 @@ function onKill(kill: () => void): void {
 
 async function openHost(
   stack: AsyncDisposableStack,
-  { args, name, gameGraceMs, signal }: { args: Arguments; name: string; gameGraceMs: number; signal: AbortSignal },
+  { args, name, signal }: { args: Arguments; name: string; signal: AbortSignal },
 ): Promise<Host> {
-  graceMs = gameGraceMs
   // Ctrl-Z would stop only this process, and leave games running without supervision.
   process.on('SIGTSTP', () =>
     screen.status('Ctrl-Z does not stop a room. Ctrl-C ends it; if you see the shell prompt, type fg first'),
   )
-  const common = { args, config, screen, gameGraceMs }
+  const common = { args, config, screen }
   const remote = args.relay === undefined ? undefined : await readLine(args.relay, config.dataFolder)
-  if (!args.internet) return stack.use(await Host.open({ ...common, remote }))
+  if (!args.internet) return (openedHost = stack.use(await Host.open({ ...common, remote })))
   const folder = join(config.dataFolder, 'internet', name)
   // The router must know the ports before the relay starts.
   const port = args.port === 0 ? await freePorts(3) : args.port
   const host = stack.use(await Host.open({ ...common, args: { ...args, lan: true, port }, publicFolder: folder }))
+  openedHost = host
   const isAgreed = host.brought === undefined && (await hasConsent(config, args, signal))
   internet = stack.use(new Internet(host, { args, screen, folder, hasConsent: isAgreed }))
   return host
@@ -131,7 +141,7 @@ await runApp(
   {
     name: 'local',
     logLevel: 'warn',
-    closeDeadlineMs: () => CLOSE_MS + graceMs + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
+    closeDeadlineMs: () => CLOSE_MS + (openedHost?.gameGraceMs ?? 0) + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
     ...(config.env['npm_lifecycle_event'] === undefined ? {} : { sameSignalMs: NPM_SAME_SIGNAL_MS }),
   },
   main,

@@ -26,6 +26,7 @@ import { claimPorts } from './network/ports.ts'
 import { localCheck } from './room-file/local-checks.ts'
 import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readRoom } from './room-file/room-file.ts'
 import { readText } from './room-file/room-text.ts'
+import { Trust } from './sandbox/trust.ts'
 import { launchCommand } from './terminal/summary.ts'
 
 const DEFAULT_FILE = 'examples/local-room.yaml'
@@ -50,20 +51,45 @@ export interface RoomToRun {
   notes: string[]
 }
 
+export interface LoadedRoom extends RoomToRun {
+  path: string
+  content: Uint8Array
+}
+
 /**
  * Reads the room file.
  * @throws {ExitError} 78 with all problems
  */
-export function loadRoom(file: string | undefined, workingFolder: string): RoomToRun {
+export function loadRoom(file: string | undefined, workingFolder: string, isSandboxed = false): LoadedRoom {
   const path = file === undefined ? join(ROOT, DEFAULT_FILE) : resolve(workingFolder, file)
   const shown = file ?? (relative(workingFolder, path) || path)
-  const read = readText(readBytes(path, shown))
+  const content = readBytes(path, shown)
+  const read = readText(content)
   if (!read.ok) throw wrongRoom(formatRoomProblems(shown, [read.problem]), 1)
   const result = readRoom(read.text, crdSchemaOf(readFileSync(join(ROOT, 'crds/nestriroom.yaml'), 'utf8')))
   if (!result.ok) throw wrongRoom(formatRoomProblems(shown, result.problems), result.problems.length)
-  const { problems, notes } = localCheck(result.room)
+  const { problems, notes } = localCheck(result.room, { isSandboxed })
   if (problems.length > 0) throw wrongRoom(problems.map((text) => `${shown} ${text}`).join('\n'), problems.length)
-  return { file: shown, room: result.room, notes: [...result.notes, ...notes] }
+  return { file: shown, room: result.room, notes: [...result.notes, ...notes], path, content }
+}
+
+/**
+ * Refuses a room file that a game may have written, unless `--confirm` accepts it, and options that would protect nothing.
+ * @throws {NestriError} ERR_UNCONFIRMED_FILE
+ * @throws {ExitError} 78
+ */
+export async function requireSafeStart(
+  { file, path, content }: LoadedRoom,
+  args: Arguments,
+  config: LaunchConfig,
+): Promise<void> {
+  if (!args.sandbox && (args.network !== undefined || Object.keys(args.limits).length > 0))
+    throw new ExitError(EXIT_CONFIG, '--network and --limit need a sandbox: add --sandbox')
+  const trust = new Trust(config.dataFolder)
+  const id = trust.unconfirmedId(path, content)
+  if (id === undefined) return
+  if (!args.confirm) throw new NestriError('ERR_UNCONFIRMED_FILE', { file, folder: trust.trace(path).writable ?? '' })
+  await trust.confirm(id)
 }
 
 function readBytes(path: string, shown: string): Buffer {

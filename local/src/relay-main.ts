@@ -73,7 +73,7 @@ async function printLine(home: string): Promise<void> {
 async function serve(values: Values, { stack, signal }: App): Promise<void> {
   const pagePort = Number(values.port ?? 443)
   const args = { lan: true, port: pagePort, address: undefined, verbose: values.verbose === true }
-  const host = stack.use(await Host.open({ args, config, screen, gameGraceMs: 0, publicFolder: folder }))
+  const host = stack.use(await Host.open({ args, config, screen, publicFolder: folder }))
   const address = values.address ?? host.brought?.address ?? ownPublicAddress(host.input.addresses)
   if (address === undefined) {
     throw new ExitError(EXIT_CONFIG, "No network interface has a public address. Name the server's with --address.")

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts a room's runner on a host and keeps it running.
 
+import { lookup } from 'node:dns/promises'
 import type { NestriRoom } from '@nestri/protocol'
 import { runnerClaims } from '@nestri/room'
+import { messageOf } from '@nestri/runtime'
 import type { SupervisedProcess } from '@nestri/runtime'
 import type { Arguments } from './arguments.mjs'
 import type { Host } from './host.ts'
@@ -10,7 +12,6 @@ import { markOf, nameAtRelay } from './plan/plan-input.ts'
 import { endMarkedProcesses } from './process/marked-processes.ts'
 import { programCommand } from './process/programs.ts'
 import { superviseProgram } from './process/supervise.ts'
-import { SANDBOX_FOLDER } from './sandbox/sandbox.ts'
 import type { Sandbox } from './sandbox/sandbox.ts'
 import { parseStepChange } from './terminal/child-output.ts'
 import type { StepChange } from './terminal/child-output.ts'
@@ -18,6 +19,7 @@ import type { Screen } from './terminal/screen.ts'
 
 /** Runner and relay end one after the other. Together they take less than 5 s, plus the game's grace period. */
 const RUNNER_GRACE_MS = 3_400
+const REVOKE_MS = 1_000
 
 export interface RunnerOptions {
   room: NestriRoom
@@ -35,22 +37,25 @@ export interface RunnerOptions {
   onStep: (change: StepChange) => void
 }
 
-/** Disposing of the result lets the game save, and ends the runner. */
-export function startRunner({ plan, input, sign }: Host, options: RunnerOptions): SupervisedProcess {
+export type Runner = Pick<SupervisedProcess, 'failed' | 'kill'> & AsyncDisposable
+
+/** Disposing of the result lets the game save, ends the runner, and makes the relay refuse its tokens. */
+export function startRunner(host: Host, options: RunnerOptions): Runner {
+  const { plan, input, sign, client } = host
   const { room, uid, runId, home, sandbox, args, screen } = options
   const subject = { name: nameAtRelay(input, room), session: room.spec.session }
   const onStdout = (line: string): void => {
     const change = parseStepChange(line)
     if (change !== undefined) options.onStep(change)
   }
-  return superviseProgram({
+  const runner = superviseProgram({
     name: 'the runner',
     start: async (epoch) => {
       const token = await sign(runnerClaims(subject, { uid, epoch }))
-      const place = { room, runId, display: args.display, home, sandboxFolder: sandbox && SANDBOX_FOLDER }
+      const place = { room, runId, display: args.display, home, sandbox }
       const env = plan.runnerEnv(place, { epoch, token })
-      const within = sandbox?.commandFor(env['NODE_EXTRA_CA_CERTS'])
-      return programCommand('runner', { env, screen, verbose: args.verbose, onStdout, within })
+      const command = programCommand('runner', { env, screen, verbose: args.verbose, onStdout })
+      return sandbox?.wrap(command, sandbox.network === 'internet' ? await publicAddresses(host) : []) ?? command
     },
     everWorked: options.wasLive,
     retriesItself: true,
@@ -58,4 +63,22 @@ export function startRunner({ plan, input, sign }: Host, options: RunnerOptions)
     onStatus: (line) => screen.status(line),
     graceMs: RUNNER_GRACE_MS + options.gameGraceMs,
   })
+  return {
+    failed: runner.failed,
+    kill: () => runner.kill(),
+    [Symbol.asyncDispose]: async () => {
+      await runner[Symbol.asyncDispose]()
+      const path = `/api/rooms/${subject.name}/runners/${uid}`
+      await client.send('DELETE', path, { signal: AbortSignal.timeout(REVOKE_MS) }).catch((error: unknown) => {
+        // The relay may be gone, or of an earlier release. A sandboxed game never had the token.
+        if (args.verbose) screen.line(`the runner's token is not revoked: ${messageOf(error)}`)
+      })
+    },
+  }
+}
+
+/** A name that does not resolve leads nowhere for the game either. */
+async function publicAddresses({ publicAddress }: Host): Promise<string[]> {
+  const found = publicAddress === undefined ? [] : await lookup(publicAddress, { all: true }).catch(() => [])
+  return found.map(({ address }) => address)
 }

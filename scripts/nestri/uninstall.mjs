@@ -17,6 +17,8 @@ const OWN_DATA = /^(programs|trusted-relays|view-tokens|lan-(cert|key)\.pem)$/
 /** @type {[name: RegExp, contents: string][]} */
 const KEPT_DATA = [
   [/^homes$/, 'saved games'],
+  [/^layers$/, 'what games have saved beside their files'],
+  [/^sandbox$/, 'the list of folders that games could write, and a cache'],
   [/^library$/, "the library's accounts and audit log"],
   [/^links$/, "friends' links, which are secret"],
   [/^relay-line$/, 'the secret key for a public relay'],

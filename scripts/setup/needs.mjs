@@ -38,6 +38,7 @@ const ADDON = [
   ],
   ['header', 'nice', 'libnice-dev, libnice-devel, libnice, libnice-devel'],
   ['module', 'libcrypto >= 3.0', 'libssl-dev, openssl-devel, openssl, libopenssl-devel'],
+  ['module', 'libseccomp', 'libseccomp-dev, libseccomp-devel, libseccomp, libseccomp-devel'],
   ['module', 'wayland-client', 'libwayland-dev, wayland-devel, wayland, wayland-devel'],
   ['module', 'xcb', 'libxcb1-dev, libxcb-devel, libxcb, libxcb-devel'],
   ['module', 'xkbcommon', 'libxkbcommon-dev, libxkbcommon-devel, libxkbcommon, libxkbcommon-devel'],
@@ -90,7 +91,10 @@ const WORKER = [
   ['module', 'libsrtp2', 'libsrtp2-dev, libsrtp-devel, libsrtp, libsrtp2-devel'],
   ['module', 'libuv', 'libuv1-dev, libuv-devel, libuv, libuv-devel'],
 ]
-const SANDBOX = [['program', 'bwrap', 'bubblewrap']]
+const SANDBOX = [
+  ['program', 'bwrap', 'bubblewrap'],
+  ['program', 'slirp4netns', 'slirp4netns'],
+]
 
 /** A room starts without `worker` and `sandbox`, unless it is asked for those. */
 export const needs = { addon: ADDON, room: ROOM, relay: RELAY, worker: WORKER, sandbox: SANDBOX }

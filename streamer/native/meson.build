@@ -122,7 +122,12 @@ core = declare_dependency(link_with: core_library, include_directories: includes
 subdir('gamepad')
 subdir('preload')
 subdir('x264')
-executable('nestri-confine', 'tools/confine.cpp')
+executable(
+  'nestri-confine',
+  files('sandbox/enter.cpp', 'sandbox/isolate.cpp', 'sandbox/main.cpp', 'sandbox/mount.cpp', 'sandbox/system.cpp'),
+  dependencies: dependency('libseccomp', version: '>=2.5'),
+  override_options: in_units,
+)
 
 node_modules = meson.project_source_root() / '../../node_modules'
 # Never unloaded (nodelete): the GObject types that it registers stay for the life of the process.

@@ -2,7 +2,7 @@
 // Reading other programs' folders, in which anything may be missing, huge or no file at all.
 
 import { existsSync } from 'node:fs'
-import { readdir, readFile, stat } from 'node:fs/promises'
+import { constants, open, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 
 const IMAGE = /\.(png|jpe?g|webp)$/i
@@ -33,10 +33,12 @@ export function firstExisting(paths: readonly string[]): string | undefined {
 }
 
 export async function readSmall(file: string, maxBytes: number): Promise<Buffer> {
-  const stats = await stat(file)
+  // A game may put a pipe in the file's place at any moment, and opening that would block.
+  await using handle = await open(file, constants.O_NONBLOCK)
+  const stats = await handle.stat()
   if (!stats.isFile()) throw new Error('it is not a file')
   if (stats.size > maxBytes) throw new Error(`it has more than ${maxBytes} bytes`)
-  return await readFile(file)
+  return await handle.readFile()
 }
 
 /** Without a byte order mark. */

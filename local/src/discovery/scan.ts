@@ -2,7 +2,7 @@
 // One search for installed games: where the sources look, and what they have found.
 
 import { existsSync } from 'node:fs'
-import { isAbsolute, join } from 'node:path'
+import { extname, isAbsolute, join } from 'node:path'
 import type { Environment } from '@nestri/protocol'
 import { fileProblem, messageOf } from '@nestri/runtime'
 
@@ -26,6 +26,8 @@ export interface Places {
   /** Where programs are found. */
   path: string
   library: string
+  /** Whether a game could have written a file. Such a list of games is not read. */
+  isWritable?: (file: string) => boolean
 }
 
 /** One installation of a launcher: its XDG folders, and the command that starts it. */
@@ -65,8 +67,12 @@ export class Scan {
 
   /** Runs `read` if the file exists. A failure becomes a sentence that names the file, and ends nothing else. */
   async attempt<T>(file: string, read: () => Promise<T> | T, part = ''): Promise<T | undefined> {
+    // A folder of ROMs has no extension, and names no commands or paths.
+    const isList = part === '' && extname(file) !== ''
     try {
-      return existsSync(file) ? await read() : undefined
+      if (!existsSync(file)) return undefined
+      if (isList && this.places.isWritable?.(file)) throw new Error('a game can write its folder')
+      return await read()
     } catch (error) {
       this.problems.push(
         fileProblem(error) ?? `${file}${part && `, ${part},`} is skipped: ${messageOf(error).slice(0, 200)}`,

@@ -1,164 +1,202 @@
 // SPDX-License-Identifier: Apache-2.0
 // The games of a library on one machine: those of its folder and those that are installed. It follows changes of both.
 
-import { createHash } from 'node:crypto'
 import { stat } from 'node:fs/promises'
-import { basename } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Game } from '@nestri/portal'
-import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_API_VERSION, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import type { NestriRoom } from '@nestri/protocol'
 import { MAX_COVER_BYTES } from '@nestri/protocol/library'
-import type { Wish } from '@nestri/protocol/library'
+import type { ChangedFile, Wish } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
-import { messageOf, pause, printable } from '@nestri/runtime'
+import { fileProblem, messageOf, pause, printable } from '@nestri/runtime'
 import type { Arguments } from '../arguments.mjs'
 import type { LaunchConfig } from '../config.ts'
 import { withDemo } from '../demo.ts'
 import { discover } from '../discovery/discover.ts'
 import { readSmall } from '../discovery/files.ts'
-import type { Found } from '../discovery/scan.ts'
 import { programsPath, withPrograms } from '../prepare.ts'
+import type { RoomToRun } from '../prepare.ts'
 import { localCheck } from '../room-file/local-checks.ts'
+import { desktopSocket } from '../sandbox/network.ts'
+import { readPlaces } from '../sandbox/places.ts'
+import type { Places } from '../sandbox/places.ts'
+import { Trust } from '../sandbox/trust.ts'
 import { CoverChecks } from './cover-checks.ts'
+import { gameOf } from './found-game.ts'
 import { GameFiles } from './game-files.ts'
 import type { LocalGame } from './game-files.ts'
+import { markFolders, reviewLines, unsandboxedProblem } from './game-trust.ts'
+import type { Sandboxes } from './sandboxes.ts'
+import { groupedNotes } from './notes.ts'
 
 const SCAN_MS = 3_000
 /** Games need the CPU. A scan is followed by a pause of this many times its length. */
 const REST_FACTOR = 100
 const NEEDS_FLAG = "it runs in the host's own home, so the host has to start the library with --without-sandbox"
 
+/** What one scan works with, and what it collects. */
+interface Findings {
+  own: readonly LocalGame[]
+  places: Places
+  desktop: string | undefined
+  problems: string[]
+  notes: { title: string; text: string }[]
+  changed: ChangedFile[]
+}
+
 export class Catalog {
   games: readonly Game[] = []
   problems: readonly string[] = []
+  /** For the terminal: fields without an effect, and the warnings about sandboxes. */
+  notes: readonly string[] = []
+  changedFiles: readonly ChangedFile[] = []
+  /** Undefined with `--check`, and if this machine has no sandbox and the host has accepted that. */
+  readonly sandboxes: Sandboxes | undefined
   readonly #folder: string
+  readonly #trust: Trust
   readonly #files: GameFiles
   readonly #covers = new CoverChecks()
   readonly #args: Arguments
   readonly #config: LaunchConfig
   #byId = new Map<string, LocalGame>()
+  #lastScan: Promise<unknown> = Promise.resolve()
 
-  constructor(folder: string, args: Arguments, config: LaunchConfig) {
+  constructor(folder: string, args: Arguments, config: LaunchConfig, sandboxes?: Sandboxes) {
+    this.sandboxes = sandboxes
     this.#folder = folder
-    this.#files = new GameFiles(folder, args.file ?? folder)
+    this.#trust = new Trust(config.dataFolder)
+    this.#files = new GameFiles(folder, args.file ?? folder, this.#trust)
     this.#args = args
     this.#config = config
   }
 
-  /** The longest time that one of its games may take to save. */
-  get graceMs(): number {
-    const specs = [NESTRI_ROOM_DEFAULT_SPEC, ...[...this.#byId.values()].map(({ spec }) => sessionSpec(spec))]
-    return Math.max(...specs.map(({ session }) => session.terminationGracePeriodSeconds)) * 1_000
-  }
-
-  /** Returns the problems of the folder's own files. */
+  /** Scans after any scan that is under way. Returns the problems of the folder's own files. */
   async scan(): Promise<string[]> {
-    const { homeFolder: home, env } = this.#config
-    const own = await this.#files.read()
-    const installed = await discover({ home, env, path: programsPath(this.#config), library: this.#folder })
-    const problems = [...own.problems, ...installed.problems]
-    const byId = new Map([...own.games, ...installed.games.map(gameOf)].map((game) => [game.id, game]))
-    const games: Game[] = []
-    for (const game of byId.values()) games.push(await this.#describe(game, problems))
-    this.#byId = byId
-    if (!isDeepStrictEqual(games, this.games)) this.games = games
-    this.problems = problems.map(printable)
-    return own.problems
+    const scan = Promise.allSettled([this.#lastScan]).then(async () => await this.#scan())
+    this.#lastScan = scan
+    return await scan
   }
 
-  /** Scans until the signal aborts, and reports the problems that are new. */
+  /** Scans until the signal aborts, and reports the problems and notes that are new. */
   async follow(signal: AbortSignal, onScan: (problems: string[]) => void): Promise<void> {
     let restMs = SCAN_MS
     for (await pause(restMs, signal); !signal.aborted; await pause(restMs, signal)) {
-      const [known, before] = [new Set(this.problems), process.cpuUsage()]
+      const [known, before] = [new Set([...this.problems, ...this.notes]), process.cpuUsage()]
       await this.scan().catch((error: unknown) => (this.problems = [messageOf(error)]))
       const { user, system } = process.cpuUsage(before)
       restMs = Math.max(SCAN_MS, ((user + system) / 1_000) * REST_FACTOR)
-      onScan(this.problems.filter((problem) => !known.has(problem)))
+      onScan([...this.problems, ...this.notes].filter((line) => !known.has(line)))
     }
   }
 
+  /** Accepts one of `changedFiles` from the next scan on. A file that has changed again stays unconfirmed. */
+  async confirm(id: string): Promise<void> {
+    if (this.changedFiles.some((file) => file.id === id)) await this.#trust.confirm(id)
+  }
+
   async cover(id: string): Promise<Uint8Array | undefined> {
-    // The file may have gone since the last scan.
-    return await readSmall(this.#byId.get(id)?.coverFile ?? '', MAX_COVER_BYTES).catch(() => undefined)
+    const { content, unconfirmedId } = await this.#readCover(this.#byId.get(id)?.coverFile ?? '')
+    return unconfirmedId === undefined ? content : undefined
   }
 
   /** @throws if the game is gone or cannot run here */
   roomFor(wish: Wish): { room: NestriRoom; game: LocalGame } {
     const game = this.#byId.get(wish.game)
     if (game === undefined) throw new Error('the game is no longer in the library')
-    return { room: this.#roomOf(game, wish), game }
+    return { room: this.#roomOf(game, wish).room, game }
   }
 
-  #roomOf({ id, spec }: LocalGame, wish?: Wish): NestriRoom {
+  async #scan(): Promise<string[]> {
+    const { homeFolder: home, env } = this.#config
+    this.#trust.refresh()
+    const places = readPlaces(this.#config)
+    const own = await this.#files.read()
+    const isWritable = (file: string): boolean => this.#trust.trace(file).writable !== undefined
+    const installed = await discover({ home, env, path: places.path, library: this.#folder, isWritable })
+    const problems = [...own.problems, ...installed.problems]
+    const changed = own.changed.map(({ games, ...file }) => ({
+      ...file,
+      lines: games.flatMap((game) => reviewLines(game, places)),
+    }))
+    const findings: Findings = { own: own.games, places, desktop: desktopSocket(), problems, notes: [], changed }
+    const byId = new Map([...own.games, ...installed.games.map(gameOf)].map((game) => [game.id, game]))
+    const games: Game[] = []
+    for (const game of byId.values()) games.push(await this.#describe(game, findings))
+    await this.sandboxes?.choices.save().catch((error: unknown) => {
+      problems.push(`The choices under Host → Sandbox are not stored yet: ${fileProblem(error) ?? messageOf(error)}`)
+    })
+    for (const { path } of changed)
+      problems.push(`${path} has changed in a folder that a game can write. Confirm it under Host → Sandbox`)
+    this.#byId = byId
+    if (!isDeepStrictEqual(games, this.games)) this.games = games
+    this.problems = problems.map(printable)
+    this.notes = groupedNotes(findings.notes)
+    this.changedFiles = changed
+    return own.problems
+  }
+
+  #roomOf(game: LocalGame, wish?: Wish): RoomToRun {
+    const { id, spec } = game
     const room: NestriRoom = {
       apiVersion: NESTRI_ROOM_API_VERSION,
       kind: 'NestriRoom',
       metadata: { name: wish?.room ?? id },
       spec: sessionSpec(spec, wish),
     }
-    const [problem] = spec.home.of === 'host' && this.#args.sandbox ? [NEEDS_FLAG] : localCheck(room).problems
+    const path = programsPath(this.#config)
+    const isSandboxed = spec.home.of !== 'host'
+    const { problems, notes } = localCheck(room, { isSandboxed, isSession: true })
+    const unsafe = isSandboxed
+      ? undefined
+      : this.#args.sandbox
+        ? NEEDS_FLAG
+        : unsandboxedProblem(game, this.#trust, path)
+    const problem = unsafe ?? problems[0]
     if (problem !== undefined) throw new Error(problem)
-    const given = withDemo({ file: id, room, notes: [] }, programsPath(this.#config), false)
-    return withPrograms(given, this.#config, this.#args).room
+    return withPrograms(withDemo({ file: id, room, notes }, path, false), this.#config, this.#args)
   }
 
-  async #describe(game: LocalGame, problems: string[]): Promise<Game> {
-    const { id, spec, source, coverFile } = game
-    const stats = coverFile === undefined ? undefined : await stat(coverFile).catch(() => undefined)
-    // The covers of found games are in other programs' caches, where the host should change nothing.
-    const coverProblem = source === undefined && coverFile && stats && (await this.#covers.problemOf(coverFile, stats))
-    if (coverProblem) problems.push(coverProblem)
+  async #describe(game: LocalGame, findings: Findings): Promise<Game> {
+    const { id, spec, source } = game
     const { title, groups, home } = spec
-    const described = {
-      id,
-      title,
-      groups,
-      home,
-      source,
-      seats: sessionSpec(spec).session.seats,
-      cover: stats?.ctimeMs.toFixed(),
-    }
+    const { own, places, desktop, problems } = findings
+    const note = (texts: readonly string[]): number => findings.notes.push(...texts.map((text) => ({ title, text })))
+    const sandbox = home.of === 'host' ? undefined : this.sandboxes?.viewOf(game, places, desktop)
+    if (sandbox !== undefined && this.sandboxes?.keepsOldDefaults(game)) note(sandbox.warnings)
+    const cover = await this.#coverVersion(game, findings)
+    const described = { id, title, groups, home, source, seats: sessionSpec(spec).session.seats, cover, sandbox }
     try {
-      this.#roomOf(game)
+      if (this.sandboxes !== undefined) await markFolders(game, own, this.#trust, places)
+      const { notes } = this.#roomOf(game)
+      if (source === undefined) note(notes)
       return described
     } catch (error) {
       if (source === undefined) problems.push(`${title} cannot be played: ${messageOf(error)}`)
       return { ...described, problem: messageOf(error) }
     }
   }
-}
 
-/** The accounts say which ids are shared, so the rule for them must not change. */
-function gameOf({
-  source,
-  key,
-  title,
-  command,
-  cover,
-  launcher,
-  folders = [],
-  workingDirectory = '',
-}: Found): LocalGame {
-  const { runner, storage, session } = NESTRI_ROOM_DEFAULT_SPEC
-  const room = {
-    // The flavor gives RetroArch a profile for the players' gamepads.
-    flavor: basename(command[0] ?? '') === 'retroarch' ? 'retroarch' : 'custom',
-    // A launcher ends before or after its game.
-    runner: { ...runner, launchCommand: command, workingDirectory, onExit: launcher === 'store' ? 'restart' : 'end' },
-    storage: { ...storage, folders: folders.map((path) => ({ path, readOnly: true })) },
-    session: { ...session, seats: 4 },
+  async #coverVersion({ source, coverFile }: LocalGame, { problems, changed }: Findings): Promise<string | undefined> {
+    const stats = coverFile === undefined ? undefined : await stat(coverFile).catch(() => undefined)
+    if (coverFile === undefined || stats === undefined) return undefined
+    // The covers of found games are in other programs' caches, where the host should change nothing.
+    if (source !== undefined) return stats.ctimeMs.toFixed()
+    const { writable, link } = this.#trust.trace(coverFile)
+    const id = writable === undefined ? undefined : (await this.#readCover(coverFile)).unconfirmedId
+    if (id !== undefined) {
+      if (link === undefined) changed.push({ id, path: coverFile, lines: [] })
+      else problems.push(`${coverFile} is not shown: it is a link in a folder that a game can write`)
+      return undefined
+    }
+    const problem = await this.#covers.problemOf(coverFile, stats)
+    if (problem !== undefined) problems.push(problem)
+    return stats.ctimeMs.toFixed()
   }
-  return {
-    id: `found-${createHash('sha256').update(`${source}\n${key}`).digest('hex').slice(0, 12)}`,
-    source,
-    coverFile: cover,
-    spec: {
-      title: printable(title).slice(0, 120),
-      groups: [],
-      room,
-      home: { ...NESTRI_GAME_DEFAULT_SPEC.home, of: launcher ? 'host' : 'person' },
-    },
+
+  async #readCover(file: string): Promise<{ content?: Uint8Array; unconfirmedId?: string | undefined }> {
+    // The file may have gone since the last scan.
+    const content = await readSmall(file, MAX_COVER_BYTES).catch(() => undefined)
+    return content === undefined ? {} : { content, unconfirmedId: this.#trust.unconfirmedId(file, content) }
   }
 }

@@ -2,7 +2,7 @@
 // Says why a cover is not shown. The page draws its own instead, so the host would not learn the reason there.
 
 import type { Stats } from 'node:fs'
-import { open } from 'node:fs/promises'
+import { constants, open } from 'node:fs/promises'
 import { coverType } from '@nestri/portal'
 import { MAX_COVER_BYTES } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
@@ -22,7 +22,7 @@ export class CoverChecks {
 
 async function check(file: string, size: number): Promise<string | undefined> {
   if (size > MAX_COVER_BYTES) return `a cover may have at most ${MAX_COVER_BYTES / 2 ** 20} MiB`
-  await using handle = await open(file)
+  await using handle = await open(file, constants.O_NONBLOCK)
   const { buffer } = await handle.read()
   return coverType(buffer) === undefined ? 'its content is not PNG, JPEG or WebP' : undefined
 }

@@ -2,12 +2,13 @@
 // What a library keeps on this machine: the accounts and the audit log. Only one library runs on them at a time.
 
 import { appendFileSync, renameSync, statSync, truncateSync } from 'node:fs'
-import { readdir, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DocumentStore } from '@nestri/portal'
 import type { AuditEntry } from '@nestri/protocol/library'
 import { ExitError, lockFile, makeFolder } from '@nestri/runtime'
 import type { LaunchConfig } from '../config.ts'
+import { removeGameFolder } from '../sandbox/remove-folder.ts'
 import { reservedFile, unlessMissing } from './reserved-file.ts'
 
 /** A larger log replaces the one before. */
@@ -33,11 +34,12 @@ export async function openData({ dataFolder, path }: LaunchConfig): Promise<Libr
     onWait: () =>
       busy.abort(new ExitError(1, `Another library already runs with the accounts in ${folder}. End it first.`)),
   })
-  // A game can leave folders that cannot be removed. They are in nobody's way.
-  await Promise.allSettled([rm(scratchFolder, { recursive: true, force: true })])
+  await removeGameFolder(scratchFolder)
+  const namesIn = async (part: string): Promise<string[]> =>
+    (await readdir(join(dataFolder, part)).catch(unlessMissing)) ?? []
   return {
     people: reservedFile(name),
-    homes: async () => (await readdir(join(dataFolder, 'homes')).catch(unlessMissing)) ?? [],
+    homes: async () => [...(await namesIn('homes')), ...(await namesIn('layers'))],
     scratchFolder,
     audit: (entry) => appendEntry(log, entry),
     [Symbol.asyncDispose]: async () => await lock[Symbol.asyncDispose](),

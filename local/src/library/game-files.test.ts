@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { sessionSpec } from '@nestri/room'
+import { Trust } from '../sandbox/trust.ts'
 import { GameFiles, type Reading } from './game-files.ts'
 
 const game = (name: string, more = '', title = 'Café'): string =>
@@ -16,7 +17,7 @@ async function read(files: Record<string, string | Buffer>): Promise<Reading> {
     mkdirSync(dirname(join(folder.path, name)), { recursive: true })
     writeFileSync(join(folder.path, name), content)
   }
-  return await new GameFiles(folder.path, 'games').read()
+  return await new GameFiles(folder.path, 'games', new Trust(join(folder.path, '.data'))).read()
 }
 
 test('reads files as editors and Windows save them, and leaves other files alone', async () => {

@@ -2,23 +2,32 @@
 // Reads the NestriGames of a folder and its subfolders. A broken file costs only its own games.
 
 import { readFileSync } from 'node:fs'
-import { readFile, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { dirname, join, relative, resolve } from 'node:path'
 import type { NestriGame, NestriGameSpec } from '@nestri/protocol'
 import { MAX_GAMES } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
 import { fileProblem, messageOf } from '@nestri/runtime'
 import { ROOT } from '../config.ts'
-import { filesIn, imagesAmong } from '../discovery/files.ts'
+import { filesIn, imagesAmong, readSmall } from '../discovery/files.ts'
 import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readGames } from '../room-file/room-file.ts'
 import { readText } from '../room-file/room-text.ts'
+import { LIBRARY_DEPTH, MANIFEST } from '../sandbox/trust.ts'
+import type { Trust } from '../sandbox/trust.ts'
 
 /** Browsers save covers with these extensions too. Their content decides, and the host is told if it does not fit. */
 const OTHER_IMAGE = /\.(jfif|avif|gif|svg|heic|bmp)$/i
 
+/** A game can write any number of files, and the host has to read each before confirming it. */
+const MAX_CHANGED_FILES = 20
+const MAX_GAMES_TO_CONFIRM = 40
+
 export interface LocalGame {
   id: string
   spec: NestriGameSpec
+  /** Where it is described, unless it was discovered. */
+  file?: string
+  isRom?: boolean
   coverFile?: string | undefined
   /** Set if it was discovered. */
   source?: string | undefined
@@ -27,56 +36,79 @@ export interface LocalGame {
 export interface Reading {
   games: LocalGame[]
   problems: string[]
+  /** Files that a game may have written. Their games are left out until the host confirms the `id`. */
+  changed: { id: string; path: string; games: LocalGame[] }[]
 }
+
+type FileReading = Omit<Reading, 'changed'> & { unconfirmedId?: string | undefined }
 
 export class GameFiles {
   readonly #folder: string
   /** The folder as the user knows it. */
   readonly #shown: string
   readonly #schema = crdSchemaOf(readFileSync(join(ROOT, 'crds/nestrigame.yaml'), 'utf8'))
-  readonly #cache = new Map<string, Reading & { stamp: string }>()
+  readonly #cache = new Map<string, FileReading & { stamp: string }>()
+  readonly #trust: Trust
 
-  constructor(folder: string, shown: string) {
+  constructor(folder: string, shown: string, trust: Trust) {
+    this.#trust = trust
     this.#folder = folder
     this.#shown = shown
   }
 
   /** Parses only the files that have changed. */
   async read(): Promise<Reading> {
-    const files = await filesIn(this.#folder, 2)
+    const files = await filesIn(this.#folder, LIBRARY_DEPTH)
+    const present = new Set(files)
+    for (const file of this.#cache.keys()) if (!present.has(file)) this.#cache.delete(file)
     const lookups = [imagesAmong(files), imagesAmong(files, OTHER_IMAGE)]
     const places = new Map<string, string>()
-    const all: Reading = { games: [], problems: [] }
-    for (const file of files.filter((name) => /\.(ya?ml|json)(\.txt)?$/i.test(name))) {
+    const all: Reading = { games: [], problems: [], changed: [] }
+    for (const file of files.filter((name) => MANIFEST.test(name))) {
       const name = relative(this.#folder, file)
       const shown = join(this.#shown, name)
       if (all.games.length >= MAX_GAMES) {
         all.problems.push(`A library holds at most ${MAX_GAMES} games, so ${shown} and the files after it are left out`)
         break
       }
-      const { games, problems } = await this.#readFile(file, shown, name.includes('/')).catch(
-        (error: unknown): Reading => ({ games: [], problems: [fileProblem(error) ?? `${shown}: ${messageOf(error)}`] }),
+      const {
+        games,
+        problems,
+        unconfirmedId: id,
+      } = await this.#readFile(file, shown, name.includes('/')).catch(
+        (error: unknown): FileReading => ({
+          games: [],
+          problems: [fileProblem(error) ?? `${shown}: ${messageOf(error)}`],
+        }),
       )
       all.problems.push(...problems)
+      if (id !== undefined && !this.#trust.isConfirmed(id)) {
+        if (games.length > MAX_GAMES_TO_CONFIRM)
+          all.problems.push(`${shown} has too many games for a folder that a game can write; move it`)
+        else if (games.length > 0 && all.changed.length < MAX_CHANGED_FILES)
+          all.changed.push({ id, path: shown, games })
+        continue
+      }
       for (const game of games) {
         const stems = [join(dirname(file), game.id), file.replace(/\.\w+(\.txt)?$/i, '')]
         const [coverFile] = lookups.flatMap((imageOf) => stems.flatMap((stem) => imageOf(stem) ?? []))
         if (places.has(game.id))
           all.problems.push(`${shown}: the name ${game.id} is already used in ${places.get(game.id)}`)
-        else all.games.push({ ...game, coverFile })
+        else all.games.push({ ...game, file, coverFile })
         places.set(game.id, places.get(game.id) ?? shown)
       }
     }
     return all
   }
 
-  async #readFile(file: string, shown: string, isBelow: boolean): Promise<Reading> {
+  async #readFile(file: string, shown: string, isBelow: boolean): Promise<FileReading> {
     const { size, ctimeMs } = await stat(file)
     const stamp = `${size} ${ctimeMs}`
     const known = this.#cache.get(file)
     if (known?.stamp === stamp) return known
     const tooLarge = { line: 1, column: 1, message: `the file has more than ${MAX_ROOM_FILE_CHARS} bytes` }
-    const read = size > MAX_ROOM_FILE_CHARS ? { ok: false as const, problem: tooLarge } : readText(await readFile(file))
+    const content = size > MAX_ROOM_FILE_CHARS ? undefined : await readSmall(file, MAX_ROOM_FILE_CHARS)
+    const read = content === undefined ? { ok: false as const, problem: tooLarge } : readText(content)
     // A subfolder may be a game's own, with data files that are not meant for us.
     const isForeign = isBelow && !(read.ok && read.text.includes('NestriGame'))
     const { games = [], problems = [] } = isForeign
@@ -84,8 +116,11 @@ export class GameFiles {
       : read.ok
         ? readGames(read.text, this.#schema)
         : { problems: [read.problem] }
+    // Another launcher may have made the folder writable since the scan began.
+    this.#trust.refresh()
     const reading = {
       stamp,
+      unconfirmedId: content && this.#trust.unconfirmedId(file, content),
       games: games.map((game) => withPathsFrom(dirname(file), game)),
       problems: problems.length === 0 ? [] : formatRoomProblems(shown, problems).split('\n'),
     }

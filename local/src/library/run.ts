@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Portal } from '@nestri/portal'
-import type { Backend, PortalOptions } from '@nestri/portal'
+import type { Backend, PortalOptions, SandboxControls } from '@nestri/portal'
 import {
   formatEnvProblems,
   NestriError,
@@ -26,12 +26,14 @@ import { readLine, saveLine } from '../friends/relay-line.ts'
 import type { Host } from '../host.ts'
 import type { Internet } from '../internet.ts'
 import { LOOPBACK } from '../plan/plan-input.ts'
-import { probeSandbox, sandboxNotes } from '../sandbox/sandbox.ts'
+import { probeSandbox, sandboxNotes } from '../sandbox/probe.ts'
 import type { Screen } from '../terminal/screen.ts'
 import { Catalog } from './catalog.ts'
 import { openData } from './data.ts'
 import type { LibraryData } from './data.ts'
 import { explainFullDisk, watchSpace } from './disk-space.ts'
+import { SandboxChoices } from './sandbox-choices.ts'
+import { Sandboxes } from './sandboxes.ts'
 import { Sessions } from './sessions.ts'
 import { eventLine, librarySummary, publicOrigin, showLinks } from './terminal.ts'
 
@@ -40,7 +42,7 @@ export interface LibraryRunOptions {
   args: Arguments
   config: LaunchConfig
   screen: Screen
-  openHost: (gameGraceMs: number) => Promise<{ host: Host; internet: Internet | undefined }>
+  openHost: () => Promise<{ host: Host; internet: Internet | undefined }>
   /** Registers what a second Ctrl-C does. */
   onKill: (kill: () => void) => void
 }
@@ -54,41 +56,56 @@ export async function runLibrary(options: LibraryRunOptions, app: App): Promise<
     throw new ExitError(EXIT_CONFIG, '--display needs a room file: each session of a library has its own desktop')
   const { values: settings, problems } = parseEnv(portalEnv, config.env, [relayEnv, streamerEnv].flatMap(variableNames))
   if (problems.length > 0) throw new ExitError(EXIT_CONFIG, formatEnvProblems(problems))
-  const catalog = new Catalog(folder, args, config)
-  const broken = await catalog.scan()
-  screen.line(librarySummary(catalog, args.file ?? folder))
-  for (const problem of catalog.problems) screen.line(problem)
+  if (args.confirm) throw new ExitError(EXIT_CONFIG, '--confirm needs a room file: a library asks under Host → Sandbox')
   if (!args.check)
-    return await serve(catalog, { ...settings, url: settings.url.replace(/\/$/, '') }, options, app).catch(
+    return await serve({ ...settings, url: settings.url.replace(/\/$/, '') }, options, app).catch(
       async (error: unknown) => {
         throw await explainFullDisk(error, [config.dataFolder, tmpdir()])
       },
     )
+  const broken = await showCatalog(new Catalog(folder, args, config), options)
   for (const note of await sandboxNotes(config)) screen.line(`Note: ${note}.`)
   if (broken.length > 0) throw new ExitError(EXIT_CONFIG, 'The library would start without the games of these files.')
 }
 
-async function serve(
-  catalog: Catalog,
-  settings: PortalSettings,
+/** Scans for the first time, and returns the problems of the folder's own files. */
+async function showCatalog(catalog: Catalog, { folder, args, screen }: LibraryRunOptions): Promise<string[]> {
+  const broken = await catalog.scan()
+  screen.line(librarySummary(catalog, args.file ?? folder))
+  for (const line of [...catalog.problems, ...catalog.notes]) screen.line(line)
+  return broken
+}
+
+async function openCatalog(
   options: LibraryRunOptions,
-  { stack, signal, log }: App,
-): Promise<void> {
-  const { args, config, screen } = options
-  screen.line('')
-  const data = stack.use(await openData(config))
-  // Once, because the desktops of sessions would later be taken for the host's own. Each of them has a cookie.
-  const confine = await probeSandbox(config).catch((error: unknown) => {
+  accountsText: string | undefined,
+  url: string,
+): Promise<Catalog> {
+  const { folder, args, config, screen } = options
+  const support = await probeSandbox(config).catch((error: unknown) => {
     if (!args.withoutSandbox) throw error
     screen.step(`${messageOf(error)}; players can reach your files, the accounts and each other's saved games`)
     return undefined
   })
-  const { host, internet } = await options.openHost(catalog.graceMs)
+  const choices = await SandboxChoices.open(config.dataFolder, accountsText)
+  const hasOutsiders = args.lan || args.internet || args.relay !== undefined || url !== ''
+  const sandboxes = support && new Sandboxes({ support, choices, hasOutsiders, network: args.network })
+  const catalog = new Catalog(folder, args, config, sandboxes)
+  await showCatalog(catalog, options)
+  screen.line('')
+  return catalog
+}
+
+async function serve(settings: PortalSettings, options: LibraryRunOptions, { stack, signal, log }: App): Promise<void> {
+  const { args, config, screen } = options
+  const data = stack.use(await openData(config))
+  const catalog = await openCatalog(options, await data.people.read(), settings.url)
+  const { host, internet } = await options.openHost()
   await Promise.race([(internet ?? host).start(signal), untilAborted(signal)])
   if (signal.aborted) return
   let onChange = (): void => undefined
   const sessions = stack.use(
-    new Sessions({ ...options, host, catalog, confine, scratchFolder: data.scratchFolder, onChange: () => onChange() }),
+    new Sessions({ ...options, host, catalog, scratchFolder: data.scratchFolder, onChange: () => onChange() }),
   )
   options.onKill(() => {
     sessions.kill()
@@ -96,6 +113,7 @@ async function serve(
   })
   const backend: Backend = {
     ...backendOf(host, internet, catalog),
+    sandbox: sandboxControls(catalog, () => onChange()),
     people: data.people,
     homes: data.homes,
     diskWarning: watchSpace([config.dataFolder, join(config.dataFolder, 'homes')], signal),
@@ -149,6 +167,21 @@ function backendOf(
     ...(lan && { publicUrl: () => publicOrigin(host, internet) }),
     roomPrefix: remote === undefined ? '' : `${remote.home}.`,
     sign: host.sign,
+  }
+}
+
+function sandboxControls(catalog: Catalog, onChange: () => void): SandboxControls {
+  const choices = catalog.sandboxes?.choices
+  const apply = async (change: () => Promise<void> | void): Promise<void> => {
+    await change()
+    await catalog.scan()
+    onChange()
+  }
+  return {
+    changedFiles: () => catalog.changedFiles,
+    confirm: async (id) => await apply(async () => await catalog.confirm(id)),
+    setNetwork: async (games, network) => await apply(() => choices?.setNetwork(games, network)),
+    onHidden: async (games) => await apply(() => choices?.onHidden(games)),
   }
 }
 

@@ -2,6 +2,7 @@
 // The inputs from which the environments of relay and runner are computed, and the names that both use.
 
 import type { Environment, NestriRoom, RelaySettings } from '@nestri/protocol'
+import type { Sandbox } from '../sandbox/sandbox.ts'
 
 /** The address at which runners and the launcher reach the relay. */
 export const LOOPBACK = '127.0.0.1'
@@ -34,8 +35,7 @@ export interface RoomInput extends HostInput {
   display: string | undefined
   /** Home folder of the game; undefined = the user's own. */
   home: string | undefined
-  /** The runner's folder inside its sandbox; undefined = there is no sandbox. */
-  sandboxFolder?: string | undefined
+  sandbox?: Pick<Sandbox, 'commands' | 'isWritable'> | undefined
 }
 
 /**

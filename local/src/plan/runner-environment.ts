@@ -3,6 +3,8 @@
 
 import { streamerEnv, toGameEnv, toStreamerEnv } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
+import { sandboxEnv } from '../sandbox/environment.ts'
+import { SOCKET_FOLDER } from '../sandbox/layout.ts'
 import { LOOPBACK, markOf, nameAtRelay } from './plan-input.ts'
 import type { RoomInput } from './plan-input.ts'
 import { ordinaryEnv } from './session-environment.ts'
@@ -20,7 +22,7 @@ export function runnerEnvironment(input: RoomInput, attempt: Attempt): Record<st
 }
 
 function runnerEnvOf(
-  { room, relay, display, runId, folders, certificate, home, remote, sandboxFolder, env: own }: RoomInput,
+  { room, relay, display, runId, folders, certificate, home, remote, sandbox, env: own }: RoomInput,
   { epoch, token, secure }: Attempt,
 ): Record<string, string> {
   const spec: NestriRoomSpec = display === undefined ? room.spec : { ...room.spec, capture: 'x11' }
@@ -31,17 +33,18 @@ function runnerEnvOf(
     epoch,
     display,
     runId: markOf(runId, 'runner', epoch),
-    runDir: sandboxFolder ?? folders.runner,
+    runDir: folders.runner,
+    ...(sandbox && { ...sandbox.commands, runDir: SOCKET_FOLDER }),
     graceSeconds: spec.session.terminationGracePeriodSeconds,
     // Rooms without a home of their own share the user's. From a sandbox, the holder of a lock cannot be seen.
-    homeLock: home === undefined || sandboxFolder !== undefined ? 'off' : 'on',
+    homeLock: home === undefined || sandbox !== undefined ? 'off' : 'on',
     parentStdin: true,
     verbose: relay.verbose,
     debug: relay.debug,
   })
   const trusted = certificate?.certFile ?? (remote && own['NODE_EXTRA_CA_CERTS'])
   // With uinput, a guest could type into the host's desktop.
-  const uinput = spec.input.uinput && sandboxFolder === undefined ? own[streamerEnv.uinput.name] : undefined
+  const uinput = spec.input.uinput && sandbox === undefined ? own[streamerEnv.uinput.name] : undefined
   return {
     ...env,
     // The runner trusts the certificate that the relay was just given, and nothing else changes.
@@ -51,15 +54,17 @@ function runnerEnvOf(
 }
 
 /** What the room sets is for the game: none of its names may disturb the runner. */
-function runnerBase({ room, env, display, home, sandboxFolder }: RoomInput): Record<string, string> {
+function runnerBase({ room, env, display, home, sandbox }: RoomInput): Record<string, string> {
   const own = room.spec.runner.env.map(({ name, value = '' }) => [name, value] as const)
   const authority = display === undefined ? undefined : env['XAUTHORITY']
-  return {
+  const session = {
     ...(home === undefined ? ordinaryEnv(env) : withoutOwnFolders(ordinaryEnv(env))),
+    PATH: withGames(env['PATH'] ?? '/usr/bin:/bin'),
+  }
+  return {
+    ...(sandbox === undefined ? session : sandboxEnv(session, sandbox.isWritable)),
     ...toGameEnv({ ...(home !== undefined && { HOME: home }), ...Object.fromEntries(own) }),
     ...(authority === undefined ? {} : { XAUTHORITY: authority }),
-    ...(sandboxFolder !== undefined && { HOME: home ?? sandboxFolder, TMPDIR: '/tmp' }),
-    PATH: withGames(env['PATH'] ?? '/usr/bin:/bin'),
   }
 }
 

@@ -23,19 +23,17 @@ export interface ProgramOptions {
   /** Show every line of the program's output, not only its problems. */
   verbose: boolean
   onStdout?: (line: string) => void
-  /** The command that runs it, such as a sandbox. */
-  within?: readonly string[] | undefined
 }
 
 /** The command for one of our programs. It notices when the launcher dies, and then shuts down by itself. */
 export function programCommand(
   name: 'relay' | 'runner',
-  { env, screen, verbose, onStdout, within = [] }: ProgramOptions,
+  { env, screen, verbose, onStdout }: ProgramOptions,
 ): ChildOptions {
   const echo = (line: string): void => {
     if (verbose) screen.line(`${name}: ${printable(line)}`)
   }
-  const [command, ...args] = [...within, ...NODE, ...V8_FLAGS[name], ownProgram(ENTRY_POINTS[name], import.meta.url)]
+  const [command, ...args] = [...NODE, ...V8_FLAGS[name], ownProgram(ENTRY_POINTS[name], import.meta.url)]
   return {
     name,
     command,

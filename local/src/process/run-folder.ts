@@ -2,8 +2,8 @@
 // The private folder of one run. It records the pid and start time of its launcher. The folders of dead launchers are
 // removed together with their processes, after the game's grace period.
 
-import { lstatSync, readdirSync, readFileSync } from 'node:fs'
-import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { endMarkedProcesses, processesOf, startTimeOf } from './marked-processes.ts'
 
@@ -12,29 +12,33 @@ export interface RunFolder extends AsyncDisposable {
   keys: string
   relay: string
   runner: string
+  /** Records how long the run's games may take to save, for whoever cleans up if the launcher dies. */
+  setGrace: (ms: number) => void
 }
 
 const OWNER_FILE = 'launcher'
+const GRACE_DIGITS = 8
 /** Time that programs of a dead launcher get to end in their own order, beside the game's, in ms. */
 const SWEEP_GRACE_MS = 3_000
 
-/**
- * Makes the folder, readable by its owner alone. It is removed when it is disposed.
- * @param gameGraceMs time that the run's game has to save and quit
- */
-export async function makeRunFolder(parent: string, runId: string, gameGraceMs = 0): Promise<RunFolder> {
+/** Makes the folder, readable by its owner alone. It is removed when it is disposed. */
+export async function makeRunFolder(parent: string, runId: string): Promise<RunFolder> {
   const path = folderOf(parent, runId)
   const folder = { path, keys: join(path, 'keys'), relay: join(path, 'relay'), runner: join(path, 'runner') }
   const remove = async (): Promise<void> => await rm(path, { recursive: true, force: true })
+  const owner = (ms: number): string =>
+    `${process.pid} ${startTimeOf(process.pid) ?? ''} ${`${ms}`.padStart(GRACE_DIGITS, '0')}\n`
+  // One write of the same length, which also works on a full disk.
+  const setGrace = (ms: number): void => writeFileSync(join(path, OWNER_FILE), owner(ms), { flag: 'r+' })
   await mkdir(path, { mode: 0o700 })
   try {
     for (const name of [folder.keys, folder.relay, folder.runner]) await mkdir(name, { mode: 0o700 })
-    await writeFile(join(path, OWNER_FILE), `${process.pid} ${startTimeOf(process.pid) ?? ''} ${gameGraceMs}\n`)
+    writeFileSync(join(path, OWNER_FILE), owner(0))
   } catch (error) {
     await remove()
     throw error
   }
-  return { ...folder, [Symbol.asyncDispose]: remove }
+  return { ...folder, setGrace, [Symbol.asyncDispose]: remove }
 }
 
 /**

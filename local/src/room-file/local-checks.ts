@@ -3,8 +3,9 @@
 // Pure.
 
 import { isDeepStrictEqual } from 'node:util'
-import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import type { NestriRoom } from '@nestri/protocol'
+import { sessionSpec } from '@nestri/room'
 
 /** What `npm start` has to say about a valid room. */
 export interface LocalFindings {
@@ -12,6 +13,12 @@ export interface LocalFindings {
   problems: string[]
   /** Sentences without a full stop; the room is started. */
   notes: string[]
+}
+
+interface RoomUse {
+  isSandboxed?: boolean
+  /** Whether a library has made the room from a game. */
+  isSession?: boolean
 }
 
 /** Fields that speak of a cluster alone: nothing of them changes a room on one machine. */
@@ -34,9 +41,11 @@ const CLUSTER_FIELDS: readonly string[] = [
   'scheduling',
   'resources',
 ]
+const SANDBOX_IGNORES = ['resources.requests', 'resources.limits.cpu']
+const SESSION_DEFAULTS = sessionSpec({ ...NESTRI_GAME_DEFAULT_SPEC, title: '', room: {} })
 
 /** Compares a room with what one machine without a cluster can do. */
-export function localCheck({ spec }: NestriRoom): LocalFindings {
+export function localCheck({ spec }: NestriRoom, use: RoomUse = {}): LocalFindings {
   const problems: string[] = []
   const notes: string[] = []
   if (spec.suspend) problems.push('spec.suspend is true: the room is suspended; set it to false to start it')
@@ -53,10 +62,20 @@ export function localCheck({ spec }: NestriRoom): LocalFindings {
   if (spec.gpu.mode === 'exclusive' && spec.gpu.count > 1) {
     notes.push(`spec.gpu.count ${spec.gpu.count} is not used: the runner uses one GPU of this machine`)
   }
-  const unused = CLUSTER_FIELDS.filter((path) => !isDeepStrictEqual(at(spec, path), at(NESTRI_ROOM_DEFAULT_SPEC, path)))
+  return { problems, notes: [...notes, ...unusedFields(spec, use)] }
+}
+
+function unusedFields(spec: NestriRoom['spec'], { isSandboxed, isSession }: RoomUse): string[] {
+  const notes: string[] = []
+  if (isSession && !isSandboxed && spec.sandbox !== undefined)
+    notes.push("spec.sandbox is not used: a game in the host's home has none")
+  // A sandbox applies the limit of memory, and a library sets some fields of its sessions itself.
+  const fields = CLUSTER_FIELDS.flatMap((path) => (path === 'resources' && isSandboxed ? SANDBOX_IGNORES : path))
+  const defaults = isSession ? SESSION_DEFAULTS : NESTRI_ROOM_DEFAULT_SPEC
+  const unused = fields.filter((path) => !isDeepStrictEqual(at(spec, path), at(defaults, path)))
   if (unused.length > 0)
     notes.push(`${unused.map((path) => `spec.${path}`).join(', ')}: has no effect without a cluster`)
-  return { problems, notes }
+  return notes
 }
 
 /** The value at a dotted path. */

@@ -1,185 +1,149 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a room's runner in bubblewrap (docs/sandbox.md). The whole runner is inside, and not only the game: a game can make
-// its sound server load modules, and the runner writes into the game's home.
+// The sandbox of one room (docs/sandbox.md): decides its folders, network and limits, and prepares what it stores.
 
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs'
-import { join } from 'node:path'
-import { NestriError } from '@nestri/protocol'
-import type { NestriRoom } from '@nestri/protocol'
-import {
-  APPARMOR_SETTING,
-  findProgram,
-  isContainer,
-  printable,
-  spawnChild,
-  sysctl,
-  userNamespaceRemedy,
-} from '@nestri/runtime'
-import { ROOT } from '../config.ts'
+import { readFileSync, realpathSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import type { NestriRoomSpec } from '@nestri/protocol'
+import type { Network } from '@nestri/protocol/library'
+import { makeFolder } from '@nestri/runtime'
+import type { ChildOptions } from '@nestri/runtime'
+import type { Arguments } from '../arguments.mjs'
 import type { LaunchConfig } from '../config.ts'
-import { isInside, sharesOf } from './shares.ts'
+import { enterCommand, isRoot, sandboxCommand } from './command.ts'
+import type { Contents } from './command.ts'
+import { find } from './find.ts'
+import { limitsOf } from './limits.ts'
+import { chooseNetwork, desktopSocket } from './network.ts'
+import { tracePath } from './paths.ts'
+import { readPlaces } from './places.ts'
+import type { SandboxSupport } from './probe.ts'
+import { removeGameFolder } from './remove-folder.ts'
+import { describeShares, resolveShares, sharesOf, shareWarnings } from './shares.ts'
+import type { ResolvedShare, Share } from './shares.ts'
+import { privateFiles } from './system-files.ts'
+import { Trust } from './trust.ts'
+import type { Watched } from './watchdog.ts'
 
-export interface Sandbox {
+/** What the host has decided for a game, or gets by default. */
+export interface SandboxPolicy {
+  support: SandboxSupport
+  network: Network
+  /** As for `sharesOf`. */
+  keepsPersonal: boolean
+  /** As `inUse` of `Trust.markWritable`. */
+  files: readonly string[]
+}
+
+export interface SandboxOptions extends SandboxPolicy {
+  spec: NestriRoomSpec
+  home: string
+  /** Holds the layers of this game for this home. It is outside the home, where the game could tamper with them. */
+  layerFolder: string
+  limits: Arguments['limits']
+  config: LaunchConfig
+  /** Gets a sentence without a full stop if the game cannot save beside its files. */
+  onNotice: (text: string) => void
+}
+
+/** Dispose of it after its runner has ended. */
+export interface Sandbox extends AsyncDisposable, Watched {
   /** What it sees of the host, for the terminal. */
   summary: string
-  /** The command that runs the rest of a command line inside. */
-  commandFor: (certificateFile: string | undefined) => string[]
+  network: Network
+  /** Sentences without a full stop. */
+  warnings: string[]
+  /** The runner's settings of these names. */
+  commands: { confine: string; confineGame: string }
+  isWritable: (path: string) => boolean
+  /** Changes the runner's command so that it starts inside. */
+  wrap: (runner: ChildOptions, publicAddresses: readonly string[]) => ChildOptions
 }
 
-/** The runner's folder for sockets. It exists only inside. */
-export const SANDBOX_FOLDER = '/run/nestri'
-
-const SYSTEM = [
-  ...['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/libx32', '/etc', '/opt', '/sys', '/var/cache/fontconfig'],
-  // Where /opt and /usr/local lead on immutable systems, and where NixOS has programs and drivers.
-  ...['/var/opt', '/var/usrlocal', '/nix/store', '/run/current-system', '/run/opengl-driver', '/run/opengl-driver-32'],
-]
-/** What the runner consists of. The rest of a clone may hold the user's own files. */
-const PROGRAM = ['package.json', 'node_modules', 'packages', 'streamer'].map((part) => join(ROOT, part))
-const CONFINE = join(ROOT, 'streamer/native/build/nestri-confine')
-const NO_LANDLOCK = 3
-const NOBODY = '65534'
-const X11 = '/tmp/.X11-unix'
-/** Without a network namespace: games play online, and the runner reaches the relay. */
-const BWRAP = ['bwrap', '--unshare-user', '--unshare-pid', '--unshare-ipc', '--unshare-uts', '--cap-drop', 'ALL']
-/** SIGTERM goes to the whole process group. bubblewrap must outlive it, so that the game can save. */
-const PATIENTLY = ['sh', '-c', 'trap "" TERM; exec "$@"', 'sh']
-
-/**
- * @param probed the result of an earlier `probeSandbox`
- * @throws {NestriError} ERR_NO_SANDBOX or ERR_SHARED_FOLDER
- */
-export async function openSandbox(
-  { spec }: NestriRoom,
-  home: string,
-  config: LaunchConfig,
-  probed?: string[],
-): Promise<Sandbox> {
-  const { homeFolder: hostHome, dataFolder, env } = config
-  const confine = probed ?? (await probeSandbox(config))
-  const runs = config.runsFolder()
-  // The folder of runs may be /tmp, of which only ours are secret.
-  const ours = [
-    dataFolder,
-    ...readdirSync(runs)
-      .filter((name) => name.startsWith(`nestri-${process.getuid?.()}-`))
-      .map((name) => join(runs, name)),
-  ]
-  const shares = sharesOf(spec, { home, hostHome, ours, system: SYSTEM, path: `${config.path}:/usr/games` })
-  const keyFile = env['NESTRI_TLS_KEY']
-  const hidden = [hostHome, dataFolder, runs, ...(keyFile === undefined ? [] : [keyFile])]
-  const described = shares.map(({ path, readOnly }) => `${path}${readOnly ? ' (read-only)' : ''}`)
+/** @throws {NestriError} ERR_SHARED_FOLDER */
+export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
+  const { spec, home, support, config } = options
+  const places = readPlaces(config)
+  const trust = new Trust(config.dataFolder)
+  const wanted = sharesOf(spec, places, options.keepsPersonal)
+  const resolved = resolveShares(wanted, places, { home: realpathSync(home), writableFolders: trust.writableFolders })
+  const written = resolved.filter(({ access }) => access === 'write').map(({ real }) => real)
+  for (const folder of written) await trust.markWritable(folder, options.files)
+  const shares = await withStores(resolved, wanted, options)
+  const stores = shares.flatMap(({ store }) => store ?? [])
+  const cache = join(config.dataFolder, 'sandbox', 'cache')
+  await makeFolder(cache, { mode: 0o700 })
+  const hidden = await hiddenPaths(config)
+  const limits = limitsOf(spec, options.limits)
+  const { network, notice } = chooseNetwork(options.network, support, desktopSocket())
+  const contents = { network, limits, shares, hidden, saved: { home, cache, userName: config.env['USER'] } }
+  const changeable = [...trust.writableFolders, ...shares.filter(({ store }) => store).map(({ real }) => real)]
   return {
-    summary: `sandbox: the game sees the system, its home${described.map((text) => `, ${text}`).join('')}`,
-    commandFor: (certificateFile) => [
-      ...PATIENTLY,
-      ...BWRAP,
-      // Root without capabilities cannot make the inner sandbox that Steam needs.
-      ...(process.getuid?.() === 0 ? ['--uid', NOBODY, '--gid', NOBODY] : []),
-      ...systemMounts(hidden),
-      ...[...PROGRAM, process.execPath, ...(certificateFile === undefined ? [] : [certificateFile])].flatMap((path) => [
-        '--ro-bind-try',
-        path,
-        path,
-      ]),
-      ...shares.flatMap(({ path, readOnly }) => [readOnly ? '--ro-bind' : '--bind', path, path]),
-      ...['--bind', home, home],
-      // Relative paths of the room count from there.
-      ...['--dir', process.cwd(), '--chdir', process.cwd(), '--remount-ro', '/', '--'],
-      ...confine,
-    ],
+    summary: `sandbox: network ${network}; the game sees ${['the system', 'its home', ...describeShares(wanted)].join(', ')}`,
+    network,
+    warnings: [...shareWarnings(wanted, places), ...(notice === undefined ? [] : [notice])],
+    limits,
+    folders: [realpathSync(home), ...written, ...stores],
+    reachesDesktop: network === 'host' && !support.hasLandlock,
+    // The desktop never gets the host's network, where other sessions would find its abstract socket.
+    commands: { confine: enterCommand(limits, 'none'), confineGame: enterCommand(limits, network) },
+    isWritable: (path) => tracePath(path, changeable).writable !== undefined,
+    wrap: (runner, publicAddresses) => wrap(runner, { ...contents, publicAddresses }, options),
+    [Symbol.asyncDispose]: async () => await tidyStores(shares),
   }
 }
 
-/** For `--check`: sentences without a full stop. */
-export async function sandboxNotes(config: LaunchConfig): Promise<string[]> {
-  // Before the first start there is nothing to try it with.
-  if (!existsSync(CONFINE)) return []
-  return await probeSandbox(config).then(
-    () => [],
-    (error: unknown) => {
-      if (!(error instanceof NestriError)) throw error
-      return [`${error.message}. ${error.hint.replace(/\.$/, '')}`]
-    },
-  )
+async function tidyStores(shares: Contents['shares']): Promise<void> {
+  for (const { store, access, real: folder } of shares) {
+    if (store === undefined) continue
+    // The kernel leaves a folder without permissions there, at which backups would fail.
+    await removeGameFolder(join(store, 'work', 'work'))
+    // A lone program's mount point is an empty file, which would hide the program once it has a folder of its own.
+    for (const { real } of shares.filter((one) => access === 'empty' && dirname(one.real) === folder))
+      await find([join(store, 'files', basename(real)), '-maxdepth', '0', '-empty', '-delete'])
+  }
 }
 
-function systemMounts(hidden: readonly string[]): string[] {
-  const system = SYSTEM.filter((path) => existsSync(path))
-  const devices = readdirSync('/dev').filter((name) => /^(dri|kfd|ntsync|dxg|nvidia.*)$/.test(name))
-  const secrets = [
-    ...hidden.filter((path) => existsSync(path)).map((path) => realpathSync(path)),
-    ...privateFiles('/etc'),
-  ]
-  const displays = existsSync(X11) ? readdirSync(X11) : []
-  // systemd-resolved keeps it in /run.
-  const resolver = existsSync('/etc/resolv.conf') ? realpathSync('/etc/resolv.conf') : '/etc'
-  return [
-    ...system.flatMap((path) =>
-      isLinkIntoSystem(path) ? ['--symlink', readlinkSync(path), path] : ['--ro-bind', path, path],
-    ),
-    ...secrets
-      .filter((path) => system.some((folder) => folder !== path && isInside(folder, path)))
-      .flatMap((path) => (lstatSync(path).isDirectory() ? ['--tmpfs', path] : ['--ro-bind', '/dev/null', path])),
-    ...(isInside('/etc', resolver) ? [] : ['--ro-bind', resolver, resolver]),
-    ...['--proc', '/proc', '--dev', '/dev'],
-    ...devices.flatMap((name) => ['--dev-bind', `/dev/${name}`, `/dev/${name}`]),
-    ...['/tmp', '/var/tmp', SANDBOX_FOLDER].flatMap((path) => ['--tmpfs', path]),
-    ...['--perms', '1777', '--dir', X11],
-    // Placeholders, so that the room's X server takes no number of the host's.
-    ...displays.flatMap((name) => ['--dir', join(X11, name)]),
-  ]
+function wrap(runner: ChildOptions, contents: Contents, { support, onNotice }: SandboxOptions): ChildOptions {
+  const certificateFile = runner.env['NODE_EXTRA_CA_CERTS']
+  const program = [runner.command, ...(runner.args ?? [])]
+  const { words, layers } = sandboxCommand(support, { ...contents, certificateFile }, program)
+  const [command = '', ...args] = words
+  const onStdout = (line: string): void => {
+    const folder = layers.get(/^no-layer (.*)/.exec(line)?.[1] ?? '')
+    if (folder === undefined) runner.onStdout?.(line)
+    else onNotice(noLayerNotice(folder))
+  }
+  return { ...runner, command, args, onStdout }
 }
 
-function isLinkIntoSystem(path: string): boolean {
-  return lstatSync(path).isSymbolicLink() && ['/usr', '/var/opt'].some((folder) => isInside(folder, realpathSync(path)))
-}
-
-/** What only its owner or group may read. The user may be one of those, and root always is. */
-function privateFiles(folder: string): string[] {
-  const WORLD_READABLE = 0o004
-  return readdirSync(folder).flatMap((name) => {
-    const path = join(folder, name)
-    const stats = lstatSync(path, { throwIfNoEntry: false })
-    if (stats === undefined || stats.isSymbolicLink()) return []
-    if ((stats.mode & WORLD_READABLE) === 0) return [path]
-    return stats.isDirectory() && (stats.mode & 0o001) !== 0 ? privateFiles(path) : []
+/** Layers are numbered and not named by their paths, so that saves are still found after the game's folder has moved. */
+async function withStores(
+  shares: readonly ResolvedShare[],
+  wanted: readonly Share[],
+  { layerFolder, onNotice }: SandboxOptions,
+): Promise<Contents['shares']> {
+  const layered = wanted.filter(({ access }) => access === 'layer' || access === 'empty').map(({ path }) => path)
+  const prepared = shares.map(async (share) => {
+    if (share.access === 'read' || share.access === 'write') return share
+    const store = join(layerFolder, `${layered.indexOf(share.path) + 1}`)
+    // An overlay would hide the file systems that are mounted below the folder.
+    const mounts = readFileSync('/proc/self/mounts', 'utf8')
+    if (share.access === 'layer' && mounts.includes(` ${share.real.replaceAll(' ', String.raw`\040`)}/`)) {
+      onNotice(noLayerNotice(share.real))
+      return share
+    }
+    for (const name of ['files', 'work']) await makeFolder(join(store, name), { mode: 0o700 })
+    return { ...share, store: realpathSync(store) }
   })
+  return await Promise.all(prepared)
 }
 
-/**
- * Tries a sandbox, and returns the command that keeps it from the host's abstract sockets.
- * @throws {NestriError} ERR_NO_SANDBOX
- */
-export async function probeSandbox({ path, env }: LaunchConfig): Promise<string[]> {
-  const refuse = (detail: string, remedy: string): NestriError => new NestriError('ERR_NO_SANDBOX', { detail, remedy })
-  if (findProgram('bwrap', path) === undefined) throw refuse('bwrap is not installed', 'Install the package bubblewrap')
-  const [command, ...args] = [...BWRAP, '--ro-bind', '/', '/', '--proc', '/proc', '--dev', '/dev', CONFINE, 'true']
-  const child = spawnChild({ name: command, command, args, env: { PATH: path }, stdin: 'ignore' })
-  const { code } = await child.exited
-  if (code === 0) return [CONFINE]
-  if (code !== NO_LANDLOCK) {
-    throw refuse(
-      printable(child.stderrTail()[0] ?? 'bwrap failed').replace(/(, likely because|\. See ).*$/, ''),
-      namespaceRemedy(env),
-    )
-  }
-  const socket = sessionSocket(readFileSync('/proc/net/unix', 'latin1'))
-  if (socket === undefined) return []
-  throw refuse(
-    `this kernel cannot keep it from your desktop's socket ${socket}`,
-    'Use Linux 6.12 or newer with Landlock, or log out of the desktop',
-  )
+function noLayerNotice(folder: string): string {
+  return `the game cannot save beside its files, because the kernel offers no writable layer over ${folder}. If it has to, name that folder in storage.folders with readOnly: false; all players then share those saves`
 }
 
-/** An abstract socket of an X server or a session bus, from /proc/net/unix. Pure. */
-export function sessionSocket(table: string): string | undefined {
-  return / (@\S*(?:\.X11-unix|dbus)\S*)$/m.exec(table)?.[1]
-}
-
-function namespaceRemedy(env: LaunchConfig['env']): string {
-  if (isContainer(env)) return 'Start the container with the security_opt of examples/compose-launcher.yaml'
-  if (sysctl(APPARMOR_SETTING) !== 1) return userNamespaceRemedy()
-  const target = '/etc/apparmor.d/nestri-bwrap'
-  return `Allow it in AppArmor: sudo cp '${join(ROOT, 'examples/apparmor-bwrap')}' ${target} && sudo apparmor_parser -r ${target}`
+async function hiddenPaths({ homeFolder, dataFolder, runsFolder, env }: LaunchConfig): Promise<string[]> {
+  // For root the game runs as nobody, whom the files' own modes keep out.
+  const files = isRoot() ? [] : await privateFiles(['/etc', '/opt'])
+  return [homeFolder, dataFolder, runsFolder(), ...(env['NESTRI_TLS_KEY'] ? [env['NESTRI_TLS_KEY']] : []), ...files]
 }

@@ -5,47 +5,71 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { NESTRI_ROOM_DEFAULT_SPEC as SPEC } from '@nestri/protocol'
-import { sessionSocket } from './sandbox.ts'
-import { sharesOf } from './shares.ts'
+import { readConfig, ROOT } from '../config.ts'
+import { readPlaces } from './places.ts'
+import { resolveShares, sharesOf } from './shares.ts'
 
 const hostHome = mkdtempSync(join(tmpdir(), 'nestri-shares-'))
 after(() => rmSync(hostHome, { recursive: true }))
-for (const folder of ['games/kart', 'roms', '.ssh', 'data/homes/a'])
+for (const folder of ['games/kart/data', 'roms', '.ssh', '.config', 'data/homes/a', 'Bureau/kart'])
   mkdirSync(join(hostHome, folder), { recursive: true })
-for (const file of ['games/kart/run', 'run']) writeFileSync(join(hostHome, file), '', { mode: 0o755 })
+for (const file of ['games/kart/run', 'run', 'Bureau/run', 'Bureau/kart/run'])
+  writeFileSync(join(hostHome, file), '', { mode: 0o755 })
+writeFileSync(join(hostHome, '.config/user-dirs.dirs'), 'XDG_DESKTOP_DIR="$HOME/Bureau"\n')
 symlinkSync(join(hostHome, '.ssh'), join(hostHome, 'games/swapped'))
+symlinkSync('games/swapped', join(hostHome, 'indirect'))
 symlinkSync(hostHome, join(hostHome, 'roms/up'))
-
-function shared(program: string, workingDirectory = '', folders: { path: string; readOnly: boolean }[] = []): string[] {
-  const own = (path: string): string => path.replace('HOST', hostHome)
-  const runner = { ...SPEC.runner, launchCommand: [own(program)], workingDirectory: own(workingDirectory) }
-  const around = {
-    hostHome,
-    home: own('HOST/data/homes/a'),
-    ours: [own('HOST/data')],
-    system: ['/usr', '/bin'],
-    path: '/usr/bin',
-  }
-  return sharesOf({ ...SPEC, runner, storage: { ...SPEC.storage, folders } }, around).map(
-    ({ path, readOnly }) => `${path.replace(hostHome, 'HOST')}${readOnly ? '' : ' rw'}`,
-  )
-}
-
-test("the game's folder is shared read-only, and a program in the home folder alone", () => {
-  assert.deepEqual(shared('sh'), [])
-  assert.deepEqual(shared('HOST/games/kart/run'), ['HOST/games/kart'])
-  assert.deepEqual(shared('./kart/run', 'HOST/games'), ['HOST/games'])
-  assert.deepEqual(shared('sh', 'HOST/roms'), ['HOST/roms'])
-  assert.deepEqual(shared('./run', '~/kart'), [])
-  assert.deepEqual(shared('HOST/run'), ['HOST/run'])
+const own = (path: string): string => path.replace('HOST', hostHome)
+const places = readPlaces({
+  ...readConfig(),
+  env: {},
+  path: '/usr/bin',
+  homeFolder: hostHome,
+  dataFolder: own('HOST/data'),
 })
 
-test('a link that a guest can change is never followed', () => {
-  const folders = [
-    { path: '~/games', readOnly: false },
-    { path: '~/games/swapped', readOnly: true },
-  ]
-  assert.deepEqual(shared('sh', 'HOST/games/swapped', folders), ['HOST/games rw'])
+/** A folder that ends in `!` is writable. */
+function shared(program: string, workingDirectory = '', named: string[] = [], { isOld = false, ofOthers = '' } = {}) {
+  const runner = { ...SPEC.runner, launchCommand: [own(program)], workingDirectory: own(workingDirectory) }
+  const folders = named.map((path) => ({ path: path.replace('!', ''), readOnly: !path.endsWith('!') }))
+  const shares = sharesOf({ ...SPEC, runner, storage: { ...SPEC.storage, folders } }, places, isOld)
+  const around = { home: own('HOST/data/homes/a'), writableFolders: ofOthers ? [own(ofOthers)] : [] }
+  return resolveShares(shares, places, around).map(({ real, access }) => `${real.replace(hostHome, 'HOST')} ${access}`)
+}
+
+test("the game's folder gets a layer, and a program in the home folder is shared alone", () => {
+  assert.deepEqual(shared('sh'), [])
+  assert.deepEqual(shared('HOST/games/kart/run'), ['HOST/games/kart layer'])
+  assert.deepEqual(shared('./kart/run', 'HOST/games'), ['HOST/games layer'])
+  assert.deepEqual(shared('sh', 'HOST/roms'), ['HOST/roms layer'])
+  assert.deepEqual(shared('./run', '~/kart'), [])
+  assert.deepEqual(shared('HOST/run'), ['HOST/run read'])
+})
+
+test('a newly shared program on the desktop gets only itself, in any language', () => {
+  for (const folder of ['', 'HOST/Bureau'])
+    assert.deepEqual(shared('HOST/Bureau/run', folder), ['HOST/Bureau empty', 'HOST/Bureau/run read'])
+  assert.deepEqual(shared('HOST/Bureau/kart/run'), ['HOST/Bureau/kart layer'])
+  assert.deepEqual(shared('HOST/Bureau/run', '', [], { isOld: true }), ['HOST/Bureau layer'])
+})
+
+test('a link that any game can change is never followed', () => {
+  assert.deepEqual(shared('sh', 'HOST/games/swapped', ['~/games!']), ['HOST/games write'])
+  assert.throws(() => shared('sh', '', ['~/games!', '~/games/swapped']), /swapped is a link/)
+  assert.throws(() => shared('sh', 'HOST/indirect', [], { ofOthers: 'HOST/games' }), /swapped is a link/)
+  assert.deepEqual(shared('sh', '', ['~/indirect']), ['HOST/.ssh read'])
+})
+
+test('a read-only folder below a writable one is mounted, and so are the folders between them', () => {
+  assert.deepEqual(shared('sh', '', ['~/games/kart/data', '~/games!']), [
+    'HOST/games write',
+    'HOST/games/kart write',
+    'HOST/games/kart/data read',
+  ])
+})
+
+test('Nestri itself stays read-only in a writable folder', () => {
+  assert.equal(shared('sh', '', [`${ROOT}!`]).at(-1), `${ROOT.slice(0, -1)} read`)
 })
 
 test('the home folder, our own files and the session cannot be shared, by whatever path', () => {
@@ -57,11 +81,5 @@ test('the home folder, our own files and the session cannot be shared, by whatev
     '/dev': /devices/,
     '~/gone': /does not exist/,
   }
-  for (const [path, reason] of Object.entries(refused))
-    assert.throws(() => shared('sh', '', [{ path, readOnly: true }]), reason)
-})
-
-test("a desktop's abstract sockets are found, and not those with a path", () => {
-  assert.equal(sessionSocket('0: 2 0 1 1 1 7 /tmp/.X11-unix/X0\n0: 2 0 1 1 1 8 @nestri-lock\n'), undefined)
-  assert.equal(sessionSocket('0: 2 0 1 1 1 7 @/tmp/.X11-unix/X0\n'), '@/tmp/.X11-unix/X0')
+  for (const [path, reason] of Object.entries(refused)) assert.throws(() => shared('sh', '', [path]), reason)
 })

@@ -1,87 +1,138 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which of the host's folders a room's sandbox sees.
 
-import { existsSync, realpathSync } from 'node:fs'
-import { dirname, relative, resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import { NestriError } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { findProgram } from '@nestri/runtime'
+import { ROOT } from '../config.ts'
 import { launchCommand } from '../terminal/summary.ts'
+import { isInside, realOrSame, tracePath } from './paths.ts'
+import { SYSTEM } from './places.ts'
+import type { Places } from './places.ts'
 
 export interface Share {
   path: string
-  readOnly: boolean
+  /** `layer`: the game reads the folder, and its changes are kept for each home. `empty`: the same without the host's files. */
+  access: 'read' | 'write' | 'layer' | 'empty'
 }
 
-export interface Surroundings {
-  /** The room's own. */
-  home: string
-  /** Where `~/` of the room's folders leads. */
-  hostHome: string
-  /** What holds keys, links and other rooms' homes. Nothing in it can be shared. */
-  ours: readonly string[]
-  /** Folders that every sandbox sees. */
-  system: readonly string[]
-  path: string
+export interface ResolvedShare extends Share {
+  /** `path` without links. */
+  real: string
 }
 
 /** They hold the sockets of the host's session, or are the sandbox's own. */
 const SESSION = ['/run/user', '/run/dbus', '/tmp/.X11-unix', '/dev', '/proc', '/sys']
+const ACCESS_TEXTS = { read: 'read-only', write: 'writable', layer: 'changes are kept for each player' }
 
-export function isInside(folder: string, path: string): boolean {
-  return !/^\.\.(\/|$)/.test(relative(folder, path))
+/**
+ * The folders that a room names, and those of its game. It is cheap enough for every game of a library.
+ * @param keepsPersonal whether a program that lies directly in Downloads, Desktop or Documents gets that whole folder
+ */
+export function sharesOf(spec: NestriRoomSpec, places: Places, keepsPersonal: boolean): Share[] {
+  const named = (spec.storage.folders ?? []).map(
+    ({ path, readOnly }): Share => ({
+      path: resolve(path.replace(/^~/, () => places.hostHome)),
+      access: readOnly ? 'read' : 'write',
+    }),
+  )
+  const { folder, program } = gamePaths(spec, places.path)
+  const isNew = (path: string): boolean => !isSystem(path) && !named.some((share) => isInside(share.path, path))
+  const whole = (path: string): Share => ({
+    path,
+    access: keepsPersonal || !places.personal.includes(realOrSame(path)) ? 'layer' : 'empty',
+  })
+  const own = folder !== undefined && isNew(folder) ? [whole(folder)] : []
+  const isShown = (file: string): boolean => own.some(({ path, access }) => access === 'layer' && isInside(path, file))
+  if (program !== undefined && isNew(dirname(program)) && isNew(program) && !isShown(program)) {
+    const parent = dirname(program)
+    // A program that lies directly in the home folder or in /tmp is shared alone.
+    const mayShare = existsSync(program) && objection(realOrSame(parent), places) === undefined
+    if (mayShare && parent !== folder) own.push(whole(parent))
+    if (!isShown(program)) own.push({ path: program, access: 'read' })
+  }
+  return [...named, ...own]
+}
+
+/** What the host is shown: one text for each folder or file that not every game sees. */
+export function describeShares(shares: readonly Share[]): string[] {
+  return shares.flatMap(({ path, access }) =>
+    access === 'empty' || (access === 'read' && isSystem(path)) ? [] : `${path} (${ACCESS_TEXTS[access]})`,
+  )
+}
+
+/** A sentence without a full stop for each personal folder that the game gets as a whole. */
+export function shareWarnings(shares: readonly Share[], { personal }: Places): string[] {
+  return shares
+    .filter(({ path, access }) => access !== 'empty' && personal.includes(realOrSame(path)))
+    .map(({ path }) => `players can read all of ${path}; move the game into a folder of its own`)
 }
 
 /**
- * The game's folder, read-only, and the folders that the room names. Outer ones come first.
+ * Checks the shares against the disk, and returns what to mount, outer folders first.
+ * @param around the real paths of the room's home, and of all folders that games could write so far
  * @throws {NestriError} ERR_SHARED_FOLDER
  */
-export function sharesOf(spec: NestriRoomSpec, around: Surroundings): Share[] {
-  const named = (spec.storage.folders ?? []).map(({ path, readOnly }) => ({
-    path: resolve(path.replace(/^~/, () => around.hostHome)),
-    readOnly,
-  }))
-  const ofGame = gamePaths(spec, around)
-    .filter((path) => ![...around.system, ...named.map((share) => share.path)].some((seen) => isInside(seen, path)))
-    .map((path) => ({ path, readOnly: true }))
-  const all = [...named, ...ofGame].sort((a, b) => a.path.length - b.path.length)
-  // A guest could turn a path below a writable folder into a link to anywhere. It is visible through that folder anyway.
-  const writable = [around.home, ...all.filter(({ readOnly }) => !readOnly).map(({ path }) => path)]
-  const shares = all.filter(
-    ({ path }) => path !== around.home && !writable.some((folder) => passesThrough(folder, path)),
+export function resolveShares(
+  shares: readonly Share[],
+  places: Places,
+  around: { home?: string; writableFolders: readonly string[] },
+): ResolvedShare[] {
+  const own = shares.flatMap(({ path, access }) =>
+    access === 'write' ? tracePath(path, around.writableFolders).real : [],
   )
-  for (const { path } of shares) {
-    const reason = existsSync(path) ? objection(realpathSync(path), around) : 'it does not exist'
-    if (reason !== undefined) throw new NestriError('ERR_SHARED_FOLDER', { folder: path, reason })
-  }
-  return shares
+  const resolved = shares.flatMap((share): ResolvedShare[] => {
+    const { real, link } = tracePath(share.path, [...around.writableFolders, ...own])
+    if (around.home !== undefined && isInside(around.home, real)) return []
+    const refuse = (reason: string): NestriError => new NestriError('ERR_SHARED_FOLDER', { folder: share.path, reason })
+    if (link !== undefined) throw refuse(`${link} is a link in a folder that a game can write`)
+    const reason = existsSync(real) ? objection(real, places) : 'it does not exist'
+    if (reason !== undefined) throw refuse(reason)
+    return [{ ...share, real }]
+  })
+  // The launcher runs these files at its next start.
+  const program = realOrSame(ROOT)
+  if (own.some((folder) => isInside(folder, program))) resolved.push({ path: program, real: program, access: 'read' })
+  return [...resolved, ...resolved.flatMap((share) => pinsOf(share, resolved))].sort(
+    (a, b) => a.real.length - b.real.length,
+  )
 }
 
-function gamePaths(spec: NestriRoomSpec, around: Surroundings): string[] {
+/** The folders between a writable share and a read-only one below it. As mount points, a game cannot rename them. */
+function pinsOf({ real, access }: ResolvedShare, all: readonly ResolvedShare[]): ResolvedShare[] {
+  const pins: ResolvedShare[] = []
+  if (access !== 'read') return pins
+  for (let folder = dirname(real); folder !== '/'; folder = dirname(folder)) {
+    const outer = all.findLast((share) => share.real === folder)
+    if (outer !== undefined) return outer.access === 'write' ? pins : []
+    pins.push({ path: folder, real: folder, access: 'write' })
+  }
+  return []
+}
+
+/** The working directory and the program, if they lie outside the room's home. */
+export function gamePaths(
+  spec: NestriRoomSpec,
+  path: string,
+): { folder?: string | undefined; program?: string | undefined } {
   const { workingDirectory } = spec.runner
   const [command] = launchCommand(spec, undefined)
   const isInHome = /^~(\/|$)/.test(workingDirectory)
   const folder = workingDirectory === '' || isInHome ? undefined : resolve(workingDirectory)
-  if (command === undefined || (isInHome && /^[^/]+\//.test(command))) return []
-  const program = command.includes('/') ? resolve(folder ?? '', command) : findProgram(command, around.path)
-  if (program === undefined || (folder !== undefined && isInside(folder, program)))
-    return folder === undefined ? [] : [folder]
-  // A program that lies directly in the home folder or in /tmp is shared alone.
-  const isAlone = !existsSync(program) || objection(realpathSync(dirname(program)), around) !== undefined
-  return [...(folder === undefined ? [] : [folder]), isAlone ? program : dirname(program)]
+  if (command === undefined || (isInHome && /^[^/]+\//.test(command))) return {}
+  return { folder, program: command.includes('/') ? resolve(folder ?? '', command) : findProgram(command, path) }
 }
 
-/** Whether a folder above `path` is `folder` or lies in it, by whatever links. */
-function passesThrough(folder: string, path: string): boolean {
-  const above = dirname(path)
-  if (above === path || !existsSync(folder)) return false
-  return (existsSync(above) && isInside(realpathSync(folder), realpathSync(above))) || passesThrough(folder, above)
+/** A folder below /opt does not count: its private files are hidden unless it is shared, and games save there. */
+function isSystem(path: string): boolean {
+  return !/^(\/var)?\/opt\/./.test(path) && SYSTEM.some((folder) => isInside(folder, path))
 }
 
-function objection(path: string, { hostHome, ours }: Surroundings): string | undefined {
-  const real = (folder: string): string => (existsSync(folder) ? realpathSync(folder) : folder)
-  if (isInside(path, real(hostHome))) return 'it contains your home folder'
-  const overlaps = (folder: string): boolean => isInside(path, real(folder)) || isInside(real(folder), path)
+function objection(real: string, { hostHome, ours }: Places): string | undefined {
+  if (isInside(real, realOrSame(hostHome))) return 'it contains your home folder'
+  const overlaps = (folder: string): boolean => isInside(real, folder) || isInside(folder, real)
   if (ours.some(overlaps)) return "it would show the relay's keys or the homes of other rooms"
-  return SESSION.some(overlaps) ? 'it leads to your desktop session or to devices' : undefined
+  return SESSION.map(realOrSame).some(overlaps) ? 'it leads to your desktop session or to devices' : undefined
 }

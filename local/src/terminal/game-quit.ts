@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How long the launcher waits for a game to save and quit, and its messages about that. Pure.
+// The launcher's messages while it waits for a game to save and quit. Pure.
 
 import { basename } from 'node:path'
 import type { NestriRoom } from '@nestri/protocol'
@@ -8,14 +8,11 @@ import type { StepChange } from './child-output.ts'
 import { launchCommand } from './summary.ts'
 
 export class GameQuit {
-  /** 0 where the room has no game. */
-  readonly graceMs: number
   readonly #name: string
   #isRunning = false
 
   constructor({ spec }: NestriRoom, display: string | undefined) {
     const [program] = launchCommand(spec, display)
-    this.graceMs = program === undefined ? 0 : spec.session.terminationGracePeriodSeconds * 1_000
     this.#name = basename(program ?? '')
   }
 

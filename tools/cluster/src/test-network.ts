@@ -8,7 +8,9 @@ import { promisify } from 'node:util'
 import { spawnChild, withDeadline } from '@nestri/runtime'
 import { readConfig } from './tools/config.ts'
 
-const SPACES = ['--user', '--map-root-user', '--net', 'sh', '-ec']
+/** Root keeps all users, because a room's sandbox switches to an unprivileged one. */
+const AS_ROOT = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
+const SPACES = [...AS_ROOT, '--mount', '--net', 'sh', '-ec']
 /** Set in the file's second process, the one with a network of its own. */
 const INSIDE = 'NESTRI_TEST_HOSTS'
 const TRIAL = `

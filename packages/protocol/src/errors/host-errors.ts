@@ -22,6 +22,16 @@ export const hostErrors = {
     hint: 'Name a folder that holds only the game, in spec.runner.workingDirectory or spec.storage.folders.',
     retry: false,
   },
+  ERR_SANDBOX_LIMIT: {
+    message: 'the game was ended because {reason}',
+    hint: '{remedy}.',
+    retry: false,
+  },
+  ERR_UNCONFIRMED_FILE: {
+    message: '{file} has changed in {folder}, which a game can write',
+    hint: 'Read the file. If the change is yours, start once with --confirm, or keep the file outside that folder.',
+    retry: false,
+  },
   ERR_RELAY_UNREACHABLE: {
     message: 'the relay {origin} cannot be used: {detail}',
     hint: "Check that nestri relay --public runs there, that its firewall is open, and that this machine's clock is right.",

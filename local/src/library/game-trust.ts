@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies the record of writable folders (sandbox/trust.ts) to the games of a library.
+
+import { isAbsolute } from 'node:path'
+import { sessionSpec } from '@nestri/room'
+import { printable } from '@nestri/runtime'
+import type { Places } from '../sandbox/places.ts'
+import { describeShares, gamePaths, resolveShares, sharesOf } from '../sandbox/shares.ts'
+import type { Trust } from '../sandbox/trust.ts'
+import { launchCommand } from '../terminal/summary.ts'
+import type { LocalGame } from './game-files.ts'
+
+/**
+ * Records the folders that a game can write. It does not wait for a Play, because the game may have run in an earlier
+ * release.
+ * @param all the games whose files and covers stay trusted as they are
+ * @throws if a folder cannot be shared or recorded
+ */
+export async function markFolders(
+  game: LocalGame,
+  all: readonly LocalGame[],
+  trust: Trust,
+  places: Places,
+): Promise<void> {
+  const spec = sessionSpec(game.spec)
+  if (game.spec.home.of === 'host' || !spec.storage.folders?.some(({ readOnly }) => !readOnly)) return
+  const unmarked = sharesOf(spec, places, true).filter(
+    ({ path, access }) => access === 'write' && trust.trace(path).writable === undefined,
+  )
+  for (const { real, access } of resolveShares(unmarked, places, trust)) {
+    const files = all.flatMap(({ file, coverFile }) => [file, coverFile].filter((path) => path !== undefined))
+    if (access === 'write') await trust.markWritable(real, files)
+  }
+}
+
+/** Why a game must not run without a sandbox, or undefined. */
+export function unsandboxedProblem({ spec }: LocalGame, trust: Trust, path: string): string | undefined {
+  const room = sessionSpec(spec)
+  const paths = [
+    ...Object.values(gamePaths(room, path)),
+    ...room.runner.launchCommand.filter((word) => isAbsolute(word)),
+  ]
+  const [folder] = paths.flatMap((one) => (one === undefined ? [] : (trust.trace(one).writable ?? [])))
+  return folder && `it has no sandbox and uses files in ${folder}, which players can write; move them elsewhere`
+}
+
+/** What the host needs to know before confirming a game's file. */
+export function reviewLines({ id, spec }: LocalGame, places: Places): string[] {
+  const room = sessionSpec(spec)
+  const folders = describeShares(sharesOf(room, places, true)).join(', ') || 'none'
+  const variables = room.runner.env.map(({ name, value = '' }) => `${name}=${value}`)
+  return [
+    `Game: ${spec.title} (${id})`,
+    ...(spec.home.of === 'host'
+      ? ['No sandbox: players can reach all your files']
+      : [`Network: ${room.sandbox?.network ?? 'not set'}`, `Folders: ${folders}`]),
+    `Command: ${[...variables, ...launchCommand(room, undefined)].join(' ').slice(0, 2_000)}`,
+  ].map(printable)
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The sandbox that each game of a library gets, and what the host is told about it.
+
+import type { SandboxView, Network } from '@nestri/protocol/library'
+import { sessionSpec } from '@nestri/room'
+import type { Arguments } from '../arguments.mjs'
+import { chooseNetwork, HOST_NETWORK_WARNING } from '../sandbox/network.ts'
+import type { Places } from '../sandbox/places.ts'
+import type { SandboxSupport } from '../sandbox/probe.ts'
+import type { SandboxPolicy } from '../sandbox/sandbox.ts'
+import { describeShares, sharesOf, shareWarnings } from '../sandbox/shares.ts'
+import type { LocalGame } from './game-files.ts'
+import type { SandboxChoices } from './sandbox-choices.ts'
+
+export interface SandboxesOptions extends Pick<Arguments, 'network'> {
+  support: SandboxSupport
+  choices: SandboxChoices
+  /** Whether people can join from other machines. */
+  hasOutsiders: boolean
+}
+
+export class Sandboxes {
+  readonly choices: SandboxChoices
+  readonly #options: SandboxesOptions
+  /** By game: what its last start has found out about saving. */
+  readonly #notices = new Map<string, string[]>()
+
+  constructor(options: SandboxesOptions) {
+    this.choices = options.choices
+    this.#options = options
+  }
+
+  /** Whether the game gets the defaults under which it ran in earlier releases. */
+  keepsOldDefaults({ id, source }: Pick<LocalGame, 'id' | 'source'>): boolean {
+    return source === undefined || this.choices.wasSharedEarlier(id)
+  }
+
+  /** The network is that of the page, else of the game's file, else of `--network`, else the default for its kind. */
+  policyOf(game: LocalGame): SandboxPolicy {
+    const isOld = this.keepsOldDefaults(game)
+    const usual: Network = isOld ? 'host' : game.isRom ? 'none' : 'internet'
+    const network =
+      this.choices.networkOf(game.id) ?? sessionSpec(game.spec).sandbox?.network ?? this.#options.network ?? usual
+    return { support: this.#options.support, network, keepsPersonal: isOld, files: [] }
+  }
+
+  /** @param desktop the result of `desktopSocket` */
+  viewOf(game: LocalGame, places: Places, desktop: string | undefined): SandboxView {
+    const { support, network, keepsPersonal } = this.policyOf(game)
+    const shares = sharesOf(sessionSpec(game.spec), places, keepsPersonal)
+    const now = chooseNetwork(network, support, desktop)
+    return {
+      network,
+      isChosen: this.choices.networkOf(game.id) !== undefined,
+      folders: describeShares(shares),
+      warnings: [
+        ...(now.network === 'host' && this.#options.hasOutsiders ? [HOST_NETWORK_WARNING] : []),
+        ...(now.notice === undefined ? [] : [now.notice]),
+        ...shareWarnings(shares, places),
+        ...(this.#notices.get(game.id) ?? []),
+      ],
+    }
+  }
+
+  /** Replaces the warnings that only a start of the game can find. */
+  setNotices(game: string, notices: string[]): void {
+    this.#notices.set(game, notices)
+  }
+}

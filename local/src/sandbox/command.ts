@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// Builds the command line that starts a program in a sandbox: `nestri-confine mount`, bubblewrap, and
+// `nestri-confine isolate` (docs/adr/0023-the-games-own-namespaces.md).
+
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Network } from '@nestri/protocol/library'
+import { ROOT } from '../config.ts'
+import { PROGRAM_FOLDER, RUNNER_FOLDER, TEMPORARY_FOLDERS } from './layout.ts'
+import type { Limits } from './limits.ts'
+import { MountPlan } from './mount-plan.ts'
+import { internetFilter, NAME_SERVER } from './network.ts'
+import { isInside, realOrSame } from './paths.ts'
+import { SYSTEM } from './places.ts'
+import type { ResolvedShare } from './shares.ts'
+import { gpuGroups, passwdText, systemMounts } from './system-files.ts'
+
+export const CONFINE: string = join(ROOT, 'streamer/native/build/nestri-confine')
+/** What the runner consists of. The rest of a clone may hold the user's own files. */
+const PROGRAM = ['package.json', 'node_modules', 'packages', 'streamer'].map((part) => join(ROOT, part))
+const NOBODY = 65534
+const X11 = '/tmp/.X11-unix'
+/** A desktop that starts later takes a lower number. wlroots tries numbers up to 32. */
+const FIRST_DISPLAY = 20
+const RUNNER_TMPFS_BYTES = 64 * 2 ** 20
+const WORLD_READABLE = 0o004
+/** SIGTERM goes to the whole process group. bubblewrap and slirp4netns must outlive it, so that the game can save. */
+const PATIENTLY = ['sh', '-c', 'trap "" TERM; exec "$@"', 'sh']
+/** The watchdog acts at the limit and lets the game save. The kernel kills at this multiple of it. */
+const HARD_MEMORY_FACTOR = 1.2
+
+/** The programs that make a sandbox, and what the kernel offers. */
+export interface Tools {
+  bwrap: string
+  nft: string
+  slirp4netns: string
+  hasLandlock: boolean
+  /** The start of a command that runs another one in a cgroup; empty if systemd offers none. */
+  scope: readonly string[]
+}
+
+export interface Contents {
+  network: Network
+  limits: Limits
+  /** `store` holds the changes of a layer, in its folders `files` and `work`. */
+  shares: readonly (ResolvedShare & { store?: string })[]
+  /** Paths that the system folders must not show. */
+  hidden: readonly string[]
+  /** The player's home and the runners' cache. A probe has neither. */
+  saved?: { home: string; cache: string; userName: string | undefined }
+  /** Addresses outside this machine that lead back to it. */
+  publicAddresses: readonly string[]
+  certificateFile?: string | undefined
+}
+
+/** Whether the launcher must switch to another user. Root of a namespace with one ordinary user has no privileges. */
+export function isRoot(): boolean {
+  return process.getuid?.() === 0 && !/^\s*0\s+[1-9]\d*\s+1\s*$/.test(readFileSync('/proc/self/uid_map', 'utf8'))
+}
+
+/** The command that runs `program` in a new sandbox, and the layers as `MountPlan` lists them. */
+export function sandboxCommand(
+  tools: Tools,
+  contents: Contents,
+  program: readonly string[],
+): { words: string[]; layers: ReadonlyMap<string, string> } {
+  const { network, limits, hidden, shares, publicAddresses } = contents
+  const plan = new MountPlan()
+  const system = systemMounts(hidden)
+  addTemporaryFolders(plan, contents)
+  addRunnerFiles(plan, contents)
+  addPlayerFiles(plan, contents)
+  // Each of these is a tmpfs without a limit.
+  const sealed = ['/', '/dev', ...system.covers.filter((path) => !shares.some(({ real }) => isInside(real, path)))]
+  const internet = [tools.nft, internetFilter(publicAddresses), tools.slirp4netns, `${RUNNER_FOLDER}/resolv.conf`]
+  const words = [
+    ...mountCommand(tools),
+    ...plan.stage,
+    ...['--', tools.bwrap, '--unshare-user', '--unshare-pid', '--unshare-ipc', '--unshare-uts', '--cap-drop', 'ALL'],
+    ...system.options,
+    ...plan.bwrap,
+    ...sealed.flatMap((path) => ['--remount-ro', path]),
+    ...['--', pathInside(CONFINE), 'isolate', ...(tools.hasLandlock ? ['--landlock'] : []), '--hide', RUNNER_FOLDER],
+    ...(network === 'internet' ? ['--hide', '/dev/net', '--internet', ...internet] : []),
+    ...['--', ...program.map(pathInside)],
+  ]
+  return { words: [...PATIENTLY, ...scopeCommand(tools, limits, words), ...words], layers: plan.layers }
+}
+
+/** The command by which the runner moves a program into the game's namespaces. Its words have no spaces. */
+export function enterCommand({ processes }: Limits, network: Network): string {
+  const limit = processes === Infinity ? '' : ` --processes ${processes}`
+  return `${pathInside(CONFINE)} enter${limit}${network === 'host' ? ' --host-network' : ''}`
+}
+
+function mountCommand({ bwrap }: Tools): string[] {
+  if (isRoot()) return [CONFINE, 'mount', '--as-nobody', ...gpuGroups().flatMap((gid) => ['--group', `${gid}`])]
+  const { uid, gid } = gameUser()
+  // Bubblewrap makes the first user namespace too, because Ubuntu allows that by program.
+  const options = ['--unshare-user', '--uid', `${uid}`, '--gid', `${gid}`, '--cap-add', 'ALL', '--dev-bind', '/', '/']
+  return [bwrap, ...options, '--', CONFINE, 'mount']
+}
+
+function scopeCommand({ scope }: Tools, { memoryBytes }: Limits, words: readonly string[]): string[] {
+  // Some versions of systemd-run expand variables in arguments.
+  if (scope.length === 0 || memoryBytes === Infinity || words.some((word) => word.includes('$'))) return []
+  return [...scope, `--property=MemoryMax=${Math.ceil(memoryBytes * HARD_MEMORY_FACTOR)}`, '--']
+}
+
+/** The user that runs the runner and the game. */
+export function gameUser(): { uid: number; gid: number } {
+  return { uid: process.getuid?.() || NOBODY, gid: process.getuid?.() ? (process.getgid?.() ?? NOBODY) : NOBODY }
+}
+
+function pathInside(path: string): string {
+  if (path === process.execPath) return `${PROGRAM_FOLDER}/node`
+  return path.startsWith(ROOT) ? join(PROGRAM_FOLDER, path.slice(ROOT.length)) : path
+}
+
+function addTemporaryFolders(plan: MountPlan, { limits: { tmpfsBytes }, network }: Contents): void {
+  for (const path of TEMPORARY_FOLDERS) plan.add('--tmpfs', `${tmpfsBytes === Infinity ? 0 : tmpfsBytes}`, path)
+  plan.bwrap.push('--perms', '1777', '--dir', X11)
+  if (network !== 'host') return
+  // Placeholders, so that the room's X server takes no number of the host's. The game would try the host's first.
+  const taken = [
+    ...Array.from({ length: FIRST_DISPLAY }, (_, at) => `X${at}`),
+    ...(existsSync(X11) ? readdirSync(X11) : []),
+  ]
+  plan.bwrap.push(...taken.flatMap((name) => ['--dir', join(X11, name)]))
+}
+
+function addRunnerFiles(plan: MountPlan, { network, saved, certificateFile }: Contents): void {
+  for (const path of [...PROGRAM, process.execPath].filter((one) => existsSync(one))) {
+    for (const place of new Set([path, pathInside(path)])) plan.add('--read-only', realpathSync(path), place)
+  }
+  plan.add('--tmpfs', `${RUNNER_TMPFS_BYTES}`, `${RUNNER_FOLDER}/tmp`)
+  if (saved !== undefined) plan.add('--own', realpathSync(saved.cache), `${RUNNER_FOLDER}/.cache`)
+  if (network === 'internet') {
+    plan.add('--file', `nameserver ${NAME_SERVER}\n`, `${RUNNER_FOLDER}/resolv.conf`)
+    plan.bwrap.push('--dev-bind', '/dev/net/tun', '/dev/net/tun')
+  }
+  if (certificateFile === undefined || !existsSync(certificateFile)) return
+  // The user nobody cannot read root's own certificate, and a system's bundle is too long for an argument.
+  const inside = `${RUNNER_FOLDER}/ca.pem`
+  if (!isRoot() || statSync(certificateFile).mode & WORLD_READABLE)
+    plan.add('--read-only', realpathSync(certificateFile), inside)
+  else plan.add('--file', readFileSync(certificateFile, 'utf8'), inside)
+  plan.bwrap.push('--setenv', 'NODE_EXTRA_CA_CERTS', inside)
+}
+
+function addPlayerFiles(plan: MountPlan, { shares, saved }: Contents): void {
+  if (saved === undefined) return
+  const { home, userName } = saved
+  // Relative paths of the room count from there.
+  plan.bwrap.push('--dir', process.cwd(), '--chdir', process.cwd())
+  plan.add('--file', passwdText({ ...gameUser(), home }, userName), realOrSame('/etc/passwd'))
+  plan.add('--own', realpathSync(home), home)
+  for (const { real, access, store } of shares) {
+    if (store === undefined) plan.share(access === 'write' ? '--writable' : '--read-only', real, real)
+    else if (access === 'layer') plan.layer(real, store)
+    else plan.share('--own', join(store, 'files'), real)
+  }
+  // The room names its folders through the host's links, which the sandbox must have too.
+  const shown = [...SYSTEM, ...shares.map(({ real }) => real)]
+  for (const { path, real } of shares.toSorted((a, b) => a.path.length - b.path.length)) {
+    if (!shown.some((folder) => isInside(folder, path))) plan.bwrap.push('--symlink', real, path)
+    shown.push(path)
+  }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Resolves the host's paths without trusting what a game may have left in them.
+
+import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs'
+import { isAbsolute, join, relative } from 'node:path'
+
+/** As many links as the kernel follows in one path. */
+const MAX_LINKS = 40
+
+export interface Traced {
+  /** The path with the host's own links resolved. */
+  real: string
+  /** The folder that holds it, if a game could write there. */
+  writable?: string
+  /** A link below that folder, which was not followed. */
+  link?: string
+}
+
+/** Whether `path` is `folder` or lies below it. Links are not resolved. */
+export function isInside(folder: string, path: string): boolean {
+  return !/^\.\.(\/|$)/.test(relative(folder, path))
+}
+
+/** Resolves all links. A missing path is returned as it is. */
+export function realOrSame(path: string): string {
+  return existsSync(path) ? realpathSync(path) : path
+}
+
+/**
+ * Resolves an absolute path one name at a time, and stops at a link that a game could have made. The path need not exist.
+ * @param writableFolders real paths
+ */
+export function tracePath(path: string, writableFolders: readonly string[]): Traced {
+  const names = path.split('/')
+  let real = '/'
+  let writable: string | undefined
+  for (let links = 0, name = names.shift(); name !== undefined; name = names.shift()) {
+    const next = join(real, name)
+    writable = writableFolders.find((folder) => next === folder || next.startsWith(`${folder}/`))
+    const target = links < MAX_LINKS ? linkTarget(next) : undefined
+    if (target === undefined) real = next
+    else if (writable !== undefined) return { real: join(next, ...names), writable, link: next }
+    else {
+      links++
+      names.unshift(...target.split('/'))
+      if (isAbsolute(target)) real = '/'
+    }
+  }
+  return writable === undefined ? { real } : { real, writable }
+}
+
+function linkTarget(path: string): string | undefined {
+  try {
+    return lstatSync(path).isSymbolicLink() ? readlinkSync(path) : undefined
+  } catch {
+    // Whoever opens the path reports why it cannot be reached.
+    return undefined
+  }
+}
