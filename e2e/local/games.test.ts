@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Real games, played through the page: each shows a picture, reacts to a gamepad and ends cleanly.
+// Real games, played through the page in the sandbox: each shows a picture, reacts to a gamepad and ends cleanly.
 
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir, userInfo } from 'node:os'
+import { mkdir, mkdtemp, mkdtempDisposable, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { environmentOf, listProcesses, waitFor } from '@nestri/runtime'
@@ -32,7 +32,7 @@ describe('games', () => {
     await rm(folder, { recursive: true, force: true })
   })
 
-  async function start({ command, files = {} }: PlayedGame, home: string): Promise<Launcher> {
+  async function start({ command, files = {} }: PlayedGame, user: string, home: string): Promise<Launcher> {
     for (const [name, content] of Object.entries(files)) {
       await mkdir(dirname(join(home, name)), { recursive: true })
       await writeFile(join(home, name), content)
@@ -44,18 +44,20 @@ describe('games', () => {
       gpu: { mode: 'none' },
     }
     const room = { apiVersion: 'nestri.io/v1alpha1', kind: 'NestriRoom', metadata: { name: 'game' }, spec }
-    return await openLauncher(JSON.stringify(room), { HOME: home, NESTRI_WORKERS: '1' })
+    return await openLauncher(JSON.stringify(room), { HOME: user, NESTRI_WORKERS: '1' }, [
+      '--sandbox',
+      '--network',
+      'none',
+    ])
   }
 
   for (const game of PLAYED_GAMES) {
     const skip = !LONG && game.isQuick !== true && 'it is installed for npm run verify:long'
-    test(`${game.name} (${game.stack}) shows a picture, reacts and ends cleanly`, { skip }, async (t) => {
+    test(`${game.name} (${game.stack}) shows a picture, reacts and ends cleanly`, { skip }, async () => {
       if (LONG) await installPackages(game.packages)
-      const left = join(userInfo().homedir, game.leaves ?? '')
-      if (game.leaves !== undefined && !existsSync(left))
-        t.after(async () => await rm(left, { recursive: true, force: true }))
-      const home = await mkdtemp(join(folder, 'home-'))
-      await using room = await start(game, home)
+      await using user = await mkdtempDisposable(join(tmpdir(), 'nestri-games-user-'))
+      const home = join(user.path, '.local/share/nestri/homes/room.game')
+      await using room = await start(game, user.path, home)
       const { child, lines } = room.program
       await using page = await browser.newPage({ viewport: { width: 640, height: 360 } })
       await page.addInitScript(plugInGamepad)
@@ -72,6 +74,8 @@ describe('games', () => {
       child.signal('SIGINT')
       assert.deepEqual(await child.exited, { code: 0, signal: null }, lines.join('\n'))
       assert.doesNotMatch(lines.join('\n'), /was killed|game ended/)
+      if (game.leaves !== undefined)
+        assert.ok(existsSync(join(home, game.leaves)), `${game.leaves} is in the room's home`)
       const hasEnded = (): boolean => listProcesses().every(({ pid }) => environmentOf(pid)['HOME'] !== home)
       await waitFor(hasEnded, { what: "the end of the game's processes", deadlineMs: 10_000 })
     })

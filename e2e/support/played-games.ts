@@ -13,7 +13,7 @@ export interface PlayedGame extends Reaction {
   command: readonly string[]
   /** Files to create in its home folder, which `~` stands for in `command`. */
   files?: Readonly<Record<string, string | Buffer>>
-  /** A folder that it creates in the account's home folder, because it ignores HOME. */
+  /** A folder that it creates in the home that getpwuid names, because it ignores HOME. */
   leaves?: string
   /** Whether it runs without `--long`. Then `testPackages` must have its packages. */
   isQuick?: boolean

@@ -18,6 +18,7 @@ const USES = [
   ['operator/test', ['relay', 'e2e/released', ...MANIFESTS]],
   ['local/test', [...ROOM, 'view', 'e2e/released', ...MANIFESTS]],
   ['e2e/local', [...ROOM, 'local', 'view', 'crds', 'examples']],
+  ['e2e/sandbox', [...ROOM, 'local', 'crds']],
   ['e2e/friends', [...ROOM, 'local', 'crds', 'examples']],
   ['e2e/library', [...ROOM, 'local', 'view', 'crds', 'examples']],
   ['e2e/gpu-machine', [...ROOM, 'view', 'images']],

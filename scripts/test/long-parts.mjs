@@ -103,7 +103,7 @@ export const parts = [
   {
     name: 'friends',
     what: 'friends play through routers and a public relay, in network namespaces',
-    tests: tests(['e2e/friends/{public-relay,router,sandbox}.test.ts']),
+    tests: tests(['e2e/friends/{public-relay,router}.test.ts']),
   },
   {
     name: 'library-machine',
@@ -133,6 +133,11 @@ export const parts = [
     name: 'saves',
     what: 'Godot, Wine and LÖVE save at Ctrl-C, and Wine runs inside and outside a room',
     tests: tests(['e2e/local/real-saves.test.ts']),
+  },
+  {
+    name: 'sandbox',
+    what: 'what sandboxed games reach and save, their limits, and a labwc room',
+    tests: tests(['e2e/sandbox/*.test.ts']),
   },
   {
     name: 'games',

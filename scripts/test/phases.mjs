@@ -157,7 +157,10 @@ export const phases = [
     deadlineMs: 55 * MINUTE_MS,
     builds: [...MEDIA, 'window'],
     tests: {
-      files: ['{streamer,view,relay,local,packages/*}/test/**/*.test.ts', 'e2e/{local,friends,library}/**/*.test.ts'],
+      files: [
+        '{streamer,view,relay,local,packages/*}/test/**/*.test.ts',
+        'e2e/{local,friends,library,sandbox}/**/*.test.ts',
+      ],
       except: [...UNTIMED, BESIDE_A_CLUSTER],
       timeoutMs: 5 * MINUTE_MS,
       // One by one: media at 60 frames a second does not share two cores with another test.

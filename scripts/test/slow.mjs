@@ -72,6 +72,9 @@ export const SLOW = {
   'e2e/friends/public-relay.test.ts': ['links survive restarts', 'is renewed during play', 'holds up under'],
   'e2e/friends/router.test.ts': ALL,
 
+  'e2e/sandbox/labwc.test.ts': ALL,
+  'e2e/sandbox/limits.test.ts': ['a game that was added later'],
+
   'e2e/chart/rights.test.ts': ALL,
   'e2e/simulated/operator.test.ts': ['the third room on two GPUs', 'another replica takes over'],
   'tools/cluster/test/node/node.test.ts': ALL,

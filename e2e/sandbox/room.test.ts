@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
-import { clockRoom, openLauncher, ROOT, startProgram, X11_CLOCK } from '../support/index.ts'
+import { clockRoom, openLauncher, ROOT, startProgram } from '../support/index.ts'
 
 const SMALL = '  display: { widthPixels: 640, heightPixels: 360, framerate: 10 }\n'
 
@@ -38,7 +38,7 @@ test("a game in the sandbox cannot reach the host's files, keys, display or proc
   }
   const lines = Object.entries(attempts).map(([name, command]) => `${command} >/dev/null 2>&1 && echo ${name}`)
   const script = `#!/bin/sh\n(${lines.join('\n')}) >${saves}/part; mv ${saves}/part ${saves}/reached
-    trap : TERM; ${X11_CLOCK} --fps 10; sleep 0.5; echo yes >${saves}/saved\n`
+    trap : TERM; xev; sleep 0.5; echo yes >${saves}/saved\n`
   writeFileSync(join(game, 'run'), script, { mode: 0o755 })
   const room = clockRoom(
     'guest',
@@ -55,7 +55,8 @@ test("a game in the sandbox cannot reach the host's files, keys, display or proc
     assert.equal(read('saved'), 'yes')
     return read('reached').split('\n')
   }
-  assert.deepEqual(await reached(['--sandbox']), ['own-display', 'sound', 'gamepad', 'inner-sandbox'])
+  assert.deepEqual(await reached(['--sandbox']), ['game-folder', 'own-display', 'sound', 'gamepad', 'inner-sandbox'])
+  assert.ok(!existsSync(join(game, 'changed')), "the change is only in the room's layer")
   assert.ok(existsSync(join(home, '.local/share/nestri/homes/room.guest')))
   assert.deepEqual(await reached([]), Object.keys(attempts))
 })
@@ -64,7 +65,17 @@ test('where no sandbox can be made, the start is refused with the reason and the
   await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-sandbox-'))
   const file = join(folder.path, 'room.yaml')
   writeFileSync(file, clockRoom('guest'))
-  const args = ['--unshare-user', '--disable-userns', '--dev-bind', '/', '/', process.execPath, '--conditions=source']
+  const args = [
+    '--unshare-user',
+    '--uid',
+    '1000',
+    '--disable-userns',
+    '--dev-bind',
+    '/',
+    '/',
+    process.execPath,
+    '--conditions=source',
+  ]
   const main = [`${ROOT}local/src/main.ts`, file, '--sandbox', '--port', '0']
   await using launcher = startProgram({
     name: 'launcher',
