@@ -13,6 +13,7 @@ const BUILDS = {
   latency: [...MEDIA, 'window'],
   encoders: ['addon'],
   desktops: MEDIA,
+  sandbox: MEDIA,
   fanout: MEDIA,
   hop: MEDIA,
   lines: MEDIA,

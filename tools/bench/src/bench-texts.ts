@@ -199,6 +199,18 @@ times a second. The browser joins only after the CPU time was measured.`,
     plots: [],
   },
   {
+    bench: 'sandbox',
+    title: 'The sandbox',
+    command: 'npm run bench:sandbox',
+    about: `The same 720p60 room of \`npm start\`, in turns without a sandbox and in one with the network \`internet\`.`,
+    rows: {
+      start: 'From the start of the launcher until it prints the links.',
+      'glass-to-glass': 'The median of a turn, from drawing a frame until Chromium presents it.',
+      added: 'The difference within each pair of turns.',
+    },
+    plots: [],
+  },
+  {
     bench: 'fanout',
     title: 'Fan-out of one relay',
     command: 'npm run bench:fanout',
