@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, mkdtempDisposableSync, readFileSync, rmSync, statfsSync } from 'node:fs'
+import { appendFileSync, mkdtempDisposableSync, readFileSync, rmSync, statfsSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -50,6 +50,7 @@ test('on a full disk, the host is warned, a player rejoins, and removals survive
     fill()
     assert.equal((await command(host, 'invite', { name: `Friend ${i}` })).code, undefined)
   }
+  assert.equal(statSync(join(disk, 'nestri/library/people.json')).size, MIB, 'a reserve was overwritten in place')
   await ada.reload()
   await showsGame(ada)
   await endAll({ site, host }, 'ada')

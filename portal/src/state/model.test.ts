@@ -51,8 +51,8 @@ class Model {
   readonly #playedMs = new Map<string, number>()
   readonly #roomMs = new Map<string, number>()
   #queue: string[] = []
-  /** The highest limit since writes began to fail, because a start may be stored after the limit was lowered. */
-  #earlierPlaces = 0
+  #places = 0
+  #wasFailing = false
 
   constructor(world: World) {
     this.world = world
@@ -81,7 +81,7 @@ class Model {
       operate: () => world.operate('game'),
       settle: async () => await world.settle(),
       leave: () => (b % 2 === 0 ? world.library.pages : world.library.passes).set([]),
-      crash: () => world.restart(),
+      crash: () => this.#crash(),
       fault: () => (world.faults = [a, b].map((n) => pick(['none', 'lost', 'unconfirmed'] as const, n))),
       fail: () => room && world.rooms.set(room, { step: 'ended', reason: 'failed' }),
       delete: () => world.rooms.delete(room),
@@ -99,6 +99,14 @@ class Model {
       if (!(error instanceof NestriError) || error.code === 'ERR_PORTAL_DOCUMENT') throw error
     }
     this.#check()
+  }
+
+  /** Sessions end without waiting for the accounts, so a crash while writes fail forgets the minutes that were not stored. */
+  #crash(): void {
+    if (this.world.library.storageProblems.length > 0)
+      for (const { handle, played } of this.#stored.people)
+        this.#playedMs.set(handle, Math.min(this.#playedMs.get(handle) ?? 0, played?.ms ?? 0))
+    this.world.restart()
   }
 
   async #wait(seconds: number): Promise<void> {
@@ -128,12 +136,14 @@ class Model {
     const { wishes, rooms, texts } = this.world
     const { queue = [] } = JSON.parse(texts.sessions ?? '{}') as Partial<Play>
     const { people, limits } = this.#stored
-    const places = Math.max(this.#earlierPlaces, Math.min(3, limits.sessions || 2))
-    this.#earlierPlaces = this.world.library.storageProblems.length > 0 ? places : 0
+    // While writes fail, a start may be stored late, and the stored limit may be one that was refused.
+    const isFailing = this.world.library.storageProblems.length > 0
+    this.#places = Math.max(isFailing || this.#wasFailing ? this.#places : 0, Math.min(3, limits.sessions || 2))
+    this.#wasFailing = isFailing
     const alive = new Set([...wishes.map(({ room }) => room), ...rooms.keys()])
     for (const { room, person, home, game } of wishes.filter((wish) => !this.#roomOwners.has(wish.room))) {
       const account = people.find(({ handle }) => handle === person)?.groups[0]
-      assert.ok(alive.size <= places, 'a session started without a free place')
+      assert.ok(alive.size <= this.#places, 'a session started without a free place')
       assert.ok(game !== 'horror' || person === 'host', 'a hidden game started')
       if (home !== '' && this.#homeOwners.has(home))
         assert.equal(this.#homeOwners.get(home), account, `home ${home} changed its owner`)
@@ -153,7 +163,7 @@ class Model {
     const stayed = this.#queue.filter((room) => now.includes(room))
     assert.deepEqual(now.slice(0, stayed.length), stayed, 'the queue changed its order')
     // A refused change may have reached the store, and is taken back by the next write.
-    this.#queue = this.world.library.storageProblems.length > 0 ? [] : now
+    this.#queue = isFailing ? [] : now
   }
 }
 
