@@ -16,7 +16,7 @@ const NOT_INTERNET = [
 
 /** For a game with the network `host`, if people can join from other machines. */
 export const HOST_NETWORK_WARNING =
-  'players can reach your LAN and the services on this machine; the network internet or none prevents that (docs/sandbox.md)'
+  'players can reach your LAN and the services on this machine, unless you choose another network (docs/sandbox.md)'
 
 export interface NetworkSupport {
   /** Whether the kernel can hide the host's abstract sockets from a game on the host's network. */

@@ -37,7 +37,10 @@ export function Sandboxes({ games, changed }: { games: SandboxedGame[]; changed:
         tools={<Search label="Search titles" value={search} onChange={setSearch} />}
       >
         <div class="heading">
-          <p>Each game sees the system, its player's home, and what is listed here.</p>
+          <p>
+            Each game sees the system, its player's home, and what is listed here. Games that use your own home have no
+            sandbox, and are left out.
+          </p>
           {open.length > 1 && (
             <Button onClick={() => setChosen(open)}>Change all {open.length} that reach your LAN</Button>
           )}
