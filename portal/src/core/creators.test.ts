@@ -35,6 +35,27 @@ test("removing a host lists and revokes their unused invites and the hosts' devi
   for (const invite of unused) assert.equal(await site.client().attempt('accept-invite', invite), 'ERR_INVITE')
 })
 
+test("a device that a removed host has admitted as a player does not become a host's", async () => {
+  await using site = await Site.open()
+  const [bo, ada] = [await secondHost(site), await site.invite('Ada')]
+  const asAda = await site.client().accept(await bo.send('invite-again', { person: 'ada' }))
+  await site.host.send('remove-person', { person: 'bo' })
+  await site.restart()
+  await site.host.send('edit-person', { person: 'ada', role: 'host' })
+  assert.deepEqual(await areSignedIn(asAda, ada), [false, true])
+})
+
+test('a demoted host loses their device as another host, and a handover locks nobody out', async () => {
+  await using site = await Site.open()
+  const bo = await secondHost(site)
+  const asHost = await site.client().accept(await bo.send('invite-again', { person: 'host' }))
+  await site.host.send('edit-person', { person: 'bo', role: 'player' })
+  assert.deepEqual(await areSignedIn(asHost, bo, site.host), [false, true, true])
+  await site.host.send('edit-person', { person: 'bo', role: 'host' })
+  await bo.send('edit-person', { person: 'host', role: 'player' })
+  assert.equal(await bo.attempt('invite', { name: 'Cy' }), 'ok')
+})
+
 test('removing a lost phone lists and revokes its devices and guest links, and not those of another device', async () => {
   await using site = await Site.open()
   const phone = await site.invite('Ada')

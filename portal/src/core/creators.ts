@@ -47,10 +47,28 @@ export function revoke(accounts: Accounts, creator: Creator): void {
   for (const { person, device } of revokedDevices(accounts, creator))
     person.devices = person.devices.filter(({ hash }) => hash !== device.hash)
   revokeInvites(accounts, creator)
+  for (const device of accounts.people.flatMap(({ devices }) => devices))
+    if (device.creators?.includes(keyOf(creator))) device.isCreatorRemoved = true
 }
 
-/** Withdraws only the creator's unused invites. */
-export function revokeInvites(accounts: Accounts, creator: Creator): void {
+/** Before a person becomes a host. A removed creator may have opened that person's invite themselves. */
+export function revokeAtPromotion(person: Person): void {
+  person.devices = person.devices.filter(({ isCreatorRemoved }) => isCreatorRemoved !== true)
+}
+
+/**
+ * Takes from a former host their unused invites, and the devices that they admitted as another host. A host who has no other
+ * device keeps them, so that handing a library over locks nobody out.
+ */
+export function revokeAtDemotion(accounts: Accounts, person: Person): void {
+  revokeInvites(accounts, { person })
+  for (const host of accounts.people.filter(({ role, handle }) => role === 'host' && handle !== person.handle)) {
+    const others = host.devices.filter(({ creators }) => !creators?.includes(keyOf({ person })))
+    if (others.some(({ by }) => by !== 'code')) host.devices = others
+  }
+}
+
+function revokeInvites(accounts: Accounts, creator: Creator): void {
   for (const person of invitedBy(accounts, creator)) delete person.invite
 }
 

@@ -18,6 +18,8 @@ const device = v.object({
   /** When the provider has to vouch for the person again. */
   until: v.exactOptional(v.number()),
   creators,
+  /** It stays a player's device, but never becomes a host's. */
+  isCreatorRemoved: v.exactOptional(v.boolean()),
   /** Set until its person's PIN is entered. */
   lock: v.exactOptional(v.object({ wrongPins: v.number() })),
 })

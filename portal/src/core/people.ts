@@ -6,7 +6,7 @@ import { NestriError } from '@nestri/protocol'
 import { MAX_PEOPLE } from '@nestri/protocol/library'
 import type { CommandBody, CommandResult } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
-import { revoke, revokeInvites } from './creators.ts'
+import { revoke, revokeAtDemotion, revokeAtPromotion } from './creators.ts'
 import { addDevice, VOUCHED_MS } from './devices.ts'
 import type { Accounts, Person } from './documents.ts'
 import { DAY_MS, hashOf, newSecret, refusal } from './facts.ts'
@@ -108,9 +108,10 @@ export function acceptInvite(person: Person, deviceName: string, facts: Facts): 
   return addDevice(person, { name: deviceName, by: 'invite', ...expiry, ...(creators && { creators }) }, facts)
 }
 
-/** Who stops being a host loses their unused invites, because one for another host would be a way back. */
+/** Changes a role, and closes the ways by which a former host could be one again. */
 export function setRole(accounts: Accounts, person: Person, role: Person['role']): void {
-  if (person.role === 'host' && role !== 'host') revokeInvites(accounts, { person })
+  if (person.role === 'host' && role !== 'host') revokeAtDemotion(accounts, person)
+  if (person.role !== 'host' && role === 'host') revokeAtPromotion(person)
   person.role = role
 }
 
