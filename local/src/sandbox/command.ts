@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { join } from 'node:path'
 import type { Network } from '@nestri/protocol/library'
 import { ROOT } from '../config.ts'
+import type { Layer } from './layers.ts'
 import { PROGRAM_FOLDER, RUNNER_FOLDER, TEMPORARY_FOLDERS } from './layout.ts'
 import type { Limits } from './limits.ts'
 import { MountPlan } from './mount-plan.ts'
@@ -42,8 +43,7 @@ export interface Tools {
 export interface Contents {
   network: Network
   limits: Limits
-  /** `store` holds the changes of a layer, in its folders `files` and `work`. */
-  shares: readonly (ResolvedShare & { store?: string })[]
+  shares: readonly (ResolvedShare & { layer?: Layer | undefined })[]
   /** Paths that the system folders must not show. */
   hidden: readonly string[]
   /** The player's home and the runners' cache. A probe has neither. */
@@ -155,10 +155,10 @@ function addPlayerFiles(plan: MountPlan, { shares, saved }: Contents): void {
   plan.bwrap.push('--dir', process.cwd(), '--chdir', process.cwd())
   plan.add('--file', passwdText({ ...gameUser(), home }, userName), realOrSame('/etc/passwd'))
   plan.add('--own', realpathSync(home), home)
-  for (const { real, access, store } of shares) {
-    if (store === undefined) plan.share(access === 'write' ? '--writable' : '--read-only', real, real)
-    else if (access === 'layer') plan.layer(real, store)
-    else plan.share('--own', join(store, 'files'), real)
+  for (const { real, access, layer } of shares) {
+    if (layer === undefined) plan.share(access === 'write' ? '--writable' : '--read-only', real, real)
+    else if (access === 'layer') plan.layer(real, layer)
+    else plan.share('--own', join(layer.store, layer.files), real)
   }
   // The room names its folders through the host's links, which the sandbox must have too.
   const shown = [...SYSTEM, ...shares.map(({ real }) => real)]

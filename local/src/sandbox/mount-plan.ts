@@ -3,6 +3,7 @@
 // outermost one from there. Pure.
 
 import { join, relative } from 'node:path'
+import type { Layer } from './layers.ts'
 import { isInside } from './paths.ts'
 
 export class MountPlan {
@@ -29,9 +30,10 @@ export class MountPlan {
     this.stage.push(kind, source, this.#targetOf(path))
   }
 
-  /** Shares a folder whose changes go to `store`. */
-  layer(path: string, store: string): void {
-    const sources = [this.#staged('--read-only', path), this.#staged('--own', store)]
+  /** Shares a folder whose changes go to a layer. */
+  layer(path: string, { store, files, work }: Layer): void {
+    const own = this.#staged('--own', store)
+    const sources = [this.#staged('--read-only', path), join(own, files), join(own, work)]
     const target = this.#targetOf(path)
     this.stage.push('--layer', ...sources, target)
     this.layers.set(target, path)

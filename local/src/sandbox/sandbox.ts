@@ -2,7 +2,7 @@
 // The sandbox of one room (docs/sandbox.md): decides its folders, network and limits, and prepares what it stores.
 
 import { readFileSync, realpathSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import type { Network } from '@nestri/protocol/library'
 import { makeFolder } from '@nestri/runtime'
@@ -11,13 +11,12 @@ import type { Arguments } from '../arguments.mjs'
 import type { LaunchConfig } from '../config.ts'
 import { enterCommand, isRoot, sandboxCommand } from './command.ts'
 import type { Contents } from './command.ts'
-import { find } from './find.ts'
+import { openLayers, tidyLayers } from './layers.ts'
 import { limitsOf } from './limits.ts'
 import { chooseNetwork, desktopSocket } from './network.ts'
 import { tracePath } from './paths.ts'
 import { readPlaces } from './places.ts'
 import type { SandboxSupport } from './probe.ts'
-import { removeGameFolder } from './remove-folder.ts'
 import { describeShares, resolveShares, sharesOf, shareWarnings } from './shares.ts'
 import type { ResolvedShare, Share } from './shares.ts'
 import { privateFiles } from './system-files.ts'
@@ -68,15 +67,20 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
   const resolved = resolveShares(wanted, places, { home: realpathSync(home), writableFolders: trust.writableFolders })
   const written = resolved.filter(({ access }) => access === 'write').map(({ real }) => real)
   for (const folder of written) await trust.markWritable(folder, options.files)
-  const shares = await withStores(resolved, wanted, options)
-  const stores = shares.flatMap(({ store }) => store ?? [])
+  const shares = await withLayers(resolved, wanted, options)
+  const stores = [...new Set(shares.flatMap(({ layer }) => layer?.store ?? []))]
+  const lonePrograms = shares
+    .filter(
+      ({ real, layer }) => !layer && shares.some((outer) => outer.access === 'empty' && outer.real === dirname(real)),
+    )
+    .map(({ real }) => real)
   const cache = join(config.dataFolder, 'sandbox', 'cache')
   await makeFolder(cache, { mode: 0o700 })
   const hidden = await hiddenPaths(config)
   const limits = limitsOf(spec, options.limits)
   const { network, notice } = chooseNetwork(options.network, support, desktopSocket())
   const contents = { network, limits, shares, hidden, saved: { home, cache, userName: config.env['USER'] } }
-  const changeable = [...trust.writableFolders, ...shares.filter(({ store }) => store).map(({ real }) => real)]
+  const changeable = [...trust.writableFolders, ...shares.filter(({ layer }) => layer).map(({ real }) => real)]
   return {
     summary: `sandbox: network ${network}; the game sees ${['the system', 'its home', ...describeShares(wanted)].join(', ')}`,
     network,
@@ -88,18 +92,9 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
     commands: { confine: enterCommand(limits, 'none'), confineGame: enterCommand(limits, network) },
     isWritable: (path) => tracePath(path, changeable).writable !== undefined,
     wrap: (runner, publicAddresses) => wrap(runner, { ...contents, publicAddresses }, options),
-    [Symbol.asyncDispose]: async () => await tidyStores(shares),
-  }
-}
-
-async function tidyStores(shares: Contents['shares']): Promise<void> {
-  for (const { store, access, real: folder } of shares) {
-    if (store === undefined) continue
-    // The kernel leaves a folder without permissions there, at which backups would fail.
-    await removeGameFolder(join(store, 'work', 'work'))
-    // A lone program's mount point is an empty file, which would hide the program once it has a folder of its own.
-    for (const { real } of shares.filter((one) => access === 'empty' && dirname(one.real) === folder))
-      await find([join(store, 'files', basename(real)), '-maxdepth', '0', '-empty', '-delete'])
+    [Symbol.asyncDispose]: async () => {
+      for (const store of stores) await tidyLayers(store, lonePrograms)
+    },
   }
 }
 
@@ -116,26 +111,26 @@ function wrap(runner: ChildOptions, contents: Contents, { support, onNotice }: S
   return { ...runner, command, args, onStdout }
 }
 
-/** Layers are numbered and not named by their paths, so that saves are still found after the game's folder has moved. */
-async function withStores(
+async function withLayers(
   shares: readonly ResolvedShare[],
   wanted: readonly Share[],
   { layerFolder, onNotice }: SandboxOptions,
 ): Promise<Contents['shares']> {
-  const layered = wanted.filter(({ access }) => access === 'layer' || access === 'empty').map(({ path }) => path)
-  const prepared = shares.map(async (share) => {
-    if (share.access === 'read' || share.access === 'write') return share
-    const store = join(layerFolder, `${layered.indexOf(share.path) + 1}`)
+  const layered = wanted
+    .flatMap(({ path }) => shares.filter((share) => share.path === path))
+    .filter(({ access }) => access === 'layer' || access === 'empty')
+  const layers = await openLayers(
+    layerFolder,
+    layered.map(({ real }) => real),
+  )
+  const mounts = readFileSync('/proc/self/mounts', 'utf8')
+  return shares.map((share) => {
+    if (!layered.includes(share)) return share
     // An overlay would hide the file systems that are mounted below the folder.
-    const mounts = readFileSync('/proc/self/mounts', 'utf8')
-    if (share.access === 'layer' && mounts.includes(` ${share.real.replaceAll(' ', String.raw`\040`)}/`)) {
-      onNotice(noLayerNotice(share.real))
-      return share
-    }
-    for (const name of ['files', 'work']) await makeFolder(join(store, name), { mode: 0o700 })
-    return { ...share, store: realpathSync(store) }
+    const hasMounts = share.access === 'layer' && mounts.includes(` ${share.real.replaceAll(' ', String.raw`\040`)}/`)
+    if (hasMounts) onNotice(noLayerNotice(share.real))
+    return hasMounts ? share : { ...share, layer: layers.get(share.real) }
   })
-  return await Promise.all(prepared)
 }
 
 function noLayerNotice(folder: string): string {

@@ -46,6 +46,12 @@ test("the game's folder gets a layer, and a program in the home folder is shared
   assert.deepEqual(shared('HOST/run'), ['HOST/run read'])
 })
 
+test("the game's folder keeps its one layer when the room names it or its parent as read-only", () => {
+  assert.deepEqual(shared('HOST/games/kart/run', '', ['~/games']), ['HOST/games read', 'HOST/games/kart layer'])
+  assert.deepEqual(shared('HOST/games/kart/run', '', ['~/games/kart']), ['HOST/games/kart layer'])
+  assert.deepEqual(shared('../run', 'HOST/games/kart/data'), ['HOST/games/kart layer'])
+})
+
 test('a newly shared program on the desktop gets only itself, in any language', () => {
   for (const folder of ['', 'HOST/Bureau'])
     assert.deepEqual(shared('HOST/Bureau/run', folder), ['HOST/Bureau empty', 'HOST/Bureau/run read'])

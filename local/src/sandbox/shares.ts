@@ -39,21 +39,25 @@ export function sharesOf(spec: NestriRoomSpec, places: Places, keepsPersonal: bo
     }),
   )
   const { folder, program } = gamePaths(spec, places.path)
-  const isNew = (path: string): boolean => !isSystem(path) && !named.some((share) => isInside(share.path, path))
+  const innermost = (path: string): Share | undefined =>
+    named.filter((share) => isInside(share.path, path)).sort((a, b) => b.path.length - a.path.length)[0]
+  // A layer never changes the host's files, so the game's folder also gets one in a read-only folder.
+  const isNew = (path: string): boolean => !isSystem(path) && innermost(path)?.access !== 'write'
   const whole = (path: string): Share => ({
     path,
     access: keepsPersonal || !places.personal.includes(realOrSame(path)) ? 'layer' : 'empty',
   })
   const own = folder !== undefined && isNew(folder) ? [whole(folder)] : []
   const isShown = (file: string): boolean => own.some(({ path, access }) => access === 'layer' && isInside(path, file))
-  if (program !== undefined && isNew(dirname(program)) && isNew(program) && !isShown(program)) {
+  if (program !== undefined && isNew(dirname(program)) && innermost(program)?.path !== program && !isShown(program)) {
     const parent = dirname(program)
     // A program that lies directly in the home folder or in /tmp is shared alone.
     const mayShare = existsSync(program) && objection(realOrSame(parent), places) === undefined
     if (mayShare && parent !== folder) own.push(whole(parent))
     if (!isShown(program)) own.push({ path: program, access: 'read' })
   }
-  return [...named, ...own]
+  const outermost = own.filter(({ path }) => path === '/' || !isShown(dirname(path)))
+  return [...named.filter(({ path }) => !outermost.some((share) => share.path === path)), ...outermost]
 }
 
 /** What the host is shown: one text for each folder or file that not every game sees. */
@@ -103,7 +107,7 @@ export function resolveShares(
 /** The folders between a writable share and a read-only one below it. As mount points, a game cannot rename them. */
 function pinsOf({ real, access }: ResolvedShare, all: readonly ResolvedShare[]): ResolvedShare[] {
   const pins: ResolvedShare[] = []
-  if (access !== 'read') return pins
+  if (access === 'write') return pins
   for (let folder = dirname(real); folder !== '/'; folder = dirname(folder)) {
     const outer = all.findLast((share) => share.real === folder)
     if (outer !== undefined) return outer.access === 'write' ? pins : []

@@ -116,10 +116,19 @@ void bindSource(const Source& source, const std::string& target, int idMap) {
   must(syscall(SYS_move_mount, tree, "", point, "", MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_EMPTY_PATH), what);
 }
 
-void mountLayer(const std::string& lower, const std::string& store, const std::string& target) {
+struct Layer {
+  std::string lower;
+  std::string upper;
+  std::string work;
+  std::string target;
+};
+
+void mountLayer(const Layer& layer) {
+  const auto& [lower, upper, work, target] = layer;
   const std::string point = pathOf(openTarget(target, true));
+  // With an index, the kernel would refuse the layer after the game's folder was moved or restored.
   const std::string options =
-      "userxattr,lowerdir=" + lower + ",upperdir=" + store + "/files,workdir=" + store + "/work";
+      "userxattr,index=off,lowerdir=" + lower + ",upperdir=" + pathOf(openWithoutLinks(upper)) + ",workdir=" + work;
   if (mount("overlay", point.c_str(), "overlay", MS_NOSUID | MS_NODEV, options.c_str()) == 0)
     return;
   dprintf(STDOUT_FILENO, "no-layer %s\n", target.c_str());
@@ -147,9 +156,8 @@ std::vector<std::function<void()>> readMounts(Words& words, int idMap) {
     } else if (words.take("--own")) {
       addBind(Access::own);
     } else if (words.take("--layer")) {
-      const std::string lower = words.next();
-      const std::string store = words.next();
-      mounts.emplace_back([lower, store, target = words.next()] { mountLayer(lower, store, target); });
+      const Layer layer{words.next(), words.next(), words.next(), words.next()};
+      mounts.emplace_back([layer] { mountLayer(layer); });
     } else if (words.take("--tmpfs")) {
       const unsigned long bytes = words.number();
       mounts.emplace_back([bytes, target = words.next()] { mountTmpfs(bytes, pathOf(openTarget(target, true))); });

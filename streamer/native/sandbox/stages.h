@@ -13,7 +13,7 @@ namespace nestri::sandbox {
 ///   --read-only SOURCE TARGET
 ///   --writable SOURCE TARGET
 ///   --own SOURCE TARGET             writable, and its files may be given to nobody
-///   --layer LOWER STORE TARGET      two earlier targets; writes go to STORE/files. If the kernel refuses, TARGET is
+///   --layer LOWER UPPER WORK TARGET an overlay of paths in earlier targets. If the kernel refuses, TARGET is
 ///                                   LOWER, and `no-layer TARGET` is printed
 ///   --tmpfs BYTES TARGET            0 = the kernel's default size
 ///   --file TEXT TARGET
