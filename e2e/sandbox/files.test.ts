@@ -71,7 +71,10 @@ test("a game's links and programs reach no other game, and a nested read-only fo
   user.put('Games/a.json', gameFile('a', line, writable('~/emu', '~/emu/all/roms')))
   user.put('Games/b.json', gameFile('b', 'true', { storage: { folders: [{ path: '~/emu/snes' }] } }))
   user.put('Games/c.json', gameFile('c', '', { runner: { launchCommand: [program] } }, { home: { of: 'host' } }))
+  const byArgument = { launchCommand: ['sh', 'emu/run'], workingDirectory: user.home }
+  user.put('Games/d.json', gameFile('d', '', { runner: byArgument }, { home: { of: 'host' } }))
   const library = await TestLibrary.open(user)
+  await says(library.launcher, /d cannot be played: it has no sandbox/)
   assert.equal(await library.play('a'), 'all\nold\nrun\nsnes')
   assert.equal(user.read('emu/all/roms/rom'), 'private')
   await library.start('b')

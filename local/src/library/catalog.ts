@@ -151,7 +151,7 @@ export class Catalog {
       ? undefined
       : this.#args.sandbox
         ? NEEDS_FLAG
-        : unsandboxedProblem(game, this.#trust, path)
+        : unsandboxedProblem(game, this.#trust, { path, hostHome: this.#config.homeFolder })
     const problem = unsafe ?? problems[0]
     if (problem !== undefined) throw new Error(problem)
     return withPrograms(withDemo({ file: id, room, notes }, path, false), this.#config, this.#args)

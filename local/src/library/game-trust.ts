@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies the record of writable folders (sandbox/trust.ts) to the games of a library.
 
-import { isAbsolute } from 'node:path'
+import { resolve } from 'node:path'
 import { sessionSpec } from '@nestri/room'
 import { printable } from '@nestri/runtime'
 import type { Places } from '../sandbox/places.ts'
@@ -34,11 +34,24 @@ export async function markFolders(
 }
 
 /** Why a game must not run without a sandbox, or undefined. */
-export function unsandboxedProblem({ spec }: LocalGame, trust: Trust, path: string): string | undefined {
+export function unsandboxedProblem(
+  { spec }: LocalGame,
+  trust: Trust,
+  { path, hostHome }: Pick<Places, 'path' | 'hostHome'>,
+): string | undefined {
   const room = sessionSpec(spec)
+  const { folder: start = hostHome, program } = gamePaths(room, path)
+  // An argument or variable may name a file in many ways: `a/b`, `--load=/a/b`, `sh -c 'cd ~/a; ./b'`.
+  const texts = [...room.runner.launchCommand.slice(1), ...room.runner.env.map(({ value = '' }) => value)]
+  const words = [room.runner.workingDirectory, ...texts, ...texts.flatMap((text) => text.split(/[\s=:;'"]+/))]
   const paths = [
-    ...Object.values(gamePaths(room, path)),
-    ...room.runner.launchCommand.filter((word) => isAbsolute(word)),
+    program,
+    ...words.map((word) =>
+      resolve(
+        start,
+        word.replace(/^~/, () => hostHome),
+      ),
+    ),
   ]
   const [folder] = paths.flatMap((one) => (one === undefined ? [] : (trust.trace(one).writable ?? [])))
   return folder && `it has no sandbox and uses files in ${folder}, which players can write; move them elsewhere`
