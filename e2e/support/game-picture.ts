@@ -139,7 +139,10 @@ export async function reacts(page: Page, reaction: Reaction, deadlineMs: number)
     const isBack = async (): Promise<boolean> => difference(before, await look(page, area)) < share / 2
     if (await happens(hasChanged, stillMs)) return false
     const pressedAt = performance.now()
-    if (!(await hold(page, press, hasChanged))) return false
+    // A change that cannot be undone gets no second try, so a slow one must not be missed.
+    const isLate = async (): Promise<boolean> =>
+      back === 'never' && advance === undefined && (await happens(hasChanged, 5 * REACTS_WITHIN_MS))
+    if (!(await hold(page, press, hasChanged)) && !(await isLate())) return false
     if (back === 'never') return times === 1 || (await comesToRest(page, area, share))
     stillMs = performance.now() - pressedAt
     return back === undefined ? await happens(isBack) : await hold(page, back, isBack)
