@@ -52,6 +52,7 @@ test('on a full disk, the host is warned, a player rejoins, and removals survive
   }
   assert.equal(statSync(join(disk, 'nestri/library/people.json')).size, MIB, 'a reserve was overwritten in place')
   await ada.reload()
+  await sees(ada, /disk is full. Do not overwrite a saved game/)
   await showsGame(ada)
   await endAll({ site, host }, 'ada')
   fill()

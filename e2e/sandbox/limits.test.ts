@@ -8,7 +8,7 @@ import { test } from 'node:test'
 import { environmentOf } from '@nestri/runtime'
 import { descendants, PROCESS } from '../support/index.ts'
 import { gameFile, TestLibrary } from './support/library.ts'
-import { enterTestMachine, HostUser, says, whileRunning } from './support/machine.ts'
+import { enterTestMachine, HostUser, manifest, roomSpec, says, whileRunning } from './support/machine.ts'
 
 const skip = enterTestMachine(import.meta.url)
 const SMALL = { resources: { requests: { memory: '512Mi' }, limits: { memory: '512Mi' } } }
@@ -52,7 +52,15 @@ test('only the game that fills the disk is ended, and a Play on a full disk lock
   user.put('.local/share/nestri/homes/ada.lock', '')
   const filler = `${user.home}/.local/filler`
   assert.throws(() => writeFileSync(filler, Buffer.alloc(100e6)), { code: 'ENOSPC' })
-  await library.play('calm', 'ada')
+  await library.start('calm', 'ada')
+  assert.match(await library.failure('ada'), /disk is full, so saving could destroy/)
+  await library.send('host', 'set-network', { games: ['calm'], network: 'none' })
+  assert.match(user.read('.local/share/nestri/library/sandbox.json') ?? '', /"calm","none"/)
+  // A single room starts on a full disk, and releases the home afterwards.
+  const spec = roomSpec('true', { storage: { home: { name: 'ada' } } })
+  const room = user.launch([user.put('room.json', manifest('NestriRoom', 'a', spec)), '--sandbox'])
+  await user.takeResult(room, 'ada')
+  await room[Symbol.asyncDispose]()
   rmSync(filler)
   assert.equal(await library.play('calm', 'ada'), 'playing')
 })

@@ -53,6 +53,11 @@ export interface Warning {
   hint: string
 }
 
+export interface DiskWarning extends Warning {
+  /** Saves fail now, so players are warned too. */
+  isFull?: boolean
+}
+
 export type RelayAddress = Omit<RelayClientOptions, 'sign' | 'clock'>
 
 /** The synchronous functions are called often, and must be cheap and complete from the start. */
@@ -62,7 +67,7 @@ export interface Backend {
   /** Sentences for the host about games that could not be read. */
   problems: () => readonly string[]
   /** Set while the disk of the saved games is nearly full. */
-  diskWarning?: () => Warning | undefined
+  diskWarning?: () => DiskWarning | undefined
   /** The portal checks the content. */
   cover: (game: string) => Promise<Uint8Array | undefined>
   /** The names of all homes that exist, also those of rooms outside the library. */

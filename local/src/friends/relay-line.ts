@@ -44,7 +44,9 @@ export async function readLine(given: string, dataFolder: string): Promise<Relay
 }
 
 export async function saveLine(line: RelayLine, dataFolder: string): Promise<void> {
-  await replaceFile(lineFile(dataFolder), `${formatLine(line)}\n`)
+  const [file, text] = [lineFile(dataFolder), `${formatLine(line)}\n`]
+  // A restart with the same line must work on a full disk.
+  if ((await readFile(file, 'utf8').catch(() => '')) !== text) await replaceFile(file, text)
 }
 
 export async function homeSigner({ home, key }: RelayLine): Promise<Sign> {

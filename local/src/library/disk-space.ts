@@ -4,7 +4,7 @@
 import type { StatsFs } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { constants } from 'node:os'
-import type { Warning } from '@nestri/portal'
+import type { DiskWarning } from '@nestri/portal'
 import { ExitError, messageOf, pause } from '@nestri/runtime'
 
 const MIB = 1024 * 1024
@@ -12,6 +12,8 @@ const MIB = 1024 * 1024
 const LOW = { bytes: 4_096 * MIB, share: 0.1 }
 /** A warning lasts until this many times as much is free, so that it does not come and go. */
 const RECOVERED_FACTOR = 1.25
+/** With less space, a game that overwrites its save may leave an empty file. */
+const FULL_BYTES = 4 * MIB
 const CHECK_MS = 2_000
 
 /** Whether a write has failed for lack of space or quota. */
@@ -25,24 +27,33 @@ export function spaceWarning(
   folder: string,
   { bavail, blocks, bsize }: Pick<StatsFs, 'bavail' | 'blocks' | 'bsize'>,
   wasLow: boolean,
-): Warning | undefined {
+): DiskWarning | undefined {
   const lowBytes = Math.min(LOW.bytes, blocks * bsize * LOW.share)
   if (bavail * bsize >= lowBytes * (wasLow ? RECOVERED_FACTOR : 1)) return undefined
   const freeMiB = Math.floor((bavail * bsize) / MIB)
   return {
     message: `The disk of ${folder} ${freeMiB === 0 ? 'is full' : `has only ${freeMiB} MiB free`}.`,
     hint: 'Free some space there. Games cannot save on a full disk.',
+    isFull: bavail * bsize < FULL_BYTES,
   }
 }
 
 /** Checks the folders' disks until the signal aborts. The result gives the latest warning, and never waits for a disk. */
-export function watchSpace(folders: readonly string[], signal: AbortSignal): () => Warning | undefined {
-  let warning: Warning | undefined
+export function watchSpace(folders: readonly string[], signal: AbortSignal): () => DiskWarning | undefined {
+  let warning: DiskWarning | undefined
   const run = async (): Promise<void> => {
     for (; !signal.aborted; await pause(CHECK_MS, signal)) warning = await firstWarning(folders, warning !== undefined)
   }
   void run()
   return () => warning
+}
+
+/** @throws if a game that starts now could destroy its saves in one of the folders */
+export async function requireSpace(folders: readonly string[]): Promise<void> {
+  for (const folder of folders) {
+    if ((await firstWarning([folder], false))?.isFull)
+      throw new Error("the host's disk is full, so saving could destroy your saved games")
+  }
 }
 
 /** Returns an error that names the disk if a lack of space has caused `error`, and otherwise `error` itself. */
@@ -53,7 +64,7 @@ export async function explainFullDisk(error: unknown, folders: readonly string[]
   return new ExitError(1, `${message} Free some space there, and start again. (${messageOf(error)})`)
 }
 
-async function firstWarning(folders: readonly string[], wasLow: boolean): Promise<Warning | undefined> {
+async function firstWarning(folders: readonly string[], wasLow: boolean): Promise<DiskWarning | undefined> {
   for (const folder of folders) {
     // The folder of the homes is made by the first session.
     const stats = await statfs(folder).catch(() => undefined)

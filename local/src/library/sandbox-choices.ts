@@ -6,8 +6,9 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { NETWORKS } from '@nestri/protocol/library'
 import type { Network } from '@nestri/protocol/library'
-import { EXIT_CONFIG, ExitError, replaceFile } from '@nestri/runtime'
+import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import * as v from 'valibot'
+import { reservedFile } from './reserved-file.ts'
 
 const json = v.pipe(v.string(), v.trim(), v.parseJson())
 const choices = v.object({
@@ -77,7 +78,7 @@ export class SandboxChoices {
   /** Writes the file if it is out of date. Changes apply from memory, so a failed call can be repeated later. */
   async save(): Promise<void> {
     const text = this.#text()
-    if (text !== this.#stored) await replaceFile(this.#file, text)
+    if (text !== this.#stored) await reservedFile(this.#file).write(text)
     this.#stored = text
   }
 

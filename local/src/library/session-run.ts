@@ -13,6 +13,7 @@ import type { Host } from '../host.ts'
 import type { Screen } from '../terminal/screen.ts'
 import { launchCommand } from '../terminal/summary.ts'
 import type { Catalog } from './catalog.ts'
+import { requireSpace } from './disk-space.ts'
 
 export interface SessionOptions {
   host: Host
@@ -64,6 +65,7 @@ export class SessionRun {
       throw new Error(
         `${running} is running on the host's desktop and would open the game there; the host has to quit it first`,
       )
+    if (args.limits['free-disk'] !== Infinity) await requireSpace([config.dataFolder, join(config.dataFolder, 'homes')])
     const sandbox = catalog.sandboxes?.policyOf(game)
     await using run = new GameRun({
       room,

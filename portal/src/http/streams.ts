@@ -4,7 +4,7 @@
 import type { Http2ServerResponse } from 'node:http2'
 import { NestriError } from '@nestri/protocol'
 import { MAX_GAMES } from '@nestri/protocol/library'
-import type { HostView, PortalEvents } from '@nestri/protocol/library'
+import type { HostView, LibraryState, PortalEvents } from '@nestri/protocol/library'
 import { callerOf, isHost } from '../core/devices.ts'
 import type { Person } from '../core/documents.ts'
 import type { Facts } from '../core/facts.ts'
@@ -83,13 +83,18 @@ export class Streams implements Disposable {
     const audience = JSON.stringify([catalog, caller.person.role, groupsOf(caller.person)])
     send('clock', String(Math.floor(facts.nowMs / CLOCK_MS)), () => format('clock', facts.nowMs))
     send('games', audience, () => this.#games(audience, caller.person, facts))
-    const url = this.#services.settings.url || this.#services.backend.publicUrl?.()
-    send('state', format('state', { ...libraryState(state, caller, facts), ...(url && { url }) }))
+    send('state', format('state', { ...libraryState(state, caller, facts), ...this.#surroundings() }))
     if (!wantsHost || !isHost(caller)) return
     send('people', format('people', personViews(state, facts)))
     send('found', catalog, () => format('found', foundViews(state.accounts, facts)))
     send('sandboxes', catalog, () => format('sandboxes', sandboxViews(state.accounts, facts)))
     send('host', format('host', this.#hostView(facts)))
+  }
+
+  #surroundings(): Pick<LibraryState, 'url' | 'isDiskFull'> {
+    const { settings, backend } = this.#services
+    const url = settings.url || backend.publicUrl?.()
+    return { ...(url && { url }), ...(backend.diskWarning?.()?.isFull && { isDiskFull: true }) }
   }
 
   #catalogVersion({ games }: Facts): string {

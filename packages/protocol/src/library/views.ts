@@ -90,6 +90,8 @@ export interface LibraryState {
   me: Named & { role: PersonRole; device: string; playsOnly: boolean; minutesLeftToday?: number; hasPin?: true }
   /** The library's address in links for others, if it may differ from the page's own. */
   url?: string
+  /** Games cannot save now. */
+  isDiskFull?: true
   devices: DeviceView[]
   /** Ids of games, the last played first. */
   recent: string[]

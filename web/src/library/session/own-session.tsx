@@ -15,7 +15,7 @@ import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { findGame, pending } from '../data/play.ts'
 import { act, send } from '../data/portal.ts'
-import { go, notify } from '../data/store.ts'
+import { go, notify, store } from '../data/store.ts'
 import { Activity } from '../input/activity.ts'
 import { Button } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
@@ -53,6 +53,9 @@ function Running({ session }: { session: SessionView }): VNode {
   const { activity, isAsked, stay } = useUntouched()
   const nowMs = useNowMs()
   useNotice(timeWarning(session, nowMs))
+  useNotice(
+    store.state?.isDiskFull && "The host's disk is full. Do not overwrite a saved game until there is space again.",
+  )
   const here = session.visitors.filter(({ isHere }) => isHere).map(({ name = 'a guest' }) => name)
   useNotice(here.length === 0 ? undefined : `Here with you: ${here.join(', ')}.`)
   const asker = session.visitors.find(({ asks }) => asks)
