@@ -206,7 +206,7 @@ times a second. The browser joins only after the CPU time was measured.`,
     rows: {
       start: 'From the start of the launcher until it prints the links.',
       'glass-to-glass': 'The median of a turn, from drawing a frame until Chromium presents it.',
-      added: 'The difference within each pair of turns.',
+      added: 'The difference within each pair of turns. It should stay below 500 ms for a start, and 1 ms for a frame.',
     },
     plots: [],
   },

@@ -20,10 +20,9 @@ const ROOM = clockRoom('bench', '  display: { widthPixels: 1280, heightPixels: 7
   '--fps',
   '59',
 ])
-const MAX_ADDED_MS = { start: 500, 'glass-to-glass': 1 }
 
 type Kind = keyof typeof ARGS
-type Turn = Record<keyof typeof MAX_ADDED_MS, number>
+type Turn = Record<'start' | 'glass-to-glass', number>
 
 const options = readOptions('sandbox', [], { starts: 7, seconds: 10, warmUpSeconds: 4 }, process.argv.slice(2))
 
@@ -49,7 +48,7 @@ function rowsOf(pairs: readonly Record<Kind, Turn>[]): Row[] {
       ),
     ),
     valueRow(
-      { name: `added ${name}`, unit: 'ms', target: { value: MAX_ADDED_MS[name] } },
+      { name: `added ${name}`, unit: 'ms' },
       pairs.map(({ plain, sandbox }) => sandbox[name] - plain[name]),
     ),
   ])
