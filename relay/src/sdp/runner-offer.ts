@@ -2,7 +2,14 @@
 // Converts a publisher's SDP offer (RFC 8866, JSEP RFC 9429) to the RTP parameters of producers. Supports webrtcbin and
 // any WHIP client, because payload types, extension ids and mids come from the offer. Pure; the input is untrusted.
 
-import { NestriError, offeredSurround, OPUS, SURROUND_OPUS, VIDEO_CODECS } from '@nestri/protocol'
+import {
+  NestriError,
+  offeredSecondRendition,
+  offeredSurround,
+  OPUS,
+  SURROUND_OPUS,
+  VIDEO_CODECS,
+} from '@nestri/protocol'
 import type { SurroundStream } from '@nestri/protocol'
 import { parseParams } from 'sdp-transform'
 import type {
@@ -60,7 +67,8 @@ export function readIngestOffer(sdp: string): IngestOffer {
     throw new NestriError('ERR_SDP', { detail: 'two sections have the same mid' })
   }
   const surround = seen.audio ? offeredSurround(sdp) : undefined
-  const offer = { remote: remoteDtls(session), sections }
+  const secondSsrc = offeredSecondRendition(sdp)
+  const offer = { remote: remoteDtls(session), sections, ...(secondSsrc !== undefined && { secondSsrc }) }
   return surround === undefined ? offer : { ...offer, surround: surroundParameters(surround, sections) }
 }
 

@@ -19,6 +19,7 @@ export class Ingest implements MediaSource {
   readonly transport: WebRtcTransport
   readonly description: TransportDescription
   video: Producer | undefined
+  second: Producer | undefined
   audio: Producer | undefined
   surround: Producer | undefined
   echo: DataProducer | undefined
@@ -50,6 +51,7 @@ export class Ingest implements MediaSource {
         if (section.use === 'media') await ingest.#produce(section)
         if (section.use === 'data') await ingest.#produceEcho()
       }
+      if (offer.secondSsrc !== undefined) await ingest.#produceSecond(offer.secondSsrc)
       if (offer.surround !== undefined) {
         ingest.surround = await transport.produce({ kind: 'audio', rtpParameters: offer.surround })
       }
@@ -118,6 +120,17 @@ export class Ingest implements MediaSource {
       kind,
       rtpParameters,
       ...(kind === 'video' ? { keyFrameRequestDelay: KEY_FRAME_REQUEST_DELAY_MS } : {}),
+    })
+  }
+
+  /** The stream has no mid of its own, so it is recognised by its SSRC alone. */
+  async #produceSecond(ssrc: number): Promise<void> {
+    if (this.video === undefined) return
+    const { mid: _, ...parameters } = this.video.rtpParameters
+    this.second = await this.transport.produce({
+      kind: 'video',
+      rtpParameters: { ...parameters, encodings: [{ ssrc }] },
+      keyFrameRequestDelay: KEY_FRAME_REQUEST_DELAY_MS,
     })
   }
 

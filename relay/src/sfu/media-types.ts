@@ -59,4 +59,6 @@ export interface IngestOffer {
   sections: readonly OfferedSection[]
   /** The 5.1 stream that is sent beside the audio section's own. */
   surround?: RtpParameters
+  /** The second rendition, which is sent beside the video section's own stream. */
+  secondSsrc?: number
 }

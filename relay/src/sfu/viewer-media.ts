@@ -94,6 +94,11 @@ export class ViewerMedia implements PlayerMedia {
     return this.transport.dtlsState === 'connected'
   }
 
+  /** Parity bytes that are sent for each byte of video. */
+  get parityShare(): number {
+    return 0
+  }
+
   /** What the viewer consumes at the moment. */
   get attached(): MediaSource | undefined {
     return this.#attached

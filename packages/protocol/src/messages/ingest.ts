@@ -52,13 +52,29 @@ const interrupted = v.object({
   stalled: v.optional(v.boolean()),
 })
 const bye = v.object({ type: v.literal('bye'), reason: text })
+/** Only after the relay has asked for the second rendition: the runner gave it up, or may be asked again. */
+const secondStatus = v.object({
+  type: v.literal('second-rendition'),
+  available: v.boolean(),
+  reason: v.exactOptional(text),
+})
 
-export const runnerMessage = v.variant('type', [announce, renew, offer, encoder, stats, heartbeat, interrupted, bye])
+export const runnerMessage = v.variant('type', [
+  announce,
+  renew,
+  offer,
+  encoder,
+  stats,
+  heartbeat,
+  interrupted,
+  secondStatus,
+  bye,
+])
 export type RunnerMessage = v.InferOutput<typeof runnerMessage>
 
 const admitted = v.object({ type: v.literal('admitted'), room: roomName, id: shortText })
 const answer = v.object({ type: v.literal('answer'), negotiation: counter, sdp })
-/** Up to 20 times a second. Follows the line of the player in seat 0, never that of spectators. */
+/** Up to 20 times a second. For the first rendition, which never follows the line of a spectator. */
 const targetBitrate = v.object({
   type: v.literal('target-bitrate'),
   bitrateKbps: measure,
@@ -67,6 +83,15 @@ const targetBitrate = v.object({
   halved: v.exactOptional(v.boolean()),
   /** Frames are to be skipped for so long, while the queue on the player's line drains. */
   pauseMs: v.exactOptional(measure),
+  /** The video keeps its full size at any bitrate. */
+  pinned: v.exactOptional(v.boolean()),
+})
+/** Only if the runner's offer named a second rendition. 0 stops its encoder, as a new media connection does. */
+const secondTarget = v.object({
+  type: v.literal('second-rendition'),
+  bitrateKbps: measure,
+  pauseMs: v.exactOptional(measure),
+  pinned: v.exactOptional(v.boolean()),
 })
 /** A connection that may hold a seat got an input stream towards the runner: open a negotiated channel with this id. */
 const inputStream = v.object({
@@ -100,6 +125,7 @@ export const relayToRunner = v.variant('type', [
   admitted,
   answer,
   targetBitrate,
+  secondTarget,
   inputStream,
   inputStreamClosed,
   seat,

@@ -4,7 +4,7 @@
 
 import * as v from 'valibot'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
-import { chosenName, counter, origin, roomName, sdp, shortText, text, token } from './message.ts'
+import { chosenName, counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { encoderInfo, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
 
 /** Version of this file's messages; a relay refuses others with ERR_PROTOCOL_VERSION. */
@@ -19,6 +19,10 @@ export const MOTION_LIFETIME_MS = 50
 /** `sharper`: half the frames, each with twice the bits; `smoother`: less for each frame, so that none is late. */
 export const quality = v.picklist(['automatic', 'sharper', 'smoother'])
 export type Quality = v.InferOutput<typeof quality>
+
+/** The video that a viewer gets. `none`: a spectator whose line carries neither has only sound. */
+const rendition = v.picklist(['first', 'second', 'none'])
+export type Rendition = v.InferOutput<typeof rendition>
 
 const hello = v.object({
   type: v.literal('hello'),
@@ -36,6 +40,12 @@ const hello = v.object({
   name: v.exactOptional(chosenName),
   /** What counts more where not everything can be had. Holds while the viewer plays in the first seat. */
   quality: v.exactOptional(quality),
+  /** The viewer's own ceiling for the video's bitrate. */
+  maxKbps: v.exactOptional(measure),
+  /** The video keeps its full size at any bitrate, while the viewer has a seat. */
+  pinned: v.exactOptional(v.boolean()),
+  /** Whether the viewer understands `rendition` messages. */
+  renditions: v.exactOptional(v.boolean()),
   /** A relay that does not carry the room itself refuses with ERR_ROOM_MOVED. */
   originOnly: v.exactOptional(v.boolean()),
 })
@@ -178,6 +188,8 @@ const roomStats = v.object({
 const relays = v.object({ type: v.literal('relays'), urls: v.pipe(v.array(origin), v.maxLength(MAX_OTHER_RELAYS)) })
 /** The page joins at `url`, with `originOnly` in its hello, and leaves here when it has video from there. */
 const migrate = v.object({ type: v.literal('migrate'), url: origin, originOnly: v.exactOptional(v.boolean()) })
+/** A new media connection begins with `first`, without this message. */
+const renditionChange = v.object({ type: v.literal('rendition'), rendition })
 const pong = v.object({ type: v.literal('pong'), at: v.number() })
 /** The code is of errors.ts; `final` = the relay closes the socket and coming back with the same hello is of no use. */
 const error = v.object({ type: v.literal('error'), code: shortText, message: text, hint: text, final: v.boolean() })
@@ -192,6 +204,7 @@ export const relayToViewer = v.variant('type', [
   roomStats,
   relays,
   migrate,
+  renditionChange,
   pong,
   error,
 ])
