@@ -405,6 +405,10 @@ spec:
                           type: boolean
                           default: true
                           description: Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner.
+                        secondRendition:
+                          type: boolean
+                          default: true
+                          description: Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner.
                         bitrateKbps:
                           type: integer
                           format: int32

@@ -215,7 +215,9 @@ const combinations: Case[] = [
   },
   {
     title: 'H.265 with ten bits needs no zero copy',
-    spec: { video: { codec: 'h265', bitDepth: 10, h264Profile: 'high', adaptiveResolution: false } },
+    spec: {
+      video: { codec: 'h265', bitDepth: 10, h264Profile: 'high', adaptiveResolution: false, secondRendition: false },
+    },
     refused: [],
   },
   {

@@ -296,7 +296,7 @@ function volumes({ room, token }: RunnerPod): object[] {
 export function specDigest({ spec }: Room): string {
   const { flavor, capture, runner, display, video, audio, pipeline, gpu, scheduling, resources, input, storage } = spec
   // Bitrates are the relay's to steer, and a volume grows under the runner.
-  const { h264Profile: _profile, adaptiveResolution: _adaptive, ...released } = video
+  const { h264Profile: _profile, adaptiveResolution: _adaptive, secondRendition: _second, ...released } = video
   const fixedVideo = { ...released, bitrateKbps: 0, maxBitrateKbps: 0, minBitrateKbps: 0 }
   const saves = { ...storage.saves, size: '', retain: true }
   // Fields that were added after the first release count only if they are set, so that an upgrade restarts no runner.
@@ -338,6 +338,8 @@ export function specDigest({ spec }: Room): string {
 function settingsDigest({ spec: { video, session, disruption } }: Room): string {
   const { bitrateKbps, maxBitrateKbps, minBitrateKbps, h264Profile, adaptiveResolution } = video
   const ofVideo = [bitrateKbps, maxBitrateKbps, minBitrateKbps, h264Profile, adaptiveResolution]
+  // Counts only if it is set, so that pods of earlier releases keep their digest.
+  if (!video.secondRendition) ofVideo.push(false)
   const settings = [ofVideo, session.terminationGracePeriodSeconds, disruption.evictionSafe]
   return createHash('sha256').update(settings.join()).digest('hex').slice(0, 8)
 }

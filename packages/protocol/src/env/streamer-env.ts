@@ -247,6 +247,12 @@ export const streamerEnv = {
     description: 'Whether the video is scaled down while the line is too slow for its size.',
     default: video.adaptiveResolution,
   }),
+  videoSecondRendition: booleanVariable({
+    name: 'NESTRI_SECOND_RENDITION',
+    since: 'unreleased',
+    description: "Whether a second encoder runs while a viewer's line is too slow for the first seat's stream.",
+    default: video.secondRendition,
+  }),
   videoBitrateKbps: integerVariable({
     name: 'VIDEO_BITRATE',
     aliases: ['LOKUST_STREAM_BITRATE_KBPS'],

@@ -30,6 +30,7 @@ const FIELDS: [keyof StreamSettings, string][] = [
   ['videoBitDepth', 'video.bitDepth'],
   ['videoH264Profile', 'video.h264Profile'],
   ['videoAdaptiveResolution', 'video.adaptiveResolution'],
+  ['videoSecondRendition', 'video.secondRendition'],
   ['videoBitrateKbps', 'video.bitrateKbps'],
   ['videoMaxBitrateKbps', 'video.maxBitrateKbps'],
   ['videoMinBitrateKbps', 'video.minBitrateKbps'],

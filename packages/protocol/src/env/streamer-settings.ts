@@ -46,7 +46,7 @@ export const IGNORED_STREAMER_NAMES: readonly string[] = [
 
 /** What a runner of this room is told. A runner without `display` starts the flavor's program where none is named. */
 export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}): StreamSettings {
-  const { video: v, audio: a, gpu: g, session: s } = spec
+  const { video: v, audio: a, session: s } = spec
   const resolution = { widthPx: spec.display.widthPixels, heightPx: spec.display.heightPixels }
   return {
     ...defaults(),
@@ -78,6 +78,7 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     videoBitDepth: v.bitDepth,
     videoH264Profile: v.h264Profile,
     videoAdaptiveResolution: v.adaptiveResolution,
+    videoSecondRendition: v.secondRendition,
     videoBitrateKbps: v.bitrateKbps,
     videoMaxBitrateKbps: v.maxBitrateKbps,
     videoMinBitrateKbps: v.minBitrateKbps,
@@ -91,11 +92,7 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     audioChannels: a.channels,
     zeroCopy: spec.pipeline.zeroCopy,
     softwareRender: spec.pipeline.softwareRender,
-    gpuMode: g.mode,
-    gpuVendor: g.vendor,
-    gpuName: g.name,
-    gpuIndex: g.index,
-    gpuCardPath: g.cardPath,
+    ...gpuSettings(spec),
     gamepads: spec.input.gamepads,
     keyboardLayout: spec.input.keyboardLayout,
     clipboard: spec.input.clipboard,
@@ -103,6 +100,16 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     seats: s.seats,
     maxParticipants: s.maxParticipants,
     visibility: s.visibility,
+  }
+}
+
+function gpuSettings({ gpu: g }: NestriRoomSpec): Pick<StreamSettings, Key & `gpu${string}`> {
+  return {
+    gpuMode: g.mode,
+    gpuVendor: g.vendor,
+    gpuName: g.name,
+    gpuIndex: g.index,
+    gpuCardPath: g.cardPath,
   }
 }
 

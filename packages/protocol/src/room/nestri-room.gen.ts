@@ -473,6 +473,8 @@ export interface RoomVideoInput {
   h264Profile?: 'baseline' | 'high'
   /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution?: boolean
+  /** Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
+  secondRendition?: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps?: number
   /** Highest bitrate, used when the player's link allows it. Unit: kbit/s. Range: 100 to 200000. Default: 8000. */
@@ -819,6 +821,8 @@ export interface RoomVideo {
   h264Profile: 'baseline' | 'high'
   /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution: boolean
+  /** Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
+  secondRendition: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
   bitrateKbps: number
   /** Highest bitrate, used when the player's link allows it. Unit: kbit/s. Range: 100 to 200000. Default: 8000. */
@@ -947,6 +951,7 @@ export const NESTRI_ROOM_DEFAULT_SPEC: NestriRoomSpec = {
     "bitDepth": 8,
     "h264Profile": "baseline",
     "adaptiveResolution": true,
+    "secondRendition": true,
     "bitrateKbps": 6000,
     "maxBitrateKbps": 8000,
     "minBitrateKbps": 500,
