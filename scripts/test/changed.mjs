@@ -14,6 +14,7 @@ const USES = [
   // One of them decodes our x264's slices with the window's decoder.
   ['streamer/native/tests', ['view']],
   ['streamer/test', ['relay', 'images']],
+  ['relay/test/runner-renditions.test.ts', ['streamer']],
   ['relay/test', ['web', 'charts', 'e2e/released']],
   ['operator/test', ['relay', 'e2e/released', ...MANIFESTS]],
   ['local/test', [...ROOM, 'view', 'e2e/released', ...MANIFESTS]],

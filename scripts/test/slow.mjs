@@ -27,6 +27,7 @@ export const SLOW = {
   'relay/test/mesh-rooms.test.ts': ALL,
   'relay/test/metrics.test.ts': ['relays of a mesh count members'],
   'relay/test/rooms.test.ts': ['a storm of key-frame', 'spectators come and go', 'a runner that wants to know'],
+  'relay/test/runner-renditions.test.ts': ['^x264enc sends', 'openh264enc sends', 'vp8enc sends', 'x265enc sends'],
   'relay/test/whep.test.ts': ['a player that cannot follow'],
   'relay/test/whip.test.ts': ['publishers that never connect'],
   'streamer/test/endurance.test.ts': ALL,

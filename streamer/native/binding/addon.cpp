@@ -14,7 +14,7 @@
 namespace nestri::binding {
 namespace {
 
-constexpr int kInterfaceVersion = 9;
+constexpr int kInterfaceVersion = 10;
 
 Napi::Value gstreamerVersion(const Napi::CallbackInfo& info) {
   return Napi::String::New(info.Env(), nestri::gstreamerVersion());

@@ -123,6 +123,7 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
   if (from.Get("gamepads").IsObject())
     options.gamepadsSocket = text(object(from, "gamepads"), "socket");
   options.sharesClipboard = from.Get("sharesClipboard").ToBoolean().Value();
+  options.offersSecondRendition = from.Get("offersSecondRendition").ToBoolean().Value();
   options.microphone = text(from, "microphone");
   options.stunServer = text(from, "stunServer");
   options.extensions = {.absCaptureTime = static_cast<unsigned>(number(extensions, "absCaptureTime")),
@@ -262,6 +263,10 @@ Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped) {
                     {"ages", make(env, {{"captured", js(env, stats.ages.captured)},
                                         {"encoded", js(env, stats.ages.encoded)},
                                         {"sent", js(env, stats.ages.sent)}})},
+                    {"second", make(env, {{"framesEncoded", js(env, stats.second.framesEncoded)},
+                                          {"bytesEncoded", js(env, stats.second.bytesEncoded)},
+                                          {"framesMissed", js(env, stats.second.framesMissed)},
+                                          {"keyFrames", js(env, stats.second.keyFrames)}})},
                     {"eventsDropped", js(env, eventsDropped)}});
 }
 

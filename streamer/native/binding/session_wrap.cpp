@@ -65,6 +65,10 @@ Napi::Function SessionWrap::define(Napi::Env env) {
                       InstanceMethod<&SessionWrap::restartEncoder>("restartEncoder"),
                       InstanceMethod<&SessionWrap::replaceEncoder>("replaceEncoder"),
                       InstanceMethod<&SessionWrap::leaveOldEncoder>("leaveOldEncoder"),
+                      InstanceMethod<&SessionWrap::startSecond>("startSecond"),
+                      InstanceMethod<&SessionWrap::stopSecond>("stopSecond"),
+                      InstanceMethod<&SessionWrap::setSecondTarget>("setSecondTarget"),
+                      InstanceMethod<&SessionWrap::pauseSecond>("pauseSecond"),
                       InstanceMethod<&SessionWrap::stats>("stats"),
                       InstanceMethod<&SessionWrap::close>("close")});
 }
@@ -147,6 +151,29 @@ Napi::Value SessionWrap::leaveOldEncoder(const Napi::CallbackInfo& info) {
     session.leaveOldEncoder();
     return {};
   });
+}
+
+Napi::Value SessionWrap::startSecond(const Napi::CallbackInfo& info) {
+  return inControl(info.Env(), [encoder = toEncoderOptions(info[0].As<Napi::Object>())](Session& session) {
+    return session.startSecond(encoder);
+  });
+}
+
+Napi::Value SessionWrap::stopSecond(const Napi::CallbackInfo& info) {
+  return inControl(info.Env(), [](Session& session) -> Result<void> {
+    session.second().stop();
+    return {};
+  });
+}
+
+void SessionWrap::setSecondTarget(const Napi::CallbackInfo& info) {
+  if (!closing_)
+    session_->second().setTarget(firstNumber(info), toFrameSize(info[1].ToObject()));
+}
+
+void SessionWrap::pauseSecond(const Napi::CallbackInfo& info) {
+  if (!closing_)
+    session_->second().pause(std::chrono::milliseconds(firstNumber(info)));
 }
 
 // Refuse calls, stop the pipelines off the JavaScript thread, then drop the event callback and settle.

@@ -32,6 +32,10 @@ class SessionWrap : public Napi::ObjectWrap<SessionWrap> {
   Napi::Value restartEncoder(const Napi::CallbackInfo& info);
   Napi::Value replaceEncoder(const Napi::CallbackInfo& info);
   Napi::Value leaveOldEncoder(const Napi::CallbackInfo& info);
+  Napi::Value startSecond(const Napi::CallbackInfo& info);
+  Napi::Value stopSecond(const Napi::CallbackInfo& info);
+  void setSecondTarget(const Napi::CallbackInfo& info);
+  void pauseSecond(const Napi::CallbackInfo& info);
   Napi::Value close(const Napi::CallbackInfo& info);
   void setBitrate(const Napi::CallbackInfo& info);
   void setWatched(const Napi::CallbackInfo& info);

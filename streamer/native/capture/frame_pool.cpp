@@ -16,8 +16,12 @@ FramePool::FramePool(int widthPx, int heightPx, int framerateFps, const std::str
 }
 
 BufferPtr FramePool::take() {
-  auto free = std::ranges::find_if(
-      frames_, [](const MemoryPtr& frame) { return GST_MINI_OBJECT_REFCOUNT_VALUE(frame.get()) == 1; });
+  // More are left over from an encoder that has stopped.
+  constexpr int kMaxFreeFrames = 2;
+  const auto isFree = [](const MemoryPtr& frame) { return GST_MINI_OBJECT_REFCOUNT_VALUE(frame.get()) == 1; };
+  if (std::ranges::count_if(frames_, isFree) > kMaxFreeFrames)
+    frames_.erase(std::ranges::find_if(frames_, isFree));
+  auto free = std::ranges::find_if(frames_, isFree);
   if (free == frames_.end()) {
     MemoryPtr made(gst_allocator_alloc(nullptr, GST_VIDEO_INFO_SIZE(&info_), nullptr));
     if (!made)

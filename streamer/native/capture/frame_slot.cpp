@@ -9,6 +9,17 @@ namespace nestri {
 using Clock = std::chrono::steady_clock;
 
 void FrameSlot::put(RawFrame frame) {
+  FrameSlot* follower = follower_.load();
+  if (follower == nullptr)
+    return store(std::move(frame));
+  // The copy shares the pixels.
+  RawFrame copy{BufferPtr(gst_buffer_copy(frame.buffer.get())), share(frame.caps.get()), frame.capturedAt,
+                frame.changed};
+  store(std::move(frame));
+  follower->store(std::move(copy));
+}
+
+void FrameSlot::store(RawFrame frame) {
   // Freed after the lock is released: freeing a picture may take long.
   std::optional<RawFrame> old;
   {
@@ -50,6 +61,7 @@ void FrameSlot::interrupt(Taker& taker) {
 void FrameSlot::clear() {
   const std::scoped_lock lock(mutex_);
   frame_.reset();
+  pausedUntil_ = {};
 }
 
 }  // namespace nestri

@@ -43,19 +43,25 @@ class FrameSlot {
   /// Leaves a frame; one that still lies there is dropped, and counted where it was news.
   void put(RawFrame frame);
 
+  /// `follower` also gets each frame from now on, and must outlive the producer; null = none.
+  void setFollower(FrameSlot* follower) { follower_.store(follower); }
+
   /// Waits for a frame. Nothing is returned only after interrupt() of this taker.
   std::optional<RawFrame> take(const Taker& taker);
 
   /// Somebody waits for a picture, even if it is the last one again: a key frame is made of the next one.
   void setAwaited(bool awaited) { awaited_.store(awaited); }
-  [[nodiscard]] bool isAwaited() const { return awaited_.load(std::memory_order_relaxed); }
+  [[nodiscard]] bool isAwaited() const {
+    const FrameSlot* follower = follower_.load();
+    return awaited_.load() || (follower != nullptr && follower->awaited_.load());
+  }
   /// Whether anybody looks; true at first.
   void setWatched(bool watched) { watched_.store(watched); }
   /// Every second frame is left out: the others may be larger.
   void setHalved(bool halved) { halved_.store(halved); }
   [[nodiscard]] bool isHalved() const { return halved_.load(std::memory_order_relaxed); }
   /// Whether few frames are enough.
-  [[nodiscard]] bool isResting() const { return !watched_.load() && !awaited_.load(); }
+  [[nodiscard]] bool isResting() const { return !watched_.load() && !isAwaited(); }
   /// Time between two frames as it is now.
   [[nodiscard]] int64_t paceNs() const { return isResting() ? kRestingNs : periodNs_ * (isHalved() ? 2 : 1); }
 
@@ -65,7 +71,7 @@ class FrameSlot {
 
   /// Makes a waiting or future take() of this taker return nothing.
   void interrupt(Taker& taker);
-  /// Drops the waiting frame, so that an encoder that starts late does not begin with an old picture.
+  /// Drops the waiting frame, so that an encoder that starts late does not begin with an old picture. Ends a pause.
   void clear();
 
   /// New frames that were overtaken while the encoder was busy.
@@ -74,12 +80,15 @@ class FrameSlot {
   [[nodiscard]] uint64_t skipped() const { return skipped_.load(std::memory_order_relaxed); }
 
  private:
+  void store(RawFrame frame);
+
   const int64_t periodNs_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::optional<RawFrame> frame_;
   std::chrono::steady_clock::time_point takenAt_;
   std::chrono::steady_clock::time_point pausedUntil_;
+  std::atomic<FrameSlot*> follower_{nullptr};
   std::atomic<bool> awaited_{false};
   std::atomic<bool> watched_{true};
   std::atomic<bool> halved_{false};

@@ -11,6 +11,7 @@ struct BusWatch::State {
   std::mutex mutex;
   Handler handler;
   std::string firstError;
+  ObjectPtr<GstTaskPool> pool;
 
   void report(BusReport report) {
     const std::scoped_lock lock(mutex);
@@ -57,14 +58,28 @@ std::optional<BusReport> readMessage(GstMessage* message) {
   }
 }
 
+void assignPool(GstMessage* message, GstTaskPool* pool) {
+  if (GST_MESSAGE_TYPE(message) != GST_MESSAGE_STREAM_STATUS)
+    return;
+  GstStreamStatusType type{};
+  gst_message_parse_stream_status(message, &type, nullptr);
+  const GValue* task = gst_message_get_stream_status_object(message);
+  if (type == GST_STREAM_STATUS_TYPE_CREATE && task != nullptr && G_VALUE_HOLDS(task, GST_TYPE_TASK))
+    gst_task_set_pool(GST_TASK(g_value_get_object(task)), pool);
+}
+
 }  // namespace
 
-BusWatch::BusWatch(GstElement* pipeline, Handler handler)
+BusWatch::BusWatch(GstElement* pipeline, Handler handler, ObjectPtr<GstTaskPool> pool)
     : bus_(gst_element_get_bus(pipeline)), state_(std::make_shared<State>()) {
   state_->handler = std::move(handler);
+  state_->pool = std::move(pool);
   const GstBusSyncHandler onMessage = [](GstBus*, GstMessage* message, gpointer data) {
+    State& state = **static_cast<std::shared_ptr<State>*>(data);
+    if (state.pool)
+      assignPool(message, state.pool.get());
     if (auto report = readMessage(message))
-      (*static_cast<std::shared_ptr<State>*>(data))->report(std::move(*report));
+      state.report(std::move(*report));
     // Nobody reads the bus: whatever stayed on it would pile up and keep its element alive.
     gst_message_unref(message);
     return GST_BUS_DROP;

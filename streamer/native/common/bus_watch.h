@@ -29,7 +29,8 @@ class BusWatch {
   static Handler forwardTo(EventSink events, std::string part);
 
   /// Listens to `pipeline` until destroyed. The handler is called from any thread, one call at a time.
-  BusWatch(GstElement* pipeline, Handler handler);
+  /// With `pool`, the pipeline takes its streaming threads from there.
+  BusWatch(GstElement* pipeline, Handler handler, ObjectPtr<GstTaskPool> pool = nullptr);
   /// Returns when no call of the handler runs any more.
   ~BusWatch();
   BusWatch(const BusWatch&) = delete;

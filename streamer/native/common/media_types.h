@@ -79,6 +79,7 @@ struct SessionOptions {
   /// Text for GStreamer that plays a player's Opus where programs record; empty = microphones are not allowed.
   std::string microphone;
   std::string stunServer;
+  bool offersSecondRendition = false;
   ExtensionIds extensions;
   int echoStreamId = 0;
 };
@@ -108,7 +109,7 @@ struct WarningEvent {
   std::string message;
 };
 struct ErrorEvent {
-  /// producer, encoder or audio.
+  /// producer, encoder, second or audio.
   std::string part;
   std::string element;
   std::string message;
@@ -122,6 +123,13 @@ using EventSink = std::function<void(Event)>;
 
 enum class KeyFrameReason { start, join, pli, drop, request, unasked };
 inline constexpr int kKeyFrameReasons = 6;
+
+struct SecondStats {
+  uint64_t framesEncoded = 0;
+  uint64_t bytesEncoded = 0;
+  uint64_t framesMissed = 0;
+  uint64_t keyFrames = 0;
+};
 
 struct Stats {
   uint64_t framesCaptured = 0;
@@ -152,6 +160,7 @@ struct Stats {
     double encoded = -1;
     double sent = -1;
   } ages;
+  SecondStats second;
 };
 
 }  // namespace nestri

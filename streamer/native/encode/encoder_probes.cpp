@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of EncoderPipeline that runs on streaming threads, once per frame or packet.
+// The part of VideoEncoder that runs on streaming threads, once per frame or packet.
 #include "common/caps_edit.h"
 #include "common/frame_parts.h"
-#include "encoder_pipeline.h"
+#include "video_encoder.h"
 
 #include <algorithm>
 #include <array>
@@ -23,7 +23,7 @@ int64_t runningTimeOf(GstPad* pad, const GstBuffer* buffer) {
   return GST_CLOCK_TIME_IS_VALID(runningTime) ? static_cast<int64_t>(runningTime) : -1;
 }
 
-std::pair<int, int> sizeOf(const GstCaps* caps) {
+FrameSize sizeOf(const GstCaps* caps) {
   const GstStructure* frame = gst_caps_get_structure(caps, 0);
   int widthPx = 0;
   int heightPx = 0;
@@ -35,71 +35,67 @@ std::pair<int, int> sizeOf(const GstCaps* caps) {
 }  // namespace
 
 /// Between two frames, so that none of the old size is on its way. The encoder continues with a key frame.
-void EncoderPipeline::applyStreamSize() {
-  const FrameSize size = context_.framing->stream();
+void VideoEncoder::applyStreamSize() {
+  const FrameSize size = context_.framing.stream();
   if (std::exchange(streamSize_, size) != size && sizeFilter_)
     g_object_set(sizeFilter_.get(), "caps", withSize(filterCapsOf(sizeFilter_.get()).get(), size).get(), nullptr);
 }
 
 /// NVENC takes up to five frames before it blocks, which would be five frames of delay when it is too slow.
-void EncoderPipeline::awaitEncoder() {
+void VideoEncoder::awaitEncoder() {
   constexpr std::chrono::milliseconds kLimit{250};
   // An encoder that looks ahead gives nothing until it gets more.
   constexpr int kMostHeldFrames = 3;
-  if (!connected_.load())
+  if (!owner_.isConnected())
     return;
   const auto limit = heldFrames_ < kMostHeldFrames ? kLimit : std::chrono::milliseconds::zero();
   heldFrames_ = tracker_.awaitEncoded(pushedCapturedAt_, limit) ? 0 : std::min(kMostHeldFrames, heldFrames_ + 1);
 }
 
-void EncoderPipeline::onNeedData() {
+void VideoEncoder::onNeedData() {
   awaitEncoder();
   std::optional<RawFrame> frame = context_.slot.take(taker_);
   if (!frame)
     return;
+  owner_.prepare(*frame);
   pushedCapturedAt_ = frame->capturedAt;
   noteRest(!frame->changed);
   applyStreamSize();
   if (sourceCaps_.get() != frame->caps.get()) {
     gst_app_src_set_caps(videoSource_.get(), withFramerate(frame->caps.get(), context_.options.framerateFps).get());
     sourceCaps_ = std::move(frame->caps);
-    const auto [widthPx, heightPx] = sizeOf(sourceCaps_.get());
-    context_.letterbox->setDesktop(widthPx, heightPx);
+    owner_.onCapturedSize(sizeOf(sourceCaps_.get()));
   }
   gst_app_src_push_buffer(videoSource_.get(), frame->buffer.release());
 }
 
-GstPadProbeReturn EncoderPipeline::encoderInputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
-  auto& pipeline = *static_cast<EncoderPipeline*>(self);
+GstPadProbeReturn VideoEncoder::encoderInputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
+  auto& video = *static_cast<VideoEncoder*>(self);
   const int64_t capturedAt = runningTimeOf(pad, GST_PAD_PROBE_INFO_BUFFER(info));
-  pipeline.tracker_.enteredEncoder(capturedAt, pipeline.context_.timeline->now());
-  pipeline.noteSize(pad);
+  video.tracker_.enteredEncoder(capturedAt, video.context_.timeline.now());
+  video.noteSize(pad);
   return GST_PAD_PROBE_OK;
 }
 
-/// Pictures come as large as the stream, or as the desktop where a GPU keeps them.
-void EncoderPipeline::noteSize(GstPad* encoderInput) {
+/// Frames come as large as the stream, or as the desktop if a GPU keeps them.
+void VideoEncoder::noteSize(GstPad* encoderInput) {
   CapsPtr caps(gst_pad_get_current_caps(encoderInput));
   if (!caps || caps.get() == frameCaps_.get())
     return;
-  const auto [widthPx, heightPx] = sizeOf(caps.get());
-  context_.letterbox->setFrame(widthPx, heightPx);
+  owner_.onEncodedSize(sizeOf(caps.get()));
   frameCaps_ = std::move(caps);
 }
 
-GstPadProbeReturn EncoderPipeline::encoderOutputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
-  static_cast<EncoderPipeline*>(self)->onEncoded(pad, GST_PAD_PROBE_INFO_BUFFER(info));
+GstPadProbeReturn VideoEncoder::encoderOutputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
+  static_cast<VideoEncoder*>(self)->onEncoded(pad, GST_PAD_PROBE_INFO_BUFFER(info));
   return GST_PAD_PROBE_OK;
 }
 
-void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
+void VideoEncoder::onEncoded(GstPad* pad, const GstBuffer* buffer) {
   const CapsPtr caps(gst_pad_get_current_caps(pad));
   // With the first part: it waits for the connection, and so do the others.
-  if (!firstFrameReported_.exchange(true)) {
-    context_.events(TransitionEvent{"encoder", "", capsText(caps.get())});
-    context_.events(FirstFrameEvent{});
-    offerVideo();
-  }
+  if (!firstFrameReported_.exchange(true))
+    owner_.onFirstFrame(caps.get());
   // GStreamer says it of the first part alone.
   if (frameBytes_ == 0)
     isKeyFrame_ = !GST_BUFFER_FLAG_IS_SET(buffer, GST_BUFFER_FLAG_DELTA_UNIT);
@@ -107,23 +103,16 @@ void EncoderPipeline::onEncoded(GstPad* pad, const GstBuffer* buffer) {
   if (!endsFrame(caps.get(), buffer))
     return;
   const int64_t capturedAt = runningTimeOf(pad, buffer);
-  const auto encoded = tracker_.leftEncoder(capturedAt, context_.timeline->now(), std::exchange(frameBytes_, 0));
+  const auto encoded = tracker_.leftEncoder(capturedAt, context_.timeline.now(), std::exchange(frameBytes_, 0));
   context_.keyFrames.cameOut(isKeyFrame_, encoded.enteredAt);
   if (isKeyFrame_)
     context_.slot.setAwaited(false);
 }
 
-/// Not before the encoder has shown that it works: webrtcbin makes its offer when it knows all formats.
-void EncoderPipeline::offerVideo() {
-  context_.events(TransitionEvent{"rtp", "", capsText(videoCaps_.get())});
-  gst_pad_send_event(videoInput_.get(), gst_event_new_stream_start("video"));
-  gst_pad_send_event(videoInput_.get(), gst_event_new_caps(videoCaps_.get()));
-}
-
-GstPadProbeReturn EncoderPipeline::outletProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
-  auto& pipeline = *static_cast<EncoderPipeline*>(self);
+GstPadProbeReturn VideoEncoder::outletProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
+  auto& video = *static_cast<VideoEncoder*>(self);
   if ((GST_PAD_PROBE_INFO_TYPE(info) & GST_PAD_PROBE_TYPE_BUFFER_LIST) == 0) {
-    pipeline.send(pad, std::array{GST_PAD_PROBE_INFO_BUFFER(info)});
+    video.send(pad, std::array{GST_PAD_PROBE_INFO_BUFFER(info)});
     return GST_PAD_PROBE_DROP;
   }
   GstBufferList* list = GST_PAD_PROBE_INFO_BUFFER_LIST(info);
@@ -131,24 +120,20 @@ GstPadProbeReturn EncoderPipeline::outletProbe(GstPad* pad, GstPadProbeInfo* inf
   for (guint i = 0; i < buffers.size(); ++i)
     buffers[i] = gst_buffer_list_get(list, i);
   if (!buffers.empty())
-    pipeline.send(pad, buffers);
+    video.send(pad, buffers);
   return GST_PAD_PROBE_DROP;
 }
 
-void EncoderPipeline::send(GstPad* pad, std::span<GstBuffer* const> buffers) {
+void VideoEncoder::send(GstPad* pad, std::span<GstBuffer* const> buffers) {
   const int64_t capturedAt = runningTimeOf(pad, buffers[0]);
   const bool beginsFrame = capturedAt >= 0 && std::exchange(sendingCapturedAt_, capturedAt) != capturedAt;
-  if (beginsFrame) {
-    if (const auto seq = context_.echo->take(capturedAt))
-      dataChannels_->sendEcho(uplink_->stream().timestampAt(capturedAt), *seq);
-  }
   const CapsPtr caps(gst_pad_get_current_caps(pad));
-  if (uplink_->send({.buffers = buffers,
-                     .arePackets = !encoderOptions_.payloader.empty(),
-                     .beginsFrame = beginsFrame,
-                     .endsFrame = endsFrame(caps.get(), buffers[0]),
-                     .capturedAt = sendingCapturedAt_})) {
-    tracker_.sent(sendingCapturedAt_, context_.timeline->now());
+  if (owner_.send({.buffers = buffers,
+                   .arePackets = !encoderOptions_.payloader.empty(),
+                   .beginsFrame = beginsFrame,
+                   .endsFrame = endsFrame(caps.get(), buffers[0]),
+                   .capturedAt = sendingCapturedAt_})) {
+    tracker_.sent(sendingCapturedAt_, context_.timeline.now());
   }
 }
 

@@ -19,16 +19,20 @@ constexpr size_t kTransportSeqAt = kCaptureTimeAt + 9;
 /// Less than half of the sequence numbers, so that none is ambiguous.
 constexpr size_t kMostKept = 30'000;
 constexpr int64_t kMinResendIntervalNs = 5'000'000;
+/// The first rendition waits for at most so many packets of the second.
+constexpr size_t kSecondBatch = 8;
+/// The part of the pacer's burst that the second rendition leaves for the first one's next frame.
+constexpr double kReservedBytes = Pacer::kBurstBytes * 3 / 4;
 /// Block types of extended reports.
 constexpr uint8_t kReferenceTimeBlock = 4;
 constexpr uint32_t kDelayBlock = 5;
 
 /// RFC 3550, 5.1, with extensions of the short form (RFC 8285, 4.2).
-std::vector<uint8_t> rtpHeaderOf(const VideoStream& stream) {
+std::vector<uint8_t> rtpHeaderOf(const VideoStream& stream, uint32_t ssrc) {
   std::vector<uint8_t> header(kRtpExtensionsAt);
   header[0] = 0x90;
   header[1] = stream.payloadType;
-  storeBe<4>(&header[kRtpSsrcAt], stream.ssrc);
+  storeBe<4>(&header[kRtpSsrcAt], ssrc);
   const auto extend = [&header](unsigned id, const std::string& value) {
     header.push_back(static_cast<uint8_t>(id << 4 | (value.size() - 1)));
     header.insert(header.end(), value.begin(), value.end());
@@ -44,94 +48,147 @@ std::vector<uint8_t> rtpHeaderOf(const VideoStream& stream) {
   return header;
 }
 
+bool isRtcp(Bytes message, RtcpType type, RtcpFormat format) {
+  return message[1] == type && (message[0] & 0x1F) == format;
+}
+
 }  // namespace
+
+VideoSender::Track::Track(const VideoStream& stream, uint32_t trackSsrc)
+    : ssrc(trackSsrc), header(rtpHeaderOf(stream, ssrc)), oldest(stream.firstSeq), unsent(oldest) {}
+
+void VideoSender::Track::forgetOld(int64_t now) {
+  for (; !kept.empty() && (now - kept.front().madeAt > kKeptNs || kept.size() >= kMostKept); kept.pop_front())
+    ++oldest;
+  unsent = std::max(unsent, oldest);
+  std::erase_if(resends, [this](uint64_t index) { return index < oldest; });
+}
 
 VideoSender::VideoSender(VideoStream stream, SrtpCipher cipher, Wire wire, Clock clock)
     : stream_(std::move(stream)), cipher_(std::move(cipher)), wire_(std::move(wire)), clock_(std::move(clock)),
-      header_(rtpHeaderOf(stream_)), first_(stream_.firstSeq), unsent_(first_) {}
+      first_(stream_, stream_.ssrc), second_(stream_, stream_.secondSsrc), nextTransportSeq_(stream_.firstSeq) {}
 
-void VideoSender::beginFrame(Moment capturedAt) {
-  storeBe<4>(&header_[kRtpTimestampAt], stream_.timestampAt(capturedAt.ns));
-  storeBe<8>(&header_[kCaptureTimeAt], capturedAt.ntp);
+void VideoSender::beginFrame(Moment capturedAt, Rendition rendition) {
+  std::vector<uint8_t>& header = trackOf(rendition).header;
+  storeBe<4>(&header[kRtpTimestampAt], stream_.timestampAt(capturedAt.ns));
+  storeBe<8>(&header[kCaptureTimeAt], capturedAt.ntp);
 }
 
-void VideoSender::add(Bytes head, Bytes body, bool endsFrame) {
+void VideoSender::add(Bytes head, Bytes body, bool endsFrame, Rendition rendition) {
+  Track& track = trackOf(rendition);
   const int64_t now = clock_();
-  forgetOld(now);
-  const uint64_t index = end();
-  const size_t size = header_.size() + head.size() + body.size() + SrtpCipher::kTagBytes;
+  track.forgetOld(now);
+  const uint64_t index = track.end();
+  const size_t size = track.header.size() + head.size() + body.size() + SrtpCipher::kTagBytes;
   if (size > sizeof(Packet::bytes))
     return;
-  Packet& packet = kept_.emplace_back(Packet{now, std::nullopt, size});
+  Packet& packet = track.kept.emplace_back(Packet{now, std::nullopt, size});
   uint8_t* next = packet.bytes.data();
-  for (const Bytes part : {Bytes(header_), head, body})
+  for (const Bytes part : {Bytes(track.header), head, body})
     next = std::ranges::copy(part, next).out;
   packet.bytes[1] |= endsFrame ? 0x80 : 0;
   storeBe<2>(&packet.bytes[2], index);
-  // Only this stream is numbered for feedback, and a retransmission is the same bytes.
-  storeBe<2>(&packet.bytes[kTransportSeqAt], index);
-  if (!cipher_.protect({packet.bytes.data(), size}, header_.size(), index))
-    return kept_.pop_back();
-  payloadBytes_ += static_cast<uint32_t>(head.size() + body.size());
-  if ((end() - unsent_) % kMostBatch == 0)
+  track.payloadBytes += static_cast<uint32_t>(head.size() + body.size());
+  if (rendition == Rendition::first && (track.end() - track.unsent) % kMostBatch == 0)
     flush();
 }
 
-void VideoSender::forgetOld(int64_t now) {
-  for (; !kept_.empty() && (now - kept_.front().madeAt > kKeptNs || kept_.size() >= kMostKept); kept_.pop_front())
-    ++first_;
-  unsent_ = std::max(unsent_, first_);
-}
-
 void VideoSender::flush() {
-  forgetOld(clock_());
-  std::erase_if(resends_, [this](uint64_t index) { return index < first_; });
-  while (hasQueue() && sendBatch()) {
+  const int64_t now = clock_();
+  first_.forgetOld(now);
+  second_.forgetOld(now);
+  while (first_.hasQueue() && sendBatch(first_, kMostBatch, 0)) {
   }
 }
 
+void VideoSender::flushSecond() {
+  second_.forgetOld(clock_());
+  if (!first_.hasQueue())
+    sendBatch(second_, kSecondBatch, kReservedBytes);
+}
+
+/// Numbers and encrypts a packet just before it leaves, because feedback needs both renditions numbered in the order of
+/// sending. False = it must not be sent.
+bool VideoSender::seal(Track& track, uint64_t index, uint16_t transportSeq) {
+  Packet& packet = track.kept[index - track.oldest];
+  if (packet.transportSeq == transportSeq)
+    return true;
+  const std::span<uint8_t> bytes(packet.bytes.data(), packet.size);
+  // A full socket has refused it, and the other rendition has used its number since.
+  if (packet.transportSeq && !cipher_.unprotect(bytes, track.header.size(), index))
+    return false;
+  storeBe<2>(&bytes[kTransportSeqAt], transportSeq);
+  if (!cipher_.protect(bytes, track.header.size(), index)) {
+    // A second attempt would undo a partial encryption.
+    std::ranges::fill(bytes.subspan(track.header.size()), 0);
+    packet.transportSeq.reset();
+    return false;
+  }
+  packet.transportSeq = transportSeq;
+  return true;
+}
+
 /// False = the rest has to wait.
-bool VideoSender::sendBatch() {
+bool VideoSender::sendBatch(Track& track, size_t maxPackets, double reservedBytes) {
   const int64_t now = clock_();
-  const bool isResend = !resends_.empty();
-  const size_t waiting = std::min<size_t>(isResend ? resends_.size() : end() - unsent_, kMostBatch);
+  const bool isResend = !track.resends.empty();
+  const size_t waiting = std::min<size_t>(isResend ? track.resends.size() : track.end() - track.unsent, maxPackets);
   std::array<Bytes, kMostBatch> batch;
   size_t count = 0;
-  for (double allowance = pacer_.allowance(now); count < waiting && allowance > 0; ++count) {
-    const Packet& packet = kept_[(isResend ? resends_[count] : unsent_ + count) - first_];
+  for (double allowance = pacer_.allowance(now); count < waiting && allowance > reservedBytes; ++count) {
+    const uint64_t index = isResend ? track.resends[count] : track.unsent + count;
+    // A retransmission is the same bytes.
+    if (!isResend && !seal(track, index, static_cast<uint16_t>(nextTransportSeq_ + count)))
+      break;
+    const Packet& packet = track.kept[index - track.oldest];
     batch[count] = {packet.bytes.data(), packet.size};
     allowance -= static_cast<double>(packet.size);
   }
   const size_t taken = count == 0 ? 0 : wire_(std::span(batch).first(count));
   for (const Bytes datagram : std::span(batch).first(taken)) {
     pacer_.sent(datagram.size());
-    if (isResend)
-      resends_.pop_front();
-    else
-      meter_.sent(static_cast<uint16_t>(unsent_++), datagram.size(), true, now / 1000);
+    if (isResend) {
+      track.resends.pop_front();
+    } else {
+      ++track.unsent;
+      meter_.sent(nextTransportSeq_++, datagram.size(), true, now / 1000);
+    }
   }
   return taken == waiting;
 }
 
 /// RFC 4585, 6.2.1. A packet that never came is no replay to SRTP, so it needs no stream for retransmissions.
-void VideoSender::resend(Bytes missing) {
+void VideoSender::resend(Track& track, Bytes missing) {
   const int64_t now = clock_();
   // A request within half a round trip was on its way before the last retransmission could arrive.
   const int64_t holdNs = std::max(kMinResendIntervalNs, meter_.roundTripUs() * 1000 / 2);
   for (; missing.size() >= 4; missing = missing.subspan(4)) {
     uint16_t seq = loadBe16(missing.data());
     for (unsigned lost = 1U | loadBe16(&missing[2]) << 1; lost != 0; lost >>= 1, ++seq) {
-      const uint64_t index = first_ + static_cast<uint16_t>(seq - first_);
-      if ((lost & 1) == 0 || index >= unsent_ || resends_.size() >= kept_.size())
+      const uint64_t index = track.oldest + static_cast<uint16_t>(seq - track.oldest);
+      if ((lost & 1) == 0 || index >= track.unsent || track.resends.size() >= track.kept.size())
         continue;
-      Packet& packet = kept_[index - first_];
+      Packet& packet = track.kept[index - track.oldest];
       if ((packet.resentAt && now - *packet.resentAt < holdNs) || !meter_.mayResend(packet.size, now / 1000))
         continue;
       packet.resentAt = now;
-      resends_.push_back(index);
+      track.resends.push_back(index);
     }
   }
   flush();
+}
+
+/// Answers a NACK for this track. True = the message asks for a key frame of it.
+bool VideoSender::takeRequest(Track& track, Bytes message) {
+  const bool isOurs = loadBe32(&message[8]) == track.ssrc;
+  if (isOurs && isRtcp(message, rtcpTransportFeedback, rtcpNack))
+    resend(track, message.subspan(12));
+  bool wantsKeyFrame = isOurs && isRtcp(message, rtcpPayloadFeedback, rtcpPli);
+  // RFC 5104, 4.3.1: one that is repeated has the same number.
+  for (size_t at = 12; isRtcp(message, rtcpPayloadFeedback, rtcpFir) && at + 8 <= message.size(); at += 8)
+    wantsKeyFrame |=
+        loadBe32(&message[at]) == track.ssrc && std::exchange(track.lastFir, message[at + 4]) != message[at + 4];
+  return wantsKeyFrame;
 }
 
 VideoSender::Feedback VideoSender::takeRtcp(Bytes compound) {
@@ -143,39 +200,31 @@ VideoSender::Feedback VideoSender::takeRtcp(Bytes compound) {
     const Bytes message = std::exchange(compound, compound.subspan(size)).first(size);
     if (size < 12)
       continue;
-    const auto is = [&](RtcpType type, RtcpFormat format) {
-      return message[1] == type && (message[0] & 0x1F) == format;
-    };
-    const bool isOurs = loadBe32(&message[8]) == stream_.ssrc;
-    if (isOurs && is(rtcpTransportFeedback, rtcpNack))
-      resend(message.subspan(12));
-    if (is(rtcpTransportFeedback, rtcpArrivals))
+    feedback.wantsKeyFrame |= takeRequest(first_, message);
+    feedback.wantsSecondKeyFrame |= takeRequest(second_, message);
+    if (isRtcp(message, rtcpTransportFeedback, rtcpArrivals))
       readTransportFeedback(message.subspan(12), meter_);
     if (message[1] == rtcpExtendedReport && message[8] == kReferenceTimeBlock && size >= 20)
       reference_ = {loadBe32(&message[4]), loadBe32(&message[14]), clock_()};
-    feedback.wantsKeyFrame |= isOurs && is(rtcpPayloadFeedback, rtcpPli);
-    // RFC 5104, 4.3.1: one that is repeated has the same number.
-    for (size_t at = 12; is(rtcpPayloadFeedback, rtcpFir) && at + 8 <= size; at += 8)
-      feedback.wantsKeyFrame |=
-          loadBe32(&message[at]) == stream_.ssrc && std::exchange(lastFir_, message[at + 4]) != message[at + 4];
   }
   feedback.link = meter_.endFeedback(clock_() / 1000);
   return feedback;
 }
 
 /// RFC 3550, 6.4.1, and RFC 3611, 4.5.
-std::vector<uint8_t> VideoSender::report(Moment now) const {
+std::vector<uint8_t> VideoSender::report(Moment now, Rendition rendition) const {
+  const Track& track = rendition == Rendition::first ? first_ : second_;
   std::vector<uint8_t> message{0x80, rtcpSenderReport, 0, 6};
   message.resize(reference_ ? 52 : 28);
-  storeBe<4>(&message[4], stream_.ssrc);
+  storeBe<4>(&message[4], track.ssrc);
   storeBe<8>(&message[8], now.ntp);
   storeBe<4>(&message[16], stream_.timestampAt(now.ns));
-  storeBe<4>(&message[20], end() - stream_.firstSeq);
-  storeBe<4>(&message[24], payloadBytes_);
+  storeBe<4>(&message[20], track.end() - stream_.firstSeq);
+  storeBe<4>(&message[24], track.payloadBytes);
   if (!reference_)
     return message;
   storeBe<4>(&message[28], 0x8000'0005 | rtcpExtendedReport << 16);
-  storeBe<4>(&message[32], stream_.ssrc);
+  storeBe<4>(&message[32], track.ssrc);
   storeBe<4>(&message[36], kDelayBlock << 24 | 3);
   storeBe<4>(&message[40], reference_->ssrc);
   storeBe<4>(&message[44], reference_->compactNtp);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The video RTP stream to the relay: packetization, pacing, retransmission and RTCP. For why webrtcbin does not do
+// The video RTP streams to the relay: packetization, pacing, retransmission and RTCP. For why webrtcbin does not do
 // this, see docs/adr/0014-the-pictures-packets-are-ours.md. Pure; for one thread at a time.
 #pragma once
 
@@ -13,6 +13,8 @@
 
 namespace nestri {
 
+enum class Rendition : uint8_t { first, second };
+
 /// Chosen before the offer, which tells the relay of it.
 struct VideoStream {
   uint32_t ssrc;
@@ -23,6 +25,8 @@ struct VideoStream {
   uint16_t firstSeq;
   /// The RTP timestamp of the Timeline's start.
   uint32_t firstTimestamp;
+  /// Of the second rendition, which shares all other fields.
+  uint32_t secondSsrc = 0;
 
   [[nodiscard]] uint32_t timestampAt(int64_t moment) const {
     // 90 kHz.
@@ -54,27 +58,36 @@ class VideoSender {
   VideoSender(VideoStream stream, SrtpCipher cipher, Wire wire, Clock clock);
 
   /// The payloads that follow are of the picture that was captured then.
-  void beginFrame(Moment capturedAt);
+  void beginFrame(Moment capturedAt, Rendition rendition = Rendition::first);
   /// Makes a packet of `head` followed by `body`. One of more than kMostPayloadBytes is lost.
-  void add(Bytes head, Bytes body, bool endsFrame);
-  /// Sends as much as pacer and socket take, retransmissions first. Call it again soon while hasQueue().
+  void add(Bytes head, Bytes body, bool endsFrame, Rendition rendition = Rendition::first);
+  /// Sends as much of the first rendition as pacer and socket take, retransmissions first. Call it again soon while
+  /// hasQueue().
   void flush();
-  [[nodiscard]] bool hasQueue() const { return unsent_ < end() || !resends_.empty(); }
+  /// Sends a few packets of the second rendition, unless any of the first are waiting.
+  void flushSecond();
+  [[nodiscard]] bool hasQueue(Rendition rendition = Rendition::first) const {
+    return (rendition == Rendition::first ? first_ : second_).hasQueue();
+  }
 
   struct Feedback {
     bool wantsKeyFrame = false;
+    bool wantsSecondKeyFrame = false;
+    /// Covers both renditions.
     std::optional<LinkReport> link;
   };
   /// Also sends again what the relay misses.
   [[nodiscard]] Feedback takeRtcp(Bytes compound);
   /// A sender report, and what the relay measures the round trip by. Not yet encrypted.
-  [[nodiscard]] std::vector<uint8_t> report(Moment now) const;
+  [[nodiscard]] std::vector<uint8_t> report(Moment now, Rendition rendition = Rendition::first) const;
 
  private:
   struct Packet {
     int64_t madeAt;
     std::optional<int64_t> resentAt;
     size_t size;
+    /// Set once the packet is encrypted.
+    std::optional<uint16_t> transportSeq;
     std::array<uint8_t, kMostPacketBytes + SrtpCipher::kTagBytes> bytes;
   };
 
@@ -85,10 +98,30 @@ class VideoSender {
     int64_t receivedAt;
   };
 
-  [[nodiscard]] uint64_t end() const { return first_ + kept_.size(); }
-  void forgetOld(int64_t now);
-  bool sendBatch();
-  void resend(Bytes missing);
+  /// The packets of one rendition. An index is a sequence number with its roll-overs.
+  struct Track {
+    Track(const VideoStream& stream, uint32_t trackSsrc);
+    [[nodiscard]] uint64_t end() const { return oldest + kept.size(); }
+    [[nodiscard]] bool hasQueue() const { return unsent < end() || !resends.empty(); }
+    void forgetOld(int64_t now);
+
+    uint32_t ssrc;
+    /// The same for all packets of a frame, but for marker and sequence numbers.
+    std::vector<uint8_t> header;
+    /// From the index `oldest` on.
+    std::deque<Packet> kept;
+    uint64_t oldest;
+    uint64_t unsent;
+    std::deque<uint64_t> resends;
+    uint32_t payloadBytes = 0;
+    std::optional<uint8_t> lastFir;
+  };
+
+  Track& trackOf(Rendition rendition) { return rendition == Rendition::first ? first_ : second_; }
+  bool seal(Track& track, uint64_t index, uint16_t transportSeq);
+  bool sendBatch(Track& track, size_t maxPackets, double reservedBytes);
+  void resend(Track& track, Bytes missing);
+  bool takeRequest(Track& track, Bytes message);
 
   const VideoStream stream_;
   SrtpCipher cipher_;
@@ -96,16 +129,10 @@ class VideoSender {
   const Clock clock_;
   Pacer pacer_;
   LinkMeter meter_;
-  /// The same for all packets of a frame, but for marker and sequence number.
-  std::vector<uint8_t> header_;
-  /// Encrypted, from the index `first_` on. An index is a sequence number with its roll-overs.
-  std::deque<Packet> kept_;
-  uint64_t first_;
-  uint64_t unsent_;
-  std::deque<uint64_t> resends_;
+  Track first_;
+  Track second_;
+  uint16_t nextTransportSeq_;
   std::optional<ReferenceTime> reference_;
-  uint32_t payloadBytes_ = 0;
-  std::optional<uint8_t> lastFir_;
 };
 
 }  // namespace nestri

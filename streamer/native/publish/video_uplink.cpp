@@ -54,6 +54,7 @@ Result<void> VideoUplink::open(GstElement* webrtc) {
   if (!cipher)
     return fail("ERR_WEBRTC", "it negotiated no key for SRTP_AES128_CM_SHA1_80, the profile used for video");
   sender_.emplace(stream_, std::move(*cipher), wireOf(socket.get()), monotonicNs);
+  secondMayGo_.notify_all();
   changed_.notify_all();
   return {};
 }
@@ -62,6 +63,7 @@ void VideoUplink::close() {
   const std::scoped_lock lock(mutex_);
   isClosed_ = true;
   sender_.reset();
+  secondMayGo_.notify_all();
   changed_.notify_all();
   queued_.notify_all();
 }
@@ -70,24 +72,28 @@ void VideoUplink::drain() {
   pthread_setname_np(pthread_self(), "pacer");
   std::unique_lock lock(mutex_);
   while (true) {
-    queued_.wait(lock, [this] { return isClosed_ || (sender_ && sender_->hasQueue()); });
-    if (queued_.wait_for(lock, kDrainInterval, [this] { return isClosed_; }))
+    queued_.wait(lock, [this] { return isClosed_ || hasAnyQueue(); });
+    if (isClosed_)
       return;
     sender_->flush();
+    sender_->flushSecond();
     if (!sender_->hasQueue())
       changed_.notify_all();
+    if (!sender_->hasQueue(Rendition::second))
+      secondMayGo_.notify_all();
+    if (hasAnyQueue())
+      queued_.wait_for(lock, kDrainInterval, [this] { return isClosed_; });
   }
 }
 
-bool VideoUplink::send(const Part& part) {
-  std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return sender_ || isClosed_; });
-  if (isClosed_)
-    return false;
+/// True = the part ends its frame.
+bool VideoUplink::packetize(const Part& part, Rendition rendition) {
   if (part.beginsFrame)
-    sender_->beginFrame(momentAt(part.capturedAt));
+    sender_->beginFrame(momentAt(part.capturedAt), rendition);
   bool isWhole = false;
-  const auto add = [&](Bytes head, Bytes body, bool endsFrame) { sender_->add(head, body, isWhole = endsFrame); };
+  const auto add = [&](Bytes head, Bytes body, bool endsFrame) {
+    sender_->add(head, body, isWhole = endsFrame, rendition);
+  };
   for (GstBuffer* buffer : part.buffers) {
     withBytes(buffer, [&](Bytes bytes) {
       if (!part.arePackets) {
@@ -98,6 +104,15 @@ bool VideoUplink::send(const Part& part) {
       }
     });
   }
+  return isWhole;
+}
+
+bool VideoUplink::send(const Part& part) {
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [this] { return sender_ || isClosed_; });
+  if (isClosed_)
+    return false;
+  const bool isWhole = packetize(part, Rendition::first);
   sender_->flush();
   if (sender_->hasQueue()) {
     // Meanwhile newer frames replace each other before the encoder.
@@ -106,14 +121,44 @@ bool VideoUplink::send(const Part& part) {
     if (isClosed_)
       return false;
   }
-  if (!isWhole || part.capturedAt < nextReportAt_)
-    return isWhole;
+  if (!isWhole)
+    return false;
+  firstSentAt_ = part.capturedAt;
+  secondMayGo_.notify_all();
+  if (part.capturedAt < nextReportAt_)
+    return true;
   // Even a picture at rest is repeated twice a second, so reports need no timer.
   nextReportAt_ = part.capturedAt + kReportIntervalNs;
   const auto report = sender_->report(momentAt(timeline_.now()));
+  std::vector<uint8_t> secondReport;
+  if (std::exchange(owesSecondReport_, false))
+    secondReport = sender_->report(momentAt(timeline_.now()), Rendition::second);
   lock.unlock();
   rtcp_.send(report);
+  if (!secondReport.empty())
+    rtcp_.send(secondReport);
   return true;
+}
+
+bool VideoUplink::sendSecond(const Part& part, const std::stop_token& stop) {
+  std::unique_lock lock(mutex_);
+  // Waiting for the previous frame, not for this one, saves a wake-up per frame.
+  const auto isFree = [&] {
+    return isClosed_ || (sender_ && !(part.beginsFrame && sender_->hasQueue(Rendition::second)));
+  };
+  if (!secondMayGo_.wait(lock, stop, isFree) || stop.stop_requested() || isClosed_)
+    return false;
+  const bool isWhole = packetize(part, Rendition::second);
+  owesSecondReport_ = true;
+  lock.unlock();
+  if (isWhole)
+    queued_.notify_all();
+  return isWhole;
+}
+
+void VideoUplink::awaitFirst(int64_t capturedAt, std::chrono::nanoseconds limit) {
+  std::unique_lock lock(mutex_);
+  secondMayGo_.wait_for(lock, limit, [&] { return isClosed_ || firstSentAt_ >= capturedAt; });
 }
 
 void VideoUplink::onRtcp(Bytes compound) {
@@ -121,7 +166,10 @@ void VideoUplink::onRtcp(Bytes compound) {
   if (!sender_)
     return;
   const VideoSender::Feedback feedback = sender_->takeRtcp(compound);
-  (sender_->hasQueue() ? queued_ : changed_).notify_all();
+  if (hasAnyQueue())
+    queued_.notify_all();
+  if (!sender_->hasQueue())
+    changed_.notify_all();
   lock.unlock();
   onFeedback_(feedback);
 }

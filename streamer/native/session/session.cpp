@@ -111,7 +111,8 @@ Result<void> Session::startEncoder(const EncoderOptions& options) {
                                                 .framing = framing_,
                                                 .letterbox = letterbox_,
                                                 .events = events_,
-                                                .audioSsrc = audioSsrc_});
+                                                .audioSsrc = audioSsrc_,
+                                                .onSecondKeyFrameRequest = [this] { second_.requestKeyFrame(); }});
   if (!made)
     return std::unexpected(made.error());
   std::shared_ptr<EncoderPipeline> pipeline = std::move(*made);
@@ -132,6 +133,7 @@ Result<void> Session::startEncoder(const EncoderOptions& options) {
 }
 
 void Session::stopEncoder() {
+  second_.stop();
   leaveOldEncoder();
   // The last reference may be dropped by a caller of stats() or by audio: the pipeline is stopped here in any case.
   std::shared_ptr<EncoderPipeline> old;
@@ -176,8 +178,17 @@ void Session::leaveOldEncoder() {
     const std::scoped_lock lock(mutex_);
     old = std::exchange(oldEncoder_, nullptr);
   }
-  if (old)
-    old->stop();
+  if (!old)
+    return;
+  second_.leave(old->uplink());
+  old->stop();
+}
+
+Result<void> Session::startSecond(const EncoderOptions& options) {
+  const auto current = encoder();
+  if (!current || !options_.offersSecondRendition)
+    return fail("ERR_STATE", "no connection offers a second rendition");
+  return second_.start(options, current->uplink());
 }
 
 void Session::addInputStream(const std::string& viewer, int streamId) {
@@ -238,6 +249,9 @@ void Session::setFraming(FrameSize stream, std::optional<Viewport> viewport) {
 void Session::requestKeyFrame(KeyFrameReason reason) {
   if (const auto current = encoder())
     current->requestKeyFrame(reason);
+  // Loss on the way to the relay hits both renditions.
+  if (reason == KeyFrameReason::drop)
+    second_.requestKeyFrame();
 }
 
 void Session::setGamepadsOnly(std::vector<std::string> viewers) {
@@ -319,6 +333,7 @@ Stats Session::stats() {
   stats.ages.captured = ageMs(counters_.lastCapturedAt, now);
   stats.ages.encoded = ageMs(counters_.lastEncodedAt, now);
   stats.ages.sent = ageMs(counters_.lastSentAt, now);
+  stats.second = second_.stats();
   return stats;
 }
 

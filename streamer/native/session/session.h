@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // One room's media: a producer, an encoder pipeline (two while one replaces the other), audio and input. Two kinds of
 // callers:
-//   control: start, setAnswer, restartEncoder, replaceEncoder, leaveOldEncoder, close; one thread, they may wait
-//   any:     the others; they return at once
+//   control: start, setAnswer, restartEncoder, replaceEncoder, leaveOldEncoder, startSecond, close; one thread, they
+//   may wait any:     the others; they return at once
 // Events come from streaming threads and stop when close() has returned.
 #pragma once
 
@@ -17,6 +17,7 @@
 #include "common/timeline.h"
 #include "encode/encoder_pipeline.h"
 #include "encode/key_frames.h"
+#include "encode/second_rendition.h"
 #include "gamepad/gamepad_client.h"
 #include "input/clipboard.h"
 #include "input/echo_tracker.h"
@@ -51,6 +52,9 @@ class Session {
   /// Makes new ones beside encoder and webrtcbin, which go on until leaveOldEncoder(): the pictures take turns.
   Result<void> replaceEncoder(const EncoderOptions& encoder);
   void leaveOldEncoder();
+  /// Starts the second rendition on the newest connection. It ends with that connection at the latest.
+  Result<void> startSecond(const EncoderOptions& encoder);
+  [[nodiscard]] SecondRendition& second() { return second_; }
   /// Ends everything. Idempotent.
   void close();
 
@@ -101,6 +105,7 @@ class Session {
   Counters counters_;
   KeyFrames keyFrames_;
   FrameSlot slot_;
+  SecondRendition second_{options_, *timeline_, slot_, events_};
   bool closed_ = false;
   std::unique_ptr<Producer> producer_;
   std::unique_ptr<AudioSource> audio_;

@@ -13,8 +13,8 @@ namespace nestri {
 namespace {
 
 /// One is filled, one waits for its turn, one lies in the slot, one is the last picture, and an encoder that is
-/// replaced holds two more.
-constexpr size_t kMostCanvases = 7;
+/// replaced holds two more. The second rendition holds up to three.
+constexpr size_t kMostCanvases = 10;
 /// An output that changes its mode refuses a few copies; one that refuses for good is no output.
 constexpr int kMostFailures = 200;
 /// A copy into shared memory blocks the compositor. So for a program that is faster than the stream, only the last

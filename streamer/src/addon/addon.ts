@@ -139,6 +139,8 @@ export interface NativeStats {
   }[]
   /** Age of the newest frame at each stage, in ms; -1 = none yet. The stall watchdog reads these. */
   ages: { captured: number; encoded: number; sent: number }
+  /** Of the second rendition. `framesMissed` were overtaken while its encoder was busy. */
+  second: { framesEncoded: number; bytesEncoded: number; framesMissed: number; keyFrames: number }
   /** Events that the bounded queue to JavaScript had to drop. */
   eventsDropped: number
 }
@@ -159,6 +161,7 @@ export type NativeEvent =
   | { type: 'warning'; element: string; message: string }
   /** The pipeline `part` cannot go on; the others still run. */
   | { type: 'error'; part: 'producer' | 'encoder' | 'audio'; element: string; message: string }
+  | { type: 'error'; part: 'second'; element: string; message: string }
 
 /** One room's media: capture, encoders, webrtcbin and input. All promises reject with an Error whose message names the element. */
 export interface NativeSession {
@@ -195,6 +198,13 @@ export interface NativeSession {
   /** The same without a gap: the old ones go on beside the new ones until `leaveOldEncoder`. */
   replaceEncoder: (encoder: NativeEncoder) => Promise<void>
   leaveOldEncoder: () => Promise<void>
+  /** Starts the second rendition on the newest connection, with a key frame. It ends with that connection. */
+  startSecond: (encoder: NativeEncoder) => Promise<void>
+  /** Frees its encoder. */
+  stopSecond: () => Promise<void>
+  /** Applies from its next frame, and to an encoder that starts later. */
+  setSecondTarget: (bitrateKbps: number, size: Resolution) => void
+  pauseSecond: (ms: number) => void
   stats: () => NativeStats
   /** Ends everything, in the order: refuse calls, pipelines to NULL off the JS thread, release the event queue. Idempotent. */
   close: () => Promise<void>
@@ -212,7 +222,7 @@ export interface NativeAddon {
   openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
 }
 
-export const NATIVE_INTERFACE_VERSION = 9
+export const NATIVE_INTERFACE_VERSION = 10
 
 export const ADDON_PATH: string = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),

@@ -53,5 +53,7 @@ export const directOptions = v.object({
   sharesClipboard: v.boolean(),
   /** STUN server for webrtcbin as `stun://host:port`, or empty. */
   stunServer: name,
+  /** Whether the offer names a second rendition. */
+  offersSecondRendition: v.exactOptional(v.boolean()),
 })
 export type DirectOptions = v.InferOutput<typeof directOptions>

@@ -5,6 +5,7 @@
 import { CommandError, type Failure } from '@nestri/native'
 import type { StreamStats } from '@nestri/protocol'
 import type { Capabilities, CommandBody, EncoderEvent, ProbedEncoder, SessionRequest, Started } from './contract.ts'
+import type { SecondEncoder } from './second-encoder.ts'
 
 /** The body of one command. */
 export type CommandOf<T extends CommandBody['type']> = Extract<CommandBody, { type: T }>
@@ -18,6 +19,7 @@ export interface EncoderBackend extends AsyncDisposable {
   /** Takes effect at the next frame. */
   setBitrate: (bitrateKbps: number) => void
   pause: (ms: number) => void
+  second: () => Pick<SecondEncoder, 'set' | 'pause'>
   setWatched: (watched: boolean) => void
   setHalved: (halved: boolean) => void
   setFraming: (framing: CommandOf<'framing'>['framing']) => void

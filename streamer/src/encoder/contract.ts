@@ -36,6 +36,15 @@ const session = v.object({
 })
 export type SessionRequest = v.InferOutput<typeof session>
 
+/** What one encoder did in the last second. */
+const encoderLoad = v.object({
+  frames: count,
+  /** New frames that were overtaken while it was busy. */
+  missed: count,
+  spentKbps: count,
+})
+export type EncoderLoad = v.InferOutput<typeof encoderLoad>
+
 const command = v.variant('type', [
   /** Result: Capabilities. */
   v.object({ type: v.literal('hello'), id, version: count }),
@@ -53,6 +62,9 @@ const command = v.variant('type', [
   v.object({ type: v.literal('bitrate'), id, bitrateKbps: kbps }),
   /** Skips frames for so long, while a queue in the network drains. */
   v.object({ type: v.literal('pause'), id, ms: count }),
+  /** Starts or changes the second rendition; null stops it, as a new connection does. See the event `second-failed`. */
+  v.object({ type: v.literal('second'), id, target: v.nullable(v.object({ bitrateKbps: kbps, size: frameSize })) }),
+  v.object({ type: v.literal('pause-second'), id, ms: count }),
   /** Whether anybody is watching; true until this is sent. */
   v.object({ type: v.literal('watched'), id, watched: v.boolean() }),
   /** Half the frames, each with twice the bits, for a player who prefers sharpness. */
@@ -151,6 +163,10 @@ const event = v.variant('type', [
   v.object({ type: v.literal('log'), level: v.picklist(['debug', 'info', 'warn', 'error']), message: longText }),
   /** Once a second while a session runs. */
   v.object({ type: v.literal('stats'), stats: streamStats }),
+  /** Follows each `stats`. */
+  v.object({ type: v.literal('load'), first: encoderLoad, second: encoderLoad }),
+  /** The second encoder has stopped by itself. The first goes on. */
+  v.object({ type: v.literal('second-failed'), message: longText }),
   v.object({ type: v.literal('video-stall'), stage: v.picklist(STAGES), stalledMs: count, attempt: count }),
   v.object({ type: v.literal('video-transition'), stage: name, before: longText, after: longText }),
   /** The relay's feedback about the way to it, ten times a second. */

@@ -16,13 +16,14 @@ import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './con
 import { ENCODERS } from '../pipeline/encoders.ts'
 import { type BackendEvents, type CommandOf, type EncoderBackend, notStarted } from './backend.ts'
 import { probeAll } from './probe-all.ts'
+import { openRunning, type Running } from './running-session.ts'
+import type { SecondEncoder } from './second-encoder.ts'
 import { countSlowSeconds } from './slow-encoder.ts'
 import { startFailure } from './start-failure.ts'
 import type { Fault } from './start-failure.ts'
-import { nextFault, nextStall, startOfStalls } from './stall-watchdog.ts'
-import type { FaultState, FaultyPart, StallAction, StallState } from './stall-watchdog.ts'
-import { addSample, statsOf, openWindow } from './stream-stats.ts'
-import type { StatsWindow, Shares } from './stream-stats.ts'
+import { nextFault, nextStall } from './stall-watchdog.ts'
+import type { FaultyPart, StallAction } from './stall-watchdog.ts'
+import { addSample, loadOf, statsOf, openWindow } from './stream-stats.ts'
 import { Warnings } from './warnings.ts'
 
 /** How often the ages are read. */
@@ -31,28 +32,6 @@ const TICK_MS = 250
 const STATS_MS = 1_000
 /** How long the old connection goes on after the new one is there: relays need a few round trips to switch. */
 const OVERLAP_MS = 1_000
-
-interface Running {
-  session: NativeSession
-  /** Errors that came while it started: the start's own failure tells them. */
-  startFaults: Fault[] | undefined
-  candidate: Candidate
-  video: VideoSettings
-  connected: boolean
-  stall: StallState
-  faults: FaultState
-  window: StatsWindow
-  stats: StreamStats
-  shares: Shares
-  /** Seconds in a row in which the encoder was too slow. */
-  slowSeconds: number
-  /** The player has chosen sharper video, at half the frame rate. */
-  isHalved: boolean
-  restarting: Promise<void> | undefined
-  /** The encoder before the current one still sends. */
-  overlaps: boolean
-  timer: NodeJS.Timeout
-}
 
 export class GstreamerBackend implements EncoderBackend {
   readonly #addon: NativeAddon
@@ -112,7 +91,8 @@ export class GstreamerBackend implements EncoderBackend {
       audio: request.audio === null ? null : describeAudio(request.audio),
     })
     const session = this.#addon.openSession(options, (event) => this.#onNative(event))
-    const running = this.#watch(session, candidate, request)
+    const timer = setInterval(() => this.#tick(), TICK_MS)
+    const running = openRunning({ session, candidate, timer }, request, this.#events.emit)
     this.#running = running
     try {
       await session.start()
@@ -132,33 +112,6 @@ export class GstreamerBackend implements EncoderBackend {
     this.#events.emit({ type: 'status', state: 'ready', reason: '' })
     const encoder = { ...info, capture: source.kind, copies: copiesOf(candidate, source.kind) }
     return { encoder, missing: [...missing], liveBitrate: liveBitrateOf(candidate) }
-  }
-
-  #watch(
-    session: NativeSession,
-    candidate: Candidate,
-    { video, sharesClipboard, microphone }: SessionRequest,
-  ): Running {
-    const shares = { clipboard: sharesClipboard, microphone: microphone !== null }
-    const nowMs = performance.now()
-    const window = openWindow(nowMs, session.stats())
-    return {
-      session,
-      startFaults: [],
-      candidate,
-      video,
-      connected: false,
-      stall: startOfStalls(nowMs),
-      faults: [],
-      window,
-      stats: statsOf(window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares }),
-      shares,
-      slowSeconds: 0,
-      isHalved: false,
-      restarting: undefined,
-      overlaps: false,
-      timer: setInterval(() => this.#tick(), TICK_MS),
-    }
   }
 
   #stopWatching(): void {
@@ -188,6 +141,8 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   async answer(sdp: string): Promise<void> {
+    // A request of the previous connection may have crossed the restart.
+    this.#running?.second.set(null)
     try {
       await this.#session().setAnswer(sdp)
     } catch (error) {
@@ -197,6 +152,10 @@ export class GstreamerBackend implements EncoderBackend {
 
   pause(ms: number): void {
     this.#session().pause(ms)
+  }
+
+  second(): SecondEncoder {
+    return this.#running?.second ?? notStarted()
   }
 
   setWatched(watched: boolean): void {
@@ -251,6 +210,7 @@ export class GstreamerBackend implements EncoderBackend {
     if (running === undefined) notStarted()
     running.connected = false
     running.overlaps = overlap
+    running.second.leaveToConnection()
     const { native } = describeEncoder(running.candidate, running.video)
     running.restarting ??= (
       overlap ? running.session.replaceEncoder(native) : running.session.restartEncoder(native)
@@ -297,6 +257,7 @@ export class GstreamerBackend implements EncoderBackend {
       case 'warning':
         return this.#warn(event.element, event.message)
       case 'error':
+        if (event.part === 'second') return this.#running?.second.fail(`${event.element}: ${event.message}`)
         return this.#onFault(event)
     }
   }
@@ -365,8 +326,9 @@ export class GstreamerBackend implements EncoderBackend {
       const framerateFps = running.isHalved ? video.framerateFps / 2 : video.framerateFps
       const measured = statsOf(running.window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares })
       running.stats = { ...measured, targetFramesPerSecond: framerateFps }
-      running.window = openWindow(nowMs, stats)
       this.#events.emit({ type: 'stats', stats: running.stats })
+      this.#events.emit({ type: 'load', ...loadOf(running.window, nowMs) })
+      running.window = openWindow(nowMs, stats)
       const { seconds, warning } = countSlowSeconds(running.slowSeconds, running.stats, { ...video, framerateFps })
       running.slowSeconds = seconds
       if (warning !== undefined) this.#warn(running.candidate.name, warning)

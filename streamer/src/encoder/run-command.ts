@@ -20,6 +20,10 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return backend.setBitrate(command.bitrateKbps)
     case 'pause':
       return backend.pause(command.ms)
+    case 'second':
+      return backend.second().set(command.target)
+    case 'pause-second':
+      return backend.second().pause(command.ms)
     case 'watched':
       return backend.setWatched(command.watched)
     case 'halved':

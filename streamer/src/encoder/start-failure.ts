@@ -8,7 +8,7 @@ import type { SessionRequest } from './contract.ts'
 
 const SOURCE_NAMES = { x11: 'X display', wayland: 'Wayland display' } as const
 
-export type Fault = Extract<NativeEvent, { type: 'error' }>
+export type Fault = Exclude<Extract<NativeEvent, { type: 'error' }>, { part: 'second' }>
 
 /** The failure of the capture where that is what went wrong, since the rest follows from it. */
 export function startFailure(error: unknown, faults: readonly Fault[], source: SessionRequest['source']): NestriError {

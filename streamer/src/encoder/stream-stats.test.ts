@@ -24,6 +24,7 @@ function sample(changes: Partial<NativeStats> = {}): NativeStats {
     inputRejected: 0,
     gamepads: [],
     ages: { captured: 1, encoded: 2, sent: 3 },
+    second: { framesEncoded: 0, bytesEncoded: 0, framesMissed: 0, keyFrames: 0 },
     eventsDropped: 0,
     ...changes,
   }

@@ -4,6 +4,7 @@
 
 import type { StreamStats } from '@nestri/protocol'
 import type { NativeStats } from '../addon/addon.ts'
+import type { EncoderLoad } from './contract.ts'
 
 /** What players may share with the room's programs beside input. */
 export type Shares = NonNullable<StreamStats['shares']>
@@ -11,8 +12,7 @@ export type Shares = NonNullable<StreamStats['shares']>
 /** What one sample adds to: everything since the last figures were made. */
 export interface StatsWindow {
   startMs: number
-  framesEncoded: number
-  bytesEncoded: number
+  atStart: NativeStats
   samples: readonly NativeStats[]
 }
 
@@ -34,13 +34,13 @@ const NOTHING: NativeStats = {
   inputRejected: 0,
   gamepads: [],
   ages: { captured: -1, encoded: -1, sent: -1 },
+  second: { framesEncoded: 0, bytesEncoded: 0, framesMissed: 0, keyFrames: 0 },
   eventsDropped: 0,
 }
 
 /** An empty window that starts with these counters. */
 export function openWindow(nowMs: number, stats: NativeStats): StatsWindow {
-  const { framesEncoded, bytesEncoded } = stats
-  return { startMs: nowMs, framesEncoded, bytesEncoded, samples: [] }
+  return { startMs: nowMs, atStart: stats, samples: [] }
 }
 
 /** The window with one more sample. */
@@ -61,8 +61,8 @@ export function statsOf(
   // A sample without frames reports zeros, which would pull the median down.
   const busy = window.samples.filter(({ encodeMsP99 }) => encodeMsP99 > 0)
   return {
-    framesPerSecond: round(per(framesEncoded, window.framesEncoded)),
-    bitrateKbps: Math.round((per(last.bytesEncoded, window.bytesEncoded) * 8) / 1000),
+    framesPerSecond: round(per(framesEncoded, window.atStart.framesEncoded)),
+    bitrateKbps: Math.round((per(last.bytesEncoded, window.atStart.bytesEncoded) * 8) / 1000),
     targetBitrateKbps,
     encodeMsP50: round(median(busy.map(({ encodeMsP50 }) => encodeMsP50))),
     encodeMsP99: round(largest(busy.map(({ encodeMsP99 }) => encodeMsP99))),
@@ -83,6 +83,26 @@ export function statsOf(
       ...(unreadBy !== '' && { unreadBy }),
     })),
     shares,
+  }
+}
+
+/** What each encoder did in a window. */
+export function loadOf(
+  { startMs, atStart, samples }: StatsWindow,
+  nowMs: number,
+): Record<'first' | 'second', EncoderLoad> {
+  const last = samples.at(-1) ?? atStart
+  const growth = (read: (stats: NativeStats) => Omit<NativeStats['second'], 'keyFrames'>): EncoderLoad => {
+    const [from, to] = [read(atStart), read(last)]
+    return {
+      frames: to.framesEncoded - from.framesEncoded,
+      missed: to.framesMissed - from.framesMissed,
+      spentKbps: Math.round(((to.bytesEncoded - from.bytesEncoded) * 8) / Math.max(1, nowMs - startMs)),
+    }
+  }
+  return {
+    first: growth((stats) => ({ ...stats, framesMissed: stats.drops.queue })),
+    second: growth((stats) => stats.second),
   }
 }
 

@@ -28,6 +28,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     answer: async () => notStarted(),
     setBitrate: notStarted,
     pause: notStarted,
+    second: notStarted,
     setWatched: notStarted,
     setHalved: notStarted,
     setFraming: notStarted,

@@ -60,6 +60,13 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
   }
 }
 
+/** The encoder of the second rendition: the first one's element, format and profile, on half of its threads. */
+export function describeSecondEncoder(candidate: Candidate, video: VideoSettings): NativeEncoder {
+  const cores = Math.max(1, Math.floor(video.cores / 2))
+  // It is for thin lines, which a constant quantizer or the peaks of a variable bitrate would overrun.
+  return describeEncoder(candidate, { ...video, cores, rateControl: 'cbr' }).native
+}
+
 /** A short encode with the very settings of the session. */
 export function describeProbe(
   candidate: Candidate,

@@ -1,55 +1,66 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sets the encoder's bitrate and the video's size. The bitrate is the lower of two targets: the relay's, which follows the
-// player's line, and our own for the way to the relay.
+// Sets the first rendition's bitrate and size, and leaves the rest of the upload to the second. The bitrate is the lower
+// of two targets: the relay's, which follows the player's line, and our own for the way to the relay.
 
 import { controlLink, startLink } from '@nestri/protocol'
-import type { LinkReport, LinkState, Resolution, StreamSettings } from '@nestri/protocol'
-import type { Logger } from '@nestri/runtime'
-import type { CommandBody } from '../encoder/contract.ts'
-import type { LiveBitrate } from '../pipeline/encoder-record.ts'
-import { openGate, passTarget } from './bitrate-gate.ts'
-import type { BitrateGate, BitrateRange } from './bitrate-gate.ts'
-import { FULL_SIZE, nextScale, scaledSize } from './video-scale.ts'
-import type { VideoScale } from './video-scale.ts'
+import type { LinkReport, LinkState, Resolution } from '@nestri/protocol'
+import type { EncoderLoad } from '../encoder/contract.ts'
+import type { BitrateRange } from './bitrate-gate.ts'
+import { RenditionRate } from './rendition-rate.ts'
+import type { RelayTarget } from './rendition-rate.ts'
+import { SecondGovernor } from './second-governor.ts'
+import type { GovernorOptions } from './second-governor.ts'
+import { scaledSize } from './video-scale.ts'
 
-/** Longer pauses come as several. */
-const MAX_PAUSE_MS = 500
 const LOGGED_CUT = 0.7
 
-export interface RateGovernorOptions {
-  settings: StreamSettings
-  log: Logger
-  /** What a bitrate change costs; undefined while no encoder runs. */
-  liveBitrate: () => LiveBitrate | undefined
-  command: (body: CommandBody) => void
+export interface RateGovernorOptions extends GovernorOptions {
+  /** `size` has changed. */
+  onResized: () => void
 }
 
 export class RateGovernor implements Disposable {
+  readonly second: SecondGovernor
   readonly #options: RateGovernorOptions
-  readonly #range: BitrateRange
-  #relayKbps: number
+  readonly #first: RenditionRate
+  /** For all renditions together. */
+  readonly #uplinkRange: BitrateRange
   #uplink: LinkState
-  #gate: BitrateGate
-  #timer: NodeJS.Timeout | undefined
-  #scale: VideoScale = FULL_SIZE
+  #relayKbps: number
 
   constructor(options: RateGovernorOptions) {
-    const { videoMinBitrateKbps: minKbps, videoBitrateKbps, videoMaxBitrateKbps: maxKbps } = options.settings
+    const { settings, command } = options
+    const renditions = settings.videoSecondRendition ? 2 : 1
     this.#options = options
-    this.#range = { minKbps, maxKbps }
-    this.#relayKbps = videoBitrateKbps
-    this.#uplink = startLink(maxKbps)
-    this.#gate = openGate(videoBitrateKbps, performance.now())
+    this.#uplinkRange = { minKbps: settings.videoMinBitrateKbps, maxKbps: settings.videoMaxBitrateKbps * renditions }
+    this.#uplink = startLink(this.#uplinkRange.maxKbps)
+    this.#relayKbps = settings.videoBitrateKbps
+    this.#first = new RenditionRate(options, settings.videoBitrateKbps, {
+      onBitrate: (bitrateKbps) => command({ type: 'bitrate', bitrateKbps }),
+      onPause: (ms) => command({ type: 'pause', ms }),
+    })
+    this.second = new SecondGovernor(options, () => ({
+      uploadKbps: this.#uplink.targetKbps - Math.max(this.#relayKbps, this.bitrateKbps),
+      minStep: this.#first.step,
+    }))
   }
 
-  /** What the encoder was told last. */
+  /** What the first encoder was told last. */
   get bitrateKbps(): number {
-    return this.#gate.currentKbps
+    return this.#first.bitrateKbps
   }
 
-  onRelayTarget(bitrateKbps: number, pauseMs = 0): void {
-    this.#relayKbps = bitrateKbps
-    this.#apply(pauseMs)
+  /** The first rendition's size. */
+  get size(): Resolution {
+    return scaledSize(this.#options.screenSize(), this.#first)
+  }
+
+  onRelayTarget({ bitrateKbps, pauseMs = 0, pinned = false }: RelayTarget): void {
+    const { step } = this.#first
+    this.#relayKbps = Math.min(bitrateKbps, this.#options.settings.videoMaxBitrateKbps)
+    this.#first.isPinned = pinned
+    this.#follow(pauseMs, 0)
+    if (this.#first.step !== step) this.#options.onResized()
   }
 
   /** A new media connection has other clocks, and perhaps another route. */
@@ -58,54 +69,41 @@ export class RateGovernor implements Disposable {
   }
 
   onUplink(report: LinkReport): void {
-    const encoderKbps = this.bitrateKbps
-    const input = { report, atMs: performance.now(), range: this.#range, encoderKbps }
+    const encoderKbps = this.bitrateKbps + this.second.bitrateKbps
+    const input = { report, atMs: performance.now(), range: this.#uplinkRange, encoderKbps }
     const { state, decision } = controlLink(this.#uplink, input)
     this.#uplink = state
     if (decision === undefined) return
     if (decision.targetKbps < encoderKbps * LOGGED_CUT)
       this.#options.log.info(decision, 'the way to the relay is congested')
-    this.#apply(decision.pauseMs)
+    // If the first rendition alone fits the line, pausing the second drains the queue.
+    const sparesFirst = this.second.bitrateKbps > 0 && decision.targetKbps > this.bitrateKbps
+    this.#follow(sparesFirst ? 0 : decision.pauseMs, decision.pauseMs)
     if (decision.wantsKeyFrame) this.#options.command({ type: 'keyframe', reason: 'drop' })
   }
 
-  /** The video's size for a screen of `size`. */
-  sizeFor(size: Resolution): Resolution {
-    return scaledSize(size, this.#scale)
-  }
-
-  /** To be called about once a second. True = `sizeFor` has changed. */
-  reviewSize(size: Resolution, framerateFps: number): boolean {
-    const { videoAdaptiveResolution, videoBitrateKbps: startKbps } = this.#options.settings
-    if (!videoAdaptiveResolution) return false
-    const { bitrateKbps } = this
-    const before = this.#scale.step
-    this.#scale = nextScale(this.#scale, { size, framerateFps, bitrateKbps, startKbps, nowMs: performance.now() })
-    if (this.#scale.step === before) return false
-    this.#options.log.info({ ...this.sizeFor(size), bitrateKbps }, 'video size follows the bitrate')
-    return true
+  /** To be called about once a second. */
+  onLoad(
+    load: Record<'first' | 'second', EncoderLoad>,
+    framerateFps: number = this.#options.settings.framerateFps,
+  ): void {
+    const { step, bitrateKbps } = this.#first
+    const { spentKbps } = load.first
+    this.#first.reviewSize(spentKbps, framerateFps)
+    this.second.onLoad(load, framerateFps)
+    if (this.#first.step === step) return
+    this.#options.log.info({ ...this.size, bitrateKbps, spentKbps }, 'video size follows the bitrate')
+    this.#options.onResized()
   }
 
   [Symbol.dispose](): void {
-    clearTimeout(this.#timer)
+    this.#first[Symbol.dispose]()
+    this.second[Symbol.dispose]()
   }
 
-  #apply(pauseMs: number): void {
-    const { command, liveBitrate } = this.#options
-    const live = liveBitrate()
-    if (live === undefined) return
-    if (pauseMs > 0) command({ type: 'pause', ms: Math.round(Math.min(pauseMs, MAX_PAUSE_MS)) })
-    clearTimeout(this.#timer)
-    const targetKbps = Math.min(this.#relayKbps, this.#uplink.targetKbps)
-    const { gate, decision } = passTarget(this.#gate, {
-      targetKbps,
-      range: this.#range,
-      live,
-      nowMs: performance.now(),
-    })
-    this.#gate = gate
-    if (decision.kind === 'set') command({ type: 'bitrate', bitrateKbps: decision.bitrateKbps })
-    if (gate.pendingKbps !== undefined)
-      this.#timer = setTimeout(() => this.#apply(0), decision.kind === 'wait' ? decision.ms : 0)
+  #follow(firstPauseMs: number, secondPauseMs: number): void {
+    this.#first.pause(firstPauseMs)
+    this.#first.follow(Math.min(this.#relayKbps, this.#uplink.targetKbps))
+    this.second.follow(secondPauseMs)
   }
 }

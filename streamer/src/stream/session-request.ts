@@ -45,6 +45,7 @@ export function sessionRequest(
     // A desktop that somebody uses keeps its clipboard to itself, unless it is the room's own.
     sharesClipboard: settings.clipboard && (change.isOwnDesktop ?? false),
     microphone: hasMicrophone(settings) ? { server: machine.pulseServer, device: MICROPHONE_SINK } : null,
+    offersSecondRendition: settings.videoSecondRendition,
     stunServer:
       settings.stunServer === ''
         ? ''

@@ -81,7 +81,7 @@ export type Effect =
   /** Ask the encoder for a new offer; `failures` in a row set the wait before it. `overlap`: the old connection goes on. */
   | { kind: 'restart-encoder'; failures: number; overlap: boolean }
   | { kind: 'command'; body: CommandBody }
-  | { kind: 'target'; bitrateKbps: number; reason: string; pauseMs?: number }
+  | { kind: 'target'; bitrateKbps: number; reason: string; pauseMs?: number; pinned?: boolean }
   | { kind: 'send'; message: RunnerMessage }
   /** Report `media-timeout` unless the negotiation has led to a connection by then. */
   | { kind: 'await-media'; negotiation: number }
@@ -230,6 +230,8 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
     case 'input-ready':
     case 'player-screen':
     case 'uplink':
+    case 'load':
+    case 'second-failed':
       return same(state)
   }
 }
@@ -338,6 +340,7 @@ function onRelayMessage(state: RunningState, message: RelayToRunner): Step {
       return ended({ exitCode: 0, reason: message.reason })
     case 'error':
       return message.final ? ended({ exitCode: 1, reason: message.message, code: message.code }) : same(state)
+    case 'second-rendition':
     case 'admitted':
     case 'heartbeat':
     // Which relay it is, is the link's business (relay-link.ts).

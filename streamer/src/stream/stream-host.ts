@@ -4,7 +4,7 @@
 
 import { CommandError } from '@nestri/native'
 import { TERMINATED_MESSAGE, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomPreferences } from '@nestri/protocol'
-import type { GameInfo, RunnerMessage, StreamStats } from '@nestri/protocol'
+import type { GameInfo, RelayToRunner, RunnerMessage, StreamStats } from '@nestri/protocol'
 import { backoffMs, messageOf, socketBufferWarning } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Framing } from '../addon/options.ts'
@@ -68,6 +68,9 @@ export class StreamHost implements AsyncDisposable {
           ? this.#state.encoder.liveBitrate
           : undefined,
       command: (body) => this.#command(body),
+      screenSize: () => this.#framing().size,
+      onResized: () => this.#sendFraming(),
+      send: (message) => void this.#link.send(message),
     })
     this.#token = openRunnerToken({
       token: settings.token,
@@ -81,8 +84,11 @@ export class StreamHost implements AsyncDisposable {
       announce: () => this.#announce(),
       log: options.log,
       onAdmitted: () => this.#dispatch({ type: 'admitted' }),
-      onMessage: (message) => this.#dispatch({ type: 'relay-message', message }),
-      onLost: (reason) => this.#dispatch({ type: 'relay-lost', reason }),
+      onMessage: (message) => this.#onRelayMessage(message),
+      onLost: (reason) => {
+        this.#governor.second.onRequest({ bitrateKbps: 0 })
+        this.#dispatch({ type: 'relay-lost', reason })
+      },
     })
     this.#state = { kind: 'stopped' }
     this.#unwatchScreen = screen?.watch(() => this.#sendFraming())
@@ -148,12 +154,22 @@ export class StreamHost implements AsyncDisposable {
     }
   }
 
+  #onRelayMessage(message: RelayToRunner): void {
+    if (message.type !== 'second-rendition') this.#dispatch({ type: 'relay-message', message })
+    else if (this.#hasMedia()) this.#governor.second.onRequest(message)
+  }
+
+  #hasMedia(): boolean {
+    return this.#state.kind === 'running' && ['answered', 'connected'].includes(this.#state.media.kind)
+  }
+
   #dispatch(event: SessionEvent): void {
     this.#apply(next(this.#state, event))
   }
 
   #apply({ state, effects }: Step): void {
     this.#state = state
+    if (!this.#hasMedia()) this.#governor.second.onDisconnected()
     for (const effect of effects) this.#carryOut(effect)
   }
 
@@ -167,7 +183,7 @@ export class StreamHost implements AsyncDisposable {
       case 'command':
         return this.#command(effect.body)
       case 'target':
-        return this.#governor.onRelayTarget(effect.bitrateKbps, effect.pauseMs)
+        return this.#governor.onRelayTarget(effect)
       case 'send':
         if (effect.message.type === 'stats') this.#sendStats(effect.message.stats)
         else this.#link.send(effect.message)
@@ -195,18 +211,14 @@ export class StreamHost implements AsyncDisposable {
 
   #sendFraming(): void {
     if (this.#state.kind !== 'running' || this.#state.encoder.kind !== 'up') return
-    const { size, viewport } = this.#framing()
-    this.#command({ type: 'framing', framing: { size: this.#governor.sizeFor(size), viewport } })
+    const { viewport } = this.#framing()
+    this.#command({ type: 'framing', framing: { size: this.#governor.size, viewport } })
+    this.#governor.second.sendTarget()
   }
 
   #framing(): Framing {
     const { screen, settings } = this.#options.config
     return screen?.framing ?? { size: settings.resolution, viewport: null }
-  }
-
-  #reviewSize({ targetFramesPerSecond }: StreamStats): void {
-    const framerateFps = targetFramesPerSecond ?? this.#options.config.settings.framerateFps
-    if (this.#governor.reviewSize(this.#framing().size, framerateFps)) this.#sendFraming()
   }
 
   #later(ms: number, action: () => void): void {
@@ -322,9 +334,13 @@ export class StreamHost implements AsyncDisposable {
       case 'player-screen':
         if (this.#state.kind === 'running') this.#follower?.report(event, this.#state.holders)
         break
-      case 'stats':
-        this.#reviewSize(event.stats)
+      case 'load':
+        this.#governor.onLoad(event, this.#stats?.targetFramesPerSecond)
         break
+      case 'second-failed':
+        this.#governor.second.onFailed(event.message)
+        break
+      case 'stats':
       case 'status':
       case 'offer':
         break
