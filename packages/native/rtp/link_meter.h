@@ -36,6 +36,7 @@ class LinkMeter {
       takeOldest();
     inFlight_.push_back({nowUs, static_cast<int64_t>(bytes)});
     inFlightBytes_ += inFlight_.back().bytes;
+    sentBytes_ += inFlight_.back().bytes;
     report_.mediaBytes += isMedia ? inFlight_.back().bytes : 0;
   }
 
@@ -90,6 +91,8 @@ class LinkMeter {
     return true;
   }
 
+  [[nodiscard]] int64_t sentBytes() const { return sentBytes_; }
+
   /// From the newest report, with any queue; 0 before the first one.
   [[nodiscard]] int64_t roundTripUs() const { return roundTripUs_; }
 
@@ -130,6 +133,7 @@ class LinkMeter {
   std::deque<Packet> inFlight_;
   uint16_t firstSeq_ = 0;
   int64_t inFlightBytes_ = 0;
+  int64_t sentBytes_ = 0;
   LinkReport report_;
   int64_t newestSentUs_ = 0;
   std::optional<int64_t> reportedUs_;
