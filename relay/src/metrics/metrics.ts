@@ -188,7 +188,7 @@ export class RelayMetrics {
     const live = all.filter(({ life }) => life.phase.state === 'live')
     summarize(
       this.#target,
-      live.flatMap(({ targetKbps }) => (targetKbps === undefined ? [] : [targetKbps * 1_000])),
+      live.flatMap(({ bitrate: { targetKbps } }) => (targetKbps === undefined ? [] : [targetKbps * 1_000])),
     )
     const stats = live.flatMap((room) => room.stats ?? [])
     for (const key of Object.keys(RUNNER_STATS) as RunnerStat[]) {

@@ -3,14 +3,15 @@
 // the link to the origin is lost, viewers stay connected and are notified.
 
 import { MESH_PROTOCOLS, NestriError, unpackFailure } from '@nestri/protocol'
-import type { Moderation, RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
+import type { Moderation, RelayToViewer, Renditions, SeatAction, SeatInfo } from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { MeshHost } from '../mesh/contract.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
-import { DEFAULT_RANGE } from './bitrate-control.ts'
-import type { BitrateRange } from './bitrate-control.ts'
+import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
+import type { BitrateRange } from '../lines/bitrate-control.ts'
+import { ViewerLines } from '../lines/viewer-lines.ts'
 import { OriginLink } from './origin-link.ts'
 import type { RoomUpdate } from './origin-link.ts'
 import type { Departed, End, RoomViewer, ViewerRoom } from './peers.ts'
@@ -53,6 +54,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   readonly #options: EdgeRoomOptions
   readonly #log: Logger
   readonly #members = new Map<string, Member>()
+  readonly #lines: ViewerLines
   readonly #closing = new AbortController()
   #link: OriginLink | undefined
   /** Whether the origin takes viewers in on this link. */
@@ -75,6 +77,13 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.media = options.media
     this.origin = options.origin
     this.#log = options.log.child({ room: options.room, origin: options.origin })
+    this.#lines = new ViewerLines({
+      log: this.#log,
+      seatOf: (viewer) => this.seatOf(viewer),
+      onDemand: (demand) => {
+        if (this.#link?.takesDemand === true) this.#link.send({ type: 'demand', demand })
+      },
+    })
     this.#connect()
   }
 
@@ -131,9 +140,11 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     if (this.#seats.canRemove === true) this.#link?.send({ type: 'moderate', viewer, request })
   }
 
-  linkInput({ id }: RoomViewer, media: ViewerMedia): void {
-    const member = this.#members.get(id)
-    if (member === undefined || !media.player) return
+  addMedia(viewer: RoomViewer, media: ViewerMedia): void {
+    const member = this.#members.get(viewer.id)
+    if (member === undefined) return
+    this.#lines.add(viewer, media)
+    if (!media.player) return
     member.media = media
     this.#linkInput(member)
   }
@@ -143,6 +154,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     const departed = [...this.#members.values()].map(({ viewer, seat }) => ({ viewer, seat }))
     for (const { stopReport } of this.#members.values()) stopReport?.()
     this.#members.clear()
+    this.#lines[Symbol.dispose]()
     this.#departed = true
     clearTimeout(this.#retry)
     clearTimeout(this.#idle)
@@ -153,6 +165,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#closing.abort(new Error('the edge room is closed'))
     clearTimeout(this.#retry)
     clearTimeout(this.#idle)
+    this.#lines[Symbol.dispose]()
     this.#link?.close()
   }
 
@@ -220,6 +233,8 @@ export class EdgeRoom implements ViewerRoom, Disposable {
         this.range = { ...this.range, maxKbps: update.maxKbps }
         if (this.#link !== undefined) this.#link.takesReports = update.takesReports === true
         return
+      case 'renditions':
+        return this.#onRenditions(update.renditions)
       case 'all':
         if (update.message.type === 'seats') this.#seats = update.message
         return this.#all(update.message)
@@ -240,6 +255,16 @@ export class EdgeRoom implements ViewerRoom, Disposable {
         }
         this.#log.info({ code: update.failure.code }, 'the relay no longer accepts viewers from this one')
     }
+  }
+
+  #onRenditions(renditions: Renditions): void {
+    const hadSecond = this.#lines.renditions?.hasSecond
+    this.#lines.renditions = renditions
+    if (this.#link?.takesDemand === false) {
+      this.#link.takesDemand = true
+      this.#link.send({ type: 'demand', demand: this.#lines.demand })
+    }
+    if (hadSecond !== renditions.hasSecond) this.#lines.review()
   }
 
   #onSeat(viewer: string, seat: number | undefined): void {
@@ -265,11 +290,11 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#report(member)
   }
 
-  /** The encoder follows the link of the player in seat 0. */
+  /** An origin of an earlier release follows the link of the player in seat 0 itself. */
   #report(member: Member): void {
     member.stopReport?.()
     const { media, seat, viewer } = member
-    const counts = seat === 0 && media !== undefined && !media.closed
+    const counts = seat === 0 && media !== undefined && !media.closed && this.#link?.takesDemand === false
     member.stopReport = counts ? this.#link?.reportLink(viewer.id, media) : undefined
   }
 

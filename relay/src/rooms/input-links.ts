@@ -40,11 +40,6 @@ export class InputLinks {
     if (this.#target !== undefined) this.#link(viewer, media, this.#target)
   }
 
-  /** A player's way to the room. */
-  mediaOf(viewer: string): PlayerMedia | undefined {
-    return this.#players.get(viewer)
-  }
-
   #link(viewer: string, media: PlayerMedia, target: InputTarget): void {
     for (const channel of ['input', 'motion'] as const) {
       const producer = media[channel]

@@ -36,6 +36,8 @@ const LINK_MS = 500
 export class OriginLink {
   /** Relays of earlier releases do not know link reports. */
   takesReports = false
+  /** Whether the origin leaves the viewers' lines to this relay, and takes their sum. */
+  takesDemand = false
   readonly #options: OriginLinkOptions
   readonly #stream: MeshStream
   readonly #queue: SerialQueue
@@ -58,7 +60,7 @@ export class OriginLink {
     })
     this.#unwatchReceivers = media.onReceiver(() => this.send({ type: 'flow', flowing: true }))
     stream.onClosed((reason) => this.#onClosed(reason))
-    this.send({ type: 'open', room })
+    this.send({ type: 'open', room, renditions: true })
     // The pipe starts with a key frame. A viewer that is still connecting would miss it and wait for the next one.
     if (!media.hasReceivers) this.send({ type: 'flow', flowing: false })
   }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The interfaces between a room and its viewers, edge relays and runner. The sessions own the connections behind them.
 
-import type { Moderation, NestriError, Quality, RelayToRunner, RelayToViewer, Role, SeatAction } from '@nestri/protocol'
+import type { Moderation, NestriError, RelayToRunner, RelayToViewer, Role, SeatAction } from '@nestri/protocol'
 import type { Credentials } from '../auth/access-record.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
-import type { BitrateRange } from './bitrate-control.ts'
+import type { BitrateRange } from '../lines/bitrate-control.ts'
+import type { LineViewer } from '../lines/viewer-line.ts'
 
 /** A viewer that joined. */
-export interface RoomViewer extends Credentials {
-  readonly id: string
+export interface RoomViewer extends Credentials, LineViewer {
   readonly role: Role
   /** When it connected, monotonic ms of this relay: of two connections of one viewer the younger one counts. */
   readonly sinceMs: number
@@ -17,7 +17,6 @@ export interface RoomViewer extends Credentials {
   readonly takesSeat: boolean
   /** What it calls itself. */
   readonly name: string | undefined
-  readonly quality: Quality
   /** The relay that it is connected to, where that is another one. */
   readonly edge?: RoomEdge
   send: (message: RelayToViewer) => void
@@ -66,8 +65,8 @@ export interface ViewerRoom {
   wake: (viewer: RoomViewer) => void
   /** @throws {NestriError} ERR_SEAT or ERR_REMOVE */
   moderate: (viewer: RoomViewer, request: Moderation) => void
-  /** A player's transport is open: its input may go to the runner. */
-  linkInput: (viewer: RoomViewer, media: ViewerMedia) => void
+  /** A viewer's transport is open: its line is measured, and a player's input may go to the runner. */
+  addMedia: (viewer: RoomViewer, media: ViewerMedia) => void
   /** A viewer's connection ended. Its seat is free where it was closed, and kept for a while where it was lost. */
   leave: (viewer: RoomViewer, end: End) => void
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A player of a local room who is connected to another relay. Input arrives on the pipe from that relay, which also
-// reports the player's link stats.
+// A player of a local room who is connected to another relay. Input arrives on the pipe from that relay. A relay
+// of an earlier release also reports the first seat's link stats.
 
 import type { LinkReport } from '@nestri/protocol'
 import type { DataProducer } from '../sfu/media-types.ts'
@@ -10,6 +10,7 @@ import type { RelayPipe } from '../sfu/relay-pipe.ts'
 export class RemotePlayer implements PlayerMedia {
   readonly input: DataProducer
   readonly motion: DataProducer
+  readonly parityShare = 0
   readonly #pipe: RelayPipe
   readonly #onClosed: (() => void)[] = []
   readonly #onFeedback = new Set<(report: LinkReport | undefined) => void>()

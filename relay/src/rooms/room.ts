@@ -22,10 +22,9 @@ import type { Ingest } from '../sfu/ingest.ts'
 import type { PlayerMedia } from '../sfu/player-media.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import { IdleNotifier } from './idle-notifier.ts'
-import { DEFAULT_RANGE } from './bitrate-control.ts'
-import type { BitrateRange } from './bitrate-control.ts'
-import type { BitrateLoop } from './bitrate-loop.ts'
-import { followFirstSeat } from './first-seat-bitrate.ts'
+import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
+import type { BitrateRange } from '../lines/bitrate-control.ts'
+import { BitrateLoop } from '../lines/bitrate-loop.ts'
 import { InputLinks } from './input-links.ts'
 import { WaitStatus } from './wait-status.ts'
 import type { Departed, End, RoomEdge, RoomRunner, RoomViewer, ViewerRoom } from './peers.ts'
@@ -56,6 +55,7 @@ export class Room implements ViewerRoom, Disposable {
   readonly name: string
   readonly media: RoomMedia
   readonly access: AccessList
+  readonly bitrate: BitrateLoop
   readonly createdUnixMs: number = Date.now()
   /** What the room waits for while it has no runner. */
   readonly waitStatus: WaitStatus = new WaitStatus(() => this.#broadcastState())
@@ -68,7 +68,6 @@ export class Room implements ViewerRoom, Disposable {
   readonly #links: InputLinks
   readonly #idleNotifier = new IdleNotifier(() => this.#viewers.size > 0)
   #encoder: EncoderInfo | null = null
-  #bitrate: BitrateLoop | undefined
   #life: RoomLife
   readonly #seats: RoomSeats
   #runner: RoomRunner | undefined
@@ -86,6 +85,7 @@ export class Room implements ViewerRoom, Disposable {
       count: this.#life.seats,
       onChanged: (changed) => {
         for (const { name: _, ...seat } of changed) this.#runner?.send({ type: 'seat', ...seat })
+        this.bitrate.update()
         options.onChange()
       },
       onMoved: (viewer, seat) => this.#viewers.get(viewer)?.seatChanged(seat),
@@ -94,6 +94,7 @@ export class Room implements ViewerRoom, Disposable {
     this.media = options.media
     this.access = options.access
     this.#links = new InputLinks(this.#log)
+    this.bitrate = new BitrateLoop({ log: this.#log, seats: this.#seats, send: (target) => this.#runner?.send(target) })
   }
 
   get life(): RoomLife {
@@ -173,6 +174,12 @@ export class Room implements ViewerRoom, Disposable {
     this.#options.onChange()
   }
 
+  addMedia(viewer: RoomViewer, media: PlayerMedia): void {
+    this.linkInput(viewer, media)
+    this.bitrate.lines.add(viewer, media)
+  }
+
+  /** For a player whose line another relay looks after. */
   linkInput(viewer: RoomViewer, media: PlayerMedia): void {
     this.#links.add(viewer.id, media)
   }
@@ -256,7 +263,7 @@ export class Room implements ViewerRoom, Disposable {
       if (ownerOf(this.#life) !== runner.id || ingest.closed) return
       this.media.use(ingest)
       this.#links.use({ ingest, runner })
-      this.#followPlayer()
+      this.bitrate.start(this.range, ingest.second !== undefined)
       this.#transition({ type: 'flowing', runner: runner.id })
       for (const peer of [...this.localViewers, ...this.#edges]) peer.mediaChanged()
     })
@@ -317,15 +324,11 @@ export class Room implements ViewerRoom, Disposable {
     this.#runner = undefined
     runner?.end(reason, { final: true })
     this.#links.use(undefined)
+    this.bitrate[Symbol.dispose]()
     for (const edge of this.#edges) edge.gone(reason)
     const departed = this.localViewers.map((viewer) => ({ viewer, seat: this.seatOf(viewer.id) }))
     this.#viewers.clear()
     return departed
-  }
-
-  /** What the encoder is asked for, in kbit/s; undefined before the first runner. */
-  get targetKbps(): number | undefined {
-    return this.#bitrate?.targetKbps
   }
 
   /** Viewers by role. */
@@ -344,14 +347,8 @@ export class Room implements ViewerRoom, Disposable {
     this.waitStatus[Symbol.dispose]()
     clearTimeout(this.#reofferTimer)
     this.#idleNotifier[Symbol.dispose]()
-    this.#bitrate?.[Symbol.dispose]()
+    this.bitrate[Symbol.dispose]()
     this.#links.use(undefined)
-  }
-
-  #followPlayer(): void {
-    const parts = { seats: this.#seats, links: this.#links, viewers: this.#viewers, media: this.media, log: this.#log }
-    this.#bitrate ??= followFirstSeat(this.range, { ...parts, runner: () => this.#runner })
-    this.#bitrate.restart(this.range)
   }
 
   #transition(event: RoomEvent): void {
@@ -378,6 +375,7 @@ export class Room implements ViewerRoom, Disposable {
   #dropMedia(): void {
     clearTimeout(this.#reofferTimer)
     this.#links.use(undefined)
+    this.bitrate.stop()
     if (this.media.source === undefined) return
     this.media.use(undefined)
     for (const edge of this.#edges) edge.mediaChanged()

@@ -5,7 +5,7 @@ import { createLogger } from '@nestri/runtime'
 import { aRunner } from '../../test/support/keys.ts'
 import { AccessList } from '../auth/access-list.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
-import { DEFAULT_RANGE } from './bitrate-control.ts'
+import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
 import type { RoomRunner } from './peers.ts'
 import { RoomRegistry } from './registry.ts'
 

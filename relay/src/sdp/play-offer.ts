@@ -6,6 +6,7 @@ import { NestriError, OPUS } from '@nestri/protocol'
 import { parseParams } from 'sdp-transform'
 import type { Dialect } from '../sfu/dialects.ts'
 import type { RemoteDtls, RtpCodecParameters, RtpParameters, TransportDescription } from '../sfu/media-types.ts'
+import { TRANSPORT_CC } from '../sfu/router-codecs.ts'
 import { answeredSetup, remoteDtls } from './dtls.ts'
 import { parseSdp } from './parse.ts'
 import type { ParsedMedia } from './parse.ts'
@@ -19,6 +20,9 @@ export interface PlayOffer {
 
 /** RTCP feedback that the relay understands (RFC 4585, RFC 5104). */
 const FEEDBACK = [{ type: 'nack' }, { type: 'nack', parameter: 'pli' }, { type: 'ccm', parameter: 'fir' }]
+
+/** The highest id of a one-byte header extension (RFC 8285 §4.2). */
+const MAX_EXTENSION_ID = 14
 
 /** @throws {NestriError} ERR_SDP */
 export function readPlayOffer(sdp: string): PlayOffer {
@@ -36,8 +40,15 @@ export function dialectOf({ sections }: PlayOffer, video: RtpCodecParameters): D
   if (payloadType === undefined) return undefined
   const isOpus = ({ codec }: { codec: string }): boolean => `audio/${codec.toLowerCase()}` === OPUS.mimeType
   const audio = sectionOf(sections, 'audio')?.rtp.find(isOpus)?.payload
+  const transportCc = transportCcId(sectionOf(sections, 'video'))
   // One number for both would leave the player guessing: it has nothing else to tell them apart by.
-  return { video: payloadType, audio: audio === payloadType ? undefined : audio }
+  return { video: payloadType, audio: audio === payloadType ? undefined : audio, ...(transportCc && { transportCc }) }
+}
+
+function transportCcId(section: ParsedMedia | undefined): number | undefined {
+  if (section?.rtcpFb.some(({ type }) => type === 'transport-cc') !== true) return undefined
+  const id = section.ext.find(({ uri }) => uri === TRANSPORT_CC)?.value ?? 0
+  return Number.isInteger(id) && id >= 1 && id <= MAX_EXTENSION_ID ? id : undefined
 }
 
 export interface PlayAnswer {
@@ -74,7 +85,9 @@ export function writePlayAnswer(
     const codec = codecs.get(section)
     if (codec === undefined) return refusedLines(section)
     const sent = named.find(({ kind }) => kind === section.type)?.parameters
-    return sentLines(section, { codec, sent, transport: transportLines(transport, answeredSetup(remote)) })
+    const media = sentLines(section, { codec, sent, transport: transportLines(transport, answeredSetup(remote)) })
+    if (section !== shown || dialect.transportCc === undefined) return media
+    return [...media, `a=rtcp-fb:${dialect.video} transport-cc`, `a=extmap:${dialect.transportCc} ${TRANSPORT_CC}`]
   })
   return `${[...sessionLines({ sessionId, version: 1, bundle }), ...lines].join('\r\n')}\r\n`
 }

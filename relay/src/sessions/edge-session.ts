@@ -6,6 +6,7 @@ import { checkMessage, edgeMessage, MAX_EDGE_VIEWERS, NestriError, packFailure }
 import type { EdgeMessage, OriginMessage, PipeEnd } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import { SerialQueue } from '../flow/serial-queue.ts'
+import type { EdgeDemand } from '../lines/bitrate-loop.ts'
 import type { MeshStream } from '../mesh/contract.ts'
 import { RelayPipe } from '../sfu/relay-pipe.ts'
 import { Heartbeat } from '../rooms/heartbeat.ts'
@@ -42,6 +43,8 @@ export class EdgeSession {
   readonly #heartbeat: Heartbeat
   #room: Room | undefined
   #pipe: RelayPipe | undefined
+  /** Undefined for an edge of an earlier release. */
+  #demand: EdgeDemand | undefined
   #connected = false
   #isGone = false
   #closed = false
@@ -67,7 +70,7 @@ export class EdgeSession {
     }
     switch (message.type) {
       case 'open':
-        return await this.#open(message.room)
+        return await this.#open(message.room, message.renditions === true)
       case 'pipe':
         return await this.#connect(message.end)
       case 'join':
@@ -91,12 +94,14 @@ export class EdgeSession {
       }
       case 'link-report':
         return this.#players.get(message.viewer)?.reported(message.report)
+      case 'demand':
+        return this.#demand?.set(message.demand)
       case 'flow':
         return await this.#pipe?.flow(message.flowing)
     }
   }
 
-  async #open(name: string): Promise<void> {
+  async #open(name: string, takesRenditions: boolean): Promise<void> {
     const room = this.#options.find(name)
     if (room === undefined) throw new NestriError('ERR_NOT_FOUND', { path: name })
     const { remoteAddress, peer } = this.#stream
@@ -111,6 +116,8 @@ export class EdgeSession {
     pipe.onLost(() => this.#stream.close('the media worker of the room died'))
     this.#removeEdge = room.addEdge(this.#edge)
     this.#send({ type: 'range', maxKbps: room.range.maxKbps, takesReports: true })
+    if (takesRenditions)
+      this.#demand = room.bitrate.addEdge((renditions) => this.#send({ type: 'renditions', renditions }))
     this.#send({ type: 'pipe', end: pipe.description })
     this.#options.log.info({ room: name, edge: peer }, 'edge relay joined the room')
   }
@@ -130,7 +137,7 @@ export class EdgeSession {
     if (source?.isOrigin === false) return
     this.#send({ type: 'range', maxKbps: this.#room.range.maxKbps, takesReports: true })
     try {
-      this.#send({ type: 'media', streams: await this.#pipe.send(source) })
+      this.#send({ type: 'media', streams: await this.#pipe.send(source, this.#demand !== undefined) })
     } catch (error) {
       // It ended meanwhile; the room has said so already, and that step waits in the queue.
       if (source?.closed !== true) throw error
@@ -234,7 +241,8 @@ export class EdgeSession {
     })
     this.#players.set(id, player)
     await player.setSeated(room.seatOf(id) !== undefined)
-    room.linkInput(viewer, player)
+    if (this.#demand === undefined) room.addMedia(viewer, player)
+    else room.linkInput(viewer, player)
   }
 
   #closePlayer(id: string): void {
@@ -273,6 +281,7 @@ export class EdgeSession {
     this.#heartbeat.stop()
     this.#queue.close()
     this.#removeEdge?.()
+    this.#demand?.[Symbol.dispose]()
     for (const id of [...this.#viewers.keys()]) this.#leave(id)
     this.#pipe?.close()
     if (this.#room === undefined) return

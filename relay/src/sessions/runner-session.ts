@@ -122,6 +122,9 @@ export class RunnerSession {
         return room.report(this.#runner, message.stats)
       case 'interrupted':
         return room.interrupted(this.#runner, message.reason, message.stalled === true)
+      case 'second-rendition':
+        if (room.runner === this.#runner) room.bitrate.setSecondAvailable(message.available, message.reason)
+        return
       case 'bye':
         this.#goodbye = message.reason
         this.#socket.close(CLOSE.normal, 'bye')

@@ -179,6 +179,11 @@ export class ViewerSession {
       takesSeat,
       name: pass?.name ?? name,
       quality,
+      maxKbps: hello.maxKbps,
+      pinned: hello.pinned,
+      renditionChanged: (rendition) => {
+        if (hello.renditions === true) this.#socket.send({ type: 'rendition', rendition })
+      },
       send: (message) => this.#send(message),
       mediaChanged: () => void this.#queue.add(() => this.#negotiate()),
       seatChanged: (seat) => void this.#queue.add(() => this.#seatChanged(seat)),
@@ -207,7 +212,7 @@ export class ViewerSession {
     this.#joined.room = room
     this.#move.begin()
     this.#queue.add(async () => {
-      if (this.#media !== undefined) room.linkInput(viewer, this.#media)
+      if (this.#media !== undefined) room.addMedia(viewer, this.#media)
       await this.#negotiate()
     })
   }
@@ -282,7 +287,7 @@ export class ViewerSession {
     this.#sessionId = String(Date.now())
     this.#version = 0
     await media.setSeated(room.seatOf(viewer.id) !== undefined)
-    room.linkInput(viewer, media)
+    room.addMedia(viewer, media)
     media.onEnd((reason) => this.#queue.add(() => this.#onMediaLost(media, reason)))
     media.onConnected((mediaAddress) => {
       clearTimeout(this.#timers.answer)

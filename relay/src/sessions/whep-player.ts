@@ -69,6 +69,7 @@ export class Player implements HttpSession {
       mediaChanged: () => void this.#queue.add(() => this.#follow()),
       moved: (room) => {
         this.#room = room
+        this.#queue.add(() => this.#media && room.addMedia(this.#viewer, this.#media))
         this.#queue.add(() => this.#follow())
       },
       end: (error) => {
@@ -152,6 +153,7 @@ export class Player implements HttpSession {
     }
     this.#media = media
     this.#transport = media.description
+    this.#room?.addMedia(this.#viewer, media)
     media.onEnd((reason) => this.#end(reason))
     media.onConnected((mediaAddress) => {
       clearTimeout(this.#timer)

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Extra routers that use the payload types of a WHEP player's offer. A consumer always sends with its router's payload
 // types, so such a player gets a matching router, fed by a pipe from the room's home router. Header extension ids
-// cannot be matched this way, so these players get no extensions.
+// cannot be matched this way, so these players get only the transport-wide numbers, whose id our worker rewrites.
 
 import { OPUS } from '@nestri/protocol'
 import type { Producer, Router, RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'
 import type { MediaSource } from './media-source.ts'
 import type { WorkerSlot } from './media-workers.ts'
 import type { RtpCodecParameters } from './media-types.ts'
+import { TRANSPORT_CC } from './router-codecs.ts'
 import { pipeRouters } from './router-pipe.ts'
 
 /** Payload types that an offer prescribes; undefined = it takes none of this kind. */
 export interface Dialect {
   video: number
   audio: number | undefined
+  /** The id of the header extension with transport-wide numbers, if the player gives feedback on them. */
+  transportCc?: number
 }
 
 /** The router that a viewer's transport is on, and how the room's media gets there. */
@@ -52,7 +55,7 @@ export class DialectRouters {
   /** A place for a viewer who speaks `dialect`, for what `source` sends; undefined where there are too many dialects. */
   take(slot: WorkerSlot, dialect: Dialect, source: MediaSource): Outlet | undefined {
     const codecs = codecsFor(dialect, source)
-    const key = `${slot.index} ${JSON.stringify(codecs)}`
+    const key = `${slot.index} ${JSON.stringify(codecs)} ${dialect.transportCc}`
     const known = this.#entries.get(key)
     const here = [...this.#entries.keys()].filter((other) => other.startsWith(`${slot.index} `)).length
     if (known === undefined && here >= MAX_DIALECTS) return undefined
@@ -62,10 +65,10 @@ export class DialectRouters {
       slot,
       router: async () => await entry.router,
       bring: async (producer) =>
-        dialect[producer.kind] === undefined ? undefined : await this.#bring(producer, entry),
+        dialect[producer.kind] === undefined ? undefined : await this.#bring(producer, entry, dialect),
       // These pipes go with the last viewer who needs them.
       listen: () => () => undefined,
-      capabilities: withoutExtras,
+      capabilities: (router) => withoutExtras(router, dialect),
       release: () => this.#release(key, entry),
     }
   }
@@ -84,10 +87,10 @@ export class DialectRouters {
     return entry
   }
 
-  async #bring(producer: Producer, { router, brought }: Entry): Promise<string> {
+  async #bring(producer: Producer, { router, brought }: Entry, dialect: Dialect): Promise<string> {
     const known = brought.get(producer.id)
     if (known !== undefined) return await known
-    const piped = this.#pipe(producer, await router)
+    const piped = router.then(async (open) => await this.#pipe(producer, open, dialect))
     brought.set(producer.id, piped)
     const forget = (): void => void brought.delete(producer.id)
     producer.observer.once('close', forget)
@@ -95,11 +98,14 @@ export class DialectRouters {
     return await piped
   }
 
-  async #pipe(producer: Producer, router: Router): Promise<string> {
+  async #pipe(producer: Producer, router: Router, { transportCc }: Dialect): Promise<string> {
     const home = await this.#home()
     // Both routers may be of one worker, which knows each id once.
     const { pipeProducer } = await pipeRouters(home, { producerId: producer.id, router, keepId: false })
     if (pipeProducer === undefined) throw new Error('nothing was piped')
+    // Consumers take their extension ids from here.
+    pipeProducer.consumableRtpParameters.headerExtensions =
+      transportCc === undefined ? [] : [{ uri: TRANSPORT_CC, id: transportCc, encrypt: false, parameters: {} }]
     return pipeProducer.id
   }
 
@@ -138,6 +144,9 @@ function videoCodec(codec: RtpCodecParameters, preferredPayloadType: number): Ro
 }
 
 /** Retransmissions come in the stream itself, where a payload type for them would have to be the offer's too. */
-function withoutExtras({ codecs = [] }: RtpCapabilities): RtpCapabilities {
-  return { codecs: codecs.filter(({ mimeType }) => !mimeType.endsWith('/rtx')), headerExtensions: [] }
+function withoutExtras({ codecs = [] }: RtpCapabilities, { transportCc }: Dialect): RtpCapabilities {
+  return {
+    codecs: codecs.filter(({ mimeType }) => !mimeType.endsWith('/rtx')),
+    headerExtensions: transportCc === undefined ? [] : [{ kind: 'video', uri: TRANSPORT_CC, preferredId: transportCc }],
+  }
 }

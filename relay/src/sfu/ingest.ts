@@ -118,7 +118,8 @@ export class Ingest implements MediaSource {
     const { kind, rtpParameters } = section
     this[kind] = await this.transport.produce({
       kind,
-      rtpParameters,
+      // The worker pairs the renditions by their CNAME, so no two connections may have the same.
+      rtpParameters: { ...rtpParameters, rtcp: { ...rtpParameters.rtcp, cname: this.transport.id } },
       ...(kind === 'video' ? { keyFrameRequestDelay: KEY_FRAME_REQUEST_DELAY_MS } : {}),
     })
   }

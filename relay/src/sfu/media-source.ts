@@ -8,6 +8,8 @@ export interface MediaSource {
   /** Whether it comes from the runner itself: other relays are shown nothing else, or they would be shown themselves. */
   readonly isOrigin: boolean
   readonly video: Producer | undefined
+  /** The second rendition of the video, if the runner offers one. It is silent while nobody needs it. */
+  readonly second: Producer | undefined
   readonly audio: Producer | undefined
   /** The same sound in 5.1, if the room has six channels; `audio` is its stereo downmix then. */
   readonly surround: Producer | undefined

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The interface of a player's media connection, whether the player is connected to this relay or to another one.
 
-import type { LinkReport } from '@nestri/protocol'
+import type { LinkReport, Rendition } from '@nestri/protocol'
 import type { DataProducer } from 'mediasoup/types'
 
 /** What is known of the way to a viewer. */
@@ -17,10 +17,32 @@ export interface LinkStats {
   packetsLost: number
 }
 
-export interface PlayerMedia {
+/** What can be done with the video of a viewer on this relay. Repeating a call costs nothing. */
+export interface VideoControl {
+  readonly shown: Rendition
+  /** False once it is known that the worker cannot move the viewer to the second rendition. */
+  readonly canSwitch: boolean
+  readonly canPad: boolean
+  /** Whether receiver reports have told of loss lately. */
+  readonly isLossy: boolean
+  /** Stops the current video at once. The next begins with a key frame. */
+  show: (rendition: Rendition) => void
+  /** Fills the line with padding up to `kbps`; 0 ends that. */
+  padTo: (kbps: number) => void
+}
+
+export interface PlayerMedia extends LineMedia {
   /** What the player sends, paused unless it has a seat. */
   readonly input: DataProducer | undefined
   readonly motion: DataProducer | undefined
+}
+
+/** Any viewer's connection, as congestion control sees it. */
+export interface LineMedia {
+  /** Missing for a player on another relay. */
+  readonly video?: VideoControl
+  /** Parity bytes that are sent for each byte of video. */
+  readonly parityShare: number
   readonly connected: boolean
   readonly closed: boolean
   /** Measures the link; undefined while no video is sent on it, or when nothing new is known. */

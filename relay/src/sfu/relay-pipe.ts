@@ -13,7 +13,7 @@ import type { RoomMedia } from './room-media.ts'
 import { consumerCounters, producerCounters, settledCounters } from './stream-counters.ts'
 import type { StreamCounters } from './stream-counters.ts'
 
-const STREAMS = ['video', 'audio', 'surround'] as const
+const STREAMS = ['video', 'audio', 'surround', 'second'] as const
 type Producers = Partial<Record<(typeof STREAMS)[number], Producer>>
 
 /** Which end of a pipe is ours. */
@@ -90,13 +90,13 @@ export class RelayPipe {
   }
 
   /** Origin: sends `source` from now on (undefined = nothing), and says what the edge has to produce. */
-  async send(source: MediaSource | undefined): Promise<PipedStreams> {
+  async send(source: MediaSource | undefined, takesSecond: boolean): Promise<PipedStreams> {
     const before = this.#sent
     this.#sent = undefined
     for (const consumer of before?.consumers ?? []) consumer.close()
     before?.echo?.close()
     if (source === undefined || source.closed) return { media: [], echo: null }
-    const producers = STREAMS.flatMap((name) => source[name] ?? [])
+    const producers = STREAMS.filter((name) => name !== 'second' || takesSecond).flatMap((name) => source[name] ?? [])
     const consumers: Consumer[] = []
     for (const producer of producers) {
       const consumer = await this.#transport.consume({ producerId: producer.id })
@@ -108,8 +108,10 @@ export class RelayPipe {
     this.#sent = { source, consumers, echo: echoed }
     const streams = consumers.map(({ producerId: id, kind, rtpParameters }) => ({ id, kind, rtpParameters }))
     const surround = streams.find(({ id }) => id === source.surround?.id)
+    const second = streams.find(({ id }) => id === source.second?.id)
     return {
-      media: streams.filter((stream) => stream !== surround),
+      media: streams.filter((stream) => stream !== surround && stream !== second),
+      ...(second === undefined ? {} : { second }),
       ...(surround === undefined ? {} : { surround }),
       echo: echoed?.sctpStreamParameters ?? null,
     }
@@ -135,7 +137,7 @@ export class RelayPipe {
   }
 
   /** Edge: makes what the origin sends consumable here. */
-  async receive({ media, surround, echo }: PipedStreams): Promise<MediaSource> {
+  async receive({ media, surround, second, echo }: PipedStreams): Promise<MediaSource> {
     const produced: Producers = {}
     try {
       return await this.#withPeerParameters(async () => {
@@ -146,6 +148,10 @@ export class RelayPipe {
         if (surround !== undefined) {
           const rtpParameters = surround.rtpParameters as RtpParameters
           produced.surround = await this.#transport.produce({ id: surround.id, kind: 'audio', rtpParameters })
+        }
+        if (second !== undefined) {
+          const rtpParameters = second.rtpParameters as RtpParameters
+          produced.second = await this.#transport.produce({ id: second.id, kind: 'video', rtpParameters })
         }
         const echoed = echo === null ? undefined : await this.#transport.produceData({ sctpStreamParameters: echo })
         this.#received = Object.values(produced)
@@ -190,15 +196,17 @@ export class RelayPipe {
 class PipedSource implements MediaSource {
   readonly isOrigin = false
   readonly video: Producer | undefined
+  readonly second: Producer | undefined
   readonly audio: Producer | undefined
   readonly surround: Producer | undefined
   readonly echo: DataProducer | undefined
   readonly #transport: PipeTransport
   #closed = false
 
-  constructor(transport: PipeTransport, { video, audio, surround }: Producers, echo: DataProducer | undefined) {
+  constructor(transport: PipeTransport, { video, second, audio, surround }: Producers, echo: DataProducer | undefined) {
     this.#transport = transport
     this.video = video
+    this.second = second
     this.audio = audio
     this.surround = surround
     this.echo = echo
@@ -214,6 +222,6 @@ class PipedSource implements MediaSource {
 
   close(): void {
     this.#closed = true
-    for (const part of [this.video, this.audio, this.surround, this.echo]) part?.close()
+    for (const part of [this.video, this.second, this.audio, this.surround, this.echo]) part?.close()
   }
 }

@@ -154,9 +154,9 @@ export class RoomMedia implements Disposable {
   }
 
   /** Brings the media to where the first spectator will be. */
-  #prepareFor({ video, audio }: MediaSource): void {
+  #prepareFor({ video, second, audio }: MediaSource): void {
     const slot = this.#awaySlot()
-    for (const producer of [video, audio]) {
+    for (const producer of [video, second, audio]) {
       if (producer === undefined) continue
       this.#workerPipes.bring(producer, slot).catch((error: unknown) => {
         if (!producer.closed && !this.#closed)

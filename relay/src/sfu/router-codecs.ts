@@ -3,7 +3,7 @@
 // matching.
 
 import { OPUS, SURROUND_OPUS, VIDEO_CODECS } from '@nestri/protocol'
-import type { RouterRtpCodecCapability, RtpCapabilities } from 'mediasoup/types'
+import type { RouterRtpCodecCapability, RtpCapabilities, RtpParameters } from 'mediasoup/types'
 import { H265_CODEC } from './h265.ts'
 
 /**
@@ -13,7 +13,7 @@ import { H265_CODEC } from './h265.ts'
 const H264_PROFILES = ['42e034', '4d0034', '640034']
 
 /** Numbers the packets of a transport, so that the receiver's reports tell what its link carries. */
-const TRANSPORT_CC = 'http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01'
+export const TRANSPORT_CC = 'http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01'
 
 /** Header extensions that a viewer is offered. Others cost bytes on every packet and tell a player nothing. */
 const VIEWER_EXTENSIONS: ReadonlySet<string> = new Set([
@@ -53,8 +53,8 @@ export function viewerCapabilities(router: RtpCapabilities): RtpCapabilities {
 }
 
 /**
- * The same for a spectator. The encoder follows the player's link alone, and an estimate of any other costs the worker a
- * third of its time for each packet.
+ * The same for a spectator. mediasoup's estimate would cost the worker a third of its time for each packet. Our worker
+ * measures the line without it, if the consumer has the header extension.
  */
 export function withoutEstimate({ codecs = [], headerExtensions = [] }: RtpCapabilities): RtpCapabilities {
   return {
@@ -62,6 +62,14 @@ export function withoutEstimate({ codecs = [], headerExtensions = [] }: RtpCapab
       ...codec,
       rtcpFeedback: (codec.rtcpFeedback ?? []).filter(({ type }) => type !== 'transport-cc' && type !== 'goog-remb'),
     })),
-    headerExtensions: headerExtensions.filter(({ uri }) => uri !== TRANSPORT_CC),
+    headerExtensions,
   }
+}
+
+/** Asks the viewer for the transport-wide feedback that `withoutEstimate` hides from mediasoup. */
+export function withTransportFeedback(parameters: RtpParameters): RtpParameters {
+  const [codec, ...others] = parameters.codecs
+  const feedback = codec?.rtcpFeedback ?? []
+  if (codec === undefined || feedback.some(({ type }) => type === 'transport-cc')) return parameters
+  return { ...parameters, codecs: [{ ...codec, rtcpFeedback: [...feedback, { type: 'transport-cc' }] }, ...others] }
 }

@@ -19,9 +19,10 @@ import type { MediaSource } from './media-source.ts'
 import type { RemoteDtls, RtpParameters, TransportDescription } from './media-types.ts'
 import type { MediaWorkers } from './media-workers.ts'
 import type { LinkStats, PlayerMedia } from './player-media.ts'
-import { withoutEstimate } from './router-codecs.ts'
+import { withoutEstimate, withTransportFeedback } from './router-codecs.ts'
 import { openTransport } from './transport.ts'
 import type { OpenTransport } from './transport.ts'
+import { VideoSwitch } from './video-switch.ts'
 
 /** Start of the bandwidth estimate over the stream's maximum: an estimate that starts below it would look like a thin link. */
 const ESTIMATE_HEADROOM = 1.2
@@ -43,6 +44,7 @@ export class ViewerMedia implements PlayerMedia {
   readonly transport: WebRtcTransport
   readonly description: TransportDescription
   readonly player: boolean
+  readonly video: VideoSwitch
   /** Sections in the order in which they were first offered. */
   readonly sent: SentMedia[] = []
   input: DataProducer | undefined
@@ -66,6 +68,7 @@ export class ViewerMedia implements PlayerMedia {
     this.transport = transport
     this.description = description
     this.player = player
+    this.video = new VideoSwitch(transport, outlet, (error) => log.warn({ err: error }, 'video could not be switched'))
   }
 
   static async open(
@@ -122,6 +125,7 @@ export class ViewerMedia implements PlayerMedia {
   async attach(source: MediaSource): Promise<void> {
     this.#attached = source
     for (const kind of ['video', 'audio'] as const) await this.#consume(kind, source)
+    this.video.use(this.consumer('video'), source.second)
     if (this.player && source.echo !== undefined) {
       this.echo?.close()
       this.echo = await this.transport.consumeData({ dataProducerId: source.echo.id })
@@ -261,8 +265,9 @@ export class ViewerMedia implements PlayerMedia {
     const mid = sent?.mid ?? kind
     const consumer = await this.#openConsumer(producer, mid)
     if (consumer === undefined) return
-    if (sent === undefined) this.sent.push({ kind, mid, parameters: consumer.rtpParameters, consumer })
-    else Object.assign(sent, { parameters: consumer.rtpParameters, consumer })
+    const parameters = kind === 'video' ? withTransportFeedback(consumer.rtpParameters) : consumer.rtpParameters
+    if (sent === undefined) this.sent.push({ kind, mid, parameters, consumer })
+    else Object.assign(sent, { parameters, consumer })
   }
 
   /** A paused consumer; undefined if the viewer takes no media of this kind. */
@@ -280,7 +285,8 @@ export class ViewerMedia implements PlayerMedia {
   }
 
   #resume(): void {
-    const resumed = this.sent.map(async ({ consumer }) => {
+    const resumed = this.sent.map(async ({ kind, consumer }) => {
+      if (kind === 'video') return await this.video.play()
       if (consumer === undefined || consumer.closed || !consumer.paused) return
       await consumer.resume().catch((error: unknown) => {
         if (!consumer.closed) this.#log.warn({ err: error }, 'consumer could not be resumed')

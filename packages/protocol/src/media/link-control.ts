@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Congestion control for one leg of the video: relay to player, or runner to relay. Each report of transport-wide feedback
+// Congestion control for one leg of the video: relay to viewer, or runner to relay. Each report of transport-wide feedback
 // yields a target bitrate, and a pause while a queue drains. Pure. docs/adr/0019-congestion-control.md explains the design.
 
 import * as v from 'valibot'
@@ -84,10 +84,21 @@ const HISTORY_MS = 1_000
 /** A queue of this length, plus some of the jitter, in two reports in a row means a full line. */
 const QUEUE_MS = 25
 const MAX_QUEUE_MS = 100
+const JITTER_MARGIN = 4
+/** Jitter is averaged over about so many reports. */
+const JITTER_REPORTS = 20
 /** The capacity is measured over at least this time, and over at most so many reports. */
 const MEASURE_MS = 40
 const MEASURE_REPORTS = 6
+/** A cut leaves this share of what filled the line, so that the queue stays empty for a few seconds. */
 const CUT_SHARE = 0.85
+/** If less of the send rate gets through, the line is surely busy all the time, and its capacity bounds the target. */
+const SATURATED_BELOW_SHARE = 0.9
+/** The target as a multiple of the capacity: x264 spends three quarters of it, and no encoder over twice as much. */
+const MAX_TARGET_PER_CAPACITY = 1.4
+const MIN_TARGET_PER_CAPACITY = 0.5
+/** The capacity is an estimate, and a queue that is left over would count as the line's own delay. */
+const DRAIN_MARGIN = 1.1
 /** From a decision until the encoder follows it. */
 const REACTION_MS = 30
 /** Bytes in flight include those that a full queue has dropped. So a pause is short, and each report renews it. */
@@ -100,6 +111,10 @@ const MIN_LOSS_BYTES = 40_000
 /** Growth per second: slow up to where the line was full, then faster the further that is exceeded. */
 const SLOW_GROWTH = 0.06
 const FAST_GROWTH = 0.7
+/** Reaches the fast growth 30 % beyond where the line was full. */
+const GROWTH_PER_EXCESS = 2.5
+/** A longer time without reports proves nothing. */
+const MAX_CLIMB_STEP_MS = 250
 /** A target of which less is sent says nothing about the line. */
 const USED_SHARE = 0.4
 
@@ -119,10 +134,18 @@ export function startLink(targetKbps: number): LinkState {
   }
 }
 
+/**
+ * The state for a sender that has not followed the decisions so far, and sends at `targetKbps`. No pause has drained the
+ * queue, so the delay keeps its baseline and a full line goes on yielding cuts.
+ */
+export function overrideLink(state: LinkState, targetKbps: number): LinkState {
+  return { ...state, targetKbps, fullAtKbps: targetKbps, pausedUntilMs: -Infinity, episode: undefined }
+}
+
 /** The next state, and what to tell the encoder if anything changes. */
 export function controlLink(before: LinkState, input: LinkInput): Step {
   const state = observe(before, input)
-  const limitMs = Math.min(MAX_QUEUE_MS, QUEUE_MS + 4 * state.noiseMs)
+  const limitMs = Math.min(MAX_QUEUE_MS, QUEUE_MS + JITTER_MARGIN * state.noiseMs)
   const queued = state.samples.slice(state.samples.findLastIndex(({ queueMs }) => queueMs <= limitMs) + 1)
   if (queued.length > 0) return onQueue(state, queued.slice(-MEASURE_REPORTS), input)
   if (state.episode !== undefined) return { state, decision: undefined }
@@ -151,7 +174,7 @@ function observe(state: LinkState, { report, atMs }: LinkInput): LinkState {
     ...state,
     atMs,
     base,
-    noiseMs: state.noiseMs + (Math.min(QUEUE_MS, Math.max(0, fallMs)) - state.noiseMs) / 20,
+    noiseMs: state.noiseMs + (Math.min(QUEUE_MS, Math.max(0, fallMs)) - state.noiseMs) / JITTER_REPORTS,
     samples: [...history, sample],
     allowedBits:
       state.allowedBits * kept + state.targetKbps * Math.max(0, atMs - Math.max(lastAtMs, state.pausedUntilMs)),
@@ -181,12 +204,13 @@ function onQueue(state: LinkState, [first, ...later]: readonly Sample[], input: 
   const fromKbps = state.episode?.fromKbps ?? Math.min(state.targetKbps, input.encoderKbps ?? Infinity)
   // Encoders spend more or less than their target, so the share says best which target fits. But a single large frame
   // makes it too small, and a light scene too large for the next one.
-  const leastKbps = capacityKbps * Math.min(1, Math.max(0.5, state.allowedBits / (state.sentBits || 1)))
-  const mostKbps = passing < 0.9 ? capacityKbps * 1.4 : Infinity
+  const leastKbps =
+    capacityKbps * Math.min(1, Math.max(MIN_TARGET_PER_CAPACITY, state.allowedBits / (state.sentBits || 1)))
+  const mostKbps = passing < SATURATED_BELOW_SHARE ? capacityKbps * MAX_TARGET_PER_CAPACITY : Infinity
   const fullAtKbps = Math.max(leastKbps, Math.min(mostKbps, fromKbps * passing))
   const newestQueueMs = last.queueMs + (Math.max(0, 1 - passing) * arrivalMs) / later.length
   const drainMs = (last.inFlightBytes * 8) / capacityKbps - Math.max(0, last.ageMs - newestQueueMs)
-  const pauseMs = Math.round(Math.min(MAX_PAUSE_MS, Math.max(0, drainMs * 1.1)))
+  const pauseMs = Math.round(Math.min(MAX_PAUSE_MS, Math.max(0, drainMs * DRAIN_MARGIN)))
   const cause = { reason: 'delay', fromKbps, fullAtKbps, capacityKbps, pauseMs } as const
   return cut(state, { ...cause, lostBytes: sum(later, 'lostBytes') }, input)
 }
@@ -246,8 +270,8 @@ function climb(state: LinkState, before: LinkState, { atMs, range }: LinkInput):
     return { state, decision: undefined }
   }
   const beyond = Math.max(0, Math.log(state.targetKbps / state.fullAtKbps))
-  const seconds = Math.min(250, atMs - (before.atMs ?? atMs)) / 1_000
-  const growth = Math.min(FAST_GROWTH, SLOW_GROWTH + 2.5 * beyond)
+  const seconds = Math.min(MAX_CLIMB_STEP_MS, atMs - (before.atMs ?? atMs)) / 1_000
+  const growth = Math.min(FAST_GROWTH, SLOW_GROWTH + GROWTH_PER_EXCESS * beyond)
   const targetKbps = Math.min(range.maxKbps, state.targetKbps * Math.exp(growth * seconds))
   return {
     state: { ...state, targetKbps },

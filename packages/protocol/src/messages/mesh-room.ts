@@ -32,6 +32,8 @@ const pipedStreams = v.object({
   ),
   /** The 5.1 stream. It is not in `media`, because relays of earlier releases accept only two streams there. */
   surround: v.exactOptional(v.object({ id: shortText, rtpParameters: v.looseObject({}) })),
+  /** The second rendition, only for an edge that has asked for `renditions`. */
+  second: v.exactOptional(v.object({ id: shortText, rtpParameters: v.looseObject({}) })),
   echo: v.nullable(sctpStream),
 })
 export type PipedStreams = v.InferOutput<typeof pipedStreams>
@@ -49,9 +51,37 @@ const linkStats = v.object({
   packetsLost: measure,
 })
 
+/** What the slowest of some viewers asks of an encoder. */
+const need = v.object({
+  kbps: measure,
+  reason: shortText,
+  /** Frames are to be skipped for so long from now on. */
+  pauseMs: measure,
+  halved: v.boolean(),
+  pinned: v.boolean(),
+})
+export type Need = v.InferOutput<typeof need>
+
+/** The needs of a relay's viewers: for the first rendition, and of seated players and spectators on the second. */
+const demand = v.object({ first: v.optional(need), players: v.optional(need), spectators: v.optional(need) })
+export type Demand = v.InferOutput<typeof demand>
+
+/** What a room's encoders are asked for, by which each relay places its own viewers. */
+const renditions = v.object({
+  range: v.object({ minKbps: measure, startKbps: measure, maxKbps: measure }),
+  firstKbps: measure,
+  /** Whether the runner can make a second rendition. */
+  hasSecond: v.boolean(),
+  /** 0 while nobody needs it. */
+  secondKbps: measure,
+  /** Whether a seated player is on the second rendition, so that spectators have no say in it. */
+  hasPlayersOnSecond: v.boolean(),
+})
+export type Renditions = v.InferOutput<typeof renditions>
+
 export const edgeMessage = v.variant('type', [
-  /** The first message: which room. */
-  v.object({ type: v.literal('open'), room: roomName }),
+  /** The first message: which room, and whether the edge understands `renditions` messages. */
+  v.object({ type: v.literal('open'), room: roomName, renditions: v.exactOptional(v.boolean()) }),
   v.object({ type: v.literal('pipe'), end: pipeEnd }),
   v.object({
     type: v.literal('join'),
@@ -81,6 +111,8 @@ export const edgeMessage = v.variant('type', [
   v.object({ type: v.literal('link'), viewer: shortText, figures: linkStats }),
   /** For the same player, and only if the origin's `range` message had `takesReports`. */
   v.object({ type: v.literal('link-report'), viewer: shortText, report: linkReport }),
+  /** Replaces `link` and `link-report` once the origin has sent `renditions`. */
+  v.object({ type: v.literal('demand'), demand }),
   /** Whether the edge has connected viewers; without them nothing is sent. */
   v.object({ type: v.literal('flow'), flowing: v.boolean() }),
   v.object({ type: v.literal('heartbeat') }),
@@ -91,6 +123,7 @@ export const originMessage = v.variant('type', [
   v.object({ type: v.literal('pipe'), end: pipeEnd }),
   /** Upper end of what the encoder may be asked for. */
   v.object({ type: v.literal('range'), maxKbps: measure, takesReports: v.exactOptional(v.boolean()) }),
+  v.object({ type: v.literal('renditions'), renditions }),
   v.object({ type: v.literal('media'), streams: pipedStreams }),
   /** To all viewers of the edge. */
   v.object({ type: v.literal('all'), message: relayToViewer }),
