@@ -142,6 +142,7 @@ export async function openProxiedPage(
   browser: Browser,
   link: string,
   ports: readonly (readonly [number, number])[],
+  prepare?: () => void,
 ): Promise<Page> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
   await context.addInitScript((replacements) => {
@@ -157,6 +158,7 @@ export async function openProxiedPage(
       }
     }
   }, ports)
+  if (prepare !== undefined) await context.addInitScript(prepare)
   const page = await context.newPage()
   logPage(page)
   await page.goto(link)

@@ -11,7 +11,8 @@ export interface MediaProxies extends AsyncDisposable {
   /** One for each media worker. */
   all: readonly UdpProxy[]
   impair: (impairment: Partial<Impairment>) => void
-  openPage: (browser: Browser, role: 'player' | 'spectator') => Promise<Page>
+  /** `prepare` runs in the page before its own scripts. */
+  openPage: (browser: Browser, role: 'player' | 'spectator', prepare?: () => void) => Promise<Page>
 }
 
 /** Opens proxies for the two media workers that relays of journeys have. */
@@ -31,7 +32,8 @@ export async function openMediaProxies(
     impair: (impairment) => {
       for (const proxy of all) proxy.impair(impairment)
     },
-    openPage: async (browser, role) => await openProxiedPage(browser, await relay.link(room, role), ports),
+    openPage: async (browser, role, prepare) =>
+      await openProxiedPage(browser, await relay.link(room, role), ports, prepare),
     [Symbol.asyncDispose]: async () => await opened.disposeAsync(),
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fixed text of docs/benchmarks.md: the summary's rows, what each bench and row measures, and what each plot shows.
 
+import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
 
 export const HEADLINES: readonly Headline[] = [
@@ -97,39 +98,7 @@ are pressed in the page come back as cells in the frame.`,
       },
     ],
   },
-  {
-    bench: 'lines',
-    title: 'Bad lines',
-    command: 'npm run bench:lines',
-    about: `Chromium plays the test pattern at 960x540, 60 frames a second and up to 8 Mbit/s. A proxy in its own process is the
-player's line: 30 Mbit/s, a 200 ms queue and a 30 ms round trip. For 20 s, the line then has one fault.
-
-- \`drop-1.5M\`: it falls to 1.5 Mbit/s, behind a queue of 800 ms.
-- \`outage-200ms\`, \`stall-150ms\`: every 4 s it loses everything, or holds everything back as Wi-Fi does.
-- \`loss\`: it loses packets at random.
-- \`upload-85%\`: for 45 s, the runner's upload carries 85 % of a 1 Mbit/s stream, behind a queue of 1 s.`,
-    rows: {
-      stale: 'Time in which the frame on the screen is over 100 ms later than on the clean line.',
-      oldest: 'The most that it was later.',
-      used: 'Video that arrives in the last 10 s.',
-      'back-after': 'From the end of the fault until the target bitrate is at 80 % of what it was.',
-      'lowest-bitrate': 'The lowest target bitrate.',
-      'key-frames': 'Key frames during the fault.',
-    },
-    plots: [],
-  },
-  {
-    bench: 'lines-selkies',
-    title: 'Bad lines, compared with Selkies',
-    command: 'npm run bench:lines -- --peer selkies',
-    about: `The kernel limits the rate and drops packets, and adds no delay. All stream the same program at 720p60 and 6 Mbit/s, with
-their default settings. Frames are read from the browser's screen.`,
-    rows: {
-      stale: 'Time in which the frame on the screen is over 100 ms later than on the clean line.',
-      oldest: 'The most that it was later.',
-    },
-    plots: [],
-  },
+  ...LINES_TEXTS,
   {
     bench: 'encoders',
     title: 'Encoders',

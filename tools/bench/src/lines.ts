@@ -5,6 +5,7 @@ import { enterOwnNetwork } from '@nestri/cluster'
 import { prepareSelkies } from './peers/selkies.ts'
 import { COMPARED, measureBeside, SYSTEMS } from './lines/beside-selkies.ts'
 import { measureLine } from './lines/measure.ts'
+import { METHODS } from './lines/methods.ts'
 import { type Figure, SCENARIOS } from './lines/scenarios.ts'
 import { readOptions, wants } from './options.ts'
 import { type Row, type Target, valueRow } from './report.ts'
@@ -18,6 +19,12 @@ const UNITS: Readonly<Record<Figure, string>> = {
   used: '% of capacity',
   'back-after': 's',
   'key-frames': 'frames',
+  'first-seat-key-frames': 'frames',
+  shown: '% of before',
+  'shown-at-end': '% of before',
+  concealed: '% of the sound',
+  'full-size-after': 's',
+  'video-after': 's',
 }
 
 const DEFAULTS = { starts: 3, seconds: 20, warmUpSeconds: 8 }
@@ -38,9 +45,10 @@ function rows(): Row[] {
 
 async function measureAlone(): Promise<void> {
   for (const [name, scenario] of Object.entries(SCENARIOS).filter(([part]) => wants(options, part))) {
-    const measured = await measureLine(scenario, options)
+    const measure = scenario.method === undefined ? measureLine : METHODS[scenario.method]
+    const measured = await measure(scenario, options)
     for (const [figure, target] of Object.entries(scenario.figures) as [Figure, Target | null][]) {
-      record(name, figure, measured[figure], target)
+      record(name, figure, measured[figure] ?? Number.NaN, target)
     }
   }
 }

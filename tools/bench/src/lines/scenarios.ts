@@ -3,14 +3,33 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Impairment } from '@nestri/e2e'
+import type { Role } from '@nestri/protocol'
 import type { Target } from '../report.ts'
 
-export type Figure = 'stale' | 'oldest' | 'lowest-bitrate' | 'used' | 'back-after' | 'key-frames'
+export type Figure =
+  | 'stale'
+  | 'oldest'
+  | 'lowest-bitrate'
+  | 'used'
+  | 'back-after'
+  | 'key-frames'
+  | 'shown'
+  | 'shown-at-end'
+  | 'first-seat-key-frames'
+  | 'concealed'
+  | 'full-size-after'
+  | 'video-after'
 
 export interface Scenario {
   /** Whether the line is between runner and relay, and not between relay and player. */
   isUplink?: true
   env?: Readonly<Record<string, string>>
+  /** Who shares the line while the first seat has a clean one. Without this, the first seat is on the line. */
+  friends?: readonly Role[]
+  /** Holds from the start, and is no fault. */
+  base?: Partial<Impairment>
+  /** Measures in place of `measureLine`. */
+  method?: 'sound' | 'calm' | 'join'
   /** Its length, as a multiple of `--seconds`. */
   length?: number
   /** The bottleneck for a stream of `streamKbps`, if there is one. */
@@ -34,6 +53,10 @@ export const CLEAN_LINE: Impairment = {
 
 const STAYS_UP = { atLeast: 70 }
 const USES_LINE = { atLeast: 60 }
+const FAR = { delayMs: 40 }
+const FIRST_SEAT_UNTOUCHED = { 'first-seat-key-frames': { value: 2 }, 'lowest-bitrate': { atLeast: 90 } }
+/** Two cores encode two renditions and decode several pages only at half the frame rate. */
+const WITH_FRIENDS = { FRAMERATE: '30', VIDEO_BITRATE: '8000' }
 const PERIOD_MS = 4_000
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
@@ -47,8 +70,14 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     periodic: { ms: 200, impairment: { loss: 1 } },
     figures: { stale: null, 'lowest-bitrate': STAYS_UP, 'key-frames': null },
   },
-  'loss-2%': { impairment: { loss: 0.02 }, figures: { stale: { value: 1 }, 'lowest-bitrate': STAYS_UP } },
+  'loss-2%': {
+    impairment: { loss: 0.02 },
+    figures: { stale: { value: 1 }, shown: { atLeast: 90 }, 'lowest-bitrate': STAYS_UP },
+  },
   'loss-5%': { impairment: { loss: 0.05 }, figures: { stale: { value: 4 }, 'lowest-bitrate': STAYS_UP } },
+  'far-loss-1%': { base: FAR, impairment: { loss: 0.01 }, figures: { stale: { value: 1 }, shown: { atLeast: 90 } } },
+  'far-loss-3%': { base: FAR, impairment: { loss: 0.03 }, figures: { stale: { value: 5 }, shown: { atLeast: 78 } } },
+  'sound-loss-3%': { method: 'sound', impairment: { loss: 0.03 }, figures: { concealed: { value: 0.5 } } },
   // Wi-Fi: nothing for 150 ms, then all at once.
   'stall-150ms': {
     periodic: { ms: 150, impairment: { delayMs: 165 } },
@@ -63,16 +92,47 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     impairment: { queueMs: 1_000 },
     figures: { stale: { value: 12 }, oldest: null, used: USES_LINE },
   },
+  'second-3M': {
+    friends: ['player'],
+    env: WITH_FRIENDS,
+    capacityKbps: () => 3_000,
+    figures: {
+      stale: { value: 12 },
+      oldest: { value: 2_000 },
+      'shown-at-end': { atLeast: 90 },
+      used: USES_LINE,
+      ...FIRST_SEAT_UNTOUCHED,
+    },
+  },
+  'watch-3M': {
+    friends: ['spectator'],
+    env: WITH_FRIENDS,
+    capacityKbps: () => 3_000,
+    figures: { stale: { value: 15 }, ...FIRST_SEAT_UNTOUCHED },
+  },
+  'shared-10M': {
+    friends: ['player', 'player', 'player'],
+    env: WITH_FRIENDS,
+    capacityKbps: () => 10_000,
+    figures: { stale: { value: 12 }, used: USES_LINE, ...FIRST_SEAT_UNTOUCHED },
+  },
+  'join-1.5M': {
+    method: 'join',
+    env: WITH_FRIENDS,
+    impairment: { rateKbps: 1_500, queueMs: 800 },
+    figures: { 'video-after': { value: 3 } },
+  },
+  calm: { method: 'calm', impairment: { rateKbps: 800 }, figures: { 'full-size-after': { value: 10 } } },
 }
 
 /** Impairs the line for `ms`, and leaves it clean. */
 export async function play(
-  { impairment, periodic, isUplink }: Scenario,
+  { base, impairment, periodic, isUplink }: Scenario,
   impair: (impairment: Partial<Impairment>) => void,
   { ms, capacityKbps }: { ms: number; capacityKbps: number | undefined },
 ): Promise<void> {
   const rate = capacityKbps === undefined ? {} : { [isUplink ? 'rateToRelayKbps' : 'rateKbps']: capacityKbps }
-  const steady = { ...CLEAN_LINE, ...impairment, ...rate }
+  const steady = { ...CLEAN_LINE, ...base, ...impairment, ...rate }
   impair(steady)
   for (const endMs = Date.now() + ms; Date.now() < endMs; ) {
     if (periodic !== undefined) {
@@ -82,5 +142,5 @@ export async function play(
     }
     await wait(Math.max(1, Math.min(endMs - Date.now(), PERIOD_MS - (periodic?.ms ?? 0))))
   }
-  impair(CLEAN_LINE)
+  impair({ ...CLEAN_LINE, ...base })
 }
