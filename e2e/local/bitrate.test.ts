@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The encoder follows the player's link, and nobody else's.
+// The first rendition follows the first seat's line and the runner's upload.
 
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import type { Browser } from 'playwright-core'
 import {
-  countFrames,
   FULL_RATE,
   inboundStats,
   inviteClaims,
@@ -15,7 +14,6 @@ import {
   type MediaProxies,
   openBrowser,
   openMediaProxies,
-  openPage,
   openRelay,
   openStreamer,
   type Program,
@@ -87,32 +85,6 @@ describe('a room whose viewers have links of their own', () => {
       `back at ${await targetKbps()} kbit/s ${Math.round(performance.now() - startedAt)} ms after the throttle`,
     )
     await waitFor(async () => (await widthPx()) === 1280, { what: 'the full size', deadlineMs: 20_000 })
-  })
-
-  test('a throttled spectator changes nothing for the player', async () => {
-    const player = await openPage(browser, await relay.link(ROOM, 'player'))
-    await waitFor(async () => ((await inboundStats(player))?.framesDecoded ?? 0) > 30, {
-      what: 'a picture',
-      deadlineMs: 20_000,
-    })
-    await waitFor(async () => (await targetKbps()) > 4_000, { what: 'a full target', deadlineMs: 40_000 })
-    for (const proxy of line.all) proxy.counts()
-    const spectator = await line.openPage(browser, 'spectator')
-    line.impair({ rateKbps: 1_000, queueMs: 300 })
-    const before = await targetKbps()
-    const framesBefore = await countFrames(relay, ROOM, player)
-    await pause(6_000)
-    assert.ok(
-      line.all.some((proxy) => proxy.counts().dropped > 50),
-      "the spectator's link really is too thin",
-    )
-    assert.ok((await targetKbps()) >= before * 0.95, `the target went from ${before} to ${await targetKbps()} kbit/s`)
-    const frames = await countFrames(relay, ROOM, player)
-    const encoded = frames.encoded - framesBefore.encoded
-    const decoded = frames.decoded - framesBefore.decoded
-    assert.ok(decoded > 60 && decoded >= encoded * 0.95, `the player decoded ${decoded} of ${encoded} frames`)
-    await spectator.context().close()
-    await player.context().close()
   })
 })
 

@@ -33,7 +33,7 @@ test('a player and a spectator see the room, and only the player in the seat rea
   assert.match(sdp, new RegExp(` ${relay.mediaPort + 1} typ`), 'on another worker')
   assert.ok(!sdp.includes('m=application'), 'a spectator is offered no data channel')
   assert.match((await player.message('offer')).sdp, /transport-cc/, "the player's link is estimated")
-  assert.ok(!/transport-cc|transport-wide-cc/.test(sdp), 'nobody follows the link of a spectator')
+  assert.match(sdp, /a=rtcp-fb:\d+ transport-cc[^]*transport-wide-cc/, "a spectator's line is measured too")
 
   const key = encodeInput({ type: 'key', code: 30, pressed: true, seq: 1 })
   await publisher.message('input-stream')

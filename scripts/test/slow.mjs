@@ -44,7 +44,6 @@ export const SLOW = {
   'streamer/test/sound-servers.test.ts': ALL,
   'streamer/test/sources.test.ts': ALL,
 
-  'e2e/local/bitrate.test.ts': ['a throttled spectator'],
   'e2e/local/fan-out.test.ts': ALL,
   'e2e/local/far.test.ts': ALL,
   'e2e/local/firefox.test.ts': ['^in Chromium', 'blocks all video', 'has not downloaded its H.264'],
@@ -58,6 +57,7 @@ export const SLOW = {
   'e2e/local/picture.test.ts': ALL,
   'e2e/local/pointer.test.ts': ALL,
   'e2e/local/proxies.test.ts': ['a proxy that is in the way', 'as Envoy does'],
+  'e2e/local/renditions.test.ts': ['on the origin', '^nestri view', 'only receiver reports', 'without a second'],
   'e2e/local/screen.test.ts': ['a phone that is held', 'the window of nestri view'],
   'e2e/local/seat.test.ts': ['is in one tab of a person', 'also on a slow device'],
   'e2e/local/sound.test.ts': ['a tone is heard within'],
