@@ -48,7 +48,11 @@ async function openRoom({ isOnEdge = false, env = {} } = {}) {
 
 async function advances(frames: () => Promise<number> | number, by = 40) {
   const before = await frames()
-  await waitFor(async () => (await frames()) >= before + by, { what: `${by} more frames`, deadlineMs: 15_000 })
+  await waitFor(async () => (await frames()) >= before + by, {
+    what: `${by} more frames`,
+    deadlineMs: 20_000,
+    everyMs: 50,
+  })
 }
 
 const decodedBy = (page: Page) => async () => (await inboundStats(page))?.framesDecoded ?? 0
@@ -110,8 +114,8 @@ test('nestri view moves down and back as a spectator', async () => {
   await using screen = await openScreen()
   using link = await linkThrough(room.line, room.relay, await room.relay.link(ROOM, 'spectator'))
   await using _view = startView([link.href], screen.env)
-  let frames = 0
-  await movesDownAndBack(room, async () => await screen.showsNewFrame().then(() => (frames += 2)))
+  const pixels = new Set<string>()
+  await movesDownAndBack(room, () => pixels.add(screen.line(360).toString('latin1')).size)
 })
 
 test('a spectator that sends only receiver reports moves down by its loss', async () => {

@@ -3,7 +3,10 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { createLogger } from '@nestri/runtime'
 import { type Line, type Person, simulateRoom } from '../../test/support/simulated-room.ts'
+import { DEFAULT_RANGE } from './bitrate-control.ts'
+import { BitrateLoop } from './bitrate-loop.ts'
 
 const HOST = { seat: 0, isAtHome: true }
 
@@ -221,4 +224,27 @@ test('parity and "smoother" take their share from the video, and cause no probes
     const { first, viewers } = simulateRoom([{ seat: 0, ...person }], { seconds: 20 })
     assert.deepEqual([first.kbps, viewers[0].paddedBytes], [kbps, 0])
   }
+})
+
+test('a runner hears of the second rendition only on a connection that offers it', () => {
+  const sent: unknown[] = []
+  const seats = { of: () => undefined, isTaken: () => false }
+  using loop = new BitrateLoop({ log: createLogger('test', 'silent'), seats, send: (message) => sent.push(message) })
+  const need = { kbps: 900, reason: 'delay', pauseMs: 80, halved: false, pinned: true }
+  const edge = loop.addEdge(() => undefined)
+  loop.start(DEFAULT_RANGE, false)
+  loop.setSecondAvailable(true, undefined)
+  edge.set({ players: need })
+  assert.equal(sent.length, 0)
+  loop.start(DEFAULT_RANGE, true)
+  loop.stop()
+  edge.set({ spectators: { ...need, kbps: 1, pinned: false } })
+  loop.start(DEFAULT_RANGE, true)
+  edge[Symbol.dispose]()
+  const type = 'second-rendition'
+  assert.deepEqual(sent, [
+    { type, bitrateKbps: 900, pinned: true },
+    { type, bitrateKbps: 500 },
+    { type, bitrateKbps: 0 },
+  ])
 })

@@ -103,9 +103,11 @@ export class DialectRouters {
     // Both routers may be of one worker, which knows each id once.
     const { pipeProducer } = await pipeRouters(home, { producerId: producer.id, router, keepId: false })
     if (pipeProducer === undefined) throw new Error('nothing was piped')
-    // Consumers take their extension ids from here.
-    pipeProducer.consumableRtpParameters.headerExtensions =
+    // Consumers take their extension ids from here, and mediasoup has no option for them.
+    const headerExtensions =
       transportCc === undefined ? [] : [{ uri: TRANSPORT_CC, id: transportCc, encrypt: false, parameters: {} }]
+    const value = { ...pipeProducer.consumableRtpParameters, headerExtensions }
+    Object.defineProperty(pipeProducer, 'consumableRtpParameters', { value })
     return pipeProducer.id
   }
 

@@ -17,6 +17,8 @@ const MIN_PADDED_KBPS = 30
 export class VideoSwitch implements VideoControl {
   shown: Rendition = 'first'
   canSwitch = true
+  canPad = false
+  isLossy = false
   readonly #transport: WebRtcTransport
   readonly #outlet: Outlet
   readonly #queue: SerialQueue
@@ -31,19 +33,13 @@ export class VideoSwitch implements VideoControl {
     })
   }
 
-  get canPad(): boolean {
-    return (
-      this.#video?.consumer.closed === false && this.#video.consumer.rtpParameters.encodings?.[0]?.rtx !== undefined
-    )
-  }
-
-  get isLossy(): boolean {
-    return (this.#video?.consumer.score.score ?? PERFECT_SCORE) < PERFECT_SCORE
-  }
-
   /** Takes a new consumer of the first rendition. It stays paused until `play`. */
   use(consumer: Consumer | undefined, second: Producer | undefined): void {
     this.#video = consumer && { consumer, second, isAccepted: false }
+    this.canPad = consumer?.rtpParameters.encodings?.[0]?.rtx !== undefined
+    consumer?.on('score', ({ score }) => {
+      this.isLossy = score < PERFECT_SCORE
+    })
   }
 
   /** The viewer can decode the consumer's stream from now on. Resolves when the worker knows that. */

@@ -40,7 +40,7 @@ const sound: Measure = async (scenario, { seconds, warmUpSeconds }) => {
 const calm: Measure = async (scenario, { warmUpSeconds }) => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-calm-'))
   const [game, mark] = [join(folder.path, 'game'), join(folder.path, 'calm')]
-  const busy = `while [ ! -e ${mark} ]; do head -c 3000 /dev/urandom | base64 -w0; sleep 0.03; done`
+  const busy = `while [ ! -e ${mark} ]; do head -c 120 /dev/urandom | base64; sleep 0.03; done`
   await writeFile(game, `${busy}\nwhile :; do printf '\\r%s' "$(date +%T.%N)"; sleep 0.5; done\n`)
   await using room = await openLineRoom({ ...scenario, env: { RESOLUTION: '1280x720' } }, `xterm -e sh ${game}`)
   const page = await room.line.openPage(room.browser, 'player')

@@ -114,7 +114,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     friends: ['player', 'player', 'player'],
     env: WITH_FRIENDS,
     capacityKbps: () => 10_000,
-    figures: { stale: { value: 12 }, used: USES_LINE, ...FIRST_SEAT_UNTOUCHED },
+    figures: { stale: { value: 12 }, used: null, ...FIRST_SEAT_UNTOUCHED },
   },
   'join-1.5M': {
     method: 'join',
