@@ -27,6 +27,7 @@ type Options = Partial<typeof DEFAULTS> & {
   line: (ms: number) => Line
   durationMs: number
   seed: number
+  onReport?: (report: LinkReport, atMs: number) => void
 }
 interface Packet {
   sentMs: number
@@ -129,6 +130,7 @@ export function simulate(given: Options) {
     network.advance(ms, line)
     const report = ms % options.feedbackMs === 0 ? network.report(ms, line) : undefined
     if (report !== undefined) {
+      options.onReport?.(report, ms)
       const { decision, state: next } = controlLink(state, { report, atMs: ms, range: options })
       state = next
       pausedUntilMs = Math.max(pausedUntilMs, ms + (decision?.pauseMs ?? 0))

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { fileURLToPath } from 'node:url'
 import { test } from 'node:test'
 import type { RtpParameters, TransportDescription } from '../sfu/media-types.ts'
+import { acceptsParity } from './parity.ts'
 import { readViewerAnswer, writeViewerOffer } from './viewer-offer.ts'
 import type { ViewerOffer, ViewerSection } from './viewer-offer.ts'
 
@@ -103,6 +104,14 @@ test('a section without a sender keeps its place and says inactive', () => {
   )
   assert.match(sdp, /a=mid:audio\r\na=inactive/)
   assert.ok(!sdp.includes('2222'))
+})
+
+test('parity is offered after the video, and counts only if the answer lists it', () => {
+  const sections = SECTIONS.map((section) => (section.mid === 'video' ? { ...section, parity: true } : section))
+  const sdp = writeViewerOffer({ ...OFFER, sections })
+  assert.match(sdp, /SAVPF 101 102 99\r\n[^]*a=ssrc:1112 [^]*a=ssrc-group:FEC-FR 1111 1113\r\n/)
+  assert.equal(acceptsParity(answer()), false)
+  assert.equal(acceptsParity(answer((text) => text.replace('102', '102 99\r\na=rtpmap:99 flexfec-03/90000'))), true)
 })
 
 test('of an answer fingerprint and role are read', () => {

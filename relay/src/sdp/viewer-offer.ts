@@ -5,6 +5,7 @@
 import { NestriError, SURROUND_ATTRIBUTE } from '@nestri/protocol'
 import type { RemoteDtls, RtpCodecParameters, RtpParameters, TransportDescription } from '../sfu/media-types.ts'
 import { remoteDtls } from './dtls.ts'
+import { PARITY_PAYLOAD_TYPE, parityLines } from './parity.ts'
 import { parseSdp } from './parse.ts'
 import { codecLines, codecName, sessionLines, transportLines } from './transport.ts'
 
@@ -17,6 +18,8 @@ export type ViewerSection =
       parameters: RtpParameters
       /** A 5.1 stream that the viewer may take instead. */
       surround?: RtpParameters | undefined
+      /** Whether a parity stream is offered with the video. */
+      parity?: boolean
       /** False = nothing is sent in this section at the moment; `parameters` are the last ones then. */
       active: boolean
     }
@@ -85,13 +88,16 @@ function dataLines(mid: string, transport: TransportDescription): string[] {
 }
 
 function mediaLines(
-  { kind, mid, parameters, surround, active }: ViewerSection & { use: 'media' },
+  { kind, mid, parameters, surround, parity = false, active }: ViewerSection & { use: 'media' },
   transport: TransportDescription,
   streams: ViewerOffer['streams'],
 ): string[] {
   const msid = `msid:${streamOf(kind, streams)}`
+  const payloadTypes = parameters.codecs.map(({ payloadType }) => payloadType)
+  if (parity) payloadTypes.push(PARITY_PAYLOAD_TYPE)
+  const retransmits = parameters.codecs[0]?.rtcpFeedback?.some(({ type }) => type === 'nack') ?? false
   return [
-    `m=${kind} 9 UDP/TLS/RTP/SAVPF ${parameters.codecs.map(({ payloadType }) => payloadType).join(' ')}`,
+    `m=${kind} 9 UDP/TLS/RTP/SAVPF ${payloadTypes.join(' ')}`,
     'c=IN IP4 127.0.0.1',
     ...transportLines(transport, 'actpass'),
     `a=mid:${mid}`,
@@ -101,9 +107,10 @@ function mediaLines(
     `a=${msid}`,
     ...codecLines(parameters),
     // Without it a browser does not know the round trip, and repeats a request for a lost packet only after 100 ms.
-    ...(kind === 'video' ? ['a=rtcp-xr:rcvr-rtt=all'] : []),
+    ...(retransmits ? ['a=rtcp-xr:rcvr-rtt=all'] : []),
     ...(parameters.headerExtensions ?? []).map(({ id, uri }) => `a=extmap:${id} ${uri}`),
     ...(active ? ssrcLines(parameters, msid) : []),
+    ...(parity ? parityLines(parameters, msid) : []),
     ...(surround === undefined ? [] : [surroundLine(surround)]),
   ]
 }

@@ -8,7 +8,8 @@ import type { ViewerMedia } from '../sfu/viewer-media.ts'
 export function nextSections(known: readonly ViewerSection[], media: ViewerMedia): ViewerSection[] {
   const current = media.sent.map(({ kind, mid, parameters, consumer }): ViewerSection => {
     const surround = kind === 'audio' ? media.offeredSurround : undefined
-    return { use: 'media', kind, mid, parameters, surround, active: consumer !== undefined }
+    const parity = kind === 'video' && media.player && consumer !== undefined
+    return { use: 'media', kind, mid, parameters, surround, parity, active: consumer !== undefined }
   })
   if (media.player) current.push({ use: 'data', mid: 'data' })
   const kept = known.map((section) => current.find(({ mid }) => mid === section.mid) ?? section)

@@ -27,6 +27,7 @@ import type { End, RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
+import { acceptsParity } from '../sdp/parity.ts'
 import { readViewerAnswer, writeViewerOffer } from '../sdp/viewer-offer.ts'
 import type { ViewerSection } from '../sdp/viewer-offer.ts'
 import { ViewerPass } from './viewer-pass.ts'
@@ -322,6 +323,7 @@ export class ViewerSession {
     this.#awaiting = undefined
     if (media.connected) clearTimeout(this.#timers.answer)
     media.chooseSound(acceptsSurround(sdp) ? 'surround' : 'stereo')
+    media.parity.isAccepted = acceptsParity(sdp)
     await media.accept(readViewerAnswer(sdp, this.#sections))
     if (!this.#stale) return
     this.#stale = false

@@ -23,6 +23,7 @@ import { withoutEstimate, withTransportFeedback } from './router-codecs.ts'
 import { openTransport } from './transport.ts'
 import type { OpenTransport } from './transport.ts'
 import { VideoSwitch } from './video-switch.ts'
+import { ViewerParity } from './viewer-parity.ts'
 
 /** Start of the bandwidth estimate over the stream's maximum: an estimate that starts below it would look like a thin link. */
 const ESTIMATE_HEADROOM = 1.2
@@ -45,6 +46,7 @@ export class ViewerMedia implements PlayerMedia {
   readonly description: TransportDescription
   readonly player: boolean
   readonly video: VideoSwitch
+  readonly parity: ViewerParity
   /** Sections in the order in which they were first offered. */
   readonly sent: SentMedia[] = []
   input: DataProducer | undefined
@@ -69,6 +71,7 @@ export class ViewerMedia implements PlayerMedia {
     this.description = description
     this.player = player
     this.video = new VideoSwitch(transport, outlet, (error) => log.warn({ err: error }, 'video could not be switched'))
+    this.parity = new ViewerParity(this, log)
   }
 
   static async open(
@@ -99,7 +102,7 @@ export class ViewerMedia implements PlayerMedia {
 
   /** Parity bytes that are sent for each byte of video. */
   get parityShare(): number {
-    return 0
+    return this.parity.share
   }
 
   /** What the viewer consumes at the moment. */
@@ -172,6 +175,7 @@ export class ViewerMedia implements PlayerMedia {
 
   /** Lets the player's input through, or stops it in the worker. */
   async setSeated(seated: boolean): Promise<void> {
+    this.parity.setSeated(seated)
     for (const producer of [this.input, this.motion]) {
       if (producer === undefined || producer.closed || producer.paused === !seated) continue
       await (seated ? producer.resume() : producer.pause())
@@ -281,6 +285,7 @@ export class ViewerMedia implements PlayerMedia {
       rtpCapabilities: this.player ? capabilities : withoutEstimate(capabilities),
       paused: true,
       mid,
+      enableRtx: producer.kind === 'video' || this.player,
     })
   }
 

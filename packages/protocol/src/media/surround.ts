@@ -46,6 +46,7 @@ export function withSurround(sdp: string, stream: SurroundStream, channelMapping
     `a=fmtp:${payloadType} ${format.map((pair) => pair.join('=')).join(';')}`,
   ]
   const section = audioSection(sdp)
+  if (/^a=rtcp-fb:\d+ nack\r?$/m.test(section)) codec.push(`a=rtcp-fb:${payloadType} nack`)
   const changed = section
     .replace(/^m=audio \S+ \S+/, `$& ${payloadType}`)
     .replace(/^(?=a=rtpmap:)/m, `${codec.join('\r\n')}\r\n`)
