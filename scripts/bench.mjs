@@ -12,6 +12,7 @@ import { MEDIA, stepsFor } from './test/phases.mjs'
 const BUILDS = {
   latency: [...MEDIA, 'window'],
   encoders: ['addon'],
+  renditions: MEDIA,
   desktops: MEDIA,
   sandbox: MEDIA,
   fanout: MEDIA,

@@ -10,6 +10,13 @@ import { SLOW } from './slow.mjs'
 const MINUTE_MS = 60_000
 const TOOLS = ['helm3', 'kubeconform', 'kube-linter', 'kube-score', 'kube-router', 'gitops']
 const LAUNCHER_IMAGES = ['launcher', 'steam', 'heroic', 'lutris', 'retroarch'].map((name) => `runner-${name}`)
+/** The modes that `npm run bench` leaves out. */
+const COMPARISONS = [
+  ['latency', '--peer', 'selkies'],
+  ['latency', '--viewer', 'native'],
+  ['lines', '--peer', 'selkies'],
+  ['fanout', '--peer', 'janus', '--peer', 'livekit'],
+]
 const program = (name, ...args) => [process.execPath, join(root, 'scripts', name), ...args]
 const tools = (...names) => [
   node24,
@@ -241,8 +248,8 @@ export const parts = [
   },
   {
     name: 'benches',
-    what: 'every benchmark runs briefly and exits',
-    commands: [program('bench.mjs', '--quick')],
+    what: 'every benchmark runs briefly and exits, also the comparisons with other programs',
+    commands: [[], ...COMPARISONS].map((args) => program('bench.mjs', ...args, '--quick')),
   },
   {
     name: 'operator',

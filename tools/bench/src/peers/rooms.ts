@@ -27,7 +27,10 @@ const WORK = { framerateFps: 60, bitrateKbps: 6_000, gameFps: 59 }
 const OURS = 'ours'
 /** Most that we may take, as a share of the other. */
 const TARGET_RATIO = 0.8
+/** The same for CPU and memory, of which x264 takes the same in both. */
+const COST_RATIO = 0.9
 const FIRST_FRAME_MS = 60_000
+const SCREEN = { widthPx: 1280, heightPx: 720 }
 const POINTER = { x: 640, y: 400 }
 const RESTS = 3
 const JOINS = 3
@@ -133,7 +136,7 @@ async function play(room: Room, { seconds, warmUpSeconds }: RoomTimes): Promise<
   const photonMs = await pressAndSee(page, seconds)
   const rests: number[] = []
   const parts = runnerParts(room.processes())
-  for (let i = 0; i < RESTS; i++) rests.push(await stillFramePsnrDb(page, parts, POINTER))
+  for (let i = 0; i < RESTS; i++) rests.push(await stillFramePsnrDb(page, parts, { pointer: POINTER, screen: SCREEN }))
   const gapsMs = gapsBetween(frames)
   return {
     glassMs: glassToGlassMs(frames),
@@ -202,7 +205,8 @@ export function pairRows(pairs: readonly Pair[]): Row[] {
           const [ours, theirs] = [pair.get(OURS), pair.get(name)]
           return ours === undefined || theirs === undefined ? [] : [of(ours) / of(theirs)]
         })
-        return valueRow({ name: `ratio ${row} ours/${name}`, unit: 'x', target: { value: TARGET_RATIO } }, each)
+        const value = row === 'cpu' || row === 'memory' ? COST_RATIO : TARGET_RATIO
+        return valueRow({ name: `ratio ${row} ours/${name}`, unit: 'x', target: { value } }, each)
       }),
     )
   return [...measured, ...ratios]

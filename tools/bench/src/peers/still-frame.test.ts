@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { psnrDb } from './still-frame.ts'
+import { psnrDb, screenOf } from './still-frame.ts'
 import type { Luma } from './still-frame.ts'
 
 const POINTER = { x: 500, y: 500 }
@@ -24,4 +24,19 @@ test('what is around the pointer does not count', () => {
 
 test('frames of two sizes are refused', () => {
   assert.throws(() => psnrDb(grey(1), { ...grey(1), widthPx: 50 }, POINTER), /sizes differ/)
+})
+
+test('a screen that is smaller than its framebuffer is read from the top left', () => {
+  const header = Buffer.alloc(100)
+  // The header's length, width, height and stride.
+  for (const [field, value] of [
+    [0, 100],
+    [4, 3],
+    [5, 3],
+    [12, 12],
+  ] as const)
+    header.writeUInt32BE(value, 4 * field)
+  const pixels = Array.from({ length: 9 }, (_, level) => Buffer.alloc(4, level))
+  const size = { widthPx: 2, heightPx: 2 }
+  assert.deepEqual(screenOf(Buffer.concat([header, ...pixels]), size), { ...size, values: Uint8Array.of(0, 1, 3, 4) })
 })

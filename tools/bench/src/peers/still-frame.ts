@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { CELL_PX } from '@nestri/protocol'
+import type { Resolution } from '@nestri/protocol'
 import type { Page } from 'playwright-core'
 import type { ProcessInfo } from '../processes.ts'
 
@@ -32,12 +33,12 @@ export interface Luma {
 export async function stillFramePsnrDb(
   page: Page,
   { game, xServer }: { game: readonly ProcessInfo[]; xServer: readonly ProcessInfo[] },
-  pointer: Pointer,
+  { pointer, screen }: { pointer: Pointer; screen: Resolution },
 ): Promise<number> {
   for (const { pid } of game) process.kill(pid, 'SIGSTOP')
   try {
     await wait(AT_REST_MS)
-    return psnrDb(screenOf(xServer), await shownBy(page), pointer)
+    return psnrDb(screenOf(framebufferOf(xServer), screen), await shownBy(page), pointer)
   } finally {
     for (const { pid } of game) process.kill(pid, 'SIGCONT')
     await wait(GOES_ON_MS)
@@ -58,13 +59,19 @@ export function psnrDb(one: Luma, other: Luma, pointer: Pointer): number {
   return 10 * Math.log10((255 ** 2 * count) / Math.max(1, squares))
 }
 
-/** The screen of an Xvfb that keeps it in a file: a window dump (X11/XWDFile.h) with the most significant byte first. */
-function screenOf(xServer: readonly ProcessInfo[]): Luma {
+function framebufferOf(xServer: readonly ProcessInfo[]): Buffer {
   const folder = xServer.map(({ command }) => /-fbdir (\S+)/.exec(command)?.[1]).find((one) => one !== undefined)
   if (folder === undefined) throw new Error('the X server has no file of its screen')
-  const file = readFileSync(join(folder, 'Xvfb_screen0'))
+  return readFileSync(join(folder, 'Xvfb_screen0'))
+}
+
+/**
+ * The screen in Xvfb's framebuffer, a window dump (X11/XWDFile.h). Its header keeps the size that the server started
+ * with; a screen that RandR has shrunk is the top left part. Pure.
+ */
+export function screenOf(file: Buffer, { widthPx, heightPx }: Resolution): Luma {
   const field = (index: number): number => file.readUInt32BE(4 * index)
-  const [widthPx, heightPx, strideBytes] = [field(4), field(5), field(12)]
+  const strideBytes = field(12)
   const first = field(0) + 12 * field(19)
   const values = new Uint8Array(widthPx * heightPx)
   for (let i = 0; i < values.length; i++) {

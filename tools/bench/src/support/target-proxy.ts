@@ -4,7 +4,7 @@
 
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
-import type { RelayToRunner } from '@nestri/protocol'
+import type { RelayToRunner, RunnerMessage, StreamStats } from '@nestri/protocol'
 import { WebSocket, WebSocketServer } from 'ws'
 
 export interface TargetProxy extends AsyncDisposable {
@@ -13,6 +13,10 @@ export interface TargetProxy extends AsyncDisposable {
   setTarget: (bitrateKbps: number) => number
   /** Lets the relay's targets through again. */
   release: () => void
+  /** Asks for the second rendition; 0 stops it. */
+  setSecond: (bitrateKbps: number) => void
+  /** The runner's stats since the last call. */
+  takeStats: () => StreamStats[]
 }
 
 /** Opens a proxy on a free port of loopback for the relay on `relayPort`. */
@@ -21,11 +25,14 @@ export async function openTargetProxy(relayPort: number): Promise<TargetProxy> {
   await once(server, 'listening')
   let runner: WebSocket | undefined
   let holding = false
+  const stats: StreamStats[] = []
   server.on('connection', (socket) => {
     runner = socket
     const relay = new WebSocket(`ws://127.0.0.1:${relayPort}/runner`)
     const early: string[] = []
     socket.on('message', (data: Buffer) => {
+      const message = JSON.parse(data.toString('utf8')) as RunnerMessage
+      if (message.type === 'stats') stats.push(message.stats)
       if (relay.readyState === WebSocket.OPEN) relay.send(data.toString('utf8'))
       else early.push(data.toString('utf8'))
     })
@@ -53,6 +60,8 @@ export async function openTargetProxy(relayPort: number): Promise<TargetProxy> {
       runner?.send(JSON.stringify(message))
       return performance.timeOrigin + performance.now()
     },
+    setSecond: (bitrateKbps) => runner?.send(JSON.stringify({ type: 'second-rendition', bitrateKbps })),
+    takeStats: () => stats.splice(0),
     release: () => {
       holding = false
     },

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// The fixed text of the benches that compare ways to run or play one room.
+
+import type { BenchText } from './markdown.ts'
+
+export const ROOM_TEXTS: readonly BenchText[] = [
+  {
+    bench: 'renditions',
+    title: 'The second rendition',
+    command: 'npm run bench:renditions',
+    about: `A room streams 720p60 at 6 Mbit/s to a player that does not decode. It runs \`alone\`, then with a second rendition of
+\`half\` the width and height at 750 kbit/s, with that \`stopped\`, and with one of the \`full\` size at 3 Mbit/s.`,
+    rows: {
+      cpu: 'The runner without desktop and game.',
+      'capture-to-rtp': 'From capturing a frame to the last packet of the first rendition (median).',
+      memory: 'The same processes, with shared memory counted once.',
+      ratio: '`half` divided by the mean of `alone` and `stopped`, in each start.',
+    },
+    plots: [],
+  },
+  {
+    bench: 'encoders',
+    title: 'Encoders',
+    command: 'npm run bench:encoders',
+    about: `Every encoder that works on the machine gets the same moving 720p60 scene with a room’s settings, as fast as it takes the
+frames. Half way, the bitrate falls from 6 to 2 Mbit/s.`,
+    rows: {
+      frame: 'Time to encode one frame.',
+      cpu: 'CPU time to encode a second of the stream.',
+      'after-step': 'Bitrate from half a second after the fall to 2 Mbit/s.',
+      'key-frame': 'Size of the first frame, compared with the mean.',
+      ssim: 'SSIM of the luma after decoding; 1 is identical.',
+    },
+    plots: [],
+  },
+  {
+    bench: 'viewers',
+    title: 'Without a browser',
+    command: 'npm run bench:latency -- --viewer native',
+    about: `[nestri view](view.md) and Chromium play the same room in turns, in full screen on the same X server: 720p60 in H.264 at
+6 Mbit/s, without sound. Both decode and draw on the CPU. The bench reads the server's pixels every millisecond, and
+dates a new frame midway between two readings. That server has no refresh: a frame counts as soon as it is drawn.
+Chromium slows down more than the window does, so the ratios are better on a slower or busier machine.`,
+    rows: {
+      'glass-to-glass': 'From drawing a frame in the program to finding it on the screen.',
+      shown: 'Different frames on the screen. The program draws 59 a second.',
+      cpu: 'All processes of the viewer, and its X server.',
+      memory: 'All processes of the viewer, with shared memory counted once.',
+      ratio: 'The window divided by Chromium, in each turn.',
+    },
+    plots: [],
+  },
+  {
+    bench: 'rooms',
+    title: 'Compared with Selkies',
+    command: 'npm run bench:latency -- --peer selkies',
+    about: `Selkies streams a desktop to one player without a relay, here by WebSocket, which is its faster way. Both stream the
+same program to the same Chromium, in turns: 720p60 in H.264 at 6 Mbit/s, by x264.`,
+    rows: {
+      'glass-to-glass': 'From drawing a frame in the program to showing it in the page.',
+      'input-to-photon': 'From a key press in the page to the first frame that shows it.',
+      join: 'Until a second viewer shows a frame.',
+      gap: 'Between two shown frames that differ.',
+      'gap without refresh': 'The same by the pixels of a screen that shows each frame at once.',
+      shown: 'Different frames that the page shows with 60 refreshes a second. The program draws 59.',
+      'shown without refresh': 'The same by the pixels of a screen that shows each frame at once.',
+      rest: 'PSNR of the luma, against the original, after the scene has stood still for a second.',
+      cpu: 'The server with X server and relay.',
+      memory: 'The server without X server and relay.',
+      ratio: 'Ours divided by theirs, in each turn. Below 1, we need less.',
+    },
+    plots: [],
+  },
+  {
+    bench: 'desktops',
+    title: 'Desktops without a GPU',
+    command: 'npm run bench:desktops',
+    about: `The same room on Xvfb and on labwc, in the system of the runner’s image. The CPU draws both. A program draws 720p 59
+times a second. The browser joins only after the CPU time was measured.`,
+    rows: {
+      room: 'CPU time of desktop, runner and game.',
+      desktop: 'Of that, the desktop: X server or compositor, and the window manager.',
+      game: 'Of that, the program that draws.',
+      age: 'Age of the frame that a browser shows, at random moments.',
+      memory: 'Memory of the desktop, with shared memory counted once.',
+    },
+    plots: [],
+  },
+  {
+    bench: 'sandbox',
+    title: 'The sandbox',
+    command: 'npm run bench:sandbox',
+    about: `The same 720p60 room of \`npm start\`, in turns without a sandbox and in one with the network \`internet\`.`,
+    rows: {
+      start: 'From the start of the launcher until it prints the links.',
+      'glass-to-glass': 'The median of a turn, from drawing a frame until Chromium presents it.',
+      added: 'The difference within each pair of turns. It should stay below 500 ms for a start, and 1 ms for a frame.',
+    },
+    plots: [],
+  },
+]
