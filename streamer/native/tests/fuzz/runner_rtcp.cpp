@@ -13,14 +13,15 @@ void run(Bytes input) {
       require(datagram.size() > 12 && datagram[0] == 0x90);
     return std::min(space, datagrams.size());
   };
-  VideoSender sender({1, 96, "video0", {7, 8, 1, 5}, 65'530, 0}, SrtpCipher::open(Data(30, 1)).value(), wire,
+  VideoSender sender({1, 96, "video0", {7, 8, 1, 5}, 65'530, 0, 2}, SrtpCipher::open(Data(30, 1)).value(), wire,
                      [&] { return now; });
   for (const auto& [kind, datagram] : split(input)) {
     now += (kind >> 4) * int64_t{30'000'000};
     space = (kind & 8) == 0 ? SIZE_MAX : 1;
     for (int i = 0; i < (kind & 7); ++i)
-      sender.add({}, Data(20), true);
+      sender.add({}, Data(20), true, i % 3 == 2 ? Rendition::second : Rendition::first);
     sender.flush();
+    sender.flushSecond();
     if (const auto link = sender.takeRtcp(datagram).link)
       require(link->ageUs >= 0 && link->inFlightBytes >= 0 && link->receivedBytes > 0);
     (void)sender.report({now, 0});
