@@ -14,6 +14,7 @@ function choose() {
   if (name === 'runner') {
     return {
       program: 'streamer/src/runner/main',
+      nodeArgs: ['--max-semi-space-size=1', '--no-opt', '--no-maglev'],
       goal: 'start',
       only: ['npm', 'node', 'packages', 'addon', 'programs'],
     }
@@ -28,7 +29,7 @@ if (name === 'runner' && wantsHelp) {
   )
   process.exit(0)
 }
-const { program, goal, only = stepsOf[goal] } = choose()
+const { program, nodeArgs, goal, only = stepsOf[goal] } = choose()
 await setupOrExit(goal, { only })
 forgetSetupVariables()
-becomeProgram(program, args)
+becomeProgram(program, args, nodeArgs)

@@ -6,9 +6,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { RoomInfo, RoomList } from '@nestri/protocol'
-import { type Child, freePorts, spawnChild, waitFor } from '@nestri/runtime'
+import { type Child, freePorts, RUNNER_V8_FLAGS, spawnChild, waitFor } from '@nestri/runtime'
 import { baseEnv, NODE, ROOT, VERBOSE, X11_CLOCK } from './config.ts'
 import { inviteClaims, type Keys, makeKeys, operatorClaims, runnerClaims } from './keys.ts'
+
+const RUNNER = 'streamer/src/runner/main.ts'
 
 /** Every line of every program and page, as `{ source, line }`. */
 export const OUTPUT: Channel = channel('nestri-e2e-output')
@@ -57,7 +59,7 @@ export function startOurs(entry: string, env: Readonly<Record<string, string>>, 
   return startProgram({
     name: entry.split('/')[0] ?? entry,
     command: NODE,
-    args: ['--conditions=source', join(ROOT, entry), ...args],
+    args: [...(entry === RUNNER ? RUNNER_V8_FLAGS : []), '--conditions=source', join(ROOT, entry), ...args],
     env,
   })
 }
@@ -198,7 +200,7 @@ export async function openStreamer(relay: Relay, options: StreamerOptions): Prom
 export async function openRunner(relay: Relay, options: StreamerOptions & { game?: string }): Promise<Program> {
   const game = options.game ?? `${X11_CLOCK} --fps ${options.env?.['FRAMERATE'] ?? FRAMERATE}`
   const env = { NESTRI_CAPTURE: 'x11', NESTRI_LAUNCH_CMD: game, ...options.env }
-  const runner = startOurs('streamer/src/runner/main.ts', await runnerEnv(relay, { ...options, env }))
+  const runner = startOurs(RUNNER, await runnerEnv(relay, { ...options, env }))
   await roomIsLive(relay, options.room, runner)
   return runner
 }

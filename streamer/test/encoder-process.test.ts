@@ -2,6 +2,7 @@
 // The encoder process with the real addon, over its contract.
 
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { CommandError } from '@nestri/native'
@@ -36,6 +37,7 @@ test('a hello is answered with what the process can do', async () => {
   assert.equal(capabilities.fallbackReason, '')
   assert.match(capabilities.gstreamer, /1\.\d+/)
   assert.ok(capabilities.encoders.includes('x264enc'))
+  assert.doesNotMatch(readFileSync(`/proc/${encoder.process.pid}/maps`, 'utf8'), /libvpx/, 'listing loads no plugin')
 })
 
 test('another version, and a command before the hello, are refused by name', async () => {

@@ -2,7 +2,6 @@
 // Serves a program's Prometheus registry on its own port, never on the public one.
 
 import { once } from 'node:events'
-import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Registry } from 'prom-client'
 
@@ -25,6 +24,8 @@ const PATHS: ReadonlySet<string> = new Set(['/metrics', '/debug/metrics/promethe
 /** Starts serving `/metrics` and the predecessor's `/debug/metrics/prometheus`. Rejects with the listener's error. */
 export async function openMetricsServer(options: MetricsServerOptions): Promise<MetricsServer> {
   const { registry, onScrape } = options
+  // An import would evaluate the module's lazy exports, which load undici: 6 MiB in every user of this package.
+  const { createServer } = process.getBuiltinModule('node:http')
   const server = createServer({ requestTimeout: 10_000 }, (request, response) => {
     if (request.method !== 'GET' || !PATHS.has(request.url ?? '')) {
       response.writeHead(404).end('not found\n')

@@ -14,10 +14,14 @@
 namespace nestri::binding {
 namespace {
 
-constexpr int kInterfaceVersion = 10;
+constexpr int kInterfaceVersion = 11;
 
 Napi::Value gstreamerVersion(const Napi::CallbackInfo& info) {
   return Napi::String::New(info.Env(), nestri::gstreamerVersion());
+}
+
+Napi::Value isRegistered(const Napi::CallbackInfo& info) {
+  return Napi::Boolean::New(info.Env(), hasElement(info[0].ToString().Utf8Value()));
 }
 
 Napi::Value inspect(const Napi::CallbackInfo& info) {
@@ -77,6 +81,7 @@ Napi::Object init(Napi::Env env, Napi::Object exports) {
   env.AddCleanupHook(onEnvironmentCleanup, data);
   exports.Set("interfaceVersion", Napi::Number::New(env, kInterfaceVersion));
   exports.Set("gstreamerVersion", Napi::Function::New<gstreamerVersion>(env, "gstreamerVersion"));
+  exports.Set("hasElement", Napi::Function::New<isRegistered>(env, "hasElement"));
   exports.Set("inspectElement", Napi::Function::New<inspect>(env, "inspectElement"));
   exports.Set("probeEncoder", Napi::Function::New<probeEncoder>(env, "probeEncoder"));
   exports.Set("tryRenderNode", Napi::Function::New<renderTrial>(env, "tryRenderNode"));

@@ -77,6 +77,10 @@ std::optional<std::string> devicePathOf(GstElement* element) {
 
 }  // namespace
 
+bool hasElement(const std::string& name) {
+  return ObjectPtr<GstElementFactory>(gst_element_factory_find(name.c_str())) != nullptr;
+}
+
 std::optional<ElementInfo> inspectElement(const std::string& name) {
   const ObjectPtr<GstElementFactory> factory(gst_element_factory_find(name.c_str()));
   if (!factory)

@@ -30,6 +30,9 @@ struct ElementInfo {
   std::string srcCaps;
 };
 
+/// Whether a factory of that name is registered. Loads no plugin.
+bool hasElement(const std::string& name);
+
 /// The element factory of that name with the properties of an instance, or nothing where it cannot be made.
 std::optional<ElementInfo> inspectElement(const std::string& name);
 

@@ -4,6 +4,8 @@
 #include "wayland/wayland_injector.h"
 #include "x11/x11_injector.h"
 
+#include <malloc.h>
+
 #include <utility>
 
 namespace nestri {
@@ -75,6 +77,8 @@ InputHub::Extras Session::openExtras() {
 Result<void> Session::start() {
   if (producer_ || closed_)
     return fail("ERR_STATE", "the session was already started");
+  // Returns what loading the program and probing encoders have left in the arenas.
+  malloc_trim(0);
   if (auto opened = openInput(); !opened)
     return opened;
   producer_ = makeProducer({options_, *timeline_, slot_, *phase_, *framing_, counters_, events_});

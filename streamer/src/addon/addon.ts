@@ -214,6 +214,8 @@ export interface NativeAddon {
   /** Version of this interface; compared at load. */
   interfaceVersion: number
   gstreamerVersion: () => string
+  /** Unlike `inspectElement`, it loads no plugin, which would stay in memory. */
+  hasElement: (name: string) => boolean
   /** The factory of that name, or null where none is registered. */
   inspectElement: (name: string) => NativeElement | null
   probeEncoder: (options: ProbeOptions) => Promise<ProbeResult>
@@ -222,7 +224,7 @@ export interface NativeAddon {
   openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
 }
 
-export const NATIVE_INTERFACE_VERSION = 10
+export const NATIVE_INTERFACE_VERSION = 11
 
 export const ADDON_PATH: string = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),

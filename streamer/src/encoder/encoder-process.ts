@@ -2,6 +2,7 @@
 // The parent's side of the encoder process.
 
 import { entryOf, NativeProcess, type NativeProcessOptions } from '@nestri/native'
+import { RUNNER_V8_FLAGS } from '@nestri/runtime'
 import * as v from 'valibot'
 import {
   capabilitiesResult,
@@ -30,7 +31,7 @@ export class EncoderProcess extends NativeProcess<CommandBody, EncoderEvent> {
       ...options,
       name: 'encoder process',
       parse: parseOutputLine,
-      args: [...encoderEntry(), ...(options.args ?? [])],
+      args: [...RUNNER_V8_FLAGS, ...encoderEntry(), ...(options.args ?? [])],
       env: { ...MEMORY, ...registryEnv(options.env), ...options.env },
     })
   }

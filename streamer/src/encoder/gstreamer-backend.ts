@@ -55,7 +55,7 @@ export class GstreamerBackend implements EncoderBackend {
       requestedBackend: 'gstreamer',
       fallbackReason: '',
       gstreamer: this.#addon.gstreamerVersion(),
-      encoders: ENCODERS.map(({ element }) => element).filter((element) => this.#registry(element) !== null),
+      encoders: ENCODERS.map(({ element }) => element).filter((element) => this.#addon.hasElement(element)),
     }
   }
 
