@@ -53,11 +53,12 @@ class Room {
     this.governor.second.onRequest({ bitrateKbps, pinned })
   }
 
-  run(seconds: number, { uploadKbps = 100_000, firstMissed = 0, secondMissed = 0 } = {}): void {
+  run(seconds: number, { uploadKbps = 100_000, firstMissed = 0, secondMissed = 0, sceneKbps = Infinity } = {}): void {
     const { governor } = this
     for (let ms = REPORT_MS; ms <= seconds * 1_000; ms += REPORT_MS) {
       this.#t.mock.timers.tick(REPORT_MS)
-      const bits = (governor.bitrateKbps + governor.second.bitrateKbps) * REPORT_MS
+      const firstKbps = Math.min(governor.bitrateKbps, sceneKbps)
+      const bits = (firstKbps + governor.second.bitrateKbps) * REPORT_MS
       const arrivedBits = Math.min(this.#queuedBits + bits, uploadKbps * REPORT_MS)
       this.#queuedBits += bits - arrivedBits
       const delayMs = this.#queuedBits / uploadKbps
@@ -72,7 +73,7 @@ class Room {
       })
       if (ms % 1_000 === 0)
         governor.onLoad({
-          first: loadOf(firstMissed, governor.bitrateKbps),
+          first: loadOf(firstMissed, firstKbps),
           second: loadOf(secondMissed, governor.second.bitrateKbps),
         })
     }
@@ -126,6 +127,24 @@ test('an upload that the first rendition fills ends the second, and refuses the 
   room.run(20, { uploadKbps: 5_000 })
   room.ask(2_000)
   assert.match(room.statuses.join('|'), /^the upload.*\|available\|the upload/)
+})
+
+test('after a dip of the upload, a light scene leaves room for the second rendition', (t) => {
+  const room = new Room(t)
+  room.run(8, { uploadKbps: 3_000 })
+  room.run(20, { sceneKbps: 1_000 })
+  room.ask(600)
+  room.run(10, { sceneKbps: 1_000 })
+  assert.equal(room.governor.second.bitrateKbps, 600)
+})
+
+test('after a dip of the upload, a calm scene gets its full size back within 10 s', (t) => {
+  const room = new Room(t)
+  room.governor.onRelayTarget({ bitrateKbps: 1_500 })
+  room.run(8, { uploadKbps: 650 })
+  assert.equal(room.governor.size.heightPx, 360)
+  room.run(10, { sceneKbps: 40 })
+  assert.equal(room.governor.size.heightPx, 720)
 })
 
 for (const load of [{ firstMissed: 0.3 }, { secondMissed: 0.6 }]) {

@@ -13,6 +13,10 @@ import type { GovernorOptions } from './second-governor.ts'
 import { scaledSize } from './video-scale.ts'
 
 const LOGGED_CUT = 0.7
+/** In motion an encoder spends over two thirds of its bitrate, so this reserves all of that bitrate. */
+const RESERVED_PER_SPENT = 1.5
+/** Per second. A pause or a brief calm frees nothing. */
+const PEAK_DECAY = 0.9
 
 export interface RateGovernorOptions extends GovernorOptions {
   /** `size` has changed. */
@@ -27,6 +31,8 @@ export class RateGovernor implements Disposable {
   readonly #uplinkRange: BitrateRange
   #uplink: LinkState
   #relayKbps: number
+  /** The most that the first encoder has spent lately. */
+  #peakKbps: number
 
   constructor(options: RateGovernorOptions) {
     const { settings, command } = options
@@ -35,12 +41,13 @@ export class RateGovernor implements Disposable {
     this.#uplinkRange = { minKbps: settings.videoMinBitrateKbps, maxKbps: settings.videoMaxBitrateKbps * renditions }
     this.#uplink = startLink(this.#uplinkRange.maxKbps)
     this.#relayKbps = settings.videoBitrateKbps
+    this.#peakKbps = settings.videoBitrateKbps
     this.#first = new RenditionRate(options, settings.videoBitrateKbps, {
       onBitrate: (bitrateKbps) => command({ type: 'bitrate', bitrateKbps }),
       onPause: (ms) => command({ type: 'pause', ms }),
     })
     this.second = new SecondGovernor(options, () => ({
-      uploadKbps: this.#uplink.targetKbps - Math.max(this.#relayKbps, this.bitrateKbps),
+      uploadKbps: this.#uplink.targetKbps - this.#reservedKbps(),
       minStep: this.#first.step,
     }))
   }
@@ -89,7 +96,9 @@ export class RateGovernor implements Disposable {
   ): void {
     const { step, bitrateKbps } = this.#first
     const { spentKbps } = load.first
+    this.#peakKbps = Math.max(spentKbps, this.#peakKbps * PEAK_DECAY)
     this.#first.reviewSize(spentKbps, framerateFps)
+    this.second.follow()
     this.second.onLoad(load, framerateFps)
     if (this.#first.step === step) return
     this.#options.log.info({ ...this.size, bitrateKbps, spentKbps }, 'video size follows the bitrate')
@@ -99,6 +108,11 @@ export class RateGovernor implements Disposable {
   [Symbol.dispose](): void {
     this.#first[Symbol.dispose]()
     this.second[Symbol.dispose]()
+  }
+
+  /** The first rendition's part of the upload. A light scene never lifts the uplink's target back above its bitrate. */
+  #reservedKbps(): number {
+    return Math.min(Math.max(this.#relayKbps, this.bitrateKbps), this.#peakKbps * RESERVED_PER_SPENT)
   }
 
   #follow(firstPauseMs: number, secondPauseMs: number): void {
