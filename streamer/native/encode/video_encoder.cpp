@@ -123,6 +123,7 @@ Result<void> VideoEncoder::linkSource(GstElement* source) {
 }
 
 void VideoEncoder::addProbes() {
+  // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): the enum is a set of flags.
   constexpr auto packets = static_cast<GstPadProbeType>(GST_PAD_PROBE_TYPE_BUFFER | GST_PAD_PROBE_TYPE_BUFFER_LIST);
   const ObjectPtr<GstPad> encoded = staticPad(encoder_.get(), "src");
   gst_pad_add_probe(staticPad(encoder_.get(), "sink").get(), GST_PAD_PROBE_TYPE_BUFFER, &encoderInputProbe, this,

@@ -40,6 +40,7 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     'media/peer.cpp',
     'media/probe_test.cpp',
     'media/rtp_test.cpp',
+    'media/second_rendition_test.cpp',
     'media/session_test.cpp',
     'media/slot_test.cpp',
     'media/voices_test.cpp',

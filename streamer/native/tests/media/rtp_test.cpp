@@ -14,104 +14,12 @@
 #include "native/rtp/h264_payloads.h"
 #include "native/rtp/rtp_packet.h"
 #include "native/rtp/srtp_reader.h"
-#include "publish/video_sender.h"
+#include "sent.h"
 
 using namespace nestri;
+using namespace nestri::test;
 
 namespace {
-
-using HarnessPtr = CPtr<GstHarness, &gst_harness_teardown>;
-using Data = std::vector<uint8_t>;
-
-constexpr uint32_t kSsrc = 0x01020304;
-constexpr uint32_t kSecondSsrc = 0x05060708;
-constexpr int64_t kMs = 1'000'000;
-
-Data masterKey() {
-  Data key(30);
-  for (size_t i = 0; i < key.size(); ++i)
-    key[i] = static_cast<uint8_t>(7 * i + 1);
-  return key;
-}
-
-SrtpCipher cipher() {
-  return SrtpCipher::open(masterKey()).value();
-}
-
-GstBuffer* bufferOf(Bytes bytes) {
-  return gst_buffer_new_memdup(bytes.data(), bytes.size());
-}
-
-Data dataOf(const BufferPtr& buffer) {
-  Data data;
-  REQUIRE(buffer);
-  withBytes(buffer.get(), [&](Bytes bytes) { data.assign(bytes.begin(), bytes.end()); });
-  return data;
-}
-
-struct Sent {
-  std::vector<Data> datagrams;
-  std::vector<size_t> batches;
-  int64_t now = 0;
-  /// Datagrams that the socket still takes.
-  size_t space = SIZE_MAX;
-  VideoSender sender;
-
-  explicit Sent(uint16_t firstSeq)
-      : sender(
-            {kSsrc,
-             96,
-             "video0",
-             {.absCaptureTime = 7, .playoutDelay = 8, .mid = 1, .transportSeq = 5},
-             firstSeq,
-             1000,
-             kSecondSsrc},
-            cipher(),
-            [this](std::span<const Bytes> batch) {
-              batch = batch.first(std::min(batch.size(), space));
-              space -= batch.size();
-              batches.push_back(batch.size());
-              for (const Bytes datagram : batch)
-                datagrams.emplace_back(datagram.begin(), datagram.end());
-              return batch.size();
-            },
-            [this] { return now; }) {}
-
-  /// Lets time pass until all has left.
-  void drain() {
-    for (; sender.hasQueue(); sender.flush())
-      now += kMs / 2;
-  }
-
-  /// Each payload begins with its number.
-  void frame(size_t packets, size_t bytes = 100) {
-    for (size_t i = 0; i < packets; ++i)
-      sender.add(Data{static_cast<uint8_t>(i)}, Data(bytes - 1, 0xAB), i + 1 == packets);
-    sender.flush();
-  }
-};
-
-/// libsrtp, with the same key.
-HarnessPtr srtpdec(uint32_t ssrc = kSsrc) {
-  const ObjectPtr<GstElement> element = makeElement("srtpdec");
-  HarnessPtr harness(gst_harness_new_with_element(element.get(), "rtp_sink", "rtp_src"));
-  const BufferPtr key(bufferOf(masterKey()));
-  GstCaps* caps = gst_caps_from_string("application/x-srtp,srtp-cipher=aes-128-icm,srtp-auth=hmac-sha1-80,"
-                                       "srtcp-cipher=aes-128-icm,srtcp-auth=hmac-sha1-80");
-  gst_caps_set_simple(caps, "ssrc", G_TYPE_UINT, ssrc, "srtp-key", GST_TYPE_BUFFER, key.get(), nullptr);
-  gst_harness_set_src_caps(harness.get(), caps);
-  return harness;
-}
-
-Data feedback(uint8_t type, uint8_t format, uint32_t ssrc, const Data& rest = {}) {
-  Data message(12 + rest.size());
-  message[0] = 0x80 | format;
-  message[1] = type;
-  message[3] = static_cast<uint8_t>(2 + rest.size() / 4);
-  storeBe<4>(&message[8], ssrc);
-  std::ranges::copy(rest, message.begin() + 12);
-  return message;
-}
 
 /// With the start code of GStreamer's depayloader. It has ones and zeros, as start codes do.
 Data nal(uint8_t header, size_t bytes) {
@@ -179,53 +87,6 @@ TEST_CASE("what the relay misses is sent again as it was, unless it is forgotten
   CHECK_FALSE(sent.sender.takeRtcp(nack).wantsKeyFrame);
   CHECK_FALSE(sent.sender.takeRtcp(feedback(205, 1, kSsrc + 1, {0, 100, 0, 0})).wantsKeyFrame);
   CHECK(sent.datagrams.empty());
-}
-
-TEST_CASE("the first rendition overtakes the second, and both are numbered for feedback in the order of sending") {
-  Sent sent(100);
-  sent.space = 0;
-  sent.sender.add({}, Data(50, 7), true, Rendition::second);
-  sent.sender.flushSecond();
-  sent.frame(2);
-  sent.space = SIZE_MAX;
-  sent.sender.flushSecond();
-  CHECK(sent.datagrams.empty());
-  sent.sender.flush();
-  sent.sender.flushSecond();
-  REQUIRE(sent.datagrams.size() == 3);
-  constexpr size_t kTransportSeqAt = 26;
-  for (size_t i = 0; i < 3; ++i)
-    CHECK(loadBe16(&sent.datagrams[i][kTransportSeqAt]) == 100 + i);
-  const HarnessPtr harness = srtpdec(kSecondSsrc);
-  REQUIRE(gst_harness_push(harness.get(), bufferOf(sent.datagrams[2])) == GST_FLOW_OK);
-  const Data packet = dataOf(BufferPtr(gst_harness_try_pull(harness.get())));
-  CHECK(loadBe16(&packet[2]) == 100);
-  CHECK(Data(packet.end() - 50, packet.end()) == Data(50, 7));
-}
-
-TEST_CASE("a NACK or PLI for the second rendition concerns only it") {
-  Sent sent(100);
-  sent.frame(1);
-  sent.sender.add({}, Data(50), true, Rendition::second);
-  sent.sender.flushSecond();
-  const auto asked =
-      sent.sender.takeRtcp(joined({feedback(205, 1, kSecondSsrc, {0, 100, 0, 0}), feedback(206, 1, kSecondSsrc)}));
-  sent.sender.flushSecond();
-  CHECK(asked.wantsSecondKeyFrame);
-  CHECK_FALSE(asked.wantsKeyFrame);
-  REQUIRE(sent.datagrams.size() == 3);
-  CHECK(sent.datagrams[2] == sent.datagrams[1]);
-}
-
-TEST_CASE("a large frame of the second rendition leaves the pacer's burst to the first") {
-  Sent sent(0);
-  for (int i = 0; i < 200; ++i) {
-    sent.sender.add({}, Data(VideoSender::kMostPayloadBytes), false, Rendition::second);
-    sent.sender.flushSecond();
-  }
-  sent.frame(45, VideoSender::kMostPayloadBytes);
-  CHECK_FALSE(sent.sender.hasQueue());
-  CHECK(sent.sender.hasQueue(Rendition::second));
 }
 
 TEST_CASE("a frame of 1,000 packets is paced, and waits for a full socket without loss") {

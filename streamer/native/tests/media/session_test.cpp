@@ -2,14 +2,11 @@
 // Whole sessions against a second webrtcbin.
 
 #include <doctest/doctest.h>
-#include <fcntl.h>
-#include <gst/allocators/allocators.h>
-#include <sys/mman.h>
 
 #include <array>
 #include <optional>
 
-#include "capture/frame_pool.h"
+#include "link.h"
 #include "peer.h"
 #include "session/session.h"
 #include "support.h"
@@ -18,34 +15,6 @@ using namespace nestri;
 using namespace nestri::test;
 
 namespace {
-
-/// A session with a peer that answers its offers.
-struct Link {
-  EventLog log;
-  Session session;
-  std::optional<Peer> peer;
-  size_t offersAnswered = 0;
-
-  explicit Link(SessionOptions options) : session(std::move(options), log.sink()) {}
-
-  void start() {
-    const auto started = session.start();
-    REQUIRE_MESSAGE(started, (started ? "" : started.error().message));
-    connect();
-  }
-
-  /// Answers the next offer with a new peer and waits for media.
-  void connect() {
-    peer.emplace();
-    REQUIRE(eventually([&] { return log.all<OfferEvent>().size() > offersAnswered; }));
-    const auto answered = session.setAnswer(peer->answer(log.all<OfferEvent>()[offersAnswered].sdp));
-    REQUIRE_MESSAGE(answered, (answered ? "" : answered.error().message));
-    ++offersAnswered;
-    REQUIRE(eventually([&] { return peer->videoFrames > 5; }));
-  }
-
-  uint64_t keyFrames(KeyFrameReason reason) { return session.stats().keyFrames[static_cast<size_t>(reason)]; }
-};
 
 std::array<uint8_t, 8> keyMessage(uint8_t code, bool pressed, uint8_t seq) {
   return {0x01, static_cast<uint8_t>(pressed ? 1 : 0), code, 0, seq, 0, 0, 0};
@@ -111,73 +80,6 @@ TEST_CASE("media flows, every video packet is stamped, and nothing is lost behin
   CHECK(link.keyFrames(KeyFrameReason::start) == 1);
   CHECK(link.keyFrames(KeyFrameReason::unasked) == 0);
   link.session.close();
-}
-
-TEST_CASE("a second encoder that is missing, fails or is slow leaves the first alone") {
-  SessionOptions options = smallSession();
-  options.offersSecondRendition = true;
-  Link link(std::move(options));
-  link.start();
-  const auto startBehind = [&](const std::string& element) {
-    EncoderOptions encoder = nestriX264(500);
-    encoder.launch = element + " ! " + encoder.launch;
-    return link.session.startSecond(encoder);
-  };
-  link.session.second().setTarget(500, {400, 240});
-  CHECK_FALSE(startBehind("no-such-element"));
-  REQUIRE(startBehind("identity error-after=1"));
-  REQUIRE(eventually([&] { return !link.log.all<ErrorEvent>().empty(); }));
-
-  REQUIRE(startBehind("identity sleep-time=400000"));
-  const Stats before = link.session.stats();
-  REQUIRE(eventually([&] { return link.session.stats().second.framesEncoded >= 3; }));
-  const Stats after = link.session.stats();
-  CHECK(after.framesEncoded - before.framesEncoded > 10);
-  CHECK(after.second.framesMissed - before.second.framesMissed > 10);
-  CHECK(after.second.keyFrames == 1);
-  for (const ErrorEvent& error : link.log.all<ErrorEvent>())
-    CHECK(error.part == "second");
-}
-
-TEST_CASE("a second encoder that waits for the connection can be stopped and started again") {
-  SessionOptions options = smallSession();
-  options.offersSecondRendition = true;
-  Link link(std::move(options));
-  REQUIRE(link.session.start());
-  for (uint64_t starts = 1; starts <= 3; ++starts) {
-    REQUIRE(link.session.startSecond(x264(500)));
-    REQUIRE(eventually([&] { return link.session.stats().second.keyFrames == starts; }));
-    link.session.second().stop();
-  }
-}
-
-TEST_CASE("the second encoder keeps a DMA-BUF in use while it reads it, and leaves its file open") {
-  const SessionOptions options = smallSession();
-  const FramePool format(options.widthPx, options.heightPx, options.framerateFps);
-  const int file = memfd_create("frame", MFD_CLOEXEC);
-  REQUIRE(ftruncate(file, static_cast<off_t>(format.info().size)) == 0);
-  const ObjectPtr<GstAllocator> allocator(gst_dmabuf_allocator_new());
-  const MemoryPtr memory(gst_dmabuf_allocator_alloc(allocator.get(), file, format.info().size));
-  BufferPtr frame(gst_buffer_new());
-  gst_buffer_append_memory(frame.get(), gst_memory_ref(memory.get()));
-  GST_BUFFER_PTS(frame.get()) = 0;
-
-  EventLog log;
-  const EventSink events = log.sink();
-  const Timeline timeline;
-  FrameSlot captured(options.framerateFps);
-  VideoUplink uplink({}, timeline, nullptr);
-  uplink.close();
-  SecondRendition second(options, timeline, captured, events);
-  // This encoder keeps the last frame, to compare the next one with.
-  REQUIRE(second.start(nestriX264(500), uplink));
-  captured.put({std::move(frame), share(format.caps())});
-  captured.clear();
-  REQUIRE(eventually([&] { return second.stats().keyFrames == 1; }));
-  CHECK(GST_MINI_OBJECT_REFCOUNT_VALUE(memory.get()) == 2);
-  second.stop();
-  CHECK(GST_MINI_OBJECT_REFCOUNT_VALUE(memory.get()) == 1);
-  CHECK(fcntl(file, F_GETFD) >= 0);
 }
 
 TEST_CASE("an encoder with a queue in front holds one frame, and one that looks ahead still gets more") {
