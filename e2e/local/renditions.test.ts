@@ -10,6 +10,7 @@ import {
   inviteClaims,
   linkThrough,
   openBrowser,
+  openFirefox,
   openMediaProxies,
   openReceiver,
   openRelay,
@@ -109,13 +110,25 @@ test('a WHEP player is measured by its own extension id, and moves without a new
   await movesDownAndBack(room, decodedBy(page), { ...THIN, queueMs: 100_000 })
 })
 
-test('nestri view moves down and back as a spectator', async () => {
-  await using room = await openRoom()
-  await using screen = await openScreen()
-  using link = await linkThrough(room.line, room.relay, await room.relay.link(ROOM, 'spectator'))
-  await using _view = startView([link.href], screen.env)
-  const pixels = new Set<string>()
-  await movesDownAndBack(room, () => pixels.add(screen.line(360).toString('latin1')).size)
+for (const codec of ['h264', 'h265', 'vp8']) {
+  test(`nestri view moves down and back as a spectator, with ${codec}`, async () => {
+    await using room = await openRoom({ env: { VIDEO_CODEC: codec } })
+    await using screen = await openScreen()
+    using link = await linkThrough(room.line, room.relay, await room.relay.link(ROOM, 'spectator'))
+    await using _view = startView([link.href], screen.env)
+    const pixels = new Set<string>()
+    await movesDownAndBack(room, () => pixels.add(screen.line(360).toString('latin1')).size)
+  })
+}
+
+test('Firefox moves down, and back by padding while a slower player holds the second rendition down', async () => {
+  await using room = await openRoom({ env: { VIDEO_CODEC: 'vp8' } })
+  using slower = openReceiver({ url: room.relay.url, room: ROOM, token: await room.token('player'), maxKbps: 600 })
+  await slower.playing()
+  await room.moves('second')
+  room.relay.program.lines.length = 0
+  await using browser = await openFirefox({ 'media.peerconnection.ice.loopback': true })
+  await movesDownAndBack(room, decodedBy(await room.line.openPage(browser, 'spectator')))
 })
 
 test('a spectator that sends only receiver reports moves down by its loss', async () => {

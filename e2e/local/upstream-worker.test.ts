@@ -10,10 +10,14 @@ import { upstreamWorker } from '../../scripts/setup/worker.mjs'
 import {
   inboundStats,
   LONG,
+  inviteClaims,
   openBrowser,
   openPage,
+  openReceiver,
   openRelay,
   openRunner,
+  openStreamer,
+  runnerClaims,
   readFrames,
   recordFrames,
 } from '../support/index.ts'
@@ -60,4 +64,17 @@ test('a room is played and watched through a worker without our changes', { skip
     return values.some((value) => Math.floor(value / 2 ** 24) === KEY_W)
   }
   await waitFor(showsKey, { what: "the player's key in the spectator's picture", deadlineMs: 10_000, everyMs: 200 })
+})
+
+test('with that worker, the one stream follows a second player', { skip }, async () => {
+  await using relay = await openRelay({ MEDIASOUP_WORKER_BIN: worker ?? '' })
+  const NESTRI_TOKEN = await relay.keys.sign({ ...runnerClaims(ROOM), seats: 2 })
+  await using _streamer = await openStreamer(relay, { room: ROOM, env: { NESTRI_TOKEN, RESOLUTION: '320x240' } })
+  const player = { url: relay.url, room: ROOM, token: await relay.keys.sign(inviteClaims(ROOM, 'player')) }
+  using first = openReceiver(player)
+  await first.playing()
+  using second = openReceiver({ ...player, maxKbps: 900 })
+  await waitFor(async () => (await relay.targetKbps()) === 900, { what: 'a lower target', deadlineMs: 10_000 })
+  const { frames } = second.received
+  await waitFor(() => second.received.frames > frames + 10, { what: 'more frames', deadlineMs: 10_000 })
 })

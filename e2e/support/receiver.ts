@@ -22,6 +22,7 @@ export interface ReceiverOptions {
   room: string
   token?: string
   role?: 'player' | 'spectator'
+  maxKbps?: number
   /** Gets every video packet; off the counting path of most tests. */
   onVideo?: (packet: RtpPacket, atMs: number) => void
 }
@@ -113,13 +114,14 @@ export function openReceiver(options: ReceiverOptions): Receiver {
     peer.setLocalDescription('answer')
   }
   socket.on('open', () => {
-    const { room, token, role } = options
+    const { room, token, role, maxKbps } = options
     send({
       type: 'hello',
       version: SIGNALING_VERSION,
       room,
       ...(token === undefined ? {} : { token }),
       ...(role === undefined ? {} : { role }),
+      ...(maxKbps === undefined ? {} : { maxKbps }),
     })
   })
   socket.on('message', (data: Buffer) => {

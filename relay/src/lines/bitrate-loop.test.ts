@@ -145,6 +145,13 @@ test('a spectator never lowers what a player gets: it loses its video, causes no
   }
 })
 
+test('with one stream, a spectator loses its video to a queue that overflows, but not to a longer route', () => {
+  const lines = [{ rateKbps: 5_500, queueMs: 80 }, { rateKbps: 1_000, queueMs: 5_000 }, { delayMs: 90 }]
+  const people = lines.map((line) => ({ line: during(line) }))
+  const { viewers } = simulateRoom([HOST, ...people], { seconds: 30, hasSecond: () => false })
+  assert.deepEqual(viewers.map(path), ['', 'none', 'none', ''])
+})
+
 test('a spectator below the lowest bitrate does not stall the other spectators', () => {
   const people = [HOST, { line: during({ rateKbps: 3_000 }, 60) }, { line: during({ rateKbps: 200 }, 60) }] as const
   const { second, viewers } = simulateRoom(people, { seconds: 60 })

@@ -35,7 +35,8 @@ export class EstimateController implements LineController<LinkStats> {
     this.usedKbps = measure.sentKbps
     if (decision === undefined || decision.reason === 'start') return undefined
     const { targetKbps, reason } = decision
-    return { targetKbps, reason, pauseMs: 0, wantsKeyFrame: reason === 'loss', isSustained: true }
+    const isLosing = reason === 'loss'
+    return { targetKbps, reason, pauseMs: 0, wantsKeyFrame: isLosing, isSustained: true, isLosing }
   }
 
   override(targetKbps: number): void {

@@ -16,6 +16,8 @@ export interface LineLoad {
 export interface LineDecision extends LinkDecision {
   /** The measurement covers seconds, so a cut needs no second one to confirm it. */
   isSustained: boolean
+  /** The measurement has lost packets. */
+  isLosing: boolean
 }
 
 export interface LineController<Measurement> {

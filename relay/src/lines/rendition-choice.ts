@@ -22,7 +22,7 @@ export interface Situation extends Renditions {
   /** Without padding, only trying a better rendition shows whether the line carries it. */
   canPad: boolean
   /** The line was found full just now. */
-  cut: Pick<LineDecision, 'pauseMs' | 'isSustained'> | undefined
+  cut: Pick<LineDecision, 'pauseMs' | 'isSustained' | 'isLosing'> | undefined
 }
 
 export interface Choice {
@@ -48,9 +48,8 @@ const FAR_TOO_THIN_SHARE = 0.65
 const FAR_TOO_THIN_MS = 40
 /** Otherwise the queue must stand for longer than a key frame or a stall can explain. */
 const TOO_THIN_MS = 600
-/** Video is taken away only from a line that stays far behind: a longer route or a little loss is still watchable. */
+/** Video is taken away only from a line that keeps overflowing or stays far behind. A longer route is still watchable. */
 const HOPELESS_MS = 1_500
-const HOPELESS_SHARE = 0.75
 const HOPELESS_QUEUE_MS = 200
 const CONGESTION_GAP_MS = 400
 /** More than the time between two reports, so that the next one can extend the drain. */
@@ -162,7 +161,7 @@ function onCongestion(choice: Choice, situation: Situation, cut: NonNullable<Sit
   const { atMs, fitsKbps, hasSecond } = situation
   const share = fitsKbps / streamKbps(choice, situation)
   const canMove = choice.rendition === 'first' && hasSecond
-  if (!canMove && share >= HOPELESS_SHARE && cut.pauseMs < HOPELESS_QUEUE_MS) return choice
+  if (!canMove && !cut.isLosing && cut.pauseMs < HOPELESS_QUEUE_MS) return choice
   const { congestion } = choice
   const sinceMs = congestion !== undefined && atMs - congestion.lastMs <= CONGESTION_GAP_MS ? congestion.sinceMs : atMs
   const moveAfterMs = share < FAR_TOO_THIN_SHARE ? FAR_TOO_THIN_MS : TOO_THIN_MS

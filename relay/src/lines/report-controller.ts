@@ -27,7 +27,7 @@ export class ReportController implements LineController<LinkReport> {
     const { state, decision } = controlLink(before, { report, atMs, range: load, encoderKbps: load.sentKbps })
     // Only loss that outlasts a real cut is random.
     this.#state = load.isFollowed ? state : { ...state, cutLoss: Math.min(state.cutLoss, before.cutLoss) }
-    return decision && { ...decision, isSustained: false }
+    return decision && { ...decision, isSustained: false, isLosing: report.lostBytes > 0 }
   }
 
   override(targetKbps: number): void {
