@@ -37,7 +37,7 @@ async function openRoom({ isOnEdge = false, env = {} } = {}) {
   stack.use(await openStreamer(origin, { room: ROOM, env: { ...STREAM, NESTRI_TOKEN, ...env } }))
   const token = async (role: 'player' | 'spectator') => await origin.keys.sign(inviteClaims(ROOM, role))
   const host = stack.use(openReceiver({ url: origin.url, room: ROOM, token: await token('player') }))
-  await host.playing()
+  await advances(() => host.received.frames, 1)
   const line = stack.use(await openMediaProxies(relay, ROOM))
   const path = () => relay.program.lines.flatMap((text) => /"rendition":"(\w+)"/.exec(text)?.[1] ?? []).join()
   const moves = async (expected: string) => {
@@ -127,7 +127,12 @@ test('Firefox moves down, and back by padding while a slower player holds the se
   await slower.playing()
   await room.moves('second')
   room.relay.program.lines.length = 0
-  await using browser = await openFirefox({ 'media.peerconnection.ice.loopback': true })
+  // Firefox reaches a proxy on loopback only with these.
+  await using browser = await openFirefox({
+    'media.peerconnection.ice.loopback': true,
+    'media.peerconnection.ice.force_interface': 'lo',
+    'permissions.default.microphone': 1,
+  })
   await movesDownAndBack(room, decodedBy(await room.line.openPage(browser, 'spectator')))
 })
 

@@ -21,6 +21,7 @@ import {
   readFrames,
   recordFrames,
 } from '../support/index.ts'
+import '../support/end-process.ts'
 
 const ROOM = 'upstream'
 /** KEY_W of linux/input-event-codes.h. */

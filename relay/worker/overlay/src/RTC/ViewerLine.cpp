@@ -3,6 +3,7 @@
 
 #include "RTC/ViewerLine.hpp"
 #include "Logger.hpp"
+#include "RTC/Consts.hpp"
 #include "RTC/Router.hpp"
 #include "RTC/Transport.hpp"
 #include "Utils.hpp"
@@ -30,16 +31,17 @@ namespace RTC
 	static void WriteExtensionId(RTP::Packet* packet, uint8_t knownId, uint8_t id)
 	{
 		uint8_t length;
-		uint8_t* value = packet->GetExtensionValue(knownId, length);
+		const uint8_t* value = packet->GetExtensionValue(knownId, length);
 
-		if (value && packet->HasOneByteExtensions())
+		if (!value)
 		{
-			value[-1] = (id << 4) | (value[-1] & 0x0F);
+			return;
 		}
-		else if (value)
-		{
-			value[-2] = id;
-		}
+
+		const bool isOneByte = packet->HasOneByteExtensions();
+		auto* bytes          = const_cast<uint8_t*>(packet->GetBuffer());
+
+		bytes[value - bytes - (isOneByte ? 1 : 2)] = isOneByte ? (id << 4) | (length - 1) : id;
 	}
 
 	/* Instance methods. */
@@ -153,6 +155,13 @@ namespace RTC
 		Utils::Byte::Set2Bytes(bytes, 14, (PaddingPacketBytes - HeaderBytes - TailBytes) / 4);
 		bytes[HeaderBytes]            = (RouterTransportCcId << 4) | 1;
 		bytes[PaddingPacketBytes - 1] = TailBytes;
+
+		// Firefox drops a packet without the MID before it notes its arrival.
+		constexpr size_t MidAt{ HeaderBytes + 3 };
+		const size_t midBytes = consumer->GetRtpParameters().mid.copy(
+		  reinterpret_cast<char*>(&bytes[MidAt + 1]), Consts::MidRtpExtensionMaxLength);
+
+		bytes[MidAt] = midBytes == 0 ? 0 : (static_cast<uint8_t>(RtpHeaderExtensionUri::Type::MID) << 4) | (midBytes - 1);
 
 		const std::unique_ptr<RTP::Packet> packet{ RTP::Packet::Parse(bytes, PaddingPacketBytes) };
 
