@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Forward error correction, from the relay's decision to Chromium's decoder.
+// Forward error correction, from an edge relay's decision to Chromium's decoder.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -8,12 +8,14 @@ import { inboundStats, openBrowser, openMediaProxies, openRelay, openRunner } fr
 
 const ROOM = 'parity'
 const PAYLOAD_TYPE = { parity: 99, sound: 100, video: 101, retransmission: 102 }
+const MESH = { NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false' }
 const LOSE_EVERY = 30
 
 test('a seated player gets parity only on a lossy line, and Chromium restores packets from it', async () => {
-  await using relay = await openRelay()
-  await using _runner = await openRunner(relay, { room: ROOM, env: { AUDIO_CAPTURE_METHOD: 'pulseaudio' } })
-  await using line = await openMediaProxies(relay, ROOM)
+  await using origin = await openRelay(MESH)
+  await using edge = await openRelay({ ...MESH, NESTRI_MESH_PEERS: `127.0.0.1:${origin.port}` }, origin.keys)
+  await using _runner = await openRunner(origin, { room: ROOM, env: { AUDIO_CAPTURE_METHOD: 'pulseaudio' } })
+  await using line = await openMediaProxies(edge, ROOM)
   await using browser = await openBrowser()
   const seen = { video: 0, parity: 0, repeatedSound: 0, lost: 0 }
   const drops = { video: false, retransmissions: false }
