@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Game } from '@nestri/portal'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import type { NestriRoom } from '@nestri/protocol'
-import { MAX_COVER_BYTES } from '@nestri/protocol/library'
+import { HIGHEST_VIDEO, MAX_COVER_BYTES } from '@nestri/protocol/library'
 import type { ChangedFile, Wish } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
 import { fileProblem, messageOf, pause, printable } from '@nestri/runtime'
@@ -142,7 +142,8 @@ export class Catalog {
       apiVersion: NESTRI_ROOM_API_VERSION,
       kind: 'NestriRoom',
       metadata: { name: wish?.room ?? id },
-      spec: sessionSpec(spec, wish),
+      // The portal has bounded a found game by the host's rules.
+      spec: sessionSpec(spec, wish, game.source === undefined ? undefined : HIGHEST_VIDEO),
     }
     const path = programsPath(this.#config)
     const isSandboxed = spec.home.of !== 'host'

@@ -100,7 +100,7 @@ test('wishes become rooms only for accepted games, within maxSessions, and once'
   await ask(
     wish(1, { game: 'thief' }),
     wish(2, { hasRoom: true }),
-    wish(3, { runner: { image: 'evil' } }),
+    wish(3, { runner: { image: 'evil' }, video: { heightPixels: 2_160, framerate: 30, maxKbps: 200 } }),
     wish(4),
     wish(5),
   )
@@ -111,6 +111,8 @@ test('wishes become rooms only for accepted games, within maxSessions, and once'
   assert.partialDeepStrictEqual((await client.get(ROOMS, key(roomName(3))))?.spec, {
     runner: { image: '', onExit: 'end' },
     relayRef: { name: 'main' },
+    display: { widthPixels: 1_280, heightPixels: 720, framerate: 30 },
+    video: { maxBitrateKbps: 200 },
     session: { maxDurationSeconds: 660 },
     storage: { home: { name: 'p3' }, saves: { enabled: false } },
   })

@@ -3,17 +3,22 @@
 
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
-import type { Wish } from '@nestri/protocol/library'
+import { boundVideo, LOWEST_VIDEO } from '@nestri/protocol/library'
+import type { VideoMode, VideoRequest, Wish } from '@nestri/protocol/library'
 
 /** A room's time counts from its runner's start and the portal's from Ready. The portal, which warns, should be first. */
 const SLACK_SECONDS = 60
 /** The highest `maxDurationSeconds`. */
 const WEEK_SECONDS = 604_800
 
-/** Without a wish, it is what all sessions of the game have in common. */
+/**
+ * Without a wish, it is what all sessions of the game have in common. The wish's video gets at most `mostVideo`, by
+ * default what the game's spec says.
+ */
 export function sessionSpec(
   game: NestriGameSpec,
-  wish: Pick<Wish, 'home' | 'seconds'> = { home: '', seconds: 0 },
+  wish: Pick<Wish, 'home' | 'seconds' | 'video'> = { home: '', seconds: 0 },
+  mostVideo?: VideoMode,
 ): NestriRoomSpec {
   const spec: NestriRoomSpec = { ...NESTRI_ROOM_DEFAULT_SPEC, ...game.room }
   const { storage, session } = spec
@@ -23,11 +28,33 @@ export function sessionSpec(
   )
   return {
     ...spec,
+    ...(wish.video && requestedVideo(spec, wish.video, mostVideo)),
     session: { ...session, maxDurationSeconds: limits.length === 0 ? 0 : Math.min(WEEK_SECONDS, ...limits) },
     storage: {
       ...storage,
       saves: { ...storage.saves, enabled: storage.saves.existingClaim !== '' },
       ...(of === 'person' && { home: { ...volume, name: wish.home } }),
+    },
+  }
+}
+
+function requestedVideo(
+  { display, video }: NestriRoomSpec,
+  request: VideoRequest,
+  most: VideoMode | undefined,
+): Pick<NestriRoomSpec, 'display' | 'video'> {
+  const usual = { ...display, maxKbps: video.maxBitrateKbps }
+  const { maxKbps, ...mode } = boundVideo(request, { usual, most: most ?? usual })
+  const bitrateKbps = Math.max(LOWEST_VIDEO.maxKbps, Math.round((maxKbps * video.bitrateKbps) / video.maxBitrateKbps))
+  const mayResize = request.pinned !== true
+  return {
+    display: { ...display, ...mode, followPlayer: display.followPlayer && mayResize },
+    video: {
+      ...video,
+      bitrateKbps,
+      maxBitrateKbps: maxKbps,
+      minBitrateKbps: Math.min(video.minBitrateKbps, bitrateKbps),
+      adaptiveResolution: video.adaptiveResolution && mayResize,
     },
   }
 }

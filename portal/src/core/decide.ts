@@ -2,7 +2,7 @@
 // Moves sessions along: ends what must end, counts minutes, and starts what has a place. It runs after every change and
 // once a second, and depends only on the documents and the facts, so it continues after any crash.
 
-import { UNTOUCHED_GRACE_MS, UNTOUCHED_MS } from '@nestri/protocol/library'
+import { boundVideo, DEFAULT_VIDEO_RULES, UNTOUCHED_GRACE_MS, UNTOUCHED_MS } from '@nestri/protocol/library'
 import type { Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
@@ -113,7 +113,13 @@ function startQueued(state: State, facts: Facts): void {
     if (isBlocked) continue
     free--
     play.queue = play.queue.filter(({ room }) => room !== session.room)
+    if (game.source !== undefined) boundFoundGame(state, session)
     play.sessions.push({ ...session, home: homeOf(owner, game), usesHostHome, startedAt: facts.nowMs })
     facts.report({ type: 'start', person: session.person, game: game.id, waitedMs: facts.nowMs - session.askedAt })
   }
+}
+
+/** A found game has no spec that could bound the player's request, so the host's rules do. */
+function boundFoundGame({ accounts }: State, session: Session): void {
+  session.video = { ...session.video, ...boundVideo(session.video ?? {}, accounts.video ?? DEFAULT_VIDEO_RULES) }
 }

@@ -2,7 +2,7 @@
 // The two documents that hold everything the portal stores. Secrets appear only as SHA-256 hashes. Times are Unix ms.
 
 import { NestriError } from '@nestri/protocol'
-import { END_REASONS, handle, libraryLimits, ownLimits, personRole, wish } from '@nestri/protocol/library'
+import { END_REASONS, handle, libraryLimits, ownLimits, personRole, videoRules, wish } from '@nestri/protocol/library'
 import * as v from 'valibot'
 
 const names = v.array(v.string())
@@ -58,6 +58,8 @@ export const accountsDocument = v.object({
     libraryLimits,
     v.check(({ timeZone }) => timeZone === '' || isTimeZone(timeZone), 'the time zone is unknown'),
   ),
+  /** For found games. Missing until a host sets it. */
+  video: v.exactOptional(videoRules),
   /** Groups by the id of a discovered game. */
   shared: v.record(v.string(), names),
   /** The proxy's user header at the time when a host confirmed the default groups header. */

@@ -21,7 +21,12 @@ export function maxSessions({ accounts }: State, { capacity }: Facts): number {
   return Math.min(capacity.most, accounts.limits.sessions || capacity.usual)
 }
 
-export function play(state: State, person: Person, { game: id, replace }: CommandBody<'play'>, facts: Facts): void {
+export function play(
+  state: State,
+  person: Person,
+  { game: id, replace, video }: CommandBody<'play'>,
+  facts: Facts,
+): void {
   const game = facts.games.get(id)
   if (game === undefined || !maySee(state.accounts, person, game)) throw new NestriError('ERR_NO_GAME')
   const before = sessionOf(state.play, person.handle)
@@ -37,6 +42,7 @@ export function play(state: State, person: Person, { game: id, replace }: Comman
     room: `portal-${facts.random(6).toString('hex')}`,
     home: '',
     seconds: 0,
+    ...(video && { video }),
     title: game.title,
     usesHostHome: false,
     pass: newPassId(facts),

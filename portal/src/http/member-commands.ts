@@ -2,6 +2,7 @@
 // The commands of signed-in people. Each runs within one change of the state, where the caller's rights are checked.
 
 import { NestriError } from '@nestri/protocol'
+import { exceededVideoLimit } from '@nestri/protocol/library'
 import type { Command, CommandBody, publicCommands } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import { creatorsOf, previewRemoval, revoke } from '../core/creators.ts'
@@ -194,6 +195,12 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     if (limits.sessions > capacity.most) throw refusal(`at most ${capacity.most} sessions can run here`)
     state.accounts.limits = limits
     return { target: describe(limits) }
+  },
+  'set-video': (rules, { state }) => {
+    const exceeded = exceededVideoLimit(rules)
+    if (exceeded !== undefined) throw refusal(`the default ${exceeded} is above its limit`)
+    state.accounts.video = rules
+    return { target: `${describe(rules.usual)}, at most ${describe(rules.most)}` }
   },
   share: ({ games, isShared, groups }, { state, facts, backend }) => {
     for (const id of games) {

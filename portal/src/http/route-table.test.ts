@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import { type Client, Site } from '../../test/site.ts'
 import { DAY_MS, MINUTE_MS } from '../core/facts.ts'
 import { PER_MINUTE } from './rates.ts'
@@ -72,6 +73,7 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'read-person-removal': [HOSTS, { person: 'ada' }, 'ok'],
   'remove-person': [HOSTS, { person: 'ada' }, 'ok'],
   'end-session': [HOSTS, { person: 'ada' }, 'ok'],
+  'set-video': [HOSTS, DEFAULT_VIDEO_RULES, 'ok'],
   'set-limits': [HOSTS, { sessions: 1, minutesPerSession: 0, minutesPerDay: 0, timeZone: 'UTC' }, 'ok'],
   share: [HOSTS, { games: [], isShared: true, groups: [] }, 'ok'],
   'set-network': [HOSTS, { games: [], network: 'none' }, 'ok'],

@@ -90,6 +90,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'remove-person': post('host', 'unlimited', { fromMemory: true }),
   'end-session': post('host', 'unlimited', { fromMemory: true }),
   'set-limits': post('host', 'unlimited'),
+  'set-video': post('host', 'unlimited'),
   share: post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'set-network': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'confirm-file': post('host', 'unlimited'),

@@ -3,7 +3,7 @@
 
 import type { Http2ServerResponse } from 'node:http2'
 import { NestriError } from '@nestri/protocol'
-import { MAX_GAMES } from '@nestri/protocol/library'
+import { DEFAULT_VIDEO_RULES, MAX_GAMES } from '@nestri/protocol/library'
 import type { HostView, LibraryState, PortalEvents } from '@nestri/protocol/library'
 import { callerOf, isHost } from '../core/devices.ts'
 import type { Person } from '../core/documents.ts'
@@ -128,6 +128,7 @@ export class Streams implements Disposable {
         owner: named(state.accounts, session.person),
       })),
       limits: state.accounts.limits,
+      video: state.accounts.video ?? DEFAULT_VIDEO_RULES,
       capacity: facts.capacity,
       problems: [
         ...this.#services.warnings.all,

@@ -4,6 +4,7 @@
 
 import * as v from 'valibot'
 import { NETWORKS } from './sandbox.ts'
+import { videoRequest, videoRules } from './video.ts'
 import { chosenName, shortText } from '../messages/message.ts'
 import type { Role } from '../messages/tokens.ts'
 
@@ -83,7 +84,7 @@ export const publicCommands = {
 /** Commands of any signed-in device. */
 export const playerCommands = {
   /** Starts a session or joins the queue. Repeating it changes nothing. `replace` ends the session of another game. */
-  play: v.object({ game: gameId, replace: v.exactOptional(v.boolean()) }),
+  play: v.object({ game: gameId, replace: v.exactOptional(v.boolean()), video: v.exactOptional(videoRequest) }),
   /** Ends one's own session, or leaves the queue. */
   end: v.object({ untouched: v.exactOptional(v.boolean()) }),
   /** Clears `LibraryState.ended`. */
@@ -137,6 +138,8 @@ export const hostCommands = {
   'remove-person': v.object({ person: handle }),
   'end-session': v.object({ person: handle }),
   'set-limits': libraryLimits,
+  /** For the next sessions of found games. */
+  'set-video': videoRules,
   /** Shares discovered games with `groups` (empty = everybody), or hides them again. */
   share: v.object({ games: gameIds, isShared: v.boolean(), groups: groupList }),
   'set-network': v.object({ games: gameIds, network: v.picklist([...NETWORKS, 'default']) }),

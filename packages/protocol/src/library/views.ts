@@ -4,6 +4,7 @@
 import type { Role } from '../messages/tokens.ts'
 import type { LibraryLimits, OwnLimits, PersonRole } from './commands.ts'
 import type { ChangedFile, SandboxedGame, SandboxView } from './sandbox.ts'
+import type { VideoRules } from './video.ts'
 
 export interface Named {
   handle: string
@@ -128,6 +129,8 @@ export interface HostView {
   /** Running ones, then the queue. */
   sessions: (SessionView & { owner: Named })[]
   limits: LibraryLimits
+  /** For found games. Earlier releases leave it out. */
+  video?: VideoRules
   /** The meaning of `limits.sessions` 0, and its highest value. */
   capacity: { usual: number; most: number }
   /** Warnings, broken files and failed sessions. */

@@ -5,6 +5,7 @@
 import * as v from 'valibot'
 import { counter } from '../messages/message.ts'
 import { gameId, handle, MAX_SESSIONS } from './commands.ts'
+import { videoRequest } from './video.ts'
 
 /** A session's room. The digits keep it apart from a room that somebody has called `portal-2`. */
 export const SESSION_ROOM = /^portal-[a-f\d]{12}$/
@@ -17,6 +18,8 @@ export const wish = v.object({
   home: v.pipe(v.string(), v.regex(/^([a-z\d]([a-z\d-]{0,38}[a-z\d])?)?$/)),
   /** The longest time from Ready, in case the portal is down; 0 = no limit. It changes with the host's limits. */
   seconds: counter,
+  /** The player's own quality. Whoever starts the room bounds it by the game's spec. */
+  video: v.exactOptional(videoRequest),
   /** Whether the portal has seen the room. If somebody deletes it then, it is not made again. */
   hasRoom: v.optional(v.boolean(), false),
 })

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import type { NestriRoomSpec } from '@nestri/protocol'
+import { DEFAULT_VIDEO_RULES, HIGHEST_VIDEO, type VideoMode, type VideoRequest } from '@nestri/protocol/library'
+import { sessionSpec } from './session.ts'
+
+const display = { ...NESTRI_ROOM_DEFAULT_SPEC.display, followPlayer: true }
+const GAME = { ...NESTRI_GAME_DEFAULT_SPEC, title: 'Kart', room: { display } }
+
+function specFor(video: VideoRequest, most?: VideoMode): NestriRoomSpec {
+  return sessionSpec(GAME, { home: '', seconds: 0, video }, most)
+}
+
+test("an empty request, the library's default and too high a request all give the game's own spec", () => {
+  for (const video of [{}, DEFAULT_VIDEO_RULES.usual, HIGHEST_VIDEO])
+    assert.deepEqual(specFor(video), sessionSpec(GAME))
+})
+
+test('the start and lowest bitrates stay in order below a new highest one', () => {
+  assert.partialDeepStrictEqual(specFor({ maxKbps: 100 }).video, {
+    minBitrateKbps: 100,
+    bitrateKbps: 100,
+    maxBitrateKbps: 100,
+  })
+  assert.partialDeepStrictEqual(specFor({ heightPixels: 2_160 }, HIGHEST_VIDEO).video, {
+    minBitrateKbps: 500,
+    bitrateKbps: 31_177,
+    maxBitrateKbps: 41_569,
+  })
+})
+
+test('a pinned size follows neither the line nor the window', () => {
+  assert.partialDeepStrictEqual(specFor({ pinned: true }), {
+    display: { followPlayer: false },
+    video: { adaptiveResolution: false },
+  })
+})
