@@ -157,7 +157,7 @@ test('a spectator whose line carries no rendition reads why, causes no key frame
   const page = await room.line.openPage(browser, 'spectator')
   room.line.impair(THIN)
   await room.moves('none')
-  await page.getByText(/too slow/).waitFor()
+  await page.getByRole('heading', { name: /too slow/ }).waitFor()
   await advances(() => room.host.received.frames, 20)
   const { keyFrames } = room.host.received
   await advances(() => room.host.received.frames, 120)

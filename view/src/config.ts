@@ -4,8 +4,9 @@
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { type Environment, type Quality, quality } from '@nestri/protocol'
-import { cleanName } from '@nestri/protocol/viewer'
+import { type Environment, quality } from '@nestri/protocol'
+import { HIGHEST_VIDEO, LOWEST_VIDEO, type VideoRequest } from '@nestri/protocol/library'
+import { cleanName, type Person } from '@nestri/protocol/viewer'
 import { ExitError, messageOf, printable } from '@nestri/runtime'
 import type { WindowRequest } from './window/contract.ts'
 import { DECODERS, FAMILIES } from './window/decoders.ts'
@@ -23,6 +24,9 @@ Without a link, it waits for one on the clipboard.
   --watch              leave free seats alone
   --mouse MODE         game (relative) or desktop (absolute)
   --quality PREFERENCE automatic, sharper or smoother
+  --video MODE         of games that you start in a library: 1080p, 720p30 or 1280x800@60
+  --max-kbps N         a ceiling for the video's bitrate
+  --pin-size           keep the video's size on a slow connection
   --mute, --stats      begin without sound, or with statistics
   --clipboard          copy and paste between this machine and the room
   --microphone         speak into the room
@@ -47,7 +51,8 @@ export interface ViewConfig {
   task: 'play' | 'help' | 'doctor' | 'install-desktop'
   link: RoomLink | undefined
   library?: LibraryLink
-  person: { name: string | undefined; takesSeat: boolean; quality: Quality }
+  person: Person
+  video: VideoRequest
   window: WindowRequest
   /** `mouse`: that of games. `fullscreen` is undefined where the screen decides. */
   switches: Omit<Switches, 'fullscreen'> & { fullscreen: boolean | undefined }
@@ -69,6 +74,9 @@ const OPTIONS = {
   name: { ...TEXT, default: '' },
   mouse: { ...TEXT, default: 'game' },
   quality: { ...TEXT, default: 'automatic' },
+  video: TEXT,
+  'max-kbps': TEXT,
+  'pin-size': OFF,
   record: TEXT,
   decoder: TEXT,
   'max-fps': TEXT,
@@ -104,7 +112,10 @@ export function readConfig(args: string[], env: Environment = process.env): View
       name: cleanName(values.name) || undefined,
       takesSeat: !values.watch,
       quality: oneOf(['--quality', values.quality], quality.options),
+      maxKbps: ceilingOf(values['max-kbps']),
+      pinned: values['pin-size'],
     },
+    video: videoOf(values.video),
     window: {
       ...sizeOf(values.size),
       vsync,
@@ -159,6 +170,25 @@ function sizeOf(text: string): { widthPx: number; heightPx: number } {
   const [widthPx = 0, heightPx = 0] = /^(\d+)\s*[x×]\s*(\d+)$/i.exec(text)?.slice(1).map(Number) ?? []
   const fits = [widthPx, heightPx].every((px) => px >= 160 && px <= 8192)
   return fits ? { widthPx, heightPx } : refuse(['--size', text], 'width and height from 160 to 8192, like 1280x720')
+}
+
+function videoOf(text: string | undefined): VideoRequest {
+  if (text === undefined) return {}
+  const [, width, height, rate] =
+    /^(?:([1-9]\d{2,3})[x×])?([1-9]\d{2,3})(?:p|(?:p|p?@)([1-9]\d{0,2}))?$/i.exec(text) ??
+    refuse(['--video', text], 'a size and perhaps a frame rate, like 1080p, 720p30 or 1280x800@60')
+  return {
+    ...(width !== undefined && { widthPixels: Number(width) }),
+    heightPixels: Number(height),
+    ...(rate !== undefined && { framerate: Number(rate) }),
+  }
+}
+
+function ceilingOf(text: string | undefined): number {
+  if (text === undefined) return 0
+  const kbps = Number(text)
+  if (kbps >= LOWEST_VIDEO.maxKbps && kbps <= HIGHEST_VIDEO.maxKbps) return Math.round(kbps)
+  return refuse(['--max-kbps', text], `kbit/s from ${LOWEST_VIDEO.maxKbps} to ${HIGHEST_VIDEO.maxKbps}`)
 }
 
 function limitOf(given: Given): number {

@@ -2,7 +2,14 @@
 // The messages that the window shows. Pure.
 
 import type { RelayToViewer } from '@nestri/protocol'
-import { type Connection, nextGameStatus, gameMessage, formatWaitStatus, type SeatOffer } from '@nestri/protocol/viewer'
+import {
+  type Connection,
+  nextGameStatus,
+  gameMessage,
+  formatWaitStatus,
+  type SeatOffer,
+  SOUND_ONLY,
+} from '@nestri/protocol/viewer'
 import type { Notification } from './window/contract.ts'
 import type { RecoveryAction, Stage } from './window/watchdog.ts'
 import { keysOf } from './shortcuts.ts'
@@ -16,10 +23,11 @@ export interface Situation {
   stats: RelayMessage<'room-stats'>['stats']
   isPlayer: boolean
   hasFrame: boolean
+  isSoundOnly: boolean
 }
 
 /** A title and more lines, for the middle of the window; none while the game plays. */
-export function noticeOf({ room, connection, state, stats, isPlayer, hasFrame }: Situation): string[] {
+export function noticeOf({ room, connection, state, stats, isPlayer, hasFrame, isSoundOnly }: Situation): string[] {
   if (connection.kind !== 'joined' || state === undefined) {
     const title = state === undefined ? `Joining ${room}` : 'The relay is lost; trying again'
     return [title, 'refusal' in connection ? connection.refusal.message : '']
@@ -29,6 +37,7 @@ export function noticeOf({ room, connection, state, stats, isPlayer, hasFrame }:
     return [title, wakes ? `Press ${keysOf('join')} or Start to wake it.` : text]
   }
   if (state.state !== 'live') return [`Waiting for ${room}`, state.reason]
+  if (isSoundOnly) return [SOUND_ONLY.title, SOUND_ONLY.text]
   const status = nextGameStatus(undefined, stats?.game, 0)
   if (status === undefined) return hasFrame ? [] : [`Joining ${room}`]
   const { title, text, hint } = gameMessage(status, 0)

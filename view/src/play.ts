@@ -64,7 +64,7 @@ export async function play(
     const client = new PortalClient(link.relay, tls, config.dataFolder)
     const target = 'room' in link ? link : link.guest && (await client.send('guest-pass', { secret: link.guest }))
     isBrowsing = !target
-    if (!target) return await new LibraryBrowser({ client, window, overlay, join }).run()
+    if (!target) return await new LibraryBrowser({ video: config.video, client, window, overlay, join }).run()
     using session = join(target)
     await session.stay()
     print(`${name ?? 'The room'} has ended.`)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The window's stats table: the same rows and lag diagnosis as the web page, plus recent stalls.
 
+import type { Rendition } from '@nestri/protocol'
 import { lagCause, type LagStats, overlayRows, roomLagStats, UNKNOWN } from '@nestri/protocol/viewer'
 import type { WindowEvent, WindowStats } from './window/contract.ts'
 import { formatStall, type RelayMessage } from './messages.ts'
@@ -10,6 +11,7 @@ const KEPT_STALLS = 6
 
 export class Statistics {
   room: RelayMessage<'room-stats'> | undefined
+  rendition: Rendition = 'first'
   readonly #stream = { codec: '', decoder: '', format: '' }
   #last: WindowStats | undefined
   #history: LagStats[] = []
@@ -47,6 +49,7 @@ export class Statistics {
       width,
       height,
       room: this.room,
+      rendition: this.rendition,
       protocol: undefined,
       clock: undefined,
       glassToGlassMs: last.glassToGlassMs ?? undefined,

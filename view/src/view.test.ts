@@ -45,13 +45,24 @@ test('what is wrong is refused with its name, its value and what is expected', (
     () => readConfig([], { OPENNOW_NATIVE_VIDEO_API: 'd3d12' }),
     /VIDEO_API is "d3d12"; expected one of auto, nvidia/,
   )
-  for (const flag of ['--size', '--max-fps', '--record', '--trust', '--mouse', '--quality']) {
+  for (const flag of ['--size', '--max-fps', '--record', '--trust', '--mouse', '--quality', '--video', '--max-kbps']) {
     assert.throws(() => readConfig([flag, 'a.mp4'], {}), {
       exitCode: 64,
       message: new RegExp(`^${flag} is "a.mp4"; expected`),
     })
   }
   assert.throws(() => readConfig(['--ful'], {}), /--ful.*--help/)
+})
+
+test("a player's own quality is read from the flags", () => {
+  const videoOf = (text: string): object => readConfig(['--video', text], {}).video
+  assert.deepEqual(videoOf('1080p'), { heightPixels: 1_080 })
+  assert.deepEqual(videoOf('720p30'), { heightPixels: 720, framerate: 30 })
+  assert.deepEqual(videoOf('1280x800@90'), { widthPixels: 1_280, heightPixels: 800, framerate: 90 })
+  assert.partialDeepStrictEqual(readConfig(['--max-kbps', '3000', '--pin-size'], {}).person, {
+    maxKbps: 3_000,
+    pinned: true,
+  })
 })
 
 test('a television and a console get the full screen, a desk does not', () => {

@@ -139,7 +139,11 @@ export class ViewerSession implements Disposable {
         this.#statistics.room = message
         this.#gamepadNotice.update(message.stats, this.#seats.viewer)
         break
+      case 'rendition':
+        this.#statistics.rendition = message.rendition
+        break
       case 'offer':
+        this.#statistics.rendition = 'first'
         this.#answer(message).catch(this.#end.reject)
         break
       default:
@@ -235,6 +239,7 @@ export class ViewerSession implements Disposable {
     const { connection, rttMs = 0 } = this.#signal
     if (connection.kind === 'finished' || connection.kind === 'refused' || this.#state?.state === 'ended') return
     const stats = this.#statistics.room?.stats ?? null
+    const isSoundOnly = this.#statistics.rendition === 'none'
     overlay.show({
       title: `${room} - Nestri`,
       notice: noticeOf({
@@ -244,11 +249,12 @@ export class ViewerSession implements Disposable {
         state: this.#state,
         isPlayer: this.#seats.role === 'player',
         hasFrame: this.#hasFrame,
+        isSoundOnly,
       }),
       statistics: this.#statistics.lines(window.output),
       rights: this.#rights(stats),
     })
-    const frames = connection.kind === 'joined' && this.#state?.state === 'live'
+    const frames = connection.kind === 'joined' && this.#state?.state === 'live' && !isSoundOnly
     window.set({ type: 'expect', frames, rttMs: 20 * Math.round(rttMs / 20) })
   }
 

@@ -12,7 +12,7 @@ import {
   UNTOUCHED_MS,
   waitText,
 } from '@nestri/protocol/library'
-import type { Pass, PortalEvents } from '@nestri/protocol/library'
+import type { Pass, PortalEvents, VideoRequest } from '@nestri/protocol/library'
 import { cleanName } from '@nestri/protocol/viewer'
 import { isExpectedError, pause } from '@nestri/runtime'
 import { encode } from 'uqr'
@@ -28,6 +28,7 @@ export interface LibraryOptions {
   client: PortalClient
   window: SupervisedWindow
   overlay: Overlay
+  video: VideoRequest
   join: (pass: Pass) => ViewerSession
 }
 
@@ -89,7 +90,7 @@ export class LibraryBrowser {
       try {
         const before = this.#seen.state
         if (entry.do === 'end') await client.send('end', {})
-        if (entry.do === 'play') await client.send('play', { game: entry.game })
+        if (entry.do === 'play') await client.send('play', { game: entry.game, video: this.#options.video })
         // The answer may come before the state that shows it.
         while (entry.do !== 'continue' && this.#seen.state === before) if ((await this.#next()) === 'leave') return
         if (entry.do !== 'end' && (await this.#untilJoinable())) while (await this.#play()) await pause(POLL_MS)

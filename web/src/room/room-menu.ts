@@ -3,7 +3,7 @@
 
 import { MAX_NAME_CHARS } from '@nestri/protocol'
 import type { ListedViewer, Quality, RelayToViewer, Role, StreamStats, ViewerMessage } from '@nestri/protocol'
-import { cleanName } from '@nestri/protocol/viewer'
+import { cleanName, type Person } from '@nestri/protocol/viewer'
 import { copyText } from '../shared/copy-text.ts'
 import { el } from '../shared/dom.ts'
 import { roomHref } from '../shared/link.ts'
@@ -12,6 +12,7 @@ import { Microphone } from './media/microphone.ts'
 import { clock, type PlayControl } from './play-control.ts'
 import { SharedClipboard } from './input/shared-clipboard.ts'
 import { remember, remembered } from '../shared/storage.ts'
+import { VIDEO_CHOICE_EVENT, videoChoice } from '../shared/video-choice.ts'
 
 export interface RoomMenuOptions {
   /** Aborts when the room is closed. */
@@ -53,6 +54,7 @@ export class RoomMenu {
     this.#options = options
     const { onNote, onChange, signal } = options
     signal.addEventListener('abort', () => this.#microphone.stop())
+    addEventListener(VIDEO_CHOICE_EVENT, options.onProfileChange, { signal })
     this.clipboard = new SharedClipboard({
       isOpen: () => this.#shares?.clipboard === true && isPlaying(options.plays()),
       send: (text, more) => options.control().sender.clipboard(text, more),
@@ -87,8 +89,12 @@ export class RoomMenu {
   }
 
   /** What the relay is told of the person. */
-  get person(): { name: string | undefined; quality: Quality } {
-    return { name: this.#name === '' ? undefined : this.#name, quality: this.#quality }
+  get person(): Omit<Person, 'takesSeat'> {
+    const person = { name: this.#name === '' ? undefined : this.#name, quality: this.#quality }
+    // Only the library has the dialog that could undo the choice.
+    if (this.#options.hasLinks) return person
+    const { maxKbps, pinned } = videoChoice()
+    return { ...person, maxKbps, pinned }
   }
 
   toggle(): void {

@@ -130,7 +130,11 @@ export class RoomPage {
         if (message.state === 'ended') this.#end()
         break
       case 'offer':
+        if (message.fresh) this.#player.setRendition('first')
         this.#media.handleOffer(message)
+        break
+      case 'rendition':
+        this.#player.setRendition(message.rendition)
         break
       case 'seats':
         this.#seats.update(message)
@@ -238,9 +242,8 @@ export class RoomPage {
     const live = this.#signal.connection.kind === 'joined' && this.#roomState?.state === 'live'
     const waiting = live && this.#media.state.kind === 'connected' && !this.#player.paused
     const nowMs = performance.now()
-    if (this.#freezes.shouldRestart(nowMs, waiting)) {
-      const seconds = Math.round(this.#freezes.silenceMs(nowMs) / 1000)
-      this.#media.restart(`no picture for ${seconds} s`)
+    if (this.#freezes.shouldRestart(nowMs, waiting && this.#player.rendition !== 'none')) {
+      this.#media.restart(`no picture for ${Math.round(this.#freezes.silenceMs(nowMs) / 1000)} s`)
     }
     this.#render()
   }
@@ -256,6 +259,7 @@ export class RoomPage {
       media: this.#media.state,
       video: this.#freezes.state(nowMs),
       paused: this.#player.paused,
+      soundOnly: this.#player.rendition === 'none',
       game: this.#game,
       started: this.#started,
       online: navigator.onLine,
@@ -356,6 +360,7 @@ export class RoomPage {
           const track = this.#player.track
           return pc === undefined || track === undefined ? undefined : { pc, track }
         },
+        rendition: () => this.#player.rendition,
         backlogBytes: () => this.#media.inputConnection?.backlogBytes ?? 0,
         wantLater: (laterMs) => this.#control.sender.phase(laterMs),
       },

@@ -2,6 +2,7 @@
 // What the stats overlay says: from a sample to rows of words and figures, in the order in which a player asks. Pure.
 
 import type { EncoderInfo, StreamStats } from '../messages/room-info.ts'
+import type { Rendition } from '../messages/signaling.ts'
 
 /** In milliseconds. */
 interface Latency {
@@ -27,6 +28,7 @@ export interface OverlayStats
     >,
     Record<'codec' | 'decoder' | 'protocol', string | undefined> {
   room: { encoder: EncoderInfo | null; stats: StreamStats | null } | undefined
+  rendition?: Rendition
   glassToGlassMs: Latency | undefined
   /** False if this browser has never reported a frame's capture time. */
   hasCaptureTime?: boolean
@@ -68,6 +70,7 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
   return [
     row('Frames', perSecond(sample.fps), `Decoded here; the room sends ${perSecond(stats?.framesPerSecond)}`),
     row('Picture', videoSize(sample), `Decoded by ${sample.decoder ?? 'an unknown decoder'}`),
+    ...renditionRows(sample),
     row(
       'Encoder',
       encoder == null ? UNKNOWN : `${encoder.name} (${encoder.type}), ${ms(stats?.encodeMsP50)}`,
@@ -75,11 +78,7 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
       true,
     ),
     ...(encoder?.renderer === undefined ? [] : [row('Drawn by', drawnBy(encoder.renderer), copiesNote(encoder))]),
-    row(
-      'Bitrate',
-      `${mega(sample.bitrateKbps)} of ${mega(stats?.targetBitrateKbps)} Mbit/s`,
-      "Received, and the encoder's target",
-    ),
+    bitrateRow(sample),
     row('Round trip', ms(sample.rttMs), `To the relay and back, over ${sample.protocol ?? 'an unknown protocol'}`),
     row('Loss', percent(sample.lossPercent), 'Lost packets; most are sent again'),
     row('Jitter buffer', ms(sample.jitterBufferMs), `Packets vary by ${ms(sample.jitterMs)}`),
@@ -100,6 +99,19 @@ export function clockNote(sample: OverlayStats): string {
   if (clock.aheadMs === 0) return `Capture to screen; the clocks agree to ± ${ms(clock.uncertaintyMs)}`
   const side = clock.aheadMs < 0 ? 'behind' : 'ahead of'
   return `Capture to screen; this clock is ${ms(Math.abs(clock.aheadMs))} ${side} the relay's, ± ${ms(clock.uncertaintyMs)}`
+}
+
+function renditionRows({ rendition = 'first' }: OverlayStats): OverlayRow[] {
+  if (rendition === 'first') return []
+  const value = rendition === 'second' ? 'second, lower quality' : 'none, sound only'
+  return [row('Rendition', value, 'The first one needs more than your connection or your bitrate limit allows', true)]
+}
+
+/** The room's stats tell only the target of the first rendition. */
+function bitrateRow({ bitrateKbps, room, rendition = 'first' }: OverlayStats): OverlayRow {
+  if (rendition !== 'first') return row('Bitrate', `${mega(bitrateKbps)} Mbit/s`, 'Received')
+  const value = `${mega(bitrateKbps)} of ${mega(room?.stats?.targetBitrateKbps)} Mbit/s`
+  return row('Bitrate', value, "Received, and the encoder's target")
 }
 
 /** Drivers add numbers of chips and versions in brackets. */

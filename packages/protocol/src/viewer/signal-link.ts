@@ -63,6 +63,9 @@ export interface Person {
   /** Whether a free seat is taken without a word: on a phone it waits for the wish to play. */
   takesSeat: boolean
   quality: Quality
+  /** A ceiling for the video's bitrate; 0 = none. */
+  maxKbps?: number
+  pinned?: boolean
 }
 
 export interface SignalHandlers {
@@ -243,7 +246,7 @@ export class SignalLink {
   #hello(): ViewerMessage {
     const { room, token, role } = this.#link
     const resume = this.#state.kind !== 'dialing' || this.#state.resume ? this.#resume : undefined
-    const { name, takesSeat, quality } = this.#handlers.person()
+    const { name, takesSeat, quality, maxKbps = 0, pinned = false } = this.#handlers.person()
     return {
       type: 'hello',
       version: SIGNALING_VERSION,
@@ -254,6 +257,9 @@ export class SignalLink {
       ...(name === undefined ? {} : { name }),
       ...(takesSeat ? {} : { takesSeat }),
       ...(quality === 'automatic' ? {} : { quality }),
+      ...(maxKbps > 0 && { maxKbps }),
+      ...(pinned && { pinned }),
+      renditions: true,
     }
   }
 

@@ -2,6 +2,7 @@
 // Pressing Play.
 
 import type { GameView } from '@nestri/protocol/library'
+import { videoChoice } from '../../shared/video-choice.ts'
 import { act } from './portal.ts'
 import { go, store } from './store.ts'
 
@@ -10,7 +11,10 @@ export const pending: { game?: GameView } = {}
 
 export function play(game: GameView, replace = false): void {
   if (store.state?.session?.game === game.id) return go('?play')
-  act('play', { game: game.id, replace }, () => {
+  // Bitrate and pin go to the relay instead, so that they can change during the session.
+  const { heightPixels, framerate } = videoChoice()
+  const video = { ...(heightPixels > 0 && { heightPixels }), ...(framerate > 0 && { framerate }) }
+  act('play', { game: game.id, replace, video }, () => {
     pending.game = game
     go('?play')
   })

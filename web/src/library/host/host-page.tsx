@@ -27,7 +27,7 @@ export function HostPage({ tab }: { tab: string }): VNode {
       ['people', <People people={people} />],
       ['games', <FoundGames games={found} />],
       ['sandbox', <Sandboxes games={sandboxes} changed={view.changedFiles ?? []} />],
-      ['limits', <Limits host={view} />],
+      ['limits', <Limits host={view} hasFoundGames={found.length > 0} />],
       ['log', <Log entries={view.audit} />],
     ]).get(tab) ?? <Now host={view} />
   return (

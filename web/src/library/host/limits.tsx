@@ -8,8 +8,10 @@ import { act } from '../data/portal.ts'
 import { notify } from '../data/store.ts'
 import { Button, Field, Form, Stepper } from '../parts/controls.tsx'
 import { Section } from '../parts/page.tsx'
+import { VideoRulesForm } from './video-rules.tsx'
 
-export function Limits({ host: { limits: stored, capacity } }: { host: HostView }): VNode {
+export function Limits({ host, hasFoundGames }: { host: HostView; hasFoundGames: boolean }): VNode {
+  const { limits: stored, capacity, video } = host
   const [limits, setLimits] = useState({
     ...stored,
     timeZone: stored.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone,
@@ -38,6 +40,7 @@ export function Limits({ host: { limits: stored, capacity } }: { host: HostView 
           <Button kind="primary">Save limits</Button>
         </Form>
       </Section>
+      {hasFoundGames && video && <VideoRulesForm stored={video} />}
     </div>
   )
 }

@@ -12,6 +12,7 @@ import { Cover } from '../parts/art.tsx'
 import { Button, Link, type Parent } from '../parts/controls.tsx'
 import { Confirm } from '../parts/dialog.tsx'
 import { Gate, Page } from '../parts/page.tsx'
+import { QualityButton } from '../parts/quality-button.tsx'
 
 const HOMES = { person: 'Your own saved games', none: 'Progress is not kept', host: "The host's saved games" }
 
@@ -38,6 +39,7 @@ export function Hero({
       </div>
       <div class="actions">
         <PlayButtons game={game} first={first} />
+        <QualityButton kind="large" />
         {children}
       </div>
     </section>

@@ -10,6 +10,7 @@ import { linkTo, store } from '../data/store.ts'
 import { Button, Link, Switch } from '../parts/controls.tsx'
 import { Dialog, LinkDialog } from '../parts/dialog.tsx'
 import { Row } from '../parts/page.tsx'
+import { QualityButton } from '../parts/quality-button.tsx'
 import { EndButton } from '../screens/game.tsx'
 
 export function SessionMenu({ session, onClose }: { session: SessionView; onClose: () => void }): VNode {
@@ -24,6 +25,7 @@ export function SessionMenu({ session, onClose }: { session: SessionView; onClos
         <Link class="button" href="./">
           Library
         </Link>
+        <QualityButton />
         <EndButton />
       </div>
       <p>If you leave, the game runs on for up to 5 minutes. You can continue on any device.</p>

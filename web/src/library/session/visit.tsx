@@ -9,6 +9,7 @@ import { send } from '../data/portal.ts'
 import { notify, store } from '../data/store.ts'
 import { Button, Link, type Parent } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
+import { QualityButton } from '../parts/quality-button.tsx'
 import { AskButton } from '../screens/home.tsx'
 import { Refused } from '../screens/sign-in.tsx'
 import { Stream } from './stream.tsx'
@@ -51,6 +52,7 @@ function Visit({ title, getPass, children }: Parent & { title: string; getPass: 
             Back to the game
           </Button>
           {children}
+          <QualityButton />
           <Link class="button" href="./">
             Leave
           </Link>

@@ -2,6 +2,7 @@
 // Plays video and audio. A new stream gets its own video element, which replaces the old one at its first frame, so the
 // last frame stays visible until then. Playback is muted until the user clicks (autoplay policy).
 
+import type { Rendition } from '@nestri/protocol'
 import { el } from '../../shared/dom.ts'
 
 export interface PlayerHandlers {
@@ -28,6 +29,7 @@ export class Player {
   #audio: MediaStreamTrack | undefined
   #muted = true
   #volume = 1
+  #rendition: Rendition = 'first'
 
   constructor(stage: HTMLElement, signal: AbortSignal, handlers: PlayerHandlers) {
     this.#stage = stage
@@ -60,6 +62,10 @@ export class Player {
     return newest !== undefined && newest.video.readyState === 'live' && newest.element.paused
   }
 
+  get rendition(): Rendition {
+    return this.#rendition
+  }
+
   get muted(): boolean {
     return this.#muted
   }
@@ -90,6 +96,19 @@ export class Player {
     })
     element.addEventListener('pause', () => void this.#resume(shown))
     void this.#play(element)
+  }
+
+  /** An element is silent until its video track has had a frame. So that track is left out while no frames come. */
+  setRendition(rendition: Rendition): void {
+    this.#rendition = rendition
+    const isSoundOnly = rendition === 'none'
+    const shown = isSoundOnly ? this.#next : this.#current
+    const stream = shown?.element.srcObject
+    if (shown === undefined || !(stream instanceof MediaStream)) return
+    if (!isSoundOnly && stream.getVideoTracks().length > 0) return
+    shown.element.srcObject = new MediaStream([...(isSoundOnly ? [] : [shown.video]), ...stream.getAudioTracks()])
+    void this.#play(shown.element)
+    this.#takeOver(shown)
   }
 
   /** A person clicked: play, with sound unless it is to stay `muted`. False where the browser still refuses that. */

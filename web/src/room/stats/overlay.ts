@@ -44,7 +44,12 @@ export class StatsOverlay {
     if (!this.visible || sample === undefined) return
     setText(this.#lag, sample.lag.text)
     this.#lag.dataset['cause'] = sample.lag.cause
-    for (const { label, value, title, explained } of overlayRows(sample)) {
+    const rows = overlayRows(sample)
+    if (rows.map(({ label }) => label).join() !== [...this.#rows.keys()].join()) {
+      this.#rows.clear()
+      this.#list.replaceChildren()
+    }
+    for (const { label, value, title, explained } of rows) {
       const row = this.#row(label)
       setText(row.value, value)
       setText(row.reason, explained ? title : '')

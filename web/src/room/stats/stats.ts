@@ -2,7 +2,7 @@
 // Once a second, combines the browser's counters, the room's stats and the measured latencies into one sample. The
 // calculations are in sample.ts, latency.ts and the protocol's lag.ts.
 
-import type { EncoderInfo, FrameEcho, StreamStats } from '@nestri/protocol'
+import type { EncoderInfo, FrameEcho, Rendition, StreamStats } from '@nestri/protocol'
 import { type Lag, lagCause, type LagStats, percentile, roomLagStats } from '@nestri/protocol/viewer'
 import { type CaptureReport, LatencyJoin } from './latency.ts'
 import { RefreshRate } from './refresh-rate.ts'
@@ -35,12 +35,14 @@ export interface ViewerSample extends ViewerStats {
   clock: { aheadMs: number; uncertaintyMs: number } | undefined
   inputBacklogBytes: number
   room: { players: number; spectators: number; encoder: EncoderInfo | null; stats: StreamStats | null } | undefined
+  rendition?: Rendition
   lag: Lag
 }
 
 /** What is measured; asked anew each second, because connections are replaced. */
 export interface StatsSource {
   connection: () => { pc: RTCPeerConnection; track: MediaStreamTrack } | undefined
+  rendition: () => Rendition
   backlogBytes: () => number
   /** Pictures would suit this screen better that much later; negative = earlier. */
   wantLater: (laterMs: number) => void
@@ -158,6 +160,7 @@ export class StatsCollector {
       clock: aheadMs === undefined ? undefined : { aheadMs, uncertaintyMs },
       inputBacklogBytes: this.#source.backlogBytes(),
       room: this.#room,
+      rendition: this.#source.rendition(),
     }
     this.#glassSeen = 0
     const history = [...this.#history.map((sample) => this.#lagStats(sample)), this.#lagStats(measured)]

@@ -56,7 +56,7 @@ export class ScreenView {
   show(screen: Screen): void {
     this.element.dataset['cover'] = screen.cover
     this.element.dataset['tone'] = screen.tone
-    this.play.hidden = screen.kind !== 'preview'
+    this.play.hidden = !screen.actions.some(({ action }) => action === 'play')
     setText(this.#title, screen.title)
     setText(this.#text, screen.text)
     setText(this.#hint, screen.hint)

@@ -3,7 +3,14 @@
 // and what the user can do.
 
 import type { Role, RoomState, ViewerWaitStatus } from '@nestri/protocol'
-import { type Connection, type Refusal, type GameStatus, gameMessage, formatWaitStatus } from '@nestri/protocol/viewer'
+import {
+  type Connection,
+  type Refusal,
+  type GameStatus,
+  gameMessage,
+  formatWaitStatus,
+  SOUND_ONLY,
+} from '@nestri/protocol/viewer'
 import type { MediaState } from '../media/media-path.ts'
 import { sentence } from '../../shared/text.ts'
 
@@ -20,6 +27,8 @@ export interface ScreenInput {
   video: 'none' | 'frozen' | 'moving'
   /** The browser refuses to play before a click. */
   paused: boolean
+  /** The relay sends no video, because the line is too slow. */
+  soundOnly?: boolean
   /** What the room's program does, while it does not play. */
   game: GameStatus | undefined
   /** Whether a person has started playback with a click; before, the picture is a muted preview. */
@@ -38,6 +47,7 @@ export type ScreenKind =
   | 'preview'
   | 'playing'
   | 'stalled'
+  | 'sound-only'
   | 'interrupted'
   | 'reconnecting'
   | 'ended'
@@ -91,6 +101,7 @@ function joinedScreen(input: ScreenInput): Screen {
   if (roomState?.state === 'waiting') return withoutRunner(input, roomState.outlook)
   if (media.kind === 'undecodable') return undecodableScreen(input, media.codec)
   if (media.kind === 'no-path' && input.video !== 'moving') return noPathScreen(input, media.untilMs)
+  if (input.soundOnly === true) return soundOnlyScreen(input)
   if (input.paused && input.video !== 'moving') return pausedScreen()
   if (input.video === 'none') return joiningScreen(input)
   if (input.video === 'frozen') {
@@ -124,6 +135,15 @@ function videoScreen({ room, started, game, nowMs }: ScreenInput): Screen {
   }
   const text = started ? { title: `Playing ${room}` } : { title: room, text: 'Muted preview' }
   return screen(kind, { cover: 'none', tone: 'calm', actions, ...text })
+}
+
+function soundOnlyScreen({ started, paused }: ScreenInput): Screen {
+  return screen('sound-only', {
+    ...SOUND_ONLY,
+    cover: 'notice',
+    tone: 'calm',
+    actions: started && !paused ? [] : [PLAY],
+  })
 }
 
 function pausedScreen(): Screen {
