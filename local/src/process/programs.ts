@@ -2,7 +2,7 @@
 // How the launcher starts the relay and the runner, shows their output, and limits the time that they take to start.
 
 import { NestriError } from '@nestri/protocol'
-import { DeadlineError, isInDist, ownProgram, printable, withDeadline } from '@nestri/runtime'
+import { DeadlineError, isInDist, ownProgram, printable, RUNNER_V8_FLAGS, withDeadline } from '@nestri/runtime'
 import type { ChildOptions } from '@nestri/runtime'
 import { isWorthShowing, parseLogLine } from '../terminal/child-output.ts'
 import type { Screen } from '../terminal/screen.ts'
@@ -13,7 +13,7 @@ const ENTRY_POINTS = isInDist(import.meta.url)
 /** Node with what it needs to find our libraries. Images have them compiled. */
 export const NODE: readonly string[] = [process.execPath, ...(isInDist(import.meta.url) ? [] : ['--conditions=source'])]
 /** V8 sizes its heap by the machine's memory, and a flood of connections would fill all of it with garbage. */
-const V8_FLAGS = { relay: ['--max-semi-space-size=2', '--heap-growing-percent=30'], runner: [] }
+const V8_FLAGS = { relay: ['--max-semi-space-size=2', '--heap-growing-percent=30'], runner: RUNNER_V8_FLAGS }
 /** A start that takes longer hangs in a way that nothing else reports. */
 const START_MS = 90_000
 
