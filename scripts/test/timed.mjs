@@ -8,7 +8,7 @@
  * @type {Readonly<Record<string, readonly string[]>>}
  */
 export const TIMED = {
-  'e2e/local/bitrate.test.ts': ['the target falls within', 'a throttled spectator', 'the encoder follows'],
+  'e2e/local/bitrate.test.ts': ['the target falls within', 'the encoder follows'],
   'e2e/local/fan-out.test.ts': ['20 independent receivers'],
   'e2e/local/far.test.ts': ['over a line with delay and loss'],
   'e2e/local/high-rate.test.ts': ['without a lost frame'],
@@ -17,6 +17,7 @@ export const TIMED = {
   'e2e/local/loss.test.ts': ['after 3 s without any packet', 'is repeated after a round trip', 'needs no key frame'],
   'e2e/local/page.test.ts': ['gets half the frames'],
   'e2e/local/picture.test.ts': ['decodes at least 95 %', 'gets a key frame at once'],
+  'e2e/local/renditions.test.ts': ['moves down', 'moves without a new offer', 'whose line carries no rendition'],
   'e2e/local/sound.test.ts': ['a tone is heard within'],
   'e2e/local/view-troubles.test.ts': ['the bitrate follows the line'],
   'streamer/test/relay-media.test.ts': ['follows a bitrate'],
