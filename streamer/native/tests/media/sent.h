@@ -24,6 +24,7 @@ inline Data masterKey() {
 }
 
 inline SrtpCipher cipher() {
+  // NOLINTNEXTLINE(bugprone-unchecked-optional-access): the exception fails the test
   return SrtpCipher::open(masterKey()).value();
 }
 
