@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
-import { inboundStats, openBrowser, openMediaProxies, openRelay, openRunner } from '../support/index.ts'
+import { inboundStats, openBrowser, openMediaProxies, openRelay, openRunner, openStreamer } from '../support/index.ts'
 
 const ROOM = 'parity'
-const PAYLOAD_TYPE = { parity: 99, sound: 100, video: 101, retransmission: 102 }
+const PAYLOAD_TYPE = { parity: 99, sound: 100, video: 101, retransmission: 102, probe: 127 }
 const MESH = { NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false' }
 const LOSE_EVERY = 30
 
@@ -59,4 +59,26 @@ test('a seated player gets parity only on a lossy line, and Chromium restores pa
   const withoutSeat = [seen.parity, seen.repeatedSound]
   await decodeFrames(20)
   assert.deepEqual([seen.parity, seen.repeatedSound], withoutSeat)
+})
+
+test("lost probes of mediasoup's own estimator do not count as loss, which would keep parity on", async () => {
+  await using relay = await openRelay({ VERBOSE: 'true' })
+  await using _runner = await openStreamer(relay, { room: ROOM, env: { RESOLUTION: '320x240', FRAMERATE: '60' } })
+  await using line = await openMediaProxies(relay, ROOM)
+  await using browser = await openBrowser()
+  const losses = () => relay.program.lines.flatMap((text) => /"lostBytes":(\d+)/.exec(text)?.[1] ?? [])
+  let packets = 0
+  let probedAt = Infinity
+  line.impair({
+    loses: (packet) => {
+      const isProbe = packet.readUInt8(0) >> 6 === 2 && packet.readUInt8(1) % 128 === PAYLOAD_TYPE.probe
+      const reports = losses().length
+      if (isProbe && reports > 60) probedAt = Math.min(probedAt, reports)
+      // mediasoup probes every 5 s once loss has lowered its estimate.
+      return isProbe || (reports > 5 && reports < 45 && ++packets % 5 === 0)
+    },
+  })
+  await line.openPage(browser, 'player')
+  await waitFor(() => losses().length > probedAt + 10, { what: 'reports after a probe', deadlineMs: 40_000 })
+  assert.deepEqual(new Set(losses().slice(probedAt)), new Set(['0']))
 })

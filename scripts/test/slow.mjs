@@ -54,6 +54,7 @@ export const SLOW = {
   'e2e/local/launchers.test.ts': ['Heroic opens its window'],
   'e2e/local/loss.test.ts': ['after 3 s without any packet'],
   'e2e/local/page.test.ts': ['where the browser refuses to start', 'a dead way for media'],
+  'e2e/local/parity.test.ts': ['lost probes'],
   'e2e/local/picture.test.ts': ALL,
   'e2e/local/pointer.test.ts': ALL,
   'e2e/local/proxies.test.ts': ['a proxy that is in the way', 'as Envoy does'],
