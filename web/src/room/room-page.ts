@@ -242,11 +242,9 @@ export class RoomPage {
     const live = this.#signal.connection.kind === 'joined' && this.#roomState?.state === 'live'
     const waiting = live && this.#media.state.kind === 'connected' && !this.#player.paused
     const nowMs = performance.now()
-    // Read first, because a restart resets it.
     const silenceMs = this.#freezes.silenceMs(nowMs)
-    if (this.#freezes.shouldRestart(nowMs, waiting && this.#player.rendition !== 'none')) {
+    if (this.#freezes.shouldRestart(nowMs, waiting && this.#player.rendition !== 'none'))
       this.#media.restart(`no picture for ${Math.round(silenceMs / 1000)} s`)
-    }
     this.#render()
   }
 
