@@ -78,3 +78,5 @@ await runBench(isCompared ? 'lines-selkies' : 'lines', options, async (save) => 
   }
   return rows()
 })
+// The first seat's receiver has started libdatachannel's threads, which would keep the process alive.
+process.stdout.write('', () => process.exit())
