@@ -57,8 +57,9 @@ describe('a room whose viewers have links of their own', () => {
     assert.ok(before > 4_000, `the target is ${before} kbit/s on a clean link`)
     proxy.impair({ rateKbps: 2_000, queueMs: 300 })
     const startedAt = performance.now()
-    await waitFor(async () => (await targetKbps()) <= 2_200, {
-      what: 'a target below 2.2 Mbit/s',
+    // x264 spends three quarters of its target.
+    await waitFor(async () => (await targetKbps()) * 0.75 <= 2_000, {
+      what: 'a target that fits the link',
       deadlineMs: 3_000,
       everyMs: 50,
     })
@@ -70,7 +71,7 @@ describe('a room whose viewers have links of their own', () => {
     assert.ok(dropped < packets * 0.05, `${dropped} packets beside ${packets} are lost on the thin link`)
     assert.ok((await encodedKbps()) <= 2_300, `the encoder still makes ${await encodedKbps()} kbit/s`)
     const held = await targetKbps()
-    // x264 spends three quarters of it, and it probes beyond the link's rate every few seconds.
+    // The target probes beyond the link's rate every few seconds.
     assert.ok(held >= 700 && held <= 4_000, `the target is ${held} kbit/s on a link of 2000`)
     proxy.impair({ rateKbps: 800 })
     const widthPx = async (): Promise<number> => (await inboundStats(page))?.frameWidth ?? Number.NaN
