@@ -157,10 +157,10 @@ describe('programs of others', { skip: !LONG && 'they are installed for npm run 
     test(`GStreamer plays H.265 with ${bits} bits`, { skip: without('cargo') }, async () => {
       const line = (await documented('whepclientsrc')).replace('whepclientsrc', '$& video-codecs="<H265>"')
       const play = await withGstreamer(line.replaceAll(/auto(video|audio)sink/g, 'fakesink name=$1 silent=false -v'))
-      const [room, size] = [`hevc-${bits}`, { RESOLUTION: '640x360', FRAMERATE: '10' }]
+      const [room, size] = [`hevc-${bits}`, { RESOLUTION: '960x540', FRAMERATE: '10' }]
       await using _runner = await openRunner(relay, {
         room,
-        env: { ...size, VIDEO_CODEC: 'h265', VIDEO_BIT_DEPTH: bits },
+        env: { ...size, VIDEO_CODEC: 'h265', VIDEO_BIT_DEPTH: bits, AUDIO_CAPTURE_METHOD: 'pulseaudio' },
       })
       await using player = play(`${relay.url}/whep/${room}`, await relay.keys.sign(inviteClaims(room, 'spectator')))
       const plays = (): boolean => player.lines.filter((one) => one.includes('(video:sink) (')).length > 30
