@@ -15,7 +15,7 @@ const SHARED = 'packages/native'
 const TARGETS = {
   'streamer runner_input': [`${SHARED}/input/input_decoder.cpp`],
   'streamer runner_rtcp': ['streamer/native/publish/video_sender.cpp', `${SHARED}/rtp/srtp_cipher.cpp`],
-  'view view_packets': ['view/native/receive/rtcp.cpp', 'view/native/receive/video_receiver.cpp'],
+  'view view_packets': [`${SHARED}/receive/rtcp.cpp`, `${SHARED}/receive/video_receiver.cpp`],
   'view view_frames': [],
 }
 const FLAGS =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What require() returns: see view/src/window/addon.ts. Only conversions and lifetimes here.
 #include "native/base/control_thread.h"
+#include "native/binding/arguments.h"
 #include "native/binding/event_queue.h"
 #include "playback/stream.h"
 #include "window/window.h"
@@ -9,7 +10,6 @@ namespace nestri::view {
 namespace {
 
 constexpr int kInterfaceVersion = 3;
-using Call = const Napi::CallbackInfo&;
 
 /// A process has one, which is never destroyed: a decoder that hangs may call into it at any time.
 struct View {
@@ -47,31 +47,6 @@ struct View {
     return deferred.Promise();
   }
 };
-
-/// The fields of a call's first argument.
-struct Fields {
-  explicit Fields(Call call) : object(call[0].ToObject()) {}
-  std::string text(const char* name) const { return object.Get(name).ToString(); }
-  int number(const char* name) const { return object.Get(name).ToNumber(); }
-  bool flag(const char* name) const { return object.Get(name).ToBoolean(); }
-  Napi::Object object;
-};
-
-Offer toOffer(const Fields& from) {
-  Offer offer{.sdp = from.text("sdp"),
-              .video = {.codec = from.text("codec"),
-                        .ssrc = static_cast<uint32_t>(from.number("videoSsrc")),
-                        .resentSsrc = static_cast<uint32_t>(from.number("resentSsrc")),
-                        .captureTimeId = from.number("captureTimeId"),
-                        .transportSeqId = from.number("transportSeqId")},
-              .hasInput = from.flag("hasInput"),
-              .isSurround = from.flag("isSurround"),
-              .echoStreamId = from.number("echoStreamId")};
-  const auto servers = from.object.Get("iceServers").As<Napi::Array>();
-  for (uint32_t i = 0; i < servers.Length(); ++i)
-    offer.iceServers.push_back(servers.Get(i).ToString());
-  return offer;
-}
 
 InputRules toRules(const Fields& from) {
   InputRules rules{from.text("viewer"),    from.flag("seated"),     from.flag("keys"),  from.flag("relative"),
@@ -115,10 +90,6 @@ Napi::Value countsOf(Napi::Env env, Meter& meter, const Connection::Stats& stats
   set("glassMs", times.glassMs);
   set("photonMs", times.photonMs);
   return counts;
-}
-
-void define(Napi::Object exports, const char* name, auto function) {
-  exports.Set(name, Napi::Function::New(exports.Env(), function, name));
 }
 
 void defineWindow(Napi::Object exports, View* view) {

@@ -17,7 +17,7 @@ foreach part : ['', '-app', '-video', '-sdp', '-webrtc']
   gstreamer += dependency('gstreamer' + part + '-1.0', version: '>=1.22')
 endforeach
 node_modules = meson.project_source_root() / '../../node_modules'
-# Sources that the streamer's addon shares. Their headers are included as "native/...".
+# Sources that other addons share. Their headers are included as "native/...".
 shared = '../../packages/native'
 includes = include_directories('.', '../../packages')
 sdl = dependency('sdl2', version: '>=2.26')
@@ -30,19 +30,19 @@ alarm = static_library('alarm', 'window/alarm.cpp', dependencies: sdl, gnu_symbo
 shared_module(
   'nestri_view',
   shared / 'binding/event_queue.cpp',
+  shared / 'input/input_sender.cpp',
+  shared / 'receive/connection.cpp',
+  shared / 'receive/rtcp.cpp',
+  shared / 'receive/video_receiver.cpp',
+  shared / 'receive/video_tap.cpp',
   shared / 'rtp/ice_agent.cpp',
   shared / 'rtp/srtp_cipher.cpp',
   'addon.cpp',
   'input/gamepads.cpp',
-  'input/input_sender.cpp',
   'playback/decoder.cpp',
   'playback/recorder.cpp',
   'playback/sound.cpp',
   'playback/stream.cpp',
-  'receive/connection.cpp',
-  'receive/rtcp.cpp',
-  'receive/video_receiver.cpp',
-  'receive/video_tap.cpp',
   'window/controls.cpp',
   'window/panel.cpp',
   'window/pixel_writer.cpp',

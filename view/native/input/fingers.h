@@ -3,7 +3,7 @@
 // scroll. Positions are 0..1 across the video; the caller supplies the time.
 #pragma once
 
-#include "input_sender.h"
+#include "native/input/input_sender.h"
 
 #include <cmath>
 

@@ -2,8 +2,8 @@
 // The player's gamepads, as SDL finds and maps them. The window's thread.
 #pragma once
 
-#include "common/events.h"
-#include "input_sender.h"
+#include "native/input/input_sender.h"
+#include "native/receive/events.h"
 
 #include <SDL.h>
 

@@ -2,7 +2,7 @@
 // One decoder in a pipeline of its own, so that it can be replaced while connection and sound go on.
 #pragma once
 
-#include "common/pipeline.h"
+#include "native/receive/pipeline.h"
 
 namespace nestri::view {
 

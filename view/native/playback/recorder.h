@@ -2,7 +2,7 @@
 // Writes frames and sound to a Matroska file as they arrive, without encoding them again. One thread at a time.
 #pragma once
 
-#include "common/pipeline.h"
+#include "native/receive/pipeline.h"
 
 namespace nestri::view {
 

@@ -2,7 +2,7 @@
 // Audio playback and microphone capture.
 #pragma once
 
-#include "common/pipeline.h"
+#include "native/receive/pipeline.h"
 
 #include <SDL.h>
 

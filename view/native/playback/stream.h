@@ -4,7 +4,7 @@
 #pragma once
 
 #include "decoder.h"
-#include "receive/connection.h"
+#include "native/receive/connection.h"
 #include "recorder.h"
 
 namespace nestri::view {

@@ -11,10 +11,10 @@ if doctest.found()
     'payloaders_test.cpp',
     'pixels_test.cpp',
     'receiver_test.cpp',
-    '../input/input_sender.cpp',
+    '..' / shared / 'input/input_sender.cpp',
     '../window/pixel_writer.cpp',
-    '../receive/rtcp.cpp',
-    '../receive/video_receiver.cpp',
+    '..' / shared / 'receive/rtcp.cpp',
+    '..' / shared / 'receive/video_receiver.cpp',
     '..' / shared / 'input/input_decoder.cpp',
     '..' / shared / 'rtp/av1_payloader.cpp',
     include_directories: includes,
@@ -35,7 +35,8 @@ if doctest.found()
   )
 endif
 
-foreach name, more : {'view_frames': [], 'view_packets': ['../receive/rtcp.cpp', '../receive/video_receiver.cpp']}
+receiver = ['..' / shared / 'receive/rtcp.cpp', '..' / shared / 'receive/video_receiver.cpp']
+foreach name, more : {'view_frames': [], 'view_packets': receiver}
   sources = ['fuzz' / name + '.cpp', '..' / shared / 'fuzz/driver.cpp'] + more
   flags = ['-Wno-restrict', '-Wno-maybe-uninitialized']
   test(name, executable(name, sources, include_directories: includes, cpp_args: flags, build_by_default: false))

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The depacketizers reassemble the output of real encoders and payloaders unchanged.
-#include "common/pipeline.h"
+#include "native/receive/h264_units.h"
+#include "native/receive/h265_units.h"
+#include "native/receive/pipeline.h"
+#include "native/receive/vpx_units.h"
 #include "native/rtp/rtp_packet.h"
-#include "receive/h264_units.h"
-#include "receive/h265_units.h"
-#include "receive/vpx_units.h"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Frame assembly from RTP packets, and the RTCP feedback sent to the relay.
+#include "native/receive/video_receiver.h"
 #include "native/rtp/av1_payloader.h"
-#include "receive/video_receiver.h"
 
 #include <doctest/doctest.h>
 

@@ -3,8 +3,8 @@
 // thread.
 #pragma once
 
-#include "common/events.h"
 #include "input/fingers.h"
+#include "native/receive/events.h"
 #include "screen.h"
 
 namespace nestri::view {

@@ -4,9 +4,9 @@
 #pragma once
 
 #include "alarm.h"
-#include "common/meter.h"
 #include "controls.h"
 #include "input/gamepads.h"
+#include "native/receive/meter.h"
 #include "playback/sound.h"
 
 #include <future>

@@ -3,9 +3,8 @@
 // call order.
 
 import { fileURLToPath } from 'node:url'
-import { loadNative } from '@nestri/native'
+import { loadNative, type NativeOffer } from '@nestri/native'
 import { isInDist } from '@nestri/runtime'
-import type { Codec } from './codecs.ts'
 import type { Notification, InputRules, Surface, WindowRequest } from './contract.ts'
 import type { Stage } from './watchdog.ts'
 
@@ -17,22 +16,6 @@ export type NativeEvent =
   | 'copied'
   | 'network-error'
   | 'decoder-error'
-
-export interface NativeOffer {
-  sdp: string
-  codec: Codec
-  iceServers: string[]
-  videoSsrc: number
-  /** Of packets that are sent again; 0 = there is none. */
-  resentSsrc: number
-  hasInput: boolean
-  /** Whether the sound is 5.1. */
-  isSurround: boolean
-  /** -1 = there is none. */
-  echoStreamId: number
-  captureTimeId: number
-  transportSeqId: number
-}
 
 /** Counts since the start, `missedPackets` since that of the connection; times of each frame since the last call. */
 export type Counts = Record<

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The GStreamer caps and parsers for decoding and recording each codec.
 
-export type Codec = 'H264' | 'H265' | 'AV1' | 'VP8' | 'VP9'
+import type { NativeOffer } from '@nestri/native'
+
+export type Codec = NativeOffer['codec']
 
 interface CodecWay {
   /** Caps for a decoder that reads the headers itself. With `alignment=nal` it gets slices as they come. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Video playback: chooses a decoder for each offer, detects stalls and recovers from them.
 
-import { CommandError } from '@nestri/native'
+import { CommandError, readOffer } from '@nestri/native'
 import { CopiedText } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
 import type { NativeEvent, WindowAddon } from './addon.ts'
@@ -11,7 +11,6 @@ import { type Decoder, decodersFor, tryDecoder } from './decoders.ts'
 import { statsOf } from './stats.ts'
 import { freeName } from './free-name.ts'
 import { type RecoveryAction, Watchdog, type Stage } from './watchdog.ts'
-import { readOffer } from './offer.ts'
 
 const POLL_MS = 250
 /** A lost packet is waited for so long, and two round trips. */

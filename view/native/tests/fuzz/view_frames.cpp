@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fuzzes the depacketizers of all codecs.
 #include "native/fuzz/target.h"
-#include "receive/av1_units.h"
-#include "receive/h264_units.h"
-#include "receive/h265_units.h"
-#include "receive/vpx_units.h"
+#include "native/receive/av1_units.h"
+#include "native/receive/h264_units.h"
+#include "native/receive/h265_units.h"
+#include "native/receive/vpx_units.h"
 
 namespace nestri::fuzz {
 
@@ -17,11 +17,11 @@ void run(Bytes input) {
         require(unit->bytes.size() <= 8 * input.size());
     }
   };
-  feed(view::H264Units());
-  feed(view::H265Units());
-  feed(view::Av1Units());
-  feed(view::Vp8Units());
-  feed(view::Vp9Units());
+  feed(H264Units());
+  feed(H265Units());
+  feed(Av1Units());
+  feed(Vp8Units());
+  feed(Vp9Units());
 }
 
 /// A key frame in several packets: H.264, H.265, AV1, VP8 and VP9.

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fuzzes the RTP and RTCP that the window gets from a relay: headers, order, retransmissions and feedback.
 #include "native/fuzz/target.h"
-#include "receive/video_receiver.h"
+#include "native/receive/video_receiver.h"
 
 namespace nestri::fuzz {
 
 void run(Bytes input) {
-  view::Meter meter;
+  Meter meter;
   const auto onRtcp = [](Bytes message) {
     require(message.size() <= 1200 && message.size() == 4 + size_t{4} * loadBe16(&message[2]));
   };
-  view::VideoReceiver receiver({"H264", 1, 2, 7, 5},
-                               {[](const view::Unit&, view::FrameInfo) { return true; }, [](Bytes, auto) {}, onRtcp},
-                               meter);
+  VideoReceiver receiver({"H264", 1, 2, 7, 5},
+                         {[](const Unit&, FrameInfo) { return true; }, [](Bytes, auto) {}, onRtcp}, meter);
   receiver.setLossTimeout(100);
   int64_t nowUs = 0;
   for (const auto& [kind, datagram] : split(input)) {

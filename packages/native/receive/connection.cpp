@@ -4,7 +4,7 @@
 #include "native/rtp/ice_agent.h"
 #include "native/rtp/webrtc.h"
 
-namespace nestri::view {
+namespace nestri {
 namespace {
 
 /// Sound is not sent again, only put in order.
@@ -56,7 +56,7 @@ Connection::Connection(Offer offer, Outlets outlets, Meter& meter)
       video_(offer_.video,
              {[this](const Unit& unit, FrameInfo info) { return outlets_.onFrame(frameOf(unit).get(), info); },
               outlets_.onSlices},
-             meter) {}
+             meter, outlets_.onAudioPacket) {}
 
 Connection::~Connection() {
   pipeline_.stop();
@@ -196,4 +196,4 @@ Connection::Stats Connection::stats() {
   return {video_.use([](VideoReceiver& receiver) { return receiver.stats(); }), backlogOf(input_.get())};
 }
 
-}  // namespace nestri::view
+}  // namespace nestri

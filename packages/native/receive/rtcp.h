@@ -7,7 +7,7 @@
 #include <deque>
 #include <vector>
 
-namespace nestri::view {
+namespace nestri {
 
 using Rtcp = std::vector<uint8_t>;
 
@@ -62,4 +62,4 @@ class Arrivals {
   uint8_t reports_ = 0;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

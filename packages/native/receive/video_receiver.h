@@ -4,9 +4,9 @@
 #pragma once
 
 #include "av1_units.h"
-#include "common/meter.h"
 #include "h264_units.h"
 #include "h265_units.h"
+#include "meter.h"
 #include "packet_order.h"
 #include "rtcp.h"
 #include "vpx_units.h"
@@ -14,7 +14,7 @@
 #include <string>
 #include <variant>
 
-namespace nestri::view {
+namespace nestri {
 
 /// What an offer says of the picture.
 struct VideoTrack {
@@ -87,4 +87,4 @@ class VideoReceiver {
   int64_t nextKeyFrameMs_ = 0;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -2,11 +2,11 @@
 // Reassembles VP8 and VP9 frames from RTP payloads, each of which is a descriptor followed by part of a frame. Pure.
 #pragma once
 
-#include "common/unit.h"
+#include "unit.h"
 
 #include <utility>
 
-namespace nestri::view {
+namespace nestri {
 
 struct VpxDescriptor {
   /// Larger than the payload where that is cut off.
@@ -86,4 +86,4 @@ class VpxUnits {
 using Vp8Units = VpxUnits<&VpxDescriptor::ofVp8>;
 using Vp9Units = VpxUnits<&VpxDescriptor::ofVp9>;
 
-}  // namespace nestri::view
+}  // namespace nestri

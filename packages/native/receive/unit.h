@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-namespace nestri::view {
+namespace nestri {
 
 struct Unit {
   /// A frame that is never ended must not fill the memory.
@@ -25,4 +25,4 @@ struct Unit {
   }
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
-namespace nestri::view {
+namespace nestri {
 namespace {
 
 /// Faster than any frame, slower than a mouse of 8 kHz.
@@ -122,6 +122,10 @@ void InputSender::unplug(uint8_t index) {
   send(Channel::input, InputType::unplug, index, 0);
 }
 
+void InputSender::text(std::string_view text) {
+  send(Channel::input, InputType::text, 0, text.size(), text);
+}
+
 void InputSender::clipboard(std::string_view text) {
   while (!text.empty()) {
     size_t length = std::min(text.size(), kMaxTextBytes);
@@ -188,4 +192,4 @@ int InputSender::tick(int64_t nowMs) {
   return static_cast<int>(nextMs - nowMs);
 }
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -3,12 +3,12 @@
 // Distributions have no GStreamer element for it. Pure.
 #pragma once
 
-#include "common/unit.h"
 #include "native/rtp/leb128.h"
+#include "unit.h"
 
 #include <utility>
 
-namespace nestri::view {
+namespace nestri {
 
 class Av1Units {
  public:
@@ -67,4 +67,4 @@ class Av1Units {
   bool isBroken_ = false;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

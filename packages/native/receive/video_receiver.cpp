@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "video_receiver.h"
 
-namespace nestri::view {
+namespace nestri {
 namespace {
 
 /// Of the padding with which mediasoup probes a line: its arrival is reported, and it belongs to no track.
@@ -125,4 +125,4 @@ void VideoReceiver::onUnit(const Unit& unit) {
   needsKeyFrame_ = needsKeyFrame_ || !outlets_.onFrame(unit, info_);
 }
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace nestri::view {
+namespace nestri {
 
 struct Stage {
   void pass() {
@@ -108,4 +108,4 @@ class Meter {
   Times times_;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

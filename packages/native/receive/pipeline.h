@@ -11,7 +11,7 @@
 #include <atomic>
 #include <functional>
 
-namespace nestri::view {
+namespace nestri {
 
 using OnSample = std::function<void(SamplePtr)>;
 using OnError = std::function<void(std::string)>;
@@ -106,4 +106,4 @@ class Pipeline {
   ObjectPtr<GstElement> pipeline_;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace nestri::view {
+namespace nestri {
 
 class PacketOrder {
  public:
@@ -116,4 +116,4 @@ class PacketOrder {
   uint64_t missed_ = 0;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -5,9 +5,9 @@
 #include <functional>
 #include <string>
 
-namespace nestri::view {
+namespace nestri {
 
 /// Any thread; never blocks.
 using Events = std::function<void(const char* type, std::string text)>;
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <utility>
 
-namespace nestri::view {
+namespace nestri {
 namespace {
 
 /// We send no media, so any number does that the relay does not use itself.
@@ -147,4 +147,4 @@ Rtcp Arrivals::report(uint32_t ssrc) {
   return withLength(std::move(message));
 }
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -3,11 +3,11 @@
 // Pure.
 #pragma once
 
-#include "common/unit.h"
+#include "unit.h"
 
 #include <utility>
 
-namespace nestri::view {
+namespace nestri {
 
 class H265Units {
  public:
@@ -74,4 +74,4 @@ class H265Units {
   bool isBroken_ = false;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -10,7 +10,7 @@
 #include <set>
 #include <string>
 
-namespace nestri::view {
+namespace nestri {
 
 enum class Channel { input, motion };
 
@@ -38,6 +38,8 @@ class InputSender {
   void moveTo(double x, double y);
   void gamepad(uint8_t index, const GamepadState& state);
   void unplug(uint8_t index);
+  /// Types UTF-8 text of at most kMaxTextBytes.
+  void text(std::string_view text);
   void clipboard(std::string_view text);
   void voice(std::string_view packet);
   /// The window's size in pixels, for a room that follows it. Sent if it has changed, and otherwise once a second.
@@ -83,4 +85,4 @@ class InputSender {
   int64_t screenAtMs_ = 0;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -2,13 +2,13 @@
 // One WebRTC connection to a relay: answers its offer, delivers complete frames and audio, and sends input.
 #pragma once
 
-#include "common/events.h"
-#include "input/input_sender.h"
+#include "events.h"
+#include "native/input/input_sender.h"
 #include "video_tap.h"
 
 #include <gst/webrtc/webrtc.h>
 
-namespace nestri::view {
+namespace nestri {
 
 struct Offer {
   std::string sdp;
@@ -36,6 +36,8 @@ class Connection {
     std::function<void(Bytes, int channels)> onSound;
     /// What comes on the room's echo channel.
     std::function<void(Bytes)> onMessage;
+    /// If set, it gets audio packets as they arrive. Nothing is buffered or decoded for `onOpus` and `onSound` then.
+    VideoTap::OnPacket onAudioPacket;
   };
   struct Stats {
     VideoReceiver::Stats video;
@@ -69,4 +71,4 @@ class Connection {
   ChannelPtr input_, motion_, echo_;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "video_tap.h"
 
-namespace nestri::view {
+namespace nestri {
 namespace {
 
 int64_t monotonicUs() {
@@ -18,9 +18,9 @@ void watchBuffers(GstPad* pad, VideoTap* tap) {
 
 }  // namespace
 
-VideoTap::VideoTap(VideoTrack track, VideoReceiver::Outlets outlets, Meter& meter)
-    : receiver_(std::move(track), {outlets.onFrame, outlets.onSlices, std::bind_front(&RtcpPads::send, &rtcp_)},
-                meter) {}
+VideoTap::VideoTap(VideoTrack track, VideoReceiver::Outlets outlets, Meter& meter, OnPacket onAudio)
+    : receiver_(std::move(track), {outlets.onFrame, outlets.onSlices, std::bind_front(&RtcpPads::send, &rtcp_)}, meter),
+      onAudio_(std::move(onAudio)) {}
 
 Result<void> VideoTap::attach(GstElement* rtpbin) {
   // All tracks are bundled into the first session.
@@ -85,8 +85,10 @@ GstPadProbeReturn VideoTap::onRtp(GstBuffer* packet) {
   bool isTaken = false;
   withBytes(packet, [&](Bytes bytes) {
     isTaken = use([bytes](VideoReceiver& receiver) { return receiver.takeRtp(bytes, monotonicUs()); });
+    if (const auto audio = !isTaken && onAudio_ ? RtpPacket::read(bytes) : std::nullopt)
+      onAudio_(*audio);
   });
-  return isTaken ? GST_PAD_PROBE_DROP : GST_PAD_PROBE_OK;
+  return isTaken || onAudio_ ? GST_PAD_PROBE_DROP : GST_PAD_PROBE_OK;
 }
 
-}  // namespace nestri::view
+}  // namespace nestri

@@ -3,20 +3,22 @@
 // and data stay in webrtcbin.
 #pragma once
 
-#include "common/pipeline.h"
 #include "native/rtp/rtcp_pads.h"
 #include "native/rtp/srtp_reader.h"
+#include "pipeline.h"
 #include "video_receiver.h"
 
 #include <thread>
 
-namespace nestri::view {
+namespace nestri {
 
 /// Must outlive the running of the pipeline that it is attached to.
 class VideoTap {
  public:
-  /// What `outlets` has for RTCP is not used.
-  VideoTap(VideoTrack track, VideoReceiver::Outlets outlets, Meter& meter);
+  using OnPacket = std::function<void(const RtpPacket&)>;
+
+  /// What `outlets` has for RTCP is not used. With `onAudio`, audio packets are taken out too.
+  VideoTap(VideoTrack track, VideoReceiver::Outlets outlets, Meter& meter, OnPacket onAudio);
 
   /// Once both descriptions are set, and before the relay has the answer.
   Result<void> attach(GstElement* rtpbin);
@@ -36,6 +38,7 @@ class VideoTap {
   std::mutex mutex_;
   RtcpPads rtcp_;
   VideoReceiver receiver_;
+  const OnPacket onAudio_;
   ObjectPtr<GstPad> afterQueue_;
   /// The part of webrtcbin that receives; weak.
   GstElement* transport_ = nullptr;
@@ -46,4 +49,4 @@ class VideoTap {
   std::jthread ticker_;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri

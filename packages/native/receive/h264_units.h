@@ -2,11 +2,11 @@
 // Reassembles H.264 access units, with start codes, from RTP payloads (RFC 6184, 5.6 to 5.8). Pure.
 #pragma once
 
-#include "common/unit.h"
+#include "unit.h"
 
 #include <utility>
 
-namespace nestri::view {
+namespace nestri {
 
 class H264Units {
  public:
@@ -77,4 +77,4 @@ class H264Units {
   bool isBroken_ = false;
 };
 
-}  // namespace nestri::view
+}  // namespace nestri
