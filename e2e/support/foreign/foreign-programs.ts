@@ -3,12 +3,14 @@
 // the cache that only tests and benches see.
 
 import { execFile, spawnSync } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { existsSync, globSync } from 'node:fs'
-import { copyFile, cp, mkdir, rm, writeFile } from 'node:fs/promises'
+import { copyFile, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { readToolsConfig } from '@nestri/cluster'
+import { lock } from '@nestri/runtime'
 import { ROOT } from '../config.ts'
 
 const execute = promisify(execFile)
@@ -43,12 +45,22 @@ async function provide(
 
 /** The folder with `python` and the programs of packages from PyPI, such as `aiortc==1.17.2`. */
 export async function pythonWith(...packages: string[]): Promise<string> {
-  return await provide('python', packages, async (folder) => {
-    await run('/usr/bin/python3', '-m', 'venv', folder).catch((cause: unknown) => {
-      throw new Error('Python cannot make an environment; as root: apt-get install --no-remove python3-venv', { cause })
-    })
-    await run(join(folder, 'bin', 'pip'), 'install', '--quiet', ...packages)
+  return await provide('python', packages, async (folder) => await installPython(folder, packages))
+}
+
+/** The same for exactly the wheels that a requirements file pins by hash, without their dependencies. */
+export async function pythonWithPinned(name: string, requirements: string): Promise<string> {
+  const version = `${name}-${hash('sha256', await readFile(requirements)).slice(0, 12)}`
+  const args = ['--require-hashes', '--no-deps', '--only-binary=:all:', '--requirement', requirements]
+  await using _installing = await lock(`python-${version}`)
+  return await provide('python', [version], async (folder) => await installPython(folder, args))
+}
+
+async function installPython(folder: string, pipArgs: readonly string[]): Promise<void> {
+  await run('/usr/bin/python3', '-m', 'venv', folder).catch((cause: unknown) => {
+    throw new Error('Python cannot make an environment; as root: apt-get install --no-remove python3-venv', { cause })
   })
+  await run(join(folder, 'bin', 'pip'), 'install', '--quiet', ...pipArgs)
 }
 
 /** The folder with the programs of packages from conda-forge, such as `ffmpeg=8.1.2`. Needs micromamba. */
