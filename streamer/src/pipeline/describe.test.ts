@@ -254,6 +254,7 @@ test('six channels are sent as 5.1 and as a stereo downmix, within the bitrates 
   matchesGolden(t, 'surround', { ...describeAudio(audio) })
   const bitrates = describeAudio({ ...audio, bitrateKbps: 510 }).launch.match(/(?<=bitrate=)\d+/g)
   assert.deepEqual(bitrates, ['650000', '510000'])
+  assert.deepEqual(describeAudio({ ...audio, frameMs: 5 }).launch.match(/(?<=frame-size=)\d+/g), ['5', '5'])
 })
 
 test('a session names the extensions and the echo stream of the protocol', (t) => {

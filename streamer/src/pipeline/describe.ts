@@ -291,11 +291,14 @@ function surroundAndDownmix(audio: AudioSettings): string[] {
   ]
 }
 
-function opusText({ bitrateKbps, maxBitrateKbps, rateControl }: AudioSettings, payloaderProperty: string): string {
+function opusText(
+  { bitrateKbps, maxBitrateKbps, rateControl, frameMs = OPUS_FRAME_MS }: AudioSettings,
+  payloaderProperty: string,
+): string {
   // Opus has no peak bitrate, but a largest packet.
-  const packetBytes = Math.ceil((Math.min(maxBitrateKbps, OPUS_MAX_KBPS) * OPUS_FRAME_MS) / 8)
+  const packetBytes = Math.ceil((Math.min(maxBitrateKbps, OPUS_MAX_KBPS) * frameMs) / 8)
   return [
-    `opusenc audio-type=restricted-lowdelay frame-size=${OPUS_FRAME_MS} bitrate=${bitrateKbps * 1000}`,
+    `opusenc audio-type=restricted-lowdelay frame-size=${frameMs} bitrate=${bitrateKbps * 1000}`,
     rateControl === 'cbr' ? 'bitrate-type=cbr' : `bitrate-type=vbr max-payload-size=${packetBytes}`,
     `! rtpopuspay ${payloaderProperty} pt=${OPUS.payloadType} mtu=${MTU_BYTES}`,
   ].join(' ')

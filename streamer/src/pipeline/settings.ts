@@ -71,5 +71,6 @@ export const audioSettings = v.object({
   maxBitrateKbps: kbps,
   rateControl: v.picklist(['cbr', 'vbr']),
   channels: v.picklist([1, 2, 6]),
+  frameMs: v.exactOptional(v.picklist([5, 10])),
 })
 export type AudioSettings = v.InferOutput<typeof audioSettings>

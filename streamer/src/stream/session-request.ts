@@ -129,6 +129,7 @@ function audioOf(settings: StreamSettings, { pulseServer }: Machine): AudioSetti
     maxBitrateKbps: audioMaxBitrateKbps,
     rateControl: audioRateControl,
     channels: audioChannels,
+    frameMs: settings.audioFrameMs,
   }
   // PipeWire speaks PulseAudio's protocol on the same socket.
   return audioCaptureMethod === 'none' ? null : { ...rate, server: pulseServer, device: ROOM_MONITOR }

@@ -501,6 +501,14 @@ spec:
                             - 6
                           default: 2
                           description: Audio channels; 6 is 5.1 sound.
+                        frameMs:
+                          type: integer
+                          format: int32
+                          enum:
+                            - 5
+                            - 10
+                          default: 10
+                          description: Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr.
                     pipeline:
                       type: object
                       default: {}

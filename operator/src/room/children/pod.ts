@@ -333,7 +333,7 @@ export function specDigest({ spec }: Room): string {
     ]),
     display: unlessDefault(display, defaults.display, ['refreshRateHz', 'followPlayer']),
     fixedVideo,
-    audio: unlessDefault(audio, defaults.audio, ['microphone']),
+    audio: unlessDefault(audio, defaults.audio, ['microphone', 'frameMs']),
     pipeline,
     gpu,
     scheduling,

@@ -47,4 +47,12 @@ export const audioVariables = {
     values: [1, 2, 6],
     default: audio.channels,
   }),
+  // Without the prefix NESTRI_, older runner images ignore it, and still play in the browsers of a library with a gateway.
+  audioFrameMs: choiceVariable({
+    name: 'AUDIO_FRAME_MS',
+    description: 'Length of an Opus frame. Moonlight apps need 5.',
+    values: [5, 10],
+    default: audio.frameMs,
+    since: 'unreleased',
+  }),
 }

@@ -91,6 +91,7 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     audioBitrateKbps: a.bitrateKbps,
     audioMaxBitrateKbps: a.maxBitrateKbps,
     audioChannels: a.channels,
+    audioFrameMs: a.frameMs,
     zeroCopy: spec.pipeline.zeroCopy,
     softwareRender: spec.pipeline.softwareRender,
     ...gpuSettings(spec),

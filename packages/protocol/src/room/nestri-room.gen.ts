@@ -461,6 +461,8 @@ export interface RoomAudioInput {
   maxBitrateKbps?: number
   /** Audio channels; 6 is 5.1 sound. Default: 2. */
   channels?: 1 | 2 | 6
+  /** Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr. Default: 10. */
+  frameMs?: 5 | 10
 }
 
 /** How the picture is encoded. */
@@ -827,6 +829,8 @@ export interface RoomAudio {
   maxBitrateKbps: number
   /** Audio channels; 6 is 5.1 sound. Default: 2. */
   channels: 1 | 2 | 6
+  /** Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr. Default: 10. */
+  frameMs: 5 | 10
 }
 
 /** How the picture is encoded. */
@@ -989,7 +993,8 @@ export const NESTRI_ROOM_DEFAULT_SPEC: NestriRoomSpec = {
     "rateControl": "cbr",
     "bitrateKbps": 128,
     "maxBitrateKbps": 192,
-    "channels": 2
+    "channels": 2,
+    "frameMs": 10
   },
   "pipeline": {
     "zeroCopy": false,
