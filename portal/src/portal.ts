@@ -25,6 +25,7 @@ import { Relays } from './relays/relays.ts'
 import { SavesJobs } from './saves/jobs.ts'
 import { DeviceCodes } from './sign-in/codes.ts'
 import { Oidc } from './sign-in/oidc.ts'
+import { Pairings } from './sign-in/pairings.ts'
 import { groupsHeaderWarning } from './sign-in/proxy.ts'
 import { Audit } from './state/audit.ts'
 import { Library } from './state/library.ts'
@@ -90,12 +91,13 @@ export class Portal implements AsyncDisposable {
       ...parts,
       rates: new Rates(now),
       codes: new DeviceCodes(now),
+      pairings: new Pairings(now),
       savesJobs: new SavesJobs(backend.homeJobs?.transferFolder ?? '', now),
       onError: (error) => this.#onError(error),
     }
     this.#streams = new Streams(this.#services)
     this.server = createServer({ maxSessionMemory: MAX_UNSENT_MB }, (request, response) => {
-      const exchange = new Exchange(request, response)
+      const exchange = new Exchange(request, response, settings.gatewaySecret)
       void handle(this.#services, exchange, this.#streams).then(() => {
         if (exchange.actor !== '') this.#usedAtMs = now()
       })

@@ -16,6 +16,7 @@ import { World } from './world.ts'
 
 export const ORIGIN = 'http://library.test'
 export const PROXY_SECRET = 'made-up-made-up-made-up'
+export const GATEWAY_SECRET = 'made-up-for-the-gateway'
 
 type Headers = Record<string, string>
 
@@ -31,10 +32,12 @@ export class Client {
   readonly cookies = new Map<string, string>()
   readonly #site: Site
   readonly #address: string
+  readonly #headers: Headers
 
-  constructor(site: Site, address: string) {
+  constructor(site: Site, address: string, headers: Headers) {
     this.#site = site
     this.#address = address
+    this.#headers = headers
   }
 
   /** Of an event stream, it reads what is sent at the start. */
@@ -47,6 +50,7 @@ export class Client {
       origin: ORIGIN,
       'content-type': 'application/json',
       cookie: [...this.cookies].map((pair) => pair.join('=')).join('; '),
+      ...this.#headers,
       ...more,
     })
     if (!stream.writableEnded) stream.end(sent)
@@ -131,8 +135,8 @@ export class Site implements AsyncDisposable {
     return site
   }
 
-  client(address = '192.0.2.1'): Client {
-    return new Client(this, address)
+  client(address = '192.0.2.1', headers: Headers = {}): Client {
+    return new Client(this, address, headers)
   }
 
   /** A new player on a device of their own. */

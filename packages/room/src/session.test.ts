@@ -48,3 +48,12 @@ test("the host's seats and preset replace the game's own", () => {
   assert.deepEqual(sessionSpec(game, { ...wish, gamepadPreset: 'none' }).input, input)
   assert.partialDeepStrictEqual(sessionSpec(game, { ...wish, seats: 3 }).session, { seats: 3, maxParticipants: 3 })
 })
+
+test('a gateway makes the sound 5 ms at a constant bitrate, and only a found game follows a wish for 5.1', () => {
+  const audio = { ...NESTRI_ROOM_DEFAULT_SPEC.audio, rateControl: 'vbr' as const }
+  const game = { ...GAME, room: { audio } }
+  const wish = { home: '', seconds: 0, surround: true } as const
+  assert.deepEqual(sessionSpec(game, wish).audio, audio)
+  assert.deepEqual(sessionSpec(game, wish, HIGHEST_VIDEO).audio, { ...audio, channels: 6 })
+  assert.deepEqual(sessionSpec(game, { ...wish, hasGateway: true }).audio, { ...audio, frameMs: 5, rateControl: 'cbr' })
+})

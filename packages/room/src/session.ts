@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The room of a library's session, as the operator and the launcher make it from a game. Pure.
 
-import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import { NESTRI_ROOM_DEFAULT_SPEC, SURROUND_OPUS } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
 import { boundVideo, LOWEST_VIDEO } from '@nestri/protocol/library'
 import type { GamepadPreset, VideoMode, VideoRequest, Wish } from '@nestri/protocol/library'
@@ -10,14 +10,19 @@ import type { GamepadPreset, VideoMode, VideoRequest, Wish } from '@nestri/proto
 const SLACK_SECONDS = 60
 /** The highest `maxDurationSeconds`. */
 const WEEK_SECONDS = 604_800
+/** Apps cannot decode longer frames, and their error correction needs packets of one size. */
+const MOONLIGHT_AUDIO = { frameMs: 5, rateControl: 'cbr' } as const
 
 /**
  * Without a wish, it is what all sessions of the game have in common. The wish's video gets at most `mostVideo`, by
- * default what the game's spec says.
+ * default what the game's spec says. Only a found game has `mostVideo`, and only it follows a wish for 5.1 sound.
  */
 export function sessionSpec(
   game: NestriGameSpec,
-  wish: Pick<Wish, 'home' | 'seconds' | 'video' | 'seats' | 'gamepadPreset'> = { home: '', seconds: 0 },
+  wish: Pick<Wish, 'home' | 'seconds' | 'video' | 'seats' | 'gamepadPreset' | 'surround' | 'hasGateway'> = {
+    home: '',
+    seconds: 0,
+  },
   mostVideo?: VideoMode,
 ): NestriRoomSpec {
   const spec: NestriRoomSpec = { ...NESTRI_ROOM_DEFAULT_SPEC, ...game.room }
@@ -31,6 +36,11 @@ export function sessionSpec(
     ...spec,
     ...(wish.video && requestedVideo(spec, wish.video, mostVideo)),
     ...(wish.gamepadPreset && { input: withPreset(spec.input, wish.gamepadPreset) }),
+    audio: {
+      ...spec.audio,
+      ...(wish.surround && mostVideo && { channels: SURROUND_OPUS.channels }),
+      ...(wish.hasGateway && MOONLIGHT_AUDIO),
+    },
     session: {
       ...session,
       seats,

@@ -20,6 +20,20 @@ export function creatorsOf({ people }: Accounts, { person, device }: Caller): st
   return [...new Set([keyOf({ person }), deviceId(device), ...inherited])]
 }
 
+/** The fields of a play-only device that the caller confirms. It goes with the caller's device. */
+export function confirmedBy(
+  accounts: Accounts,
+  caller: Caller,
+): Pick<Device, 'by' | 'creators' | 'isCreatorRemoved' | 'until'> {
+  const { isCreatorRemoved, until } = caller.device
+  return {
+    by: 'code',
+    creators: creatorsOf(accounts, caller),
+    ...(isCreatorRemoved === true && { isCreatorRemoved }),
+    ...(until !== undefined && { until }),
+  }
+}
+
 /** Lists what goes with a creator, besides the creator itself. Changes nothing. */
 export function previewRemoval({ accounts, play }: State, creator: Creator, nowMs: number): Removal {
   const devices = revokedDevices(accounts, creator)

@@ -18,8 +18,8 @@ export interface Caller {
   device: Device
 }
 
-export function deviceId({ hash }: Device): string {
-  return hash.slice(0, 11)
+export function deviceId({ id, hash }: Device): string {
+  return id ?? hash.slice(0, 11)
 }
 
 export function isHost({ person, device }: Caller): boolean {
@@ -45,15 +45,22 @@ export function callerOf({ people }: Accounts, token: string, nowMs: number): Ca
 /** Returns the token. At the limit, a link or a provider replaces the oldest device, because the person may have lost all. */
 export function addDevice(
   person: Person,
-  device: Pick<Device, 'name' | 'by' | 'until' | 'creators' | 'isCreatorRemoved' | 'lock'>,
+  device: Pick<Device, 'id' | 'name' | 'by' | 'until' | 'creators' | 'isCreatorRemoved' | 'lock'>,
   facts: Facts,
+  token: string = newSecret(facts, 32),
 ): string {
   const others = person.devices.filter((other) => isValid(other, facts.nowMs)).sort((a, b) => a.usedAt - b.usedAt)
   if (device.by === 'code' && others.length >= MAX_DEVICES)
     throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_DEVICES} devices for one person` })
-  const token = newSecret(facts, 32)
   person.devices = [...others, { ...device, hash: hashOf(token), usedAt: facts.nowMs }].slice(-MAX_DEVICES)
   return token
+}
+
+/** Removes the device with this token, whoever has it, also if it has expired. */
+export function forgetToken({ people }: Accounts, token: string): void {
+  const hash = hashOf(token)
+  const owner = people.find(({ devices }) => devices.some((device) => device.hash === hash))
+  if (owner !== undefined) owner.devices = owner.devices.filter((device) => device.hash !== hash)
 }
 
 /** Returns whether the person had it. */

@@ -21,7 +21,10 @@ const creators = v.exactOptional(names)
 
 const device = v.object({
   hash,
+  /** Set for a Moonlight app. It has the same token in each pairing, and relays refuse a removed id for good. */
+  id: v.exactOptional(v.string()),
   name: v.string(),
+  /** An app counts as `code`, which earlier releases can read. */
   by: v.picklist(['invite', 'code', 'oidc', 'proxy']),
   usedAt: v.number(),
   /** When the provider has to vouch for the person again. */

@@ -25,7 +25,7 @@ export function maxSessions({ accounts }: State, { capacity }: Facts): number {
 export function play(
   state: State,
   person: Person,
-  { game: id, replace, video, fresh }: CommandBody<'play'>,
+  { game: id, replace, video, fresh, surround, hasGateway }: CommandBody<'play'> & { hasGateway?: boolean },
   facts: Facts,
 ): void {
   const game = facts.games.get(id)
@@ -46,6 +46,8 @@ export function play(
     seconds: 0,
     ...(video && { video }),
     ...(fresh === true && { fresh }),
+    ...(surround === true && { surround }),
+    ...(hasGateway === true && { hasGateway }),
     title: game.title,
     usesHostHome: false,
     pass: newPassId(facts),

@@ -14,12 +14,14 @@ import type { SavesJobs } from '../saves/jobs.ts'
 import type { DeviceCodes } from '../sign-in/codes.ts'
 import { networkOf } from '../sign-in/networks.ts'
 import type { Oidc } from '../sign-in/oidc.ts'
+import type { Pairings } from '../sign-in/pairings.ts'
 import type { Audit } from '../state/audit.ts'
 import type { Change, Library } from '../state/library.ts'
 import type { PortalMetrics } from '../state/metrics.ts'
 import type { Warnings } from '../state/warnings.ts'
 import type { Exchange } from './exchange.ts'
 import type { Rates } from './rates.ts'
+import { needsSignIn } from './route-table.ts'
 import type { Route } from './route-table.ts'
 
 const PASS_SECONDS = 60
@@ -33,6 +35,7 @@ export interface Services {
   metrics: PortalMetrics
   rates: Rates
   codes: DeviceCodes
+  pairings: Pairings
   savesJobs: SavesJobs
   oidc: Oidc | undefined
   now: () => number
@@ -89,7 +92,7 @@ export async function applyChange<T>({ library, route }: Context, change: Change
 
 /** Whom the route's rates count. */
 export function rateKey({ route, exchange }: Context): string {
-  return route.caller === 'anybody' ? networkOf(exchange.address) : exchange.actor
+  return needsSignIn(route) ? exchange.actor : networkOf(exchange.address)
 }
 
 /** Runs a lookup by a secret. If it throws, that counts against the route's `guesses`. */

@@ -2,8 +2,10 @@
 // One request from a relay and its response: cookies, the Origin check, and JSON in both directions.
 
 import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2'
+import { isIP } from 'node:net'
 import { NestriError } from '@nestri/protocol'
-import { ADDRESS_HEADER, ORIGIN_HEADER } from '@nestri/protocol/library'
+import { ADDRESS_HEADER, GATEWAY_CLIENT_HEADER, GATEWAY_SECRET_HEADER, ORIGIN_HEADER } from '@nestri/protocol/library'
+import { hashOf, plainAddress } from '@nestri/runtime'
 import { parseCookie, stringifySetCookie } from 'cookie'
 import { DEVICE_MS } from '../core/devices.ts'
 import { deviceName } from '../sign-in/names.ts'
@@ -14,17 +16,24 @@ const MAX_TOKENS = 8
 export class Exchange {
   readonly request: Http2ServerRequest
   readonly response: Http2ServerResponse
+  readonly isFromGateway: boolean
+  /** The client's, also behind the gateway. */
   readonly address: string
   /** Ours, as the client sees it. */
   readonly origin: string
   /** What the audit log says about it. A request that sets no target is logged only if it is refused. */
   actor = ''
   target: string | undefined
+  result = 'ok'
 
-  constructor(request: Http2ServerRequest, response: Http2ServerResponse) {
+  constructor(request: Http2ServerRequest, response: Http2ServerResponse, gatewaySecret: string) {
     this.request = request
     this.response = response
-    this.address = String(request.headers[ADDRESS_HEADER])
+    const { [GATEWAY_SECRET_HEADER]: secret = '', [GATEWAY_CLIENT_HEADER]: client = '' } = request.headers
+    // Comparing hashes tells nothing about the secret by its time.
+    this.isFromGateway = secret !== '' && hashOf(String(secret)) === hashOf(gatewaySecret)
+    const hasClient = this.isFromGateway && isIP(String(client)) !== 0
+    this.address = hasClient ? plainAddress(String(client)) : String(request.headers[ADDRESS_HEADER])
     this.origin = String(request.headers[ORIGIN_HEADER])
     response.setHeader('cache-control', 'no-store')
   }

@@ -3,9 +3,9 @@
 
 import { NestriError } from '@nestri/protocol'
 import { exceededVideoLimit } from '@nestri/protocol/library'
-import type { Command, CommandBody, publicCommands, SavesCommand } from '@nestri/protocol/library'
+import type { Command, CommandBody, PairingCommand, publicCommands, SavesCommand } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
-import { creatorsOf, previewRemoval, revoke } from '../core/creators.ts'
+import { confirmedBy, creatorsOf, previewRemoval, revoke } from '../core/creators.ts'
 import { addDevice, deviceId, isHost } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
 import { isTimeZone } from '../core/documents.ts'
@@ -32,7 +32,7 @@ import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 import { storeCover } from './covers.ts'
 
-export type MemberCommand = Exclude<Command, keyof typeof publicCommands | SavesCommand>
+export type MemberCommand = Exclude<Command, keyof typeof publicCommands | SavesCommand | PairingCommand>
 
 interface Change extends Context, Caller {
   state: State
@@ -68,9 +68,9 @@ function creators(change: Change): string[] {
 }
 
 const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) => Outcome } = {
-  play: (body, { state, person, facts, rates }) => {
+  play: (body, { state, person, facts, rates, settings }) => {
     if (sessionOf(state.play, person.handle)?.game === body.game) return {}
-    play(state, person, body, facts)
+    play(state, person, { ...body, hasGateway: settings.gatewaySecret !== '' }, facts)
     rates.take('starts', person.handle)
     return { target: body.game }
   },
@@ -122,20 +122,9 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     return { result: { device, address } }
   },
   'confirm-code': ({ code }, change) => {
-    const { codes, person, facts } = change
-    const { until } = change.device
+    const { codes, library, person, facts } = change
     const open = guess(change, () => codes.find(code))
-    const token = addDevice(
-      person,
-      {
-        name: open.device,
-        by: 'code',
-        creators: creators(change),
-        ...(change.device.isCreatorRemoved === true && { isCreatorRemoved: true }),
-        ...(until !== undefined && { until }),
-      },
-      facts,
-    )
+    const token = addDevice(person, { name: open.device, ...confirmedBy(library.state.accounts, change) }, facts)
     const after = (): object => {
       open.token = token
       return {}

@@ -11,6 +11,8 @@ export const PER_MINUTE = {
   'new codes': 10,
   'wrong codes': 5,
   'PIN attempts': 10,
+  'pairing requests': 30,
+  'pairing attempts': 10,
   starts: 6,
   'requests for saved games': 20,
   'requests to play along': 6,

@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
-import { type Client, Site } from '../../test/site.ts'
+import { DEFAULT_VIDEO_RULES, gatewayHeaders } from '@nestri/protocol/library'
+import { type Client, GATEWAY_SECRET, Site } from '../../test/site.ts'
 import { DAY_MS, MINUTE_MS } from '../core/facts.ts'
 import { PER_MINUTE } from './rates.ts'
 import { type RoutePath, ROUTES } from './route-table.ts'
@@ -13,7 +13,7 @@ import { type RoutePath, ROUTES } from './route-table.ts'
 type Refusals = Record<string, string>
 const ANYBODY: Refusals = {}
 const DEVICES: Refusals = Object.fromEntries(
-  ['stranger', 'forged', 'expired', 'signedOut', 'removedPerson', 'removedDevice'].map((kind) => [
+  ['stranger', 'gateway', 'forged', 'expired', 'signedOut', 'removedPerson', 'removedDevice'].map((kind) => [
     kind,
     'ERR_SIGNED_OUT',
   ]),
@@ -22,6 +22,9 @@ const SIGNED_IN: Refusals = { ...DEVICES, locked: 'ERR_PROFILE_LOCKED' }
 const PLAYERS: Refusals = { ...SIGNED_IN, waiting: 'ERR_NOT_ADMITTED' }
 const ACCOUNTS: Refusals = { ...PLAYERS, playerTv: 'ERR_NOT_ALLOWED', hostTv: 'ERR_NOT_ALLOWED' }
 const HOSTS: Refusals = { ...ACCOUNTS, player: 'ERR_NOT_ALLOWED' }
+const GATEWAY: Refusals = Object.fromEntries(
+  [...Object.keys(HOSTS), 'host'].filter((kind) => kind !== 'gateway').map((kind) => [kind, 'ERR_GATEWAY_SECRET']),
+)
 
 /** The outcome is that of all other callers. An error there comes from the handler, so the caller was let through. */
 const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: string]> = {
@@ -66,6 +69,12 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'set-pin': [ACCOUNTS, { pin: '1234' }, 'ok'],
   'read-device-removal': [ACCOUNTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'remove-device': [ACCOUNTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
+  'offer-pairing': [GATEWAY, {}, 'ok'],
+  'await-pin': [GATEWAY, { id: 'unknown' }, 'ERR_PAIRING_GONE'],
+  'finish-pairing': [GATEWAY, { id: 'unknown', token: 'a'.repeat(43) }, 'ERR_PAIRING_GONE'],
+  'list-pairings': [ACCOUNTS, {}, 'ok'],
+  'confirm-pairing': [ACCOUNTS, { id: 'unknown', pin: '1234' }, 'ERR_PAIRING_GONE'],
+  'read-pairing': [ACCOUNTS, { id: 'unknown' }, 'ERR_PAIRING_GONE'],
   'list-saves': [PLAYERS, {}, 'ok'],
   'read-saves': [PLAYERS, { game: 'own' }, 'ERR_LIBRARY_STATE'],
   'restore-saves': [PLAYERS, { game: 'own', copy: 'unknown' }, 'ERR_LIBRARY_STATE'],
@@ -98,6 +107,10 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'confirm-file': [HOSTS, { file: 'unknown' }, 'ERR_LIBRARY_STATE'],
 }
 
+function gatewayOf(site: Site): Client {
+  return site.client('127.0.0.1', gatewayHeaders(GATEWAY_SECRET, '192.0.2.1'))
+}
+
 async function everyCaller(site: Site): Promise<Record<string, Client>> {
   const { host } = site
   const [stranger, forged, expired, waiting] = [site.client(), site.client(), site.client(), site.client()]
@@ -118,6 +131,7 @@ async function everyCaller(site: Site): Promise<Record<string, Client>> {
   await locked.send('lock', {})
   return {
     stranger,
+    gateway: gatewayOf(site),
     locked,
     forged,
     expired,
@@ -137,7 +151,7 @@ for (const [key, { method, maxBodyChars, rate, guesses }] of Object.entries(ROUT
   const [path, body] = [key.replace(':id', 'kart'), JSON.stringify(fields)]
 
   test(`${method} ${key} admits only its callers, and a refusal stores nothing`, async () => {
-    await using site = await Site.open({ hostGroups: ['admins'] })
+    await using site = await Site.open({ hostGroups: ['admins'], gatewaySecret: GATEWAY_SECRET })
     for (const [kind, client] of Object.entries(await everyCaller(site))) {
       site.world.nowMs += MINUTE_MS
       const before = { ...site.world.texts }
@@ -147,14 +161,15 @@ for (const [key, { method, maxBodyChars, rate, guesses }] of Object.entries(ROUT
   })
 
   test(`${method} ${key} checks method, origin, size and rate`, async () => {
-    await using site = await Site.open()
-    const ada = await site.invite('Ada')
+    await using site = await Site.open({ gatewaySecret: GATEWAY_SECRET })
+    const ada = refusals === GATEWAY ? gatewayOf(site) : await site.invite('Ada')
+    const admitted = refusals === GATEWAY ? ada : site.host
     for (const other of ['GET', 'POST', 'PUT', 'DELETE'].filter((one) => one !== method))
       assert.equal((await site.host.request(other, path, body)).outcome, 'ERR_NOT_FOUND')
     if (method === 'POST') {
       for (const headers of [{ origin: 'http://library.test:1' }, { 'content-type': 'text/plain' }])
         assert.equal((await site.host.request(method, path, body, headers)).outcome, 'ERR_PORTAL_ORIGIN')
-      assert.equal((await site.host.request(method, path, body.padEnd(maxBodyChars + 1))).outcome, 'ERR_MESSAGE_SIZE')
+      assert.equal((await admitted.request(method, path, body.padEnd(maxBodyChars + 1))).outcome, 'ERR_MESSAGE_SIZE')
     }
     const limit = outcome === 'ok' ? rate : (guesses ?? rate)
     if (limit === 'unlimited' || refusals === HOSTS) return

@@ -10,15 +10,15 @@ import type { RateName } from './rates.ts'
 /**
  * Each kind needs what the one before needs, and more:
  * `device` a valid token, `signed-in` a profile that no PIN locks, `player` a person whom the host has let in, `account` a
- * device that did not sign in by code, and `host` that role.
+ * device that did not sign in by code, and `host` that role. `gateway` stands apart, and needs only its secret.
  */
-export type CallerKind = 'anybody' | 'device' | 'signed-in' | 'player' | 'account' | 'host'
+export type CallerKind = 'anybody' | 'device' | 'signed-in' | 'player' | 'account' | 'host' | 'gateway'
 
 export interface Route {
   method: 'GET' | 'POST'
   caller: CallerKind
   maxBodyChars: number
-  /** Counts every request: by network if anybody may call, else by person. Hosts may send any number of commands. */
+  /** Counts every request: by person if it needs a sign-in, else by network. Hosts may send any number of commands. */
   rate: RateName | 'unlimited'
   /** Counts wrong secrets in the same way, also those of hosts. */
   guesses?: RateName
@@ -92,6 +92,13 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'read-device-removal': post('account', 'unlimited', { fromMemory: true }),
   'remove-device': post('account', 'unlimited', { fromMemory: true }),
 
+  'offer-pairing': post('gateway', 'pairing requests'),
+  'await-pin': post('gateway', 'unlimited'),
+  'finish-pairing': post('gateway', 'unlimited', { signIn: 'moonlight' }),
+  'list-pairings': post('account', 'unlimited'),
+  'confirm-pairing': post('account', 'pairing attempts'),
+  'read-pairing': post('account', 'unlimited', { isQuiet: true }),
+
   'list-saves': post('player', 'commands'),
   'read-saves': post('player', 'requests for saved games'),
   'restore-saves': post('player', 'requests for saved games'),
@@ -123,6 +130,10 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'set-folders': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'set-network': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'confirm-file': post('host', 'unlimited'),
+}
+
+export function needsSignIn({ caller }: Route): boolean {
+  return caller !== 'anybody' && caller !== 'gateway'
 }
 
 /** The table's key for a request, or undefined if no route has this method and path. */

@@ -2,7 +2,14 @@
 // Checks a request against the route table, runs it, and logs and counts its outcome.
 
 import { ERRORS, NestriError, parseMessage } from '@nestri/protocol'
-import { accountCommands, hostCommands, playerCommands, PORTAL_PATH, publicCommands } from '@nestri/protocol/library'
+import {
+  accountCommands,
+  gatewayCommands,
+  hostCommands,
+  playerCommands,
+  PORTAL_PATH,
+  publicCommands,
+} from '@nestri/protocol/library'
 import type { Command, Greeting } from '@nestri/protocol/library'
 import { isHost } from '../core/devices.ts'
 import { DAY_MS } from '../core/facts.ts'
@@ -14,16 +21,17 @@ import type { Exchange } from './exchange.ts'
 import { gameDetails } from './game-details.ts'
 import { HOME_HANDLERS } from './home-commands.ts'
 import { runMemberCommand } from './member-commands.ts'
+import { PAIRING_HANDLERS } from './pairing-commands.ts'
 import { PROVIDER_ROUTES } from './provider-routes.ts'
 import { PUBLIC_HANDLERS } from './public-commands.ts'
-import { findRoute, ROUTES } from './route-table.ts'
+import { findRoute, needsSignIn, ROUTES } from './route-table.ts'
 import type { GetPath, RoutePath } from './route-table.ts'
 import { SAVES_HANDLERS, serveSavesFile } from './saves-commands.ts'
 import type { Streams } from './streams.ts'
 
-const SCHEMAS = { ...publicCommands, ...playerCommands, ...accountCommands, ...hostCommands }
+const SCHEMAS = { ...publicCommands, ...playerCommands, ...accountCommands, ...hostCommands, ...gatewayCommands }
 /** These say nothing about a person or a secret. */
-const UNLOGGED = /^ERR_(TOO_OFTEN|SIGNED_OUT|PROFILE_LOCKED|PORTAL_ORIGIN|MESSAGE_)/
+const UNLOGGED = /^ERR_(TOO_OFTEN|SIGNED_OUT|PROFILE_LOCKED|PORTAL_ORIGIN|PAIRING_GONE|MESSAGE_)/
 
 const GET_HANDLERS: Record<GetPath, (context: Context, url: URL, streams: Streams) => Promise<void> | void> = {
   ...PROVIDER_ROUTES,
@@ -52,7 +60,7 @@ export async function handle(services: Services, exchange: Exchange, streams: St
     admit(context)
     if (isKeyOf(GET_HANDLERS, path)) await GET_HANDLERS[path](context, url, streams)
     else exchange.json(200, await runCommand(context, path))
-    if (exchange.target !== undefined) record(context, path, 'ok')
+    if (exchange.target !== undefined) record(context, path, exchange.result)
   } catch (error) {
     const refusal = error instanceof NestriError ? error : new NestriError('ERR_INTERNAL')
     if (['ERR_INTERNAL', 'ERR_PORTAL_STORAGE', 'ERR_PORTAL_DOCUMENT'].includes(refusal.code)) services.onError(error)
@@ -64,9 +72,10 @@ export async function handle(services: Services, exchange: Exchange, streams: St
 function admit(context: Context): void {
   const { route, exchange, rates } = context
   if (route.method === 'POST') exchange.assertFromOurPage()
+  if (route.caller === 'gateway' && !exchange.isFromGateway) throw new NestriError('ERR_GATEWAY_SECRET')
   // A PIN may have been set elsewhere while somebody else was using this browser.
   lockProfiles(context, exchange.tokens[0])
-  const isFromHost = route.caller !== 'anybody' && isHost(authorize(context))
+  const isFromHost = needsSignIn(route) && isHost(authorize(context))
   if (route.rate === 'unlimited' || (route.rate === 'commands' && isFromHost)) return
   rates.take(route.rate, rateKey(context))
 }
@@ -83,6 +92,7 @@ async function runCommand(context: Context, command: Command): Promise<object> {
   const body = parseMessage(SCHEMAS[command], await context.exchange.body(maxBodyChars), maxBodyChars) as never
   if (isKeyOf(SAVES_HANDLERS, command)) return await SAVES_HANDLERS[command](body, context)
   if (isKeyOf(HOME_HANDLERS, command)) return await HOME_HANDLERS[command](body, context)
+  if (isKeyOf(PAIRING_HANDLERS, command)) return await PAIRING_HANDLERS[command](body, context)
   if (isKeyOf(PUBLIC_HANDLERS, command)) return await PUBLIC_HANDLERS[command](body, context)
   return await runMemberCommand(command, body, context)
 }

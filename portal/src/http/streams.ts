@@ -101,12 +101,14 @@ export class Streams implements Disposable {
     return hash('sha256', `${this.#salt} ${name} ${version}`, 'base64url').slice(0, DIGEST_CHARS)
   }
 
-  #update({ token, wantsHost, response, sent, openedAtMs, known }: Stream, facts: Facts): void {
+  #update({ token, handle, wantsHost, response, sent, openedAtMs, known }: Stream, facts: Facts): void {
     // A slow client skips states, and gets the newest when it has caught up.
     if (response.writableEnded || response.stream.destroyed || response.stream.writableNeedDrain) return
     const { state } = this.#services.library
     const caller = callerOf(state.accounts, token, facts.nowMs)
-    if (caller === undefined || caller.device.lock !== undefined) return void response.end(format('signed-out', null))
+    // An app keeps its token when another person pairs it.
+    if (caller?.person.handle !== handle || caller.device.lock !== undefined)
+      return void response.end(format('signed-out', null))
     // Only a new request extends a sign-in, and a television may show the page for months.
     if (facts.nowMs - openedAtMs > DAY_MS) return void response.end()
     const send = (name: keyof PortalEvents, version: string, event: () => string | Buffer = () => version): void => {
@@ -125,10 +127,14 @@ export class Streams implements Disposable {
     send('host', format('host', this.#hostView(facts)))
   }
 
-  #surroundings(): Pick<LibraryState, 'url' | 'isDiskFull'> {
+  #surroundings(): Pick<LibraryState, 'url' | 'isDiskFull' | 'hasGateway'> {
     const { settings, backend } = this.#services
     const url = settings.url || backend.publicUrl?.()
-    return { ...(url && { url }), ...(backend.diskWarning?.()?.isFull && { isDiskFull: true }) }
+    return {
+      ...(url && { url }),
+      ...(backend.diskWarning?.()?.isFull && { isDiskFull: true }),
+      ...(settings.gatewaySecret !== '' && { hasGateway: true }),
+    }
   }
 
   #catalogVersion({ games }: Facts): string {

@@ -7,7 +7,7 @@ import type { State } from '../core/documents.ts'
 import type { Facts, SessionEvent } from '../core/facts.ts'
 import { maxSessions } from '../core/sessions.ts'
 
-const SIGN_IN_METHODS = ['invite', 'code', 'oidc', 'proxy'] as const
+const SIGN_IN_METHODS = ['invite', 'code', 'oidc', 'proxy', 'moonlight'] as const
 export type SignInMethod = (typeof SIGN_IN_METHODS)[number]
 const BUCKETS_SECONDS = [0.25, 0.5, 1, 2, 4, 8, 15, 30, 60, 180, 600, 1_800, 7_200]
 

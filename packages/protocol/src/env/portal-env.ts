@@ -86,6 +86,15 @@ export const portalEnv = {
     description: "The provider's or proxy's groups whose members are hosts.",
     default: [],
   }),
+  gatewaySecret: textVariable({
+    name: 'NESTRI_PORTAL_GATEWAY_SECRET',
+    description: 'Turns on pairing through the Moonlight gateway, which has the same secret.',
+    default: '',
+    pattern: /^[!-~]{16,}$/,
+    expected: 'at least 16 ASCII characters without spaces',
+    secret: true,
+    since: 'unreleased',
+  }),
   metricsPort: integerVariable<number | undefined>({
     name: 'NESTRI_PORTAL_METRICS_PORT',
     description: "On one machine, serves the portal's `/metrics` on this port of 127.0.0.1.",

@@ -62,6 +62,30 @@ export const libraryErrors = {
     status: 403,
     retry: false,
   },
+  ERR_GATEWAY_SECRET: {
+    message: 'the library does not know this Moonlight gateway',
+    hint: "NESTRI_PORTAL_GATEWAY_SECRET must be the gateway's secret.",
+    status: 403,
+    retry: false,
+  },
+  ERR_PAIRING_GONE: {
+    message: 'this pairing was cancelled, has expired or was answered already',
+    hint: 'Start pairing again in the app.',
+    status: 404,
+    retry: false,
+  },
+  ERR_PAIRING_FAILED: {
+    message: 'the PIN was wrong, or the app has cancelled',
+    hint: 'Start pairing again in the app, and enter its new PIN.',
+    status: 403,
+    retry: false,
+  },
+  ERR_PAIRING_PIN_USED: {
+    message: 'this PIN was entered before, and works only once',
+    hint: 'Cancel in the app, and start pairing again to get a new PIN.',
+    status: 409,
+    retry: false,
+  },
   ERR_GUEST_LINK: {
     message: 'this guest link was withdrawn, or its session has ended',
     hint: 'Ask your friend for a new link.',

@@ -5,6 +5,8 @@
 import * as v from 'valibot'
 import { FOUND_STATES } from './game-filter.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
+import { accountPairingCommands } from './pairing.ts'
+import type { gatewayCommands, PairingResults } from './pairing.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands } from './saves.ts'
 import type { SavesResults } from './saves.ts'
@@ -120,6 +122,8 @@ export const playerCommands = {
     video: v.exactOptional(videoRequest),
     /** An emulated game starts without its automatic state. */
     fresh: v.exactOptional(v.boolean()),
+    /** A found game gets 5.1 sound. Other games have what their spec says. */
+    surround: v.exactOptional(v.boolean()),
   }),
   favourite: v.object({ game: gameId, isFavourite: v.boolean() }),
   /** Ends one's own session, or leaves the queue. */
@@ -141,6 +145,7 @@ export const playerCommands = {
 /** Commands that a device which signed in by code may not send. */
 export const accountCommands = {
   ...accountSavesCommands,
+  ...accountPairingCommands,
   'guest-link': v.object({ role: v.picklist(['player', 'spectator']) }),
   /** Case, spaces and hyphens of a code do not count. */
   'read-code': v.object({ code: shortText }),
@@ -199,7 +204,11 @@ export const hostCommands = {
   'confirm-file': v.object({ file: v.pipe(v.string(), v.maxLength(64)) }),
 }
 
-type Schemas = typeof publicCommands & typeof playerCommands & typeof accountCommands & typeof hostCommands
+type Schemas = typeof publicCommands &
+  typeof playerCommands &
+  typeof accountCommands &
+  typeof hostCommands &
+  typeof gatewayCommands
 export type Command = keyof Schemas
 export type CommandBody<C extends Command> = v.InferOutput<Schemas[C]>
 
@@ -227,7 +236,7 @@ export interface Removal {
   guestLinks: number
 }
 
-interface Results extends SavesResults {
+interface Results extends SavesResults, PairingResults {
   /** `games` has the first `MAX_GAMES` of them. */
   'search-games': { count: number; games: FoundView[] }
   'read-handle': { handle: string; hasHome: boolean }

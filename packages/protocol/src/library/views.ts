@@ -93,6 +93,8 @@ export interface LibraryState {
   url?: string
   /** Games cannot save now. */
   isDiskFull?: true
+  /** Moonlight apps can pair. */
+  hasGateway?: true
   devices: DeviceView[]
   /** Ids of games, the last played first. */
   recent: string[]

@@ -27,6 +27,10 @@ export const wish = v.object({
   gamepadPreset: v.exactOptional(gamepadPreset),
   /** An emulated game starts without its automatic state. */
   fresh: v.exactOptional(v.literal(true)),
+  /** The player asks for 5.1 sound. Only a found game follows that. */
+  surround: v.exactOptional(v.literal(true)),
+  /** The session may move to a Moonlight app, so its sound must suit one from the start. */
+  hasGateway: v.exactOptional(v.literal(true)),
   /** Whether the portal has seen the room. If somebody deletes it then, it is not made again. */
   hasRoom: v.optional(v.boolean(), false),
 })
