@@ -255,3 +255,38 @@ test('a runner hears of the second rendition only on a connection that offers it
     { type, bitrateKbps: 0 },
   ])
 })
+
+const CAPS = [
+  { atMs: 5_010, maxKbps: 2_000, pauseMs: 300 },
+  { atMs: 8_000, maxKbps: 0 },
+  { atMs: 10_000, maxKbps: 50_000 },
+]
+
+test("the first seat's cap sets the bitrate at once and pauses once, also from an edge", () => {
+  for (const isOnEdge of [false, true]) {
+    const { first, viewers } = simulateRoom([{ ...HOST, isOnEdge, caps: CAPS }], { seconds: 12 })
+    const kbps = [first.between(5.05, 7.9), first.between(8.5, 9.9), first.between(10.05, 12)].map((s) => s.meanKbps)
+    assert.deepEqual(kbps, [2_000, 500, 8_000])
+    const [paused, after] = [viewers[0].between(5, 5.5), viewers[0].between(5.5, 12)]
+    holds(paused.oldestMs >= 300 && after.stale === 0, paused, after)
+  }
+})
+
+test("a cap waits for the media and for a seat, and does not lift the ceiling of the viewer's hello", () => {
+  const caps = [
+    { atMs: 0, maxKbps: 2_000 },
+    { atMs: 4_000, maxKbps: 7_000 },
+  ]
+  const seat = (ms: number) => (ms < 2_000 ? undefined : 0)
+  const { first } = simulateRoom([{ seat, caps, maxKbps: 6_000 }], { seconds: 10 })
+  assert.deepEqual(
+    [first.between(0, 1.9).lowestKbps, first.between(2.5, 3.9).highestKbps, first.kbps],
+    [6_000, 2_000, 6_000],
+  )
+})
+
+test("the caps of a spectator and of a later seat leave the first seat's video alone", () => {
+  const { first, second, viewers } = simulateRoom([HOST, { caps: CAPS }, { seat: 1, caps: CAPS }], { seconds: 7 })
+  assert.deepEqual(viewers.map(path), ['', '', 'second'])
+  assert.deepEqual([first.between(5, 7).lowestKbps, viewers[0].between(5, 7).stale, second.kbps], [8_000, 0, 2_000])
+})

@@ -16,6 +16,8 @@ export interface LineViewer {
   readonly id: string
   readonly quality: Quality
   readonly maxKbps?: number | undefined
+  /** Of its latest `cap-bitrate`. */
+  capKbps?: number
   readonly pinned?: boolean | undefined
   renditionChanged?: (rendition: Rendition) => void
 }
@@ -63,6 +65,18 @@ export class ViewerLine implements Disposable {
   tick(): void {
     this.#review()
     this.#poll()
+  }
+
+  /** Follows the viewer's new `capKbps` at once. */
+  onCap(pauseMs: number): void {
+    const { seat, onDemand } = this.#options
+    if (seat() === undefined) return
+    const { rendition } = this.#choice
+    this.#review()
+    const situation = this.#situation()
+    // After a move, the queue is not the work of the new rendition's encoder.
+    if (pauseMs === 0 || situation === undefined || this.#choice.rendition !== rendition) return
+    onDemand(this.#demand(situation, { reason: 'delay', pauseMs }))
   }
 
   [Symbol.dispose](): void {
@@ -119,6 +133,11 @@ export class ViewerLine implements Disposable {
     return (viewer.quality === 'smoother' && seat() === 0 ? SMOOTHER_SHARE : 1) / (1 + media.parityShare)
   }
 
+  get #ceilingKbps(): number {
+    const { maxKbps = Infinity, capKbps = Infinity } = this.#options.viewer
+    return this.#options.seat() === undefined ? maxKbps : Math.min(maxKbps, capKbps)
+  }
+
   #situation(decision?: LineDecision): Situation | undefined {
     const { viewer, media, seat, renditions } = this.#options
     const room = renditions()
@@ -129,7 +148,7 @@ export class ViewerLine implements Disposable {
       atMs: performance.now(),
       // Behind a relay of an earlier release, only the first seat is measured.
       seat: media.video === undefined && seat() !== 0 ? undefined : seat(),
-      ceilingKbps: Math.max(room.range.minKbps, viewer.maxKbps ?? Infinity),
+      ceilingKbps: Math.max(room.range.minKbps, this.#ceilingKbps),
       fitsKbps: this.#controller.targetKbps * this.#videoShare,
       videoShare: this.#videoShare,
       wasFollowed: this.#wasFollowed,
@@ -187,7 +206,7 @@ export class ViewerLine implements Disposable {
     viewer.renditionChanged?.(rendition)
   }
 
-  #demand(situation: Situation, decision: LineDecision | undefined): Demand {
+  #demand(situation: Situation, decision: Pick<LineDecision, 'reason' | 'pauseMs'> | undefined): Demand {
     const { range, seat, ceilingKbps } = situation
     const { rendition } = this.#choice
     if (rendition !== 'second' && !leads(this.#choice, situation)) return {}

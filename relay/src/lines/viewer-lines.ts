@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lines of a room's viewers on this relay, origin or edge, and the sum of what they need.
 
-import type { Demand, Renditions } from '@nestri/protocol'
+import type { BitrateCap, Demand, Renditions } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { LineMedia } from '../sfu/player-media.ts'
 import { isNewDemand, mergeDemands, withoutPauses } from './demand.ts'
@@ -54,6 +54,12 @@ export class ViewerLines implements Disposable {
       if (this.#lines.size === 0) this.#stopTimer()
       this.#onDemand(id, {})
     })
+  }
+
+  /** The viewer keeps its cap, also for later media connections and when the room moves. */
+  cap(viewer: LineViewer, { maxKbps, pauseMs = 0 }: Omit<BitrateCap, 'type'>): void {
+    viewer.capKbps = maxKbps
+    this.#lines.get(viewer.id)?.onCap(pauseMs)
   }
 
   /** Reviews every viewer's rendition now. */

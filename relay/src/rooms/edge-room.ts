@@ -3,7 +3,7 @@
 // the link to the origin is lost, viewers stay connected and are notified.
 
 import { MESH_PROTOCOLS, NestriError, unpackFailure } from '@nestri/protocol'
-import type { Moderation, RelayToViewer, Renditions, SeatAction, SeatInfo } from '@nestri/protocol'
+import type { BitrateCap, Moderation, RelayToViewer, Renditions, SeatAction, SeatInfo } from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { MeshHost } from '../mesh/contract.ts'
@@ -138,6 +138,10 @@ export class EdgeRoom implements ViewerRoom, Disposable {
 
   moderate({ id: viewer }: RoomViewer, request: Moderation): void {
     if (this.#seats.canRemove === true) this.#link?.send({ type: 'moderate', viewer, request })
+  }
+
+  capBitrate(viewer: RoomViewer, cap: BitrateCap): void {
+    this.#lines.cap(viewer, cap)
   }
 
   addMedia(viewer: RoomViewer, media: ViewerMedia): void {

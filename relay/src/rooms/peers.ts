@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The interfaces between a room and its viewers, edge relays and runner. The sessions own the connections behind them.
 
-import type { Moderation, NestriError, RelayToRunner, RelayToViewer, Role, SeatAction } from '@nestri/protocol'
+import type {
+  BitrateCap,
+  Moderation,
+  NestriError,
+  RelayToRunner,
+  RelayToViewer,
+  Role,
+  SeatAction,
+} from '@nestri/protocol'
 import type { Credentials } from '../auth/access-record.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
@@ -67,6 +75,7 @@ export interface ViewerRoom {
   moderate: (viewer: RoomViewer, request: Moderation) => void
   /** A viewer's transport is open: its line is measured, and a player's input may go to the runner. */
   addMedia: (viewer: RoomViewer, media: ViewerMedia) => void
+  capBitrate: (viewer: RoomViewer, cap: BitrateCap) => void
   /** A viewer's connection ended. Its seat is free where it was closed, and kept for a while where it was lost. */
   leave: (viewer: RoomViewer, end: End) => void
 }

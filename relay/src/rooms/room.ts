@@ -4,6 +4,7 @@
 
 import { CONNECT_TIMEOUT_MS, NestriError, unreadGamepads } from '@nestri/protocol'
 import type {
+  BitrateCap,
   EncoderInfo,
   Moderation,
   RelayToViewer,
@@ -172,6 +173,10 @@ export class Room implements ViewerRoom, Disposable {
     this.#seats.leave(viewer.id, end)
     this.#log.info({ viewer: viewer.id, viewers: this.#viewers.size, end }, 'viewer left')
     this.#options.onChange()
+  }
+
+  capBitrate(viewer: RoomViewer, cap: BitrateCap): void {
+    this.bitrate.lines.cap(viewer, cap)
   }
 
   addMedia(viewer: RoomViewer, media: PlayerMedia): void {

@@ -25,13 +25,13 @@ import { filterCandidates } from '../exposure/candidate-filter.ts'
 import { SerialQueue } from '../flow/serial-queue.ts'
 import type { End, RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
-import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
 import { acceptsParity } from '../sdp/parity.ts'
 import { readViewerAnswer, writeViewerOffer } from '../sdp/viewer-offer.ts'
 import type { ViewerSection } from '../sdp/viewer-offer.ts'
 import { ViewerPass } from './viewer-pass.ts'
 import { nextSections } from './viewer-sections.ts'
+import { attach, isShowing } from './viewer-source.ts'
 
 /** When a resume token is replaced while the viewer is connected. */
 const RESUME_RENEW_MS = 240_000
@@ -130,6 +130,8 @@ export class ViewerSession {
       case 'new-links':
         this.#joined?.pass.onLinkGiven()
         return await this.#renewResume()
+      case 'cap-bitrate':
+        return this.#joined?.room.capBitrate(this.#joined.viewer, message)
       default:
         this.#ask(message)
     }
@@ -161,8 +163,17 @@ export class ViewerSession {
     const { room: name, role } = grant
     const stunServers = iceServers.flatMap(({ urls }) => urls.filter((url) => url.startsWith('stun:')))
     const version = SIGNALING_VERSION
-    const servers = { stunServers, iceServers }
-    this.#socket.send({ type: 'welcome', version, room: name, viewer: viewer.id, role, ...tokens, ...servers })
+    this.#socket.send({
+      type: 'welcome',
+      version,
+      room: name,
+      viewer: viewer.id,
+      role,
+      ...tokens,
+      stunServers,
+      iceServers,
+      canCapBitrate: true,
+    })
     welcomed = true
     for (const message of early) this.#socket.send(message)
     this.#timers.resume = setInterval(() => this.#queue.add(() => this.#renewResume()), RESUME_RENEW_MS)
@@ -379,21 +390,5 @@ export class ViewerSession {
     this.#old?.close()
     this.#dropMedia()
     if (this.#joined !== undefined) this.#joined.room.leave(this.#joined.viewer, end)
-  }
-}
-
-function isShowing({ connected, attached }: ViewerMedia): boolean {
-  return connected && attached?.closed === false
-}
-
-/** Consumes `source`. False = it ended meanwhile; the room has said so already, and that step waits in the queue. */
-async function attach(media: ViewerMedia, source: MediaSource): Promise<boolean> {
-  try {
-    await media.attach(source)
-    await media.attachSurround(source)
-    return true
-  } catch (error) {
-    if (source.closed || media.closed) return false
-    throw error
   }
 }

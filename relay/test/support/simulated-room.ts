@@ -22,6 +22,7 @@ export interface Person extends Partial<LineViewer> {
   isAtHome?: boolean
   canPad?: boolean
   parityShare?: number
+  caps?: readonly { atMs: number; maxKbps: number; pauseMs?: number }[]
 }
 
 export interface RoomOptions {
@@ -266,10 +267,12 @@ export function simulateRoom<const People extends readonly Person[]>(
     const viewer = new Viewer(person, world)
     const renditionChanged = (rendition: Rendition) => void viewer.moves.push({ atS: world.ms / 1_000, rendition })
     const lines = person.isOnEdge === true ? edge : origin.lines
+    const lineViewer: LineViewer = { quality: 'automatic', ...person, id: String(id), renditionChanged }
+    for (const cap of person.caps ?? []) setTimeout(() => lines.cap(lineViewer, cap), cap.atMs)
     setTimeout(
       () => {
         viewer.connected = true
-        lines.add({ quality: 'automatic', ...person, id: String(id), renditionChanged }, viewer)
+        lines.add(lineViewer, viewer)
       },
       person.joinsAtMs ?? 2 * MESH_MS,
     )

@@ -77,6 +77,17 @@ export const moderation = v.variant('type', [listViewers, removeViewer])
 export type Moderation = v.InferOutput<typeof moderation>
 /** Asks for a `resume-token` with new links, so that each friend gets a different one. For relays that sent `playAlong`. */
 const newLinks = v.object({ type: v.literal('new-links') })
+/** The longest pause of one `cap-bitrate`. */
+const MAX_CAP_PAUSE_MS = 500
+/** From a player that passes the video on over a line of its own. For relays whose `welcome` has `canCapBitrate`. */
+const capBitrate = v.object({
+  type: v.literal('cap-bitrate'),
+  /** Replaces the previous cap, and counts while the player has a seat. */
+  maxKbps: measure,
+  /** Frames are skipped for so long, while a queue drains. */
+  pauseMs: v.exactOptional(v.pipe(measure, v.maxValue(MAX_CAP_PAUSE_MS))),
+})
+export type BitrateCap = v.InferOutput<typeof capBitrate>
 const ping = v.object({ type: v.literal('ping'), at: v.pipe(v.number(), v.finite()) })
 
 export const viewerMessage = v.variant('type', [
@@ -91,6 +102,7 @@ export const viewerMessage = v.variant('type', [
   listViewers,
   removeViewer,
   newLinks,
+  capBitrate,
   ping,
 ])
 export type ViewerMessage = v.InferOutput<typeof viewerMessage>
@@ -122,6 +134,8 @@ const welcome = v.object({
   stunServers: v.optional(v.pipe(v.array(shortText), v.maxLength(8)), []),
   /** Servers for the page's connection. Credentials are good for a day. */
   iceServers: v.optional(v.pipe(v.array(iceServer), v.maxLength(16)), []),
+  /** Whether the relay understands `cap-bitrate`. Earlier ones end the connection for it. */
+  canCapBitrate: v.exactOptional(v.boolean()),
 })
 const resumeToken = v.object({ type: v.literal('resume-token'), ...viewerTokens })
 /** What a room without a runner waits for. */
