@@ -15,7 +15,9 @@ import { Duplex } from 'node:stream'
 import { after, before, describe, test } from 'node:test'
 import { connect as connectTls } from 'node:tls'
 import { promisify } from 'node:util'
+import { gatewayHeaders } from '@nestri/protocol/library'
 import { withDeadline } from '@nestri/runtime'
+import { WebSocket } from 'ws'
 import { upgradeRefusal } from './support/ask.ts'
 import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
@@ -28,6 +30,8 @@ interface Reply {
   location: string | undefined
   text: string
 }
+
+const FROM_GATEWAY = { headers: gatewayHeaders('made-up', '192.0.2.1') }
 
 let folder: string
 let tls: Record<string, string>
@@ -119,6 +123,15 @@ describe('a relay with a certificate', () => {
     assert.equal(said.match(/HTTP\/1\.1 200 OK/g)?.length, 2)
   })
 
+  test('serves the library and /signal without TLS to the Moonlight gateway, but no pages', async () => {
+    assert.equal((await ask(relay, 'http', '/portal/me')).status, 308)
+    assert.equal((await ask(relay, 'http', '/portal/me', FROM_GATEWAY)).status, 204)
+    assert.equal((await ask(relay, 'http', '/', FROM_GATEWAY)).status, 308)
+    const socket = new WebSocket(`ws://127.0.0.1:${relay.port}/signal`, FROM_GATEWAY)
+    await withDeadline(once(socket, 'open'), 10_000, 'the upgrade')
+    socket.terminate()
+  })
+
   test('answers a client that ends its side with the request', async () => {
     const client = connect({ port: relay.port, host: '127.0.0.1', allowHalfOpen: true })
     client.end('GET /health HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n')
@@ -167,6 +180,7 @@ test('with NESTRI_PLAIN=deny nothing is served without TLS but the way to it', a
     const reply = await ask(relay, 'http', path)
     assert.deepEqual([reply.status, codeOf(reply)], [426, 'ERR_PLAIN'], path)
   }
+  assert.equal(codeOf(await ask(relay, 'http', '/portal/me', FROM_GATEWAY)), 'ERR_PLAIN')
   assert.deepEqual(await upgradeRefusal(plainUrl, '/runner'), { status: 426, code: 'ERR_PLAIN' })
   assert.equal((await ask(relay, 'http', '/')).status, 308)
   assert.equal((await ask(relay, 'https', '/health')).text, 'ok')

@@ -4,6 +4,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { NestriError } from '@nestri/protocol'
+import { GATEWAY_SECRET_HEADER, PORTAL_PATH } from '@nestri/protocol/library'
 import { parseMediaPath } from './media-path.ts'
 import { COMMON_HEADERS } from './replies.ts'
 
@@ -25,6 +26,14 @@ export function isProgramPath(path: string): boolean {
 }
 
 /**
+ * Whether the Moonlight gateway asks for one of its paths. The header's value does not matter here: it only shows that this
+ * is no browser, which would give its cookie or link away without TLS.
+ */
+export function isGatewayRequest({ headers }: Pick<IncomingMessage, 'headers'>, path: string): boolean {
+  return GATEWAY_SECRET_HEADER in headers && (path === '/signal' || path.startsWith(PORTAL_PATH))
+}
+
+/**
  * A page is sent on to HTTPS, which keeps the fragment with its token.
  * @param publicUrl origin of the page, taken where the request has no usable Host
  * @throws {NestriError} ERR_PLAIN for everything else
@@ -33,7 +42,7 @@ export function refusePlain(request: IncomingMessage, response: ServerResponse, 
   const { url = '/', method = '', headers } = request
   const location = httpsLocation(url, headers.host ?? '', publicUrl)
   const [path = '/'] = url.split('?', 1)
-  const isPage = !isProgramPath(path) && ['GET', 'HEAD'].includes(method)
+  const isPage = !isProgramPath(path) && !isGatewayRequest(request, path) && ['GET', 'HEAD'].includes(method)
   if (!isPage || location === undefined) throw new NestriError('ERR_PLAIN', { path: path.slice(0, 100) })
   response.writeHead(308, { ...COMMON_HEADERS, location, 'content-length': 0 }).end()
 }

@@ -14,7 +14,7 @@ import { clientAddress } from './client-address.ts'
 import { LostSockets } from './lost-sockets.ts'
 import type { MediaEndpoint } from './media-endpoint.ts'
 import { isAllowedOrigin } from './origin.ts'
-import { isProgramPath, mayBePlain, refusePlain } from './plain.ts'
+import { isGatewayRequest, isProgramPath, mayBePlain, refusePlain } from './plain.ts'
 import type { PlainMode } from './plain.ts'
 import { isMediaPath } from './media-path.ts'
 import type { PortalTunnel } from './portal-tunnel.ts'
@@ -158,7 +158,7 @@ export function createRequestHandler(
 async function handle(exchange: Exchange): Promise<void> {
   const { request, response, plain, media, rates, trustedProxies } = exchange
   const { path, query } = locationOf(request)
-  if (!mayBePlain(request, plain, isProgramPath(path))) {
+  if (!mayBePlain(request, plain, isProgramPath(path) || isGatewayRequest(request, path))) {
     if (isMediaPath(path)) throw new NestriError('ERR_PLAIN', { path })
     return refusePlain(request, response, exchange.publicUrl())
   }

@@ -9,7 +9,7 @@ import { TUNNEL_PATH } from '@nestri/protocol/library'
 import { ADMITTED } from '../sessions/message-socket.ts'
 import { clientAddress } from './client-address.ts'
 import { isAllowedOrigin } from './origin.ts'
-import { mayBePlain } from './plain.ts'
+import { isGatewayRequest, mayBePlain } from './plain.ts'
 import type { PlainMode } from './plain.ts'
 import { ROUTES } from './route-table.ts'
 
@@ -60,7 +60,7 @@ export class Upgrades {
     if (isClosing()) return new NestriError('ERR_DRAINING')
     // Relays encrypt what they say themselves.
     const mode = ROUTES.meshSocket.paths.includes(path) ? undefined : plain
-    if (!mayBePlain(request, mode, path === '/runner' || path === TUNNEL_PATH))
+    if (!mayBePlain(request, mode, path === '/runner' || path === TUNNEL_PATH || isGatewayRequest(request, path)))
       return new NestriError('ERR_PLAIN', { path })
     const problem = unready()
     if (problem?.code === 'ERR_EXPOSURE') return problem
