@@ -84,7 +84,13 @@ export function Field({
   value,
   onChange,
   ...rest
-}: Input<string> & { placeholder?: string; maxLength?: number; required?: boolean }): VNode {
+}: Input<string> & {
+  placeholder?: string
+  maxLength?: number
+  required?: boolean
+  inputMode?: 'numeric'
+  pattern?: string
+}): VNode {
   return (
     <label class="field">
       <span>{label}</span>

@@ -12,9 +12,10 @@ import { Button, Field, Form, Link } from '../parts/controls.tsx'
 import { Confirm } from '../parts/dialog.tsx'
 import { Page, Row, Section } from '../parts/page.tsx'
 import { PinDialog } from '../parts/pin-dialog.tsx'
+import { PairMoonlight } from './pair-moonlight.tsx'
 import { enter } from './sign-in.tsx'
 
-export function Account({ state: { me, devices } }: { state: LibraryState }): VNode {
+export function Account({ state: { me, devices, hasGateway } }: { state: LibraryState }): VNode {
   const [name, setName] = useState(me.name)
   const [code, setCode] = useState('')
   return (
@@ -61,7 +62,7 @@ export function Account({ state: { me, devices } }: { state: LibraryState }): VN
             </Section>
           </div>
           <Pin hasPin={me.hasPin === true} />
-          <Section title="Devices">
+          <Section title="Devices" tools={hasGateway && <PairMoonlight />}>
             <Devices devices={devices} />
           </Section>
         </>

@@ -301,7 +301,7 @@ const REFUSED_TITLES: Readonly<Record<string, string>> = {
   ERR_RELAY_FULL: 'The relay is full',
   ERR_DRAINING: 'The relay is restarting',
   ERR_RATE: 'Too many requests',
-  ERR_SUPERSEDED: 'You are playing in another tab',
+  ERR_SUPERSEDED: 'You are playing somewhere else',
 }
 
 function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
@@ -312,7 +312,9 @@ function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
   return screen('refused', {
     tone: superseded ? 'calm' : 'bad',
     title: REFUSED_TITLES[refusal.code] ?? 'The relay refused the connection',
-    text: superseded ? 'You opened the same seat somewhere else, so this tab gave it up.' : sentence(refusal.message),
+    text: superseded
+      ? 'You opened the same seat in another tab or app, so this tab gave it up.'
+      : sentence(refusal.message),
     hint: superseded ? '' : refusal.hint,
     code: refusal.code,
     actions: [refusal.code === 'ERR_PROTOCOL_VERSION' ? reload : again, ROOMS],
