@@ -7,7 +7,7 @@ import type { Conditions } from './conditions.ts'
 import type { LaunchConfig } from './config.ts'
 import { PublicCertificate } from './friends/public-certificate.ts'
 import { Router } from './friends/router.ts'
-import type { PublicAddress } from './friends/router.ts'
+import type { PortPair, PublicAddress } from './friends/router.ts'
 import { failing, repeat } from './health/checks.ts'
 import type { Host } from './host.ts'
 import { ownPublicAddress } from './network/machine-addresses.ts'
@@ -80,6 +80,12 @@ export class Internet extends EventEmitter<{ moved: [origin: string] }> implemen
       ...(this.#router.hasMapped ? [] : [this.#routerState]),
       ...(this.#warning === undefined ? [] : [`friends see a certificate warning once (${this.#warning})`]),
     ]
+  }
+
+  /** Also keeps this TCP and UDP port open. Call it before `start`. */
+  addPair(inside: number): Readonly<PortPair> {
+    this.#router.pair = { inside }
+    return this.#router.pair
   }
 
   /**

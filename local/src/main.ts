@@ -3,9 +3,9 @@
 
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { helpOf, isOpenToInternet } from '@nestri/cli'
+import { helpOf, isOpenToInternet, MOONLIGHT_NEEDS_LIBRARY } from '@nestri/cli'
 import type { Arguments } from '@nestri/cli'
-import { freePorts, runApp, untilAborted } from '@nestri/runtime'
+import { EXIT_CONFIG, ExitError, freePorts, runApp, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import type { Conditions } from './conditions.ts'
 import { readConfig } from './config.ts'
@@ -29,6 +29,8 @@ import { summary } from './terminal/summary.ts'
 const CLOSE_MS = 4_700
 /** Time to close the router's ports. */
 const ROUTER_CLOSE_MS = 5_000
+/** Time to withdraw the gateway's name and to end it. */
+const GATEWAY_CLOSE_MS = 2_500
 /** npm forwards the Ctrl-C that the terminal has already sent us, late on a busy machine. That must not kill a game that saves. */
 const NPM_SAME_SIGNAL_MS = 1_000
 /** Exit status after a second Ctrl-C (runApp). */
@@ -39,6 +41,7 @@ const screen = openScreen(config)
 
 let openedHost: Host | undefined
 let internet: Internet | undefined
+let gatewayCloseMs = 0
 
 async function main(app: App): Promise<void> {
   const args = readArguments(config.args)
@@ -51,6 +54,7 @@ async function main(app: App): Promise<void> {
   if (args.relay !== undefined) await readLine(args.relay, config.dataFolder)
   const folder = resolve(config.workingFolder, args.file ?? '')
   if (args.file && isLibrary(folder, args)) return await launchLibrary(app, args, folder)
+  if (args.moonlight) throw new ExitError(EXIT_CONFIG, MOONLIGHT_NEEDS_LIBRARY)
   const given = loadRoom(args.file, config.workingFolder, args.sandbox)
   await requireSafeStart(given, args, config)
   const room = args.display === undefined ? withDemo(given, programsPath(config), args.file === undefined) : given
@@ -83,6 +87,7 @@ async function openPresence({ stack, signal }: App, kind: 'room' | 'library', ar
 
 async function launchLibrary(app: App, args: Arguments, folder: string): Promise<void> {
   const { runLibrary } = await import('./library/run.ts')
+  if (args.moonlight) gatewayCloseMs = GATEWAY_CLOSE_MS
   // Accounts would mean nothing at a relay that admits everybody.
   config.env = { ...config.env, NESTRI_AUTH: 'token' }
   const open = async (conditions: Conditions): Promise<{ host: Host; internet: Internet | undefined }> => {
@@ -172,7 +177,8 @@ await runApp(
   {
     name: 'local',
     logLevel: 'warn',
-    closeDeadlineMs: () => CLOSE_MS + (openedHost?.gameGraceMs ?? 0) + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
+    closeDeadlineMs: () =>
+      CLOSE_MS + gatewayCloseMs + (openedHost?.gameGraceMs ?? 0) + (internet === undefined ? 0 : ROUTER_CLOSE_MS),
     ...(config.env['npm_lifecycle_event'] === undefined ? {} : { sameSignalMs: NPM_SAME_SIGNAL_MS }),
   },
   main,

@@ -80,3 +80,28 @@ test("moves only if another device has the port, and never removes that device's
   await router[Symbol.asyncDispose]()
   assert.deepEqual([...device.open.keys()], ['443/TCP', '8089/UDP'])
 })
+
+test('maps a pair under one number that is free for TCP and UDP, keeps it, and closes it', { skip }, async () => {
+  using device = await openUpnpRouter(HERE)
+  const router = Object.assign(newRouter(), { pair: { inside: 47_989 } })
+  device.open.set('47989/UDP', NEIGHBOUR)
+  await router.refresh()
+  device.open.delete('47989/UDP')
+  await router.refresh()
+  assert.equal(router.pair.outside, 47_999)
+  assert.deepEqual([...device.open.keys()], ['443/TCP', '8089/UDP', '47999/TCP', '47999/UDP'])
+  await router[Symbol.asyncDispose]()
+  assert.equal(device.open.size, 0)
+})
+
+test("a refused pair leaves the relay's ports open, and is tried again", { skip }, async () => {
+  using device = await openUpnpRouter(HERE)
+  await using router = Object.assign(newRouter(), { pair: { inside: 47_989 } })
+  for (const port of [47_989, 47_999, 48_009, 48_019]) device.open.set(`${port}/UDP`, NEIGHBOUR)
+  assert.deepEqual(await router.refresh(), REACHED)
+  assert.match(router.pair.problem ?? '', /refuses port/)
+  assert.equal(device.open.size, 6)
+  device.open.delete('47989/UDP')
+  await router.refresh()
+  assert.deepEqual(router.pair, { inside: 47_989, outside: 47_989, problem: undefined })
+})

@@ -25,7 +25,17 @@ export interface RouterOptions {
   address: () => string | undefined
 }
 
-type Use = 'page' | 'media' | 'challenge'
+type Use = 'page' | 'media' | 'challenge' | 'pair-tcp' | 'pair-udp'
+
+/** A further port that needs one outside number for TCP and UDP. Each refresh of the router updates it. */
+export interface PortPair {
+  readonly inside: number
+  outside?: number | undefined
+  /** Why the router has not mapped it. */
+  problem?: string | undefined
+}
+
+const PAIR: readonly Use[] = ['pair-tcp', 'pair-udp']
 
 /** Another machine of the home may have a port already. The order is fixed, so that links stay the same. */
 const OFFSETS = [0, 10, 20, 30]
@@ -33,6 +43,8 @@ const OFFSETS = [0, 10, 20, 30]
 export class Router implements AsyncDisposable {
   /** Whether the ports are mapped, and not forwarded by hand. */
   hasMapped = false
+  /** If the router refuses it, the relay's ports still work. */
+  pair: PortPair | undefined
   readonly #options: RouterOptions
   readonly #mapped = new Map<Use, Lease>()
   #pending: Promise<unknown> = Promise.resolve()
@@ -80,7 +92,7 @@ export class Router implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const unmapped = this.#unmap(['page', 'media', 'challenge'])
+    const unmapped = this.#unmap(['page', 'media', 'challenge', ...PAIR])
     this.#isClosed = true
     await unmapped
   }
@@ -106,10 +118,33 @@ export class Router implements AsyncDisposable {
       throw this.hasMapped ? new Error('the router has lost its public address') : new NestriError('ERR_CARRIER_NAT')
     const near = (port: number): number[] => OFFSETS.map((offset) => port + offset)
     const forPage = [...(prefers443 ? [443] : []), ...near(pagePort)]
-    return {
+    const reached = {
       address: known ?? gateway.address,
       pagePort: await this.#map(gateway, 'page', { protocol: 'tcp', inside: pagePort }, forPage),
       mediaPort: await this.#map(gateway, 'media', { protocol: 'udp', inside: mediaPort }, near(mediaPort)),
+    }
+    if (this.pair !== undefined) await this.#mapPair(gateway, this.pair)
+    return reached
+  }
+
+  async #mapPair(gateway: Gateway, pair: PortPair): Promise<void> {
+    const { inside } = pair
+    for (const offset of OFFSETS) {
+      try {
+        const outside = await this.#map(gateway, 'pair-tcp', { protocol: 'tcp', inside }, [inside + offset])
+        if ((await this.#map(gateway, 'pair-udp', { protocol: 'udp', inside }, [outside])) === outside) {
+          pair.outside = outside
+          pair.problem = undefined
+          return
+        }
+        pair.problem = 'it grants TCP and UDP only under different numbers'
+      } catch (error) {
+        pair.problem = messageOf(error)
+        // Only a renewal has failed. Apps have stored the number, so it stays.
+        if (PAIR.every((use) => this.#mapped.has(use))) return
+      }
+      pair.outside = undefined
+      await this.#release(gateway, PAIR)
     }
   }
 
@@ -152,13 +187,15 @@ export class Router implements AsyncDisposable {
     return undefined
   }
 
+  async #release(gateway: Gateway, uses: readonly Use[]): Promise<void> {
+    for (const [use, mapping] of this.#mapped) {
+      if (uses.includes(use) && this.#mapped.delete(use)) await gateway.unmap(mapping).catch(() => undefined)
+    }
+  }
+
   /** If the router is away, the leases run out. */
   async #unmap(uses: readonly Use[]): Promise<void> {
-    const remove = async (gateway: Gateway): Promise<void> => {
-      for (const [use, mapping] of this.#mapped) {
-        if (uses.includes(use) && this.#mapped.delete(use)) await gateway.unmap(mapping).catch(() => undefined)
-      }
-    }
+    const remove = async (gateway: Gateway): Promise<void> => await this.#release(gateway, uses)
     if (this.#mapped.size > 0 || this.#isBusy) await this.#talk(remove).catch(() => undefined)
   }
 }

@@ -11,6 +11,7 @@ import { Portal } from '@nestri/portal'
 import type { Backend, FolderControls, PortalOptions, SandboxControls } from '@nestri/portal'
 import {
   formatEnvProblems,
+  gatewayEnv,
   NestriError,
   parseEnv,
   portalEnv,
@@ -29,6 +30,8 @@ import { readLine, saveLine } from '../friends/relay-line.ts'
 import { repeat } from '../health/checks.ts'
 import type { Host } from '../host.ts'
 import type { Internet } from '../internet.ts'
+import { Moonlight } from '../moonlight/moonlight.ts'
+import { gatewaySettings } from '../moonlight/settings.ts'
 import { machineAddresses } from '../network/machine-addresses.ts'
 import { LOOPBACK } from '../plan/plan-input.ts'
 import type { Presence } from '../presence.ts'
@@ -68,7 +71,8 @@ export async function runLibrary(options: LibraryRunOptions, app: App): Promise<
   const { folder, args, config, screen } = options
   if (args.display !== undefined)
     throw new ExitError(EXIT_CONFIG, '--display needs a room file: each session of a library has its own desktop')
-  const { values: settings, problems } = parseEnv(portalEnv, config.env, [relayEnv, streamerEnv].flatMap(variableNames))
+  const others = [relayEnv, streamerEnv, gatewayEnv].flatMap(variableNames)
+  const { values: settings, problems } = parseEnv(portalEnv, config.env, others)
   if (problems.length > 0) throw new ExitError(EXIT_CONFIG, formatEnvProblems(problems))
   if (args.confirm) throw new ExitError(EXIT_CONFIG, '--confirm needs a room file: a library asks under Host → Sandbox')
   for (const flag of SMALL_HEAP_FLAGS) setFlagsFromString(flag)
@@ -78,6 +82,7 @@ export async function runLibrary(options: LibraryRunOptions, app: App): Promise<
         throw await explainFullDisk(error, [config.dataFolder, tmpdir()])
       },
     )
+  if (args.moonlight) gatewaySettings(args, config.env)
   const broken = await showCatalog(new Catalog(folder, args, config), options)
   for (const note of await sandboxNotes(config)) screen.line(`Note: ${note}.`)
   if (broken.length > 0) throw new ExitError(EXIT_CONFIG, 'The library would start without the games of these files.')
@@ -115,14 +120,16 @@ async function openCatalog(
   return catalog
 }
 
-async function serve(settings: PortalSettings, options: LibraryRunOptions, { stack, signal, log }: App): Promise<void> {
+async function serve(given: PortalSettings, options: LibraryRunOptions, { stack, signal, log }: App): Promise<void> {
   const { folder, args, config, screen } = options
   const data = stack.use(await openData(config))
   const presence = await options.openPresence()
   const { conditions } = presence
   const scanned = await folderState(folder)
-  const catalog = await openCatalog(options, await data.people.read(), settings.url)
+  const catalog = await openCatalog(options, await data.people.read(), given.url)
   const { host, internet } = await options.openHost(conditions)
+  const moonlight = args.moonlight ? await Moonlight.open({ ...options, conditions, host, internet }) : undefined
+  const settings = { ...given, gatewaySecret: moonlight?.secret ?? given.gatewaySecret }
   await Promise.race([(internet ?? host).start(signal), untilAborted(signal)])
   if (signal.aborted) return
   let onChange = (): void => undefined
@@ -153,12 +160,14 @@ async function serve(settings: PortalSettings, options: LibraryRunOptions, { sta
   await portal.start()
   const ended = Promise.race([host.failed, portal.failed, refusedByRelay(portal, host, args), untilAborted(signal)])
   await Promise.race([ended, untilConnected(portal, options)])
+  await stack.use(moonlight)?.start(signal)
   if (signal.aborted) return
   const watch = new FolderWatch({ folder, conditions, isInUse: () => portal.isInUse, scan }, scanned)
   const check = async (): Promise<void> => await watch.check()
   await check()
   if (!catalog.isComplete) void scan()
-  showLinks(screen, host, internet, { invite: args.service ? undefined : await portal.hostInvite(), url })
+  const invite = args.service ? undefined : await portal.hostInvite()
+  showLinks(screen, host, internet, { invite, url, moonlight: moonlight?.lines })
   presence.ready(servedLibrary(portal, host, internet, url))
   if (url === '') logNewAddresses(screen, host, internet)
   await Promise.race([ended, repeat(() => FOLDER_CHECK_MS, signal, check)])

@@ -32,12 +32,13 @@ export function showLinks(
   screen: Screen,
   host: Host,
   internet: Internet | undefined,
-  { invite, url }: { invite: string | undefined; url: string },
+  { invite, url, moonlight = [] }: { invite: string | undefined; url: string; moonlight?: string[] | undefined },
 ): void {
   const { lan, remote } = host.input
   const Library = [`${url || publicOrigin(host, internet)}/`]
   const isAlone = !lan && remote === undefined && url === ''
   const notes = [
+    ...moonlight,
     ...[...(internet?.notes ?? []), ...proxyNotes(host.input), ...nameNotes(lan ? host.plan.origins : [])].map(
       (note) => `Note: ${note}.`,
     ),

@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto'
 import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
-import type { Responder } from '@homebridge/ciao'
+import type { CiaoService, Responder } from '@homebridge/ciao'
 import { messageOf, replaceFile } from '@nestri/runtime'
 import type { Conditions } from '../conditions.ts'
 import { readIfPresent } from './key-files.ts'
@@ -28,17 +28,28 @@ export async function keptName(dataFolder: string, room?: string): Promise<strin
   return `${own.slice(0, MAX_LABEL_CHARS).replace(/-+$/, '')}.local`
 }
 
-/** Reports the condition `name`. Disposing of it withdraws the name. */
+/** A type of DNS-SD (RFC 6763), and the condition that reports it. */
+interface ServiceKind {
+  type: string
+  topic: string
+}
+
+const PAGE = { type: 'https', topic: 'name' }
+
+/** Reports the condition of its kind. Disposing of it withdraws the name. */
 export class LocalName implements AsyncDisposable {
   readonly #name: string
   readonly #port: number
   readonly #conditions: Conditions
+  readonly #kind: ServiceKind
   #responder: Responder | undefined
+  #service: CiaoService | undefined
   #addresses = ''
   #hasFailed = false
   #retryAtMs = Infinity
 
-  constructor(name: string, port: number, conditions: Conditions) {
+  constructor(name: string, port: number, conditions: Conditions, kind: ServiceKind = PAGE) {
+    this.#kind = kind
     this.#name = name
     this.#port = port
     this.#conditions = conditions
@@ -72,18 +83,19 @@ export class LocalName implements AsyncDisposable {
       ignoreUnicastResponseFlag: true,
     })
     this.#responder = responder
-    const fail = (reason: string): void => {
-      if (this.#responder === responder) this.#fail(reason)
-    }
     const name = this.#name.replace(/\.local$/, '')
-    const service = responder.createService({ name, type: 'https', port: this.#port, disabledIpv6: hasIpv4 })
+    const service = responder.createService({ name, type: this.#kind.type, port: this.#port, disabledIpv6: hasIpv4 })
+    this.#service = service
+    const fail = (reason: string): void => {
+      if (this.#service === service) this.#fail(reason)
+    }
     // The library's substitute, `name-(2)`, would be neither lasting nor a valid host name.
     service.on('name-change', () => fail('another device has it; change the file lan-name in the data folder'))
     service.advertise().then(
       () => {
-        if (this.#responder !== responder) return
+        if (this.#service !== service) return
         this.#hasFailed = false
-        this.#conditions.set('name', { ok: true, message: `${this.#name} leads to this machine` })
+        this.#conditions.set(this.#kind.topic, { ok: true, message: `${this.#name} leads to this machine` })
       },
       (error: unknown) => fail(messageOf(error)),
     )
@@ -92,13 +104,16 @@ export class LocalName implements AsyncDisposable {
   #fail(reason: string): void {
     this.#hasFailed = true
     this.#retryAtMs = performance.now() + RETRY_MS
-    this.#conditions.set('name', { ok: false, message: `${this.#name} is not announced: ${reason}` })
+    this.#conditions.set(this.#kind.topic, { ok: false, message: `${this.#name} is not announced: ${reason}` })
     void this.#withdraw()
   }
 
   async #withdraw(): Promise<void> {
-    const responder = this.#responder
+    const [responder, service] = [this.#responder, this.#service]
     this.#responder = undefined
+    this.#service = undefined
+    // The names of one process share a responder, which ends only with the last of them.
+    await service?.destroy().catch(() => undefined)
     // Its goodbye cannot be sent from an address that has gone.
     await responder?.shutdown().catch(() => undefined)
   }

@@ -40,12 +40,18 @@ export async function claimPorts(wanted: PortsWanted): Promise<FreePorts> {
   return { endpointPort: port, mediaPort }
 }
 
+/**
+ * Checks one number for TCP and UDP.
+ * @throws {NestriError} as `claimPorts`
+ */
+export async function claimPortPair(port: number, address: string): Promise<void> {
+  await tryTcp(port, address)
+  await tryUdp(port, address)
+}
+
 async function tryMedia({ mediaPort, workers, address }: PortsWanted): Promise<void> {
   if (mediaPort === 0) return
-  for (let i = 0; i < workers; i++) {
-    await tryTcp(mediaPort + i, address)
-    await tryUdp(mediaPort + i, address)
-  }
+  for (let i = 0; i < workers; i++) await claimPortPair(mediaPort + i, address)
 }
 
 function isTaken(error: unknown): boolean {

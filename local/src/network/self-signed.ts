@@ -6,21 +6,23 @@ import { createPrivateKey, createPublicKey } from 'node:crypto'
 import { isIP } from 'node:net'
 import * as x509 from '@peculiar/x509'
 
-const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
+const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
+const RSA = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' }
 
-/** Returns the certificate as PEM, for a P-256 key and a list of names and addresses. */
+/** Returns the certificate as PEM, for a P-256 or RSA key and a list of names and addresses. */
 export async function selfSign(
   keyPem: string,
   names: readonly string[],
   validity: { notBefore: Date; notAfter: Date },
 ): Promise<string> {
+  const algorithm = createPublicKey(keyPem).asymmetricKeyType === 'rsa' ? RSA : ECDSA
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     ...validity,
     name: 'O=Nestri, CN=Nestri on this machine',
-    signingAlgorithm: ALGORITHM,
+    signingAlgorithm: algorithm,
     keys: {
-      privateKey: createPrivateKey(keyPem).toCryptoKey(ALGORITHM, false, ['sign']),
-      publicKey: createPublicKey(keyPem).toCryptoKey(ALGORITHM, true, ['verify']),
+      privateKey: createPrivateKey(keyPem).toCryptoKey(algorithm, false, ['sign']),
+      publicKey: createPublicKey(keyPem).toCryptoKey(algorithm, true, ['verify']),
     },
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the launcher starts the relay and the runner, shows their output, and limits the time that they take to start.
+// How the launcher starts relay, runner and gateway, shows their output, and limits the time that they take to start.
 
 import { NestriError } from '@nestri/protocol'
 import { DeadlineError, isInDist, ownProgram, printable, RUNNER_V8_FLAGS, withDeadline } from '@nestri/runtime'
@@ -8,12 +8,21 @@ import { isWorthShowing, parseLogLine } from '../terminal/child-output.ts'
 import type { Screen } from '../terminal/screen.ts'
 
 const ENTRY_POINTS = isInDist(import.meta.url)
-  ? { relay: '../../../../relay/dist/src/main', runner: '../../../../streamer/dist/src/runner/main' }
-  : { relay: '../../../relay/src/main', runner: '../../../streamer/src/runner/main' }
+  ? {
+      relay: '../../../../relay/dist/src/main',
+      runner: '../../../../streamer/dist/src/runner/main',
+      gateway: '../../../../gateway/dist/src/main',
+    }
+  : {
+      relay: '../../../relay/src/main',
+      runner: '../../../streamer/src/runner/main',
+      gateway: '../../../gateway/src/main',
+    }
 /** Node with what it needs to find our libraries. Images have them compiled. */
 export const NODE: readonly string[] = [process.execPath, ...(isInDist(import.meta.url) ? [] : ['--conditions=source'])]
 /** V8 sizes its heap by the machine's memory, and a flood of connections would fill all of it with garbage. */
-const V8_FLAGS = { relay: ['--max-semi-space-size=2', '--heap-growing-percent=30'], runner: RUNNER_V8_FLAGS }
+const SERVER_V8_FLAGS = ['--max-semi-space-size=2', '--heap-growing-percent=30']
+const V8_FLAGS = { relay: SERVER_V8_FLAGS, gateway: SERVER_V8_FLAGS, runner: RUNNER_V8_FLAGS }
 /** A start that takes longer hangs in a way that nothing else reports. */
 const START_MS = 90_000
 
@@ -27,7 +36,7 @@ export interface ProgramOptions {
 
 /** The command for one of our programs. It notices when the launcher dies, and then shuts down by itself. */
 export function programCommand(
-  name: 'relay' | 'runner',
+  name: 'relay' | 'runner' | 'gateway',
   { env, screen, verbose, onStdout }: ProgramOptions,
 ): ChildOptions {
   const echo = (line: string): void => {

@@ -13,6 +13,8 @@ export interface SupervisedProgramOptions extends Omit<SupervisedProcessOptions,
   everWorked: () => boolean
   /** Whether it repeats by itself what is worth repeating, so that an explained end means that it gave up. */
   retriesItself: boolean
+  /** Whether it is restarted for ever once it has worked, because giving up would end games that do not need it. */
+  isPersistent?: boolean
   /** Tells the user something. */
   onStatus: (line: string) => void
 }
@@ -57,7 +59,11 @@ export function superviseProgram(options: SupervisedProgramOptions): SupervisedP
     },
     onEnd: (status, { earlyEnds, waitMs }) => {
       const exitMessage = findExitMessage(stderr, ERRORS)
-      if (isFinal({ code: status.code, earlyEnds, everWorked: everWorked(), retriesItself, exitMessage })) {
+      const mayGiveUp = !(options.isPersistent === true && everWorked())
+      if (
+        mayGiveUp &&
+        isFinal({ code: status.code, earlyEnds, everWorked: everWorked(), retriesItself, exitMessage })
+      ) {
         if (exitMessage !== undefined) throw new ExpectedError(exitMessage)
         for (const line of relevantLines(stderr)) onStatus(`${name}: ${line}`)
         throw new NestriError('ERR_PROGRAM_EXIT', { program: name, status: describeExit(status) })

@@ -26,6 +26,7 @@ test("takes a relay's line out, however it is given", async () => {
 for (const [command, line, problem] of [
   ['start', '/no/such/games', /\/no\/such\/games does not exist/],
   ['start', '--port x', /--port must be/],
+  ['start', '--moonlight', /--moonlight needs a folder/],
   ['start', '--confirm', /--confirm is for a single run/],
   ['relay', '--add-home ada', /--add-home is for a single run/],
   ['relay', '--verbose', /needs --public/],

@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parseArguments, parseCommand, UsageError } from '@nestri/cli'
+import { MOONLIGHT_NEEDS_LIBRARY, parseArguments, parseCommand, UsageError } from '@nestri/cli'
 import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import { readLineFile } from '../friends/relay-line.ts'
 
@@ -31,7 +31,7 @@ export async function unitArguments(
   }
   const parsed = parseArguments(args)
   if (!parsed.ok) throw new UsageError('start', parsed.problem)
-  const { file, relay, relayFile } = parsed.value
+  const { file, relay, relayFile, moonlight } = parsed.value
   const others = args.filter((word) => word !== relay && !/^--relay(=|$)/.test(word))
   const { values } = parseCommand('start', others)
   const words = optionWords({ ...values, 'relay-file': undefined, relay: relay !== undefined })
@@ -40,6 +40,8 @@ export async function unitArguments(
     if (!existsSync(resolve(workingFolder, file))) throw new ExitError(EXIT_CONFIG, `${file} does not exist`)
     words.unshift(resolve(workingFolder, file))
   }
+  if (moonlight && (file === undefined || !existsSync(`${resolve(workingFolder, file)}/`)))
+    throw new ExitError(EXIT_CONFIG, MOONLIGHT_NEEDS_LIBRARY)
   return { words, line: relayFile === undefined ? relay : await readLineFile(resolve(workingFolder, relayFile)) }
 }
 

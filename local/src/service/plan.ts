@@ -50,9 +50,9 @@ export function planUnit(command: Unit['command'], args: string[], isUser: boole
  * Installs and builds what the unit needs, on the terminal.
  * @throws {ExitError} after the set-up has said what failed
  */
-export function setUp({ command, env }: Unit): void {
+export function setUp({ command, env, words }: Unit): void {
   if (IS_PACKAGED) return
-  const args = [join(ROOT, 'scripts/setup.mjs'), '--for', command]
+  const args = [join(ROOT, 'scripts/setup.mjs'), '--for', words.includes('--moonlight') ? 'moonlight' : command]
   if (spawnSync(process.execPath, args, { stdio: 'inherit' }).status !== 0)
     throw new ExitError(1, 'No service was changed.')
   if (env?.['MEDIASOUP_WORKER_BIN'] !== WORKER_COPY) return

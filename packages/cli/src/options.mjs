@@ -37,7 +37,7 @@ const acmeUrl = text('URL', 'get the certificate from another authority')
 
 export const START_OPTIONS = /** @type {const} */ ({
   lan: flag('let other devices on your network join, over HTTPS'),
-  'without-mdns': flag('announce no .local name for a library or service with --lan'),
+  'without-mdns': flag('announce no .local name for a library or service with --lan, and nothing to Moonlight apps'),
   internet: flag('let friends join through your router (docs/friends.md)'),
   relay: text('[LINE]', 'let friends join through a public relay; LINE is needed only once'),
   'relay-file': text('FILE', 'the same, with the line from FILE, where other users cannot see it'),
@@ -46,6 +46,8 @@ export const START_OPTIONS = /** @type {const} */ ({
   address: text('A', 'the address or name in links with --lan or --internet; that of media with --public-url'),
   'agree-tos': flag("get a certificate for --internet from Let's Encrypt without asking"),
   'acme-url': acmeUrl,
+  moonlight: flag('let Moonlight apps play a library (experimental; docs/moonlight.md)'),
+  'moonlight-port': text('N', 'their TCP and UDP port (default 47989)'),
   sandbox: flag('keep the game from your files; --internet, --relay, --public-url and a library always do'),
   'without-sandbox': flag('do not, even with them; a library still does for each game that allows it'),
   network: {

@@ -21,6 +21,8 @@ import { parseCommand, UsageError } from './parse.mjs'
  * @property {string | undefined} listen the address at which that proxy reaches the page
  * @property {boolean} service whether it runs unattended
  * @property {string | undefined} address the address or name in links
+ * @property {boolean} moonlight whether Moonlight apps may play the library
+ * @property {number | undefined} moonlightPort their TCP and UDP port. 0 picks a free one; undefined = from the environment
  * @property {boolean} sandbox whether the room runs in one
  * @property {boolean} withoutSandbox whether the host accepts games outside one
  * @property {typeof NETWORKS[number] | undefined} network of sandboxed games that name none
@@ -32,6 +34,10 @@ import { parseCommand, UsageError } from './parse.mjs'
  * @property {boolean} help
  * @property {boolean} verbose print everything that relay and runner log
  */
+
+/** The refusal of `--moonlight` for a single room. */
+export const MOONLIGHT_NEEDS_LIBRARY =
+  '--moonlight needs a folder of games, such as examples/games: apps pair with the accounts of a library'
 
 const LIMITS = /** @type {const} */ (['memory', 'processes', 'tmpfs', 'free-disk'])
 /** A smaller size is a number whose unit was forgotten. */
@@ -54,7 +60,8 @@ export function parseArguments(args) {
     if (problem !== undefined) return { ok: false, problem }
     const port = values.port === undefined ? undefined : Number(values.port)
     const value = { file: positionals[0], lan, port, display, check, help, verbose, service, sandbox }
-    return { ok: true, value: { ...value, withoutMdns: values['without-mdns'], ...reach, ...sandboxArguments(values) } }
+    const groups = { ...reach, ...sandboxArguments(values), ...moonlightArguments(values) }
+    return { ok: true, value: { ...value, withoutMdns: values['without-mdns'], ...groups } }
   } catch (error) {
     return { ok: false, problem: error instanceof UsageError ? error.problem : /** @type {Error} */ (error).message }
   }
@@ -124,6 +131,19 @@ function sandboxArguments({ network: given, limit = [], confirm, 'without-sandbo
   if (network !== given) throw new Error(`--network must be none, internet or host, not ${given}`)
   const limits = Object.fromEntries(limit.flatMap((list) => list.split(/[,\s]+/)).map(parseLimit))
   return { withoutSandbox, network, limits, confirm }
+}
+
+/**
+ * @param {Values} values
+ * @returns {Pick<Arguments, 'moonlight' | 'moonlightPort'>}
+ * @throws {Error} with one sentence
+ */
+function moonlightArguments({ moonlight, 'moonlight-port': port }) {
+  if (port === undefined) return { moonlight, moonlightPort: undefined }
+  if (!moonlight) throw new Error('--moonlight-port needs --moonlight')
+  if (!/^\d+$/.test(port) || Number(port) > 65_000)
+    throw new Error(`--moonlight-port must be a whole number from 0 to 65000, not ${port}`)
+  return { moonlight, moonlightPort: Number(port) }
 }
 
 /**
@@ -235,6 +255,7 @@ const NPM_SWITCHES = Object.entries(START_OPTIONS)
  */
 const VALUES = {
   port: /^\d+$/,
+  'moonlight-port': /^\d+$/,
   display: /^[\w.-]*:\d+(\.\d+)?$/,
   relay: /#/,
   'acme-url': /^https:/,

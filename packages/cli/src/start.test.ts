@@ -26,6 +26,8 @@ const NONE = {
   agreeTos: false,
   withoutMdns: false,
   acmeUrl: undefined,
+  moonlight: false,
+  moonlightPort: undefined,
 }
 
 test('without arguments the example is run', () => {
@@ -57,6 +59,8 @@ for (const [args, problem] of [
   [['--public-url', 'https://example.org', '--lan'], /^--public-url cannot be combined/],
   [['--listen', '0.0.0.0'], /^--listen needs --public-url$/],
   [['--relay', 'https://a/#b', '--relay-file', 'line'], /either with --relay or in --relay-file$/],
+  [['--moonlight-port', '48000'], /^--moonlight-port needs --moonlight$/],
+  [['--moonlight', '--moonlight-port', '70000'], /^--moonlight-port must be a whole number .* not 70000$/],
   [['--lam'], /^Unknown option '--lam'/],
   [['a.yaml', 'b.yaml'], /^one room file can be given, not 2$/],
   [['--port', 'x'], /^--port must be a whole number from 0 to 65000, not x$/],
@@ -91,6 +95,12 @@ for (const [line, env, words, value] of [
     { npm_config_all: 'true', npm_config_long: 'true' },
     ['room.yaml'],
     { file: 'room.yaml', lan: true },
+  ],
+  [
+    'games --moonlight --moonlight-port 48000',
+    { npm_config_moonlight: 'true', npm_config_moonlight_port: 'true' },
+    ['games', '48000'],
+    { file: 'games', moonlight: true, moonlightPort: 48_000 },
   ],
   ['--check room.yaml', { npm_config_check: 'true' }, ['room.yaml'], { file: 'room.yaml', check: true }],
   ['room.yaml', { npm_config_port: '', npm_config_check: 'false' }, ['room.yaml'], { file: 'room.yaml' }],

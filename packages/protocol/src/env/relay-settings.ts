@@ -3,6 +3,7 @@
 
 import { parseEnv, variableNames } from './env.ts'
 import type { Environment, EnvProblem } from './env.ts'
+import { gatewayEnv } from './gateway-env.ts'
 import { portalEnv } from './portal-env.ts'
 import { relayEnv } from './relay-env.ts'
 import type { RelaySettings } from './relay-env.ts'
@@ -10,7 +11,11 @@ import { streamerEnv } from './streamer-env.ts'
 
 /** What a relay reads of its environment. With problems, the settings are not to be used: print all and exit with 78. */
 export function fromRelayEnv(env: Environment): { settings: RelaySettings; problems: EnvProblem[] } {
-  const { values: settings, problems } = parseEnv(relayEnv, env, [streamerEnv, portalEnv].flatMap(variableNames))
+  const { values: settings, problems } = parseEnv(
+    relayEnv,
+    env,
+    [streamerEnv, portalEnv, gatewayEnv].flatMap(variableNames),
+  )
   return { settings, problems: problems.length > 0 ? problems : crossProblems(settings) }
 }
 
