@@ -87,6 +87,13 @@ export function soundPackagesFor(has) {
 /** For `npm start`: building the native parts, and one room on this machine. */
 export const startPackages = { ...buildPackages, ...roomPackages }
 
+/** For `--moonlight`, in addition to `startPackages`. */
+export const gatewayPackages = {
+  'libenet-dev': 'the control stream of Moonlight apps',
+  'libisal-dev': 'parity packets of their video and audio',
+  'libopus-dev': 'joins audio packets for them',
+}
+
 /** For `nestri view`, on a machine that needs nothing of a server. Ubuntu and Raspberry Pi OS have the same names. */
 export const viewPackages = {
   'g++': "compiles the window's addon",

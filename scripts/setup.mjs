@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prepares a machine: `node scripts/setup.mjs [--for start|view|test|cluster]`. Runs on Node 18 or newer without any package; the
+// Prepares a machine: `node scripts/setup.mjs [--for GOAL]`. Runs on Node 18 or newer without any package; the
 // programs `npm start` and `npm test` call it first. What is done already is skipped.
 
 import { realpathSync } from 'node:fs'
@@ -14,9 +14,9 @@ import { cacheRoot, logFolder, root } from './setup/paths.mjs'
 import { Progress } from './setup/progress.mjs'
 import { steps, stepsOf } from './setup/steps.mjs'
 
-const USAGE = `Usage: node scripts/setup.mjs [--for start|view|test|cluster]
+const USAGE = `Usage: node scripts/setup.mjs [--for start|moonlight|view|test|cluster]
 
-Installs and builds what is missing for \`npm start\` (the default), \`npm run view\`, \`npm test\` or \`npm run cluster\`:
+Installs and builds what is missing for \`npm start\` (the default), its --moonlight, \`npm run view\`, \`npm test\` or \`npm run cluster\`:
 ${steps.map(({ title, why }) => `  ${title.padEnd(23)}${why}`).join('\n')}
 
 NESTRI_CACHE            folder for build results, instead of ~/.cache/nestri
@@ -169,8 +169,9 @@ async function main(args) {
   }
   const startedMs = Date.now()
   await setupOrExit(goal)
+  const command = { cluster: 'run cluster', view: 'run view', moonlight: 'start -- --moonlight' }[goal] ?? goal
   process.stderr.write(
-    `set-up: everything for \`npm ${['cluster', 'view'].includes(goal) ? `run ${goal}` : goal}\` is there (${((Date.now() - startedMs) / 1000).toFixed(1)} s, ${root})\n`,
+    `set-up: everything for \`npm ${command}\` is there (${((Date.now() - startedMs) / 1000).toFixed(1)} s, ${root})\n`,
   )
 }
 

@@ -5,9 +5,9 @@
 import { spawnSync } from 'node:child_process'
 import { setupOrExit } from './setup.mjs'
 import { become, forgetSetupVariables, requireNode24 } from './setup/become.mjs'
-import { reportNeeds } from './setup/needs.mjs'
+import { moonlightNeeds, reportNeeds } from './setup/needs.mjs'
 import { compileCache, node24, ownProgram } from './setup/paths.mjs'
-import { answer } from './start/answer.mjs'
+import { answer, goalOf } from './start/answer.mjs'
 
 const PARENT_POLL_MS = 500
 const args = process.argv.slice(2)
@@ -50,8 +50,9 @@ if (answered.text !== undefined) {
   const stream = answered.status === 0 ? process.stdout : process.stderr
   stream.write(`${answered.text}\n`, () => process.exit(answered.status))
 } else {
-  await (answered.onlyChecks ? setupOrExit('node') : setupOrExit('start', { before: refuseWrongRoom() }))
-  if (answered.onlyChecks) reportNeeds()
+  const goal = goalOf(args, process.env)
+  await (answered.onlyChecks ? setupOrExit('node') : setupOrExit(goal, { before: refuseWrongRoom() }))
+  if (answered.onlyChecks) reportNeeds(goal === 'moonlight' ? moonlightNeeds : [])
   requireNode24()
   forgetSetupVariables()
   process.env.NODE_COMPILE_CACHE ??= compileCache

@@ -20,6 +20,7 @@ const WORKSPACES = [
   'view',
   'relay',
   'portal',
+  'gateway',
   'operator',
   'local',
   'tools/cluster',
@@ -28,7 +29,7 @@ const WORKSPACES = [
 /** Copied as they are. */
 const FOLDERS = ['scripts', 'images', 'charts', 'crds', 'examples', 'relay/worker', 'web/dist', 'tools/cluster/modules']
 /** C++ that the set-up compiles. */
-const NATIVE = ['packages/native', 'streamer/native', 'view/native']
+const NATIVE = ['packages/native', 'streamer/native', 'view/native', 'gateway/native']
 /** A test by its name, and the one that the set-up itself runs. */
 const TEST = /\.test\.[cm]?[jt]s$/
 const WORKER_TEST = 'relay/test/worker-smoke.test.js'

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the native code: of the streamer, with what shows games their gamepads, and of `nestri view`.
+// Builds the native code: of the streamer, with what shows games their gamepads, of `nestri view`, and of the gateway.
 
 import { join } from 'node:path'
-import { viewPackages } from '../packages.mjs'
+import { gatewayPackages, viewPackages } from '../packages.mjs'
 import { run } from './command.mjs'
 import { isFinishedBuild, markFinishedBuild } from './finished-build.mjs'
 import { isConfigured, prepareBuild, surroundings, workFor } from './meson.mjs'
@@ -55,4 +55,12 @@ export const windowAddon = building({
   targets: ['nestri_view.node'],
   forTests: ['tests/libgstfaultydecoders.so'],
   packages: [viewPackages],
+})
+
+export const gatewayAddon = building({
+  folder: 'gateway/native',
+  log: 'gateway',
+  targets: ['nestri_gateway.node'],
+  forTests: [],
+  packages: [gatewayPackages],
 })

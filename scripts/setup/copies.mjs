@@ -14,6 +14,7 @@ import { root } from './paths.mjs'
  */
 const GOALS = {
   start: { built: 'streamer/native/build/nestri_streamer.node', script: 'start.mjs' },
+  moonlight: { built: 'gateway/native/build/nestri_gateway.node', script: 'start.mjs' },
   relay: { built: 'node_modules/mediasoup/worker/out/Release/mediasoup-worker', script: 'serve.mjs relay' },
   view: { built: 'view/native/build/nestri_view.node', script: 'view.mjs' },
 }

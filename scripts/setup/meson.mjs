@@ -7,10 +7,17 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { dirname, join } from 'node:path'
-import { isForBuilding, smallPackages, startPackages, testPackages, viewPackages } from '../packages.mjs'
+import {
+  isForBuilding,
+  gatewayPackages,
+  smallPackages,
+  startPackages,
+  testPackages,
+  viewPackages,
+} from '../packages.mjs'
 import { missingPackages } from './apt.mjs'
 import { plainEnvironment, run } from './command.mjs'
-import { modulesOf, needs, versionsOf } from './needs.mjs'
+import { modulesOf, moonlightNeeds, needs, versionsOf } from './needs.mjs'
 import { cacheRoot, readIfThere, root } from './paths.mjs'
 import { hasApt, thisSystem } from './system.mjs'
 
@@ -29,8 +36,9 @@ const STAMP = 'nestri-configured-on.json'
 export async function surroundings(source, lists = [startPackages, smallPackages, testPackages]) {
   const { release } = thisSystem()
   const isWindow = lists.includes(viewPackages)
+  const further = lists.includes(gatewayPackages) ? modulesOf(moonlightNeeds) : ['x264']
   const versions = versionsOf(
-    isWindow ? ['gstreamer-1.0', 'libcrypto', 'sdl2', 'pangocairo'] : [...modulesOf(needs.addon), 'x264'],
+    isWindow ? ['gstreamer-1.0', 'libcrypto', 'sdl2', 'pangocairo'] : [...modulesOf(needs.addon), ...further],
   )
   const listed = lists.flatMap((list) => Object.keys(list)).filter(isForBuilding)
   // Whoever brings the packages himself may have no dpkg.

@@ -93,6 +93,13 @@ const SANDBOX = [
   ['program', 'slirp4netns', 'slirp4netns'],
 ]
 
+/** Only `--moonlight` needs these. */
+export const moonlightNeeds = [
+  ['module', 'libenet', 'libenet-dev, enet-devel, enet, enet-devel'],
+  ['module', 'libisal', 'libisal-dev, isa-l-devel, isa-l, libisal-devel'],
+  ['module', 'opus', 'libopus-dev, opus-devel, opus, libopus-devel'],
+]
+
 /** A room starts without `worker` and `sandbox`, unless it is asked for those. */
 export const needs = { addon: ADDON, room: ROOM, relay: RELAY, worker: WORKER, sandbox: SANDBOX }
 
@@ -166,10 +173,11 @@ export function explainNeeds(missing, { name, manager } = thisSystem()) {
 
 /**
  * Prints what this machine lacks, for `--check` and `doctor`.
+ * @param {string[][]} [further] needs beside those of a room
  * @returns {boolean} whether the addon can be built
  */
-export function reportNeeds() {
-  const missing = missingNeeds(Object.values(needs).flat())
+export function reportNeeds(further = []) {
+  const missing = missingNeeds([...Object.values(needs).flat(), ...further])
   if (missing.length === 0) return true
   const { problem, whatToDo } = explainNeeds(missing)
   process.stdout.write(

@@ -7,6 +7,7 @@ import {
   clusterPackages,
   gpuPackages,
   gpuPackagesFor,
+  gatewayPackages,
   roomPackages,
   smallPackagesFor,
   soundPackages,
@@ -18,8 +19,10 @@ import {
 } from '../packages.mjs'
 import { beginPackages, installCommand, installPackages, missingPackages, refuseRemovals } from './apt.mjs'
 import { SetupError } from './errors.mjs'
-import { explainNeeds, missingNeeds, needs } from './needs.mjs'
+import { explainNeeds, missingNeeds, moonlightNeeds, needs } from './needs.mjs'
 import { hasApt, thisSystem } from './system.mjs'
+
+const startsRooms = (goal) => goal === 'start' || goal === 'moonlight'
 
 /**
  * All packages that a goal needs on this machine, installed or not.
@@ -35,8 +38,9 @@ export async function packagesFor(goal, machine) {
   const ofGpu = goal !== 'images' && withGpu ? gpuPackagesFor({ codename, arch: arch() }) : []
   const ofTests =
     goal === 'test' ? [...Object.keys({ ...testPackages, ...viewPackages }), ...smallPackagesFor(arch())] : []
+  const ofMoonlight = goal === 'moonlight' || goal === 'test' ? Object.keys(gatewayPackages) : []
   const ofSound = soundPackagesFor((name) => missingPackages([name]).length === 0)
-  return [...new Set([...Object.keys(startPackages), ...ofSound, ...ofGpu, ...ofTests])]
+  return [...new Set([...Object.keys(startPackages), ...ofSound, ...ofGpu, ...ofMoonlight, ...ofTests])]
 }
 
 /** Whether there is one that programs can draw on. */
@@ -52,11 +56,12 @@ async function hasGpu() {
  */
 function requireNeeds(goal) {
   // docs/view.md lists the window's. Tests and a cluster say themselves what they miss.
-  if (goal !== 'start' && goal !== 'relay') return
-  const required = goal === 'relay' ? needs.relay : [...needs.addon, ...needs.room, ...needs.relay]
+  if (!startsRooms(goal) && goal !== 'relay') return
+  const further = goal === 'moonlight' ? moonlightNeeds : []
+  const required = goal === 'relay' ? needs.relay : [...needs.addon, ...needs.room, ...needs.relay, ...further]
   if (missingNeeds(required).length === 0) return
   const { problem, whatToDo } = explainNeeds(
-    missingNeeds([...required, ...needs.worker, ...(goal === 'start' ? needs.sandbox : [])]),
+    missingNeeds([...required, ...needs.worker, ...(startsRooms(goal) ? needs.sandbox : [])]),
   )
   throw new SetupError(problem, { whatToDo })
 }
@@ -112,7 +117,7 @@ function installing(isOwn) {
 
 /** Whoever waits for a first room gets the compilers first. */
 const comesLater = (name, goal) =>
-  goal === 'start' && [roomPackages, soundPackages, gpuPackages].some((list) => name in list)
+  startsRooms(goal) && [roomPackages, soundPackages, gpuPackages].some((list) => name in list)
 
 /** @type {import('./steps.mjs').Step} */
 export const systemPackages = {

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { join } from 'node:path'
-import { streamerAddon, windowAddon } from './addon.mjs'
+import { gatewayAddon, streamerAddon, windowAddon } from './addon.mjs'
 import { run } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { installNpmPackages, npmRecordMatches } from './npm.mjs'
@@ -14,7 +14,7 @@ import { roomPrograms, systemPackages } from './package-steps.mjs'
 import { hashOf, node24, ownProgram, readIfThere, root, stampFolder } from './paths.mjs'
 import { provideWorker, workerIsReady } from './worker.mjs'
 
-/** @typedef {'node' | 'start' | 'relay' | 'view' | 'images' | 'test' | 'cluster'} Goal */
+/** @typedef {'node' | 'start' | 'moonlight' | 'relay' | 'view' | 'images' | 'test' | 'cluster'} Goal */
 
 /**
  * @typedef {object} Step
@@ -39,10 +39,12 @@ export const stepsOf = {
   /** The npm packages and Node 24, for whoever only asks something: nothing is installed on the system. */
   node: ['npm', 'node'],
   start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'programs'],
+  /** `npm start` with `--moonlight`. */
+  moonlight: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'gateway', 'programs'],
   relay: ['npm', 'node', 'packages', 'worker', 'viewer'],
   view: ['npm', 'node', 'packages', 'window'],
   images: ['npm', 'node', 'packages', 'worker', 'viewer'],
-  test: ['npm', 'node', 'packages', 'go-modules', 'worker', 'addon', 'viewer', 'window', 'api-server'],
+  test: ['npm', 'node', 'packages', 'go-modules', 'worker', 'addon', 'viewer', 'window', 'gateway', 'api-server'],
   /** What streams comes in images. */
   cluster: ['npm', 'node', 'packages'],
 }
@@ -108,6 +110,16 @@ const window = {
   why: '`nestri view` receives, decodes and shows with it',
   whatToDo: 'Install the packages that docs/view.md lists for your system, then run the command again.',
   ...windowAddon,
+}
+
+/** @type {Step} */
+const gateway = {
+  name: 'gateway',
+  title: 'Moonlight addon',
+  undoneBy: ['packages', 'npm'],
+  why: 'with --moonlight, it streams to Moonlight apps',
+  whatToDo: "The log has the compiler's output. Add --check to list what this machine lacks, or leave out --moonlight.",
+  ...gatewayAddon,
 }
 
 const viewerFolder = join(root, 'web')
@@ -201,6 +213,7 @@ export const steps = [
   addon,
   viewer,
   window,
+  gateway,
   apiServer,
   roomPrograms,
 ]

@@ -8,6 +8,7 @@ import { setImmediate } from 'node:timers/promises'
 import { planSteps, runSteps } from '../setup.mjs'
 import { phases, stepsFor } from '../test/phases.mjs'
 import { followingApt } from './apt.mjs'
+import { packagesFor } from './package-steps.mjs'
 import { Progress } from './progress.mjs'
 import { steps, stepsOf } from './steps.mjs'
 
@@ -91,4 +92,17 @@ test('every goal names steps that there are, in their order', () => {
 
 test('whoever only asks has nothing installed on the system', () => {
   assert.ok(!stepsOf.node.includes('packages'))
+})
+
+test('only --moonlight and the tests build the gateway and install its libraries', async () => {
+  for (const [goal, names] of Object.entries(stepsOf)) {
+    const isWanted = goal === 'moonlight' || goal === 'test'
+    const packages = await packagesFor(goal, { codename: 'trixie', withGpu: true })
+    assert.equal(names.includes('gateway'), isWanted, goal)
+    assert.equal(packages.filter((name) => /enet|isal|opus/.test(name)).length, isWanted ? 3 : 0, goal)
+  }
+  assert.deepEqual(
+    stepsOf.moonlight.filter((name) => name !== 'gateway'),
+    stepsOf.start,
+  )
 })

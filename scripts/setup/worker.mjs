@@ -40,7 +40,7 @@ function failureMark(own) {
 
 /** Only who wants to play takes upstream's: what is tested, measured and put into images is our own build. */
 function mayTakeUpstream(goal) {
-  return ['start', 'relay'].includes(goal) && !process.env.MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD
+  return ['start', 'moonlight', 'relay'].includes(goal) && !process.env.MEDIASOUP_SKIP_WORKER_PREBUILT_DOWNLOAD
 }
 
 /** The cache's folder for a worker that is built from these parts of the recipe. */

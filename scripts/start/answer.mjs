@@ -3,7 +3,13 @@
 
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { COMMANDS, helpOf, parseArguments } from '../../packages/cli/src/index.mjs'
+import {
+  COMMANDS,
+  helpOf,
+  MOONLIGHT_NEEDS_LIBRARY,
+  parseArguments,
+  withNpmOptions,
+} from '../../packages/cli/src/index.mjs'
 
 /** As the launcher ends where something is wrong with what it was told (EX_CONFIG). */
 const WRONG = 78
@@ -30,12 +36,22 @@ export function answer(args, env, folder) {
   if (isTornByNpm(env)) return { onlyChecks: (env.npm_config_check ?? '') !== '' || args.includes('--check') }
   const parsed = parseArguments(args)
   if (!parsed.ok) return { status: WRONG, text: `${parsed.problem}\n\n${USAGE}` }
-  const { help, file, check, service } = parsed.value
+  const { help, file, check, service, moonlight } = parsed.value
   if (help) return { status: 0, text: USAGE }
-  if (file === undefined) return { onlyChecks: check }
+  const forRoom = moonlight ? { status: WRONG, text: MOONLIGHT_NEEDS_LIBRARY } : { onlyChecks: check }
+  if (file === undefined) return forRoom
   const found = statSync(resolve(folder, file), { throwIfNoEntry: false })
   // The folder of a service may be mounted later. The launcher decides.
   if (found === undefined && service) return { onlyChecks: check, isLibrary: true }
   if (found === undefined) return { status: WRONG, text: `${file} cannot be read: there is no such file` }
-  return { onlyChecks: check, ...(found.isDirectory() && { isLibrary: true }) }
+  return found.isDirectory() ? { onlyChecks: check, isLibrary: true } : forRoom
+}
+
+/**
+ * The goal of the set-up for a command line.
+ * @param {string[]} args
+ * @param {Record<string, string | undefined>} env
+ */
+export function goalOf(args, env) {
+  return withNpmOptions(env, args).includes('--moonlight') ? 'moonlight' : 'start'
 }

@@ -7,7 +7,7 @@ import { basename, dirname } from 'node:path'
 import test from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { helpOf, parseArguments, withNpmOptions } from '../../packages/cli/src/index.mjs'
-import { answer } from './answer.mjs'
+import { answer, goalOf } from './answer.mjs'
 
 const USAGE = helpOf('start')
 const THIS = fileURLToPath(import.meta.url)
@@ -58,4 +58,15 @@ test('a line that npm has torn is left to the launcher, who puts it together', (
   const words = ['room.yaml', '18100']
   assert.notDeepEqual(withNpmOptions(env, words), words)
   assert.deepEqual(answer(words, env, '/'), { onlyChecks: false })
+})
+
+test('--moonlight is refused for a single room before anything is installed', () => {
+  for (const files of [[], [THIS]]) assert.match(answer([...files, '--moonlight'], {}, '/').text, /needs a folder/)
+  assert.deepEqual(answer([tmpdir(), '--moonlight'], {}, '/'), { onlyChecks: false, isLibrary: true })
+})
+
+test('only --moonlight sets up the gateway, with and without the two dashes', () => {
+  assert.equal(goalOf(['games', '--lan'], {}), 'start')
+  assert.equal(goalOf(['games', '--moonlight'], {}), 'moonlight')
+  assert.equal(goalOf(['games'], { npm_config_moonlight: 'true' }), 'moonlight')
 })
