@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Room logic that the operator and the single-machine launcher share: tokens, deadlines and the relay's API.
+// Room logic that several programs share: tokens, deadlines, and the APIs of relay and portal.
 
 export * from './claims.ts'
 export * from './deadlines.ts'
 export * from './event-stream.ts'
+export * from './portal-client.ts'
 export * from './relay-client.ts'
 export * from './session.ts'
 export * from './signer.ts'
