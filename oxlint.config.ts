@@ -25,6 +25,7 @@ const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
   ['packages/{room,homes,native}/**', BASE],
   ['streamer/**', [...BASE, 'cli', 'homes', 'native']],
   ['view/**', [...BASE, 'cli', 'native', 'room']],
+  ['gateway/**', [...BASE, 'native', 'room']],
   ['portal/**', [...BASE, 'room']],
   ['portal/**/*.test.ts', [...BASE, 'room', 'homes']],
   ['{operator,local}/src/**', [...BASE, 'cli', 'room', 'homes', 'portal']],

@@ -4,6 +4,7 @@
 export * from './env/command-line.ts'
 export * from './env/env.ts'
 export * from './env/game-env.ts'
+export * from './env/gateway-env.ts'
 export * from './env/operator-env.ts'
 export * from './env/portal-env.ts'
 export * from './env/relay-env.ts'
