@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+// An app's place in its room: signals to the relay, and passes offers and the seat on to the media process.
+
+import { readOffer } from '@nestri/native'
+import type { NativeOffer } from '@nestri/native'
+import type { RelayToViewer, ViewerMessage } from '@nestri/protocol'
+import { seatOffer, SignalLink } from '@nestri/protocol/viewer'
+import type { Connection, Person } from '@nestri/protocol/viewer'
+import { ExpectedError } from '@nestri/runtime'
+import type { Device } from '../library/device.ts'
+import type { InputRights, MediaStream } from '../media/media.ts'
+import { Refusal } from '../refusal.ts'
+import { CODECS } from '../rtsp/description.ts'
+import type { Source } from '../rtsp/description.ts'
+import { SURROUND_CHANNELS } from './launch-request.ts'
+
+type Message<Type> = Extract<RelayToViewer, { type: Type }>
+
+/** The pass has the name. The size is pinned, because an app sets its decoder up once. */
+const PERSON: Person = { name: undefined, takesSeat: true, quality: 'automatic', pinned: true }
+/** An app cannot show that it reconnects. After this time, its list of games is better than a frozen frame. */
+const RELAY_AWAY_MS = 30_000
+
+export interface RoomViewerOptions {
+  device: Pick<Device, 'pass' | 'sockets'>
+  media: Pick<MediaStream, 'connect' | 'setInput'>
+  channels: number
+  /** Called after each answer, always with the same source. */
+  onSource: (source: Source) => void
+  onMessage: (message: RelayToViewer) => void
+  onEnd: (reason: unknown) => void
+}
+
+export class RoomViewer implements Disposable {
+  welcome: Message<'welcome'> | undefined
+  readonly #options: RoomViewerOptions
+  #link: SignalLink | undefined
+  #offer: Message<'offer'> | undefined
+  #codec: string | undefined
+  #rights: InputRights = { viewer: '', seated: false, keys: false, screen: false }
+  #away: NodeJS.Timeout | undefined
+  #isDisposed = false
+
+  constructor(options: RoomViewerOptions) {
+    this.#options = options
+    this.#join().catch(options.onEnd)
+  }
+
+  /** False while the relay is not connected. */
+  send(message: ViewerMessage): boolean {
+    return this.#link?.send(message) ?? false
+  }
+
+  /** Asks for a new media connection. */
+  restart(reason: string): void {
+    this.send({ type: 'restart', reason: reason.slice(0, 500) })
+  }
+
+  [Symbol.dispose](): void {
+    this.#isDisposed = true
+    clearTimeout(this.#away)
+    this.#link?.leave()
+  }
+
+  async #join(): Promise<void> {
+    const { device } = this.#options
+    this.welcome = undefined
+    const pass = await device.pass()
+    if (this.#isDisposed) return
+    this.#link = new SignalLink(
+      pass,
+      {
+        person: () => PERSON,
+        onMessage: (message) => this.#onMessage(message),
+        onConnection: (connection) => this.#onConnection(connection),
+        onNotice: ({ code, message }) => {
+          if (code === 'ERR_CONNECT_TIMEOUT') this.restart(message)
+        },
+      },
+      device.sockets,
+    )
+    this.#link.start()
+  }
+
+  #onConnection(connection: Connection): void {
+    const { onEnd } = this.#options
+    if (connection.kind === 'finished') onEnd(new Refusal('The game has ended.'))
+    else if (connection.kind === 'refused') {
+      // A restarted relay may not know our resume token. A removed device gets no new pass.
+      if (this.welcome !== undefined && connection.refusal.code.startsWith('ERR_TOKEN')) this.#join().catch(onEnd)
+      else onEnd(new ExpectedError(connection.refusal))
+    } else if (connection.kind === 'joined') {
+      clearTimeout(this.#away)
+      this.#away = undefined
+    } else this.#away ??= setTimeout(() => onEnd(new Refusal('The relay does not answer.')), RELAY_AWAY_MS)
+  }
+
+  #onMessage(message: RelayToViewer): void {
+    if (message.type === 'welcome') this.welcome = message
+    if (message.type === 'offer') this.#answer(message).catch(this.#options.onEnd)
+    if (message.type === 'seats') {
+      const viewer = this.welcome?.viewer ?? ''
+      const { mine, hasKeys } = seatOffer({ ...message, viewer, role: 'player' })
+      this.#setRights({ viewer, seated: mine !== undefined, keys: hasKeys })
+    }
+    if (message.type === 'room-stats') {
+      const screen = this.#rights.seated && message.stats?.followsPlayer === true
+      if (screen !== this.#rights.screen) this.#setRights({ screen })
+    }
+    this.#options.onMessage(message)
+  }
+
+  #setRights(changes: Partial<InputRights>): void {
+    this.#rights = { ...this.#rights, ...changes }
+    this.#options.media.setInput(this.#rights)
+  }
+
+  async #answer(offer: Message<'offer'>): Promise<void> {
+    const { media, channels, onSource } = this.#options
+    this.#offer = offer
+    if (!offer.fresh) return this.restart('the stream has changed')
+    // The relay is near, so STUN and TURN would only delay the connection.
+    const native = readOffer({ ...offer, iceServers: [] }, () => channels === SURROUND_CHANNELS)
+    const source = sourceOf(native, channels)
+    this.#codec ??= source.codec
+    if (source.codec !== this.#codec) throw new Refusal('The game has changed its codec.')
+    const sdp = await media.connect(native)
+    if (this.#offer === offer) this.send({ type: 'answer', negotiation: offer.negotiation, sdp })
+    onSource(source)
+  }
+}
+
+function sourceOf({ codec, hasSound, isSurround }: NativeOffer & { hasSound: boolean }, channels: number): Source {
+  if (!Object.hasOwn(CODECS, codec))
+    throw new Refusal(`This game is sent as ${codec}, which Moonlight cannot decode. Play it in a browser.`)
+  if (channels === SURROUND_CHANNELS && hasSound && !isSurround)
+    throw new Refusal("This session has no 5.1 sound. Choose stereo in the app's settings, and resume it.")
+  return { codec: codec as Source['codec'], channels }
+}

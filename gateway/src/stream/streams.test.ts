@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { TestContext } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
+import type { SignalSocket } from '@nestri/protocol/viewer'
+import { createLogger } from '@nestri/runtime'
+import { announce } from '../../test/announce.ts'
+import type { Media, StreamEvent } from '../media/media.ts'
+import { GatewayMetrics } from '../metrics.ts'
+import { seal } from '../rtsp/envelope.ts'
+import { CONNECT_MS, JOIN_MS } from './stream.ts'
+import { Streams } from './streams.ts'
+
+const KEY = Buffer.alloc(16, 1)
+const nothing = () => undefined
+
+function scene(t: TestContext) {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const sockets: SignalSocket[] = []
+  const open = new Set<(event: StreamEvent) => void>()
+  const media: Media = {
+    open: async (_, onEvent) => {
+      open.add(onEvent)
+      const ignored = { setInput: nothing, setParity: nothing, requestKeyFrame: nothing, play: async () => undefined }
+      return { ...ignored, connect: async () => 'answer', close: () => open.delete(onEvent) }
+    },
+  }
+  const dial = () => {
+    const socket = { readyState: 1, onopen: null, onmessage: null, onclose: null, send: nothing, close: nothing }
+    sockets.push(socket)
+    return socket
+  }
+  const device = {
+    token: 'token',
+    address: '192.0.2.1',
+    pass: async () => ({ room: 'room', token: 'pass', role: 'player', title: 'Game' }) as const,
+    sockets: { relay: 'http://relay/', open: dial, whyClosed: async () => undefined },
+  }
+  const streams = new Streams({ media, metrics: new GatewayMetrics(), log: createLogger('test', 'silent') })
+  t.after(() => streams[Symbol.dispose]())
+  const relay = async (message: object) => {
+    sockets.at(-1)?.onmessage?.({ data: JSON.stringify(message) })
+    await setImmediate()
+  }
+  const offer = async (codec: string) => {
+    const sdp = `m=video 9 RTP\r\na=rtpmap:96 ${codec}/90000\r\nm=audio 9 RTP\r\n`
+    await relay({ type: 'offer', negotiation: 1, fresh: true, sdp, echoStreamId: null })
+  }
+  const launch = async (codec: string | null = 'H264', channels = 2) => {
+    const request = { key: KEY.toString('hex'), keyId: 0, channels, video: {} }
+    const outcome = streams.open({ device, session: 's', request, port: 1 }).then(() => 'ok', String)
+    await setImmediate()
+    await relay({ type: 'welcome', version: 1, room: 'room', viewer: 'v', role: 'player', resume: 'resume' })
+    if (codec === null) t.mock.timers.tick(JOIN_MS)
+    else await offer(codec)
+    return await outcome
+  }
+  return { streams, sockets, open, launch, relay, offer }
+}
+
+test('a room that the app cannot play refuses the launch, and leaves no stream', async (t) => {
+  const { launch, open } = scene(t)
+  assert.match(await launch('VP8'), /sent as VP8, which Moonlight cannot decode/)
+  assert.match(await launch('H264', 6), /no 5\.1 sound/)
+  assert.match(await launch(null), /no video yet/)
+  assert.equal(open.size, 0)
+})
+
+test('the next launch explains a refused ANNOUNCE, once', async (t) => {
+  const { launch, streams } = scene(t)
+  assert.equal(await launch('H265'), 'ok')
+  await streams.dialogs()[0]?.take(seal(KEY, 'CR', 1, announce()))
+  assert.match(await launch('H265'), /last attempt failed: This game is sent as H\.265/)
+  assert.equal(await launch('H265'), 'ok')
+})
+
+test('a device has one stream, which expires unless the app connects', async (t) => {
+  const { launch, open, streams } = scene(t)
+  await launch()
+  await launch()
+  assert.deepEqual([open.size, streams.dialogs().length], [1, 1])
+  t.mock.timers.tick(CONNECT_MS)
+  assert.deepEqual([open.size, streams.dialogs().length], [0, 0])
+  await launch()
+  for (const onEvent of open) onEvent({ type: 'connected' })
+  t.mock.timers.tick(CONNECT_MS)
+  assert.equal(open.size, 1)
+})
+
+test('a stream survives a new offer, but not a new codec', async (t) => {
+  const { launch, open, offer } = scene(t)
+  await launch()
+  await offer('H264')
+  assert.equal(open.size, 1)
+  await offer('AV1')
+  assert.equal(open.size, 0)
+})
+
+test('a refused token gets one new pass', async (t) => {
+  const { launch, open, relay, sockets } = scene(t)
+  const refusal = { type: 'error', code: 'ERR_TOKEN_EXPIRED', message: 'expired', hint: '', final: true }
+  await launch()
+  await relay(refusal)
+  assert.deepEqual([sockets.length, open.size], [2, 1])
+  await relay(refusal)
+  assert.deepEqual([sockets.length, open.size], [2, 0])
+})
