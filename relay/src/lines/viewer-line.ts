@@ -139,7 +139,7 @@ export class ViewerLine implements Disposable {
   }
 
   #situation(decision?: LineDecision): Situation | undefined {
-    const { viewer, media, seat, renditions } = this.#options
+    const { media, seat, renditions } = this.#options
     const room = renditions()
     if (room === undefined || this.#isDisposed || !media.connected) return undefined
     return {
