@@ -19,7 +19,7 @@ const CLANG_TIDY = 'clang-tidy-19'
  * @returns {string[]}
  */
 function flagsFor(file) {
-  const source = join(root, file.startsWith('view/') ? 'view' : 'streamer', 'native')
+  const source = join(root, /^(view|gateway)\//.exec(file)?.[1] ?? 'streamer', 'native')
   const database = join(source, 'build', 'compile_commands.json')
   const commands = existsSync(database) ? readFileSync(database, 'utf8') : ''
   const built = [...commands.matchAll(/ -(?:I|isystem)([^\s"]+)/g)].map(([, path = '']) =>

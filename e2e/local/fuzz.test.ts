@@ -17,7 +17,10 @@ const TARGETS = {
   'streamer runner_rtcp': ['streamer/native/publish/video_sender.cpp', `${SHARED}/rtp/srtp_cipher.cpp`],
   'view view_packets': [`${SHARED}/receive/rtcp.cpp`, `${SHARED}/receive/video_receiver.cpp`],
   'view view_frames': [],
+  'gateway gateway_app': ['gateway/native/stream/app_session.cpp', `${SHARED}/input/input_sender.cpp`],
+  'gateway gateway_room': [],
 }
+const LIBRARIES = ['gstreamer-1.0', 'libcrypto', 'libenet', 'libisal', 'opus']
 const FLAGS =
   '-std=c++23 -g -O1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all -D_GLIBCXX_ASSERTIONS -DNESTRI_LIBFUZZER'
 
@@ -30,9 +33,7 @@ describe('fuzzing', { skip: !LONG && 'it runs in npm run verify:long', concurren
     test(`${name} survives ten minutes`, async (t) => {
       const folder = `${ROOT}build/fuzz/${name}`
       mkdirSync(`${folder}/corpus`, { recursive: true })
-      const libraries = execFileSync('pkg-config', ['--cflags', '--libs', 'gstreamer-1.0', 'libcrypto'], {
-        encoding: 'utf8',
-      })
+      const libraries = execFileSync('pkg-config', ['--cflags', '--libs', ...LIBRARIES], { encoding: 'utf8' })
       const files = [`${program}/native/tests/fuzz/${name}.cpp`, `${SHARED}/fuzz/driver.cpp`, ...sources]
       const flags = `${FLAGS} -Ipackages -I${program}/native ${libraries}`.trim().split(/\s+/)
       await execute('clang++-19', [...files, ...flags, '-o', `${folder}/fuzzer`], { cwd: ROOT })

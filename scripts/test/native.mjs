@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the C++ tests of both addons with address and undefined-behaviour sanitizers, in build folders of their own.
+// Builds the C++ tests of the addons with address and undefined-behaviour sanitizers, in build folders of their own.
 // Runs them, and writes the counts to the file that it is given.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { testPackages, viewPackages } from '../packages.mjs'
+import { gatewayPackages, testPackages, viewPackages } from '../packages.mjs'
 import { plainEnvironment } from '../setup/command.mjs'
 import { prepareBuild, surroundings } from '../setup/meson.mjs'
 import { root } from '../setup/paths.mjs'
 
-const PROJECTS = [{ folder: 'streamer/native' }, { folder: 'view/native', packages: [viewPackages, testPackages] }]
+const PROJECTS = [
+  { folder: 'streamer/native' },
+  { folder: 'view/native', packages: [viewPackages, testPackages] },
+  { folder: 'gateway/native', packages: [gatewayPackages, testPackages] },
+]
 // -O1: sanitizers make the compiler slow, and at -O2 slower than all tests together.
 // Warnings are errors only here, so that a newer compiler does not stop a user's build.
 const OPTIONS = [

@@ -20,6 +20,15 @@ inline uint32_t loadBe32(const uint8_t* from) {
          (static_cast<uint32_t>(from[2]) << 8) | from[3];
 }
 
+inline uint16_t loadLe16(const uint8_t* from) {
+  return static_cast<uint16_t>(from[1] << 8 | from[0]);
+}
+
+inline void storeLe16(uint8_t* to, uint16_t value) {
+  to[0] = static_cast<uint8_t>(value);
+  to[1] = static_cast<uint8_t>(value >> 8);
+}
+
 inline uint32_t loadLe32(const uint8_t* from) {
   return (static_cast<uint32_t>(from[3]) << 24) | (static_cast<uint32_t>(from[2]) << 16) |
          (static_cast<uint32_t>(from[1]) << 8) | from[0];
