@@ -21,12 +21,12 @@ const USAGE = `Usage: npm run verify:long -- [--only PART[,PART] | --restart | -
 
 Runs the tests that take too long for each change, as root. It skips the parts that have passed, until all have.
 
-${parts.map(({ name, what }) => `  ${name.padEnd(17)}${what}`).join('\n')}
+${parts.map(({ name, what }) => `  ${name.padEnd(19)}${what}`).join('\n')}
 
 ${groups
   .map(
     (group) =>
-      `  ${group.padEnd(17)}means ${named(group)
+      `  ${group.padEnd(19)}means ${named(group)
         .map(({ name }) => name)
         .join(', ')}`,
   )
@@ -56,7 +56,7 @@ function status() {
   const passed = readPassed(RESULTS)
   const line = ({ name }) => {
     const { ms, commit, date } = passed[name] ?? {}
-    return `  ${name.padEnd(17)}${ms === undefined ? 'to do' : `passed in ${duration(ms)} at ${commit}, ${date}`}\n`
+    return `  ${name.padEnd(19)}${ms === undefined ? 'to do' : `passed in ${duration(ms)} at ${commit}, ${date}`}\n`
   }
   return parts.map(line).join('')
 }

@@ -149,6 +149,18 @@ export const parts = [
     commands: [journeys('library,library-journeys,saved-games')],
   },
   {
+    name: 'moonlight-machine',
+    group: 'moonlight',
+    what: "Moonlight's protocol core pairs and plays on one machine",
+    tests: tests(['e2e/moonlight/*.test.ts', 'e2e/friends/moonlight.test.ts', 'e2e/local/bitrate-cap.test.ts']),
+  },
+  {
+    name: 'moonlight-cluster',
+    group: 'moonlight',
+    what: 'the same on a cluster',
+    commands: [program('images.mjs', '--test', 'gateway'), journeys('moonlight')],
+  },
+  {
     name: 'other-systems',
     group: 'systems',
     what: "the set-up with the os-release of Ubuntu, Fedora and Arch, and conda-forge's newest GCC (with micromamba)",

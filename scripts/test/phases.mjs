@@ -103,7 +103,7 @@ export const phases = [
     deadlineMs: 5 * MINUTE_MS,
     tests: {
       files: [
-        '{streamer,view,relay,portal,operator,local,packages/*,tools/*}/src/**/*.test.ts',
+        '{streamer,view,relay,portal,gateway,operator,local,packages/*,tools/*}/src/**/*.test.ts',
         'web/src/**/*.test.ts',
         'e2e/{released,support}/**/*.test.ts',
         'scripts/**/*.test.{ts,mjs}',
@@ -135,7 +135,7 @@ export const phases = [
     name: 'tidy',
     what: 'clang-tidy on the C++ files that are not exempt',
     deadlineMs: 10 * MINUTE_MS,
-    builds: ['addon', 'window'],
+    builds: ['addon', 'window', 'gateway'],
     commands: [script('check-native-tidy.mjs')],
   },
   {
@@ -143,7 +143,7 @@ export const phases = [
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
     deadlineMs: 20 * MINUTE_MS,
     program: script('test/native.mjs'),
-    covers: ['streamer/native/tests', 'view/native/tests'],
+    covers: ['streamer/native/tests', 'view/native/tests', 'gateway/native/tests'],
   },
   {
     name: 'sockets',
@@ -156,11 +156,11 @@ export const phases = [
     name: 'process',
     what: 'tests with real GStreamer, mediasoup and Chromium',
     deadlineMs: 55 * MINUTE_MS,
-    builds: [...MEDIA, 'window'],
+    builds: [...MEDIA, 'window', 'gateway'],
     tests: {
       files: [
-        '{streamer,view,relay,local,packages/*}/test/**/*.test.ts',
-        'e2e/{local,friends,library,sandbox}/**/*.test.ts',
+        '{streamer,view,relay,gateway,local,packages/*}/test/**/*.test.ts',
+        'e2e/{local,friends,library,moonlight,sandbox}/**/*.test.ts',
       ],
       except: [...UNTIMED, BESIDE_A_CLUSTER],
       timeoutMs: 5 * MINUTE_MS,
