@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // `--moonlight`: keeps the gateway running beside a library, announces it by mDNS, and reports where apps reach it.
 
+import { existsSync } from 'node:fs'
 import { isIPv4, isIPv6 } from 'node:net'
+import { join } from 'node:path'
 import type { Arguments } from '@nestri/cli'
 import { formatEnv, gatewayEnv } from '@nestri/protocol'
 import type { GatewaySettings } from '@nestri/protocol'
-import { untilAborted } from '@nestri/runtime'
+import { EXIT_CONFIG, ExitError, untilAborted } from '@nestri/runtime'
 import type { ChildOptions } from '@nestri/runtime'
 import type { Conditions } from '../conditions.ts'
+import { ROOT } from '../config.ts'
 import type { LaunchConfig } from '../config.ts'
 import { failing, repeat } from '../health/checks.ts'
 import type { Host } from '../host.ts'
@@ -27,6 +30,7 @@ import type { Reach } from './reach.ts'
 import { claimGatewayPort, gatewaySettings } from './settings.ts'
 
 const NAME = 'the Moonlight gateway'
+const ADDON = join(ROOT, 'gateway/native/build/nestri_gateway.node')
 const DISCOVERY = { type: 'nvstream', topic: 'discovery' }
 const CHECK_MS = 5_000
 /** Time to say goodbye to the apps. */
@@ -54,10 +58,15 @@ export class Moonlight implements AsyncDisposable {
 
   /**
    * Call it before the router is asked for ports.
-   * @throws {ExitError | ExpectedError} for an invalid variable, a port that is taken, or damaged keys
+   * @throws {ExitError | ExpectedError} for a missing addon, an invalid variable, a port that is taken, or damaged keys
    */
   static async open(options: MoonlightOptions): Promise<Moonlight> {
     const { args, config } = options
+    if (!existsSync(ADDON))
+      throw new ExitError(
+        EXIT_CONFIG,
+        `--moonlight needs the gateway's addon, which is not built. Run: node ${ROOT}scripts/setup.mjs --for moonlight`,
+      )
     const settings = gatewaySettings(args, config.env)
     const port = await claimGatewayPort(settings)
     const { folder, secret } = await keptGatewayKeys(config.dataFolder)
@@ -140,7 +149,6 @@ export class Moonlight implements AsyncDisposable {
 
   /** As a condition, an outage is logged once, however many attempts fail. */
   #onEnd(message: string): void {
-    if (this.#state === 'starting') return this.#options.screen.status(message)
     this.#state = 'restarting'
     this.#options.conditions.set('moonlight', { ok: false, message })
   }

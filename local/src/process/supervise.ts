@@ -2,7 +2,14 @@
 // Keeps a program of the launcher running, and decides when to stop restarting it.
 
 import { ERRORS, NestriError } from '@nestri/protocol'
-import { describeExit, EXIT_CONFIG, ExpectedError, findExitMessage, SupervisedProcess } from '@nestri/runtime'
+import {
+  describeExit,
+  EXIT_CONFIG,
+  ExitError,
+  ExpectedError,
+  findExitMessage,
+  SupervisedProcess,
+} from '@nestri/runtime'
 import type { SupervisedProcessOptions, ExitMessage } from '@nestri/runtime'
 import { relevantLines } from '../terminal/child-output.ts'
 
@@ -13,7 +20,7 @@ export interface SupervisedProgramOptions extends Omit<SupervisedProcessOptions,
   everWorked: () => boolean
   /** Whether it repeats by itself what is worth repeating, so that an explained end means that it gave up. */
   retriesItself: boolean
-  /** Whether it is restarted for ever once it has worked, because giving up would end games that do not need it. */
+  /** Its first start must succeed. After that it is restarted for ever, because giving up would end games that do not need it. */
   isPersistent?: boolean
   /** Tells the user something. */
   onStatus: (line: string) => void
@@ -44,7 +51,7 @@ export function isFinal({ code, earlyEnds, everWorked, retriesItself, exitMessag
 
 /** Keeps a program running. It is given up by its own explanation, where it has one. */
 export function superviseProgram(options: SupervisedProgramOptions): SupervisedProcess {
-  const { name, start, everWorked, retriesItself, onStatus } = options
+  const { name, start, everWorked, retriesItself, isPersistent = false, onStatus } = options
   let stderr: string[] = []
   return new SupervisedProcess({
     ...options,
@@ -59,16 +66,19 @@ export function superviseProgram(options: SupervisedProgramOptions): SupervisedP
     },
     onEnd: (status, { earlyEnds, waitMs }) => {
       const exitMessage = findExitMessage(stderr, ERRORS)
-      const mayGiveUp = !(options.isPersistent === true && everWorked())
+      if (isPersistent && !everWorked())
+        throw new ExitError(1, `${name} cannot start: ${relevantLines(stderr).join('\n') || describeExit(status)}`)
       if (
-        mayGiveUp &&
+        !isPersistent &&
         isFinal({ code: status.code, earlyEnds, everWorked: everWorked(), retriesItself, exitMessage })
       ) {
         if (exitMessage !== undefined) throw new ExpectedError(exitMessage)
         for (const line of relevantLines(stderr)) onStatus(`${name}: ${line}`)
         throw new NestriError('ERR_PROGRAM_EXIT', { program: name, status: describeExit(status) })
       }
-      const why = exitMessage?.message ?? describeExit(status)
+      // A persistent program never reaches the report above, which shows its last lines.
+      const lastLine = isPersistent && status.code !== null ? relevantLines(stderr).at(-1) : undefined
+      const why = exitMessage?.message ?? lastLine ?? describeExit(status)
       onStatus(`${name} ended (${why}); starting it again in ${(waitMs / 1000).toFixed(1)} s`)
     },
   })
