@@ -44,7 +44,7 @@ export const VALUE_CASES: readonly Case[] = [
       flavor: 'retroarch',
       runner: { workingDirectory: '~/Spiele und ROMs/größer', onExit: 'end' },
       display: { refreshRateHz: 60, followPlayer: true },
-      audio: { channels: 6 },
+      audio: { channels: 6, frameMs: 5 },
       input: { gamepads: 0 },
     },
     refused: [],

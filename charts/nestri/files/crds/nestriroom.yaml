@@ -436,7 +436,7 @@ spec:
                       format: int32
                       enum: [5, 10]
                       default: 10
-                      description: Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr.
+                      description: Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr. With both, libopus 1.3 (Debian 12) separates left and right poorly.
                 pipeline:
                   type: object
                   default: {}

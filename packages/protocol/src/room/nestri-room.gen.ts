@@ -461,7 +461,7 @@ export interface RoomAudioInput {
   maxBitrateKbps?: number
   /** Audio channels; 6 is 5.1 sound. Default: 2. */
   channels?: 1 | 2 | 6
-  /** Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr. Default: 10. */
+  /** Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr. With both, libopus 1.3 (Debian 12) separates left and right poorly. Default: 10. */
   frameMs?: 5 | 10
 }
 
@@ -829,7 +829,7 @@ export interface RoomAudio {
   maxBitrateKbps: number
   /** Audio channels; 6 is 5.1 sound. Default: 2. */
   channels: 1 | 2 | 6
-  /** Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr. Default: 10. */
+  /** Length of an Opus frame. A library with a Moonlight gateway always uses 5, with rateControl cbr. With both, libopus 1.3 (Debian 12) separates left and right poorly. Default: 10. */
   frameMs: 5 | 10
 }
 
