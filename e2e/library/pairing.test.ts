@@ -19,6 +19,7 @@ import {
   click,
   command,
   inspect,
+  newFriend,
   padReaches,
   pressPlay,
   sees,
@@ -149,14 +150,24 @@ describe('a library with a gateway', { skip: !LONG && 'it runs in npm run verify
     await endAll(scene, 'host')
   })
 
-  test("600 waiting strangers do not use up the relay's requests for the gateway", async () => {
+  test("50 event streams and 600 strangers do not use up the relay's requests for the gateway", async (t) => {
     const { host } = scene
+    const streams = []
+    for (const name of ['Ada', 'Bo']) {
+      const friend = await newFriend(host, name)
+      const [cookie] = await friend.context().cookies()
+      const init = { headers: { ...headersOf(), authorization: `Bearer ${cookie?.value}` }, signal: t.signal }
+      for (let count = 0; count < 25; count++) streams.push(await fetch(urlOf(host, 'portal/events'), init))
+    }
+    const unknown = { headers: { ...headersOf(), authorization: `Bearer ${'u'.repeat(43)}` } }
     const waits = []
     for (let count = 0; count < 600; count++) {
       const request = await asApp(host, 'offer-pairing', {}, `203.0.113.${count % 30}`)
+      assert.match(await (await fetch(urlOf(host, 'portal/me'), unknown)).text(), /"people":\[\]/)
       waits.push(asApp(host, 'await-pin', request))
     }
     await Promise.all([showPin(host, '0044'), pairInPage(host, '0044')])
+    assert.ok(streams.every(({ ok }) => ok))
     assert.deepEqual(
       new Set((await Promise.all(waits)).map(({ code }) => code)),
       new Set([undefined, 'ERR_PAIRING_GONE']),
