@@ -31,7 +31,8 @@ const PROBE_BYTES = 70
 const PROBE_MS = 30
 const REPORT_MS = 50
 const MIN_ENCODER_KBPS = 500
-const KEY_FRAME_FACTOR = 3
+/** x264's buffer holds a frame and a half. */
+const KEY_FRAME_FACTOR = 1.5
 const KEY_FRAME_THROTTLE_MS = 500
 const STALE_MS = 100
 
@@ -56,6 +57,7 @@ class Simulation {
   readonly #frames: Frame[] = []
   readonly #inFlight: Frame[] = []
   readonly #probes: { sentMs: number; ackedMs: number }[] = []
+  #counts = { lostPackets: 0, keyFrameRequests: 0 }
   #ms = 0
   #probedAtMs = 0
   #randomState: number
@@ -143,8 +145,12 @@ class Simulation {
     const data = Math.ceil(videoBytes / PAYLOAD_BYTES)
     const parity = Math.max(this.parity.minPackets, Math.ceil((data * this.parity.percent) / 100))
     this.#probe(line)
-    let lost = 0
-    for (let i = 0; i < data + parity; i++) if (!this.#pass(DATAGRAM_BYTES, line)) lost++
+    const passed = Array.from({ length: data + parity }, () => this.#pass(DATAGRAM_BYTES, line))
+    const lost = passed.filter((hasPassed) => !hasPassed).length
+    // The app reports a frame only if it has got a part of it, and lacks data.
+    const reported = passed.includes(true) && passed.slice(0, data).includes(false) ? lost : 0
+    this.#counts.lostPackets += reported
+    if (lost > parity && this.#keyFrameAskedAtMs === Infinity) this.#counts.keyFrameRequests++
     const answeredMs = Math.ceil(Math.max(this.#ms, this.#freeAtMs) + 2 * line.delayMs)
     // The app notices the loss when the next frame arrives.
     if (lost > parity) this.#keyFrameAskedAtMs = Math.min(this.#keyFrameAskedAtMs, answeredMs + 1_000 / framerate)
@@ -152,8 +158,7 @@ class Simulation {
       sentMs: this.#ms,
       videoBytes,
       bytes: (data + parity) * DATAGRAM_BYTES,
-      // The app cannot report a frame of which it has got nothing.
-      lostBytes: lost === data + parity ? 0 : lost * DATAGRAM_BYTES,
+      lostBytes: reported * DATAGRAM_BYTES,
       shownMs: this.#keyFrameAskedAtMs === Infinity ? this.#freeAtMs : Infinity,
     }
     this.#frames.push(frame)
@@ -189,7 +194,11 @@ class Simulation {
     const { soundKbps, framerate } = this.#options
     const stats = { targetBitrateKbps: this.#encoderKbps, targetFramesPerSecond: framerate } as StreamStats
     this.#appLine.onRelay({ type: 'room-stats', players: 1, spectators: 0, encoder: null, stats })
-    this.#appLine.onMedia({ type: 'stats', counts: { audioBytes: (soundKbps * 1_000) / 8 } as StreamCounts })
+    this.#appLine.onMedia({
+      type: 'stats',
+      counts: { ...this.#counts, audioBytes: (soundKbps * 1_000) / 8 } as StreamCounts,
+    })
+    this.#counts = { lostPackets: 0, keyFrameRequests: 0 }
   }
 }
 

@@ -54,6 +54,21 @@ test('the video stays fresh on a line that falls, uses it, and returns to its bi
   }
 })
 
+test('a buffer too short to show a queue does not freeze the video for good', () => {
+  for (const line of [
+    { rateKbps: 3_000, queueMs: 30 },
+    { rateKbps: 6_000, queueMs: 20 },
+  ]) {
+    const seen = simulate({ seconds: 22, line: during(line) }).between(2, 22)
+    holds(seen.stale <= 0.4, line, seen)
+  }
+})
+
+test('short outages do not lower the bitrate', () => {
+  const seen = simulate({ seconds: 20, line: (ms) => ({ loss: ms % 4_000 > 3_900 ? 0.9 : 0 }) }).between(10, 20)
+  holds(seen.videoKbps > 5_000, seen)
+})
+
 test('a setting below one packet a frame gives a small cap and no parity', () => {
   const { caps, parity } = simulate({ appKbps: 100, seconds: 2 })
   assert.deepEqual([caps.map(({ maxKbps }) => maxKbps), parity], [[323], { percent: 0, minPackets: 0 }])

@@ -7,9 +7,10 @@ import { controlLink, controlParity, NO_PARITY, startLink } from '@nestri/protoc
 import type { LinkReport, LinkState, RelayToViewer, ViewerMessage } from '@nestri/protocol'
 import { HIGHEST_VIDEO } from '@nestri/protocol/library'
 import type { Logger } from '@nestri/runtime'
-import type { MediaStream, StreamEvent } from '../media/media.ts'
+import type { MediaStream, StreamCounts, StreamEvent } from '../media/media.ts'
 import { type PacketFormat, type Parity, packetKbps, parityFor, toVideoKbps, toWireKbps } from './budget.ts'
 import { CapSender } from './cap-sender.ts'
+import { afterFrameLoss } from './overflow.ts'
 
 export interface AppLineOptions extends PacketFormat {
   /** The app's bitrate setting, which includes parity and sound. */
@@ -40,6 +41,7 @@ export class AppLine {
   #appliedParity: Parity | undefined
   #soundKbps = ASSUMED_SOUND_KBPS
   #inFlightBytes = 0
+  #frameLostAtMs = -Infinity
   /** The room's limit or its upload may hold the encoder below our cap. */
   #encoderKbps = Infinity
   /** Undefined unless the relay takes caps. */
@@ -61,7 +63,7 @@ export class AppLine {
 
   onMedia(event: StreamEvent): void {
     if (event.type === 'link') this.#onReport(event.report)
-    else if (event.type === 'stats') this.#onSound((event.counts.audioBytes * 8) / 1_000)
+    else if (event.type === 'stats') this.#onStats(event.counts)
     else return
     this.#apply()
   }
@@ -93,8 +95,21 @@ export class AppLine {
     return parityFor(this.#wireKbps, this.#loss.percent, this.#format)
   }
 
-  #onSound(kbps: number): void {
-    this.#soundKbps += (kbps - this.#soundKbps) * SOUND_WEIGHT
+  /** What the encoder's current target takes of the line. */
+  get #sentKbps(): number {
+    return Math.min(this.#wireKbps, toWireKbps(this.#encoderKbps, this.#parity, this.#format))
+  }
+
+  #onStats({ audioBytes, keyFrameRequests, lostPackets }: StreamCounts): void {
+    this.#soundKbps += ((audioBytes * 8) / 1_000 - this.#soundKbps) * SOUND_WEIGHT
+    if (keyFrameRequests === 0 || lostPackets === 0) return
+    const atMs = this.#nowMs()
+    this.#link = afterFrameLoss(this.#link, {
+      sincePreviousMs: atMs - this.#frameLostAtMs,
+      sentKbps: this.#sentKbps,
+      packetKbps: packetKbps(this.#format),
+    })
+    this.#frameLostAtMs = atMs
   }
 
   /** Ignores `wantsKeyFrame`, because the app asks for one after every lost frame. */
@@ -106,7 +121,7 @@ export class AppLine {
       ...measured,
       mediaBytes: Math.max(0, receivedBytes + lostBytes + inFlightBytes - this.#inFlightBytes),
     }
-    const encoderKbps = Math.min(this.#wireKbps, toWireKbps(this.#encoderKbps, this.#parity, this.#format))
+    const encoderKbps = this.#sentKbps
     const { state, decision } = controlLink(this.#link, { report, atMs, range: this.#range, encoderKbps })
     this.#inFlightBytes = inFlightBytes
     this.#link = state

@@ -21,7 +21,7 @@ const OUTER_HEADER_BYTES = 16 + 32 + 28
 const ROUNDING_PACKETS = 0.5
 /** Nothing is resent, so the first loss on a clean line would freeze the video until a key frame. */
 const FLOOR_PERCENT = 10
-/** From here on the loss is over 2 %. At 5 %, a frame of five packets fails once in 270 with two of parity, and once in 2,700 with three. */
+/** Stands for 2 % loss or more. The percentage gives small frames too little, and a third packet prevents most failures. */
 const HEAVY_LOSS_PERCENT = 30
 const MIN_PACKETS = { usual: 2, heavyLoss: 3 }
 /** The most of a thin line that those packets may take. */
