@@ -18,6 +18,7 @@ const BUILDS = {
   fanout: MEDIA,
   hop: MEDIA,
   lines: MEDIA,
+  moonlight: [...MEDIA, 'window', 'gateway'],
   portal: MEDIA,
   saves: [],
   scan: MEDIA,

@@ -3,6 +3,7 @@
 
 import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
+import { MOONLIGHT_TEXT } from './moonlight/texts.ts'
 import { ROOM_TEXTS } from './room-texts.ts'
 
 export const HEADLINES: readonly Headline[] = [
@@ -100,6 +101,7 @@ are pressed in the page come back as cells in the frame.`,
     ],
   },
   ...LINES_TEXTS,
+  MOONLIGHT_TEXT,
   ...ROOM_TEXTS,
   {
     bench: 'fanout',

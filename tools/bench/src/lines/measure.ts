@@ -90,7 +90,7 @@ async function watchFrames(page: Page): Promise<void> {
 }
 
 /** From the last frame before `fromMs` on. The frames before that show what is normal. */
-function framesShown(seen: readonly Seen[], fromMs: number): ShownFrame[] {
+export function framesShown(seen: readonly Seen[], fromMs: number): ShownFrame[] {
   const clean = seen.filter(([atMs]) => atMs < fromMs)
   const [first] = clean
   if (first === undefined) throw new Error('the page showed no frame on the clean line')
