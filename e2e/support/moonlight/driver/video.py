@@ -50,7 +50,7 @@ class Video:
         frame = self._newest
         if frame is None:
             raise RuntimeError("no frame has been decoded")
-        encoder = cast(av.VideoCodecContext, av.CodecContext.create("png", "w"))
+        encoder = av.CodecContext.create("png", "w")
         encoder.width, encoder.height, encoder.pix_fmt = frame.width, frame.height, "rgb24"
         Path(path).write_bytes(b"".join(map(bytes, encoder.encode(frame) + encoder.encode(None))))
 
