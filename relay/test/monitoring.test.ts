@@ -21,6 +21,7 @@ import { TestViewer } from './support/viewer.ts'
 
 const DASHBOARDS = new URL('../../charts/nestri/dashboards/', import.meta.url)
 const OPERATOR = fileURLToPath(new URL('../../operator/test/support/sample-metrics-main.ts', import.meta.url))
+const GATEWAY = fileURLToPath(new URL('../../gateway/test/sample-metrics-main.ts', import.meta.url))
 const PORTAL = fileURLToPath(new URL('../../portal/test/sample-metrics-main.ts', import.meta.url))
 
 /** The viewers of this test do not tell what a round trip is measured by: the series is there and empty. */
@@ -89,6 +90,8 @@ test('every panel of the dashboards shows something, and every alert can be eval
   const [a, b] = mesh.relays as [RelayProcess, RelayProcess]
   const operator = await startSample(OPERATOR)
   const portal = await startSample(PORTAL)
+  const gateway = await startSample(GATEWAY)
+  t.after(async () => await gateway.child.stop())
   t.after(async () => await portal.child.stop())
   t.after(async () => await operator.child.stop())
   await using prometheus = await startPrometheus([
@@ -96,6 +99,7 @@ test('every panel of the dashboards shows something, and every alert can be eval
     { port: b.metricsPort, labels: { namespace: 'nestri', pod: 'relay-1' } },
     { port: operator.port, labels: { namespace: 'nestri', pod: 'operator-0' } },
     { port: portal.port, labels: { namespace: 'nestri', pod: 'portal-0' } },
+    { port: gateway.port, labels: { namespace: 'nestri', pod: 'gateway-0' } },
   ])
   // Growth shows only where somebody looked before.
   const isWatched = async (): Promise<boolean> =>

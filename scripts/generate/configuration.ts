@@ -1,10 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes docs/configuration.md from the tables that the programs read and the schemas of the custom resources. Pure.
 
-import { IGNORED_STREAMER_NAMES, operatorEnv, portalEnv, relayEnv, streamerEnv } from '@nestri/protocol'
+import { gatewayEnv, IGNORED_STREAMER_NAMES, operatorEnv, portalEnv, relayEnv, streamerEnv } from '@nestri/protocol'
 import type { EnvTable, Variable } from '@nestri/protocol'
 import { defaultOf, rangeOf, unitOf } from './crd.ts'
 import type { Schema } from './crd.ts'
+
+const VIEW = `## nestri view
+
+[The window](view.md) takes options, and also reads these variables of OpenNOW:
+
+| variable | meaning here |
+| --- | --- |
+| \`OPENNOW_NATIVE_VIDEO_API\`, \`OPENNOW_NATIVE_VIDEO_BACKEND\` | as \`--decoder\`; also \`nvdec\` and \`vaapi\` |
+| \`OPENNOW_NATIVE_PRESENT_MAX_FPS\` | as \`--max-fps\` |
+| \`OPENNOW_NATIVE_CLOUD_GSYNC\` | \`0\` asks the driver to keep the screen's refresh rate fixed |
+| \`OPENNOW_NATIVE_STREAMER_BACKEND\` | \`gstreamer\`; with any other value, the window offers the browser |
+`
 
 /** A custom resource, as `readCrdSchema` reads it. */
 export interface Resource {
@@ -63,17 +75,13 @@ ${variables(operatorEnv)}
 
 ${variables(portalEnv)}
 
-## nestri view
+## Moonlight gateway
 
-[The window](view.md) takes options, and also reads these variables of OpenNOW:
+The chart sets these from \`moonlight\`. \`--moonlight\` reads them too, but chooses the relay and the keys itself.
 
-| variable | meaning here |
-| --- | --- |
-| \`OPENNOW_NATIVE_VIDEO_API\`, \`OPENNOW_NATIVE_VIDEO_BACKEND\` | as \`--decoder\`; also \`nvdec\` and \`vaapi\` |
-| \`OPENNOW_NATIVE_PRESENT_MAX_FPS\` | as \`--max-fps\` |
-| \`OPENNOW_NATIVE_CLOUD_GSYNC\` | \`0\` asks the driver to keep the screen's refresh rate fixed |
-| \`OPENNOW_NATIVE_STREAMER_BACKEND\` | \`gstreamer\`; with any other value, the window offers the browser |
-`
+${variables(gatewayEnv)}
+
+${VIEW}`
 }
 
 /** One resource: what a user writes, the rules over several fields, and what the operator answers. */

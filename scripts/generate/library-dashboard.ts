@@ -8,6 +8,14 @@ function portal(name: string): string {
   return `nestri_portal_${name}{namespace=~"$namespace"}`
 }
 
+function gateway(name: string): string {
+  return `nestri_gateway_${name}{namespace=~"$namespace"}`
+}
+
+function gatewayGrowth(name: string): string {
+  return `sum by (result) (increase(${gateway(name)}[$__rate_interval]))`
+}
+
 function growth(name: string, by: string): string {
   return `sum by (${by}) (increase(${portal(name)}[$__rate_interval]))`
 }
@@ -72,6 +80,39 @@ export const LIBRARY: DashboardSpec = {
         text: 'At 0, nobody reaches the library.',
         unit: 'short',
         queries: { '{{namespace}}': portal('relays_connected') },
+      },
+    ],
+    Moonlight: [
+      {
+        title: 'Streams to apps',
+        text: 'This row is empty without moonlight.enabled. A crash ends all streams, but no game.',
+        unit: 'short',
+        queries: { streams: `sum(${gateway('streams')})`, crashes: gatewayGrowth('media_exits_total') },
+      },
+      {
+        title: 'Sent to apps',
+        text: 'With parity.',
+        unit: 'bps',
+        show: 'stack',
+        queries: { '{{kind}}': `8 * ${rate(gateway('sent_bytes_total'), 'kind')}` },
+      },
+      {
+        title: 'Loss at apps',
+        text: 'Per second. An app asks for a key frame if parity cannot repair a loss.',
+        unit: 'short',
+        queries: {
+          'lost packets': rate(gateway('lost_packets_total')),
+          'key frame requests': rate(gateway('key_frame_requests_total')),
+        },
+      },
+      {
+        title: 'Pairings and launches',
+        text: 'The app shows why a launch was refused.',
+        unit: 'short',
+        queries: {
+          'pairing {{result}}': gatewayGrowth('pairings_total'),
+          'launch {{result}}': gatewayGrowth('launches_total'),
+        },
       },
     ],
   },
