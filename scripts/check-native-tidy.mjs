@@ -11,6 +11,12 @@ import { root } from './setup/paths.mjs'
 
 /** The first version that reads libstdc++'s std::expected. Debian 12 and 13 and Ubuntu 24.04 have it. */
 const CLANG_TIDY = 'clang-tidy-19'
+/**
+ * File by file, this folder would take eight minutes. So its headers are checked as part of the sources that include
+ * them, and the analyzer follows fewer paths. A header that is named as an argument is still checked on its own.
+ */
+const GATEWAY = 'gateway/native'
+const GATEWAY_FLAGS = [`-iquote${GATEWAY}`, '-Xclang', '-analyzer-config', '-Xclang', 'max-nodes=5000']
 
 /**
  * The include folders and macros of a file's addon. Headers and the parts of a unity build have no compile command of
@@ -25,7 +31,8 @@ function flagsFor(file) {
   const built = [...commands.matchAll(/ -(?:I|isystem)([^\s"]+)/g)].map(([, path = '']) =>
     resolve(source, 'build', path),
   )
-  const folders = [source, join(root, 'packages'), ...built]
+  let folders = [source, join(root, 'packages'), ...built]
+  if (file.startsWith(GATEWAY)) folders = folders.filter((folder) => folder !== source)
   const macros = commands.match(/(?<= )-D(?:GST|NAPI|NODE)_[\w=]+/g) ?? []
   const language = file.endsWith('.cpp') ? '-xc++' : '-xc++-header'
   // As system headers, so that the macros of libraries and exempt files raise nothing in the file that uses them.
@@ -33,8 +40,10 @@ function flagsFor(file) {
 }
 
 const named = process.argv.slice(2)
-for (const file of named.length > 0 ? named : filesToTidy(projectFiles(/./))) {
-  const args = ['--quiet', `--config-file=${join(root, '.clang-tidy')}`, file, '--', ...flagsFor(file)]
+const all = filesToTidy(projectFiles(/./)).filter((file) => !file.startsWith(GATEWAY) || file.endsWith('.cpp'))
+for (const file of named.length > 0 ? named : all) {
+  const args = ['--quiet', `--config-file=${join(root, '.clang-tidy')}`, `--header-filter=${GATEWAY}/`, file, '--']
+  args.push(...flagsFor(file), ...(file.startsWith(GATEWAY) ? GATEWAY_FLAGS : []))
   const { status, error, stdout, stderr } = spawnSync(CLANG_TIDY, args, { cwd: root, encoding: 'utf8' })
   if (error) {
     process.stderr.write(
