@@ -73,22 +73,27 @@ bool VideoTap::decrypt(Bytes datagram) {
       srtp_.emplace(std::move(*cipher));
   }
   // RFC 5761, 4: RTCP has the types 192 to 223.
-  if (!srtp_ || datagram.size() < 12 || datagram[1] >> 5 == 6 || !receiver_.takes(loadBe32(&datagram[8])))
+  if (!srtp_ || datagram.size() < 12 || datagram[1] >> 5 == 6 || !(onAudio_ || receiver_.takes(loadBe32(&datagram[8]))))
     return false;
-  const Bytes packet = srtp_->read(datagram);
-  use([packet](VideoReceiver& receiver) { receiver.takeRtp(packet, monotonicUs()); });
+  deliver(srtp_->read(datagram));
+  return true;
+}
+
+/// False = it is left to webrtcbin.
+bool VideoTap::deliver(Bytes packet) {
+  const bool isVideo = use([packet](VideoReceiver& receiver) { return receiver.takeRtp(packet, monotonicUs()); });
+  if (isVideo || !onAudio_)
+    return isVideo;
+  if (const auto audio = RtpPacket::read(packet))
+    onAudio_(*audio);
   return true;
 }
 
 GstPadProbeReturn VideoTap::onRtp(GstBuffer* packet) {
   isDecrypting_ = true;
   bool isTaken = false;
-  withBytes(packet, [&](Bytes bytes) {
-    isTaken = use([bytes](VideoReceiver& receiver) { return receiver.takeRtp(bytes, monotonicUs()); });
-    if (const auto audio = !isTaken && onAudio_ ? RtpPacket::read(bytes) : std::nullopt)
-      onAudio_(*audio);
-  });
-  return isTaken || onAudio_ ? GST_PAD_PROBE_DROP : GST_PAD_PROBE_OK;
+  withBytes(packet, [&](Bytes bytes) { isTaken = deliver(bytes); });
+  return isTaken ? GST_PAD_PROBE_DROP : GST_PAD_PROBE_OK;
 }
 
 }  // namespace nestri

@@ -33,6 +33,7 @@ class VideoTap {
   void skipQueue(GstPad* rtpIn);
   GstPadProbeReturn onEncrypted(GstBuffer* datagram);
   bool decrypt(Bytes datagram);
+  bool deliver(Bytes packet);
   GstPadProbeReturn onRtp(GstBuffer* packet);
 
   std::mutex mutex_;
