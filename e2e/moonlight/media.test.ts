@@ -2,11 +2,13 @@
 // Codecs, sound layouts and every kind of input, between Moonlight's protocol core and real rooms.
 
 import assert from 'node:assert/strict'
-import { readFile, writeFile } from 'node:fs/promises'
+import { spawnSync } from 'node:child_process'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, afterEach, before, describe, test } from 'node:test'
 import { freePorts } from '@nestri/runtime'
 import { LONG, MoonlightApp } from '../support/index.ts'
+import { descendants } from '../support/launcher.ts'
 import { sceneOf } from '../support/library/first-journeys.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import { appId, pair, plays, SMALL } from '../support/library/moonlight-journey.ts'
@@ -23,9 +25,13 @@ const RECORDER = `cd
   exec stdbuf -oL xev -geometry 320x240+0+0 >events`
 const CODECS = ['h265', 'av1'] as const
 const GAMES = [
-  gameObject('recorder', 'Recorder', { room: { ...SMALL_ROOM, runner: { launchCommand: ['sh', '-c', RECORDER] } } }),
+  gameObject('recorder', 'Recorder', {
+    room: { ...SMALL_ROOM, audio: { channels: 6 }, runner: { launchCommand: ['sh', '-c', RECORDER] } },
+  }),
   ...CODECS.map((codec) => gameObject(codec, codec, { room: { ...SMALL_ROOM, capture: 'test', video: { codec } } })),
 ]
+const HAS_AV1 = spawnSync('pkg-config', ['--atleast-version=1.24', 'gstreamer-1.0']).status === 0
+const ROUNDS = 6
 const VK_W = 0x57
 const AUDIBLE = 0.03
 
@@ -112,8 +118,24 @@ describe("an app's media and input", { skip: !LONG && 'it runs in npm run verify
     })
   }
 
+  test('ended streams leave no threads or files in the media process', async () => {
+    const [pid] = descendants(scene.site.launcher().child.pid ?? 0, /^\S+node .*media\/main/)
+    const used = async () => (await readdir(`/proc/${pid}/fd`)).length + (await readdir(`/proc/${pid}/task`)).length
+    await app.launch(await appId(app, 'Recorder'), SMALL)
+    await plays(app)
+    const first = await used()
+    for (let round = 0; round < ROUNDS; round++) {
+      await app.disconnect()
+      await app.resume(SMALL)
+      await plays(app)
+    }
+    // A leak grows with each round, while GLib's pool of threads varies a little.
+    await until('as few as with the first stream', async () => (await used()) < first + ROUNDS)
+  })
+
   for (const codec of CODECS) {
-    test(`${codec} decodes beside stereo of 10 ms, and a key frame comes on request`, async () => {
+    const skip = codec === 'av1' && !HAS_AV1 && 'rooms need GStreamer 1.24 for AV1'
+    test(`${codec} decodes beside stereo of 10 ms, and a key frame comes on request`, { skip }, async () => {
       await app.launch(await appId(app, codec), { ...SMALL, codecs: ['h264', codec], audioPacketMs: 10 })
       const first = await plays(app)
       assert.deepEqual([first.video.codec, first.audio.packetMs], [codec, 10])

@@ -101,6 +101,8 @@ class EnetLink {
   /// If the round trip jumps, ENet would close its window, resend every few milliseconds and give up after 5 s.
   void tolerateQueues() {
     ENetPeer* peer = host_->peers;
+    if (peer->state != ENET_PEER_STATE_CONNECTED)
+      return;
     peer->packetThrottleDeceleration = 0;
     peer->roundTripTimeVariance = std::max(peer->roundTripTimeVariance, kMinVarianceMs);
     enet_peer_timeout(peer, 0, kTimeoutMs, kTimeoutMs);

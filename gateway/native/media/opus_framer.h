@@ -45,7 +45,9 @@ class OpusFramer {
   };
 
   static int sizeOf(const Data& packet) { return static_cast<int>(packet.size()); }
-  static int samplesOf(const Data& packet) { return opus_packet_get_nb_samples(packet.data(), sizeOf(packet), kRate); }
+  static int samplesOf(const Data& packet) {
+    return packet.empty() ? 0 : opus_packet_get_nb_samples(packet.data(), sizeOf(packet), kRate);
+  }
 
   static void writeLength(Data& to, size_t length) {
     to.push_back(length < kLongLength ? length : kLongLength + length % 4);

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Without optimization, sanitized code compiles much faster.
-flags = ['-O0', '-g1']
+# These checks double the time to compile. The fuzzers of e2e/local/fuzz.test.ts have them.
+flags = ['-O0', '-g1', '-fno-sanitize=null,alignment,vptr,pointer-overflow', '-fno-sanitize-address-use-after-scope']
 session = static_library(
   'session',
   '../stream/app_session.cpp',

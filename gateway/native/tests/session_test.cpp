@@ -127,9 +127,9 @@ TEST_CASE_FIXTURE(Session, "a lost probe is no delay, and a queue of seconds is 
 
 TEST_CASE_FIXTURE(Session, "a loss report divides the sent bytes into received and lost") {
   start();
-  say({MessageType::probe});
   show(10'000, true);
   exchange();
+  CHECK(number("link", "mediaBytes") == 10'000);
   wait(100);
   const auto probes = std::exchange(sent[kControl.port], {});
   send(cipher.seal({MessageType::loss, {0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 10, 0, 2, 0, 7, 0, 1, 20, 0, 1}}));
@@ -137,7 +137,6 @@ TEST_CASE_FIXTURE(Session, "a loss report divides the sent bytes into received a
   exchange();
   CHECK(number("link", "lostBytes") == 4 * 1072);
   CHECK(number("link", "receivedBytes") == 8 * 1072);
-  CHECK(number("link", "mediaBytes") == 10'000);
 }
 
 TEST_CASE_FIXTURE(Session, "keys, mouse, text and gamepads become the room's messages") {

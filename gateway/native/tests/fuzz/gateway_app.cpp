@@ -11,6 +11,7 @@ enum Layer : uint8_t { datagram, packet, input, loss, rumble, layers };
 void run(Bytes bytes) {
   gateway::Rig rig;
   rig.start();
+  require(rig.lastEvent.contains("connected"));
   for (const auto& [kind, data] : split(bytes)) {
     const int layer = kind % layers;
     if (layer == datagram)
