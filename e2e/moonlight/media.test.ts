@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, afterEach, before, describe, test } from 'node:test'
-import { freePorts } from '@nestri/runtime'
+import { freePorts, pause } from '@nestri/runtime'
 import { LONG, MoonlightApp } from '../support/index.ts'
 import { descendants } from '../support/launcher.ts'
 import { sceneOf } from '../support/library/first-journeys.ts'
@@ -32,6 +32,9 @@ const GAMES = [
 ]
 const HAS_AV1 = spawnSync('pkg-config', ['--atleast-version=1.24', 'gstreamer-1.0']).status === 0
 const ROUNDS = 6
+const RELEASED = /ButtonRelease.*\n.*\n.*button 3,/
+/** Without ICE consent checks, the relay replaces the connection every 30 s, and the room releases all input. */
+const PAST_CONSENT_TIMEOUTS_MS = 65_000
 const VK_W = 0x57
 const AUDIBLE = 0.03
 
@@ -58,7 +61,7 @@ describe("an app's media and input", { skip: !LONG && 'it runs in npm run verify
   })
   after(async () => await app[Symbol.asyncDispose]())
 
-  test('keyboard, mouse and text reach the game, and held input is released at the end', async () => {
+  test('keyboard, mouse and text reach the game, and a held button is released only at the end', async () => {
     await app.launch(await appId(app, 'Recorder'), SMALL)
     await plays(app)
     await notes('events', /Expose/)
@@ -72,12 +75,14 @@ describe("an app's media and input", { skip: !LONG && 'it runs in npm run verify
     await notes('events', /button 4,/)
     await app.wheel(0, 120)
     await notes('events', /button 7,/)
+    await app.press(VK_W)
+    await notes('events', /keycode 25 /)
     await app.text('Zé')
     await notes('events', /, Z\).*, eacute\)/s)
-    await app.key(VK_W, true)
-    await notes('events', /keycode 25 /)
+    await pause(PAST_CONSENT_TIMEOUTS_MS)
+    assert.doesNotMatch(await readFile(inHome('events'), 'utf8'), RELEASED)
     await app.disconnect()
-    await notes('events', /ButtonRelease.*\n.*\n.*button 3,/)
+    await notes('events', RELEASED)
   })
 
   test('four gamepads reach the game, and one of them rumbles and stops', async () => {

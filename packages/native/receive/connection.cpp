@@ -69,7 +69,7 @@ Result<std::string> Connection::answer() {
   if (!parsed)
     return std::unexpected(parsed.error());
   webrtc_ = elementOf(pipeline_.get(), "webrtc");
-  configureIce(webrtc_.get());
+  configureIce(webrtc_.get(), /*checksConsent=*/true);
   for (const std::string& url : offer_.iceServers) {
     gboolean added = FALSE;
     if (url.starts_with("stun:"))

@@ -37,7 +37,7 @@ void enlargeBuffers(NiceAgent* agent, guint stream, guint component, const char*
 
 }  // namespace
 
-void configureIce(GstElement* webrtc) {
+void configureIce(GstElement* webrtc, bool checksConsent) {
   GObject* rawIce = nullptr;
   g_object_get(webrtc, "ice-agent", &rawIce, nullptr);
   const GObjectPtr<GObject> ice(rawIce);
@@ -47,6 +47,8 @@ void configureIce(GstElement* webrtc) {
   g_object_get(ice.get(), "agent", &rawAgent, nullptr);
   const GObjectPtr<NiceAgent> agent(rawAgent);
   g_object_set(agent.get(), "upnp", FALSE, nullptr);
+  if (checksConsent)
+    g_object_set(agent.get(), "keepalive-conncheck", TRUE, nullptr);
   g_signal_connect(agent.get(), "new-selected-pair", G_CALLBACK(enlargeBuffers), nullptr);
   constexpr gboolean withLoopback = TRUE;
   GList* addresses = nice_interfaces_get_local_ips(withLoopback);
