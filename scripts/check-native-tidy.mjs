@@ -2,9 +2,11 @@
 // @ts-check
 // Runs clang-tidy on the files given as arguments, or on every C++ file that is not exempt. The rules are in .clang-tidy.
 
-import { spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { join, resolve } from 'node:path'
+import { promisify } from 'node:util'
 import { filesToTidy } from './checks/exempt.mjs'
 import { projectFiles } from './project-files.mjs'
 import { root } from './setup/paths.mjs'
@@ -39,19 +41,29 @@ function flagsFor(file) {
   return [language, '-std=c++2b', ...new Set([...folders.map((folder) => `-isystem${folder}`), ...macros])]
 }
 
-const named = process.argv.slice(2)
-const all = filesToTidy(projectFiles(/./)).filter((file) => !file.startsWith(GATEWAY) || file.endsWith('.cpp'))
-for (const file of named.length > 0 ? named : all) {
+/** @param {string} file */
+async function tidy(file) {
   const args = ['--quiet', `--config-file=${join(root, '.clang-tidy')}`, `--header-filter=${GATEWAY}/`, file, '--']
   args.push(...flagsFor(file), ...(file.startsWith(GATEWAY) ? GATEWAY_FLAGS : []))
-  const { status, error, stdout, stderr } = spawnSync(CLANG_TIDY, args, { cwd: root, encoding: 'utf8' })
-  if (error) {
-    process.stderr.write(
-      `${CLANG_TIDY} could not run (${error.message}): install it with npm run setup -- --for test\n`,
-    )
-    process.exit(1)
+  try {
+    await promisify(execFile)(CLANG_TIDY, args, { cwd: root })
+  } catch (error) {
+    const { syscall, message, stdout, stderr } = /** @type {import('node:child_process').ExecFileException} */ (error)
+    if (syscall !== undefined) {
+      process.stderr.write(`${CLANG_TIDY} could not run (${message}): install it with npm run setup -- --for test\n`)
+      process.exit(1)
+    }
+    process.stderr.write(`${stdout}${stderr}`)
+    process.exitCode = 1
   }
-  if (status === 0) continue
-  process.stderr.write(`${stdout}${stderr}`)
-  process.exitCode = 1
 }
+
+const named = process.argv.slice(2)
+const all = filesToTidy(projectFiles(/./)).filter((file) => !file.startsWith(GATEWAY) || file.endsWith('.cpp'))
+// The workers share one iterator.
+const files = (named.length > 0 ? named : all).values()
+await Promise.all(
+  Array.from({ length: availableParallelism() }, async () => {
+    for (const file of files) await tidy(file)
+  }),
+)
