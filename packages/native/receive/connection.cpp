@@ -147,9 +147,10 @@ void Connection::openChannels() {
 
 void Connection::onSoundTrack(GstPad* pad) {
   const int channels = offer_.isSurround ? 6 : 2;
-  // GStreamer's default order for six channels is also SDL's.
+  // GStreamer's default order for six channels is also SDL's. Without phase inversion, short frames lose stereo.
   const std::string text =
-      "rtpopusdepay name=opus ! opusdec plc=true ! audioconvert ! audio/x-raw,format=S16LE,rate=48000,channels=" +
+      "rtpopusdepay name=opus ! opusdec plc=true phase-inversion=true ! audioconvert ! "
+      "audio/x-raw,format=S16LE,rate=48000,channels=" +
       std::to_string(channels);
   GError* raw = nullptr;
   GstElement* bin =
