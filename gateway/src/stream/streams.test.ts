@@ -75,6 +75,14 @@ test('the next launch explains a refused ANNOUNCE, once', async (t) => {
   assert.equal(await launch('H265'), 'ok')
 })
 
+test("an older runner's sound ends the stream, and the next launch explains it", async (t) => {
+  const { launch, open } = scene(t)
+  await launch()
+  for (const onEvent of open) onEvent({ type: 'unfit-audio' })
+  assert.equal(open.size, 0)
+  assert.match(await launch(), /must update the game's image/)
+})
+
 test('a device has one stream, which expires unless the app connects', async (t) => {
   const { launch, open, streams } = scene(t)
   await launch()
