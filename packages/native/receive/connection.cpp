@@ -148,10 +148,9 @@ void Connection::openChannels() {
 void Connection::onSoundTrack(GstPad* pad) {
   const int channels = offer_.isSurround ? 6 : 2;
   // GStreamer's default order for six channels is also SDL's. Without phase inversion, short frames lose stereo.
-  const std::string text =
-      "rtpopusdepay name=opus ! opusdec plc=true phase-inversion=true ! audioconvert ! "
-      "audio/x-raw,format=S16LE,rate=48000,channels=" +
-      std::to_string(channels);
+  const std::string text = "rtpopusdepay name=opus ! opusdec plc=true phase-inversion=true ! audioconvert ! "
+                           "audio/x-raw,format=S16LE,rate=48000,channels=" +
+                           std::to_string(channels);
   GError* raw = nullptr;
   GstElement* bin =
       gst_parse_bin_from_description_full((text + kOutlet).c_str(), TRUE, nullptr, GST_PARSE_FLAG_FATAL_ERRORS, &raw);
