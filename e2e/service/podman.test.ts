@@ -6,7 +6,7 @@ import { chownSync, globSync, mkdtempDisposableSync } from 'node:fs'
 import { after, test } from 'node:test'
 import { ROOT } from '../support/config.ts'
 import { until } from '../support/library/pages.ts'
-import { assertSaved, GAME, inviteFriend, openHome, play, prepare } from './support/home.ts'
+import { assertSaved, GAME, inviteFriend, openHome, pairedApp, play, playInApp, prepare } from './support/home.ts'
 import { System } from './support/system.ts'
 
 const image = await prepare(import.meta.url, 'podman', 'trixie')
@@ -61,7 +61,7 @@ type ComposeService = Record<'image' | 'network_mode' | 'shm_size' | 'stop_grace
     healthcheck: { test: string[] }
   }
 
-test('the settings of compose-library.yaml run a healthy library in podman run', async () => {
+test('the settings of compose-library.yaml run a healthy library in podman run, also for Moonlight', async () => {
   const config = 'NESTRI_GAMES=~/games docker-compose -f /srv/clone/examples/compose-library.yaml config --format json'
   const { library } = (JSON.parse(await system.runAsUser(config)) as { services: { library: ComposeService } }).services
   const words = [
@@ -73,10 +73,13 @@ test('the settings of compose-library.yaml run a healthy library in podman run',
     ...library.volumes.map((one) => `--volume=${one.source}:${one.target}:${one.read_only ? 'ro' : 'rw'}`),
     library.image,
     ...library.command,
+    '--moonlight',
   ]
   await system.runAsUser(`cd /srv/clone/examples; podman run --detach --name library ${words.join(' ')}`)
   await using friend = await inviteFriend(browser, await hostLinkOf('library'))
+  const app = await pairedApp(stack, friend)
   await play(friend)
+  await playInApp(app)
   await system.runAsUser(`podman exec library ${library.healthcheck.test.slice(1).join(' ')}; podman stop library`)
   await assertSaved(system, dataIn('data'), 1)
 })

@@ -10,9 +10,9 @@ const RUNNER_RELEASE = 'trixie'
  * @property {string} what one line for `--help`
  * @property {string} [release] Debian release that it is built on; `host` = the one that the mediasoup worker runs on
  * @property {string} [parent] image that it is built on
- * @property {string} [takes] image from which it copies files, as the build argument TAKES
+ * @property {string[]} [takes] images from which it copies files, as build arguments such as TAKES_RELAY
  * @property {string} [workspace] npm workspace whose compiled files and packages go into it
- * @property {('node' | 'viewer' | 'worker' | 'native' | 'rooms')[]} [parts] what else goes into it
+ * @property {('node' | 'viewer' | 'worker' | 'native' | 'gateway-native' | 'rooms')[]} [parts] what else goes into it
  * @property {boolean} [onDemand] built only where its name is given
  */
 
@@ -41,10 +41,18 @@ export const images = [
     onDemand: true,
   },
   {
+    name: 'gateway',
+    what: 'the gateway for Moonlight apps',
+    parent: 'runner-base',
+    workspace: 'gateway',
+    parts: ['gateway-native'],
+    onDemand: true,
+  },
+  {
     name: 'nestri',
-    what: 'npm start as one image: runner-common with the launcher, the relay and the demo',
+    what: 'npm start as one image: runner-common with the launcher, the relay, the gateway and the demo',
     parent: 'runner-common',
-    takes: 'relay',
+    takes: ['relay', 'gateway'],
     workspace: 'local',
     parts: ['rooms'],
     onDemand: true,
@@ -94,5 +102,6 @@ export function imageNamed(name) {
  */
 export function lineage(name) {
   const image = imageNamed(name)
-  return [...[image.parent, image.takes].flatMap((below) => (below === undefined ? [] : lineage(below))), image]
+  const below = [image.parent ?? [], image.takes ?? []].flat()
+  return [...new Set(below.flatMap((one) => lineage(one))), image]
 }

@@ -48,14 +48,15 @@ export async function copyPayload(image, folder) {
   for (const path of parts.includes('rooms') ? ['crds', 'examples'] : []) {
     await copyTree(join(root, path), join(target, 'opt', 'nestri', path), () => true)
   }
-  if (parts.includes('native')) {
-    const native = join(folder, 'native')
-    for (const path of ['streamer/native', 'packages/native']) {
-      await copyTree(join(root, path), join(native, path), isNativeSource)
-    }
-    for (const name of ['node-addon-api', 'node-api-headers']) {
-      await copyTree(join(root, 'node_modules', name), join(native, 'node_modules', name), () => true)
-    }
+  if (parts.includes('native')) await copyNative('streamer/native', join(folder, 'native'))
+  if (parts.includes('gateway-native')) await copyNative('gateway/native', join(folder, 'native'))
+}
+
+/** What an addon is compiled from, laid out as in a clone. */
+async function copyNative(addon, target) {
+  for (const path of [addon, 'packages/native']) await copyTree(join(root, path), join(target, path), isNativeSource)
+  for (const name of ['node-addon-api', 'node-api-headers']) {
+    await copyTree(join(root, 'node_modules', name), join(target, 'node_modules', name), () => true)
   }
 }
 

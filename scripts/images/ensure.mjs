@@ -119,7 +119,8 @@ async function prepare(workshop, image) {
   } else {
     below.push((await prepare(workshop, imageNamed(image.parent))).hash)
   }
-  if (image.takes !== undefined) args.TAKES = (await prepare(workshop, imageNamed(image.takes))).exact
+  for (const name of image.takes ?? [])
+    args[`TAKES_${name.toUpperCase()}`] = (await prepare(workshop, imageNamed(name))).exact
   const hash = await contextHash(context, [...below, JSON.stringify(args)])
   const repository = `localhost/nestri/${image.name}`
   const prepared = { context, args, hash, ref: `${repository}:${version}`, exact: `${repository}:${hash}`, repository }
@@ -149,7 +150,7 @@ export async function ensureImage(workshop, image) {
     }
   }
   const from = await baseOf(workshop, image)
-  if (image.takes !== undefined) await ensureImage(workshop, imageNamed(image.takes))
+  for (const name of image.takes ?? []) await ensureImage(workshop, imageNamed(name))
   progress.start(`image ${image.name}`)
   try {
     await buildImage(engine, {

@@ -15,7 +15,7 @@ import { debianBase, openWorkshop } from './ensure.mjs'
 const KINDS = {
   package: {
     PACKAGES: [...dependencyPackages, 'openssl', 'polkitd', 'pulseaudio'].sort().join(' '),
-    EXTRAS: 'dbus-user-session lbreakouthd libretro-gambatte retroarch sudo',
+    EXTRAS: 'dbus-user-session lbreakouthd libenet7 libisal2 libretro-gambatte retroarch sudo',
   },
   podman: { PACKAGES: 'catatonit dbus-user-session docker-compose podman uidmap', EXTRAS: '' },
 }

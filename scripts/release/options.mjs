@@ -12,7 +12,15 @@ const PARTS = {
   files: 'chart, npm package of the command nestri, packages of media workers, checksums',
 }
 /** Images of a release. Steam's is experimental and Heroic's needs a package from elsewhere, so both are built by name. */
-const RELEASED = [...usualNames, 'runner-common', 'nestri', 'runner-retroarch', 'runner-launcher', 'runner-lutris']
+const RELEASED = [
+  ...usualNames,
+  'runner-common',
+  'gateway',
+  'nestri',
+  'runner-retroarch',
+  'runner-launcher',
+  'runner-lutris',
+]
 
 export const USAGE = `usage: npm run release -- [--registry HOST[/PATH]] [OPTION ...]
 

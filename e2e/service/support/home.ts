@@ -4,13 +4,17 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { enterOwnNetwork, type TestHost, TestNetwork } from '@nestri/cluster'
+import { MOONLIGHT_PORT } from '@nestri/protocol'
 import type { Browser, Page } from 'playwright-core'
 import { ensureImages } from '../../../scripts/images/ensure.mjs'
 import { ensureSystem, type SystemKind } from '../../../scripts/images/system.mjs'
 import { openBrowser } from '../../support/browser.ts'
 import { ROOT } from '../../support/config.ts'
+import { pair, plays, SMALL } from '../../support/library/moonlight-journey.ts'
 import { command, drawsGame, newFriend, pressPlay, signIn } from '../../support/library/pages.ts'
 import { gameObject, SMALL_ROOM } from '../../support/library/site.ts'
+import { MoonlightApp } from '../../support/moonlight/app.ts'
+import { prepareMoonlight } from '../../support/moonlight/driver.ts'
 import { System, type SystemOptions } from './system.ts'
 
 export const SERVER = '192.168.77.10'
@@ -42,6 +46,7 @@ export async function prepare(url: string, kind: SystemKind, release: string): P
 
 async function build(kind: SystemKind, release: string): Promise<string> {
   await ensureSystem(kind, release)
+  await prepareMoonlight()
   if (kind === 'podman') return (await ensureImages(['nestri'], { engine: 'buildah' }))[0]?.archive ?? ''
   const args = [`${ROOT}scripts/deb.mjs`, release, '--engine', 'buildah']
   return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim()
@@ -68,6 +73,19 @@ export async function inviteFriend(browser: Browser, hostLink: string): Promise<
   // This network has no resolver for names.
   await using host = await signIn(browser, Object.assign(new URL(hostLink), { hostname: SERVER }).href, DEVICE)
   return await newFriend(host, 'Bo', DEVICE)
+}
+
+/** A Moonlight app of the page's person. The stack ends it. */
+export async function pairedApp(stack: AsyncDisposableStack, page: Page): Promise<MoonlightApp> {
+  const app = stack.use(await MoonlightApp.start({ address: SERVER, port: MOONLIGHT_PORT }))
+  await pair(app, page)
+  return app
+}
+
+/** Moves the running game into the app. */
+export async function playInApp(app: MoonlightApp): Promise<void> {
+  await app.resume(SMALL)
+  await plays(app)
 }
 
 /** Opens the library anew, which needs a valid sign-in, and presses Play. Returns when the game is on the page. */

@@ -8,7 +8,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { until } from '../../support/library/pages.ts'
-import { assertSaved, GAME, installPackage, inviteFriend, openHome, PACKAGE_DATA, play, SERVER } from './home.ts'
+import {
+  assertSaved,
+  GAME,
+  installPackage,
+  inviteFriend,
+  openHome,
+  PACKAGE_DATA,
+  pairedApp,
+  play,
+  playInApp,
+  SERVER,
+} from './home.ts'
 import type { System } from './system.ts'
 
 const ANSWER_MS = 10_000
@@ -17,7 +28,7 @@ const RAISE_VERSION = `cp "$0" newer.deb; dpkg-deb --control newer.deb control; 
 
 async function openToLan(system: System): Promise<void> {
   system.write('/var/lib/nestri/games/saver.json', GAME)
-  await system.run(`sed -i 's/^START_ARGS="[^"]*/& --lan/' /etc/default/nestri; systemctl enable nestri`)
+  await system.run(`sed -i 's/^START_ARGS="[^"]*/& --lan --moonlight/' /etc/default/nestri; systemctl enable nestri`)
 }
 
 export function packageJourney(deb: string, release: string): void {
@@ -47,6 +58,7 @@ export function packageJourney(deb: string, release: string): void {
     })
 
     const friend = await inviteFriend(browser, await system.run('nestri host-link'))
+    const app = await pairedApp(stack, friend)
     const isAwake = async (): Promise<boolean> =>
       /Nestri.*sleep.*block/.test(await system.run('systemd-inhibit --list'))
     await t.test('an invited friend plays, which keeps the machine awake', async () => {
@@ -81,18 +93,22 @@ export function packageJourney(deb: string, release: string): void {
       assert.match(await system.run(`cat ${PACKAGE_DATA}/library/people.json`), /"Bo"/)
     })
 
-    await t.test('a backup is restored into another fresh system, where the friend plays on', async () => {
-      await assert.rejects(system.run('nestri backup /root/backup.tar.gz'), { code: 2, stdout: /which is disabled/ })
-      await system.run('systemctl enable nestri; nestri backup /root/backup.tar.gz')
-      copyFileSync(join(system.tree, 'root/backup.tar.gz'), join(folder, 'backup.tar.gz'))
-      await system[Symbol.asyncDispose]()
-      await using other = await installPackage(deb, { release, host, options: [`--bind-ro=${folder}:/media`] })
-      await openToLan(other)
-      await other.run('nestri restore /media/backup.tar.gz; systemctl start nestri')
-      await play(friend)
-      await other.run('systemctl stop nestri')
-      await assertSaved(other, PACKAGE_DATA, ++runs)
-    })
+    await t.test(
+      'a backup is restored into another fresh system, where the friend and the paired app play on',
+      async () => {
+        await assert.rejects(system.run('nestri backup /root/backup.tar.gz'), { code: 2, stdout: /which is disabled/ })
+        await system.run('systemctl enable nestri; nestri backup /root/backup.tar.gz')
+        copyFileSync(join(system.tree, 'root/backup.tar.gz'), join(folder, 'backup.tar.gz'))
+        await system[Symbol.asyncDispose]()
+        await using other = await installPackage(deb, { release, host, options: [`--bind-ro=${folder}:/media`] })
+        await openToLan(other)
+        await other.run('nestri restore /media/backup.tar.gz; systemctl start nestri')
+        await play(friend)
+        await playInApp(app)
+        await other.run('systemctl stop nestri')
+        await assertSaved(other, PACKAGE_DATA, ++runs)
+      },
+    )
   })
 
   test(`lintian finds no error in the package for ${release}`, () => {

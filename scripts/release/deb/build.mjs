@@ -67,9 +67,9 @@ async function makeContexts() {
   await rm(CONTEXT, { recursive: true, force: true })
   await cp(join(HERE, 'Containerfile'), join(CONTEXT, 'Containerfile'))
   for (const part of ['debian', 'files']) await cp(join(HERE, part), join(source, part), { recursive: true })
-  await copyPayload({ parts: ['worker'] }, CONTEXT)
+  await copyPayload({ parts: ['worker', 'gateway-native'] }, CONTEXT)
   for (const image of lineage('nestri')) {
-    const parts = (image.parts ?? []).filter((part) => part !== 'native' && part !== 'worker')
+    const parts = (image.parts ?? []).filter((part) => !['native', 'gateway-native', 'worker'].includes(part))
     await copyPayload({ ...image, parts }, source)
   }
   const documents = join(source, 'files/usr/share/doc/nestri')
