@@ -15,6 +15,8 @@ images:
   # Whole image reference that replaces <registry>/<name>:<tag>.
   operator: ""
   relay: ""
+  # The Moonlight gateway.
+  gateway: ""
   # Image for each flavor of room. Empty: runner-<flavor>, and runner-common for custom.
   runners:
     demo: ""
@@ -110,6 +112,39 @@ portal:
     requests: {cpu: 20m, memory: 128Mi}
     limits: {memory: 512Mi}
 
+# Lets Moonlight apps play the library. Experimental. Its pod has the portal's priority, labels and annotations. See
+# docs/networking.md, Moonlight.
+moonlight:
+  # Run the gateway. Needs portal.enabled, and the image `gateway`.
+  enabled: false
+  # The name that apps show.
+  name: Nestri
+  # A Secret in the library's namespace with `tls.key`, `tls.crt` and `secret`. Empty: the chart makes one and keeps it, which
+  # Argo CD and `helm template` cannot do. See docs/gitops.md.
+  existingSecret: ""
+  # The endpointPort of portal.relay.
+  relayPort: 8088
+  service:
+    # A load balancer must carry TCP and UDP on one address. A node port answers only on the gateway's node.
+    type: LoadBalancer
+    # Of the load balancer, for TCP and UDP.
+    port: 47989
+    # With the type NodePort, for TCP and UDP.
+    nodePort: 30989
+    # Empty: the cluster's default.
+    loadBalancerClass: ""
+    # Networks that the load balancer admits. Empty: all.
+    loadBalancerSourceRanges: []
+    annotations: {}
+  # Empty: operator.nodeSelector.
+  nodeSelector: {}
+  # Empty: operator.tolerations.
+  tolerations: []
+  # Of its container.
+  resources:
+    requests: {cpu: 200m, memory: 256Mi}
+    limits: {memory: 1Gi}
+
 # A DaemonSet that keeps images on the game nodes, so that a start waits for no download.
 prepull:
   # Flavors whose runner images it keeps.
@@ -181,7 +216,7 @@ metrics:
     enabled: false
     interval: 30s
     labels: {}
-  # Scrapes the relay pods.
+  # Scrapes the relay pods, the portal and the Moonlight gateway.
   relayPodMonitor:
     enabled: false
     interval: 30s
@@ -201,7 +236,7 @@ dashboards:
   annotations: {}
 
 networkPolicy:
-  # Allows only scrapes and probes to reach the operator.
+  # Allows only scrapes and probes to reach the operator, and keeps the Moonlight gateway to its relay.
   enabled: false
   # Lets games reach only name servers, their relay and the internet. See docs/operations.md, Network policies.
   rooms: false

@@ -37,6 +37,7 @@ async function chartPods(): Promise<Found[]> {
     'operator.podAnnotations.a=b',
     'operator.podLabels.a=b',
     'portal.enabled=true',
+    'moonlight.enabled=true',
     'prepull.flavors={demo}',
   ]
   const objects = await render(await helmFor(), { set })
@@ -44,7 +45,10 @@ async function chartPods(): Promise<Found[]> {
   for (const { kind, metadata, spec } of objects) {
     const source = `the chart's ${kind} ${metadata.name}`
     // The operator, the portal and the test are clients of the API. The DaemonSet only sleeps.
-    const exceptions = { token: kind !== 'DaemonSet', probes: kind !== 'Deployment' }
+    const exceptions = {
+      token: kind !== 'DaemonSet' && metadata.name !== 'nestri-moonlight',
+      probes: kind !== 'Deployment',
+    }
     if (kind === 'Pod') found.push({ source, metadata, spec: spec as PodSpec, exceptions })
     else if (isTemplated(spec)) found.push({ source, ...spec.template, exceptions })
   }
@@ -98,7 +102,7 @@ describe('every pod', () => {
 
   test('is among those that are looked at', () => {
     const count = (start: string): number => pods.filter(({ source }) => source.startsWith(start)).length
-    assert.equal(count("the chart's"), 4)
+    assert.equal(count("the chart's"), 5)
     assert.ok(count(ROOM_PODS) >= 10, `${count(ROOM_PODS)} runners`)
     assert.ok(count(RELAY_PODS) >= 4, `${count(RELAY_PODS)} relays`)
   })

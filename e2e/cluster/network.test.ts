@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
-import { Client, ensureTools } from '@nestri/cluster'
+import { Client } from '@nestri/cluster'
 import type { Cluster } from '@nestri/cluster'
 import { RELEASE } from '@nestri/deploy'
 import { spawnChild, waitFor } from '@nestri/runtime'
@@ -19,6 +19,7 @@ import {
   roomObject,
   setSuspended,
 } from '../support/cluster/rooms.ts'
+import { enforcePolicies } from '../support/cluster/policies.ts'
 import { install, openNamespace, openSuite, OPERATOR_NAMESPACE, runLocal, step } from '../support/cluster/suite.ts'
 import type { Suite } from '../support/cluster/suite.ts'
 import '../support/end-process.ts'
@@ -60,12 +61,7 @@ describe('a game behind its network policy', () => {
     await runLocal(...client.command('ip', ['address', 'add', INTERNET, 'dev', 'lo']))
     await runLocal('nsenter', [...onNode, 'ip', 'route', 'add', INTERNET, 'via', client.address])
     keep('server', client.command(process.execPath, ['-e', `net.createServer((s) => s.destroy()).listen(${PORT})`]))
-    const router = (await ensureTools(['kube-router'])).bin('kube-router')
-    const flags = [
-      ...['--run-router=false', '--run-service-proxy=false', '--enable-cni=false', `--kubeconfig=${suite.kubeconfig}`],
-      ...[`--hostname-override=${cluster.nodeName}`, `--service-cluster-ip-range=${cluster.network.services}`],
-    ]
-    keep('kube-router', ['nsenter', [...onNode, router, ...flags]])
+    stack.use(await enforcePolicies(cluster, suite.kubeconfig))
     return client.address
   }
 

@@ -87,6 +87,10 @@ sandbox-{{ .Files.Get "files/seccomp/sandbox.json" | sha256sum | trunc 12 }}.jso
 {{ .Values.portal.namespace | default (include "nestri.roomNamespace" .) }}
 {{- end }}
 
+{{- define "nestri.moonlightSecret" -}}
+{{ .Values.moonlight.existingSecret | default (printf "%s-moonlight" (include "nestri.name" .)) }}
+{{- end }}
+
 {{- define "nestri.pullSecrets" -}}
 {{- with .Values.images.pullSecrets -}}
 imagePullSecrets:

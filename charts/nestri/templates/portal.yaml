@@ -108,6 +108,9 @@ spec:
             - {name: NESTRI_PORTAL_{{ $variable }}_SECRET, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: secret}}}
             {{- end }}
             {{- end }}
+            {{- if (.Values.moonlight).enabled }}
+            - {name: NESTRI_PORTAL_GATEWAY_SECRET, valueFrom: {secretKeyRef: {name: {{ include "nestri.moonlightSecret" . | quote }}, key: secret}}}
+            {{- end }}
           ports:
             - {name: metrics, containerPort: 8080}
             - {name: probes, containerPort: 8081}
