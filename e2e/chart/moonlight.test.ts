@@ -51,7 +51,7 @@ test('with an existing Secret, gateway and portal share it, and every rendering 
 })
 
 for (const program of HELMS) {
-  test(`${program} keeps the keys, and moves both ports together`, {
+  test(`${program} keeps the keys, and never separates TCP from UDP`, {
     skip: !LONG && 'npm run verify:long runs it',
   }, async () => {
     await using api = await startApiServer()
@@ -76,12 +76,18 @@ for (const program of HELMS) {
     }
     assert.match(await install('networkPolicy.enabled=true'), /add the host EXTERNAL-IP:47989/)
     const { data } = await get('secrets')
-    await install('moonlight.service.port=48000')
-    await hasPorts({ port: 48_000 })
-    await install('moonlight.service.port=48000', 'moonlight.service.type=NodePort')
-    await hasPorts({ nodePort: 30_989 })
-    await install('moonlight.service.type=NodePort', 'moonlight.service.nodePort=30990')
-    await hasPorts({ nodePort: 30_990 })
+    for (const [value, numbers] of [
+      ['moonlight.service.port=48000', { port: 48_000 }],
+      ['moonlight.service.type=NodePort', { nodePort: 30_989 }],
+    ] as const) {
+      await assert.rejects(install(value), /first run: kubectl delete service nestri-moonlight/)
+      await api.request('DELETE', `/api/v1/namespaces/default/services/${NAME}`)
+      await install(value)
+      await install(value, 'moonlight.name=Attic')
+      await hasPorts(numbers)
+    }
+    await install()
+    await hasPorts({ port: 47_989 })
     await client.run(['uninstall', 'nestri'])
     await install()
     assert.deepEqual((await get('secrets'))['data'], data)

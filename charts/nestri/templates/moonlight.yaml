@@ -12,6 +12,14 @@
 {{- $own := dict "app.kubernetes.io/name" "nestri-moonlight" "app.kubernetes.io/instance" .Release.Name }}
 {{- $labels := merge (dict) $own (include "nestri.labels" . | fromYaml) }}
 {{- $metadata := dict "name" $name "namespace" $namespace "labels" $labels }}
+{{- $port := $service.port | default 47989 | int }}
+{{- $nodePort := $service.nodePort | default 30989 | int }}
+{{- /* A client-side patch merges a Service's ports by number alone, and would silently drop UDP. */}}
+{{- range ((lookup "v1" "Service" $namespace $name).spec).ports }}
+{{- if or (ne (int .port) $port) (and (eq $type "NodePort") (ne (int .nodePort) $nodePort)) }}
+{{- fail (printf "to change the ports of moonlight.service, first run: kubectl delete service %s -n %s" $name $namespace) }}
+{{- end }}
+{{- end }}
 {{- if not $moonlight.existingSecret }}
 ---
 apiVersion: v1
@@ -57,10 +65,10 @@ spec:
     {{- range list "TCP" "UDP" }}
     - name: {{ lower . }}
       protocol: {{ . }}
-      port: {{ $service.port | default 47989 }}
+      port: {{ $port }}
       targetPort: {{ lower . }}
       {{- if eq $type "NodePort" }}
-      nodePort: {{ $service.nodePort | default 30989 }}
+      nodePort: {{ $nodePort }}
       {{- end }}
     {{- end }}
 ---
