@@ -76,7 +76,7 @@ test('the summary has ten rows, and each of them is recorded', async () => {
   assert.equal(HEADLINES.filter(({ bench, row }) => recorded.includes(`${bench} ${row}`)).length, 10)
 })
 
-test('no recorded time, rate or memory size has a target', async () => {
+test("no recorded time, rate or memory size has a target, except the gateway's two budgets", async () => {
   const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
   // The times of `lines` follow from the emulated line, and not from the machine.
   const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines')
@@ -84,7 +84,7 @@ test('no recorded time, rate or memory size has a target', async () => {
   assert.ok(rows.length > 100)
   assert.deepEqual(
     rows.filter(({ target }) => target !== null).map(({ name }) => name),
-    [],
+    ['later-than-view', 'gateway-cpu'],
   )
 })
 
