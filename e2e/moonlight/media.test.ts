@@ -28,6 +28,7 @@ const GAMES = [
   gameObject('recorder', 'Recorder', {
     room: { ...SMALL_ROOM, audio: { channels: 6 }, runner: { launchCommand: ['sh', '-c', RECORDER] } },
   }),
+  gameObject('stereo', 'Stereo', { room: { ...SMALL_ROOM, runner: { launchCommand: ['sh', '-c', RECORDER] } } }),
   ...CODECS.map((codec) => gameObject(codec, codec, { room: { ...SMALL_ROOM, capture: 'test', video: { codec } } })),
 ]
 const HAS_AV1 = spawnSync('pkg-config', ['--atleast-version=1.24', 'gstreamer-1.0']).status === 0
@@ -49,6 +50,12 @@ describe("an app's media and input", { skip: !LONG && 'it runs in npm run verify
     let text = ''
     const read = async () => pattern.test((text = await readFile(inHome(name), 'utf8').catch(String)))
     await until(name, read).catch(() => assert.match(text, pattern))
+  }
+  const soundsAlone = async (speaker: number, channel: string) => {
+    const tone = (await toneCommand(inHome(), [channel])).replace(inHome(), '.')
+    await writeFile(inHome('next'), `${tone} --no-remix & until [ -s next ]; do sleep 0.1; done; kill $!`)
+    const isAlone = (level: number, index: number) => (index === speaker ? level > AUDIBLE : level < AUDIBLE)
+    await app.untilStats(({ audio }) => audio.levels.length === 6 && audio.levels.every(isAlone))
   }
 
   before(async () => {
@@ -113,13 +120,14 @@ describe("an app's media and input", { skip: !LONG && 'it runs in npm run verify
   for (const audioPacketMs of [5, 10] as const) {
     test(`each channel of 5.1 reaches its own speaker, in packets of ${audioPacketMs} ms`, async () => {
       await app.launch(await appId(app, 'Recorder'), { ...SMALL, channels: 6, audioPacketMs })
-      for (const [speaker, channel] of Object.keys(SURROUND).entries()) {
-        const tone = (await toneCommand(inHome(), [channel])).replace(inHome(), '.')
-        await writeFile(inHome('next'), `${tone} --no-remix & until [ -s next ]; do sleep 0.1; done; kill $!`)
-        const isAlone = (level: number, index: number) => (index === speaker ? level > AUDIBLE : level < AUDIBLE)
-        await app.untilStats(({ audio }) => audio.levels.length === 6 && audio.levels.every(isAlone))
-      }
+      for (const [speaker, channel] of Object.keys(SURROUND).entries()) await soundsAlone(speaker, channel)
       assert.equal((await plays(app)).audio.packetMs, audioPacketMs)
+    })
+
+    test(`an app with 5.1 plays a stereo game on its front speakers, in packets of ${audioPacketMs} ms`, async () => {
+      await app.launch(await appId(app, 'Stereo'), { ...SMALL, channels: 6, audioPacketMs })
+      for (const [speaker, channel] of Object.keys(SURROUND).slice(0, 2).entries()) await soundsAlone(speaker, channel)
+      await plays(app)
     })
   }
 

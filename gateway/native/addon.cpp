@@ -59,7 +59,7 @@ void defineStreams(Napi::Object exports, Gateway* gateway) {
   define(exports, "play", [gateway](Call call) {
     const Fields from(call);
     const StreamFormat format{from.number("packetBytes"), from.number("audioPacketMs"), from.number("widthPixels"),
-                              from.number("heightPixels")};
+                              from.number("heightPixels"), from.flag("addsSilentStream")};
     gateway->post(call, [format](Stream& stream) { stream.play(format); });
   });
   define(exports, "setInput", [gateway](Call call) {

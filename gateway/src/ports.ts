@@ -12,8 +12,8 @@ import { ExitError, messageOf } from '@nestri/runtime'
 const FIRST_BYTES = { tls: 0x16, rtsp: 0x80 }
 /** For the first byte, for the TLS handshake, and for the request. */
 const STEP_MS = 10_000
-/** Longer than a request waits for its PIN. It frees the place of a client that never reads its answer. */
-const LIFETIME_MS = 6 * 60_000
+/** Longer than the portal waits for a PIN. It frees the place of a client that never reads its answer. */
+const LIFETIME_MS = 11 * 60_000
 export const MAX_PER_ADDRESS = 128
 const MAX_CONNECTIONS = 4_000
 

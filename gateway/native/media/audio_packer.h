@@ -14,11 +14,18 @@ class AudioPacker {
   /// With padding and the headers of parity, this fills the 1400 bytes that apps read.
   static constexpr size_t kMaxOpusBytes = 1375;
 
-  AudioPacker(const Key& key, uint32_t keyId, uint32_t packetMs)
-      : cipher_(EVP_aes_128_cbc(), key), keyId_(keyId), packetMs_(packetMs) {}
+  /// `addsSilentStream` puts a silent Opus stream before the room's, for the other speakers of an app with 5.1.
+  AudioPacker(const Key& key, uint32_t keyId, uint32_t packetMs, bool addsSilentStream = false)
+      : cipher_(EVP_aes_128_cbc(), key), keyId_(keyId), packetMs_(packetMs) {
+    // A self-delimited frame (RFC 6716, appendix B) whose two bytes set CELT's silence flag.
+    if (addsSilentStream)
+      prefix_ = {packetMs == 5 ? kCelt5Ms : kCelt10Ms, 2, 0xff, 0xfe};
+  }
 
   /// Returns the packet's datagram, and after every fourth two of parity. Drops a packet that is too large.
-  std::vector<Data> pack(Bytes opus) {
+  std::vector<Data> pack(Bytes packet) {
+    Data opus = prefix_;
+    opus.insert(opus.end(), packet.begin(), packet.end());
     if (opus.size() > kMaxOpusBytes)
       return {};
     std::array<uint8_t, 16> iv{};
@@ -38,6 +45,8 @@ class AudioPacker {
   static constexpr size_t kHeaderBytes = 12;
   static constexpr uint32_t kBlockPackets = 4;
   static constexpr uint8_t kRtpVersion = 0x80, kOpusType = 97, kParityType = 127;
+  /// The first byte of a full-band stereo packet with one frame (RFC 6716, 3.1).
+  static constexpr uint8_t kCelt5Ms = 0xec, kCelt10Ms = 0xf4;
 
   /// RTP's header. That of parity has the same layout, but starts with an index.
   void writeHeader(uint8_t* to, uint8_t first, uint8_t type, uint32_t number) const {
@@ -63,6 +72,7 @@ class AudioPacker {
   Cipher cipher_;
   uint32_t keyId_;
   uint32_t packetMs_;
+  Data prefix_;
   uint32_t count_ = 0;
   std::array<Data, kBlockPackets> block_;
 };

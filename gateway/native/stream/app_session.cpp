@@ -43,7 +43,7 @@ void AppSession::play(const StreamFormat& format) {
   if (video_)
     return;
   video_.emplace(key_, format.packetBytes);
-  audio_.emplace(key_, keyId_, format.audioPacketMs);
+  audio_.emplace(key_, keyId_, format.audioPacketMs, format.addsSilentStream);
   input_.setScreen(format.widthPx, format.heightPx);
   playedUs_ = outlets_.nowUs();
   nextStatsUs_ = playedUs_ + kSecondUs;

@@ -22,6 +22,7 @@ struct Event {
 /// StreamFormat of src/media/media.ts.
 struct StreamFormat {
   int packetBytes, audioPacketMs, widthPx, heightPx;
+  bool addsSilentStream = false;
 };
 
 class AppSession {

@@ -39,6 +39,7 @@ const offer = v.object({
 const format = v.object({
   packetBytes: integer(256, 2048),
   audioPacketMs: v.picklist([5, 10]),
+  addsSilentStream: v.exactOptional(v.boolean()),
   widthPixels: u16,
   heightPixels: u16,
 })

@@ -20,6 +20,8 @@ export interface StreamKeys {
 export interface StreamFormat {
   packetBytes: number
   audioPacketMs: 5 | 10
+  /** The app has 5.1 and the room stereo, so the other speakers get a silent Opus stream. */
+  addsSilentStream?: boolean
   widthPixels: number
   heightPixels: number
 }

@@ -16,9 +16,17 @@ export const CODECS = {
   AV1: { name: 'AV1', format: 2, modeBit: 0x1_0000, offer: ['a=rtpmap:98 AV1/90000'] },
 } as const
 
+/**
+ * Channels, Opus streams, coupled streams, and the channel of each speaker: front left and right, centre, rear left and
+ * right, and subwoofer. `surround` is SURROUND_OPUS. `stereo` is a silent stream and then the room's.
+ */
+const LAYOUTS = { surround: '642014235', stereo: '622230000' }
+
 /** What the room sends. */
 export interface Source {
   codec: keyof typeof CODECS
+  isSurround: boolean
+  /** As the app has asked at its launch. */
   channels: number
 }
 
@@ -28,14 +36,14 @@ export interface Announcement extends StreamFormat {
   bitrateKbps: number
 }
 
-export function describe({ codec }: Source): string {
+export function describe({ codec, isSurround }: Source): string {
   return [
     'a=x-ss-general.featureFlags:0',
     `a=x-ss-general.encryptionSupported:${ALL_ENCRYPTED}`,
     `a=x-ss-general.encryptionRequested:${ALL_ENCRYPTED}`,
     ...CODECS[codec].offer,
-    // 6 channels, 4 streams, 2 of them coupled, and SURROUND_OPUS's mapping in the apps' order of speakers.
-    'a=fmtp:97 surround-params=642014235',
+    // Only apps with 5.1 read this.
+    `a=fmtp:97 surround-params=${isSurround ? LAYOUTS.surround : LAYOUTS.stereo}`,
     '',
   ].join('\r\n')
 }
@@ -59,6 +67,7 @@ export function readAnnouncement(text: string, source: Source): Announcement {
   if (audioPacketMs !== 5 && audioPacketMs !== 10) throw new Refusal('The app must take audio packets of 5 or 10 ms.')
   return {
     audioPacketMs,
+    ...(source.channels > 2 && !source.isSurround && { addsSilentStream: true }),
     packetBytes: integer('x-nv-video[0].packetSize', PACKET_BYTES.min, PACKET_BYTES.max),
     widthPixels: integer('x-nv-video[0].clientViewportWd', 1, 16_384),
     heightPixels: integer('x-nv-video[0].clientViewportHt', 1, 16_384),

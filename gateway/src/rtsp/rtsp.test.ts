@@ -6,13 +6,13 @@ import { buffer } from 'node:stream/consumers'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { announce } from '../../test/announce.ts'
-import { readAnnouncement } from './description.ts'
+import { describe, readAnnouncement } from './description.ts'
 import type { Announcement } from './description.ts'
 import { RtspDialog } from './dialog.ts'
 import { seal, unseal } from './envelope.ts'
 import { serveRtsp } from './serve.ts'
 
-const source = { codec: 'H264', channels: 2 } as const
+const source = { codec: 'H264', isSurround: false, channels: 2 } as const
 
 function launch(videoPing = 'v') {
   const key = randomBytes(16)
@@ -85,4 +85,14 @@ test('an announcement that cannot be served is refused with its cause', () => {
     [{ 'x-nv-video[0].maxFPS': 'many' }, /maxFPS/],
   ] as const)
     assert.throws(() => readAnnouncement(announce(changes), source), message)
+})
+
+test('an app with 5.1 gets a silent stream only beside stereo', () => {
+  const layoutOf = (isSurround: boolean) => {
+    const room = { ...source, isSurround, channels: 6 }
+    const { addsSilentStream } = readAnnouncement(announce({ 'x-nv-audio.surround.numChannels': 6 }), room)
+    return [/surround-params=(\d+)/.exec(describe(room))?.[1], addsSilentStream]
+  }
+  assert.deepEqual(layoutOf(true), ['642014235', undefined])
+  assert.deepEqual(layoutOf(false), ['622230000', true])
 })

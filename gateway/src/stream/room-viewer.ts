@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // An app's place in its room: signals to the relay, and passes offers and the seat on to the media process.
 
+import { isDeepStrictEqual } from 'node:util'
 import { readOffer } from '@nestri/native'
 import type { NativeOffer } from '@nestri/native'
 import type { RelayToViewer, ViewerMessage } from '@nestri/protocol'
@@ -36,7 +37,7 @@ export class RoomViewer implements Disposable {
   readonly #options: RoomViewerOptions
   #link: SignalLink | undefined
   #offer: Message<'offer'> | undefined
-  #codec: string | undefined
+  #source: Source | undefined
   #rights: InputRights = { viewer: '', seated: false, keys: false, screen: false }
   #away: NodeJS.Timeout | undefined
   #isDisposed = false
@@ -122,18 +123,16 @@ export class RoomViewer implements Disposable {
     // The relay is near, so STUN and TURN would only delay the connection.
     const native = readOffer({ ...offer, iceServers: [] }, () => channels === SURROUND_CHANNELS)
     const source = sourceOf(native, channels)
-    this.#codec ??= source.codec
-    if (source.codec !== this.#codec) throw new Refusal('The game has changed its codec.')
+    this.#source ??= source
+    if (!isDeepStrictEqual(source, this.#source)) throw new Refusal('The game has changed its codec or channels.')
     const sdp = await media.connect(native)
     if (this.#offer === offer) this.send({ type: 'answer', negotiation: offer.negotiation, sdp })
     onSource(source)
   }
 }
 
-function sourceOf({ codec, hasSound, isSurround }: NativeOffer & { hasSound: boolean }, channels: number): Source {
+function sourceOf({ codec, isSurround }: NativeOffer, channels: number): Source {
   if (!Object.hasOwn(CODECS, codec))
     throw new Refusal(`This game is sent as ${codec}, which Moonlight cannot decode. Play it in a browser.`)
-  if (channels === SURROUND_CHANNELS && hasSound && !isSurround)
-    throw new Refusal("This session has no 5.1 sound. Choose stereo in the app's settings, and resume it.")
-  return { codec: codec as Source['codec'], channels }
+  return { codec: codec as Source['codec'], isSurround, channels }
 }

@@ -47,6 +47,8 @@ export class Stream {
   #viewer: RoomViewer | undefined
   #line: AppLine | undefined
   #deadline: NodeJS.Timeout | undefined
+  /** From ANNOUNCE until the first control message. */
+  #awaitsUdp = false
 
   constructor(options: StreamOptions) {
     const { key, keyId } = options.request
@@ -65,7 +67,12 @@ export class Stream {
   /** May be called again. */
   end(reason: unknown): void {
     if (this.#stack.disposed) return
-    this.#options.log.info({ reason: messageOf(reason) }, 'stream ended')
+    const { log, port, onRefused } = this.#options
+    log.info({ reason: messageOf(reason) }, 'stream ended')
+    if (this.#awaitsUdp) {
+      log.warn({ port }, 'a Moonlight app reached the TCP port, but not the UDP port')
+      onRefused(new Refusal(`Nothing arrived on UDP port ${port}. Open it in the firewall and the router.`))
+    }
     clearTimeout(this.#deadline)
     this.#stack.dispose()
     this.#ready.reject(reason)
@@ -98,7 +105,7 @@ export class Stream {
       onAnnounce: async (announcement) => await this.#play(announcement, media),
       onFailure: (error) => this.#refuse(error),
     })
-    this.#expect(CONNECT_MS, `The app did not connect. Check that UDP port ${this.#options.port} is open.`)
+    this.#expect(CONNECT_MS, 'The app did not connect.')
     this.#ready.resolve()
   }
 
@@ -110,12 +117,16 @@ export class Stream {
     this.#line = new AppLine({ appKbps, framerate, packetBytes, media, send, log })
     if (this.#viewer?.welcome !== undefined) this.#line.onRelay(this.#viewer.welcome)
     await media.play(format)
+    this.#awaitsUdp = true
     log.info(announcement, 'stream started')
   }
 
   #onMedia(event: StreamEvent): void {
     this.#line?.onMedia(event)
-    if (event.type === 'connected') clearTimeout(this.#deadline)
+    if (event.type === 'connected') {
+      clearTimeout(this.#deadline)
+      this.#awaitsUdp = false
+    }
     if (event.type === 'stats') this.#options.metrics.add(event.counts)
     if (event.type === 'relay-lost') this.#viewer?.restart(event.reason)
     if (event.type === 'unfit-audio') this.#refuse(new Refusal(UNFIT_AUDIO))
@@ -123,6 +134,7 @@ export class Stream {
   }
 
   #refuse(error: unknown): void {
+    this.#awaitsUdp = false
     this.#options.onRefused(error)
     this.end(error)
   }

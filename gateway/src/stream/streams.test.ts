@@ -47,8 +47,8 @@ function scene(t: TestContext) {
     const sdp = `m=video 9 RTP\r\na=rtpmap:96 ${codec}/90000\r\nm=audio 9 RTP\r\n`
     await relay({ type: 'offer', negotiation: 1, fresh: true, sdp, echoStreamId: null })
   }
-  const launch = async (codec: string | null = 'H264', channels = 2) => {
-    const request = { key: KEY.toString('hex'), keyId: 0, channels, video: {} }
+  const launch = async (codec: string | null = 'H264') => {
+    const request = { key: KEY.toString('hex'), keyId: 0, channels: 2, video: {} }
     const outcome = streams.open({ device, session: 's', request, port: 1 }).then(() => 'ok', String)
     await setImmediate()
     await relay({ type: 'welcome', version: 1, room: 'room', viewer: 'v', role: 'player', resume: 'resume' })
@@ -62,7 +62,6 @@ function scene(t: TestContext) {
 test('a room that the app cannot play refuses the launch, and leaves no stream', async (t) => {
   const { launch, open } = scene(t)
   assert.match(await launch('VP8'), /sent as VP8, which Moonlight cannot decode/)
-  assert.match(await launch('H264', 6), /no 5\.1 sound/)
   assert.match(await launch(null), /no video yet/)
   assert.equal(open.size, 0)
 })
@@ -81,6 +80,16 @@ test("an older runner's sound ends the stream, and the next launch explains it",
   for (const onEvent of open) onEvent({ type: 'unfit-audio' })
   assert.equal(open.size, 0)
   assert.match(await launch(), /must update the game's image/)
+})
+
+test('the next launch explains a blocked UDP port, before and after the deadline', async (t) => {
+  const { launch, streams } = scene(t)
+  for (const waitMs of [0, CONNECT_MS]) {
+    assert.equal(await launch(), 'ok')
+    await streams.dialogs()[0]?.take(seal(KEY, 'CR', 1, announce()))
+    t.mock.timers.tick(waitMs)
+    assert.match(await launch(), /Nothing arrived on UDP port 1\./)
+  }
 })
 
 test('a device has one stream, which expires unless the app connects', async (t) => {

@@ -19,7 +19,7 @@ export interface Launch {
 export class Streams implements Disposable {
   readonly #services: StreamServices
   readonly #byToken = new Map<string, Stream>()
-  /** Apps show only a number for an RTSP error. So its sentence answers the device's next attempt at that session. */
+  /** Apps show only a number for a later error. So its sentence answers the device's next attempt at that session. */
   readonly #unexplained = new WeakMap<Launch['device'], { session: string; message: string }>()
 
   constructor(services: StreamServices) {
@@ -29,10 +29,10 @@ export class Streams implements Disposable {
   /** Replaces the device's stream. Resolves when the app may begin with RTSP. */
   async open({ device, session, request, port }: Launch): Promise<void> {
     const { metrics, log } = this.#services
+    this.#byToken.get(device.token)?.end(new Refusal('The app has started another stream.'))
     const earlier = this.#unexplained.get(device)
     this.#unexplained.delete(device)
     if (earlier?.session === session) throw new Refusal(`The last attempt failed: ${earlier.message} Then try again.`)
-    this.#byToken.get(device.token)?.end(new Refusal('The app has started another stream.'))
     const stream = new Stream({
       ...this.#services,
       log: log.child({ session, address: device.address }),
