@@ -70,6 +70,6 @@ export function eventLine({ actor, action, target, result }: AuditEntry, { games
   const title = games.find(({ id }) => id === target)?.title ?? target
   if (action === 'session-start') return `${actor} starts ${title}`
   if (action === 'session-end') return `${actor} has stopped playing ${title} (${result})`
-  const isSignIn = ['accept-invite', 'confirm-code', 'oidc-callback', 'proxy-login'].includes(action)
+  const isSignIn = ['accept-invite', 'confirm-code', 'finish-pairing', 'oidc-callback', 'proxy-login'].includes(action)
   return isSignIn && result === 'ok' ? `${actor} has signed in: ${target}` : undefined
 }

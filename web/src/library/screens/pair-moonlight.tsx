@@ -15,6 +15,7 @@ const LIST_EVERY_MS = 1_000
 const OUTCOME_EVERY_MS = 250
 /** For so long after the PIN, a lost connection is not yet the outcome. */
 const PATIENCE_MS = 30_000
+const NO_APP = 'Start pairing in the app first.'
 
 export function PairMoonlight(): VNode {
   const [step, setStep] = useState<'closed' | 'open' | 'paired'>('closed')
@@ -51,8 +52,7 @@ function PairingForm({ onPaired, onCancel }: { onPaired: () => void; onCancel: (
   const chosen = waiting.find(({ id }) => id === pickedId) ?? (own.length === 1 ? own[0] : undefined)
   const submit = (): void => {
     if (isBusy) return
-    if (chosen === undefined)
-      return setProblem(waiting.length === 0 ? 'Start pairing in the app first.' : 'Choose your app in the list.')
+    if (chosen === undefined) return setProblem(waiting.length === 0 ? NO_APP : 'Choose your app in the list.')
     setProblem('')
     setBusy(true)
     pair({ id: chosen.id, pin, name }).then(onPaired, (error: unknown) => {
@@ -84,7 +84,7 @@ function PairingForm({ onPaired, onCancel }: { onPaired: () => void; onCancel: (
       />
       <Field required label="Device name" maxLength={MAX_NAME_CHARS} value={name} onChange={setName} />
       <p class="callout" role="alert">
-        {problem || null}
+        {problem === NO_APP && waiting.length > 0 ? null : problem || null}
       </p>
       <div class="actions">
         <Button kind="primary">Pair</Button>
