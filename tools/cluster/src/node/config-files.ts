@@ -139,6 +139,7 @@ function proxy(spec: NodeSpec): object {
 
 /** Names outside of the cluster do not exist for its pods: nothing is routed further than the host anyway. */
 function corefile({ folder, network, nodes = 1 }: NodeSpec): string {
+  // A plugin that is used here must be imported in modules/kube/main.go.
   // Many clusters cache names this long, which matters when pods move.
   const [ttl, cache] = nodes > 1 ? [30, 'cache 30'] : [5, '']
   return `cluster.local:53 in-addr.arpa:53 {

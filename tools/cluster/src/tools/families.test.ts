@@ -56,7 +56,8 @@ test('programs that are built together are called as the go command calls them',
 })
 
 test('one program is built into a file, several into a folder', () => {
-  const etcd = ['build', '-v', '-ldflags', '-s -w', '-o', '/out/etcd', 'go.etcd.io/etcd/server/v3']
+  const flags = ['-gcflags=all=-dwarf=false', '-ldflags', '-s -w']
+  const etcd = ['build', '-v', ...flags, '-o', '/out/etcd', 'go.etcd.io/etcd/server/v3']
   assert.deepEqual(buildArguments(family('etcd'), 'v3.7.3', '/out'), etcd)
   const containerd = buildArguments(family('containerd'), 'v2.3.7', '/out')
   assert.deepEqual(containerd.slice(0, 4), ['build', '-v', '-tags', 'no_btrfs no_devmapper no_zfs no_systemd'])

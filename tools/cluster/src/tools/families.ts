@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is built from which Go module and how. Families lie in modules of their own because they disagree on the versions
-// of what they share; each is one folder in the cache. Pure.
+// What is built from which Go module and how. Each family is one folder in the cache. Large families that CI needs
+// share the module kube where their versions agree, so that client-go and gRPC are compiled once. Pure.
 
 import { createHash } from 'node:crypto'
 import { ToolsError } from './errors.ts'
@@ -67,7 +67,7 @@ const CONTAINERD = 'github.com/containerd/containerd/v2'
 export const families: readonly Family[] = [
   {
     name: 'etcd',
-    module: 'etcd',
+    module: 'kube',
     versionOf: 'go.etcd.io/etcd/server/v3',
     programs: { etcd: 'go.etcd.io/etcd/server/v3' },
   },
@@ -127,20 +127,20 @@ export const families: readonly Family[] = [
   },
   {
     name: 'coredns',
-    module: 'coredns',
+    module: 'kube',
     versionOf: 'github.com/coredns/coredns',
-    programs: { coredns: 'github.com/coredns/coredns' },
+    programs: { coredns: 'nestri.io/tools/kube' },
   },
   {
     name: 'kwok',
-    module: 'kwok',
+    module: 'kube',
     versionOf: 'sigs.k8s.io/kwok',
     programs: { kwok: 'sigs.k8s.io/kwok/cmd/kwok' },
     settings: (version) => ({ 'sigs.k8s.io/kwok/pkg/consts.Version': version }),
   },
   {
     name: 'helm4',
-    module: 'helm4',
+    module: 'kube',
     versionOf: 'helm.sh/helm/v4',
     programs: { helm4: 'helm.sh/helm/v4/cmd/helm' },
     settings: (version) => ({ 'helm.sh/helm/v4/internal/version.version': version }),
@@ -254,7 +254,9 @@ export function linkerFlags({ settings }: Family, version: string): string {
 export function buildArguments(family: Family, version: string, folder: string): string[] {
   const [[name, source] = ['', ''], ...more] = Object.entries(family.programs)
   const output = more.length === 0 ? [`${folder}/${name}`, source] : [`${folder}/`, ...Object.values(family.programs)]
-  return ['build', '-v', ...selectionFlags(family), '-ldflags', linkerFlags(family, version), '-o', ...output]
+  // The linker drops debug information, and generating it takes a fifth of the compiler's time.
+  const flags = ['-gcflags=all=-dwarf=false', '-ldflags', linkerFlags(family, version)]
+  return ['build', '-v', ...selectionFlags(family), ...flags, '-o', ...output]
 }
 
 /** The arguments of `go list` that name all packages of a family, which downloads what is missing of them and no more. */
