@@ -8,6 +8,7 @@ import { messageOf, pause } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Viewport } from '../../addon/options.ts'
 import type { SharedScreen } from '../../stream/shared-screen.ts'
+import { LostWindows } from './lost-windows.ts'
 import { StubbornWindows } from './stubborn-windows.ts'
 import type { WaylandDesktop, WaylandWindow } from './wayland-client.ts'
 import {
@@ -22,7 +23,15 @@ import {
 import type { DesktopWindow, Oversized } from './window-layout.ts'
 import type { X11Connection } from './x11-connection.ts'
 import type { Resize } from './x11-randr.ts'
-import { changeWindow, readPointer, readWindows, rectOf, warpPointer, watchWindows } from './x11-windows.ts'
+import {
+  changeWindow,
+  readPointer,
+  readWindows,
+  rectOf,
+  remapWindow,
+  warpPointer,
+  watchWindows,
+} from './x11-windows.ts'
 
 /** Windows change in bursts; this is also how often the pointer is checked while a viewport is shown. */
 const STEP_MS = 50
@@ -48,6 +57,7 @@ export class WindowFitter implements Disposable {
   /** When each request was last made. */
   readonly #requests = new Map<string, number>()
   readonly #stubborn = new StubbornWindows()
+  readonly #lost = new LostWindows()
   #retry: NodeJS.Timeout | undefined
   #changed: PromiseWithResolvers<void> = Promise.withResolvers()
   #isStale = true
@@ -103,6 +113,7 @@ export class WindowFitter implements Disposable {
     const listed = await wayland?.windowStates()
     const [found, root] = await Promise.all([readWindows(x11), rectOf(x11, x11.root)])
     if (root === undefined || this.#stopping.signal.aborted) return
+    if (wayland !== undefined) await this.#remapLost(found)
     const desktop = { widthPx: root.widthPx, heightPx: root.heightPx }
     const windows = this.#stubborn.asFixed(found, screen.framing.size)
     const managed = windows.filter(({ role }) => role !== 'popup')
@@ -121,6 +132,16 @@ export class WindowFitter implements Disposable {
     // The position of a Wayland program's window is not known.
     const hasWaylandWindow = listed !== undefined && listed.length > managed.length
     screen.update({ viewport: hasWaylandWindow ? null : viewportOf(windows, desktop) })
+  }
+
+  async #remapLost(windows: readonly DesktopWindow[]): Promise<void> {
+    const { x11, log } = this.#options
+    const shown = await x11.property(x11.root, '_NET_CLIENT_LIST')
+    for (const window of this.#lost.find(windows, shown, performance.now())) {
+      log.info({ window }, 'the compositor does not show a window; mapping it again')
+      remapWindow(x11, window)
+    }
+    if (this.#lost.isWaiting) this.#readAgainLater()
   }
 
   /** Gives the desktop the size that stream and windows need. Returns whether that has changed it. */
@@ -163,9 +184,13 @@ export class WindowFitter implements Disposable {
     const key = JSON.stringify(request)
     const isDue = !this.#requests.has(key)
     if (isDue) this.#requests.set(key, nowMs)
+    this.#readAgainLater()
+    return isDue
+  }
+
+  #readAgainLater(): void {
     clearTimeout(this.#retry)
     this.#retry = setTimeout(() => this.#onChange(), REPEAT_MS + STEP_MS).unref()
-    return isDue
   }
 
   /** A captured mouse moves the pointer by distances, and so could take it out of sight. */

@@ -16,6 +16,8 @@ const [ERROR, REPLY] = [0, 1]
 export const OPCODE = {
   changeWindowAttributes: 2,
   getWindowAttributes: 3,
+  mapWindow: 8,
+  unmapWindow: 10,
   configureWindow: 12,
   getGeometry: 14,
   queryTree: 15,
@@ -116,10 +118,10 @@ export class X11Connection implements Disposable {
     return extension?.[8] === 1 ? extension[9] : undefined
   }
 
-  /** The first 128 bytes of a property; none if the window or the property is missing. */
+  /** The first 4 KiB of a property; none if the window or the property is missing. */
   async propertyBytes(window: number, name: string): Promise<Buffer> {
     // Any type, from offset 0.
-    const reply = await this.request(OPCODE.getProperty, words(window, await this.atom(name), 0, 0, 32))
+    const reply = await this.request(OPCODE.getProperty, words(window, await this.atom(name), 0, 0, 1024))
     return reply?.subarray(32, 32 + (reply.readUInt32LE(16) * reply.readUInt8(1)) / 8) ?? Buffer.alloc(0)
   }
 

@@ -154,6 +154,12 @@ export async function changeWindow(x11: X11Connection, action: WindowAction): Pr
   }
 }
 
+/** Makes Xwayland give the compositor a new surface for the window. */
+export function remapWindow(x11: X11Connection, window: number): void {
+  x11.send(OPCODE.unmapWindow, words(window))
+  x11.send(OPCODE.mapWindow, words(window))
+}
+
 /** Sends a ClientMessage of format 32 about a window, with up to five values. */
 export async function sendClientMessage(
   x11: X11Connection,
