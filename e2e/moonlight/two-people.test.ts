@@ -27,12 +27,13 @@ test('two people behind one NAT pair, play different games, resume after a crash
       port: MOONLIGHT_PORT,
       network: await network.host({ at: [[theirs, number]], gateway: '192.168.2.1' }),
     })
+  // Before the browser starts, because it aborts its requests when a link is added.
+  await using tv = await startApp(10)
+  await using deck = await startApp(11)
   await using site = await openMachineSite({
     games: `${ROOT}examples/games`,
     args: ['--lan', '--address', address, '--moonlight'],
   })
-  await using tv = await startApp(10)
-  await using deck = await startApp(11)
   await playTogether({
     site,
     host: await signIn(site.browser, site.hostLink, { ignoreHTTPSErrors: true }),

@@ -20,6 +20,8 @@ const TRIAL = `
   echo 0 >/proc/sys/net/ipv4/ip_forward`
 /** A new namespace forwards packets where the machine does. */
 const QUIET = 'echo 0 >/proc/sys/net/ipv4/ip_forward; ip link set lo up'
+/** A link-local address appears seconds after its link, and Chromium then aborts its requests. IPv6 may be off. */
+const withoutLinkLocal = (link: string): string => `ip link set ${link} addrgenmode none || true`
 const START_MS = 10_000
 /** Number of the test's own address in a segment. */
 const TESTER = 250
@@ -81,6 +83,7 @@ export class TestNetwork implements AsyncDisposable {
     const bridge = `switch${++segments}`
     await shell(`
       ip link add ${bridge} type bridge mcast_snooping 0
+      ${withoutLinkLocal(bridge)}
       ${isOurs ? `ip address add ${prefix}.${TESTER}/24 dev ${bridge}` : ''}
       ip link set ${bridge} up`)
     this.#stack.defer(async () => await shell(`ip link delete ${bridge}`))
@@ -106,6 +109,7 @@ export class TestNetwork implements AsyncDisposable {
       const name = segment.bridge
       await shell(`
         ip link add ${cable(segment)} type veth peer name ${name} netns ${pid}
+        ${withoutLinkLocal(cable(segment))}
         ip link set ${cable(segment)} master ${name} up
         nsenter ${enter} ip address add ${segment.prefix}.${number}/24 dev ${name}
         nsenter ${enter} ip link set ${name} up`)
