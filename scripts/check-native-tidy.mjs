@@ -3,13 +3,14 @@
 // Runs clang-tidy on the files given as arguments, or on every C++ file that is not exempt. The rules are in .clang-tidy.
 
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { filesToTidy } from './checks/exempt.mjs'
 import { projectFiles } from './project-files.mjs'
-import { root } from './setup/paths.mjs'
+import { cacheRoot, root } from './setup/paths.mjs'
 
 /** The first version that reads libstdc++'s std::expected. Debian 12 and 13 and Ubuntu 24.04 have it. */
 const CLANG_TIDY = 'clang-tidy-19'
@@ -18,7 +19,14 @@ const CLANG_TIDY = 'clang-tidy-19'
  * them, and the analyzer follows fewer paths. A header that is named as an argument is still checked on its own.
  */
 const GATEWAY = 'gateway/native'
-const GATEWAY_FLAGS = [`-iquote${GATEWAY}`, '-Xclang', '-analyzer-config', '-Xclang', 'max-nodes=5000']
+/** Also for tests, where every assertion multiplies the paths. */
+const FEWER_PATHS = ['-Xclang', '-analyzer-config', '-Xclang', 'max-nodes=5000']
+const RULES = join(root, '.clang-tidy')
+/** Holds an empty file for each input that has passed. */
+const PASSED = join(cacheRoot(), 'tidy')
+
+/** @type {(program: string, args: string[]) => Promise<{ stdout: string }>} */
+const run = (program, args) => promisify(execFile)(program, args, { cwd: root, maxBuffer: Infinity })
 
 /**
  * The include folders and macros of a file's addon. Headers and the parts of a unity build have no compile command of
@@ -41,12 +49,34 @@ function flagsFor(file) {
   return [language, '-std=c++2b', ...new Set([...folders.map((folder) => `-isystem${folder}`), ...macros])]
 }
 
+/**
+ * A hash of everything that decides a file's result, the same in every clone.
+ * @param {string} file
+ * @param {string[]} flags for the compiler
+ * @param {string[]} args for clang-tidy
+ * @returns {Promise<string>}
+ */
+async function hashOfInput(file, flags, args) {
+  const version = await run(CLANG_TIDY, ['--version'])
+  // The source with its headers, macros and comments. A NOLINT comment changes the result.
+  const source = await run('c++', [...flags, '-E', '-fdirectives-only', file])
+  const parts = [version.stdout, readFileSync(RULES, 'utf8'), readFileSync(resolve(root, file), 'utf8'), source.stdout]
+  return createHash('sha256')
+    .update([...parts, ...args].join('\0').replaceAll(root, ''))
+    .digest('hex')
+}
+
 /** @param {string} file */
 async function tidy(file) {
-  const args = ['--quiet', `--config-file=${join(root, '.clang-tidy')}`, `--header-filter=${GATEWAY}/`, file, '--']
-  args.push(...flagsFor(file), ...(file.startsWith(GATEWAY) ? GATEWAY_FLAGS : []))
+  const flags = [...flagsFor(file), ...(file.startsWith(GATEWAY) ? [`-iquote${GATEWAY}`] : [])]
+  const args = ['--quiet', `--config-file=${RULES}`, `--header-filter=${GATEWAY}/`, file, '--', ...flags]
+  if (file.startsWith(GATEWAY) || file.includes('/tests/')) args.push(...FEWER_PATHS)
   try {
-    await promisify(execFile)(CLANG_TIDY, args, { cwd: root })
+    const marker = join(PASSED, await hashOfInput(file, flags, args))
+    if (existsSync(marker)) return
+    await run(CLANG_TIDY, args)
+    mkdirSync(PASSED, { recursive: true })
+    writeFileSync(marker, '')
   } catch (error) {
     const { syscall, message, stdout, stderr } = /** @type {import('node:child_process').ExecFileException} */ (error)
     if (syscall !== undefined) {

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
@@ -54,4 +54,16 @@ test('clang-tidy fails on a use after free', { skip }, () => {
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
   assert.match(stderr, /Use of memory after it is freed/)
   assert.equal(status, 1)
+})
+
+test('a file that has passed clang-tidy is checked again when its header changes', { skip }, () => {
+  const file = join(folder, 'b.cpp')
+  writeFileSync(file, '#include "b.h"\nint main() { int a = DIVISOR; return 1 / a; }\n')
+  const env = { ...process.env, NESTRI_CACHE: join(folder, 'cache') }
+  const statusWith = (divisor) => {
+    writeFileSync(join(folder, 'b.h'), `#define DIVISOR ${divisor}\n`)
+    return spawnSync(process.execPath, [join(root, 'scripts/check-native-tidy.mjs'), file], { env }).status
+  }
+  assert.deepEqual([1, 0, 0, 1].map(statusWith), [0, 1, 1, 0])
+  assert.equal(readdirSync(join(folder, 'cache/tidy')).length, 1)
 })

@@ -3,7 +3,7 @@
 // Tells our entries in the cache folder from other people's. NESTRI_CACHE may name any folder, even ~/.cache or the home.
 
 /** Folders that we create, but that may have been there with other contents. */
-export const SHARED_FOLDER = /^(debian|fresh-debian|go|gstreamer-headers|images|kube|mediasoup-worker|node)$/
+export const SHARED_FOLDER = /^(debian|fresh-debian|go|gstreamer-headers|images|kube|mediasoup-worker|node|tidy)$/
 
 /** Names with a version or a hash, as only we form them. */
 const DISTINCT = [
@@ -18,6 +18,7 @@ const DISTINCT = [
   /^kube\/([a-z\d-]+(-[\da-f]{12}|\.part-\w{6})|pause-[\da-f]{16}\.tar)$/,
   /^mediasoup-worker\/(making-)?[\d.]+-([\da-f]{12}|upstream)-.+$/,
   /^node\/[\d.]+-(x64|arm64)$/,
+  /^tidy\/[\da-f]{64}$/,
 ]
 /** Names that other programs use too: ~/.cache/ccache is the user's own. */
 const COMMON = /^(cargo|ccache|conda|python|go\/(build|mod)|(images|kube)\/(lock|log)|(images|node)\/making-\w{6})$/
