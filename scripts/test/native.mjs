@@ -15,12 +15,13 @@ const PROJECTS = [
   { folder: 'view/native', packages: [viewPackages, testPackages] },
   { folder: 'gateway/native', packages: [gatewayPackages, testPackages] },
 ]
-// -O1: sanitizers make the compiler slow, and at -O2 slower than all tests together.
+// With sanitizers, -Og -g1 compiles three times as fast as -O1 -g, and reports still name their lines.
 // Warnings are errors only here, so that a newer compiler does not stop a user's build.
 const OPTIONS = [
   '-Dwerror=true',
-  '-Ddebug=true',
-  '-Doptimization=1',
+  '-Ddebug=false',
+  '-Dcpp_args=-g1',
+  '-Doptimization=g',
   '-Db_sanitize=address,undefined',
   '-Db_lundef=false',
 ]

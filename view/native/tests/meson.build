@@ -20,7 +20,7 @@ if doctest.found()
     include_directories: includes,
     dependencies: [doctest, gstreamer, dependency('gstreamer-rtp-1.0'), dependency('threads'), sdl, yuv],
     # doctest ends a test case by an exception. GCC 12 warns of its own std::string (GCC bug 105651).
-    cpp_args: ['-fexceptions', '-Wno-restrict', '-Wno-maybe-uninitialized', '-O1'],
+    cpp_args: ['-fexceptions', '-Wno-restrict', '-Wno-maybe-uninitialized', '-Og'],
     override_options: ['unity=off'],
     build_by_default: false,
   )
