@@ -50,7 +50,7 @@ test('every slow test is in its file', () => {
     assert.ok(existsSync(join(root, file)), file)
     const text = readFileSync(join(root, file), 'utf8')
     // A title that a loop builds is in the file word by word.
-    const words = titles === 'all' ? [] : titles.flatMap((title) => title.replace('^', '').split(' '))
+    const words = titles === 'all' ? [] : titles.flatMap((title) => title.replace('^', '').split(/,? /))
     assert.deepEqual(
       words.filter((word) => !text.includes(word)),
       [],

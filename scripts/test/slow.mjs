@@ -45,9 +45,15 @@ export const SLOW = {
   'streamer/test/sound-servers.test.ts': ALL,
   'streamer/test/sources.test.ts': ALL,
 
+  'e2e/local/bitrate.test.ts': ['line on another relay'],
   'e2e/local/fan-out.test.ts': ALL,
   'e2e/local/far.test.ts': ALL,
-  'e2e/local/firefox.test.ts': ['^in Chromium', 'blocks all video', 'has not downloaded its H.264'],
+  'e2e/local/firefox.test.ts': [
+    '^in Chromium',
+    'let spectators watch',
+    'blocks all video',
+    'has not downloaded its H.264',
+  ],
   'e2e/local/game.test.ts': ALL,
   'e2e/local/h265.test.ts': ['with 8 bits', "upstream's worker"],
   'e2e/local/lag.test.ts': ALL,
@@ -61,6 +67,8 @@ export const SLOW = {
   'e2e/local/proxies.test.ts': ['a proxy that is in the way', 'as Envoy does'],
   'e2e/local/renditions.test.ts': [
     'on the origin',
+    'a WHEP player is measured',
+    'whose line carries no rendition',
     '^nestri view',
     '^Firefox',
     'only receiver reports',
@@ -75,6 +83,7 @@ export const SLOW = {
   'e2e/library/example-controls.test.ts': ALL,
   'e2e/library/examples.test.ts': ALL,
   'e2e/library/game-start.test.ts': ALL,
+  'e2e/library/quality.test.ts': ['a found game starts'],
   'e2e/library/firefox.test.ts': ALL,
   'e2e/library/journeys.test.ts': ALL,
   'e2e/library/saved-games.test.ts': ALL,
@@ -94,8 +103,10 @@ export const SLOW = {
   'e2e/friends/router.test.ts': ALL,
   'e2e/friends/unattended.test.ts': ALL,
 
+  'e2e/sandbox/files.test.ts': ['as root, each player keeps'],
   'e2e/sandbox/labwc.test.ts': ALL,
   'e2e/sandbox/limits.test.ts': ['a game that was added later'],
+  'e2e/sandbox/table.test.ts': ['as root, without Landlock'],
 
   'e2e/chart/portal.test.ts': ['while the API server is down'],
   'e2e/chart/rights.test.ts': ALL,
