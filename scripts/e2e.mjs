@@ -13,8 +13,8 @@ import { narrow } from './test/select.mjs'
 import { runsInCi } from './test/slow.mjs'
 
 const MINUTE_MS = 60_000
-/** All programs of a Kubernetes are compiled in it, where none is in the cache. */
-const TOOLS_WITHIN_MS = 40 * MINUTE_MS
+/** All programs of a Kubernetes are compiled in it, where none is in the cache. CI does that at idle priority. */
+const TOOLS_WITHIN_MS = 60 * MINUTE_MS
 const PARTS_WITHIN_MS = 20 * MINUTE_MS
 const PREPARE_WITHIN_MS = 25 * MINUTE_MS
 /** What the tests of this tier run; helm3 only in the long run. */
