@@ -60,6 +60,7 @@ test('a file that has passed clang-tidy is checked again when its header changes
   const file = join(folder, 'b.cpp')
   writeFileSync(file, '#include "b.h"\nint main() { int a = DIVISOR; return 1 / a; }\n')
   const env = { ...process.env, NESTRI_CACHE: join(folder, 'cache') }
+  /** @param {number} divisor */
   const statusWith = (divisor) => {
     writeFileSync(join(folder, 'b.h'), `#define DIVISOR ${divisor}\n`)
     return spawnSync(process.execPath, [join(root, 'scripts/check-native-tidy.mjs'), file], { env }).status

@@ -113,7 +113,7 @@ export class WindowFitter implements Disposable {
     const listed = await wayland?.windowStates()
     const [found, root] = await Promise.all([readWindows(x11), rectOf(x11, x11.root)])
     if (root === undefined || this.#stopping.signal.aborted) return
-    if (wayland !== undefined) await this.#remapLost(found)
+    await this.#remapLost(found)
     const desktop = { widthPx: root.widthPx, heightPx: root.heightPx }
     const windows = this.#stubborn.asFixed(found, screen.framing.size)
     const managed = windows.filter(({ role }) => role !== 'popup')
@@ -135,7 +135,8 @@ export class WindowFitter implements Disposable {
   }
 
   async #remapLost(windows: readonly DesktopWindow[]): Promise<void> {
-    const { x11, log } = this.#options
+    const { x11, wayland, log } = this.#options
+    if (wayland === undefined) return
     const shown = await x11.property(x11.root, '_NET_CLIENT_LIST')
     for (const window of this.#lost.find(windows, shown, performance.now())) {
       log.info({ window }, 'the compositor does not show a window; mapping it again')
