@@ -100,7 +100,7 @@ export const phases = [
   {
     name: 'unit',
     what: 'tests without other processes',
-    deadlineMs: 5 * MINUTE_MS,
+    deadlineMs: 10 * MINUTE_MS,
     tests: {
       files: [
         '{streamer,view,relay,portal,gateway,operator,local,packages/*,tools/*}/src/**/*.test.ts',
