@@ -83,7 +83,6 @@ export const SLOW = {
   'e2e/library/example-controls.test.ts': ALL,
   'e2e/library/examples.test.ts': ALL,
   'e2e/library/game-start.test.ts': ALL,
-  'e2e/library/quality.test.ts': ['a found game starts'],
   'e2e/library/firefox.test.ts': ALL,
   'e2e/library/journeys.test.ts': ALL,
   'e2e/library/saved-games.test.ts': ALL,
