@@ -84,8 +84,9 @@ test("pairing with another person moves the app, and ends the former person's ev
   await pair(app, ada)
   const events = site.connection.request({ ':path': '/portal/events', authorization: `Bearer ${TOKEN}` })
   await once(events, 'response')
-  await pair(app, site.host)
-  assert.match(await text(events), /event: signed-out/)
+  // Node refuses to iterate over an HTTP/2 stream that has already closed, so reading starts first.
+  const [received] = await Promise.all([text(events), pair(app, site.host)])
+  assert.match(received, /event: signed-out/)
   assert.equal((await app.view('state')).me.handle, 'host')
   assert.equal((await ada.view('state')).devices.length, 1)
 })
