@@ -9,7 +9,7 @@ import { enforcePolicies } from '../support/cluster/policies.ts'
 import { openSuite, step } from '../support/cluster/suite.ts'
 import { MoonlightApp, ROOT } from '../support/index.ts'
 import { LIBRARY_NAMESPACE, openClusterSite } from '../support/library/cluster.ts'
-import { appId, plays, playTogether, SMALL } from '../support/library/moonlight-journey.ts'
+import { plays, playTogether, SMALL } from '../support/library/moonlight-journey.ts'
 import { signIn, until } from '../support/library/pages.ts'
 import { gameObject, SMALL_ROOM } from '../support/library/site.ts'
 
@@ -81,7 +81,7 @@ step("an app decodes AV1, which the runner's image can encode", async () => {
   const room = { ...SMALL_ROOM, capture: 'test', video: { codec: 'av1' } }
   await kubectl.applyObjects(LIBRARY_NAMESPACE, gameObject('av1', 'AV1', { home: { of: 'none' }, room }))
   await until('the end of all rooms', async () => (await site.countRooms()) === 0)
-  const id = await until('the game', async () => await appId(app, 'AV1').catch(() => undefined))
+  const { id } = await until('the game', async () => (await app.apps()).find(({ title }) => title.startsWith('AV1')))
   await app.launch(id, { ...SMALL, codecs: ['h264', 'av1'] })
   assert.equal((await plays(app)).video.codec, 'av1')
   await app.quit()
