@@ -25,8 +25,24 @@ const RULES = join(root, '.clang-tidy')
 /** Holds an empty file for each input that has passed. */
 const PASSED = join(cacheRoot(), 'tidy')
 
-/** @type {(program: string, args: string[]) => Promise<{ stdout: string }>} */
-const run = (program, args) => promisify(execFile)(program, args, { cwd: root, maxBuffer: Infinity })
+/**
+ * Exits if the program cannot start, and throws if it fails.
+ * @param {string} program
+ * @param {string[]} args
+ * @returns {Promise<string>} its standard output
+ */
+async function run(program, args) {
+  try {
+    return (await promisify(execFile)(program, args, { cwd: root, maxBuffer: Infinity })).stdout
+  } catch (error) {
+    const { syscall, message } = /** @type {import('node:child_process').ExecFileException} */ (error)
+    if (syscall === undefined) throw error
+    process.stderr.write(`${program} could not run (${message}): install it with npm run setup -- --for test\n`)
+    return process.exit(1)
+  }
+}
+
+const versionAndRules = [await run(CLANG_TIDY, ['--version']), readFileSync(RULES, 'utf8')]
 
 /**
  * The include folders and macros of a file's addon. Headers and the parts of a unity build have no compile command of
@@ -57,10 +73,9 @@ function flagsFor(file) {
  * @returns {Promise<string>}
  */
 async function hashOfInput(file, flags, args) {
-  const version = await run(CLANG_TIDY, ['--version'])
   // The source with its headers, macros and comments. A NOLINT comment changes the result.
   const source = await run('c++', [...flags, '-E', '-fdirectives-only', file])
-  const parts = [version.stdout, readFileSync(RULES, 'utf8'), readFileSync(resolve(root, file), 'utf8'), source.stdout]
+  const parts = [...versionAndRules, readFileSync(resolve(root, file), 'utf8'), source]
   return createHash('sha256')
     .update([...parts, ...args].join('\0').replaceAll(root, ''))
     .digest('hex')
@@ -78,11 +93,7 @@ async function tidy(file) {
     mkdirSync(PASSED, { recursive: true })
     writeFileSync(marker, '')
   } catch (error) {
-    const { syscall, message, stdout, stderr } = /** @type {import('node:child_process').ExecFileException} */ (error)
-    if (syscall !== undefined) {
-      process.stderr.write(`${CLANG_TIDY} could not run (${message}): install it with npm run setup -- --for test\n`)
-      process.exit(1)
-    }
+    const { stdout, stderr } = /** @type {import('node:child_process').ExecFileException} */ (error)
     process.stderr.write(`${stdout}${stderr}`)
     process.exitCode = 1
   }
