@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { node24, ownProgram, root } from '../setup/paths.mjs'
 import { phases } from './phases.mjs'
-import { filesOf } from './select.mjs'
+import { expand, filesOf } from './select.mjs'
 import { SLOW } from './slow.mjs'
 
 const MINUTE_MS = 60_000
@@ -33,8 +33,8 @@ const tests = (files, atOnce = 1) => ({ files, atOnce, timeoutMs: 30 * MINUTE_MS
  */
 
 /**
- * A part for the files of a phase of `npm test` that have slow tests. They run as `npm test -- --all` runs them. The
- * library has parts of its own.
+ * A part for the files of a phase of `npm test` that have slow tests and are in no other part. They run as
+ * `npm test -- --all` runs them.
  * @returns {Part}
  */
 function slowOf(name) {
@@ -46,9 +46,10 @@ function slowOf(name) {
     options: { long: false },
     // A getter, because listing files needs the set-up and --help does not.
     get tests() {
+      const elsewhere = expand(parts.flatMap((part) => (part.group === 'slow' ? [] : (part.tests?.files ?? []))))
       return {
         ...phase.tests,
-        files: filesOf(phase.tests).filter((file) => file in SLOW && !file.includes('/library')),
+        files: filesOf(phase.tests).filter((file) => file in SLOW && !elsewhere.includes(file)),
       }
     },
   }
@@ -183,7 +184,7 @@ export const parts = [
   },
   {
     name: 'unattended',
-    what: 'late networks, 400 days, reverse proxies and an idle library (with micromamba)',
+    what: 'late networks, 400 days, reverse proxies and an idle library; it needs micromamba and an idle machine',
     tests: tests(['e2e/friends/{unattended,proxy,local-name,idle}.test.ts']),
   },
   {

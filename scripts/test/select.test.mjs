@@ -29,8 +29,9 @@ test('the short run needs no Go build', () => {
   assert.deepEqual(steps, ['packages', 'npm', 'node', 'worker', 'addon', 'viewer'])
 })
 
-test('verify:long runs every test that CI leaves out', () => {
-  const run = filesOfAll(parts.filter(({ group }) => ['slow', 'library', 'nodes'].includes(group)))
+test('verify:long runs every test that CI leaves out, and no file twice', () => {
+  const run = filesOfAll(parts)
+  assert.deepEqual(run, [...new Set(run)])
   assert.deepEqual(
     Object.keys(SLOW).filter((file) => !run.includes(file) && !OF_E2E.test(file)),
     [],
