@@ -102,10 +102,15 @@ export const SLOW = {
   'e2e/friends/router.test.ts': ALL,
   'e2e/friends/unattended.test.ts': ALL,
 
-  'e2e/sandbox/files.test.ts': ['as root, each player keeps'],
+  'e2e/sandbox/files.test.ts': [
+    'as root, each player keeps',
+    'only with --confirm',
+    'without layers',
+    'a scratch home',
+  ],
   'e2e/sandbox/labwc.test.ts': ALL,
-  'e2e/sandbox/limits.test.ts': ['a game that was added later'],
-  'e2e/sandbox/table.test.ts': ['as root, without Landlock'],
+  'e2e/sandbox/limits.test.ts': ['a game that was added later', 'fills the disk'],
+  'e2e/sandbox/table.test.ts': ['as root, with'],
 
   'e2e/chart/portal.test.ts': ['while the API server is down'],
   'e2e/chart/rights.test.ts': ALL,
