@@ -54,7 +54,12 @@ describe('a room with the test picture at 720p60', () => {
     return room
   }
   const receiver = async (role: 'player' | 'spectator' = 'spectator'): Promise<ReturnType<typeof openReceiver>> =>
-    openReceiver({ url: relay.url, room: ROOM, token: await relay.keys.sign(inviteClaims(ROOM, role)) })
+    openReceiver({
+      url: relay.url,
+      room: ROOM,
+      token: await relay.keys.sign(inviteClaims(ROOM, role)),
+      sendsRtcp: true,
+    })
 
   test('the browser decodes at least 95 % of the encoded frames, and nobody gets a key frame that was not asked for in 60 s', async (t) => {
     using viewer = await receiver()

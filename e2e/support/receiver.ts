@@ -23,6 +23,11 @@ export interface ReceiverOptions {
   token?: string
   role?: 'player' | 'spectator'
   maxKbps?: number
+  /**
+   * Needed by `requestKeyFrame`. Off by default: libdatachannel's receiver reports sometimes claim thousands of lost
+   * packets on a clean line, and the relay then lowers the bitrate.
+   */
+  sendsRtcp?: boolean
   /** Gets every video packet; off the counting path of most tests. */
   onVideo?: (packet: RtpPacket, atMs: number) => void
 }
@@ -92,7 +97,7 @@ export function openReceiver(options: ReceiverOptions): Receiver {
       peer = new PeerConnection('receiver', { iceServers: [], disableAutoNegotiation: true })
       peer.onTrack((track) => {
         tracks.push(track)
-        track.setMediaHandler(new RtcpReceivingSession())
+        if (options.sendsRtcp === true) track.setMediaHandler(new RtcpReceivingSession())
         if (track.type() === 'video') video = track
         track.onMessage((bytes) => {
           const packet = parseRtp(bytes)
