@@ -3,11 +3,13 @@
 // node come from the operator's metrics code, with rooms that are made up to match.
 
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
-import { waitFor } from '@nestri/runtime'
+import { pause, waitFor } from '@nestri/runtime'
 import { lagTableQuery, startPrometheus } from '@nestri/cluster'
 import { X11_CLOCK } from '../support/config.ts'
 import {
+  descendants,
   openBrowser,
   openMediaProxies,
   openPage,
@@ -37,14 +39,28 @@ const ROOMS = {
 }
 /** One a second. */
 const SCRAPES = 45
+const NICE = 10
+/** An ordinary user may change a session's nice value ten times a second. */
+const AUTOGROUP_EVERY_MS = 110
 const WAIT = { deadlineMs: 120_000, everyMs: 1_000 }
+
+/** The slow room takes all the CPU that it gets, which would make the other rooms lag too. */
+async function lowerPriority(runner: number): Promise<void> {
+  for (const pid of descendants(runner, /./)) {
+    // Where the kernel schedules by session, only the session's own nice value counts against other sessions.
+    spawnSync('sh', ['-c', `echo ${NICE} >/proc/${pid}/autogroup; renice ${NICE} $(ls /proc/${pid}/task)`])
+    await pause(AUTOGROUP_EVERY_MS)
+  }
+}
 
 test('the table names a slow encoder, a lossy line and a slow game, and no healthy, still or unwatched room', async (t) => {
   await using stack = new AsyncDisposableStack()
   const relay = stack.use(await openRelay())
   const operator = stack.use(startOurs('operator/test/support/sample-metrics-main.ts', {}, Object.keys(ROOMS)))
-  for (const [name, options] of Object.entries(ROOMS))
-    stack.use(await openRunner(relay, { room: `play.${name}`, ...options }))
+  for (const [name, options] of Object.entries(ROOMS)) {
+    const runner = stack.use(await openRunner(relay, { room: `play.${name}`, ...options }))
+    if (name === 'slow') await lowerPriority(runner.child.pid ?? assert.fail('no runner'))
+  }
   const line = stack.use(await openMediaProxies(relay, 'play.lossy'))
   const browser = stack.use(await openBrowser())
   const lossy = await line.openPage(browser, 'player')
