@@ -56,7 +56,7 @@ export class Scenario {
       })
     await room('plain', {})
     await this.#make('nestrigames', 'kart', { title: 'Kart', room: {} })
-    await this.#until('its status', 'nestrigames', 'kart', ({ status }) => status !== undefined)
+    await this.#until('its status', 'nestrigames', 'kart', ({ status }) => status?.['conditions'] !== undefined)
     await this.#post('/apis/storage.k8s.io/v1/storageclasses', {
       ...{ metadata: { name: 'grows' }, provisioner: 'nestri.io/none', allowVolumeExpansion: true },
     })

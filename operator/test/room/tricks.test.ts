@@ -59,7 +59,9 @@ test('rooms that are applied at once share a relay out and do not exceed what it
   const names = Array.from({ length: 12 }, (_, index) => `room-${index}`)
   await Promise.all(names.map(async (name) => await world.apply(name, SIMPLE)))
   const rooms = await Promise.all(
-    names.map(async (name) => await world.until(name, `${name} looked at`, ({ status }) => status !== undefined)),
+    names.map(
+      async (name) => await world.until(name, `${name} looked at`, ({ status }) => status?.conditions !== undefined),
+    ),
   )
   assert.equal(rooms.filter(({ status }) => status?.relay?.pod === 'main-0').length, 3)
   assert.ok(operator)
