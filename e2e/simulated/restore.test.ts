@@ -106,6 +106,20 @@ before(async () => {
   })
 })
 
+/** kubectl reads an object and then creates it. If the operator creates it in between, a second run patches it. */
+async function apply(item: Item): Promise<void> {
+  const flags = [`--kubeconfig=${kubeconfig}`, `--cache-dir=${api.folder}`, '--validate=false']
+  const runOnce = async (): Promise<void> => {
+    const run = promisify(execFile)(kubectl, [...flags, 'apply', '-n', games.name, '-f', '-'])
+    run.child.stdin?.end(JSON.stringify(item))
+    await run
+  }
+  await runOnce().catch(async (error: unknown) => {
+    if (!String(error).includes('(AlreadyExists)')) throw error
+    await runOnce()
+  })
+}
+
 /** Restores objects one by one, and lets the operator react to each. `create` skips those that exist, as Velero does. */
 async function restore(verb: 'create' | 'apply', items: readonly Item[]): Promise<void> {
   for (const item of items) {
@@ -113,11 +127,8 @@ async function restore(verb: 'create' | 'apply', items: readonly Item[]): Promis
       const { status, text } = await api.request('POST', games.path(item.kind), { body: item })
       assert.ok(status === 201 || status === 409, text)
     } else {
-      const flags = [`--kubeconfig=${kubeconfig}`, `--cache-dir=${api.folder}`, '--validate=false']
-      const run = promisify(execFile)(kubectl, [...flags, 'apply', '-n', games.name, '-f', '-'])
-      run.child.stdin?.end(JSON.stringify(item))
       // Kubernetes refuses to change a pod that has been made again meanwhile.
-      await run.catch((error: unknown) => assert.equal(item.kind, 'Pod', String(error)))
+      await apply(item).catch((error: unknown) => assert.equal(item.kind, 'Pod', String(error)))
     }
     await eventually(async () => assert.equal(await operator.metric('workqueue_depth'), 0))
   }
