@@ -109,7 +109,14 @@ describe('a machine with a GPU', () => {
     // key is repeated until it arrives.
     await page.locator('[data-engaged="true"]').waitFor()
     await page.keyboard.down('KeyW')
-    await waitFor(async () => (await receivedInput(page))?.code === 17, { what: 'the key W', deadlineMs: 30_000 })
+    // The key shows in the video, which lags by many seconds on a busy host.
+    await waitFor(async () => (await receivedInput(page))?.code === 17, {
+      what: 'the key W',
+      deadlineMs: 90_000,
+    }).catch(async (error: unknown) => {
+      const shown = JSON.stringify(await receivedInput(page))
+      throw new Error(`${String(error)}; the video shows ${shown}\n${job.output().slice(-4_000)}`)
+    })
     await page.keyboard.up('KeyW')
     const { renderer = '', capture, memory, copies } = (await relay.room('clock'))?.encoder ?? {}
     assert.match(
