@@ -77,7 +77,11 @@ async function view(machine, command) {
   const line = `${command} --doctor`
   await installAsAdvised(machine, line)
   const output = await machine.type(line, { status: 1 })
-  if (output.match(/ chosen/g)?.length !== 4) throw new SetupError(`${line} lacks a decoder`, { tail: output })
+  // Each codec has a heading, and below it an indented line for each decoder.
+  const codecs = output.match(/^\w+\n(?: {2}.*\n)+/gm) ?? []
+  if (codecs.length === 0 || codecs.some((codec) => !/ chosen$/m.test(codec))) {
+    throw new SetupError(`${line} lacks a decoder`, { tail: output })
+  }
 }
 
 async function tryMachine({ release, who, isCold }, progress) {
