@@ -8,9 +8,13 @@
 #include "native/base/gst_ptr.h"
 #include "session/gst_start.h"
 
+#include <openssl/crypto.h>
+
 #include <cstdlib>
 
 int main(int argc, char** argv) {
+  // An idle pool thread can end after OpenSSL's exit handler. Its random generators would then count as leaks.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   if (!nestri::startGStreamer())
     return 1;
   // Not by GST_PLUGIN_PATH: the program that looks at plugins there has no sanitizers.
