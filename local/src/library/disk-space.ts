@@ -4,6 +4,7 @@
 import type { StatsFs } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { constants } from 'node:os'
+import { FULL_BYTES } from '@nestri/homes'
 import type { DiskWarning } from '@nestri/portal'
 import { ExitError, messageOf, pause } from '@nestri/runtime'
 
@@ -12,8 +13,6 @@ const MIB = 1024 * 1024
 const LOW = { bytes: 4_096 * MIB, share: 0.1 }
 /** A warning lasts until this many times as much is free, so that it does not come and go. */
 const RECOVERED_FACTOR = 1.25
-/** With less space, a game that overwrites its save may leave an empty file. */
-const FULL_BYTES = 4 * MIB
 const CHECK_MS = 2_000
 
 /** Whether a write has failed for lack of space or quota. */

@@ -37,6 +37,8 @@ const WAITS: Partial<Record<string, RoomStatus>> = {
   ImagePullFailed: { step: 'image', detail: "The game's image cannot be downloaded at the moment." },
 } satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady'>, RoomStatus>>
 
+const DISK_FULL = 'The disk is full, so saving could destroy your saved games.'
+
 export function statusOf({ status: { conditions, queue, gameStarted, gameOutput } = {} }: Room): RoomStatus {
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
   const reason = ENDS[reasonOf('Suspended')]
@@ -45,6 +47,7 @@ export function statusOf({ status: { conditions, queue, gameStarted, gameOutput 
     return {
       step: 'ended',
       reason: 'failed',
+      ...(reasonOf('RunnerReady') === 'DiskFull' && { detail: DISK_FULL }),
       hint: conditionOf(conditions, 'Ready')?.message ?? '',
       ...(gameOutput && { output: gameOutput }),
     }

@@ -170,6 +170,7 @@ function byItself(
 ): Cause & { kind: EndKind } {
   if (reason === 'OOMKilled') return { reason: 'OOMKilled', values: { limit: memory }, kind: 'crash' }
   if (code === 'ERR_HOME_IN_USE') return { reason: 'HomeLocked', values: { detail: message }, kind: 'wait' }
+  if (code === 'ERR_HOME_FULL') return { reason: 'DiskFull', values: { node, detail: message }, kind: 'permanent' }
   if (code === 'ERR_SANDBOX') return { reason: 'SandboxRefused', values: { detail: message }, kind: 'permanent' }
   if (exitCode === EXIT_STATUS.config) return { reason: 'ConfigError', values: { detail: message }, kind: 'permanent' }
   if (isDiskFull(message)) return { reason: 'DiskFull', values: { node, detail: message }, kind: 'crash' }

@@ -56,6 +56,15 @@ test('a game that cannot start ends its session with its last lines, and gets no
   assert.partialDeepStrictEqual(statusOf(withoutPod), { step: 'ended', reason: 'failed', output })
 })
 
+test('a full home ends its session at once, and the player is told why', () => {
+  const message = 'the home volume has only 0 KiB free (ERR_HOME_FULL)\nRaise spec.home.size.\n'
+  const failed = stored(decide({ room: SESSION, pod: aPod(terminated({ exitCode: 70, message })) }), SESSION)
+  for (const room of [failed, stored(decide({ room: failed }), failed)]) {
+    assert.partialDeepStrictEqual(statusOf(room), { step: 'ended', reason: 'failed' })
+    assert.match(statusOf(room).detail ?? '', /^The disk is full/)
+  }
+})
+
 test('a gamepad mapping counts as a change of the pod', () => {
   assert.notEqual(specDigest(aRoom({ input: { gamepadMapping: [{ preset: 'mouse' }] } })), specDigest(aRoom()))
 })

@@ -22,6 +22,11 @@ export const gameErrors = {
     hint: 'Only one room at a time can write to a home. End the other room, or give this one a home of its own (docs/saves.md).',
     retry: true,
   },
+  ERR_HOME_FULL: {
+    message: 'the home volume has only {free} free, so saving could destroy the saved games',
+    hint: 'Raise spec.home.size of the NestriGame, or free space on the volume (docs/library-accounts.md).',
+    retry: false,
+  },
   ERR_WINE_IN_USE: {
     message: 'the Wine prefix {prefix} is in use outside this room, by {programs}',
     hint: 'End that program or its room first, or set spec.storage.home to give this room a Wine prefix of its own (docs/saves.md).',

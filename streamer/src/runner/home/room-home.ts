@@ -2,9 +2,9 @@
 // Chooses the folder that a room locks as its home, if any, and reports the wait for the lock.
 
 import { constants } from 'node:fs'
-import { access, readFile, realpath } from 'node:fs/promises'
+import { access, readFile, realpath, statfs } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { copyHome, lockHome, recoverHome, scopeOf, sessionIn, volumePlaces } from '@nestri/homes'
+import { copyHome, lockHome, recoverHome, requireSpaceToSave, scopeOf, sessionIn, volumePlaces } from '@nestri/homes'
 import type { HomeLock } from '@nestri/homes'
 import { fromGameEnv } from '@nestri/protocol'
 import type { Environment, StreamSettings } from '@nestri/protocol'
@@ -25,7 +25,7 @@ export interface RoomHomeOptions {
 
 /**
  * Locks the room's home, where it has one to itself. It then rolls back an interrupted restore, and copies a session's saves.
- * @throws {NestriError} ERR_HOME_IN_USE
+ * @throws {NestriError} ERR_HOME_IN_USE, or ERR_HOME_FULL for a session
  */
 export async function takeHome(options: RoomHomeOptions): Promise<HomeLock> {
   const { settings, env, mark, path, signal, onChange, log } = options
@@ -45,8 +45,13 @@ export async function takeHome(options: RoomHomeOptions): Promise<HomeLock> {
   const held = AbortSignal.any([signal, lock.lost])
   await recoverHome(volumePlaces(folder), held)
   const session = sessionIn(env)
-  const warning = session?.copiedBy === 'runner' ? await copyHome(volumePlaces(folder), session, held) : undefined
-  if (warning !== undefined) log.warn(warning)
+  // On one machine, the launcher has done both.
+  if (session?.copiedBy === 'runner') {
+    const warning = await copyHome(volumePlaces(folder), session, held)
+    if (warning !== undefined) log.warn(warning)
+    // After the copy, which frees what old copies held.
+    requireSpaceToSave(await statfs(folder))
+  }
   stack.move()
   return lock
 }
