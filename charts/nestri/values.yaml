@@ -125,8 +125,11 @@ moonlight:
   # The endpointPort of portal.relay.
   relayPort: 8088
   service:
-    # A load balancer must carry TCP and UDP on one address. A node port answers only on the gateway's node.
+    # A load balancer must carry TCP and UDP on one address.
     type: LoadBalancer
+    # Local: only the gateway's node answers. Cluster: every node does, but apps lose their own address, by which people
+    # recognise their pairing request and limits are counted.
+    externalTrafficPolicy: Local
     # Of the load balancer, for TCP and UDP.
     port: 47989
     # With the type NodePort, for TCP and UDP.

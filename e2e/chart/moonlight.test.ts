@@ -35,6 +35,11 @@ test('makes an RSA certificate for decades, and one Service for TCP and UDP', as
   assert.partialDeepStrictEqual(find(objects, 'Service')['spec'], { externalTrafficPolicy: 'Local', ports })
 })
 
+test('the Service can answer on every node', async () => {
+  const objects = await render(helm, { set: [...ON, 'moonlight.service.externalTrafficPolicy=Cluster'] })
+  assert.partialDeepStrictEqual(find(objects, 'Service')['spec'], { externalTrafficPolicy: 'Cluster' })
+})
+
 test('with an existing Secret, gateway and portal share it, and every rendering is the same', async () => {
   const set = [
     ...ON,

@@ -47,8 +47,7 @@ metadata:
   annotations: {{ $service.annotations | default dict | toJson }}
 spec:
   type: {{ $type }}
-  # Keeps the apps' addresses, by which people recognise their pairing request and limits are counted.
-  externalTrafficPolicy: Local
+  externalTrafficPolicy: {{ $service.externalTrafficPolicy | default "Local" }}
   # ENet has no IPv6.
   ipFamilies: [IPv4]
   {{- if eq $type "LoadBalancer" }}
