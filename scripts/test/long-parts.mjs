@@ -266,6 +266,7 @@ export const parts = [
   },
   onNodes('faults', 'nodes die, are drained and are cut off during play', ['relay', 'faults']),
   onNodes('changes', 'zones, and a restored backup', ['zones', 'restore']),
+  onNodes('moonlight', 'an app plays through the load balancer, and a full home is refused', ['moonlight']),
   onNodes('upgrade', 'an upgrade from the images of 80b9206 during play', ['upgrade']),
   onNodes('random', '30 random faults', ['random']),
   {

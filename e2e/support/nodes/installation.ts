@@ -17,6 +17,7 @@ export const NODES: readonly string[] = ['node0', 'node1', 'node2']
 export const PARTS = {
   relay: 'app.kubernetes.io/name=nestri-relay',
   portal: 'app.kubernetes.io/name=nestri-portal',
+  gateway: 'app.kubernetes.io/name=nestri-moonlight',
   runner: 'nestri.io/room',
 } as const
 export type Part = keyof typeof PARTS
@@ -30,10 +31,10 @@ export interface Installation extends Suite {
 const KUBECTL_WITHIN_MS = 180_000
 const quiet = (): void => undefined
 
-/** Starts the cluster and installs today's version, or the release of that commit. */
-export async function install(release?: string): Promise<Installation> {
+/** Starts the cluster and installs today's version, or the release of that commit. `options` go to `npm run up`. */
+export async function install(release?: string, options: readonly string[] = []): Promise<Installation> {
   const script = release === undefined ? 'up' : 'cluster'
-  await promisify(execFile)(NODE, [`${ROOT}scripts/${script}.mjs`, 'up', '--nodes', '3', '--name', CLUSTER])
+  await promisify(execFile)(NODE, [`${ROOT}scripts/${script}.mjs`, 'up', '--nodes', '3', '--name', CLUSTER, ...options])
   const target = await clusterTarget({ name: CLUSTER, nodes: NODES.length })
   const clients = await clientsFor(target, quiet)
   const run = async (...args: string[]): Promise<string> =>

@@ -129,6 +129,7 @@ export const CLUSTER_OPTIONS = {
     default: '',
   },
   nodes: text('N', 'up: number of nodes, in up to three zones (default 1). npm run cluster can make them fail'),
+  moonlight: flag('up: let Moonlight apps play the library (experimental; docs/moonlight.md)'),
   namespace: { ...text('NAMESPACE', 'where everything is put (default nestri)'), default: 'nestri' },
   name: text('NAME', 'name of the cluster on this machine (default nestri)'),
   help,

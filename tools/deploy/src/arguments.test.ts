@@ -7,13 +7,13 @@ import { readUpArguments, UP_USAGE } from './arguments.ts'
 test('a command without options plays an example that is there, wherever it is called', () => {
   const { command, room, relay, ...rest } = readUpArguments(['up'])
   assert.deepEqual([command, existsSync(room), existsSync(relay)], ['up', true, true])
-  assert.deepEqual(rest, { name: 'nestri', namespace: 'nestri', registry: '' })
+  assert.deepEqual(rest, { name: 'nestri', namespace: 'nestri', registry: '', moonlight: false })
 })
 
 test('every option is taken and in the help', () => {
-  const line = 'down --room a --relay b --name c --namespace d --registry e'.split(' ')
+  const line = 'down --room a --relay b --name c --namespace d --registry e --moonlight'.split(' ')
   const expected = { command: 'down', room: 'a', relay: 'b', name: 'c', namespace: 'd', registry: 'e' }
-  assert.deepEqual(readUpArguments(line), expected)
+  assert.deepEqual(readUpArguments(line), { ...expected, moonlight: true })
   for (const option of line.filter((word) => word.startsWith('--')))
     assert.match(UP_USAGE, new RegExp(`^  ${option} `, 'm'))
   for (const option of ['--help', '-h']) assert.equal(readUpArguments(['up', option]).command, 'help')

@@ -15,6 +15,7 @@ export interface UpArguments {
   name: string
   namespace: string
   nodes?: number
+  moonlight: boolean
   /** '' = images are built and loaded. */
   registry: string
 }

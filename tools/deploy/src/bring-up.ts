@@ -12,6 +12,7 @@ import type { Clients } from './chart.ts'
 import { callOf } from './config.ts'
 import { buildImages, IMAGES, loadBuilt, registryRefs } from './images.ts'
 import type { ImageRefs } from './images.ts'
+import { moonlightAddress, moonlightValues } from './moonlight.ts'
 import { makeNamespace } from './own-namespace.ts'
 import { ROOT } from './paths.ts'
 import { untilCondition } from './progress.ts'
@@ -39,7 +40,11 @@ export async function bringUp(args: UpArguments, context: Context): Promise<void
   const { target, clients, images } = await prepare(args, context)
   log(`installing the chart into namespace ${args.namespace}`)
   await makeNamespace(clients.kubectl, args.namespace, { signal })
-  const values = ['portal.enabled=true', `portal.relay=${relay.name}`]
+  const values = [
+    'portal.enabled=true',
+    `portal.relay=${relay.name}`,
+    ...(args.moonlight ? moonlightValues(target) : []),
+  ]
   await installChart(clients, { namespace: args.namespace, images, values, signal })
   log('the operator is ready')
   const { kubectl } = clients
@@ -85,6 +90,7 @@ async function prepare(
 ): Promise<{ target: ClusterTarget; clients: Clients; images: ImageRefs }> {
   const { name, nodes, registry } = args
   const { imagesScript, log, signal } = context
+  const names = args.moonlight ? [...IMAGES, 'gateway'] : IMAGES
   const named = await namedTarget(args, context)
   const failed = new AbortController()
   const either = AbortSignal.any([signal, failed.signal])
@@ -93,7 +99,7 @@ async function prepare(
     return { target, clients: await clientsFor(target, log, either) }
   }
   const build = async (): ReturnType<typeof buildImages> =>
-    registry === '' ? await buildImages(imagesScript, IMAGES, log, either) : []
+    registry === '' ? await buildImages(imagesScript, names, log, either) : []
   // Whoever fails first ends the other, and is told.
   const both = [cluster(), build()] as const
   let first: unknown
@@ -106,7 +112,7 @@ async function prepare(
   await Promise.allSettled(both)
   if (first !== undefined) throw first instanceof Error ? first : new Error(messageOf(first))
   const [{ target, clients }, built] = await Promise.all(both)
-  if (registry !== '') return { target, clients, images: await registryRefs(registry, IMAGES) }
+  if (registry !== '') return { target, clients, images: await registryRefs(registry, names) }
   log('loading the images into the cluster')
   return { target, clients, images: await loadBuilt(target, built, signal) }
 }
@@ -167,6 +173,9 @@ async function printLinks(
   const links = await kubectl.secret(args.namespace, room.status?.inviteSecretName ?? `${name}-invites`)
   const hostLink = ['exec', '-n', args.namespace, `deploy/${RELEASE}-portal`, '--', 'host-link']
   const library = await kubectl.call(hostLink, { timeoutMs: RELAY_WITHIN_MS, signal })
+  const apps = args.moonlight
+    ? `\nIn a Moonlight app, add ${await moonlightAddress(kubectl, args.namespace, signal)}\n`
+    : ''
   // With KUBECONFIG set, `npm run down` would take that for a cluster of the user's own making, and leave it.
   const ours = `alias kubectl='${programs.kubectl} --kubeconfig ${kubeconfig}'`
   const inNamespace = args.namespace === RELEASE ? '' : ` --namespace ${args.namespace}`
@@ -181,7 +190,7 @@ The room ${name} streams.
 The library has four games. This link signs you in as its host, once:
 
   library    ${library.status === 0 ? library.stdout.trim() : `not ready yet; try: kubectl ${hostLink.join(' ')}`}
-
+${apps}
 Who has a link can use it. To look around:
 
   ${access}

@@ -84,6 +84,16 @@ test('`up` installs the chart with images of the registry, then relay and room, 
   assert.ok((paths[0] ?? -1) >= 0)
 })
 
+test('`up --moonlight` installs the gateway, and prints its address', async (t) => {
+  const args = ['up', '--namespace', 'games', '--registry', 'registry.example.org/nestri', '--moonlight']
+  const answers = { ...ANSWERS, 'get -n games service/nestri-moonlight': 'echo 192.0.2.7' }
+  const { stdout, stderr, calls } = await run(t, args, { answers })
+  assert.match(stdout, /\n\nIn a Moonlight app, add 192\.0\.2\.7\n\n/, stderr)
+  const chart = calls[position(calls, 'helm upgrade')] ?? ''
+  assert.match(chart, /images\.gateway=registry\.example\.org\/nestri\/gateway:\d.* moonlight\.enabled=true/)
+  assert.doesNotMatch(chart, /externalTrafficPolicy/)
+})
+
 test('`down` deletes rooms before the operator that ends them, and then the namespace', async (t) => {
   const { status, stderr, calls } = await run(t, ['down', '--namespace', 'games'], { answers: MADE_BY_UP })
   assert.equal(status, 0, stderr)

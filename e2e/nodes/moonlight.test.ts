@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// A Moonlight app plays the library of `npm run up -- --nodes 3 --moonlight`.
+
+import assert from 'node:assert/strict'
+import { after } from 'node:test'
+import { Client } from '@nestri/cluster'
+import { messageOf } from '@nestri/runtime'
+import { runLocal } from '../support/cluster/suite.ts'
+import { MoonlightApp } from '../support/index.ts'
+import { appId, pair, plays, SMALL } from '../support/library/moonlight-journey.ts'
+import { urlOf } from '../support/library/pages.ts'
+import { moveTo } from '../support/nodes/faults.ts'
+import { onNode, PARTS, poll } from '../support/nodes/installation.ts'
+import { assertWhole, resume, startPlaying, threeNodes } from '../support/nodes/scene.ts'
+
+const stack = new AsyncDisposableStack()
+after(async () => await stack.disposeAsync())
+const { scene, step } = threeNodes(undefined, ['--moonlight'])
+let app: MoonlightApp
+
+async function onFirstNode(line: string): Promise<void> {
+  await runLocal('nsenter', ['-t', String(await scene.cluster.initPid()), '-m', '-p', 'sh', '-ec', line])
+}
+
+async function untilNoRunner(): Promise<void> {
+  await poll(
+    'the end of the game',
+    async () => (await scene.run('get', 'pods', '-l', PARTS.runner, '-o', 'name')) === '',
+  )
+}
+
+step('an app plays through the load balancer, with gateway and game on two other nodes', async () => {
+  await startPlaying(scene, 'node2')
+  await moveTo(scene, 'node1', 'gateway')
+  const address = await scene.run('get', 'svc/nestri-moonlight', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}')
+  const network = stack.use(await Client.attach(scene.cluster, 1))
+  app = stack.use(await MoonlightApp.start({ address, port: 47_989, network }))
+  await poll('the gateway', async () => await app.serverInfo().catch(() => undefined))
+  await pair(app, scene.friend)
+  await app.resume(SMALL)
+  await plays(app)
+  await app.quit()
+  await untilNoRunner()
+})
+
+step('a game does not start on a full volume, says why, and has its save once there is space', async () => {
+  const home = await scene.run('get', 'pv', '-o', 'jsonpath={.items[*].spec.local.path}')
+  await onFirstNode(`cp -a ${home} /tmp/home; mount -t tmpfs -o size=32m none ${home}; cp -a /tmp/home/. ${home}
+    cat /dev/zero >${home}/filler || true`)
+  await onNode(scene, 'node0', async () => {
+    const doom = await appId(app, 'Doom')
+    // A slow start is answered with what it still waits for.
+    const refusal = await poll('the end of the session', async () => {
+      const answer = await app.launch(doom, SMALL).then(() => 'The game has started.', messageOf)
+      return /has (?:started|stopped)/.test(answer) && answer
+    })
+    assert.match(refusal, /The disk is full, so saving could destroy your saved games/)
+    await untilNoRunner()
+    await onFirstNode(`rm ${home}/filler`)
+    await scene.friend.goto(urlOf(scene.friend))
+    await resume(scene)
+  })
+  await assertWhole(scene)
+})
