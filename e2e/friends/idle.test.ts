@@ -16,7 +16,8 @@ import { startService } from './support/service.ts'
 const skip = enterOwnNetwork(import.meta.url)
 /** V8 collects the garbage of the start within this time. */
 const SETTLE_MS = 40_000
-const MEASURE_MS = 60_000
+/** Launcher and relay have a burst of work about every 100 s, which a shorter window would miss or overstate. */
+const MEASURE_MS = 200_000
 const TICK_MS = 10
 
 /** User and system time, with that of ended children. */
