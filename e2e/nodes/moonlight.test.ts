@@ -35,7 +35,13 @@ step('an app plays through the load balancer, with gateway and game on two other
   const address = await scene.run('get', 'svc/nestri-moonlight', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}')
   const network = stack.use(await Client.attach(scene.cluster, 1))
   app = stack.use(await MoonlightApp.start({ address, port: 47_989, network }))
-  await poll('the gateway', async () => await app.serverInfo().catch(() => undefined))
+  // The load balancer learns of the new pod a moment after it is ready.
+  let lastFailure: unknown
+  const answers = async (): Promise<unknown> =>
+    await app.serverInfo().catch((error: unknown) => void (lastFailure = error))
+  await poll("the gateway's answer", answers).catch((error: unknown) =>
+    assert.fail(`${messageOf(error)}: ${messageOf(lastFailure)}`),
+  )
   await pair(app, scene.friend)
   await app.resume(SMALL)
   await plays(app)
