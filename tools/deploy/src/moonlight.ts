@@ -8,8 +8,8 @@ import type { Kubectl } from './tool.ts'
 /** The chart's settings for the gateway. */
 export function moonlightValues({ cluster }: ClusterTarget): string[] {
   // Our own load balancer sends everything to node0, wherever the gateway runs.
-  const isOnAnyNode = cluster !== undefined && cluster.workers.length > 0
-  return ['moonlight.enabled=true', ...(isOnAnyNode ? ['moonlight.service.externalTrafficPolicy=Cluster'] : [])]
+  const hasSeveralNodes = cluster !== undefined && cluster.workers.length > 0
+  return ['moonlight.enabled=true', ...(hasSeveralNodes ? ['moonlight.service.externalTrafficPolicy=Cluster'] : [])]
 }
 
 /** The address that people type into an app, or where they will find it. */

@@ -45,11 +45,11 @@ export async function takeHome(options: RoomHomeOptions): Promise<HomeLock> {
   const held = AbortSignal.any([signal, lock.lost])
   await recoverHome(volumePlaces(folder), held)
   const session = sessionIn(env)
-  // On one machine, the launcher has done both.
+  // On one machine, the launcher makes the copy and checks the space.
   if (session?.copiedBy === 'runner') {
     const warning = await copyHome(volumePlaces(folder), session, held)
     if (warning !== undefined) log.warn(warning)
-    // After the copy, which frees what old copies held.
+    // The check comes second, because copying may delete old copies and so free space.
     requireSpaceToSave(await statfs(folder))
   }
   stack.move()
