@@ -15,7 +15,7 @@ const POLL_MS = 50
 const HELPERS_MS = 400
 
 export interface GameEnding {
-  tree: GameTree
+  tree: Pick<GameTree, 'list'>
   openWindows: () => Promise<GameWindows>
   hadWindow: boolean
   graceMs: number
@@ -31,13 +31,15 @@ export async function endGame(ending: GameEnding): Promise<void> {
   const { tree, graceMs, kill, onStopping } = ending
   const deadline = AbortSignal.any([kill, timeout(graceMs)])
   const players = (): ProcessEntry[] => tree.list().filter(({ program }) => !isHelper(program))
-  if (players().length > 0 && !kill.aborted) {
+  if ((await isAnyLeft(players, kill)) && !kill.aborted) {
     onStopping()
     await closePhase(ending, players)
     if (!kill.aborted) signalAll(pidsOf(players()), 'SIGTERM')
-    await untilNone(players, deadline)
+    await untilGone(players, deadline)
   }
-  report(ending, [...(await killAll(players)), ...(await endHelpers(tree, deadline, kill))])
+  // What appears before the deadline is a helper's work: xdg-screensaver runs mv after RetroArch has quit.
+  const late = deadline.aborted ? await killAll(players) : []
+  report(ending, [...late, ...(await endHelpers(tree, deadline, kill))])
 }
 
 /** Ends what a game that is over has left behind. */
@@ -54,7 +56,7 @@ function report({ kill, onKilled }: Pick<GameEnding, 'kill' | 'onKilled'>, kille
 async function closePhase(ending: GameEnding, players: () => readonly ProcessEntry[]): Promise<void> {
   const over = new AbortController()
   const signal = AbortSignal.any([over.signal, ending.kill, timeout(ending.graceMs / 2)])
-  await Promise.race([askWindows(ending, signal), untilNone(players, signal), untilAborted(signal)])
+  await Promise.race([askWindows(ending, signal), untilGone(players, signal), untilAborted(signal)])
   over.abort()
 }
 
@@ -72,7 +74,7 @@ async function askWindows({ openWindows, hadWindow }: GameEnding, signal: AbortS
 }
 
 /** Ends what the game has left behind, except Wine's services while programs outside the room use them. */
-async function endHelpers(tree: GameTree, deadline: AbortSignal, kill: AbortSignal): Promise<ProcessEntry[]> {
+async function endHelpers(tree: GameEnding['tree'], deadline: AbortSignal, kill: AbortSignal): Promise<ProcessEntry[]> {
   const shared = kill.aborted ? [] : sharedWineServices(pidsOf(tree.list()))
   const helpers = (): ProcessEntry[] => tree.list().filter(({ pid }) => !shared.includes(pid))
   // It writes the registry, where many Windows games keep their progress.
@@ -96,6 +98,17 @@ async function killAll(find: () => ProcessEntry[]): Promise<ProcessEntry[]> {
     await pause(POLL_MS)
   }
   return first
+}
+
+/** A scan misses a game that starts another process and exits during it, so an empty scan is repeated. */
+async function isAnyLeft(find: () => readonly ProcessEntry[], signal: AbortSignal): Promise<boolean> {
+  if (find().length > 0) return true
+  await pause(POLL_MS, signal)
+  return find().length > 0
+}
+
+async function untilGone(players: () => readonly ProcessEntry[], signal: AbortSignal): Promise<void> {
+  while (!signal.aborted && (await isAnyLeft(players, signal))) await pause(POLL_MS, signal)
 }
 
 async function untilNone(find: () => readonly ProcessEntry[], signal: AbortSignal): Promise<void> {
