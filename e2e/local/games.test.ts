@@ -73,7 +73,9 @@ describe('games', () => {
 
       child.signal('SIGINT')
       assert.deepEqual(await child.exited, { code: 0, signal: null }, lines.join('\n'))
-      assert.doesNotMatch(lines.join('\n'), /was killed|game ended/)
+      // Only these lines, because the summary of a run cuts a long message.
+      const badEnds = lines.filter((line) => /was killed|game ended/.test(line))
+      assert.deepEqual(badEnds, [])
       if (game.leaves !== undefined)
         assert.ok(existsSync(join(home, game.leaves)), `${game.leaves} is in the room's home`)
       const hasEnded = (): boolean => listProcesses().every(({ pid }) => environmentOf(pid)['HOME'] !== home)
