@@ -60,7 +60,7 @@ step('a game does not start on a full volume, says why, and has its save once th
       const answer = await app.launch(doom, SMALL).then(() => 'The game has started.', messageOf)
       return /has (?:started|stopped)/.test(answer) && answer
     })
-    assert.match(refusal, /The disk is full, so saving could destroy your saved games/)
+    assert.match(refusal, /The disk is full. You can play again/)
     await untilNoRunner()
     await onFirstNode(`rm ${home}/filler`)
     await scene.friend.goto(urlOf(scene.friend))

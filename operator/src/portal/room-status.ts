@@ -37,7 +37,8 @@ const WAITS: Partial<Record<string, RoomStatus>> = {
   ImagePullFailed: { step: 'image', detail: "The game's image cannot be downloaded at the moment." },
 } satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady'>, RoomStatus>>
 
-const DISK_FULL = 'The disk is full, so saving could destroy your saved games.'
+/** It names no volume, because DiskFull is also the reason for a full /tmp or node. */
+const DISK_FULL = 'The disk is full. You can play again when the host has made space.'
 
 export function statusOf({ status: { conditions, queue, gameStarted, gameOutput } = {} }: Room): RoomStatus {
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
