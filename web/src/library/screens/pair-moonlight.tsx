@@ -26,6 +26,8 @@ export function PairMoonlight(): VNode {
       {step === 'open' && (
         <Dialog title="Pair Moonlight" onClose={close}>
           <p>In Moonlight, choose this library, or add it by its address. The app then shows a PIN.</p>
+          {/* Always shown: behind a NAT or a cluster's node, a stranger's app can have the same address. */}
+          <p>Enter only a PIN that you see on your own screen, never one that somebody sent you.</p>
           <PairingForm onPaired={() => setStep('paired')} onCancel={close} />
         </Dialog>
       )}
@@ -115,9 +117,7 @@ function Requests({ waiting, chosen, onPick }: RequestsProps): VNode {
         ))}
       </div>
       <p class="callout" role="status">
-        {chosen?.isOwnAddress === false
-          ? "This app's address is not yours. Enter only a PIN that you see on your own screen, never one that somebody sent you."
-          : null}
+        {chosen?.isOwnAddress === false ? "This app's address is not yours. Make sure that it is your app." : null}
       </p>
     </>
   )
