@@ -236,7 +236,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     RunnerFailed: fault('the runner ended with {status}: {detail}', 'Run: kubectl logs {pod} -n {namespace}.'),
     DiskFull: fault(
       'the disk is full: {detail}',
-      'Enlarge spec.storage.saves.size (with a home, spec.storage.home.size; for /tmp, spec.resources.limits.ephemeral-storage), or free space on node {node}: kubectl describe node {node}.',
+      'Enlarge spec.storage.saves.size (with a home, spec.storage.home.size; in a NestriGame, spec.home.size; for /tmp, spec.resources.limits.ephemeral-storage), or free space on node {node}: kubectl describe node {node}.',
     ),
     Evicted: fault(
       'node {node} evicted the runner: {detail}',
