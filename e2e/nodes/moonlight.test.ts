@@ -2,15 +2,17 @@
 // A Moonlight app plays the library of `npm run up -- --nodes 3 --moonlight`.
 
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
 import { after } from 'node:test'
 import { Client } from '@nestri/cluster'
 import { messageOf } from '@nestri/runtime'
+import { parse } from 'yaml'
 import { runLocal } from '../support/cluster/suite.ts'
-import { MoonlightApp } from '../support/index.ts'
+import { MoonlightApp, ROOT } from '../support/index.ts'
 import { appId, pair, plays, SMALL } from '../support/library/moonlight-journey.ts'
 import { urlOf } from '../support/library/pages.ts'
 import { moveTo } from '../support/nodes/faults.ts'
-import { onNode, PARTS, poll } from '../support/nodes/installation.ts'
+import { NAMESPACE, onNode, PARTS, poll } from '../support/nodes/installation.ts'
 import { assertWhole, resume, startPlaying, threeNodes } from '../support/nodes/scene.ts'
 
 const stack = new AsyncDisposableStack()
@@ -27,6 +29,25 @@ async function untilNoRunner(): Promise<void> {
     'the end of the game',
     async () => (await scene.run('get', 'pods', '-l', PARTS.runner, '-o', 'name')) === '',
   )
+}
+
+/** Follows the runbook's advice for a volume that cannot grow, with an image that the nodes have. */
+async function deleteFromHome(file: string): Promise<void> {
+  const image = await scene.run(
+    'get',
+    'pods',
+    '-l',
+    PARTS.gateway,
+    '-o',
+    'jsonpath={.items[0].spec.containers[0].image}',
+  )
+  const claim = await scene.run('get', 'pvc', '-o', 'jsonpath={.items[0].metadata.name}')
+  const [pod = ''] = /^apiVersion: v1\nkind: Pod\n[^`]+/m.exec(await readFile(`${ROOT}docs/saves.md`, 'utf8')) ?? []
+  const text = pod.replace(/image: \S+/, `image: ${image}`).replace('ada-home', claim)
+  await scene.kubectl.applyObjects(NAMESPACE, parse(text) as object)
+  await scene.run('wait', '--for=condition=Ready', '--timeout=120s', 'pod/copy')
+  await scene.run('exec', 'copy', '--', 'rm', `/home/nestri/${file}`)
+  await scene.run('delete', 'pod/copy', '--now')
 }
 
 step('an app plays through the load balancer, with gateway and game on two other nodes', async () => {
@@ -62,7 +83,7 @@ step('a game does not start on a full volume, says why, and has its save once th
     })
     assert.match(refusal, /The disk is full. You can play again/)
     await untilNoRunner()
-    await onFirstNode(`rm ${home}/filler`)
+    await deleteFromHome('filler')
     await scene.friend.goto(urlOf(scene.friend))
     await resume(scene)
   })
