@@ -27,3 +27,17 @@ test('no port is given twice, or while somebody listens on it over TCP or UDP', 
     udp.close()
   }
 })
+
+test('two processes that start at the same port get different ones, before either listens', async (t) => {
+  t.mock.method(Math, 'random', () => 0.5)
+  const ports: number[] = []
+  // Each copy of the module has its own state, as a process has.
+  for (const copy of ['first', 'second']) {
+    const other = (await import(`./free-ports.ts?${copy}`)) as { freePorts: typeof freePorts }
+    for (let round = 0; round < 20; round++) {
+      const first = await other.freePorts(6)
+      ports.push(...Array.from({ length: 6 }, (_, i) => first + i))
+    }
+  }
+  assert.equal(new Set(ports).size, 240)
+})

@@ -5,13 +5,17 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
+import { tryLock } from './process/lock.ts'
 
 /** Below the node ports of Kubernetes and the kernel's `ip_local_port_range`. */
 const FIRST = 10_000
 const COUNT = 20_000
+/** So many ports share one lock. */
+const BLOCK = 20
 
-/** Where this process looks next. Processes that look at the same time start far apart, and none looks twice at a port. */
+/** Where this process looks next. It does not look twice at a port. */
 let offset = Math.floor(Math.random() * COUNT)
+const locks = new Map<number, Promise<AsyncDisposable | undefined>>()
 
 /** The first of `count` ports in a row that nobody on 127.0.0.1 listens on, over TCP or UDP. */
 export async function freePorts(count = 1): Promise<number> {
@@ -25,7 +29,15 @@ export async function freePorts(count = 1): Promise<number> {
   throw new Error(`no ${count} free ports in a row from ${FIRST} to ${FIRST + COUNT - 1}`)
 }
 
+/** A port looks free until its server starts, so a process locks each block that it takes ports from, until it exits. */
+async function isOurs(port: number): Promise<boolean> {
+  const block = port - (port % BLOCK)
+  if (!locks.has(block)) locks.set(block, tryLock(`ports-${block}`))
+  return (await locks.get(block)) !== undefined
+}
+
 async function isFree(port: number): Promise<boolean> {
+  if (!(await isOurs(port))) return false
   const tcp = createServer().listen(port, '127.0.0.1')
   const udp = createSocket('udp4')
   udp.bind(port, '127.0.0.1')

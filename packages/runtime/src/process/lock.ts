@@ -86,15 +86,22 @@ async function flock(flags: string[], descriptor: number, file: string, options:
 export async function lock(name: string, { onWait, signal }: LockOptions = {}): Promise<AsyncDisposable> {
   for (let attempt = 0; ; attempt += 1) {
     signal?.throwIfAborted()
-    // It must not keep a program alive that has forgotten it.
-    const server = createServer().unref()
-    try {
-      await once(server.listen({ path: `\0nestri-${name}` }), 'listening')
-      return server
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
-    }
+    const held = await tryLock(name)
+    if (held !== undefined) return held
     if (attempt === 0) onWait?.()
     await pause(RETRY_MS, signal)
+  }
+}
+
+/** Like `lock`, but returns undefined if somebody else has it. */
+export async function tryLock(name: string): Promise<AsyncDisposable | undefined> {
+  // It must not keep a program alive that has forgotten it.
+  const server = createServer((socket) => socket.destroy()).unref()
+  try {
+    await once(server.listen({ path: `\0nestri-${name}` }), 'listening')
+    return server
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
+    return undefined
   }
 }
