@@ -59,8 +59,11 @@ function policyOf(pid: string): string | undefined {
 }
 
 function sockets(): string[] {
+  // The test's own process holds the locks of its ports until it exits.
+  const own = new Set(openFiles(process.pid))
   const unix = lines('/proc/net/unix').flatMap((line) => {
-    const path = line.split(/\s+/)[7]
+    const [inode, path] = line.split(/\s+/).slice(6)
+    if (own.has(`socket:[${inode}]`)) return []
     return path !== undefined && /X11-unix|pulse|pipewire|nestri/.test(path) ? [path] : []
   })
   // State 0A is LISTEN (TCP); bound UDP sockets have 07.
