@@ -2,13 +2,13 @@
 // A Moonlight app plays the library of `npm run up -- --nodes 3 --moonlight`.
 
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
 import { after } from 'node:test'
 import { Client } from '@nestri/cluster'
 import { messageOf } from '@nestri/runtime'
 import { parse } from 'yaml'
+import { blocksOf } from '../chart/document.ts'
 import { runLocal } from '../support/cluster/suite.ts'
-import { MoonlightApp, ROOT } from '../support/index.ts'
+import { MoonlightApp } from '../support/index.ts'
 import { appId, pair, plays, SMALL } from '../support/library/moonlight-journey.ts'
 import { urlOf } from '../support/library/pages.ts'
 import { moveTo } from '../support/nodes/faults.ts'
@@ -42,8 +42,9 @@ async function deleteFromHome(file: string): Promise<void> {
     'jsonpath={.items[0].spec.containers[0].image}',
   )
   const claim = await scene.run('get', 'pvc', '-o', 'jsonpath={.items[0].metadata.name}')
-  const [pod = ''] = /^apiVersion: v1\nkind: Pod\n[^`]+/m.exec(await readFile(`${ROOT}docs/saves.md`, 'utf8')) ?? []
-  const text = pod.replace(/image: \S+/, `image: ${image}`).replace('ada-home', claim)
+  const pod = (await blocksOf('docs/saves.md')).find(({ text }) => text.startsWith('apiVersion: v1\nkind: Pod\n'))
+  assert.ok(pod, 'docs/saves.md has no pod')
+  const text = pod.text.replace(/image: \S+/, `image: ${image}`).replace('ada-home', claim)
   await scene.kubectl.applyObjects(NAMESPACE, parse(text) as object)
   await scene.run('wait', '--for=condition=Ready', '--timeout=120s', 'pod/copy')
   await scene.run('exec', 'copy', '--', 'rm', `/home/nestri/${file}`)
