@@ -10,8 +10,7 @@ import { tryLock } from './process/lock.ts'
 /** Below the node ports of Kubernetes and the kernel's `ip_local_port_range`. */
 const FIRST = 10_000
 const COUNT = 20_000
-/** So many ports share one lock. */
-const BLOCK = 20
+const PORTS_PER_LOCK = 20
 
 /** Where this process looks next. It does not look twice at a port. */
 let offset = Math.floor(Math.random() * COUNT)
@@ -31,7 +30,7 @@ export async function freePorts(count = 1): Promise<number> {
 
 /** A port looks free until its server starts, so a process locks each block that it takes ports from, until it exits. */
 async function isOurs(port: number): Promise<boolean> {
-  const block = port - (port % BLOCK)
+  const block = port - (port % PORTS_PER_LOCK)
   if (!locks.has(block)) locks.set(block, tryLock(`ports-${block}`))
   return (await locks.get(block)) !== undefined
 }

@@ -37,9 +37,9 @@ export async function endGame(ending: GameEnding): Promise<void> {
     if (!kill.aborted) signalAll(pidsOf(players()), 'SIGTERM')
     await untilGone(players, deadline)
   }
-  // What appears before the deadline is a helper's work: xdg-screensaver runs mv after RetroArch has quit.
-  const late = deadline.aborted ? await killAll(players) : []
-  report(ending, [...late, ...(await endHelpers(tree, deadline, kill))])
+  // Before the deadline the game has quit, so new processes belong to helpers: xdg-screensaver runs mv, for example.
+  const killed = deadline.aborted ? await killAll(players) : []
+  report(ending, [...killed, ...(await endHelpers(tree, deadline, kill))])
 }
 
 /** Ends what a game that is over has left behind. */
