@@ -22,6 +22,8 @@ export const encoderInfo = v.object({
   capture: v.exactOptional(v.picklist(['test', 'x11', 'wayland'])),
   /** What draws the desktop: a GPU in the words of its driver, or `software`. */
   renderer: v.exactOptional(text),
+  /** Why the CPU draws although the room may use a GPU, with the remedy, in one sentence. */
+  rendererReason: v.exactOptional(text),
   /** Stages in which the processor copies every frame: `capture`, `conversion`, `upload`, `encoder`. Empty = none. */
   copies: v.exactOptional(v.pipe(v.array(shortText), v.maxLength(8))),
 })
