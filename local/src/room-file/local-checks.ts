@@ -59,7 +59,7 @@ export function localCheck({ spec }: NestriRoom, use: RoomUse = {}): LocalFindin
   if (spec.relayURL !== '' || spec.relayRef.name !== '' || Object.keys(spec.relaySelector.matchLabels).length > 0) {
     notes.push('the relay that the room names is not used: this command starts its own')
   }
-  if (spec.gpu.mode === 'exclusive' && spec.gpu.count > 1) {
+  if (['exclusive', 'auto'].includes(spec.gpu.mode) && spec.gpu.count > 1) {
     notes.push(`spec.gpu.count ${spec.gpu.count} is not used: the runner uses one GPU of this machine`)
   }
   return { problems, notes: [...notes, ...unusedFields(spec, use)] }

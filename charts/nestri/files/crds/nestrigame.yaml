@@ -533,8 +533,9 @@ spec:
                             - exclusive
                             - shared
                             - none
+                            - auto
                           default: exclusive
-                          description: Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. Without a cluster exclusive and shared both mean that a GPU is used if there is one.
+                          description: Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. auto takes a GPU if one is free at the start, and the CPU otherwise. Without a cluster all but none mean that a GPU is used if there is one.
                         vendor:
                           type: string
                           enum:

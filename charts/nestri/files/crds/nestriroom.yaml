@@ -457,9 +457,9 @@ spec:
                   properties:
                     mode:
                       type: string
-                      enum: [exclusive, shared, none]
+                      enum: [exclusive, shared, none, auto]
                       default: exclusive
-                      description: Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. Without a cluster exclusive and shared both mean that a GPU is used if there is one.
+                      description: Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. auto takes a GPU if one is free at the start, and the CPU otherwise. Without a cluster all but none mean that a GPU is used if there is one.
                     vendor:
                       type: string
                       enum: [auto, nvidia, amd, intel]
@@ -976,7 +976,7 @@ spec:
                   type: object
                   description: When the session reached its steps.
                   properties:
-                    queuedAt: {type: string, format: date-time, description: "Since when the room waits for a node, if it has changed to another vendor's GPU meanwhile."}
+                    queuedAt: {type: string, format: date-time, description: "Since when the room waits for a node, if it has changed to another vendor's GPU or to the CPU meanwhile."}
                     scheduledAt: {type: string, format: date-time, description: "When the runner got its node."}
                     startedAt: {type: string, format: date-time, description: "When the runner's container started."}
                     readyAt: {type: string, format: date-time, description: "When players could first join."}

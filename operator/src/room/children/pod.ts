@@ -219,16 +219,21 @@ function pullPolicyOf({ spec: { runner } }: Room, { imagePullPolicy }: RoomConfi
 /** The game's variables first: none of them can replace one of the runner's. */
 function environment({ room, epoch, relayURL, relayFallback, token, gpu }: RunnerPod): object[] {
   const { metadata, spec } = room
-  const streamer = toStreamerEnv(spec, {
-    relayUrl: relayURL,
-    relayFallback,
-    room: relayRoomName({ namespace: metadata.namespace ?? '', name: metadata.name }),
-    epoch,
-    runDir: RUN_DIR,
-    graceSeconds: Math.max(0, spec.session.terminationGracePeriodSeconds - REST_SECONDS),
-    auth: token === undefined ? 'open' : 'token',
-    ...(token === undefined ? {} : { tokenFile: `${TOKEN_DIR}/token` }),
-  })
+  // A pod sees its node's cards in sysfs, and would report that it cannot open them.
+  const mode = spec.gpu.mode === 'auto' && gpu.kind === 'none' ? 'none' : spec.gpu.mode
+  const streamer = toStreamerEnv(
+    { ...spec, gpu: { ...spec.gpu, mode } },
+    {
+      relayUrl: relayURL,
+      relayFallback,
+      room: relayRoomName({ namespace: metadata.namespace ?? '', name: metadata.name }),
+      epoch,
+      runDir: RUN_DIR,
+      graceSeconds: Math.max(0, spec.session.terminationGracePeriodSeconds - REST_SECONDS),
+      auth: token === undefined ? 'open' : 'token',
+      ...(token === undefined ? {} : { tokenFile: `${TOKEN_DIR}/token` }),
+    },
+  )
   const own = {
     HOME: spec.storage.saves.mountPath,
     ...(gpu.kind === 'none' ? {} : gpu.env),

@@ -74,7 +74,7 @@ export function hasFreeDevice(observed: Observed, { metadata }: Pod): boolean {
 }
 
 /** Whether the scheduler has tried the nodes and rejected them. A missing claim or a quota holds for every vendor. */
-function lacksDevice(pod: Pod): boolean {
+export function lacksDevice(pod: Pod): boolean {
   return lacksGPU(pod) || /Insufficient|node\(s\)/.test(unscheduledMessage(pod) ?? '')
 }
 
@@ -84,7 +84,8 @@ function nextChangeMs({ metadata }: Pod, queuedAtMs: number | undefined): number
   return createdMs + Math.min(BACKOFF_MS.max, Math.max(BACKOFF_MS.min, createdMs - queuedAtMs))
 }
 
-function supplyOf({ room, config, nodes, saves, gpuCounts }: Observed, gpu: Gpu): Supply {
+/** The devices of `gpu` on the nodes that could run the room, as far as runners use them. */
+export function supplyOf({ room, config, nodes, saves, gpuCounts }: Observed, gpu: Gpu): Supply {
   // The devices of a DRA driver are not cached. One may be free as long as nobody waits for it.
   if (gpu.kind === 'resourceClaim') return { devices: 1, packing: 1, hasFree: gpuCounts.wanted(gpu.deviceClass) === 0 }
   const scheduling = { ...room.spec.scheduling, tolerations: tolerations({ room, gpu, config }) }

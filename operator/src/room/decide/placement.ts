@@ -15,6 +15,7 @@ import type { Observed, SavesInfo } from '../state/observed.ts'
 import { gpuFor, hasFreeDevice } from './gpu-vendor.ts'
 import type { Lifecycle } from './lifecycle.ts'
 import { nodeLostAtMs } from './lost-nodes.ts'
+import { gpuDeadlineMs, isGpuOptional, optionalGpuFor } from './optional-gpu.ts'
 import { runnerURLOf } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import { awaitedClaim } from './restore.ts'
@@ -48,7 +49,8 @@ interface Known {
 /** Finds out where the runner is. */
 export function placementOf(observed: Observed, { isAccepted, relay, runner, lifecycle }: Known): Placement {
   const { room, pod } = observed
-  if (pod === undefined) return runner.hasFailed ? { reason: 'Scheduling' } : beforePod(observed, isAccepted, relay)
+  if (pod === undefined)
+    return runner.hasFailed ? { reason: 'Scheduling' } : beforePod(observed, isAccepted, relay, runner)
   if (runner.state === 'blocked') {
     // A pod that this room removes by force needs nobody.
     const leaving = runner.remove === undefined ? { pod, node: observed.node } : undefined
@@ -71,15 +73,15 @@ function whyItStays({ metadata: { name, namespace, finalizers = [] } }: Pod): st
 }
 
 /** Whether the pod can be made. */
-function beforePod(observed: Observed, isAccepted: boolean, relay: RoomRelay): Placement {
-  const { podRefusal, nowMs } = observed
+function beforePod(observed: Observed, isAccepted: boolean, relay: RoomRelay, { timestamps }: Runner): Placement {
+  const { room, podRefusal, nowMs } = observed
   if (!isAccepted) return { reason: 'InvalidSpec' }
   const awaited = awaitedClaim(observed)
   if (awaited !== undefined) return { reason: 'WaitingForRestore', values: awaited }
   if (runnerURLOf(relay) === undefined) return { reason: 'WaitingForRelay' }
   const lacking = savesLacking(observed)
   if (lacking !== undefined) return lacking
-  const gpu = gpuFor(observed)
+  const gpu = isGpuOptional(room) ? optionalGpuFor(observed, timestamps.queuedAt !== undefined) : gpuFor(observed)
   if (gpu.kind === 'missing') return { reason: 'NoGPUNode', values: { wanted: gpu.wanted } }
   if (podRefusal === undefined) return { reason: 'Scheduling', gpu }
   // What the API server said stays until the pod is there.
@@ -126,7 +128,7 @@ function beforeNode(observed: Observed, pod: Pod, sinceMs: number): Placement {
     return { reason: 'SaveVolumeTerminating', values: { claim: savesClaim(room) ?? '' } }
   }
   const message = unscheduledMessage(pod)
-  if (message === undefined) return { reason: 'Scheduling' }
+  if (message === undefined || gpuDeadlineMs(room, pod) !== undefined) return { reason: 'Scheduling' }
   const conflict = volumeConflict(observed, pod)
   if (conflict !== undefined) return { reason: 'VolumeOnOtherNode', values: conflict }
   return isGpuTheCause(observed, pod, message) ? withoutGpu(observed, pod, sinceMs) : lackingBy(room, message)

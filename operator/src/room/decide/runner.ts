@@ -15,6 +15,7 @@ import { epochOf, isNewEpoch, isPlaying, isRunning, isTerminal, runnerContainer 
 import type { Observed } from '../state/observed.ts'
 import { otherVendor } from './gpu-vendor.ts'
 import { nodeLostAtMs, scheduledAtMs, withLostNode, withSuspectedLostNode } from './lost-nodes.ts'
+import { gpuDeadlineMs, isGpuOptional } from './optional-gpu.ts'
 import { withoutPod } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import {
@@ -218,15 +219,18 @@ function current(observed: Observed, session: Session, pod: Pod): Runner {
   return nodeOf(pod) === '' ? unplaced(observed, waits, pod) : started(observed, waits, pod)
 }
 
-/** A pod without a node. If another vendor's pod replaces it, the time in the queue keeps counting. */
+/** A pod without a node. If a pod with another GPU or with none replaces it, the time in the queue keeps counting. */
 function unplaced(observed: Observed, here: RunnerInfo, pod: Pod): Runner {
   const queuedAtMs = timeMs(here.timestamps.queuedAt)
   const sinceMs = queuedAtMs ?? timeMs(pod.metadata.creationTimestamp) ?? observed.nowMs
-  const { gpu: nextGpu, wakeAtMs } = otherVendor(observed, pod, queuedAtMs)
-  if (nextGpu === undefined)
+  const deadlineMs = gpuDeadlineMs(observed.room, pod)
+  const { gpu: nextGpu, wakeAtMs = deadlineMs } = isGpuOptional(observed.room)
+    ? {}
+    : otherVendor(observed, pod, queuedAtMs)
+  if (nextGpu === undefined && observed.nowMs < (deadlineMs ?? Infinity))
     return { ...here, pod: undefined, nodeName: undefined, wakeAtMs, state: 'unplaced', sinceMs }
   const timestamps = { ...here.timestamps, queuedAt: timestamp(sinceMs) }
-  return { ...replaced(here, removalOf(pod)), timestamps, state: 'blocked', nextGpu }
+  return { ...replaced(here, removalOf(pod)), timestamps, state: 'blocked', ...(nextGpu && { nextGpu }) }
 }
 
 /** What the status notes of a pod that has its node. */

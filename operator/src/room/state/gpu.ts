@@ -119,7 +119,7 @@ function takesClaim(spec: GpuSpec, config: GpuVendorConfig, cluster: ClusterGpus
   if (spec.resourceName !== '' || !cluster.deviceClasses.has(config.deviceClass)) return false
   // A claim takes a whole device unless the driver can divide it, so that a share is better asked of a device plugin.
   return (
-    spec.mode === 'exclusive' ||
+    spec.mode !== 'shared' ||
     ![...config.sharedResources, ...config.resources].some((name) => cluster.resources.has(name))
   )
 }

@@ -6,6 +6,7 @@ import { test } from 'node:test'
 import { timestamp } from '../../../src/api/conditions.ts'
 import { ANNOTATIONS } from '../../../src/api/labels.ts'
 import type { Node, Pod } from '../../../src/kube/objects.ts'
+import { renderPod } from '../../../src/room/children/pod.ts'
 import type { Observed } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
 import { NOW_MS, aPod, aRoom, merged, observed, running, unscheduled } from '../../support/room-fixtures.ts'
@@ -111,4 +112,66 @@ test('a game without a GPU goes to a GPU node only to create its home there, or 
   assert.ok(decide({ ...seen, saves: on('amd') }).create?.homeNodes?.taints.includes('amd.com/gpu'))
   assert.equal(decide({ ...seen, saves: { ...on('amd'), volumeTerms: [] } }).create?.homeNodes, undefined)
   assert.equal(decide(cluster()).create?.homeNodes, undefined)
+})
+
+const AUTO = { gpu: { mode: 'auto' } } as const
+
+test('mode auto takes a free GPU, and otherwise starts on the CPU without a warning', () => {
+  const room = aRoom(AUTO)
+  const { config } = observed()
+  const detail = 'exceeded quota: games, requested: requests.nvidia.com/gpu=1'
+  const cases: [Partial<Observed>, string | undefined][] = [
+    [cluster(), 'nvidia'],
+    [cluster({ busy: 'nvidia' }), 'amd'],
+    [{ cluster: { ...observed().cluster, deviceClasses: new Set(['gpu.intel.com']) } }, 'intel'],
+    [{}, undefined],
+    [cluster({ busy: 'nvidia amd' }), undefined],
+    [{ ...cluster(), saves: on('cpu') }, undefined],
+    [{ config: { ...config, gpu: { ...config.gpu, defaultVendor: 'nvidia' } } }, undefined],
+  ]
+  for (const [seen, vendor] of cases) {
+    const { create, nextGpu, events } = decide({ room, ...seen })
+    assert.equal(nextGpu?.vendor, vendor)
+    assert.ok(create && events.every(({ type }) => type !== 'Warning'))
+    const variable = JSON.stringify({ name: 'NESTRI_GPU_MODE', value: vendor ? 'exclusive' : 'none' })
+    assert.ok(JSON.stringify(renderPod({ ...create, room, config, access: '' })).includes(variable))
+  }
+  const podRefusal = { reason: 'QuotaExceeded', detail, retryAtMs: NOW_MS } as const
+  assert.equal(decide({ ...cluster({ busy: 'amd' }), room, podRefusal }).create?.gpu.kind, 'none')
+})
+
+test('mode auto takes a share on a cluster that offers only shares', () => {
+  const resource = 'nvidia.com/gpu.shared'
+  const nodes = (cluster().nodes?.() ?? []).map((node) => ({
+    ...node,
+    status: { ...node.status, allocatable: { [resource]: '4' } },
+  }))
+  const seen = { nodes: () => nodes, cluster: { ...observed().cluster, resources: new Set([resource]) } }
+  assert.partialDeepStrictEqual(decide({ ...seen, room: aRoom(AUTO) }).nextGpu, { resource })
+})
+
+test('mode auto gives up a GPU that the scheduler does not hand out', () => {
+  const first = aRoom(AUTO)
+  const room = stored(decide({ ...cluster(), room: first }), first)
+  const pod = merged(waiting('nvidia'), { metadata: { creationTimestamp: timestamp(NOW_MS) } })
+  const early = decide({ ...cluster(), room, pod })
+  assert.deepEqual([early.deletePod, early.status.phase, early.wakeAtMs], [undefined, 'Scheduling', NOW_MS + 15_000])
+  const late = decide({ ...cluster(), room, pod, nowMs: NOW_MS + 15_000 })
+  assert.ok(late.deletePod)
+  assert.equal(decide({ ...cluster(), room: stored(late, room) }).create?.gpu.kind, 'none')
+})
+
+test('mode auto keeps its runner when GPUs appear or go', () => {
+  const room = stored(decide({ room: aRoom(AUTO) }), aRoom(AUTO))
+  const onGpu = aPod({ ...running(), metadata: waiting('nvidia').metadata })
+  for (const seen of [{ ...cluster(), pod: aPod(running()) }, { pod: onGpu }]) {
+    const { deletePod, status } = decide({ room, ...seen })
+    assert.deepEqual([deletePod, status.epoch], [undefined, 1])
+  }
+})
+
+test('mode auto waits for a GPU if the room denies the software encoder', () => {
+  const room = aRoom({ ...AUTO, video: { encoder: { fallback: 'deny' } } })
+  assert.equal(reasons(decide({ room }))['PodScheduled'], 'NoGPUNode')
+  assert.equal(decide({ ...cluster({ busy: 'nvidia amd' }), room }).nextGpu?.vendor, 'nvidia')
 })

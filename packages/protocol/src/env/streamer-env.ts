@@ -316,7 +316,7 @@ export const streamerEnv = {
     name: 'NESTRI_GPU_MODE',
     description: 'none: uses no GPU. Otherwise the room uses one if there is one.',
     values: ['exclusive', 'shared', 'none'],
-    default: gpu.mode,
+    default: 'exclusive',
   }),
   gpuVendor: enumVariable({
     name: 'GPU_VENDOR',

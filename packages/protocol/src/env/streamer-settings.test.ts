@@ -73,6 +73,11 @@ function fieldSchema(path: string): Schema {
   return path.split('.').reduce((schema, name) => schema.properties?.[name] ?? assert.fail(path), spec)
 }
 
+/** Released runners know no `gpu.mode: auto`. */
+function forRunner(path: string, value: unknown): unknown {
+  return path === 'gpu.mode' && value === 'auto' ? 'exclusive' : value
+}
+
 test('every default and every bound of the environment is that of the custom resource', () => {
   const { settings, problems } = fromStreamerEnv(MINIMAL)
   assert.deepEqual(problems, [])
@@ -80,7 +85,8 @@ test('every default and every bound of the environment is that of the custom res
     const schema = fieldSchema(path)
     const variable = streamerEnv[key]
     assert.equal(settings[key], schema.default, path)
-    for (const value of schema.enum ?? []) assert.equal(variable.parse(String(value)), value, path)
+    for (const value of (schema.enum ?? []).map((one) => forRunner(path, one)))
+      assert.equal(variable.parse(String(value)), value, path)
     if (schema.enum !== undefined || schema.type !== 'integer') continue
     const { minimum = assert.fail(path), maximum = assert.fail(path) } = schema
     assert.deepEqual([variable.parse(`${minimum}`), variable.parse(`${maximum}`)], [minimum, maximum], path)
@@ -108,7 +114,7 @@ test('every field of a room that the runner needs comes back from the environmen
     const { settings, problems } = fromStreamerEnv(toStreamerEnv(spec, extras))
     assert.deepEqual(problems, [])
     assert.deepEqual(settings, streamSettings(spec, extras))
-    for (const [key, path] of FIELDS) assert.equal(settings[key], read(spec, path), path)
+    for (const [key, path] of FIELDS) assert.equal(settings[key], forRunner(path, read(spec, path)), path)
   }
 })
 

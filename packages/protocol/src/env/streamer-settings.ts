@@ -110,7 +110,8 @@ function inputSettings({ input }: NestriRoomSpec): Partial<StreamSettings> {
 
 function gpuSettings({ gpu: g }: NestriRoomSpec): Pick<StreamSettings, Key & `gpu${string}`> {
   return {
-    gpuMode: g.mode,
+    // Runners know no `auto`. With `exclusive` they use a GPU if they find one.
+    gpuMode: g.mode === 'auto' ? 'exclusive' : g.mode,
     gpuVendor: g.vendor,
     gpuName: g.name,
     gpuIndex: g.index,

@@ -101,7 +101,7 @@ export interface RoomStatusConditionsItem {
 
 /** When the session reached its steps. */
 export interface RoomStatusTimestamps {
-  /** Since when the room waits for a node, if it has changed to another vendor's GPU meanwhile. */
+  /** Since when the room waits for a node, if it has changed to another vendor's GPU or to the CPU meanwhile. */
   queuedAt?: string
   /** When the runner got its node. */
   scheduledAt?: string
@@ -413,8 +413,8 @@ export interface RoomRelayRefInput {
 
 /** The GPU that the room asks for. */
 export interface RoomGpuInput {
-  /** Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. Without a cluster exclusive and shared both mean that a GPU is used if there is one. Default: "exclusive". */
-  mode?: 'exclusive' | 'shared' | 'none'
+  /** Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. auto takes a GPU if one is free at the start, and the CPU otherwise. Without a cluster all but none mean that a GPU is used if there is one. Default: "exclusive". */
+  mode?: 'exclusive' | 'shared' | 'none' | 'auto'
   /** Maker of the GPU. On a cluster, auto takes one that has a free GPU. Default: "auto". */
   vendor?: 'auto' | 'nvidia' | 'amd' | 'intel'
   /** Part of the GPU's model name, in upper or lower case. Empty accepts any. Range: at most 128 characters. Default: "". */
@@ -781,8 +781,8 @@ export interface RoomRelayRef {
 
 /** The GPU that the room asks for. */
 export interface RoomGpu {
-  /** Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. Without a cluster exclusive and shared both mean that a GPU is used if there is one. Default: "exclusive". */
-  mode: 'exclusive' | 'shared' | 'none'
+  /** Whether the room gets a GPU of its own, a share of one, or none and encodes on the CPU. auto takes a GPU if one is free at the start, and the CPU otherwise. Without a cluster all but none mean that a GPU is used if there is one. Default: "exclusive". */
+  mode: 'exclusive' | 'shared' | 'none' | 'auto'
   /** Maker of the GPU. On a cluster, auto takes one that has a free GPU. Default: "auto". */
   vendor: 'auto' | 'nvidia' | 'amd' | 'intel'
   /** Part of the GPU's model name, in upper or lower case. Empty accepts any. Range: at most 128 characters. Default: "". */
