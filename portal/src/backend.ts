@@ -2,7 +2,7 @@
 // What the portal needs from its surroundings. The launcher provides it on one machine, and operator/src/portal on a cluster.
 
 import type { ChangedFile, EndReason, Network, SandboxView, Step, Wish } from '@nestri/protocol/library'
-import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
+import type { GraphicsView, HomeJob, HomeJobResult } from '@nestri/protocol/library'
 import type { RelayClientOptions, Sign } from '@nestri/room'
 
 export interface Game {
@@ -59,7 +59,7 @@ export interface CoverStore {
 
 /** `output` has a failed game's last lines. Only hosts see it. */
 export type RoomStatus =
-  | { step: Exclude<Step, 'queue'>; detail?: string; position?: number; latestUnixMs?: number }
+  | { step: Exclude<Step, 'queue'>; detail?: string; position?: number; latestUnixMs?: number; graphics?: GraphicsView }
   | { step: 'ended'; reason: EndReason; detail?: string; hint?: string; output?: string[] }
 
 export interface HomeJobRun {

@@ -6,7 +6,7 @@ import { createServer } from 'node:http2'
 import type { Http2Server } from 'node:http2'
 import { NestriError } from '@nestri/protocol'
 import type { PortalSettings } from '@nestri/protocol'
-import type { AuditEntry } from '@nestri/protocol/library'
+import type { AuditEntry, GraphicsView } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Registry } from 'prom-client'
@@ -15,6 +15,7 @@ import type { State } from './core/documents.ts'
 import { followMerges } from './core/merged-games.ts'
 import { firstHost, invite } from './core/people.ts'
 import { expireUnused } from './core/unused-accounts.ts'
+import { graphicsOf } from './core/views.ts'
 import { admittedIds } from './core/visitors.ts'
 import type { Services } from './http/context.ts'
 import { Exchange } from './http/exchange.ts'
@@ -128,13 +129,21 @@ export class Portal implements AsyncDisposable {
   }
 
   /** Who plays or waits, by name. `since` is ISO 8601. */
-  get sessions(): { person: string; game: string; state: 'queued' | 'starting' | 'playing'; since: string }[] {
+  get sessions(): {
+    person: string
+    game: string
+    state: 'queued' | 'starting' | 'playing'
+    since: string
+    graphics?: GraphicsView
+  }[] {
     const { accounts, play } = this.#services.library.state
-    return [...play.sessions, ...play.queue].map(({ person, title, askedAt, startedAt, readyAt }) => ({
+    const rooms = this.#services.backend.rooms()
+    return [...play.sessions, ...play.queue].map(({ person, room, title, askedAt, startedAt, readyAt }) => ({
       person: accounts.people.find(({ handle }) => handle === person)?.name ?? person,
       game: title,
       state: startedAt === undefined ? 'queued' : readyAt === undefined ? 'starting' : 'playing',
       since: new Date(readyAt ?? startedAt ?? askedAt).toISOString(),
+      ...graphicsOf(room, rooms),
     }))
   }
 

@@ -4,6 +4,8 @@
 export * from './claims.ts'
 export * from './deadlines.ts'
 export * from './event-stream.ts'
+export { type CardChoice, choosesCard, withCard } from './graphics-choice.ts'
+export * from './graphics-view.ts'
 export * from './portal-client.ts'
 export * from './relay-client.ts'
 export * from './session.ts'

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The room of a library's session, as the operator and the launcher make it from a game. Pure.
 
-import { NESTRI_ROOM_DEFAULT_SPEC, SURROUND_OPUS } from '@nestri/protocol'
+import { SURROUND_OPUS } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
 import { boundVideo, LOWEST_VIDEO } from '@nestri/protocol/library'
 import type { GamepadPreset, VideoMode, VideoRequest, Wish } from '@nestri/protocol/library'
+import { gameRoomSpec } from './graphics-choice.ts'
 
 /** A room's time counts from its runner's start and the portal's from Ready. The portal, which warns, should be first. */
 const SLACK_SECONDS = 60
@@ -19,13 +20,16 @@ const MOONLIGHT_AUDIO = { frameMs: 5, rateControl: 'cbr' } as const
  */
 export function sessionSpec(
   game: NestriGameSpec,
-  wish: Pick<Wish, 'home' | 'seconds' | 'video' | 'seats' | 'gamepadPreset' | 'surround' | 'hasGateway'> = {
+  wish: Pick<
+    Wish,
+    'home' | 'seconds' | 'video' | 'graphics' | 'seats' | 'gamepadPreset' | 'surround' | 'hasGateway'
+  > = {
     home: '',
     seconds: 0,
   },
   mostVideo?: VideoMode,
 ): NestriRoomSpec {
-  const spec: NestriRoomSpec = { ...NESTRI_ROOM_DEFAULT_SPEC, ...game.room }
+  const spec = gameRoomSpec(game, wish.graphics)
   const { storage, session } = spec
   const { seats = session.seats } = wish
   const { of, ...volume } = game.home

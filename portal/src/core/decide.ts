@@ -119,6 +119,7 @@ function startQueued(state: State, facts: Facts): void {
     play.sessions.push({
       ...session,
       home: homeOf(owner, game, accounts.homeOwners),
+      ...(accounts.graphics && { graphics: { ...accounts.graphics } }),
       usesHostHome,
       startedAt: facts.nowMs,
     })

@@ -5,6 +5,7 @@ import { NestriError } from '@nestri/protocol'
 import {
   END_REASONS,
   gameEdit,
+  graphicsChoice,
   handle,
   libraryLimits,
   ownLimits,
@@ -75,6 +76,8 @@ export const accountsDocument = v.object({
   ),
   /** For found games. Missing until a host sets it. */
   video: v.exactOptional(videoRules),
+  /** Missing until a host sets it. */
+  graphics: v.exactOptional(graphicsChoice),
   /** Groups by the id of a discovered game. */
   shared: v.record(v.string(), names),
   /** `cover` is the version of an uploaded one. */

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // What each caller is shown of the state.
 
-import type { DeviceView, FriendView, LibraryState, Named, PersonView, SessionView } from '@nestri/protocol/library'
+import type {
+  DeviceView,
+  FriendView,
+  GraphicsView,
+  LibraryState,
+  Named,
+  PersonView,
+  SessionView,
+} from '@nestri/protocol/library'
 import { isWanted } from './decide.ts'
 import { deviceId, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
@@ -77,6 +85,12 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
   }
 }
 
+/** What draws and encodes a session, once its runner has reported that. For hosts. */
+export function graphicsOf(room: string, rooms: Facts['rooms']): { graphics?: GraphicsView } {
+  const status = rooms.get(room)
+  return status?.step !== 'ended' && status?.graphics ? { graphics: status.graphics } : {}
+}
+
 export function named(accounts: Accounts, handle: string): Named {
   return { handle, name: findPerson(accounts, handle)?.name ?? handle }
 }
@@ -90,7 +104,9 @@ function progressOf(
   const position = queue.indexOf(session) + 1
   if (position === 0) {
     const status = facts.rooms.get(session.room)
-    return status === undefined || status.step === 'ended' ? { step: 'node' } : status
+    if (status === undefined || status.step === 'ended') return { step: 'node' }
+    const { graphics: _forHosts, ...progress } = status
+    return progress
   }
   if (closing.some(({ person }) => person === session.person))
     return { step: 'queue', detail: 'Your last game is still saving.' }

@@ -198,6 +198,10 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     state.accounts.video = rules
     return { target: `${describe(rules.usual)}, at most ${describe(rules.most)}` }
   },
+  'set-graphics': (choice, { state }) => {
+    state.accounts.graphics = choice
+    return { target: [choice.vendor, choice.name, choice.codec].filter(Boolean).join(', ') }
+  },
   share: ({ games, isShared, groups }, { state, facts, backend }) => {
     share(state.accounts, { games, isShared, groups }, facts)
     return {

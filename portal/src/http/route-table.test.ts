@@ -97,6 +97,7 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'remove-person': [HOSTS, { person: 'ada' }, 'ok'],
   'end-session': [HOSTS, { person: 'ada' }, 'ok'],
   'set-video': [HOSTS, DEFAULT_VIDEO_RULES, 'ok'],
+  'set-graphics': [HOSTS, { vendor: 'auto', name: '', codec: 'h264' }, 'ok'],
   'set-limits': [HOSTS, { sessions: 1, minutesPerSession: 0, minutesPerDay: 0, timeZone: 'UTC' }, 'ok'],
   share: [HOSTS, { games: [], isShared: true, groups: [] }, 'ok'],
   'search-games': [HOSTS, { text: '', system: '', state: 'all' }, 'ok'],

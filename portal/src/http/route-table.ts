@@ -123,6 +123,7 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'end-session': post('host', 'unlimited', { fromMemory: true }),
   'set-limits': post('host', 'unlimited'),
   'set-video': post('host', 'unlimited'),
+  'set-graphics': post('host', 'unlimited'),
   share: post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'search-games': post('host', 'unlimited', { fromMemory: true }),
   'edit-game': post('host', 'unlimited'),

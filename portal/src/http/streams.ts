@@ -4,7 +4,7 @@
 import { hash, randomUUID } from 'node:crypto'
 import type { Http2ServerResponse } from 'node:http2'
 import { NestriError } from '@nestri/protocol'
-import { countSystems, DEFAULT_VIDEO_RULES, MAX_GAMES } from '@nestri/protocol/library'
+import { countSystems, DEFAULT_GRAPHICS, DEFAULT_VIDEO_RULES, MAX_GAMES } from '@nestri/protocol/library'
 import type { HostView, LibraryState, PortalEvents, SystemCounts } from '@nestri/protocol/library'
 import { callerOf, isHost } from '../core/devices.ts'
 import type { Person } from '../core/documents.ts'
@@ -12,7 +12,7 @@ import { DAY_MS } from '../core/facts.ts'
 import type { Facts } from '../core/facts.ts'
 import { foundGames, foundViews, gameViews, sandboxViews } from '../core/game-views.ts'
 import { groupsOf } from '../core/people.ts'
-import { libraryState, named, personViews, sessionView } from '../core/views.ts'
+import { graphicsOf, libraryState, named, personViews, sessionView } from '../core/views.ts'
 import { isGroupsHeaderUntrusted } from '../sign-in/proxy.ts'
 import type { Services, SignedIn } from './context.ts'
 
@@ -164,9 +164,11 @@ export class Streams implements Disposable {
       sessions: [...state.play.sessions, ...state.play.queue].map((session) => ({
         ...sessionView(state, session, facts),
         owner: named(state.accounts, session.person),
+        ...graphicsOf(session.room, facts.rooms),
       })),
       limits: state.accounts.limits,
       video: state.accounts.video ?? DEFAULT_VIDEO_RULES,
+      graphics: state.accounts.graphics ?? DEFAULT_GRAPHICS,
       capacity: facts.capacity,
       problems: [
         ...this.#services.warnings.all,

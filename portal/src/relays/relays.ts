@@ -3,7 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { Http2Server } from 'node:http2'
-import type { RoomInfo } from '@nestri/protocol'
+import type { EncoderInfo, RoomInfo } from '@nestri/protocol'
 import { RelayClient } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
@@ -58,6 +58,14 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
       .flatMap(({ room, stats }) =>
         stats === null ? [] : { room: room.slice(roomPrefix.length), count: stats.inputEvents + stats.inputRejected },
       )
+  }
+
+  /** The encoder of each session's room whose runner has reported one. */
+  get encoders(): { room: string; encoder: EncoderInfo }[] {
+    const { roomPrefix } = this.#backend
+    return [...this.#connections.values()]
+      .flatMap(({ rooms }) => rooms)
+      .flatMap(({ room, encoder }) => (encoder === null ? [] : { room: room.slice(roomPrefix.length), encoder }))
   }
 
   /** Connects to new relays, and lets go of the others. */

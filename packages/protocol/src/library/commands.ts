@@ -5,6 +5,7 @@
 import * as v from 'valibot'
 import { FOUND_STATES } from './game-filter.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
+import { graphicsChoice } from './graphics.ts'
 import { accountPairingCommands } from './pairing.ts'
 import type { gatewayCommands, PairingResults } from './pairing.ts'
 import { NETWORKS } from './sandbox.ts'
@@ -184,6 +185,7 @@ export const hostCommands = {
   'set-limits': libraryLimits,
   /** For the next sessions of found games. */
   'set-video': videoRules,
+  'set-graphics': graphicsChoice,
   /** Shares discovered games with `groups` (empty = everybody), or hides them again. */
   share: v.object({ games: gameIds, isShared: v.boolean(), groups: groupList }),
   /** Searches all found games, also those that the event `found` leaves out. */

@@ -6,6 +6,7 @@ import type { Role } from '../messages/tokens.ts'
 import type { GameEdit, LibraryLimits, OwnLimits, PersonRole } from './commands.ts'
 import type { SystemCounts } from './game-filter.ts'
 import type { FoundView, GameView } from './game-views.ts'
+import type { GraphicsChoice, GraphicsView } from './graphics.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
 import type { VideoRules } from './video.ts'
 
@@ -130,10 +131,12 @@ export interface AuditEntry {
 
 export interface HostView {
   /** Running ones, then the queue. */
-  sessions: (SessionView & { owner: Named })[]
+  sessions: (SessionView & { owner: Named; graphics?: GraphicsView })[]
   limits: LibraryLimits
   /** For found games. Earlier releases leave it out. */
   video?: VideoRules
+  /** For games that make no choice of their own. Earlier releases leave it out. */
+  graphics?: GraphicsChoice
   /** The meaning of `limits.sessions` 0, and its highest value. */
   capacity: { usual: number; most: number }
   /** Warnings, broken files and failed sessions. */

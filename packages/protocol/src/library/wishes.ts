@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { counter } from '../messages/message.ts'
 import { gameId, handle, MAX_SESSIONS, seats } from './commands.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
+import { graphicsChoice } from './graphics.ts'
 import { videoRequest } from './video.ts'
 
 /** A session's room. The digits keep it apart from a room that somebody has called `portal-2`. */
@@ -21,6 +22,8 @@ export const wish = v.object({
   seconds: counter,
   /** The player's own quality. Whoever starts the room bounds it by the game's spec. */
   video: v.exactOptional(videoRequest),
+  /** The host's choice for the library when the session started. */
+  graphics: v.exactOptional(graphicsChoice),
   /** The host's edit of a found game. */
   seats: v.exactOptional(seats),
   /** The host's choice, which replaces the game's own mapping. */

@@ -8,10 +8,11 @@ import { act } from '../data/portal.ts'
 import { notify } from '../data/store.ts'
 import { Button, Field, Form, Stepper } from '../parts/controls.tsx'
 import { Section } from '../parts/page.tsx'
+import { GraphicsForm } from './graphics.tsx'
 import { VideoRulesForm } from './video-rules.tsx'
 
 export function Limits({ host, hasFoundGames }: { host: HostView; hasFoundGames: boolean }): VNode {
-  const { limits: stored, capacity, video } = host
+  const { limits: stored, capacity, video, graphics } = host
   const [limits, setLimits] = useState({
     ...stored,
     timeZone: stored.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone,
@@ -41,6 +42,7 @@ export function Limits({ host, hasFoundGames }: { host: HostView; hasFoundGames:
         </Form>
       </Section>
       {hasFoundGames && video && <VideoRulesForm stored={video} />}
+      {graphics && <GraphicsForm stored={graphics} />}
     </div>
   )
 }

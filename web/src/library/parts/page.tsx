@@ -104,14 +104,21 @@ export function Row({
   icon,
   title,
   text,
+  note,
   children,
-}: Parent & { icon?: VNode; title: string; text: readonly (string | false | undefined)[] }): VNode {
+}: Parent & {
+  icon?: VNode
+  title: string
+  text: readonly (string | false | undefined)[]
+  note?: string | undefined
+}): VNode {
   return (
     <li>
       {icon}
       <div class="row-text">
         <bdi>{title}</bdi>
         <p>{text.filter(Boolean).join(' · ')}</p>
+        {note !== undefined && <p>{note}</p>}
       </div>
       <div class="actions">{children}</div>
     </li>

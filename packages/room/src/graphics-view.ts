@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns a runner's report of its encoder into what the host is shown. Pure.
+
+import type { EncoderInfo, NestriRoomSpec } from '@nestri/protocol'
+import type { GraphicsView } from '@nestri/protocol/library'
+
+/**
+ * What draws and encodes a room, and why the CPU does if it does.
+ * @param withoutGpu why the room has no GPU at all. It replaces the runner's list of what it has tried
+ */
+export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu?: string): GraphicsView {
+  const { name, type, renderer } = info
+  const whole = withoutGpu ?? (spec.gpu.mode === 'none' ? 'The room has gpu.mode: none' : undefined)
+  const reasons =
+    whole !== undefined && type === 'software' ? [whole] : [drawingReason(spec, info), encodingReason(info)]
+  const cpuReason = reasons.flatMap((reason) => (reason ? reason.replace(/\.?$/, '.') : [])).join(' ')
+  return {
+    encoder: name,
+    encoderType: type,
+    ...(renderer !== undefined && { renderer }),
+    ...(cpuReason !== '' && { cpuReason }),
+  }
+}
+
+function drawingReason({ pipeline }: NestriRoomSpec, { renderer, rendererReason }: EncoderInfo): string | undefined {
+  if (renderer !== 'software') return undefined
+  const reason = pipeline.softwareRender ? 'the room has pipeline.softwareRender' : rendererReason
+  return reason && `Drawing: ${reason}`
+}
+
+function encodingReason({ type, fallbackReason }: EncoderInfo): string | undefined {
+  return type === 'hardware' ? undefined : `Encoding: ${fallbackReason || 'the room asks for a software encoder'}`
+}
