@@ -50,6 +50,8 @@ spec:
         - {name: Person, type: string, jsonPath: '.metadata.labels.nestri\.io/person', priority: 1, description: Owner of a library's session}
         - {name: Game, type: string, jsonPath: '.metadata.labels.nestri\.io/game', priority: 1, description: NestriGame of a library's session}
         - {name: Relay-Pod, type: string, jsonPath: .status.relay.pod, priority: 1, description: Relay pod that carries the room}
+        - {name: Renderer, type: string, jsonPath: .status.encoder.renderer, priority: 1, description: "GPU that draws the game, or software"}
+        - {name: CPU-Reason, type: string, jsonPath: .status.encoder.cpuReason, priority: 1, description: Why the CPU draws or encodes}
       schema:
         openAPIV3Schema:
           type: object
@@ -93,7 +95,7 @@ spec:
                 - rule: '!self.pipeline.zeroCopy || (self.video.encoder.type == ''hardware'' && !self.pipeline.softwareRender)'
                   message: pipeline.zeroCopy needs video.encoder.type hardware and no pipeline.softwareRender
                   fieldPath: .pipeline.zeroCopy
-                - rule: self.video.bitDepth == 8 || self.video.codec == 'h265' || self.video.codec == 'av1'
+                - rule: self.video.bitDepth == 8 || (has(self.video.codec) && (self.video.codec == 'h265' || self.video.codec == 'av1'))
                   message: video.bitDepth 10 needs video.codec h265 or av1
                   fieldPath: .video.bitDepth
                 - rule: self.video.maxBitrateKbps >= self.video.bitrateKbps
@@ -952,6 +954,9 @@ spec:
                       description: "Stages in which the CPU copies every frame."
                     capture: {type: string, maxLength: 16, description: "Where the video comes from."}
                     renderer: {type: string, maxLength: 500, description: "What draws the desktop: a GPU in the words of its driver, or software."}
+                    rendererReason: {type: string, maxLength: 500, description: "Why the CPU draws although the room may use a GPU."}
+                    type: {type: string, enum: [hardware, software], description: "Whether a GPU or the CPU encodes."}
+                    cpuReason: {type: string, maxLength: 1024, description: "Why the CPU draws or encodes, also if that is intended; absent if the GPU does both."}
                     fallbackReason: {type: string, maxLength: 500, description: "Why the wanted encoder was not used."}
                 gameStarted: {type: boolean, description: "For a library's session: whether the game has shown its first window, or none is waited for. The condition Ready does not depend on it."}
                 gameOutput:

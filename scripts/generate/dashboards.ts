@@ -112,6 +112,16 @@ const ROOMS: DashboardSpec = {
         queries: { '{{code}}': rate(relay('refusals_total'), 'code') },
       },
     ],
+    GPUs: [
+      {
+        title: 'What draws and what encodes',
+        text: 'Watched rooms. The last column is empty if the GPU does both.',
+        unit: 'short',
+        show: 'table',
+        columns: { room: 'Room', renderer: 'Drawn by', encoder: 'Encoded by', cpu_reason: 'Why on the CPU' },
+        queries: { rooms: `topk by (room) (1, ${operator('nestri_room_graphics_info', CHOSEN)})` },
+      },
+    ],
   },
 }
 

@@ -297,7 +297,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
   },
   GPUUsed: {
     Used: ok('the GPU does all that the spec asks of it'),
-    DrawnOnCPU: fault('{resource} is reserved, but the game is rendered on the CPU', UNUSED_GPU),
+    DrawnOnCPU: fault('{resource} is reserved, but the game is rendered on the CPU{detail}', UNUSED_GPU),
     EncodedOnCPU: fault('{resource} is reserved, but {encoder} encodes on the CPU: {detail}', UNUSED_GPU),
     NotKnown: { status: 'Unknown', message: 'no runner with a GPU streams', hint: '' },
   },

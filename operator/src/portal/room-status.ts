@@ -2,7 +2,7 @@
 // What a session's NestriRoom waits for, in words for its player. Pure.
 
 import type { RoomStatus } from '@nestri/portal'
-import type { EndReason } from '@nestri/protocol/library'
+import type { EndReason, GraphicsView } from '@nestri/protocol/library'
 import { conditionOf } from '../api/conditions.ts'
 import type { ReasonOf } from '../api/reasons.ts'
 import type { Room } from '../api/room.ts'
@@ -40,7 +40,7 @@ const WAITS: Partial<Record<string, RoomStatus>> = {
 /** It names no volume, because DiskFull is also the reason for a full /tmp or node. */
 const DISK_FULL = 'The disk is full. You can play again when the host has made space.'
 
-export function statusOf({ status: { conditions, queue, gameStarted, gameOutput } = {} }: Room): RoomStatus {
+export function statusOf({ status: { conditions, queue, gameStarted, gameOutput, encoder } = {} }: Room): RoomStatus {
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
   const reason = ENDS[reasonOf('Suspended')]
   if (reason !== undefined) return { step: 'ended', reason }
@@ -52,8 +52,17 @@ export function statusOf({ status: { conditions, queue, gameStarted, gameOutput 
       hint: conditionOf(conditions, 'Ready')?.message ?? '',
       ...(gameOutput && { output: gameOutput }),
     }
-  if (reasonOf('Ready') === 'Ready') return { step: gameStarted === false ? 'game' : 'ready' }
+  if (reasonOf('Ready') === 'Ready') return { step: gameStarted === false ? 'game' : 'ready', ...graphicsOf(encoder) }
   return waitOf(reasonOf, queue?.position)
+}
+
+function graphicsOf({ name, type, renderer, cpuReason }: NonNullable<Room['status']>['encoder'] = {}): {
+  graphics?: GraphicsView
+} {
+  if (name === undefined || type === undefined) return {}
+  return {
+    graphics: { encoder: name, encoderType: type, ...(renderer && { renderer }), ...(cpuReason && { cpuReason }) },
+  }
 }
 
 function waitOf(reasonOf: (type: string) => string, position: number | undefined): RoomStatus {

@@ -114,11 +114,16 @@ test('a room has an info series only while it has viewers', async () => {
   const registry = new Registry()
   const { informer, tell } = emptyCache()
   observeRooms(registry, informer)
-  const status: RoomStatus = { nodeName: 'gpu-1', encoder: { name: 'nvh264enc' }, participants: { count: 1 } }
+  const status: RoomStatus = {
+    nodeName: 'gpu-1',
+    encoder: { name: 'nvh264enc', renderer: 'software', cpuReason: 'No "labwc".' },
+    participants: { count: 1 },
+  }
   const watched = aRoom({}, status, { labels: { 'nestri.io/game': 'kart' } })
   for (const next of [aRoom({}, { ...status, participants: { count: 0 } }), undefined]) {
     tell(undefined, watched)
     assert.match(await registry.metrics(), /room="play.doom",game="kart",node="gpu-1",encoder="nvh264enc"\} 1/)
+    assert.match(await registry.metrics(), /renderer="software",encoder="nvh264enc",cpu_reason="No \\"labwc\\"."\} 1/)
     tell(watched, next)
     assert.doesNotMatch(await registry.metrics(), /doom/)
   }

@@ -17,6 +17,7 @@ const START_BUCKETS_SECONDS = [1, 2, 3, 5, 8, 13, 20, 30, 60, 120, 300, 600]
 export function observeRooms(registry: Registry, rooms: Informer<Room>): void {
   const registers = [registry]
   describeWatched(registry, rooms)
+  describeGraphics(registry, rooms)
   // None of the three can hold a slash.
   const byKind = countedBy(
     rooms,
@@ -89,6 +90,32 @@ function describeWatched(registry: Registry, rooms: Informer<Room>): void {
     name: 'nestri_room_info',
     help: 'Always 1; the game, node and encoder of each watched room',
     labelNames: ['namespace', 'room', 'game', 'node', 'encoder'],
+    registers: [registry],
+    collect: () => {
+      info.reset()
+      for (const labels of watched.keys()) info.set(JSON.parse(labels) as Record<string, string>, 1)
+    },
+  })
+}
+
+/** Apart from `nestri_room_info`, whose series should not change with a reason's text. */
+function describeGraphics(registry: Registry, rooms: Informer<Room>): void {
+  const watched = countedBy(rooms, (room) => {
+    const { participants, encoder } = room.status ?? {}
+    if (!participants?.count || encoder === undefined) return undefined
+    const { name = '', renderer = '', cpuReason = '' } = encoder
+    return JSON.stringify({
+      namespace: room.metadata.namespace,
+      room: relayRoomName(keyOf(room)),
+      renderer,
+      encoder: name,
+      cpu_reason: cpuReason,
+    })
+  })
+  const info = new Gauge({
+    name: 'nestri_room_graphics_info',
+    help: 'Always 1; what draws and encodes each watched room, and why the CPU does',
+    labelNames: ['namespace', 'room', 'renderer', 'encoder', 'cpu_reason'],
     registers: [registry],
     collect: () => {
       info.reset()

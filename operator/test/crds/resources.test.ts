@@ -272,7 +272,7 @@ test('kubectl get shows what a room does, and more with -o wide', async () => {
       relay: { name: 'attic', pod: 'attic-0' },
       nodeName: 'gpu-1',
       participants: { count: 3 },
-      encoder: { name: 'x264enc' },
+      encoder: { name: 'x264enc', renderer: 'software', cpuReason: 'No GPU.' },
       conditions: [{ type: 'Ready', status: 'True', reason: 'Ready', lastTransitionTime: '2026-05-01T12:00:00Z' }],
     },
   })
@@ -301,7 +301,10 @@ test('kubectl get shows what a room does, and more with -o wide', async () => {
     Person: 'ada',
     Game: 'kart',
     'Relay-Pod': 'attic-0',
+    Renderer: 'software',
+    'CPU-Reason': 'No GPU.',
   })
+  assert.deepEqual(Object.keys(wide).slice(-3), ['Relay-Pod', 'Renderer', 'CPU-Reason'])
 })
 
 test('kubectl get shows what a relay carries', async () => {

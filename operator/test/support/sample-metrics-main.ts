@@ -25,7 +25,7 @@ const starting = { phase: 'Starting' }
 const streaming = {
   phase: 'Streaming',
   nodeName: 'gpu-1',
-  encoder: { name: 'x264enc' },
+  encoder: { name: 'x264enc', renderer: 'software', cpuReason: 'No GPU was available when the room started.' },
   participants: { count: 1 },
   timestamps: { startedAt: '2026-05-01T12:00:05Z' },
   conditions: [condition('Streaming', 'True', 'Live')],

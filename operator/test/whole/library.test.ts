@@ -62,6 +62,7 @@ test("the API server checks a game's own rules and those of its room", async () 
     [{ home: { of: 'none', name: 'steam' } }, /needs home.of person/],
     [{ home: { name: 'Steam' } }, /lower-case/],
     [{ room: { flavor: 'custom' } }, /needs runner.launchCommand/],
+    [{ room: { video: { bitDepth: 10 } } }, /: video.bitDepth 10 needs video.codec/],
     [{ room: { session: { visibility: 'public' } } }, /decides who joins/],
     [{ room: { storage: { saves: { existingClaim: 'a' } } } }, /needs home.of none/],
   ] as const)
@@ -95,6 +96,24 @@ test('the portal finds existing homes, also in claims that the operator did not 
     await client.create(resources.persistentVolumeClaims, claim)
   }
   assert.deepEqual(await clusterBackend(kube, key('main')).homes(), ['ada', 'bo--steam'])
+})
+
+test("sessions get the library's card and codec, and a game's own h264 wins until it is removed", async () => {
+  await until('the ConfigMap', async () => await client.get(resources.configMaps, key('main-portal-sessions')))
+  const room = { video: { codec: 'h264' }, gpu: { mode: 'auto', vendor: 'amd' } }
+  await create(GAMES, 'picky', { title: 'Picky', room })
+  await says('picky', 'Listed')
+  const graphics = { vendor: 'nvidia', name: 'L4', codec: 'av1' }
+  await ask(wish(7, { graphics }), wish(8, { graphics, game: 'picky' }))
+  await roomsAre(7, 8)
+  const chosen = (await client.list(ROOMS)).map(({ spec: { gpu, video } }) =>
+    [gpu.vendor, gpu.name, video.codec].join(),
+  )
+  assert.deepEqual(chosen, ['nvidia,L4,av1', 'amd,,h264'])
+  const patched = await client.mergePatch(GAMES, key('picky'), { spec: { room: { video: { codec: null } } } })
+  assert.doesNotMatch(JSON.stringify(patched.spec.room['video']), /codec/)
+  await ask()
+  await roomsAre()
 })
 
 test('wishes become rooms only for accepted games, within maxSessions, and once', async () => {

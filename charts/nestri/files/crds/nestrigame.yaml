@@ -115,7 +115,7 @@ spec:
                 # Generated from here on; do not edit.
                 room:
                   type: object
-                  description: The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, and a session has no saves volume of its own.
+                  description: The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), and a session has no saves volume of its own.
                   x-kubernetes-validations:
                     - rule: self.flavor != 'custom' || self.capture == 'test' || size(self.runner.launchCommand) > 0
                       message: flavor custom needs runner.launchCommand
@@ -126,7 +126,7 @@ spec:
                     - rule: "!self.pipeline.zeroCopy || (self.video.encoder.type == 'hardware' && !self.pipeline.softwareRender)"
                       message: pipeline.zeroCopy needs video.encoder.type hardware and no pipeline.softwareRender
                       fieldPath: .pipeline.zeroCopy
-                    - rule: self.video.bitDepth == 8 || self.video.codec == 'h265' || self.video.codec == 'av1'
+                    - rule: self.video.bitDepth == 8 || (has(self.video.codec) && (self.video.codec == 'h265' || self.video.codec == 'av1'))
                       message: video.bitDepth 10 needs video.codec h265 or av1
                       fieldPath: .video.bitDepth
                     - rule: self.video.maxBitrateKbps >= self.video.bitrateKbps
@@ -347,7 +347,6 @@ spec:
                             - h265
                             - av1
                             - vp8
-                          default: h264
                           description: Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder.
                         encoder:
                           type: object

@@ -279,10 +279,11 @@ function gpuWork(
 ): Finding {
   const { room } = observed
   const { pipeline, video } = room.spec
-  const { renderer, name: encoder = '', fallbackReason: detail = '' } = stream.encoder ?? {}
+  const { renderer, rendererReason, name: encoder = '', fallbackReason: detail = '' } = stream.encoder ?? {}
   const remedy = gpuRemedy(gpu.vendor === 'nvidia', usesSandbox(observed))
   const values = { resource: gpu.resource ?? 'a GPU', remedy, encoder, detail }
-  if (renderer === 'software' && !pipeline.softwareRender) return condition(room, 'GPUUsed', 'DrawnOnCPU', values)
+  if (renderer === 'software' && !pipeline.softwareRender)
+    return condition(room, 'GPUUsed', 'DrawnOnCPU', { ...values, detail: rendererReason ? `: ${rendererReason}` : '' })
   const fellBack = !stream.isHardware && video.encoder.type === 'hardware' && video.encoder.name !== encoder
   return condition(room, 'GPUUsed', fellBack ? 'EncodedOnCPU' : 'Used', values)
 }

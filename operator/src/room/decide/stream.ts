@@ -4,8 +4,10 @@
 
 import { EXIT_STATUS, exitStatusOf } from '@nestri/protocol'
 import type { RoomInfo } from '@nestri/protocol'
+import { graphicsView } from '@nestri/room'
 import { timeMs, timestamp } from '../../api/conditions.ts'
 import type { Condition } from '../../api/conditions.ts'
+import { ANNOTATIONS } from '../../api/labels.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { hasRunner, isNewEpoch, storedCondition } from '../state/observed.ts'
@@ -103,7 +105,7 @@ function streamAtRelay(observed: Observed, relay: RoomRelay, runner: Runner): St
     const unheard = storedStream(room, epoch)
     if (unheard !== undefined) return { ...stored, ...unheard, wakeAtMs }
   }
-  if (info !== undefined && info.epoch >= epoch) return { ...stored, ...reported(info), wakeAtMs }
+  if (info !== undefined && info.epoch >= epoch) return { ...stored, ...reported(observed, info), wakeAtMs }
   return { ...nobody, ...refusedBy(observed, epoch), wakeAtMs, state: 'away', detail: lockHint(observed, runner) }
 }
 
@@ -138,13 +140,14 @@ function refusedBy({ refusal, nowMs }: Observed, epoch: number): { refused?: str
 
 /** What the relay tells. It is not trusted with more than the schema of the status takes. */
 function reported(
+  observed: Observed,
   info: RoomInfo,
 ): State & Pick<Stream, 'viewers' | 'players' | 'roomID'> & { encoder?: Stream['encoder'] } {
   const stats = {
     roomID: info.id.slice(0, 26),
     viewers: Math.min(MAX_INT32, info.players + info.spectators),
     players: info.players,
-    ...(info.encoder === null ? {} : { encoder: encoderOf(info.encoder) }),
+    ...(info.encoder === null ? {} : { encoder: encoderOf(observed, info.encoder) }),
   }
   const detail = info.reason === '' ? '' : `: ${info.reason}`
   if (!hasRunner(info)) return { ...stats, state: 'away', detail }
@@ -157,16 +160,28 @@ function reported(
   }
 }
 
-function encoderOf(encoder: NonNullable<RoomInfo['encoder']>): NonNullable<Stream['encoder']> {
-  const { name, codec, fallbackReason, copies, capture, renderer } = encoder
+function encoderOf(
+  { room: { spec }, pod }: Observed,
+  encoder: NonNullable<RoomInfo['encoder']>,
+): NonNullable<Stream['encoder']> {
+  const { name, codec, type, fallbackReason, copies, capture, renderer, rendererReason } = encoder
+  const foundNoGpu = spec.gpu.mode === 'auto' && pod?.metadata.annotations?.[ANNOTATIONS.gpuResource] === undefined
+  const { cpuReason } = graphicsView(
+    spec,
+    encoder,
+    foundNoGpu ? 'No GPU was available when the room started' : undefined,
+  )
   return {
     name: name.slice(0, 64),
     codec,
+    type,
     // Runners of earlier releases do not tell; each of them copies.
     zeroCopy: copies?.length === 0,
     ...(copies === undefined ? {} : { copies: copies.slice(0, 8).map((stage) => stage.slice(0, 64)) }),
     ...(capture === undefined ? {} : { capture }),
     ...(renderer === undefined ? {} : { renderer: renderer.slice(0, 500) }),
+    ...(rendererReason && { rendererReason: rendererReason.slice(0, 500) }),
+    ...(cpuReason && { cpuReason: cpuReason.slice(0, 1_024) }),
     fallbackReason: fallbackReason.slice(0, 500),
   }
 }

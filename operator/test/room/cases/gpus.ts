@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RoomInfo } from '@nestri/protocol'
 import { ANNOTATIONS } from '../../../src/api/labels.ts'
+import { statusOf } from '../../../src/portal/room-status.ts'
 import type { Observed } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
 import { aPod, aRoom, aStatus, aRoomInfo, merged, running } from '../../support/room-fixtures.ts'
@@ -62,4 +63,26 @@ test('what is known of a GPU lasts as long as its runner, and rooms without one 
   assert.equal(reasons(decide({ room: merged(room, { spec: { suspend: true } }) }))['GPUUsed'], 'NotKnown')
   const without = decide({ room: aRoom({}, aStatus()), pod: aPod(running()), info: aRoomInfo() })
   assert.equal(reasons(without)['GPUUsed'], undefined)
+})
+
+test("the runner's reason for drawing on the CPU reaches the condition and the library's host", () => {
+  const what = playing({ ...ON_GPU, renderer: 'software', rendererReason: 'nvidia-drm is not loaded.' })
+  const plan = decide(what)
+  assert.match(condition(plan, 'GPUUsed').message ?? '', /on the CPU: nvidia-drm is not loaded\. Check/)
+  assert.deepEqual(statusOf(stored(plan, what.room)), {
+    step: 'ready',
+    graphics: {
+      encoder: 'nvh264enc',
+      encoderType: 'hardware',
+      renderer: 'software',
+      cpuReason: 'Drawing: nvidia-drm is not loaded.',
+    },
+  })
+})
+
+test('mode auto on the CPU says why, and is no fault', () => {
+  const plan = decide({ room: aRoom({ gpu: { mode: 'auto' } }, aStatus()), pod: aPod(running()), info: aRoomInfo() })
+  assert.equal(plan.status.encoder?.cpuReason, 'No GPU was available when the room started.')
+  assert.equal(reasons(plan)['GPUUsed'], undefined)
+  assert.ok(plan.events.every(({ type }) => type !== 'Warning'))
 })

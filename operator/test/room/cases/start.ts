@@ -71,7 +71,14 @@ test('the columns tell the way from a place to a picture in order', () => {
     [['Normal', 'Streaming']],
   )
   assert.deepEqual([live.status.phase, condition(live, 'Ready').status], ['Ready', 'True'])
-  assert.deepEqual(live.status.encoder, { name: 'x264enc', codec: 'h264', zeroCopy: false, fallbackReason: 'no GPU' })
+  assert.deepEqual(live.status.encoder, {
+    name: 'x264enc',
+    codec: 'h264',
+    type: 'software',
+    zeroCopy: false,
+    fallbackReason: 'no GPU',
+    cpuReason: 'The room has gpu.mode: none.',
+  })
   assert.equal(live.status.roomID, '01JROOM000000000000000000A')
   assert.equal(live.status.timestamps?.readyAt, timestamp(NOW_MS))
   const watched = decide({ room: stored(live), pod, info: aRoomInfo({ players: 1, spectators: 2 }) })

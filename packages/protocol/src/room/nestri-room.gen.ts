@@ -151,6 +151,12 @@ export interface RoomStatusEncoder {
   capture?: string
   /** What draws the desktop: a GPU in the words of its driver, or software. Range: at most 500 characters. */
   renderer?: string
+  /** Why the CPU draws although the room may use a GPU. Range: at most 500 characters. */
+  rendererReason?: string
+  /** Whether a GPU or the CPU encodes. */
+  type?: 'hardware' | 'software'
+  /** Why the CPU draws or encodes, also if that is intended; absent if the GPU does both. Range: at most 1024 characters. */
+  cpuReason?: string
   /** Why the wanted encoder was not used. Range: at most 500 characters. */
   fallbackReason?: string
 }
