@@ -13,6 +13,7 @@ import { withDemo } from './demo.ts'
 import { FriendLinks } from './friend-links.ts'
 import { hasConsent } from './friends/consent.ts'
 import { readLine, readLineFile, saveLine } from './friends/relay-line.ts'
+import { readCard, withGraphics } from './graphics/choice.ts'
 import { Host } from './host.ts'
 import { Internet } from './internet.ts'
 import { loadRoom, programsPath, readArguments, requireSafeStart, startNotes, withPrograms } from './prepare.ts'
@@ -52,10 +53,14 @@ async function main(app: App): Promise<void> {
   if (args.relayFile !== undefined) args.relay = await readLineFile(resolve(config.workingFolder, args.relayFile))
   // A wrong line is told before anything is built.
   if (args.relay !== undefined) await readLine(args.relay, config.dataFolder)
+  // A library would otherwise report a wrong variable only when somebody presses Play.
+  if (!args.withoutGpu) readCard(config.env)
   const folder = resolve(config.workingFolder, args.file ?? '')
   if (args.file && isLibrary(folder, args)) return await launchLibrary(app, args, folder)
   if (args.moonlight) throw new ExitError(EXIT_CONFIG, MOONLIGHT_NEEDS_LIBRARY)
-  const given = loadRoom(args.file, config.workingFolder, args.sandbox)
+  const loaded = loadRoom(args.file, config.workingFolder, args.sandbox)
+  const chosen = withGraphics(loaded.room, args, config.env)
+  const given = { ...loaded, room: chosen.room, notes: [...loaded.notes, ...chosen.notes] }
   await requireSafeStart(given, args, config)
   const room = args.display === undefined ? withDemo(given, programsPath(config), args.file === undefined) : given
   if (args.check) {

@@ -48,24 +48,16 @@ test('the token of a link stands behind #, where no server sees it', () => {
 })
 
 test('who comes and goes is told in one line, and nothing when nothing changed', () => {
-  assert.deepEqual(statusLines(INFO, { ...INFO, players: 1, spectators: 2 }, true), ['1 player, 2 spectators'])
-  assert.deepEqual(statusLines({ ...INFO, players: 1 }, INFO, true), ['nobody is watching'])
-  assert.deepEqual(statusLines(INFO, { ...INFO, sinceUnixMs: 5 }, true), [])
+  assert.deepEqual(statusLines(INFO, { ...INFO, players: 1, spectators: 2 }), ['1 player, 2 spectators'])
+  assert.deepEqual(statusLines({ ...INFO, players: 1 }, INFO), ['nobody is watching'])
+  assert.deepEqual(statusLines(INFO, { ...INFO, sinceUnixMs: 5 }), [])
 })
 
 test('a room that is interrupted and comes back is told with the reason', () => {
   const lost: RoomInfo = { ...INFO, state: 'waiting', reason: 'the runner is gone' }
-  assert.deepEqual(statusLines(INFO, lost, true), ['the room is waiting: the runner is gone'])
-  assert.deepEqual(statusLines(lost, INFO, true), ['the room is live again'])
-  assert.deepEqual(statusLines(INFO, undefined, true), ['the room is gone from the relay'])
-})
-
-test('an encoder that was not the wanted one is told with its reason', () => {
-  const encoder = { name: 'x264enc', codec: 'h264', type: 'software', memory: 'system', rejected: [] } as const
-  const after: RoomInfo = { ...INFO, encoder: { ...encoder, rejected: [], fallbackReason: 'no GPU was found' } }
-  assert.deepEqual(statusLines(INFO, after, true), ['encoder: no GPU was found'])
-  assert.deepEqual(statusLines(after, after, true), [])
-  assert.deepEqual(statusLines(INFO, after, false), [], 'a room that asks for no GPU misses none')
+  assert.deepEqual(statusLines(INFO, lost), ['the room is waiting: the runner is gone'])
+  assert.deepEqual(statusLines(lost, INFO), ['the room is live again'])
+  assert.deepEqual(statusLines(INFO, undefined), ['the room is gone from the relay'])
 })
 
 test('a log line is read with its fields, other lines are not log lines', () => {

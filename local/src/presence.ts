@@ -26,6 +26,7 @@ export interface PresenceOptions {
 export interface Served {
   addresses: () => string[]
   sessions: () => SessionStatus[]
+  graphics?: () => Status['graphics']
   /** What the host has to act on, beside the conditions. */
   warnings?: () => string[]
   /** Secret links by their title. */
@@ -100,6 +101,7 @@ export class Presence implements AsyncDisposable {
       conditions,
       disks: await disksOf([config.dataFolder, join(config.dataFolder, 'homes')]),
       sessions: served?.sessions() ?? [],
+      graphics: served?.graphics?.(),
     }
   }
 

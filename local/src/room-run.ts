@@ -5,10 +5,13 @@ import { isOpenToInternet } from '@nestri/cli'
 import type { Arguments } from '@nestri/cli'
 import { roomLink } from '@nestri/protocol'
 import type { NestriRoom, Role, RoomInfo } from '@nestri/protocol'
+import { graphicsText } from '@nestri/protocol/library'
 import { expiry, INVITE_LIFETIME_SECONDS, inviteClaims } from '@nestri/room'
 import type { LaunchConfig } from './config.ts'
 import type { FriendLinks } from './friend-links.ts'
 import { GameRun } from './game-run.ts'
+import { machineHasGpu } from './graphics/devices.ts'
+import { GraphicsReport } from './graphics/report.ts'
 import type { Host } from './host.ts'
 import { nameAtRelay } from './plan/plan-input.ts'
 import type { Presence } from './presence.ts'
@@ -19,7 +22,7 @@ import type { GameQuit } from './terminal/game-quit.ts'
 import { linkNotes } from './terminal/link-notes.ts'
 import { linksByTitle } from './terminal/screen.ts'
 import type { Screen, ShownLinks } from './terminal/screen.ts'
-import { encoderLines, statusLines } from './terminal/status-lines.ts'
+import { statusLines } from './terminal/status-lines.ts'
 
 export interface RoomRunOptions {
   room: NestriRoom
@@ -75,22 +78,24 @@ export async function playRoom(
   { host, uid, friends }: { host: Host; uid: string; friends: FriendLinks | undefined },
   options: RoomRunOptions,
 ): Promise<void> {
-  const { room, screen, signal } = options
-  const gpu = room.spec.gpu.mode !== 'none'
+  const { room, args, screen, signal } = options
+  const expectsGpu = room.spec.gpu.mode !== 'auto' || machineHasGpu()
+  const graphics = new GraphicsReport(room.spec, { withoutGpu: args.withoutGpu, expectsGpu })
   const live = new Promise<RoomInfo>((resolve) => void run.once('live', resolve))
   let wasLive = false
   let before: RoomInfo | undefined
   run.on('room', (after, joins) => {
     friends?.onJoins(joins)
-    if (wasLive) for (const line of statusLines(before, after, gpu)) screen.status(line)
+    if (wasLive)
+      for (const line of [...statusLines(before, after), ...graphics.update(after?.encoder)]) screen.status(line)
     before = after
   })
   const ended = Promise.race([host.failed, run.play(host, { uid, runId: host.input.runId })])
   const info = await Promise.race([ended, live])
   if (info === undefined) return
   wasLive = true
-  for (const line of encoderLines(undefined, info, gpu)) screen.step(line)
-  screen.step(`room live${info.encoder === null ? '' : `, encoded by ${info.encoder.name} (${info.encoder.type})`}`)
+  for (const line of graphics.update(info.encoder)) screen.step(line)
+  screen.step(`room live${graphics.view === undefined ? '' : `, ${graphicsText(graphics.view)}`}`)
   if (friends === undefined) await followTokenLinks(host, options)
   options.presence.ready({
     addresses: () => (friends?.links().player ?? host.plan.origins).map((link) => new URL('.', link).href),
@@ -98,6 +103,7 @@ export async function playRoom(
       before !== undefined && before.players + before.spectators > 0
         ? [{ person: '', game: room.metadata.name, state: 'playing' }]
         : [],
+    graphics: () => graphics.view,
     links: async () => linksByTitle(friends?.links() ?? (await tokenLinks(host, options))),
   })
   await Promise.race([ended, friends?.follow(signal) ?? ended])

@@ -40,3 +40,14 @@ test('a service logs no link, hands one out on request, and reports its state', 
   launcher.child.signal('SIGCONT')
   assert.deepEqual([hung.status, hung.stdout.split('\n')[0]], [1, 'library: unresponsive'])
 })
+
+test('a room with --without-gpu starts calmly, and its status says why the CPU encodes', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'nestri-status-'))
+  await using launcher = startLauncher(folder.path, ['--service', '--without-gpu'])
+  await line(launcher, /nestri host-link/)
+  await line(launcher, /room live, encoded by \w+ \(software\), drawn by the CPU/)
+  assert.doesNotMatch(launcher.out.join('\n'), /encoder:|renderer:/)
+  const env = { PATH: '/usr/bin:/bin', XDG_DATA_HOME: join(folder.path, 'data'), NESTRI_SKIP_SETUP: '1' }
+  const { stdout } = spawnSync(process.execPath, [`${ROOT}scripts/nestri.mjs`, 'status'], { env, encoding: 'utf8' })
+  assert.match(stdout, /video +encoded by .*\n +Nestri was started with --without-gpu\./)
+})

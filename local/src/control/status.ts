@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `nestri status` reports of one launcher, and its text for people.
 
+import { graphicsText } from '@nestri/protocol/library'
+import type { GraphicsView } from '@nestri/protocol/library'
 import { printable } from '@nestri/runtime'
 import type { Condition } from '../conditions.ts'
 
@@ -11,6 +13,7 @@ export interface SessionStatus {
   state: 'queued' | 'starting' | 'playing'
   /** ISO 8601. */
   since?: string
+  graphics?: GraphicsView
 }
 
 export interface Status {
@@ -24,6 +27,8 @@ export interface Status {
   conditions: (Condition & { topic: string })[]
   disks: { folder: string; freeBytes: number; totalBytes: number }[]
   sessions: SessionStatus[]
+  /** Of a single room, which also runs while nobody plays. */
+  graphics?: GraphicsView | undefined
 }
 
 const GIB = 2 ** 30
@@ -33,9 +38,12 @@ const since = (time: string | undefined): string =>
   time === undefined ? '' : ` since ${new Date(time).toLocaleString('sv').slice(0, -3)}`
 
 /** A heading and a table. Rows that need attention start with `!`. Names cannot add lines or escape sequences. */
-export function statusLines({ kind, state, ok, startedAt, addresses, conditions, disks, sessions }: Status): string[] {
+export function statusLines(status: Status): string[] {
+  const { kind, state, ok, startedAt, addresses, conditions, disks, sessions } = status
   const row = (title: string, text: string, isOk = true): string =>
     `${isOk ? ' ' : '!'} ${title.padEnd(12)} ${printable(text.replaceAll(/\s+/g, ' '))}`
+  const graphicsRows = (title: string, view: GraphicsView | undefined): string[] =>
+    view ? [row(title, graphicsText(view)), ...(view.cpuReason ? [row('', view.cpuReason)] : [])] : []
   const gib = (bytes: number): string => (bytes / GIB).toFixed(1)
   const isRunning = state === 'running'
   return [
@@ -43,7 +51,11 @@ export function statusLines({ kind, state, ok, startedAt, addresses, conditions,
     ...addresses.map((address) => row('address', address)),
     ...conditions.map((condition) => row(condition.topic, condition.message, condition.ok)),
     ...disks.map((disk) => row('disk', `${gib(disk.freeBytes)} of ${gib(disk.totalBytes)} GiB free in ${disk.folder}`)),
-    ...sessions.map((one) => row(one.state, `${one.person && `${one.person}: `}${one.game}${since(one.since)}`)),
+    ...graphicsRows('video', status.graphics),
+    ...sessions.flatMap((one) => [
+      row(one.state, `${one.person && `${one.person}: `}${one.game}${since(one.since)}`),
+      ...graphicsRows('', one.graphics),
+    ]),
     ...(isRunning && kind !== 'relay' && sessions.length === 0 ? [row('playing', 'nobody')] : []),
   ]
 }

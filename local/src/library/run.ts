@@ -155,6 +155,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
     onChange: (listener) => (onChange = listener),
   }
   const portal = stack.use(new Portal({ backend, settings, log, ...reporters(screen, catalog, data) }))
+  portal.relays.on('rooms', () => sessions.onEncoders(portal.relays.encoders))
   const { metricsPort: port, url } = settings
   if (port !== undefined) stack.use(await openMetricsServer({ port, address: LOOPBACK, registry: portal.registry }))
   await portal.start()

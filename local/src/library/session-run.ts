@@ -2,12 +2,18 @@
 // One session on this machine, as the portal sees its game's run.
 
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import type { Arguments } from '@nestri/cli'
 import type { RoomStatus } from '@nestri/portal'
+import type { EncoderInfo, NestriRoom } from '@nestri/protocol'
+import { graphicsText } from '@nestri/protocol/library'
 import type { Wish } from '@nestri/protocol/library'
 import type { LaunchConfig } from '../config.ts'
 import { runningLauncher } from '../discovery/running.ts'
 import { GameRun } from '../game-run.ts'
+import { withGraphics } from '../graphics/choice.ts'
+import { machineHasGpu } from '../graphics/devices.ts'
+import { GraphicsReport } from '../graphics/report.ts'
 import type { Host } from '../host.ts'
 import type { Screen } from '../terminal/screen.ts'
 import { launchCommand } from '../terminal/summary.ts'
@@ -27,11 +33,13 @@ export interface SessionOptions {
 }
 
 export class SessionRun {
-  status: RoomStatus = { step: 'volume' }
   /** Resolves when the game has saved and its home is free. */
   readonly done: Promise<void>
   readonly #options: SessionOptions
   readonly #end = new AbortController()
+  readonly #wish: Wish
+  #status: RoomStatus = { step: 'volume' }
+  #graphics: GraphicsReport | undefined
   #game: GameRun | undefined
   /** The last lines of a game that has failed. */
   #output: string[] | undefined
@@ -39,6 +47,7 @@ export class SessionRun {
 
   constructor(wish: Wish, options: SessionOptions) {
     this.#options = options
+    this.#wish = wish
     this.done = this.#run(wish).catch((error: unknown) => {
       if (this.#end.signal.aborted) return
       const failure = sessionFailure(error, { isFound: this.#isFound, output: this.#output })
@@ -48,6 +57,21 @@ export class SessionRun {
       )
       this.#set({ step: 'ended', reason: 'failed', ...failure })
     })
+  }
+
+  get status(): RoomStatus {
+    const graphics = this.#graphics?.view
+    return this.#status.step === 'ended' || graphics === undefined ? this.#status : { ...this.#status, graphics }
+  }
+
+  /** Takes what the relay says of the room's encoder, and reports what is new. */
+  onEncoder(info: EncoderInfo): void {
+    const report = this.#graphics
+    if (report === undefined) return
+    const before = report.view
+    for (const line of report.update(info)) this.#log(line)
+    if (before === undefined && report.view !== undefined) this.#log(graphicsText(report.view))
+    if (!isDeepStrictEqual(before, report.view)) this.#options.onChange()
   }
 
   end(): void {
@@ -60,7 +84,8 @@ export class SessionRun {
 
   async #run(wish: Wish): Promise<void> {
     const { host, catalog, config, args, screen, scratchFolder } = this.#options
-    const { room, game } = catalog.roomFor(wish)
+    const { room: wished, game } = catalog.roomFor(wish)
+    const room = this.#chooseGraphics(wished)
     this.#isFound = game.source !== undefined
     const ownHome = wish.home === '' ? { scratchFolder: join(scratchFolder, wish.room) } : { name: wish.home }
     const home = game.spec.home.of === 'host' ? undefined : ownHome
@@ -94,6 +119,18 @@ export class SessionRun {
     this.#set({ step: 'ended', reason: 'quit' })
   }
 
+  #chooseGraphics(wished: NestriRoom): NestriRoom {
+    const { args, config } = this.#options
+    const { room, notes } = withGraphics(wished, args, config.env)
+    for (const note of notes) this.#log(note)
+    this.#graphics = new GraphicsReport(room.spec, { withoutGpu: args.withoutGpu, expectsGpu: machineHasGpu() })
+    return room
+  }
+
+  #log(line: string): void {
+    this.#options.screen.status(`session of ${this.#wish.person}: ${line}`)
+  }
+
   /** The session is ready when the video flows and the game, if there is one, has a window. Either may come first. */
   #followGame(run: GameRun, hasGame: boolean): void {
     const awaited = new Set(hasGame ? ['video', 'window'] : ['video'])
@@ -109,7 +146,7 @@ export class SessionRun {
   }
 
   #set(status: RoomStatus): void {
-    this.status = status
+    this.#status = status
     this.#options.onChange()
   }
 }

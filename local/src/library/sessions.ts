@@ -4,6 +4,7 @@
 
 import type { DocumentStore, RoomStatus } from '@nestri/portal'
 import { parseMessage } from '@nestri/protocol'
+import type { EncoderInfo } from '@nestri/protocol'
 import { wishList } from '@nestri/protocol/library'
 import { SessionRun } from './session-run.ts'
 import type { SessionOptions } from './session-run.ts'
@@ -36,6 +37,10 @@ export class Sessions implements DocumentStore, AsyncDisposable {
       run.end()
       void run.done.then(() => this.#runs.delete(room) && this.#options.onChange())
     }
+  }
+
+  onEncoders(encoders: readonly { room: string; encoder: EncoderInfo }[]): void {
+    for (const { room, encoder } of encoders) this.#runs.get(room)?.onEncoder(encoder)
   }
 
   kill(): void {

@@ -9,9 +9,12 @@ import { unitArguments } from './arguments.ts'
 const LINE = `https://relay.example.org/#home=ada&key=${'k'.repeat(43)}`
 
 test('makes the folder absolute, and keeps every option', async () => {
-  const args = '--limit memory=2Gi --lan share --limit tmpfs=1Gi --service --port 0'.split(' ')
+  const args = '--limit memory=2Gi --lan share --limit tmpfs=1Gi --service --port 0 --without-gpu'.split(' ')
   const { words } = await unitArguments('start', args, '/usr')
-  assert.equal(words.join(' '), '/usr/share --service --limit=memory=2Gi --limit=tmpfs=1Gi --lan --port=0')
+  assert.equal(
+    words.join(' '),
+    '/usr/share --service --limit=memory=2Gi --limit=tmpfs=1Gi --lan --port=0 --without-gpu',
+  )
 })
 
 test("takes a relay's line out, however it is given", async () => {

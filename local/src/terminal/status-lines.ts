@@ -4,18 +4,10 @@
 import { unreadGamepads } from '@nestri/protocol'
 import type { RoomInfo } from '@nestri/protocol'
 
-/**
- * Lines for the change from `before` to `after`; undefined = the relay does not know the room.
- * @param gpu whether the room asks for one
- */
-export function statusLines(before: RoomInfo | undefined, after: RoomInfo | undefined, gpu: boolean): string[] {
+/** Lines for the change from `before` to `after`; undefined = the relay does not know the room. */
+export function statusLines(before: RoomInfo | undefined, after: RoomInfo | undefined): string[] {
   if (after === undefined) return before?.state === 'live' ? ['the room is gone from the relay'] : []
-  return [
-    ...stateLines(before, after),
-    ...peopleLines(before, after),
-    ...encoderLines(before, after, gpu),
-    ...gamepadLines(before, after),
-  ]
+  return [...stateLines(before, after), ...peopleLines(before, after), ...gamepadLines(before, after)]
 }
 
 function stateLines(before: RoomInfo | undefined, { state, reason }: RoomInfo): string[] {
@@ -27,12 +19,6 @@ function stateLines(before: RoomInfo | undefined, { state, reason }: RoomInfo): 
 function peopleLines(before: RoomInfo | undefined, after: RoomInfo): string[] {
   const is = people(after)
   return is === people(before) ? [] : [is]
-}
-
-/** Why another encoder than the wanted one is taken. Without a GPU nobody wants another than the processor's. */
-export function encoderLines(before: RoomInfo | undefined, after: RoomInfo, gpu: boolean): string[] {
-  const reason = after.encoder?.fallbackReason ?? ''
-  return !gpu || reason === '' || reason === before?.encoder?.fallbackReason ? [] : [`encoder: ${reason}`]
 }
 
 function gamepadLines(before: RoomInfo | undefined, after: RoomInfo): string[] {

@@ -62,6 +62,7 @@ export const START_OPTIONS = /** @type {const} */ ({
     multiple: true,
   },
   confirm: flag('accept FILE after it has changed in a folder that a game can write'),
+  'without-gpu': flag('draw and encode on the CPU, whatever FILE or the games of FOLDER say'),
   port: text('N', 'port of the page; media takes the ports above it (default 8088)'),
   display: text(
     'D',

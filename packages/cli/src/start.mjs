@@ -28,6 +28,7 @@ import { parseCommand, UsageError } from './parse.mjs'
  * @property {typeof NETWORKS[number] | undefined} network of sandboxed games that name none
  * @property {Partial<Record<typeof LIMITS[number], number>>} limits of each sandbox; Infinity = lifted
  * @property {boolean} confirm whether the host accepts a room file that has changed in a folder that a game can write
+ * @property {boolean} withoutGpu whether the CPU draws and encodes every room
  * @property {boolean} agreeTos consent to getting a certificate
  * @property {string | undefined} acmeUrl
  * @property {boolean} check only validate the file
@@ -61,7 +62,10 @@ export function parseArguments(args) {
     const port = values.port === undefined ? undefined : Number(values.port)
     const value = { file: positionals[0], lan, port, display, check, help, verbose, service, sandbox }
     const groups = { ...reach, ...sandboxArguments(values), ...moonlightArguments(values) }
-    return { ok: true, value: { ...value, withoutMdns: values['without-mdns'], ...groups } }
+    return {
+      ok: true,
+      value: { ...value, withoutMdns: values['without-mdns'], withoutGpu: values['without-gpu'], ...groups },
+    }
   } catch (error) {
     return { ok: false, problem: error instanceof UsageError ? error.problem : /** @type {Error} */ (error).message }
   }

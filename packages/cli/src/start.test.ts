@@ -25,6 +25,7 @@ const NONE = {
   confirm: false,
   agreeTos: false,
   withoutMdns: false,
+  withoutGpu: false,
   acmeUrl: undefined,
   moonlight: false,
   moonlightPort: undefined,
