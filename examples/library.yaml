@@ -21,7 +21,7 @@ spec:
     # A file manager, which also starts installers. Drive Z: has the library in the folder games.
     launchCommand: [wine, winefile]
   gpu:
-    mode: none
+    mode: auto
   session:
     # It goes on while files are copied and nobody watches. Suspend or delete it when the games are there.
     idleTimeoutSeconds: 0

@@ -1,6 +1,6 @@
 # A real game on this machine: npm start
-# Freedoom in chocolate-doom, full screen, with sound, encoded on the CPU. docs/configuration.md lists all fields and their
-# defaults. The same file works on a cluster.
+# Freedoom in chocolate-doom, full screen, with sound, on the GPU if there is one. docs/configuration.md lists all
+# fields and their defaults. The same file works on a cluster.
 apiVersion: nestri.io/v1alpha1
 kind: NestriRoom
 metadata:
@@ -18,6 +18,6 @@ spec:
   audio:
     captureMethod: pulseaudio
   gpu:
-    mode: none
+    mode: auto
   sandbox:
     network: none

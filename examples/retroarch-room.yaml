@@ -10,7 +10,7 @@ spec:
   # runner:
   #   workingDirectory: /home/ada/roms
   gpu:
-    mode: none
+    mode: auto
   session:
     seats: 2
   input:

@@ -1,4 +1,4 @@
-# A game in a room, without a GPU: kubectl apply -n nestri -f examples/room.yaml
+# A game in a room, with a GPU if one is free: kubectl apply -n nestri -f examples/room.yaml
 # The player's link: kubectl get secret doom-invites -n nestri -o go-template='{{index .data "player-link" | base64decode}}'
 apiVersion: nestri.io/v1alpha1
 kind: NestriRoom
@@ -7,7 +7,7 @@ metadata:
 spec:
   flavor: demo
   gpu:
-    mode: none
+    mode: auto
   # Enough for 720p60 on the CPU. A larger game needs more; docs/configuration.md has the defaults.
   resources:
     requests:

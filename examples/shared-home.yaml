@@ -7,7 +7,7 @@ metadata:
 spec:
   flavor: demo
   gpu:
-    mode: none
+    mode: auto
   storage:
     home:
       name: ada

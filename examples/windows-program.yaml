@@ -9,6 +9,6 @@ spec:
   runner:
     launchCommand: [wine, winemine]
   gpu:
-    mode: none
+    mode: auto
   sandbox:
     network: none

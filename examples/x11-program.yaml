@@ -19,6 +19,6 @@ spec:
   audio:
     captureMethod: none
   gpu:
-    mode: none
+    mode: auto
   sandbox:
     network: none

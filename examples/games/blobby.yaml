@@ -28,7 +28,7 @@ spec:
           bindings:
             - {control: south, to: [ArrowUp]}
             - {control: back, to: []}
-    gpu: {mode: none}
+    gpu: {mode: auto}
     sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}

@@ -9,7 +9,7 @@ spec:
     fires, B opens doors, X and Y change the weapon, and Start opens the menu.
   room:
     flavor: demo # on a cluster, its image has this game
-    gpu: {mode: none}
+    gpu: {mode: auto}
     sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}

@@ -19,7 +19,7 @@ spec:
           bindings:
             - {control: south, to: [ControlLeft]}
     display: {widthPixels: 960, heightPixels: 720}
-    gpu: {mode: none}
+    gpu: {mode: auto}
     sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}

@@ -10,12 +10,14 @@ spec:
   room:
     flavor: demo # on a cluster, its image has this game
     runner:
-      # The image has no OpenGL. Without it the game draws only in a window, which the first start selects.
-      env: [{name: SDL_RENDER_DRIVER, value: software}]
+      # Only a GPU's desktop, which is Wayland, is sure to have OpenGL. Without it the game draws only in a window,
+      # which the first start selects.
       launchCommand:
         - sh
         - -c
-        - mkdir ~/.lbreakouthd 2>/dev/null && echo mode=1 >~/.lbreakouthd/lbreakouthd.conf; exec lbreakouthd
+        - >-
+          test -n "$WAYLAND_DISPLAY" || export SDL_RENDER_DRIVER=software;
+          mkdir ~/.lbreakouthd 2>/dev/null && echo mode=1 >~/.lbreakouthd/lbreakouthd.conf; exec lbreakouthd
     input:
       # Its menus and questions read no gamepad.
       gamepadMapping:
@@ -26,7 +28,7 @@ spec:
             - {control: west, to: [KeyN]}
             - {control: start, to: [KeyP]}
     display: {widthPixels: 856, heightPixels: 480}
-    gpu: {mode: none}
+    gpu: {mode: auto}
     sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}
