@@ -17,13 +17,14 @@ type Confined = keyof typeof CONFINED
 
 const BASE = ['protocol', 'runtime']
 /** Every workspace that is not a program. Nothing imports a program. */
-const LIBRARIES = [...BASE, 'cli', 'room', 'homes', 'native', 'portal', 'cluster', 'deploy', 'e2e']
+const LIBRARIES = [...BASE, 'cli', 'room', 'homes', 'native', 'portal', 'cluster', 'deploy', 'gpu-drivers', 'e2e']
 
 /** Files, the workspaces that they may import, and the confined packages that they may import. The last match counts. */
 const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
   ['packages/{cli,protocol,runtime}/**', []],
   ['packages/{room,homes,native}/**', BASE],
   ['streamer/**', [...BASE, 'cli', 'homes', 'native']],
+  ['streamer/test/**', [...BASE, 'cli', 'homes', 'native', 'gpu-drivers']],
   ['view/**', [...BASE, 'cli', 'native', 'room']],
   ['gateway/**', [...BASE, 'native', 'room']],
   ['portal/**', [...BASE, 'room']],
@@ -37,6 +38,7 @@ const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
   ['relay/src/mesh/**', BASE, ['libp2p']],
   ['web/**', ['protocol']],
   ['tools/cluster/**', ['runtime'], ['kubernetes']],
+  ['tools/gpu-drivers/**', []],
   ['tools/deploy/**', ['cli', 'runtime', 'cluster']],
 ]
 

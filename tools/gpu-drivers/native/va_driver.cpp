@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+// A VA-API driver that scales, and encodes H.264 and H.265. By the name in its render node it acts as Intel's, with the
+// low-power entry point, or as Mesa's for AMD, which pads frames to a constant bitrate.
+#include "va_encoder.h"
+
+#include <va/va_backend.h>
+#include <va/va_backend_vpp.h>
+#include <va/va_drmcommon.h>
+
+#include <map>
+#include <mutex>
+#include <span>
+
+namespace {
+
+using Driver = VADriverContextP;
+
+constexpr const char* kIntelVendor = "Intel iHD driver for tests";
+constexpr const char* kMesaVendor = "Mesa Gallium driver 25.0.7 for tests";
+constexpr VAImageFormat kNv12{VA_FOURCC_NV12, VA_LSB_FIRST, 12};
+constexpr VAImageFormat kI420{VA_FOURCC_I420, VA_LSB_FIRST, 12};
+
+struct Config {
+  VAProfile profile;
+  VAEntrypoint entrypoint;
+  bool isConstantBitrate = false;
+};
+
+struct Context {
+  /// Null in a context that scales.
+  std::unique_ptr<VaEncoder> encoder;
+  VASurfaceID target = VA_INVALID_ID;
+};
+
+struct Buffer {
+  VABufferType type;
+  std::shared_ptr<ByteStream> data;
+  VACodedBufferSegment segment{};
+};
+
+struct Image {
+  Surface surface;
+  VABufferID buffer;
+};
+
+/// The objects of one type by their ids. An unknown id ends the process.
+template <typename T>
+class Table {
+ public:
+  static VAStatus add(T object, VAGenericID* id) {
+    const std::scoped_lock lock(mutex_);
+    *id = ++lastId_;
+    objects_.emplace(*id, std::move(object));
+    return VA_STATUS_SUCCESS;
+  }
+  static T& at(VAGenericID id) {
+    const std::scoped_lock lock(mutex_);
+    return objects_.at(id);
+  }
+  static VAStatus remove(Driver /*driver*/, VAGenericID id) {
+    const std::scoped_lock lock(mutex_);
+    objects_.erase(id);
+    return VA_STATUS_SUCCESS;
+  }
+
+ private:
+  static inline std::mutex mutex_;
+  /// Never destroyed, because streaming threads may still run while the process exits.
+  static inline auto& objects_ = *new std::map<VAGenericID, T>;
+  static inline VAGenericID lastId_ = 0;
+};
+
+constexpr auto succeed = [](auto...) -> VAStatus { return VA_STATUS_SUCCESS; };
+constexpr auto refuse = [](auto...) -> VAStatus { return VA_STATUS_ERROR_UNIMPLEMENTED; };
+
+bool isIntel(Driver driver) {
+  return driver->str_vendor == kIntelVendor;
+}
+
+template <typename T, typename Count>
+VAStatus listOf(const std::vector<T>& items, T* list, Count* count) {
+  *count = static_cast<Count>(items.size());
+  if (list != nullptr)
+    std::ranges::copy(items, list);
+  return VA_STATUS_SUCCESS;
+}
+
+uint32_t attributeOf(Driver driver, VAConfigAttribType type) {
+  switch (type) {
+    case VAConfigAttribRTFormat:
+      return VA_RT_FORMAT_YUV420;
+    case VAConfigAttribRateControl:
+      return isOn("lacksRateControl") ? VA_RC_CQP : VA_RC_CQP | VA_RC_CBR | VA_RC_VBR;
+    case VAConfigAttribEncPackedHeaders:
+      return VA_ENC_PACKED_HEADER_SEQUENCE | VA_ENC_PACKED_HEADER_PICTURE | VA_ENC_PACKED_HEADER_SLICE;
+    case VAConfigAttribEncMaxRefFrames:
+      return 4;
+    case VAConfigAttribEncMaxSlices:
+      return 1;
+    case VAConfigAttribEncQualityRange:
+      return isIntel(driver) ? 7 : 32;
+    default:
+      return VA_ATTRIB_NOT_SUPPORTED;
+  }
+}
+
+VAStatus querySurfaceAttributes(Driver /*driver*/, VAConfigID config, VASurfaceAttrib* list, unsigned* count) {
+  std::vector<VASurfaceAttrib> all;
+  const auto add = [&all](VASurfaceAttribType type, int value) {
+    all.push_back(
+        {type, VA_SURFACE_ATTRIB_GETTABLE | VA_SURFACE_ATTRIB_SETTABLE, {VAGenericValueTypeInteger, {value}}});
+  };
+  add(VASurfaceAttribPixelFormat, VA_FOURCC_NV12);
+  if (Table<Config>::at(config).entrypoint == VAEntrypointVideoProc)
+    add(VASurfaceAttribPixelFormat, VA_FOURCC_I420);
+  add(VASurfaceAttribMemoryType, VA_SURFACE_ATTRIB_MEM_TYPE_VA);
+  add(VASurfaceAttribMinWidth, 64);
+  add(VASurfaceAttribMinHeight, 64);
+  add(VASurfaceAttribMaxWidth, 4096);
+  add(VASurfaceAttribMaxHeight, 4096);
+  return listOf(all, list, count);
+}
+
+void addConfigs(VADriverVTable& api) {
+  api.vaQueryConfigProfiles = [](Driver, VAProfile* list, int* count) {
+    if (isOn("lacksCodecs"))
+      return listOf({VAProfileNone}, list, count);
+    return listOf(
+        {VAProfileNone, VAProfileH264ConstrainedBaseline, VAProfileH264Main, VAProfileH264High, VAProfileHEVCMain},
+        list, count);
+  };
+  api.vaQueryConfigEntrypoints = [](Driver driver, VAProfile profile, VAEntrypoint* list, int* count) {
+    const VAEntrypoint encoder = isIntel(driver) ? VAEntrypointEncSliceLP : VAEntrypointEncSlice;
+    return listOf({profile == VAProfileNone ? VAEntrypointVideoProc : encoder}, list, count);
+  };
+  api.vaGetConfigAttributes = [](Driver driver, VAProfile, VAEntrypoint, VAConfigAttrib* list, int count) {
+    for (VAConfigAttrib& attribute : std::span(list, count))
+      attribute.value = attributeOf(driver, attribute.type);
+    return VA_STATUS_SUCCESS;
+  };
+  api.vaCreateConfig = [](Driver, VAProfile profile, VAEntrypoint entry, VAConfigAttrib* list, int count, auto* id) {
+    const auto isCbr = [](VAConfigAttrib one) {
+      return one.type == VAConfigAttribRateControl && one.value == VA_RC_CBR;
+    };
+    return Table<Config>::add({profile, entry, std::any_of(list, list + count, isCbr)}, id);
+  };
+  api.vaQueryConfigAttributes = [](Driver, VAConfigID id, auto* profile, auto* entry, auto* list, int* count) {
+    *profile = Table<Config>::at(id).profile;
+    *entry = Table<Config>::at(id).entrypoint;
+    return listOf({VAConfigAttrib{VAConfigAttribRTFormat, VA_RT_FORMAT_YUV420}}, list, count);
+  };
+  api.vaQuerySurfaceAttributes = querySurfaceAttributes;
+  api.vaDestroyConfig = Table<Config>::remove;
+}
+
+void addSurfaces(VADriverVTable& api) {
+  api.vaCreateSurfaces2 = [](Driver, unsigned, unsigned width, unsigned height, VASurfaceID* ids, unsigned count,
+                             VASurfaceAttrib* attributes, unsigned attributeCount) {
+    uint32_t fourcc = VA_FOURCC_NV12;
+    for (const VASurfaceAttrib& attribute : std::span(attributes, attributeCount)) {
+      if (attribute.type == VASurfaceAttribPixelFormat)
+        fourcc = attribute.value.value.i;
+    }
+    for (VASurfaceID& id : std::span(ids, count))
+      Table<Surface>::add({static_cast<int>(width), static_cast<int>(height), fourcc}, &id);
+    return VA_STATUS_SUCCESS;
+  };
+  api.vaDestroySurfaces = [](Driver driver, VASurfaceID* ids, int count) {
+    for (const VASurfaceID id : std::span(ids, count))
+      Table<Surface>::remove(driver, id);
+    return VA_STATUS_SUCCESS;
+  };
+  api.vaSyncSurface = [](Driver, VASurfaceID id) {
+    Table<Surface>::at(id).isBusy = false;
+    return VA_STATUS_SUCCESS;
+  };
+  api.vaQuerySurfaceStatus = [](Driver, VASurfaceID id, VASurfaceStatus* status) {
+    *status = Table<Surface>::at(id).isBusy ? VASurfaceRendering : VASurfaceReady;
+    return VA_STATUS_SUCCESS;
+  };
+}
+
+VAStatus createImage(const Surface& surface, VAImage* image) {
+  *image = {.format = surface.isPlanar ? kI420 : kNv12,
+            .width = surface.whole().width,
+            .height = surface.whole().height,
+            .data_size = 2 * surface.lumaBytes,
+            .num_planes = surface.isPlanar ? 3U : 2U,
+            .pitches = {surface.pitchBytes, surface.pitchBytes, surface.pitchBytes},
+            .offsets = {0, surface.offsetOf(1), surface.offsetOf(2)}};
+  Table<Buffer>::add({VAImageBufferType, surface.pixels}, &image->buf);
+  return Table<Image>::add({surface, image->buf}, &image->image_id);
+}
+
+VAStatus copy(const Surface& source, const Surface& target) {
+  scale(source, source.whole(), target, target.whole());
+  return VA_STATUS_SUCCESS;
+}
+
+void addImages(VADriverVTable& api) {
+  api.vaQueryImageFormats = [](Driver, VAImageFormat* list, int* count) { return listOf({kNv12, kI420}, list, count); };
+  api.vaCreateImage = [](Driver, VAImageFormat* format, int width, int height, VAImage* image) {
+    return createImage({width, height, format->fourcc}, image);
+  };
+  api.vaDeriveImage = [](Driver, VASurfaceID id, VAImage* image) { return createImage(Table<Surface>::at(id), image); };
+  api.vaGetImage = [](Driver, VASurfaceID surface, int, int, unsigned, unsigned, VAImageID image) {
+    return copy(Table<Surface>::at(surface), Table<Image>::at(image).surface);
+  };
+  api.vaPutImage = [](Driver, VASurfaceID surface, VAImageID image, auto...) {
+    return copy(Table<Image>::at(image).surface, Table<Surface>::at(surface));
+  };
+  api.vaDestroyImage = [](Driver driver, VAImageID id) {
+    Table<Buffer>::remove(driver, Table<Image>::at(id).buffer);
+    return Table<Image>::remove(driver, id);
+  };
+}
+
+void addBuffers(VADriverVTable& api) {
+  api.vaCreateBuffer = [](Driver, VAContextID, VABufferType type, unsigned size, unsigned count, void* data, auto* id) {
+    auto bytes = std::make_shared<ByteStream>(type == VAEncCodedBufferType ? 0 : size * count);
+    if (data != nullptr)
+      std::memcpy(bytes->data(), data, bytes->size());
+    return Table<Buffer>::add({type, bytes}, id);
+  };
+  api.vaMapBuffer = [](Driver, VABufferID id, void** data) {
+    Buffer& buffer = Table<Buffer>::at(id);
+    buffer.segment = {.size = static_cast<uint32_t>(buffer.data->size()), .buf = buffer.data->data()};
+    *data = buffer.type == VAEncCodedBufferType ? &buffer.segment : buffer.segment.buf;
+    return VA_STATUS_SUCCESS;
+  };
+  api.vaUnmapBuffer = succeed;
+  api.vaDestroyBuffer = Table<Buffer>::remove;
+}
+
+VAStatus renderPicture(Driver /*driver*/, VAContextID id, VABufferID* buffers, int count) {
+  const Context& context = Table<Context>::at(id);
+  for (const VABufferID bufferId : std::span(buffers, count)) {
+    const Buffer& buffer = Table<Buffer>::at(bufferId);
+    const void* data = buffer.data->data();
+    if (context.encoder) {
+      context.encoder->read(buffer.type, data);
+    } else if (buffer.type == VAProcPipelineParameterBufferType) {
+      const auto& job = *static_cast<const VAProcPipelineParameterBuffer*>(data);
+      scale(Table<Surface>::at(job.surface), *job.surface_region, Table<Surface>::at(context.target),
+            *job.output_region);
+      if (job.surface_region->width != job.output_region->width)
+        record("scale", {{"widthPx", job.output_region->width}, {"heightPx", job.output_region->height}});
+    }
+  }
+  return VA_STATUS_SUCCESS;
+}
+
+VAStatus endPicture(Driver /*driver*/, VAContextID id) {
+  const auto& [encoder, target] = Table<Context>::at(id);
+  if (!encoder)
+    return VA_STATUS_SUCCESS;
+  if (injectFault())
+    return VA_STATUS_ERROR_ENCODING_ERROR;
+  Surface& input = Table<Surface>::at(target);
+  *Table<Buffer>::at(encoder->output()).data = encoder->encode(input);
+  input.isBusy = true;
+  return VA_STATUS_SUCCESS;
+}
+
+void addContexts(VADriverVTable& api) {
+  api.vaCreateContext = [](Driver driver, VAConfigID configId, int, int, int, VASurfaceID*, int, VAContextID* id) {
+    const Config& config = Table<Config>::at(configId);
+    if (config.entrypoint == VAEntrypointVideoProc)
+      return Table<Context>::add({}, id);
+    const Codec codec = config.profile == VAProfileHEVCMain ? Codec::h265 : Codec::h264;
+    return Table<Context>::add({std::make_unique<VaEncoder>(codec, config.isConstantBitrate && !isIntel(driver))}, id);
+  };
+  api.vaBeginPicture = [](Driver, VAContextID id, VASurfaceID target) {
+    Table<Context>::at(id).target = target;
+    return VA_STATUS_SUCCESS;
+  };
+  api.vaRenderPicture = renderPicture;
+  api.vaEndPicture = endPicture;
+  api.vaDestroyContext = Table<Context>::remove;
+}
+
+void addScaler(VADriverVTableVPP& api) {
+  api.vaQueryVideoProcFilters = [](Driver, VAContextID, VAProcFilterType* list, unsigned* count) {
+    return listOf({}, list, count);
+  };
+  api.vaQueryVideoProcPipelineCaps = [](Driver, VAContextID, VABufferID*, unsigned, VAProcPipelineCaps* caps) {
+    static VAProcColorStandardType standards[] = {VAProcColorStandardBT601, VAProcColorStandardBT709};
+    caps->input_color_standards = caps->output_color_standards = standards;
+    caps->num_input_color_standards = caps->num_output_color_standards = std::size(standards);
+    return VA_STATUS_SUCCESS;
+  };
+}
+
+/// libva refuses a driver without these.
+void addUnused(VADriverVTable& api) {
+  const auto refuseAll = [](auto&... calls) { ((calls = refuse), ...); };
+  refuseAll(api.vaCreateSurfaces, api.vaBufferSetNumElements, api.vaPutSurface, api.vaSetImagePalette,
+            api.vaQuerySubpictureFormats, api.vaCreateSubpicture, api.vaDestroySubpicture, api.vaSetSubpictureImage,
+            api.vaSetSubpictureChromakey, api.vaSetSubpictureGlobalAlpha, api.vaAssociateSubpicture,
+            api.vaDeassociateSubpicture, api.vaQueryDisplayAttributes, api.vaGetDisplayAttributes,
+            api.vaSetDisplayAttributes);
+  api.vaTerminate = succeed;
+}
+
+}  // namespace
+
+// NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): libva looks for this name.
+extern "C" VAStatus __vaDriverInit_1_0(Driver driver) {
+  const std::string card = readText(static_cast<drm_state*>(driver->drm_state)->fd);
+  if (card.contains("NVIDIA") || setting("fault") == "init")
+    return VA_STATUS_ERROR_UNKNOWN;
+  // GStreamer chooses its workarounds by the start of this text.
+  driver->str_vendor = card.contains("Intel") ? kIntelVendor : kMesaVendor;
+  driver->max_profiles = driver->max_entrypoints = driver->max_attributes = 8;
+  driver->max_image_formats = driver->max_subpic_formats = driver->max_display_attributes = 8;
+  for (const auto add : {addConfigs, addSurfaces, addImages, addBuffers, addContexts, addUnused})
+    add(*driver->vtable);
+  addScaler(*driver->vtable_vpp);
+  return VA_STATUS_SUCCESS;
+}

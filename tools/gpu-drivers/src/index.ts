@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+// Test drivers for NVENC and VA-API. See ../README.md.
+
+export * from './cards.ts'
+export * from './test-gpu.ts'
