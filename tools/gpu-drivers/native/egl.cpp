@@ -11,7 +11,10 @@ const char* getString() {
   return renderer.c_str();
 }
 
-void* getDisplay() {
+void* getDisplay(unsigned platform, const std::string* device) {
+  constexpr unsigned kGbmPlatform = 0x31D7;
+  if (platform == kGbmPlatform)
+    renderer = *device;
   return &renderer;
 }
 

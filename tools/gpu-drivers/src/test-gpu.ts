@@ -88,8 +88,7 @@ export async function openTestGpu(cards: readonly CardName[], settings: DriverSe
 function createFolder(build: string, cards: readonly CardName[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'nestri-gpu-'))
   const drivers = cards.map((card) => (card.startsWith('nvidia') ? 'nvidia' : 'va'))
-  const copy = (from: string, to: string): void =>
-    cpSync(join(build, from), join(folder, to), { recursive: true, verbatimSymlinks: true })
+  const copy = (from: string, to: string): void => cpSync(join(build, from), join(folder, to), { recursive: true })
   for (const part of new Set(['codecs', ...drivers])) copy(part, 'lib')
   copy('egl', 'egl')
   writeCards(join(folder, 'root'), cards)
