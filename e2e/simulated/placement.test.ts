@@ -111,6 +111,15 @@ test("a room takes the other vendor's GPU if another workload has the first, and
   assert.equal(await nodeOf('two'), 'amd-0')
 })
 
+test('rooms with mode auto take the free GPU, and the rest run on the CPU although another workload hides its use', async () => {
+  await using _ = await setUp({ gpus: { nvidia: [2] }, tainted: true })
+  const containers = [{ name: 'training', image: 'none', resources: { limits: { 'nvidia.com/gpu': '1' } } }]
+  await games.create('Pod', 'training', { nodeName: 'nvidia-0', containers })
+  const spec = { gpu: { mode: 'auto' }, session: { maxQueueSeconds: 10 } }
+  const nodes = await Promise.all(['a', 'b', 'c'].map(async (name) => await place(name, spec)))
+  assert.deepEqual(nodes.toSorted(), ['node-0', 'node-0', 'nvidia-0'])
+})
+
 test('a local home is created on a GPU node, and one that is elsewhere is named with its node', async () => {
   await using _ = await setUp({ gpus: { amd: [2] }, tainted: true })
   await games.request('POST', '/apis/storage.k8s.io/v1/storageclasses', {
