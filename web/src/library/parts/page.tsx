@@ -118,9 +118,9 @@ export function Row({
       <div class="row-text">
         <bdi>{title}</bdi>
         <p>{text.filter(Boolean).join(' · ')}</p>
-        {note !== undefined && <p>{note}</p>}
       </div>
       <div class="actions">{children}</div>
+      {note !== undefined && <p class="row-note">{note}</p>}
     </li>
   )
 }
