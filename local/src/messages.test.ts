@@ -207,3 +207,11 @@ test('steps of the start carry the time since the start, events the time of day'
     '',
   ])
 })
+
+test("a failing encoder's retries are not shown, but its end is", () => {
+  const texts = ['encoder failed in frames: error', 'encoder gave up, epoch 1', 'encoder process ended, epoch 1']
+  assert.deepEqual(
+    texts.filter((text) => isWorthShowing({ name: 'streamer', level: 'error', text })),
+    texts.slice(2),
+  )
+})

@@ -15,7 +15,7 @@ const ON_GPU: EncoderInfo = {
   fallbackReason: '',
   rejected: [],
 }
-const FAILED: EncoderInfo = { ...ON_GPU, name: 'x264enc', type: 'software', fallbackReason: 'vah264enc failed' }
+const FAILED: EncoderInfo = { ...ON_GPU, name: 'x264enc', type: 'software', fallbackReason: 'vah264enc failed: ' }
 const ON_CPU: EncoderInfo = { ...FAILED, renderer: 'software', rendererReason: 'labwc is missing.' }
 const TAKEOVER = 'encoder: vah264enc failed; x264enc takes over on the CPU'
 

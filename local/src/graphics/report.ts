@@ -37,6 +37,6 @@ function problemsOf({ name, type, fallbackReason, rendererReason }: EncoderInfo)
   const successor = `${name} takes over${type === 'software' ? ' on the CPU' : ''}`
   return [
     ...(rendererReason ? [`renderer: ${rendererReason}`] : []),
-    ...(fallbackReason ? [`encoder: ${fallbackReason.replace(/\.$/, '')}; ${successor}`] : []),
+    ...(fallbackReason ? [`encoder: ${fallbackReason.replace(/[.:\s]+$/, '')}; ${successor}`] : []),
   ]
 }

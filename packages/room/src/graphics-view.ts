@@ -13,7 +13,7 @@ export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu
   const whole = withoutGpu ?? (spec.gpu.mode === 'none' ? 'The room has gpu.mode: none' : undefined)
   const reasons =
     whole !== undefined && type === 'software' ? [whole] : [drawingReason(spec, info), encodingReason(info)]
-  const cpuReason = reasons.flatMap((reason) => (reason ? reason.replace(/\.?$/, '.') : [])).join(' ')
+  const cpuReason = reasons.flatMap((reason) => (reason ? reason.replace(/[.:\s]*$/, '.') : [])).join(' ')
   return {
     encoder: name,
     encoderType: type,
