@@ -5,6 +5,7 @@
 #include <x265.h>
 
 #include <algorithm>
+#include <cmath>
 #include <span>
 
 namespace {
@@ -12,10 +13,6 @@ namespace {
 constexpr int kConstantQuantizer = 26;
 /// With a shorter minimum distance, x264 and x265 would turn a requested intra frame into an IDR frame.
 constexpr int kMinIdrDistance = 1 << 28;
-
-int bufferOf(const ChipSettings& settings) {
-  return settings.bufferKbit > 0 ? settings.bufferKbit : settings.bitrateKbps;
-}
 
 class H264Chip final : public Chip {
  public:
@@ -66,7 +63,7 @@ class H264Chip final : public Chip {
     parameters.rc.i_rc_method = settings.bitrateKbps > 0 ? X264_RC_ABR : X264_RC_CQP;
     parameters.rc.i_qp_constant = kConstantQuantizer;
     parameters.rc.i_bitrate = parameters.rc.i_vbv_max_bitrate = settings.bitrateKbps;
-    parameters.rc.i_vbv_buffer_size = bufferOf(settings);
+    parameters.rc.i_vbv_buffer_size = settings.bufferKbit > 0 ? settings.bufferKbit : settings.bitrateKbps;
     parameters.rc.i_qp_min = settings.minQuantizer;
     return parameters;
   }
@@ -86,7 +83,7 @@ class H264Chip final : public Chip {
 
 class H265Chip final : public Chip {
  public:
-  explicit H265Chip(const ChipSettings& settings) {
+  explicit H265Chip(const ChipSettings& settings) : settings_(settings) {
     x265_param_default_preset(&parameters_, "ultrafast", "zerolatency");
     parameters_.logLevel = X265_LOG_NONE;
     parameters_.numaPools = "none";
@@ -99,20 +96,11 @@ class H265Chip final : public Chip {
     parameters_.bOpenGOP = 0;
     parameters_.bRepeatHeaders = 1;
     parameters_.bEmitInfoSEI = 0;
-    parameters_.rc.rateControlMode = settings.bitrateKbps > 0 ? X265_RC_CRF : X265_RC_CQP;
-    // x265 follows a changed bitrate only as the limit of a constant quality.
-    parameters_.rc.rfConstant = 12;
-    parameters_.rc.qp = kConstantQuantizer;
-    parameters_.rc.qpMin = settings.minQuantizer;
-    copyRate(settings);
+    parameters_.rc.rateControlMode = X265_RC_CQP;
     encoder_.reset(x265_encoder_open(&parameters_));
   }
 
-  void setRate(const ChipSettings& settings) override {
-    x265_encoder_parameters(encoder_.get(), &parameters_);
-    copyRate(settings);
-    x265_encoder_reconfig(encoder_.get(), &parameters_);
-  }
+  void setRate(const ChipSettings& settings) override { settings_ = settings; }
 
   ByteStream parameterSets() override {
     x265_nal* units = nullptr;
@@ -137,18 +125,27 @@ class H265Chip final : public Chip {
     std::ranges::copy(std::initializer_list<void*>{frame.luma, u.data(), v.data()}, input.planes);
     std::ranges::copy(std::initializer_list<int>{frame.pitchBytes, chromaWidth, chromaWidth}, input.stride);
     input.pts = frames_++;
+    input.forceqp = static_cast<int>(quantizer_) + 1;
     if (type != FrameType::predicted)
       input.sliceType = type == FrameType::idr ? X265_TYPE_IDR : X265_TYPE_I;
     x265_nal* units = nullptr;
     uint32_t count = 0;
     x265_encoder_encode(encoder_.get(), &units, &count, &input, nullptr);
-    return join(units, count);
+    ByteStream unit = join(units, count);
+    if (settings_.bitrateKbps > 0)
+      followRate(unit.size());
+    return unit;
   }
 
  private:
-  void copyRate(const ChipSettings& settings) {
-    parameters_.rc.vbvMaxBitrate = settings.bitrateKbps;
-    parameters_.rc.vbvBufferSize = bufferOf(settings);
+  /// x265's own rate control does not follow a changed bitrate here, so each frame's size corrects the next quantizer.
+  void followRate(size_t frameBytes) {
+    constexpr double kFinest = 20;
+    constexpr double kCoarsest = 51;
+    constexpr double kMaxStep = 3;
+    const double kbps = static_cast<double>(frameBytes) * 8 / 1000 * settings_.framerateFps;
+    const double step = std::clamp(2 * std::log2(kbps / settings_.bitrateKbps), -kMaxStep, kMaxStep);
+    quantizer_ = std::clamp(quantizer_ + step, kFinest, kCoarsest);
   }
 
   static ByteStream join(const x265_nal* units, uint32_t count) {
@@ -158,6 +155,8 @@ class H265Chip final : public Chip {
     return stream;
   }
 
+  ChipSettings settings_;
+  double quantizer_ = kConstantQuantizer;
   x265_param parameters_{};
   std::unique_ptr<x265_encoder, decltype(&x265_encoder_close)> encoder_{nullptr, &x265_encoder_close};
   int64_t frames_ = 0;

@@ -51,6 +51,8 @@ export interface TestGpu extends Disposable {
   withCards: [string, ...string[]]
   /** Replaces the settings, also for drivers that are in use. */
   set: (settings: DriverSettings) => void
+  /** Clears the settings and the recorded calls. */
+  reset: () => void
   /** The calls of one kind so far. */
   calls: <Call extends DriverCall['call']>(call: Call) => Extract<DriverCall, { call: Call }>[]
 }
@@ -75,6 +77,10 @@ export async function openTestGpu(cards: readonly CardName[], settings: DriverSe
     env: driverEnv(folder, join(folder, 'root/dev/dri')),
     withCards: ['unshare', '--mount', 'sh', script, folder, MOUNTED_AT, 'env', ...variables],
     set,
+    reset: () => {
+      set({})
+      writeFileSync(join(folder, 'calls.jsonl'), '')
+    },
     calls: <Call extends DriverCall['call']>(call: Call) =>
       readFileSync(join(folder, 'calls.jsonl'), 'utf8')
         .split('\n')
