@@ -41,7 +41,7 @@ add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
 
 # Most of a file's time goes into its headers, so the core is compiled in two halves. No two files of one target may
 # give the same name to something of their own.
-in_units = ['unity=on', 'unity_size=30']
+in_units = ['unity=on', 'unity_size=34']
 
 # Sources that the window's addon shares. Their headers are included as "native/...".
 shared = '../../packages/native'
@@ -58,6 +58,8 @@ shared_sources = files(
 core_sources = files(
   'audio/audio_source.cpp',
   'audio/voices.cpp',
+  'bitstream/clean_frame.cpp',
+  'bitstream/sps_hints.cpp',
   'capture/colour_rows.cpp',
   'capture/frame_slot.cpp',
   'capture/gpu_frames.cpp',

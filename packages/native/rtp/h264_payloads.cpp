@@ -12,31 +12,6 @@ enum NalType : uint8_t { nalDelimiter = 9, nalAggregate = 24, nalFragment = 28 }
 constexpr uint8_t kNalTypeBits = 0x1F;
 constexpr uint8_t kNalPriorityBits = 0x60;
 
-/// Without start codes, the zeros around them, and delimiters: RTP has its marker for that.
-std::vector<Bytes> nalUnitsOf(Bytes stream) {
-  std::vector<Bytes> units;
-  const uint8_t* const end = stream.data() + stream.size();
-  const uint8_t* first = nullptr;
-  const auto endUnit = [&](const uint8_t* at) {
-    while (first != nullptr && at > first && at[-1] == 0)
-      --at;
-    if (first != nullptr && at > first && (*first & kNalTypeBits) != nalDelimiter)
-      units.emplace_back(first, at);
-  };
-  for (const uint8_t* at = stream.data(); end - at > 2;) {
-    const auto* one = static_cast<const uint8_t*>(std::memchr(at + 2, 1, static_cast<size_t>(end - at - 2)));
-    if (one == nullptr)
-      break;
-    if (one[-1] == 0 && one[-2] == 0) {
-      endUnit(one);
-      first = one + 1;
-    }
-    at = one + 1;
-  }
-  endUnit(end);
-  return units;
-}
-
 void fragmentNal(Bytes unit, size_t mostBytes, bool isLast, const OnPayload& onPayload) {
   uint8_t head[] = {static_cast<uint8_t>((unit[0] & kNalPriorityBits) | nalFragment),
                     static_cast<uint8_t>((unit[0] & kNalTypeBits) | 0x80)};
@@ -65,8 +40,34 @@ std::vector<uint8_t> aggregateNals(std::span<const Bytes> units) {
 
 }  // namespace
 
+std::vector<Bytes> nalUnitsOf(Bytes stream) {
+  std::vector<Bytes> units;
+  const uint8_t* const end = stream.data() + stream.size();
+  const uint8_t* first = nullptr;
+  const auto endUnit = [&](const uint8_t* at) {
+    while (first != nullptr && at > first && at[-1] == 0)
+      --at;
+    if (first != nullptr && at > first)
+      units.emplace_back(first, at);
+  };
+  for (const uint8_t* at = stream.data(); end - at > 2;) {
+    const auto* one = static_cast<const uint8_t*>(std::memchr(at + 2, 1, static_cast<size_t>(end - at - 2)));
+    if (one == nullptr)
+      break;
+    if (one[-1] == 0 && one[-2] == 0) {
+      endUnit(one);
+      first = one + 1;
+    }
+    at = one + 1;
+  }
+  endUnit(end);
+  return units;
+}
+
 void cutH264(Bytes stream, size_t mostBytes, const OnPayload& onPayload) {
-  const std::vector<Bytes> units = nalUnitsOf(stream);
+  std::vector<Bytes> units = nalUnitsOf(stream);
+  // RTP has its marker for the end of a frame.
+  std::erase_if(units, [](Bytes unit) { return (unit[0] & kNalTypeBits) == nalDelimiter; });
   for (std::span rest = units; !rest.empty();) {
     size_t count = 1;
     for (size_t size = 3 + rest[0].size(); count < rest.size() && (size += 2 + rest[count].size()) <= mostBytes;)

@@ -5,8 +5,12 @@
 #include "native/base/bytes.h"
 
 #include <functional>
+#include <vector>
 
 namespace nestri {
+
+/// The NAL units of an H.264 or H.265 byte stream, without start codes and the zeros around them. None is empty.
+std::vector<Bytes> nalUnitsOf(Bytes stream);
 
 /// A payload is `head` followed by `body`. `isLast`: no other one comes of these bytes.
 using OnPayload = std::function<void(Bytes head, Bytes body, bool isLast)>;

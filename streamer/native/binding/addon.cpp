@@ -14,7 +14,7 @@
 namespace nestri::binding {
 namespace {
 
-constexpr int kInterfaceVersion = 11;
+constexpr int kInterfaceVersion = 12;
 
 Napi::Value gstreamerVersion(const Napi::CallbackInfo& info) {
   return Napi::String::New(info.Env(), nestri::gstreamerVersion());

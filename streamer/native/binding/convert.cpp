@@ -116,6 +116,11 @@ EncoderOptions toEncoderOptions(const Napi::Object& from) {
           .bitrateKbps = number(from, "bitrateKbps"),
           .bufferProperty = text(from, "bufferProperty"),
           .bufferSeconds = from.Get("bufferSeconds").ToNumber().DoubleValue(),
+          .bufferReopensSession = from.Get("bufferReopensSession").ToBoolean().Value(),
+          .maxBitrateKbps = number(from, "maxBitrateKbps"),
+          .cleansFrames = from.Get("cleansFrames").ToBoolean().Value(),
+          .keyFrameByBitrate = from.Get("keyFrameByBitrate").ToBoolean().Value(),
+          .restoresTimestamps = from.Get("restoresTimestamps").ToBoolean().Value(),
           .restingShare = from.Get("restingShare").ToNumber().DoubleValue(),
           .payloader = text(from, "payloader"),
           .rtpCaps = text(from, "rtpCaps")};
@@ -201,6 +206,8 @@ Napi::Value toJs(Napi::Env env, const ElementInfo& info) {
                                    {"properties", properties},
                                    {"sinkCaps", js(env, info.sinkCaps)},
                                    {"srcCaps", js(env, info.srcCaps)}});
+  if (info.deviceVendor)
+    result.Set("deviceVendor", js(env, *info.deviceVendor));
   if (info.devicePath)
     result.Set("devicePath", js(env, *info.devicePath));
   return result;

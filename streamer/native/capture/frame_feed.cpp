@@ -38,7 +38,6 @@ void FrameFeed::give(BufferPtr frame, GstCaps* caps, int64_t capturedAt) {
   const int64_t took = now - changedAt_;
   silenceNs_ = std::max(kSilentPeriods * periodNs_, took > kSlowestGameNs ? 0 : took * 3 / 2);
   changedAt_ = now;
-  sharpAt_ = changedAt_ + kSharpenNs;
   put(std::move(frame), capturedAt, true);
 }
 
@@ -46,14 +45,13 @@ int64_t FrameFeed::repeatsIn() const {
   const int64_t now = context_.timeline.now();
   if (context_.slot.isAwaited())
     return putAt_ + periodNs_ - now;
-  const int64_t dueAt = putAt_ + (now < sharpAt_ ? context_.slot.paceNs() : kRestingNs);
+  // A key frame loses the detail that earlier repetitions had added.
+  const int64_t sharpAt = std::max(changedAt_, context_.slot.keyFrameAt()) + kSharpenNs;
+  const int64_t dueAt = putAt_ + (now < sharpAt ? context_.slot.paceNs() : kRestingNs);
   return std::max(dueAt, changedAt_ + silenceNs_) - now;
 }
 
 void FrameFeed::repeat() {
-  // A key frame begins anew.
-  if (context_.slot.isAwaited())
-    sharpAt_ = context_.timeline.now() + kSharpenNs;
   put(BufferPtr(gst_buffer_copy(last_.get())), context_.timeline.now(), false);
 }
 

@@ -38,8 +38,6 @@ class FrameFeed {
   /// Time without a new picture after which the last one is given again.
   int64_t silenceNs_ = 0;
   int64_t putAt_ = 0;
-  /// Until then the encoder makes it better with each repetition.
-  int64_t sharpAt_ = 0;
 };
 
 }  // namespace nestri

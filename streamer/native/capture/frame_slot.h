@@ -7,6 +7,7 @@
 
 #include "native/base/gst_ptr.h"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
@@ -55,6 +56,16 @@ class FrameSlot {
     const FrameSlot* follower = follower_.load();
     return awaited_.load() || (follower != nullptr && follower->awaited_.load());
   }
+  /// The encoder has made a key frame, requested or not, at this moment of the Timeline.
+  void noteKeyFrame(int64_t now) {
+    keyFrameAt_.store(now);
+    setAwaited(false);
+  }
+  /// The moment of the last key frame of either rendition.
+  [[nodiscard]] int64_t keyFrameAt() const {
+    const FrameSlot* follower = follower_.load();
+    return std::max(keyFrameAt_.load(), follower == nullptr ? 0 : follower->keyFrameAt_.load());
+  }
   /// Whether anybody looks; true at first.
   void setWatched(bool watched) { watched_.store(watched); }
   /// Every second frame is left out: the others may be larger.
@@ -90,6 +101,7 @@ class FrameSlot {
   std::chrono::steady_clock::time_point pausedUntil_;
   std::atomic<FrameSlot*> follower_{nullptr};
   std::atomic<bool> awaited_{false};
+  std::atomic<int64_t> keyFrameAt_{0};
   std::atomic<bool> watched_{true};
   std::atomic<bool> halved_{false};
   std::atomic<uint64_t> overtaken_{0};

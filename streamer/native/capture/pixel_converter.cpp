@@ -8,6 +8,8 @@ PixelConverter::PixelConverter(const GstCaps* from, const std::string& format) {
   gst_video_info_set_format(&to_, gst_video_format_from_string(format.c_str()),
                             static_cast<guint>(GST_VIDEO_INFO_WIDTH(&from_)),
                             static_cast<guint>(GST_VIDEO_INFO_HEIGHT(&from_)));
+  to_.colorimetry = from_.colorimetry;
+  to_.chroma_site = from_.chroma_site;
   to_.fps_n = from_.fps_n;
   to_.fps_d = from_.fps_d;
   caps_.reset(gst_video_info_to_caps(&to_));

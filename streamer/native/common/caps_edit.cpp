@@ -15,6 +15,15 @@ CapsPtr filterCapsOf(GstElement* filter) {
   return CapsPtr(caps);
 }
 
+FrameSize sizeOf(const GstCaps* caps) {
+  const GstStructure* frame = gst_caps_get_structure(caps, 0);
+  int widthPx = 0;
+  int heightPx = 0;
+  gst_structure_get_int(frame, "width", &widthPx);
+  gst_structure_get_int(frame, "height", &heightPx);
+  return {widthPx, heightPx};
+}
+
 CapsPtr withSize(const GstCaps* caps, FrameSize size) {
   CapsPtr edited(gst_caps_copy(caps));
   gst_caps_set_simple(edited.get(), "width", G_TYPE_INT, size.widthPx, "height", G_TYPE_INT, size.heightPx, nullptr);

@@ -16,6 +16,8 @@ CapsPtr withFramerate(const GstCaps* caps, int framerateFps);
 /// The caps that a capsfilter lets through.
 CapsPtr filterCapsOf(GstElement* filter);
 
+FrameSize sizeOf(const GstCaps* caps);
+
 /// `caps` with another frame size.
 CapsPtr withSize(const GstCaps* caps, FrameSize size);
 

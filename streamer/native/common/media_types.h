@@ -46,6 +46,11 @@ struct EncoderOptions {
   int bitrateKbps = 0;
   std::string bufferProperty;
   double bufferSeconds = 0;
+  bool bufferReopensSession = false;
+  int maxBitrateKbps = 0;
+  bool cleansFrames = false;
+  bool keyFrameByBitrate = false;
+  bool restoresTimestamps = false;
   /// What it is told of the bitrate while the picture rests, as a share.
   double restingShare = 1;
   std::string payloader;

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of VideoEncoder that runs on streaming threads, once per frame or packet.
+#include "bitstream/clean_frame.h"
 #include "common/caps_edit.h"
 #include "common/frame_parts.h"
 #include "video_encoder.h"
 
+#include <gst/video/video.h>
+
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 #include <vector>
 
@@ -23,22 +27,50 @@ int64_t runningTimeOf(GstPad* pad, const GstBuffer* buffer) {
   return GST_CLOCK_TIME_IS_VALID(runningTime) ? static_cast<int64_t>(runningTime) : -1;
 }
 
-FrameSize sizeOf(const GstCaps* caps) {
-  const GstStructure* frame = gst_caps_get_structure(caps, 0);
-  int widthPx = 0;
-  int heightPx = 0;
-  gst_structure_get_int(frame, "width", &widthPx);
-  gst_structure_get_int(frame, "height", &heightPx);
-  return {widthPx, heightPx};
+void setRunningTime(GstPad* pad, GstBuffer* buffer, int64_t runningTime) {
+  const EventPtr event(gst_pad_get_sticky_event(pad, GST_EVENT_SEGMENT, 0));
+  if (!event)
+    return;
+  const GstSegment* segment = nullptr;
+  gst_event_parse_segment(event.get(), &segment);
+  GST_BUFFER_PTS(buffer) = gst_segment_position_from_running_time(segment, GST_FORMAT_TIME, runningTime);
+  GST_BUFFER_DTS(buffer) = GST_BUFFER_PTS(buffer);
+}
+
+/// Whether scaling one size to the other needs no bars. Scaled sides are rounded to even numbers.
+bool hasSameShape(FrameSize from, FrameSize to) {
+  constexpr double kRoundingShare = 0.005;
+  const double ratio = static_cast<double>(from.widthPx) * to.heightPx / from.heightPx / to.widthPx;
+  return std::abs(ratio - 1) <= kRoundingShare;
+}
+
+void setFilterSize(GstElement* filter, FrameSize size) {
+  if (filter == nullptr)
+    return;
+  if (const CapsPtr caps = filterCapsOf(filter); sizeOf(caps.get()) != size)
+    g_object_set(filter, "caps", withSize(caps.get(), size).get(), nullptr);
+}
+
+ColourDescription colourDescriptionAt(GstPad* pad) {
+  const CapsPtr caps(gst_pad_get_current_caps(pad));
+  GstVideoInfo info;
+  if (!caps || gst_video_info_from_caps(&info, caps.get()) == FALSE)
+    return {};
+  return {.primaries = gst_video_color_primaries_to_iso(info.colorimetry.primaries),
+          .transfer = gst_video_transfer_function_to_iso(info.colorimetry.transfer),
+          .matrix = gst_video_color_matrix_to_iso(info.colorimetry.matrix),
+          .isFullRange = info.colorimetry.range == GST_VIDEO_COLOR_RANGE_0_255};
 }
 
 }  // namespace
 
 /// Between two frames, so that none of the old size is on its way. The encoder continues with a key frame.
-void VideoEncoder::applyStreamSize() {
+bool VideoEncoder::applyStreamSize(FrameSize captured) {
   const FrameSize size = context_.framing.stream();
-  if (std::exchange(streamSize_, size) != size && sizeFilter_)
-    g_object_set(sizeFilter_.get(), "caps", withSize(filterCapsOf(sizeFilter_.get()).get(), size).get(), nullptr);
+  // The CPU adds bars, because Mesa's VA-API scaler does not clear what lies around the picture.
+  setFilterSize(cpuSizeFilter_.get(), gpuSizeFilter_ && hasSameShape(captured, size) ? captured : size);
+  setFilterSize(gpuSizeFilter_.get(), size);
+  return std::exchange(streamSize_, size) != size;
 }
 
 /// NVENC takes up to five frames before it blocks, which would be five frames of delay when it is too slow.
@@ -59,8 +91,8 @@ void VideoEncoder::onNeedData() {
     return;
   owner_.prepare(*frame);
   pushedCapturedAt_ = frame->capturedAt;
-  noteRest(!frame->changed);
-  applyStreamSize();
+  const bool isResized = applyStreamSize(sizeOf(frame->caps.get()));
+  applyBitrate(!frame->changed, isResized || !sourceCaps_);
   if (sourceCaps_.get() != frame->caps.get()) {
     gst_app_src_set_caps(videoSource_.get(), withFramerate(frame->caps.get(), context_.options.framerateFps).get());
     sourceCaps_ = std::move(frame->caps);
@@ -87,8 +119,28 @@ void VideoEncoder::noteSize(GstPad* encoderInput) {
 }
 
 GstPadProbeReturn VideoEncoder::encoderOutputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
-  static_cast<VideoEncoder*>(self)->onEncoded(pad, GST_PAD_PROBE_INFO_BUFFER(info));
+  auto& video = *static_cast<VideoEncoder*>(self);
+  if (video.encoderOptions_.cleansFrames)
+    info->data = video.clean(BufferPtr(GST_PAD_PROBE_INFO_BUFFER(info))).release();
+  if (video.encoderOptions_.restoresTimestamps) {
+    info->data = gst_buffer_make_writable(GST_PAD_PROBE_INFO_BUFFER(info));
+    setRunningTime(pad, GST_PAD_PROBE_INFO_BUFFER(info), video.pushedCapturedAt_);
+  }
+  video.onEncoded(pad, GST_PAD_PROBE_INFO_BUFFER(info));
   return GST_PAD_PROBE_OK;
+}
+
+BufferPtr VideoEncoder::clean(BufferPtr frame) const {
+  const ColourDescription colours = colourDescriptionAt(staticPad(encoder_.get(), "sink").get());
+  std::vector<uint8_t> bytes;
+  withBytes(frame.get(), [&](Bytes original) { bytes = cleanFrame(original, encoderOptions_.codec, colours); });
+  if (bytes.empty())
+    return frame;
+  BufferPtr cleaned(gst_buffer_new_memdup(bytes.data(), bytes.size()));
+  gst_buffer_copy_into(cleaned.get(), frame.get(), GST_BUFFER_COPY_METADATA, 0, -1);
+  if (encoderOptions_.codec == "h265" && isH265Idr(bytes))
+    GST_BUFFER_FLAG_UNSET(cleaned.get(), GST_BUFFER_FLAG_DELTA_UNIT);
+  return cleaned;
 }
 
 void VideoEncoder::onEncoded(GstPad* pad, const GstBuffer* buffer) {
@@ -106,7 +158,7 @@ void VideoEncoder::onEncoded(GstPad* pad, const GstBuffer* buffer) {
   const auto encoded = tracker_.leftEncoder(capturedAt, context_.timeline.now(), std::exchange(frameBytes_, 0));
   context_.keyFrames.cameOut(isKeyFrame_, encoded.enteredAt);
   if (isKeyFrame_)
-    context_.slot.setAwaited(false);
+    context_.slot.noteKeyFrame(context_.timeline.now());
 }
 
 GstPadProbeReturn VideoEncoder::outletProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {

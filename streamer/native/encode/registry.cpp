@@ -3,6 +3,8 @@
 
 #include "native/base/gst_ptr.h"
 
+#include <fstream>
+
 namespace nestri {
 namespace {
 
@@ -75,6 +77,12 @@ std::optional<std::string> devicePathOf(GstElement* element) {
   return path ? std::optional<std::string>(path.get()) : std::nullopt;
 }
 
+std::optional<std::string> pciVendorOf(const std::string& renderNode) {
+  std::ifstream file("/sys/class/drm/" + renderNode.substr(renderNode.rfind('/') + 1) + "/device/vendor");
+  std::string vendor;
+  return file >> vendor ? std::optional(vendor) : std::nullopt;
+}
+
 }  // namespace
 
 bool hasElement(const std::string& name) {
@@ -101,6 +109,7 @@ std::optional<ElementInfo> inspectElement(const std::string& name) {
   for (guint i = 0; i < count; ++i)
     info.properties.push_back(describeProperty(specs[i]));
   info.devicePath = devicePathOf(element.get());
+  info.deviceVendor = info.devicePath.and_then(pciVendorOf);
   info.sinkCaps = templateCaps(factory.get(), GST_PAD_SINK);
   info.srcCaps = templateCaps(factory.get(), GST_PAD_SRC);
   return info;

@@ -26,6 +26,7 @@ struct ElementInfo {
   std::vector<ElementProperty> properties;
   /// Render node of a VA element, where it tells one.
   std::optional<std::string> devicePath;
+  std::optional<std::string> deviceVendor;
   std::string sinkCaps;
   std::string srcCaps;
 };

@@ -2,6 +2,7 @@
 #include "video_encoder.h"
 
 #include "common/caps_edit.h"
+#include "rate_buffer.h"
 
 #include <gst/rtp/rtp.h>
 #include <gst/video/video.h>
@@ -40,7 +41,8 @@ ObjectPtr<GstElement> sizeFilterIn(GstElement* bin) {
 
 VideoEncoder::VideoEncoder(const EncoderOptions& encoder, Context context, Owner& owner)
     : encoderOptions_(encoder), context_(context), owner_(owner), tracker_(context_.counters),
-      bitrateKbps_(encoder.bitrateKbps), streamSize_{context_.options.widthPx, context_.options.heightPx} {}
+      bitrateKbps_(encoder.bitrateKbps), appliedKbps_(encoder.bitrateKbps),
+      bufferKbps_(encoder.bitrateKbps), streamSize_{context_.options.widthPx, context_.options.heightPx} {}
 
 Result<ObjectPtr<GstElement>> VideoEncoder::parseBin(const std::string& text, const char* name) {
   GError* raw = nullptr;
@@ -100,6 +102,7 @@ Result<void> VideoEncoder::linkOutlet() {
 /// Frames get the stream's size on the way: on a GPU by what the encoder's text begins with.
 Result<void> VideoEncoder::linkSource(GstElement* source) {
   bool isLinked = false;
+  gpuSizeFilter_ = sizeFilterIn(encoderBin_.get());
   if (context_.options.source.gpu.empty()) {
     const ObjectPtr<GstElement> scale = makeElement("videoscale", "scale");
     const ObjectPtr<GstElement> size = makeElement("capsfilter", "size");
@@ -114,9 +117,8 @@ Result<void> VideoEncoder::linkSource(GstElement* source) {
     for (GstElement* element : {scale.get(), size.get()})
       gst_bin_add(GST_BIN(pipeline_), element);
     isLinked = gst_element_link_many(source, scale.get(), size.get(), encoderBin_.get(), nullptr) == TRUE;
-    sizeFilter_ = share(size.get());
+    cpuSizeFilter_ = share(size.get());
   } else {
-    sizeFilter_ = sizeFilterIn(encoderBin_.get());
     isLinked = gst_element_link(source, encoderBin_.get()) == TRUE;
   }
   return isLinked ? Result<void>() : fail("ERR_PIPELINE", "the encoder does not take raw video");
@@ -146,42 +148,31 @@ Result<void> VideoEncoder::start(const BusWatch& watch) {
   return {};
 }
 
-void VideoEncoder::setBitrate(int bitrateKbps) {
-  const std::scoped_lock lock(bitrateMutex_);
-  bitrateKbps_ = bitrateKbps;
-  applyBitrate();
-}
-
-void VideoEncoder::setHalved(bool halved) {
-  const std::scoped_lock lock(bitrateMutex_);
-  isHalved_ = halved;
-  applyBitrate();
-}
-
-void VideoEncoder::noteRest(bool isResting) {
-  if (isResting == isResting_ || encoderOptions_.restingShare == 1)
-    return;
-  const std::scoped_lock lock(bitrateMutex_);
-  isResting_ = isResting;
-  applyBitrate();
-}
-
-void VideoEncoder::applyBitrate() {
-  const double bitrateKbps = bitrateKbps_ * (isResting_ ? encoderOptions_.restingShare : 1) * (isHalved_ ? 2 : 1);
-  const auto units = std::llround(bitrateKbps * encoderOptions_.bitrateUnitsPerKbps);
-  gst_util_set_object_arg(G_OBJECT(encoder_.get()), encoderOptions_.bitrateProperty.c_str(),
-                          std::to_string(units).c_str());
-  if (encoderOptions_.bufferProperty.empty())
-    return;
-  const auto bufferKbits = static_cast<int64_t>(std::ceil(bitrateKbps * encoderOptions_.bufferSeconds));
-  gst_util_set_object_arg(G_OBJECT(encoder_.get()), encoderOptions_.bufferProperty.c_str(),
-                          std::to_string(bufferKbits).c_str());
+/// Between two frames, so that the element sees bitrate, buffer and size change together, and makes one key frame.
+void VideoEncoder::applyBitrate(bool isResting, bool opensSession) {
+  const EncoderOptions& options = encoderOptions_;
+  const auto set = [this](const std::string& property, double value) {
+    gst_util_set_object_arg(G_OBJECT(encoder_.get()), property.c_str(), std::to_string(std::llround(value)).c_str());
+  };
+  const double factor = (isResting ? options.restingShare : 1) * (isHalved_.load() ? 2 : 1);
+  const double kbps = bitrateKbps_.load() * factor;
+  const bool isRepeated = repeatsBitrate_.exchange(false);
+  if (std::exchange(appliedKbps_, kbps) != kbps || isRepeated)
+    set(options.bitrateProperty, kbps * options.bitrateUnitsPerKbps);
+  const double bufferKbps = options.bufferReopensSession
+                                ? bufferBitrate(bufferKbps_, kbps, options.maxBitrateKbps * factor, opensSession)
+                                : kbps;
+  if (std::exchange(bufferKbps_, bufferKbps) != bufferKbps && !options.bufferProperty.empty())
+    set(options.bufferProperty, std::ceil(bufferKbps * options.bufferSeconds));
 }
 
 void VideoEncoder::requestKeyFrame(KeyFrameReason reason) {
   context_.keyFrames.ask(reason, context_.timeline.now());
-  gst_pad_send_event(staticPad(encoder_.get(), "src").get(),
-                     gst_video_event_new_upstream_force_key_unit(GST_CLOCK_TIME_NONE, TRUE, 0));
+  if (encoderOptions_.keyFrameByBitrate)
+    repeatsBitrate_.store(true);
+  else
+    gst_pad_send_event(staticPad(encoder_.get(), "src").get(),
+                       gst_video_event_new_upstream_force_key_unit(GST_CLOCK_TIME_NONE, TRUE, 0));
   // A key frame can only be made of a frame, and a still screen has few.
   context_.slot.setAwaited(true);
 }

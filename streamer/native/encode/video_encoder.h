@@ -17,7 +17,6 @@
 #include <gst/app/gstappsrc.h>
 
 #include <atomic>
-#include <mutex>
 
 namespace nestri {
 
@@ -61,9 +60,9 @@ class VideoEncoder {
   void interrupt() { context_.slot.interrupt(taker_); }
 
   /// Takes effect at the next frame. Any thread, like the following.
-  void setBitrate(int bitrateKbps);
+  void setBitrate(int bitrateKbps) { bitrateKbps_.store(bitrateKbps); }
   /// Half as many frames come as the encoder was told: each may have twice the bits.
-  void setHalved(bool halved);
+  void setHalved(bool halved) { isHalved_.store(halved); }
   void requestKeyFrame(KeyFrameReason reason);
   /// Frames that were captured earlier are not timed.
   void timeFrom(int64_t since) { tracker_.timeFrom(since); }
@@ -74,9 +73,10 @@ class VideoEncoder {
   Result<void> linkOutlet();
   void addProbes();
 
-  void noteRest(bool isResting);
-  void applyBitrate();
-  void applyStreamSize();
+  void applyBitrate(bool isResting, bool opensSession);
+  /// Returns whether the stream's size has changed.
+  bool applyStreamSize(FrameSize captured);
+  [[nodiscard]] BufferPtr clean(BufferPtr frame) const;
   void awaitEncoder();
   void onNeedData();
   void onEncoded(GstPad* pad, const GstBuffer* buffer);
@@ -96,19 +96,22 @@ class VideoEncoder {
   ObjectPtr<GstElement> encoder_;
   /// The encoder, and its payloader if it has one.
   ObjectPtr<GstElement> encoderBin_;
-  /// The capsfilter that sets the stream's size; null if frames stay on a GPU that does not scale them.
-  ObjectPtr<GstElement> sizeFilter_;
+  /// The capsfilter behind videoscale; null if frames stay on a GPU.
+  ObjectPtr<GstElement> cpuSizeFilter_;
+  /// The capsfilter behind the GPU's scaler; null if there is none.
+  ObjectPtr<GstElement> gpuSizeFilter_;
   FrameSlot::Taker taker_;
   std::atomic<bool> firstFrameReported_{false};
 
-  std::mutex bitrateMutex_;
   /// As asked for.
-  int bitrateKbps_;
-  bool isHalved_ = false;
-  /// Whether the last frame was a repeated one. Written by the video's streaming thread.
-  bool isResting_ = false;
+  std::atomic<int> bitrateKbps_;
+  std::atomic<bool> isHalved_{false};
+  std::atomic<bool> repeatsBitrate_{false};
 
   // Touched by the video's streaming thread only.
+  double appliedKbps_;
+  /// The bitrate for which the rate-control buffer is sized.
+  double bufferKbps_;
   FrameSize streamSize_;
   CapsPtr sourceCaps_;
   CapsPtr frameCaps_;

@@ -34,6 +34,7 @@ check = dependency('gstreamer-check-1.0', version: gst_version, required: false)
 if doctest.found() and check.found() and x11.found() and xext.found()
   media_tests = executable(
     'media-tests',
+    'media/bitstream_test.cpp',
     'media/colours_test.cpp',
     'media/key_frames_test.cpp',
     'media/main.cpp',

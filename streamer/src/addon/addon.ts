@@ -28,6 +28,8 @@ export interface NativeElement {
   properties: NativeProperty[]
   /** Render node that it works on, where it tells one. */
   devicePath?: string
+  /** PCI vendor of that node, e.g. `0x1002`, if sysfs tells it. */
+  deviceVendor?: string
   /** Caps of the pad templates, as text. */
   sinkCaps: string
   srcCaps: string
@@ -80,10 +82,19 @@ export interface NativeEncoder {
   bitrateUnitsPerKbps: number
   /** Initial bitrate in kbit/s; already in `launch` too. */
   bitrateKbps: number
-  /** Property of `encoder` that takes the size of its buffer in kbit and is set with each bitrate, or empty. */
+  /** Property of `encoder` that takes the size of its buffer in kbit and follows the bitrate, or empty. */
   bufferProperty: string
   /** That size in seconds of the bitrate. */
   bufferSeconds: number
+  /** Changing the buffer costs a key frame. It then changes only at a resize, or if the bitrate outgrows it. */
+  bufferReopensSession: boolean
+  maxBitrateKbps: number
+  /** Removes padding from its frames, and adds missing hints to their headers (native/bitstream). */
+  cleansFrames: boolean
+  /** A key frame is requested by setting the same bitrate again. */
+  keyFrameByBitrate: boolean
+  /** Each encoded frame gets the timestamp of the last raw one. Only for an element that encodes in its input thread. */
+  restoresTimestamps: boolean
   /** What `encoder` is told of the bitrate while the picture rests, as a share: 1 = all of it. */
   restingShare: number
   /** gst-launch text of the payloader. Empty: `launch` gives a byte stream of H.264 with its parameter sets, which the addon cuts itself. */

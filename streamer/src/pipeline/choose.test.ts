@@ -106,7 +106,7 @@ test('no GPU is no error: software is taken and the reason is kept', async () =>
   const { info } = await chooseEncoder(software, aPreference(), works('x264enc').probe)
   assert.equal(info.name, 'x264enc')
   assert.equal(info.type, 'software')
-  assert.match(info.fallbackReason, /^no hardware encoder for h264 works here: .*nvh264enc is not registered/)
+  assert.equal(info.fallbackReason, 'no hardware encoder for h264 works here: no driver offers one')
   assert.ok(info.rejected.some(({ name }) => name === 'vah264enc'))
 })
 
@@ -212,9 +212,40 @@ test('VA encodes on the GPU that is meant, whatever GStreamer calls its elements
   assert.deepEqual(on(vaOnSecondNode, 'renderD128'), [])
 })
 
-test('VA is left out where its GStreamer makes no real key frames', () => {
-  const { candidates, rejected } = listCandidates(va, aPreference(), 'GStreamer 1.22.0')
-  assert.ok(!candidates.some(({ name }) => name.startsWith('va')))
-  assert.match(rejected.find(({ name }) => name === 'vah264enc')?.reason ?? '', /before GStreamer 1\.24\.4/)
-  assert.ok(listCandidates(va, aPreference(), 'GStreamer 1.24.4').candidates.some(({ name }) => name.startsWith('va')))
+test('VA gets its key frames by the bitrate before GStreamer 1.24.4', () => {
+  const byBitrate = (version: string) =>
+    listCandidates(va, aPreference(), `GStreamer ${version}`).candidates[0]?.keyFrameByBitrate
+  assert.deepEqual(['1.22.0', '1.24.2', '1.24.4'].map(byBitrate), [true, true, false])
+})
+
+test("an AMD card is known by the element's device if the room has chosen none", () => {
+  const isOnAmd = (deviceVendor: string) => {
+    const registry: Registry = (name) => {
+      const element = va(name)
+      return element && { ...element, deviceVendor }
+    }
+    return listCandidates(registry, aPreference()).candidates[0]?.isOnAmd
+  }
+  assert.deepEqual(['0x1002', '0x8086'].map(isOnAmd), [true, false])
+})
+
+test("the fallback's reason is the first failure, without GStreamer's debug text", async () => {
+  const excluded = [
+    { name: 'nvh264enc (system)', reason: 'it failed in use: No frame. (../sys/a.c(12): f (): /bin:\nmore)' },
+  ]
+  const { info } = await chooseEncoder(nvidia126, aPreference({ excluded }), works('x264enc').probe)
+  assert.equal(
+    info.fallbackReason,
+    'no hardware encoder for h264 works here: nvh264enc (system): it failed in use: No frame',
+  )
+})
+
+test('after two probes that hang, software is next', async () => {
+  let hung = 0
+  const { info } = await chooseEncoder(nvidia126, aPreference(), async ({ record }) => {
+    if (record.type === 'software') return WORKS
+    hung++
+    return { ...WORKS, ok: false, reason: 'no answer within 10000 ms' }
+  })
+  assert.deepEqual([info.type, hung], ['software', 2])
 })

@@ -8,6 +8,7 @@ import type { EncoderInfo } from '@nestri/protocol'
 import type { CaptureFormat, NativeElement, ProbeResult } from '../addon/addon.ts'
 import type { EncoderRecord, GpuDevice, GstreamerVersion, LiveBitrate, MemoryPath, Registry } from './encoder-record.ts'
 import { ENCODERS, encoderRecord } from './encoders.ts'
+import { fallbackReason } from './fallback-reason.ts'
 import type { EncoderPreference, Rejection } from './settings.ts'
 
 export type { Registry } from './encoder-record.ts'
@@ -27,7 +28,12 @@ export interface Candidate {
   variant: 'plain' | 'high' | '10-bit'
   /** False = taken only because what was asked for does not work. */
   asked: boolean
+  isOnAmd: boolean
+  /** See `idrOnRequestSince` of its record. */
+  keyFrameByBitrate: boolean
 }
+
+const AMD_PCI_VENDOR = '0x1002'
 
 /** Everything that may be tried, in order, and why the rest may not. */
 export interface Candidates {
@@ -74,12 +80,21 @@ function candidatesOf({ record, registry, preference, version, rejected }: Listi
     return []
   }
   const paths = record.paths.filter(({ from }) => from === 'system' || preference.frameMemory === from)
+  // A room that the CPU draws has chosen no card, so the element's own device tells the vendor.
+  const isOnAmd =
+    record.onAmd !== undefined &&
+    (preference.gpu.vendor === 'amd' ||
+      (info.deviceVendor ?? registry(renamed['vapostproc'] ?? 'vapostproc')?.deviceVendor) === AMD_PCI_VENDOR)
+  const keyFrameByBitrate = record.idrOnRequestSince !== undefined && isBefore(version, record.idrOnRequestSince)
   return paths.flatMap((path) => {
-    const name = paths.length === 1 ? record.element : `${record.element} (${path.memory})`
-    const why = pathUnfit({ path, info, registry }) ?? preference.excluded.find((known) => known.name === name)?.reason
+    const fullName = `${record.element} (${path.memory})`
+    const name = paths.length === 1 ? record.element : fullName
+    const excluded = preference.excluded.find((known) => known.name === name || known.name === fullName)
+    const why = pathUnfit({ path, info, registry }) ?? excluded?.reason
     const asked = isAsked(record, preference)
+    const variant = variantOf(record, preference)
     if (why === undefined)
-      return [{ name, record, path, element, info, renamed, variant: variantOf(record, preference), asked }]
+      return [{ name, record, path, element, info, renamed, variant, asked, isOnAmd, keyFrameByBitrate }]
     rejected.push({ name, reason: why })
     return []
   })
@@ -90,20 +105,24 @@ function variantOf({ highProfile }: EncoderRecord, { bitDepth, h264Profile }: En
   return h264Profile === 'high' && highProfile !== undefined ? 'high' : 'plain'
 }
 
-/** The format in which a desktop is captured for a candidate. */
-export function formatOf({ path, variant }: Candidate): CaptureFormat {
-  if (variant !== '10-bit') return path.format
-  return path.format === 'I420' ? 'I420_10LE' : 'P010_10LE'
+/** The format in which a desktop is captured for a candidate, or another format with the candidate's bit depth. */
+export function formatOf({ path, variant }: Candidate, format: MemoryPath['format'] = path.format): CaptureFormat {
+  if (variant !== '10-bit') return format
+  return format === 'I420' ? 'I420_10LE' : 'P010_10LE'
 }
 
 /** Why it cannot be used with this version of GStreamer. */
 function tooOld({ since }: EncoderRecord, text: string): string | undefined {
-  const version = /(\d+)\.(\d+)\.(\d+)/.exec(text)?.slice(1).map(Number) ?? []
-  if (since === undefined || version.length === 0 || !isBefore(version, since.version)) return undefined
-  return `${since.before} before GStreamer ${since.version.join('.')}, and here is ${version.join('.')}`
+  if (since === undefined || !isBefore(text, since.version)) return undefined
+  return `${since.before} before GStreamer ${since.version.join('.')}, and here is ${versionOf(text)?.join('.')}`
 }
 
-function isBefore(version: readonly number[], other: GstreamerVersion): boolean {
+function versionOf(text: string): number[] | undefined {
+  return /(\d+)\.(\d+)\.(\d+)/.exec(text)?.slice(1).map(Number)
+}
+
+function isBefore(text: string, other: GstreamerVersion): boolean {
+  const version = versionOf(text) ?? other
   const at = other.findIndex((part, index) => part !== version[index])
   return at >= 0 && (version[at] ?? 0) < (other[at] ?? 0)
 }
@@ -146,8 +165,29 @@ export interface Choice {
   info: EncoderInfo
 }
 
+/** How the addon's reason for a probe that hangs begins. */
+const PROBE_TIMEOUT = 'no answer within'
+/** A driver that hangs does so for all of its elements. Waiting for each would outlast the deadline of the start. */
+const MAX_HUNG_PROBES = 2
+
+/** Probes the candidates one after another until one works. */
+export async function firstWorking(
+  candidates: readonly Candidate[],
+  probe: Probe,
+): Promise<{ working?: Omit<Choice, 'info'>; failed: Rejection[] }> {
+  const failed: Rejection[] = []
+  for (const candidate of candidates) {
+    const hangs = failed.filter(({ reason }) => reason.startsWith(PROBE_TIMEOUT)).length
+    if (candidate.record.type === 'hardware' && hangs >= MAX_HUNG_PROBES) continue
+    const result = await probe(candidate).catch((error: unknown) => failedProbe(error))
+    if (result.ok && result.framesOut > 0) return { working: { candidate, probe: result }, failed }
+    failed.push({ name: candidate.name, reason: result.reason === '' ? 'encoded no frame' : result.reason })
+  }
+  return { failed }
+}
+
 /**
- * Probes the candidates one after another until one works.
+ * Takes the best encoder that fits the preference and works.
  * @throws {NestriError} ERR_ENCODER_UNAVAILABLE with every reason, where none works
  */
 export async function chooseEncoder(
@@ -157,15 +197,13 @@ export async function chooseEncoder(
   version = '',
 ): Promise<Choice> {
   const { candidates, rejected } = listCandidates(registry, preference, version)
-  const reasons = [...rejected]
-  for (const candidate of candidates) {
-    const result = await probe(candidate).catch((error: unknown) => failedProbe(error))
-    if (result.ok && result.framesOut > 0) {
-      return { candidate, probe: result, info: infoOf(candidate, preference, reasons) }
-    }
-    reasons.push({ name: candidate.name, reason: result.reason === '' ? 'encoded no frame' : result.reason })
+  const { working, failed } = await firstWorking(candidates, probe)
+  if (working !== undefined) {
+    const { candidate } = working
+    const reason = candidate.asked ? '' : fallbackReason(preference, [...preference.excluded, ...failed], rejected)
+    return { ...working, info: infoOf(candidate, reason, [...rejected, ...failed]) }
   }
-  const list = reasons.map(({ name, reason }) => `${name}: ${reason}`)
+  const list = [...rejected, ...failed].map(({ name, reason }) => `${name}: ${reason}`)
   throw new NestriError('ERR_ENCODER_UNAVAILABLE', {
     codec: preference.codec,
     reasons: list.length === 0 ? 'no encoder of that codec is known' : list.join('; '),
@@ -181,7 +219,7 @@ function failedProbe(error: unknown): ProbeResult {
 const MAX_REJECTED = 32
 const MAX_REASON_CHARS = 500
 
-function infoOf(candidate: Candidate, preference: EncoderPreference, reasons: readonly Rejection[]): EncoderInfo {
+function infoOf(candidate: Candidate, fallback: string, reasons: readonly Rejection[]): EncoderInfo {
   const rejected = reasons.slice(0, MAX_REJECTED).map(({ name, reason }) => ({
     name: name.slice(0, 100),
     reason: reason.slice(0, MAX_REASON_CHARS),
@@ -191,7 +229,7 @@ function infoOf(candidate: Candidate, preference: EncoderPreference, reasons: re
     codec: candidate.record.codec,
     type: candidate.record.type,
     memory: candidate.path.memory,
-    fallbackReason: candidate.asked ? '' : fallbackReason(preference, reasons).slice(0, MAX_REASON_CHARS),
+    fallbackReason: fallback.slice(0, MAX_REASON_CHARS),
     rejected,
   }
 }
@@ -207,20 +245,4 @@ export function copiesOf(candidate: Candidate, source = 'x11'): string[] {
   if (candidate.path.from !== 'system') return isSoftware ? ['encoder'] : []
   const converts = source === 'test' && formatOf(candidate) !== 'I420'
   return ['capture', ...(converts ? ['conversion'] : []), isSoftware ? 'encoder' : 'upload']
-}
-
-/** Why what was asked for was not taken, in one line. */
-function fallbackReason(preference: EncoderPreference, reasons: readonly Rejection[]): string {
-  const asked = reasons.filter(({ name }) => {
-    const record = encoderRecord(name.split(' ')[0] ?? name)
-    return preference.element === '' ? record?.type === preference.type : name.split(' ')[0] === preference.element
-  })
-  const wanted =
-    preference.element === ''
-      ? `no ${preference.type} encoder for ${preference.codec} works here`
-      : `${preference.element} does not work here`
-  const groups = [...Map.groupBy(asked, ({ reason }) => reason)]
-  const [only] = groups
-  if (groups.length === 1 && asked.length > 1 && only !== undefined) return `${wanted}: ${only[0]}`
-  return `${wanted}: ${groups.map(([reason, same]) => `${same.map(({ name }) => name).join(', ')}: ${reason}`).join('; ')}`
 }

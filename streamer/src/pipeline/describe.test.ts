@@ -121,7 +121,7 @@ test('the rate-control buffer is 1.5 frames in the unit of each encoder', () => 
   assert.equal(value(launchOf(software, 'x264enc'), 'vbv-buf-capacity'), '25')
   assert.equal(value(launchOf(software, 'x264enc', { framerateFps: 240 }), 'vbv-buf-capacity'), '7')
   assert.equal(value(launchOf(software, 'vp8enc', { framerateFps: 30 }), 'buffer-size'), '50')
-  assert.equal(value(launchOf(nvidia126, 'nvh264enc (system)'), 'vbv-buffer-size'), '200')
+  assert.equal(value(launchOf(nvidia126, 'nvh264enc (system)'), 'vbv-buffer-size'), '150')
 })
 
 test('VA-API gets the smallest buffer that it does not silently throw away', () => {
@@ -174,11 +174,11 @@ test('an encoder that cannot keep a bitrate is of no use, and says what its mach
   assert.equal(describeEncoder(one, someVideo({ rateControl: 'cqp' })).unfit, '')
 })
 
-test("NVENC's buffer is large enough for the highest bitrate, and that of VA follows each", () => {
+test("NVENC's buffer follows the bitrate at a resize, and that of VA at each change", () => {
   const thin = someVideo({ bitrateKbps: 500 })
   const nvenc = describeEncoder(candidate(nvidia126, 'nvh264enc (system)'), thin).native
-  assert.equal(value(nvenc.launch, 'vbv-buffer-size'), '200')
-  assert.equal(nvenc.bufferProperty, '')
+  assert.equal(value(nvenc.launch, 'vbv-buffer-size'), '13')
+  assert.deepEqual([nvenc.bufferProperty, nvenc.bufferReopensSession], ['vbv-buffer-size', true])
   const { native } = describeEncoder(candidate(va, 'vah264enc (VAMemory)'), thin)
   assert.equal(value(native.launch, 'cpb-size'), '250')
   assert.deepEqual([native.bufferProperty, native.bufferSeconds], ['cpb-size', 0.5])
@@ -212,10 +212,11 @@ test('10 bits change the capture, the path, the caps and the offer', () => {
   const described = candidates.map((one) => describeEncoder(one, someVideo()).native)
   assert.deepEqual(
     described.map(({ format }) => format),
-    ['P010_10LE', 'P010_10LE', 'I420_10LE'],
+    ['P010_10LE', 'I420_10LE', 'I420_10LE'],
   )
-  for (const { format, launch, rtpCaps } of described) {
-    assert.match(`${launch} ${rtpCaps}`, new RegExp(`format=${format} .*profile=main-10,.*profile-id=\\(string\\)2`))
+  for (const { launch, rtpCaps } of described) {
+    const format = launch.includes('vah265enc') ? 'P010_10LE' : 'I420_10LE'
+    assert.match(`${launch} ${rtpCaps}`, new RegExp(`format=${format}[ ,].*profile=main-10,.*profile-id=\\(string\\)2`))
   }
 })
 

@@ -14,7 +14,7 @@ import type { NativeAudio, NativeElement, NativeEncoder, ProbeOptions, SessionOp
 import type { DirectOptions, NativeSource } from '../addon/options.ts'
 import { formatOf } from './choose.ts'
 import type { Candidate } from './choose.ts'
-import type { BitrateProperty, BufferProperty, Setting, VideoInfo } from './encoder-record.ts'
+import type { BitrateProperty, BufferProperty, MemoryPath, Setting, VideoInfo } from './encoder-record.ts'
 import { rtpParametersOf } from './rtp-parameters.ts'
 import type { AudioSettings, SoundDevice, VideoSettings } from './settings.ts'
 
@@ -34,7 +34,7 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
   const { record } = candidate
   const { codec, bitrate } = record
   const { properties, missing, unfit } = propertiesOf(candidate, video)
-  const buffer = record.buffers.find(({ follows }) => follows === true)
+  const buffer = record.buffers.find((one) => followsBitrate(one, video))
   const launch = [
     pathText(candidate, video),
     [candidate.element, 'name=encoder', ...properties].join(' '),
@@ -53,6 +53,11 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
       bitrateKbps: video.bitrateKbps,
       bufferProperty: buffer?.property ?? '',
       bufferSeconds: buffer === undefined ? 0 : bufferSeconds(buffer, video),
+      bufferReopensSession: buffer?.follows === 'resize',
+      maxBitrateKbps: video.maxBitrateKbps,
+      cleansFrames: record.type === 'hardware',
+      keyFrameByBitrate: candidate.keyFrameByBitrate,
+      restoresTimestamps: record.replacesTimestamps === true,
       restingShare: record.restingShare ?? 1,
       payloader: payloaderOf(record),
       rtpCaps: rtpCapsOf(candidate, video),
@@ -96,7 +101,7 @@ function pathText(candidate: Candidate, { widthPx, heightPx }: VideoInfo): strin
   // Square pixels: one of another shape gets borders instead.
   const size = path.scales === true ? `,width=${widthPx},height=${heightPx},pixel-aspect-ratio=1/1` : ''
   return `${path.launch}${size}`
-    .replace(`format=${path.format}`, `format=${formatOf(candidate)}`)
+    .replace(/(?<=format=)(I420|NV12)/, (format) => formatOf(candidate, format as MemoryPath['format']))
     .split(' ')
     .map((word) => renamed[word] ?? word)
     .join(' ')
@@ -119,7 +124,7 @@ function propertiesOf(
   return { properties: [...chosen.values()].map(quoted), missing, unfit }
 }
 
-function settingsOf({ record, variant }: Candidate, video: VideoSettings): Setting[] {
+function settingsOf({ record, variant, isOnAmd }: Candidate, video: VideoSettings): Setting[] {
   const { bitrateKbps, rateControl } = video
   const maxBitrateKbps = Math.max(bitrateKbps, video.maxBitrateKbps)
   const quantizer = rateControl === 'cqp' ? video.quantizer : VBR_QUANTIZER
@@ -128,6 +133,7 @@ function settingsOf({ record, variant }: Candidate, video: VideoSettings): Setti
   return [
     ...record.lowLatency(video),
     ...(video.latency === 'highest-quality' ? record.highQuality(video) : []),
+    ...(isOnAmd ? (record.onAmd?.(video.latency) ?? []) : []),
     ...(variant === 'high' ? (record.highProfile ?? []) : []),
     ...record.rateControl[rateControl]({ bitrateKbps, maxBitrateKbps, quantizer }),
     rate(bitrate, bitrateKbps, 'bitrate'),
@@ -149,9 +155,13 @@ export function unitsPerKbit({ unit }: BitrateProperty): number {
 /** Rounded up: a buffer of less than it is meant to be makes the encoder starve key frames. */
 function bufferSetting(buffer: BufferProperty, video: VideoSettings): Setting {
   const seconds = bufferSeconds(buffer, video)
-  const kbps = buffer.follows === true ? video.bitrateKbps : video.maxBitrateKbps
+  const kbps = followsBitrate(buffer, video) ? video.bitrateKbps : video.maxBitrateKbps
   const size = buffer.unit === 'ms' ? seconds * 1000 : seconds * kbps
   return { anyOf: [`${buffer.property}=${Math.ceil(size)}`], why: 'rate-control buffer' }
+}
+
+function followsBitrate({ follows }: BufferProperty, { rateControl }: VideoSettings): boolean {
+  return follows === 'bitrate' || (follows === 'resize' && rateControl === 'cbr')
 }
 
 /** Its size in seconds of the bitrate that it goes by. */

@@ -30,7 +30,7 @@ export interface MemoryPath {
   memory: string
   /** Memory in which the capture hands over its frames for this path. */
   from: 'system' | 'DMABuf'
-  /** The 8-bit format that the encoder gets. A capture into system memory delivers it, so nothing converts again. */
+  /** The 8-bit format that a capture into system memory delivers. It is usually the encoder's, so nothing converts again. */
   format: 'I420' | 'NV12'
   /** Texts that the encoder's sink caps must contain, e.g. `memory:CUDAMemory`. */
   features: readonly string[]
@@ -59,8 +59,11 @@ export interface BufferProperty {
   frames: number
   /** Smallest size that the element does not silently replace by its default, in seconds. */
   leastSeconds?: number
-  /** Set again with each bitrate, because that costs nothing more. Else it is as large as the highest bitrate needs. */
-  follows?: true
+  /**
+   * `bitrate`: it is set with each bitrate, because that costs nothing more. `resize`: a change reopens the session, so a
+   * constant bitrate is followed at each resize. Otherwise it is as large as the highest bitrate needs.
+   */
+  follows?: 'bitrate' | 'resize'
 }
 
 /** What is asked of the encoder's rate control. */
@@ -128,6 +131,12 @@ export interface EncoderRecord {
   liveBitrate: LiveBitrate | ((info: NativeElement) => LiveBitrate)
   /** First version of GStreamer in which it does what a room needs, and what it does before. */
   since?: { version: GstreamerVersion; before: string }
+  /** Before this version of GStreamer, a request gives no IDR frame, but setting the bitrate does. */
+  idrOnRequestSince?: GstreamerVersion
+  /** Some versions count frames instead of keeping their timestamps. It encodes in its input thread. */
+  replacesTimestamps?: true
+  /** Settings that replace those of the same property on AMD's cards. */
+  onAmd?: (latency: VideoSettings['latency']) => readonly Setting[]
   /** Names of its elements on a GPU, or as a text why it has none there. */
   onDevice?: (device: GpuDevice, registry: Registry) => Readonly<Record<string, string>> | string
   /** What a reader of a report should know about it. */

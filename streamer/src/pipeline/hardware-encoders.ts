@@ -40,15 +40,23 @@ const VA_PATH: MemoryPath = {
   format: 'NV12',
   features: ['memory:VAMemory'],
   needs: ['vapostproc'],
-  launch: 'vapostproc ! video/x-raw(memory:VAMemory),format=NV12',
+  // vapostproc sizes its upload surface by the last allocation query. videoscale sends none while it passes frames
+  // through, so without `identity` they would be cropped to the size that it last scaled to.
+  launch: 'identity drop-allocation=true ! vapostproc ! video/x-raw(memory:VAMemory),format=NV12',
+  scales: true,
 }
+
+/**
+ * For drivers without a scaler. The encoder's own upload keeps its first size for good. From I420, videoconvert has to
+ * write each frame, and does so straight into a surface of the right size.
+ */
+const VA_SYSTEM_PATH: MemoryPath = { ...SYSTEM_PATH, format: 'I420' }
 
 const VA_ZERO_COPY: MemoryPath = {
   ...VA_PATH,
   memory: 'DMABuf',
   from: 'DMABuf',
   launch: 'vapostproc add-borders=true ! video/x-raw(memory:VAMemory),format=NV12',
-  scales: true,
 }
 
 const H264_CAPS = 'video/x-h264,profile=constrained-baseline,stream-format=byte-stream,alignment=au'
@@ -98,7 +106,7 @@ const nvenc: Omit<EncoderRecord, 'element' | 'rank' | 'onDevice' | 'quirks'> = {
   paths: [NVENC_ZERO_COPY, CUDA_PATH, SYSTEM_PATH],
   bitrate: { property: 'bitrate', unit: 'kbit' },
   peakBitrate: { property: 'max-bitrate', unit: 'kbit', in: ['vbr'] },
-  buffers: [{ property: 'vbv-buffer-size', unit: 'kbit', frames: VBV_FRAMES }],
+  buffers: [{ property: 'vbv-buffer-size', unit: 'kbit', frames: VBV_FRAMES, follows: 'resize' }],
   keyFrameDistance: { property: 'gop-size', infinite: -1 },
   lowLatency: (video) => [...nvLowLatency(video), ...NV_HEADERS],
   highQuality: nvHighQuality,
@@ -115,6 +123,7 @@ const nvenc: Omit<EncoderRecord, 'element' | 'rank' | 'onDevice' | 'quirks'> = {
 
 const NVENC_QUIRKS = [
   'GStreamer 1.22, which Debian 12 has, knows no preset of drivers from 590 on',
+  'has no property for the number of reference frames: the driver chooses it',
   'GeForce boards cap concurrent sessions: a failed open is a lack of room, not a broken encoder',
   'cards of the A100 and H100 class have no NVENC at all',
 ]
@@ -192,10 +201,10 @@ const va: Omit<EncoderRecord, 'element' | 'rank' | 'quirks'> = {
   codec: 'h264',
   type: 'hardware',
   vendors: ['intel', 'amd'],
-  paths: [VA_ZERO_COPY, VA_PATH, SYSTEM_PATH],
+  paths: [VA_ZERO_COPY, VA_PATH, VA_SYSTEM_PATH],
   bitrate: { property: 'bitrate', unit: 'kbit' },
   // A buffer below half a second of bitrate is replaced by two seconds of it, without a warning.
-  buffers: [{ property: 'cpb-size', unit: 'kbit', frames: VBV_FRAMES, leastSeconds: 0.5, follows: true }],
+  buffers: [{ property: 'cpb-size', unit: 'kbit', frames: VBV_FRAMES, leastSeconds: 0.5, follows: 'bitrate' }],
   keyFrameDistance: { property: 'key-int-max', infinite: 1024, most: 1024 },
   lowLatency: () => [
     ...vaLowLatency(),
@@ -206,7 +215,12 @@ const va: Omit<EncoderRecord, 'element' | 'rank' | 'quirks'> = {
   rateControl: vaRateControl(setting('min-qp=20', FOR_STILL), ['qpi', 'qpp']),
   outputCaps: H264_CAPS,
   liveBitrate: 'key-frame',
-  since: { version: [1, 24, 4], before: 'makes no real key frames, so joining viewers get no video' },
+  idrOnRequestSince: [1, 24, 4],
+  replacesTimestamps: true,
+  // Mesa reads bits 1 and 2 as a preset, so Intel's fast 6 is its slowest. The element does not accept 0, the fastest.
+  onAmd: (latency) => [
+    setting(`target-usage=${latency === 'lowest-latency' ? 2 : 4}`, "Mesa's balanced or quality preset"),
+  ],
   onDevice: onVaDevice,
 }
 

@@ -79,7 +79,7 @@ const x264: EncoderRecord = {
     setting('sliced-threads=true', PARALLEL),
     setting('bframes=0', NO_REORDERING),
     setting('b-adapt=false', NO_REORDERING),
-    setting('ref=1', 'fewer reference frames to search'),
+    setting('ref=1', 'Moonlight apps decode with one reference frame'),
     setting('rc-lookahead=0', NO_LOOKAHEAD),
     setting('sync-lookahead=0', NO_LOOKAHEAD),
     setting('mb-tree=false', NO_LOOKAHEAD),
@@ -89,7 +89,7 @@ const x264: EncoderRecord = {
     // quantizer, a picture at rest gets sharp sooner.
     setting('option-string=scenecut=0:ratetol=inf:qpstep=12', ON_DEMAND),
   ],
-  highQuality: () => [setting('speed-preset=veryfast', 'quality goes first'), setting('ref=2', 'quality goes first')],
+  highQuality: () => [setting('speed-preset=veryfast', 'quality goes first')],
   rateControl: {
     cbr: () => [setting('pass=cbr', 'constant bitrate')],
     // Constant quality under the ceiling that `bitrate` and the buffer set: quiet scenes cost less than the ceiling.

@@ -58,6 +58,7 @@ test('--help names every variable with its flag', () => {
 test('the encoder process gets no token and nothing else of ours but the display', () => {
   const { encoderEnv } = configOf([], { PATH: '/bin', PULSE_SERVER: 'unix:/x', NESTRI_RUN_ID: 'run1' })
   assert.deepEqual(encoderEnv, {
+    AMD_DEBUG: 'lowlatencyenc',
     CUDA_DEVICE_ORDER: 'PCI_BUS_ID',
     GST_GL_PLATFORM: 'egl',
     GST_GL_WINDOW: 'surfaceless',

@@ -100,7 +100,14 @@ function encoderEnvOf(env: Environment): Record<string, string> {
     GST_GL_PLATFORM: 'egl',
     GST_GL_WINDOW: 'surfaceless',
   }
-  return { ...drivers, ...Object.fromEntries(entries), ...(runId === undefined ? {} : { NESTRI_RUN_ID: runId }) }
+  // Mesa has no other switch for the low-latency mode of AMD's encoders.
+  const amd = { AMD_DEBUG: [env['AMD_DEBUG'], 'lowlatencyenc'].filter(Boolean).join(',') }
+  return {
+    ...drivers,
+    ...Object.fromEntries(entries),
+    ...amd,
+    ...(runId === undefined ? {} : { NESTRI_RUN_ID: runId }),
+  }
 }
 
 /** `--video-bitrate 4000` and `--video-bitrate=4000` are VIDEO_BITRATE; NESTRI_ is left out of flags. */
