@@ -5,7 +5,7 @@
 import { CommandError } from '@nestri/native'
 import { NestriError } from '@nestri/protocol'
 import type { StreamStats } from '@nestri/protocol'
-import { messageOf } from '@nestri/runtime'
+import { messageOf, withDeadline } from '@nestri/runtime'
 import type { NativeAddon, NativeEvent, NativeSession, ProbeOptions } from '../addon/addon.ts'
 import { chooseEncoder, copiesOf, liveBitrateOf } from '../pipeline/choose.ts'
 import type { Candidate, Registry } from '../pipeline/choose.ts'
@@ -32,6 +32,8 @@ const TICK_MS = 250
 const STATS_MS = 1_000
 /** How long the old connection goes on after the new one is there: relays need a few round trips to switch. */
 const OVERLAP_MS = 1_000
+/** A driver that hangs blocks the restart for good, and the stall watchdog rests while there is no connection. */
+const RESTART_MS = 8_000
 
 export class GstreamerBackend implements EncoderBackend {
   readonly #addon: NativeAddon
@@ -300,7 +302,7 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   #restartOrEnd(): void {
-    this.restartEncoder(false).catch((error: unknown) => {
+    withDeadline(this.restartEncoder(false), RESTART_MS, 'the restart').catch((error: unknown) => {
       const detail = messageOf(error)
       this.#fatal(new NestriError('ERR_PIPELINE', { element: 'encoder', detail }, { cause: error }), 'encoder')
     })

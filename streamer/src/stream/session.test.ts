@@ -176,6 +176,14 @@ test('a hardware encoder that fails in use is left out of the next start, softwa
     { name: 'nvh264enc (system)', reason: 'it failed in use: out of sessions' },
   ])
   assert.deepEqual(excludedOf(run(STARTED, failed, gone).effects), [])
+
+  const crash: SessionEvent = { type: 'encoder-ended', reason: 'SIGSEGV', crashed: true }
+  assert.deepEqual(excludedOf(run(hardware, crash).effects), [])
+  assert.deepEqual(excludedOf(run(hardware, crash, hardware, crash).effects), [
+    { name: `${FACTS.name} (system)`, reason: 'it failed in use: SIGSEGV' },
+  ])
+  const manyEncoders = Array.from({ length: 6 }, () => [hardware, failed, gone]).flat()
+  assert.equal(run(...manyEncoders).state.kind, 'running', 'each encoder has its own failed starts')
 })
 
 test('no encoder and no addon are given up at once with their code', () => {

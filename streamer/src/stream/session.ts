@@ -12,6 +12,7 @@ import type { Rejection } from '../pipeline/settings.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
 import { commandsFor, NO_OVERRIDES, withSeat } from './encoder-overrides.ts'
 import type { EncoderOverrides } from './encoder-overrides.ts'
+import { crashedEncoders, failedInUse } from './failed-encoders.ts'
 
 /** The encoder process. */
 export type EncoderPhase =
@@ -38,6 +39,8 @@ export interface RunningState {
   negotiation: number
   /** Starts of the encoder process that failed one after another. */
   failedStarts: number
+  /** Of the encoder process, in the whole session. */
+  crashes: number
   /** Media connections that failed one after another. */
   failedConnections: number
   /** Whether media ever flowed: from then on nothing but a refusal is given up. */
@@ -109,6 +112,7 @@ export function startSession(): Step {
       media: { kind: 'none' },
       negotiation: 0,
       failedStarts: 0,
+      crashes: 0,
       failedConnections: 0,
       everStreamed: false,
       holders: {},
@@ -181,13 +185,10 @@ function onEncoderGone(
   state: RunningState,
   { reason, crashed, code }: { reason: string; crashed: boolean; code: string },
 ): Step {
-  const { encoder } = state
-  // Whatever was being probed when the process crashed is not tried again.
-  const died = crashed && encoder.kind === 'starting' && encoder.probing !== ''
-  const excluded = died
-    ? [...state.excluded, { name: encoder.probing, reason: `the process died: ${reason}` }]
-    : state.excluded
-  const failures = died ? 0 : state.failedStarts + 1
+  const crashes = state.crashes + Number(crashed)
+  const blamed = crashed ? crashedEncoders(state.encoder, crashes, reason) : []
+  const excluded = [...state.excluded, ...blamed]
+  const failures = blamed.length > 0 ? 0 : state.failedStarts + 1
   if (!state.everStreamed && failures >= MAX_FAILED_STARTS) return ended({ exitCode: 1, reason, code })
   return {
     state: {
@@ -195,6 +196,7 @@ function onEncoderGone(
       encoder: { kind: 'starting', probing: '' },
       media: { kind: 'none' },
       failedStarts: failures,
+      crashes,
       excluded,
     },
     effects: [
@@ -236,15 +238,12 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
   }
 }
 
-/** What the GPU has a part in may work in a probe and fail in use: it is not taken again. Of software there may be no other. */
-function withoutFailed(state: RunningState, { encoder: name, message }: EncoderFailure): RunningState {
-  if (name === '' || state.encoder.kind !== 'up') return state
-  const { type, memory } = state.encoder.info
-  if (type === 'software' && memory === 'system') return state
-  return { ...state, excluded: [...state.excluded, { name, reason: `it failed in use: ${message}` }] }
+function withoutFailed(state: RunningState, failure: Extract<EncoderEvent, { type: 'error' }>): RunningState {
+  if (state.encoder.kind !== 'up') return state
+  const failed = failedInUse(state.encoder.info, failure.encoder, failure.message)
+  // The next encoder gets its own tries, so that software is always reached.
+  return failed.length === 0 ? state : { ...state, excluded: [...state.excluded, ...failed], failedStarts: 0 }
 }
-
-type EncoderFailure = Extract<EncoderEvent, { type: 'error' }>
 
 /** Sends an unused offer where there is a relay for it. */
 function useOffer(state: RunningState): Step {

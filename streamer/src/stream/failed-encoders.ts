@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which encoders a session does not try again. Pure.
+
+import type { EncoderInfo } from '@nestri/protocol'
+import type { Rejection } from '../pipeline/settings.ts'
+
+/** A single crash during play may have any cause. From this one on, the GPU's driver gets the blame. */
+const BLAMED_FROM_CRASH = 2
+
+/** What the GPU has a part in may work in a probe and fail in use. Of software there may be no other. */
+export function failedInUse({ type, memory }: EncoderInfo, name: string, message: string): Rejection[] {
+  if (name === '' || (type === 'software' && memory === 'system')) return []
+  return [{ name, reason: `it failed in use: ${message}` }]
+}
+
+/** What to exclude after the encoder process has crashed, while it probed or used an encoder. `crashes` counts this one. */
+export function crashedEncoders(
+  phase: { probing: string } | { info: EncoderInfo },
+  crashes: number,
+  reason: string,
+): Rejection[] {
+  if ('probing' in phase)
+    return phase.probing === '' ? [] : [{ name: phase.probing, reason: `the process died: ${reason}` }]
+  const { info } = phase
+  return crashes < BLAMED_FROM_CRASH ? [] : failedInUse(info, `${info.name} (${info.memory})`, reason)
+}
