@@ -7,6 +7,7 @@ import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, wr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { buildDrivers } from '../../tools/gpu-drivers/src/build.ts'
 import { insideCommand, PROJECT } from '../images/inside.mjs'
 import { ensureMachineDisk } from '../images/machine.mjs'
 import { orExplain } from '../setup.mjs'
@@ -43,6 +44,8 @@ if (process.getuid() !== 0) {
 }
 await orExplain(async () => {
   const disk = await ensureMachineDisk()
+  // That system has no compiler.
+  await buildDrivers()
   const folder = mkdtempSync(join(tmpdir(), 'nestri-debian13-'))
   try {
     process.exitCode = runTests(disk, files, folder)

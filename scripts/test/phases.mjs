@@ -42,7 +42,7 @@ const UNTIMED = [
   'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,revocation,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
   'relay/test/{consent,game,play,portal,routes,seats,whep-mesh}.test.ts',
   'relay/test/mesh-{garbage,host,hosts,multicast,port,strangers}.test.ts',
-  'streamer/test/{game-life,game-quit,home-lock,pod,relay-link,retroarch-saves,retroarch-states,runner,stream-host}.test.ts',
+  'streamer/test/{game-life,game-quit,hardware-encoders,home-lock,pod,relay-link,retroarch-saves,retroarch-states,runner,stream-host}.test.ts',
   'local/test/{foreign-variables,game-quit,homes,installed,launch,released,shells}.test.ts',
   'tools/deploy/test/*.test.ts',
   'packages/homes/test/*.test.ts',
@@ -58,6 +58,9 @@ export const SMOKE = ['e2e/local/input.test.ts', 'relay/test/admission.test.ts']
 const DESKTOP_TESTS = ['desktop', 'window-fit', 'gamepads', 'sources', 'sound-servers'].map(
   (name) => `streamer/test/${name}.test.ts`,
 )
+
+/** It runs on this machine's GStreamer, and again on that of the images. */
+const ENCODER_TEST = 'streamer/test/hardware-encoders.test.ts'
 
 /** The phases of a plain `npm test`. They need no Go build and no image. */
 export const SHORT_RUN = ['format', 'lint', 'typecheck', 'generate', 'unit', 'smoke']
@@ -160,7 +163,7 @@ export const phases = [
     tests: {
       files: [
         '{streamer,view,relay,gateway,local,packages/*}/test/**/*.test.ts',
-        'e2e/{local,friends,library,moonlight,sandbox}/**/*.test.ts',
+        'e2e/{local,friends,gpu,library,moonlight,sandbox}/**/*.test.ts',
       ],
       except: [...UNTIMED, BESIDE_A_CLUSTER],
       timeoutMs: 5 * MINUTE_MS,
@@ -170,11 +173,11 @@ export const phases = [
   },
   {
     name: 'debian13',
-    what: "desktops and gamepads in the system of the runner's image, because older Debians lack labwc and SDL 3",
+    what: "desktops, gamepads and hardware encoders in the system of the runner's image, with its labwc, SDL 3 and GStreamer",
     deadlineMs: 20 * MINUTE_MS,
     builds: ['addon'],
-    program: script('test/debian13.mjs', ...DESKTOP_TESTS),
-    covers: DESKTOP_TESTS,
+    program: script('test/debian13.mjs', ...DESKTOP_TESTS, ENCODER_TEST),
+    covers: [...DESKTOP_TESTS, ENCODER_TEST],
   },
 ]
 

@@ -127,7 +127,11 @@ export const COMMANDS = {
     summary: 'shows what draws and encodes on this machine',
     usage: [''],
     inClone: 'npm run doctor',
-    options: { json: flag('print everything that it found, for a bug report'), help },
+    options: {
+      'test-encoders': flag("test the GPU's encoders step by step, in up to a minute each"),
+      json: flag('print everything that it found, for a bug report'),
+      help,
+    },
     notes: ["It also says how to fix what does not work. In a runner's image, run it as docker run IMAGE --doctor."],
     script: ['doctor.mjs'],
   },

@@ -59,6 +59,23 @@ Napi::Value openSession(const Napi::CallbackInfo& info) {
   return addonData(info.Env()).sessionClass.New({info[0], info[1]});
 }
 
+Napi::Value openLoopback(const Napi::CallbackInfo& info) {
+  const auto loopback = std::make_shared<std::optional<Loopback>>(
+      std::in_place, toSessionOptions(info[0].As<Napi::Object>()), info[1].ToString().Utf8Value());
+  const auto run = [loopback](const Napi::CallbackInfo& call) {
+    const auto result = *loopback ? (*loopback)->run(toLoopbackStep(call[0].As<Napi::Object>()))
+                                  : fail("ERR_CLOSED", "the loopback is closed");
+    if (result)
+      return toJs(call.Env(), *result);
+    Napi::Error::New(call.Env(), result.error().message).ThrowAsJavaScriptException();
+    return call.Env().Undefined();
+  };
+  Napi::Object handle = Napi::Object::New(info.Env());
+  handle.Set("run", Napi::Function::New(info.Env(), run));
+  handle.Set("close", Napi::Function::New(info.Env(), [loopback](const Napi::CallbackInfo&) { loopback->reset(); }));
+  return handle;
+}
+
 /// The environment goes away, perhaps while streaming: everything that could call into it ends here.
 void onEnvironmentCleanup(AddonData* data) {
   for (auto& [id, probe] : data->probes)
@@ -86,6 +103,7 @@ Napi::Object init(Napi::Env env, Napi::Object exports) {
   exports.Set("probeEncoder", Napi::Function::New<probeEncoder>(env, "probeEncoder"));
   exports.Set("tryRenderNode", Napi::Function::New<renderTrial>(env, "tryRenderNode"));
   exports.Set("openSession", Napi::Function::New<openSession>(env, "openSession"));
+  exports.Set("openLoopback", Napi::Function::New<openLoopback>(env, "openLoopback"));
   return exports;
 }
 

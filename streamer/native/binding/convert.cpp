@@ -177,6 +177,28 @@ std::optional<Viewport> toViewport(const Napi::Value& from) {
                   toFrameSize(object(viewport, "desktop"))};
 }
 
+LoopbackStep toLoopbackStep(const Napi::Object& from) {
+  return {.capture = toFrameSize(object(from, "capture")),
+          .stream = toFrameSize(object(from, "stream")),
+          .bitrateKbps = number(from, "bitrateKbps"),
+          .frames = number(from, "frames"),
+          .requestsKeyFrame = from.Get("requestsKeyFrame").ToBoolean().Value(),
+          .isStill = from.Get("isStill").ToBoolean().Value()};
+}
+
+Napi::Value toJs(Napi::Env env, const LoopbackResult& result) {
+  return make(env, {{"widthPx", js(env, result.decoded.widthPx)},
+                    {"heightPx", js(env, result.decoded.heightPx)},
+                    {"psnrDb", js(env, result.psnrDb)},
+                    {"bitrateKbps", js(env, result.bitrateKbps)},
+                    {"keyFrames", js(env, result.keyFrames)},
+                    {"wrongTimestamps", js(env, result.wrongTimestamps)},
+                    {"referenceFrames", js(env, result.referenceFrames)},
+                    {"colorimetry", js(env, result.colorimetry)},
+                    {"encodeMsP50", js(env, result.encodeMs.p50)},
+                    {"encodeMsP99", js(env, result.encodeMs.p99)}});
+}
+
 ProbeOptions toProbeOptions(const Napi::Object& from) {
   return {.format = text(from, "format"),
           .gpu = text(from, "gpu"),

@@ -7,6 +7,7 @@
 #include "common/media_types.h"
 #include "encode/probe.h"
 #include "encode/registry.h"
+#include "loopback/loopback.h"
 
 #include <napi.h>
 
@@ -19,11 +20,13 @@ EncoderOptions toEncoderOptions(const Napi::Object& from);
 FrameSize toFrameSize(const Napi::Object& from);
 /// Nothing for null.
 std::optional<Viewport> toViewport(const Napi::Value& from);
+LoopbackStep toLoopbackStep(const Napi::Object& from);
 ProbeOptions toProbeOptions(const Napi::Object& from);
 
 Napi::Value toJs(Napi::Env env, const std::map<std::string, FrameSize>& screens);
 Napi::Value toJs(Napi::Env env, const ElementInfo& info);
 Napi::Value toJs(Napi::Env env, const ProbeResult& result);
+Napi::Value toJs(Napi::Env env, const LoopbackResult& result);
 Napi::Value toJs(Napi::Env env, const Event& event);
 Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped);
 

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
 import type { LinkReport, Resolution } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
+import type { NativeLoopback } from './loopback.ts'
 import type { DirectOptions, Framing, NativeSource } from './options.ts'
 
 /** A GStreamer property, as introspection shows it. */
@@ -233,9 +234,14 @@ export interface NativeAddon {
   /** Makes an OpenGL ES context on a render node. A driver may hang in it: only in a process that does nothing else. */
   tryRenderNode: (path: string) => RenderTrial
   openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
+  /** `decoder` is gst-launch text from caps to raw video, with an element named `parser`. */
+  openLoopback: (
+    options: Pick<SessionOptions, 'widthPx' | 'heightPx' | 'framerateFps' | 'encoder'>,
+    decoder: string,
+  ) => NativeLoopback
 }
 
-export const NATIVE_INTERFACE_VERSION = 11
+export const NATIVE_INTERFACE_VERSION = 12
 
 export const ADDON_PATH: string = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run doctor`, and `--doctor` of the images: what this machine draws and encodes with, and what keeps it from its GPU.
 
-import { forThisSystem, runApp } from '@nestri/runtime'
+import { ExitError, forThisSystem, runApp } from '@nestri/runtime'
+import { failureOf, formatEncoderTest } from '../scenario/report.ts'
 import { capabilitiesConfig } from '../stream/config.ts'
 import { examine } from './examine.ts'
 import { reportOf } from './report.ts'
+import { testEncoders } from './test-encoders.ts'
 
 /** Examines the machine and prints what there is to say. */
 export async function runDoctor(args: readonly string[]): Promise<void> {
@@ -16,6 +18,13 @@ export async function runDoctor(args: readonly string[]): Promise<void> {
   }
   await runApp({ name: 'doctor', logLevel: 'error' }, async () => {
     const onStep = (what: string): void => void (process.stderr.isTTY && process.stderr.write(`looking at ${what}\n`))
+    if (args.includes('--test-encoders')) {
+      const report = await testEncoders(capabilitiesConfig(), onStep)
+      process.stdout.write(args.includes('--json') ? `${JSON.stringify(report, null, 2)}\n` : formatEncoderTest(report))
+      const failure = failureOf(report)
+      if (failure !== undefined) throw new ExitError(1, failure)
+      return
+    }
     const info = await examine(capabilitiesConfig(), onStep)
     process.stdout.write(args.includes('--json') ? `${JSON.stringify(info, null, 2)}\n` : forThisSystem(reportOf(info)))
   })

@@ -5,6 +5,7 @@
 import { CommandError, type Failure } from '@nestri/native'
 import type { StreamStats } from '@nestri/protocol'
 import type { Capabilities, CommandBody, EncoderEvent, ProbedEncoder, SessionRequest, Started } from './contract.ts'
+import type { Loopbacks } from './loopbacks.ts'
 import type { SecondEncoder } from './second-encoder.ts'
 
 /** The body of one command. */
@@ -15,6 +16,7 @@ export interface EncoderBackend extends AsyncDisposable {
   capabilities: () => Capabilities
   start: (session: SessionRequest) => Promise<Started>
   probe: (request: CommandOf<'probe'>) => Promise<ProbedEncoder[]>
+  loopbacks: () => Loopbacks
   answer: (sdp: string) => Promise<void>
   /** Takes effect at the next frame. */
   setBitrate: (bitrateKbps: number) => void

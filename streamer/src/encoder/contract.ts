@@ -5,6 +5,7 @@
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
 import { encoderInfo, linkReport, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
+import { loopbackStep } from '../addon/loopback.ts'
 import { captureSource, directOptions, frameSize, framing } from '../addon/options.ts'
 import {
   audioSettings,
@@ -57,6 +58,15 @@ const command = v.variant('type', [
     video: videoSettings,
     preference: encoderPreference,
     codecs: v.pipe(v.array(codec), v.readonly()),
+  }),
+  /** Chooses the encoder for `loopback`, as `start` would. Result: its name, or empty if none is registered. */
+  v.object({ type: v.literal('choose-loopback'), id, video: videoSettings, preference: encoderPreference }),
+  /** One step of the encoder test; null closes the rendition's encoder. Blocks the process. Result: LoopbackResult. */
+  v.object({
+    type: v.literal('loopback'),
+    id,
+    rendition: v.picklist(['first', 'second']),
+    step: v.nullable(loopbackStep),
   }),
   v.object({ type: v.literal('answer'), id, sdp }),
   v.object({ type: v.literal('bitrate'), id, bitrateKbps: kbps }),

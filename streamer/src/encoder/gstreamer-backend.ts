@@ -15,6 +15,7 @@ import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
 import { type BackendEvents, type CommandOf, type EncoderBackend, notStarted } from './backend.ts'
+import { Loopbacks } from './loopbacks.ts'
 import { probeAll } from './probe-all.ts'
 import { openRunning, type Running } from './running-session.ts'
 import type { SecondEncoder } from './second-encoder.ts'
@@ -39,6 +40,7 @@ export class GstreamerBackend implements EncoderBackend {
   readonly #addon: NativeAddon
   readonly #events: BackendEvents
   readonly #registry: Registry
+  readonly #loopbacks: Loopbacks
   readonly #warnings = new Warnings()
   #running: Running | undefined
   #starting = false
@@ -48,6 +50,7 @@ export class GstreamerBackend implements EncoderBackend {
     this.#addon = addon
     this.#events = events
     this.#registry = (element) => addon.inspectElement(element)
+    this.#loopbacks = new Loopbacks(addon, async (candidate, video) => await this.#probe(candidate, video, {}))
   }
 
   capabilities(): Capabilities {
@@ -140,6 +143,10 @@ export class GstreamerBackend implements EncoderBackend {
     })
     this.#events.emit({ type: 'probing', name: '' })
     return found
+  }
+
+  loopbacks(): Loopbacks {
+    return this.#loopbacks
   }
 
   async answer(sdp: string): Promise<void> {

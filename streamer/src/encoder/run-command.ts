@@ -14,6 +14,10 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return await backend.start(command.session)
     case 'probe':
       return await backend.probe(command)
+    case 'choose-loopback':
+      return await backend.loopbacks().choose(command)
+    case 'loopback':
+      return backend.loopbacks().run(command.rendition, command.step)
     case 'answer':
       return await backend.answer(command.sdp)
     case 'bitrate':

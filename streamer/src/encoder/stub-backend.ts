@@ -25,6 +25,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     capabilities: () => capabilities,
     start: async () => unavailable(),
     probe: async () => unavailable(),
+    loopbacks: unavailable,
     answer: async () => notStarted(),
     setBitrate: notStarted,
     pause: notStarted,

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// `--test-encoders`: runs the encoder test on the card that rooms take, with the encoder that they take for each codec.
+
+import { release } from 'node:os'
+import { chooseGpu, formatGpu } from '../gpu/choose-gpu.ts'
+import { canOpenDevice, listGpus } from '../gpu/inventory.ts'
+import { tryRenderNode } from '../gpu/render-trial.ts'
+import { encoderRecord } from '../pipeline/encoders.ts'
+import type { VideoSettings } from '../pipeline/settings.ts'
+import type { EncoderTestReport } from '../scenario/report.ts'
+import { runScenario, type ScenarioReport } from '../scenario/run-scenario.ts'
+import type { StreamerConfig } from '../stream/config.ts'
+import { preferenceOf, videoOf } from '../stream/session-request.ts'
+
+/** The same everywhere, also in the pod of a room with other settings, so that reports can be compared. */
+const VIDEO = {
+  widthPx: 1280,
+  heightPx: 720,
+  framerateFps: 60,
+  rateControl: 'cbr',
+  bitrateKbps: 6000,
+  maxBitrateKbps: 8000,
+  keyFrameSeconds: 0,
+} as const satisfies Partial<VideoSettings>
+const CODECS = ['h264', 'h265', 'av1'] as const
+
+/** GPU_VENDOR and the like choose another card, and VIDEO_ENCODER a single element. The report holds no variable. */
+export async function testEncoders(
+  { settings, machine, encoderEnv: env }: StreamerConfig,
+  onStep: (what: string) => void,
+): Promise<EncoderTestReport> {
+  const { gpu, notes } = await chooseGpu(
+    listGpus(),
+    settings,
+    async (node) => await tryRenderNode(node, env),
+    canOpenDevice,
+  )
+  const video = { ...videoOf(settings, machine, VIDEO.bitrateKbps), ...VIDEO }
+  const preference = { ...preferenceOf(settings, [], gpu), type: 'hardware', fallback: 'deny', bitDepth: 8 } as const
+  const named = encoderRecord(preference.element)
+  const encoders: ScenarioReport[] = []
+  for (const codec of named === undefined ? CODECS : [named.codec]) {
+    onStep(codec)
+    encoders.push(await runScenario({ video, preference: { ...preference, codec } }, env))
+  }
+  const card = gpu === undefined ? notes : [`${formatGpu(gpu)}: ${gpu.renderer}`]
+  return { machine: [`Linux ${release()}`, ...card], video, encoders }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// The report of the encoder test, for a person. Pure.
+
+import type { VideoSettings } from '../pipeline/settings.ts'
+import type { ScenarioReport, StepReport } from './run-scenario.ts'
+
+export interface EncoderTestReport {
+  /** Lines about the kernel and the card. */
+  machine: readonly string[]
+  video: VideoSettings
+  encoders: readonly ScenarioReport[]
+}
+
+export function formatEncoderTest({ machine, video, encoders }: EncoderTestReport): string {
+  const { widthPx, heightPx, framerateFps, bitrateKbps } = video
+  const head = [
+    `Encoder test at ${widthPx}x${heightPx}, ${framerateFps} frames/s and ${bitrateKbps} kbit/s`,
+    ...machine,
+    ...new Set(encoders.map(({ gstreamer }) => gstreamer).filter((version) => version !== '')),
+  ]
+  return `${[head, ...encoders.map(encoderLines)].map((lines) => lines.join('\n  ')).join('\n\n')}\n`
+}
+
+/** Why the test has not passed; undefined if it has. A codec that the card lacks is no failure. */
+export function failureOf({ encoders }: EncoderTestReport): string | undefined {
+  const steps = encoders.flatMap((encoder) => encoder.steps)
+  if (steps.length === 0) return 'No hardware encoder was found. Run the doctor without --test-encoders to see why.'
+  const failed = steps.filter(({ outcome }) => outcome === 'fail').length
+  return failed === 0
+    ? undefined
+    : `${failed} of ${steps.length} steps failed. Please attach this report to a bug report.`
+}
+
+function encoderLines({ codec, encoder, steps }: ScenarioReport): string[] {
+  if (steps.length === 0) return [`${codec}: no hardware encoder`]
+  const references = Math.max(...steps.map(({ result }) => result?.referenceFrames ?? 0))
+  const width = Math.max(...steps.map(({ title }) => title.length))
+  return [
+    `${codec}: ${encoder || 'no encoder works'}`,
+    ...steps.flatMap((step) => stepLines(step, width)),
+    ...(references > 1
+      ? [`note  The driver keeps ${references} reference frames. If Moonlight apps show smears, use the codec h265.`]
+      : []),
+  ]
+}
+
+function stepLines({ title, outcome, problems, result }: StepReport, width: number): string[] {
+  const times =
+    result &&
+    `encode p50 ${result.encodeMsP50.toFixed(1).padStart(4)} ms, p99 ${result.encodeMsP99.toFixed(1).padStart(4)} ms`
+  const line = `${outcome === 'fail' ? 'FAIL' : outcome}  ${title.padEnd(width)}  ${times ?? ''}`
+  return [line.trimEnd(), ...problems.map((problem) => `      ${problem}`)]
+}
