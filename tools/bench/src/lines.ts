@@ -2,6 +2,7 @@
 // `npm run bench:lines`: how fresh the video stays on lines that are full, lossy or interrupted, and how the bitrate follows.
 
 import { enterOwnNetwork } from '@nestri/cluster'
+import { openTestGpu } from '@nestri/gpu-drivers'
 import { flushOutput } from '@nestri/runtime'
 import { prepareSelkies } from './peers/selkies.ts'
 import { COMPARED, measureBeside, SYSTEMS } from './lines/beside-selkies.ts'
@@ -45,9 +46,11 @@ function rows(): Row[] {
 }
 
 async function measureAlone(): Promise<void> {
+  using gpu = options.driver && (await openTestGpu([options.driver]))
+  const onGpu = gpu && { ...gpu.env, VIDEO_ENCODER_TYPE: 'hardware', NESTRI_ENCODER_FALLBACK: 'deny' }
   for (const [name, scenario] of Object.entries(SCENARIOS).filter(([part]) => wants(options, part))) {
     const measure = scenario.method === undefined ? measureLine : METHODS[scenario.method]
-    const measured = await measure(scenario, options)
+    const measured = await measure({ ...scenario, env: { ...scenario.env, ...onGpu } }, options)
     for (const [figure, target] of Object.entries(scenario.figures) as [Figure, Target | null][]) {
       record(name, figure, measured[figure] ?? Number.NaN, target)
     }

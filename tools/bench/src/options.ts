@@ -2,6 +2,7 @@
 // Command line of the benches.
 
 import { parseArgs } from 'node:util'
+import { CARD_NAMES, type CardName } from '@nestri/gpu-drivers'
 
 export interface BenchOptions {
   /** Where the report goes besides the terminal; undefined = nowhere. */
@@ -20,6 +21,8 @@ export interface BenchOptions {
   viewers: number | undefined
   /** `nestri view` beside Chromium, and nothing else. */
   native?: true
+  /** Rooms encode on the test driver of this card. */
+  driver?: CardName
   /** Does it run, not how fast. */
   quick: boolean
   /** The options as one line for the report. */
@@ -56,11 +59,14 @@ export function readOptions(
       ? ''
       : `  --peer NAME    compare only with ${peers.join(' or ')}; may be repeated\n  --viewers N    with --peer: viewers of each server\n`
   const viewerUsage = bench === 'latency' ? '  --viewer native  compare only nestri view with Chromium\n' : ''
-  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}${viewerUsage}parts: ${parts.join(', ')}\n`
+  const driverUsage = bench === 'lines' ? '  --driver CARD  encode on the test driver of nvidia, amd or intel\n' : ''
+  const usage = `usage: npm run bench:${bench} -- [options]\n${USAGE}${peerUsage}${viewerUsage}${driverUsage}parts: ${parts.join(', ')}\n`
   try {
     const options = parseOptions(parts, defaults, argv, peers)
     if (options !== 'help' && options.native && viewerUsage === '')
       throw new RangeError('--viewer belongs to bench:latency')
+    if (options !== 'help' && options.driver && (driverUsage === '' || options.peers.length > 0))
+      throw new RangeError('--driver belongs to bench:lines without --peer')
     if (options !== 'help') return options
     process.stdout.write(usage)
   } catch (error) {
@@ -89,6 +95,7 @@ export function parseOptions(
       peer: { type: 'string', multiple: true, default: [] },
       viewers: { type: 'string' },
       viewer: { type: 'string', multiple: true, default: [] },
+      driver: { type: 'string', multiple: true, default: [] },
       quick: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -104,7 +111,9 @@ export function parseOptions(
   if (peers.length === 0 && values.viewers !== undefined) throw new RangeError('--viewers belongs to --peer')
   const viewers = values.viewers === undefined ? undefined : count('viewers', values.viewers, 0, 1)
   const native = nativeOf(values.viewer, [...only, ...peers])
+  const [driver] = chosen('driver', values.driver, CARD_NAMES) as CardName[]
   const more = [
+    ...values.driver.map((card) => ` --driver ${card}`),
     ...values.viewer.map((viewer) => ` --viewer ${viewer}`),
     ...only.slice(0, 1).map(() => ` --only ${only.join(',')}`),
     ...peers.map((peer) => ` --peer ${peer}`),
@@ -122,6 +131,7 @@ export function parseOptions(
     quick: values.quick,
     text,
     ...native,
+    ...(driver && { driver }),
   }
 }
 

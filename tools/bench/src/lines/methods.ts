@@ -42,7 +42,10 @@ const calm: Measure = async (scenario, { warmUpSeconds }) => {
   const [game, mark] = [join(folder.path, 'game'), join(folder.path, 'calm')]
   const busy = `while [ ! -e ${mark} ]; do head -c 120 /dev/urandom | base64; sleep 0.03; done`
   await writeFile(game, `${busy}\nwhile :; do printf '\\r%s' "$(date +%T.%N)"; sleep 0.5; done\n`)
-  await using room = await openLineRoom({ ...scenario, env: { RESOLUTION: '1280x720' } }, `xterm -e sh ${game}`)
+  await using room = await openLineRoom(
+    { ...scenario, env: { ...scenario.env, RESOLUTION: '1280x720' } },
+    `xterm -e sh ${game}`,
+  )
   const page = await room.line.openPage(room.browser, 'player')
   const isFullSize = async (): Promise<boolean> => (await inboundStats(page))?.frameHeight === 720
   await wait(warmUpSeconds * 500)
