@@ -35,7 +35,16 @@ const ALONE = ['failures', 'gpu', 'library', 'uninstall', 'upgrade']
 /** Looks back at all others. */
 const LAST = ['rights']
 /** Build much, and leave the cluster changed: they run only by name, as `npm run verify:long` does it. */
-const BY_NAME = ['from-release', 'launchers', 'library-journeys', 'moonlight', 'network', 'real-saves', 'saved-games']
+const BY_NAME = [
+  'from-release',
+  'launchers',
+  'library-journeys',
+  'moonlight',
+  'network',
+  'nvenc',
+  'real-saves',
+  'saved-games',
+]
 /** Show no picture, and wait for the kubelet most of the time: run beside those that share the operator. */
 const QUIET = ['wrong-input', 'saves']
 const sharing = found.filter((name) => ![...FIRST, ...ALONE, ...LAST, ...BY_NAME].includes(name))

@@ -51,13 +51,14 @@ export async function openLauncher(
   roomFile: string,
   env: Readonly<Record<string, string>> = {},
   args: readonly string[] = [],
+  prefix: readonly string[] = [],
 ): Promise<Launcher> {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-e2e-room-'))
   const file = join(folder, 'room.yaml')
   await writeFile(file, roomFile)
   const port = await freePorts(6)
   const ports = { METRICS_PORT: String(port + 5) }
-  const program = startOurs('local/src/main.ts', { ...ports, ...env }, [file, '--port', String(port), ...args])
+  const program = startOurs('local/src/main.ts', { ...ports, ...env }, [file, '--port', String(port), ...args], prefix)
   const links = (): string[] => program.lines.join('\n').match(/https?:\/\/\S+#token=\S+/g) ?? []
   await waitFor(
     () => {

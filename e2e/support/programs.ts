@@ -54,14 +54,16 @@ export function startProgram({ name, command, args = [], env = {} }: ProgramOpti
   }
 }
 
-/** Starts one of our own entry points, e.g. `relay/src/main.ts`. */
-export function startOurs(entry: string, env: Readonly<Record<string, string>>, args: readonly string[] = []): Program {
-  return startProgram({
-    name: entry.split('/')[0] ?? entry,
-    command: NODE,
-    args: [...(entry === RUNNER ? RUNNER_V8_FLAGS : []), '--conditions=source', join(ROOT, entry), ...args],
-    env,
-  })
+/** Starts one of our own entry points, e.g. `relay/src/main.ts`. `prefix` is a command that execs its arguments. */
+export function startOurs(
+  entry: string,
+  env: Readonly<Record<string, string>>,
+  args: readonly string[] = [],
+  prefix: readonly string[] = [],
+): Program {
+  const flags = [...(entry === RUNNER ? RUNNER_V8_FLAGS : []), '--conditions=source']
+  const [command = NODE, ...words] = [...prefix, NODE, ...flags, join(ROOT, entry), ...args]
+  return startProgram({ name: entry.split('/')[0] ?? entry, command, args: words, env })
 }
 
 export interface Relay extends AsyncDisposable {

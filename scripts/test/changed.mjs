@@ -23,6 +23,7 @@ const USES = [
   ['e2e/moonlight', [...ROOM, 'local', 'gateway', 'crds', 'examples']],
   ['e2e/friends', [...ROOM, 'local', 'gateway', 'crds', 'examples']],
   ['e2e/library', [...ROOM, 'local', 'view', 'crds', 'examples']],
+  ['e2e/gpu', [...ROOM, 'local', 'gateway', 'crds', 'examples']],
   ['e2e/gpu-machine', [...ROOM, 'view', 'images']],
   ['e2e/cluster', [...ROOM, 'operator', 'images', ...MANIFESTS]],
   ['e2e/nodes', [...ROOM, 'operator', 'images', ...MANIFESTS]],

@@ -162,6 +162,18 @@ export const parts = [
     commands: [program('images.mjs', '--test', 'gateway'), journeys('moonlight')],
   },
   {
+    name: 'gpu-rooms',
+    group: 'gpu',
+    what: 'browsers and Moonlight play on the test drivers of NVENC and VA-API, which also hang and crash',
+    tests: tests(['e2e/gpu/*.test.ts', 'streamer/test/hardware-session.test.ts']),
+  },
+  {
+    name: 'gpu-pod',
+    group: 'gpu',
+    what: "a room with nvidia.com/gpu plays through NVENC's test driver, and the doctor tests it in the pod",
+    commands: [journeys('nvenc')],
+  },
+  {
     name: 'other-systems',
     group: 'systems',
     what: "the set-up with the os-release of Ubuntu, Fedora and Arch, and conda-forge's newest GCC (with micromamba)",

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the image of the games in the folder that is its first argument, on top of runner-common, and prints it as
-// `npm run images -- --json` does. The archive is put beside that folder.
+// `npm run images -- --json` does. The archive is put beside that folder. Two more arguments give another name and base.
 
 // oxlint-disable typescript/no-unsafe-assignment, typescript/no-unsafe-call, typescript/no-unsafe-member-access -- engine.mjs has no types
 
@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto'
 import { buildImage, hasImage, loadImage, openEngine, saveImage } from '../../../scripts/images/engine.mjs'
 import { ensureImages } from '../../../scripts/images/ensure.mjs'
 
-const NAME = 'runner-games'
+const [NAME = 'runner-games', BASE = 'runner-common'] = process.argv.slice(3)
 const log = `image-${NAME}`
 const context = process.argv[2]
 const image = {
@@ -20,7 +20,7 @@ const image = {
   isCached: false,
 }
 
-const [base] = await ensureImages(['runner-common'])
+const [base] = await ensureImages([BASE])
 const engine = await openEngine()
 // The name with the version may be that of another clone's build.
 const exact = base.ref.replace(/[^:]*$/, base.hash)

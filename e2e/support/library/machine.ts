@@ -17,6 +17,8 @@ export interface MachineOptions {
   games?: readonly TestGame[] | string
   env?: Readonly<Record<string, string>>
   args?: readonly string[]
+  /** A command that execs the launcher. */
+  prefix?: readonly string[]
   port?: number
   /** Fills the user's home before the start. */
   prepare?: (home: string) => Promise<void> | void
@@ -37,6 +39,7 @@ export async function openMachineSite({
   games = GAMES,
   env,
   args = [],
+  prefix,
   port,
   prepare,
 }: MachineOptions = {}): Promise<MachineSite> {
@@ -46,7 +49,8 @@ export async function openMachineSite({
   await (typeof games === 'string' ? cp(games, folder, { recursive: true }) : writeGames(folder, games))
   await prepare?.(home)
   const words = [folder, '--port', String(port ?? (await freePorts(6))), ...args]
-  const start = (): Program => startOurs('local/src/main.ts', { HOME: home, XDG_DATA_DIRS: home, ...env }, words)
+  const start = (): Program =>
+    startOurs('local/src/main.ts', { HOME: home, XDG_DATA_DIRS: home, ...env }, words, prefix)
   let launcher = start()
   const stop = async (): Promise<void> => void (await launcher.child.stop({ graceMs: 40_000 }))
   stack.defer(stop)
