@@ -61,6 +61,7 @@ core_sources = files(
   'bitstream/clean_frame.cpp',
   'bitstream/sps_hints.cpp',
   'capture/colour_rows.cpp',
+  'capture/display_trial.cpp',
   'capture/frame_slot.cpp',
   'capture/gpu_frames.cpp',
   'capture/pace.cpp',

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // What require() returns: see streamer/src/addon/addon.ts. Only conversions and lifetimes here, no media logic.
 #include "addon_data.h"
+#include "capture/display_trial.h"
 #include "capture/render_trial.h"
 #include "convert.h"
+#include "native/base/gst_ptr.h"
 #include "session/gst_start.h"
 #include "session_wrap.h"
 
@@ -22,6 +24,10 @@ Napi::Value gstreamerVersion(const Napi::CallbackInfo& info) {
 
 Napi::Value isRegistered(const Napi::CallbackInfo& info) {
   return Napi::Boolean::New(info.Env(), hasElement(info[0].ToString().Utf8Value()));
+}
+
+void loadPlugin(const Napi::CallbackInfo& info) {
+  const ObjectPtr<GstPlugin> plugin(gst_plugin_load_by_name(info[0].ToString().Utf8Value().c_str()));
 }
 
 Napi::Value inspect(const Napi::CallbackInfo& info) {
@@ -47,8 +53,9 @@ Napi::Value probeEncoder(const Napi::CallbackInfo& info) {
   return deferred.Promise();
 }
 
+template <auto kTrial>
 Napi::Value renderTrial(const Napi::CallbackInfo& info) {
-  const auto renderer = tryRenderNode(info[0].ToString().Utf8Value());
+  const auto renderer = kTrial(info[0].ToString().Utf8Value());
   Napi::Object result = Napi::Object::New(info.Env());
   result.Set("renderer", Napi::String::New(info.Env(), renderer ? *renderer : ""));
   result.Set("reason", Napi::String::New(info.Env(), renderer ? "" : renderer.error().message));
@@ -101,7 +108,9 @@ Napi::Object init(Napi::Env env, Napi::Object exports) {
   exports.Set("hasElement", Napi::Function::New<isRegistered>(env, "hasElement"));
   exports.Set("inspectElement", Napi::Function::New<inspect>(env, "inspectElement"));
   exports.Set("probeEncoder", Napi::Function::New<probeEncoder>(env, "probeEncoder"));
-  exports.Set("tryRenderNode", Napi::Function::New<renderTrial>(env, "tryRenderNode"));
+  exports.Set("tryRenderNode", Napi::Function::New<renderTrial<tryRenderNode>>(env, "tryRenderNode"));
+  exports.Set("tryDisplay", Napi::Function::New<renderTrial<tryDisplay>>(env, "tryDisplay"));
+  exports.Set("loadPlugin", Napi::Function::New<loadPlugin>(env, "loadPlugin"));
   exports.Set("openSession", Napi::Function::New<openSession>(env, "openSession"));
   exports.Set("openLoopback", Napi::Function::New<openLoopback>(env, "openLoopback"));
   return exports;
