@@ -164,6 +164,8 @@ export const testPackages = {
   mednafen: 'one that finds them in sysfs',
   dosbox: 'one that looks for them only at its start',
   gxmessage: 'a program of GTK that takes text',
+  'mesa-vulkan-drivers': 'lavapipe, on which Zink draws without a GPU',
+  'mesa-utils': 'OpenGL programs that name their renderer',
   xterm: 'one without any toolkit',
   xdotool: 'presses keys and moves the mouse in the window of `nestri view`',
   weston: 'shows that window by Wayland',

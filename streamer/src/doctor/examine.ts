@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // Looks at this machine for the doctor.
 
+import { execFile } from 'node:child_process'
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir, release } from 'node:os'
-import { createLogger, findProgram, isContainer } from '@nestri/runtime'
+import { promisify } from 'node:util'
+import { entryOf } from '@nestri/native'
+import { createLogger, findProgram, isContainer, messageOf } from '@nestri/runtime'
 import type { StreamerConfig } from '../stream/config.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
-import { listGpus } from '../gpu/inventory.ts'
+import { findNvidiaDriver, listGpus } from '../gpu/inventory.ts'
 import type { Gpu } from '../gpu/inventory.ts'
-import { tryRenderNode } from '../gpu/render-trial.ts'
+import { tryRenderNode, tryVaDriver } from '../gpu/render-trial.ts'
 import { outputOf } from '../system/output-of.ts'
 import { probeSandbox } from '../system/sandbox-probe.ts'
 import { videoOf, preferenceOf } from '../stream/session-request.ts'
 import { has32BitDriver, readLimits } from './launcher-limits.ts'
 import { CHECKED_NAMES } from './machine-info.ts'
-import type { GpuInfo, MachineInfo } from './machine-info.ts'
+import type { DesktopTrial, GpuInfo, MachineInfo } from './machine-info.ts'
 
 const LIBRARIES = ['/usr/lib/x86_64-linux-gnu', '/usr/lib/aarch64-linux-gnu', '/usr/lib64', '/usr/local/nvidia/lib64']
 const VULKAN_MS = 20_000
@@ -27,6 +30,8 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
   const gpus: GpuInfo[] = []
   for (const gpu of listGpus()) gpus.push(await inspectGpu(gpu, env))
   const nvidia = nvidiaInfo(env)
+  onStep('the desktop')
+  const room = await tryDesktop(gpus, nvidia)
   onStep('Vulkan')
   const found = CHECKED_NAMES.filter((name) => isThere(name, path, nvidia !== undefined))
   const vulkan = found.includes('vulkaninfo')
@@ -40,9 +45,10 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
     user: { id: process.getuid?.() ?? 0, groups: process.getgroups?.() ?? [] },
     gpus,
     ...(nvidia === undefined ? {} : { nvidia }),
+    room,
     found,
     vulkan: [...vulkan.matchAll(/deviceName\s*=\s*(.+)/g)].map(([, name = '']) => name.trim()),
-    ...(await encoderInfo(config)),
+    ...(await encoderInfo(config, room?.renderNode ?? '')),
     limits: readLimits(homedir()),
     sandbox: await probeSandbox(env),
   }
@@ -64,23 +70,42 @@ async function inspectGpu(gpu: Gpu, env: Readonly<Record<string, string>>): Prom
       reason: 'it may not be opened',
     }
   }
-  return { ...gpu, node, openError: '', ...(await tryRenderNode(gpu.renderNode, env)) }
+  const va = ['amd', 'intel'].includes(gpu.vendor) ? { hasVaDriver: await tryVaDriver(gpu.renderNode, env) } : {}
+  return { ...gpu, node, openError: '', ...va, ...(await tryRenderNode(gpu.renderNode, env)) }
+}
+
+/** The runner inherits GPU_VENDOR and the like, and has deadlines for each thing that it starts. */
+async function tryDesktop(gpus: readonly Gpu[], nvidia: MachineInfo['nvidia']): Promise<DesktopTrial | undefined> {
+  if (gpus.length === 0 && nvidia === undefined) return undefined
+  const runner = entryOf('../runner/main', import.meta.url)
+  try {
+    const { stdout } = await promisify(execFile)(process.execPath, [...runner, '--try-desktop'])
+    return JSON.parse(stdout) as DesktopTrial
+  } catch (error) {
+    // The rest of the report still helps, for example without a writable /tmp.
+    process.stderr.write(`The desktop could not be tried. ${messageOf(error)}\n`)
+    return undefined
+  }
 }
 
 function nvidiaInfo(env: Readonly<Record<string, string>>): MachineInfo['nvidia'] {
   const version = /(\d+\.\d+(?:\.\d+)?)/.exec(textOf('/proc/driver/nvidia/version'))?.[1]
-  if (version === undefined) return undefined
+  const driver = findNvidiaDriver()
+  if (version === undefined && driver === undefined) return undefined
   const modeset = textOf('/sys/module/nvidia_drm/parameters/modeset').trim()
-  return { version, modeset, capabilities: env['NVIDIA_DRIVER_CAPABILITIES'] ?? '' }
+  return { ...driver, version: version ?? '', modeset, capabilities: env['NVIDIA_DRIVER_CAPABILITIES'] ?? '' }
 }
 
 function isThere(name: (typeof CHECKED_NAMES)[number], path: string, isNvidia: boolean): boolean {
   if (name === '32-bit OpenGL') return has32BitDriver(isNvidia)
-  if (name.startsWith('lib')) return LIBRARIES.some((folder) => existsSync(`${folder}/${name}`))
+  if (name.includes('.so')) return LIBRARIES.some((folder) => existsSync(`${folder}/${name}`))
   return findProgram(name, path) !== undefined
 }
 
-async function encoderInfo(config: StreamerConfig): Promise<Pick<MachineInfo, 'gstreamer' | 'encoders'>> {
+async function encoderInfo(
+  config: StreamerConfig,
+  renderNode: string,
+): Promise<Pick<MachineInfo, 'gstreamer' | 'encoders'>> {
   await using encoder = new EncoderProcess({
     env: config.encoderEnv,
     log: createLogger('doctor', 'silent'),
@@ -90,7 +115,8 @@ async function encoderInfo(config: StreamerConfig): Promise<Pick<MachineInfo, 'g
   const { gstreamer, backend } = await encoder.hello()
   if (backend === 'stub') return { gstreamer, encoders: [] }
   const video = videoOf(config.settings, config.machine, config.settings.videoBitrateKbps)
-  const preference = preferenceOf(config.settings, [])
+  // With two VA-API cards, the first one's encoders say nothing about the one that rooms take.
+  const preference = preferenceOf({ ...config.settings, ...(renderNode && { gpuCardPath: renderNode }) }, [])
   return { gstreamer, encoders: await encoder.probe({ video, preference, codecs: ['h264', 'av1', 'vp8'] }) }
 }
 

@@ -47,7 +47,15 @@ function machine(changes: Partial<MachineInfo> = {}): MachineInfo {
     isContainer: false,
     user: { id: 1000, groups: [1000, 105] },
     gpus: [AMD],
-    found: ['labwc', 'Xwayland', 'vulkaninfo', 'libEGL.so.1', 'libgbm.so.1', '32-bit OpenGL'],
+    found: [
+      'labwc',
+      'Xwayland',
+      'vulkaninfo',
+      'libEGL.so.1',
+      'libgbm.so.1',
+      'gstreamer-1.0/libgstva.so',
+      '32-bit OpenGL',
+    ],
     vulkan: ['AMD Radeon RX 6800 (RADV NAVI21)'],
     gstreamer: 'GStreamer 1.26.2',
     encoders: [encoder('vah264enc'), encoder('x264enc')],
@@ -65,6 +73,8 @@ const closed = (gpu: GpuInfo): GpuInfo => ({
 })
 const silent = (gpu: GpuInfo, reason: string): GpuInfo => ({ ...gpu, renderer: '', reason })
 const without = (...names: string[]): string[] => machine().found.filter((name) => !names.includes(name))
+
+const ROOM = { renderNode: AMD.renderNode, desktop: 'labwc', failure: '', renderer: 'a card' } as const
 
 /** A broken machine, and what its owner reads first. */
 const BROKEN: readonly [what: string, info: MachineInfo, problem: RegExp, remedy: RegExp][] = [
@@ -162,11 +172,63 @@ const BROKEN: readonly [what: string, info: MachineInfo, problem: RegExp, remedy
     /libnvidia-encode\.so\.1 is not here/,
     /Add video/,
   ],
+  [
+    "a pod on the GPU operator's driver",
+    machine({ gpus: [], nvidia: DRIVER, isContainer: true }),
+    /module nvidia-drm/,
+    /modprobe nvidia-drm modeset=1 as root on the host/,
+  ],
+  [
+    "NVIDIA without NVENC's library, beside an iGPU that encodes",
+    machine({ gpus: [{ ...INTEL, renderNode: '/dev/dri/renderD129' }, NVIDIA], nvidia: DRIVER, room: ROOM }),
+    /libnvidia-encode/,
+    /libnvidia-encode1/,
+  ],
+  [
+    "NVIDIA beside another vendor's complaint",
+    machine({ gpus: [NVIDIA], nvidia: DRIVER, encoders: [encoder('vah264lpenc', 'needs HuC')] }),
+    /libnvidia-encode/,
+    /libnvidia-encode1/,
+  ],
+  [
+    'CUDA without its device',
+    machine({ gpus: [NVIDIA], nvidia: DRIVER, found: [...without(), 'libnvidia-encode.so.1'] }),
+    /CUDA/,
+    /nvidia-modprobe -u -c 0/,
+  ],
+  [
+    "Fedora's Mesa",
+    machine({
+      system: 'Fedora Linux 43',
+      gpus: [{ ...AMD, hasVaDriver: true }],
+      encoders: [{ ...encoder('vaav1enc'), codec: 'av1' }],
+    }),
+    /does not encode H.264/,
+    /RPM Fusion.*mesa-va-drivers-freeworld/,
+  ],
+  [
+    'Arch without the plugin',
+    machine({ encoders: [], found: without('gstreamer-1.0/libgstva.so') }),
+    /plugin va/,
+    /gst-plugin-va/,
+  ],
+  [
+    'NVIDIA with OpenGL, but no desktop',
+    machine({ gpus: [NVIDIA], nvidia: DRIVER, room: { ...ROOM, failure: 'ended with exit code 1' } }),
+    /labwc ended with exit code 1/,
+    /nvidia-vulkan-icd/,
+  ],
   ['Vulkan on the processor', machine({ vulkan: ['llvmpipe (LLVM 19.1.7)'] }), /Vulkan/, /mesa-vulkan-drivers/],
   ['no 32-bit drivers', machine({ found: without('32-bit OpenGL') }), /32-bit programs/, /libgl1-mesa-dri:i386/],
   [
     "no 32-bit driver of NVIDIA's in a container",
-    machine({ gpus: [NVIDIA], nvidia: DRIVER, isContainer: true, found: without('32-bit OpenGL') }),
+    machine({
+      gpus: [NVIDIA],
+      nvidia: DRIVER,
+      isContainer: true,
+      found: without('32-bit OpenGL'),
+      encoders: [encoder('nvh264enc')],
+    }),
     /32-bit programs/,
     /on the host\. CDI/,
   ],

@@ -2,6 +2,8 @@
 // What keeps a machine from drawing and encoding on its GPU, each with the one thing to do about it. Pure.
 
 import { isSoftware, formatGpu } from '../gpu/choose-gpu.ts'
+import { NO_NVIDIA_DRM } from '../gpu/unused-gpu.ts'
+import { encoderRecord } from '../pipeline/encoders.ts'
 import type { GpuInfo, MachineInfo } from './machine-info.ts'
 
 export interface Finding {
@@ -16,18 +18,43 @@ const WITHOUT_NVENC = /\b(A30|A100|H100|H200|GH200|B100|B200|V100S?)\b/
 
 /** What is to be done, the most useful first. Empty = the machine draws and encodes on its GPU. */
 export function findingsOf(info: MachineInfo): Finding[] {
-  if (info.gpus.length === 0) return [noGpu(info)]
+  if (info.gpus.length === 0 && info.nvidia === undefined) return [noGpu(info)]
   const ofGpus = info.gpus.flatMap((gpu) => gpuFinding(gpu, info) ?? [])
-  return [...ofGpus, ...desktopFindings(info), ...encoderFindings(info), ...extras(info)]
+  return [
+    ...moduleFindings(info),
+    ...ofGpus,
+    ...desktopFindings(info),
+    ...trialFindings(info),
+    ...encoderFindings(info),
+    ...extras(info),
+  ]
 }
 
-function noGpu({ isContainer, nvidia }: MachineInfo): Finding {
+/** Whether NVIDIA's driver is loaded without its module for render nodes. */
+export function lacksNvidiaDrm({ nvidia, gpus }: MachineInfo): boolean {
+  return nvidia !== undefined && !gpus.some(({ vendor }) => vendor === 'nvidia')
+}
+
+function noGpu({ isContainer }: MachineInfo): Finding {
   const problem = 'there is no GPU that programs can draw on: /sys/class/drm has no render node'
-  if (isContainer) return { problem, remedy: 'Give the container one: --device /dev/dri, or --gpus all for NVIDIA.' }
-  if (nvidia !== undefined) return { problem, remedy: MODESET }
+  if (isContainer)
+    return { problem, remedy: 'Give the container one: --device /dev/dri, or --runtime=nvidia --gpus all for NVIDIA.' }
   return { problem, remedy: 'Install the driver of your card. Without a GPU, the CPU renders games.' }
 }
 
+function moduleFindings(info: MachineInfo): Finding[] {
+  if (!lacksNvidiaDrm(info)) return []
+  const { isContainer, nvidia, room } = info
+  const remedy = [
+    `Run modprobe nvidia-drm modeset=1 as root${isContainer ? ' on the host' : ''}; docs/gpu.md shows how to keep it.`,
+    ...(isContainer ? ["The GPU operator's own driver lacks that module."] : []),
+    ...(room?.renderNode === '' && room.renderer !== 'software' ? ['Until then, the card draws only X11 games.'] : []),
+  ].join(' ')
+  const noDevice = { problem: "this container has none of NVIDIA's devices", remedy: NVIDIA_RUNTIME }
+  return [...(isContainer && nvidia?.hasDevice === false ? [noDevice] : []), { problem: NO_NVIDIA_DRM, remedy }]
+}
+
+const NVIDIA_RUNTIME = 'Start the container with --runtime=nvidia --gpus all; a pod needs the RuntimeClass nvidia.'
 const MODESET =
   'Start the driver with nvidia-drm.modeset=1, for example with a line "options nvidia-drm modeset=1" in /etc/modprobe.d/nvidia.conf, and reboot.'
 
@@ -38,7 +65,7 @@ function gpuFinding(gpu: GpuInfo, info: MachineInfo): Finding | undefined {
   if (gpu.node === undefined) {
     return {
       problem: `${name} has no ${gpu.renderNode} here`,
-      remedy: `Give the container its device: --device ${gpu.renderNode}.`,
+      remedy: gpu.vendor === 'nvidia' ? NVIDIA_RUNTIME : `Give the container its device: --device ${gpu.renderNode}.`,
     }
   }
   if (gpu.openError !== '') return notAllowed(name, gpu, info)
@@ -104,45 +131,92 @@ function desktopFindings({ gpus, found, system }: MachineInfo): Finding[] {
   ]
 }
 
-function encoderFindings(info: MachineInfo): Finding[] {
-  const { encoders, gpus } = info
-  if (encoders.some(({ type, works }) => type === 'hardware' && works)) return []
-  const problem = 'no GPU encoder works, so the CPU encodes'
-  const reasonOf = (pattern: RegExp): string | undefined =>
-    encoders.find(({ type, works, reason }) => type === 'hardware' && !works && pattern.test(reason))?.reason
-  if (reasonOf(/HuC/) !== undefined) {
-    return [
-      {
-        problem: `${problem}: its firmware HuC is not loaded`,
-        remedy:
-          'apt-get install --no-remove firmware-misc-nonfree, set the kernel option i915.enable_guc=2, and reboot.',
-      },
-    ]
-  }
-  if (reasonOf(/before GStreamer/) !== undefined) {
-    return [{ problem: `${problem}: GStreamer is too old`, remedy: 'Play in our container image, or on Debian 13.' }]
-  }
-  if (gpus.some(({ vendor }) => vendor === 'nvidia')) return [withoutNvenc(problem, info)]
-  if (gpus.some(({ vendor }) => vendor === 'amd' || vendor === 'intel')) {
-    return [
-      {
-        problem: `${problem}: there is no VA-API driver`,
-        remedy: 'apt-get install --no-remove mesa-va-drivers for AMD, intel-media-va-driver for Intel.',
-      },
-    ]
-  }
-  return []
+function takenGpu({ gpus, room }: MachineInfo): GpuInfo | undefined {
+  return gpus.find(({ renderNode }) => renderNode === room?.renderNode)
 }
 
-function withoutNvenc(problem: string, { gpus, found, nvidia, isContainer }: MachineInfo): Finding {
-  const compute = gpus.find(({ name, renderer }) => WITHOUT_NVENC.test(`${name} ${renderer}`))
+/** A GPU that makes an OpenGL context may still fail to run the desktop. */
+function trialFindings(info: MachineInfo): Finding[] {
+  const { room, nvidia, isContainer } = info
+  const gpu = takenGpu(info)
+  if (gpu === undefined || room?.desktop !== 'labwc' || (room.failure === '' && room.renderer !== 'software')) return []
+  const cause = room.failure === '' ? 'Xwayland has no DRI3' : `labwc ${room.failure}`
+  const problem = `the CPU renders games, because the desktop does not work on ${formatGpu(gpu)}: ${cause}`
+  if (gpu.vendor !== 'nvidia')
+    return [{ problem, remedy: 'Update Mesa, labwc and Xwayland, or play in our container image.' }]
+  if (nvidia?.modeset === 'N') return [{ problem, remedy: MODESET }]
+  const install = isContainer ? NVIDIA_RUNTIME : 'For Vulkan: apt-get install --no-remove nvidia-vulkan-icd.'
+  return [{ problem, remedy: `It needs NVIDIA's Vulkan driver and nvidia-drm.modeset=1. ${install}` }]
+}
+
+/** Only the encoders of the card that rooms take count. */
+function encoderFindings(info: MachineInfo): Finding[] {
+  const gpu = takenGpu(info) ?? (info.nvidia === undefined ? info.gpus[0] : undefined)
+  const vendor = gpu?.vendor ?? 'nvidia'
+  if (vendor === 'other') return []
+  const own = info.encoders.filter(
+    ({ name, type, codec }) =>
+      type === 'hardware' && codec === 'h264' && encoderRecord(name.split(' ')[0] ?? name)?.vendors.includes(vendor),
+  )
+  if (own.some(({ works }) => works)) return []
+  const problem = 'no GPU encoder works, so the CPU encodes'
+  if (gpu === undefined || vendor === 'nvidia') return [withoutNvenc(problem, info)]
+  // Its driver cannot be asked, and another finding says why.
+  if (gpu.openError !== '') return []
+  const finding = withoutVa(gpu, own, info)
+  return [{ ...finding, problem: `${problem}: ${finding.problem}` }]
+}
+
+function withoutVa(gpu: GpuInfo, encoders: MachineInfo['encoders'], { system, found }: MachineInfo): Finding {
+  if (gpu.vendor === 'intel' && encoders.some(({ reason }) => reason.includes('HuC'))) {
+    return {
+      problem: 'its firmware HuC is not loaded',
+      remedy: 'apt-get install --no-remove firmware-misc-nonfree, set the kernel option i915.enable_guc=2, and reboot.',
+    }
+  }
+  const tried = encoders.find(({ launch }) => launch !== '')
+  if (tried !== undefined) {
+    return {
+      problem: `${tried.name} fails: ${tried.reason}`,
+      remedy: "Update the card's driver and firmware, or play in our container image.",
+    }
+  }
+  if (gpu.hasVaDriver === true) {
+    const fusion = gpu.vendor === 'amd' ? 'mesa-va-drivers-freeworld' : 'intel-media-driver'
+    return {
+      problem: `the VA-API driver of ${formatGpu(gpu)} does not encode H.264`,
+      remedy: system.includes('Fedora')
+        ? `Fedora builds it without that codec. Enable RPM Fusion, then run dnf install --allowerasing ${fusion}.`
+        : 'Install a build of the driver that has H.264, or play in our container image. A few cards have no encoder.',
+    }
+  }
+  if (!found.includes('gstreamer-1.0/libgstva.so')) {
+    return {
+      problem: "GStreamer's plugin va is not installed",
+      remedy: 'apt-get install --no-remove gstreamer1.0-plugins-bad; on Arch it is gst-plugin-va.',
+    }
+  }
+  const driver = gpu.vendor === 'amd' ? 'mesa-va-drivers' : 'intel-media-va-driver'
+  return { problem: 'there is no VA-API driver', remedy: `apt-get install --no-remove ${driver}` }
+}
+
+function withoutNvenc(problem: string, { gpus, found, nvidia, isContainer, encoders }: MachineInfo): Finding {
+  const gpu = gpus.find(({ name, renderer }) => WITHOUT_NVENC.test(`${name} ${renderer}`))
+  const compute = gpu === undefined ? nvidia?.names?.find((name) => WITHOUT_NVENC.test(name)) : formatGpu(gpu)
   if (compute !== undefined) {
     return {
-      problem: `${problem}: ${formatGpu(compute)} has no video encoder`,
+      problem: `${problem}: ${compute} has no video encoder`,
       remedy: 'Nothing is wrong. If you have another card, give that one to rooms.',
     }
   }
   if (found.includes('libnvidia-encode.so.1')) {
+    if (!encoders.some(({ name, launch }) => name.startsWith('nv') && launch !== '')) {
+      return {
+        problem: `${problem}: CUDA or NVENC does not start`,
+        remedy:
+          'Run nvidia-modprobe -u -c 0 on the host, which creates /dev/nvidia-uvm. After a driver update, reboot.',
+      }
+    }
     return {
       problem: `${problem}: NVENC opens no session`,
       remedy: 'End other programs that encode: GeForce cards allow a few sessions at a time.',

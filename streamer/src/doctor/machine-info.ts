@@ -3,7 +3,7 @@
 // send it, and a test can be made of it.
 
 import type { ProbedEncoder } from '../encoder/contract.ts'
-import type { Gpu } from '../gpu/inventory.ts'
+import type { Gpu, NvidiaDriver } from '../gpu/inventory.ts'
 import type { SandboxProblem } from '../system/sandbox-probe.ts'
 
 export interface GpuInfo extends Gpu {
@@ -14,6 +14,20 @@ export interface GpuInfo extends Gpu {
   /** What it draws as, or why it does not draw. */
   renderer: string
   reason: string
+  /** Whether a VA-API driver works on it. Only AMD's and Intel's are asked. */
+  hasVaDriver?: boolean
+}
+
+/** What happened when a room's desktop was started. */
+export interface DesktopTrial {
+  /** Of the GPU that rooms take; empty if none draws through its render node. */
+  renderNode: string
+  desktop: 'labwc' | 'Xvfb'
+  /** How it ended; empty if it started. */
+  failure: string
+  /** As in `EncoderInfo`. */
+  renderer: string
+  rendererReason?: string
 }
 
 /** Undefined means that a limit is unknown, or that there is none. */
@@ -35,13 +49,15 @@ export interface MachineInfo {
   user: { id: number; groups: readonly number[] }
   gpus: readonly GpuInfo[]
   /** undefined = its driver is not loaded. */
-  nvidia?: {
+  nvidia?: Partial<NvidiaDriver> & {
     version: string
     /** `Y`, `N`, or empty where it cannot be read. */
     modeset: string
     /** NVIDIA_DRIVER_CAPABILITIES of the container; empty where it is not set. */
     capabilities: string
   }
+  /** Undefined on a machine without a GPU, or if the trial could not run. */
+  room?: DesktopTrial | undefined
   /** Programs and libraries that were looked for and are there. */
   found: readonly string[]
   /** Devices as Vulkan names them. */
@@ -62,6 +78,7 @@ export const CHECKED_NAMES = [
   'vulkaninfo',
   'libEGL.so.1',
   'libgbm.so.1',
+  'gstreamer-1.0/libgstva.so',
   'libnvidia-encode.so.1',
   '32-bit OpenGL',
 ] as const

@@ -2,9 +2,9 @@
 // What the doctor prints for a person. Pure.
 
 import { formatGpu } from '../gpu/choose-gpu.ts'
-import { findingsOf } from './findings.ts'
+import { findingsOf, lacksNvidiaDrm } from './findings.ts'
 import { limitFindings } from './launcher-limits.ts'
-import type { MachineInfo } from './machine-info.ts'
+import type { DesktopTrial, MachineInfo } from './machine-info.ts'
 
 /** The whole report. */
 export function reportOf(info: MachineInfo): string {
@@ -14,7 +14,8 @@ export function reportOf(info: MachineInfo): string {
       `${info.system}, Linux ${info.kernel}${info.isContainer ? ', in a container' : ''}`,
       info.gstreamer,
     ]),
-    section('GPUs', info.gpus.length === 0 ? ['none'] : info.gpus.map(gpuLine)),
+    section('GPUs', gpuLines(info)),
+    ...(info.room === undefined ? [] : [section('Rooms', roomLines(info.room, info))]),
     ...(info.vulkan.length === 0 ? [] : [section('Vulkan', info.vulkan)]),
     section('Encoders', encoderLines(info)),
     section(
@@ -38,6 +39,23 @@ function launcherLines({ sandbox, limits = {}, isContainer }: MachineInfo): stri
     ...limitFindings(limits, isContainer),
   ]
   return findings.length === 0 ? ['nothing to do'] : findings.flatMap(findingLines)
+}
+
+function gpuLines(info: MachineInfo): string[] {
+  const names = info.nvidia?.names?.join(', ') || 'NVIDIA GPU'
+  const lines = [...info.gpus.map(gpuLine), ...(lacksNvidiaDrm(info) ? [`${names}: has no render node`] : [])]
+  return lines.length === 0 ? ['none'] : lines
+}
+
+function roomLines({ renderNode, desktop, failure, renderer }: DesktopTrial, { gpus, nvidia }: MachineInfo): string[] {
+  const gpu = gpus.find((one) => one.renderNode === renderNode)
+  const other = nvidia?.hasDevice === true ? 'the NVIDIA card, without a render node' : 'no GPU for drawing'
+  return [
+    `take ${gpu === undefined ? other : formatGpu(gpu)}${gpus.length > 1 ? ', unless you choose another' : ''}`,
+    failure === ''
+      ? `are drawn by ${renderer === 'software' ? 'the CPU' : renderer}, on ${desktop}`
+      : `cannot start ${desktop}: ${failure}`,
+  ]
 }
 
 function gpuLine(gpu: MachineInfo['gpus'][number]): string {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which GPU a room draws and encodes on: the first that fits what is asked for and really draws. Pure but for the trial,
+// Which GPU a room draws and encodes on: the best that fits what is asked for and really draws. Pure but for the trial,
 // which the caller brings.
 
 import type { StreamSettings } from '@nestri/protocol'
@@ -27,11 +27,12 @@ export interface GpuDecision {
 
 /** Whether a renderer is software that pretends to be a GPU. virgl, which draws on a GPU of the host, names its own in brackets. */
 export function isSoftware(renderer: string): boolean {
-  return /^(llvmpipe|softpipe|swrast)/i.test(renderer)
+  return /^(zink[^(]*\()?(llvmpipe|softpipe|swrast|swiftshader)/i.test(renderer)
 }
 
 /**
- * Chooses a GPU. Each one is tried at most once.
+ * Chooses a GPU. Each one is tried at most once. An index counts in the order of `gpus`; without one, discrete cards
+ * come first.
  * @param canOpen whether this process may open a render node; sysfs lists all of the node's GPUs, even in a container
  */
 export async function chooseGpu(
@@ -44,7 +45,7 @@ export async function chooseGpu(
   const fitting = gpus.filter((gpu) => isMeant(gpu, preference))
   const notes: string[] = []
   const drawing: DrawingGpu[] = []
-  for (const gpu of fitting) {
+  for (const gpu of preference.gpuIndex < 0 ? fitting.toSorted(bestFirst) : fitting) {
     const { renderer, reason } = await tryNode(gpu.renderNode)
     if (renderer === '') notes.push(`${formatGpu(gpu)} cannot be drawn on: ${reason}`)
     else if (isSoftware(renderer)) notes.push(`${formatGpu(gpu)} has no driver here: ${renderer} renders on the CPU`)
@@ -58,6 +59,17 @@ export async function chooseGpu(
     notes.push(`no GPU fits ${formatPreference(preference)}; ${found}`)
   }
   return { gpu, notes }
+}
+
+function bestFirst(a: Gpu, b: Gpu): number {
+  return rankOf(b) - rankOf(a) || (b.dedicatedBytes ?? 0) - (a.dedicatedBytes ?? 0)
+}
+
+function rankOf({ vendor, driver, dedicatedBytes }: Gpu): number {
+  // It has no encoder, and runs many cards at their lowest clock.
+  if (driver === 'nouveau') return -1
+  if (dedicatedBytes === undefined) return 0
+  return vendor === 'nvidia' ? 2 : 1
 }
 
 function amongOthers(
@@ -76,12 +88,14 @@ export function gpuEnv({ vendor, address, hasOthers }: DrawingGpu): Record<strin
   return { __GLX_VENDOR_LIBRARY_NAME: 'mesa', DRI_PRIME: `pci-${address.replaceAll(/[:.]/g, '_')}` }
 }
 
-function isMeant(gpu: Gpu, { gpuVendor, gpuCardPath }: GpuPreference): boolean {
+/** Whether a GPU has the vendor or the device path that a room asks for. */
+export function isMeant(gpu: Gpu, { gpuVendor, gpuCardPath }: GpuPreference): boolean {
   if (gpuCardPath !== '') return gpuCardPath === gpu.renderNode || gpuCardPath === gpu.card
   return gpuVendor === 'auto' || gpuVendor === gpu.vendor
 }
 
-function matches(name: string, part: string): boolean {
+/** Whether a GPU's name contains GPU_NAME. */
+export function matches(name: string, part: string): boolean {
   return name.toLowerCase().includes(part.toLowerCase())
 }
 

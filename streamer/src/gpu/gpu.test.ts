@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { chooseGpu, gpuEnv } from './choose-gpu.ts'
 import type { GpuPreference } from './choose-gpu.ts'
-import { canOpenDevice, listGpus } from './inventory.ts'
+import { canOpenDevice, findNvidiaDriver, listDriverless, listGpus } from './inventory.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'nestri-gpus-'))
 after(() => rmSync(folder, { recursive: true }))
@@ -21,9 +21,19 @@ interface Card {
   node: number
   card?: number
   model?: string
+  /** Further files of its folder in sysfs. */
+  files?: Record<string, string>
 }
 
 let machines = 0
+
+function writeFiles(root: string, files: Record<string, string>): string {
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(join(root, file, '..'), { recursive: true })
+    writeFileSync(join(root, file), text)
+  }
+  return root
+}
 
 /** A machine's /sys and /proc, as far as they are about GPUs. */
 function machineWith(...cards: readonly Card[]): string {
@@ -31,11 +41,12 @@ function machineWith(...cards: readonly Card[]): string {
   const root = join(folder, String(machines))
   const drm = join(root, 'sys/class/drm')
   mkdirSync(drm, { recursive: true })
-  for (const { address, vendor, driver, node, card = node - 128, model } of cards) {
+  for (const { address, vendor, driver, node, card = node - 128, model, files = {} } of cards) {
     const device = join(root, 'sys/devices/pci', address)
     mkdirSync(join(root, 'sys/bus/pci/drivers', driver), { recursive: true })
     mkdirSync(device, { recursive: true })
     writeFileSync(join(device, 'vendor'), `${vendor}\n`)
+    writeFiles(device, files)
     symlinkSync(join(root, 'sys/bus/pci/drivers', driver), join(device, 'driver'))
     for (const name of [`renderD${node}`, `card${card}`]) {
       mkdirSync(join(drm, name))
@@ -97,6 +108,7 @@ test('GPUs are listed with maker, model, driver and nodes, whatever order and PC
       renderNode: '/dev/dri/renderD128',
       card: '/dev/dri/card0',
       address: '0000:01:00.0',
+      dedicatedBytes: 0,
     },
     {
       vendor: 'amd',
@@ -105,6 +117,7 @@ test('GPUs are listed with maker, model, driver and nodes, whatever order and PC
       renderNode: '/dev/dri/renderD129',
       card: '/dev/dri/card7',
       address: '10de:81:00.0',
+      dedicatedBytes: 0,
     },
   ])
   assert.equal(listGpus(machineWith(INTEL))[0]?.vendor, 'intel')
@@ -171,4 +184,50 @@ test("a container with only the third of a node's four NVIDIA cards asks CUDA fo
   assert.equal(await indexOfThird(), 0)
   writeFileSync(join(root, 'dev/dri/renderD128'), '')
   assert.equal(await indexOfThird(), 1)
+})
+
+const memory = (gib: number): Record<string, string> => ({ mem_info_vram_total: `${gib * 2 ** 30}\n` })
+const RYZEN = { ...AMD, address: '0000:0c:00.0', files: { ...memory(16), 'hwmon/hwmon4/in1_input': '1010' } }
+const RADEON = { ...AMD, files: { ...memory(8), 'hwmon/hwmon3/in0_input': '750' } }
+const ARC = { ...INTEL, address: '0000:07:00.0' }
+
+for (const [what, worse, better] of [
+  ["NVIDIA over Intel's iGPU", INTEL, NVIDIA],
+  ['NVIDIA over a Radeon', RADEON, NVIDIA],
+  ["a Radeon over a Ryzen's iGPU that reserves more memory", RYZEN, RADEON],
+  ["an Arc over Intel's iGPU", INTEL, ARC],
+  ["an Arc over a Ryzen's iGPU", RYZEN, ARC],
+  ['the Radeon with more memory', RADEON, { ...AMD, address: '0000:04:00.0', files: memory(24) }],
+  ['an iGPU over a card under nouveau', { ...NVIDIA, driver: 'nouveau' }, INTEL],
+] as const) {
+  test(`without a choice, takes ${what}; GPU_INDEX counts render nodes`, async () => {
+    const root = machineWith({ ...worse, node: 128 }, { ...better, node: 129 })
+    assert.equal((await chosen(root)).node, '/dev/dri/renderD129')
+    assert.equal((await chosen(root, { gpuIndex: 0 })).node, '/dev/dri/renderD128')
+    assert.equal((await chosen(root, { gpuIndex: 1 })).node, '/dev/dri/renderD129')
+  })
+}
+
+test('takes the iGPU if the discrete card does not draw, and says so', async () => {
+  const { node, notes } = await chosen(machineWith(INTEL, { ...NVIDIA, node: 131 }))
+  assert.equal(node, '/dev/dri/renderD128')
+  assert.match(notes.join(), /RTX 3080 .* cannot be drawn on/)
+})
+
+test("finds NVIDIA's driver without a render node, and whether its card is in this container", () => {
+  assert.equal(findNvidiaDriver(machineWith(INTEL)), undefined)
+  const root = writeFiles(machineWith(), {
+    'proc/driver/nvidia/gpus/0000:00:03.0/information': 'Model: \t NVIDIA L4\n',
+  })
+  assert.deepEqual(findNvidiaDriver(root), { names: ['NVIDIA L4'], hasDevice: false })
+  assert.equal(findNvidiaDriver(writeFiles(root, { 'dev/nvidia3': '' }))?.hasDevice, true)
+})
+
+test('lists a graphics card without a driver, but not its sound device', () => {
+  const root = machineWith()
+  const devices = join(root, 'sys/bus/pci/devices')
+  writeFiles(join(devices, '0000:00:02.0'), { class: '0x030000', vendor: '0x8086', driver: '' })
+  writeFiles(join(devices, '0000:01:00.0'), { class: '0x030200', vendor: '0x10de' })
+  writeFiles(join(devices, '0000:01:00.1'), { class: '0x040300', vendor: '0x10de' })
+  assert.deepEqual(listDriverless(root), ['0000:01:00.0'])
 })

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The GPUs of this machine, as the kernel lists them: those that programs can draw on, which have a render node.
+// The GPUs of this machine, as the kernel lists them.
 
-import { accessSync, constants, readdirSync, readFileSync, realpathSync } from 'node:fs'
+import { accessSync, constants, existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
 export const GPU_MAKERS = ['nvidia', 'amd', 'intel'] as const
@@ -20,13 +20,25 @@ export interface Gpu {
   card: string
   /** Where it is plugged in, e.g. `0000:01:00.0`. */
   address: string
+  /** Only a card with its own video memory has this. 0 if the driver does not tell its size. */
+  dedicatedBytes?: number
+}
+
+/** What NVIDIA's kernel driver offers, with or without a render node. */
+export interface NvidiaDriver {
+  /** Models of the machine's cards. */
+  names: readonly string[]
+  /** Whether a `/dev/nvidiaN` can be opened. A container sees the driver even if it has no card. */
+  hasDevice: boolean
 }
 
 /** Ids of the PCI makers. */
 const VENDORS: Readonly<Record<string, GpuMaker>> = { '0x10de': 'nvidia', '0x1002': 'amd', '0x8086': 'intel' }
+const PCI_DEVICES = 'sys/bus/pci/devices'
+const DISPLAY_CLASS = '0x03'
 
 /**
- * Lists them, ordered by their render nodes.
+ * Lists those with a render node, ordered by their render nodes.
  * @param root folder that stands for `/`, for tests
  */
 export function listGpus(root = '/'): Gpu[] {
@@ -41,7 +53,7 @@ export function listGpus(root = '/'): Gpu[] {
     .map((name) => {
       const device = deviceOf(join(drm, name))
       const address = basename(device)
-      return {
+      const gpu: Gpu = {
         vendor: VENDORS[textOf(join(device, 'vendor'))] ?? 'other',
         name: nameOf(root, device, address),
         driver: basename(deviceOf(join(drm, name), 'driver')),
@@ -49,7 +61,39 @@ export function listGpus(root = '/'): Gpu[] {
         card: cards.get(device) ?? '',
         address,
       }
+      return isDiscrete(gpu, device)
+        ? { ...gpu, dedicatedBytes: Number(textOf(join(device, 'mem_info_vram_total'))) }
+        : gpu
     })
+}
+
+function isDiscrete({ vendor, driver, address }: Gpu, device: string): boolean {
+  // Intel's integrated GPUs are always at this address.
+  if (vendor === 'intel') return !address.endsWith(':00:02.0')
+  if (vendor !== 'amd') return vendor === 'nvidia'
+  // An APU may reserve more memory than a card has, but only APUs have a northbridge voltage (in1).
+  const sensors = join(device, 'hwmon')
+  return driver !== 'radeon' && !namesIn(sensors).some((name) => existsSync(join(sensors, name, 'in1_input')))
+}
+
+/** Undefined if that driver is not loaded. */
+export function findNvidiaDriver(root = '/'): NvidiaDriver | undefined {
+  const addresses = namesIn(join(root, 'proc/driver/nvidia/gpus'))
+  const devices = namesIn(join(root, 'dev')).filter((name) => /^nvidia\d+$/.test(name))
+  if (addresses.length === 0 && devices.length === 0) return undefined
+  return {
+    names: addresses.map((address) => nameOf(root, join(root, PCI_DEVICES, address), address)),
+    hasDevice: devices.some((name) => canOpenDevice(join(root, 'dev', name))),
+  }
+}
+
+/** PCI addresses of the graphics cards that no kernel driver has taken. */
+export function listDriverless(root = '/'): string[] {
+  return namesIn(join(root, PCI_DEVICES)).filter((address) => {
+    const device = join(root, PCI_DEVICES, address)
+    const isGpu = textOf(join(device, 'class')).startsWith(DISPLAY_CLASS) && textOf(join(device, 'vendor')) in VENDORS
+    return isGpu && !existsSync(join(device, 'driver'))
+  })
 }
 
 /** Whether this process may open a device. It does not open it, because that would wake a sleeping GPU. */

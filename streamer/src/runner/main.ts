@@ -5,11 +5,14 @@
 
 import { StreamHost } from '../stream/stream-host.ts'
 import { runDoctor } from '../doctor/run-doctor.ts'
+import { runDesktopTrial } from './desktop-trial.ts'
 import { runRunner } from './run-runner.ts'
 
 const args = process.argv.slice(2)
 if (args.includes('--doctor')) {
   await runDoctor(args)
+} else if (args.includes('--try-desktop')) {
+  await runDesktopTrial()
 } else {
   await runRunner((log) => (config, onStatus) => {
     const { room, epoch } = config.settings

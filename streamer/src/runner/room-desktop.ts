@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which desktop a room streams: one that is there already, or one of its own on the GPU that was chosen for it.
 
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NestriError } from '@nestri/protocol'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import { findProgram } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
-import { chooseGpu } from '../gpu/choose-gpu.ts'
+import { chooseGpu, formatGpu } from '../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
-import { canOpenDevice, listGpus } from '../gpu/inventory.ts'
+import { canOpenDevice, findNvidiaDriver, listDriverless, listGpus } from '../gpu/inventory.ts'
 import { tryRenderNode } from '../gpu/render-trial.ts'
+import { explainUnusedGpu, NO_NVIDIA_DRM } from '../gpu/unused-gpu.ts'
+import type { Cards } from '../gpu/unused-gpu.ts'
 import { desktopKinds } from './desktop/desktop.ts'
 import type { DesktopKind } from './desktop/desktop.ts'
 import { serviceEnv } from './environments.ts'
@@ -50,13 +52,16 @@ export interface ChosenDesktop {
   kinds: readonly DesktopKind[]
   /** The GPU that was chosen: it encodes also where it is not to draw. */
   gpu?: DrawingGpu
+  /** Why the CPU draws if it does on the first of `kinds`. Empty if the room asks for that, or there is no GPU. */
+  reason: string
 }
 
 /** Chooses the GPU and the desktop of a room, and says what of the wishes cannot be had. */
 export async function chooseDesktop(settings: StreamSettings, env: Environment, log: Logger): Promise<ChosenDesktop> {
   const service = serviceEnv(env, { runId: '', folder: '' }, '')
+  const cards: Cards = { gpus: listGpus(), nvidia: findNvidiaDriver(), driverless: listDriverless(), accessOf }
   const { gpu, notes } = await chooseGpu(
-    listGpus(),
+    cards.gpus,
     settings,
     async (node) => await tryRenderNode(node, service),
     canOpenDevice,
@@ -67,6 +72,40 @@ export async function chooseDesktop(settings: StreamSettings, env: Environment, 
   const capture = settings.capture === 'pipewire' ? 'wayland' : settings.capture
   const isThere = (program: string): boolean => findProgram(program, service['PATH'] ?? '') !== undefined
   const { kinds, note } = desktopKinds(capture, settings.softwareRender ? undefined : gpu, isThere)
-  for (const line of [...notes, ...(note === '' ? [] : [note])]) log.warn(line)
-  return gpu === undefined ? { kinds } : { kinds, gpu }
+  // Without a GPU, the reason is the one warning.
+  logNotes(notes, cards, gpu !== undefined || settings.softwareRender ? 'warn' : 'info', log)
+  const { reason, mayOffload } = explainUnusedGpu(cards, settings, notes)
+  if (gpu !== undefined) {
+    if (reason.startsWith(NO_NVIDIA_DRM)) log.warn(`${formatGpu(gpu)} is used: ${reason}`)
+    return { kinds, gpu, reason: note }
+  }
+  if (settings.softwareRender) return { kinds, reason: '' }
+  if (!mayOffload || capture === 'wayland') return { kinds, reason }
+  return { kinds: [{ kind: 'xvfb', mayOffload }, ...kinds], reason }
+}
+
+/** A container is not warned of the host's other cards, which it sees in sysfs. */
+function logNotes(notes: readonly string[], { gpus }: Cards, level: 'info' | 'warn', log: Logger): void {
+  const foreign = gpus.filter(({ renderNode }) => accessOf(renderNode) === 'missing').map(formatGpu)
+  for (const note of notes) log[foreign.some((name) => note.startsWith(name)) ? 'info' : level](note)
+}
+
+/** The limit of `EncoderInfo.rendererReason`. */
+const MAX_REASON_CHARS = 500
+
+/** What draws a room's own desktop, as in `EncoderInfo`. */
+export interface Drawing {
+  renderer: string
+  rendererReason?: string
+}
+
+/** Combines what a started desktop reports with what was known before. */
+export function drawingOf(chosen: ChosenDesktop, renderer: string, reason: string = chosen.reason): Drawing {
+  if (renderer !== 'software' || reason === '') return { renderer }
+  return { renderer, rendererReason: reason.slice(0, MAX_REASON_CHARS) }
+}
+
+function accessOf(renderNode: string): ReturnType<Cards['accessOf']> {
+  if (canOpenDevice(renderNode)) return 'open'
+  return existsSync(renderNode) ? 'denied' : 'missing'
 }

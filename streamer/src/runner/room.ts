@@ -32,8 +32,8 @@ import type { Launch } from './launcher/launcher.ts'
 import { roomRules } from './steps/plan.ts'
 import type { RoomParts, StepId } from './steps/plan.ts'
 import { makePrivateFolder } from './private-folder.ts'
-import { chooseDesktop, existingDesktop, givenOffers } from './room-desktop.ts'
-import type { ChosenDesktop } from './room-desktop.ts'
+import { chooseDesktop, drawingOf, existingDesktop, givenOffers } from './room-desktop.ts'
+import type { ChosenDesktop, Drawing } from './room-desktop.ts'
 import type { StepChange, StepStatus } from './steps/step-change.ts'
 import { requirePrograms } from './steps/step.ts'
 import type { Step } from './steps/step.ts'
@@ -69,7 +69,9 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const markId = `${runId}-${randomBytes(6).toString('hex')}`
   // Taken first, so that it is released last.
   const home = stack.use(await takeHome({ settings, env, mark: markId, path, signal, onChange, log }))
-  const chosen = parts.desktop ? await chooseDesktop(settings, env, log) : { kinds: [] }
+  // Named, so that the terminal shows its warnings.
+  const gpuLog = log.child({ name: 'gpu' })
+  const chosen = parts.desktop ? await chooseDesktop(settings, env, gpuLog) : { kinds: [], reason: '' }
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
   const gamepads = stack.use(openGamepads(folder.path))
@@ -173,8 +175,8 @@ export function partsOf(settings: StreamSettings): RoomParts {
 }
 
 /** What draws the room, as far as it is known. */
-function ofDesktop(screen: SharedScreen, renderer?: string, gpu?: DrawingGpu): Partial<StreamerConfig> {
-  return { ...(renderer === undefined ? {} : { renderer, screen }), ...(gpu === undefined ? {} : { gpu }) }
+function ofDesktop(screen: SharedScreen, drawing?: Drawing, gpu?: DrawingGpu): Partial<StreamerConfig> {
+  return { ...(drawing === undefined ? {} : { ...drawing, screen }), ...(gpu === undefined ? {} : { gpu }) }
 }
 
 interface StepOptions extends RoomOptions {
@@ -186,7 +188,7 @@ interface StepOptions extends RoomOptions {
 
 function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log: App['log']): Step[] {
   const { settings, env, openStream, chosen, gamepads, launch, onChange } = options
-  let renderer: string | undefined
+  let drawing: Drawing | undefined
   const screen = new SharedScreen(settings.resolution)
   return [
     desktopStep(chosen.kinds, {
@@ -195,8 +197,10 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
       folder: mark.folder,
       env: serviceEnv(env, mark, 'desktop'),
       onDisplay: (number) => noteDisplay(mark.folder, number),
-      onRenderer: (name) => {
-        renderer = name
+      onRenderer: (name, reason) => {
+        drawing = drawingOf(chosen, name, reason)
+        // For the log only: the launcher prints the reason that comes with the encoder.
+        if (drawing.rendererReason !== undefined) log.warn(`the CPU draws the game: ${drawing.rendererReason}`)
       },
       log,
     }),
@@ -213,7 +217,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
         const config = makeConfig(hostEnv(env, mark, offers), availableParallelism())
         // What cannot be asked for is told before anything is started.
         sessionRequest(config.settings, config.machine)
-        return openStream({ ...config, ...gamepads.ofStream, ...ofDesktop(screen, renderer, chosen.gpu) }, onStatus)
+        return openStream({ ...config, ...gamepads.ofStream, ...ofDesktop(screen, drawing, chosen.gpu) }, onStatus)
       },
       onState: (state, reason) => {
         if (state === 'connecting') {

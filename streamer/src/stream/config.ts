@@ -17,6 +17,7 @@ export interface StreamerConfig {
   machine: Machine
   /** What draws the desktop, where the room has one of its own; see EncoderInfo. */
   renderer?: string
+  rendererReason?: string
   /** The GPU that was chosen for the room: it encodes, too. */
   gpu?: DrawingGpu
   /** Where players' gamepads are plugged in, for the room's own game. */

@@ -250,7 +250,7 @@ export class StreamHost implements AsyncDisposable {
     const start = async (): Promise<void> => {
       const capabilities = await encoder.hello()
       log.info({ capabilities, pid: encoder.pid }, 'encoder process started')
-      const { settings, machine, gpu, renderer, gamepads } = config
+      const { settings, machine, gpu, renderer, rendererReason, gamepads } = config
       const isOwnDesktop = renderer !== undefined
       const change = {
         bitrateKbps,
@@ -262,7 +262,11 @@ export class StreamHost implements AsyncDisposable {
       const started = await encoder.start(sessionRequest(settings, machine, change))
       if (!isCurrent()) return
       log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
-      const info = { ...started.encoder, ...(renderer === undefined ? {} : { renderer }) }
+      const info = {
+        ...started.encoder,
+        ...(renderer === undefined ? {} : { renderer }),
+        ...(rendererReason && { rendererReason }),
+      }
       this.#dispatch({ type: 'encoder-started', started: { ...started, encoder: info } })
       this.#sendFraming()
     }

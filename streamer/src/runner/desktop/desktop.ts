@@ -1,22 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-// The room's own desktop: labwc with Xwayland on a GPU, otherwise Xvfb, which needs less CPU. If one does not start,
-// the next one is used and a warning is logged.
+// The room's own desktop: labwc with Xwayland on a GPU, otherwise Xvfb, which needs less CPU. If one does not start or
+// keeps failing, the next one is used.
 
-import { findProgram, messageOf } from '@nestri/runtime'
+import { findProgram } from '@nestri/runtime'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
+import { ASK_DOCTOR } from '../../gpu/unused-gpu.ts'
 import { labwcStep } from './labwc.ts'
 import type { DesktopOptions } from './options.ts'
-import type { RunningStep, Step } from '../steps/step.ts'
+import type { Step } from '../steps/step.ts'
 import { xvfbStep } from './xvfb.ts'
 
 export type DesktopKind =
-  | { kind: 'xvfb' }
+  /** With `mayOffload`, an NVIDIA card draws its games if a trial shows that it can. */
+  | { kind: 'xvfb'; mayOffload?: boolean }
   /** `gpu` is what draws it; without one the processor does. */
   | { kind: 'labwc'; gpu?: DrawingGpu }
 
 const PROGRAMS = { xvfb: ['Xvfb'], labwc: ['labwc', 'Xwayland'] } as const
+/** A driver that resets now and then keeps its room. One that fails this often within the window does not. */
+const MAX_FAILURES = 3
+const FAILURE_WINDOW_MS = 10 * 60_000
+/** Leaves room for the remedy in a line of the terminal. */
+const MAX_DETAIL_CHARS = 100
 
-/** Which desktops a room may have, the best first. Pure but for `isThere`. */
+/** Which desktops a room may have, the best first. The note says why none is on `gpu`. Pure but for `isThere`. */
 export function desktopKinds(
   capture: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire',
   gpu: DrawingGpu | undefined,
@@ -26,19 +33,30 @@ export function desktopKinds(
   const onGpu: DesktopKind[] = gpu === undefined ? [] : [{ kind: 'labwc', gpu }]
   // A Wayland desktop that is asked for is there without a GPU too.
   const wayland: DesktopKind[] = capture === 'wayland' ? [...onGpu, { kind: 'labwc' }] : onGpu
-  if (capture === 'x11' || wayland.length === 0) return { kinds: [{ kind: 'xvfb' }], note: '' }
+  if (wayland.length === 0) return { kinds: [{ kind: 'xvfb' }], note: '' }
+  if (capture === 'x11') {
+    return {
+      kinds: [{ kind: 'xvfb' }],
+      note: 'the room asks for X11 capture, whose desktop cannot use the GPU; set capture to auto',
+    }
+  }
   if (hasLabwc) return { kinds: capture === 'wayland' ? wayland : [...wayland, { kind: 'xvfb' }], note: '' }
   if (capture === 'wayland') return { kinds: wayland, note: '' }
   const missing = PROGRAMS.labwc.filter((program) => !isThere(program)).join(' and ')
-  const note = `the game is rendered by the CPU, not by ${gpu?.renderer ?? 'the GPU'}: ${missing} is not installed. Debian 13 has the packages labwc and xwayland; so have our images`
+  const note = `${missing} is not installed; install the packages labwc and xwayland (Debian 12 has no labwc), or use our image`
   return { kinds: [{ kind: 'xvfb' }], note }
 }
 
-/** The first of `kinds` that starts. Offers DISPLAY, and what else its programs need. */
+/** The first of `kinds` that works. Offers DISPLAY, and what else its programs need. */
 export function desktopStep(kinds: readonly DesktopKind[], options: DesktopOptions): Step {
-  const { env, log } = options
-  const steps = kinds.map((kind) => (kind.kind === 'xvfb' ? xvfbStep(options) : labwcStep(options, kind.gpu)))
+  const { env } = options
   let current = 0
+  let fallbackReason: string | undefined
+  let failuresMs: number[] = []
+  let lastRun: { wasReady: boolean; end: string } | undefined
+  const onRenderer: DesktopOptions['onRenderer'] = (name, reason) => options.onRenderer(name, reason ?? fallbackReason)
+  const own = { ...options, onRenderer }
+  const steps = kinds.map((kind) => (kind.kind === 'xvfb' ? xvfbStep(own, kind.mayOffload) : labwcStep(own, kind.gpu)))
   const path = env['PATH'] ?? ''
   const missing = (kind: DesktopKind): boolean =>
     PROGRAMS[kind.kind].some((program) => findProgram(program, path) === undefined)
@@ -48,26 +66,31 @@ export function desktopStep(kinds: readonly DesktopKind[], options: DesktopOptio
     programs: kinds.every(missing) ? PROGRAMS[kinds[0]?.kind ?? 'xvfb'] : [],
     path,
     start: (offers) => {
-      const running = (steps[current] as Pick<Step, 'start'>).start(offers)
-      const next = kinds[current + 1]
-      if (next === undefined) return running
-      return { ...running, ready: orNext(running) }
+      // A desktop needs no other step, so it is started again only after it has failed.
+      if (lastRun !== undefined) onFailure(lastRun.wasReady, lastRun.end)
+      const run = { wasReady: false, end: '' }
+      lastRun = run
+      const { ready, ended, stop } = (steps[current] as Pick<Step, 'start'>).start(offers)
+      return {
+        ready: ready.then((given) => {
+          run.wasReady = true
+          return given
+        }),
+        ended: ended.then((end) => {
+          run.end = end.reason
+          return end
+        }),
+        stop,
+      }
     },
   }
 
-  async function orNext(running: RunningStep): ReturnType<() => RunningStep['ready']> {
-    try {
-      return await running.ready
-    } catch (error) {
-      const from = formatDesktop(kinds[current])
-      current += 1
-      log.warn({ error: messageOf(error) }, `${from} does not start; ${formatDesktop(kinds[current])} is used instead`)
-      throw error
-    }
+  function onFailure(wasReady: boolean, end: string): void {
+    const nowMs = performance.now()
+    failuresMs = [...failuresMs.filter((atMs) => nowMs - atMs < FAILURE_WINDOW_MS), nowMs]
+    if (current === kinds.length - 1 || (wasReady && failuresMs.length < MAX_FAILURES)) return
+    const what = wasReady ? 'keeps failing' : 'does not start'
+    fallbackReason = `the GPU's desktop ${what} (${end.slice(0, MAX_DETAIL_CHARS)}); ${ASK_DOCTOR}`
+    current += 1
   }
-}
-
-function formatDesktop(kind: DesktopKind | undefined): string {
-  if (kind?.kind === 'xvfb') return 'Xvfb, rendered by the CPU,'
-  return `labwc, rendered by ${kind?.gpu?.renderer ?? 'the CPU'},`
 }

@@ -10,6 +10,7 @@ import { displayNumber, removeDisplay } from './display-files.ts'
 import type { DesktopOptions } from './options.ts'
 import { gpuEnv } from '../../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
+import { ASK_DOCTOR } from '../../gpu/unused-gpu.ts'
 import { layoutParts } from './keyboard-layout.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Step } from '../steps/step.ts'
@@ -64,12 +65,15 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
           using probe = await untilAnswers(display, signal)
           // Without DRI3 its programs are drawn by the processor, whatever the compositor has.
           const isAccelerated = gpu !== undefined && (await probe.hasExtension('DRI3'))
-          onRenderer(isAccelerated ? gpu.renderer : 'software')
+          if (isAccelerated) onRenderer(gpu.renderer)
+          else onRenderer('software', gpu && `Xwayland has no DRI3 on ${gpu.renderer}; ${ASK_DOCTOR}`)
           const x11 = open.use(await X11Connection.open(display))
           open.use(new WindowFitter({ x11, wayland, resize, largest: LARGEST, screen: options.screen, log }))
           return { WAYLAND_DISPLAY: path, DISPLAY: display, ...(gpu === undefined ? {} : gpuEnv(gpu)) }
         },
         cleanUp: async () => {
+          // If it has ended without a word, nothing shall wait for the deadline.
+          names.reject(new Error('labwc has ended'))
           open.dispose()
           if (number !== undefined) await removeDisplay(number)
         },

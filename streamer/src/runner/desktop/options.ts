@@ -21,7 +21,7 @@ export interface DesktopOptions {
   env: Readonly<Record<string, string>>
   /** Called for each X display, so that its socket is removed even if we cannot do it ourselves. */
   onDisplay: (number: string) => void
-  /** Called with the renderer: the GPU as its driver names it, or `software`. */
-  onRenderer: (name: string) => void
+  /** Called with the renderer: the GPU as its driver names it, or `software`, then with a reason if a GPU is unused. */
+  onRenderer: (name: string, reason?: string) => void
   log: Logger
 }

@@ -6,6 +6,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Resolution } from '@nestri/protocol'
 import { findProgram, messageOf, withDeadline } from '@nestri/runtime'
+import { chooseOffload } from '../../gpu/offload.ts'
+import { DISPLAY_TRIAL_MS, tryDisplay } from '../../gpu/render-trial.ts'
 import type { DesktopOptions } from './options.ts'
 import {
   displayNumber,
@@ -36,9 +38,9 @@ const RESERVE: Resolution = { widthPx: 2560, heightPx: 1600 }
 /** Games that time themselves by the refresh rate would slow down at the rate of a slower stream. */
 const USUAL_HZ = 60
 
-/** Xvfb; offers DISPLAY and XAUTHORITY. */
-export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
-  const { folder, env, onDisplay, onRenderer, log } = options
+/** Xvfb; offers DISPLAY and XAUTHORITY, and with `mayOffload` the variables that let an NVIDIA card draw on it. */
+export function xvfbStep(options: DesktopOptions, mayOffload = false): Pick<Step, 'start'> {
+  const { folder, env, onDisplay, log } = options
   const largest = framebufferSize(options)
   return {
     start: () => {
@@ -60,15 +62,15 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
             onStderr: (line) => log.debug({ line }, 'desktop says'),
           },
         ],
-        readyMs: READY_MS,
-        ready: async () => {
+        readyMs: READY_MS + (mayOffload ? 2 * DISPLAY_TRIAL_MS : 0),
+        ready: async (_children, signal) => {
           chosen = displayNumber(`:${await number.promise}`)
           onDisplay(chosen)
-          onRenderer('software')
           const offers = { DISPLAY: `:${chosen}`, XAUTHORITY: authority }
           const x11 = open.use(await X11Connection.open(offers.DISPLAY, readFileSync(authority)))
           const resize = await shrinkScreen(x11, options, screenFolder)
           await setLayout(options, offers)
+          const drawing = await chooseRenderer({ ...options, env: { ...env, ...offers } }, mayOffload, signal)
           if (findProgram('openbox', env['PATH'] ?? '') === undefined) {
             log.warn('openbox is not installed: dialogs and second windows of the game may get no keys')
           } else {
@@ -76,7 +78,7 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
             await untilManaged(manager, options)
           }
           open.use(new WindowFitter({ x11, resize, largest, screen: options.screen, log }))
-          return offers
+          return { ...offers, ...drawing }
         },
         cleanUp: async () => {
           open.dispose()
@@ -96,6 +98,23 @@ export function xvfbStep(options: DesktopOptions): Pick<Step, 'start'> {
       }
     },
   }
+}
+
+/** Reports what draws on the display of `env`, and returns the variables that games need for that. */
+async function chooseRenderer(
+  { env, onRenderer, log }: DesktopOptions,
+  mayOffload: boolean,
+  signal: AbortSignal,
+): Promise<Offers> {
+  if (!mayOffload) {
+    onRenderer('software')
+    return {}
+  }
+  const offload = await chooseOffload(async (method) => await tryDisplay({ ...env, ...method }, signal))
+  signal.throwIfAborted()
+  log.info({ renderer: offload.renderer, failures: offload.failures }, 'tried to draw without a render node')
+  onRenderer(offload.renderer)
+  return offload.env
 }
 
 async function untilManaged({ ready }: WindowManager, { log }: DesktopOptions): Promise<void> {

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Without a render node there is no GPU desktop. An NVIDIA card may still draw a game's frames through /dev/nvidia*, and
+// copy them to Xvfb. Pure but for the trial, which the caller brings.
+
+import type { RenderTrial } from '../addon/addon.ts'
+import { isSoftware } from './choose-gpu.ts'
+
+type Env = Readonly<Record<string, string>>
+
+/** In the order in which they are tried. */
+const METHODS: Readonly<Record<string, Env>> = {
+  'GLX offload': { __NV_PRIME_RENDER_OFFLOAD: '1', __GLX_VENDOR_LIBRARY_NAME: 'nvidia' },
+  Zink: {
+    __GLX_VENDOR_LIBRARY_NAME: 'mesa',
+    MESA_LOADER_DRIVER_OVERRIDE: 'zink',
+    GALLIUM_DRIVER: 'zink',
+    // Mesa otherwise refuses Zink on a server without DRI3.
+    LIBGL_KOPPER_DRI2: '1',
+  },
+}
+
+export interface Offload {
+  /** The card as its driver names it, or `software`. */
+  renderer: string
+  /** Variables that make a game draw that way. */
+  env: Env
+  /** Why each rejected method does not draw on the card. */
+  failures: readonly string[]
+}
+
+/** Takes the first method that draws on a GPU. */
+export async function chooseOffload(tryWith: (env: Env) => Promise<RenderTrial>): Promise<Offload> {
+  const failures: string[] = []
+  for (const [name, env] of Object.entries(METHODS)) {
+    const { renderer, reason } = await tryWith(env)
+    if (renderer !== '' && !isSoftware(renderer)) return { renderer, env, failures }
+    failures.push(`${name}: ${renderer === '' ? reason : `${renderer} is software`}`)
+  }
+  return { renderer: 'software', env: {}, failures }
+}
