@@ -14,6 +14,7 @@ import type { Contents } from './command.ts'
 import { openLayers, tidyLayers } from './layers.ts'
 import { limitsOf } from './limits.ts'
 import { chooseNetwork, desktopSocket } from './network.ts'
+import { createNvidiaDevices } from './nvidia-devices.ts'
 import { tracePath } from './paths.ts'
 import { readPlaces } from './places.ts'
 import type { SandboxSupport } from './probe.ts'
@@ -77,6 +78,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
   const cache = join(config.dataFolder, 'sandbox', 'cache')
   await makeFolder(cache, { mode: 0o700 })
   const hidden = await hiddenPaths(config)
+  const gpuWarnings = spec.gpu.mode === 'none' ? [] : await createNvidiaDevices()
   const limits = limitsOf(spec, options.limits)
   const { network, notice } = chooseNetwork(options.network, support, desktopSocket())
   const contents = { network, limits, shares, hidden, saved: { home, cache, userName: config.env['USER'] } }
@@ -84,7 +86,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
   return {
     summary: `sandbox: network ${network}; the game sees ${['the system', 'its home', ...describeShares(wanted)].join(', ')}`,
     network,
-    warnings: [...shareWarnings(wanted, places), ...(notice === undefined ? [] : [notice])],
+    warnings: [...shareWarnings(wanted, places), ...gpuWarnings, ...(notice === undefined ? [] : [notice])],
     limits,
     folders: [realpathSync(home), ...written, ...stores],
     reachesDesktop: network === 'host' && !support.hasLandlock,

@@ -3,6 +3,8 @@
 // The text of our systemd units, for `nestri service install` and the Debian package. It is plain JavaScript, because the
 // package's build runs on Node 18. Pure.
 
+import { NVIDIA_DEVICES, NVIDIA_MODPROBE } from '../sandbox/nvidia-modprobe.mjs'
+
 /** The unit of each command. */
 export const UNIT_NAMES = { start: 'nestri.service', relay: 'nestri-relay.service' }
 /** Where the Debian package has its programs, and who runs them. */
@@ -101,6 +103,16 @@ function systemSettings({ command, user }) {
     'Environment=XDG_RUNTIME_DIR=%t/%N',
     command === 'relay' ? 'AmbientCapabilities=CAP_NET_BIND_SERVICE' : 'ExecPaths=/run/%N',
     ...(user === PACKAGED.user ? ['NoNewPrivileges=yes', 'ProtectSystem=full'] : []),
+    ...(user === PACKAGED.user && command === 'start' ? nvidiaSettings() : []),
+  ]
+}
+
+/** Other units can run the setuid program themselves, and their environment is a user's, which root must not get. */
+function nvidiaSettings() {
+  const calls = Object.values(NVIDIA_DEVICES).map((args) => `${NVIDIA_MODPROBE} ${args.join(' ')};`)
+  return [
+    "# NoNewPrivileges keeps NVIDIA's libraries from creating their device files.",
+    `ExecStartPre=-+/bin/sh -c ${quoted(`if [ -x ${NVIDIA_MODPROBE} ]; then ${calls.join(' ')} fi`)}`,
   ]
 }
 

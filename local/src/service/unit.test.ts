@@ -35,3 +35,9 @@ test('only a system relay gets a capability, which bubblewrap and user managers 
   assert.equal(valueOf('AmbientCapabilities', { command: 'relay', user: undefined }), undefined)
   assert.equal(valueOf('AmbientCapabilities', {}), undefined)
 })
+
+test("only the package's library creates NVIDIA's devices as root, and starts even if that fails", () => {
+  assert.match(valueOf('ExecStartPre', { user: 'nestri' }) ?? '', /^-\+.*\/usr\/bin\/nvidia-modprobe -u -c 0;/)
+  for (const other of [{}, { user: undefined }, { user: 'nestri', command: 'relay' } as const])
+    assert.equal(valueOf('ExecStartPre', other), undefined)
+})
