@@ -3,7 +3,7 @@
 // The names for dnf, pacman and zypper are from those systems' package lists, and were not tried there.
 
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { asRoot } from './as-root.mjs'
 import { plainEnvironment } from './command.mjs'
@@ -22,7 +22,8 @@ const BAD = 'gstreamer1.0-plugins-bad, gstreamer1-plugins-bad-free, gst-plugins-
 
 /**
  * Kind, name, and the packages of each of MANAGERS; one package stands for all. Kinds: `program`, `module` with its least
- * version, `header` (a module that the set-up fetches itself where there is apt) and `element` with its plugin.
+ * version, `header` (a module that the set-up fetches itself where there is apt), `element` with its plugin, and
+ * `driver` of VA-API.
  */
 const ADDON = [
   ['program', 'c++', 'g++, gcc-c++, gcc, gcc-c++'],
@@ -93,6 +94,57 @@ const SANDBOX = [
   ['program', 'slirp4netns', 'slirp4netns'],
 ]
 
+const GPU_DESKTOP = [
+  ['program', 'labwc', 'labwc'],
+  ['program', 'Xwayland', 'xwayland, xorg-x11-server-Xwayland, xorg-xwayland, xwayland'],
+]
+const VA_PLUGIN = ['element', 'vah264enc va', BAD.replace(' gst-plugins-bad', ' gst-plugin-va')]
+/** By PCI vendor: NVIDIA, AMD, Intel. */
+const GPU_ENCODERS = {
+  '0x10de': [['element', 'nvh264enc nvcodec', BAD]],
+  '0x1002': [
+    VA_PLUGIN,
+    ['driver', 'radeonsi_drv_video.so', 'mesa-va-drivers, mesa-va-drivers-freeworld, mesa, Mesa-libva'],
+  ],
+  '0x8086': [
+    VA_PLUGIN,
+    ['driver', 'iHD_drv_video.so', 'intel-media-va-driver, intel-media-driver, intel-media-driver, intel-media-driver'],
+  ],
+}
+
+/**
+ * What the machine's GPUs need to draw and encode. A room starts without these.
+ * @param {string} [drm] sysfs's folder of render nodes
+ * @returns {string[][]}
+ */
+export function gpuNeeds(drm = '/sys/class/drm') {
+  const nodes = existsSync(drm) ? readdirSync(drm).filter((name) => name.startsWith('renderD')) : []
+  return nodes.flatMap((node) => {
+    const file = join(drm, node, 'device/vendor')
+    const vendor = existsSync(file) ? readFileSync(file, 'utf8').trim() : ''
+    return [...GPU_DESKTOP, ...(GPU_ENCODERS[vendor] ?? [])]
+  })
+}
+
+/**
+ * Advice on what the GPUs lack; empty if nothing. It is a command of its own, because it may need another repository.
+ * @param {string[][]} [missing]
+ */
+export function gpuAdvice(missing = missingNeeds(gpuNeeds()), system = thisSystem()) {
+  if (missing.length === 0) return ''
+  const { problem, whatToDo } = explainNeeds(missing, system)
+  const needsFusion = system.manager === 'dnf' && missing.some(([kind]) => kind === 'driver')
+  const fusion = needsFusion ? " Enable RPM Fusion first: Fedora's own drivers have no H.264." : ''
+  return `\nOptional, to draw and encode on the GPU: ${problem}.${fusion}\n${whatToDo}\n`
+}
+
+/** Fedora's own drivers, in `dri`, do not count: they have no H.264. */
+function vaDriverFolders() {
+  const names = thisSystem().manager === 'dnf' ? ['dri-freeworld', 'dri-nonfree'] : ['dri']
+  const usual = ['lib64', 'lib'].flatMap((lib) => names.map((name) => `/usr/${lib}/${name}`))
+  return [...usual, ...(process.env.LIBVA_DRIVERS_PATH?.split(':') ?? [])]
+}
+
 /** Only `--moonlight` needs these. */
 export const moonlightNeeds = [
   ['module', 'libenet', 'libenet-dev, enet-devel, enet, enet-devel'],
@@ -141,6 +193,7 @@ export function missingNeeds(list) {
     program: (name) => name.split(' ').some(hasProgram),
     module: (name) => pkgConfig('--exists', name).status === 0,
     header: (name) => hasApt() || has.module(name),
+    driver: (name) => vaDriverFolders().some((folder) => existsSync(join(folder, name))),
     element: (name) =>
       name
         .split(' ')
@@ -177,6 +230,8 @@ export function explainNeeds(missing, { name, manager } = thisSystem()) {
  * @returns {boolean} whether the addon can be built
  */
 export function reportNeeds(further = []) {
+  // On standard error, so that the doctor's --json stays JSON. With apt, the set-up installs these.
+  if (!hasApt()) process.stderr.write(gpuAdvice())
   const missing = missingNeeds([...Object.values(needs).flat(), ...further])
   if (missing.length === 0) return true
   const { problem, whatToDo } = explainNeeds(missing)

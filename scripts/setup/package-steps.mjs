@@ -19,7 +19,7 @@ import {
 } from '../packages.mjs'
 import { beginPackages, installCommand, installPackages, missingPackages, refuseRemovals } from './apt.mjs'
 import { SetupError } from './errors.mjs'
-import { explainNeeds, missingNeeds, moonlightNeeds, needs } from './needs.mjs'
+import { explainNeeds, gpuAdvice, missingNeeds, moonlightNeeds, needs } from './needs.mjs'
 import { hasApt, thisSystem } from './system.mjs'
 
 const startsRooms = (goal) => goal === 'start' || goal === 'moonlight'
@@ -63,7 +63,7 @@ function requireNeeds(goal) {
   const { problem, whatToDo } = explainNeeds(
     missingNeeds([...required, ...needs.worker, ...(startsRooms(goal) ? needs.sandbox : [])]),
   )
-  throw new SetupError(problem, { whatToDo })
+  throw new SetupError(problem, { whatToDo: startsRooms(goal) ? `${whatToDo}${gpuAdvice()}` : whatToDo })
 }
 
 /**
