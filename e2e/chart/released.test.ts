@@ -43,9 +43,14 @@ for (const { commit, chart, values, more } of UPGRADES) {
     const names = async (): Promise<string[]> =>
       objectsOf(await helm.run(['get', 'manifest', ...release])).map(({ kind, metadata }) => `${kind} ${metadata.name}`)
     await helm.run(['install', ...release, `${chart}/nestri`, '--create-namespace', '-f', `${chart}/${values}`])
-    const then = await names()
+    const secrets = async (): Promise<unknown[]> =>
+      objectsOf(await helm.run(['get', 'manifest', ...release])).flatMap(({ kind, data }) =>
+        kind === 'Secret' ? [data] : [],
+      )
+    const [then, keys] = [await names(), await secrets()]
     await helm.run(['upgrade', ...release, CHART, ...more])
     const now = await names()
+    assert.partialDeepStrictEqual(await secrets(), keys, 'Moonlight apps would have to pair again')
     assert.deepEqual(
       // Removing this account is what stops a portal without a Lease (portal.test.ts).
       then.filter((name) => !now.includes(name) && name !== 'ServiceAccount nestri-portal'),

@@ -4,12 +4,13 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { freePorts } from '@nestri/runtime'
 import { WebSocket } from 'ws'
+import { assertKeepsFields, fieldsOf } from '../released/fields.ts'
 import { startHome, startPublicRelay } from '../released/record-friends.ts'
 import { openLibrary, RECORDED_HOME, ROM, useAccounts, useSession } from '../released/record-library.ts'
 import type { LibraryRecord } from '../released/record-library.ts'
@@ -26,20 +27,6 @@ const romIdIn = (home: string): string =>
     .update(`ROMs\n${join(home, ROM)}`)
     .digest('hex')
     .slice(0, 12)}`
-
-/** Every field of a value with its type, such as `.state.devices[].name: string`. */
-function fieldsOf(value: unknown, path = ''): string[] {
-  if (Array.isArray(value)) return [`${path}: array`, ...value.flatMap((item) => fieldsOf(item, `${path}[]`))]
-  if (typeof value !== 'object' || value === null) return [`${path}: ${typeof value}`]
-  return Object.entries(value).flatMap(([name, field]) => fieldsOf(field, `${path}.${name}`))
-}
-
-function assertKeepsFields(now: unknown, then: unknown, what: string): void {
-  const kept = new Set(fieldsOf(now))
-  // Problems depend on which games this machine has installed.
-  const lost = fieldsOf(then).filter((field) => !kept.has(field) && !field.includes('.problem'))
-  assert.deepEqual(lost, [], `${what} lost ${lost.join(', ')}`)
-}
 
 function assertOpensWhole(now: LibraryRecord['opened'], then: LibraryRecord['opened']): void {
   // Each start gives the host a new invite.
@@ -67,9 +54,9 @@ for (const { commit, folder } of releases) {
     using home = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
     cpSync(join(from, 'library'), home.path, { recursive: true })
     cpSync(join(from, 'games'), join(home.path, 'games'), { recursive: true })
-    const moved = (file: string): string => read(file).replaceAll(romIdIn(RECORDED_HOME), romIdIn(home.path))
-    const accounts = join(home.path, 'data/nestri/library/people.json')
-    writeFileSync(accounts, moved(accounts))
+    const moved = (file: string): string =>
+      read(file).replaceAll(romIdIn(RECORDED_HOME), romIdIn(home.path)).replaceAll(RECORDED_HOME, home.path)
+    for (const file of globSync(`${home.path}/data/nestri/library/*.json`)) writeFileSync(file, moved(file))
     const then = JSON.parse(moved(join(from, 'library.json'))) as LibraryRecord
     const clock = `data:text/javascript;base64,${btoa(read(RELEASED, 'clock.mjs'))}#${then.atUnixMs - Date.now()}`
     await using library = await openLibrary(home.path, { NODE_OPTIONS: `--import=${clock}` })

@@ -2,8 +2,10 @@
 // A control plane whose nodes are played: what scheduler, kubelets and the controller of StatefulSets write is written here,
 // one step after the other. For recordings; the operator on it is the real program.
 
-import { join } from 'node:path'
-import { applyCrds, startApiServer } from '@nestri/cluster'
+import { execFile } from 'node:child_process'
+import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
+import { applyCrds, ensureTools, startApiServer } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { waitFor } from '@nestri/runtime'
 import { ROOT } from '../support/config.ts'
@@ -72,6 +74,13 @@ export class PlayedCluster implements AsyncDisposable {
     const { status, json, text } = await this.server.request<T>(method, path, body === undefined ? {} : { body })
     if (status >= 300) throw new Error(`${method} ${path}: ${status} ${text}`)
     return json
+  }
+
+  /** Runs a script of `examples/` with a kubectl for this cluster. */
+  async runExample(script: string, ...args: string[]): Promise<void> {
+    const PATH = `${dirname((await ensureTools(['kubectl'], { assets: true })).bin('kubectl'))}:/usr/bin:/bin`
+    const env = { PATH, HOME: this.server.folder, KUBECONFIG: await this.server.kubeconfigFile() }
+    await promisify(execFile)(join(ROOT, 'examples', script), args, { env })
   }
 
   /** Makes one of our resources. */

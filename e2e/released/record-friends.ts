@@ -63,7 +63,7 @@ export async function recordFriends(out: string): Promise<void> {
     await link('revoke', 'eve').child.exited
     await relayHas(4)
   }
-  const filter = (path: string): boolean => !path.endsWith('/homes')
+  const filter = (path: string): boolean => !/\/(homes|cache)$|\.reserve-\d$/.test(path)
   for (const part of ['server', 'home', 'revoked'])
     cpSync(join(folder.path, part), join(out, 'friends', part), { recursive: true, filter })
 }

@@ -78,7 +78,7 @@ export async function recordLibrary(out: string): Promise<void> {
   writeFileSync(join(RECORDED_HOME, 'games/no-home.png'), PIXEL_PNG, 'base64')
   cpSync(join(out, 'games'), join(RECORDED_HOME, 'games'), { recursive: true })
   const family = await foundFamily()
-  const filter = (path: string): boolean => !/\/(\.cache|pulse)$|\.yaml$/.test(path)
+  const filter = (path: string): boolean => !/\/(\.?cache|pulse)$|\.(yaml|reserve-\d)$/.test(path)
   for (const part of ['games', 'data'])
     cpSync(join(RECORDED_HOME, part), join(out, 'library', part), { recursive: true, filter })
   const atUnixMs = Date.now()
@@ -128,7 +128,9 @@ async function playRom(
   { ada, rom }: Family,
   count: number,
 ): Promise<void> {
-  await client.send(ada, 'play', { game: rom, replace: true })
+  // The ROM counts only when it boots. Since eb24aa4, a session leaves a state from which the next would continue.
+  const hasState = globSync(`${home}/data/nestri/homes/ada/.config/retroarch/**/*.state.auto`).length > 0
+  await client.send(ada, 'play', { game: rom, replace: true, ...(hasState && { fresh: true }) })
   await client.events(ada, ({ state }) => state?.session?.step === 'ready')
   const hasCounted = (): boolean =>
     globSync(`${home}/data/nestri/homes/ada/.config/retroarch/**/*.srm`).some((file) => readFileSync(file)[0] === count)

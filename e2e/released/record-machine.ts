@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import {
   fromRelayEnv,
   fromStreamerEnv,
+  gatewayEnv,
   IGNORED_STREAMER_NAMES,
   operatorEnv,
   parseEnv,
@@ -67,7 +68,10 @@ function environmentOf(text: string): Environment {
 
 /** @throws Error where a value is wrong */
 function settingsOf(file: string, env: Environment): object {
-  const other = file.startsWith('portal') ? parseEnv(portalEnv, env) : parseEnv(operatorEnv, env)
+  const other = parseEnv(
+    file.startsWith('portal') ? portalEnv : file.startsWith('gateway') ? gatewayEnv : operatorEnv,
+    env,
+  )
   const { settings, problems } = file.startsWith('relay')
     ? fromRelayEnv(env)
     : file.startsWith('runner')

@@ -209,6 +209,7 @@ async function main(out: string): Promise<void> {
   const schemas = Object.entries(understood).map(([peer, schema]) => [peer, describe(schema)])
   await write(join(out, 'understood.json'), Object.fromEntries(schemas))
   for (const plural of Object.keys(KEPT)) await write(join(out, 'cluster', `${plural}.json`), await cluster.all(plural))
+  await cluster.runExample('backup.sh', NAMESPACE, join(out, 'cluster-backup.txt'))
   const metrics = { relay: `http://${FIRST}:3030/metrics`, operator: `http://127.0.0.1:${metricsPort}/metrics` }
   await write(join(out, 'surface.json'), await readSurface(`http://${FIRST}:${PORT}`, metrics))
   await write(join(out, 'recorded.json'), {

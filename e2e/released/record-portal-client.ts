@@ -24,14 +24,14 @@ export class PortalClient {
   }
 
   /** Sends a command that must succeed. The answer has a new cookie as `cookie`. */
-  async send(
+  async send<Answer = Record<'cookie' | 'secret' | 'code' | 'token', string>>(
     token: string,
     command: string,
     body: object = {},
-  ): Promise<Record<'cookie' | 'secret' | 'code' | 'token', string>> {
+  ): Promise<Answer> {
     const { status, answer } = await this.ask(token, command, body)
     assert.equal(status, 200, `${command}: ${JSON.stringify(answer)}`)
-    return answer as Awaited<ReturnType<PortalClient['send']>>
+    return answer as Answer
   }
 
   /** POST with a body, GET without. */

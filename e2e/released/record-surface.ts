@@ -30,13 +30,29 @@ const HELP = [
   'e2e',
   'bench',
   'release',
+  'deb',
   'fresh-debian',
   'verify-long',
 ]
 /** Those of the installed command. */
-const NESTRI = ['start', 'view', 'link', 'doctor', 'relay', 'relay --public', 'runner', 'up', 'down', 'uninstall'].map(
-  (name) => `nestri ${name}`,
-)
+const NESTRI = [
+  'start',
+  'view',
+  'link',
+  'doctor',
+  'relay',
+  'relay --public',
+  'runner',
+  'up',
+  'down',
+  'uninstall',
+  'service',
+  'status',
+  'host-link',
+  'backup',
+  'restore',
+  'completion',
+].map((name) => `nestri ${name}`)
 const REQUESTS = [
   'GET /',
   'GET /health',

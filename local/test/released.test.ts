@@ -7,7 +7,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { fromRelayEnv, fromStreamerEnv, operatorEnv, parseEnv, portalEnv } from '@nestri/protocol'
+import { fromRelayEnv, fromStreamerEnv, gatewayEnv, operatorEnv, parseEnv, portalEnv } from '@nestri/protocol'
 import type { Environment } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { parse } from 'yaml'
@@ -31,7 +31,8 @@ function read(program: string, env: Environment): { settings: object; problems: 
   // Compose's service `room` is the launcher, which takes the relay's variables.
   if (program.startsWith('relay') || program === 'room') return fromRelayEnv(env)
   if (program.startsWith('runner')) return fromStreamerEnv(env)
-  const { values, problems } = program.startsWith('portal') ? parseEnv(portalEnv, env) : parseEnv(operatorEnv, env)
+  const table = program.startsWith('portal') ? portalEnv : program.startsWith('gateway') ? gatewayEnv : operatorEnv
+  const { values, problems } = parseEnv(table, env)
   return { settings: values, problems }
 }
 

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+// The units of earlier releases start today's programs on what those releases stored (e2e/released/*/services).
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { cpSync, existsSync, mkdtempDisposableSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { connect } from 'node:tls'
+import { enterOwnNetwork } from '@nestri/cluster'
+import { assertKeepsFields } from '../released/fields.ts'
+import { openAcmeRelay, PUBLIC_NAME } from '../released/record-acme.ts'
+import {
+  nestri,
+  openHousehold,
+  ORIGIN,
+  playDiary,
+  PORTS,
+  runJob,
+  signInAsIda,
+  TAR_OPTIONS,
+} from '../released/record-household.ts'
+import type { HouseholdRecord } from '../released/record-household.ts'
+import { PortalClient } from '../released/record-portal-client.ts'
+import { ROOT } from '../support/config.ts'
+import { MoonlightApp } from '../support/moonlight/app.ts'
+import { prepareMoonlight } from '../support/moonlight/driver.ts'
+
+await prepareMoonlight()
+const skip = enterOwnNetwork(import.meta.url)
+
+const RELEASED = join(ROOT, 'e2e/released')
+const read = (...path: string[]): string => readFileSync(join(...path), 'utf8')
+const releases = JSON.parse(read(RELEASED, 'releases.json')) as { commit: string; folder: string }[]
+const client = new PortalClient(ORIGIN)
+
+function clockAt(unixMs: number): Record<string, string> {
+  return {
+    NODE_OPTIONS: `--import=data:text/javascript;base64,${btoa(read(RELEASED, 'clock.mjs'))}#${unixMs - Date.now()}`,
+  }
+}
+
+/** What the game finds after some sessions. `intro` and `levels/first` stay deleted. */
+function savesAfter(sessions: number): string {
+  return `home=${'I'.repeat(sessions)} layer=${'I'.repeat(sessions)} ./levels/own ./manual ./score`
+}
+
+async function assertOpensWhole(from: string, home: string, then: HouseholdRecord): Promise<void> {
+  const { people, games, sandboxes, host } = await client.events(then.host, (all) => all.host && all.sandboxes)
+  assert.partialDeepStrictEqual(people, then.events.host.people)
+  assert.partialDeepStrictEqual(games, then.events.host.games)
+  assert.partialDeepStrictEqual(
+    sandboxes,
+    then.events.host.sandboxes.map(({ folders: _moved, ...game }) => game),
+  )
+  assert.partialDeepStrictEqual(host.video, then.events.host.host.video)
+  const { state } = await client.events(await signInAsIda(), (all) => all.state)
+  assert.deepEqual([state.me.handle, state.favourites], [then.events.ida.state.me.handle, ['diary']])
+
+  cpSync(join(from, 'tv'), join(home, 'tv'), { recursive: true })
+  await using tv = await MoonlightApp.start({ port: PORTS.moonlight, identity: join(home, 'tv') })
+  assert.match((await tv.apps()).map(({ title }) => title).join(), /Diary/)
+
+  assert.partialDeepStrictEqual((await runJob(then.ida, 'read-saves')).copies, then.copies)
+  assert.equal(await playDiary(home, then.ida), savesAfter(3))
+  await runJob(then.ida, 'restore-saves', { copy: then.copies[1]?.id })
+  assert.equal(await playDiary(home, then.ida), savesAfter(1))
+}
+
+for (const { commit, folder } of releases) {
+  const from = join(RELEASED, folder, 'services')
+  if (!existsSync(from)) continue
+  const then = JSON.parse(read(from, 'household.json')) as HouseholdRecord
+
+  test(`${commit}: a restored backup has its OIDC account, paired app, saves, layer and copies, and takes a download`, {
+    skip,
+  }, async () => {
+    using home = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
+    cpSync(join(from, 'home'), home.path, { recursive: true })
+    await nestri(home.path, 'restore', join(from, 'backup.tar.gz'))
+    await using _ = await openHousehold(from, home.path, clockAt(then.atUnixMs))
+    await assertOpensWhole(from, home.path, then)
+    const archive = readFileSync(join(from, 'download.tar.gz'))
+    await runJob(then.ida, 'upload-saves', { name: 'download.tar.gz', bytes: archive.length }, archive)
+    assert.equal(await playDiary(home.path, then.ida), savesAfter(2))
+    assertKeepsFields(JSON.parse(await nestri(home.path, 'status', '--json')), then.status, 'nestri status')
+  })
+
+  test(`${commit}: a data folder that is upgraded in place opens as whole as its backup`, { skip }, async () => {
+    using home = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
+    cpSync(join(from, 'home'), home.path, { recursive: true })
+    execFileSync('tar', [...TAR_OPTIONS, '-xf', join(from, 'data.tar.gz'), '-C', home.path])
+    await using _ = await openHousehold(from, home.path, clockAt(then.atUnixMs))
+    await assertOpensWhole(from, home.path, then)
+  })
+
+  test(`${commit}: a public relay serves its ACME certificate, and orders the next with the same account`, {
+    skip,
+  }, async () => {
+    using home = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
+    cpSync(join(from, 'acme'), join(home.path, 'data'), { recursive: true })
+    const stored = join(home.path, 'data/nestri/public-relay')
+    const [account, certificate] = [
+      read(stored, 'account-key.pem'),
+      new X509Certificate(read(stored, 'certificate.pem')),
+    ]
+    {
+      await using relay = await openAcmeRelay(from, home.path, clockAt(then.atUnixMs))
+      const socket = connect({ host: '127.0.0.1', port: 443, servername: PUBLIC_NAME, rejectUnauthorized: false })
+      await once(socket, 'secureConnect')
+      const { fingerprint256 } = socket.getPeerCertificate()
+      socket.destroy()
+      assert.deepEqual([fingerprint256, relay.orders], [certificate.fingerprint256, []])
+    }
+    rmSync(join(stored, 'certificate.pem'))
+    await using relay = await openAcmeRelay(from, home.path)
+    assert.deepEqual([relay.orders.length, read(stored, 'account-key.pem')], [1, account])
+  })
+}

@@ -1,0 +1,16 @@
+# A first-person shooter. The flavor demo starts it, from the packages chocolate-doom and freedoom.
+apiVersion: nestri.io/v1alpha1
+kind: NestriGame
+metadata: {name: freedoom}
+spec:
+  title: Freedoom
+  description: >-
+    A first-person shooter with mazes, monsters and hidden doors. The left stick walks and the right one turns. A
+    fires, B opens doors, X and Y change the weapon, and Start opens the menu.
+  room:
+    flavor: demo # on a cluster, its image has this game
+    gpu: {mode: none}
+    sandbox: {network: none}
+    resources:
+      requests: {cpu: 250m, memory: 512Mi}
+      limits: {memory: 2Gi}

@@ -1,0 +1,33 @@
+# Paddle, ball and bricks, from the package lbreakouthd.
+apiVersion: nestri.io/v1alpha1
+kind: NestriGame
+metadata: {name: lbreakout}
+spec:
+  title: LBreakoutHD
+  description: >-
+    Clear the bricks with paddle and ball, and catch the extras that fall. The left stick moves, A chooses and
+    serves, Start pauses and B goes back. Answer questions with Y for yes and X for no.
+  room:
+    flavor: demo # on a cluster, its image has this game
+    runner:
+      # The image has no OpenGL. Without it the game draws only in a window, which the first start selects.
+      env: [{name: SDL_RENDER_DRIVER, value: software}]
+      launchCommand:
+        - sh
+        - -c
+        - mkdir ~/.lbreakouthd 2>/dev/null && echo mode=1 >~/.lbreakouthd/lbreakouthd.conf; exec lbreakouthd
+    input:
+      # Its menus and questions read no gamepad.
+      gamepadMapping:
+        - preset: arrows
+          bindings:
+            - {control: south, to: [Enter, Space]}
+            - {control: north, to: [KeyY]}
+            - {control: west, to: [KeyN]}
+            - {control: start, to: [KeyP]}
+    display: {widthPixels: 856, heightPixels: 480}
+    gpu: {mode: none}
+    sandbox: {network: none}
+    resources:
+      requests: {cpu: 250m, memory: 512Mi}
+      limits: {memory: 2Gi}

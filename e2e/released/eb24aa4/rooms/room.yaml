@@ -1,0 +1,20 @@
+# A game in a room, without a GPU: kubectl apply -n nestri -f examples/room.yaml
+# The player's link: kubectl get secret doom-invites -n nestri -o go-template='{{index .data "player-link" | base64decode}}'
+apiVersion: nestri.io/v1alpha1
+kind: NestriRoom
+metadata:
+  name: doom
+spec:
+  flavor: demo
+  gpu:
+    mode: none
+  # Enough for 720p60 on the CPU. A larger game needs more; docs/configuration.md has the defaults.
+  resources:
+    requests:
+      cpu: "1"
+      memory: 1Gi
+    limits:
+      memory: 2Gi
+  storage:
+    saves:
+      enabled: false

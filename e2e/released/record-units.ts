@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// The units of `nestri service install`, and their programs started as systemd would start them.
+
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from '../support/config.ts'
+import { startProgram } from '../support/programs.ts'
+import type { Program } from '../support/programs.ts'
+
+/** What stands in a recorded unit for the places that differ between machines. */
+const placesOf = (home: string): [real: string, recorded: string][] => [
+  [process.execPath, '/opt/node/bin/node'],
+  [ROOT, '/opt/nestri/'],
+  [home, '/home/host'],
+]
+
+interface ServiceModules {
+  unitArguments: (command: string, args: string[], folder: string) => Promise<{ words: string[] }>
+  planUnit: (command: string, words: string[], isUser: boolean, config: object) => object
+  unitText: (unit: object) => string
+}
+
+/** Writes the user unit for a command line. It uses the command's modules, because the command needs a running systemd. */
+export async function recordUnit(file: string, home: string, [command = '', ...args]: string[]): Promise<void> {
+  const load = async (name: string): Promise<ServiceModules> =>
+    (await import(join(ROOT, 'local/src/service', name))) as ServiceModules
+  const { words } = await (await load('arguments.ts')).unitArguments(command, args, home)
+  const config = { env: {}, dataFolder: join(home, 'data/nestri'), workingFolder: home }
+  const text = (await load('unit.mjs')).unitText((await load('plan.ts')).planUnit(command, words, true, config))
+  writeFileSync(
+    file,
+    placesOf(home).reduce((all, [real, recorded]) => all.replaceAll(real, recorded), text),
+  )
+}
+
+/** Runs a unit's command line on its data folder. `env` stands for its environment file. */
+export function startUnit(file: string, home: string, env: Record<string, string>): Program {
+  const setting = (name: string): string => new RegExp(`^${name}=(.*)`, 'm').exec(readFileSync(file, 'utf8'))?.[1] ?? ''
+  const here = (word: string): string =>
+    placesOf(home).reduce((all, [real, recorded]) => all.replace(recorded, real), word)
+  const args = ['-C', home, ...setting('ExecStart').split(' ').map(here)]
+  const folders = { HOME: home, XDG_DATA_DIRS: home, XDG_DATA_HOME: here(setting('Environment=XDG_DATA_HOME')) }
+  return startProgram({ name: 'unit', command: 'env', args, env: { ...folders, NESTRI_WORKERS: '1', ...env } })
+}
