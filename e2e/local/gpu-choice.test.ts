@@ -80,7 +80,7 @@ test('a laptop takes its NVIDIA card, and one sentence says that its desktop has
 test('the terminal names each discrete card that was passed over, and why the CPU draws', { skip }, async () => {
   using gpu = await openTestGpu(['intel', 'amd', 'nvidia-no-drm'])
   writeFileSync(join(gpu.folder, 'root/dev/dri/renderD129'), 'llvmpipe')
-  const terminal = await terminalOf(gpu, { last: /(labwc .*is not installed|desktop does not start)/ })
+  const terminal = await terminalOf(gpu, { last: /(desktop needs labwc|desktop does not start)/ })
   assert.match(terminal, /AMD GPU .* has no driver here.*Intel GPU .* is used: .*nvidia-drm/s)
 })
 
@@ -91,6 +91,8 @@ test('a machine without a GPU gets no warning', { skip }, async () => {
 
 test('NVENC comes back after one failed start of CUDA', { skip }, async () => {
   using gpu = await openTestGpu(['nvidia'], { fault: 'init' })
+  // The sandbox cannot write the test drivers' registry, and would remember nothing.
+  gpu.withCards.push('env', '-u', 'GST_REGISTRY_1_0')
   assert.match(await terminalOf(gpu, { args: ['--sandbox'] }), /x264enc \(software/)
   gpu.set({})
   assert.match(await terminalOf(gpu, { args: ['--sandbox'] }), /nv\w*h264enc \(hardware/)

@@ -48,7 +48,13 @@ export const SLOW = {
   'e2e/local/bitrate.test.ts': ['line on another relay'],
   'e2e/local/fan-out.test.ts': ALL,
   'e2e/local/far.test.ts': ALL,
-  'e2e/local/gpu-choice.test.ts': ['the terminal names', 'gets no warning', 'a sandboxed room tries', 'the doctor'],
+  'e2e/local/gpu-choice.test.ts': [
+    'the terminal names',
+    'gets no warning',
+    'comes back',
+    'a sandboxed room tries',
+    'the doctor',
+  ],
   'e2e/local/released-services.test.ts': ['upgraded in place'],
   'e2e/local/firefox.test.ts': [
     '^in Chromium',
