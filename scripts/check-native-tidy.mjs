@@ -85,7 +85,8 @@ async function hashOfInput(file, flags, args) {
 async function tidy(file) {
   const flags = [...flagsFor(file), ...(file.startsWith(GATEWAY) ? [`-iquote${GATEWAY}`] : [])]
   const args = ['--quiet', `--config-file=${RULES}`, `--header-filter=${GATEWAY}/`, file, '--', ...flags]
-  if (file.startsWith(GATEWAY) || file.includes('/tests/')) args.push(...FEWER_PATHS)
+  if (file.startsWith(GATEWAY) || file.includes('/tests/') || file.startsWith('tools/gpu-drivers/'))
+    args.push(...FEWER_PATHS)
   try {
     const marker = join(PASSED, await hashOfInput(file, flags, args))
     if (existsSync(marker)) return

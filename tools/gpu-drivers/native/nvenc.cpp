@@ -62,6 +62,7 @@ std::vector<GUID> presets() {
   std::vector<GUID> all = kPresets;
   // Headers from version 12.1 on no longer name the presets that GStreamer 1.22 uses.
 #if NVENCAPI_MAJOR_VERSION < 12
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
   if (!isOn("refusesOldPresets"))
     all.insert(all.end(),
                {NV_ENC_PRESET_DEFAULT_GUID, NV_ENC_PRESET_LOW_LATENCY_HQ_GUID, NV_ENC_PRESET_LOW_LATENCY_HP_GUID});

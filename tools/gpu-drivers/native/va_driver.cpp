@@ -28,7 +28,7 @@ struct Config {
 
 struct Context {
   /// Null in a context that scales.
-  std::unique_ptr<VaEncoder> encoder;
+  std::shared_ptr<VaEncoder> encoder;
   VASurfaceID target = VA_INVALID_ID;
 };
 
@@ -268,7 +268,7 @@ void addContexts(VADriverVTable& api) {
     if (config.entrypoint == VAEntrypointVideoProc)
       return Table<Context>::add({}, id);
     const Codec codec = config.profile == VAProfileHEVCMain ? Codec::h265 : Codec::h264;
-    return Table<Context>::add({std::make_unique<VaEncoder>(codec, config.isConstantBitrate && !isIntel(driver))}, id);
+    return Table<Context>::add({std::make_shared<VaEncoder>(codec, config.isConstantBitrate && !isIntel(driver))}, id);
   };
   api.vaBeginPicture = [](Driver, VAContextID id, VASurfaceID target) {
     Table<Context>::at(id).target = target;
