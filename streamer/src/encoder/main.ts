@@ -61,7 +61,7 @@ const end = serve({
   version: ENCODER_CONTRACT_VERSION,
   parse: parseCommandLine,
   run: async (command) => {
-    if (backend instanceof GstreamerBackend && (command.type === 'start' || command.type === 'probe')) {
+    if (backend instanceof GstreamerBackend && (command.type === 'start' || 'preference' in command)) {
       const { gpu } = (command.type === 'start' ? command.session : command).preference
       for (const plugin of gpuPlugins(gpu)) loadAddon(values.addon).loadPlugin(plugin)
     }

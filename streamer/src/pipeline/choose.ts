@@ -80,11 +80,7 @@ function candidatesOf({ record, registry, preference, version, rejected }: Listi
     return []
   }
   const paths = record.paths.filter(({ from }) => from === 'system' || preference.frameMemory === from)
-  // A room that the CPU draws has chosen no card, so the element's own device tells the vendor.
-  const isOnAmd =
-    record.onAmd !== undefined &&
-    (preference.gpu.vendor === 'amd' ||
-      (info.deviceVendor ?? registry(renamed['vapostproc'] ?? 'vapostproc')?.deviceVendor) === AMD_PCI_VENDOR)
+  const isOnAmd = record.onAmd !== undefined && isAmdCard(preference, registry, renamed)
   const keyFrameByBitrate = record.idrOnRequestSince !== undefined && isBefore(version, record.idrOnRequestSince)
   return paths.flatMap((path) => {
     const fullName = `${record.element} (${path.memory})`
@@ -98,6 +94,15 @@ function candidatesOf({ record, registry, preference, version, rejected }: Listi
     rejected.push({ name, reason: why })
     return []
   })
+}
+
+/** A room that the CPU draws may have chosen no card. VA's scaler then tells whose device it uses. */
+function isAmdCard(
+  { gpu }: EncoderPreference,
+  registry: Registry,
+  { vapostproc = 'vapostproc' }: Candidate['renamed'],
+): boolean {
+  return gpu.vendor === 'amd' || registry(vapostproc)?.deviceVendor === AMD_PCI_VENDOR
 }
 
 function variantOf({ highProfile }: EncoderRecord, { bitDepth, h264Profile }: EncoderPreference): Candidate['variant'] {

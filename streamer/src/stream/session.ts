@@ -12,7 +12,7 @@ import type { Rejection } from '../pipeline/settings.ts'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
 import { commandsFor, NO_OVERRIDES, withSeat } from './encoder-overrides.ts'
 import type { EncoderOverrides } from './encoder-overrides.ts'
-import { crashedEncoders, failedInUse } from './failed-encoders.ts'
+import { crashedEncoders, failedInUse, isOnGpu } from './failed-encoders.ts'
 
 /** The encoder process. */
 export type EncoderPhase =
@@ -190,6 +190,7 @@ function onEncoderGone(
   const excluded = [...state.excluded, ...blamed]
   const failures = blamed.length > 0 ? 0 : state.failedStarts + 1
   if (!state.everStreamed && failures >= MAX_FAILED_STARTS) return ended({ exitCode: 1, reason, code })
+  const shown = isOnGpu(state.encoder) ? 'the encoder is restarting' : reason.slice(0, 500)
   return {
     state: {
       ...state,
@@ -201,7 +202,7 @@ function onEncoderGone(
     },
     effects: [
       { kind: 'status', state: 'starting', reason },
-      { kind: 'send', message: { type: 'interrupted', reason: reason.slice(0, 500) } },
+      { kind: 'send', message: { type: 'interrupted', reason: shown } },
       { kind: 'start-encoder', failures, excluded },
     ],
   }

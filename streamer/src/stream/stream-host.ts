@@ -11,6 +11,7 @@ import type { Framing } from '../addon/options.ts'
 import type { StreamerConfig } from './config.ts'
 import type { CommandBody, EncoderEvent } from '../encoder/contract.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
+import { isOnGpu } from './failed-encoders.ts'
 import { gameAt } from './known-game.ts'
 import type { KnownGame } from './known-game.ts'
 import { PlayerFollower } from './player-follower.ts'
@@ -241,7 +242,8 @@ export class StreamHost implements AsyncDisposable {
       },
       onEnded: ({ reason, crashed }) => {
         if (!isCurrent()) return
-        log.error({ reason, crashed }, 'encoder process ended')
+        const level = this.#state.kind === 'running' && isOnGpu(this.#state.encoder) ? 'info' : 'error'
+        log[level]({ reason, crashed }, 'encoder process ended')
         this.#dispatch({ type: 'encoder-ended', reason, crashed })
       },
     })
