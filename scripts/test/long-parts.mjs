@@ -165,7 +165,7 @@ export const parts = [
     name: 'gpu-rooms',
     group: 'gpu',
     what: 'browsers and Moonlight play on the test drivers of NVENC and VA-API, which also hang and crash',
-    tests: tests(['e2e/gpu/*.test.ts', 'streamer/test/hardware-session.test.ts']),
+    tests: tests(['e2e/gpu/*.test.ts', 'e2e/local/gpu-choice.test.ts', 'streamer/test/hardware-session.test.ts']),
   },
   {
     name: 'gpu-pod',

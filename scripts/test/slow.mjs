@@ -33,6 +33,7 @@ export const SLOW = {
   'relay/test/whip.test.ts': ['publishers that never connect'],
   'streamer/test/endurance.test.ts': ALL,
   'streamer/test/game-life.test.ts': ['why a game failed', 'too busy to answer', 'when somebody kills'],
+  'streamer/test/hardware-session.test.ts': ['hang during play', 'crash during play', 'error during play, on nvidia'],
   'streamer/test/relay-media.test.ts': [
     '^x264enc follows',
     'openh264enc follows',
@@ -109,6 +110,9 @@ export const SLOW = {
   'e2e/friends/public-relay.test.ts': ['links survive restarts', 'is renewed during play', 'holds up under'],
   'e2e/friends/router.test.ts': ALL,
   'e2e/friends/unattended.test.ts': ALL,
+
+  'e2e/gpu/moonlight.test.ts': ALL,
+  'e2e/gpu/quick-start.test.ts': ['^vah264enc encodes'],
 
   'e2e/sandbox/files.test.ts': [
     'as root, each player keeps',
