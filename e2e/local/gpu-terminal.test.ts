@@ -16,7 +16,7 @@ test('the quick start encodes on the card of GPU_VENDOR, and says why the CPU dr
   using home = mkdtempDisposableSync(join(tmpdir(), 'nestri-terminal-'))
   using gpu = await openTestGpu(['intel', 'nvidia'])
   const lines: string[] = []
-  const [command = '', ...args] = gpu.withCards
+  const [command, ...args] = gpu.withCards
   await using stack = new AsyncDisposableStack()
   const launcher = spawnChild({
     name: 'launcher',
