@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A room asks for nvidia.com/gpu and plays through GStreamer's NVENC element. The test adds the resource to the node, and
-// the test driver to the image, as NVIDIA's device plugin and container toolkit would.
+// the test driver to the image, where GKE's device plugin would mount the real one.
 
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
@@ -23,7 +23,7 @@ const RESOURCE = 'nvidia.com/gpu'
 const CONTAINERFILE = `ARG BASE
 FROM \${BASE}
 COPY . /usr/local/nvidia/lib64/
-ENV LD_LIBRARY_PATH=/usr/local/nvidia/lib64 LIBVA_TEST_FOLDER=/tmp
+ENV LIBVA_TEST_FOLDER=/tmp
 `
 const TURN = { press: { key: 'ArrowLeft' }, back: 'never', share: 0.1, times: 1 } as const
 
