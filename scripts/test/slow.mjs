@@ -92,6 +92,7 @@ export const SLOW = {
   'e2e/library/example-controls.test.ts': ALL,
   'e2e/library/examples.test.ts': ALL,
   'e2e/library/game-start.test.ts': ALL,
+  'e2e/library/graphics.test.ts': ALL,
   'e2e/library/firefox.test.ts': ALL,
   'e2e/library/journeys.test.ts': ALL,
   'e2e/library/saved-games.test.ts': ALL,
