@@ -333,7 +333,7 @@ export const streamerEnv = {
   }),
   gpuIndex: integerVariable({
     name: 'GPU_INDEX',
-    description: 'Index among the GPUs that fit; -1 takes the first that works.',
+    description: 'Index among the GPUs that fit; -1 prefers a discrete card.',
     default: gpu.index,
     min: -1,
     max: 15,
