@@ -556,7 +556,7 @@ spec:
                           minimum: -1
                           maximum: 15
                           default: -1
-                          description: Index among the GPUs that fit vendor and name; -1 takes the first that works.
+                          description: Index among the GPUs that fit vendor and name; -1 prefers a discrete card.
                         cardPath:
                           type: string
                           maxLength: 64

@@ -425,7 +425,7 @@ export interface RoomGpuInput {
   vendor?: 'auto' | 'nvidia' | 'amd' | 'intel'
   /** Part of the GPU's model name, in upper or lower case. Empty accepts any. Range: at most 128 characters. Default: "". */
   name?: string
-  /** Index among the GPUs that fit vendor and name; -1 takes the first that works. Range: -1 to 15. Default: -1. */
+  /** Index among the GPUs that fit vendor and name; -1 prefers a discrete card. Range: -1 to 15. Default: -1. */
   index?: number
   /** Device node of the GPU, e.g. /dev/dri/renderD128. Empty chooses by vendor, name and index. Range: at most 64 characters. Default: "". */
   cardPath?: string
@@ -793,7 +793,7 @@ export interface RoomGpu {
   vendor: 'auto' | 'nvidia' | 'amd' | 'intel'
   /** Part of the GPU's model name, in upper or lower case. Empty accepts any. Range: at most 128 characters. Default: "". */
   name: string
-  /** Index among the GPUs that fit vendor and name; -1 takes the first that works. Range: -1 to 15. Default: -1. */
+  /** Index among the GPUs that fit vendor and name; -1 prefers a discrete card. Range: -1 to 15. Default: -1. */
   index: number
   /** Device node of the GPU, e.g. /dev/dri/renderD128. Empty chooses by vendor, name and index. Range: at most 64 characters. Default: "". */
   cardPath: string
