@@ -8,10 +8,11 @@ import { join } from 'node:path'
 import { after, before, describe } from 'node:test'
 import { buildImages, loadBuilt } from '@nestri/deploy'
 import { openTestGpu } from '@nestri/gpu-drivers'
+import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openPage, SMALL_WINDOW } from '../support/browser.ts'
 import { viewerPlace } from '../support/cluster/place.ts'
-import { inRunner, linksOf, relayIs, relayObject, roomIs, roomObject, roomSays } from '../support/cluster/rooms.ts'
+import { inRunner, linksOf, relayIs, relayObject, roomIs, roomObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step, type Suite } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
 import { reacts, showsPicture } from '../support/game-picture.ts'
@@ -64,6 +65,8 @@ describe('a room on an NVIDIA node', () => {
   })
   after(async () => await stack.disposeAsync())
 
+  const wideTable = async () => await suite.kubectl.run(['get', 'nr', '-n', NAMESPACE, '-o', 'wide'])
+
   step('gets the GPU, plays through NVENC, and names the encoder', async () => {
     const { status } = await roomIs(suite, NAMESPACE, ROOM, 'Streaming')
     assert.deepEqual([status?.gpu?.resource, status?.encoder?.name], [RESOURCE, 'nvautogpuh264enc'])
@@ -77,7 +80,7 @@ describe('a room on an NVIDIA node', () => {
       'jsonpath={.spec.containers[0].resources.limits}',
     ])
     assert.match(limits, /"nvidia.com\/gpu":"1"/)
-    assert.match(await suite.kubectl.run(['get', 'nr', '-n', NAMESPACE, '-o', 'wide']), /nvautogpuh264enc/)
+    assert.match(await wideTable(), /nvautogpuh264enc/)
     const { browser } = stack.use(await viewerPlace(suite.cluster))
     page = await openPage(browser, (await linksOf(suite, NAMESPACE, ROOM)).player, SMALL_WINDOW)
     await showsPicture(page, 60_000)
@@ -95,8 +98,8 @@ describe('a room on an NVIDIA node', () => {
 
   step('plays on in software when the driver fails, and says why', async () => {
     await inRunner(suite, NAMESPACE, ROOM, 'echo fault=error >/tmp/settings')
-    const { message } = await roomSays(suite, NAMESPACE, ROOM, { type: 'GPUUsed', reason: 'EncodedOnCPU' })
-    assert.match(message ?? '', /nvautogpuh264enc.*failed in use/)
+    const saysWhy = async () => /nestrix264enc.*nvautogpuh264enc.*failed in use/.test(await wideTable())
+    await waitFor(saysWhy, { what: 'the reason', deadlineMs: 60_000, everyMs: 500 })
     await reacts(page, TURN, 60_000)
   })
 })
