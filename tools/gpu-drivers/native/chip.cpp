@@ -86,7 +86,7 @@ class H265Chip final : public Chip {
   explicit H265Chip(const ChipSettings& settings) : settings_(settings) {
     x265_param_default_preset(&parameters_, "ultrafast", "zerolatency");
     parameters_.logLevel = X265_LOG_NONE;
-    parameters_.numaPools = "none";
+    x265_param_parse(&parameters_, "pools", "none");
     parameters_.sourceWidth = settings.widthPx;
     parameters_.sourceHeight = settings.heightPx;
     parameters_.fpsNum = settings.framerateFps;
