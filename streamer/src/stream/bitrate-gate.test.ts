@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { openGate, passTarget } from './bitrate-gate.ts'
+import { openGate, passTarget, withCongestion } from './bitrate-gate.ts'
 import type { BitrateGate, GateDecision } from './bitrate-gate.ts'
 
 const RANGE = { minKbps: 500, maxKbps: 8000 }
@@ -57,6 +57,19 @@ test('such an encoder climbs from 6 to 80 Mbit/s with six key frames', () => {
     if (passed.decision.kind === 'set') steps.push(passed.decision.bitrateKbps)
   }
   assert.deepEqual([steps.length, steps.at(-1)], [6, 80_000])
+})
+
+test('on a full line, such an encoder is cut below its target and then climbs in small steps', () => {
+  const congested = withCongestion(openGate(6000, 0), 0)
+  assert.equal(pass(congested, 1500, 0).gate.currentKbps, 1500)
+  assert.equal(pass(congested, 1500, 5000, 'key-frame').gate.currentKbps, 1500)
+  assert.equal(pass(congested, 600, 0, 'key-frame').gate.currentKbps, RANGE.minKbps)
+  let { gate } = pass(congested, 1500, 0, 'key-frame')
+  const bySecond = Array.from({ length: 10 }, (_, second) => {
+    gate = pass(gate, 8000, second * 1000, 'key-frame').gate
+    return gate.currentKbps
+  })
+  assert.deepEqual(bySecond, [1050, 1050, 1050, 1050, 1208, 1208, 1389, 1389, 1736, 2778])
 })
 
 test('time counts from the last change', () => {

@@ -3,7 +3,7 @@
 
 import type { Resolution, StreamSettings } from '@nestri/protocol'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
-import { openGate, passTarget } from './bitrate-gate.ts'
+import { openGate, passTarget, withCongestion } from './bitrate-gate.ts'
 import type { BitrateGate } from './bitrate-gate.ts'
 import { FULL_SIZE, nextScale, startScale } from './video-scale.ts'
 import type { ScaleInput, VideoScale } from './video-scale.ts'
@@ -80,6 +80,7 @@ export class RenditionRate implements Disposable {
   pause(ms: number): void {
     if (ms <= 0 || this.#context.liveBitrate() === undefined) return
     this.#wasPaused = true
+    this.#gate = withCongestion(this.#gate, performance.now())
     this.#outputs.onPause(Math.round(Math.min(ms, MAX_PAUSE_MS)))
   }
 
