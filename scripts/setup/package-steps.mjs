@@ -66,6 +66,22 @@ function requireNeeds(goal) {
   throw new SetupError(problem, { whatToDo: startsRooms(goal) ? `${whatToDo}${gpuAdvice()}` : whatToDo })
 }
 
+let hasNamedGpuPackages = false
+
+/**
+ * Rooms and the doctor run without the GPU's packages, so a user who cannot install them is only told, once.
+ * @param {import('./steps.mjs').Goal} goal
+ * @param {string[]} missing
+ */
+async function lacksOnlyGpuPackages(goal, missing) {
+  const required = await packagesFor(goal, { ...thisSystem(), withGpu: false })
+  if (missing.some((name) => required.includes(name))) return false
+  if (!hasNamedGpuPackages)
+    process.stderr.write(`Your GPU may stay unused until you run:\n\n  ${installCommand(missing)}\n\n`)
+  hasNamedGpuPackages = true
+  return true
+}
+
 /**
  * The work of a step that installs some of a goal's packages.
  * @param {(name: string, goal: import('./steps.mjs').Goal) => boolean} isOwn
@@ -87,6 +103,7 @@ function installing(isOwn) {
       if (wait !== undefined) return false
       const missing = missingPackages(await packagesFor(goal))
       if (missing.length === 0 || process.getuid() === 0) return !missing.some((name) => isOwn(name, goal))
+      if (await lacksOnlyGpuPackages(goal, missing)) return true
       await refuseRemovals(missing)
       // Said at once, and of all: nobody shall wait for other steps first, or ask root twice.
       throw new SetupError(`${missing.length} packages are missing, and installing them needs root`, {
