@@ -123,7 +123,7 @@ function nvidiaFinding(name: string, gpu: GpuInfo, { nvidia, isContainer }: Mach
 function desktopFindings({ gpus, found, system }: MachineInfo): Finding[] {
   const missing = ['labwc', 'Xwayland'].filter((program) => !found.includes(program))
   if (missing.length === 0 || !gpus.some(({ renderer }) => renderer !== '' && !isSoftware(renderer))) return []
-  const problem = `the CPU renders games: ${missing.join(' and ')} is not installed`
+  const problem = `the CPU renders games: ${missing.join(' and ')} ${missing.length > 1 ? 'are' : 'is'} not installed`
   return [
     / 12\b/.test(system)
       ? { problem, remedy: 'Debian 12 has no labwc. Play in our container image, or on Debian 13.' }

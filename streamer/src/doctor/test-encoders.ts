@@ -2,6 +2,7 @@
 // `--test-encoders`: runs the encoder test on the card that rooms take, with the encoder that they take for each codec.
 
 import { release } from 'node:os'
+import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import { chooseGpu, formatGpu } from '../gpu/choose-gpu.ts'
 import { canOpenDevice, listGpus } from '../gpu/inventory.ts'
 import { tryRenderNode } from '../gpu/render-trial.ts'
@@ -38,6 +39,8 @@ export async function testEncoders(
   const video = { ...videoOf(settings, machine, VIDEO.bitrateKbps), ...VIDEO }
   const preference = { ...preferenceOf(settings, [], gpu), type: 'hardware', fallback: 'deny', bitDepth: 8 } as const
   const named = encoderRecord(preference.element)
+  if (preference.element !== '' && named === undefined)
+    throw new ExitError(EXIT_CONFIG, `VIDEO_ENCODER=${preference.element} is not an encoder that the doctor lists`)
   const encoders: ScenarioReport[] = []
   for (const codec of named === undefined ? CODECS : [named.codec]) {
     onStep(codec)

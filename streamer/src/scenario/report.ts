@@ -24,7 +24,8 @@ export function formatEncoderTest({ machine, video, encoders }: EncoderTestRepor
 /** Why the test has not passed; undefined if it has. A codec that the card lacks is no failure. */
 export function failureOf({ encoders }: EncoderTestReport): string | undefined {
   const steps = encoders.flatMap((encoder) => encoder.steps)
-  if (steps.length === 0) return 'No hardware encoder was found. Run the doctor without --test-encoders to see why.'
+  if (steps.length === 0)
+    return 'No hardware encoder was found on the chosen card. Run the doctor without --test-encoders to see why.'
   const failed = steps.filter(({ outcome }) => outcome === 'fail').length
   return failed === 0
     ? undefined

@@ -73,7 +73,9 @@ async function runSteps(steps: readonly ScenarioStep[], codec: VideoCodec, reque
       reports.push({ title, outcome: problems.length === 0 ? 'pass' : 'fail', problems, result })
     } catch (error) {
       broken.add(rendition)
-      reports.push(failedStep(title, error))
+      const failed = failedStep(title, error)
+      if (rendition === 'second') failed.problems.push('other rooms or programs may have used up the encoder sessions')
+      reports.push(failed)
     }
   }
   return reports
@@ -84,6 +86,8 @@ function failedStep(title: string, error: unknown): StepReport {
   return {
     title,
     outcome: 'fail',
-    problems: [isLate ? 'the encoder did not answer in time' : withoutDebugText(messageOf(error))],
+    problems: [
+      isLate ? 'the minute ran out: the driver hangs, or the machine is too busy' : withoutDebugText(messageOf(error)),
+    ],
   }
 }

@@ -14,8 +14,8 @@ export interface ScenarioStep extends LoopbackStep {
   check?: (result: LoopbackResult, previous: LoopbackResult | undefined) => string | undefined
 }
 
-/** Correct frames score over 35 dB also at a low bitrate. Cropped or stretched ones score below 22. */
-const MIN_PSNR_DB = 28
+/** Correct frames score about 26 dB with a weak encoder at the low bitrate, and mostly over 40. Cropped ones score 16. */
+const MIN_PSNR_DB = 23
 /** A buffer of half a second, as VA-API has, allows this much in one second. */
 const MAX_OVERSHOOT = 1.5
 /** An encoder that spends this share of its bitrate is limited by it, and not by the scene. */

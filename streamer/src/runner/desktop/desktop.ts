@@ -43,7 +43,7 @@ export function desktopKinds(
   if (hasLabwc) return { kinds: capture === 'wayland' ? wayland : [...wayland, { kind: 'xvfb' }], note: '' }
   if (capture === 'wayland') return { kinds: wayland, note: '' }
   const missing = PROGRAMS.labwc.filter((program) => !isThere(program)).join(' and ')
-  const note = `the GPU's desktop needs ${missing}; install the packages labwc and xwayland (Debian 12 has no labwc), or use our image`
+  const note = `the GPU's desktop needs ${missing}; install the packages labwc and xwayland, or on Debian 12 use our image`
   return { kinds: [{ kind: 'xvfb' }], note }
 }
 
