@@ -53,7 +53,7 @@ test('a browser without H.265 is told what to use', async () => {
   await using browser = await openBrowser()
   const page = await openPage(browser, await relay.link('hevc', 'player'))
   await page.getByRole('heading', { name: 'This browser cannot decode H265' }).waitFor()
-  await page.getByText(/^Use nestri view, .* set spec\.video\.codec to h264\.$/).waitFor()
+  await page.getByText(/^Use nestri view, .* choose the codec h264\.$/).waitFor()
 })
 
 const worker = await upstreamWorker({ mayBuild: LONG })

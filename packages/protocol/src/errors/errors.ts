@@ -224,7 +224,7 @@ const catalogue = {
   },
   ERR_ENCODER_UNAVAILABLE: {
     message: 'no encoder for {codec} works here: {reasons}',
-    hint: 'Install the GStreamer plugin, choose another codec, or set spec.video.encoder.fallback to allow.',
+    hint: 'Install the GStreamer plugin, or choose another codec: in spec.video.codec, or for a library under Host → Limits. If spec.video.encoder.fallback is deny, set it to allow.',
     retry: false,
   },
   ERR_WORKER: {

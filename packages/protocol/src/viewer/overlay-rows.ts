@@ -130,7 +130,7 @@ function encoderReason(sample: OverlayStats): string {
   if (encoder == null) return 'The room has not reported its encoder yet'
   if (encoder.fallbackReason !== '') return encoder.fallbackReason
   const [first] = encoder.rejected
-  if (first === undefined) return `The best encoder for ${encoder.codec} here`
+  if (first === undefined || encoder.type === 'hardware') return `The best encoder for ${encoder.codec} here`
   return first.reason.includes(first.name) ? first.reason : `${first.name}: ${first.reason}`
 }
 

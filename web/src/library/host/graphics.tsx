@@ -20,7 +20,7 @@ const VENDORS = [
 const CODECS = [
   { value: 'h264', title: 'H.264', note: 'Plays everywhere' },
   { value: 'h265', title: 'H.265', note: 'Not in every browser' },
-  { value: 'av1', title: 'AV1', note: 'Slow without a recent GPU' },
+  { value: 'av1', title: 'AV1', note: 'Slow or missing without a recent GPU' },
   { value: 'vp8', title: 'VP8', note: 'CPU only, no Moonlight' },
 ] as const
 

@@ -261,7 +261,7 @@ export function codecOf(refusal: Refusal): string {
 
 /** For formats that even current browsers may lack. */
 const REMEDIES: Readonly<Record<string, string>> = {
-  H265: 'Use nestri view, or Chrome or Safari on a device that decodes H.265, or ask the host to set spec.video.codec to h264.',
+  H265: 'Use nestri view, or Chrome or Safari on a device that decodes H.265, or ask the host to choose the codec h264.',
   'H264 High': 'Use Chrome, Edge or nestri view, or ask the host to set spec.video.h264Profile to baseline.',
 }
 
