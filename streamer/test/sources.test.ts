@@ -74,7 +74,10 @@ function stagesBeforeGpu(): Map<string, { format: NativeEncoder['format']; stage
   const all = HARDWARE_ENCODERS.flatMap(({ element, codec }) =>
     (codec === 'h264' ? ([8] as const) : ([8, 10] as const)).flatMap((bitDepth) => {
       const { video, preference } = aRequest({ preference: { element, codec, bitDepth, type: 'hardware' } })
-      const own = listCandidates(everything, preference).candidates.filter(({ record }) => record.element === element)
+      // Without vapostproc, videoconvert is VA's upload (VA_SYSTEM_PATH). hardware-encoders.test.ts covers that path.
+      const own = listCandidates(everything, preference).candidates.filter(
+        ({ record, name }) => record.element === element && !/^va.*\(system\)$/.test(name),
+      )
       assert.ok(own.length > 0, element)
       return own.map((candidate) => {
         const { format, launch } = describeEncoder(candidate, video).native
