@@ -42,7 +42,7 @@ function oneLine(text: string): string {
 /** Longest status text, in characters; libraries explain at length. */
 const MAX_TEXT_CHARS = 240
 
-/** The encoder's own retries. If they do not help, the end of its process is logged with the same reason. */
+/** The encoder's own retries. If they do not help, the fallback or the end of its process gives the reason. */
 const ENCODER_RETRY = /^encoder (failed in |gave up)/
 
 /** Whether a user is told: what went wrong, except what the runner tells as a step's change anyway. */
