@@ -1,15 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps a session from starting in a home where its game could not save.
+// Keeps the disk space in which games save.
 
-import type { StatsFs } from 'node:fs'
+import { statfsSync } from 'node:fs'
+import type { PathLike, StatsFs } from 'node:fs'
 import { NestriError } from '@nestri/protocol'
 
 /** With less space, a game that overwrites its save may leave an empty file. */
 export const FULL_BYTES: number = 4 * 1024 * 1024
+
+/** The lesser of each pair stays free. The first protects small volumes; the second is the sandbox's `free-disk`. */
+const RESERVES = [
+  { bytes: 256 * 1024 ** 2, share: 0.1 },
+  { bytes: 2 * 1024 ** 3, share: 0.05 },
+]
 
 /** @throws {NestriError} ERR_HOME_FULL */
 export function requireSpaceToSave({ bavail, blocks, bsize }: Pick<StatsFs, 'bavail' | 'blocks' | 'bsize'>): void {
   // Some network and FUSE file systems report no size.
   if (blocks > 0 && bavail * bsize < FULL_BYTES)
     throw new NestriError('ERR_HOME_FULL', { free: `${Math.floor((bavail * bsize) / 1024)} KiB` })
+}
+
+/**
+ * How much of a disk our own work leaves free for games.
+ * @param freeDisk the host's `--limit free-disk`; Infinity means that it is lifted
+ */
+export function reserveOf(diskBytes: number, freeDisk?: number): number {
+  if (freeDisk !== undefined) return freeDisk === Infinity ? FULL_BYTES : Math.max(freeDisk, FULL_BYTES)
+  return Math.max(...RESERVES.map(({ bytes, share }) => Math.min(bytes, diskBytes * share)))
+}
+
+/** How many bytes uploads, copies and backups may still write to the disk of `path`. */
+export function spareBytes(path: PathLike, freeDisk?: number): number {
+  const { bavail, blocks, bsize } = statfsSync(path)
+  return blocks === 0 ? Infinity : Math.max(0, bavail * bsize - reserveOf(blocks * bsize, freeDisk))
 }
