@@ -35,6 +35,8 @@ test('game files and covers that a game writes wait for the host, also after a r
   let library = await TestLibrary.open(user)
   assert.equal((await library.request('host', 'covers/kart')).status, 200)
   await library.play('kart')
+  // A library looks into subfolders only while somebody uses it.
+  await whileRunning(library.launcher, 'a scan', async () => (await library.view('host')).changedFiles?.length === 2)
   await says(library.launcher, /wide.json has changed in a folder that a game can write/)
   assert.equal((await library.request('host', 'covers/kart')).status, 204)
 

@@ -29,3 +29,15 @@ test('scans when the folder comes or goes, and otherwise only while the library 
   await rmdir(folder)
   assert.deepEqual(await check(), [3, false])
 })
+
+test('one slow scan delays the next only a little, and many slow ones get their full pause', async (t) => {
+  let nowMs = 0
+  const seconds: number[] = []
+  t.mock.method(performance, 'now', () => nowMs)
+  t.mock.method(process, 'cpuUsage', () => ({ user: 1_000_000, system: 0 }))
+  const scan = async () => void seconds.push(nowMs / 1_000)
+  const options = { folder: '/', conditions: new Conditions(() => undefined), isInUse: () => true, scan }
+  const watch = new FolderWatch(options, await folderState('/'))
+  for (; nowMs <= 350_000; nowMs += 5_000) await watch.check()
+  assert.deepEqual(seconds, [0, 10, 30, 70, 150, 250, 350])
+})

@@ -7,6 +7,11 @@ import type { Conditions } from '../conditions.ts'
 
 /** Games need the CPU. A scan is followed by a pause of this many times its length. */
 const REST_FACTOR = 100
+/**
+ * The CPU time is the whole launcher's, so a scan beside a session's start looks far too long. The pause therefore at most
+ * doubles from one scan to the next, beginning with this.
+ */
+const FIRST_REST_MS = 10_000
 
 export interface FolderWatchOptions {
   folder: string
@@ -36,6 +41,7 @@ export async function folderState(folder: string): Promise<FolderState> {
 export class FolderWatch {
   readonly #options: FolderWatchOptions
   #scanned: FolderState
+  #restMs = 0
   #restedAtMs = 0
 
   /** @param scanned the folder's state before the first scan */
@@ -53,7 +59,8 @@ export class FolderWatch {
       const before = process.cpuUsage()
       await scan()
       const { user, system } = process.cpuUsage(before)
-      this.#restedAtMs = performance.now() + ((user + system) / 1_000) * REST_FACTOR
+      this.#restMs = Math.min(((user + system) / 1_000) * REST_FACTOR, Math.max(FIRST_REST_MS, 2 * this.#restMs))
+      this.#restedAtMs = performance.now() + this.#restMs
       this.#scanned = state
     }
     conditions.set(
