@@ -166,7 +166,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     await recoverHome(places, signal)
     if (wish === undefined) return
     this.#savesEnv = sessionEnv({ game: wish.game, room: wish.room, fresh: wish.fresh === true, copiedBy: 'launcher' })
-    const warning = await copyHome(places, wish, signal)
+    const warning = await copyHome({ ...places, freeDisk: this.#options.args.limits['free-disk'] }, wish, signal)
     if (warning !== undefined) screen.status(`Warning for ${wish.person}: ${warning}`)
   }
 

@@ -29,7 +29,7 @@ export interface HomeOptions {
 }
 
 /** Where a home's parts are. A sandbox shows its game none of the copies. */
-export function homePlaces(dataFolder: string, name: string): Required<HomePlaces> {
+export function homePlaces(dataFolder: string, name: string): HomePlaces & { layers: string } {
   return {
     home: join(dataFolder, 'homes', name),
     layers: join(dataFolder, 'layers', name),

@@ -76,6 +76,8 @@ export interface HomeJobRun {
 export interface HomeJobs {
   /** The portal keeps uploads and downloads there. It is empty at the start. */
   transferFolder: string
+  /** What may still be written there without using the disk's reserve. */
+  spareBytes?: () => number
   /** Whether `read` and `measure` work while a game has the home. */
   looksDuringPlay: boolean
   list: () => Promise<string[]>

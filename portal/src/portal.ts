@@ -93,7 +93,7 @@ export class Portal implements AsyncDisposable {
       rates: new Rates(now),
       codes: new DeviceCodes(now),
       pairings: new Pairings(now),
-      savesJobs: new SavesJobs(backend.homeJobs?.transferFolder ?? '', now),
+      savesJobs: new SavesJobs(backend.homeJobs, now),
       onError: (error) => this.#onError(error),
     }
     this.#streams = new Streams(this.#services)

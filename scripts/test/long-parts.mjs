@@ -91,9 +91,14 @@ export const parts = [
   },
   {
     name: 'models',
-    what: 'many more random sequences against access control, the decision about a room, and the portal',
+    what: 'many more random sequences against access control, the decision about a room, the portal, and saves',
     tests: tests(
-      ['relay/src/auth/access-model.test.ts', 'operator/src/room/model.test.ts', 'portal/src/state/model.test.ts'],
+      [
+        'relay/src/auth/access-model.test.ts',
+        'operator/src/room/model.test.ts',
+        'portal/src/state/model.test.ts',
+        'packages/homes/test/model.test.ts',
+      ],
       2,
     ),
   },

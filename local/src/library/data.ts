@@ -23,7 +23,7 @@ export interface LibraryData extends AsyncDisposable {
 }
 
 /** @throws {ExitError} if another library runs */
-export async function openData({ dataFolder, path }: LaunchConfig): Promise<LibraryData> {
+export async function openData({ dataFolder, path }: LaunchConfig, freeDisk: number | undefined): Promise<LibraryData> {
   const folder = join(dataFolder, 'library')
   const [name, log, scratchFolder] = [join(folder, 'people.json'), join(folder, 'audit.log'), join(folder, 'scratch')]
   await makeFolder(folder, { mode: 0o700 })
@@ -36,7 +36,7 @@ export async function openData({ dataFolder, path }: LaunchConfig): Promise<Libr
       busy.abort(new ExitError(1, `Another library already runs with the accounts in ${folder}. End it first.`)),
   })
   await removeGameFolder(scratchFolder)
-  const homeJobs = localHomeJobs({ dataFolder, path }, join(scratchFolder, 'transfers'))
+  const homeJobs = localHomeJobs({ dataFolder, path }, join(scratchFolder, 'transfers'), freeDisk)
   return {
     people: reservedFile(name),
     homes: homeJobs.list,

@@ -3,7 +3,7 @@
 
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { onlyLooks, runHomeJob } from '@nestri/homes'
+import { checkUpload, onlyLooks, runHomeJob, spareBytes } from '@nestri/homes'
 import type { HomeJobs } from '@nestri/portal'
 import { NestriError } from '@nestri/protocol'
 import { homeName } from '@nestri/protocol/library'
@@ -20,6 +20,7 @@ const LOCK_WAIT_MS = 60_000
 export function localHomeJobs(
   { dataFolder, path }: Pick<LaunchConfig, 'dataFolder' | 'path'>,
   transferFolder: string,
+  freeDisk?: number,
 ): HomeJobs {
   const lock = async (name: string, end: AbortSignal): Promise<AsyncDisposable> => {
     const late = new AbortController()
@@ -30,6 +31,7 @@ export function localHomeJobs(
   }
   return {
     transferFolder,
+    spareBytes: () => spareBytes(transferFolder, freeDisk),
     looksDuringPlay: true,
     list: async () => {
       const lists = ['homes', 'layers', 'copies'].map(
@@ -38,8 +40,9 @@ export function localHomeJobs(
       return [...new Set((await Promise.all(lists)).flat())].filter((name) => v.is(homeName, name))
     },
     run: async ({ home, job, file, signal }) => {
+      await checkUpload(job, file)
       await using _lock = onlyLooks(job) ? undefined : await lock(home, signal)
-      return await runHomeJob(homePlaces(dataFolder, home), job, file, signal)
+      return await runHomeJob({ ...homePlaces(dataFolder, home), freeDisk }, job, file, signal)
     },
     remove: async (name, signal) => {
       await using _lock = await lock(name, signal)

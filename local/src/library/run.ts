@@ -122,7 +122,7 @@ async function openCatalog(
 
 async function serve(given: PortalSettings, options: LibraryRunOptions, { stack, signal, log }: App): Promise<void> {
   const { folder, args, config, screen } = options
-  const data = stack.use(await openData(config))
+  const data = stack.use(await openData(config, args.limits['free-disk']))
   const presence = await options.openPresence()
   const { conditions } = presence
   const scanned = await folderState(folder)

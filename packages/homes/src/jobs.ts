@@ -2,59 +2,53 @@
 // What can be done to a home (ADR 32). The caller holds its lock, except for jobs that only look.
 
 import { execFile } from 'node:child_process'
-import { createReadStream, existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { NestriError } from '@nestri/protocol'
-import { ANY_GAME } from '@nestri/protocol/library'
+import { SAVES_LIMITS } from '@nestri/protocol/library'
 import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
-import { capture, failureOf, HISTORY, loadHistory, loadSnapshot, setFailure, sweep } from './copies/copies.ts'
-import { affecting, pruned, withCopy } from './copies/history.ts'
-import { planSteps } from './copies/plan.ts'
-import { damagedCopy, Store } from './copies/store.ts'
-import { commit, recover, stage } from './copies/swap.ts'
+import { captureForSession, survey } from './copies/capture.ts'
+import { failureOf, HISTORY, loadHistory, setFailure, sweep } from './copies/copies.ts'
+import { affecting, withCopy, withOutcome } from './copies/history.ts'
+import { pruned } from './copies/retention.ts'
+import { Store } from './copies/store.ts'
+import { recover } from './copies/swap.ts'
 import { OWNER_ALL } from './files/folder.ts'
 import { codeOf, describeCode, refusal } from './files/problems.ts'
-import { UPLOADS_FOLDER } from './files/rules.ts'
-import { scan } from './files/scan.ts'
-import { checkSnapshot, shown, summarize, withParents } from './files/snapshot.ts'
-import type { FileEntry, Snapshot } from './files/snapshot.ts'
+import type { Snapshot } from './files/snapshot.ts'
 import { Tree } from './files/tree.ts'
 import type { HomePlaces } from './files/tree.ts'
+import { forCopy, forDownload } from './saves/budget.ts'
+import { sentence, summarize } from './saves/summary.ts'
 import type { SavesSession } from './session.ts'
-
-type Change = Extract<HomeJob, { kind: 'restore' | 'upload' | 'upload-rom-save' }>
-
-interface Wanted {
-  snapshotFrom: (present: Snapshot) => Snapshot
-  /** Whose saves may change. */
-  games: readonly string[]
-  notes: string[]
-}
 
 /** Rolls back an interrupted restore or upload. Whoever takes the lock calls it first, and starts no game if it throws. */
 export async function recoverHome(places: HomePlaces, signal: AbortSignal): Promise<void> {
-  using store = Store.find(places.copies)
-  if (store !== undefined) await recover(new Tree(places, signal), store)
+  const tree = new Tree(places, signal)
+  using store = Store.find(tree)
+  if (store !== undefined) await recover(tree, store)
 }
 
 /** Copies the saves before a session. Returns a warning if that failed, and throws only the signal's reason. */
 export async function copyHome(
   places: HomePlaces,
-  session: Pick<SavesSession, 'game' | 'room'>,
+  session: Pick<SavesSession, 'game' | 'room' | 'savesLimits'>,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const { game, room } = session
-  const tree = new Tree(places, signal)
+  const { game, room, savesLimits } = session
+  const tree = new Tree(places, signal, savesLimits)
   try {
-    using store = Store.make(places.copies)
+    using store = Store.make(tree)
     const history = loadHistory(store)
     if (history.room === room) return undefined
-    const { copy } = await capture(tree, store, { before: 'session', game })
-    const added = withCopy({ ...history, room }, copy, [game])
-    const kept = pruned(added)
+    const { copy, outcome, isShortOfSpace } = await captureForSession(tree, store, game)
+    const added = withCopy({ ...withOutcome(history, outcome, copy.atUnixMs), room }, copy, [game])
+    const kept = pruned(added, tree.limits)
     store.save(HISTORY, kept)
     await setFailure(store, undefined)
     if (kept.copies.length < added.copies.length) await sweep(tree, store)
-    return undefined
+    return isShortOfSpace
+      ? `the largest saves were not copied before this session: ${describeCode('ENOSPC')}`
+      : undefined
   } catch (error) {
     signal.throwIfAborted()
     // If the store cannot even take the note, the caller still gets the warning.
@@ -64,7 +58,7 @@ export async function copyHome(
 }
 
 async function noteFailure(tree: Tree, game: string, code: string): Promise<void> {
-  using store = Store.make(tree.places.copies)
+  using store = Store.make(tree)
   await Promise.allSettled([sweep(tree, store)])
   await setFailure(store, code)
   await tree.pause()
@@ -90,81 +84,48 @@ export async function runHomeJob(
 ): Promise<HomeJobResult> {
   try {
     if (!onlyLooks(job)) await recoverHome(places, signal)
-    const result = await perform(new Tree(places, signal), job, file)
-    using store = Store.find(places.copies)
+    const tree = new Tree(places, signal, job.kind === 'measure' ? undefined : job.limits)
+    const result = await perform(tree, job, file)
+    using store = Store.find(tree)
     const { copies, undo } = loadHistory(store)
-    return { ...result, copies, undo, failure: store && failureOf(store) }
+    return { ...result, copies, undo, limits: tree.limits, failure: store && failureOf(store) }
   } catch (cause) {
     signal.throwIfAborted()
     throw cause instanceof NestriError ? cause : Object.assign(refusal(describeCode(codeOf(cause))), { cause })
   }
 }
 
-/** The archives' modules load on demand, because every runner imports this one. */
+/** Changes and archives load on demand, because every runner imports this one. */
 async function perform(tree: Tree, job: HomeJob, file: string): Promise<Partial<HomeJobResult>> {
   if (job.kind === 'measure') return { diskBytes: await measure(tree.places) }
-  if (job.kind === 'read' || job.kind === 'download') {
-    const snapshot = await scan(tree)
-    if (job.kind === 'download') await (await import('./archive/pack.ts')).pack(tree, snapshot, job.titles, file)
-    return { current: summarize(snapshot) }
+  if (job.kind === 'read') return { current: summarize(forCopy(await look(tree), tree.limits)) }
+  if (job.kind === 'download') {
+    const snapshot = forDownload(await look(tree), tree.limits)
+    await (await import('./archive/pack.ts')).pack(tree, snapshot, job.titles, file)
+    const current = summarize(snapshot)
+    return { current, notes: sentence('Too large or unreadable, and so not in the download', current.incomplete) }
   }
   if (tree.places.layers !== undefined) mkdirSync(tree.places.layers, { recursive: true, mode: OWNER_ALL })
-  using store = Store.make(tree.places.copies)
+  using store = Store.make(tree)
   try {
-    return { notes: await change(tree, store, job, await wantedBy(tree, store, job, file)) }
+    const result = await (await import('./change.ts')).change(tree, store, job, file)
+    // The change is made, also if the home cannot be listed again.
+    return { ...result, ...(!job.isPreview && (await perform(tree, { kind: 'read' }, file).catch(() => ({})))) }
   } finally {
     // This does not alter the outcome, and the lock's next holder repeats it.
     await Promise.allSettled([recover(tree, store).then(async () => await sweep(tree, store))])
   }
 }
 
-async function wantedBy(tree: Tree, store: Store, job: Change, file: string): Promise<Wanted> {
-  if (job.kind === 'upload') {
-    const { snapshot, notes } = await (await import('./archive/unpack.ts')).unpack(file, tree, store, job.titles)
-    return { snapshotFrom: () => snapshot, games: [ANY_GAME], notes }
-  }
-  if (job.kind === 'restore') {
-    const copy = loadHistory(store).copies.find(({ id }) => id === job.copy)
-    const snapshot = copy && loadSnapshot(store, copy.id)
-    if (copy === undefined || snapshot === undefined) throw damagedCopy()
-    return { snapshotFrom: () => snapshot, games: copy.affects, notes: [] }
-  }
-  const path = `home/${UPLOADS_FOLDER}/${job.game}`
-  const content = await store.add(createReadStream(file))
-  const save: FileEntry = { type: 'file', path, ...content, mode: 0o600, mtimeMs: Date.now(), stamp: '' }
-  const snapshotFrom = ({ entries, leftOut }: Snapshot): Snapshot => ({
-    entries: withParents([...entries.filter((entry) => entry.path !== path), save]),
-    leftOut,
-  })
-  return { snapshotFrom, games: [job.game], notes: [] }
+async function look(tree: Tree): Promise<Snapshot> {
+  using store = Store.find(tree)
+  return (await survey(tree, store)).found
 }
 
-async function change(
-  tree: Tree,
-  store: Store,
-  job: Change,
-  { snapshotFrom, games, notes }: Wanted,
-): Promise<string[]> {
-  const before = job.kind === 'restore' ? 'restore' : 'upload'
-  const { copy, snapshot: present } = await capture(tree, store, { before, game: '' })
-  const wanted = snapshotFrom(present)
-  checkSnapshot(wanted)
-  const { steps, skipped } = planSteps(present, wanted)
-  // A second press must not replace the way back.
-  if (steps.length > 0) {
-    await stage(tree, store, steps)
-    const history = { ...withCopy(loadHistory(store), copy, games), undo: copy.id }
-    store.save(HISTORY, history)
-    await commit(tree, store, steps)
-    try {
-      store.save(HISTORY, pruned(history))
-    } catch {
-      // The change is made. The next copy prunes instead.
-    }
-  }
-  const [first] = skipped
-  const more = skipped.length > 1 ? ` and ${skipped.length - 1} more` : ''
-  return first === undefined ? notes : [...notes, `Not replaced, because copies leave it out: ${shown(first)}${more}.`]
+/** @throws {NestriError} if the job's file is a zip whose directory is over a limit. This needs no home, and no lock. */
+export async function checkUpload(job: HomeJob, file: string): Promise<void> {
+  if (job.kind === 'upload')
+    await (await import('./archive/members.ts')).checkDirectory(file, job.limits ?? SAVES_LIMITS)
 }
 
 /** du follows no link inside, counts nothing twice, and still gives a total if a folder is unreadable. */

@@ -2,6 +2,8 @@
 // Tells a runner that its room is a library's session.
 
 import type { Environment } from '@nestri/protocol'
+import { savesLimits } from '@nestri/protocol/library'
+import type { SavesLimits } from '@nestri/protocol/library'
 import * as v from 'valibot'
 
 /** Without `NESTRI_`: images of earlier releases refuse such names if they do not know them. */
@@ -13,12 +15,20 @@ export interface SavesSession {
   /** Whether an emulated game starts without its automatic state. */
   fresh: boolean
   copiedBy: 'launcher' | 'runner'
+  /** Missing unless the host has set them. */
+  savesLimits?: SavesLimits | undefined
 }
 
 const schema = v.pipe(
   v.string(),
   v.parseJson(),
-  v.object({ game: v.string(), room: v.string(), fresh: v.boolean(), copiedBy: v.picklist(['launcher', 'runner']) }),
+  v.object({
+    game: v.string(),
+    room: v.string(),
+    fresh: v.boolean(),
+    copiedBy: v.picklist(['launcher', 'runner']),
+    savesLimits: v.optional(savesLimits),
+  }),
 )
 
 /** The runner's variables for a session in a person's home. */

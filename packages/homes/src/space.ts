@@ -8,6 +8,7 @@ import { NestriError } from '@nestri/protocol'
 /** With less space, a game that overwrites its save may leave an empty file. */
 export const FULL_BYTES: number = 4 * 1024 * 1024
 
+const BLOCK_BYTES = 4_096
 /** The lesser of each pair stays free. The first protects small volumes; the second is the sandbox's `free-disk`. */
 const RESERVES = [
   { bytes: 256 * 1024 ** 2, share: 0.1 },
@@ -34,4 +35,27 @@ export function reserveOf(diskBytes: number, freeDisk?: number): number {
 export function spareBytes(path: PathLike, freeDisk?: number): number {
   const { bavail, blocks, bsize } = statfsSync(path)
   return blocks === 0 ? Infinity : Math.max(0, bavail * bsize - reserveOf(blocks * bsize, freeDisk))
+}
+
+/** @throws ENOSPC unless `bytes` more leave the reserve free */
+export function requireReserve(path: PathLike, bytes: number, freeDisk?: number): void {
+  if (bytes > spareBytes(path, freeDisk))
+    throw Object.assign(new Error('the disk is too full for these saved games'), { code: 'ENOSPC' })
+}
+
+/** Passes on chunks that are written to `folder`, and throws ENOSPC before one would use the reserve. */
+export async function* keepingReserve(
+  chunks: AsyncIterable<Buffer>,
+  folder: string,
+  freeDisk?: number,
+): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) {
+    requireReserve(folder, chunk.length, freeDisk)
+    yield chunk
+  }
+}
+
+/** The space that a file of this size takes. Many small files need far more than their sum. */
+export function onDisk(bytes: number): number {
+  return Math.ceil(Math.max(1, bytes) / BLOCK_BYTES) * BLOCK_BYTES
 }

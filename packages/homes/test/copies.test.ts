@@ -21,30 +21,31 @@ test("going back restores odd names, links and a layer's markers, and can be und
   assert.equal(home.state(), spoilt)
 })
 
-test('names what it leaves out, and going back keeps those files', async () => {
+test('names what it leaves out, and going back keeps those files with their neighbours', async () => {
   using home = new TestHome('echo 1 >home/save; echo 1 >home/grows; truncate -s 1T home/shrinks')
   const copy =
-    await home.play(`cd home; mkdir -p .cache new/steamapps/{common,compatdata}; echo 2 | tee save shrinks .cache/a new/steamapps/{common,compatdata}/a
+    await home.play(`cd home; mkdir -p .cache .new/steamapps/{common,compatdata}; echo 2 | tee save shrinks .cache/a .new/steamapps/{common,compatdata}/a
     mkfifo fifo; truncate -s 1G grows`)
   assert.deepEqual(
     (await home.run({ kind: 'read' })).current?.leftOut.map(({ path, reason }) => `${path} ${reason}`),
-    ['~/grows limit', '~/new/steamapps/common installed', '~/.cache cache', '~/fifo special'],
+    ['~/grows limit', '~/.new/steamapps/common installed', '~/.cache cache', '~/fifo special'],
   )
   assert.match(String((await home.restore(copy)).notes), /Not replaced.*~\/grows/)
   assert.equal(
-    home.sh('cd home; echo $(cat save shrinks .cache/a; ls new/steamapps/*/a fifo; stat -c %s grows)'),
-    '1 2 2 fifo new/steamapps/common/a 1073741824',
+    home.sh('cd home; echo $(cat save shrinks .cache/a; echo .new/steamapps/*/a fif*; stat -c %s grows)'),
+    '2 2 2 .new/steamapps/common/a fifo 1073741824',
   )
 })
 
-test('keeps five sessions; idle ones, restarts and going back push none out', async () => {
+test("keeps five sessions and the day's first; idle ones, restarts and going back push none out", async () => {
   using home = new TestHome()
   const copies: string[] = []
-  for (const level of [1, 2, 3, 4, 5, 6]) copies.unshift(await home.play(`echo ${level} >home/save`, `game-${level}`))
+  for (const level of [-1, 0, 1, 2, 3, 4, 5, 6])
+    copies.unshift(await home.play(`echo ${level} >home/save`, `game-${Math.max(5, level)}`))
   const before = (await home.run({ kind: 'read' })).copies
   assert.deepEqual(
     before.map(({ id }) => id),
-    copies.slice(0, 5),
+    [...copies.slice(0, 5), copies.at(-1)],
   )
   assert.deepEqual(before[1]?.affects, ['game-5', 'game-6'])
   const { undo } = await home.restore(copies[0])
@@ -56,9 +57,9 @@ test('keeps five sessions; idle ones, restarts and going back push none out', as
   }
   assert.deepEqual(
     new Set((await home.run({ kind: 'read' })).copies.map(({ id }) => id)),
-    new Set([undo, ...copies.slice(0, 5)]),
+    new Set([undo, ...before.map(({ id }) => id)]),
   )
-  assert.equal(home.sh('ls copies | wc -l'), '13', 'six contents, six lists and the history')
+  assert.equal(home.sh('ls copies | wc -l'), '14', 'six contents, seven lists and the history')
 })
 
 test('notices a write that keeps the size and the time', async () => {
@@ -74,7 +75,7 @@ test('follows no link that a game has left in the home or in the store', async (
   )
   home.places = volumePlaces(home.places.home)
   const copy = await home.play(
-    'rm -r home/saves; ln -s ../host home/saves; ln -s ../host home/.nestri-staging; ln -s ../../host/a home/.nestri-copies/draft; mkfifo home/.nestri-copies/journal.json; echo 2 >home/new',
+    'rm -r home/saves; ln -s ../host home/saves; ln -s ../host home/.nestri-staging; ln -s ../../host/a home/.nestri-copies/draft-0; mkfifo home/.nestri-copies/journal.json; echo 2 >home/new',
   )
   await home.restore(copy)
   home.sh(

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
+import type { HomeJob, HomeJobResult, SavesLimits } from '@nestri/protocol/library'
 import { copyHome, type HomePlaces, runHomeJob } from '../src/index.ts'
 
 export const NEVER: AbortSignal = new AbortController().signal
@@ -24,6 +24,7 @@ export class TestHome implements Disposable {
     layers: join(this.root, 'layers'),
     copies: join(this.root, 'copies'),
   }
+  limits: SavesLimits | undefined
 
   constructor(script = '') {
     this.sh(`mkdir home layers; ${script}`)
@@ -41,14 +42,17 @@ export class TestHome implements Disposable {
 
   /** Starts a session, in which the script runs. Returns the id of the copy before it. */
   async play(script = '', game = 'kart'): Promise<string> {
-    assert.equal(await copyHome(this.places, { game, room: crypto.randomUUID() }, NEVER), undefined)
+    assert.equal(
+      await copyHome(this.places, { game, room: crypto.randomUUID(), savesLimits: this.limits }, NEVER),
+      undefined,
+    )
     const { copies } = await this.run({ kind: 'read' })
     this.sh(script)
     return copies[0]?.id ?? ''
   }
 
   async run(job: HomeJob, file: string = join(this.root, 'file')): Promise<HomeJobResult> {
-    return await runHomeJob(this.places, job, file, NEVER)
+    return await runHomeJob(this.places, { ...(this.limits && { limits: this.limits }), ...job }, file, NEVER)
   }
 
   async restore(copy = ''): Promise<HomeJobResult> {

@@ -120,6 +120,7 @@ function startQueued(state: State, facts: Facts): void {
       ...session,
       home: homeOf(owner, game, accounts.homeOwners),
       ...(accounts.graphics && { graphics: { ...accounts.graphics } }),
+      ...(accounts.savesLimits && { savesLimits: { ...accounts.savesLimits } }),
       usesHostHome,
       startedAt: facts.nowMs,
     })

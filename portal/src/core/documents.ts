@@ -8,6 +8,7 @@ import {
   graphicsChoice,
   handle,
   libraryLimits,
+  savesLimits,
   ownLimits,
   personRole,
   videoRules,
@@ -78,6 +79,8 @@ export const accountsDocument = v.object({
   video: v.exactOptional(videoRules),
   /** Missing until a host sets it. */
   graphics: v.exactOptional(graphicsChoice),
+  /** Missing until a host sets them. */
+  savesLimits: v.exactOptional(savesLimits),
   /** Groups by the id of a discovered game. */
   shared: v.record(v.string(), names),
   /** `cover` is the version of an uploaded one. */

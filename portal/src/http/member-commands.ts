@@ -198,6 +198,10 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     state.accounts.video = rules
     return { target: `${describe(rules.usual)}, at most ${describe(rules.most)}` }
   },
+  'set-saves-limits': (limits, { state }) => {
+    state.accounts.savesLimits = limits
+    return { target: `${limits.bytes} bytes, ${limits.fileBytes} per file, ${limits.files} files` }
+  },
   'set-graphics': (choice, { state }) => {
     state.accounts.graphics = choice
     return { target: [choice.vendor, choice.name, choice.codec].filter(Boolean).join(', ') }

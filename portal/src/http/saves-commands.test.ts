@@ -14,6 +14,7 @@ let root: string
 let site: Site
 let ada: Client
 let bo: Client
+let spareBytes: number
 
 beforeEach(async () => {
   root = mkdtempSync(join(tmpdir(), 'nestri-saves-'))
@@ -24,7 +25,9 @@ beforeEach(async () => {
     mkdirSync(join(root, 'homes', home), { recursive: true })
     writeFileSync(join(root, 'homes', home, 'save'), home)
   }
+  spareBytes = Infinity
   site.homeJobs = {
+    spareBytes: () => spareBytes,
     transferFolder: join(root, 'transfers'),
     looksDuringPlay: true,
     list: async () => readdirSync(join(root, 'homes')),
@@ -120,4 +123,48 @@ test("a removed person's home can go to a provider's account, and deleting the l
     await finish(site.host, await site.host.send('delete-home', { home }))
     assert.equal(await site.host.attempt('invite', { name: 'Ada', handle: 'ada' }), outcome)
   }
+})
+
+test('a previewed upload changes nothing until its own sender confirms it, once', async () => {
+  const started = await ada.send('download-saves', { game: 'kart' })
+  await finish(ada, started)
+  const bytes = readFileSync(join(root, 'transfers', started.job))
+  writeFileSync(join(root, 'homes/bo/ghost'), '')
+  const job = await bo.send('upload-saves', { game: 'kart', name: 'a.tgz', bytes: bytes.length, isPreview: true })
+  await assert.rejects(bo.send('confirm-upload', job), /does not wait/)
+  await bo.send('upload-part', { ...job, offset: 0, base64: bytes.toString('base64') })
+  assert.deepEqual((await finish(bo, job)).preview?.removed.names, ['~/ghost'])
+  assert.equal(await ada.attempt('confirm-upload', job), 'ERR_JOB_LOST')
+  assert.equal(readFileSync(join(root, 'homes/bo/save'), 'utf8'), 'bo')
+  await bo.send('confirm-upload', job)
+  assert.deepEqual((await finish(bo, job)).notes, ['Removed: ~/ghost.'])
+  assert.equal(readFileSync(join(root, 'homes/bo/save'), 'utf8'), 'ada')
+  await assert.rejects(bo.send('confirm-upload', job), /does not wait/)
+  assert.deepEqual(readdirSync(join(root, 'transfers')), [started.job])
+})
+
+test('an upload is refused by its announced size, and removed at once if the disk fills meanwhile', async () => {
+  spareBytes = 100
+  const announce = async (client: Client, bytes: number) =>
+    await client.send('upload-saves', { game: 'kart', name: 'a.zip', bytes })
+  await assert.rejects(announce(ada, 101), /too full for an upload of 101 bytes/)
+  await announce(ada, 90)
+  const job = await announce(ada, 60)
+  await assert.rejects(announce(bo, 60), /too many saved games/)
+  await ada.send('upload-part', { ...job, offset: 0, base64: 'AAAA' })
+  spareBytes = 10
+  await assert.rejects(ada.send('upload-part', { ...job, offset: 3, base64: 'AAAA' }), /too full/)
+  assert.deepEqual(readdirSync(join(root, 'transfers')), [])
+})
+
+test("the host's limits reach jobs, uploads and sessions, also after a restart", async () => {
+  const limits = { bytes: 2 ** 31, fileBytes: 2, files: 100_000 }
+  await site.host.send('set-saves-limits', limits)
+  await site.restart()
+  const { current } = await finish(ada, await ada.send('read-saves', { game: 'kart' }))
+  assert.deepEqual(current?.incomplete?.names, ['~/save'])
+  for (const client of [ada, bo])
+    await client.send('upload-saves', { game: 'kart', name: 'a.zip', bytes: limits.bytes })
+  await ada.send('play', { game: 'kart' })
+  assert.deepEqual(site.world.wishes[0]?.savesLimits, limits)
 })

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // A person's commands for their own saved games. They name a game and never a home, so nobody can name another's.
 
-import { createReadStream, createWriteStream } from 'node:fs'
+import { createReadStream } from 'node:fs'
 import { pipeline } from 'node:stream/promises'
 import { NestriError } from '@nestri/protocol'
-import { formatBytes, isRomSave, MAX_ARCHIVE_BYTES, MAX_ROM_SAVE_BYTES } from '@nestri/protocol/library'
+import { formatBytes, isRomSave, MAX_ROM_SAVE_BYTES, maxArchiveBytes, SAVES_LIMITS } from '@nestri/protocol/library'
 import type {
   accountSavesCommands,
   Command,
@@ -12,6 +12,7 @@ import type {
   CommandResult,
   HomeJob,
   playerSavesCommands,
+  SavesLimits,
 } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
 import { ownerOf } from '../core/home-owners.ts'
@@ -34,11 +35,11 @@ export const SAVES_HANDLERS: Handlers<OwnCommand> = {
     const homes = [...Map.groupBy(savingGames(context), ({ home }) => home.name ?? '')]
       .map(([name, games]) => ({ name, games: games.map(({ id }) => id) }))
       .sort((a, b) => a.name.localeCompare(b.name))
-    return { homes }
+    return { homes, hasPreviews: true }
   },
   'read-saves': async ({ game }, context) => await order(context, 'read-saves', game, { kind: 'read' }),
-  'restore-saves': async ({ game, copy }, context) =>
-    await order(context, 'restore-saves', game, { kind: 'restore', copy }),
+  'restore-saves': async ({ game, ...fields }, context) =>
+    await order(context, 'restore-saves', game, { kind: 'restore', ...fields }),
   'read-job': async ({ job }, { savesJobs, exchange }) => {
     const result = await savesJobs.poll(savesJobs.find(job, exchange.actor))
     return result === undefined ? {} : { result }
@@ -49,36 +50,31 @@ export const SAVES_HANDLERS: Handlers<OwnCommand> = {
       'download-saves',
       game,
       { kind: 'download', titles: titlesOf(context) },
-      { kind: 'download', bytes: MAX_ARCHIVE_BYTES },
+      { kind: 'download', bytes: maxArchiveBytes(limitsOf(context)) },
     ),
-  'upload-saves': async ({ game, name, bytes }, context) => {
+  'upload-saves': async ({ game, name, bytes, isPreview }, context) => {
     const isSingle = isRomSave(name)
-    const limit = isSingle ? MAX_ROM_SAVE_BYTES : MAX_ARCHIVE_BYTES
+    const limit = isSingle ? MAX_ROM_SAVE_BYTES : maxArchiveBytes(limitsOf(context))
     const { isEmulated, title } = gameOf(context, game)
     if (isSingle && isEmulated !== true)
       throw refusal(`${title} is not an emulated game, so it takes no single save file`)
     if (bytes === 0) throw refusal('the file is empty')
     if (bytes > limit) throw refusal(`the file is larger than ${formatBytes(limit)}`)
     const job: HomeJob = isSingle ? { kind: 'upload-rom-save', game } : { kind: 'upload', titles: titlesOf(context) }
-    return await order(context, 'upload-saves', game, job, { kind: 'upload', bytes })
+    return await order(context, 'upload-saves', game, { ...job, isPreview }, { kind: 'upload', bytes })
   },
   'upload-part': async ({ job: id, offset, base64 }, { savesJobs, exchange, onError }) => {
-    const job = savesJobs.find(id, exchange.actor)
-    const part = Buffer.from(base64, 'base64')
-    const end = offset + part.length
-    // The answer to this part was lost.
-    if (end === job.receivedBytes) return {}
-    const total = job.transfer?.kind === 'upload' ? job.transfer.bytes : 0
-    if (offset !== job.receivedBytes || end > total) throw refusal('this part does not continue the upload')
-    await pipeline(
-      [part],
-      createWriteStream(job.file, { flags: offset === 0 ? 'w' : 'r+', start: offset, mode: 0o600 }),
-    ).catch((error: unknown) => {
-      onError(error)
-      throw refusal('the library cannot store the upload; its disk may be full')
-    })
-    job.receivedBytes = Math.max(job.receivedBytes, end)
-    if (end === total) savesJobs.start(job)
+    await savesJobs
+      .receive(savesJobs.find(id, exchange.actor), offset, Buffer.from(base64, 'base64'))
+      .catch((error: unknown) => {
+        if (error instanceof NestriError) throw error
+        onError(error)
+        throw refusal('the library cannot store the upload; its disk may be full')
+      })
+    return {}
+  },
+  'confirm-upload': async ({ job }, { savesJobs, exchange }) => {
+    savesJobs.confirm(savesJobs.find(job, exchange.actor))
     return {}
   },
 }
@@ -105,15 +101,21 @@ async function order(
   transfer?: JobRequest['transfer'],
 ): Promise<{ job: string }> {
   const home = homeOf(currentCaller(context).person, gameOf(context, game), context.library.state.accounts.homeOwners)
-  const work: JobRequest['work'] = async (file, signal) => {
+  const work: JobRequest['work'] = async (file, signal, confirms) => {
     requireOwner(context, home)
+    const limits = limitsOf(context)
+    const whole = { ...job, limits, ...(confirms !== undefined && { confirms, isPreview: false }) }
     if (transfer?.kind === 'upload' || (await context.backend.homes()).includes(home))
-      return await homeJobsOf(context).run({ home, game, job, file, signal })
-    if (job.kind === 'read') return { copies: [] }
+      return await homeJobsOf(context).run({ home, game, job: whole, file, signal })
+    if (job.kind === 'read') return { copies: [], ...(limits !== SAVES_LIMITS && { limits }) }
     throw refusal('there are no saved games yet')
   }
   const detail = job.kind === 'restore' ? job.copy.slice(0, LOGGED_ID_CHARS) : 'game' in job ? game : ''
   return await orderJob(context, { action, detail, home, transfer, work })
+}
+
+function limitsOf({ library }: Context): SavesLimits {
+  return library.state.accounts.savesLimits ?? SAVES_LIMITS
 }
 
 function requireOwner({ library, exchange }: Context, home: string): void {

@@ -49,11 +49,11 @@ export async function orderJob(
     savesJobs.sizes.delete(home)
     audit.record({ actor: person, action, target: `${home} ${detail}`.trim(), address: exchange.address, result })
   }
-  const audited: JobRequest['work'] = async (file, signal) => {
+  const audited: JobRequest['work'] = async (...args) => {
     try {
       check()
-      const result = await work(file, signal)
-      record('ok')
+      const result = await work(...args)
+      if (result.preview === undefined) record('ok')
       return result
     } catch (error) {
       const known = error instanceof NestriError ? error : new NestriError('ERR_INTERNAL')

@@ -4,7 +4,7 @@
 import { hash, randomUUID } from 'node:crypto'
 import type { Http2ServerResponse } from 'node:http2'
 import { NestriError } from '@nestri/protocol'
-import { countSystems, DEFAULT_GRAPHICS, DEFAULT_VIDEO_RULES, MAX_GAMES } from '@nestri/protocol/library'
+import { countSystems, DEFAULT_GRAPHICS, DEFAULT_VIDEO_RULES, MAX_GAMES, SAVES_LIMITS } from '@nestri/protocol/library'
 import type { HostView, LibraryState, PortalEvents, SystemCounts } from '@nestri/protocol/library'
 import { callerOf, isHost } from '../core/devices.ts'
 import type { Person } from '../core/documents.ts'
@@ -169,6 +169,7 @@ export class Streams implements Disposable {
       limits: state.accounts.limits,
       video: state.accounts.video ?? DEFAULT_VIDEO_RULES,
       graphics: state.accounts.graphics ?? DEFAULT_GRAPHICS,
+      savesLimits: state.accounts.savesLimits ?? SAVES_LIMITS,
       capacity: facts.capacity,
       problems: [
         ...this.#services.warnings.all,

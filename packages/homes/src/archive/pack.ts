@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto'
 import { createWriteStream } from 'node:fs'
+import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import { Header } from 'tar/header'
@@ -11,13 +12,19 @@ import { TAR_BLOCK_BYTES } from '../files/opaque.ts'
 import { filesOf } from '../files/snapshot.ts'
 import type { Snapshot } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
+import { keepingReserve } from '../space.ts'
 import { GAME_IN_PATH, LIST_FILE, portableName } from './format.ts'
 import type { ArchiveList, Titles } from './format.ts'
 
 /** Packs the scanned files into `file`, and fills in their hashes. */
 export async function pack(tree: Tree, snapshot: Snapshot, titles: Titles, file: string): Promise<void> {
   // The fastest level, because people may be playing.
-  await pipeline(blocks(tree, snapshot, titles), createGzip({ level: 1 }), createWriteStream(file, { mode: 0o600 }))
+  await pipeline(
+    blocks(tree, snapshot, titles),
+    createGzip({ level: 1 }),
+    (chunks: AsyncIterable<Buffer>) => keepingReserve(chunks, dirname(file), tree.places.freeDisk),
+    createWriteStream(file, { mode: 0o600 }),
+  )
 }
 
 async function* blocks(tree: Tree, snapshot: Snapshot, titles: Titles): AsyncGenerator<Buffer> {

@@ -1,27 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which copies a home keeps. Equal saves are one copy, and restores count apart from sessions, so neither an idle session
+// The list of a home's copies. Equal saves are one copy, and restores count apart from sessions, so neither an idle session
 // nor going back and forth pushes a good copy out. Pure.
 
-import { ANY_GAME, KEPT_COPIES, savesCopy } from '@nestri/protocol/library'
+import { ANY_GAME, savesCopy } from '@nestri/protocol/library'
 import type { SavesCopy } from '@nestri/protocol/library'
 import * as v from 'valibot'
 
 const MAX_NAMED_GAMES = 50
+/** Runners of earlier releases discard a longer history. */
 const MAX_COPIES = 64
+
+export interface Outcome {
+  /** Of the files that a session has changed or removed. That is about what keeping the copy before it costs. */
+  replacedBytes: number
+  /** Whether it has changed more than logs. */
+  hasSaved: boolean
+}
+
+/** The next session adds the outcome. Earlier releases store none. */
+export interface StoredCopy extends SavesCopy, Partial<Outcome> {
+  untilNextMs?: number
+}
 
 export interface History {
   version: 1
   /** Newest first. */
-  copies: SavesCopy[]
+  copies: StoredCopy[]
   /** The copy from before the last restore or upload. */
   undo?: string | undefined
-  /** The last session. A runner that is restarted makes no second copy. */
+  /** The last session, until a restore or upload. A runner that is restarted makes no second copy. */
   room?: string | undefined
 }
 
+const storedCopy = v.object({
+  ...savesCopy.entries,
+  replacedBytes: v.exactOptional(v.number()),
+  hasSaved: v.exactOptional(v.boolean()),
+  untilNextMs: v.exactOptional(v.number()),
+})
+
 export const historySchema: v.GenericSchema<unknown, History> = v.object({
   version: v.literal(1),
-  copies: v.pipe(v.array(savesCopy), v.maxLength(MAX_COPIES)),
+  copies: v.pipe(v.array(storedCopy), v.maxLength(MAX_COPIES)),
   undo: v.optional(savesCopy.entries.id),
   room: v.optional(v.string()),
 })
@@ -45,10 +65,9 @@ export function affecting(history: History, games: readonly string[]): History {
   return { ...history, copies }
 }
 
-/** Drops the oldest copies of each kind, but never the one for undo. */
-export function pruned(history: History): History {
-  const left = { ...KEPT_COPIES }
-  const isKept = ({ id, before }: SavesCopy): boolean =>
-    left[before === 'session' ? before : 'change']-- > 0 || id === history.undo
-  return { ...history, copies: history.copies.filter(isKept) }
+/** Notes how the last session has left the saves, unless a restore or upload has changed them since. */
+export function withOutcome(history: History, outcome: Outcome, nowMs: number): History {
+  const [last, ...older] = history.copies
+  if (last?.before !== 'session' || history.room === undefined) return history
+  return { ...history, copies: [{ ...last, ...outcome, untilNextMs: nowMs - last.atUnixMs }, ...older] }
 }

@@ -19,16 +19,23 @@ export interface PlannedStep extends Step {
 
 /**
  * Returns steps that do not depend on each other, and the wanted files that give way to left-out ones.
+ * @param untouched the paths of the saves that stay as they are
  * @throws {NestriError} if a wanted file would replace a folder with left-out files
  */
-export function planSteps(present: Snapshot, wanted: Snapshot): { steps: PlannedStep[]; skipped: string[] } {
-  const kept = new Set(
-    [...present.leftOut, ...wanted.leftOut].filter(({ reason }) => reason !== 'special').map(({ path }) => path),
+export function planSteps(
+  present: Snapshot,
+  wanted: Snapshot,
+  untouched: ReadonlySet<string>,
+): { steps: PlannedStep[]; skipped: string[] } {
+  const [before, after] = [byPath(present), byPath(wanted)]
+  // Earlier releases left absolute links out, so their copies must not remove them.
+  const leftOut = [...present.leftOut, ...wanted.leftOut].filter(
+    ({ path, reason }) => reason !== 'special' || before.get(path)?.type === 'link',
   )
+  const kept = new Set([...untouched, ...leftOut.map(({ path }) => path)])
   const isKept = (path: string): boolean => [path, ...parentsOf(path)].some((one) => kept.has(one)) || isRuledOut(path)
   const staying = [...present.leftOut, ...present.entries.filter(({ path }) => kept.has(path))]
   const holdsKept = new Set(staying.flatMap(({ path }) => parentsOf(path)))
-  const [before, after] = [byPath(present), byPath(wanted)]
   const steps: PlannedStep[] = []
   const skipped: string[] = []
   /** The step that moves a path, by itself or with a folder above it. */
@@ -46,7 +53,15 @@ export function planSteps(present: Snapshot, wanted: Snapshot): { steps: Planned
     movedBy.set(path, step)
     if (entry !== undefined) step.entries.push(entry)
   }
-  return { steps, skipped }
+  return { steps: [...steps, ...wineSteps(present, steps)], skipped: skipped.filter((path) => !untouched.has(path)) }
+}
+
+/** Wine builds a missing registry only if the timestamp beside it is missing too. Copies leave that file out. */
+function wineSteps({ leftOut }: Snapshot, steps: readonly Step[]): PlannedStep[] {
+  const removed = new Set(steps.filter(({ action }) => action === 'remove').map(({ path }) => path))
+  return leftOut
+    .filter(({ path }) => path.endsWith('/.update-timestamp') && removed.has(`${dirname(path)}/system.reg`))
+    .map(({ path }) => ({ path, action: 'remove', entries: [] }))
 }
 
 function stepFor(

@@ -11,36 +11,42 @@ import { Folder, OWNER_ALL } from '../files/folder.ts'
 import { refusal, unlessAbsent } from '../files/problems.ts'
 import { MAX_LIST_BYTES } from '../files/snapshot.ts'
 import type { FileEntry } from '../files/snapshot.ts'
+import type { Tree } from '../files/tree.ts'
+import { requireReserve } from '../space.ts'
 
-const DRAFT = 'draft'
 /** More than all copies and an upload can have. */
-const MAX_NAMES = 600_000
+const MAX_NAMES = 2_000_000
 
 export type Content = Pick<FileEntry, 'hash' | 'bytes'>
 
 export interface Draft extends Disposable {
   write: (chunk: Buffer) => void
-  finish: () => Content
+  finish: () => Promise<Content>
 }
 
 export class Store implements Disposable {
   readonly folder: Folder
+  readonly #tree: Tree
+  #drafts = 0
 
-  private constructor(folder: Folder) {
+  private constructor(folder: Folder, tree: Tree) {
+    this.#tree = tree
     this.folder = folder
   }
 
   /** Undefined if there is none that we can read. */
-  static find(path: string): Store | undefined {
+  static find(tree: Tree): Store | undefined {
+    const path = tree.places.copies
     if (!fs.existsSync(`${path}/.`)) return undefined
     using parent = Folder.at(dirname(path))
-    return unlessAbsent(() => new Store(parent.open(basename(path))))
+    return unlessAbsent(() => new Store(parent.open(basename(path)), tree))
   }
 
-  static make(path: string): Store {
+  static make(tree: Tree): Store {
+    const path = tree.places.copies
     fs.mkdirSync(dirname(path), { recursive: true, mode: OWNER_ALL })
     using parent = Folder.at(dirname(path))
-    return new Store(parent.make(basename(path)))
+    return new Store(parent.make(basename(path)), tree)
   }
 
   names(): string[] {
@@ -49,11 +55,20 @@ export class Store implements Disposable {
 
   /** Undefined if the document is missing or invalid. */
   load<T>(name: string, schema: v.GenericSchema<unknown, T>): T | undefined {
-    const stats = this.folder.stat(name)
-    if (stats?.isFile() !== true || stats.size > MAX_LIST_BYTES) return undefined
-    const text = Buffer.concat([...this.folder.read(name, stats.size)]).toString()
-    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text, { abortEarly: true })
+    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), this.text(name), { abortEarly: true })
     return parsed.success ? parsed.output : undefined
+  }
+
+  /** Empty if the document is missing or too long. */
+  text(name: string): string {
+    const stats = this.folder.stat(name)
+    if (stats?.isFile() !== true || stats.size > MAX_LIST_BYTES) return ''
+    return Buffer.concat([...this.folder.read(name, stats.size)]).toString()
+  }
+
+  /** @throws ENOSPC unless `bytes` more leave the disk's reserve free */
+  requireSpace(bytes: number): void {
+    requireReserve(this.folder.place('.'), bytes, this.#tree.places.freeDisk)
   }
 
   /** Replaces a document atomically and durably. */
@@ -63,25 +78,27 @@ export class Store implements Disposable {
     replaceFileSync(String(this.folder.place(name)), bytes)
   }
 
-  /** Begins to add a content. There is one draft at a time, and it is durable only after the folder's `flush`. */
+  /** Begins to add a content. It is durable only after the folder's `flush`. */
   draft(): Draft {
-    const place = this.folder.place(DRAFT)
-    if (this.folder.stat(DRAFT) !== undefined) fs.unlinkSync(place)
+    const name = `draft-${this.#drafts++}`
+    const place = this.folder.place(name)
+    if (this.folder.stat(name) !== undefined) fs.unlinkSync(place)
     const stack = new DisposableStack()
     const descriptor = stack.adopt(fs.openSync(place, 'wx', 0o600), fs.closeSync)
     const digest = createHash('sha256')
     let bytes = 0
     return {
       write: (chunk) => {
+        this.requireSpace(chunk.length)
         fs.writeFileSync(descriptor, chunk)
         digest.update(chunk)
         bytes += chunk.length
       },
-      finish: () => {
+      finish: async () => {
         stack.dispose()
         const content = { hash: digest.digest('hex'), bytes }
         // An intact content is on the disk already, and a power cut must not tear it.
-        if (this.#isIntact(content)) fs.unlinkSync(place)
+        if (await this.has(content)) fs.unlinkSync(place)
         else fs.renameSync(place, this.folder.place(content.hash))
         return content
       },
@@ -92,7 +109,7 @@ export class Store implements Disposable {
   async add(chunks: AsyncIterable<Buffer>): Promise<Content> {
     using draft = this.draft()
     for await (const chunk of chunks) draft.write(chunk)
-    return draft.finish()
+    return await draft.finish()
   }
 
   /** @throws {NestriError} at the latest after the last chunk, if the content is missing or was changed */
@@ -109,10 +126,14 @@ export class Store implements Disposable {
     this.folder[Symbol.dispose]()
   }
 
-  #isIntact(content: Content): boolean {
+  /** Whether the content is there, and intact. */
+  async has(content: Content): Promise<boolean> {
     if (this.folder.stat(content.hash) === undefined) return false
     const digest = createHash('sha256')
-    for (const chunk of this.#chunks(content)) digest.update(chunk)
+    for (const chunk of this.#chunks(content)) {
+      digest.update(chunk)
+      await this.#tree.pause()
+    }
     return digest.digest('hex') === content.hash
   }
 

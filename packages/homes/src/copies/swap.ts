@@ -13,6 +13,7 @@ import { STAGING_FOLDER } from '../files/rules.ts'
 import { savedPath } from '../files/snapshot.ts'
 import type { Entry } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
+import { onDisk, requireReserve } from '../space.ts'
 import type { PlannedStep, Step } from './plan.ts'
 import type { Store } from './store.ts'
 
@@ -28,6 +29,15 @@ const journalSchema = v.array(
 /** Writes the steps' new files beside the saves, which stay as they are. */
 export async function stage(tree: Tree, store: Store, steps: readonly PlannedStep[]): Promise<void> {
   await removeStaged(tree)
+  for (const [name, some] of Map.groupBy(steps, ({ path }) => rootOf(path))) {
+    using root = tree.open(name)
+    const sizes = some.flatMap(({ entries }) => entries.map((entry) => onDisk(entry.type === 'file' ? entry.bytes : 0)))
+    requireReserve(
+      root.place('.'),
+      sizes.reduce((sum, size) => sum + size, 0),
+      tree.places.freeDisk,
+    )
+  }
   for (const [at, { path, entries }] of steps.entries()) {
     using root = tree.open(rootOf(path))
     root.allowWriting()
@@ -70,6 +80,8 @@ async function create(
     fs.closeSync,
   )
   for (const chunk of store.read(entry)) {
+    // Games and other jobs write meanwhile.
+    requireReserve(staging.place('.'), chunk.length, tree.places.freeDisk)
     fs.writeFileSync(descriptor, chunk)
     await tree.pause()
   }

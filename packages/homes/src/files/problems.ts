@@ -8,6 +8,11 @@ export function refusal(detail: string): NestriError {
   return new NestriError('ERR_LIBRARY_STATE', { detail })
 }
 
+/** A refusal for one of the limits that the host sets. */
+export function overLimit(detail: string): NestriError {
+  return refusal(`${detail}; the host can raise this limit`)
+}
+
 /** The system's code of an error, or an empty string. */
 export function codeOf(error: unknown): string {
   return String((error as NodeJS.ErrnoException | undefined)?.code ?? '')

@@ -36,3 +36,8 @@ export function ruleFor(path: string): LeftOut['reason'] | 'ours' | undefined {
   if (CACHES.some((rule) => rule.test(path))) return 'cache'
   return INSTALLED.some((rule) => rule.test(path)) ? 'installed' : undefined
 }
+
+/** Whether a file looks like a log or crash report. It is copied all the same, because databases use such names too. */
+export function isLog(path: string): boolean {
+  return /\/(logs?|crash(es|-?reports)?)\/|([/._-]log|\.dmp|\/stdout|\/stderr)(\.(txt|old|gz|\d+))?$/i.test(path)
+}

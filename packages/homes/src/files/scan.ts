@@ -1,48 +1,114 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists what a copy of a home would hold, without reading any file.
+// Lists a home's saved files, without reading any. A part with too many of them is left out, and hides no other.
 
-import { accessSync, constants, readlinkSync } from 'node:fs'
-import type { Stats } from 'node:fs'
+import { realpathSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { SAVES_LIMITS } from '@nestri/protocol/library'
-import type { LeftOut } from '@nestri/protocol/library'
+import { examine } from './examine.ts'
 import type { Folder } from './folder.ts'
 import { readOpaque } from './opaque.ts'
+import { isShared, LOOSE_FILES } from './parts.ts'
 import { unlessAbsent } from './problems.ts'
-import { ruleFor } from './rules.ts'
-import { filesOf, isAllowed, isSavedPath } from './snapshot.ts'
-import type { Entry, Snapshot } from './snapshot.ts'
+import type { Entry, Omitted, Snapshot } from './snapshot.ts'
 import type { Tree } from './tree.ts'
 
-const OWNER_SHIFT = 6
+/** Parts are walked in rounds with a growing quota of names, so the small ones are done first. */
+const QUOTA = { first: 256, growth: 4 }
+/** A game can make any number of files. A scan ends after this many times the limit. */
+const WORK_FACTOR = 5
 
-/** Returns the entries in a fixed order, without hashes. The limits cost the deepest folders and the largest files. */
+type Item = Entry | Omitted
+
+/** The progress in one part. */
+interface Walk {
+  root: Item
+  items: Item[]
+  folders: string[]
+}
+
+interface Reader extends Disposable {
+  /** A folder's items in a fixed order. Undefined if there are more than `most`, or the scan has done enough. */
+  list: (path: string, most: number) => Promise<Item[] | undefined>
+}
+
+/** Returns the entries in a fixed order, without hashes. It applies the limit of files to each part, and none of size. */
 export async function scan(tree: Tree): Promise<Snapshot> {
-  const found: Snapshot = { entries: [], leftOut: [] }
-  const folders = tree.roots
-  using opener = siblingOpener(tree)
-  let room = SAVES_LIMITS.files
-  for (const parent of folders) {
-    using folder = unlessAbsent(() => opener.open(parent))
-    if (folder === undefined) continue
-    const names = folder.list(room + 1).sort()
-    await tree.pause()
-    if (names.length > room) {
-      found.leftOut.push({ path: parent, reason: 'limit' })
-      continue
-    }
-    room -= names.length
-    for (const name of names) {
-      const path = `${parent}/${name}`
-      const entry = ruleFor(path) ?? examine(folder, name, path)
-      if (typeof entry === 'object') found.entries.push(entry)
-      else if (entry !== 'ours' && entry !== undefined) found.leftOut.push({ path, reason: entry })
-      if (typeof entry === 'object' && entry.type === 'folder') folders.push(path)
-      await tree.pause()
+  const { files } = tree.limits
+  using reader = openReader(tree)
+  const { lists, walks } = await listShared(tree, reader)
+  for (let quota = QUOTA.first, isLast = false; !isLast; quota *= QUOTA.growth) {
+    isLast = quota >= files
+    for (const walk of walks) await advance(walk, reader, Math.min(quota, files))
+  }
+  for (const { root, items, folders } of walks) lists.push(folders.length > 0 ? [tooMany(root.path)] : [root, ...items])
+  const all = lists.flat()
+  const entries = all.filter((item) => 'type' in item)
+  await markOpaque(tree, entries)
+  return { entries, leftOut: all.filter((item) => 'reason' in item) }
+}
+
+async function listShared(tree: Tree, reader: Reader): Promise<{ lists: Item[][]; walks: Walk[] }> {
+  const lists: Item[][] = []
+  const walks: Walk[] = []
+  const shared = tree.roots
+  for (const path of shared) {
+    const items = (await reader.list(path, Infinity)) ?? [tooMany(path)]
+    const loose = items.filter((item) => 'type' in item && !isFolder(item))
+    lists.push(items.filter((item) => 'reason' in item || (isFolder(item) && isShared(item.path))))
+    lists.push(loose.length > tree.limits.files ? [{ ...tooMany(path + LOOSE_FILES), isFolder: false }] : loose)
+    for (const root of items.filter(isFolder)) {
+      if (isShared(root.path)) shared.push(root.path)
+      else walks.push({ root, items: [], folders: [root.path] })
     }
   }
-  await markOpaque(tree, found.entries)
-  return withinSize(found)
+  return { lists, walks }
+}
+
+async function advance({ items, folders }: Walk, reader: Reader, quota: number): Promise<void> {
+  for (let path = folders.at(-1); path !== undefined; path = folders.at(-1)) {
+    const found = await reader.list(path, quota - items.length)
+    if (found === undefined) return
+    folders.pop()
+    for (const item of found) {
+      items.push(item)
+      if (isFolder(item)) folders.push(item.path)
+    }
+  }
+}
+
+function isFolder(item: Item): boolean {
+  return 'type' in item && item.type === 'folder'
+}
+
+function tooMany(path: string): Omitted {
+  return { path, reason: 'limit', isFolder: true }
+}
+
+function openReader(tree: Tree): Reader {
+  const { home } = tree.places
+  const homePaths = [home, unlessAbsent(() => realpathSync(home)) ?? home].map((one) =>
+    Buffer.from(one).toString('latin1'),
+  )
+  const opener = siblingOpener(tree)
+  let work = WORK_FACTOR * Math.max(tree.limits.files, SAVES_LIMITS.files)
+  const list: Reader['list'] = async (path, most) => {
+    // Half, so that one folder leaves work for the others.
+    const room = Math.max(0, Math.min(most, Math.floor(work / 2)))
+    using folder = unlessAbsent(() => opener.open(path))
+    if (folder === undefined) return []
+    const names = folder.list(room + 1)
+    work -= names.length
+    await tree.pause()
+    if (names.length > room) return undefined
+    const items: Item[] = []
+    for (const name of names.sort()) {
+      const item = examine(folder, name, `${path}/${name}`, homePaths)
+      if (item !== undefined) items.push(item)
+      await tree.pause()
+    }
+    return items
+  }
+  return { list, [Symbol.dispose]: opener[Symbol.dispose] }
 }
 
 /** Siblings follow each other in a scan, so the way to their parent is walked once. */
@@ -61,38 +127,6 @@ function siblingOpener(tree: Tree): Disposable & Pick<Tree, 'open'> {
   return { open, [Symbol.dispose]: close }
 }
 
-function examine(folder: Folder, name: string, path: string): Entry | LeftOut['reason'] | undefined {
-  if (!isSavedPath(path)) return 'limit'
-  const stats = folder.stat(name)
-  if (stats === undefined) return undefined
-  const entry = entryOf(path, stats, folder, name)
-  if (entry === undefined || !isAllowed(entry)) return 'special'
-  return isReadable(folder, name, stats) ? entry : 'unreadable'
-}
-
-/** The mode of our own files says it, which saves a system call for nearly every file. */
-function isReadable(folder: Folder, name: string, stats: Stats): boolean {
-  if (!stats.isFile() && !stats.isDirectory()) return true
-  const needed = stats.isFile() ? constants.R_OK : constants.R_OK | constants.X_OK
-  if (stats.uid === process.getuid?.() && ((stats.mode >> OWNER_SHIFT) & needed) === needed) return true
-  try {
-    accessSync(folder.place(name), needed)
-    return true
-  } catch {
-    return false
-  }
-}
-
-function entryOf(path: string, stats: Stats, folder: Folder, name: string): Entry | undefined {
-  if (stats.isDirectory()) return { type: 'folder', path, isOpaque: false }
-  if (stats.isSymbolicLink()) return { type: 'link', path, target: readlinkSync(folder.place(name), 'latin1') }
-  if (stats.isCharacterDevice() && stats.rdev === 0) return { type: 'whiteout', path }
-  if (!stats.isFile()) return undefined
-  const { size: bytes, mode, ino, ctimeMs } = stats
-  const mtimeMs = Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, Math.round(stats.mtimeMs)))
-  return { type: 'file', path, bytes, mode, mtimeMs, hash: '', stamp: `${ino} ${ctimeMs} ${bytes}` }
-}
-
 async function markOpaque(tree: Tree, entries: readonly Entry[]): Promise<void> {
   const folders = entries.filter((entry) => entry.type === 'folder').filter(({ path }) => path.startsWith('layers/'))
   if (folders.length === 0) return
@@ -102,17 +136,4 @@ async function markOpaque(tree: Tree, entries: readonly Entry[]): Promise<void> 
     folders.map(({ path }) => path.slice('layers/'.length)),
   )
   for (const [at, folder] of folders.entries()) folder.isOpaque = flags[at] === true
-}
-
-function withinSize({ entries, leftOut }: Snapshot): Snapshot {
-  const tooLarge = new Set<Entry>()
-  let total = 0
-  for (const file of filesOf(entries).sort((a, b) => a.bytes - b.bytes)) {
-    total += file.bytes
-    if (total > SAVES_LIMITS.bytes || file.bytes > SAVES_LIMITS.fileBytes) tooLarge.add(file)
-  }
-  return {
-    entries: entries.filter((entry) => !tooLarge.has(entry)),
-    leftOut: [...leftOut, ...[...tooLarge].map(({ path }) => ({ path, reason: 'limit' as const }))],
-  }
 }

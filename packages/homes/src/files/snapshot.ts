@@ -4,20 +4,18 @@
 
 import { createHash } from 'node:crypto'
 import { dirname, join, normalize } from 'node:path'
-import { formatBytes, leftOutFile, SAVES_LIMITS } from '@nestri/protocol/library'
-import type { LeftOut, SavesContents } from '@nestri/protocol/library'
+import { formatBytes, HIGHEST_SAVES_LIMITS, leftOutFile } from '@nestri/protocol/library'
+import type { LeftOut, SavesLimits } from '@nestri/protocol/library'
 import * as v from 'valibot'
-import { refusal } from './problems.ts'
+import { overLimit, refusal } from './problems.ts'
 import { ruleFor } from './rules.ts'
 
 export const MAX_PATH_BYTES = 1_024
-export const MAX_LIST_BYTES: number = 32 * 1024 * 1024
+/** Enough for the highest limit of files. */
+export const MAX_LIST_BYTES: number = 128 * 1024 * 1024
 /** Of a layer's file `folders`, which the launcher reads. */
 const MAX_RECORD_BYTES = 64 * 1024
-const MAX_DEPTH = 48
-const MAX_SHOWN = 30
-/** What a player may miss comes first. */
-const SHOWN_FIRST: readonly LeftOut['reason'][] = ['limit', 'unreadable', 'installed', 'cache', 'special']
+export const MAX_DEPTH = 48
 
 export interface FileEntry {
   type: 'file'
@@ -37,15 +35,27 @@ export type Entry =
   | { type: 'link'; path: string; target: string }
   | { type: 'whiteout'; path: string }
 
+/** Earlier releases store only the path and the reason. */
+export interface Omitted extends LeftOut {
+  /** As a file's. Without one, nobody can tell whether it has changed. */
+  stamp?: string | undefined
+  isFolder?: boolean | undefined
+  /** An upload lists it, but does not have it. */
+  isMissing?: boolean
+}
+
 export interface Snapshot {
   entries: Entry[]
-  leftOut: LeftOut[]
+  leftOut: Omitted[]
+  /** Folders that are known to be one save with the home's loose files. */
+  joined?: string[] | undefined
 }
 
 export const savedPath: v.GenericSchema<string> = v.pipe(v.string(), v.check(isSavedPath))
 const amount = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 
 export const snapshotSchema: v.GenericSchema<unknown, Snapshot> = v.object({
+  joined: v.optional(v.array(v.string())),
   entries: v.array(
     v.variant('type', [
       v.object({
@@ -62,7 +72,14 @@ export const snapshotSchema: v.GenericSchema<unknown, Snapshot> = v.object({
       v.object({ type: v.literal('whiteout'), path: v.string() }),
     ]),
   ),
-  leftOut: v.array(leftOutFile),
+  leftOut: v.array(
+    v.object({
+      ...leftOutFile.entries,
+      path: v.pipe(v.string(), v.maxLength(2 * MAX_PATH_BYTES)),
+      stamp: v.optional(v.string()),
+      isFolder: v.optional(v.boolean()),
+    }),
+  ),
 })
 
 /** A character above 255 would lose its upper byte, and could become a slash or a dot. */
@@ -101,7 +118,6 @@ export function isAllowed(entry: Entry): boolean {
 
 /** @throws {NestriError} unless the entries form a tree that a scan could have found */
 export function checkSnapshot({ entries }: Snapshot): void {
-  checkLimits(entries.length, totalBytes(entries))
   const types = new Map(entries.map(({ path, type }) => [path, type]))
   if (types.size < entries.length) throw refusal('a file is listed twice')
   types.set('home', 'folder').set('layers', 'folder')
@@ -113,9 +129,9 @@ export function checkSnapshot({ entries }: Snapshot): void {
 }
 
 /** @throws {NestriError} if saved games of this size are too large */
-export function checkLimits(files: number, bytes: number): void {
-  if (files > SAVES_LIMITS.files) throw refusal(`there are more than ${SAVES_LIMITS.files} files and folders`)
-  if (bytes > SAVES_LIMITS.bytes) throw refusal(`the files are larger than ${formatBytes(SAVES_LIMITS.bytes)} together`)
+export function checkLimits(files: number, bytes: number, limits: SavesLimits): void {
+  if (files > limits.files) throw overLimit(`there are more than ${limits.files} files and folders`)
+  if (bytes > limits.bytes) throw overLimit(`the files are larger than ${formatBytes(limits.bytes)} together`)
 }
 
 /** The folders above a path, nearest first, down to `home` or `layers`. */
@@ -135,7 +151,7 @@ export function withParents(entries: readonly Entry[]): Entry[] {
   const missing = new Set<string>()
   for (const { path } of entries) {
     for (const parent of parentsOf(path).slice(0, -1)) missing.add(parent)
-    checkLimits(missing.size, 0)
+    checkLimits(missing.size, 0, HIGHEST_SAVES_LIMITS)
   }
   for (const { path } of entries) missing.delete(path)
   return [...entries, ...[...missing].map((path) => ({ type: 'folder' as const, path, isOpaque: false }))]
@@ -146,7 +162,13 @@ export function filesOf(entries: readonly Entry[]): FileEntry[] {
   return entries.filter((entry) => entry.type === 'file')
 }
 
-function totalBytes(entries: readonly Entry[]): number {
+/** The gaps of a snapshot: what it leaves out although a save may need it. */
+export function gapsOf({ leftOut }: Snapshot): Omitted[] {
+  return leftOut.filter(({ reason }) => reason === 'limit' || reason === 'unreadable')
+}
+
+/** The size of the files among the entries. */
+export function totalBytes(entries: readonly Entry[]): number {
   return filesOf(entries).reduce((sum, { bytes }) => sum + bytes, 0)
 }
 
@@ -157,8 +179,11 @@ export function contentOf(entry: Entry): string {
 }
 
 /** Equal for scans that found the same saves, whatever their times and empty folders. */
-export function idOf({ entries }: Snapshot): string {
-  const lines = entries.filter((entry) => contentOf(entry) !== '').map((entry) => `${entry.path}\0${contentOf(entry)}`)
+export function idOf(snapshot: Snapshot): string {
+  const lines = snapshot.entries
+    .filter((entry) => contentOf(entry) !== '')
+    .map((entry) => `${entry.path}\0${contentOf(entry)}`)
+  for (const { path, stamp = '' } of gapsOf(snapshot)) lines.push(`${path}\0gap ${stamp}`)
   return createHash('sha256').update(lines.join('\0')).digest('hex')
 }
 
@@ -167,18 +192,5 @@ export function shown(path: string): string {
   return Buffer.from(path.slice(0, MAX_PATH_BYTES), 'latin1')
     .toString()
     .replace(/^home(?=\/|$)/, '~')
-    .replace(/^layers\/[^/]+\/files\/(.*\/)?/, "(the game's folder)/")
-}
-
-/** What the page says about a snapshot. */
-export function summarize({ entries, leftOut }: Snapshot): SavesContents {
-  const first = leftOut
-    .toSorted((a, b) => SHOWN_FIRST.indexOf(a.reason) - SHOWN_FIRST.indexOf(b.reason))
-    .slice(0, MAX_SHOWN)
-  return {
-    bytes: totalBytes(entries),
-    files: filesOf(entries).length,
-    leftOut: first.map(({ path, reason }) => ({ path: shown(path), reason })),
-    leftOutCount: leftOut.length,
-  }
+    .replace(/^layers\/([^/]+)(\/files(\/.*(?=\/))?)?/, '(the folder of $1)')
 }

@@ -4,6 +4,8 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
+import { SAVES_LIMITS } from '@nestri/protocol/library'
+import type { SavesLimits } from '@nestri/protocol/library'
 import { Folder } from './folder.ts'
 import { STORE_FOLDER } from './rules.ts'
 import type { FileEntry } from './snapshot.ts'
@@ -17,6 +19,8 @@ export interface HomePlaces {
   layers?: string
   /** The store of the copies. Its last name is not trusted. */
   copies: string
+  /** The host's `--limit free-disk` for their disks. */
+  freeDisk?: number | undefined
 }
 
 /** The places of a home that is a whole volume. */
@@ -25,11 +29,13 @@ export function volumePlaces(home: string): HomePlaces {
 }
 
 export class Tree {
+  readonly limits: SavesLimits
   readonly places: HomePlaces
   readonly #signal: AbortSignal
   #turnEndsMs = 0
 
-  constructor(places: HomePlaces, signal: AbortSignal) {
+  constructor(places: HomePlaces, signal: AbortSignal, limits: SavesLimits = SAVES_LIMITS) {
+    this.limits = limits
     this.places = places
     this.#signal = signal
   }

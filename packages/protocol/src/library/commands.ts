@@ -9,7 +9,7 @@ import { graphicsChoice } from './graphics.ts'
 import { accountPairingCommands } from './pairing.ts'
 import type { gatewayCommands, PairingResults } from './pairing.ts'
 import { NETWORKS } from './sandbox.ts'
-import { accountSavesCommands, hostSavesCommands, playerSavesCommands } from './saves.ts'
+import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
 import type { SavesResults } from './saves.ts'
 import { videoRequest, videoRules } from './video.ts'
 import type { FoundView } from './game-views.ts'
@@ -186,6 +186,7 @@ export const hostCommands = {
   /** For the next sessions of found games. */
   'set-video': videoRules,
   'set-graphics': graphicsChoice,
+  'set-saves-limits': savesLimits,
   /** Shares discovered games with `groups` (empty = everybody), or hides them again. */
   share: v.object({ games: gameIds, isShared: v.boolean(), groups: groupList }),
   /** Searches all found games, also those that the event `found` leaves out. */

@@ -4,14 +4,17 @@
 import * as v from 'valibot'
 
 const MIB = 1024 * 1024
-/** Of one copy, download or upload. */
+/** Of one copy, download or upload, unless the host has set others. */
 export const SAVES_LIMITS = { bytes: 512 * MIB, fileBytes: 128 * MIB, files: 50_000 }
-/** Leaves room for an archive's headers and its list of contents. */
-export const MAX_ARCHIVE_BYTES = 640 * MIB
+/** A job has to end within its 15 minutes, and its lists have to fit into a pod's memory. */
+export const HIGHEST_SAVES_LIMITS = { bytes: 16_384 * MIB, fileBytes: 16_384 * MIB, files: 200_000 }
+/** Room for an archive's headers and its list of contents, at the default number of files. */
+const ARCHIVE_OVERHEAD_BYTES = 128 * MIB
+export const MAX_ARCHIVE_BYTES = maxArchiveBytes(SAVES_LIMITS)
 export const MAX_ROM_SAVE_BYTES = 32 * MIB
 /** In base64, a part stays below nginx's default of 1 MB, and takes less than a relay's 15 s at 200 kbit/s. */
 export const UPLOAD_PART_BYTES = 256 * 1024
-/** How many copies a home keeps from before sessions, and from before a restore or upload. */
+/** How many of its latest copies a home always keeps from before sessions, and from before a restore or upload. */
 export const KEPT_COPIES = { session: 5, change: 3 }
 /** Among the games that a copy affects: any of the home's. */
 export const ANY_GAME = '*'
@@ -19,6 +22,15 @@ export const ANY_GAME = '*'
 export const homeName = v.pipe(v.string(), v.regex(/^[a-z\d]([a-z\d-]{0,38}[a-z\d])?$/))
 const shortId = v.pipe(v.string(), v.maxLength(64))
 const amount = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
+
+const limit = (name: keyof typeof SAVES_LIMITS): v.GenericSchema<number> =>
+  v.pipe(amount, v.minValue(1), v.maxValue(HIGHEST_SAVES_LIMITS[name]))
+export const savesLimits = v.object({ bytes: limit('bytes'), fileBytes: limit('fileBytes'), files: limit('files') })
+export type SavesLimits = v.InferOutput<typeof savesLimits>
+
+/** Paths for people: the first of `count`. */
+const nameList = v.object({ names: v.array(v.string()), count: amount })
+export type NameList = v.InferOutput<typeof nameList>
 
 export const leftOutFile = v.object({
   path: v.string(),
@@ -28,7 +40,14 @@ export const leftOutFile = v.object({
 export type LeftOut = v.InferOutput<typeof leftOutFile>
 
 /** `leftOut` has only the first of `leftOutCount` paths. */
-const contents = v.object({ bytes: amount, files: amount, leftOut: v.array(leftOutFile), leftOutCount: amount })
+const contents = v.object({
+  bytes: amount,
+  files: amount,
+  leftOut: v.array(leftOutFile),
+  leftOutCount: amount,
+  /** The saves that it does not hold whole. Earlier releases leave this out. */
+  incomplete: v.optional(nameList),
+})
 export type SavesContents = v.InferOutput<typeof contents>
 
 export const savesCopy = v.object({
@@ -43,6 +62,19 @@ export const savesCopy = v.object({
 })
 export type SavesCopy = v.InferOutput<typeof savesCopy>
 
+/** What a restore or upload would do. */
+const changePreview = v.object({
+  /** Confirms just this outcome. */
+  id: shortId,
+  /** The saves that would change. */
+  changed: nameList,
+  /** The saves that would stay as they are, each with its reason. */
+  kept: nameList,
+  /** Files, and folders with all of their files. */
+  removed: nameList,
+})
+export type ChangePreview = v.InferOutput<typeof changePreview>
+
 export const homeJobResult = v.object({
   /** Newest first. */
   copies: v.array(savesCopy),
@@ -50,25 +82,35 @@ export const homeJobResult = v.object({
   undo: v.optional(shortId),
   /** Why the copy before the last session failed. */
   failure: v.optional(v.string()),
-  /** After `read` and `download`: what a copy would hold now. */
+  /** What a copy would hold now, or what the download holds. Missing after `measure` and a preview. */
   current: v.optional(contents),
   /** After `measure`: the disk space of the home with its layers and copies. */
   diskBytes: v.optional(amount),
-  /** Sentences about what a restore or upload did not apply. */
+  /** Sentences about what a job has left out or removed. */
   notes: v.optional(v.array(v.string())),
+  /** After a job with `isPreview`. */
+  preview: v.optional(changePreview),
+  limits: v.optional(savesLimits),
 })
 export type HomeJobResult = v.InferOutput<typeof homeJobResult>
 
 /** Titles by id, by which an archive finds its games in another library. */
 const titles = v.array(v.tuple([shortId, v.string()]))
 
+const limits = v.optional(savesLimits)
+/** With it, a job changes nothing, and its result has a `preview`. */
+const isPreview = v.optional(v.boolean())
+/** A preview's id. The job is refused if its outcome would be another. */
+const confirms = v.optional(shortId)
+const change = { limits, isPreview, confirms }
+
 export const homeJob = v.variant('kind', [
-  v.object({ kind: v.literal('read') }),
+  v.object({ kind: v.literal('read'), limits }),
   v.object({ kind: v.literal('measure') }),
-  v.object({ kind: v.literal('restore'), copy: shortId }),
-  v.object({ kind: v.literal('download'), titles }),
-  v.object({ kind: v.literal('upload'), titles }),
-  v.object({ kind: v.literal('upload-rom-save'), game: v.pipe(shortId, v.regex(/^[a-z\d][a-z\d.-]*$/)) }),
+  v.object({ kind: v.literal('restore'), copy: shortId, ...change }),
+  v.object({ kind: v.literal('download'), titles, limits }),
+  v.object({ kind: v.literal('upload'), titles, ...change }),
+  v.object({ kind: v.literal('upload-rom-save'), game: v.pipe(shortId, v.regex(/^[a-z\d][a-z\d.-]*$/)), ...change }),
 ])
 export type HomeJob = v.InferOutput<typeof homeJob>
 
@@ -76,7 +118,7 @@ export type HomeJob = v.InferOutput<typeof homeJob>
 export const playerSavesCommands = {
   'list-saves': v.object({}),
   'read-saves': v.object({ game: shortId }),
-  'restore-saves': v.object({ game: shortId, copy: shortId }),
+  'restore-saves': v.object({ game: shortId, copy: shortId, isPreview, confirms }),
   /** Waits a few seconds for the job's result. It is refused with the job's error, if that has failed. */
   'read-job': v.object({ job: shortId }),
 }
@@ -85,7 +127,9 @@ export const accountSavesCommands = {
   /** When its job is done, the archive is at `GET saves-file?job=JOB`. */
   'download-saves': v.object({ game: shortId }),
   /** Its job starts when all `bytes` have arrived. */
-  'upload-saves': v.object({ game: shortId, name: v.pipe(v.string(), v.maxLength(255)), bytes: amount }),
+  'upload-saves': v.object({ game: shortId, name: v.pipe(v.string(), v.maxLength(255)), bytes: amount, isPreview }),
+  /** Applies the file of a previewed upload. `read-job` then gives the new result. */
+  'confirm-upload': v.object({ job: shortId }),
   /** Parts come in order. The last one may be repeated. */
   'upload-part': v.object({
     job: shortId,
@@ -116,10 +160,21 @@ export interface HomeView {
 type JobCommand = 'read-saves' | 'restore-saves' | 'download-saves' | 'upload-saves' | 'measure-home' | 'delete-home'
 
 export interface SavesResults extends Record<JobCommand, { job: string }> {
-  /** `name` is empty for the first home. */
-  'list-saves': { homes: { name: string; games: string[] }[] }
+  /** `name` is empty for the first home. A portal without `hasPreviews` ignores `isPreview`, and makes the change. */
+  'list-saves': { homes: { name: string; games: string[] }[]; hasPreviews?: true }
   'read-job': { result?: HomeJobResult }
   'list-homes': { homes: HomeView[] }
+}
+
+/** The largest archive that saves within these limits can give. */
+export function maxArchiveBytes({ bytes, files }: typeof SAVES_LIMITS): number {
+  return bytes + ARCHIVE_OVERHEAD_BYTES * Math.ceil(files / SAVES_LIMITS.files)
+}
+
+/** Such as `~/a, ~/b and 3 more`. */
+export function formatNames({ names, count }: NameList, most = 5): string {
+  const first = names.slice(0, most)
+  return first.join(', ') + (count > first.length ? ` and ${count - first.length} more` : '')
 }
 
 /** Whether a file's name is that of a cartridge's battery save. */

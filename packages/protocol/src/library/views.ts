@@ -8,6 +8,7 @@ import type { SystemCounts } from './game-filter.ts'
 import type { FoundView, GameView } from './game-views.ts'
 import type { GraphicsChoice, GraphicsView } from './graphics.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
+import type { SavesLimits } from './saves.ts'
 import type { VideoRules } from './video.ts'
 
 export interface Named {
@@ -137,6 +138,8 @@ export interface HostView {
   video?: VideoRules
   /** For games that make no choice of their own. Earlier releases leave it out. */
   graphics?: GraphicsChoice
+  /** Of each copy of saved games. Earlier releases leave it out. */
+  savesLimits?: SavesLimits
   /** The meaning of `limits.sessions` 0, and its highest value. */
   capacity: { usual: number; most: number }
   /** Warnings, broken files and failed sessions. */

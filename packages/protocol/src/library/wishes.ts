@@ -7,6 +7,7 @@ import { counter } from '../messages/message.ts'
 import { gameId, handle, MAX_SESSIONS, seats } from './commands.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
 import { graphicsChoice } from './graphics.ts'
+import { savesLimits } from './saves.ts'
 import { videoRequest } from './video.ts'
 
 /** A session's room. The digits keep it apart from a room that somebody has called `portal-2`. */
@@ -24,6 +25,8 @@ export const wish = v.object({
   video: v.exactOptional(videoRequest),
   /** The host's choice for the library when the session started. */
   graphics: v.exactOptional(graphicsChoice),
+  /** For the copy before the session, if the host has set any. */
+  savesLimits: v.exactOptional(savesLimits),
   /** The host's edit of a found game. */
   seats: v.exactOptional(seats),
   /** The host's choice, which replaces the game's own mapping. */

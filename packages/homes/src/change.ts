@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Goes back to a copy or applies an upload, or says what that would do.
+
+import { createReadStream } from 'node:fs'
+import { ANY_GAME } from '@nestri/protocol/library'
+import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
+import { captureForUndo, hashFiles, survey } from './copies/capture.ts'
+import { HISTORY, loadHistory, loadSnapshot } from './copies/copies.ts'
+import { withCopy } from './copies/history.ts'
+import { planSteps } from './copies/plan.ts'
+import { pruned } from './copies/retention.ts'
+import { damagedCopy } from './copies/store.ts'
+import type { Store } from './copies/store.ts'
+import { commit, stage } from './copies/swap.ts'
+import { refusal } from './files/problems.ts'
+import { UPLOADS_FOLDER } from './files/rules.ts'
+import { checkSnapshot, shown, withParents } from './files/snapshot.ts'
+import type { FileEntry, Snapshot } from './files/snapshot.ts'
+import type { Tree } from './files/tree.ts'
+import { forCopy, withinBudget } from './saves/budget.ts'
+import { decide, movable } from './saves/decide.ts'
+import { nameList, previewOf, sentence } from './saves/summary.ts'
+
+type Change = Extract<HomeJob, { kind: 'restore' | 'upload' | 'upload-rom-save' }>
+
+interface Wanted {
+  snapshotFrom: (found: Snapshot) => Snapshot
+  /** Whose saves may change. */
+  games: readonly string[]
+  notes: string[]
+}
+
+const UPLOADS = `home/${UPLOADS_FOLDER}`
+
+/** Replaces each game's save whole, or leaves it alone and names it. Call `recover` and `sweep` afterwards. */
+export async function change(tree: Tree, store: Store, job: Change, file: string): Promise<Partial<HomeJobResult>> {
+  const { snapshotFrom, games, notes } = await wantedBy(tree, store, job, file)
+  const { found } = await survey(tree, store)
+  const wanted = snapshotFrom(found)
+  checkSnapshot(wanted)
+  const { kept, replaced } = decide(found, wanted, tree.limits)
+  // No limit applies to what may be replaced, so the undo is always whole.
+  const required = new Set(replaced.flatMap(movable))
+  // The other files need only their stamps.
+  const present = withinBudget(forCopy(found, tree.limits, required), 0, () => 1, required)
+  await hashFiles(tree, present)
+  const untouched = [...kept.keys()].flatMap((save) => [...save.present.entries, ...save.wanted.entries])
+  const { steps, skipped } = planSteps(present, wanted, new Set(untouched.map(({ path }) => path)))
+  notes.push(...sentence('Not replaced, because copies leave it out', nameList(skipped.map(shown))))
+  const concerned = [...kept].filter(([{ parts }]) => job.kind !== 'upload-rom-save' || parts.includes(UPLOADS))
+  const preview = previewOf({ kept: new Map(concerned), replaced })
+  if (job.isPreview === true) return { preview, notes }
+  if (job.confirms !== undefined && job.confirms !== preview.id)
+    throw refusal('your saves have changed since you were asked; try again')
+  // A second press must not replace the way back.
+  if (steps.length > 0) {
+    const copy = await captureForUndo(tree, store, present, job.kind === 'restore' ? 'restore' : 'upload')
+    await stage(tree, store, steps)
+    const history = { ...withCopy(loadHistory(store), copy, games), undo: copy.id, room: undefined }
+    store.save(HISTORY, history)
+    await commit(tree, store, steps)
+    try {
+      store.save(HISTORY, pruned(history, tree.limits))
+    } catch {
+      // The change is made. The next copy prunes instead.
+    }
+  }
+  const removed = job.kind === 'upload' ? sentence('Removed', preview.removed) : []
+  return { notes: [...sentence('Not replaced', preview.kept), ...removed, ...notes] }
+}
+
+async function wantedBy(tree: Tree, store: Store, job: Change, file: string): Promise<Wanted> {
+  if (job.kind === 'upload') {
+    const { snapshot, notes } = await (await import('./archive/unpack.ts')).unpack(file, tree, store, job.titles)
+    return { snapshotFrom: () => snapshot, games: [ANY_GAME], notes }
+  }
+  if (job.kind === 'restore') {
+    const copy = loadHistory(store).copies.find(({ id }) => id === job.copy)
+    const snapshot = copy && loadSnapshot(store, copy.id)
+    if (copy === undefined || snapshot === undefined) throw damagedCopy()
+    return { snapshotFrom: () => snapshot, games: copy.affects, notes: [] }
+  }
+  const path = `${UPLOADS}/${job.game}`
+  const content = await store.add(createReadStream(file))
+  const save: FileEntry = { type: 'file', path, ...content, mode: 0o600, mtimeMs: Date.now(), stamp: '' }
+  const snapshotFrom = (found: Snapshot): Snapshot => {
+    const own = new Set(found.entries.filter((entry) => entry.path.startsWith(UPLOADS)))
+    const { entries, leftOut } = forCopy(found, tree.limits, own)
+    return { entries: withParents([...entries.filter((entry) => entry.path !== path), save]), leftOut }
+  }
+  return { snapshotFrom, games: [job.game], notes: [] }
+}

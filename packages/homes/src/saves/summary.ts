@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the page says about a snapshot, and about a change before it is made. Pure.
+
+import { createHash } from 'node:crypto'
+import { formatNames } from '@nestri/protocol/library'
+import type { ChangePreview, LeftOut, NameList, SavesContents } from '@nestri/protocol/library'
+import { isShared } from '../files/parts.ts'
+import { filesOf, parentsOf, shown, totalBytes } from '../files/snapshot.ts'
+import type { Snapshot } from '../files/snapshot.ts'
+import { incompleteSaves } from './budget.ts'
+import { hasChanges, movable } from './decide.ts'
+import type { Decision } from './decide.ts'
+import { nameOf } from './game-saves.ts'
+import type { GameSave } from './game-saves.ts'
+
+/** A result has these lists for every copy, but only one preview. */
+const MAX_SHOWN = { leftOut: 30, incomplete: 10, preview: 100 }
+/** Our own records mean nothing to a player, but an uploaded save does. */
+const RECORD = /^home\/\.nestri-(?!uploads$)/
+/** What a player may miss comes first. */
+const SHOWN_FIRST: readonly LeftOut['reason'][] = ['limit', 'unreadable', 'installed', 'cache', 'special']
+
+/** The size of a snapshot, and what it leaves out. */
+export function summarize(snapshot: Snapshot): SavesContents & { incomplete: NameList } {
+  const { entries, leftOut } = snapshot
+  const first = leftOut
+    .toSorted((a, b) => SHOWN_FIRST.indexOf(a.reason) - SHOWN_FIRST.indexOf(b.reason))
+    .slice(0, MAX_SHOWN.leftOut)
+  return {
+    bytes: totalBytes(entries),
+    files: filesOf(entries).length,
+    leftOut: first.map(({ path, reason }) => ({ path: shown(path), reason })),
+    leftOutCount: leftOut.length,
+    incomplete: nameList(incompleteSaves(snapshot).map(nameOf), MAX_SHOWN.incomplete),
+  }
+}
+
+/** Names what a decision changes, keeps and removes. The movable files need their hashes. */
+export function previewOf(decision: Decision): ChangePreview {
+  const saves = decision.replaced.filter((save) => !RECORD.test(save.parts[0] ?? '') && hasChanges(save))
+  const changed = saves.map(nameOf).sort()
+  const kept = [...decision.kept].map(([save, reason]) => `${nameOf(save)} (${reason})`).sort()
+  const removed = saves
+    .flatMap(removedFrom)
+    .sort((a, b) => a.length - b.length)
+    .map(shown)
+  const id = createHash('sha256')
+    .update(JSON.stringify([changed, kept, removed]))
+    .digest('hex')
+  return { id, changed: nameList(changed), kept: nameList(kept), removed: nameList(removed) }
+}
+
+/** A folder that loses all of its files stands for them. */
+function removedFrom(save: GameSave): string[] {
+  const { entries, gaps } = save.wanted
+  const staying = new Set([...filesOf(entries), ...gaps].flatMap(({ path }) => [path, ...parentsOf(path)]))
+  const wanted = new Set(filesOf(entries).map(({ path }) => path))
+  const gone = filesOf(movable(save)).filter(({ path }) => !wanted.has(path))
+  const topOf = (path: string): string => parentsOf(path).findLast((one) => !staying.has(one) && !isShared(one)) ?? path
+  return [...new Set(gone.map(({ path }) => topOf(path)))]
+}
+
+/** The first names, and how many there are. */
+export function nameList(names: readonly string[], most: number = MAX_SHOWN.preview): NameList {
+  return { names: names.slice(0, most), count: names.length }
+}
+
+/** A note that names the list, unless that is empty. */
+export function sentence(start: string, list: NameList): string[] {
+  return list.count === 0 ? [] : [`${start}: ${formatNames(list)}.`]
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+// Saves beyond the limits: each goes back whole or stays, and costs no other game its copies.
+
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { SAVES_LIMITS } from '@nestri/protocol/library'
+import { TestHome } from './test-home.ts'
+
+const SMALL = { bytes: 10_000, fileBytes: 4_000, files: 40 }
+const PUT = 'put() { mkdir -p "$(dirname "$2")"; echo $1 >"$2"; truncate -s ">${3:-0}" "$2"; }; cd home;'
+const USER = '.wine/drive_c/users/nestri'
+
+function smallHome(script: string): TestHome {
+  return Object.assign(new TestHome(`${PUT} ${script}`), { limits: SMALL })
+}
+
+/** The game dies with its database open, so it leaves a journal. */
+function sql(statements: string, dies = false): string {
+  const script = `const db = new (require('node:sqlite').DatabaseSync)('home/world.db'); db.exec('${statements}')
+    console.log(Object.values(db.prepare('select (select * from pragma_quick_check), count(*) from blocks').get()).join())`
+  return `'${process.execPath}' --no-warnings -e "${script}; ${dies ? 'process.reallyExit(0)' : 'db.close()'}"`
+}
+
+const add = (count: number): string =>
+  `with recursive n(i) as (select 1 union all select i + 1 from n where i < ${count}) insert into blocks select random(), zeroblob(3000) from n;`
+
+for (const [title, limits, blocks] of [
+  ['stays whole and is named first', undefined, 37_550],
+  ['goes back with raised limits', { ...SAVES_LIMITS, fileBytes: 256 << 20 }, 36_050],
+] as const)
+  test(`a SQLite world of 145 MiB ${title}`, async () => {
+    const create = `pragma journal_mode = wal; create table blocks(place unique, data); ${add(36_000)}`
+    using home = new TestHome(
+      `${sql(create)}; ${sql(add(50), true)}; test -s home/world.db-wal; mkdir home/.kart; echo 1 >home/.kart/save`,
+    )
+    home.limits = limits
+    const copy = await home.play(`${sql(add(1_500))}; echo 2 >home/.kart/save`)
+    const { preview } = await home.run({ kind: 'restore', copy, isPreview: true })
+    assert.deepEqual(
+      preview?.kept.names.map((name) => name.split(' ')[0]),
+      limits ? [] : ['~/world.db'],
+    )
+    const { undo } = await home.run({ kind: 'restore', copy, confirms: preview?.id })
+    assert.equal(home.sh(`${sql('')}; cat home/.kart/save`), `ok,${blocks}\n1`)
+    await home.restore(undo)
+    assert.equal(home.sh(`${sql('')}; cat home/.kart/save`), 'ok,37550\n2')
+  })
+
+test('a world of 600 MiB in 101 files stays whole', async () => {
+  const day = (name: string) =>
+    `${PUT} put ${name} world/level.dat; for i in {1..100}; do put ${name} world/region/$i.mca $((4096 + 41 * i))K; done`
+  using home = new TestHome(day('mon'))
+  const { notes } = await home.restore(await home.play(day('tue')))
+  assert.deepEqual(notes, ['Not replaced: ~/world (too large for a copy).'])
+  assert.equal(home.sh('head -qn1 home/world/level.dat home/world/region/* | uniq -c'), '101 tue')
+})
+
+test("one game's 52,000 files do not cost another game its copies", async () => {
+  const save = '.local/share/kart/profiles/1/save'
+  using home = new TestHome(
+    `${PUT} put good ${save}; mkdir -p other/map/{1..2600}; echo other/map/{1..2600}/{1..20} | xargs touch`,
+  )
+  await home.restore(await home.play(`echo spoilt >home/${save}`))
+  assert.equal(home.sh(`cat home/${save}; find home/other -type f | wc -l`), 'good\n52000')
+})
+
+test('what belongs to a large save stays with it, and its neighbours go back', async () => {
+  for (const [large, own, other] of [
+    ['world.db', 'index.dat', '.kart/save'],
+    ['region/1.mca', 'level.dat', '.kart/save'],
+    ['world/map', 'world.idx', '.kart/save'],
+    ['mine/map', 'mine/players/a', 'kart/save'],
+    ['.config/mine/map', '.config/mine.idx', '.config/kart/save'],
+    ['.local/share/Mine/worlds/a', '.config/mine/profile', '.local/share/kart/save'],
+    ['.config/unity3d/Studio/Mine/a', '.config/unity3d/Studio/Mine/b/c', '.config/unity3d/Studio/Kart/save'],
+    ['.config/retroarch/states/psp/a.state', '.config/retroarch/saves/psp/PSP/a', '.config/retroarch/saves/gb/a.srm'],
+    [`${USER}/AppData/Roaming/Mine/a`, '.wine/user.reg', `${USER}/AppData/Roaming/Kart/save`],
+    [`${USER}/Documents/My Games/Mine/a`, `${USER}/AppData/Local/Mine/b`, `${USER}/Documents/My Games/Kart/save`],
+    ['../layers/mine/files/games/a', '../layers/mine/files/b', '../layers/kart/files/games/save'],
+  ]) {
+    const day = (name: string) => `put ${name} '${large}' 5000; put ${name} '${own}'; put ${name} '${other}'`
+    using home = smallHome(day('mon'))
+    await home.restore(await home.play(PUT + day('tue')))
+    assert.equal(home.sh(`cd home; head -qn1 '${large}' '${own}' '${other}' | xargs`), 'tue tue mon', large)
+  }
+})
+
+test("a game that saves directly in the home keeps its folders there, and no other game's", async () => {
+  using home = smallHome('put mon level.dat; put mon region/1 5000; put mon players/a; put mon kart/save')
+  const copy = await home.play(`${PUT} put tue level.dat; put tue region/1 5000; put tue players/a`, 'mine')
+  for (const day of ['tue', 'wed']) await home.play(`echo ${day} >home/kart/save`)
+  await home.restore(copy)
+  assert.equal(home.sh('head -qn1 home/level.dat home/*/* | xargs'), 'tue mon tue tue')
+  await home.run({ kind: 'download', titles: [] })
+  assert.equal(home.sh('tar -tf file | grep ^home'), 'home/kart/save')
+})
+
+test('a save goes back beside a large file that has not changed, and beside a newer game that fills the copy', async () => {
+  using home = smallHome('put mon a/maps 9000; put mon a/save; put mon b/1 3500; put mon b/2 3500')
+  const copy = await home.play(`${PUT} put tue a/save; put tue b/1 3500; put tue c/1 3000; put tue c/2 3000`)
+  const before = home.state()
+  const { notes, undo } = await home.restore(copy)
+  assert.deepEqual([notes, home.sh('head -qn1 home/*/* | xargs')], [[], 'mon mon mon mon'])
+  await home.restore(undo)
+  assert.equal(home.state(), before)
+})
+
+test('a download has no part of a large save, and its upload leaves that save alone', async () => {
+  using home = smallHome('put mon mine/world 5000; put mon mine/journal; put mon kart/save')
+  assert.deepEqual((await home.run({ kind: 'read' })).current?.incomplete?.names, ['~/mine'])
+  assert.match(String((await home.run({ kind: 'download', titles: [] })).notes), /not in the download: ~\/mine/)
+  assert.equal(home.sh('tar -tf file | grep ^home'), 'home/kart/save')
+  home.sh('echo tue | tee home/*/*')
+  await home.run({ kind: 'upload', titles: [] })
+  assert.equal(home.sh('cat home/*/* | xargs'), 'mon tue tue')
+})
+
+test('a preview changes nothing, and its confirmation holds only for what it has named', async () => {
+  using home = smallHome('put 1 kart/save')
+  const copy = await home.play(`${PUT} put 2 kart/save; put 2 kart/ghost; put 2 .config/new/a/b`)
+  const state = () => home.state() + home.sh('md5sum copies/*')
+  const before = state()
+  const { preview } = await home.run({ kind: 'restore', copy, isPreview: true })
+  assert.deepEqual(preview?.removed.names, ['~/kart/ghost', '~/.config/new'])
+  assert.equal(state(), before)
+  home.sh('touch home/kart/later')
+  await assert.rejects(home.run({ kind: 'restore', copy, confirms: preview?.id }), /changed since you were asked/)
+})
+
+test('an absolute link within the home goes back with its save', async () => {
+  using home = smallHome('put 1 kart/one; ln -s "$PWD/kart/one" kart/latest')
+  await home.restore(await home.play(`${PUT} put 2 kart/two; ln -sf "$PWD/kart/two" kart/latest`))
+  assert.equal(home.sh('cat home/kart/latest'), '1')
+})
+
+test("a change that removes Wine's registry also removes its timestamp", async () => {
+  using home = smallHome('put 1 kart/save')
+  await home.restore(
+    await home.play(
+      `${PUT} for one in {.wine,a/prefix}/{system.reg,.update-timestamp,drive_c/windows/a}; do put 1 $one; done`,
+    ),
+  )
+  assert.equal(home.sh('echo $(ls -A home/.wine; ls -A home/a/prefix)'), 'drive_c drive_c')
+})
