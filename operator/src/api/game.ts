@@ -16,6 +16,8 @@ export const GAME_LABEL = 'nestri.io/game'
 export const PERSON_LABEL = 'nestri.io/person'
 /** On a session whose emulated game starts without its automatic state. */
 export const FRESH_LABEL = 'nestri.io/fresh'
+/** On a session: the host's limits for the copy before it, as JSON. */
+export const SAVES_LIMITS_ANNOTATION = 'nestri.io/saves-limits'
 
 /** The entries of the portal's ConfigMap and Secrets. */
 export const PORTAL_FILES = { sessions: 'sessions.json', people: 'people.json', key: 'key.json' } as const

@@ -81,7 +81,8 @@ export function renderHomeJobPod(pod: HomeJobPod): Applied {
       containers: [container],
       volumes: [
         { name: 'home', persistentVolumeClaim: { claimName: `${request.home}-home` } },
-        { name: 'tmp', emptyDir: { sizeLimit: '1Gi' } },
+        // One archive at the highest limits that a host can set.
+        { name: 'tmp', emptyDir: { sizeLimit: '17Gi' } },
       ],
     },
   } as Applied

@@ -8,7 +8,14 @@ import type { Wish } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
 import { messageOf } from '@nestri/runtime'
 import { isOwnerless } from '../api/adoption.ts'
-import { FRESH_LABEL, GAME_LABEL, LIBRARY_LABEL, PERSON_LABEL, PORTAL_FILES } from '../api/game.ts'
+import {
+  FRESH_LABEL,
+  GAME_LABEL,
+  LIBRARY_LABEL,
+  PERSON_LABEL,
+  PORTAL_FILES,
+  SAVES_LIMITS_ANNOTATION,
+} from '../api/game.ts'
 import { awaitedByRelay } from '../api/inventory.ts'
 import { MANAGED_BY } from '../api/labels.ts'
 import { relayNames, relayOwner } from '../api/relay.ts'
@@ -156,10 +163,11 @@ async function create(
     [PERSON_LABEL]: wish.person,
     ...(wish.fresh && { [FRESH_LABEL]: 'true' }),
   }
+  const limits = wish.savesLimits && { annotations: { [SAVES_LIMITS_ANNOTATION]: JSON.stringify(wish.savesLimits) } }
   const room = {
     apiVersion: NESTRI_ROOM_API_VERSION,
     kind: 'NestriRoom',
-    metadata: { namespace, name: wish.room, labels, ownerReferences: [relayOwner(relay)] },
+    metadata: { namespace, name: wish.room, labels, ...limits, ownerReferences: [relayOwner(relay)] },
     spec: { ...sessionSpec(game.spec, wish), relayRef: { name } },
   }
   return await client.create(ROOMS, room, signal)

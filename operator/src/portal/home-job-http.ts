@@ -4,19 +4,19 @@
 
 import { once } from 'node:events'
 import { createReadStream, createWriteStream } from 'node:fs'
-import { mkdtempDisposable } from 'node:fs/promises'
+import { mkdtempDisposable, rm } from 'node:fs/promises'
 import { createServer, request } from 'node:http'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hostname, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import { pipeline } from 'node:stream/promises'
-import { lockHome, onlyLooks, runHomeJob, scopeOf, volumePlaces } from '@nestri/homes'
+import { finished, pipeline } from 'node:stream/promises'
+import { keepingReserve, lockHome, onlyLooks, runHomeJob, scopeOf, volumePlaces } from '@nestri/homes'
 import type { HomeJobRun } from '@nestri/portal'
 import { NestriError } from '@nestri/protocol'
-import { homeJob, homeJobResult, MAX_ARCHIVE_BYTES } from '@nestri/protocol/library'
-import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
+import { HIGHEST_SAVES_LIMITS, homeJob, homeJobResult, maxArchiveBytes, SAVES_LIMITS } from '@nestri/protocol/library'
+import type { HomeJob, HomeJobResult, SavesLimits } from '@nestri/protocol/library'
 import { readLimited } from '@nestri/room'
 import { hashOf, messageOf, untilAborted } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
@@ -46,7 +46,8 @@ export async function serveHome(options: HomeServerOptions): Promise<void> {
   const running = new Set<Promise<void>>()
   const idle = Promise.withResolvers<void>()
   using timer = setTimeout(() => running.size === 0 && idle.resolve(), IDLE_MS)
-  await using server = createServer((incoming, response) => {
+  // A large upload takes longer than Node's default of five minutes. The pod's deadline bounds it.
+  await using server = createServer({ requestTimeout: 0 }, (incoming, response) => {
     if (hashOf(incoming.headers.authorization?.replace('Bearer ', '') ?? '') !== tokenHash)
       return void response.writeHead(STATUS.unauthorized, { connection: 'close' }).end('wrong token')
     const work = answer(incoming, response, join(folder.path, 'file'), options)
@@ -72,7 +73,7 @@ async function answer(
 ): Promise<void> {
   const route = `${incoming.method} ${incoming.url}`
   if (route === 'GET /file') return await pipeline(createReadStream(file), response)
-  if (route === 'PUT /file') await receive(incoming, file)
+  if (route === 'PUT /file') await receiveUpload(incoming, file)
   else if (route === 'POST /job') {
     const job = v.parse(homeJob, await json(bounded(incoming, MAX_JSON_BYTES)))
     response.write(JSON.stringify(await runLocked(job, file, options)))
@@ -132,12 +133,26 @@ export async function callHome(
     homeJobResult,
     await json(bounded(await call('POST', '/job', [JSON.stringify(job)]), MAX_JSON_BYTES)),
   )
-  if (job.kind === 'download') await receive(await call('GET', '/file', []), file)
+  if (job.kind === 'download') await receive(await call('GET', '/file', []), file, job.limits ?? SAVES_LIMITS)
   return result
 }
 
-async function receive(chunks: AsyncIterable<Buffer>, file: string): Promise<void> {
-  await pipeline(bounded(chunks, MAX_ARCHIVE_BYTES), createWriteStream(file, { mode: 0o600 }))
+/** The portal has applied the library's limit. It reads a refusal only after it has sent everything. */
+async function receiveUpload(incoming: IncomingMessage, file: string): Promise<void> {
+  try {
+    await receive(incoming.iterator({ destroyOnReturn: false }), file, HIGHEST_SAVES_LIMITS)
+  } catch (error) {
+    await rm(file, { force: true })
+    await finished(incoming.resume())
+    throw error
+  }
+}
+
+async function receive(chunks: AsyncIterable<Buffer>, file: string, limits: SavesLimits): Promise<void> {
+  await pipeline(
+    keepingReserve(bounded(chunks, maxArchiveBytes(limits)), dirname(file)),
+    createWriteStream(file, { mode: 0o600 }),
+  )
 }
 
 async function* bounded(chunks: AsyncIterable<Buffer>, limit: number): AsyncGenerator<Buffer> {

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { checkUpload, spareBytes } from '@nestri/homes'
 import type { HomeJobRun, HomeJobs } from '@nestri/portal'
 import { NestriError } from '@nestri/protocol'
 import type { HomeJobResult } from '@nestri/protocol/library'
@@ -43,18 +44,25 @@ export class ClusterHomeJobs implements HomeJobs {
     await this.#publish()
   }
 
+  spareBytes(): number {
+    return spareBytes(this.transferFolder)
+  }
+
   async list(): Promise<string[]> {
     return (await this.#claims()).map(({ metadata }) => metadata.name.replace(/-home$/, ''))
   }
 
   async run(run: HomeJobRun): Promise<HomeJobResult> {
     const { home, game = '', job, signal } = run
+    // A pod takes seconds to start.
+    await checkUpload(job, run.file)
     const action = job.kind.startsWith('upload') ? 'create' : 'open'
     return await this.#withAnswer({ home, game, action, claimUid: '' }, signal, async (host, token) => {
       try {
         return await callHome({ host, port: HOME_JOB_PORT, token }, run)
       } catch (error) {
         if (error instanceof NestriError) throw error
+        if ((error as NodeJS.ErrnoException).code === 'ENOSPC') throw refusal("the portal's disk is too full")
         throw new NestriError('ERR_JOB_LOST', { detail: `its pod did not answer (${messageOf(error)})` })
       }
     })

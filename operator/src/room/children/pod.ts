@@ -5,7 +5,9 @@
 import { createHash } from 'node:crypto'
 import { sessionEnv } from '@nestri/homes'
 import { NESTRI_ROOM_DEFAULT_SPEC, toStreamerEnv } from '@nestri/protocol'
-import { FRESH_LABEL, GAME_LABEL } from '../../api/game.ts'
+import { savesLimits } from '@nestri/protocol/library'
+import { parseAnnotation } from '../../api/annotations.ts'
+import { FRESH_LABEL, GAME_LABEL, SAVES_LIMITS_ANNOTATION } from '../../api/game.ts'
 import { ANNOTATIONS, EVICTION_LABEL, GPU_LABEL, relayRoomName, roomLabels } from '../../api/labels.ts'
 import { limitsOf, nodeSelectorOf, podAccount, podMetadata } from '../../api/pod-parts.ts'
 import { childNames } from '../../api/room.ts'
@@ -248,10 +250,11 @@ function environment({ room, epoch, relayURL, relayFallback, token, gpu }: Runne
   return all.map((one) => (one.value === undefined ? one : { ...one, value: one.value.replaceAll('$', '$$$$') }))
 }
 
-function savesEnv({ metadata: { name, labels = {} }, spec }: Room): Record<string, string> {
+function savesEnv({ metadata: { name, labels = {}, annotations }, spec }: Room): Record<string, string> {
   const game = labels[GAME_LABEL]
   if (game === undefined || spec.storage.home === undefined) return {}
-  return sessionEnv({ game, room: name, fresh: FRESH_LABEL in labels, copiedBy: 'runner' })
+  const limits = parseAnnotation(savesLimits, annotations?.[SAVES_LIMITS_ANNOTATION])
+  return sessionEnv({ game, room: name, fresh: FRESH_LABEL in labels, copiedBy: 'runner', savesLimits: limits })
 }
 
 function resourcesOf({ room, gpu, inputDevice, config }: RunnerPod): object {
