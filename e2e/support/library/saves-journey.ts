@@ -12,7 +12,7 @@ import { gameObject, type Site, SMALL_ROOM, type TestGame } from './site.ts'
 /** Each session adds a line to the save. The world makes an upload larger than proxies allow for one request. */
 const LEVELS = `cd; mkdir -p .cache; test -e world || head -c 1500k /dev/urandom >world; echo level >>save
   exec chocolate-doom -iwad /usr/share/games/doom/freedoom1.wad -window -geometry 320x240 -nosound`
-const TIMEOUT = { timeout: 480_000 }
+const TIMEOUT = { timeout: 720_000 }
 
 function gameOf(id: string, title: string, home: object = {}): TestGame {
   const room = {
@@ -20,7 +20,7 @@ function gameOf(id: string, title: string, home: object = {}): TestGame {
     session: { terminationGracePeriodSeconds: 6 },
     runner: { launchCommand: ['sh', '-c', LEVELS] },
   }
-  return gameObject(id, title, { room, home: { size: '100Mi', ...home } })
+  return gameObject(id, title, { room, home: { size: '1Gi', ...home } })
 }
 
 /** Starts a game, and waits until the save has these lines. */
@@ -29,10 +29,16 @@ async function play({ site }: Scene, page: Page, game: string, lines: string, ho
   await until(`the save "${lines}"`, async () => (await site.inHome(home, 'echo $(cat save)').catch(String)) === lines)
 }
 
-/** Chooses a file on the screen Saved games, and confirms. */
-export async function uploadFile(page: Page, name: string, bytes: Buffer): Promise<void> {
+/** Chooses a file on the screen Saved games. */
+async function chooseFile(page: Page, name: string, bytes: Buffer): Promise<void> {
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), click(page, 'Upload')])
   await chooser.setFiles({ name, buffer: bytes, mimeType: 'application/octet-stream' })
+}
+
+/** Chooses a file on the screen Saved games, and confirms. */
+export async function uploadFile(page: Page, name: string, bytes: Buffer): Promise<void> {
+  await chooseFile(page, name, bytes)
+  await sees(page, 'so you can undo it')
   await click(page, 'Replace')
 }
 
@@ -41,6 +47,49 @@ export async function downloadFile(page: Page): Promise<Buffer> {
   const [download] = await Promise.all([page.waitForEvent('download'), padClick(page, 'Download')])
   assert.match(download.suggestedFilename(), /^saved-games-.*\.tar\.gz$/)
   return await buffer(await download.createReadStream())
+}
+
+/** A world above the limit stays and is named. Once the host has raised the limit, it goes back. */
+async function largeWorld(scene: Scene, ada: Page): Promise<void> {
+  const { site, host } = scene
+  const days = 'head -qn1 .mine/* 2>/dev/null | xargs'
+  const session = async (lines: number, day: string): Promise<string> => {
+    await play(scene, ada, 'quest', 'level '.repeat(lines).trim())
+    const found = await site.inHome(
+      'ada',
+      `${days}; mkdir -p .mine; cd .mine; echo ${day} | tee map >index; truncate -s 145M map`,
+    )
+    await endAll(scene, 'ada')
+    await ada.goto(urlOf(ada, '?saves=quest'))
+    return found
+  }
+  const askToGoBack = async (): Promise<void> => {
+    await sees(ada, 'Your saves now')
+    await ada
+      .getByRole('button', { name: /^Go back: Before you played/ })
+      .first()
+      .click()
+    await sees(ada, 'so you can undo it')
+  }
+  await session(3, 'mon')
+  await session(4, 'tue')
+  await askToGoBack()
+  await sees(ada, 'Stays: ~/.mine (too large for a copy)')
+  await inspect(ada, 'saves-too-large')
+  await padClick(ada, 'Go back')
+  await sees(ada, 'Some of your saves are restored. Not replaced: ~/.mine')
+  await inspect(ada, 'saves-partly')
+  await click(ada, 'Download')
+  await sees(ada, 'The download will not have ~/.mine')
+
+  await click(host, 'Host', 'Limits', 'Largest file: 128 MiB', '256 MiB', 'Save limits of copies')
+  await sees(host, 'Saved.')
+  await inspect(host, 'saves-limits')
+  assert.equal(await session(4, 'wed'), 'tue tue')
+  await askToGoBack()
+  await padClick(ada, 'Go back')
+  await sees(ada, 'Your saves are restored.')
+  assert.equal(await session(4, 'thu'), 'tue tue')
 }
 
 /** Registers the journey. It opens two libraries, one after the other. */
@@ -89,6 +138,7 @@ export function savesJourney(open: (games: readonly TestGame[]) => Promise<Site>
     archive = await downloadFile(ada)
     await click(ada, 'steam')
     await sees(ada, 'There is none yet.')
+    await largeWorld(scene, ada)
   })
 
   test('they upload into another library and play on; its host reassigns and deletes the home', TIMEOUT, async () => {
@@ -96,8 +146,9 @@ export function savesJourney(open: (games: readonly TestGame[]) => Promise<Site>
     const host = await signIn(site.browser, site.hostLink)
     const ada = await newFriend(host, 'Ada')
     await ada.goto(urlOf(ada, '?saves'))
-    await uploadFile(ada, 'saves.tar.gz', archive.subarray(0, 9_999))
+    await chooseFile(ada, 'saves.tar.gz', archive.subarray(0, 9_999))
     await sees(ada, /damaged or incomplete.*Nothing was changed/)
+    await click(ada, 'Cancel')
     await uploadFile(ada, 'saves.tar.gz', archive)
     await sees(ada, 'Your upload is in place.')
     await play({ site, host }, ada, 'other-id', 'level level level')

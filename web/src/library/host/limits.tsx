@@ -9,10 +9,11 @@ import { notify } from '../data/store.ts'
 import { Button, Field, Form, Stepper } from '../parts/controls.tsx'
 import { Section } from '../parts/page.tsx'
 import { GraphicsForm } from './graphics.tsx'
+import { SavesLimitsForm } from './saves-limits.tsx'
 import { VideoRulesForm } from './video-rules.tsx'
 
 export function Limits({ host, hasFoundGames }: { host: HostView; hasFoundGames: boolean }): VNode {
-  const { limits: stored, capacity, video, graphics } = host
+  const { limits: stored, capacity, video, graphics, savesLimits } = host
   const [limits, setLimits] = useState({
     ...stored,
     timeZone: stored.timeZone || Intl.DateTimeFormat().resolvedOptions().timeZone,
@@ -43,6 +44,7 @@ export function Limits({ host, hasFoundGames }: { host: HostView; hasFoundGames:
       </Section>
       {hasFoundGames && video && <VideoRulesForm stored={video} />}
       {graphics && <GraphicsForm stored={graphics} />}
+      {savesLimits && <SavesLimitsForm stored={savesLimits} />}
     </div>
   )
 }

@@ -2,11 +2,28 @@
 // Waits for the portal's jobs on saved games, and moves their files.
 
 import { UPLOAD_PART_BYTES } from '@nestri/protocol/library'
-import type { HomeJobResult } from '@nestri/protocol/library'
+import type { ChangePreview, HomeJobResult } from '@nestri/protocol/library'
 import { isPassing, send } from '../data/portal.ts'
 
 const RETRY_MS = 1_000
 const MAX_ATTEMPTS = 10
+const NONE = { names: [], count: 0 }
+const NO_PREVIEW: ChangePreview = { id: '', changed: NONE, kept: NONE, removed: NONE }
+
+type Started = { job: string }
+
+export interface Progress {
+  report: (text: string) => void
+  /** Stops an upload. */
+  signal: AbortSignal
+}
+
+/** A change that waits for its confirmation. */
+export interface Prepared {
+  preview: ChangePreview
+  notes: string[]
+  apply: () => Promise<HomeJobResult>
+}
 
 /** Repeats a command that is safe to repeat, while the line or the relay is away. */
 async function withRetries<T>(ask: () => Promise<T>): Promise<T> {
@@ -21,7 +38,7 @@ async function withRetries<T>(ask: () => Promise<T>): Promise<T> {
 }
 
 /** Resolves with the job's result, or rejects with its refusal. */
-export async function resultOf({ job }: { job: string }): Promise<HomeJobResult> {
+export async function resultOf({ job }: Started): Promise<HomeJobResult> {
   for (;;) {
     const { result } = await withRetries(async () => await send('read-job', { job }))
     if (result !== undefined) return result
@@ -36,14 +53,42 @@ export async function download(game: string, name: string): Promise<HomeJobResul
   return result
 }
 
-/** Sends a file in parts, and resolves when it is in the game's home. */
-export async function upload(game: string, file: File, onProgress: (percent: number) => void): Promise<HomeJobResult> {
-  const { job } = await send('upload-saves', { game, name: file.name, bytes: file.size })
-  for (let offset = 0; offset < file.size; offset += UPLOAD_PART_BYTES) {
-    const bytes = new Uint8Array(await file.slice(offset, offset + UPLOAD_PART_BYTES).arrayBuffer())
-    const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
-    await withRetries(async () => await send('upload-part', { job, offset, base64 }))
-    onProgress(Math.floor((100 * (offset + bytes.length)) / file.size))
+/** Asks what going back to a copy would do. */
+export async function prepareRestore(game: string, copy: string): Promise<Prepared> {
+  return await prepare(
+    async (isPreview) => await send('restore-saves', { game, copy, isPreview }),
+    async (_, confirms) => await send('restore-saves', { game, copy, confirms }),
+  )
+}
+
+/** Sends a file in parts, and asks what it would do to the game's home. */
+export async function prepareUpload(game: string, file: File, { report, signal }: Progress): Promise<Prepared> {
+  const start = async (isPreview: boolean): Promise<Started> => {
+    const { job } = await send('upload-saves', { game, name: file.name, bytes: file.size, isPreview })
+    for (let offset = 0; offset < file.size; offset += UPLOAD_PART_BYTES) {
+      if (isPreview) signal.throwIfAborted()
+      const bytes = new Uint8Array(await file.slice(offset, offset + UPLOAD_PART_BYTES).arrayBuffer())
+      const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
+      await withRetries(async () => await send('upload-part', { job, offset, base64 }))
+      report(`Uploading… ${Math.floor((100 * (offset + bytes.length)) / file.size)}%`)
+    }
+    report('Checking your upload…')
+    return { job }
   }
-  return await resultOf({ job })
+  return await prepare(start, async (started) => {
+    await send('confirm-upload', started)
+    return started
+  })
+}
+
+async function prepare(
+  start: (isPreview: boolean) => Promise<Started>,
+  confirm: (started: Started, id: string) => Promise<Started>,
+): Promise<Prepared> {
+  // The relay serves this page, and its portal may be of an earlier release, which would make the change at once.
+  const { hasPreviews = false } = await send('list-saves', {})
+  if (!hasPreviews) return { preview: NO_PREVIEW, notes: [], apply: async () => await resultOf(await start(false)) }
+  const started = await start(true)
+  const { preview = NO_PREVIEW, notes = [] } = await resultOf(started)
+  return { preview, notes, apply: async () => await resultOf(await confirm(started, preview.id)) }
 }

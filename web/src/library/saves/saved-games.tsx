@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The screen `?saves`: a person's saved games, with a tab for each home. `?saves=GAME` opens the home of that game.
 
-import { ANY_GAME } from '@nestri/protocol/library'
+import { ANY_GAME, formatNames } from '@nestri/protocol/library'
 import type { GameView, HomeJobResult, LibraryState } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
@@ -12,7 +12,7 @@ import { Confirm } from '../parts/dialog.tsx'
 import { useAnswer } from '../parts/hooks.ts'
 import { Page, Row } from '../parts/page.tsx'
 import { Copies, LeftOutButton, sizeOf } from './copies.tsx'
-import { download, resultOf, upload } from './jobs.ts'
+import { download, type Prepared, resultOf } from './jobs.ts'
 import { nameGames, type Titles } from './texts.ts'
 import { UploadButton } from './upload-button.tsx'
 
@@ -72,18 +72,17 @@ interface HomeProps {
 interface Work {
   saves: HomeJobResult | undefined
   status: { text: string; isBusy: boolean }
-  run: (busy: string, done: string, job: (report: (text: string) => void) => Promise<HomeJobResult>) => void
+  run: (busy: string, done: string, job: () => Promise<HomeJobResult>) => void
 }
 
 /** An outcome stays on the screen, because a job can take longer than a person watches. */
 function useWork(): Work {
   const [saves, setSaves] = useState<HomeJobResult>()
   const [status, setStatus] = useState<Work['status']>({ text: '', isBusy: true })
-  const report = (text: string): void => setStatus({ text, isBusy: true })
   const run: Work['run'] = (busy, done, job) => {
-    report(busy)
+    setStatus({ text: busy, isBusy: true })
     scrollTo(0, 0)
-    job(report).then(
+    job().then(
       (result) => {
         setSaves(result)
         setStatus({ text: [done, ...(result.notes ?? [])].join(' '), isBusy: false })
@@ -100,12 +99,8 @@ function HomeSaves(props: HomeProps): VNode {
   const game = chosen ?? [...titles.keys()][0] ?? ''
   const read = (): void =>
     run('Opening your saved games…', '', async () => await resultOf(await send('read-saves', { game })))
-  const restore = (copy: string): void =>
-    run(
-      'Going back…',
-      'Your saves are restored.',
-      async () => await resultOf(await send('restore-saves', { game, copy })),
-    )
+  const restore = ({ preview, apply }: Prepared): void =>
+    run('Going back…', preview.kept.count > 0 ? 'Some of your saves are restored.' : 'Your saves are restored.', apply)
   useEffect(read, [])
   const isFree = !status.isBusy && !isPlaying
   return (
@@ -124,7 +119,7 @@ function HomeSaves(props: HomeProps): VNode {
           </div>
         )}
       </div>
-      {saves && <Copies saves={saves} titles={titles} onRestore={isFree ? restore : undefined} />}
+      {saves && <Copies game={game} saves={saves} titles={titles} onRestore={isFree ? restore : undefined} />}
     </>
   )
 }
@@ -141,21 +136,37 @@ function Present({
   const file = ['saved-games', me.handle, name, new Date().toISOString().slice(0, 10)].filter(Boolean).join('-')
   const onDownload = (): void =>
     run?.('Packing your saves…', 'Your download has started.', async () => await download(game, `${file}.tar.gz`))
-  const onUpload = (picked: File): void =>
+  const onUpload = ({ preview, apply }: Prepared): void =>
     run?.(
-      'Uploading…',
-      'Your upload is in place.',
-      async (report) => await upload(game, picked, (percent) => report(`Uploading… ${percent}%`)),
+      'Unpacking…',
+      preview.kept.count > 0 ? 'A part of your upload is in place.' : 'Your upload is in place.',
+      apply,
     )
+  const lacking = current?.incomplete?.count ? formatNames(current.incomplete) : ''
   return (
     <>
+      {lacking !== '' && (
+        <p class="callout">
+          Too large or unreadable, and so not protected by copies: <bdi>{lacking}</bdi>. The host can raise the limits.
+        </p>
+      )}
       <ul class="rows">
         <Row title="Your saves now" text={[nameGames([ANY_GAME], titles), current && sizeOf(current)]}>
           {current && <LeftOutButton contents={current} />}
           {run && !me.playsOnly && (
             <>
-              <Button onClick={onDownload}>Download</Button>
-              <UploadButton titles={titles} chosen={chosen} onUpload={onUpload} />
+              {lacking === '' ? (
+                <Button onClick={onDownload}>Download</Button>
+              ) : (
+                <Confirm text="Download" question="Download only some of your saves?" onConfirm={onDownload}>
+                  The download will not have{' '}
+                  <b>
+                    <bdi>{lacking}</bdi>
+                  </b>
+                  .
+                </Confirm>
+              )}
+              <UploadButton game={game} titles={titles} chosen={chosen} onUpload={onUpload} />
             </>
           )}
         </Row>

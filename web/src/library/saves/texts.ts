@@ -2,7 +2,7 @@
 // What the page says about copies of saved games. Pure.
 
 import { ANY_GAME } from '@nestri/protocol/library'
-import type { LeftOut, SavesCopy } from '@nestri/protocol/library'
+import type { ChangePreview, LeftOut, SavesCopy } from '@nestri/protocol/library'
 
 /** The titles of a home's games, by id. */
 export type Titles = ReadonlyMap<string, string>
@@ -30,4 +30,29 @@ export function nameGames(ids: readonly string[], titles: Titles): string {
 export function copyTitle({ before, game }: SavesCopy, titles: Titles): string {
   if (before === 'session') return `Before you played ${titles.get(game) ?? 'another game'}`
   return before === 'restore' ? 'Before you went back' : 'Before your upload'
+}
+
+/** Whether all that a change concerns has to stay as it is. */
+export function changesNothing({ changed, kept }: ChangePreview): boolean {
+  return changed.count === 0 && kept.count > 0
+}
+
+/** Counts what a player must not overlook, because the list may have several pages. */
+export function previewWarning(preview: ChangePreview): string[] {
+  const { kept, removed } = preview
+  return [
+    kept.count > 0 && (kept.count === 1 ? 'One save stays as it is now.' : `${kept.count} saves stay as they are now.`),
+    changesNothing(preview) && 'There is nothing else to change.',
+    removed.count > 0 &&
+      (removed.count === 1 ? 'One file or folder is removed.' : `${removed.count} files or folders are removed.`),
+  ].filter((text) => text !== false)
+}
+
+/** The first of `count` lines, each with its label. */
+export function previewLines({ kept, removed, changed }: ChangePreview): { lines: [string, string][]; count: number } {
+  const lists = Object.entries({ Stays: kept, Removed: removed, Changes: changed })
+  return {
+    lines: lists.flatMap(([label, { names }]) => names.map((name): [string, string] => [label, name])),
+    count: kept.count + removed.count + changed.count,
+  }
 }

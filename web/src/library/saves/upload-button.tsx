@@ -6,18 +6,20 @@ import type { VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { notify } from '../data/store.ts'
 import { Button } from '../parts/controls.tsx'
-import { Dialog } from '../parts/dialog.tsx'
+import { ChangeDialog } from './change-dialog.tsx'
+import { type Prepared, prepareUpload } from './jobs.ts'
 import { nameGames, type Titles } from './texts.ts'
 
 interface UploadProps {
+  game: string
   titles: Titles
   /** The game from whose page the person came. */
   chosen: string | undefined
-  onUpload: (file: File) => void
+  onUpload: (prepared: Prepared) => void
 }
 
 /** It offers every type of file, because phones grey out extensions that they do not know. */
-export function UploadButton({ titles, chosen, onUpload }: UploadProps): VNode {
+export function UploadButton({ game, titles, chosen, onUpload }: UploadProps): VNode {
   const input = useRef<HTMLInputElement>(null)
   const [file, setFile] = useState<File>()
   const choose = ({ currentTarget }: { currentTarget: HTMLInputElement }): void => {
@@ -32,30 +34,21 @@ export function UploadButton({ titles, chosen, onUpload }: UploadProps): VNode {
       notify('This browser opens files only after a click, a tap or a key.')
     input.current?.click()
   }
-  const confirm = (picked: File): void => {
-    setFile(undefined)
-    onUpload(picked)
-  }
   return (
     <>
       <Button onClick={open}>Upload</Button>
       <input ref={input} type="file" hidden onChange={choose} />
       {file && (
-        <Dialog title="Replace your saves?" onClose={() => setFile(undefined)}>
-          <p>
-            <bdi>{file.name}</bdi> replaces the saves of{' '}
-            <b>{nameGames([isRomSave(file.name) ? (chosen ?? '') : ANY_GAME], titles)}</b>. Your present saves are
-            copied first, so you can undo it.
-          </p>
-          <div class="actions">
-            <Button first onClick={() => setFile(undefined)}>
-              Cancel
-            </Button>
-            <Button kind="danger" onClick={() => confirm(file)}>
-              Replace
-            </Button>
-          </div>
-        </Dialog>
+        <ChangeDialog
+          title="Replace your saves?"
+          text="Replace"
+          prepare={async (progress) => await prepareUpload(game, file, progress)}
+          onConfirm={onUpload}
+          onClose={() => setFile(undefined)}
+        >
+          <bdi>{file.name}</bdi> replaces the saves of{' '}
+          <b>{nameGames([isRomSave(file.name) ? game : ANY_GAME], titles)}</b>.
+        </ChangeDialog>
       )}
     </>
   )
