@@ -17,7 +17,7 @@ import { UPLOADS_FOLDER } from './files/rules.ts'
 import { checkSnapshot, shown, withParents } from './files/snapshot.ts'
 import type { FileEntry, Snapshot } from './files/snapshot.ts'
 import type { Tree } from './files/tree.ts'
-import { forCopy, withinBudget } from './saves/budget.ts'
+import { forCopy, forUndo } from './saves/budget.ts'
 import { decide, movable } from './saves/decide.ts'
 import { nameList, previewOf, sentence } from './saves/summary.ts'
 
@@ -39,10 +39,7 @@ export async function change(tree: Tree, store: Store, job: Change, file: string
   const wanted = snapshotFrom(found)
   checkSnapshot(wanted)
   const { kept, replaced } = decide(found, wanted, tree.limits)
-  // No limit applies to what may be replaced, so the undo is always whole.
-  const required = new Set(replaced.flatMap(movable))
-  // The other files need only their stamps.
-  const present = withinBudget(forCopy(found, tree.limits, required), 0, () => 1, required)
+  const present = forUndo(found, tree.limits, new Set(replaced.flatMap(movable)))
   await hashFiles(tree, present)
   const untouched = [...kept.keys()].flatMap((save) => [...save.present.entries, ...save.wanted.entries])
   const { steps, skipped } = planSteps(present, wanted, new Set(untouched.map(({ path }) => path)))

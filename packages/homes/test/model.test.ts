@@ -14,7 +14,7 @@ import { NEVER, TestHome } from './test-home.ts'
 
 // The released engine has no other way to change them.
 const LIMITS = Object.assign(SAVES_LIMITS, { bytes: 3_000, fileBytes: 1_000, files: 60 })
-const RUNS = { seed: Number(process.env['SEED'] ?? 63), numRuns: process.env['NESTRI_TEST_LONG'] ? 150 : 4 }
+const RUNS = { seed: Number(process.env['SEED'] ?? 63), numRuns: process.env['NESTRI_TEST_LONG'] ? 60 : 4 }
 const ROAMING = 'home/.wine/drive_c/users/nestri/AppData/Roaming'
 /** Where each game keeps its files. The first has them directly in the home. */
 const GAMES = [

@@ -25,6 +25,13 @@ export function forCopy(found: Snapshot, limits: SavesLimits, required: Readonly
   return withinBudget(withoutSaves(found, crowded), limits.bytes, costOf, required)
 }
 
+/** What the copy before a change holds: all that may be replaced, whatever the limits, and no half of a save that stays. */
+export function forUndo(found: Snapshot, limits: SavesLimits, movable: ReadonlySet<Entry>): Snapshot {
+  const copy = forCopy(found, limits, movable)
+  const halves = new Set(incompleteSaves(copy).flatMap(({ present }) => present.entries))
+  return withinBudget(copy, 0, (file) => Number(halves.has(file)), movable)
+}
+
 /** What a download holds: only whole saves, because people also unpack it by hand. */
 export function forDownload(found: Snapshot, limits: SavesLimits): Snapshot {
   const copy = forCopy(found, limits)
