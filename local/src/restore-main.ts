@@ -3,9 +3,11 @@
 
 import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { parseCommand, UsageError } from '@nestri/cli'
+import { freeDiskOf, parseCommand, UsageError } from '@nestri/cli'
 import { ExitError, messageOf, printable, runApp, standardOutput } from '@nestri/runtime'
-import { PartialRestoreError, restore } from './backup/restore.ts'
+import { Reserve } from './backup/reserve.ts'
+import { restore } from './backup/restore.ts'
+import { PartialRestoreError } from './backup/swap.ts'
 import { readConfig } from './config.ts'
 import { asServiceUser, sudoHint } from './control/service-user.ts'
 
@@ -13,6 +15,7 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
   const { values, positionals } = parseCommand('restore', process.argv.slice(2))
   const [file, more] = positionals
   if (!file || more !== undefined) throw new UsageError('restore', 'name one backup')
+  const reserve = new Reserve(freeDiskOf('restore', values.limit))
   const own = readConfig({ isQuiet: true })
   // Also if a signal interrupts it.
   process.exitCode = 1
@@ -20,13 +23,13 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
     // Opened before root is given up, because the service's user cannot read root's backup.
     const input = file === '-' ? process.stdin : (await open(resolve(own.workingFolder, file))).createReadStream()
     const config = asServiceUser(own)
-    const { people, homes, aside } = await restore(input, { ...config, replace: values.replace, signal })
+    const { people, homes, asides } = await restore(input, { ...config, replace: values.replace, reserve, signal })
     const lines = [
       `Restored ${config.dataFolder}. Accounts: ${people}. Homes with saved games: ${homes}.${sudoHint(config)}`,
       'People, devices and links that you removed after this backup are back: remove them again.',
       'Shared games, limits and the networks under Host → Sandbox are also as they were then.',
       'If the backup is from another machine, disable the library there: both would claim the same name.',
-      ...(aside === undefined ? [] : [`What was there before is in ${aside}. Delete it when you no longer need it.`]),
+      ...asides.map((aside) => `What was there before is in ${aside}. Delete it when you no longer need it.`),
     ]
     standardOutput.write(`${lines.join('\n')}\n`)
     process.exitCode = 0

@@ -12,6 +12,8 @@ import { ROOT } from '../src/config.ts'
 import { openHome } from '../src/home.ts'
 
 const PATH = '/usr/sbin:/usr/bin:/bin'
+/** It can read the clone wherever that is. */
+const AS_USER = ['setpriv', '--reuid=1', '--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search']
 const skip = process.getuid?.() !== 0 && 'it needs root'
 
 /** `old/nestri` has a release's data. */
@@ -30,7 +32,14 @@ function open() {
   }
   const contents = (data: string) =>
     sh(`cd ${data}; find . ! -type d ! -path ./library/lock -printf '%p %y %m %l\\n' -type f -exec cksum {} + | sort`)
-  return { ...folder, sh, nestri, contents }
+  const stack = new DisposableStack()
+  stack.use(folder)
+  const mount = (path: string, source: string) => {
+    sh(`mkdir -p ${path}; mount ${source} ${path}`)
+    stack.defer(() => void sh(`umount ${path}`))
+  }
+  const disk = (path: string, size: string) => mount(path, `-t tmpfs -o size=${size} tmpfs`)
+  return { path: folder.path, sh, nestri, contents, mount, disk, [Symbol.dispose]: () => stack.dispose() }
 }
 
 test("restores every file, odd names, links and overlayfs's markers, and leaves out what can be made again", () => {
@@ -38,9 +47,10 @@ test("restores every file, odd names, links and overlayfs's markers, and leaves 
   it.sh(`cd old/nestri; mkdir -p layers/ada/doom/files/work; mknod layers/ada/doom/files/deleted c 0 0
     setfattr -n user.overlay.opaque -v y layers/ada/doom/files/work
     mkdir -p copies/ada; echo {} >copies/ada/history.json
+    mkdir -p homes/ada/a/Cache homes/ada/a/.cache; touch homes/ada/a/Cache/save homes/ada/a/.cache/save
     cd homes/ada; ln -s /etc outside; touch -- --help game.lock "$(printf 'a\\nb\\351')"; chmod 700 game.lock`)
   const expected = it.contents('old/nestri')
-  it.sh(`cd old/nestri; for part in programs sandbox/cache library/scratch layers/ada/doom/work; do mkdir -p $part; touch $part/x; done
+  it.sh(`cd old/nestri; for part in programs sandbox/cache library/scratch layers/ada/doom/work homes/ada/.cache homes/ada/a/b/shadercache; do mkdir -p $part; touch $part/x; done
     touch library/people.json.reserve-1 homes/ada.lock; mv homes ../../disk; ln -s ../../disk homes`)
   assert.match(it.nestri('old', 'backup b.tar.gz'), /^0 Backed up/)
   assert.equal(it.sh('stat -c %a b.tar.gz'), '600\n')
@@ -125,18 +135,85 @@ test('a file that a game has made unreadable is named, and the rest is backed up
   assert.match(it.nestri('new', 'restore b'), /^0 /)
 })
 
-test('a full disk keeps the earlier backup, and the earlier data', { skip }, () => {
+test('a backup that would take the reserve is refused unwritten, unless it fits compressed', { skip }, () => {
   using it = open()
-  using stack = new DisposableStack()
-  it.sh('mkdir small; mount -t tmpfs -o size=200k tmpfs small; echo earlier >small/b')
-  stack.defer(() => void it.sh('umount small'))
-  assert.match(it.nestri('old', 'backup small/b'), /^1 No backup was written: .*no space left/)
-  assert.equal(it.sh('ls small; cat small/b'), 'b\nearlier\n')
+  it.disk('small', '20m')
+  it.sh('echo earlier >small/b; touch -d @1 small; head -c 6M /dev/urandom >old/nestri/homes/ada/world')
+  assert.match(
+    it.nestri('old', 'backup small/b --limit free-disk=16Mi'),
+    /^1 No backup was written: .*small has no space/,
+  )
+  assert.equal(it.sh('stat -c %Y small; cat small/b'), '1\nearlier\n')
+  it.sh('yes | head -c 30M >old/nestri/homes/ada/world')
+  assert.match(it.nestri('old', 'backup small/b'), /^0 .*installed in their homes are in it/s)
+})
 
+test('a restore keeps the reserve, and refuses by the announced size before it has read the rest', { skip }, () => {
+  using it = open()
+  it.disk('small', '20m')
+  it.sh(`yes | head -c 18M >old/nestri/homes/ada/world
+    mkdir -p new/nestri small/homes/ada; ln -s ../../small/homes new/nestri; echo mine >small/homes/ada/save
+    tar czf unannounced --format=posix -V 'nestri backup format 1' -C old/nestri homes/ada/.`)
   it.nestri('old', 'backup b')
-  assert.match(it.nestri('small', 'restore b'), /^1 .*the disk has no space for it. Nothing was changed/)
-  it.sh('mkdir -p new/nestri small/homes/ada; ln -s ../../small/homes new/nestri; echo mine >small/homes/ada/save')
+  it.sh('head -c 250000 b >start')
   const before = [it.contents('new/nestri'), it.contents('small')]
-  assert.match(it.nestri('new', 'restore b --replace'), /^1 .*No space left.* Nothing was changed/)
+  assert.match(it.nestri('new', 'restore start --replace'), /^1 .*small\/homes has no space for it \(1\d.* of data/)
+  assert.match(it.nestri('new', 'restore unannounced --replace'), /^1 .*has no space.* Nothing was changed/)
   assert.deepEqual([it.contents('new/nestri'), it.contents('small')], before)
+})
+
+test('homes on a larger disk are unpacked and set aside there, behind links and mount points', { skip }, () => {
+  using it = open()
+  it.sh(String.raw`cd old/nestri; for part in homes/ada homes/bob layers/ada copies/ada; do
+      mkdir -p $part/locked; yes $part | head -c 5M >$part/world; touch "$part/$(printf '\351')"
+      ln homes/ada/save "$part/locked/$(printf 'a: é’\n\351')"; chmod 555 $part/locked
+    done`)
+  it.nestri('old', 'backup b')
+  it.disk('new', '4m')
+  it.sh(`mkdir -p new/nestri/homes; cd new/nestri
+    for name in ada bob layers copies unused; do mkdir -p ../../large/$name; done
+    ln -s ../../../large/ada homes; ln -s ../../large/layers ../../large/unused .`)
+  it.mount('new/nestri/homes/bob', '--bind large/bob')
+  it.mount('new/nestri/copies', '--bind large/copies')
+  it.sh(
+    'for name in ada bob layers/ada copies/ada; do mkdir -p large/$name; cp -a old/nestri/homes/bob/. large/$name; touch large/$name/later; done',
+  )
+  it.sh('ln -s /nowhere large/bob/.nestri-restore-new-homes-bob; chown -R 1 .')
+  const output = it.nestri('new', 'restore b --replace', AS_USER)
+  assert.match(output, /^0 Restored/)
+  const asides = output.match(/\S+restore-old-[\w-]+/g)?.join(' ')
+  assert.equal(
+    it.sh(`find ${asides} -name later -printf '%P\\n' | sort | xargs`),
+    'copies/ada/later homes/ada/later homes/bob/later layers/ada/later\n',
+  )
+  assert.match(it.nestri('new', 'backup again'), /^0 /)
+  assert.doesNotMatch(it.sh('tar tf again'), /later/)
+  assert.equal(it.sh(`rm -r ${asides}; find large new -name '*restor*'; stat -c %a large/ada/locked`), '555\n')
+  for (const part of ['homes/ada', 'homes/bob', 'layers/ada', 'copies/ada'])
+    assert.equal(it.contents(`new/nestri/${part}`), it.contents(`old/nestri/${part}`))
+})
+
+test('a move that fails puts the earlier data back on every disk', { skip }, () => {
+  using it = open()
+  it.disk('old/nestri/layers/ada', '8m')
+  it.disk('old/nestri/layers/ada/busy', '1m')
+  const before = it.contents('old/nestri')
+  const output = it.nestri('old', `restore ${ROOT}e2e/released/eb24aa4/services/backup.tar.gz --replace`)
+  assert.match(output, /^1 .*EBUSY.* Nothing was changed/)
+  assert.equal(it.contents('old/nestri'), before)
+})
+
+test("the documented commands restore one person's saves, with a layer's opaque marks", () => {
+  using it = open()
+  const folder = 'layers/ada/doom/files/levels'
+  it.sh(`cd old/nestri; mkdir -p ${folder} homes/adam; setfattr -n user.overlay.opaque -v y ${folder}`)
+  const before = it.contents('old/nestri/homes/ada')
+  it.nestri('old', 'backup b')
+  const [commands = ''] = /^for part in .*?^done$/ms.exec(readFileSync(`${ROOT}docs/backups.md`, 'utf8')) ?? []
+  it.sh(`name=ada backup=$PWD/b; cd old/nestri; rm -r layers; touch homes/ada/save-wal homes/adam/later\n${commands}`)
+  assert.equal(
+    it.sh(`cd old/nestri; ls homes/adam; getfattr --only-values -n user.overlay.opaque ${folder}`),
+    'later\ny',
+  )
+  assert.equal(it.contents('old/nestri/homes/ada'), before)
 })

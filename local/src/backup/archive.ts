@@ -8,14 +8,12 @@ import type { Readable, Writable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip, createGzip } from 'node:zlib'
-import { messageOf } from '@nestri/runtime'
+import { EXCLUDED, EXCLUDED_AT_ANY_DEPTH, namesOf } from './contents.ts'
 import type { Part } from './contents.ts'
+import { headerOptions } from './header.ts'
+import type { Sizes } from './header.ts'
+import type { Filter } from './reserve.ts'
 
-/** Raise it when an earlier release would misread the data folder. */
-const FORMAT = 1
-const LABEL = 'nestri backup format'
-/** The label is in the archive's first two blocks. */
-const HEAD_BYTES = 1024
 const XATTRS = ['--xattrs', '--xattrs-include=user.*']
 
 export interface TarOptions {
@@ -27,14 +25,24 @@ export interface TarOptions {
   user?: { uid: number; gid: number } | undefined
 }
 
-interface Tar {
+export interface Program {
   stdin: Writable
   stdout: Readable
   ended: Promise<{ status: number | null; messages: string[] }>
 }
 
-async function startTar(args: string[], { folder, path, user }: TarOptions): Promise<Tar> {
-  const child = spawn('tar', ['--file=-', ...XATTRS, ...args], {
+export interface Contents {
+  parts: readonly Part[]
+  sizes: Sizes
+}
+
+/** Starts tar on its standard input or output. */
+export async function startTar(args: string[], options: TarOptions): Promise<Program> {
+  return await start('tar', ['--file=-', ...XATTRS, ...args], options)
+}
+
+async function start(program: string, args: string[], { folder, path, user }: TarOptions): Promise<Program> {
+  const child = spawn(program, args, {
     cwd: folder,
     env: { PATH: path, LC_ALL: 'C.UTF-8' },
     ...user,
@@ -50,22 +58,41 @@ async function startTar(args: string[], { folder, path, user }: TarOptions): Pro
   return { stdin: child.stdin, stdout: child.stdout, ended }
 }
 
+const exclude = (pattern: string): string => `--exclude=${pattern}`
+
+/** Adds to the parts how much space their backup takes when it is unpacked. */
+export async function measure(parts: readonly Part[], options: TarOptions): Promise<Contents> {
+  const excluded = [...EXCLUDED, ...EXCLUDED_AT_ANY_DEPTH].map(exclude)
+  const du = await start('du', ['--summarize', '--block-size=1', '--null', '--files0-from=-', ...excluded], options)
+  // What du cannot read, tar reports.
+  const [listed] = await Promise.all([text(du.stdout), pipeline(namesOf(parts), du.stdin), du.ended])
+  const rows = listed.split('\0').slice(0, -1)
+  return { parts, sizes: new Map(rows.map((row) => [row.replaceAll(/^\d+\t|\/\.$/g, ''), Number.parseInt(row, 10)])) }
+}
+
 /**
  * Writes the parts of a folder as a backup.
  * @returns a line for each file that could not be read, or changed meanwhile. One such file must not prevent all backups
  */
-export async function writeArchive(parts: readonly Part[], output: Writable, options: TarOptions): Promise<string[]> {
-  const format = ['--format=posix', `--label=${LABEL} ${FORMAT}`, '--sparse']
+export async function writeArchive(
+  { parts, sizes }: Contents,
+  guard: Filter,
+  output: Writable,
+  options: TarOptions,
+): Promise<string[]> {
+  const format = [...headerOptions(sizes), '--sparse']
   const tolerance = ['--ignore-failed-read', '--warning=no-file-ignored', '--warning=no-file-removed']
-  // Overlayfs keeps a folder without permissions there while the game runs.
-  const choice = ['--anchored', '--no-wildcards-match-slash', '--exclude=layers/*/./*/work', '--null', '--files-from=-']
-  const tar = await startTar(['--create', ...format, ...tolerance, ...choice], options)
-  // The dot makes tar follow the part itself, if it is a link.
-  const names = parts.map(({ path, isFolder }) => `${path}${isFolder ? '/.' : ''}\0`)
+  const choice = [
+    '--anchored',
+    ...EXCLUDED_AT_ANY_DEPTH.map(exclude),
+    '--no-wildcards-match-slash',
+    ...EXCLUDED.map(exclude),
+  ]
+  const tar = await startTar(['--create', ...format, ...tolerance, ...choice, '--null', '--files-from=-'], options)
   // The fastest level, because people may be playing.
   await Promise.all([
-    pipeline(names, tar.stdin),
-    pipeline(tar.stdout, createGzip({ level: 1 }), output, { signal: options.signal }),
+    pipeline(namesOf(parts), tar.stdin),
+    pipeline(tar.stdout, createGzip({ level: 1 }), guard, output, { signal: options.signal }),
   ])
   const { status, messages } = await tar.ended
   if (status !== 0 && status !== 1) throw new Error(`tar has failed: ${messages[0] ?? 'it was killed'}`)
@@ -79,50 +106,4 @@ export async function listHomes(input: Readable, options: TarOptions): Promise<s
   await Promise.allSettled([pipeline(input, createGunzip(), tar.stdin, { signal: options.signal }), tar.ended])
   options.signal.throwIfAborted()
   return (await listed).match(/^homes\/[\w-]+(?=\/)/gm) ?? []
-}
-
-/**
- * Unpacks a backup into an empty folder. Gzip's checksum covers every byte.
- * @throws with the reason if it is damaged, newer or no backup. The folder may then hold a part of it
- */
-export async function readArchive(input: Readable, options: TarOptions): Promise<void> {
-  // With --ignore-zeros, tar reads up to the checksum.
-  const tar = await startTar(
-    ['--extract', '--ignore-zeros', '--no-same-owner', '--no-same-permissions', '--warning=no-timestamp'],
-    options,
-  )
-  const [sent] = await Promise.allSettled([
-    pipeline(input, createGunzip(), checkLabel, tar.stdin, { signal: options.signal }),
-  ])
-  const { status, messages } = await tar.ended
-  if (sent.status === 'rejected') {
-    const { code = '', message } = sent.reason as NodeJS.ErrnoException
-    if (message === 'incorrect header check') throw new Error('it is not a .tar.gz')
-    if (code.startsWith('Z_')) throw new Error(`it is damaged or incomplete (${message})`)
-    if (status === 0 || code !== 'EPIPE') throw new Error(messageOf(sent.reason))
-  }
-  const [first = 'tar was killed'] = messages
-  if (status !== 0)
-    throw new Error(/Wrote only|No space left|quota/.test(first) ? 'the disk has no space for it' : first)
-}
-
-async function* checkLabel(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let head = Buffer.alloc(0)
-  for await (const chunk of chunks) {
-    if (head.length >= HEAD_BYTES) {
-      yield chunk
-      continue
-    }
-    head = Buffer.concat([head, chunk])
-    if (head.length >= HEAD_BYTES) yield requireFormat(head)
-  }
-  requireFormat(head)
-}
-
-function requireFormat(head: Buffer): Buffer {
-  const format = new RegExp(`${LABEL} (\\d+)`).exec(head.toString('latin1', 0, HEAD_BYTES))?.[1]
-  if (format === undefined) throw new Error('nestri backup has not written it, or it is damaged')
-  if (Number(format) > FORMAT)
-    throw new Error(`a newer release has written it (format ${format}), so upgrade nestri first`)
-  return head
 }

@@ -2,10 +2,27 @@
 // Which parts of the data folder a backup holds: all but what can be made again, so that new kinds of data are never missed.
 
 import { readdir, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 
 export const STAGING_FOLDER = 'restoring'
 export const ASIDE_PREFIX = 'before-restore-'
+/** Starts the names of both on other disks. */
+export const WORK_PREFIX = '.nestri-restore'
+
+/** Patterns for tar and du, in which `/./` ends a part. A star matches within one name. */
+export const EXCLUDED: readonly string[] = [
+  // Overlayfs keeps a folder without permissions there while the game runs.
+  'layers/*/./*/work',
+  `*/*/./${WORK_PREFIX}*`,
+  '*/*/./lost+found',
+  ...['.cache', '.nv', '.var/app/*/cache'].map((path) => `homes/*/./${path}`),
+]
+/** A star also matches slashes. Unlike copies, a backup keeps folders like `Cache` and `Temp`, in which a game may save. */
+export const EXCLUDED_AT_ANY_DEPTH: readonly string[] = [
+  ...['Code Cache', 'GPUCache', 'ShaderCache', 'shadercache', 'htmlcache'].map((name) => `homes/*/./*/${name}`),
+  'homes/*/./*.dxvk-cache',
+  'homes/*/./*vkd3d-proton.cache',
+]
 
 const LEFT_OUT = ['programs', 'control', 'view-tokens', 'trusted-relays', 'library/scratch', 'sandbox/cache']
 /** Locks, reserves, half-written files, and other backups. */
@@ -17,6 +34,21 @@ export interface Part {
   isFolder: boolean
 }
 
+/** False for the entries that a file system or a restore keeps at the top of a disk. */
+export function isData(name: string): boolean {
+  return name !== 'lost+found' && !name.startsWith(WORK_PREFIX)
+}
+
+/** Whether backups and restores pass over this path of the data folder. */
+export function isLeftOut(path: string): boolean {
+  return LEFT_OUT.includes(path) || !isData(basename(path)) || path === STAGING_FOLDER || path.startsWith(ASIDE_PREFIX)
+}
+
+/** The parts as tar and du read them. The dot makes both follow a part that is a link. */
+export function namesOf(parts: readonly Part[]): string[] {
+  return parts.map(({ path, isFolder }) => `${path}${isFolder ? '/.' : ''}\0`)
+}
+
 /**
  * The files at the top of a data folder, and the entries of its folders, such as `homes/ada`. No game can write at these
  * two levels, so links there are the host's, and are followed.
@@ -26,13 +58,7 @@ export async function partsOf(dataFolder: string, parent = ''): Promise<Part[]> 
   const parts: Part[] = []
   for (const entry of await readdir(join(dataFolder, parent), { withFileTypes: true })) {
     const path = join(parent, entry.name)
-    if (
-      LEFT_OUT.includes(path) ||
-      entry.name === 'lost+found' ||
-      path === STAGING_FOLDER ||
-      path.startsWith(ASIDE_PREFIX)
-    )
-      continue
+    if (isLeftOut(path)) continue
     const isFolder = (entry.isSymbolicLink() ? await stat(join(dataFolder, path)) : entry).isDirectory()
     if (isFolder && parent === '') parts.push(...(await partsOf(dataFolder, path)))
     else if (isFolder || !LEFT_OUT_FILE.test(path)) parts.push({ path, isFolder })

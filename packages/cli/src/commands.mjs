@@ -25,6 +25,7 @@ export const EXIT_USAGE = 64
 const EXIT_CONFIG = 78
 
 const FOR_SERVICE = 'For a system service, run it with sudo.'
+const RESERVE = text('NAME=N', 'change how much of a disk stays free, such as free-disk=500Mi or free-disk=none')
 const NEEDS_ROOT = 'It needs root, unless KUBECONFIG names a cluster that you have. It then uses that cluster.'
 
 /** @satisfies {Record<string, Command>} */
@@ -81,7 +82,7 @@ export const COMMANDS = {
     summary: 'writes accounts, saved games and keys into one file',
     usage: ['FILE'],
     operands: { FILE: 'a .tar.gz to write, or - for standard output (docs/backups.md)' },
-    options: { help },
+    options: { limit: RESERVE, help },
     notes: [`The library can keep running. ${FOR_SERVICE}`],
     script: ['serve.mjs', 'backup'],
     program: 'local/src/backup-main',
@@ -90,7 +91,11 @@ export const COMMANDS = {
     summary: 'checks a backup, and puts it in place',
     usage: ['FILE'],
     operands: { FILE: 'the backup, or - for standard input (docs/backups.md)' },
-    options: { replace: flag('move existing accounts and saved games aside, instead of refusing'), help },
+    options: {
+      replace: flag('move existing accounts and saved games aside, instead of refusing'),
+      limit: RESERVE,
+      help,
+    },
     notes: [`Stop the library first. ${FOR_SERVICE}`],
     script: ['serve.mjs', 'restore'],
     program: 'local/src/restore-main',

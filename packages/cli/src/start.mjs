@@ -165,6 +165,23 @@ function parseLimit(word) {
 }
 
 /**
+ * The bytes of `--limit free-disk=SIZE` for a command that has no other limit. Infinity means `none`.
+ * @param {'backup' | 'restore'} command
+ * @param {string | undefined} word
+ * @returns {number | undefined}
+ * @throws {UsageError}
+ */
+export function freeDiskOf(command, word) {
+  if (word === undefined) return undefined
+  if (!word.startsWith('free-disk=')) throw new UsageError(command, `--limit must be free-disk=SIZE, not ${word}`)
+  try {
+    return parseLimit(word)[1]
+  } catch (error) {
+    throw new UsageError(command, /** @type {Error} */ (error).message)
+  }
+}
+
+/**
  * A whole amount from a text such as `8000`, `1.5G`, `512Mi` or `2GiB`. Undefined if it is none, or zero.
  * @param {string} text
  * @returns {number | undefined}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Unpacks a backup onto the disks of a data folder. Each has its own tar, which skips the members of the others.
+
+import { constants, statSync } from 'node:fs'
+import { chmod, copyFile, lstat, realpath, utimes } from 'node:fs/promises'
+import type { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { createGunzip } from 'node:zlib'
+import { startTar } from './archive.ts'
+import type { Program, TarOptions } from './archive.ts'
+import { below, makeWritable } from './game-paths.ts'
+import { checkHeader } from './header.ts'
+import type { Sizes } from './header.ts'
+import type { Reserve } from './reserve.ts'
+import { isWithin, targetOf } from './targets.ts'
+import type { Target, Targets } from './targets.ts'
+
+/** With --ignore-zeros, tar reads up to the checksum. */
+const EXTRACT = ['--extract', '--ignore-zeros', '--no-same-owner', '--no-same-permissions', '--warning=no-timestamp']
+/** A backup need not have anything for a disk. */
+const HARMLESS = /: Not found in archive$|^Exiting with failure status due to previous errors$/
+const LINK_TO_OTHER_DISK = /^((?:\\.|[^\\:])+): Cannot hard link to [‘'](.+)[’']: No such file or directory$/
+const ESCAPES: Record<string, string> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
+
+type UnpackOptions = Pick<TarOptions, 'path' | 'signal'> & { reserve: Reserve }
+
+/**
+ * Unpacks a backup into the targets' empty staging folders. Gzip's checksum covers every byte.
+ * @throws with the reason if it is damaged, newer, too large or no backup. The folders may then hold a part of it
+ */
+export async function unpack(
+  input: Readable,
+  targets: Targets,
+  { path, signal, reserve }: UnpackOptions,
+): Promise<void> {
+  const tars = await Promise.all(
+    targets.map(
+      async (target) =>
+        await startTar([...EXTRACT, ...membersOf(target, targets)], { folder: target.staging, path, signal }),
+    ),
+  )
+  const header = checkHeader((sizes) => requireSpace(sizes, targets, reserve))
+  const guard = reserve.guard(targets.map(({ folder }) => folder))
+  const [sent] = await Promise.allSettled([
+    pipeline(input, createGunzip(), header, guard, async (chunks) => await feed(tars, chunks), { signal }),
+  ])
+  for (const { stdin } of tars) stdin.end()
+  const messages = (await Promise.all(tars.map(async ({ ended }) => await ended))).flatMap((end) => {
+    if (end.status === null) return ['tar was killed']
+    return end.status === 0 ? [] : end.messages.filter((message) => !HARMLESS.test(message))
+  })
+  const problem = messages.find((message) => !LINK_TO_OTHER_DISK.test(message))
+  if (sent.status === 'rejected') {
+    const { code = '', message } = sent.reason as NodeJS.ErrnoException
+    if (message === 'incorrect header check') throw new Error('it is not a .tar.gz')
+    if (code.startsWith('Z_')) throw new Error(`it is damaged or incomplete (${message})`)
+    if (problem === undefined || !['EPIPE', 'ERR_STREAM_DESTROYED'].includes(code)) throw new Error(message)
+  }
+  if (problem !== undefined)
+    throw new Error(/Wrote only|No space left|quota/.test(problem) ? 'the disk has no space for it' : problem)
+  for (const message of messages) await copyHardLink(message, targets, reserve)
+}
+
+function membersOf({ path }: Target, targets: Targets): string[] {
+  const inner = targets.filter((other) => other.path !== path && isWithin(other.path, path))
+  return [
+    '--anchored',
+    '--no-wildcards',
+    ...inner.map((other) => `--exclude=${other.path}`),
+    ...(path ? ['--', path] : []),
+  ]
+}
+
+function requireSpace(sizes: Sizes, targets: Targets, reserve: Reserve): void {
+  const deviceOf = ({ folder }: Target): number => statSync(folder).dev
+  const byDevice = Map.groupBy(sizes, ([path]) => deviceOf(targetOf(targets, path)))
+  for (const target of targets)
+    reserve.require(
+      target.folder,
+      byDevice.get(deviceOf(target))?.reduce((sum, [, bytes]) => sum + bytes, 0),
+    )
+}
+
+async function feed(tars: readonly Program[], chunks: AsyncIterable<Buffer>): Promise<void> {
+  // The callback of the write gets the same error.
+  for (const { stdin } of tars) stdin.on('error', () => undefined)
+  for await (const chunk of chunks)
+    for (const { stdin } of tars)
+      await new Promise<void>((resolve, reject) => {
+        stdin.write(chunk, (error) => (error ? reject(error) : resolve()))
+      })
+}
+
+/** A tool that merges equal files may have linked two parts, which are now on different disks. */
+async function copyHardLink(message: string, targets: Targets, reserve: Reserve): Promise<void> {
+  const [, link = '', original = ''] = LINK_TO_OTHER_DISK.exec(message) ?? []
+  const staged = (name: string): Buffer => below(targetOf(targets, name).staging, unescaped(name.replace('/./', '/')))
+  const [from, to] = [staged(original), staged(link)]
+  const folder = to.subarray(0, to.lastIndexOf('/'))
+  for (const path of [from, folder]) if (!path.equals(await realpath(path, 'buffer'))) throw new Error(message)
+  const file = await lstat(from)
+  if (!file.isFile()) throw new Error(message)
+  reserve.require(targetOf(targets, link).folder, file.size)
+  const mode = await makeWritable(folder)
+  await copyFile(from, to, constants.COPYFILE_EXCL)
+  await utimes(to, file.atime, file.mtime)
+  if (mode !== undefined) await chmod(folder, mode)
+}
+
+/** The bytes of a name in tar's messages. */
+function unescaped(name: string): Buffer {
+  const text = Buffer.from(name)
+    .toString('latin1')
+    .replaceAll(/\\([0-7]{3}|.)/g, (_, code: string) =>
+      code.length > 1 ? String.fromCodePoint(Number.parseInt(code, 8)) : (ESCAPES[code] ?? code),
+    )
+  return Buffer.from(text, 'latin1')
+}
