@@ -3,7 +3,9 @@
 
 export { UPLOADS_FOLDER } from './files/rules.ts'
 export { type HomePlaces, volumePlaces } from './files/tree.ts'
+export * from './identity/adopt.ts'
 export * from './jobs.ts'
+export * from './layers/host-copies.ts'
 export * from './lock/home-claims.ts'
 export * from './lock/home-lock.ts'
 export * from './session.ts'

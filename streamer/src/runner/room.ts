@@ -76,7 +76,7 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const mark: Mark = { runId: markId, folder: folder.path }
   const gamepads = stack.use(openGamepads(folder.path))
   const launch = parts.game ? stack.use(await launchOf({ ...options, gamepads, chosen }, mark, log)) : undefined
-  const made = { ...options, onChange, chosen, gamepads, launch, homeLost: home.lost }
+  const made = { ...options, env: { ...env, ...home.env }, onChange, chosen, gamepads, launch, homeLost: home.lost }
   const steps = makeSteps(made, reporter, mark, log).filter(({ id }) => id === 'streamer' || parts[id])
   requirePrograms(steps)
   if (parts.desktop) requireSockets()

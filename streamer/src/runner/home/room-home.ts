@@ -4,8 +4,17 @@
 import { constants } from 'node:fs'
 import { access, readFile, realpath, statfs } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { copyHome, lockHome, recoverHome, requireSpaceToSave, scopeOf, sessionIn, volumePlaces } from '@nestri/homes'
-import type { HomeLock } from '@nestri/homes'
+import {
+  adoptHome,
+  copyHome,
+  lockHome,
+  recoverHome,
+  requireSpaceToSave,
+  scopeOf,
+  sessionIn,
+  volumePlaces,
+} from '@nestri/homes'
+import type { AdoptedHome, HomeLock } from '@nestri/homes'
 import { fromGameEnv } from '@nestri/protocol'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
@@ -24,14 +33,15 @@ export interface RoomHomeOptions {
 }
 
 /**
- * Locks the room's home, where it has one to itself. It then rolls back an interrupted restore, and copies a session's saves.
+ * Locks the room's home, where it has one to itself. It then rolls back an interrupted restore, finds the home's user
+ * name, and copies a session's saves.
  * @throws {NestriError} ERR_HOME_IN_USE, or ERR_HOME_FULL for a session
  */
-export async function takeHome(options: RoomHomeOptions): Promise<HomeLock> {
+export async function takeHome(options: RoomHomeOptions): Promise<HomeLock & Pick<AdoptedHome, 'env'>> {
   const { settings, env, mark, path, signal, onChange, log } = options
   const folder = await folderToLock(settings.homeLock, env)
   if (folder === undefined || !(await isWritable(folder))) {
-    return { lost: new AbortController().signal, [Symbol.asyncDispose]: async () => undefined }
+    return { env: {}, lost: new AbortController().signal, [Symbol.asyncDispose]: async () => undefined }
   }
   const { room = '', homeWaitSeconds } = settings
   const onWait = (holder: string): void => {
@@ -44,6 +54,7 @@ export async function takeHome(options: RoomHomeOptions): Promise<HomeLock> {
   const lock = stack.use(await lockHome({ folder, claim, waitMs: homeWaitSeconds * 1_000, onWait, path, signal }))
   const held = AbortSignal.any([signal, lock.lost])
   await recoverHome(volumePlaces(folder), held)
+  const adopted = await adoptHome(volumePlaces(folder), env)
   const session = sessionIn(env)
   // On one machine, the launcher makes the copy and checks the space.
   if (session?.copiedBy === 'runner') {
@@ -53,7 +64,7 @@ export async function takeHome(options: RoomHomeOptions): Promise<HomeLock> {
     requireSpaceToSave(await statfs(folder))
   }
   stack.move()
-  return lock
+  return Object.assign(lock, { env: adopted.env })
 }
 
 async function folderToLock(mode: StreamSettings['homeLock'], env: Environment): Promise<string | undefined> {
