@@ -2,12 +2,17 @@
 // Stores what one game saves beside its files, for one home. `files` mirrors the host's paths, so saves are still found
 // when the game gets a wider or a narrower folder. The home's lock keeps games out while these functions run.
 
-import { existsSync, realpathSync } from 'node:fs'
-import { readFile, rename } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
+import type { PathLike } from 'node:fs'
+import { chmod, readdir, rename } from 'node:fs/promises'
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { NestriError } from '@nestri/protocol'
-import { makeFolder, replaceFile } from '@nestri/runtime'
+import { makeFolder } from '@nestri/runtime'
 import { find } from './find.ts'
+import { findMoves } from './layer-moves.ts'
+import type { GameLocation, Move } from './layer-moves.ts'
+import { PARKING, readLayerRecord, writeLayerRecord } from './layer-record.ts'
 import { isInside, tracePath } from './paths.ts'
 import { removeGameFolder } from './remove-folder.ts'
 
@@ -20,30 +25,26 @@ export interface Layer {
 }
 
 /**
- * Returns a layer for each folder. If a folder has replaced an unrelated one since the last start, the game has moved,
- * and its saves follow.
+ * Returns a layer for each folder. If the game has moved since the last start, its saves follow.
  * @param folders real paths, in an order that does not depend on their names
+ * @param program the real path of the game's program, if it lies in one of them
  * @throws {NestriError} ERR_SHARED_FOLDER
  */
-export async function openLayers(folder: string, folders: readonly string[]): Promise<Map<string, Layer>> {
+export async function openLayers(
+  folder: string,
+  folders: readonly string[],
+  program?: string,
+): Promise<Map<string, Layer>> {
   if (folders.length === 0) return new Map()
   await makeFolder(folder, { mode: 0o700 })
   const store = realpathSync(folder)
-  const record = join(store, 'folders')
-  const lines = existsSync(record) ? (await readFile(record, 'utf8')).split('\n') : []
-  // The record may come from an upload, and `..` in it would move a folder of the host into the layer.
-  const before = lines.filter((line) => line === resolve(line) && !line.includes('\0'))
-  const without = (some: readonly string[], others: readonly string[]): string[] =>
-    some.filter((one) => one !== '' && !others.some((other) => isInside(one, other) || isInside(other, one)))
-  const gone = without(before, folders)
-  for (const [at, added] of without(folders, before).entries()) await move(store, gone[at], added)
+  await followGame(store, { folders, program })
   const layers = new Map<string, Layer>()
   for (const [at, real] of folders.entries()) {
     const work = `work/${at}`
     for (const path of [mirrorOf(store, real), join(store, work)]) await makeFolder(path, { mode: 0o700 })
     layers.set(real, { store, files: join('files', real), work })
   }
-  if (before.join('\n') !== folders.join('\n')) await replaceFile(record, folders.join('\n'))
   return layers
 }
 
@@ -56,10 +57,53 @@ export async function tidyLayers(store: string, lonePrograms: readonly string[])
   for (const program of lonePrograms) await find([mirrorOf(store, program), '-maxdepth', '0', '-empty', '-delete'])
 }
 
-async function move(store: string, from: string | undefined, to: string): Promise<void> {
-  if (from === undefined || !existsSync(mirrorOf(store, from)) || existsSync(mirrorOf(store, to))) return
-  await makeFolder(dirname(mirrorOf(store, to)), { mode: 0o700 })
-  await rename(mirrorOf(store, from), mirrorOf(store, to))
+async function followGame(store: string, now: GameLocation): Promise<void> {
+  const before = await readLayerRecord(store)
+  if (before.parkedFor !== undefined) await unpark(store, before.parkedFor)
+  const after = { ...now, guessedFrom: isDeepStrictEqual(before.folders, now.folders) ? before.guessedFrom : undefined }
+  for (const move of await findMoves(before, now, async (folder) => await savedIn(store, folder))) {
+    if (!(await canMove(store, move))) continue
+    if (move.isGuess) after.guessedFrom = move.from
+    // After a crash at any step, the record says where the parked files belong.
+    await writeLayerRecord(store, { ...before, parkedFor: move.from })
+    await moveEntry(mirrorOf(store, move.from), mirrorOf(store, PARKING))
+    await writeLayerRecord(store, { ...after, parkedFor: move.to })
+    await unpark(store, move.to)
+  }
+  await writeLayerRecord(store, after)
+}
+
+/** False if the new place has saves of the same names: both then stay where they are. */
+async function canMove(store: string, { from, to }: Move): Promise<boolean> {
+  const source = mirrorOf(store, from)
+  if (!existsSync(source) || !statSync(source).isDirectory() || existsSync(mirrorOf(store, PARKING))) return false
+  const names = new Set(await readdir(source))
+  const staying = isInside(from, to) ? [] : (await savedIn(store, to)).filter((path) => !isInside(from, join(to, path)))
+  // Only a wider folder can have other files of the same installation.
+  return isInside(to, from) ? !staying.some((path) => names.has(path.split('/')[0] ?? '')) : staying.length === 0
+}
+
+async function unpark(store: string, folder: string): Promise<void> {
+  const [parked, target] = [mirrorOf(store, PARKING), mirrorOf(store, folder)]
+  if (!existsSync(parked)) return
+  await makeFolder(target, { mode: 0o700 })
+  await find([target, '-mindepth', '1', '-type', 'd', '-empty', '-delete'])
+  for (const name of await readdir(parked, 'buffer')) {
+    const below = (parent: string): Buffer => Buffer.concat([Buffer.from(`${parent}/`), name])
+    if (!lstatSync(below(target), { throwIfNoEntry: false })) await moveEntry(below(parked), below(target))
+  }
+  await find([parked, '-maxdepth', '0', '-empty', '-delete'])
+}
+
+/** A folder gets another parent only if it is writable. */
+async function moveEntry(from: PathLike, to: PathLike): Promise<void> {
+  const stats = lstatSync(from)
+  if (stats.isDirectory()) await chmod(from, stats.mode | 0o700)
+  await rename(from, to)
+}
+
+async function savedIn(store: string, folder: string): Promise<string[]> {
+  return await find([mirrorOf(store, folder), '!', '-type', 'd', '-printf', String.raw`%P\0`])
 }
 
 function mirrorOf(store: string, folder: string): string {
