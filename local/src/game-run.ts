@@ -5,7 +5,8 @@
 import { EventEmitter } from 'node:events'
 import { join } from 'node:path'
 import type { Arguments } from '@nestri/cli'
-import { copyHome, recoverHome, sessionEnv } from '@nestri/homes'
+import { adoptHome, copyHome, recoverHome, sessionEnv } from '@nestri/homes'
+import type { AdoptedHome } from '@nestri/homes'
 import type { JoinResult, NestriRoom, RoomInfo } from '@nestri/protocol'
 import type { Wish } from '@nestri/protocol/library'
 import { untilAborted } from '@nestri/runtime'
@@ -17,6 +18,7 @@ import { nameAtRelay } from './plan/plan-input.ts'
 import { withStartTimeout } from './process/programs.ts'
 import { startRunner } from './runner.ts'
 import type { Runner } from './runner.ts'
+import { gameAccount } from './sandbox/command.ts'
 import { openSandbox } from './sandbox/sandbox.ts'
 import type { Sandbox, SandboxPolicy } from './sandbox/sandbox.ts'
 import { watchSandbox } from './sandbox/watchdog.ts'
@@ -61,6 +63,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   readonly #stack = new AsyncDisposableStack()
   readonly #playing = new AsyncDisposableStack()
   #runner: Runner | undefined
+  #identity: AdoptedHome | undefined
   #wasLive = false
   #savesEnv: Record<string, string> = {}
 
@@ -89,9 +92,11 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         ...sandbox,
         spec: room.spec,
         home: this.home.folder,
+        identity: this.#identity,
         layerFolder: join(this.home.layerFolder, game),
         limits: args.limits,
         config,
+        signal,
         onNotice: (text) => this.emit('notice', text),
       }),
     )
@@ -123,7 +128,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         uid,
         runId,
         home: this.home?.folder,
-        savesEnv: this.#savesEnv,
+        savesEnv: { ...this.#identity?.env, ...this.#savesEnv },
         sandbox,
         args,
         screen,
@@ -164,6 +169,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     const { wish, config, screen, signal } = this.#options
     const places = homePlaces(config.dataFolder, name)
     await recoverHome(places, signal)
+    this.#identity = await adoptHome(places, config.env, this.#options.sandbox && gameAccount(config.env))
     if (wish === undefined) return
     this.#savesEnv = sessionEnv({ game: wish.game, room: wish.room, fresh: wish.fresh === true, copiedBy: 'launcher' })
     const warning = await copyHome({ ...places, freeDisk: this.#options.args.limits['free-disk'] }, wish, signal)

@@ -29,7 +29,7 @@ export interface RunnerOptions {
   runId: string
   /** Undefined = the user's own. */
   home: string | undefined
-  /** What `sessionEnv` gives for a library's session, or nothing. */
+  /** The home's user name, and what `sessionEnv` gives for a library's session. */
   savesEnv: Record<string, string>
   sandbox: Sandbox | undefined
   args: Pick<Arguments, 'display' | 'verbose'>

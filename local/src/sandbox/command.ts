@@ -4,8 +4,11 @@
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Environment } from '@nestri/protocol'
 import type { Network } from '@nestri/protocol/library'
 import { ROOT } from '../config.ts'
+import { restoreFolders } from './data-places.ts'
+import { homeMountPoint } from './home-paths.ts'
 import type { Layer } from './layers.ts'
 import { PROGRAM_FOLDER, RUNNER_FOLDER, TEMPORARY_FOLDERS } from './layout.ts'
 import type { Limits } from './limits.ts'
@@ -14,7 +17,7 @@ import { internetFilter, NAME_SERVER } from './network.ts'
 import { isInside, realOrSame } from './paths.ts'
 import { SYSTEM } from './places.ts'
 import type { ResolvedShare } from './shares.ts'
-import { gpuGroups, passwdText, systemMounts } from './system-files.ts'
+import { accountName, gpuGroups, passwdText, systemMounts } from './system-files.ts'
 
 export const CONFINE: string = join(ROOT, 'streamer/native/build/nestri-confine')
 /** What the runner consists of. The rest of a clone may hold the user's own files. */
@@ -24,6 +27,8 @@ const X11 = '/tmp/.X11-unix'
 /** A desktop that starts later takes a lower number. wlroots tries numbers up to 32. */
 const FIRST_DISPLAY = 20
 const RUNNER_TMPFS_BYTES = 64 * 2 ** 20
+/** A cover holds only mount points. */
+const COVER_BYTES = 4096
 const WORLD_READABLE = 0o004
 /** SIGTERM goes to the whole process group. bubblewrap and slirp4netns must outlive it, so that the game can save. */
 const PATIENTLY = ['sh', '-c', 'trap "" TERM; exec "$@"', 'sh']
@@ -47,7 +52,7 @@ export interface Contents {
   /** Paths that the system folders must not show. */
   hidden: readonly string[]
   /** The player's home and the runners' cache. A probe has neither. */
-  saved?: { home: string; cache: string; userName: string | undefined }
+  saved?: { home: string; cache: string; account: string; aliases: readonly string[] }
   /** Addresses outside this machine that lead back to it. */
   publicAddresses: readonly string[]
   certificateFile?: string | undefined
@@ -69,7 +74,7 @@ export function sandboxCommand(
   const system = systemMounts(hidden)
   addTemporaryFolders(plan, contents)
   addRunnerFiles(plan, contents)
-  addPlayerFiles(plan, contents)
+  addPlayerFiles(plan, contents, system.covers)
   // Each of these is a tmpfs without a limit.
   const sealed = ['/', '/dev', ...system.covers.filter((path) => !shares.some(({ real }) => isInside(real, path)))]
   const internet = [tools.nft, internetFilter(publicAddresses), tools.slirp4netns, `${RUNNER_FOLDER}/resolv.conf`]
@@ -112,6 +117,11 @@ export function gameUser(): { uid: number; gid: number } {
   return { uid: process.getuid?.() || NOBODY, gid: process.getuid?.() ? (process.getgid?.() ?? NOBODY) : NOBODY }
 }
 
+/** That user's name, unless the home has one of its own. */
+export function gameAccount(env: Environment): string {
+  return accountName(gameUser().uid) ?? env['USER'] ?? 'player'
+}
+
 function pathInside(path: string): string {
   if (path === process.execPath) return `${PROGRAM_FOLDER}/node`
   return path.startsWith(ROOT) ? join(PROGRAM_FOLDER, path.slice(ROOT.length)) : path
@@ -148,18 +158,29 @@ function addRunnerFiles(plan: MountPlan, { network, saved, certificateFile }: Co
   plan.bwrap.push('--setenv', 'NODE_EXTRA_CA_CERTS', inside)
 }
 
-function addPlayerFiles(plan: MountPlan, { shares, saved }: Contents): void {
+function addPlayerFiles(plan: MountPlan, { shares, saved }: Contents, systemCovers: readonly string[]): void {
   if (saved === undefined) return
-  const { home, userName } = saved
+  const { home, account, aliases } = saved
   // Relative paths of the room count from there.
   plan.bwrap.push('--dir', process.cwd(), '--chdir', process.cwd())
-  plan.add('--file', passwdText({ ...gameUser(), home }, userName), realOrSame('/etc/passwd'))
-  plan.add('--own', realpathSync(home), home)
+  plan.add('--file', passwdText({ ...gameUser(), home }, account), realOrSame('/etc/passwd'))
+  const covers = shares.flatMap(({ real, access }) =>
+    access === 'hidden' && statSync(real, { throwIfNoEntry: false })?.isDirectory() !== false ? real : [],
+  )
   for (const { real, access, layer } of shares) {
-    if (layer === undefined) plan.share(access === 'write' ? '--writable' : '--read-only', real, real)
+    if (covers.includes(real)) plan.share('--tmpfs', `${COVER_BYTES}`, real)
+    else if (access === 'hidden') plan.share('--read-only', '/dev/null', real)
+    else if (layer === undefined) plan.share(access === 'write' ? '--writable' : '--read-only', real, real)
     else if (access === 'layer') plan.layer(real, layer)
     else plan.share('--own', join(layer.store, layer.files), real)
   }
+  const point = homeMountPoint(home, shares, systemCovers)
+  plan.share('--own', realpathSync(home), point)
+  // Before the restore, the home may have been another person's.
+  const setAside = restoreFolders(home).map((name) => join(point, name))
+  for (const path of setAside) plan.share('--tmpfs', `${COVER_BYTES}`, path)
+  for (const path of [...covers, ...setAside]) if (path !== point) plan.bwrap.push('--remount-ro', path)
+  for (const alias of aliases) plan.bwrap.push('--symlink', home, alias)
   // The room names its folders through the host's links, which the sandbox must have too.
   const shown = [...SYSTEM, ...shares.map(({ real }) => real)]
   for (const { path, real } of shares.toSorted((a, b) => a.path.length - b.path.length)) {

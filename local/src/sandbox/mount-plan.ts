@@ -26,7 +26,7 @@ export class MountPlan {
    * Mounts a shared folder; add outer ones first. Bubblewrap would follow a game's links on the way to an inner one, so
    * that is mounted into the outer one beforehand.
    */
-  share(kind: '--read-only' | '--writable' | '--own', source: string, path: string): void {
+  share(kind: '--read-only' | '--writable' | '--own' | '--tmpfs', source: string, path: string): void {
     this.stage.push(kind, source, this.#targetOf(path))
   }
 

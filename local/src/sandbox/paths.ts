@@ -31,22 +31,33 @@ export function realOrSame(path: string): string {
  * @param writableFolders real paths
  */
 export function tracePath(path: string, writableFolders: readonly string[]): Traced {
+  const holderOf = (one: string): string | undefined =>
+    writableFolders.find((folder) => one === folder || one.startsWith(`${folder}/`))
+  const stop: { link?: string } = {}
+  const real = followLinks(path, (link) => {
+    if (holderOf(link) !== undefined) stop.link = link
+    return stop.link === undefined
+  })
+  const writable = holderOf(stop.link ?? real)
+  return writable === undefined ? { real } : { real, writable, ...stop }
+}
+
+/** Resolves the links of an absolute path, up to the first one that `mayFollow` refuses. The path need not exist. */
+export function followLinks(path: string, mayFollow: (link: string) => boolean): string {
   const names = path.split('/')
   let real = '/'
-  let writable: string | undefined
   for (let links = 0, name = names.shift(); name !== undefined; name = names.shift()) {
     const next = join(real, name)
-    writable = writableFolders.find((folder) => next === folder || next.startsWith(`${folder}/`))
     const target = links < MAX_LINKS ? linkTarget(next) : undefined
     if (target === undefined) real = next
-    else if (writable !== undefined) return { real: join(next, ...names), writable, link: next }
+    else if (!mayFollow(next)) return join(next, ...names)
     else {
       links++
       names.unshift(...target.split('/'))
       if (isAbsolute(target)) real = '/'
     }
   }
-  return writable === undefined ? { real } : { real, writable }
+  return real
 }
 
 function linkTarget(path: string): string | undefined {

@@ -4,7 +4,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LaunchConfig } from '../config.ts'
-import { realOrSame } from './paths.ts'
+import { readDataPlaces } from './data-places.ts'
+import type { DataPlaces } from './data-places.ts'
+import { isInside, realOrSame } from './paths.ts'
 
 /** Every sandbox sees these, read-only. */
 export const SYSTEM: readonly string[] = [
@@ -13,10 +15,10 @@ export const SYSTEM: readonly string[] = [
   ...['/var/opt', '/var/usrlocal', '/nix/store', '/run/current-system', '/run/opengl-driver', '/run/opengl-driver-32'],
 ]
 
-export interface Places {
+export interface Places extends DataPlaces {
   /** Where `~/` of a room's folders leads. */
   hostHome: string
-  /** Real paths of what holds keys, links and homes. Nothing in them can be shared. */
+  /** Real paths of the data folder and the folders of runs. Nothing in them can be shared. */
   ours: readonly string[]
   /** Real paths of Downloads, Desktop and Documents, also by their names in the user's language. */
   personal: readonly string[]
@@ -39,9 +41,14 @@ export function readPlaces({ homeFolder, dataFolder, runsFolder, env, path }: La
     '$HOME/Documents',
     ...[...lines].map(([, folder = '']) => folder),
   ]
+  const ours = [dataFolder, ...ourRuns.map((name) => join(runs, name))].map(realOrSame)
+  const data = readDataPlaces(dataFolder, [...ours, ...(env['NESTRI_TLS_KEY'] ? [env['NESTRI_TLS_KEY']] : [])])
   return {
+    ...data,
+    // The host may have linked their own home in the library to their home folder, where the games are.
+    secret: data.secret.filter((path) => !isInside(path, realOrSame(homeFolder))),
     hostHome: homeFolder,
-    ours: [dataFolder, ...ourRuns.map((name) => join(runs, name))].map(realOrSame),
+    ours,
     personal: personal.map((folder) => realOrSame(folder.replace('$HOME', () => homeFolder))),
     path: `${path}:/usr/local/games:/usr/games`,
   }

@@ -1,24 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sandbox of one room (docs/sandbox.md): decides its folders, network and limits, and prepares what it stores.
 
-import { readFileSync, realpathSync } from 'node:fs'
+import { realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Arguments } from '@nestri/cli'
+import { HostCopies } from '@nestri/homes'
+import type { AdoptedHome } from '@nestri/homes'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import type { Network } from '@nestri/protocol/library'
 import { makeFolder } from '@nestri/runtime'
 import type { ChildOptions } from '@nestri/runtime'
+import { ROOT } from '../config.ts'
 import type { LaunchConfig } from '../config.ts'
-import { enterCommand, isRoot, sandboxCommand } from './command.ts'
+import { enterCommand, gameAccount, isRoot, sandboxCommand } from './command.ts'
 import type { Contents } from './command.ts'
+import { homeAliases } from './home-paths.ts'
+import { followHostUpdates } from './layer-updates.ts'
 import { openLayers, tidyLayers } from './layers.ts'
 import { limitsOf } from './limits.ts'
+import { readMounts } from './mount-table.ts'
 import { chooseNetwork, desktopSocket } from './network.ts'
 import { createNvidiaDevices } from './nvidia-devices.ts'
-import { tracePath } from './paths.ts'
+import { isInside, tracePath } from './paths.ts'
 import { readPlaces } from './places.ts'
+import type { Places } from './places.ts'
 import type { SandboxSupport } from './probe.ts'
-import { describeShares, resolveShares, sharesOf, shareWarnings } from './shares.ts'
+import { describeShares, programIn, resolveShares, sharesOf, shareWarnings } from './shares.ts'
 import type { ResolvedShare, Share } from './shares.ts'
 import { privateFiles } from './system-files.ts'
 import { Trust } from './trust.ts'
@@ -37,10 +44,13 @@ export interface SandboxPolicy {
 export interface SandboxOptions extends SandboxPolicy {
   spec: NestriRoomSpec
   home: string
+  /** A scratch home has none. */
+  identity: AdoptedHome | undefined
   /** Holds the layers of this game for this home. It is outside the home, where the game could tamper with them. */
   layerFolder: string
   limits: Arguments['limits']
   config: LaunchConfig
+  signal: AbortSignal
   /** Gets a sentence without a full stop if the game cannot save beside its files. */
   onNotice: (text: string) => void
 }
@@ -68,7 +78,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
   const resolved = resolveShares(wanted, places, { home: realpathSync(home), writableFolders: trust.writableFolders })
   const written = resolved.filter(({ access }) => access === 'write').map(({ real }) => real)
   for (const folder of written) await trust.markWritable(folder, options.files)
-  const shares = await withLayers(resolved, wanted, options)
+  const shares = await withLayers(resolved, wanted, places, options)
   const stores = [...new Set(shares.flatMap(({ layer }) => layer?.store ?? []))]
   const lonePrograms = shares
     .filter(
@@ -77,12 +87,16 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
     .map(({ real }) => real)
   const cache = join(config.dataFolder, 'sandbox', 'cache')
   await makeFolder(cache, { mode: 0o700 })
-  const hidden = await hiddenPaths(config)
+  const hidden = [...places.secret, ...(await hiddenPaths(config))]
   const gpuWarnings = spec.gpu.mode === 'none' ? [] : await createNvidiaDevices()
   const limits = limitsOf(spec, options.limits)
   const { network, notice } = chooseNetwork(options.network, support, desktopSocket())
-  const contents = { network, limits, shares, hidden, saved: { home, cache, userName: config.env['USER'] } }
+  const aliases = aliasesOf(shares, options)
+  const account = options.identity?.account ?? gameAccount(config.env)
+  const contents = { network, limits, shares, hidden, saved: { home, cache, account, aliases } }
   const changeable = [...trust.writableFolders, ...shares.filter(({ layer }) => layer).map(({ real }) => real)]
+  const copies = hostCopiesOf(shares, options)
+  const updates = copies && (await followHostUpdates(copies, options.signal))
   return {
     summary: `sandbox: network ${network}; the game sees ${['the system', 'its home', ...describeShares(wanted)].join(', ')}`,
     network,
@@ -92,12 +106,29 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
     reachesDesktop: network === 'host' && !support.hasLandlock,
     // The desktop never gets the host's network, where other sessions would find its abstract socket.
     commands: { confine: enterCommand(limits, 'none'), confineGame: enterCommand(limits, network) },
-    isWritable: (path) => tracePath(path, changeable).writable !== undefined,
+    isWritable: (path) =>
+      tracePath(path, changeable).writable !== undefined || aliases.some((alias) => isInside(alias, path)),
     wrap: (runner, publicAddresses) => wrap(runner, { ...contents, publicAddresses }, options),
     [Symbol.asyncDispose]: async () => {
+      await updates?.[Symbol.asyncDispose]()
       for (const store of stores) await tidyLayers(store, lonePrograms)
     },
   }
+}
+
+function aliasesOf(shares: Contents['shares'], { home, identity, config }: SandboxOptions): string[] {
+  // The runner starts in the first, and its variables may name files in the second.
+  const isAboveOurs = (path: string): boolean => isInside(path, process.cwd()) || isInside(path, config.homeFolder)
+  const taken = [home, ROOT, process.execPath, ...shares.flatMap(({ path, real }) => [path, real])]
+  return homeAliases(identity?.earlierPaths.filter((path) => !isAboveOurs(path)) ?? [], taken)
+}
+
+function hostCopiesOf(shares: Contents['shares'], { limits }: SandboxOptions): HostCopies | undefined {
+  const overlays = shares.filter(({ access, layer }) => access === 'layer' && layer)
+  const store = overlays[0]?.layer?.store
+  if (store === undefined) return undefined
+  const [folders, covered] = [overlays.map(({ real }) => real), shares.map(({ real }) => real)]
+  return new HostCopies({ store, folders, covered, freeDisk: limits['free-disk'] })
 }
 
 function wrap(runner: ChildOptions, contents: Contents, { support, onNotice }: SandboxOptions): ChildOptions {
@@ -116,20 +147,19 @@ function wrap(runner: ChildOptions, contents: Contents, { support, onNotice }: S
 async function withLayers(
   shares: readonly ResolvedShare[],
   wanted: readonly Share[],
-  { layerFolder, onNotice }: SandboxOptions,
+  places: Places,
+  { spec, layerFolder, onNotice }: SandboxOptions,
 ): Promise<Contents['shares']> {
   const layered = wanted
     .flatMap(({ path }) => shares.filter((share) => share.path === path))
     .filter(({ access }) => access === 'layer' || access === 'empty')
-  const layers = await openLayers(
-    layerFolder,
-    layered.map(({ real }) => real),
-  )
-  const mounts = readFileSync('/proc/self/mounts', 'utf8')
+  const folders = layered.map(({ real }) => real)
+  const layers = await openLayers(layerFolder, folders, programIn(spec, places, folders))
+  const mounts = readMounts()
   return shares.map((share) => {
     if (!layered.includes(share)) return share
     // An overlay would hide the file systems that are mounted below the folder.
-    const hasMounts = share.access === 'layer' && mounts.includes(` ${share.real.replaceAll(' ', String.raw`\040`)}/`)
+    const hasMounts = share.access === 'layer' && mounts.some(({ point }) => point.startsWith(`${share.real}/`))
     if (hasMounts) onNotice(noLayerNotice(share.real))
     return hasMounts ? share : { ...share, layer: layers.get(share.real) }
   })
@@ -139,8 +169,8 @@ function noLayerNotice(folder: string): string {
   return `the game cannot save beside its files, because the kernel offers no writable layer over ${folder}. If it has to, name that folder in storage.folders with readOnly: false; all players then share those saves`
 }
 
-async function hiddenPaths({ homeFolder, dataFolder, runsFolder, env }: LaunchConfig): Promise<string[]> {
+async function hiddenPaths({ homeFolder, dataFolder, runsFolder }: LaunchConfig): Promise<string[]> {
   // For root the game runs as nobody, whom the files' own modes keep out.
   const files = isRoot() ? [] : await privateFiles(['/etc', '/opt'])
-  return [homeFolder, dataFolder, runsFolder(), ...(env['NESTRI_TLS_KEY'] ? [env['NESTRI_TLS_KEY']] : []), ...files]
+  return [homeFolder, dataFolder, runsFolder(), ...files]
 }

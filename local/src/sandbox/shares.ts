@@ -2,7 +2,7 @@
 // Decides which of the host's folders a room's sandbox sees.
 
 import { existsSync, statSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { NestriError } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { findProgram } from '@nestri/runtime'
@@ -19,13 +19,17 @@ export interface Share {
   access: 'read' | 'write' | 'layer' | 'empty'
 }
 
-export interface ResolvedShare extends Share {
+export interface ResolvedShare {
+  path: string
+  /** `hidden`: a secret place in a shared folder, which is covered. */
+  access: Share['access'] | 'hidden'
   /** `path` without links. */
   real: string
 }
 
 /** They hold the sockets of the host's session, or are the sandbox's own. */
 const SESSION = ['/run/user', '/run/dbus', '/tmp/.X11-unix', '/dev', '/proc', '/sys']
+const SHOWS_SECRETS = "it would show the relay's keys or the homes of other rooms"
 const ACCESS_TEXTS = { read: 'read-only', write: 'writable', layer: 'changes are kept for each player' }
 
 /**
@@ -74,6 +78,14 @@ function wrappedPaths({ runner }: NestriRoomSpec, folder: string | undefined, pl
   return [...files, script].filter((path) => path.startsWith('/') && isShareable(path, places))
 }
 
+/** The real path of the game's program or script, if that lies in one of `folders`. */
+export function programIn(spec: NestriRoomSpec, places: Places, folders: readonly string[]): string | undefined {
+  const { folder, program } = gamePaths(spec, places.path)
+  return [...(program === undefined ? [] : [program]), ...wrappedPaths(spec, folder, places)]
+    .map(realOrSame)
+    .find((file) => folders.some((one) => isInside(one, dirname(file))))
+}
+
 /** LÖVE runs a folder, and a bundled Java has its libraries beside `bin`. */
 function folderOf(program: string): string {
   if (existsSync(program) && statSync(program).isDirectory()) return program
@@ -113,16 +125,31 @@ export function resolveShares(
     if (around.home !== undefined && isInside(around.home, real)) return []
     const refuse = (reason: string): NestriError => new NestriError('ERR_SHARED_FOLDER', { folder: share.path, reason })
     if (link !== undefined) throw refuse(`${link} is a link in a folder that a game can write`)
-    const reason = existsSync(real) ? objection(real, places) : 'it does not exist'
+    // A cover would miss the homes that are made during the session.
+    const games = places.besideHomes.filter((folder) => dirname(folder) === real && !isSecret(folder, places))
+    if (games.length > 0) return games.map((one) => ({ ...share, path: join(share.path, basename(one)), real: one }))
+    const reason = existsSync(real) ? refusalOf(real, places) : 'it does not exist'
     if (reason !== undefined) throw refuse(reason)
+    const exposed = places.linkFolders.find((folder) => isInside(real, folder) && !isSecret(folder, places))
+    if (share.access === 'write' && exposed !== undefined)
+      throw refuse(`a game could replace the link in ${exposed} that leads to the keys or homes`)
     return [{ ...share, real }]
   })
   // The launcher runs these files at its next start.
   const program = realOrSame(ROOT)
   if (own.some((folder) => isInside(folder, program))) resolved.push({ path: program, real: program, access: 'read' })
-  return [...resolved, ...resolved.flatMap((share) => pinsOf(share, resolved))].sort(
-    (a, b) => a.real.length - b.real.length,
-  )
+  const all = [...resolved, ...coversOf(resolved, places)]
+  const pins = new Map(all.flatMap((share) => pinsOf(share, all)).map((pin) => [pin.real, pin]))
+  return [...all, ...pins.values()].sort((a, b) => a.real.length - b.real.length)
+}
+
+/** The outermost secret places in each share. */
+function coversOf(shares: readonly ResolvedShare[], { secret }: Places): ResolvedShare[] {
+  const covered = shares.flatMap(({ real, access }) => {
+    const inside = access === 'empty' ? [] : secret.filter((path) => isInside(real, path))
+    return inside.filter((path) => !inside.some((outer) => isInside(outer, dirname(path))))
+  })
+  return [...new Set(covered)].map((real) => ({ path: real, real, access: 'hidden' }))
 }
 
 /** The folders between a writable share and a read-only one below it. As mount points, a game cannot rename them. */
@@ -155,10 +182,25 @@ function isSystem(path: string): boolean {
   return !/^(\/var)?\/opt\/./.test(path) && SYSTEM.some((folder) => isInside(folder, path))
 }
 
+/** Why no sandbox gets this real path unless its room names it, or undefined. */
+export function objection(real: string, places: Places): string | undefined {
+  return refusalOf(real, places) ?? (places.ours.some((folder) => isInside(real, folder)) ? SHOWS_SECRETS : undefined)
+}
+
+function isSecret(real: string, { ours, secret, besideHomes }: Places): boolean {
+  const beside = besideHomes.find((folder) => isInside(folder, real))
+  return [...ours, ...secret.filter((path) => beside === undefined || path !== dirname(beside))].some((path) =>
+    isInside(path, real),
+  )
+}
+
 /** Why no sandbox may get this real path, or undefined. */
-export function objection(real: string, { hostHome, ours }: Places): string | undefined {
-  if (isInside(real, realOrSame(hostHome))) return 'it contains your home folder'
+function refusalOf(real: string, places: Places): string | undefined {
+  const hostHome = realOrSame(places.hostHome)
+  if (isInside(real, hostHome)) return 'it contains your home folder'
   const overlaps = (folder: string): boolean => isInside(real, folder) || isInside(folder, real)
-  if (ours.some(overlaps)) return "it would show the relay's keys or the homes of other rooms"
+  // Other programs keep their secrets beside ours there, so a cover is not enough.
+  const isDataHome = isInside(real, join(hostHome, '.local/share')) && places.ours.some(overlaps)
+  if (isDataHome || isSecret(real, places)) return SHOWS_SECRETS
   return SESSION.map(realOrSame).some(overlaps) ? 'it leads to your desktop session or to devices' : undefined
 }

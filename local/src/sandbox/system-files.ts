@@ -2,7 +2,7 @@
 // What every sandbox sees of the system: programs, settings and GPUs, without the files that are private.
 
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { find } from './find.ts'
 import { isInside, realOrSame } from './paths.ts'
 import { SYSTEM } from './places.ts'
@@ -37,9 +37,14 @@ function foldersAbove(path: string, roots: readonly string[]): string[] {
 /** Bubblewrap's options for the system folders, /proc and /dev, and the empty folders that cover hidden ones. */
 export function systemMounts(hidden: readonly string[]): { options: string[]; covers: string[] } {
   const system = SYSTEM.filter((path) => existsSync(path))
-  const inSystem = [...new Set(hidden.filter((path) => existsSync(path)).map(realOrSame))].filter((path) =>
-    system.some((folder) => path.startsWith(`${folder}/`)),
-  )
+  const reals = [...new Set(hidden.filter((path) => existsSync(path)).map(realOrSame))]
+  // A system folder may itself be a link to another disk.
+  const inSystem = system
+    .filter((folder) => !isLinkIntoSystem(folder))
+    .flatMap((folder) => {
+      const source = realOrSame(folder)
+      return reals.filter((path) => path.startsWith(`${source}/`)).map((path) => join(folder, relative(source, path)))
+    })
   const secrets = inSystem.filter((path) => !inSystem.some((outer) => path.startsWith(`${outer}/`)))
   const covers = secrets.filter((path) => lstatSync(path).isDirectory())
   // systemd-resolved keeps it in /run.
@@ -65,14 +70,14 @@ export function gpuGroups(): number[] {
 }
 
 /** An /etc/passwd in which the game's user has the player's home, because Java and many games ignore HOME. */
-export function passwdText(
-  { uid, gid, home }: { uid: number; gid: number; home: string },
-  fallbackName = 'player',
-): string {
-  const entries = readFileSync('/etc/passwd', 'utf8').split('\n')
-  // Wine names a folder of saves after the user.
-  const [name = fallbackName] = entries.map((line) => line.split(':')).find((fields) => fields[2] === `${uid}`) ?? []
+export function passwdText({ uid, gid, home }: { uid: number; gid: number; home: string }, name: string): string {
   return `${name}:x:${uid}:${gid}::${home}:/bin/sh\nroot:x:0:0::/root:/bin/sh\n`
+}
+
+/** The name of a user in the host's /etc/passwd. */
+export function accountName(uid: number): string | undefined {
+  const entries = readFileSync('/etc/passwd', 'utf8').split('\n')
+  return entries.map((line) => line.split(':')).find((fields) => fields[2] === `${uid}`)?.[0]
 }
 
 function gpuDevices(): string[] {

@@ -9,6 +9,7 @@ import { MAX_COVER_BYTES } from '@nestri/protocol/library'
 import { makeFolder, replaceFile } from '@nestri/runtime'
 import { filesIn, readSmall } from '../discovery/files.ts'
 import { readText } from '../room-file/room-text.ts'
+import { readDataPlaces, SAVES } from './data-places.ts'
 import { tracePath } from './paths.ts'
 import type { Traced } from './paths.ts'
 
@@ -17,8 +18,6 @@ export const MANIFEST: RegExp = /\.(ya?ml|json)(\.txt)?$/i
 const COVER = /\.(png|jpe?g|webp|jfif)$/i
 /** A library reads this many levels of subfolders. */
 export const LIBRARY_DEPTH = 2
-/** Folders of the data folder that games write. */
-const SAVES = ['homes', 'layers', 'library/scratch']
 
 export class Trust {
   /** Real paths, as of the last `refresh`. */
@@ -36,6 +35,7 @@ export class Trust {
     const names = existsSync(folder) ? readdirSync(folder).filter((name) => /^[\da-f]+$/.test(name)) : []
     this.writableFolders = [
       ...SAVES.map((name) => tracePath(join(this.#dataFolder, name), []).real),
+      ...readDataPlaces(this.#dataFolder).saves,
       ...names.map((name) => readFileSync(join(folder, name), 'utf8').replace(/\n$/, '')).filter(Boolean),
     ]
   }
