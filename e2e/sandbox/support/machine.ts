@@ -73,6 +73,29 @@ export class HostUser implements AsyncDisposable {
     this.#stack.defer(() => void execFileSync('umount', ['--lazy', folder]))
   }
 
+  /** Shows a folder at a second path. Either may be absolute, and is made if it is missing. */
+  bind(source: string, target: string): void {
+    this.sh(`mkdir -p '${source}' '${target}'`)
+    execFileSync('mount', ['--bind', source, target], { cwd: this.home })
+    this.#stack.defer(() => void execFileSync('umount', ['--lazy', target], { cwd: this.home }))
+  }
+
+  /** Runs a script as this user in their home, and returns its output. */
+  sh(script: string): string {
+    return execFileSync('bash', ['-ec', script], {
+      cwd: this.home,
+      uid: this.uid,
+      gid: this.uid,
+      encoding: 'utf8',
+    }).trim()
+  }
+
+  /** Runs `nestri backup` or `nestri restore`, and throws unless it succeeds. */
+  async nestri(command: 'backup' | 'restore', ...args: string[]): Promise<void> {
+    const { child, lines } = this.run([NODE_IN_CLONE, '--conditions=source', `local/src/${command}-main.ts`, ...args])
+    if ((await child.exited).code !== 0) throw new Error(lines.join('\n'))
+  }
+
   run(command: readonly string[], env: LaunchOptions['env'] = {}): Program {
     const user = ['--reuid', `${this.uid}`, '--regid', `${this.uid}`, '--clear-groups', '--pdeathsig', 'KILL']
     const all = {
@@ -152,6 +175,7 @@ export async function whileRunning(
   { child, lines }: Program,
   what: string,
   condition: () => boolean | Promise<boolean>,
+  deadlineMs = 60_000,
 ): Promise<void> {
   const check = async (): Promise<boolean> => {
     const hasEnded = child.status !== undefined
@@ -159,7 +183,7 @@ export async function whileRunning(
     if (hasEnded) throw new Error(`the program ended before ${what}`)
     return false
   }
-  await waitFor(check, { what, deadlineMs: 60_000 }).catch((error: unknown) => {
+  await waitFor(check, { what, deadlineMs }).catch((error: unknown) => {
     throw new Error(`${String(error)}\n${lines.join('\n')}`)
   })
 }
