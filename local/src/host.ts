@@ -15,6 +15,7 @@ import { repeat } from './health/checks.ts'
 import { mediaCondition } from './health/media-address.ts'
 import type { NetworkWatch } from './health/network-watch.ts'
 import { RelayWatch } from './health/relay-watch.ts'
+import { runFilesCheck } from './health/run-files.ts'
 import { ownRelay, remoteRelay } from './host-parts.ts'
 import type { HostOptions, HostParts } from './host-parts.ts'
 import type { BroughtCertificate } from './network/brought-certificate.ts'
@@ -35,6 +36,7 @@ const WARN_AFTER_MS = 10_000
 const WATCH_RETRY_MS = 250
 const RELAY_GRACE_MS = 1_000
 const NETWORK_CHECK_MS = 5_000
+const FILES_CHECK_MS = 1_000
 const MEDIA_CHECK_MS = 15_000
 /** By the wall clock, so that a jump or a long sleep counts. */
 const UPKEEP_MS = 60_000
@@ -61,6 +63,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   readonly #fail: (error: unknown) => void
   readonly #network: NetworkWatch
   readonly #relayWatch: RelayWatch
+  readonly #checkFiles: () => void
   #relay: SupervisedProcess | undefined
   #exposure = ''
 
@@ -86,6 +89,7 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
   private constructor(options: HostOptions, parts: HostParts, folders: RunFolder, stack: AsyncDisposableStack) {
     super()
     this.#folders = folders
+    this.#checkFiles = runFilesCheck(folders, options.conditions)
     this.input = parts.input
     this.#network = parts.network
     this.#relayWatch = new RelayWatch({
@@ -143,6 +147,12 @@ export class Host extends EventEmitter<{ origins: [] }> implements AsyncDisposab
     const check = async (): Promise<void> => await this.#relayWatch.check()
     await check()
     repeat(() => this.#relayWatch.pauseMs, signal, check).catch(this.#fail)
+    const closing = this.#stack.adopt(new AbortController(), (aborter) => aborter.abort())
+    repeat(
+      () => FILES_CHECK_MS,
+      AbortSignal.any([signal, closing.signal]),
+      async () => this.#checkFiles(),
+    ).catch(this.#fail)
   }
 
   async #writeExposure(exposure: object): Promise<void> {

@@ -53,7 +53,7 @@ test('a run has a private folder that goes when the run ends', async () => {
   const path = await (async () => {
     await using run = await makeRunFolder(parent, RUN)
     assert.equal(statSync(run.path).mode & 0o777, 0o700)
-    assert.deepEqual(readdirSync(run.path).toSorted(), ['keys', 'launcher', 'relay', 'runner'])
+    assert.deepEqual(readdirSync(run.path).toSorted(), ['keys', 'launcher', 'lock', 'relay', 'runner'])
     assert.deepEqual(await sweepRuns(parent), [], 'the run of a living launcher is left alone')
     return run.path
   })()
@@ -77,6 +77,7 @@ test('what a launcher that died left behind is ended and removed', async () => {
   const run = await makeRunFolder(parent, RUN)
   await using stubborn = marked(`${RUN}-runner`, `trap '' TERM; while :; do sleep 0.1; done`)
   await waitFor(() => markedProcesses(RUN).includes(stubborn.pid ?? 0), { what: 'its mark', deadlineMs: 2_000 })
+  rmSync(join(run.path, 'lock'))
   writeFileSync(join(run.path, 'launcher'), `${process.pid} 1\n`)
   assert.deepEqual(await sweepRuns(parent), [RUN])
   await stubborn.exited

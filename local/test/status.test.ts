@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempDisposableSync } from 'node:fs'
+import { mkdirSync, mkdtempDisposableSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -39,6 +39,12 @@ test('a service logs no link, hands one out on request, and reports its state', 
   const hung = nestri('status')
   launcher.child.signal('SIGCONT')
   assert.deepEqual([hung.status, hung.stdout.split('\n')[0]], [1, 'library: unresponsive'])
+
+  rmSync(launcher.runs, { recursive: true })
+  await line(launcher, /was removed.* Restart Nestri/)
+  const broken = nestri('status')
+  assert.equal(broken.status, 1)
+  assert.match(broken.stdout, /^! files .* was removed/m)
 })
 
 test('a room with --without-gpu starts calmly, and its status says why the CPU encodes', async () => {

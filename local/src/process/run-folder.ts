@@ -6,6 +6,7 @@ import { lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { lstat, lutimes, mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { endMarkedProcesses, processesOf, startTimeOf } from './marked-processes.ts'
+import { lockRun, OWNER_FILE, ownerMayLive, TOUCH_MS } from './run-owner.ts'
 
 export interface RunFolder extends AsyncDisposable {
   path: string
@@ -16,9 +17,7 @@ export interface RunFolder extends AsyncDisposable {
   setGrace: (ms: number) => void
 }
 
-const OWNER_FILE = 'launcher'
 const GRACE_DIGITS = 8
-const TOUCH_MS = 3_600_000
 /** Time that programs of a dead launcher get to end in their own order, beside the game's, in ms. */
 const SWEEP_GRACE_MS = 3_000
 
@@ -26,20 +25,18 @@ const SWEEP_GRACE_MS = 3_000
 export async function makeRunFolder(parent: string, runId: string): Promise<RunFolder> {
   const path = folderOf(parent, runId)
   const folder = { path, keys: join(path, 'keys'), relay: join(path, 'relay'), runner: join(path, 'runner') }
-  const remove = async (): Promise<void> => await rm(path, { recursive: true, force: true })
   const owner = (ms: number): string =>
     `${process.pid} ${startTimeOf(process.pid) ?? ''} ${`${ms}`.padStart(GRACE_DIGITS, '0')}\n`
   // One write of the same length, which also works on a full disk.
   const setGrace = (ms: number): void => writeFileSync(join(path, OWNER_FILE), owner(ms), { flag: 'r+' })
   await mkdir(path, { mode: 0o700 })
-  try {
-    for (const name of [folder.keys, folder.relay, folder.runner]) await mkdir(name, { mode: 0o700 })
-    writeFileSync(join(path, OWNER_FILE), owner(0))
-  } catch (error) {
-    await remove()
-    throw error
-  }
-  return { ...folder, setGrace, [Symbol.asyncDispose]: remove }
+  await using stack = new AsyncDisposableStack()
+  stack.defer(async () => await rm(path, { recursive: true, force: true }))
+  stack.use(lockRun(path))
+  for (const name of [folder.keys, folder.relay, folder.runner]) await mkdir(name, { mode: 0o700 })
+  writeFileSync(join(path, OWNER_FILE), owner(0))
+  const held = stack.move()
+  return { ...folder, setGrace, [Symbol.asyncDispose]: async () => await held.disposeAsync() }
 }
 
 /** Marks the folder's content as used, once an hour. systemd removes what has lain in /tmp for ten days. Never rejects. */
@@ -60,7 +57,7 @@ export async function sweepRuns(parent: string, onWait?: (withinMs: number) => v
   const swept: string[] = []
   for (const runId of runsIn(parent)) {
     const path = folderOf(parent, runId)
-    if (ownerLives(path)) continue
+    if (ownerMayLive(path, runId)) continue
     const gameGraceMs = gameGraceOf(path)
     const graceMs = SWEEP_GRACE_MS + gameGraceMs
     if (gameGraceMs > 0 && processesOf(runId).length > 0) onWait?.(graceMs)
@@ -97,16 +94,5 @@ function gameGraceOf(path: string): number {
     return Number(readFileSync(join(path, OWNER_FILE), 'utf8').split(' ')[2]) || 0
   } catch {
     return 0
-  }
-}
-
-function ownerLives(path: string): boolean {
-  try {
-    const [pid = '', startTime = ''] = readFileSync(join(path, OWNER_FILE), 'utf8').trim().split(' ')
-    return startTime !== '' && startTimeOf(Number(pid)) === startTime
-  } catch {
-    // Made this moment by another launcher, or half removed: only an old one is swept.
-    const stat = lstatSync(path, { throwIfNoEntry: false })
-    return stat !== undefined && Date.now() - stat.ctimeMs < 10_000
   }
 }
