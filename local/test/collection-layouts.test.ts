@@ -61,16 +61,13 @@ const LAYOUTS: Record<string, { files: Files; added?: string[]; tiles: string[] 
   },
   Batocera: {
     files: {
-      'share/roms/nes/gamelist.xml': gamelist(
-        {
-          path: './moon.zip',
-          name: 'Moon &amp; Cave &lt;b&gt;',
-          image: './images/1.png',
-          thumbnail: './images/2.png',
-          players: '8+',
-        },
-        { path: './gone.nes', name: 'Gone' },
-      ),
+      'share/roms/nes/gamelist.xml': gamelist({
+        path: './moon.zip',
+        name: 'Moon &amp; Cave &lt;b&gt;',
+        image: './images/1.png',
+        thumbnail: './images/2.png',
+        players: '8+',
+      }),
       ...plain(
         ...[
           'moon.zip',
@@ -166,6 +163,43 @@ for (const [layout, { files, added = [], tiles }] of Object.entries(LAYOUTS)) {
     assert.deepEqual(host.problems, [])
   })
 }
+
+test("finds a list's images in the collection's folder and without extensions, and names what is unused", async () => {
+  const images = [
+    '/home/pi/RetroPie/roms/images/a.jpg',
+    '../images/gb/b.png',
+    './images/Dr. C',
+    './images/d',
+    './e.png',
+  ]
+  using host = await scanned({
+    ...plain(...images.map((_, at) => `roms/gb/${at}.gb`)),
+    ...plain('roms/images/a.jpg', 'roms/images/gb/b.png', 'roms/gb/images/Dr. C.png', 'roms/gb/images/d'),
+    'roms/gb/gamelist.xml': gamelist(
+      ...images.map((image, at) => ({ path: `./${at}.gb`, image })),
+      { path: './gone.gb' },
+      { path: './lost.gb' },
+      { path: './images' },
+    ),
+  })
+  assert.deepEqual(
+    (await host.tiles()).map((tile) => tile.split(' | ')[3]),
+    ['roms/images/a.jpg', 'roms/images/gb/b.png', 'roms/gb/images/Dr. C.png', 'roms/gb/images/d', undefined],
+  )
+  assert.deepEqual(host.problems, [
+    "HOME/roms/gb/gamelist.xml has unused entries: gone.gb (and 1 more) is not among the system's games; ./e.png is not among the collection's images",
+  ])
+})
+
+test('PICO-8 carts named .png are games, and their covers are not', async () => {
+  const files = ['a.png', 'art.png', 'b.png', 'b-image.png', 'c.p8', 'c.png', 'd.p8.png', 'images/e.png']
+  using host = await scanned({
+    ...core('retro8', 'PICO8', 'p8|png'),
+    ...plain(...files.map((name) => `roms/pico8/${name}`), 'roms/gb/f.png'),
+    'roms/pico8/gamelist.xml': gamelist({ path: './a.png', name: 'Alpine', image: './art.png' }),
+  })
+  assert.deepEqual([host.titles, host.problems], [['Alpine', 'b', 'c', 'd.p8'], []])
+})
 
 const ENCODINGS: Record<string, (text: string) => Buffer> = {
   'UTF-8 with a mark': (text) => Buffer.from(`\ufeff${text}`),

@@ -8,7 +8,7 @@ import { addParts } from './discs.ts'
 import { isWithin } from './disk.ts'
 import type { Listing } from './disk.ts'
 import type { Emulators } from './emulators.ts'
-import { applyGamelists } from './gamelist.ts'
+import { applyGamelists, unusedLines } from './gamelist.ts'
 import { NO_GAMES } from './layouts.ts'
 import type { SystemFolder } from './layouts.ts'
 import { Rom, stemOf } from './rom.ts'
@@ -24,6 +24,10 @@ const MAX_VISITS = 3
 /** Some cores claim these too. */
 const NO_ROM =
   /^\.|^(readme|license|changelog)\.md$|\.(txt|xml|dat|info|conf|cfg|cmd|sh|wav|jpe?g|webp)$|(?<!\.p8)\.png$/i
+/** A PICO-8 cart is an image, and many have lost the `.p8` of their names. */
+const PLAIN_CART = /^[^.].*(?<!\.p8)\.png$/i
+const ART_NAME =
+  /-(image|thumb|marquee|fanart|boxback)\.png$|\/(box\w*|screenshots?|snaps?|marquees?|wheels?|thumb\w*|imgs?)\/[^/]*$/i
 const BIOS_NAME = /(^|[\W_])bios([\W_]|$)|^(neogeo|pgm)\.zip$/i
 const PROGRAM = /\.(exe|com|bat)$/i
 /** These load files that no list names. */
@@ -44,7 +48,8 @@ export async function readFolder(folder: SystemFolder, emulators: Emulators, sea
     named === undefined ? MAX_UNKNOWN_DEPTH : MAX_DEPTH,
     search,
   )) {
-    for (const name of listing.files.filter((one) => !NO_ROM.test(one))) {
+    const hasCarts = named?.database === 'PICO8' && !isExcluded
+    for (const name of listing.files.filter((one) => !NO_ROM.test(one) || (hasCarts && PLAIN_CART.test(one)))) {
       await takeBreak()
       const system = systemOf(name)
       if (system === undefined) {
@@ -72,15 +77,26 @@ export function needsFolder({ isArcade }: System, name: string): boolean {
 }
 
 async function described(folder: SystemFolder, roms: Rom[], search: RomSearch): Promise<Rom[]> {
-  await applyGamelists(folder, roms, search)
+  const unused = await applyGamelists(folder, roms, search)
   // A DOS game's folder has many programs.
   const isHelper = ({ key, title }: Rom): boolean =>
     PROGRAM.test(key) &&
     title === '' &&
     ![folder.name, stemOf(key)].some((name) => name.toLowerCase() === stemOf(dirname(key)).toLowerCase())
-  const games = roms.filter((rom) => !isHelper(rom))
+  const games = withoutArt(roms).filter((rom) => !isHelper(rom))
   await addScrapedCovers(folder, games, search.disk)
+  for (const [file, entries] of unused) search.scan.problems.push(...unusedLines(file, entries))
   return games
+}
+
+/** Leaves out the images that were taken for carts, unless a list names them as games. */
+function withoutArt(roms: Rom[]): Rom[] {
+  const doubtful = new Set(roms.filter(({ key, title }) => title === '' && PLAIN_CART.test(key)))
+  if (doubtful.size === 0) return roms
+  const covers = new Set(
+    roms.flatMap(({ key, cover }) => [cover, key.replace(/\.p8(\.png)?$/i, '.png')].filter((image) => image !== key)),
+  )
+  return roms.filter((rom) => !(doubtful.has(rom) && (covers.has(rom.key) || ART_NAME.test(rom.key))))
 }
 
 function romTest(system: System, emulators: Emulators): (extension: string) => boolean {

@@ -9,6 +9,7 @@ import type { RomSearch } from './rom.ts'
 
 const ROMS = ['roms', 'ROMs', 'Roms']
 const BIOS = ['bios', 'BIOS']
+const SHARED_ART = ['images', 'Images', 'covers', 'boxart', 'media', 'downloaded_images', 'downloaded_media']
 /** Folders of a collection that hold no games. */
 export const NO_GAMES: RegExp =
   /^(\..*|bios|media|images|covers|videos|manuals?|downloaded_\w+|dlc|updates?|patch(es)?|saves|states|samples|@eaDir|lost\+found|\$RECYCLE\.BIN|__MACOSX)$/i
@@ -19,9 +20,11 @@ export interface SystemFolder {
   listing: Listing
   /** Its subfolders are systems of their own. */
   isTop: boolean
-  /** These three need not exist. */
+  /** These four need not exist. */
   gamelists: string[]
   art: string[]
+  /** The art of all systems, which counts only if a list names it. */
+  sharedArt: string[]
   bios: string[]
 }
 
@@ -59,8 +62,13 @@ export async function findLayouts(search: RomSearch): Promise<{ folders: SystemF
       needsRoms || (outer?.files.length === 0 && outer.folders.every((one) => ROMS.includes(one) || NO_GAMES.test(one)))
         ? inner
         : outer
-    if (listing !== undefined && !folders.has(listing.path))
-      folders.set(listing.path, systemFolder(name, listing, parent, frontends))
+    if (listing === undefined || folders.has(listing.path)) return
+    // Beside a system's folder that stands alone, `Images` may hold the host's photos.
+    const isInCollection = ROMS.includes(basename(parent)) || tops.some(({ path }) => path === parent)
+    folders.set(listing.path, {
+      ...systemFolder(name, listing, parent, frontends),
+      ...(!isInCollection && { sharedArt: [] }),
+    })
   }
   for (const folder of added) {
     const listing = await disk.list(folder)
@@ -74,7 +82,11 @@ export async function findLayouts(search: RomSearch): Promise<{ folders: SystemF
     for (const name of base.folders.filter((one) => systems.named(one) !== undefined)) await add(base.path, name, true)
   const loose = tops
     .filter(({ path }) => !folders.has(path))
-    .map((top) => ({ ...systemFolder(basename(top.path), top, dirname(top.path), frontends), isTop: true }))
+    .map((top) => ({
+      ...systemFolder(basename(top.path), top, dirname(top.path), frontends),
+      sharedArt: [],
+      isTop: true,
+    }))
   const bios = [...bases, ...tops.flatMap(({ path }) => [dirname(path), path])].flatMap((base) =>
     BIOS.map((name) => join(base, name)),
   )
@@ -103,6 +115,7 @@ function systemFolder(name: string, listing: Listing, parent: string, frontends:
       ]),
     ],
     art: art.map((folder) => join(folder, name)),
+    sharedArt: SHARED_ART.map((folder) => join(parent, folder)),
     bios: [join(parent, name, 'bios'), join(base, 'bios', name), listing.path],
   }
 }

@@ -46,6 +46,8 @@ const KNOWN: readonly (readonly [string, string, string, string, string?])[] = [
   ['Neo Geo Pocket Color', 'SNK - Neo Geo Pocket Color', 'ngpc', 'ngc'],
   ['WonderSwan', 'Bandai - WonderSwan', 'wswan', 'ws'],
   ['WonderSwan Color', 'Bandai - WonderSwan Color', 'wswanc', 'wsc'],
+  // Its two cores spell the system differently.
+  ['Pico-8', 'PICO8', '', 'p8', 'fake08 retro8'],
   ['Commodore 64', 'Commodore - 64', 'c64', 'd64 t64', 'vice_x64sc vice_x64'],
   ['Amiga', 'Commodore - Amiga', 'amiga500 amiga600 amiga1200', 'adf', 'puae'],
   ['Arcade', 'FBNeo - Arcade Games', 'fbneo fba cps cps1 cps2 cps3 neogeo neogeoaes neogeomvs', 'zip', 'fbneo'],
