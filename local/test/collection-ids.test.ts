@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { writeVdf } from 'steam-binary-vdf'
+import { withMissingRoms } from '../src/library/missing-roms.ts'
 import { Collection, discs, menuEntry, plain, RETROARCH, scanned } from './support/collection.ts'
 
 const PLAYLIST = `${RETROARCH}/playlists/Game Boy.lpl`
@@ -47,6 +48,20 @@ test('what 80b9206 shared keeps its id, its network and the name of its saves', 
     assert.equal(romOf(host, third), 'HOME/roms/psx/Saga.m3u')
     host.put({ [PLAYLIST]: { items } })
   }
+})
+
+test('a session learns which played ROMs are gone, and nothing about other files or homes', async () => {
+  const paths = ['roms/gb/a.gb', 'roms/gb/b.zip#b.gb', 'private.txt']
+  using host = await scanned({
+    ...plain('roms/gb/a.7z', 'roms/gb/b.zip', 'private.txt'),
+    [`ada/${RETROARCH}/nestri-saves.json`]: { roms: paths.map((path) => ({ path: `HOME/${path}` })) },
+    'bob/.config': '-> ../ada/.config',
+  })
+  const wish = { game: host.game('a').id, room: 'room', person: 'ada', home: 'ada', seconds: 0, hasRoom: false }
+  const { room, game } = host.catalog.roomFor(wish)
+  const { spec } = await withMissingRoms(room, game, `${host.home}/ada`)
+  assert.equal(spec.runner.env.at(-1)?.value?.replaceAll(host.home, ''), '["/roms/gb/a.gb","/private.txt"]')
+  assert.equal(await withMissingRoms(room, game, `${host.home}/bob`), room)
 })
 
 test('a shared disc stays while its list is broken', async () => {

@@ -149,6 +149,46 @@ test('a ROM keeps its save when its folder is renamed, and when it is patched', 
   assert.equal(await play(aRom('roms/Game Boy/Tennis.gb')), 4)
 })
 
+/** Leaves of the records what release eb24aa4 wrote. */
+function asReleased(): void {
+  const file = join(home, CONFIG, 'nestri-saves.json')
+  const kept = ['unsorted', 'savefile', 'savestate', 'copied', 'roms', 'path', 'digest', 'folder']
+  write(file, JSON.stringify(JSON.parse(readFileSync(file, 'utf8')), kept))
+}
+
+test('a ROM keeps its save when it is zipped, renamed and unzipped', async () => {
+  const cwd = dirname(aRom('roms/gb/Tennis.gb'))
+  await play(join(cwd, 'Tennis.gb'))
+  asReleased()
+  for (const [change, name, count] of [
+    ['python3 -m zipfile -c Tennis.zip Tennis.gb; rm Tennis.gb', 'Tennis.zip', 2],
+    ['mkdir T; mv Tennis.zip T/Court.zip', 'T/Court.zip', 3],
+    ['python3 -m zipfile -e T/Court.zip .; rm T/Court.zip', 'Tennis.gb', 4],
+  ] as const) {
+    execFileSync('sh', ['-ec', change], { cwd })
+    assert.equal(await play(join(cwd, name)), count, change)
+  }
+  assert.deepEqual(warnings, [])
+})
+
+test('a ROM keeps its save when its core changes, although saves are sorted by core', async () => {
+  const rom = aRom('roms/gb/Tennis.gb')
+  await prepare(['retroarch'])
+  // RetroArch names a core's folder after what the core calls itself.
+  const [gambatte = ''] = globSync('/usr/lib{,64,/*}/libretro/gambatte_libretro.so')
+  const renamed = Buffer.from(readFileSync(gambatte, 'latin1').replaceAll('Gambatte\0', 'Otherboy\0'), 'latin1')
+  const other = write(join(root, 'otherboy_libretro.so'), renamed)
+  const inOther = async (): Promise<number> => run(await prepare(commandFor(rom).with(2, other)))
+  await inOther()
+  assert.equal(found('Otherboy/*.srm').length, 1)
+  asReleased()
+  assert.deepEqual([await play(rom), await inOther(), warnings], [2, 3, []])
+  await prepare(['retroarch'])
+  const settings = readFileSync(join(home, CONFIG, 'retroarch.cfg'), 'utf8')
+  assert.match(settings, /sort_savefiles_enable = "true"/)
+  assert.doesNotMatch(settings, /^savestate_auto_load = "true"/m)
+})
+
 test('follows no link and waits on no FIFO that a game has left in its home', async () => {
   const [rom, secret] = [aRom('roms/gb/a.gb'), write(join(root, 'host/a.srm'), 'secret')]
   const traps = [

@@ -25,6 +25,8 @@ export interface Found {
   description?: string | undefined
   seats?: number | undefined
   needsKeyboard?: boolean | undefined
+  /** Of a ROM: the files of all ROMs that were found. */
+  romFiles?: () => string[]
   /** What is missing. */
   problem?: string | undefined
   /** It is hidden in its source, or is no game. It is listed only while it is shared. */

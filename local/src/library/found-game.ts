@@ -45,6 +45,7 @@ export function gameOf(found: Found, id: string = foundId(found.source, found.ke
     coverFile: found.cover,
     problem: found.problem,
     isRom: source === 'ROMs' || source === 'RetroArch',
+    romFiles: found.romFiles,
     spec: {
       ...NESTRI_GAME_DEFAULT_SPEC,
       title: titleText(found.title),
@@ -84,6 +85,7 @@ export function romGame(rom: Rom, start: Rom): Found {
     title: rom.title,
     cover: rom.cover,
     seats: romSeats(rom),
+    romFiles: () => rom.collection?.map(({ key }) => fileOf(key)) ?? [],
     command: [...common.command, start.key],
     folders: [...(common.folders ?? []), ...romShares(start)],
   }

@@ -28,6 +28,8 @@ export interface LocalGame {
   /** Where it is described, unless it was discovered. */
   file?: string
   isRom?: boolean
+  /** As in `Found`. */
+  romFiles?: (() => string[]) | undefined
   /** What its discovery found to be missing. */
   problem?: string | undefined
   coverFile?: string | undefined

@@ -14,11 +14,13 @@ import { GameRun } from '../game-run.ts'
 import { withGraphics } from '../graphics/choice.ts'
 import { machineHasGpu } from '../graphics/devices.ts'
 import { GraphicsReport } from '../graphics/report.ts'
+import { homePlaces } from '../home.ts'
 import type { Host } from '../host.ts'
 import type { Screen } from '../terminal/screen.ts'
 import { launchCommand } from '../terminal/summary.ts'
 import type { Catalog } from './catalog.ts'
 import { requireSpace } from './disk-space.ts'
+import { withMissingRoms } from './missing-roms.ts'
 import { sessionFailure } from './session-failure.ts'
 
 export interface SessionOptions {
@@ -97,7 +99,7 @@ export class SessionRun {
     if (args.limits['free-disk'] !== Infinity) await requireSpace([config.dataFolder, join(config.dataFolder, 'homes')])
     const sandbox = catalog.sandboxes?.policyOf(game)
     await using run = new GameRun({
-      room,
+      room: await withMissingRoms(room, game, homePlaces(config.dataFolder, wish.home).home),
       wish,
       game: game.id,
       home,

@@ -40,6 +40,8 @@ export class Rom {
   twins: Rom[] | undefined
   /** The ROMs that are among its parts. */
   discs: Rom[] | undefined
+  /** All ROMs that its search has found, with twins and discs. */
+  collection: readonly Rom[] | undefined
 
   constructor(source: Rom['source'], { path, real }: DiskFile, emulator: Emulator) {
     this.source = source

@@ -17,6 +17,7 @@ export async function tilesOf(roms: readonly Rom[]): Promise<Rom[]> {
   const byFile = new Map<string, Rom>()
   for (const rom of roms) {
     await takeBreak()
+    rom.collection = roms
     const name = isOtherMember(byFile.get(rom.real), rom) ? rom.real + memberOf(rom.key) : rom.real
     const first = byFile.get(name)
     if (first === undefined) byFile.set(name, rom)

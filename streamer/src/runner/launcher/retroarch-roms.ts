@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the ROMs that RetroArch may load in a room: the one on its command line, or those that its menu offers.
 
-import { createHash } from 'node:crypto'
-import { realpathSync } from 'node:fs'
 import { basename, dirname, join, parse } from 'node:path'
 import { parseArgs } from 'node:util'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
@@ -10,8 +8,6 @@ import type { RetroArchConfig } from './retroarch-config.ts'
 
 /** Bounds the time that a start spends in a huge or hostile tree. */
 const MAX_ENTRIES = 100_000
-/** All of most cartridges, and the header and directory of a disc. */
-const DIGEST_BYTES = 16 * 1024 * 1024
 /** RetroArch's options that take a value, with their short forms. */
 const WITH_VALUE =
   'libretro:L config:c save:s savestate:S appendconfig subsystem set-shader nodevice:N dualanalog:A device:d entryslot:e sram-mode:M connect:C port nick record:r recordconfig size ups:U bps ips max-frames log-file'
@@ -39,8 +35,12 @@ export function romAt(path: string): Rom {
   return { path, file, stem: parse(inner).name, folder: basename(dirname(file)) }
 }
 
-/** The position of the ROM in a command, if it has one, and whether the command chooses the place of saves itself. */
-export function readCommand(command: readonly string[]): { romIndex: number | undefined; choosesSaves: boolean } {
+/** The position of the ROM in a command, if it has one, its core's name, and whether the command chooses the place of saves itself. */
+export function readCommand(command: readonly string[]): {
+  romIndex: number | undefined
+  core: string
+  choosesSaves: boolean
+} {
   const start = command.findIndex((word) => basename(word) === 'retroarch') + 1
   const { values, tokens } = parseArgs({
     args: start === 0 ? [] : command.slice(start),
@@ -50,21 +50,8 @@ export function readCommand(command: readonly string[]): { romIndex: number | un
   })
   const rom = tokens.findLast(({ kind }) => kind === 'positional')
   const choosesSaves = ['config', 'save', 'savestate', 'appendconfig'].some((name) => name in values)
-  return { romIndex: rom && start + rom.index, choosesSaves }
-}
-
-/** Recognizes a ROM after a move, by name and content; empty if it cannot be read. */
-export function digestOf({ file, stem }: Rom, home: string): string {
-  try {
-    const path = new UntrustedFolder(home).contains(file) ? file : realpathSync(file)
-    const head = UntrustedFolder.around(dirname(path), home).head(path, DIGEST_BYTES)
-    return head === undefined
-      ? ''
-      : createHash('sha256').update(`${stem}/${head.size}/`).update(head.bytes).digest('hex')
-  } catch {
-    // Then its path alone identifies it.
-    return ''
-  }
+  const core = basename(String(values['libretro'] ?? '')).replace(/(_libretro)?(\.so)?$/, '')
+  return { romIndex: rom && start + rom.index, core, choosesSaves }
 }
 
 /** The ROMs of the history, which were played, and those of the playlists and of `romFolder`. */

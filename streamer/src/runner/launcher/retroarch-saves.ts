@@ -6,16 +6,21 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { sessionIn } from '@nestri/homes'
 import * as v from 'valibot'
 import { RetroArchConfig } from './retroarch-config.ts'
-import { digestOf, filesBelow, readCommand, romAt, romsOfMenu } from './retroarch-roms.ts'
+import { followCore } from './retroarch-cores.ts'
+import { filesBelow, readCommand, romAt, romsOfMenu } from './retroarch-roms.ts'
 import type { Rom } from './retroarch-roms.ts'
-import { prepareStates } from './retroarch-states.ts'
+import { prepareStates, setStatesAside } from './retroarch-states.ts'
+import type { StartedRom } from './retroarch-states.ts'
+import { RomIdentity } from './rom-identity.ts'
+import { claimRecord, romRecord } from './rom-records.ts'
+import type { RomRecord } from './rom-records.ts'
+import { MAX_COPY_BYTES, RomSaves } from './rom-saves.ts'
 
 /** As in the names of RetroArch's settings, with the usual folder. */
 const KINDS = { savefile: 'saves', savestate: 'states' }
 /** Other files, such as a memory card, may belong to any ROM. */
 const OF_ONE_ROM = /^(.*)\.(?:srm|sav|dsv|rtc|state\d*(?:\.auto|\.entry)?(?:\.png)?)$/
-/** A game can leave any number of sparse files of any size. */
-const MAX_COPY_BYTES = { file: 256 * 1024 ** 2, start: 2 * 1024 ** 3 }
+const pathList = v.pipe(v.string(), v.parseJson(), v.array(v.string()))
 
 const indexSchema = v.object({
   /** By kind: the files from before saves were sorted. They stay in place. */
@@ -23,7 +28,7 @@ const indexSchema = v.object({
   /** `FOLDER/STEM` of the ROMs that have their copies, so that a save which a player deletes stays deleted. */
   copied: v.array(v.string()),
   /** The ROMs that were started directly, with the folder of their saves. */
-  roms: v.array(v.object({ path: v.string(), digest: v.string(), folder: v.pipe(v.string(), v.regex(/^[^/]*$/)) })),
+  roms: v.array(romRecord),
 })
 type Index = v.InferOutput<typeof indexSchema>
 
@@ -43,7 +48,7 @@ export interface SavesOptions {
  * @throws {Error} if the saves are outside the home or behind a link, or cannot be copied; the settings stay as they were
  */
 export function separateSaves({ env, command, cwd, romFolder }: SavesOptions): readonly string[] {
-  const { romIndex, choosesSaves } = readCommand(command)
+  const { romIndex, core, choosesSaves } = readCommand(command)
   const config = new RetroArchConfig(env)
   const kinds = Object.entries(KINDS)
     .filter(([kind]) => config.get(`${kind}s_in_content_dir`) !== 'true')
@@ -56,23 +61,54 @@ export function separateSaves({ env, command, cwd, romFolder }: SavesOptions): r
   const indexFile = join(config.folder, 'nestri-saves.json')
   const files = config.filesAt(indexFile)
   const index = parseIndex(files.read(indexFile), indexFile)
+  const slotsBefore = slotsOf(index)
   for (const { kind, setting, folder } of kinds)
     index.unsorted[kind] ??= config.get(setting) === 'true' ? [] : filesBelow(config.filesAt(folder), folder)
   const named = romIndex === undefined ? undefined : romAt(resolve(cwd, command[romIndex] ?? ''))
-  const rom = named && { ...named, folder: claimFolder(index, named, digestOf(named, config.home)) }
-  const budget = { bytes: MAX_COPY_BYTES.start }
-  for (const one of [rom, ...withUnsortedSaves(index, config, romFolder)].filter((some) => some !== undefined)) {
-    const key = join(one.folder, one.stem)
-    if (index.copied.includes(key)) continue
-    for (const { kind, folder } of kinds) copySaves(config, folder, index.unsorted[kind] ?? [], one, budget)
-    index.copied.push(key)
-  }
-  const text = JSON.stringify(index)
-  // A known ROM also starts on a full disk.
-  if (text !== String(files.read(indexFile))) files.write(indexFile, text)
+  const saves = new RomSaves(
+    config,
+    kinds.map(({ folder }) => folder),
+  )
+  const record = named && recordOf(index, named, saves, env)
+  const rom: StartedRom | undefined = named && record && { ...named, folder: record.folder, core }
+  copyUnsorted(index, config, kinds, [...(rom ? [rom] : []), ...withUnsortedSaves(index, config, romFolder)])
+  if (rom !== undefined && record !== undefined) switchCore(config, rom, record, saves)
+  storeIndex(config, indexFile, index, slotsBefore)
   config.set(Object.fromEntries(kinds.map(({ setting }) => [setting, 'true'])))
   prepareStates(config, rom, sessionIn(env))
   return rom === undefined ? command : withAlias(command, config, rom)
+}
+
+function recordOf(index: Index, rom: Rom, saves: RomSaves, env: SavesOptions['env']): RomRecord {
+  const told = v.safeParse(pathList, env['RETROARCH_MISSING_ROMS'])
+  const identity = new RomIdentity(rom, env['HOME'] ?? '')
+  const missing = told.success ? told.output : undefined
+  const record = claimRecord(index.roms, { rom, identity, saves, game: sessionIn(env)?.game, missing })
+  // An older, unsorted state must not join the saves that it has inherited.
+  const key = join(record.folder, rom.stem)
+  if (record.formerPaths !== undefined && !index.copied.includes(key)) index.copied.push(key)
+  return record
+}
+
+function switchCore(config: RetroArchConfig, rom: StartedRom, record: RomRecord, saves: RomSaves): void {
+  // A state works only in the core that has written it.
+  if (rom.core !== '' && (record.core ?? rom.core) !== rom.core) setStatesAside(config, rom)
+  followCore(record, rom, rom.core, saves)
+  rom.isUnsorted = record.isUnsorted
+}
+
+function slotsOf({ unsorted, copied, roms }: Index): string {
+  return JSON.stringify([unsorted, copied, roms.map(({ folder }) => folder)])
+}
+
+function storeIndex(config: RetroArchConfig, file: string, index: Index, slotsBefore: string): void {
+  const [files, text] = [config.filesAt(file), JSON.stringify(index)]
+  try {
+    if (text !== String(files.read(file))) files.write(file, text)
+  } catch (error) {
+    // A known ROM also starts on a full disk.
+    if (slotsOf(index) !== slotsBefore) throw error
+  }
 }
 
 /** If a ROM's saves are not named after its real folder, RetroArch gets it through a link of the right name. */
@@ -97,17 +133,6 @@ function parseIndex(bytes: Buffer | undefined, file: string): Index {
   }
 }
 
-/** A ROM keeps its folder when it is patched or moved. A new one gets `gb`, or `gb-2` if a namesake has that. */
-function claimFolder({ roms }: Index, { path, stem, folder: wanted }: Rom, digest: string): string {
-  const known = roms.find((one) => one.path === path) ?? roms.find((one) => digest !== '' && one.digest === digest)
-  if (known !== undefined) return Object.assign(known, { path, digest }).folder
-  const taken = new Set(roms.filter((one) => romAt(one.path).stem === stem).map((one) => one.folder))
-  let folder = wanted
-  for (let number = 2; taken.has(folder); number++) folder = `${wanted}-${number}`
-  roms.push({ path, digest, folder })
-  return folder
-}
-
 function withUnsortedSaves({ unsorted }: Index, config: RetroArchConfig, romFolder: string): Rom[] {
   const stems = new Set(
     Object.values(unsorted)
@@ -117,6 +142,21 @@ function withUnsortedSaves({ unsorted }: Index, config: RetroArchConfig, romFold
   if (stems.size === 0) return []
   const { played, others } = romsOfMenu(config, romFolder)
   return [...played, ...others.filter(({ stem }) => stems.has(stem))]
+}
+
+function copyUnsorted(
+  index: Index,
+  config: RetroArchConfig,
+  kinds: readonly { kind: string; folder: string }[],
+  roms: readonly Rom[],
+): void {
+  const budget = { bytes: MAX_COPY_BYTES.start }
+  for (const rom of roms) {
+    const key = join(rom.folder, rom.stem)
+    if (index.copied.includes(key)) continue
+    for (const { kind, folder } of kinds) copySaves(config, folder, index.unsorted[kind] ?? [], rom, budget)
+    index.copied.push(key)
+  }
 }
 
 function copySaves(

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// An ordinary user tidies a collection. Each session of the real RetroArch sees only its own ROM.
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { globSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { foundId } from '../../local/src/library/found-game.ts'
+import { TestLibrary } from '../sandbox/support/library.ts'
+import { enterTestMachine, HostUser, whileRunning } from '../sandbox/support/machine.ts'
+import { LONG } from '../support/config.ts'
+
+const skip = LONG ? enterTestMachine(import.meta.url) : 'runs with npm run verify:long'
+const VIDEO = { widthPixels: 320, heightPixels: 240, framerate: 5 }
+
+/** It adds 1 to its save whenever it boots. */
+function cartridge(name: string): Buffer {
+  return Buffer.alloc(32_768)
+    .fill('00c35001', 0x100, 0x104, 'hex')
+    .fill('030002', 0x147, 0x14a, 'hex')
+    .fill('f33e0aea00002100a03418fe', 0x150, 0x15c, 'hex')
+    .fill(name, 0x1000)
+}
+
+/** Plays a ROM in a newly started library, and returns how many boots its save has counted. */
+async function play(user: HostUser, name: string): Promise<number> {
+  const library = await TestLibrary.open(user)
+  await using launcher = library.launcher
+  const game = foundId('ROMs', join(user.home, 'roms/gb', name))
+  const startMs = Date.now()
+  const share = async () => await library.send('host', 'share', { games: [game], isShared: true, groups: [] })
+  await whileRunning(launcher, 'the ROM', async () => (await share()).code === undefined)
+  assert.deepEqual(await library.send('host', 'play', { game, fresh: true, video: VIDEO }), {})
+  const saves = `${user.home}/.local/share/nestri/homes/host/.config/retroarch/saves/**/*.srm`
+  const written = () => globSync(saves).find((file) => statSync(file).mtimeMs > startMs)
+  const isReady = async () => JSON.stringify(await library.view('state')).includes('"step":"ready"')
+  await whileRunning(launcher, 'a save', async () => (await isReady()) && written() !== undefined)
+  await launcher[Symbol.asyncDispose]()
+  return (readFileSync(written() ?? '').readUInt8() + 1) % 256
+}
+
+test('a save follows its renamed and packed ROM, and a hidden namesake keeps its own', { skip }, async () => {
+  await using user = new HostUser()
+  user.put('roms/gb/Tennis.gb', cartridge('one'))
+  user.put('other.gb', cartridge('two'))
+  user.put('extra', '')
+  // With two members, an archive is as unreadable to the runner as a converted disc.
+  const zip = 'python3 -m zipfile -c'
+  for (const [change, name, count] of [
+    [':', 'Tennis.gb', 1],
+    [`${zip} Tennis.zip ../../other.gb ../../extra`, 'Tennis.zip', 1],
+    ['mv Tennis.gb Court.gb', 'Court.gb', 2],
+    [`${zip} Court.zip Court.gb ../../extra; rm Court.gb`, 'Court.zip', 3],
+  ] as const) {
+    execFileSync('sh', ['-ec', change], { cwd: join(user.home, 'roms/gb') })
+    assert.equal(await play(user, name), count, change)
+  }
+})
