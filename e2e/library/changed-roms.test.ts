@@ -3,10 +3,10 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { foundId } from '../../local/src/library/found-game.ts'
 import { TestLibrary } from '../sandbox/support/library.ts'
 import { enterTestMachine, HostUser, whileRunning } from '../sandbox/support/machine.ts'
 import { LONG } from '../support/config.ts'
@@ -27,7 +27,8 @@ function cartridge(name: string): Buffer {
 async function play(user: HostUser, name: string): Promise<number> {
   const library = await TestLibrary.open(user)
   await using launcher = library.launcher
-  const game = foundId('ROMs', join(user.home, 'roms/gb', name))
+  const key = `ROMs\n${user.home}/roms/gb/${name}`
+  const game = `found-${hash('sha256', key).slice(0, 12)}`
   const startMs = Date.now()
   const share = async () => await library.send('host', 'share', { games: [game], isShared: true, groups: [] })
   await whileRunning(launcher, 'the ROM', async () => (await share()).code === undefined)
