@@ -75,7 +75,7 @@ describe('runners on one shared folder', { concurrency: 3 }, () => {
     assert.deepEqual(logOf(home), ['first started', 'first saved', 'second started'])
     second.kill('SIGTERM')
     await second.exited
-    assert.deepEqual(readdirSync(home), ['log'])
+    assert.deepEqual(readdirSync(home), ['.nestri-identity', 'log'])
   })
 
   test('one that was killed leaves the home free, and one that loses its lock kills its game unsaved', async () => {
