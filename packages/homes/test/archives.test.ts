@@ -99,3 +99,10 @@ test('a wrong archive is refused with its cause, and changes nothing', async () 
     assert.equal(state(), before, script)
   }
 })
+
+test('a download lacks what a restored backup has set aside, and our records alone are no saves', async () => {
+  using home = await downloaded('mkdir home/.nestri-restore-1; touch home/.nestri-{restore-1/login,identity}')
+  assert.equal(home.sh('tar -tf file | grep ^home'), 'home/.nestri-identity')
+  assert.equal((await home.run({ kind: 'read' })).current?.files, 0)
+  await assert.rejects(home.run(UPLOAD), /has no saved games/)
+})

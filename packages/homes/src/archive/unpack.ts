@@ -6,6 +6,7 @@ import { basename, parse } from 'node:path'
 import { HIGHEST_SAVES_LIMITS, isRomSave } from '@nestri/protocol/library'
 import type { Store } from '../copies/store.ts'
 import { refusal } from '../files/problems.ts'
+import { isRecord } from '../files/rules.ts'
 import { checkLimits, checkSnapshot, filesOf, MAX_DEPTH, shown, totalBytes, withParents } from '../files/snapshot.ts'
 import type { Entry, FileEntry, Omitted, Snapshot } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
@@ -116,7 +117,7 @@ function entriesOf(members: Members, paths: ReadonlyMap<string, string>, listed:
       staleStates.add(`${romFolderOf(entry.path)}/${parse(entry.path).name}.state.auto`)
   }
   const entries = [...found.values()].filter(({ path }) => !staleStates.has(`${romFolderOf(path)}/${basename(path)}`))
-  if (filesOf(entries).length === 0) throw refusal('the archive has no saved games')
+  if (filesOf(entries).every(({ path }) => isRecord(path))) throw refusal('the archive has no saved games')
   return entries
 }
 

@@ -10,8 +10,9 @@ export const STAGING_FOLDER = '.nestri-staging'
 /** In the home: a ROM's uploaded save under the game's id, until the runner puts it where RetroArch looks. */
 export const UPLOADS_FOLDER = '.nestri-uploads'
 
+/** What a restored backup has set aside in a mounted home may be another person's. */
 const OURS =
-  /^(home|layers)\/(lost\+found|\.nestri-(copies|staging|lock,[^/]*))$|^layers\/[^/]+\/(?!(files|folders)$)[^/]+$/
+  /^(home|layers)\/(lost\+found|\.nestri-(copies|staging|restore[^/]*|lock,[^/]*))$|^layers\/[^/]+\/(?!(files|folders)$)[^/]+$/
 
 const CACHES = [
   /^home\/(\.cache|\.nv|\.var\/app\/[^/]+\/cache|\.local\/share\/Trash)$/,
@@ -40,4 +41,9 @@ export function ruleFor(path: string): LeftOut['reason'] | 'ours' | undefined {
 /** Whether a file looks like a log or crash report. It is copied all the same, because databases use such names too. */
 export function isLog(path: string): boolean {
   return /\/(logs?|crash(es|-?reports)?)\/|([/._-]log|\.dmp|\/stdout|\/stderr)(\.(txt|old|gz|\d+))?$/i.test(path)
+}
+
+/** Whether a path is a record of ours that travels with the saves. It means nothing to a player. */
+export function isRecord(path: string): boolean {
+  return path.startsWith('home/.nestri-') && !path.startsWith(`home/${UPLOADS_FOLDER}`)
 }

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto'
 import { formatNames } from '@nestri/protocol/library'
 import type { ChangePreview, LeftOut, NameList, SavesContents } from '@nestri/protocol/library'
 import { isShared } from '../files/parts.ts'
+import { isRecord } from '../files/rules.ts'
 import { filesOf, parentsOf, shown, totalBytes } from '../files/snapshot.ts'
 import type { Snapshot } from '../files/snapshot.ts'
 import { incompleteSaves } from './budget.ts'
@@ -15,14 +16,13 @@ import type { GameSave } from './game-saves.ts'
 
 /** A result has these lists for every copy, but only one preview. */
 const MAX_SHOWN = { leftOut: 30, incomplete: 10, preview: 100 }
-/** Our own records mean nothing to a player, but an uploaded save does. */
-const RECORD = /^home\/\.nestri-(?!uploads$)/
 /** What a player may miss comes first. */
 const SHOWN_FIRST: readonly LeftOut['reason'][] = ['limit', 'unreadable', 'installed', 'cache', 'special']
 
 /** The size of a snapshot, and what it leaves out. */
 export function summarize(snapshot: Snapshot): SavesContents & { incomplete: NameList } {
-  const { entries, leftOut } = snapshot
+  const { leftOut } = snapshot
+  const entries = snapshot.entries.filter(({ path }) => !isRecord(path))
   const first = leftOut
     .toSorted((a, b) => SHOWN_FIRST.indexOf(a.reason) - SHOWN_FIRST.indexOf(b.reason))
     .slice(0, MAX_SHOWN.leftOut)
@@ -37,9 +37,12 @@ export function summarize(snapshot: Snapshot): SavesContents & { incomplete: Nam
 
 /** Names what a decision changes, keeps and removes. The movable files need their hashes. */
 export function previewOf(decision: Decision): ChangePreview {
-  const saves = decision.replaced.filter((save) => !RECORD.test(save.parts[0] ?? '') && hasChanges(save))
+  const saves = decision.replaced.filter((save) => !save.parts.every(isRecord) && hasChanges(save))
   const changed = saves.map(nameOf).sort()
-  const kept = [...decision.kept].map(([save, reason]) => `${nameOf(save)} (${reason})`).sort()
+  const kept = [...decision.kept]
+    .filter(([{ parts }]) => !parts.every(isRecord))
+    .map(([save, reason]) => `${nameOf(save)} (${reason})`)
+    .sort()
   const removed = saves
     .flatMap(removedFrom)
     .sort((a, b) => a.length - b.length)
