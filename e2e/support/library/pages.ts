@@ -168,8 +168,12 @@ export async function inspect(page: Page, name: string): Promise<void> {
       const runOnly = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
       const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({ runOnly })
       const overflow = document.body.scrollWidth > innerWidth ? ['the page is wider than the screen'] : []
+      const bare = [...document.querySelectorAll('.panel')].filter(
+        (one) => getComputedStyle(one).borderRadius === '0px',
+      )
       return [
         ...overflow,
+        ...bare.map(() => 'a panel has lost its style'),
         ...violations.flatMap(({ id, nodes }) =>
           nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`),
         ),
