@@ -95,6 +95,8 @@ export const SLOW = {
   'e2e/library/graphics.test.ts': ALL,
   'e2e/library/firefox.test.ts': ALL,
   'e2e/library/journeys.test.ts': ALL,
+  'e2e/library/changed-roms.test.ts': ALL,
+  'local/test/backup.test.ts': ['larger disk', 'fits compressed'],
   'e2e/library/saved-games.test.ts': ALL,
   'packages/homes/test/large-saves.test.ts': ['145 MiB goes back', '600 MiB', '52,000'],
   'packages/homes/test/kill.test.ts': ['at every step'],
