@@ -137,8 +137,11 @@ test("a change that removes Wine's registry also removes its timestamp", async (
   using home = smallHome('put 1 kart/save')
   await home.restore(
     await home.play(
-      `${PUT} for one in {.wine,a/prefix}/{system.reg,.update-timestamp,drive_c/windows/a}; do put 1 $one; done`,
+      `${PUT} for one in {.wine,a/prefix,../layers/a/files/b}/{system.reg,.update-timestamp,drive_c/windows/a}; do put 1 $one; done`,
     ),
   )
-  assert.equal(home.sh('echo $(ls -A home/.wine; ls -A home/a/prefix)'), 'drive_c drive_c')
+  assert.equal(
+    home.sh('echo $(ls -A home/.wine; ls -A home/a/prefix; ls -A layers/a/files/b)'),
+    'drive_c drive_c drive_c',
+  )
 })

@@ -29,6 +29,8 @@ const INSTALLED = [
   /^home\/.*\/retroarch\/(cores|assets|shaders|database|downloads)$/,
   // Without its timestamp and drives, Wine completes a prefix that comes from an archive.
   /^home\/.*\/(drive_c\/(windows|Program Files( \(x86\))?|GOG Games)|dosdevices|\.update-timestamp)$/,
+  // A layer's `Program Files` holds only what the game has written.
+  /^layers\/.*\/(drive_c\/windows|dosdevices|\.update-timestamp)$/,
 ]
 
 /** Why a path is left out, provided that its parents are not. Nobody is told about `ours`. */
