@@ -41,6 +41,7 @@ const CASES: [title: string, steps: Parameters<typeof copyAfter>[0], expected: s
   ['stays if the game changed it later', { during: 'echo me >own/file' }, 'me 644'],
   ['stays if the game wrote the same content', { game: 'echo v1 >file' }, KEPT],
   ['stays beside its journal', { game: 'echo 1 >file-wal' }, KEPT],
+  ['stays beside the changed half of a save', { during: 'echo 1 >host/sub/map; echo mine >own/map' }, KEPT],
   ['stays in an opaque folder', { game: 'setfattr -n user.overlay.opaque -v y .' }, KEPT],
   ['stays below an opaque folder', { game: 'setfattr -n user.overlay.opaque -v y ..' }, KEPT],
   ["stays if the host's disk is gone", { during: 'rm -r host/sub', after: '' }, KEPT],

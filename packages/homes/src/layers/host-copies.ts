@@ -5,11 +5,12 @@
 import { createHash } from 'node:crypto'
 import fs from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { replaceFileSync } from '@nestri/runtime'
 import * as v from 'valibot'
 import type { Folder } from '../files/folder.ts'
+import { isLog } from '../files/rules.ts'
 import { spareBytes } from '../space.ts'
 import { filePairs, showsHost } from './file-pairs.ts'
 import type { FilePair, LayerPlaces } from './file-pairs.ts'
@@ -76,11 +77,12 @@ export class HostCopies {
 
   async #giveWay(signal: AbortSignal, isDue: (original: Original, pair: FilePair) => boolean): Promise<void> {
     if (this.#originals.size === 0) return
+    const withSaves = await this.#foldersWithSaves(signal)
     const shown = new Map<Folder, boolean>()
     await this.#forEach(signal, async (pair) => {
       const { key, name, upper, own, host } = pair
       const due = this.#originals.get(key)?.filter((one) => one.bytes === own.size && isDue(one, pair)) ?? []
-      if (due.length === 0 || isPartOfSave(pair)) return
+      if (due.length === 0 || isPartOfSave(pair, withSaves)) return
       const hash = await hashOf(upper.read(name, own.size), signal)
       const original = due.find((one) => one.hash === hash)
       if (original === undefined) return
@@ -89,6 +91,18 @@ export class HostCopies {
       if (own.mode === host.mode || own.mode === original.mode) fs.unlinkSync(upper.place(name))
       else await this.#copyAgain(pair, signal)
     })
+  }
+
+  /** The keys of the folders in which the game has changed a file of the host's. */
+  async #foldersWithSaves(signal: AbortSignal): Promise<Set<string>> {
+    const changed = new Set<string>()
+    await this.#forEach(signal, async ({ key, name, upper, own, host }) => {
+      if (isLog(key) || (own.size === host.size && Math.abs(own.mtimeMs - host.mtimeMs) < SAME_TIME_MS)) return
+      changed.add(key)
+      const hashes = this.#originals.get(key)?.flatMap(({ bytes, hash }) => (bytes === own.size ? hash : [])) ?? []
+      if (hashes.length > 0 && hashes.includes(await hashOf(upper.read(name, own.size), signal))) changed.delete(key)
+    })
+    return new Set([...changed].map((key) => dirname(key)))
   }
 
   async #copyAgain({ name, upper, lower, own, host }: FilePair, signal: AbortSignal): Promise<void> {
@@ -121,8 +135,9 @@ function seemsCopied({ own, host }: FilePair): boolean {
   )
 }
 
-/** An unchanged SQLite database may have its changes in a journal, which fits no other version. */
-function isPartOfSave({ name, upper, own }: FilePair): boolean {
+/** Unchanged data may belong to a changed file beside it, or to a journal, which fits no other version. */
+function isPartOfSave({ key, name, upper, own }: FilePair, withSaves: ReadonlySet<string>): boolean {
+  if ((own.mode & EXECUTABLE) === 0 && withSaves.has(dirname(key))) return true
   return own.nlink > 1 || ['-wal', '-journal'].some((suffix) => (upper.stat(name + suffix)?.size ?? 0) > 0)
 }
 
