@@ -210,10 +210,11 @@ test("the documented commands restore one person's saves, with a layer's opaque 
   const before = it.contents('old/nestri/homes/ada')
   it.nestri('old', 'backup b')
   const [commands = ''] = /^for part in .*?^done$/ms.exec(readFileSync(`${ROOT}docs/backups.md`, 'utf8')) ?? []
+  it.sh('mkdir far; mv old/nestri/homes/ada far; ln -sr far/ada old/nestri/homes')
   it.sh(`name=ada backup=$PWD/b; cd old/nestri; rm -r layers; touch homes/ada/save-wal homes/adam/later\n${commands}`)
   assert.equal(
     it.sh(`cd old/nestri; ls homes/adam; getfattr --only-values -n user.overlay.opaque ${folder}`),
     'later\ny',
   )
-  assert.equal(it.contents('old/nestri/homes/ada'), before)
+  assert.equal(it.contents('far/ada'), before)
 })

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the portal's jobs on this machine's homes, in turn with the rooms that use them.
 
-import { readdir } from 'node:fs/promises'
-import { join } from 'node:path'
+import { lstat, mkdtemp, readdir, realpath, symlink } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
 import { checkUpload, onlyLooks, runHomeJob, spareBytes } from '@nestri/homes'
 import type { HomeJobs } from '@nestri/portal'
 import { NestriError } from '@nestri/protocol'
@@ -47,8 +47,15 @@ export function localHomeJobs(
     remove: async (name, signal) => {
       await using _lock = await lock(name, signal)
       const { copies, layers, home } = homePlaces(dataFolder, name)
-      // A link here is the host's own, and what it leads to stays.
-      for (const folder of [copies, layers, home]) await removeGameFolder(folder)
+      for (const folder of [copies, layers, home]) await removePart(folder)
     },
   }
+}
+
+/** A link is the host's own, and what it leads to stays. Another link to it is set aside, so that sandboxes still hide it. */
+async function removePart(folder: string): Promise<void> {
+  const real = await realpath(folder).catch(unlessMissing)
+  if (real !== undefined && (await lstat(folder)).isSymbolicLink())
+    await symlink(real, join(await mkdtemp(join(dirname(folder), '.nestri-restore-old-')), basename(folder)))
+  await removeGameFolder(folder)
 }

@@ -14,6 +14,8 @@ const SEARCHED =
 /** The parts that games write. */
 export const SAVES: readonly string[] = ['homes', 'layers', 'library/scratch']
 const RESTORE_PREFIX = '.nestri-restore'
+/** A link that a restore or a deletion has moved there still leads to somebody's files. */
+const SET_ASIDE = /^(homes|layers|copies)\/\.nestri-restore-old-[^/]+$/
 const OPEN_TO_OTHERS = 0o055
 
 /** Real paths, with every other path at which a mount shows them. */
@@ -64,8 +66,10 @@ function movedParts(dataFolder: string, parent: string, mounts: readonly Mount[]
   const points = new Set(mounts.map(({ point }) => point))
   return list(folder).flatMap((entry) => {
     const part = join(parent, entry.name)
+    if (SET_ASIDE.test(parent) && !existsSync(join(dataFolder, part))) return []
     const isMoved = part !== 'programs' && (entry.isSymbolicLink() || points.has(join(folder, entry.name)))
-    const below = !entry.isFile() && SEARCHED.test(part) ? movedParts(dataFolder, part, mounts) : []
+    const below =
+      !entry.isFile() && (SEARCHED.test(part) || SET_ASIDE.test(part)) ? movedParts(dataFolder, part, mounts) : []
     return isMoved ? [part, ...below] : below
   })
 }
