@@ -14,11 +14,11 @@ import type { Store } from './copies/store.ts'
 import { commit, stage } from './copies/swap.ts'
 import { refusal } from './files/problems.ts'
 import { UPLOADS_FOLDER } from './files/rules.ts'
-import { checkSnapshot, shown, withParents } from './files/snapshot.ts'
+import { checkSnapshot, shown, totalBytes, withOutsideLinks, withParents } from './files/snapshot.ts'
 import type { FileEntry, Snapshot } from './files/snapshot.ts'
 import type { Tree } from './files/tree.ts'
 import { forCopy, forUndo } from './saves/budget.ts'
-import { decide, movable } from './saves/decide.ts'
+import { decide, hasChanges, movable } from './saves/decide.ts'
 import { nameList, previewOf, sentence } from './saves/summary.ts'
 
 type Change = Extract<HomeJob, { kind: 'restore' | 'upload' | 'upload-rom-save' }>
@@ -36,8 +36,9 @@ const UPLOADS = `home/${UPLOADS_FOLDER}`
 export async function change(tree: Tree, store: Store, job: Change, file: string): Promise<Partial<HomeJobResult>> {
   const { snapshotFrom, games, notes } = await wantedBy(tree, store, job, file)
   const { found } = await survey(tree, store)
-  const wanted = snapshotFrom(found)
-  checkSnapshot(wanted)
+  const listed = snapshotFrom(found)
+  checkSnapshot(listed)
+  const wanted = job.kind === 'restore' ? withOutsideLinks(listed, found) : listed
   const { kept, replaced } = decide(found, wanted, tree.limits)
   const present = forUndo(found, tree.limits, new Set(replaced.flatMap(movable)))
   await hashFiles(tree, present)
@@ -53,7 +54,12 @@ export async function change(tree: Tree, store: Store, job: Change, file: string
   if (steps.length > 0) {
     const copy = await captureForUndo(tree, store, present, job.kind === 'restore' ? 'restore' : 'upload')
     await stage(tree, store, steps)
-    const history = { ...withCopy(loadHistory(store), copy, games), undo: copy.id, room: undefined }
+    const replacedBytes = totalBytes(replaced.filter(hasChanges).flatMap(movable))
+    const history = {
+      ...withCopy(loadHistory(store), { ...copy, replacedBytes }, games),
+      undo: copy.id,
+      room: undefined,
+    }
     store.save(HISTORY, history)
     await commit(tree, store, steps)
     try {

@@ -145,3 +145,23 @@ test("a change that removes Wine's registry also removes its timestamp", async (
     'drive_c drive_c drive_c',
   )
 })
+
+test('Undo brings back a link to outside that going back has replaced, and an upload does not', async () => {
+  using home = smallHome('put 1 kart/world/a; put 1 kart/index')
+  const copy = await home.play('mv home/kart/world far; ln -s "$PWD/far" home/kart/world')
+  const before = home.state()
+  await home.run({ kind: 'download', titles: [] })
+  await home.restore((await home.restore(copy)).undo)
+  assert.equal(home.state(), before)
+  await home.restore(copy)
+  await home.run({ kind: 'upload', titles: [] })
+  assert.equal(home.sh('find home -type l'), '')
+})
+
+test('a layer that was too large for its download stays under the id of another library', async () => {
+  using source = smallHome('put 1 save; put 1 ../layers/a/files/world 5000')
+  await source.run({ kind: 'download', titles: [['a', 'Kart']] })
+  using home = smallHome('put mine ../layers/b/files/world')
+  await home.run({ kind: 'upload', titles: [['b', 'Kart']] }, `${source.root}/file`)
+  assert.equal(home.sh('cat layers/b/files/world'), 'mine')
+})

@@ -29,6 +29,16 @@ for (const [file, minutes] of [
     assert.equal(home.sh('cat home/kart/save'), 'good')
   })
 
+test("another game's progress outlives repeated going back", async () => {
+  using home = new TestHome('mkdir home/{kart,mine}')
+  const start = await home.play('echo 0 >home/kart/save')
+  await home.play('echo progress >home/mine/save', 'mine')
+  const { undo } = await home.restore(start)
+  for (let attempt = 1; attempt <= 5; attempt++) await home.restore(await home.play(`echo ${attempt} >home/kart/save`))
+  await home.restore(undo)
+  assert.equal(home.sh('cat home/mine/save'), 'progress')
+})
+
 /** The ids that are left after ten sessions on each of twenty days. */
 function keptAfterWeeks(replacedBytes: number, gameOf: (id: string) => string): string[] {
   let history: Parameters<typeof pruned>[0] = { version: 1, copies: [] }

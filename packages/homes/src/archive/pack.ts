@@ -38,7 +38,7 @@ async function* blocks(tree: Tree, snapshot: Snapshot, titles: Titles): AsyncGen
     yield paddingOf(file.bytes)
     Object.assign(file, { hash: digest.digest('hex'), stamp: '' })
   }
-  const games = new Set(snapshot.entries.map(({ path }) => GAME_IN_PATH.exec(path)?.[0]))
+  const games = new Set([...snapshot.entries, ...snapshot.leftOut].map(({ path }) => GAME_IN_PATH.exec(path)?.[0]))
   const list: ArchiveList = { version: 1, titles: titles.filter(([id]) => games.has(id)), snapshot }
   const bytes = Buffer.from(JSON.stringify(list))
   yield* [

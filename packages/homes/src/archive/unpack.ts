@@ -144,7 +144,7 @@ function entryOf(path: string, member: Member, original: FileEntry | undefined):
 /** This library's ids by the archive's: the same id, or else the only game of the same title. */
 function matchGames({ titles: theirs, snapshot }: ArchiveList, ours: Titles): Map<string, string> {
   const ids = new Map(ours.map(([id]) => [id, id]))
-  const taken = new Set(snapshot.entries.map(({ path }) => GAME_IN_PATH.exec(path)?.[0]))
+  const taken = new Set([...snapshot.entries, ...snapshot.leftOut].map(({ path }) => GAME_IN_PATH.exec(path)?.[0]))
   const byTitle = Map.groupBy(ours, ([, title]) => title.toLowerCase())
   for (const [id, title] of theirs) {
     const [match, second] = byTitle.get(title.toLowerCase()) ?? []

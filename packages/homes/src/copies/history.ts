@@ -20,6 +20,8 @@ export interface Outcome {
 /** The next session adds the outcome. Earlier releases store none. */
 export interface StoredCopy extends SavesCopy, Partial<Outcome> {
   untilNextMs?: number
+  /** The games whose latest progress a restore or upload has replaced, so that only this copy has it. */
+  played?: string[] | undefined
 }
 
 export interface History {
@@ -30,12 +32,15 @@ export interface History {
   undo?: string | undefined
   /** The last session, until a restore or upload. A runner that is restarted makes no second copy. */
   room?: string | undefined
+  /** The games since the last restore or upload, newest first. */
+  played?: string[] | undefined
 }
 
 const storedCopy = v.object({
   ...savesCopy.entries,
   replacedBytes: v.exactOptional(v.number()),
   hasSaved: v.exactOptional(v.boolean()),
+  played: v.optional(savesCopy.entries.affects),
   untilNextMs: v.exactOptional(v.number()),
 })
 
@@ -44,16 +49,27 @@ export const historySchema: v.GenericSchema<unknown, History> = v.object({
   copies: v.pipe(v.array(storedCopy), v.maxLength(MAX_COPIES)),
   undo: v.optional(savesCopy.entries.id),
   room: v.optional(v.string()),
+  played: v.optional(savesCopy.entries.affects),
 })
 
 /** Adds a copy of the present saves, which `games` are about to change. */
-export function withCopy(history: History, copy: SavesCopy, games: readonly string[]): History {
+export function withCopy(history: History, copy: StoredCopy, games: readonly string[]): History {
   const same = history.copies.find(({ id }) => id === copy.id)
+  const isSession = copy.before === 'session'
+  const recent = history.played ?? history.copies.at(-1)?.affects ?? []
+  const played = union(isSession ? [] : recent, same?.played ?? [])
   const copies =
-    same !== undefined && copy.before !== 'session'
-      ? history.copies.map((one) => (one === same ? { ...one, affects: [] } : one))
-      : [copy, ...history.copies.filter((one) => one !== same)]
-  return affecting({ ...history, copies: copies.slice(0, MAX_COPIES) }, games)
+    same !== undefined && !isSession
+      ? history.copies.map((one) => (one === same ? { ...one, played, affects: [] } : one))
+      : [{ ...copy, played }, ...history.copies.filter((one) => one !== same)]
+  return affecting(
+    { ...history, copies: copies.slice(0, MAX_COPIES), played: isSession ? union(games, recent) : [] },
+    games,
+  )
+}
+
+function union(games: readonly string[], others: readonly string[]): string[] {
+  return [...new Set([...games, ...others])].slice(0, MAX_NAMED_GAMES)
 }
 
 /** Notes that the saves of `games` may now differ from every copy. */

@@ -7,6 +7,7 @@ import type { History, StoredCopy } from './history.ts'
 
 const KEPT_DAYS = 7
 const KEPT_PER_GAME = 3
+const MAX_WITH_PROGRESS = 12
 const MAX_KEPT = 48
 /** The older copies together may take about this many times the limit of one. */
 const EXTRA_SIZE_FACTOR = 4
@@ -25,13 +26,21 @@ export function pruned(history: History, limits: SavesLimits): History {
     ...copies.filter(({ id }) => id === undo),
   ])
   let room = EXTRA_SIZE_FACTOR * limits.bytes
-  for (const copy of byImportance(sessions)) {
+  for (const copy of [...withLastProgress(copies), ...byImportance(sessions)]) {
     const { replacedBytes = 0 } = copy
     if (kept.has(copy) || kept.size >= MAX_KEPT || replacedBytes > room) continue
     room -= replacedBytes
     kept.add(copy)
   }
   return { ...history, copies: copies.filter((copy) => kept.has(copy)) }
+}
+
+/** Going back for one game takes the others back too. Their progress must outlive further tries with that game. */
+function withLastProgress(copies: readonly StoredCopy[]): StoredCopy[] {
+  const games = new Set(copies.flatMap(({ played = [] }) => played))
+  const lists = [...games].map((game) => copies.filter(({ played }) => played?.includes(game)))
+  const byRank = Array.from({ length: KEPT_PER_GAME }, (_, rank) => lists.flatMap((list) => list[rank] ?? []))
+  return [...new Set(byRank.flat())].slice(0, MAX_WITH_PROGRESS)
 }
 
 /** Takes the newest of every list, then the second newest, and so on. */

@@ -30,7 +30,8 @@ export function examine(
   const entry = stats.isSymbolicLink()
     ? linkOf(path, readlinkSync(folder.place(name), 'latin1'), homePaths)
     : entryOf(path, stats)
-  if (entry === undefined || !isAllowed(entry)) return { path, reason: 'special' }
+  if (entry === undefined || !isAllowed(entry))
+    return { path, reason: 'special', ...(entry?.type === 'link' && { leadsTo: entry.target }) }
   return isReadable(folder, name, stats) ? entry : { path, reason: 'unreadable', isFolder, stamp: stampOf(stats) }
 }
 

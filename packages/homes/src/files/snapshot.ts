@@ -40,6 +40,8 @@ export interface Omitted extends LeftOut {
   /** As a file's. Without one, nobody can tell whether it has changed. */
   stamp?: string | undefined
   isFolder?: boolean | undefined
+  /** Of a link to outside. */
+  leadsTo?: string | undefined
   /** An upload lists it, but does not have it. */
   isMissing?: boolean
 }
@@ -76,6 +78,7 @@ export const snapshotSchema: v.GenericSchema<unknown, Snapshot> = v.object({
     v.object({
       ...leftOutFile.entries,
       path: v.pipe(v.string(), v.maxLength(2 * MAX_PATH_BYTES)),
+      leadsTo: v.optional(v.string()),
       stamp: v.optional(v.string()),
       isFolder: v.optional(v.boolean()),
     }),
@@ -157,6 +160,26 @@ export function withParents(entries: readonly Entry[]): Entry[] {
   return [...entries, ...[...missing].map((path) => ({ type: 'folder' as const, path, isOpaque: false }))]
 }
 
+/**
+ * Brings back a copy's links to outside where something else now stands, as after a restore that has replaced them.
+ * A game can make any such link itself. An upload must not.
+ */
+export function withOutsideLinks(copy: Snapshot, present: Snapshot): Snapshot {
+  const types = new Map(copy.entries.map(({ path, type }) => [path, type])).set('home', 'folder')
+  const taken = new Set(present.entries.map(({ path }) => path))
+  const links = new Map<string, Entry>()
+  for (const { path, leadsTo: target = '' } of copy.leftOut) {
+    const isFree = taken.has(path) && !types.has(path) && types.get(dirname(path)) === 'folder'
+    if (isFree && target !== '' && isByteString(target) && /^(home|layers\/[^/]+\/files)\//.test(path))
+      links.set(path, { type: 'link', path, target })
+  }
+  return {
+    ...copy,
+    entries: [...copy.entries, ...links.values()],
+    leftOut: copy.leftOut.filter(({ path }) => !links.has(path)),
+  }
+}
+
 /** The regular files among the entries. */
 export function filesOf(entries: readonly Entry[]): FileEntry[] {
   return entries.filter((entry) => entry.type === 'file')
@@ -192,5 +215,5 @@ export function shown(path: string): string {
   return Buffer.from(path.slice(0, MAX_PATH_BYTES), 'latin1')
     .toString()
     .replace(/^home(?=\/|$)/, '~')
-    .replace(/^layers\/([^/]+)(\/files(\/.*(?=\/))?)?/, '(the folder of $1)')
+    .replace(/^layers\/([^/]+)(\/files(\/.*(?=\/))?)?/, '(saved beside $1)')
 }

@@ -88,11 +88,12 @@ function leaders(pairs: Iterable<[string, string]>): (name: string) => string {
 /** A save's name for people. Of loose files, it has those that are left out or large. */
 export function nameOf({ parts, present, wanted }: GameSave): string {
   const sizeOf = (entry: Entry): number => (entry.type === 'file' ? entry.bytes : 0)
+  const own = new Set(parts)
   const names = parts.slice(0, MAX_NAMED.parts).map((part) => {
     if (!part.endsWith(LOOSE_FILES)) return shown(part)
     const entries = [...present.entries, ...wanted.entries].sort((a, b) => sizeOf(b) - sizeOf(a))
     const paths = [...present.gaps, ...wanted.gaps, ...entries].map(({ path }) => path)
-    const files = [...new Set(paths.filter((path) => path !== part && dirname(path) === dirname(part)))]
+    const files = [...new Set(paths.filter((path) => !own.has(path) && dirname(path) === dirname(part)))]
     if (files.length === 0) return `the files directly in ${shown(dirname(part))}`
     const rest = files.length > MAX_NAMED.files ? ['the files beside them'] : []
     return [...files.slice(0, MAX_NAMED.files).map(shown), ...rest].join(' + ')
