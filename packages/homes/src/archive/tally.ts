@@ -33,6 +33,16 @@ export class Tally {
     checkLimits(members / MEMBERS_PER_FILE - EXTRA_FOLDERS, 0, this.#limits)
   }
 
+  /** A fast first look at all members, which refuses nearly every archive over a limit. `add` has the last word. */
+  estimate(members: Iterable<[path: string, bytes: number]>): void {
+    let [count, total] = [0, 0]
+    for (const [path, bytes] of members) {
+      if (isExtra(path.replaceAll('\\', '/'))) continue
+      this.#checkFile(path, bytes)
+      checkLimits(++count - EXTRA_FOLDERS, (total += bytes), this.#limits)
+    }
+  }
+
   /** @throws {NestriError} if the member leads outside, or takes the archive over a limit */
   add(path: string, bytes: number, target = ''): void {
     const [sums, limits] = [this.#sums, this.#limits]
@@ -43,15 +53,24 @@ export class Tally {
     this.checkCount(++sums.members)
     this.diskBytes += bytes && onDisk(bytes)
     const name = plainName(path)
-    if (name.endsWith(LIST_FILE) || CLUTTER.test(name)) {
+    if (isExtra(name)) {
       if ((sums.extraBytes += bytes) > extra) throw refusal(`${path} is too large`)
       return
     }
-    if (bytes > limits.fileBytes) throw overLimit(`${path} is larger than ${formatBytes(limits.fileBytes)}`)
+    this.#checkFile(path, bytes)
     // Folders count, also those that have no member of their own.
     for (let end = name.length; end > 0 && !this.#names.has(name.slice(0, end)); end = name.lastIndexOf('/', end - 1))
       this.#names.add(name.slice(0, end))
     sums.bytes += bytes
     checkLimits(this.#names.size - EXTRA_FOLDERS, sums.bytes, limits)
   }
+
+  #checkFile(path: string, bytes: number): void {
+    const { fileBytes } = this.#limits
+    if (bytes > fileBytes) throw overLimit(`${path.slice(0, MAX_NAME_CHARS)} is larger than ${formatBytes(fileBytes)}`)
+  }
+}
+
+function isExtra(name: string): boolean {
+  return name.endsWith(LIST_FILE) || CLUTTER.test(name)
 }

@@ -15,6 +15,10 @@ import type { Tally } from './tally.ts'
 const LINK = { shift: 28, type: 0xa }
 /** Info-ZIP's extra field with the name in UTF-8. */
 const UNICODE_PATH = 0x7075
+/** A header in the directory: its length, its signature, and the offsets of its size and of its three fields' lengths. */
+const HEADER = { bytes: 46, signature: 0x02014b50, size: 24, name: 28, extra: 30, comment: 32 }
+/** The real size is in an extra field. */
+const ZIP64_SIZE = 0xffffffff
 const BLOCK_BYTES = 64 * 1024
 /** Pages get a turn after this many entries. */
 const ENTRIES_PER_TURN = 2_000
@@ -54,6 +58,17 @@ class BlockReader extends yauzl.RandomAccessReader implements Disposable {
     }
   }
 
+  /** The directory's names and sizes, several times faster than through yauzl. It leaves anything odd to yauzl. */
+  *sizes(start: number, count: number): Generator<[string, number]> {
+    for (let [at, left] = [start, count]; left > 0; left--) {
+      const header = this.#at(at, HEADER.bytes)
+      const [size, nameBytes] = [header.readUInt32LE(HEADER.size), header.readUInt16LE(HEADER.name)]
+      if (header.readUInt32LE() !== HEADER.signature || nameBytes > MAX_PATH_BYTES) return
+      yield [this.#at(at + HEADER.bytes, nameBytes).toString(), size === ZIP64_SIZE ? 0 : size]
+      at += HEADER.bytes + nameBytes + header.readUInt16LE(HEADER.extra) + header.readUInt16LE(HEADER.comment)
+    }
+  }
+
   [Symbol.dispose](): void {
     closeSync(this.descriptor)
   }
@@ -78,6 +93,7 @@ export async function openZip(file: string, tally: Tally): Promise<Disposable & 
   const { size } = fstatSync(reader.descriptor)
   const zip = await yauzl.fromRandomAccessReaderPromise(reader, size, { decodeStrings: false, autoClose: false })
   tally.checkCount(zip.entryCount)
+  tally.estimate(reader.sizes(Number(zip.readEntryCursor), zip.entryCount))
   const members: ZipMember[] = []
   for await (const entry of zip.eachEntry()) {
     const { path, raw } = nameOf(entry)
