@@ -94,7 +94,7 @@ times a second. The browser joins only after the CPU time was measured.`,
     rows: {
       first: 'Every file is stored.',
       changed: 'The last session has changed 20 files.',
-      unchanged: 'It should stay below 500 ms.',
+      unchanged: 'It should stay below 500 ms, which slow CPUs miss.',
       ratio: 'To the engine of eb24aa4d, in the same run.',
       refusal: 'Of an uploaded zip with 60,000 files.',
     },
