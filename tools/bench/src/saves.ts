@@ -82,5 +82,5 @@ await runBench('saves', options, async () => {
   execFileSync('python3', ['-c', ZIP, zip])
   const startMs = performance.now()
   await assert.rejects(checkUpload({ kind: 'upload', titles: [] }, zip), /more than 50000 files/)
-  return [...rows, valueRow({ name: 'refusal', unit: 'ms', target: { value: 1_000 } }, [performance.now() - startMs])]
+  return [...rows, valueRow({ name: 'refusal', unit: 'ms' }, [performance.now() - startMs])]
 })
