@@ -20,6 +20,7 @@ import type { Tree } from './files/tree.ts'
 import { forCopy, forUndo } from './saves/budget.ts'
 import { decide, hasChanges, movable } from './saves/decide.ts'
 import { nameList, previewOf, sentence } from './saves/summary.ts'
+import { spareBytes } from './space.ts'
 
 type Change = Extract<HomeJob, { kind: 'restore' | 'upload' | 'upload-rom-save' }>
 
@@ -40,7 +41,8 @@ export async function change(tree: Tree, store: Store, job: Change, file: string
   checkSnapshot(listed)
   const wanted = job.kind === 'restore' ? withOutsideLinks(listed, found) : listed
   const { kept, replaced } = decide(found, wanted, tree.limits)
-  const present = forUndo(found, tree.limits, new Set(replaced.flatMap(movable)))
+  const spare = spareBytes(store.folder.place('.'), tree.places.freeDisk)
+  const present = forUndo(found, tree.limits, new Set(replaced.flatMap(movable)), spare)
   await hashFiles(tree, present)
   const untouched = [...kept.keys()].flatMap((save) => [...save.present.entries, ...save.wanted.entries])
   const { steps, skipped } = planSteps(present, wanted, new Set(untouched.map(({ path }) => path)))

@@ -8,6 +8,9 @@ import type { Entry, FileEntry, Omitted, Snapshot } from '../files/snapshot.ts'
 import { gameSaves } from './game-saves.ts'
 import type { GameSave } from './game-saves.ts'
 
+/** The change itself needs the rest. */
+const STAYING_SHARE = 0.1
+
 /** Whether these files are within the limits of size. */
 export function fitsSize(entries: readonly Entry[], limits: SavesLimits): boolean {
   return totalBytes(entries) <= limits.bytes && filesOf(entries).every(({ bytes }) => bytes <= limits.fileBytes)
@@ -25,11 +28,20 @@ export function forCopy(found: Snapshot, limits: SavesLimits, required: Readonly
   return withinBudget(withoutSaves(found, crowded), limits.bytes, costOf, required)
 }
 
-/** What the copy before a change holds: all that may be replaced, whatever the limits, and no half of a save that stays. */
-export function forUndo(found: Snapshot, limits: SavesLimits, movable: ReadonlySet<Entry>): Snapshot {
+/**
+ * What the copy before a change holds: all that may be replaced, whatever the limits. Of the saves that stay, it holds the
+ * whole ones, if they take little of the disk's spare space.
+ */
+export function forUndo(
+  found: Snapshot,
+  limits: SavesLimits,
+  movable: ReadonlySet<Entry>,
+  spareBytes: number,
+): Snapshot {
   const copy = forCopy(found, limits, movable)
   const halves = new Set(incompleteSaves(copy).flatMap(({ present }) => present.entries))
-  return withinBudget(copy, 0, (file) => Number(halves.has(file)), movable)
+  const costOf = (file: FileEntry): number => (movable.has(file) ? 0 : halves.has(file) ? Infinity : file.bytes)
+  return withinBudget(copy, Math.min(limits.bytes, spareBytes * STAYING_SHARE), costOf, movable)
 }
 
 /** What a download holds: only whole saves, because people also unpack it by hand. */
