@@ -14,7 +14,8 @@ const RESERVE = 20 << 20
 function mount(home: TestHome): Disposable {
   home.sh('mount -t tmpfs -o size=30m none home; mkdir home/{kart,mine}; echo 1 >home/kart/save')
   home.places = { ...volumePlaces(home.places.home), freeDisk: RESERVE }
-  return { [Symbol.dispose]: () => void home.sh('umount home') }
+  // A failed download closes its file a moment later.
+  return { [Symbol.dispose]: () => void home.sh('umount --lazy home') }
 }
 
 test(
