@@ -18,7 +18,7 @@ interface Place {
 }
 
 const PLACES: readonly Place[] = [
-  { files: '{*,packages/*,tools/*}/package.json', before: '^  "version": "|"@nestri/[a-z0-9]+": "' },
+  { files: '{*,packages/*,tools/*}/package.json', before: '^  "version": "|"@nestri/[a-z0-9-]+": "' },
   { files: 'charts/nestri/Chart.yaml', before: '^version: |^appVersion: ' },
   { files: 'operator/src/version.ts', before: "VERSION = '" },
   { files: 'packages/protocol/src/env/operator-env.ts', before: IMAGE },
@@ -51,7 +51,7 @@ function lockWith(version: string, text: string): string {
   for (const [path, entry] of Object.entries(lock.packages)) {
     if (!path.startsWith('node_modules/') && entry.version !== undefined) entry.version = version
   }
-  return withVersion(`${JSON.stringify(lock, null, 2)}\n`, '"@nestri/[a-z0-9]+": "', version)
+  return withVersion(`${JSON.stringify(lock, null, 2)}\n`, '"@nestri/[a-z0-9-]+": "', version)
 }
 
 /** Every file that has the version, with the text that it should have. */

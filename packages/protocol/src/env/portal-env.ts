@@ -35,7 +35,7 @@ export const portalEnv = {
     description: 'How the client secret is sent. `auto` tries the other way if the provider refuses one.',
     values: ['auto', 'client_secret_basic', 'client_secret_post'],
     default: 'auto',
-    since: 'unreleased',
+    since: '0.2.0',
   }),
   oidcName: textVariable({
     name: 'NESTRI_PORTAL_OIDC_NAME',
@@ -93,7 +93,7 @@ export const portalEnv = {
     pattern: /^[!-~]{16,}$/,
     expected: 'at least 16 ASCII characters without spaces',
     secret: true,
-    since: 'unreleased',
+    since: '0.2.0',
   }),
   metricsPort: integerVariable<number | undefined>({
     name: 'NESTRI_PORTAL_METRICS_PORT',

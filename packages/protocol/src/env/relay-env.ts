@@ -187,7 +187,7 @@ export const relayEnv = {
       'PEM file with a key and a certificate, used instead of NESTRI_TLS_CERT for connections to the IPv4 addresses that it names. `npm start` sets it for its own programs.',
     default: undefined,
     expected: 'a path',
-    since: 'unreleased',
+    since: '0.2.0',
   }),
   onePort: booleanVariable({
     name: 'NESTRI_ONE_PORT',

@@ -53,6 +53,6 @@ export const audioVariables = {
     description: 'Length of an Opus frame. Moonlight apps need 5.',
     values: [5, 10],
     default: audio.frameMs,
-    since: 'unreleased',
+    since: '0.2.0',
   }),
 }

@@ -127,7 +127,7 @@ export const streamerEnv = {
   }),
   keyboardLayout: textVariable({
     name: 'NESTRI_KEYBOARD_LAYOUT',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Layout of the game's keyboard, as XKB names it, with a variant in brackets.",
     default: input.keyboardLayout,
     pattern: /^[a-z][A-Za-z0-9_]*(\([A-Za-z0-9_-]+\))?$/,
@@ -135,13 +135,13 @@ export const streamerEnv = {
   }),
   clipboard: booleanVariable({
     name: 'NESTRI_CLIPBOARD',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Whether players can paste text into the room's programs and copy text out of them.",
     default: input.clipboard,
   }),
   gamepads: integerVariable({
     name: 'NESTRI_GAMEPADS',
-    since: 'unreleased',
+    since: '0.2.0',
     description: 'How many gamepads are plugged in before the game starts.',
     default: input.gamepads,
     min: 0,
@@ -149,14 +149,14 @@ export const streamerEnv = {
   }),
   gamepadMapping: textVariable({
     name: 'NESTRI_GAMEPAD_MAPPING',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Turns gamepads into keys and pointer, as a room's input.gamepadMapping does.",
     default: '',
     expected: 'JSON such as [{"preset":"arrows"}]',
   }),
   uinput: enumVariable({
     name: 'NESTRI_UINPUT',
-    since: 'unreleased',
+    since: '0.2.0',
     description:
       "Whether the kernel makes players' gamepads, for programs that ask it. auto: in pods with /dev/uinput.",
     values: ['auto', 'allow', 'deny'],
@@ -164,7 +164,7 @@ export const streamerEnv = {
   }),
   microphone: booleanVariable({
     name: 'NESTRI_MICROPHONE',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Whether the room's programs can hear players' microphones.",
     default: audio.microphone,
   }),
@@ -180,7 +180,7 @@ export const streamerEnv = {
   }),
   refreshRateHz: integerVariable({
     name: 'NESTRI_REFRESH_RATE',
-    since: 'unreleased',
+    since: '0.2.0',
     description: 'Refresh rate of the desktop. 0 chooses it from FRAMERATE.',
     unit: 'Hz',
     default: display.refreshRateHz,
@@ -189,7 +189,7 @@ export const streamerEnv = {
   }),
   followPlayer: booleanVariable({
     name: 'NESTRI_FOLLOW_PLAYER',
-    since: 'unreleased',
+    since: '0.2.0',
     description:
       "Whether desktop and video take the size and shape of the first player's window, with at most the pixels of RESOLUTION.",
     default: display.followPlayer,
@@ -243,20 +243,20 @@ export const streamerEnv = {
   }),
   videoH264Profile: enumVariable({
     name: 'NESTRI_H264_PROFILE',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it.",
     values: ['baseline', 'high'],
     default: video.h264Profile,
   }),
   videoAdaptiveResolution: booleanVariable({
     name: 'NESTRI_ADAPTIVE_RESOLUTION',
-    since: 'unreleased',
+    since: '0.2.0',
     description: 'Whether the video is scaled down while the line is too slow for its size.',
     default: video.adaptiveResolution,
   }),
   videoSecondRendition: booleanVariable({
     name: 'NESTRI_SECOND_RENDITION',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Whether a second encoder runs while a viewer's line is too slow for the first seat's stream.",
     default: video.secondRendition,
   }),

@@ -9,28 +9,28 @@ const { runner } = NESTRI_ROOM_DEFAULT_SPEC
 export const gameVariables = {
   workingDirectory: textVariable({
     name: 'NESTRI_WORKING_DIRECTORY',
-    since: 'unreleased',
+    since: '0.2.0',
     description: 'Folder in which the game starts. Not set: its home folder.',
     default: runner.workingDirectory,
     expected: 'a path',
   }),
   onExit: enumVariable({
     name: 'NESTRI_ON_EXIT',
-    since: 'unreleased',
+    since: '0.2.0',
     description: 'What happens when the game quits: it starts again, or the runner ends.',
     values: ['restart', 'end'],
     default: runner.onExit,
   }),
   allowSandbox: booleanVariable({
     name: 'NESTRI_ALLOW_SANDBOX',
-    since: 'unreleased',
+    since: '0.2.0',
     description: 'Whether the game builds a sandbox of its own. The runner then checks first that this works.',
     default: runner.allowSandbox,
   }),
   libraryFolder: textVariable({
     // Rooms of earlier releases get it too, and their images exit on an unknown name that starts with NESTRI_.
     name: 'ROOM_LIBRARY',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Folder with installed games or ROMs. A game launcher's sandbox sees it, and RetroArch opens it.",
     default: '',
     pattern: /^\//,
@@ -38,7 +38,7 @@ export const gameVariables = {
   }),
   acceptSteamLicense: booleanVariable({
     name: 'NESTRI_ACCEPT_STEAM_LICENSE',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Whether you accept Steam's licence, so that its installer does not ask in the room.",
     default: runner.acceptSteamLicense,
   }),

@@ -29,14 +29,14 @@ export const lifecycleVariables = {
   }),
   homeLock: enumVariable({
     name: 'NESTRI_HOME_LOCK',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Whether other runners are kept out of the game's HOME. `auto`: if that is a volume (a mount point).",
     values: ['auto', 'on', 'off'],
     default: 'auto',
   }),
   homeWaitSeconds: integerVariable({
     name: 'NESTRI_HOME_WAIT',
-    since: 'unreleased',
+    since: '0.2.0',
     description: 'How long to wait for a home that another runner has locked.',
     unit: 's',
     default: 150,
@@ -45,14 +45,14 @@ export const lifecycleVariables = {
   }),
   confine: textVariable({
     name: 'NESTRI_CONFINE',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Set by the launcher's sandbox: the command that confines desktop, sound server and bus.",
     default: '',
     expected: 'words with spaces between them',
   }),
   confineGame: textVariable({
     name: 'NESTRI_CONFINE_GAME',
-    since: 'unreleased',
+    since: '0.2.0',
     description: "Set by the launcher's sandbox: the command that confines the game.",
     default: '',
     expected: 'words with spaces between them',
