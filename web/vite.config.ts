@@ -14,6 +14,8 @@ const config: UserConfig = {
     target: 'es2023',
     // A data: URL would need an exception in the policy.
     assetsInlineLimit: 0,
+    // The notices of the bundled libraries. Relays serve text files, but no Markdown.
+    license: { fileName: 'licences.txt' },
     modulePreload: { polyfill: false },
     reportCompressedSize: true,
   },

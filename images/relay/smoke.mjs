@@ -36,6 +36,9 @@ export async function smoke({ start, freePort, until }) {
   assert.equal((await fetch(`http://127.0.0.1:${port}/health`)).status, 200)
   const page = await (await fetch(`http://127.0.0.1:${port}/`)).text()
   assert.match(page, /<script type="module"/)
+  const notices = await (await fetch(`http://127.0.0.1:${port}/licences.txt`)).text()
+  for (const name of ['preact', 'uqr', 'valibot'])
+    assert.match(notices, new RegExp(`^## ${name} .*\\n[^#]*Copyright`, 'm'))
   assert.equal(await relay.stop(5_000), 0, relay.lastLines())
   await hasOwnWorker(start)
 }

@@ -9,6 +9,7 @@ import { root } from '../setup/paths.mjs'
 import { Progress } from '../setup/progress.mjs'
 import { checksum } from '../setup/worker-cache.mjs'
 import { buildWorker } from '../setup/worker-recipe.mjs'
+import { copyLicences, workerLicences } from './licences.mjs'
 
 const progress = new Progress()
 progress.start('mediasoup worker')
@@ -20,4 +21,5 @@ const target = join(root, 'bin', 'mediasoup-worker')
 await mkdir(join(root, 'bin'))
 await copyFile(binary, target)
 await writeFile(`${target}.json`, `${JSON.stringify(about, null, 2)}\n`)
+await copyLicences(workerLicences(), join(root, 'licences'))
 progress.end('done')

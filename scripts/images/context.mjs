@@ -14,6 +14,7 @@ import { hasProgram } from '../setup/system.mjs'
 import { sharedHeader } from '../setup/worker-recipe.mjs'
 import { isBuiltInImage, workerForImages } from '../setup/worker.mjs'
 import { compiledSources } from './compile.mjs'
+import { copyLicences, LICENCES_FOLDER, PROGRAM_LICENCES, workerLicences } from './licences.mjs'
 import { closureOf, isUsed } from './packages.mjs'
 
 const FIXED_TIME = new Date('2024-01-01T00:00:00Z')
@@ -39,7 +40,10 @@ export async function copyPayload(image, folder) {
   const parts = image.parts ?? []
   const target = join(folder, 'root')
   if (image.workspace !== undefined) await copyWorkspace(image.workspace, join(target, 'opt', 'nestri'))
-  if (parts.includes('node')) await copyOne(await strippedNode(), join(target, 'usr', 'local', 'bin', 'node'), 0o755)
+  if (parts.includes('node')) {
+    await copyOne(await strippedNode(), join(target, 'usr', 'local', 'bin', 'node'), 0o755)
+    await copyLicences(PROGRAM_LICENCES, join(target, LICENCES_FOLDER))
+  }
   if (parts.includes('viewer')) {
     const viewer = join('web', 'dist')
     await copyTree(join(root, viewer), join(target, 'opt', 'nestri', viewer), () => true)
@@ -64,6 +68,7 @@ async function copyWorker(target) {
   const { binary, about } = await workerForImages()
   await copyOne(binary, join(target, 'bin', 'mediasoup-worker'), 0o755)
   await writeFile(join(target, 'bin', 'mediasoup-worker.json'), `${JSON.stringify(about, null, 2)}\n`)
+  await copyLicences(workerLicences(), join(target, 'licences'))
 }
 
 /** What build-worker.mjs needs, laid out as in a clone. */
@@ -72,7 +77,14 @@ async function copyWorkerSource(target) {
   for (const path of ['scripts/setup', 'relay/worker', 'node_modules/mediasoup/worker']) {
     await copyTree(join(root, path), join(target, path), isSource)
   }
-  const files = ['scripts/packages.mjs', 'scripts/images/build-worker.mjs', 'node_modules/mediasoup/package.json']
+  const files = [
+    'LICENSE',
+    'scripts/packages.mjs',
+    'scripts/images/build-worker.mjs',
+    'scripts/images/licences.mjs',
+    'node_modules/mediasoup/LICENSE',
+    'node_modules/mediasoup/package.json',
+  ]
   for (const file of [...files, relative(root, sharedHeader)]) await copyOne(join(root, file), join(target, file))
   await copyOne(await strippedNode(), join(target, 'node'), 0o755)
 }

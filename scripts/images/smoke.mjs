@@ -8,11 +8,18 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { SetupError } from '../setup/errors.mjs'
 import { root } from '../setup/paths.mjs'
-import { imageNamed } from './catalog.mjs'
+import { imageNamed, lineage } from './catalog.mjs'
 import { startContainer } from './container.mjs'
 import { ensureImage, openWorkshop } from './ensure.mjs'
+import { LICENCES_FOLDER } from './licences.mjs'
 
 const POLL_MS = 100
+/** For each part of an image: words that its licence notices must contain. */
+const NOTICES = {
+  node: ['Apache License', 'Copyright Node.js contributors'],
+  worker: ['Baz Castillo', 'The WebRTC project authors', 'Upstream-Name: Abseil', 'Cisco Systems'],
+  native: ['linked with x264'],
+}
 
 /**
  * What a smoke test works with.
@@ -83,6 +90,14 @@ function smokeTest(name) {
   return join(root, 'images', name, 'smoke.mjs')
 }
 
+async function findNotices(name, start) {
+  const wanted = lineage(name).flatMap(({ parts = [] }) => parts.flatMap((part) => NOTICES[part] ?? []))
+  const script = `for words; do grep -rqiF "$words" ${LICENCES_FOLDER} || { echo "none says: $words"; exit 1; }; done`
+  const container = await start(name, { command: ['sh', '-c', script, 'sh', ...wanted] })
+  const { code } = await container.ended
+  if (code !== 0) throw new SetupError(`the image ${name} lacks a licence notice`, { tail: container.lastLines() })
+}
+
 async function testImage(name, refs, { engine, progress }) {
   const { smoke } = await import(pathToFileURL(smokeTest(name)).href)
   const started = []
@@ -93,6 +108,7 @@ async function testImage(name, refs, { engine, progress }) {
   }
   progress.start(`test ${name}`)
   try {
+    await findNotices(name, start)
     await smoke({ start, freePort, until, say: (text) => progress.note(text) })
     progress.end('passed')
   } catch (error) {

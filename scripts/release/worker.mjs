@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The npm package with our media worker for the processor of this machine: binary, what it is, licences.
 
-import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { cp, readFile, rm, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { join } from 'node:path'
+import { copyLicences, LINKED, workerLicences } from '../images/licences.mjs'
 import { workerPackageName } from '../setup/worker-package.mjs'
 import { packFolder, readManifest } from '../package/pack.mjs'
 import { npmRepository } from '../package/source.mjs'
@@ -16,16 +17,6 @@ import { obstacleOf, OLDEST_SYSTEM } from './portable.mjs'
 import { debianComponent, npmPurl, sbomOf } from './sbom.mjs'
 
 const MEDIASOUP = join('node_modules', 'mediasoup')
-/** Parts of the binary whose licences are in mediasoup's package. */
-export const LICENCES = {
-  nestri: 'LICENSE',
-  mediasoup: join(MEDIASOUP, 'LICENSE'),
-  sctp: join(MEDIASOUP, 'worker', 'src', 'RTC', 'SCTP', 'LICENSE'),
-  libwebrtc: join(MEDIASOUP, 'worker', 'deps', 'libwebrtc', 'LICENSE'),
-  'libwebrtc-patents': join(MEDIASOUP, 'worker', 'deps', 'libwebrtc', 'PATENTS'),
-}
-/** Debian's packages that are linked into it. */
-const LINKED = ['libabsl-dev', 'libflatbuffers-dev', 'libsrtp2-dev', 'libuv1-dev']
 
 /**
  * The worker, where it runs on every system that the set-up is for.
@@ -70,10 +61,8 @@ export async function packWorker(target) {
   const name = workerPackageName(command.name)
   const folder = join(root, 'build', 'worker-package')
   await rm(folder, { recursive: true, force: true })
-  await mkdir(join(folder, 'licences'), { recursive: true })
+  await copyLicences(workerLicences(), join(folder, 'licences'))
   await cp(binary, join(folder, 'mediasoup-worker'))
-  for (const [part, file] of Object.entries(LICENCES)) await cp(join(root, file), join(folder, 'licences', part))
-  for (const one of LINKED) await cp(join('/usr/share/doc', one, 'copyright'), join(folder, 'licences', one))
   const manifest = {
     name,
     version: command.version,

@@ -14,7 +14,6 @@ import { root } from '../../setup/paths.mjs'
 import { isBuiltInImage } from '../../setup/worker.mjs'
 import { OWN_CPU } from '../images.mjs'
 import { obstacleOf } from '../portable.mjs'
-import { LICENCES } from '../worker.mjs'
 import { DEBIAN_RELEASES, generatedFiles } from './generated-files.mjs'
 
 const HERE = join(root, 'scripts/release/deb')
@@ -75,8 +74,6 @@ async function makeContexts() {
   const documents = join(source, 'files/usr/share/doc/nestri')
   for (const path of ['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs'])
     await cp(join(root, path), join(documents, path), { recursive: true })
-  for (const [part, file] of Object.entries({ ...LICENCES, node: `node_modules/node-linux-${process.arch}/LICENSE` }))
-    await cp(join(root, file), join(documents, 'licences', part))
 }
 
 /**
