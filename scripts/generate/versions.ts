@@ -26,6 +26,7 @@ const PLACES: readonly Place[] = [
   { files: 'examples/compose*.yaml', before: 'NESTRI_VERSION:-' },
   { files: 'examples/nestri.container', before: IMAGE },
   { files: 'docs/{docker,gpu}.md', before: IMAGE },
+  { files: 'docs/upgrading.md', before: `${IMAGE}|NESTRI_VERSION=` },
 ]
 
 /**
