@@ -17,7 +17,7 @@ export interface Variable<T> {
   /** Never printed or logged. */
   secret?: boolean
   /**
-   * The release that introduced it (`unreleased` until there is one); not set = 0.1.0. Older images exit if they get a
+   * The first version whose images all know it; not set = 0.1.0. Older images exit if they get a
    * name that they do not know, so such a variable is passed on only if it differs from its default.
    */
   since?: string
