@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A player's home: its lock, its copies and its archives. The launcher, the runner and the operator's job pods share it.
 
+export { Folder } from './files/folder.ts'
 export { UPLOADS_FOLDER } from './files/rules.ts'
 export { type HomePlaces, volumePlaces } from './files/tree.ts'
 export * from './identity/adopt.ts'

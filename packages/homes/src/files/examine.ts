@@ -63,6 +63,7 @@ function entryOf(path: string, stats: Stats): Entry | undefined {
   return { type: 'file', path, bytes: stats.size, mode: stats.mode, mtimeMs, hash: '', stamp: stampOf(stats) }
 }
 
-function stampOf({ ino, ctimeMs, size }: Stats): string {
+/** Changes whenever the file does. */
+export function stampOf({ ino, ctimeMs, size }: Stats): string {
   return `${ino} ${ctimeMs} ${size}`
 }

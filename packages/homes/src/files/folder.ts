@@ -25,9 +25,14 @@ export class Folder implements Disposable {
     return new Folder(fs.openSync(path, O_DIRECTORY))
   }
 
+  /** Leads to this folder while it is open, even if it has been moved. */
+  get path(): string {
+    return `/proc/self/fd/${this.#descriptor}`
+  }
+
   /** A path for system calls that do not follow a link at its end. It is valid while the folder is open. */
   place(name: string): Buffer {
-    return Buffer.from(`/proc/self/fd/${this.#descriptor}/${name}`, 'latin1')
+    return Buffer.from(`${this.path}/${name}`, 'latin1')
   }
 
   open(name = '.', ...below: string[]): Folder {
@@ -57,11 +62,22 @@ export class Folder implements Disposable {
     return names
   }
 
+  /** Opens an entry for reading. It throws for a link, and does not wait for a FIFO's writer. */
+  openFile(name: string): Disposable & { descriptor: number; readonly stats: fs.Stats } {
+    const descriptor = fs.openSync(this.place(name), O_NOFOLLOW | O_NONBLOCK)
+    return {
+      descriptor,
+      get stats() {
+        return fs.fstatSync(descriptor)
+      },
+      [Symbol.dispose]: () => fs.closeSync(descriptor),
+    }
+  }
+
   /** Yields exactly `bytes`, and throws unless `name` is a regular file of that size. */
   *read(name: string, bytes: number): Generator<Buffer> {
-    using stack = new DisposableStack()
-    const descriptor = stack.adopt(fs.openSync(this.place(name), O_NOFOLLOW | O_NONBLOCK), fs.closeSync)
-    const stats = fs.fstatSync(descriptor)
+    using file = this.openFile(name)
+    const { descriptor, stats } = file
     if (!stats.isFile() || stats.size !== bytes) throw changed()
     for (let left = bytes; left > 0; ) {
       const chunk = Buffer.allocUnsafe(Math.min(left, CHUNK_BYTES))

@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { replaceFileSync } from '@nestri/runtime'
 import * as v from 'valibot'
+import { stampOf } from '../files/examine.ts'
 import type { Folder } from '../files/folder.ts'
 import { isLog } from '../files/rules.ts'
 import { spareBytes } from '../space.ts'
@@ -139,10 +140,6 @@ function seemsCopied({ own, host }: FilePair): boolean {
 function isPartOfSave({ key, name, upper, own }: FilePair, withSaves: ReadonlySet<string>): boolean {
   if ((own.mode & EXECUTABLE) === 0 && withSaves.has(dirname(key))) return true
   return own.nlink > 1 || ['-wal', '-journal'].some((suffix) => (upper.stat(name + suffix)?.size ?? 0) > 0)
-}
-
-function stampOf({ ino, ctimeMs, size }: fs.Stats): string {
-  return `${ino} ${ctimeMs} ${size}`
 }
 
 async function hashOf(chunks: Iterable<Buffer>, signal: AbortSignal): Promise<string> {

@@ -2,24 +2,12 @@
 // Reads and writes below a folder that a game can change. The runner has rights that the game lacks, so it must not
 // follow the game's links, and a FIFO or a huge file must not stop it.
 
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs'
+import { lstatSync, mkdirSync, readdirSync, readSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import type { Dirent } from 'node:fs'
 import { basename, dirname, relative, resolve } from 'node:path'
+import { Folder } from '@nestri/homes'
 import { replaceFileSync } from '@nestri/runtime'
 
-const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK } = constants
 const MAX_TEXT_BYTES = 16 * 1024 * 1024
 
 /** Paths are absolute. Each method throws if its path leaves the folder or leads through a link. */
@@ -47,15 +35,14 @@ export class UntrustedFolder {
 
   /** Empty if the folder is missing. */
   list(folder: string): Dirent[] {
-    return this.#inside(folder, 'find', (place) => readdirSync(place, { withFileTypes: true })) ?? []
+    return this.#inside(folder, 'find', ({ path }) => readdirSync(path, { withFileTypes: true })) ?? []
   }
 
   /** The first `maxBytes` of a regular file, with its whole size; undefined if it is missing. */
   head(file: string, maxBytes: number): { bytes: Buffer; size: number } | undefined {
-    return this.#at(file, 'find', (place) => {
-      using stack = new DisposableStack()
-      const descriptor = stack.adopt(openSync(place, O_NOFOLLOW | O_NONBLOCK), closeSync)
-      const stats = fstatSync(descriptor)
+    return this.#at(file, 'find', (place, folder) => {
+      using opened = folder.openFile(asBytes(basename(place)))
+      const { descriptor, stats } = opened
       if (!stats.isFile()) throw new Error(`${file} is not a regular file`)
       const bytes = Buffer.alloc(Math.min(stats.size, maxBytes))
       return { bytes: bytes.subarray(0, readSync(descriptor, bytes)), size: stats.size }
@@ -96,23 +83,23 @@ export class UntrustedFolder {
     this.#at(file, 'find', (place) => rmSync(place))
   }
 
-  #at<T>(path: string, mode: 'find' | 'make', use: (place: string) => T): T | undefined {
+  #at<T>(path: string, mode: 'find' | 'make', use: (place: string, folder: Folder) => T): T | undefined {
     const whole = resolve(path)
-    return this.#inside(dirname(whole), mode, (folder) => use(`${folder}/${basename(whole)}`))
+    return this.#inside(dirname(whole), mode, (folder) => use(`${folder.path}/${basename(whole)}`, folder))
   }
 
-  /** Node has no openat(). A path through /proc/self/fd does the same, so no folder can be swapped on the way. */
-  #inside<T>(folder: string, mode: 'find' | 'make', use: (place: string) => T): T | undefined {
+  #inside<T>(folder: string, mode: 'find' | 'make', use: (opened: Folder) => T): T | undefined {
     if (!this.contains(folder)) throw new Error(`${folder} is outside ${this.#root}`)
     using stack = new DisposableStack()
-    const enter = (path: string, flags: number): string => {
-      if (mode === 'make' && !lstatSync(path, { throwIfNoEntry: false }))
-        mkdirSync(path, { recursive: path === this.#root })
-      return `/proc/self/fd/${stack.adopt(openSync(path, O_DIRECTORY | flags), closeSync)}`
+    const enter = (parent: Folder, name: string): Folder => {
+      // `Folder.make` would replace the game's link, and close the folder to other users.
+      if (mode === 'make' && parent.stat(name) === undefined) mkdirSync(parent.place(name))
+      return stack.use(parent.open(name))
     }
     try {
-      const names = relative(this.#root, folder).split('/').filter(Boolean)
-      return use(names.reduce((parent, name) => enter(`${parent}/${name}`, O_NOFOLLOW), enter(this.#root, 0)))
+      if (mode === 'make') mkdirSync(this.#root, { recursive: true })
+      const names = asBytes(relative(this.#root, folder)).split('/').filter(Boolean)
+      return use(names.reduce(enter, stack.use(Folder.at(this.#root))))
     } catch (cause) {
       const { code } = cause as NodeJS.ErrnoException
       if (code === 'ENOENT' && mode === 'find') return undefined
@@ -121,4 +108,9 @@ export class UntrustedFolder {
       throw new Error(`a file in ${folder} cannot be used: ${why}`, { cause })
     }
   }
+}
+
+/** A name as `Folder` takes it. */
+function asBytes(name: string): string {
+  return Buffer.from(name).toString('latin1')
 }
