@@ -144,8 +144,16 @@ test('the reaper clears up when its launcher is killed', async () => {
 })
 
 test('a reaper that is not needed any more goes without a trace', async () => {
-  const reaper = startReaper(fresh('runs'), PATH)
-  await reaper[Symbol.asyncDispose]()
+  const parent = fresh('runs')
+  const children = (): string[] => readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').split(' ')
+  const others = children()
+  const isRunning = (): boolean => children().some((pid) => !others.includes(pid))
+  {
+    await using _reaper = startReaper(parent, PATH)
+    await waitFor(isRunning, { what: 'the reaper', deadlineMs: 10_000 })
+  }
+  assert.equal(isRunning(), false)
+  assert.deepEqual(readdirSync(parent), [])
 })
 
 test('a port that is taken is named, TCP and UDP', async () => {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
+import { getEventListeners } from 'node:events'
 import { test } from 'node:test'
 import { backoffMs, DeadlineError, pause, waitFor, withDeadline } from './clock.ts'
 
@@ -14,10 +15,15 @@ test('back-off doubles from its base to its maximum and is spread over the upper
 
 test('a pause ends early when its signal aborts and leaves no listener', async () => {
   const aborter = new AbortController()
+  const listeners = (): number => getEventListeners(aborter.signal, 'abort').length
+  await pause(1, aborter.signal)
+  assert.equal(listeners(), 0, 'after a pause that ran out')
   const paused = pause(60_000, aborter.signal)
+  assert.equal(listeners(), 1)
   aborter.abort()
   await paused
   await pause(60_000, aborter.signal)
+  assert.equal(listeners(), 0)
 })
 
 test('a promise that takes too long is reported with the name of what was waited for', async () => {
