@@ -17,14 +17,26 @@ type Confined = keyof typeof CONFINED
 
 const BASE = ['protocol', 'runtime']
 /** Every workspace that is not a program. Nothing imports a program. */
-const LIBRARIES = [...BASE, 'cli', 'room', 'homes', 'native', 'portal', 'cluster', 'deploy', 'gpu-drivers', 'e2e']
+const LIBRARIES = [
+  ...BASE,
+  'cli',
+  'room',
+  'homes',
+  'native',
+  'portal',
+  'cluster',
+  'deploy',
+  'gpu-drivers',
+  'testing',
+  'e2e',
+]
 
 /** Files, the workspaces that they may import, and the confined packages that they may import. The last match counts. */
 const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
   ['packages/{cli,protocol,runtime}/**', []],
   ['packages/{room,homes,native}/**', BASE],
   ['streamer/**', [...BASE, 'cli', 'homes', 'native']],
-  ['streamer/test/**', [...BASE, 'cli', 'homes', 'native', 'gpu-drivers']],
+  ['streamer/test/**', [...BASE, 'cli', 'homes', 'native', 'gpu-drivers', 'testing']],
   ['view/**', [...BASE, 'cli', 'native', 'room']],
   ['gateway/**', [...BASE, 'native', 'room']],
   ['portal/**', [...BASE, 'room']],
@@ -33,12 +45,14 @@ const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
   ['operator/src/kube/**', ['runtime'], ['kubernetes']],
   ['operator/test/**', [...BASE, 'room', 'portal', 'cluster'], ['kubernetes']],
   ['relay/src/**', BASE],
+  ['relay/src/**/*.test.ts', [...BASE, 'testing']],
   ['relay/src/sfu/**', BASE, ['mediasoup']],
-  ['relay/test/**', [...BASE, 'cluster'], ['mediasoup']],
+  ['relay/test/**', [...BASE, 'cluster', 'testing'], ['mediasoup']],
   ['relay/src/mesh/**', BASE, ['libp2p']],
   ['web/**', ['protocol']],
   ['tools/cluster/**', ['runtime'], ['kubernetes']],
   ['tools/gpu-drivers/**', []],
+  ['tools/testing/**', BASE],
   ['tools/deploy/**', ['cli', 'runtime', 'cluster']],
 ]
 

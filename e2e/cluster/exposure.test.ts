@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
 import { videoMoves } from '../support/cluster/screenshots.ts'
@@ -12,7 +13,6 @@ import { linksOf, receive, relayIs, relayObject, roomIs, roomObject, untilGone }
 import type { PodObject, RelayObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-exposure'
 const ENDPOINT_PORT = 8088

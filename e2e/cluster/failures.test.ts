@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
 import { framesDecoded, pageState, videoMoves } from '../support/cluster/screenshots.ts'
@@ -12,7 +13,6 @@ import { linksOf, receive, relayIs, relayObject, roomIs, roomObject, roomOf } fr
 import type { PodObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-failures'
 const ROOM = 'steady'

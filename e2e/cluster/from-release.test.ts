@@ -7,6 +7,7 @@ import { after, before, describe } from 'node:test'
 import { buildImages, loadBuilt, RELEASE } from '@nestri/deploy'
 import type { AnyObject, ImageRefs } from '@nestri/deploy'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import {
   inRunner,
   linksOf,
@@ -21,7 +22,6 @@ import {
 import { install, openNamespace, openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-release'
 const SAVED = '/home/nestri/level-9'

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import {
   inRunner,
   relayIs,
@@ -17,7 +18,6 @@ import {
 } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-gpu'
 const RESOURCE = 'example.com/resource'

@@ -7,12 +7,12 @@ import { execFile } from 'node:child_process'
 import { dirname } from 'node:path'
 import { after, before, describe } from 'node:test'
 import { promisify } from 'node:util'
+import '@nestri/testing/end-process'
 import { blocksOf, commandsOf } from '../chart/document.ts'
 import { receive, untilGone } from '../support/cluster/rooms.ts'
 import { install, openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
 import type { Suite } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
-import '../support/end-process.ts'
 
 const run = promisify(execFile)
 const HEADING = 'Any cluster'

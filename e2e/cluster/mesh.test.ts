@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Page } from 'playwright-core'
 import { openPage } from '../support/browser.ts'
 import { longestPauseMs } from '../support/frames.ts'
@@ -14,7 +15,6 @@ import { condition, linksOf, relayIs, relayObject, roomIs, roomObject, roomOf } 
 import type { RelayObject, RelayPodStatus, RoomObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-mesh'
 const RELAY = 'nestri'

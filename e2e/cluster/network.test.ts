@@ -9,6 +9,7 @@ import { Client } from '@nestri/cluster'
 import type { Cluster } from '@nestri/cluster'
 import { RELEASE } from '@nestri/deploy'
 import { spawnChild, waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import {
   inRunner,
   linksOf,
@@ -22,7 +23,6 @@ import {
 import { enforcePolicies } from '../support/cluster/policies.ts'
 import { install, openNamespace, openSuite, OPERATOR_NAMESPACE, runLocal, step } from '../support/cluster/suite.ts'
 import type { Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-network'
 const INTERNET = '198.51.100.7'

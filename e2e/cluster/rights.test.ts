@@ -8,8 +8,8 @@ import { join } from 'node:path'
 import { describe } from 'node:test'
 import { parseAuditLog } from '@nestri/cluster'
 import type { AuditEvent } from '@nestri/cluster'
+import '@nestri/testing/end-process'
 import { openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const OPERATOR = `system:serviceaccount:${OPERATOR_NAMESPACE}:nestri-operator`
 

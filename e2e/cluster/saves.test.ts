@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
+import '@nestri/testing/end-process'
 import {
   inRunner,
   relayIs,
@@ -15,7 +16,6 @@ import {
 } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-saves'
 const FILE = '/home/nestri/level-9'

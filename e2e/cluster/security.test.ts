@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { CHART } from '@nestri/deploy'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import {
   condition,
   example,
@@ -19,7 +20,6 @@ import {
 import type { RelayObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const RELAYS = 'e2e-relays'
 const ROOMS = 'e2e-strict'

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Page } from 'playwright-core'
 import { openPage, switchLink } from '../support/browser.ts'
 import { pageState, videoMoves } from '../support/cluster/screenshots.ts'
@@ -22,7 +23,6 @@ import {
 import type { Links } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-wake'
 const ROOM = 'doom'

@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict'
 import { after, before, describe } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import { condition, relayIs, relayObject, roomIs, roomObject, roomOf, roomSays } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step } from '../support/cluster/suite.ts'
 import type { Place, Suite } from '../support/cluster/suite.ts'
-import '../support/end-process.ts'
 
 const NAMESPACE = 'e2e-wrong'
 

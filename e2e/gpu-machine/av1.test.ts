@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import { startOursInDebian13 } from '../support/debian13.ts'
 import { inboundStats, openBrowser, openPage, openRelay, roomIsLive, runnerEnv } from '../support/index.ts'
-import '../support/end-process.ts'
 
 for (const element of ['av1enc', 'svtav1enc']) {
   test(`${element}: Chromium shows 720p`, async (t) => {

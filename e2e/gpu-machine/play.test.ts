@@ -6,6 +6,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Browser, Page } from 'playwright-core'
 import { PROJECT } from '../../scripts/images/inside.mjs'
 import { ROOT } from '../support/config.ts'
@@ -19,7 +20,6 @@ import {
   type Relay,
   runnerEnv,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const PICTURES = join(ROOT, 'build', 'pictures')
 const LOGS = join(ROOT, 'build', 'log')

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import { PROJECT } from '../../scripts/images/inside.mjs'
 import { OUTSIDE, startGpuMachine } from '../support/gpu-machine.ts'
 import {
@@ -17,7 +18,6 @@ import {
   VIEW,
   X11_CLOCK,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const SMALL = { RESOLUTION: '800x480', FRAMERATE: '5' }
 const SLOWLY = { deadlineMs: 240_000, everyMs: 500 }

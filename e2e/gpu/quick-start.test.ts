@@ -10,12 +10,12 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { type CardName, openTestGpu } from '@nestri/gpu-drivers'
 import { freePorts, waitFor } from '@nestri/runtime'
+import { openUdpProxyProcess } from '@nestri/testing'
 import type { Browser, Page } from 'playwright-core'
 import { inboundStats, openBrowser, openPage, openProxiedPage, SMALL_WINDOW } from '../support/browser.ts'
 import { LONG, ROOT } from '../support/config.ts'
 import { difference, look, showsPicture } from '../support/game-picture.ts'
 import { type Launcher, openLauncher } from '../support/launcher.ts'
-import { openUdpProxyProcess } from '../support/udp-proxy.ts'
 
 const ENCODERS = [
   ['nvidia', 'nvautogpuh264enc'],

@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import { inviteClaims, LONG, openReceiver, openRelay, openStreamer } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const ROOM = 'capped'
 const STREAM = { RESOLUTION: '320x240', FRAMERATE: '20', VIDEO_BITRATE: '3000', VIDEO_BITRATE_MAX: '3000' }

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Browser } from 'playwright-core'
 import {
   FULL_RATE,
@@ -19,7 +20,6 @@ import {
   type Program,
   type Relay,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const ROOM = 'bitrate'
 const RANGE = { VIDEO_BITRATE: '6000', VIDEO_BITRATE_MAX: '8000', NESTRI_VIDEO_BITRATE_MIN: '500' }

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import {
   FULL_RATE,
   inboundStats,
@@ -17,7 +18,6 @@ import {
   openRelay,
   openStreamer,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const ROOM = 'fan-out'
 const RECEIVERS = 18

@@ -50,7 +50,7 @@ describe('two players with a gamepad each', () => {
       mode: 0o755,
     })
     relay = await openRelay()
-    const token = await relay.keys.sign({ ...runnerClaims(ROOM, 1), seats: SEATS })
+    const token = await relay.keys.sign({ ...runnerClaims(ROOM), seats: SEATS })
     runner = await openRunner(relay, { room: ROOM, game, env: { NESTRI_TOKEN: token } })
     browser = await openBrowser()
   })

@@ -8,10 +8,9 @@ import { test } from 'node:test'
 import { openTestGpu } from '@nestri/gpu-drivers'
 import type { TestGpu } from '@nestri/gpu-drivers'
 import { freePorts } from '@nestri/runtime'
+import { type Program, startProgram } from '@nestri/testing'
 import { printed } from '../released/record-portal-client.ts'
 import { NODE, ROOT } from '../support/config.ts'
-import { startProgram } from '../support/programs.ts'
-import type { Program } from '../support/programs.ts'
 
 const skip = process.getuid?.() !== 0 && 'only root can add cards to /sys and /dev'
 const ROOM = {

@@ -5,8 +5,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as wait } from 'node:timers/promises'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import { LONG, openReceiver, openRelay, startOurs } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const ROOM = 'fast'
 /** The short run sends frames of the same size at half the rate, which two shared cores can carry. */

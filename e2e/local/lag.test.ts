@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Page } from 'playwright-core'
 import { openBrowser, openMediaProxies, openPage, openRelay, openStreamer, SMALL_WINDOW } from '../support/index.ts'
-import '../support/end-process.ts'
 
 interface Sample {
   lag: { cause: string; text: string }

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import {
   CHROMIUM,
   descendants,
@@ -24,7 +25,6 @@ import type { Program, Receiver, Relay } from '../support/index.ts'
 import { pressRom, SAVED_PRESS } from '../support/launchers/press-rom.ts'
 import { fillLibrary, playInSandbox, pressUntil } from '../support/launchers/sandboxed-games.ts'
 import { installPackages } from '../support/real-games.ts'
-import '../support/end-process.ts'
 
 const SMALL = { RESOLUTION: '640x360', FRAMERATE: '10', NESTRI_CAPTURE: 'x11', NESTRI_GRACE: '2' }
 /** An ordinary user who can create no user namespace, as in a container with the default seccomp profile. */

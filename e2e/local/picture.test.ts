@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { RoomInfo } from '@nestri/protocol'
 import { pause, waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Browser, Page } from 'playwright-core'
 import {
   countFrames,
@@ -22,7 +23,6 @@ import {
   recordFrames,
   type Relay,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const ROOM = 'picture'
 

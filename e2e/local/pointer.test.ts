@@ -9,11 +9,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { type Child, spawnChild, waitFor } from '@nestri/runtime'
+import { type Program, runnerClaims } from '@nestri/testing'
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
 import { BROWSER_ARGS, openFirefox } from '../support/browser.ts'
 import { CHROMIUM, LONG, X11_CLOCK } from '../support/config.ts'
-import { runnerClaims } from '../support/keys.ts'
-import { openRelay, openRunner, openStreamer, type Program, type Relay } from '../support/programs.ts'
+import { openRelay, openRunner, openStreamer, type Relay } from '../support/programs.ts'
 
 const ROOM = 'pointer'
 const SIZE = { width: 1280, height: 720 }
@@ -59,7 +59,7 @@ describe('a room whose program writes down its events', () => {
         // Firefox would have to download H.264.
         VIDEO_CODEC: 'vp8',
         // Each page of these tests has a seat of its own.
-        NESTRI_TOKEN: await relay.keys.sign({ ...runnerClaims(ROOM, 1), seats: 16 }),
+        NESTRI_TOKEN: await relay.keys.sign({ ...runnerClaims(ROOM), seats: 16 }),
       },
     })
     // A name that is not the machine's own: pages from there are not secure, as those of a cluster without HTTPS.

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import type { Page } from 'playwright-core'
 import {
   inboundStats,
@@ -19,7 +20,6 @@ import {
   runnerClaims,
   startView,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const ROOM = 'renditions'
 const STREAM = { RESOLUTION: '640x360', FRAMERATE: '20', VIDEO_BITRATE: '3000', VIDEO_BITRATE_MAX: '3000' }

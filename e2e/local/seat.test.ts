@@ -5,9 +5,10 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { SeatInfo } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import type { Program } from '@nestri/testing'
 import type { Browser, Page } from 'playwright-core'
 import { openBrowser, openPage, SMALL_WINDOW, switchLink } from '../support/browser.ts'
-import { openRelay, openStreamer, type Program, type Relay } from '../support/programs.ts'
+import { openRelay, openStreamer, type Relay } from '../support/programs.ts'
 
 const ROOM = 'seat'
 

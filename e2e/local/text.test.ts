@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
+import { type Program, runnerClaims } from '@nestri/testing'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { BROWSER_ARGS } from '../support/browser.ts'
 import { CHROMIUM } from '../support/config.ts'
-import { runnerClaims } from '../support/keys.ts'
-import { openRelay, openRunner, type Program, type Relay } from '../support/programs.ts'
+import { openRelay, openRunner, type Relay } from '../support/programs.ts'
 
 const ROOM = 'text'
 const TEXT = 'Grüße, Ωμέγα 日本語 🎮'
@@ -40,7 +40,7 @@ describe('a room with programs that take text', () => {
     runner = await openRunner(relay, {
       room: ROOM,
       game: join(folder, 'programs.sh'),
-      env: { FRAMERATE: '15', NESTRI_TOKEN: await relay.keys.sign({ ...runnerClaims(ROOM, 1), seats: 2 }) },
+      env: { FRAMERATE: '15', NESTRI_TOKEN: await relay.keys.sign({ ...runnerClaims(ROOM), seats: 2 }) },
     })
     const args = [...BROWSER_ARGS, '--host-resolver-rules=MAP play.test 127.0.0.1']
     browser = await chromium.launch({ executablePath: CHROMIUM, headless: true, args })

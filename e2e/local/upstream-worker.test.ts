@@ -6,6 +6,7 @@ import { readdir, readFile, readlink, realpath } from 'node:fs/promises'
 import { test } from 'node:test'
 import { INPUT_ROW } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import '@nestri/testing/end-process'
 import { upstreamWorker } from '../../scripts/setup/worker.mjs'
 import {
   inboundStats,
@@ -21,7 +22,6 @@ import {
   readFrames,
   recordFrames,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 const ROOM = 'upstream'
 /** KEY_W of linux/input-event-codes.h. */

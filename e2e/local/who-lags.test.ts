@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
 import { pause, waitFor } from '@nestri/runtime'
 import { lagTableQuery, startPrometheus } from '@nestri/cluster'
+import '@nestri/testing/end-process'
 import { X11_CLOCK } from '../support/config.ts'
 import {
   descendants,
@@ -18,7 +19,6 @@ import {
   SMALL_WINDOW,
   startOurs,
 } from '../support/index.ts'
-import '../support/end-process.ts'
 
 /** A browser that is short of CPU answers late, which the relay cannot tell from a long line. */
 const CHEAP_TO_DECODE = { VIDEO_BITRATE: '1000', VIDEO_BITRATE_MAX: '1000' }

@@ -2,7 +2,7 @@
 // A library on the played cluster: the real portal signs people in, and the operator makes the room of a session.
 
 import { waitFor } from '@nestri/runtime'
-import { startOurs } from '../support/programs.ts'
+import { startOurs } from '@nestri/testing'
 import { NAMESPACE, pathOf } from './record-cluster.ts'
 import type { PlayedCluster, Stored } from './record-cluster.ts'
 import { PortalClient, printed } from './record-portal-client.ts'

@@ -6,8 +6,7 @@ import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts, waitFor } from '@nestri/runtime'
-import { startOurs } from '../support/programs.ts'
-import type { Program } from '../support/programs.ts'
+import { type Program, startOurs } from '@nestri/testing'
 import { printed } from './record-portal-client.ts'
 
 const ROOM = {

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import type { PortalEvents } from '@nestri/protocol/library'
 import { waitFor } from '@nestri/runtime'
-import type { Program } from '../support/programs.ts'
+import type { Program } from '@nestri/testing'
 
 const SOON_MS = 90_000
 

@@ -3,9 +3,8 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Program, startProgram } from '@nestri/testing'
 import { ROOT } from '../support/config.ts'
-import { startProgram } from '../support/programs.ts'
-import type { Program } from '../support/programs.ts'
 
 /** What stands in a recorded unit for the places that differ between machines. */
 const placesOf = (home: string): [real: string, recorded: string][] => [

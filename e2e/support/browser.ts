@@ -3,12 +3,13 @@
 // that they are given.
 
 import { waitFor } from '@nestri/runtime'
+import { OUTPUT } from '@nestri/testing'
 import { type Browser, chromium, type Page, type ViewportSize } from 'playwright-core'
 // The newest playwright-core speaks to the newest Firefox alone: this one knows Debian's, which is up to a year older.
 import { firefox } from 'playwright-esr'
 import { baseEnv, CHROMIUM, FIREFOX, VERBOSE } from './config.ts'
 import { watchPauses } from './frames.ts'
-import { OUTPUT, type Relay } from './programs.ts'
+import type { Relay } from './programs.ts'
 
 /** The command line of a browser: it decodes in software and talks to nobody but who it is told to. */
 export const BROWSER_ARGS: readonly string[] = [

@@ -3,13 +3,9 @@
 
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { ROOT } from '@nestri/testing'
 
-/** The repository's root. */
-export const ROOT: string = fileURLToPath(new URL('../../', import.meta.url))
-
-/** Node of the repository: the one that runs this. */
-export const NODE: string = process.execPath
+export { baseEnv, NODE, ROOT, VERBOSE } from '@nestri/testing'
 
 /** Chromium; Debian's path unless CHROMIUM says otherwise. */
 export const CHROMIUM: string = process.env['CHROMIUM'] ?? '/usr/bin/chromium'
@@ -23,18 +19,6 @@ export const X11_CLOCK: string = `${ROOT}streamer/native/build/nestri-x11-clock`
 /** The set-up's cache, for tests that start a script. Relay and runner refuse NESTRI_CACHE as an unknown name. */
 export const CACHE: string =
   process.env['NESTRI_CACHE'] || join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'nestri')
-
-/** What a child gets from our own environment; everything else is given explicitly. */
-export function baseEnv(): Record<string, string> {
-  const ours = ['MEDIASOUP_WORKER_BIN', 'NODE_COMPILE_CACHE']
-  const kept = ['PATH', 'HOME', 'LANG', 'XDG_CACHE_HOME', 'TMPDIR', ...ours]
-  return Object.fromEntries(
-    kept.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])),
-  )
-}
-
-/** Whether journeys print what their programs log. */
-export const VERBOSE: boolean = process.env['E2E_VERBOSE'] === '1'
 
 /** Whether what takes long runs too (`npm run verify:long`). */
 export const LONG: boolean = process.env['NESTRI_TEST_LONG'] === '1'

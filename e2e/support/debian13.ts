@@ -5,10 +5,10 @@ import { mkdtempSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { type Program, startProgram } from '@nestri/testing'
 import { insideCommand, PROJECT } from '../../scripts/images/inside.mjs'
 import { ensureMachineDisk } from '../../scripts/images/machine.mjs'
 import { ROOT } from './config.ts'
-import { type Program, startProgram } from './programs.ts'
 
 /** Starts one of our own entry points in it, e.g. `streamer/src/main.ts`. As root. */
 export async function startOursInDebian13(entry: string, env: Readonly<Record<string, string>>): Promise<Program> {

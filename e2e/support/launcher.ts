@@ -6,8 +6,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts, waitFor } from '@nestri/runtime'
+import { type Program, startOurs } from '@nestri/testing'
 import { X11_CLOCK } from './config.ts'
-import { type Program, startOurs } from './programs.ts'
 
 export interface Launcher extends AsyncDisposable {
   program: Program

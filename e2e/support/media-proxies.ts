@@ -2,10 +2,10 @@
 // A bad line in front of a relay: one UDP proxy for each of its media workers, and pages whose media goes through them.
 
 import { freePorts } from '@nestri/runtime'
+import { type Impairment, openUdpProxy, type UdpProxy } from '@nestri/testing'
 import type { Browser, Page } from 'playwright-core'
 import { openProxiedPage } from './browser.ts'
 import type { Relay } from './programs.ts'
-import { type Impairment, openUdpProxy, type UdpProxy } from './udp-proxy.ts'
 
 export interface MediaProxies extends AsyncDisposable {
   /** One for each media worker. */

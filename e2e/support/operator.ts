@@ -2,8 +2,7 @@
 // The operator as a process of its own, and what it tells about itself.
 
 import { waitFor } from '@nestri/runtime'
-import { startOurs } from './programs.ts'
-import type { Program } from './programs.ts'
+import { type Program, startOurs } from '@nestri/testing'
 
 /** Value of a metric, summed over the series whose labels contain all of `labels`; 0 where there is none. */
 export type Metrics = (name: string, labels?: Readonly<Record<string, string>>) => number

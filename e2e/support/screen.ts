@@ -9,8 +9,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { CELL_PX, CELLS, CLOCK_ROW, clockAgeMs, decodeRow } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { type Program, startProgram } from '@nestri/testing'
 import { baseEnv } from './config.ts'
-import { type Program, startProgram } from './programs.ts'
 
 export const SCREEN = { width: 1280, height: 720 } as const
 

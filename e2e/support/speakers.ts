@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isDeepStrictEqual, promisify } from 'node:util'
 import { waitFor } from '@nestri/runtime'
+import { startProgram } from '@nestri/testing'
 import { baseEnv } from './config.ts'
-import { startProgram } from './programs.ts'
 
 /** By PulseAudio's names of the channels. */
 const TONES_HZ = {

@@ -4,9 +4,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { waitFor } from '@nestri/runtime'
+import { type Program, startOurs } from '@nestri/testing'
 import { ROOT, X11_CLOCK } from './config.ts'
 import { descendants } from './launcher.ts'
-import { openRunner, type Program, type Relay, startOurs, type StreamerOptions } from './programs.ts'
+import { openRunner, type Relay, type StreamerOptions } from './programs.ts'
 
 export const VIEW = 'view/src/main.ts'
 /** With it the machine seems to have decoders of GPUs, which fail (view/native/tests). */

@@ -3,13 +3,12 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { MAX_MESSAGE_BYTES } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { inSeconds, inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { WebSocket } from 'ws'
 import { announceText, helloText, refusal, upgradeRefusal } from './support/ask.ts'
-import { anInvite, anOperator, aRunner, inSeconds } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 describe('a relay with tokens', () => {
   let relay: RelayProcess
@@ -20,7 +19,7 @@ describe('a relay with tokens', () => {
     await relay[Symbol.asyncDispose]()
   })
   const invite = async (room: string, role: 'player' | 'spectator' = 'player', change = {}): Promise<string> =>
-    await relay.keys.sign(anInvite(room, role, change))
+    await relay.keys.sign(inviteClaims(room, role, change))
 
   const viewers: [name: string, code: string, hello: () => Promise<string>][] = [
     ['no token', 'ERR_TOKEN_MISSING', async () => helloText('demo')],
@@ -34,7 +33,7 @@ describe('a relay with tokens', () => {
     [
       'a runner token',
       'ERR_TOKEN_USE',
-      async () => helloText('demo', { token: await relay.keys.sign(aRunner('demo')) }),
+      async () => helloText('demo', { token: await relay.keys.sign(runnerClaims('demo')) }),
     ],
     [
       'another protocol version',
@@ -64,12 +63,12 @@ describe('a relay with tokens', () => {
     [
       'the token of another room',
       'ERR_TOKEN_ROOM',
-      async () => announceText('demo', { token: await relay.keys.sign(aRunner('other')) }),
+      async () => announceText('demo', { token: await relay.keys.sign(runnerClaims('other')) }),
     ],
     [
       'the token of another epoch',
       'ERR_TOKEN_ROOM',
-      async () => announceText('demo', { epoch: 2, token: await relay.keys.sign(aRunner('demo')) }),
+      async () => announceText('demo', { epoch: 2, token: await relay.keys.sign(runnerClaims('demo')) }),
     ],
     ['another protocol version', 'ERR_PROTOCOL_VERSION', async () => announceText('demo', { version: 0 })],
     [
@@ -85,7 +84,7 @@ describe('a relay with tokens', () => {
   }
 
   test('an offer that is none is refused with ERR_SDP', async () => {
-    const announce = announceText('sdp', { token: await relay.keys.sign(aRunner('sdp')) })
+    const announce = announceText('sdp', { token: await relay.keys.sign(runnerClaims('sdp')) })
     const offer = JSON.stringify({ type: 'offer', negotiation: 1, sdp: 'v=0' })
     assert.equal((await refusal(relay.url, '/runner', [announce, offer])).code, 'ERR_SDP')
   })
@@ -111,7 +110,7 @@ describe('a relay with tokens', () => {
       using _publisher = startPublisher({
         url,
         room: 'small',
-        token: await keys.sign(aRunner('small', { maxViewers: 1 })),
+        token: await keys.sign(runnerClaims('small', { maxViewers: 1 })),
       })
       await waitFor(async () => (await relay.room('small'))?.state === 'live', { what: 'the room', deadlineMs: 5_000 })
       using first = new TestViewer({ url, room: 'small', token: await invite('small') })
@@ -125,7 +124,8 @@ describe('a relay with tokens', () => {
 
     test('a room that may have fewer viewers than it has takes those back', async () => {
       const { url, keys } = relay
-      const granted = async (maxViewers: number): Promise<string> => await keys.sign(aRunner('shrunk', { maxViewers }))
+      const granted = async (maxViewers: number): Promise<string> =>
+        await keys.sign(runnerClaims('shrunk', { maxViewers }))
       using publisher = startPublisher({ url, room: 'shrunk', token: await granted(2) })
       await waitFor(async () => (await relay.room('shrunk'))?.state === 'live', { what: 'the room', deadlineMs: 5_000 })
       using first = new TestViewer({ url, room: 'shrunk', token: await invite('shrunk') })
@@ -175,9 +175,13 @@ describe('a relay with tokens', () => {
     const old = await invite('gen', 'player', { generation: 4 })
     using early = new TestViewer({ url, room: 'gen', token: old })
     assert.equal((await early.message('room-state')).state, 'waiting')
-    using publisher = startPublisher({ url, room: 'gen', token: await keys.sign(aRunner('gen', { generation: 4 })) })
+    using publisher = startPublisher({
+      url,
+      room: 'gen',
+      token: await keys.sign(runnerClaims('gen', { generation: 4 })),
+    })
     await early.playing()
-    publisher.send({ type: 'renew', token: await keys.sign(aRunner('gen', { generation: 5 })) })
+    publisher.send({ type: 'renew', token: await keys.sign(runnerClaims('gen', { generation: 5 })) })
     const refused = async (): Promise<boolean> => {
       using late = new TestViewer({ url, room: 'gen', token: old })
       const first = await waitFor(() => late.messages[0], { what: 'an answer', deadlineMs: 3_000, everyMs: 10 })
@@ -206,11 +210,11 @@ describe('a relay with tokens', () => {
 test('junk on every door leaves the relay serving', async () => {
   await using relay = await startRelay()
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await viewer.playing()
-  const hello = helloText('demo', { token: await keys.sign(anInvite('demo', 'player')) })
+  const hello = helloText('demo', { token: await keys.sign(inviteClaims('demo', 'player')) })
   let seed = 11
   const random = (below: number): number => {
     seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31
@@ -261,7 +265,7 @@ test('an open relay warns at start and takes viewers and runners without tokens'
   assert.equal((await player.message('welcome')).role, 'player')
   const list = (await (await fetch(`${url}/api/rooms`)).json()) as { rooms: unknown[] }
   assert.equal(list.rooms.length, 1)
-  const operator = await relay.keys.sign(anOperator())
+  const operator = await relay.keys.sign(operatorClaims())
   const close = await fetch(`${url}/api/rooms/demo/close`, {
     method: 'POST',
     headers: { authorization: `Bearer ${operator}` },

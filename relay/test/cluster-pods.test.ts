@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { describeExit, waitFor, withDeadline } from '@nestri/runtime'
+import { inSeconds, inviteClaims, operatorClaims, type RelayProcess, runnerClaims } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { helloText, refusal } from './support/ask.ts'
-import { anInvite, anOperator, aRunner, inSeconds } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const PAGE = 'http://play.example'
 const room = 'games.portal-0123456789ab'
@@ -26,17 +26,17 @@ const [origin, edge] = mesh.relays as [RelayProcess, RelayProcess]
 const { keys } = origin
 await keys.add('portal-0', 'portal', 'games')
 const publisher = stack.use(
-  startPublisher({ url: origin.url, room, token: await keys.sign(aRunner(room, { generation: 0 })), roams: true }),
+  startPublisher({ url: origin.url, room, token: await keys.sign(runnerClaims(room, { generation: 0 })), roams: true }),
 )
 await publisher.flowing()
 
 async function post(path: string): Promise<unknown> {
-  const headers = { authorization: `Bearer ${await keys.sign(anOperator())}` }
+  const headers = { authorization: `Bearer ${await keys.sign(operatorClaims())}` }
   return await (await fetch(origin.url + path, { method: 'POST', headers })).json()
 }
 
 test('sends a seated player to the origin, and refuses a hello that wants only the origin', async () => {
-  const token = await keys.sign(anInvite(room, 'player'))
+  const token = await keys.sign(inviteClaims(room, 'player'))
   using player = new TestViewer({ url: edge.url, room, token })
   assert.deepEqual(await player.message('migrate'), { type: 'migrate', url: PAGE, originOnly: true })
   assert.equal(
@@ -75,7 +75,7 @@ test('readmits a player with a pass while it drains', async () => {
 
 test('a pod that will be replaced drains only as long as it has a peer', async () => {
   process.kill(origin.child.pid ?? 0, 'SIGTERM')
-  using viewer = new TestViewer({ url: edge.url, room, token: await keys.sign(anInvite(room, 'spectator')) })
+  using viewer = new TestViewer({ url: edge.url, room, token: await keys.sign(inviteClaims(room, 'spectator')) })
   await viewer.playing(30)
   assert.equal(origin.child.status, undefined)
   process.kill(edge.child.pid ?? 0, 'SIGTERM')

@@ -5,12 +5,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, runnerClaims, startRelay, throughProxy } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { openCheckFilter } from './support/check-filter.ts'
-import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import { throughProxy } from './support/udp-proxy.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const SILENCE_S = 12
 const CLOCK_HZ = 90_000
@@ -19,13 +18,13 @@ test('a viewer whose checks get lost for 12 s keeps its picture and its connecti
   await using relay = await startRelay()
   const { url, keys, mediaPort } = relay
   await using filter = await openCheckFilter(mediaPort)
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
   let timestamp = 0
   using viewer = new TestViewer({
     url,
     room: 'demo',
-    token: await keys.sign(anInvite('demo', 'player')),
+    token: await keys.sign(inviteClaims('demo', 'player')),
     mapOffer: (sdp) => throughProxy(sdp, mediaPort, filter.port),
     onVideo: (packet) => {
       timestamp = packet.timestamp

@@ -6,16 +6,15 @@ import { test } from 'node:test'
 import { roomList } from '@nestri/protocol'
 import type { EncoderInfo, RoomList } from '@nestri/protocol'
 import { describeExit, waitFor, withDeadline } from '@nestri/runtime'
+import { inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import * as v from 'valibot'
 import { announceText, helloText, refusal } from './support/ask.ts'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 async function ask(relay: RelayProcess, path: string, method = 'GET'): Promise<{ status: number; body: unknown }> {
-  const authorization = `Bearer ${await relay.keys.sign(anOperator())}`
+  const authorization = `Bearer ${await relay.keys.sign(operatorClaims())}`
   const response = await fetch(`${relay.url}${path}`, { method, headers: { authorization } })
   const text = await response.text()
   return { status: response.status, body: text.startsWith('{') ? (JSON.parse(text) as unknown) : text }
@@ -28,9 +27,9 @@ async function list(relay: RelayProcess): Promise<RoomList> {
 test('a relay that drains keeps its rooms and their people, takes in nobody new, and says so', async () => {
   await using relay = await startRelay()
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await viewer.playing()
   assert.equal((await fetch(`${url}/api/drain`, { method: 'POST' })).status, 401)
   assert.equal((await ask(relay, '/api/drain')).status, 405)
@@ -43,9 +42,9 @@ test('a relay that drains keeps its rooms and their people, takes in nobody new,
   assert.equal((await list(relay)).draining, true)
   await viewer.playing()
 
-  const runner = announceText('other', { token: await keys.sign(aRunner('other')) })
+  const runner = announceText('other', { token: await keys.sign(runnerClaims('other')) })
   assert.deepEqual(await refusal(url, '/runner', [runner]), { code: 'ERR_DRAINING', final: false, close: 1013 })
-  const hello = helloText('demo', { token: await keys.sign(anInvite('demo', 'spectator')) })
+  const hello = helloText('demo', { token: await keys.sign(inviteClaims('demo', 'spectator')) })
   assert.deepEqual(await refusal(url, '/signal', [hello]), { code: 'ERR_DRAINING', final: false, close: 1001 })
 
   const { resume } = await viewer.message('resume-token').catch(async () => await viewer.message('welcome'))
@@ -53,22 +52,22 @@ test('a relay that drains keeps its rooms and their people, takes in nobody new,
   using back = new TestViewer({ url, room: 'demo', resume })
   await back.playing()
   publisher.socket.terminate()
-  using again = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using again = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await again.flowing()
 
   const { body } = await ask(relay, '/api/drain', 'DELETE')
   assert.equal((body as { draining: boolean }).draining, false)
   assert.equal((await fetch(`${url}/readyz`)).status, 200)
-  using other = startPublisher({ url, room: 'other', token: await keys.sign(aRunner('other')) })
+  using other = startPublisher({ url, room: 'other', token: await keys.sign(runnerClaims('other')) })
   await other.flowing()
 })
 
 test('on SIGTERM a relay with a time for draining goes on until its runners have left, whoever still watches', async () => {
   await using relay = await startRelay({ NESTRI_DRAIN_SECONDS: '60' })
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await viewer.playing()
   process.kill(relay.child.pid ?? 0, 'SIGTERM')
   await waitFor(async () => (await fetch(`${url}/readyz`)).status === 503, { what: 'draining', deadlineMs: 5_000 })
@@ -81,7 +80,7 @@ test('on SIGTERM a relay with a time for draining goes on until its runners have
 test('the time for draining is a bound', async () => {
   await using relay = await startRelay({ NESTRI_DRAIN_SECONDS: '1' })
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
   process.kill(relay.child.pid ?? 0, 'SIGTERM')
   assert.equal(describeExit(await withDeadline(relay.child.exited, 10_000, 'the end')), 'exit code 0')
@@ -91,20 +90,20 @@ test('the time for draining is a bound', async () => {
 test('a relay takes as many rooms and viewers as it is told, and a runner that finds no place may come back', async () => {
   await using relay = await startRelay({ NESTRI_MAX_ROOMS: '1', NESTRI_MAX_VIEWERS: '1' })
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await viewer.playing()
-  const second = helloText('demo', { token: await keys.sign(anInvite('demo', 'spectator')) })
+  const second = helloText('demo', { token: await keys.sign(inviteClaims('demo', 'spectator')) })
   assert.equal((await refusal(url, '/signal', [second])).code, 'ERR_RELAY_FULL')
-  const runner = announceText('other', { token: await keys.sign(aRunner('other')) })
+  const runner = announceText('other', { token: await keys.sign(runnerClaims('other')) })
   assert.deepEqual(await refusal(url, '/runner', [runner]), { code: 'ERR_RELAY_FULL', final: false, close: 1013 })
 })
 
 test('an operator sees the state of each room by a stable code, and which runners were refused', async () => {
   await using relay = await startRelay({ NESTRI_MAX_ROOMS: '0' })
   const { url, keys } = relay
-  const strange = announceText('demo', { epoch: 3, token: await keys.sign(aRunner('demo')) })
+  const strange = announceText('demo', { epoch: 3, token: await keys.sign(runnerClaims('demo')) })
   assert.equal((await refusal(url, '/runner', [strange])).code, 'ERR_TOKEN_ROOM')
   const [refused] = (await list(relay)).refusals
   assert.deepEqual([refused?.room, refused?.epoch, refused?.code, refused?.count], ['demo', 3, 'ERR_TOKEN_ROOM', 1])
@@ -116,9 +115,9 @@ test('an operator sees the state of each room by a stable code, and which runner
       what: `${state} ${code}`,
       deadlineMs: 10_000,
     })
-  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await status('waiting', 'not-announced')
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.message('admitted')
   assert.deepEqual((await list(relay)).refusals, [])
   const live = await status('live', 'live')

@@ -7,13 +7,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, openUdpProxy, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { upgradeRefusal } from './support/ask.ts'
 import { ask, makeOffer, newPeer } from './support/http-sessions.ts'
-import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import { openUdpProxy } from './support/udp-proxy.ts'
-import { TestViewer } from './support/viewer.ts'
 
 async function write(file: string, text: string): Promise<void> {
   await writeFile(`${file}.next`, text)
@@ -51,22 +50,22 @@ test('a relay waits for its exposure, and viewers that can use nothing else play
     await write(file, exposure(first.port))
     const ready = async (): Promise<boolean> => (await fetch(`${url}/readyz`)).status === 200
     await waitFor(ready, { what: 'a ready relay', deadlineMs: 10_000 })
-    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
     await publisher.flowing()
     const answer = await publisher.message('answer')
     assert.deepEqual(candidatePorts(answer.sdp), [mediaPort, first.port], 'the runner takes the short way')
     const peer = newPeer()
-    const published = { token: await keys.sign(aRunner('other')), type: 'application/sdp' }
+    const published = { token: await keys.sign(runnerClaims('other')), type: 'application/sdp' }
     const { sdp: body } = await makeOffer(peer, 'SendOnly')
     const other = await ask(`${url}/whip/other`, { ...published, body })
     peer.close()
     assert.deepEqual(candidatePorts(other.text), [first.port, mediaPort], 'who publishes by WHIP comes from outside')
 
-    const token = await keys.sign(anInvite('demo', 'spectator'))
+    const token = await keys.sign(inviteClaims('demo', 'spectator'))
     using viewer = new TestViewer({ url, room: 'demo', token, mapOffer: (sdp) => onlyPort(sdp, first.port) })
     await viewer.playing(10, 20_000)
     assert.deepEqual(candidatePorts((await viewer.message('offer')).sdp), [first.port, mediaPort])
-    assert.ok(first.counts().forwarded > 10)
+    assert.ok(first.counts().packets > 10)
 
     await using second = await openUdpProxy(mediaPort)
     await write(file, exposure(second.port))
@@ -77,7 +76,7 @@ test('a relay waits for its exposure, and viewers that can use nothing else play
     using late = new TestViewer({ url, room: 'demo', token, mapOffer: (sdp) => onlyPort(sdp, second.port) })
     await late.playing(10, 20_000)
     await viewer.playing()
-    assert.ok(second.counts().forwarded > 10)
+    assert.ok(second.counts().packets > 10)
 
     await write(file, 'not json')
     await waitFor(() => relay.log.some((line) => line.includes('keeping the previous values')), {
@@ -102,9 +101,9 @@ test('a name becomes the addresses that it stands for, and operators are told wh
     const before = (await relay.list()).reach
     assert.deepEqual([before?.addresses, before?.viewers], [['localhost'], []])
     assert.ok(before?.found.includes('127.0.0.1'), before?.found.join())
-    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
     await publisher.flowing()
-    const token = await keys.sign(anInvite('demo', 'spectator'))
+    const token = await keys.sign(inviteClaims('demo', 'spectator'))
     // The proxy adds whom it was asked by; what stands before is the viewer's own invention.
     const headers = { 'x-forwarded-for': '198.51.100.9, 192.168.1.23' }
     using viewer = new TestViewer({ url, room: 'demo', token, headers })
@@ -120,7 +119,7 @@ test('a name becomes the addresses that it stands for, and operators are told wh
 
 test('STUN servers of the relay reach its viewers as URLs', async () => {
   await using relay = await startRelay({ STUN_SERVER: 'stun.example:3478, stun:198.51.100.1:19302' })
-  const token = await relay.keys.sign(anInvite('demo', 'player'))
+  const token = await relay.keys.sign(inviteClaims('demo', 'player'))
   using viewer = new TestViewer({ url: relay.url, room: 'demo', token })
   assert.deepEqual((await viewer.message('welcome')).stunServers, ['stun:stun.example:3478', 'stun:198.51.100.1:19302'])
 })

@@ -4,18 +4,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { GameInfo } from '@nestri/protocol'
-import { anInvite, aRunner } from './support/keys.ts'
+import { inviteClaims, type RelayProcess, runnerClaims } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { startMesh } from './support/mesh.ts'
 import { startPublisher, STATS } from './support/publisher.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 test('viewers of all relays are told what the game does, and runners that say nothing of it are fine', async () => {
   await using mesh = await startMesh(2)
   const [a, b] = mesh.relays as [RelayProcess, RelayProcess]
-  using publisher = startPublisher({ url: a.url, room: 'demo', token: await a.keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: a.url, room: 'demo', token: await a.keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  const token = await a.keys.sign(anInvite('demo', 'spectator'))
+  const token = await a.keys.sign(inviteClaims('demo', 'spectator'))
   using here = new TestViewer({ url: a.url, room: 'demo', token })
   using there = new TestViewer({ url: b.url, room: 'demo', token })
   await Promise.all([here.playing(), there.playing()])

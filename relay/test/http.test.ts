@@ -13,11 +13,12 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import type { RoomList } from '@nestri/protocol'
 import { describeExit, freePorts, processEntry, spawnChild, waitFor, withDeadline } from '@nestri/runtime'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
+import { baseEnv, inviteClaims, operatorClaims, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { startPublisher, STATS } from './support/publisher.ts'
-import { INHERITED_ENV, shortTimers, startRelay } from './support/relay-process.ts'
+import { shortTimers } from './support/short-timers.ts'
 import { scrape } from './support/scrape.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 const VIEWER_BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
@@ -75,7 +76,7 @@ test('every request gets a reply, refusals with a code', async () => {
   assert.equal((await ask(`${url}/health`, { method: 'POST' })).headers.get('allow'), 'GET, HEAD')
   const closing = await ask(`${url}/api/rooms/demo/close`, { method: 'POST' })
   assert.equal(closing.headers.get('www-authenticate'), 'Bearer')
-  const operator = { authorization: `Bearer ${await relay.keys.sign(anOperator())}` }
+  const operator = { authorization: `Bearer ${await relay.keys.sign(operatorClaims())}` }
   const post = async (path: string, headers: Record<string, string>): Promise<string | undefined> =>
     (await ask(`${url}${path}`, { method: 'POST', headers })).code
   assert.equal(await post('/api/rooms/none/close', operator), 'ERR_NOT_FOUND')
@@ -90,8 +91,8 @@ test('every request gets a reply, refusals with a code', async () => {
 test('the room list shows a caller what its token allows', async () => {
   await using relay = await startRelay()
   const { url, keys } = relay
-  using _hidden = startPublisher({ url, room: 'hidden', token: await keys.sign(aRunner('hidden')) })
-  using _shown = startPublisher({ url, room: 'shown', token: await keys.sign(aRunner('shown', { public: true })) })
+  using _hidden = startPublisher({ url, room: 'hidden', token: await keys.sign(runnerClaims('hidden')) })
+  using _shown = startPublisher({ url, room: 'shown', token: await keys.sign(runnerClaims('shown', { public: true })) })
   await waitFor(async () => (await relay.rooms()).filter(({ state }) => state === 'live').length === 2, {
     what: 'both rooms',
     deadlineMs: 5_000,
@@ -102,8 +103,8 @@ test('the room list shows a caller what its token allows', async () => {
     return list.rooms.map(({ room }) => room)
   }
   assert.deepEqual(await seen(), ['shown'])
-  assert.deepEqual(await seen(await keys.sign(anInvite('hidden', 'spectator'))), ['hidden', 'shown'])
-  assert.deepEqual(await seen(await keys.sign(anOperator())), ['hidden', 'shown'])
+  assert.deepEqual(await seen(await keys.sign(inviteClaims('hidden', 'spectator'))), ['hidden', 'shown'])
+  assert.deepEqual(await seen(await keys.sign(operatorClaims())), ['hidden', 'shown'])
   const expired = await ask(`${url}/api/rooms`, { headers: { authorization: 'Bearer a.b.c' } })
   assert.equal(expired.code, 'ERR_TOKEN_MALFORMED')
 })
@@ -111,7 +112,7 @@ test('the room list shows a caller what its token allows', async () => {
 test('a watcher gets the list at once and after each change', async () => {
   await using relay = await startRelay()
   const { url, keys } = relay
-  const headers = { authorization: `Bearer ${await keys.sign(anOperator())}` }
+  const headers = { authorization: `Bearer ${await keys.sign(operatorClaims())}` }
   const aborter = new AbortController()
   const response = await fetch(`${url}/api/rooms?watch=1`, { headers, signal: aborter.signal })
   assert.match(response.headers.get('content-type') ?? '', /text\/event-stream/)
@@ -125,9 +126,9 @@ test('a watcher gets the list at once and after each change', async () => {
   await waitFor(() => lists().length === 1, { what: 'the first list', deadlineMs: 2_000 })
   const reach = { addresses: [], ports: {}, found: [], viewers: [] }
   assert.deepEqual(lists()[0], { rooms: [], draining: false, refusals: [], removals: [], reach })
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await waitFor(() => lists().at(-1)?.rooms[0]?.state === 'live', { what: 'the live room', deadlineMs: 5_000 })
-  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await viewer.message('welcome')
   await waitFor(() => lists().at(-1)?.rooms[0]?.players === 1, { what: 'the player', deadlineMs: 2_000 })
   for (const state of ['starting', 'playing'] as const) {
@@ -148,7 +149,7 @@ test('strangers who watch the list keep no operator out', async () => {
     await fetch(`${url}/api/rooms?watch=1`, { headers, signal: aborter.signal })
   // They are kept: fetch hangs up where a response is collected as garbage.
   const anonymous = await Promise.all(Array.from({ length: 257 }, async () => await watch()))
-  const operator = await watch({ authorization: `Bearer ${await keys.sign(anOperator())}` })
+  const operator = await watch({ authorization: `Bearer ${await keys.sign(operatorClaims())}` })
   assert.equal(operator.status, 200)
   assert.equal(anonymous.filter(({ status }) => status === 200).length, 256)
   aborter.abort()
@@ -157,7 +158,7 @@ test('strangers who watch the list keep no operator out', async () => {
 test('strangers who leave before their token is checked do not watch the list', async () => {
   await using relay = await startRelay()
   const { url, port, keys } = relay
-  const authorization = `Bearer ${await keys.sign(anInvite('demo', 'spectator'))}`
+  const authorization = `Bearer ${await keys.sign(inviteClaims('demo', 'spectator'))}`
   const request = `GET /api/rooms?watch=1 HTTP/1.1\r\nhost: relay\r\nauthorization: ${authorization}\r\n\r\n`
   const leave = async (): Promise<void> => {
     const socket = connectPlain(port, '127.0.0.1')
@@ -237,9 +238,9 @@ test('with a certificate the relay serves HTTPS and wss, and takes a new one wit
     await using relay = await startRelay(env)
     const { url, keys, port } = relay
     assert.equal(await presentedName(port), 'first')
-    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
     await publisher.flowing()
-    using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+    using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
     await viewer.playing()
     await makeCertificate(folder, 'second')
     await waitFor(async () => (await presentedName(port)) === 'second', {
@@ -257,7 +258,7 @@ async function run(env: Readonly<Record<string, string>>): Promise<{ status: str
     name: 'relay',
     command: process.execPath,
     args,
-    env: { ...INHERITED_ENV, NESTRI_WORKERS: '1', ...env },
+    env: { ...baseEnv(), NESTRI_WORKERS: '1', ...env },
   })
   const status = await withDeadline(child.exited, 10_000, 'the end of the relay')
   await child.stop()
@@ -294,9 +295,9 @@ test('a port in use and wrong settings are one clear sentence and an exit status
 test('SIGTERM ends the relay in order within 2 s, and leaves no process behind', async () => {
   await using relay = await startRelay()
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await viewer.playing()
   const pids = await relay.workerPids()
   const startedAtMs = performance.now()
@@ -314,7 +315,7 @@ test('SIGTERM ends the relay in order within 2 s, and leaves no process behind',
 test('with NESTRI_PARENT_STDIN the relay ends when its starter is gone', async () => {
   const persist = await mkdtemp(join(tmpdir(), 'nestri-relay-'))
   const env = {
-    ...INHERITED_ENV,
+    ...baseEnv(),
     PERSIST_DIR: persist,
     NESTRI_LISTEN_ADDRESS: '127.0.0.1',
     NESTRI_PARENT_STDIN: 'true',

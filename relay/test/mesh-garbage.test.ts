@@ -8,13 +8,12 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { MESH_PROTOCOLS, MESH_TOPICS } from '@nestri/protocol'
 import type { EdgeMessage } from '@nestri/protocol'
 import { waitFor, withDeadline } from '@nestri/runtime'
+import { runnerClaims, startRelay } from '@nestri/testing'
 import { encodeFrame, MAX_FRAME_BYTES } from '../src/mesh/frames.ts'
 import type { Node } from '../src/mesh/node.ts'
 import { makeBareNode } from './support/bare-node.ts'
-import { aRunner } from './support/keys.ts'
 import { startNode, together } from './support/mesh-node.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
 
 const JUNK: readonly Uint8Array[] = [
   Buffer.alloc(64, 0xff),
@@ -65,7 +64,7 @@ test('a member that sends junk on every protocol does not end a relay', async ()
 
 test('a member that asks for streams which cannot be is told so, and nothing of the relay has failed', async () => {
   await using relay = await startRelay({ NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false' })
-  using publisher = startPublisher({ url: relay.url, room: 'demo', token: await relay.keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: relay.url, room: 'demo', token: await relay.keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
   await using member = await startNode({ keys: relay.keys.folder, peers: [`127.0.0.1:${relay.port}`] })
   const id = await waitFor(() => member.host.peers[0], { what: 'the relay', deadlineMs: 20_000 })

@@ -5,15 +5,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { enterOwnNetwork, type TestHost, TestNetwork } from '@nestri/cluster'
 import { pause } from '@nestri/runtime'
+import { inviteClaims, makeKeys, type RelayProcess, runnerClaims, startRelay, type TestKeys } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { drive } from './support/driving.ts'
-import { anInvite, aRunner, makeKeys } from './support/keys.ts'
-import type { TestKeys } from './support/keys.ts'
 import { untilWhole } from './support/mesh.ts'
 import { aFolder } from './support/mesh-node.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const skip = enterOwnNetwork(import.meta.url)
 const MESH = { NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false', NESTRI_WORKERS: '1' }
@@ -53,9 +51,9 @@ test('a room of a relay behind a NAT is played at one behind another NAT, withou
 }, async () => {
   await using net = await twoHomes(false)
   const [a, b] = net.homes
-  using publisher = startPublisher({ url: a.url, room: 'demo', token: await a.keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: a.url, room: 'demo', token: await a.keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(inviteClaims('demo', 'player')) })
   await viewer.playing(30, 20_000).catch((error: unknown) => {
     throw new Error(`${String(error)}\n${[a, b].map(({ log }) => log.slice(-15).join('\n')).join('\n\n')}`)
   })
@@ -68,15 +66,15 @@ test('where NATs let nobody through relays talk over a third one, and viewers ar
 }, async () => {
   await using net = await twoHomes(true)
   const [a, b] = net.homes
-  using publisher = startPublisher({ url: a.url, room: 'demo', token: await a.keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: a.url, room: 'demo', token: await a.keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(inviteClaims('demo', 'player')) })
   const isNotified = ({ state, reason }: { state: string; reason: string }): boolean =>
     state === 'waiting' && reason.includes('only through a third one, which carries no media')
   await viewer.message('room-state', isNotified, 10_000)
   assert.ok(b.log.some((line) => line.includes('ERR_MESH_PATH')))
   assert.equal(viewer.socket.readyState, 1, 'it may stay until there is a way')
-  using late = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(anInvite('demo', 'spectator')) })
+  using late = new TestViewer({ url: b.url, room: 'demo', token: await a.keys.sign(inviteClaims('demo', 'spectator')) })
   await late.message('room-state', isNotified, 10_000)
   assert.equal(viewer.videoPackets, 0)
 })
@@ -137,9 +135,9 @@ test('viewers are told at once of a cut cable between relays; once it is whole t
   const { keys } = a
   await using b = await relayAt({ host: other, keys, env: { NESTRI_MESH_PEERS: `10.1.3.1:${a.port}` } })
   await untilWhole([a, b])
-  using publisher = startPublisher({ url: a.url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: a.url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await viewer.playing()
   const { seats } = await viewer.message('seats', (message) => message.seats[0]?.connected === true)
   for (const cutMs of LONG ? [0, 10_000] : [0]) {

@@ -8,13 +8,12 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { waitFor, withDeadline } from '@nestri/runtime'
+import { inviteClaims, type RelayProcess, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { WebSocket } from 'ws'
 import { upgradeRefusal } from './support/ask.ts'
-import { anInvite } from './support/keys.ts'
 import { aFolder, startNode } from './support/mesh-node.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const MESH = { NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false' }
 const HELLO = '\u0013/multistream/1.0.0\n'
@@ -34,7 +33,7 @@ async function assertShared(relay: RelayProcess): Promise<void> {
   using viewer = new TestViewer({
     url: relay.url,
     room: 'demo',
-    token: await relay.keys.sign(anInvite('demo', 'player')),
+    token: await relay.keys.sign(inviteClaims('demo', 'player')),
   })
   await viewer.message('welcome')
 }

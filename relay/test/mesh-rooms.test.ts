@@ -6,16 +6,15 @@ import { once } from 'node:events'
 import { after, before, describe, test } from 'node:test'
 import { encodeInput, MESH_PROTOCOLS } from '@nestri/protocol'
 import { describeExit, waitFor, withDeadline } from '@nestri/runtime'
+import { inviteClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { WebSocket } from 'ws'
 import { drive, echo } from './support/driving.ts'
-import { anInvite, aRunner } from './support/keys.ts'
 import { startNode } from './support/mesh-node.ts'
 import { operatorList, startMesh } from './support/mesh.ts'
 import type { TestMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 describe('a mesh of three relays', () => {
   let mesh: TestMesh
@@ -28,10 +27,10 @@ describe('a mesh of three relays', () => {
     const room = 'played'
     const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
     const { keys } = a
-    using publisher = startPublisher({ url: a.url, room, token: await keys.sign(aRunner(room)), audio: true })
+    using publisher = startPublisher({ url: a.url, room, token: await keys.sign(runnerClaims(room)), audio: true })
     await publisher.flowing()
-    using player = new TestViewer({ url: b.url, room, token: await keys.sign(anInvite(room, 'player')) })
-    using spectator = new TestViewer({ url: c.url, room, token: await keys.sign(anInvite(room, 'spectator')) })
+    using player = new TestViewer({ url: b.url, room, token: await keys.sign(inviteClaims(room, 'player')) })
+    using spectator = new TestViewer({ url: c.url, room, token: await keys.sign(inviteClaims(room, 'spectator')) })
     await Promise.all([player.playing(30), spectator.playing(30)])
     for (const viewer of [player, spectator]) {
       assert.ok(viewer.keyFrames > 0 && viewer.audioPackets > 0)
@@ -48,7 +47,7 @@ describe('a mesh of three relays', () => {
 
     const status = await a.room(room)
     assert.deepEqual([status?.players, status?.spectators], [1, 1], 'the relay that carries the room knows all viewers')
-    using guest = new TestViewer({ url: c.url, room, token: await keys.sign(anInvite(room, 'player')) })
+    using guest = new TestViewer({ url: c.url, room, token: await keys.sign(inviteClaims(room, 'player')) })
     await guest.playing()
     guest.send({ type: 'seat-ask', seat: 0 })
     const asked = await player.message('seats', ({ asks }) => asks.length === 1)
@@ -71,11 +70,13 @@ describe('a mesh of three relays', () => {
     const room = 'moved'
     const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
     const { keys } = a
-    const token = await keys.sign(aRunner(room))
+    const token = await keys.sign(runnerClaims(room))
     using publisher = startPublisher({ url: a.url, room, token })
     await publisher.flowing()
     const viewers = await Promise.all(
-      [a, b, c].map(async ({ url }) => new TestViewer({ url, room, token: await keys.sign(anInvite(room, 'player')) })),
+      [a, b, c].map(
+        async ({ url }) => new TestViewer({ url, room, token: await keys.sign(inviteClaims(room, 'player')) }),
+      ),
     )
     using stack = new DisposableStack()
     for (const viewer of viewers) stack.use(viewer)
@@ -101,7 +102,7 @@ describe('a mesh of three relays', () => {
       url: c.url,
       room,
       epoch: 0,
-      token: await keys.sign(aRunner(room, { epoch: 0 })),
+      token: await keys.sign(runnerClaims(room, { epoch: 0 })),
     })
     assert.equal((await stale.message('error')).code, 'ERR_ROOM_TAKEN')
     stale[Symbol.dispose]()
@@ -111,10 +112,10 @@ describe('a mesh of three relays', () => {
     const room = 'resumed'
     const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
     const { keys } = a
-    const token = await keys.sign(aRunner(room))
+    const token = await keys.sign(runnerClaims(room))
     using publisher = startPublisher({ url: a.url, room, token })
     await publisher.flowing()
-    using old = new TestViewer({ url: b.url, room, token: await keys.sign(anInvite(room, 'player')) })
+    using old = new TestViewer({ url: b.url, room, token: await keys.sign(inviteClaims(room, 'player')) })
     await old.playing()
     const { resume } = await old.message('resume-token')
     using young = new TestViewer({ url: c.url, room, resume })
@@ -134,9 +135,9 @@ test('a relay that ends waits for viewers who follow their room, and operators s
   await using mesh = await startMesh(2, { NESTRI_DRAIN_SECONDS: '60' })
   const [a, b] = mesh.relays as [RelayProcess, RelayProcess]
   const { keys } = a
-  using publisher = startPublisher({ url: a.url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: a.url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(anInvite('demo', 'spectator')) })
+  using viewer = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'spectator')) })
   await viewer.playing()
   const [atA, atB] = await Promise.all([operatorList(a), operatorList(b)])
   assert.deepEqual([atA.mesh?.members, atB.mesh?.members], [[atB.mesh?.peerId], [atA.mesh?.peerId]])
@@ -154,10 +155,10 @@ test('viewers of other relays are told when the relay that carries the room dies
   await using mesh = await startMesh(3)
   const [a, b, c] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
   const { keys } = a
-  const token = await keys.sign(aRunner('demo'))
+  const token = await keys.sign(runnerClaims('demo'))
   using publisher = startPublisher({ url: a.url, room: 'demo', token })
   await publisher.flowing()
-  using player = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using player = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
   await player.playing()
   const { seats } = await player.message('seats', (message) => message.seats[0]?.connected === true)
   // What was said while the viewer came is not meant.
@@ -195,7 +196,7 @@ test('a page whose own relay has left the mesh may go on at another one', async 
 
 test('a viewer of another relay who has watched for longer than this one has lived is taken in', async () => {
   await using relay = await startRelay({ NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false' })
-  using publisher = startPublisher({ url: relay.url, room: 'demo', token: await relay.keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: relay.url, room: 'demo', token: await relay.keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
   await using member = await startNode({ keys: relay.keys.folder, peers: [`127.0.0.1:${relay.port}`] })
   const id = await waitFor(() => member.host.peers[0], { what: 'the relay', deadlineMs: 20_000 })

@@ -4,14 +4,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { helloText, refusal } from './support/ask.ts'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
 import { scrape, statsOf } from './support/scrape.ts'
-import { TestViewer } from './support/viewer.ts'
 
 /** Waits until a relay's series have these values; says which have not. */
 async function shows(relay: RelayProcess, wanted: Readonly<Record<string, number>>, deadlineMs = 8_000): Promise<void> {
@@ -33,10 +32,10 @@ describe('relay metrics', { concurrency: true }, () => {
     await using relay = await startRelay()
     const { url, keys } = relay
     for (const _ of 'abc') assert.equal((await refusal(url, '/signal', [helloText('demo')])).code, 'ERR_TOKEN_MISSING')
-    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+    using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
     await publisher.flowing()
-    using player = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
-    using spectator = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'spectator')) })
+    using player = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
+    using spectator = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'spectator')) })
     await Promise.all([player.playing(), spectator.playing()])
 
     const keyFrames = { start: 1, join: 2, pli: 0, drop: 0, request: 0, unasked: 0 }
@@ -69,7 +68,7 @@ describe('relay metrics', { concurrency: true }, () => {
 
     const [worker = 0] = await relay.workerPids()
     process.kill(worker, 'SIGKILL')
-    const authorization = `Bearer ${await keys.sign(anOperator())}`
+    const authorization = `Bearer ${await keys.sign(operatorClaims())}`
     await fetch(`${url}/api/drain`, { method: 'POST', headers: { authorization } })
     await shows(relay, { worker_deaths_total: 1, draining: 1 })
   })
@@ -79,7 +78,7 @@ describe('relay metrics', { concurrency: true }, () => {
     using publisher = startPublisher({
       url: relay.url,
       room: 'demo',
-      token: await relay.keys.sign(aRunner('demo')),
+      token: await relay.keys.sign(runnerClaims('demo')),
     })
     await publisher.message('admitted')
     publisher.send({ type: 'stats', stats: statsOf(9_000) })
@@ -91,12 +90,12 @@ describe('relay metrics', { concurrency: true }, () => {
     await using mesh = await startMesh(2)
     const [a, b] = mesh.relays as [RelayProcess, RelayProcess]
     const { keys } = a
-    const token = await keys.sign(aRunner('demo'))
+    const token = await keys.sign(runnerClaims('demo'))
     using publisher = startPublisher({ url: a.url, room: 'demo', token })
     await publisher.flowing()
     // Who comes before b knows where the room is waits in one of b's own, which then moves.
     await shows(b, { directory_rooms: 1 })
-    using player = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+    using player = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
     await player.playing()
     await player.message('seats', ({ seats }) => seats[0]?.connected === true)
     const agreed = { mesh_members: 1, gossip_peers: 1, directory_relays: 1, directory_rooms: 1 }

@@ -8,16 +8,15 @@ import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { spawnChild, waitFor } from '@nestri/runtime'
 import type { Child } from '@nestri/runtime'
+import { baseEnv, inviteClaims, type RelayProcess, runnerClaims } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { helloText, refusal } from './support/ask.ts'
-import { anInvite, aRunner } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
 import { startPrometheus } from '@nestri/cluster'
 import type { Prometheus, Sample } from '@nestri/cluster'
-import { INHERITED_ENV } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
 import { statsOf } from './support/scrape.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const DASHBOARDS = new URL('../../charts/nestri/dashboards/', import.meta.url)
 const OPERATOR = fileURLToPath(new URL('../../operator/test/support/sample-metrics-main.ts', import.meta.url))
@@ -59,7 +58,7 @@ async function startSample(program: string): Promise<{ child: Child; port: numbe
     name: 'sample metrics',
     command: process.execPath,
     args: ['--conditions=source', '--disable-warning=ExperimentalWarning', program],
-    env: INHERITED_ENV,
+    env: baseEnv(),
     onStdout: (line) => (port = Number(line)),
   })
   await waitFor(() => port > 0, { what: program, deadlineMs: 10_000 })
@@ -106,7 +105,7 @@ test('every panel of the dashboards shows something, and every alert can be eval
     (await prometheus.query('nestri_relay_join_seconds_count')).length === mesh.relays.length
   await waitFor(isWatched, { what: 'both relays in Prometheus', deadlineMs: 10_000, everyMs: 200 })
   const { keys } = a
-  using publisher = startPublisher({ url: a.url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: a.url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
   let frames = 0
   // A slow encoder gives the table of lagging rooms a row.
@@ -116,8 +115,12 @@ test('every panel of the dashboards shows something, and every alert can be eval
     1_000,
   )
   t.after(() => clearInterval(reporting))
-  using player = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
-  using spectator = new TestViewer({ url: a.url, room: 'demo', token: await keys.sign(anInvite('demo', 'spectator')) })
+  using player = new TestViewer({ url: b.url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
+  using spectator = new TestViewer({
+    url: a.url,
+    room: 'demo',
+    token: await keys.sign(inviteClaims('demo', 'spectator')),
+  })
   await Promise.all([player.playing(), spectator.playing()])
   await refusal(a.url, '/signal', [helloText('demo')])
 

@@ -12,11 +12,10 @@ import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, runnerClaims, startRelay } from '@nestri/testing'
 import { chromium } from 'playwright-core'
 import { EXECUTABLE } from './support/chromium-viewer.ts'
-import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
 
 const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
 const skip = existsSync(BUILD) ? false : 'the page is not built'
@@ -42,12 +41,12 @@ test('a link without TLS leads to the page over HTTPS with its token, and the pa
     const env = { ...files, STUN_SERVER: '127.0.0.1:9' }
     await using relay = await startRelay(env)
     const plainUrl = relay.url.replace('https:', 'http:')
-    const token = await relay.keys.sign(aRunner('demo'))
+    const token = await relay.keys.sign(runnerClaims('demo'))
     using publisher = startPublisher({ url: plainUrl, room: 'demo', token })
     await publisher.flowing()
     await using browser = await chromium.launch({ executablePath: EXECUTABLE, args: ['--no-sandbox'] })
     const page = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage()
-    const invite = await relay.keys.sign(anInvite('demo', 'player'))
+    const invite = await relay.keys.sign(inviteClaims('demo', 'player'))
     await page.goto(`${plainUrl}/?room=demo#token=${invite}`)
     assert.ok(page.url().startsWith(`${relay.url}/`), page.url())
     const connected = async (): Promise<string[] | undefined> =>

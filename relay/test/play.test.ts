@@ -3,19 +3,19 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ECHO_STREAM_ID, encodeEcho, encodeInput } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { helloText } from './support/ask.ts'
-import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 test('a player and a spectator see the room, and only the player in the seat reaches the game', async () => {
   await using relay = await startRelay()
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')), audio: true })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')), audio: true })
   await publisher.flowing()
-  using player = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
-  using spectator = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'spectator')) })
+  using player = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
+  using spectator = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'spectator')) })
   await Promise.all([player.playing(30), spectator.playing(30)])
 
   assert.equal((await player.message('welcome')).role, 'player')
@@ -55,9 +55,9 @@ test('a player and a spectator see the room, and only the player in the seat rea
 test("no player's input gets the stream of the runner's echo, however many have joined", async () => {
   await using relay = await startRelay()
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  const hello = helloText('demo', { token: await keys.sign(anInvite('demo', 'player')) })
+  const hello = helloText('demo', { token: await keys.sign(inviteClaims('demo', 'player')) })
   const ids = (): number[] => publisher.messages.flatMap((one) => (one.type === 'input-stream' ? [one.streamId] : []))
   for (let streams = 2; streams <= ECHO_STREAM_ID + 4; streams += 2) {
     const socket = new WebSocket(`${url.replace(/^http/, 'ws')}/signal`)

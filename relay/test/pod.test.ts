@@ -9,9 +9,10 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { freePorts, spawnChild, waitFor } from '@nestri/runtime'
-import { anInvite, aRunner, makeKeys } from './support/keys.ts'
+import { inviteClaims, makeKeys, runnerClaims } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { startPublisher } from './support/publisher.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 const AS_POD = fileURLToPath(new URL('../../scripts/test/as-pod.sh', import.meta.url))
@@ -65,9 +66,13 @@ test('a relay serves a room without a writable root or capabilities', { skip }, 
   )
   assert.ok(await answers('/health'))
   assert.ok(await answers('/metrics', `http://127.0.0.1:${port + 3}`))
-  using publisher = startPublisher({ url, room: 'games.demo', token: await keys.sign(aRunner('games.demo')) })
+  using publisher = startPublisher({ url, room: 'games.demo', token: await keys.sign(runnerClaims('games.demo')) })
   await publisher.flowing()
-  using viewer = new TestViewer({ url, room: 'games.demo', token: await keys.sign(anInvite('games.demo', 'player')) })
+  using viewer = new TestViewer({
+    url,
+    room: 'games.demo',
+    token: await keys.sign(inviteClaims('games.demo', 'player')),
+  })
   await viewer.playing(10, 20_000)
   assert.ok(!lines.some((line) => /EROFS|EACCES|EPERM/.test(line)), lines.join('\n'))
   child.signal('SIGKILL')

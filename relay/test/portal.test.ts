@@ -8,13 +8,20 @@ import { connect } from 'node:net'
 import { after, test } from 'node:test'
 import type { RoomList } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import {
+  type AnyClaims,
+  inSeconds,
+  inviteClaims,
+  operatorClaims,
+  type RelayProcess,
+  runnerClaims,
+} from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { createWebSocketStream, WebSocket } from 'ws'
 import { helloText, refusal } from './support/ask.ts'
-import { anInvite, anOperator, type AnyClaims, aRunner, inSeconds } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const mesh = await startMesh(2)
 after(async () => await mesh[Symbol.asyncDispose]())
@@ -33,7 +40,9 @@ const aPass = (room: string): AnyClaims => ({
   name: 'Ada',
   exp: inSeconds(60),
 })
-const bearer = async (): Promise<Record<string, string>> => ({ authorization: `Bearer ${await sign(anOperator())}` })
+const bearer = async (): Promise<Record<string, string>> => ({
+  authorization: `Bearer ${await sign(operatorClaims())}`,
+})
 const asPortal = async (method: string, path: string): Promise<Response> =>
   await fetch(origin.url + path, { method, headers: await bearer() })
 
@@ -59,7 +68,7 @@ test("a portal's key opens only the sessions of its namespace, and only by passe
       'ERR_TOKEN_ROOM',
     )
   assert.equal(
-    (await refusal(origin.url, '/signal', [helloText(ROOM, { token: await sign(anInvite(ROOM, 'player')) })])).code,
+    (await refusal(origin.url, '/signal', [helloText(ROOM, { token: await sign(inviteClaims(ROOM, 'player')) })])).code,
     'ERR_TOKEN_KEY',
   )
   for (const path of ['/api/drain', '/api/access', '/api/rooms/games.doom/close'])
@@ -72,7 +81,7 @@ test('a pass earns no links and wakes nothing, and its removal reaches a viewer 
   using publisher = startPublisher({
     url: origin.url,
     room: ROOM,
-    token: await origin.keys.sign(aRunner(ROOM, { generation: 0 })),
+    token: await origin.keys.sign(runnerClaims(ROOM, { generation: 0 })),
   })
   await publisher.flowing()
   using viewer = new TestViewer({ url: edge.url, room: ROOM, token: await sign(aPass(ROOM)) })

@@ -9,18 +9,16 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { roomList } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { makeKeys, operatorClaims, type RelayProcess, startRelay, type TestKeys } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import * as v from 'valibot'
 import { WebSocket } from 'ws'
-import { anOperator, makeKeys } from './support/keys.ts'
-import type { TestKeys } from './support/keys.ts'
 import { untilWhole } from './support/mesh.ts'
 import { aFolder } from './support/mesh-node.ts'
 import { startPublisher } from './support/publisher.ts'
 import { clockOf, misunderstood, releases } from './support/released.ts'
 import type { Release, Said, Schema } from './support/released.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 type Message = Said['message']
 const ROOM = 'games.doom'
@@ -120,7 +118,7 @@ const saidBy = (talk: readonly Said[], from: Said['from']): Message[] =>
   talk.flatMap((one) => (one.from === from ? [one.message] : []))
 
 async function operatorHeaders(): Promise<Record<string, string>> {
-  return { authorization: `Bearer ${await keys.sign({ ...anOperator(), exp: 4_000_000_000 })}` }
+  return { authorization: `Bearer ${await keys.sign({ ...operatorClaims(), exp: 4_000_000_000 })}` }
 }
 
 async function replayRunner(): Promise<void> {

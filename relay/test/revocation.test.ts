@@ -6,18 +6,17 @@ import { after, before, test } from 'node:test'
 import { encodeInput, waitStatusPath } from '@nestri/protocol'
 import type { InviteClaims, ListedViewer, RoomAccess, RunnerClaims } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { inSeconds, inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { decodeJwt } from 'jose'
 import { helloText, refusal } from './support/ask.ts'
 import { drive } from './support/driving.ts'
 import { ask, makeOffer, newPeer } from './support/http-sessions.ts'
-import { anInvite, anOperator, aRunner, inSeconds } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
 import type { TestMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
 import type { Publisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const WITHIN_MS = 2_000
 let mesh: TestMesh
@@ -31,7 +30,7 @@ before(async () => {
 after(async () => await mesh[Symbol.asyncDispose]())
 
 async function asOperator(relay: RelayProcess, method: string, path: string, body?: object): Promise<Response> {
-  const headers = { authorization: `Bearer ${await relay.keys.sign(anOperator())}` }
+  const headers = { authorization: `Bearer ${await relay.keys.sign(operatorClaims())}` }
   return await fetch(`${relay.url}${path}`, { method, headers, ...(body && { body: JSON.stringify(body) }) })
 }
 
@@ -45,7 +44,7 @@ async function join(
   room: string,
   change: Partial<InviteClaims> = {},
 ): Promise<TestViewer> {
-  return new TestViewer({ url, room, token: await keys.sign(anInvite(room, 'player', change)) })
+  return new TestViewer({ url, room, token: await keys.sign(inviteClaims(room, 'player', change)) })
 }
 
 async function publish(
@@ -53,7 +52,7 @@ async function publish(
   room: string,
   change: Partial<RunnerClaims> = {},
 ): Promise<Publisher> {
-  return startPublisher({ url, room, epoch: change.epoch ?? 1, token: await keys.sign(aRunner(room, change)) })
+  return startPublisher({ url, room, epoch: change.epoch ?? 1, token: await keys.sign(runnerClaims(room, change)) })
 }
 
 async function refused({ url }: RelayProcess, room: string, tokens: object): Promise<string> {
@@ -83,7 +82,7 @@ test('revoking disconnects viewers on every relay, frees their seat, and leaves 
   using spectator = await join(origin, 'live', { role: 'spectator' })
   using owner = await join(origin, 'live', { generation: 2 })
   await Promise.all([spectator.playing(), owner.playing()])
-  const invite = await origin.keys.sign(anInvite('live', 'spectator'))
+  const invite = await origin.keys.sign(inviteClaims('live', 'spectator'))
   const whep = await ask(`${origin.url}/whep/live`, { token: invite })
   assert.equal(whep.status, 201)
   await update(origin, 'live', { generation: 2 })
@@ -113,7 +112,7 @@ test('a revoked link that is opened while the room sleeps does not play when the
 test('a copied runner token is refused after revocation, without ending the real runner', async () => {
   using runner = await publish(origin, 'copied')
   await runner.flowing()
-  runner.send({ type: 'renew', token: await origin.keys.sign(aRunner('copied', { generation: 2 })) })
+  runner.send({ type: 'renew', token: await origin.keys.sign(runnerClaims('copied', { generation: 2 })) })
   using owner = await join(edge, 'copied', { generation: 2 })
   await owner.playing()
   for (const relay of [origin, edge]) {
@@ -133,7 +132,7 @@ test('a copied runner token is dropped when its session ends, and refused by WHI
   assert.equal((await again.message('error')).code, 'ERR_ROOM_TAKEN')
   const peer = newPeer()
   const { sdp } = await makeOffer(peer, 'SendOnly').finally(() => peer.close())
-  const token = await origin.keys.sign(aRunner('ended'))
+  const token = await origin.keys.sign(runnerClaims('ended'))
   assert.equal((await ask(`${origin.url}/whip/ended`, { token, type: 'application/sdp', body: sdp })).status, 409)
 })
 
@@ -178,7 +177,7 @@ test('what a link has given ends with the link, while its viewer plays on', asyn
 test('revocation and removal by the operator hold after a crash of a relay that stands alone', async () => {
   await using relay = await startRelay({ NESTRI_WORKERS: '1' })
   await update(relay, 'revoked', { generation: 2 })
-  const token = await relay.keys.sign(anInvite('alone', 'spectator'))
+  const token = await relay.keys.sign(inviteClaims('alone', 'spectator'))
   using friend = new TestViewer({ url: relay.url, room: 'alone', token })
   const { viewer, resume } = await friend.message('welcome')
   const path = '/api/rooms/alone/viewers'
@@ -196,6 +195,6 @@ test('revocation and removal by the operator hold after a crash of a relay that 
   assert.equal((await asOperator(relay, 'DELETE', `${path}/${viewer}`)).status, 200)
   await relay.crashAndRestart()
   for (const tokens of [{ token }, { resume }]) assert.equal(await refused(relay, 'alone', tokens), 'ERR_TOKEN_REMOVED')
-  const old = await relay.keys.sign(anInvite('revoked', 'player'))
+  const old = await relay.keys.sign(inviteClaims('revoked', 'player'))
   assert.equal(await refused(relay, 'revoked', { token: old }), 'ERR_TOKEN_GENERATION')
 })

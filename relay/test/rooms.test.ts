@@ -3,15 +3,14 @@ import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import { encodeInput } from '@nestri/protocol'
 import { pause, waitFor } from '@nestri/runtime'
+import { inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { helloText, refusal } from './support/ask.ts'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher, STATS } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const invite = async ({ keys }: RelayProcess, role: 'player' | 'spectator', room: string): Promise<string> =>
-  await keys.sign(anInvite(room, role))
+  await keys.sign(inviteClaims(room, role))
 const KEY = encodeInput({ type: 'key', code: 30, pressed: true, seq: 1 })
 
 /** Shared by the tests that kill nothing of it; each has its own room. */
@@ -26,7 +25,7 @@ test('a viewer that comes before the runner waits, and plays when it is there', 
   const { url, keys } = relay
   using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   assert.equal((await viewer.message('room-state')).state, 'waiting')
-  using _publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using _publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await viewer.playing()
   await viewer.message('room-state', ({ state }) => state === 'live')
   const stats = await viewer.message('room-stats')
@@ -36,8 +35,8 @@ test('a viewer that comes before the runner waits, and plays when it is there', 
 test('a runner that wants to know is told whether anybody looks, and a page that is loaded anew changes nothing', async () => {
   const room = 'idle'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)), rests: true })
-  using older = startPublisher({ url, room: 'other', token: await keys.sign(aRunner('other')) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)), rests: true })
+  using older = startPublisher({ url, room: 'other', token: await keys.sign(runnerClaims('other')) })
   const notified = (): boolean[] => publisher.messages.flatMap((one) => (one.type === 'watched' ? [one.watched] : []))
   await Promise.all([publisher.flowing(), older.flowing()])
   const token = await invite(relay, 'player', room)
@@ -56,7 +55,7 @@ test('a runner that wants to know is told whether anybody looks, and a page that
 test('viewers of a runner that is killed are told within 3 s, stay, and see the next runner on the same connection', async () => {
   const room = 'killed'
   const { url, keys } = relay
-  const token = await keys.sign(aRunner(room))
+  const token = await keys.sign(runnerClaims(room))
   using first = startPublisher({ url, room, token })
   await first.flowing()
   using player = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
@@ -83,14 +82,14 @@ test('viewers of a runner that is killed are told within 3 s, stay, and see the 
 test('a runner of a higher epoch takes a live room over; one of a lower epoch is refused', async () => {
   const room = 'epochs'
   const { url, keys } = relay
-  using old = startPublisher({ url, room, epoch: 3, token: await keys.sign(aRunner(room, { epoch: 3 })) })
+  using old = startPublisher({ url, room, epoch: 3, token: await keys.sign(runnerClaims(room, { epoch: 3 })) })
   await old.flowing()
   using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
-  using stale = startPublisher({ url, room, epoch: 2, token: await keys.sign(aRunner(room, { epoch: 2 })) })
+  using stale = startPublisher({ url, room, epoch: 2, token: await keys.sign(runnerClaims(room, { epoch: 2 })) })
   assert.equal((await stale.message('error')).code, 'ERR_ROOM_TAKEN')
   await viewer.playing()
-  using next = startPublisher({ url, room, epoch: 4, token: await keys.sign(aRunner(room, { epoch: 4 })) })
+  using next = startPublisher({ url, room, epoch: 4, token: await keys.sign(runnerClaims(room, { epoch: 4 })) })
   await next.flowing()
   assert.equal((await old.message('error')).code, 'ERR_SUPERSEDED')
   await viewer.playing(20)
@@ -101,7 +100,7 @@ test('a runner of a higher epoch takes a live room over; one of a lower epoch is
 test('a runner that restarts its encoder offers again, and the viewers stay', async () => {
   const room = 'reoffer'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await publisher.flowing()
   using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
@@ -117,7 +116,7 @@ test('a runner that restarts its encoder offers again, and the viewers stay', as
 test('an interruption ends without an offer when frames come again', async () => {
   const room = 'interrupted'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await publisher.flowing()
   using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
@@ -137,7 +136,7 @@ test('an interruption ends without an offer when frames come again', async () =>
 test('seats: the first player sits, the second asks, is granted, and only the holder reaches the game', async () => {
   const room = 'seats'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await publisher.flowing()
   using ann = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await ann.playing()
@@ -193,7 +192,7 @@ test('seats: the first player sits, the second asks, is granted, and only the ho
 test('a player that drops off keeps its seat and gets it back with its token; the runner is told', async () => {
   const room = 'resume'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await publisher.flowing()
   const ann = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await ann.playing()
@@ -218,7 +217,7 @@ test('a player that drops off keeps its seat and gets it back with its token; th
 test('after kill -9 of the relay runner and viewers come back, the seat to whom it belonged', async () => {
   await using own = await startRelay()
   const { url, keys } = own
-  const token = await keys.sign(aRunner('demo'))
+  const token = await keys.sign(runnerClaims('demo'))
   const first = startPublisher({ url, room: 'demo', token })
   await first.flowing()
   const ann = new TestViewer({ url, room: 'demo', token: await invite(own, 'player', 'demo') })
@@ -243,7 +242,7 @@ test('after kill -9 of the relay runner and viewers come back, the seat to whom 
 test('a media worker that dies is replaced, and everybody on it plays again within 2 s of coming back', async () => {
   await using own = await startRelay()
   const { url, keys } = own
-  const token = await keys.sign(aRunner('demo'))
+  const token = await keys.sign(runnerClaims('demo'))
   let publisher = startPublisher({ url, room: 'demo', token })
   await publisher.flowing()
   using player = new TestViewer({ url, room: 'demo', token: await invite(own, 'player', 'demo') })
@@ -269,7 +268,7 @@ test('a media worker that dies is replaced, and everybody on it plays again with
 test('spectators come and go by turns, and each new one sees the picture', async () => {
   const room = 'turns'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await publisher.flowing()
   const token = await invite(relay, 'spectator', room)
   const watch = (): TestViewer => new TestViewer({ url, room, token })
@@ -288,7 +287,7 @@ test('spectators come and go by turns, and each new one sees the picture', async
 test('a page that lost its media connection asks for a new one and gets it', async () => {
   const room = 'restart'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await publisher.flowing()
   using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
   await viewer.playing()
@@ -300,7 +299,7 @@ test('a page that lost its media connection asks for a new one and gets it', asy
 test('a storm of key-frame requests makes at most two key frames a second', async () => {
   const room = 'storm'
   const { url, keys } = relay
-  using publisher = startPublisher({ url, room, token: await keys.sign(aRunner(room)) })
+  using publisher = startPublisher({ url, room, token: await keys.sign(runnerClaims(room)) })
   await publisher.flowing()
   const viewers = await Promise.all(
     Array.from({ length: 6 }, async (_, i) => {
@@ -322,7 +321,7 @@ test('a storm of key-frame requests makes at most two key frames a second', asyn
 test('an operator closes a room for good: runner and viewers are told', async () => {
   const room = 'closed'
   const { url, keys } = relay
-  const token = await keys.sign(aRunner(room))
+  const token = await keys.sign(runnerClaims(room))
   using publisher = startPublisher({ url, room, token })
   await publisher.flowing()
   using viewer = new TestViewer({ url, room, token: await invite(relay, 'player', room) })
@@ -331,13 +330,13 @@ test('an operator closes a room for good: runner and viewers are told', async ()
     (await fetch(`${url}/api/rooms/${room}/close`, { method: 'POST', headers: { authorization: `Bearer ${bearer}` } }))
       .status
   assert.equal(await close(await invite(relay, 'player', room)), 403)
-  assert.equal(await close(await keys.sign(anOperator())), 200)
+  assert.equal(await close(await keys.sign(operatorClaims())), 200)
   assert.equal((await viewer.message('error')).code, 'ERR_ROOM_CLOSED')
   await publisher.message('close')
   using again = startPublisher({ url, room, token })
   assert.equal((await again.message('error')).code, 'ERR_ROOM_CLOSED')
   const late = await refusal(url, '/signal', [helloText(room, { token: await invite(relay, 'player', room) })])
   assert.equal(late.code, 'ERR_ROOM_CLOSED')
-  using higher = startPublisher({ url, room, epoch: 2, token: await keys.sign(aRunner(room, { epoch: 2 })) })
+  using higher = startPublisher({ url, room, epoch: 2, token: await keys.sign(runnerClaims(room, { epoch: 2 })) })
   await higher.flowing()
 })

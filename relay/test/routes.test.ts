@@ -8,14 +8,13 @@ import { type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { after, test } from 'node:test'
 import { hashOf, waitFor } from '@nestri/runtime'
+import { inSeconds, inviteClaims, makeKeys, MESH_KID, operatorClaims, runnerClaims, startRelay } from '@nestri/testing'
 import { WebSocket } from 'ws'
 import { newSecret } from '../src/auth/short-links.ts'
 import { ROUTES } from '../src/http/route-table.ts'
 import { announceText, helloText } from './support/ask.ts'
-import { anInvite, anOperator, aRunner, inSeconds, makeKeys, MESH_KID } from './support/keys.ts'
 import { aFolder } from './support/mesh-node.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
 
 const stack = new AsyncDisposableStack()
 after(async () => await stack.disposeAsync())
@@ -28,7 +27,7 @@ for (const name of ['ada', 'bo']) {
 const relay = stack.use(
   await startRelay({ NESTRI_WORKERS: '1', NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false' }, undefined, keys),
 )
-const operator = await keys.sign(anOperator())
+const operator = await keys.sign(operatorClaims())
 const OFFER = await readFile(new URL('../src/sdp/golden/webrtcbin-1.22.offer.sdp', import.meta.url), 'utf8')
 const ID = 'admission-1'
 const WITHIN = { what: 'the relay', deadlineMs: 30_000 }
@@ -40,23 +39,23 @@ async function tokensFor(room: string): Promise<Record<string, string | undefine
     nobody: undefined,
     garbage: 'garbage',
     unknownShortLink: newSecret(),
-    forged: await foreignKeys.sign(anOperator()),
-    signedByRelay: await keys.signWith(MESH_KID, anOperator()),
-    expired: await keys.sign({ ...anOperator(), exp: inSeconds(-3_600) }),
+    forged: await foreignKeys.sign(operatorClaims()),
+    signedByRelay: await keys.signWith(MESH_KID, operatorClaims()),
+    expired: await keys.sign({ ...operatorClaims(), exp: inSeconds(-3_600) }),
     pass: await keys.signWith('portal-ada', { use: 'pass', room, role: 'player', link: [ID], exp: inSeconds(60) }),
-    spectator: await keys.sign(anInvite(room, 'spectator')),
-    player: await keys.sign(anInvite(room, 'player')),
+    spectator: await keys.sign(inviteClaims(room, 'spectator')),
+    player: await keys.sign(inviteClaims(room, 'player')),
     guest: await keys.signWith(MESH_KID, { ...link, use: 'guest', role: 'spectator' }),
     playAlong: await keys.signWith(MESH_KID, { ...link, use: 'play-along', role: 'player', parents: [ID] }),
     resume: await keys.signWith(MESH_KID, { ...link, use: 'resume', role: 'player', viewer: ID }),
-    otherPlayer: await keys.sign(anInvite('bo.kart', 'player')),
-    runner: await keys.sign(aRunner(room, { generation: 0 })),
-    otherRunner: await keys.sign(aRunner('bo.kart')),
+    otherPlayer: await keys.sign(inviteClaims('bo.kart', 'player')),
+    runner: await keys.sign(runnerClaims(room, { generation: 0 })),
+    otherRunner: await keys.sign(runnerClaims('bo.kart')),
     operator,
-    portal: await keys.signWith('portal-ada', anOperator()),
-    otherPortal: await keys.signWith('portal-bo', anOperator()),
-    home: await keys.signWith('ada', anOperator()),
-    otherHome: await keys.signWith('bo', anOperator()),
+    portal: await keys.signWith('portal-ada', operatorClaims()),
+    otherPortal: await keys.signWith('portal-bo', operatorClaims()),
+    home: await keys.signWith('ada', operatorClaims()),
+    otherHome: await keys.signWith('bo', operatorClaims()),
     // Last, because a room with short links refuses other links.
     shortLink: newSecret(),
   }

@@ -6,13 +6,13 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import type { SeatInfo } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
-import { anInvite, aRunner } from './support/keys.ts'
+import { inviteClaims, type RelayProcess, runnerClaims } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { startMesh } from './support/mesh.ts'
 import type { TestMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
 import type { Publisher } from './support/publisher.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 /** Close codes (RFC 6455 §7.4.1): what the page says, and what browsers say for a page that says nothing. */
 const GOODBYES = [1000, 1001]
@@ -30,7 +30,7 @@ describe('a player that goes', () => {
   })
 
   const publish = async (room: string): Promise<Publisher> => {
-    const publisher = startPublisher({ url: carrier.url, room, token: await carrier.keys.sign(aRunner(room)) })
+    const publisher = startPublisher({ url: carrier.url, room, token: await carrier.keys.sign(runnerClaims(room)) })
     await publisher.flowing()
     return publisher
   }
@@ -40,7 +40,7 @@ describe('a player that goes', () => {
     { url }: RelayProcess,
     room: string,
   ): Promise<{ player: TestViewer; id: string; resume: string }> => {
-    const player = new TestViewer({ url, room, token: await carrier.keys.sign(anInvite(room, 'player')) })
+    const player = new TestViewer({ url, room, token: await carrier.keys.sign(inviteClaims(room, 'player')) })
     const { viewer: id } = await player.message('welcome')
     await player.message('seats', ({ seats }) => seats[0]?.holder === id)
     return { player, id, resume: (await player.message('resume-token')).resume }
@@ -66,7 +66,7 @@ describe('a player that goes', () => {
       const room = `reload-${place.length}`
       using _publisher = await publish(room)
       const { player, id, resume } = await sit(relayOf(), room)
-      const token = await carrier.keys.sign(anInvite(room, 'player'))
+      const token = await carrier.keys.sign(inviteClaims(room, 'player'))
       using guest = new TestViewer({ url: carrier.url, room, token })
       const { viewer: guestId } = await guest.message('welcome')
       player.socket.close(1000)

@@ -17,13 +17,13 @@ import { connect as connectTls } from 'node:tls'
 import { promisify } from 'node:util'
 import { gatewayHeaders } from '@nestri/protocol/library'
 import { withDeadline } from '@nestri/runtime'
+import { inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { WebSocket } from 'ws'
 import { upgradeRefusal } from './support/ask.ts'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
-import { shortTimers, startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
+import { shortTimers } from './support/short-timers.ts'
 
 interface Reply {
   status: number
@@ -82,13 +82,13 @@ describe('a relay with a certificate', () => {
     for (const scheme of ['http', 'https'] as const) {
       assert.equal((await ask(relay, scheme, '/health')).text, 'ok')
       assert.equal((await ask(relay, scheme, '/readyz')).status, 200)
-      const headers = { authorization: `Bearer ${await relay.keys.sign(anOperator())}` }
+      const headers = { authorization: `Bearer ${await relay.keys.sign(operatorClaims())}` }
       assert.match((await ask(relay, scheme, '/api/rooms', { headers })).text, /^\{"rooms":/)
     }
-    const token = await relay.keys.sign(aRunner('demo'))
+    const token = await relay.keys.sign(runnerClaims('demo'))
     using publisher = startPublisher({ url: plainUrl, room: 'demo', token })
     await publisher.flowing()
-    const invite = await relay.keys.sign(anInvite('demo', 'player'))
+    const invite = await relay.keys.sign(inviteClaims('demo', 'player'))
     using viewer = new TestViewer({ url: relay.url, room: 'demo', token: invite })
     await viewer.playing()
     assert.deepEqual(await upgradeRefusal(plainUrl, '/signal'), { status: 426, code: 'ERR_PLAIN' })
@@ -197,7 +197,7 @@ test('a relay with open connections of every kind ends in order', async () => {
   using publisher = startPublisher({
     url: relay.url.replace('https:', 'http:'),
     room: 'demo',
-    token: await relay.keys.sign(aRunner('demo')),
+    token: await relay.keys.sign(runnerClaims('demo')),
   })
   await publisher.flowing()
   process.kill(relay.child.pid ?? 0, 'SIGTERM')

@@ -7,12 +7,10 @@ import { existsSync } from 'node:fs'
 import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
 import type { Browser } from 'playwright-core'
 import { openBrowser, startClient } from './support/http-clients.ts'
 import type { BrowserClient } from './support/http-clients.ts'
-import { anInvite, aRunner } from './support/keys.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
 import { startTurnServer } from './support/turn-server.ts'
 
 const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
@@ -29,12 +27,12 @@ describe('a relay with a TURN server', () => {
     const turn = stack.use(await startTurnServer())
     relay = stack.use(await startRelay(turn.env))
     browser = stack.use(await openBrowser())
-    const token = await relay.keys.sign(aRunner('demo'))
+    const token = await relay.keys.sign(runnerClaims('demo'))
     publisher = await startClient(browser, 'whip', { url: relay.url, room: 'demo', token, relayOnly: true })
     await publisher.flowing()
   })
   after(async () => await stack.disposeAsync())
-  const invite = async (): Promise<string> => await relay.keys.sign(anInvite('demo', 'spectator'))
+  const invite = async (): Promise<string> => await relay.keys.sign(inviteClaims('demo', 'spectator'))
 
   test('is reached through it by publishers and players that reach nothing else', async () => {
     const watch = { url: relay.url, room: 'demo', token: await invite(), relayOnly: true }

@@ -10,21 +10,24 @@ import { fileURLToPath } from 'node:url'
 import { waitStatusPath } from '@nestri/protocol'
 import type { RoomWaitStatus } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { chromium } from 'playwright-core'
 import type { Page } from 'playwright-core'
 import { EXECUTABLE } from './support/chromium-viewer.ts'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
 import { startPublisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const BUILD = fileURLToPath(new URL('../../web/dist/index.html', import.meta.url))
 const ASLEEP = { state: 'asleep', generation: 1 } as const
 
 /** What the operator of the room says. */
-async function report({ url, keys }: RelayProcess, outlook: RoomWaitStatus, claims = anOperator()): Promise<number> {
+async function report(
+  { url, keys }: RelayProcess,
+  outlook: RoomWaitStatus,
+  claims = operatorClaims(),
+): Promise<number> {
   const headers = { authorization: `Bearer ${await keys.sign(claims)}` }
   return (await fetch(`${url}${waitStatusPath('demo', outlook)}`, { method: 'POST', headers })).status
 }
@@ -38,11 +41,11 @@ test('a player wakes a room that is asleep; spectators and links that are void d
   await using relay = await startRelay()
   const { url, keys } = relay
   const join = async (role: 'player' | 'spectator', generation = 1): Promise<TestViewer> =>
-    new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', role, { generation })) })
+    new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', role, { generation })) })
   assert.equal(await report(relay, ASLEEP), 404, 'nobody waits for it')
   using player = await join('player')
   assert.equal((await player.message('room-state')).outlook, undefined, 'as before, where no operator says anything')
-  assert.equal(await report(relay, ASLEEP, anInvite('demo', 'player') as never), 403)
+  assert.equal(await report(relay, ASLEEP, inviteClaims('demo', 'player') as never), 403)
   assert.equal((await fetch(`${url}/api/rooms/demo/outlook?state=asleep`, { method: 'POST' })).status, 401)
   assert.equal(await report(relay, ASLEEP), 200)
   await player.message('room-state', ({ outlook }) => outlook?.state === 'asleep')
@@ -65,7 +68,7 @@ test('a player wakes a room that is asleep; spectators and links that are void d
   assert.deepEqual(outlook, { state: 'queued', position: 2, length: 3 })
   assert.equal((await relay.room('demo'))?.wake, false, 'it was heard')
 
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
   await player.playing()
   assert.equal((await player.message('room-state')).outlook, undefined)
@@ -75,9 +78,13 @@ test('a room is woken from another relay than the one that had it, and comes bac
   await using mesh = await startMesh(3)
   const [first, second, third] = mesh.relays as [RelayProcess, RelayProcess, RelayProcess]
   const { keys } = first
-  using publisher = startPublisher({ url: first.url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url: first.url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
-  using player = new TestViewer({ url: second.url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+  using player = new TestViewer({
+    url: second.url,
+    room: 'demo',
+    token: await keys.sign(inviteClaims('demo', 'player')),
+  })
   await player.playing()
   publisher.send({ type: 'bye', reason: 'it is suspended' })
   await player.message('room-state', ({ state }) => state === 'waiting')
@@ -85,7 +92,7 @@ test('a room is woken from another relay than the one that had it, and comes bac
   await player.message('room-state', ({ outlook }) => outlook?.state === 'asleep')
   player.send({ type: 'wake' })
   await heard(first)
-  const token = await keys.sign(aRunner('demo', { epoch: 2 }))
+  const token = await keys.sign(runnerClaims('demo', { epoch: 2 }))
   using next = startPublisher({ url: third.url, room: 'demo', epoch: 2, token })
   await next.flowing()
   await player.playing()
@@ -107,7 +114,7 @@ test('the page says that the room is asleep, wakes it with Play, tells the place
   await using browser = await chromium.launch({ executablePath: EXECUTABLE, args: ['--no-sandbox'] })
   const open = async (role: 'player' | 'spectator'): Promise<Page> => {
     const page = await browser.newPage()
-    await page.goto(`${url}/?room=demo#token=${await keys.sign(anInvite('demo', role))}`)
+    await page.goto(`${url}/?room=demo#token=${await keys.sign(inviteClaims('demo', role))}`)
     return page
   }
   const [player, spectator] = [await open('player'), await open('spectator')]
@@ -128,7 +135,7 @@ test('the page says that the room is asleep, wakes it with Play, tells the place
   await report(relay, { state: 'suspended', generation: 1 })
   assert.match((await says(player, 'demo is switched off'))[1] ?? '', /only the host can start it again/)
 
-  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+  using publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')) })
   await publisher.flowing()
   const connected = async (page: Page): Promise<boolean> =>
     await page.evaluate(() => {

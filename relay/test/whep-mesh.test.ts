@@ -4,30 +4,29 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, operatorClaims, type RelayProcess, runnerClaims } from '@nestri/testing'
 import { openBrowser, startClient } from './support/http-clients.ts'
 import { ask } from './support/http-sessions.ts'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startMesh } from './support/mesh.ts'
-import type { RelayProcess } from './support/relay-process.ts'
 
 test('a room of another relay is played by WHEP, and a relay that drains sends clients on', async () => {
   await using mesh = await startMesh(2)
   const [a, b] = mesh.relays as [RelayProcess, RelayProcess]
   const { keys } = a
   await using browser = await openBrowser()
-  const token = await keys.sign(aRunner('demo'))
+  const token = await keys.sign(runnerClaims('demo'))
   const publisher = await startClient(browser, 'whip', { url: a.url, room: 'demo', token, codec: 'video/H264' })
   await publisher.flowing()
   const isKnown = async (): Promise<boolean> => {
-    const headers = { authorization: `Bearer ${await keys.sign(anInvite('demo', 'spectator'))}` }
+    const headers = { authorization: `Bearer ${await keys.sign(inviteClaims('demo', 'spectator'))}` }
     return (await (await fetch(`${b.url}/api/rooms`, { headers })).text()).includes('"live"')
   }
   await waitFor(isKnown, { what: 'the room at the other relay', deadlineMs: 10_000 })
-  const invite = await keys.sign(anInvite('demo', 'spectator'))
+  const invite = await keys.sign(inviteClaims('demo', 'spectator'))
   const player = await startClient(browser, 'whep', { url: b.url, room: 'demo', token: invite })
   await player.flowing(20)
 
-  const authorization = `Bearer ${await keys.sign(anOperator())}`
+  const authorization = `Bearer ${await keys.sign(operatorClaims())}`
   await fetch(`${a.url}/api/drain`, { method: 'POST', headers: { authorization } })
   for (const [kind, sent] of [
     ['whip', token],

@@ -2,17 +2,16 @@
 import assert from 'node:assert/strict'
 import { after, afterEach, before, describe, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
 import type { PeerConnection, Track } from 'node-datachannel'
 import type { Browser } from 'playwright-core'
 import { openBrowser, startClient } from './support/http-clients.ts'
 import { ask, makeOffer, newPeer } from './support/http-sessions.ts'
 import type { Answered, Asked } from './support/http-sessions.ts'
-import { anInvite, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
 import type { Publisher } from './support/publisher.ts'
 import { playAsInReadme } from './support/readme-player.ts'
-import { shortTimers, startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
+import { shortTimers } from './support/short-timers.ts'
 
 const SDP = 'application/sdp'
 
@@ -33,10 +32,10 @@ describe('WHEP players in a browser', () => {
 
   test('a WHEP client of others plays a room, also after its publisher was replaced', async () => {
     const { url, keys } = relay
-    const publish = { url, room: 'demo', token: await keys.sign(aRunner('demo')) }
+    const publish = { url, room: 'demo', token: await keys.sign(runnerClaims('demo')) }
     const publisher = await startClient(browser, 'whip', publish)
     await publisher.flowing()
-    const invite = await keys.sign(anInvite('demo', 'player'))
+    const invite = await keys.sign(inviteClaims('demo', 'player'))
     const player = await startClient(browser, 'whep', { url, room: 'demo', token: invite })
     await player.flowing(20)
     assert.ok((await player.stats()).audioPackets > 0)
@@ -53,10 +52,10 @@ describe('WHEP players in a browser', () => {
     const publisher = await startClient(browser, 'whip', {
       url,
       room: 'readme',
-      token: await keys.sign(aRunner('readme')),
+      token: await keys.sign(runnerClaims('readme')),
     })
     await publisher.flowing()
-    const token = await keys.sign(anInvite('readme', 'spectator'))
+    const token = await keys.sign(inviteClaims('readme', 'spectator'))
     const player = await playAsInReadme(browser, { url, room: 'readme', token })
     const isHeard = async (): Promise<boolean> => (await player.loudness()) > 0.01
     await waitFor(isHeard, { what: 'the beeps of the fake microphone', deadlineMs: 15_000 })
@@ -66,13 +65,13 @@ describe('WHEP players in a browser', () => {
 test('a player that cannot follow to the picture of the next publisher is let go, to ask again', async () => {
   await using relay = await startRelay(shortTimers({ 12_000: 3_000 }))
   const { url, keys } = relay
-  const publish = { url, room: 'demo', token: await keys.sign(aRunner('demo')), audio: true }
+  const publish = { url, room: 'demo', token: await keys.sign(runnerClaims('demo')), audio: true }
   using publisher = startPublisher(publish)
   await publisher.flowing()
   const peer = newPeer()
   try {
     const { sdp } = await makeOffer(peer, 'RecvOnly')
-    const token = await keys.sign(anInvite('demo', 'spectator'))
+    const token = await keys.sign(inviteClaims('demo', 'spectator'))
     const { text } = await ask(`${url}/whep/demo`, { token, type: SDP, body: sdp })
     peer.setRemoteDescription(text, 'answer')
     const players = async (): Promise<number | undefined> => (await relay.room('demo'))?.spectators
@@ -93,7 +92,7 @@ describe('a relay that is asked by WHEP', () => {
   before(async () => {
     relay = await startRelay({ NESTRI_MAX_VIEWERS: '3' })
     const { url, keys } = relay
-    publisher = startPublisher({ url, room: 'demo', token: await keys.sign(aRunner('demo')), audio: true })
+    publisher = startPublisher({ url, room: 'demo', token: await keys.sign(runnerClaims('demo')), audio: true })
     await publisher.flowing()
   })
   after(async () => {
@@ -101,7 +100,7 @@ describe('a relay that is asked by WHEP', () => {
     await relay[Symbol.asyncDispose]()
   })
   const asked = async (path: string, rest: Asked): Promise<Answered> => {
-    const token = await relay.keys.sign(anInvite('demo', 'spectator', { exp: 4_000_000_000 }))
+    const token = await relay.keys.sign(inviteClaims('demo', 'spectator', { exp: 4_000_000_000 }))
     return await ask(new URL(path, `${relay.url}/whep/`).href, { token, ...rest })
   }
   const played = (peer: PeerConnection): { packets: () => number } => {
@@ -188,7 +187,7 @@ describe('a relay that is asked by WHEP', () => {
   }
 
   test('a room without a picture is a conflict that may pass', async () => {
-    const token = await relay.keys.sign(anInvite('empty', 'spectator'))
+    const token = await relay.keys.sign(inviteClaims('empty', 'spectator'))
     const answer = await asked('/whep/empty', { token })
     assert.deepEqual([answer.status, answer.code, answer.headers.get('retry-after')], [409, 'ERR_ROOM_WAITING', '2'])
   })

@@ -3,15 +3,14 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { MAX_SDP_CHARS } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { inviteClaims, operatorClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import { openBrowser, startClient } from './support/http-clients.ts'
 import { ask, makeOffer, newPeer, sendVideo } from './support/http-sessions.ts'
 import type { Answered, Asked } from './support/http-sessions.ts'
-import { anInvite, anOperator, aRunner } from './support/keys.ts'
 import { startPublisher } from './support/publisher.ts'
 import type { Publisher } from './support/publisher.ts'
-import { startRelay } from './support/relay-process.ts'
-import type { RelayProcess } from './support/relay-process.ts'
-import { TestViewer } from './support/viewer.ts'
 
 const SDP = 'application/sdp'
 const FRAGMENT = 'application/trickle-ice-sdpfrag'
@@ -25,7 +24,7 @@ describe('a relay that is asked by WHIP', () => {
     relay = await startRelay()
     offer = (await makeOffer(peer, 'SendOnly')).sdp
     // These take their time to be missed: the last tests look after them.
-    const token = await relay.keys.sign(aRunner('twice'))
+    const token = await relay.keys.sign(runnerClaims('twice'))
     twice = startPublisher({ url: relay.url, room: 'twice', token, abandoned: offer })
     await twice.flowing()
     assert.equal((await post('absent')).status, 201)
@@ -43,7 +42,7 @@ describe('a relay that is asked by WHIP', () => {
     await relay[Symbol.asyncDispose]()
   })
   const post = async (room: string, asked: Asked = {}): Promise<Answered> => {
-    const token = await relay.keys.sign(aRunner(room))
+    const token = await relay.keys.sign(runnerClaims(room))
     return await ask(`${relay.url}/whip/${room}`, { token, type: SDP, body: offer, ...asked })
   }
   /** Relative to the endpoint, so that it holds behind a proxy's path. */
@@ -56,9 +55,13 @@ describe('a relay that is asked by WHIP', () => {
   test('a WHIP client of others publishes a room, restarts ICE and ends', async () => {
     const { url, keys } = relay
     await using browser = await openBrowser()
-    const publisher = await startClient(browser, 'whip', { url, room: 'demo', token: await keys.sign(aRunner('demo')) })
+    const publisher = await startClient(browser, 'whip', {
+      url,
+      room: 'demo',
+      token: await keys.sign(runnerClaims('demo')),
+    })
     await publisher.flowing()
-    using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(anInvite('demo', 'player')) })
+    using viewer = new TestViewer({ url, room: 'demo', token: await keys.sign(inviteClaims('demo', 'player')) })
     await viewer.playing(30)
     assert.ok(viewer.audioPackets > 0)
     await publisher.restart()
@@ -79,11 +82,14 @@ describe('a relay that is asked by WHIP', () => {
     assert.equal(made.status, 201)
     using _video = sendVideo(track)
     obs.setRemoteDescription(made.text, 'answer')
-    const token = await relay.keys.sign(anInvite('obs', 'spectator'))
+    const token = await relay.keys.sign(inviteClaims('obs', 'spectator'))
     using viewer = new TestViewer({ url: relay.url, room: 'obs', token })
     await viewer.playing(30)
     assert.ok(viewer.keyFrames > 0)
-    const { status } = await ask(sessionOf(made), { method: 'DELETE', token: await relay.keys.sign(aRunner('obs')) })
+    const { status } = await ask(sessionOf(made), {
+      method: 'DELETE',
+      token: await relay.keys.sign(runnerClaims('obs')),
+    })
     assert.equal(status, 200)
     await viewer.message('room-state', ({ reason }) => reason.includes('it said goodbye'))
     obs.close()
@@ -101,7 +107,7 @@ describe('a relay that is asked by WHIP', () => {
   })
 
   test('is found at the address that other servers have, too', async () => {
-    const token = await relay.keys.sign(aRunner('turned'))
+    const token = await relay.keys.sign(runnerClaims('turned'))
     const made = await ask(`${relay.url}/turned/whip`, { token, type: SDP, body: offer })
     assert.equal(made.status, 201)
     const session = sessionOf(made, '/turned/whip')
@@ -116,8 +122,13 @@ describe('a relay that is asked by WHIP', () => {
     ['PUT', 405, 'ERR_METHOD', () => ({ method: 'PUT' })],
     ['a page of others', 403, 'ERR_ORIGIN', () => ({ origin: 'https://evil.example' })],
     ['a cut token', 401, 'ERR_TOKEN_MALFORMED', () => ({ token: 'abc' })],
-    ["a viewer's token", 403, 'ERR_TOKEN_USE', async () => ({ token: await relay.keys.sign(anInvite('a', 'player')) })],
-    ["another room's token", 403, 'ERR_TOKEN_ROOM', async () => ({ token: await relay.keys.sign(aRunner('b')) })],
+    [
+      "a viewer's token",
+      403,
+      'ERR_TOKEN_USE',
+      async () => ({ token: await relay.keys.sign(inviteClaims('a', 'player')) }),
+    ],
+    ["another room's token", 403, 'ERR_TOKEN_ROOM', async () => ({ token: await relay.keys.sign(runnerClaims('b')) })],
   ]
   for (const [name, status, code, asked] of refusals) {
     test(`refuses ${name} with ${code}`, async () => {
@@ -129,7 +140,7 @@ describe('a relay that is asked by WHIP', () => {
   test('answers fragments by their tag, and the session ends once', async () => {
     const made = await post('tags')
     assert.equal(made.status, 201)
-    const token = await relay.keys.sign(aRunner('tags'))
+    const token = await relay.keys.sign(runnerClaims('tags'))
     const session = sessionOf(made)
     const etag = made.headers.get('etag') ?? ''
     const patch = async (ifMatch?: string): Promise<Answered> => {
@@ -143,7 +154,7 @@ describe('a relay that is asked by WHIP', () => {
     assert.match(restarted.text, /^a=ice-lite\r\na=group:BUNDLE 0 1\r\nm=video .*\r\na=mid:0\r\na=ice-ufrag:/)
     assert.notEqual(restarted.headers.get('etag'), etag)
     assert.equal((await patch(etag)).code, 'ERR_IF_MATCH')
-    const foreign = await ask(session, { method: 'DELETE', token: await relay.keys.sign(aRunner('other')) })
+    const foreign = await ask(session, { method: 'DELETE', token: await relay.keys.sign(runnerClaims('other')) })
     assert.equal(foreign.status, 404)
     assert.equal((await ask(session, { method: 'DELETE', token })).status, 200)
     assert.equal((await ask(session, { method: 'DELETE', token })).status, 404)
@@ -151,13 +162,13 @@ describe('a relay that is asked by WHIP', () => {
 
   test('a publisher takes the room over from a runner of its epoch, never from a later one', async () => {
     const { url, keys } = relay
-    using runner = startPublisher({ url, room: 'epochs', token: await keys.sign(aRunner('epochs')) })
+    using runner = startPublisher({ url, room: 'epochs', token: await keys.sign(runnerClaims('epochs')) })
     await runner.flowing()
     assert.equal((await post('epochs', { body: 'v=0' })).code, 'ERR_SDP')
     assert.equal((await relay.room('epochs'))?.state, 'live', 'an offer that is none ends nobody')
     assert.equal((await post('epochs')).status, 201)
     assert.equal((await runner.message('error')).code, 'ERR_SUPERSEDED')
-    const later = await post('epochs', { token: await keys.sign(aRunner('epochs', { epoch: 2 })) })
+    const later = await post('epochs', { token: await keys.sign(runnerClaims('epochs', { epoch: 2 })) })
     assert.equal(later.status, 201)
     assert.deepEqual([(await post('epochs')).status, (await post('epochs')).code], [409, 'ERR_ROOM_TAKEN'])
   })
@@ -170,7 +181,7 @@ describe('a relay that is asked by WHIP', () => {
   })
 
   test('nobody new is taken in while it drains', async () => {
-    const authorization = `Bearer ${await relay.keys.sign(anOperator())}`
+    const authorization = `Bearer ${await relay.keys.sign(operatorClaims())}`
     const drain = async (method: string): Promise<Response> =>
       await fetch(`${relay.url}/api/drain`, { method, headers: { authorization } })
     await drain('POST')

@@ -5,10 +5,10 @@ import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { after, test } from 'node:test'
+import { buildRtp, parseRtp } from '@nestri/testing'
 import { createWorker } from 'mediasoup'
 import { PARITY_PAYLOAD_TYPE } from '../src/sdp/parity.ts'
 import { routerCodecs, viewerCapabilities } from '../src/sfu/router-codecs.ts'
-import { buildRtp, parseRtp } from './support/rtp.ts'
 
 const CODECS = {
   video: { mimeType: 'video/VP8', clockRate: 90_000, payloadType: 96 },

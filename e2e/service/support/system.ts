@@ -8,9 +8,9 @@ import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import type { TestHost } from '@nestri/cluster'
 import { withDeadline } from '@nestri/runtime'
+import { type Program, startProgram } from '@nestri/testing'
 import { mountSystem, type SystemKind } from '../../../scripts/images/system.mjs'
 import { until } from '../../support/library/pages.ts'
-import { type Program, startProgram } from '../../support/programs.ts'
 
 const execute = promisify(execFile)
 const COMMAND_MS = 300_000

@@ -27,9 +27,7 @@ export async function pressUntil(player: Receiver, what: string, hasReacted: () 
   let seq = 0
   const press = async (): Promise<boolean> => {
     seq += 1
-    player.sendInput(
-      encodeInput({ type: 'pad', pad: 0, buttons: seq % 2, sticks: [0, 0, 0, 0], triggers: [0, 0], seq }),
-    )
+    player.press(encodeInput({ type: 'pad', pad: 0, buttons: seq % 2, sticks: [0, 0, 0, 0], triggers: [0, 0], seq }))
     return await hasReacted()
   }
   await waitFor(press, { what, deadlineMs: 60_000, everyMs: 300 })

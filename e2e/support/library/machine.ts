@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { freePorts, waitFor } from '@nestri/runtime'
+import { type Program, startOurs } from '@nestri/testing'
 import { openBrowser } from '../browser.ts'
 import { descendants, PROCESS } from '../launcher.ts'
-import { type Program, startOurs } from '../programs.ts'
 import { GAMES, type Site, type TestGame } from './site.ts'
 
 export interface MachineOptions {

@@ -7,11 +7,11 @@ import { once } from 'node:events'
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { type Program, startProgram } from '@nestri/testing'
 import Provider from 'oidc-provider'
 import type { APIRequestContext } from 'playwright-core'
 import { provideDebianPackage } from '../foreign/debian-package.ts'
 import { condaWith } from '../foreign/foreign-programs.ts'
-import { type Program, startProgram } from '../programs.ts'
 import { until } from './pages.ts'
 
 /** With a hyphen, which Glewlwyd refuses in a Basic header. */

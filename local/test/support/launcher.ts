@@ -4,15 +4,10 @@
 import assert from 'node:assert/strict'
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
-import { spawnChild, waitFor } from '@nestri/runtime'
-import type { Child } from '@nestri/runtime'
+import { waitFor } from '@nestri/runtime'
+import { type Program, startOurs } from '@nestri/testing'
 
-const MAIN = new URL('../../src/main.ts', import.meta.url).pathname
-
-export interface Launcher extends AsyncDisposable {
-  child: Child
-  out: string[]
-  err: string[]
+export interface Launcher extends Program {
   /** Parent of the folders of its runs. */
   runs: string
 }
@@ -27,36 +22,16 @@ export function startLauncher(
   env: Readonly<Record<string, string>> = {},
 ): Launcher {
   const runs = mkdtempSync(join(folder, 'runs-'))
-  const out: string[] = []
-  const err: string[] = []
-  const child = spawnChild({
-    name: 'launcher',
-    command: process.execPath,
-    args: ['--conditions=source', MAIN, '--port', '0', ...args],
-    env: {
-      ...Object.fromEntries(
-        ['PATH', 'MEDIASOUP_WORKER_BIN'].flatMap((n) => (process.env[n] === undefined ? [] : [[n, process.env[n]]])),
-      ),
-      // Games write there, and are ended while they do.
-      HOME: folder,
-      XDG_RUNTIME_DIR: runs,
-      XDG_DATA_HOME: join(folder, 'data'),
-      INIT_CWD: folder,
-      NESTRI_WORKERS: '1',
-      ...env,
-    },
-    onStdout: (line) => out.push(line),
-    onStderr: (line) => err.push(line),
-  })
-  return {
-    child,
-    out,
-    err,
-    runs,
-    [Symbol.asyncDispose]: async () => {
-      await child.stop({ graceMs: 6_000 })
-    },
+  const all = {
+    // Games write there, and are ended while they do.
+    HOME: folder,
+    XDG_RUNTIME_DIR: runs,
+    XDG_DATA_HOME: join(folder, 'data'),
+    INIT_CWD: folder,
+    NESTRI_WORKERS: '1',
+    ...env,
   }
+  return { ...startOurs('local/src/main.ts', all, ['--port', '0', ...args]), runs }
 }
 
 /** Waits for a line of its output. */

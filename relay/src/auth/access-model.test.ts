@@ -10,14 +10,13 @@ import { setImmediate } from 'node:timers/promises'
 import { INGEST_VERSION, MAX_LINK_DEPTH, SIGNALING_VERSION, TOKEN_SKEW_SECONDS } from '@nestri/protocol'
 import type { Role } from '@nestri/protocol'
 import { createLogger } from '@nestri/runtime'
+import { inSeconds, inviteClaims, makeKeys, runnerClaims, type TestKeys } from '@nestri/testing'
 import fc from 'fast-check'
 import { SimulatedNetwork } from '../../test/mesh/network.ts'
 import { SeededRandom } from '../../test/mesh/random.ts'
 import { VirtualTime } from '../../test/mesh/virtual-time.ts'
 import { InProcessRelay } from '../../test/support/in-process-relay.ts'
 import type { RunnerSocket, ViewerSocket } from '../../test/support/in-process-relay.ts'
-import { anInvite, aRunner, inSeconds, makeKeys } from '../../test/support/keys.ts'
-import type { TestKeys } from '../../test/support/keys.ts'
 import { aFolder } from '../../test/support/mesh-node.ts'
 import { withOperator } from './access-record.ts'
 import { KeyFolder } from './key-folder.ts'
@@ -78,7 +77,7 @@ class World implements AsyncDisposable {
   async issue(role: number, steps: number): Promise<void> {
     const exp = inSeconds(((steps % 4) + 0.5) * STEP_SECONDS)
     const claims = { generation: this.#generation, exp, jti: String(this.#links.length) }
-    const invite = anInvite(room, role % 3 === 2 ? 'spectator' : 'player', claims)
+    const invite = inviteClaims(room, role % 3 === 2 ? 'spectator' : 'player', claims)
     this.#addLink({ ...invite, token: await this.#keys.signer.sign(invite) }, [])
   }
 
@@ -150,7 +149,10 @@ class World implements AsyncDisposable {
     assert.equal(here.waitStatus.forOperator.wake, may, 'only players with a link that has not expired wake the room')
     if (!may) return
     const session = { epoch: this.#epoch, generation: this.#generation }
-    this.#runners.push({ ...session, token: await this.#keys.signer.sign(aRunner(room, { ...session, seats: 2 })) })
+    this.#runners.push({
+      ...session,
+      token: await this.#keys.signer.sign(runnerClaims(room, { ...session, seats: 2 })),
+    })
     await this.publish(0, this.#relays.indexOf(visit.relay))
   }
 

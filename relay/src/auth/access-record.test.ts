@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { MAX_REMOVED_LINKS, MAX_ROOM_CHARS, MAX_TOKEN_CHARS } from '@nestri/protocol'
 import type { AccessRecord, RunnerClaims } from '@nestri/protocol'
 import { createLogger } from '@nestri/runtime'
-import { aRunner, inSeconds, makeKeys } from '../../test/support/keys.ts'
+import { inSeconds, makeKeys, runnerClaims } from '@nestri/testing'
 import { aFolder } from '../../test/support/mesh-node.ts'
 import { AccessFile } from './access-file.ts'
 import { AccessList } from './access-list.ts'
@@ -26,7 +26,7 @@ const log = createLogger('test', 'silent')
 const EMPTY = emptyRecord('demo')
 const SESSION = { room: 'demo', uid: 'uid-demo', generation: 1, epoch: 1, removedLinks: [] }
 const LINK = 'AAAAAAAAAAA'
-const runner = (change: Partial<RunnerClaims>): RunnerClaims => aRunner('demo', change)
+const runner = (change: Partial<RunnerClaims>): RunnerClaims => runnerClaims('demo', change)
 const viewerCode = (record: AccessRecord, generation: number, link: string[] = []): string | undefined =>
   viewerRefusal(record, { generation, link })?.code
 
@@ -90,7 +90,7 @@ test('a runner token with the longest name and list of removed links is within t
   await using folder = await aFolder()
   const removed = Array.from({ length: MAX_REMOVED_LINKS }, () => LINK)
   const numbers = { epoch: 2 ** 31, generation: 2 ** 31, maxViewers: 10_000, seats: 16, iat: 2 ** 32, exp: 2 ** 32 }
-  const claims = aRunner('r'.repeat(MAX_ROOM_CHARS), { uid: 'u'.repeat(36), removed, renewable: true, ...numbers })
+  const claims = runnerClaims('r'.repeat(MAX_ROOM_CHARS), { uid: 'u'.repeat(36), removed, renewable: true, ...numbers })
   assert.ok((await (await makeKeys(folder.path)).sign(claims)).length <= MAX_TOKEN_CHARS)
 })
 

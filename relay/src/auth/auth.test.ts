@@ -5,8 +5,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { createLogger, waitFor } from '@nestri/runtime'
-import { anInvite, anOperator, aRunner, inSeconds, INVITE_KID, makeKeys, MESH_KID } from '../../test/support/keys.ts'
-import type { TestKeys } from '../../test/support/keys.ts'
+import {
+  inSeconds,
+  INVITE_KID,
+  inviteClaims,
+  makeKeys,
+  MESH_KID,
+  operatorClaims,
+  runnerClaims,
+  type TestKeys,
+} from '@nestri/testing'
 import { Admission } from './admission.ts'
 import { KeyFolder } from './key-folder.ts'
 import { signResume, verifyToken } from './tokens.ts'
@@ -29,19 +37,19 @@ describe('tokens', () => {
   const admission = (): Admission => new Admission(folder, 'token')
 
   test('an invite grants what it says', async () => {
-    const grant = await admission().viewer({ ...hello, token: await keys.sign(anInvite('demo', 'spectator')) })
+    const grant = await admission().viewer({ ...hello, token: await keys.sign(inviteClaims('demo', 'spectator')) })
     assert.deepEqual([grant.role, grant.room, grant.generation, grant.resumed], ['spectator', 'demo', 1, false])
   })
 
   test('a resume token brings viewer, role and seat back, and is tried before the invite', async () => {
     const resume = await signResume(folder, { use: 'resume', ...VIEWER, seat: 0, exp: inSeconds(60) })
-    const token = await keys.sign(anInvite('demo', 'spectator'))
+    const token = await keys.sign(inviteClaims('demo', 'spectator'))
     const grant = await admission().viewer({ ...hello, resume, token })
     assert.deepEqual([grant.viewer, grant.role, grant.claim?.seat, grant.resumed], ['v1', 'player', 0, true])
   })
 
   test('with a resume token that is no good the invite counts', async () => {
-    const token = await keys.sign(anInvite('demo', 'player'))
+    const token = await keys.sign(inviteClaims('demo', 'player'))
     assert.equal((await admission().viewer({ ...hello, resume: 'a.b.c', token })).resumed, false)
     await assert.rejects(admission().viewer({ ...hello, resume: 'a.b.c' }), { code: 'ERR_TOKEN_MALFORMED' })
   })
@@ -51,24 +59,24 @@ describe('tokens', () => {
     ['junk', 'ERR_TOKEN_MALFORMED', async () => 'junk'],
     ['a token without a signature', 'ERR_TOKEN_MALFORMED', async () => 'eyJhbGciOiJub25lIn0.e30.'],
     ['an endless token', 'ERR_TOKEN_MALFORMED', async () => `${'a'.repeat(3_000)}.b.c`],
-    ['another room', 'ERR_TOKEN_ROOM', async () => await keys.sign(anInvite('other', 'player'))],
+    ['another room', 'ERR_TOKEN_ROOM', async () => await keys.sign(inviteClaims('other', 'player'))],
     [
       'an old token',
       'ERR_TOKEN_EXPIRED',
-      async () => await keys.sign(anInvite('demo', 'player', { exp: inSeconds(-60) })),
+      async () => await keys.sign(inviteClaims('demo', 'player', { exp: inSeconds(-60) })),
     ],
-    ['a runner token', 'ERR_TOKEN_USE', async () => await keys.sign(aRunner('demo'))],
+    ['a runner token', 'ERR_TOKEN_USE', async () => await keys.sign(runnerClaims('demo'))],
     [
       'an invite signed by a mesh key',
       'ERR_TOKEN_KEY',
-      async () => await keys.signWith(MESH_KID, anInvite('demo', 'player')),
+      async () => await keys.signWith(MESH_KID, inviteClaims('demo', 'player')),
     ],
     [
       'a changed token',
       'ERR_TOKEN_KEY',
       async () => {
-        const [header, , signature] = (await keys.sign(anInvite('demo', 'spectator'))).split('.')
-        const [, payload] = (await keys.sign(anInvite('demo', 'player'))).split('.')
+        const [header, , signature] = (await keys.sign(inviteClaims('demo', 'spectator'))).split('.')
+        const [, payload] = (await keys.sign(inviteClaims('demo', 'player'))).split('.')
         return `${header}.${payload}.${signature}`
       },
     ],
@@ -78,7 +86,7 @@ describe('tokens', () => {
       async () => {
         const other = await makeKeys(await mkdtemp(join(tmpdir(), 'nestri-auth-')))
         await other.add('01J9', 'invite')
-        const token = await other.signWith('01J9', anInvite('demo', 'player'))
+        const token = await other.signWith('01J9', inviteClaims('demo', 'player'))
         await rm(other.folder, { recursive: true })
         return token
       },
@@ -97,7 +105,7 @@ describe('tokens', () => {
   })
 
   test('a runner token is for one room and one epoch', async () => {
-    const token = await keys.sign(aRunner('demo', { epoch: 3 }))
+    const token = await keys.sign(runnerClaims('demo', { epoch: 3 }))
     assert.equal((await admission().runner({ room: 'demo', epoch: 3, token })).uid, 'uid-demo')
     await assert.rejects(admission().runner({ room: 'demo', epoch: 4, token }), { code: 'ERR_TOKEN_ROOM' })
     await assert.rejects(admission().runner({ room: 'demo', epoch: 3 }), { code: 'ERR_TOKEN_MISSING' })
@@ -105,8 +113,8 @@ describe('tokens', () => {
 
   test('callers of the API are told apart', async () => {
     assert.deepEqual(await admission().caller(undefined), { kind: 'anybody' })
-    assert.deepEqual(await admission().caller(await keys.sign(anOperator())), { kind: 'operator' })
-    const invite = await keys.sign(anInvite('demo', 'player'))
+    assert.deepEqual(await admission().caller(await keys.sign(operatorClaims())), { kind: 'operator' })
+    const invite = await keys.sign(inviteClaims('demo', 'player'))
     assert.deepEqual(await admission().caller(invite), { kind: 'room', room: 'demo' })
     await assert.rejects(admission().operator(invite), { code: 'ERR_TOKEN_USE' })
     await assert.rejects(admission().operator(undefined), { code: 'ERR_TOKEN_MISSING' })
@@ -123,7 +131,7 @@ describe('tokens', () => {
     await keys.add('01Z0000000000000000000000A', 'invite')
     await keys.add('01Z0000000000000000000000B', 'mesh')
     await writeFile(join(keys.folder, '01Z0000000000000000000000C.json'), '{"kty":"RSA"}')
-    const token = await keys.signWith('01Z0000000000000000000000A', anInvite('demo', 'player'))
+    const token = await keys.signWith('01Z0000000000000000000000A', inviteClaims('demo', 'player'))
     const verified = async (): Promise<boolean> =>
       await verifyToken(folder, token, ['invite']).then(
         () => true,

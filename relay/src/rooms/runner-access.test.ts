@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { createLogger } from '@nestri/runtime'
-import { aRunner } from '../../test/support/keys.ts'
+import { runnerClaims } from '@nestri/testing'
 import { AccessList } from '../auth/access-list.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
 import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
@@ -25,9 +25,9 @@ test('a connected runner that shows no new token within five minutes of a revoca
   for (const room of ['real', 'copy']) {
     const end: RoomRunner['end'] = ({ code }, { final }) => ended.push(`${room} ${code} ${final}`)
     const runner: RoomRunner = { id: room, roams: false, rests: false, send: () => undefined, end }
-    const carried = registry.announce(runner, aRunner(room), { bitrate: DEFAULT_RANGE, encoder: null })
+    const carried = registry.announce(runner, runnerClaims(room), { bitrate: DEFAULT_RANGE, encoder: null })
     access.merge({ room, generation: 2 })
-    if (room === 'real') carried.renew(runner, aRunner(room, { generation: 2 }))
+    if (room === 'real') carried.renew(runner, runnerClaims(room, { generation: 2 }))
   }
   t.mock.timers.tick(299_000)
   assert.deepEqual(ended, [])

@@ -4,8 +4,8 @@
 
 import { encodeEcho, encodeInput } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import type { TestViewer } from '@nestri/testing/viewer'
 import type { Publisher, ReceivedInput } from './publisher.ts'
-import type { TestViewer } from './viewer.ts'
 
 const ARRIVES_MS = 10_000
 const RETRY_MS = 100

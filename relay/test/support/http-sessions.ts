@@ -2,10 +2,10 @@
 // Speaks WHIP and WHEP request by request, and offers with libdatachannel, which OBS Studio publishes with.
 
 import { VIDEO_CODECS } from '@nestri/protocol'
+import { buildRtp, vp8Payload } from '@nestri/testing'
 import { Audio, PeerConnection, Video } from 'node-datachannel'
 import type { Track } from 'node-datachannel'
 import { sendPacket } from './publisher.ts'
-import { buildRtp, vp8Payload } from './rtp.ts'
 
 export interface Asked {
   method?: string

@@ -8,12 +8,12 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createLogger, waitFor } from '@nestri/runtime'
+import { makeKeys } from '@nestri/testing'
 import { KeyFolder } from '../../src/auth/key-folder.ts'
 import { meshMembership } from '../../src/auth/mesh-membership.ts'
 import { createSharedPort } from '../../src/http/shared-port.ts'
 import { openMeshHost } from '../../src/mesh/host.ts'
 import type { MeshHostOptions, OpenMeshHost } from '../../src/mesh/host.ts'
-import { makeKeys } from './keys.ts'
 
 export interface MeshNode extends AsyncDisposable {
   host: OpenMeshHost

@@ -4,10 +4,8 @@
 import { roomList } from '@nestri/protocol'
 import type { RoomList } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { operatorClaims, type RelayProcess, startRelay } from '@nestri/testing'
 import * as v from 'valibot'
-import { anOperator } from './keys.ts'
-import type { RelayProcess } from './relay-process.ts'
-import { startRelay } from './relay-process.ts'
 
 export interface TestMesh extends AsyncDisposable {
   relays: readonly RelayProcess[]
@@ -30,7 +28,7 @@ export async function startMesh(count: number, env: Readonly<Record<string, stri
 
 /** The room list as a relay shows it to an operator. */
 export async function operatorList({ url, keys }: RelayProcess): Promise<RoomList> {
-  const headers = { authorization: `Bearer ${await keys.sign(anOperator())}` }
+  const headers = { authorization: `Bearer ${await keys.sign(operatorClaims())}` }
   return v.parse(roomList, await (await fetch(`${url}/api/rooms`, { headers })).json())
 }
 

@@ -12,11 +12,11 @@ import {
 } from '@nestri/protocol'
 import type { RelayToRunner, RunnerMessage, StreamStats } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
+import { buildRtp, countKeyFrameRequests, vp8Payload } from '@nestri/testing'
+import '@nestri/testing/end-process'
 import { Audio, PeerConnection, Video } from 'node-datachannel'
 import type { DataChannel, Track } from 'node-datachannel'
 import { WebSocket } from 'ws'
-import './data-channel.ts'
-import { buildRtp, countKeyFrameRequests, vp8Payload } from './rtp.ts'
 
 const SSRC = 0x1234_5678
 const AUDIO_SSRC = 0x2345_6789

@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { parseMessage, runnerMessage } from '@nestri/protocol'
 import type { RelayToRunner, RunnerMessage } from '@nestri/protocol'
 import { createLogger, spawnChild, waitFor } from '@nestri/runtime'
+import { baseEnv } from '@nestri/testing'
 import type { Consumer, Producer, Router } from 'mediasoup/types'
 import { WebSocketServer } from 'ws'
 import { writeIngestAnswer } from '../../src/sdp/runner-answer.ts'
@@ -17,11 +18,10 @@ import { Ingest } from '../../src/sfu/ingest.ts'
 import { MediaWorkers } from '../../src/sfu/media-workers.ts'
 import { routerCodecs } from '../../src/sfu/router-codecs.ts'
 import type { TransportLocation } from '../../src/sfu/transport.ts'
-import { INHERITED_ENV } from './relay-process.ts'
 
 const MAIN = fileURLToPath(new URL('../../../streamer/src/runner/main.ts', import.meta.url))
 const ROOM = {
-  ...INHERITED_ENV,
+  ...baseEnv(),
   NESTRI_ROOM: 'demo',
   NESTRI_AUTH: 'open',
   NESTRI_CAPTURE: 'test',

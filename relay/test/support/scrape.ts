@@ -2,7 +2,7 @@
 // A relay's metrics as Prometheus reads them, and the figures that a runner reports.
 
 import type { StreamStats } from '@nestri/protocol'
-import type { RelayProcess } from './relay-process.ts'
+import type { RelayProcess } from '@nestri/testing'
 
 /** Every series of a relay with its value, e.g. `viewers{role="player"}`, without the prefix. */
 export async function scrape({ metricsPort }: RelayProcess): Promise<(series: string) => number | undefined> {

@@ -4,9 +4,9 @@
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import { INVITE_KID, inviteClaims, operatorClaims, runnerClaims } from '@nestri/testing'
 import { helloText } from '../ask.ts'
 import { makeOffer, newPeer } from '../http-sessions.ts'
-import { anInvite, anOperator, aRunner, INVITE_KID } from '../keys.ts'
 import { mutate } from './mutate.ts'
 import { ROOM } from './scene.ts'
 import type { Scene } from './scene.ts'
@@ -49,8 +49,8 @@ export function requestOf(line: string, { token, headers = {}, body }: Asked = {
 /** Everything that is answered outside of WHIP and WHEP, and WebSockets byte by byte. */
 export async function fuzzRequests({ relay, plainUrl }: Scene, work: Work): Promise<void> {
   const { keys, port } = relay
-  const operator = { token: await keys.sign(anOperator()) }
-  const token = await keys.sign(anInvite('nobody', 'player'))
+  const operator = { token: await keys.sign(operatorClaims()) }
+  const token = await keys.sign(inviteClaims('nobody', 'player'))
   const socket = {
     connection: 'Upgrade',
     upgrade: 'websocket',
@@ -92,7 +92,7 @@ export async function fuzzWhip({ relay }: Scene, work: Work): Promise<void> {
   const at = { port: relay.port, isSecure: false }
   await shareOut(work, CLIENTS, async (share) => {
     const room = `whip-${share.client}`
-    const token = await relay.keys.sign(aRunner(room))
+    const token = await relay.keys.sign(runnerClaims(room))
     await useSession(share, { at, path: `/whip/${room}`, token, offer, answer: async () => undefined })
   })
 }
@@ -102,7 +102,7 @@ export async function fuzzWhep({ relay }: Scene, work: Work): Promise<void> {
   const peer = newPeer()
   const offer = Buffer.from((await makeOffer(peer, 'RecvOnly')).sdp)
   peer.close()
-  const token = await relay.keys.sign(anInvite(ROOM, 'spectator'))
+  const token = await relay.keys.sign(inviteClaims(ROOM, 'spectator'))
   const at = { port: relay.port, isSecure: true }
   let known: Promise<string> | undefined
   const answer = async (sdp: string): Promise<Buffer> => Buffer.from(await (known ??= answerTo(sdp)))

@@ -9,13 +9,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { inviteClaims, type RelayProcess, runnerClaims, startRelay } from '@nestri/testing'
+import '@nestri/testing/end-process'
+import { TestViewer } from '@nestri/testing/viewer'
 import type { PeerConnection } from 'node-datachannel'
 import { ask, makeOffer, newPeer, sendVideo } from '../http-sessions.ts'
-import { anInvite, aRunner } from '../keys.ts'
-import { startRelay } from '../relay-process.ts'
-import type { RelayProcess } from '../relay-process.ts'
 import { scrape } from '../scrape.ts'
-import { TestViewer } from '../viewer.ts'
 
 /** The room that is played. Whoever sends junk may watch it, and holds no token that could end it. */
 export const ROOM = 'arena'
@@ -61,7 +60,7 @@ export async function openScene(): Promise<Scene> {
     await startRelay({ NESTRI_MESH: 'on', NESTRI_MESH_MDNS: 'false', ...LITTLE_MEMORY, ...tls.env }),
   )
   const plainUrl = relay.url.replace('https:', 'http:')
-  const token = await relay.keys.sign(aRunner(ROOM, { maxViewers: 1_000 }))
+  const token = await relay.keys.sign(runnerClaims(ROOM, { maxViewers: 1_000 }))
   const publisher = newPeer()
   stack.defer(() => publisher.close())
   const { sdp, track } = await makeOffer(publisher, 'SendOnly')
@@ -104,7 +103,7 @@ export async function openScene(): Promise<Scene> {
 
 /** A viewer of the room that sees its picture. */
 async function watch(relay: RelayProcess, role: 'player' | 'spectator'): Promise<TestViewer> {
-  const viewer = new TestViewer({ url: relay.url, room: ROOM, token: await relay.keys.sign(anInvite(ROOM, role)) })
+  const viewer = new TestViewer({ url: relay.url, room: ROOM, token: await relay.keys.sign(inviteClaims(ROOM, role)) })
   await viewer.playing()
   return viewer
 }

@@ -5,11 +5,11 @@ import { readFile } from 'node:fs/promises'
 import { parseMessage, relayToRunner, relayToViewer } from '@nestri/protocol'
 import type { RunnerMessage, ViewerMessage } from '@nestri/protocol'
 import { waitFor, withDeadline } from '@nestri/runtime'
+import { inviteClaims, runnerClaims } from '@nestri/testing'
 import type { GenericSchema } from 'valibot'
 import { WebSocket } from 'ws'
 import { announceText, helloText } from '../ask.ts'
 import { makeOffer, newPeer } from '../http-sessions.ts'
-import { anInvite, aRunner } from '../keys.ts'
 import { statsOf } from '../scrape.ts'
 import { mutate } from './mutate.ts'
 import { ROOM } from './scene.ts'
@@ -43,7 +43,7 @@ interface Talk {
 /** Viewers of the room that is played and of rooms that are not there. */
 export async function fuzzViewers({ relay, viewer }: Scene, work: Work): Promise<void> {
   const hellos = [ROOM, ROOM, 'nobody', 'nothing'].map(async (room, i) => {
-    const token = await relay.keys.sign(anInvite(room, i % 2 === 0 ? 'player' : 'spectator'))
+    const token = await relay.keys.sign(inviteClaims(room, i % 2 === 0 ? 'player' : 'spectator'))
     return Buffer.from(helloText(room, { token }))
   })
   const sdp = await answerTo((await viewer.message('offer')).sdp)
@@ -71,7 +71,7 @@ export async function fuzzRunners({ relay, plainUrl }: Scene, work: Work): Promi
   const offers = [await readFile(GOLDEN_OFFER, 'utf8'), (await makeOffer(peer, 'SendOnly')).sdp]
   peer.close()
   const rooms = Array.from({ length: 2 * CLIENTS }, (_, i) => `room-${i}`)
-  const tokens = await Promise.all(rooms.map(async (room) => await relay.keys.sign(aRunner(room))))
+  const tokens = await Promise.all(rooms.map(async (room) => await relay.keys.sign(runnerClaims(room))))
   const first = rooms.map((room, i) => Buffer.from(announceText(room, { token: tokens[i] })))
   const encoder = { name: 'x264enc', codec: 'h264', type: 'software', memory: 'system', fallbackReason: '' } as const
   const messages: RunnerMessage[] = [

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A viewer without a browser: speaks `WS /signal`, answers with libdatachannel, decrypts and counts packets.
+// A viewer without a browser: speaks `WS /signal`, answers with libdatachannel, decrypts and counts packets. A test that
+// uses it also imports `@nestri/testing/end-process`.
 
 import {
   INPUT_STREAM_ID,
@@ -14,9 +15,8 @@ import { waitFor } from '@nestri/runtime'
 import { PeerConnection, RtcpReceivingSession } from 'node-datachannel'
 import type { DataChannel, Track } from 'node-datachannel'
 import { WebSocket } from 'ws'
-import './data-channel.ts'
-import { beginsVp8KeyFrame, parseRtp } from './rtp.ts'
-import type { RtpHeader } from './rtp.ts'
+import { beginsKeyFrame, parseRtp } from './rtp.ts'
+import type { RtpPacket } from './rtp.ts'
 
 export interface ViewerOptions {
   url: string
@@ -24,11 +24,19 @@ export interface ViewerOptions {
   token?: string
   resume?: string
   role?: 'player' | 'spectator'
+  maxKbps?: number
+  /**
+   * Default true; `requestKeyFrame` needs it. libdatachannel's receiver reports sometimes claim thousands of lost packets
+   * on a clean connection, and the relay then lowers the bitrate.
+   */
+  sendsRtcp?: boolean
   /** What a proxy in front of the relay would add. */
   headers?: Readonly<Record<string, string>>
   /** Rewrites each offer, e.g. to lead the media through a proxy. */
   mapOffer?: (sdp: string) => string
-  onVideo?: (packet: RtpHeader) => void
+  /** Gets every packet, also probes and padding, with the offer that describes it. */
+  onPacket?: (kind: string, packet: RtpPacket, offer: string) => void
+  onVideo?: (packet: RtpPacket) => void
 }
 
 export class TestViewer implements Disposable {
@@ -60,13 +68,14 @@ export class TestViewer implements Disposable {
     this.closed = new Promise((resolve) => this.socket.once('close', (code) => resolve(code)))
     this.socket.on('error', () => undefined)
     this.socket.on('open', () => {
-      const { room, token, resume, role } = options
+      const { room, token, resume, role, maxKbps } = options
       const hello = { type: 'hello', version: SIGNALING_VERSION, room } as const
       this.send({
         ...hello,
         ...(token === undefined ? {} : { token }),
         ...(resume === undefined ? {} : { resume }),
         ...(role === undefined ? {} : { role }),
+        ...(maxKbps === undefined ? {} : { maxKbps }),
       })
     })
     this.socket.on('message', (data: Buffer) => {
@@ -165,22 +174,25 @@ export class TestViewer implements Disposable {
 
   #onTrack(track: Track): void {
     this.#tracks.push(track)
-    track.setMediaHandler(new RtcpReceivingSession())
-    if (track.type() === 'video') this.#video = track
+    if (this.#options.sendsRtcp !== false) track.setMediaHandler(new RtcpReceivingSession())
+    const kind = track.type()
+    if (kind === 'video') this.#video = track
     const playoutDelay = this.#extension('playout-delay')
     const captureTime = this.#extension('abs-capture-time')
     track.onMessage((bytes) => {
       const packet = parseRtp(bytes)
+      if (packet === undefined) return
+      this.#options.onPacket?.(kind, packet, this.#offer)
       // Probes for bandwidth are made of padding and have their own payload type.
-      if (packet === undefined || packet.payload.length < 3 || packet.payloadType === 127) return
-      if (track.type() === 'audio') {
+      if (packet.payload.length < 3 || packet.payloadType === 127) return
+      if (kind === 'audio') {
         this.audioPackets++
         return
       }
       this.videoPackets++
       if (packet.extensions.has(playoutDelay)) this.withPlayoutDelay++
       if (packet.extensions.has(captureTime)) this.withCaptureTime++
-      if (beginsVp8KeyFrame(packet.payload)) this.keyFrames++
+      if (beginsKeyFrame('vp8', packet.payload)) this.keyFrames++
       this.#options.onVideo?.(packet)
     })
   }

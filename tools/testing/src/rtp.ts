@@ -1,5 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads RTP packets (RFC 3550, header extensions RFC 8285) as a receiver gets them after decryption. Pure.
+// Builds and reads unencrypted RTP packets (RFC 3550, header extensions RFC 8285). Pure.
+
+const VERSION_AND_EXTENSION = 0x90
+const ONE_BYTE_PROFILE = 0xbede
+
+export interface RtpOptions {
+  payloadType: number
+  sequence: number
+  timestamp: number
+  ssrc: number
+  marker: boolean
+  /** One-byte header extensions (RFC 8285): id and value. */
+  extensions: readonly { id: number; value: Uint8Array }[]
+  payload: Uint8Array
+}
+
+export function buildRtp(options: RtpOptions): Buffer {
+  const { payloadType, sequence, timestamp, ssrc, marker, extensions, payload } = options
+  const parts = extensions.map(({ id, value }) => Buffer.from([(id << 4) | (value.length - 1), ...value]))
+  const length = parts.reduce((sum, part) => sum + part.length, 0)
+  const padded = Math.ceil(length / 4) * 4
+  const header = Buffer.alloc(16 + padded)
+  header[0] = VERSION_AND_EXTENSION
+  header[1] = (marker ? 0x80 : 0) | payloadType
+  header.writeUInt16BE(sequence & 0xffff, 2)
+  header.writeUInt32BE(timestamp >>> 0, 4)
+  header.writeUInt32BE(ssrc, 8)
+  header.writeUInt16BE(ONE_BYTE_PROFILE, 12)
+  header.writeUInt16BE(padded / 4, 14)
+  let at = 16
+  for (const part of parts) {
+    part.copy(header, at)
+    at += part.length
+  }
+  return Buffer.concat([header, payload])
+}
 
 /** What a test asks of a packet. */
 export interface RtpPacket {
@@ -40,7 +75,7 @@ export function parseRtp(bytes: Uint8Array): RtpPacket | undefined {
 
 function readExtensions(block: Uint8Array, profile: number, into: Map<number, Uint8Array>): void {
   const twoByte = (profile & 0xfff0) === 0x1000
-  if (profile !== 0xbede && !twoByte) return
+  if (profile !== ONE_BYTE_PROFILE && !twoByte) return
   for (let i = 0; i < block.length; ) {
     const first = block[i] ?? 0
     if (first === 0) {
@@ -85,4 +120,23 @@ function isVp8KeyFrame(payload: Uint8Array): boolean {
     if ((extension & 0x30) !== 0) header++
   }
   return ((payload[header] ?? 1) & 1) === 0
+}
+
+/** The first packet of a VP8 frame, or a later one. Only the headers mean something. */
+export function vp8Payload({ first, key, bytes }: { first: boolean; key: boolean; bytes: number }): Buffer {
+  const payload = Buffer.alloc(Math.max(12, bytes))
+  payload[0] = first ? 0x10 : 0x00
+  if (first) payload[1] = key ? 0x10 : 0x11
+  if (first && key) Buffer.from([0x9d, 0x01, 0x2a, 0x00, 0x05, 0xd0, 0x02]).copy(payload, 4)
+  return payload
+}
+
+/** Number of PLI and FIR messages in an RTCP compound packet (RFC 4585 §6.3.1, RFC 5104 §4.3.1). */
+export function countKeyFrameRequests(bytes: Buffer): number {
+  let count = 0
+  for (let at = 0; at + 4 <= bytes.length; at += 4 + 4 * bytes.readUInt16BE(at + 2)) {
+    const format = (bytes[at] ?? 0) & 0x1f
+    if (bytes[at + 1] === 206 && (format === 1 || format === 4)) count++
+  }
+  return count
 }

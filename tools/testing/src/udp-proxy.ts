@@ -148,6 +148,15 @@ export async function openUdpProxyProcess(target: number, port: number): Promise
   }
 }
 
+/** Leads the media of an offer through a proxy: its UDP candidates get the proxy's port, those for TCP go. */
+export function throughProxy(sdp: string, mediaPort: number, proxyPort: number): string {
+  return sdp
+    .split('\r\n')
+    .filter((line) => !(line.startsWith('a=candidate') && line.includes(' tcp ')))
+    .map((line) => (line.startsWith('a=candidate') ? line.replace(` ${mediaPort} typ`, ` ${proxyPort} typ`) : line))
+    .join('\r\n')
+}
+
 if (import.meta.main) {
   await using proxy = await openUdpProxy(Number(process.argv[2]), Number(process.argv[3]))
   process.on('message', (impairment: Partial<Impairment>) => proxy.impair(impairment))

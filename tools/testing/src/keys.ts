@@ -32,6 +32,7 @@ export async function makeKeys(folder: string): Promise<TestKeys> {
     await writeFile(
       join(folder, `${kid}.json`),
       JSON.stringify({ ...(await exportJWK(privateKey)), alg: 'EdDSA', use, kid, namespace }),
+      { mode: 0o600 },
     )
   }
   const signWith = async (kid: string, claims: AnyClaims): Promise<string> => {
@@ -53,15 +54,19 @@ export function inSeconds(seconds: number): number {
   return Math.floor(Date.now() / 1_000) + seconds
 }
 
-export function anInvite(room: string, role: 'player' | 'spectator', change: Partial<InviteClaims> = {}): InviteClaims {
-  return { use: 'invite', room, role, generation: 1, exp: inSeconds(600), ...change }
+export function inviteClaims(
+  room: string,
+  role: 'player' | 'spectator',
+  change: Partial<InviteClaims> = {},
+): InviteClaims {
+  return { use: 'invite', room, role, generation: 1, exp: inSeconds(3600), ...change }
 }
 
-export function aRunner(room: string, change: Partial<RunnerClaims> = {}): RunnerClaims {
+export function runnerClaims(room: string, change: Partial<RunnerClaims> = {}): RunnerClaims {
   const limits = { public: false, seats: 1, maxViewers: 100 }
   return { use: 'runner', room, uid: `uid-${room}`, epoch: 1, generation: 1, ...limits, ...change }
 }
 
-export function anOperator(): OperatorClaims {
-  return { use: 'operator', exp: inSeconds(600) }
+export function operatorClaims(): OperatorClaims {
+  return { use: 'operator', exp: inSeconds(3600) }
 }
