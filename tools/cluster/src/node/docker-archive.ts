@@ -3,6 +3,7 @@
 // Pure.
 
 import { createHash } from 'node:crypto'
+import { Header } from 'tar/header'
 
 export interface ImageFile {
   /** Path inside of the image, without a leading slash. */
@@ -25,27 +26,11 @@ const BLOCK = 512
 export function tar(files: readonly ImageFile[]): Buffer {
   const parts = files.flatMap(({ path, mode, content }) => {
     const padding = Buffer.alloc((BLOCK - (content.length % BLOCK)) % BLOCK)
-    return [header(path, mode, content.length), content, padding]
+    const header = Buffer.alloc(BLOCK)
+    new Header({ type: 'File', path, mode, size: content.length, uid: 0, gid: 0, mtime: new Date(0) }).encode(header)
+    return [header, content, padding]
   })
   return Buffer.concat([...parts, Buffer.alloc(2 * BLOCK)])
-}
-
-function header(path: string, mode: number, size: number): Buffer {
-  const block = Buffer.alloc(BLOCK)
-  const octal = (value: number, digits: number): string => `${value.toString(8).padStart(digits, '0')}\0`
-  block.write(path, 0)
-  block.write(octal(mode, 7), 100)
-  block.write(octal(0, 7), 108)
-  block.write(octal(0, 7), 116)
-  block.write(octal(size, 11), 124)
-  block.write(octal(0, 11), 136)
-  // The checksum counts its own field as spaces.
-  block.write('        ', 148)
-  block.write('0', 156)
-  block.write('ustar\x0000', 257)
-  const sum = block.reduce((total, byte) => total + byte, 0)
-  block.write(`${sum.toString(8).padStart(6, '0')}\0 `, 148)
-  return block
 }
 
 /** The archive of an image. */

@@ -113,7 +113,7 @@ async function fetchToolchain(config: ToolsConfig, folder: string, { log, signal
   const onFailure = (error: unknown, pauseMs: number): void =>
     log(`the download failed (${messageOf(error)}); again in ${pauseMs / 1000} s`)
   const archive = await withRetries(() => download(url, signal), { onFailure, signal })
-  const sum = hashFiles(readZip(archive))
+  const sum = await hashFiles(readZip(archive))
   if (sum !== toolchain.h1) {
     throw new ToolsError(`${url} has the sum ${sum} instead of ${toolchain.h1}`, 'Use another GOPROXY, or install Go.')
   }
@@ -153,7 +153,7 @@ async function download(url: string, signal: AbortSignal | undefined): Promise<B
 /** Module zips know no modes: what lies in the folders of programs is made executable. */
 async function unpack(archive: Buffer, prefix: string, folder: string): Promise<void> {
   const folders = new Set<string>()
-  for (const { name, content } of readZip(archive)) {
+  for await (const { name, content } of readZip(archive)) {
     const relative = name.slice(prefix.length)
     if (!name.startsWith(prefix) || relative.split('/').includes('..'))
       throw new Error(`${name} is not below ${prefix}`)

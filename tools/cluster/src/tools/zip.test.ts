@@ -36,26 +36,27 @@ function makeZip(files: Record<string, string>): Buffer {
   return Buffer.concat([...bodies, list, end])
 }
 
-test('files come out of an archive as they went in', () => {
+test('files come out of an archive as they went in', async () => {
   const archive = makeZip({ 'm@v1/b.txt': 'b'.repeat(1_000), 'm@v1/a.txt': 'a' })
-  const files = [...readZip(archive)].map(({ name, content }) => [name, content.toString()])
+  const files = []
+  for await (const { name, content } of readZip(archive)) files.push([name, content.toString()])
   assert.deepEqual(files, [
     ['m@v1/b.txt', 'b'.repeat(1_000)],
     ['m@v1/a.txt', 'a'],
   ])
 })
 
-test('what is no archive is refused', () => {
-  assert.throws(() => [...readZip(Buffer.from('<html>not found</html>'))], /not a zip file/)
+test('what is no archive is refused', async () => {
+  await assert.rejects(readZip(Buffer.from('<html>not found</html>')).next(), /not a zip file/)
   const archive = makeZip({ a: 'b' })
-  assert.throws(() => [...readZip(archive.subarray(0, archive.length - 10))], /not a zip file/)
+  await assert.rejects(readZip(archive.subarray(0, archive.length - 10)).next(), /not a zip file/)
 })
 
-test("the sum is that of Go's checksum database: over sorted names, whatever the order in the archive", () => {
-  const file = (name: string, text: string): { name: string; content: Buffer } => ({ name, content: Buffer.from(text) })
+test("the sum is that of Go's checksum database: over sorted names, whatever the order in the archive", async () => {
+  const sumOf = async (a: string) => await hashFiles(readZip(makeZip({ 'm@v1/b.txt': 'b', 'm@v1/a.txt': a })))
   // printf '%s  m@v1/%s\n' "$(printf a | sha256sum | cut -c-64)" a.txt "$(printf b | sha256sum | cut -c-64)" b.txt |
   //   openssl sha256 -binary | base64
   const sum = 'h1:LixU2AJlTXsRMdPBUh1cmgHxn5+8BYp50F7leUEy6Ic='
-  assert.equal(hashFiles([file('m@v1/b.txt', 'b'), file('m@v1/a.txt', 'a')]), sum)
-  assert.notEqual(hashFiles([file('m@v1/b.txt', 'b'), file('m@v1/a.txt', 'A')]), sum)
+  assert.equal(await sumOf('a'), sum)
+  assert.notEqual(await sumOf('A'), sum)
 })
