@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The fixed text of docs/benchmarks.md: the summary's rows, what each bench and row measures, and what each plot shows.
+// The fixed text of the benchmark pages: the headline rows, what each bench and row measures, and what each plot shows.
 
 import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
@@ -14,9 +14,26 @@ export const HEADLINES: readonly Headline[] = [
   { bench: 'latency', row: 'stream-bitrate 720p60', label: 'Video bandwidth for each viewer' },
   { bench: 'latency', row: 'runner-cpu 720p60', label: 'CPU of a room, without game and desktop' },
   { bench: 'latency', row: 'runner-pss', label: 'Memory of a room, without game and desktop' },
-  { bench: 'fanout', row: 'relay-cpu-per-packet', label: 'Relay CPU for each packet to each of 50 viewers' },
-  { bench: 'hop', row: 'relay-kill-black', label: 'The video pauses when a relay of a mesh is killed' },
+  { bench: 'lines', row: 'stale loss-2%', label: 'Late video at 2 % loss' },
+  { bench: 'lines', row: 'stale stall-150ms', label: 'Late video with a 150 ms stall every 4 s, as on Wi-Fi' },
+  { bench: 'lines', row: 'stale drop-1.5M', label: 'Late video when the connection falls to 1.5 Mbit/s' },
+  { bench: 'lines', row: 'back-after drop-1.5M', label: 'The bitrate is back at 80 % after that' },
+  { bench: 'rooms', row: 'ratio glass-to-glass p50 ours/selkies', label: 'Delay of a frame' },
+  { bench: 'rooms', row: 'ratio input-to-photon p50 ours/selkies', label: 'Delay of a key press' },
+  { bench: 'rooms', row: 'ratio cpu ours/selkies', label: 'CPU time' },
+  { bench: 'rooms', row: 'ratio memory ours/selkies', label: 'Memory' },
+  { bench: 'fanout', row: 'relay-cpu-per-packet', label: 'Relay CPU for each packet to each viewer' },
+  { bench: 'fanout', row: 'player-forward-latency 50 spectators', label: 'A frame passes the relay to the player' },
+  { bench: 'peers', row: 'ratio ours/janus', label: 'Our CPU time for a packet, divided by that of Janus' },
+  { bench: 'peers', row: 'ratio ours/livekit', label: 'The same for LiveKit' },
+  { bench: 'hop', row: 'hop-added-latency', label: 'Delay that a second relay adds' },
+  { bench: 'hop', row: 'drain-black player', label: 'The video pauses when the player’s relay drains' },
+  { bench: 'hop', row: 'relay-kill-black', label: 'The video pauses when the room’s relay is killed' },
+  { bench: 'portal', row: 'play machine', label: 'From Play to the first frame, on one machine' },
+  { bench: 'portal', row: 'play cluster', label: 'The same on a cluster' },
   { bench: 'reconcile', row: 'apply-to-pod 10k', label: 'A new room gets its pod, among 10,000 rooms' },
+  { bench: 'reconcile', row: 'operator-rss 10k', label: 'Memory of the operator' },
+  { bench: 'reconcile', row: 'restart-in-sync 10k', label: 'A restarted operator has checked every room' },
 ]
 
 export const BENCH_TEXTS: readonly BenchText[] = [

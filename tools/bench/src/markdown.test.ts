@@ -57,23 +57,37 @@ function sources(notes = ''): Sources {
 
 test('the README shows a missed target in bold, with the note that explains it', () => {
   const readme = renderReadme(sources('# join\nThe handshake does.\n'))
-  assert.match(readme, /\| join \| \*\*3 \/ .* ms\*\* \| p50 ≤ 2 \|$/m)
+  assert.match(readme, /\| join \| \*\*3 \/ .* ms\*\* \| p50 ≤ 2 \| From click to frame\. \|$/m)
   assert.match(readme, /^- \*\*join\.\*\* The handshake does\.$/m)
-  assert.match(readme, /\| cpu \| 30 % of a core \| ≤ 60 \|$/m)
-  assert.doesNotMatch(readme, /heal/)
+  assert.match(readme, /\| cpu \| 30 % of a core \| ≤ 60 \|/m)
+  assert.match(readme, /^\| heal 3 relays, 10 rooms \| 30 ms \| {2}\|/m)
+  assert.equal(readme.match(/^\| join \|/gm)?.length, 1)
 })
 
-test('the page starts with the summary, then the method, and shows no targets', () => {
-  const page = renderPage(sources('# introduction\nhello\n# method\n## Method\n# join\nThe handshake does.\n'))
-  assert.match(page, /# Benchmarks\n\nhello\n\n\| what \|.*\n.*\n\| A viewer joins .*\n\n## Method\n\n## Latency/)
-  assert.match(page, /^\| A viewer joins \| 3 ms \| [\d.]+ ms \| \[join\]\(#latency\) \|$/m)
-  assert.match(page, /^\| cpu \| 30 % of a core \|/m)
-  assert.doesNotMatch(page, /≤|\*\*|handshake/)
+test('the page shows only headline rows, with their method and a link to the full table', () => {
+  const page = renderPage(sources('# introduction\nhello\n# summary latency\nBy a clock.\n# join\nThe handshake.\n'))
+  assert.match(page, /# Benchmarks\n\nhello\n\n## Latency\n\nBy a clock\.\n\n\| what \|/)
+  assert.match(page, /^\| A viewer joins \| 3 ms \(p95: [\d.]+\) \|$/m)
+  assert.match(page, /`npm run bench:latency` at commit `abc`, on 2 cores of c\. .*bench\/README\.md#latency\)/)
+  assert.doesNotMatch(page, /≤|\*\*|handshake|cpu|Not measured/)
 })
 
-test('the summary has ten rows, and each of them is recorded', async () => {
+test('the page leaves out a bench without headline rows', () => {
+  const elsewhere = [{ bench: 'hop', row: 'join', label: 'Of another bench' }]
+  assert.doesNotMatch(renderPage({ ...sources(), headlines: elsewhere }), /Latency/)
+})
+
+test('every bench with a headline row has its method in the notes', async () => {
+  const notes = parseNotes(await readFile(new URL('../notes.md', import.meta.url), 'utf8'))
+  for (const { bench } of HEADLINES) assert.ok(notes.has(`summary ${bench}`), bench)
+})
+
+test('every headline row is recorded', async () => {
   const recorded = (await readReports(RESULTS)).flatMap(({ bench, rows }) => rows.map(({ name }) => `${bench} ${name}`))
-  assert.equal(HEADLINES.filter(({ bench, row }) => recorded.includes(`${bench} ${row}`)).length, 10)
+  assert.deepEqual(
+    HEADLINES.filter(({ bench, row }) => !recorded.includes(`${bench} ${row}`)),
+    [],
+  )
 })
 
 test("no recorded time, rate or memory size has a target, except the gateway's two budgets", async () => {
@@ -127,7 +141,7 @@ test('an SVG exists for every plot that has rows, and only for those', () => {
   }
   assert.match(files.get('bench-join.svg') ?? '', /Join &amp; see/)
   assert.match(files.get('bench-heal.svg') ?? '', /ms over relays/)
-  const page = renderPage(sources())
+  const page = renderReadme(sources())
   assert.match(page, /img\/bench-cpu\.svg/)
   assert.doesNotMatch(page, /bench-none/)
 })

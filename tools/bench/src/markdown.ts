@@ -29,7 +29,7 @@ export interface BenchText {
   plots: readonly Plot[]
 }
 
-/** A row of the summary at the top of the page. */
+/** A row that docs/benchmarks.md shows. */
 export interface Headline {
   bench: string
   row: string
@@ -56,43 +56,33 @@ export interface Sources {
   notes: ReadonlyMap<string, string>
 }
 
-const GENERATED =
-  '<!-- Written by `npm run bench` from tools/bench/results/; edit tools/bench/results/notes.md instead. -->'
+const GENERATED = '<!-- Written by `npm run bench` from tools/bench/results/; edit tools/bench/notes.md instead. -->'
 
-/** The text of docs/benchmarks.md: the summary, the method, then every bench. */
+/** The text of docs/benchmarks.md: the method, then the headline rows of each bench that has some. */
 export function renderPage(sources: Sources): string {
   const { notes } = sources
   return `${paragraphs([
     GENERATED,
     '# Benchmarks',
     notes.get('introduction'),
-    summary(sources),
-    notes.get('method'),
-    ...measured(sources).map(({ text, report }) => renderBench(text, report, notes)),
-    notes.get('one-off'),
+    ...measured(sources).map(({ text, report }) => summary(text, report, sources)),
+    notes.get('closing'),
   ])}\n`
 }
 
-/** The text of tools/bench/README.md: every row that has a target, and why targets are missed. */
+/** The text of tools/bench/README.md: the full table of every bench, and why targets are missed. */
 export function renderReadme(sources: Sources): string {
   const { notes } = sources
-  const rows = measured(sources).flatMap(({ text, report }) =>
-    report.rows.filter(({ target }) => target !== null).map((row) => ({ text, row })),
-  )
-  const cells = rows.map(({ text, row }) => [
-    `[${text.bench}](../../docs/benchmarks.md#${anchorOf(text)})`,
-    row.name,
-    row.ok === false ? `**${resultOf(row)}**` : resultOf(row),
-    describeTarget(row.target),
-  ])
-  const missed = rows.map(({ row }) => row).filter((row) => misses(row).length > 0)
+  const benches = measured(sources)
+  const missed = benches.flatMap(({ report }) => report.rows).filter((row) => misses(row).length > 0)
   return `${paragraphs([
     GENERATED,
-    '# Benchmark tools',
+    '# Benchmark tools and full results',
     notes.get('readme'),
-    table(['bench', 'row', 'result', 'target'], cells),
+    ...benches.map(({ text, report }) => renderBench(text, report, notes)),
     missedTargets(missed, notes),
     notes.get('without targets'),
+    notes.get('one-off'),
   ])}\n`
 }
 
@@ -117,16 +107,22 @@ function anchorOf({ title }: BenchText): string {
 }
 
 /** Rows that a partial run has not measured are left out. */
-function summary(sources: Sources): string {
-  const benches = measured(sources)
-  const cells = sources.headlines.flatMap(({ bench, row: name, label }) => {
-    const found = benches.find(({ text }) => text.bench === bench)
-    const row = found?.report.rows.find((candidate) => candidate.name === name)
-    if (found === undefined || row === undefined) return []
-    const cell = (value: number | undefined): string => (value === undefined ? '' : `${rounded(value)} ${row.unit}`)
-    return [[label, cell(row.value ?? row.p50), cell(row.p95), `[${name}](#${anchorOf(found.text)})`]]
+function summary(text: BenchText, report: Report, { headlines, notes }: Sources): string {
+  const cells = headlines.flatMap(({ bench, row: name, label }) => {
+    const row = report.rows.find((candidate) => candidate.name === name)
+    if (bench !== text.bench || row === undefined) return []
+    const tail = row.p95 === undefined ? '' : ` (p95: ${rounded(row.p95)})`
+    return [[label, `${rounded(row.value ?? row.p50)} ${row.unit}${tail}`]]
   })
-  return table(['what', 'median', 'p95', 'details'], cells)
+  if (cells.length === 0) return ''
+  const { cpu, cores } = report.machine
+  const link = `[Full table](../tools/bench/README.md#${anchorOf(text)})`
+  return paragraphs([
+    `## ${text.title}`,
+    notes.get(`summary ${text.bench}`),
+    table(['what', 'median'], cells),
+    `Measured by \`${text.command}\` at commit \`${report.commit}\`, on ${cores} cores of ${cpu}. ${link}.`,
+  ])
 }
 
 function renderBench(text: BenchText, report: Report, notes: ReadonlyMap<string, string>): string {
@@ -134,7 +130,7 @@ function renderBench(text: BenchText, report: Report, notes: ReadonlyMap<string,
   const machine = `${cpu}, ${cores} cores, ${memoryGib} GiB, Linux ${kernel}, ${system}, Node ${node.slice(1)}`
   const plots = text.plots
     .filter((plot) => plotRows(plot, report).length > 0)
-    .map(({ file, title }) => `![${title}](img/${file}.svg)`)
+    .map(({ file, title }) => `![${title}](../../docs/img/${file}.svg)`)
   return paragraphs([
     `## ${text.title}`,
     `\`\`\`\n${text.command}\n\`\`\``,
@@ -147,14 +143,15 @@ function renderBench(text: BenchText, report: Report, notes: ReadonlyMap<string,
 }
 
 function resultTable(text: BenchText, rows: readonly Row[]): string {
-  const shown = rows.filter(({ name }) => text.shown?.test(name) !== false)
+  const shown = rows.filter(({ name, target }) => target !== null || text.shown?.test(name) !== false)
   const meanings = shown.map(({ name }) => meaningOf(text, name))
   const cells = shown.map((row, i) => [
     row.name,
-    resultOf(row),
+    row.ok === false ? `**${resultOf(row)}**` : resultOf(row),
+    row.target === null ? '' : describeTarget(row.target),
     meanings[i] === meanings[i - 1] ? 'as above' : (meanings[i] ?? ''),
   ])
-  return table(['row', 'result', 'what it measures'], cells)
+  return table(['row', 'result', 'target', 'what it measures'], cells)
 }
 
 /** The sentence for a row; empty where it has none. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes docs/benchmarks.md, its plots and tools/bench/README.md from the reports and notes in tools/bench/results/.
+// Writes docs/benchmarks.md, its plots and tools/bench/README.md from tools/bench/results/ and tools/bench/notes.md.
 
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
@@ -8,8 +8,9 @@ import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
 import { parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { parseReport, type Report } from './report.ts'
 
-/** Where the committed reports and notes are. */
+/** Where the committed reports are. */
 export const RESULTS: string = fileURLToPath(new URL('../results/', import.meta.url))
+const NOTES: string = fileURLToPath(new URL('../notes.md', import.meta.url))
 const README: string = fileURLToPath(new URL('../README.md', import.meta.url))
 const DOCS: string = fileURLToPath(new URL('../../../docs/', import.meta.url))
 
@@ -21,13 +22,13 @@ export async function readReports(folder: string): Promise<Report[]> {
 
 /** Rewrites the notes' relative links for a page in `folder`. */
 function rebaseLinks(notes: string, folder: string): string {
-  return notes.replaceAll(/(?<=\]\()\.\.\/[^)#]*/g, (path) => relative(folder, join(RESULTS, path)))
+  return notes.replaceAll(/(?<=\]\()\.\.\/[^)#]*/g, (path) => relative(folder, join(dirname(NOTES), path)))
 }
 
 /** The text of every generated file, by its absolute path. */
 export async function render(): Promise<Map<string, string>> {
   const reports = await readReports(RESULTS)
-  const notes = await readFile(join(RESULTS, 'notes.md'), 'utf8')
+  const notes = await readFile(NOTES, 'utf8')
   const sources = (folder: string): Sources => ({
     texts: BENCH_TEXTS,
     headlines: HEADLINES,
