@@ -37,7 +37,7 @@ frames. Half way, the bitrate falls from 6 to 2 Mbit/s.`,
     bench: 'viewers',
     title: 'Without a browser',
     command: 'npm run bench:latency -- --viewer native',
-    about: `[nestri view](view.md) and Chromium play the same room in turns, in full screen on the same X server: 720p60 in H.264 at
+    about: `[nestri view](../../docs/view.md) and Chromium play the same room in turns, in full screen on the same X server: 720p60 in H.264 at
 6 Mbit/s, without sound. Both decode and draw on the CPU. The bench reads the server's pixels every millisecond, and
 dates a new frame midway between two readings. That server has no refresh: a frame counts as soon as it is drawn.
 Chromium slows down more than the window does, so the ratios are better on a slower or busier machine.`,
