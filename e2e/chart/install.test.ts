@@ -17,7 +17,7 @@ import { applyStrictly, NAMESPACE, objectsOf, personEnv } from './helm.ts'
 import type { Rendered } from './helm.ts'
 
 const run = promisify(execFile)
-const PAGES = ['docs/install.md', 'docs/networking.md', 'docs/operations.md']
+const PAGES = ['docs/install.md', 'docs/networking.md', 'docs/operations.md', 'docs/monitoring.md']
 const blocks = (await Promise.all(PAGES.map(blocksOf))).flat()
 /** Types of the conditions that rooms and relays have. */
 const conditions = [...(await readFile(`${ROOT}docs/errors.md`, 'utf8')).matchAll(/^### (\w+)$/gm)].map(

@@ -42,8 +42,8 @@ async function deleteFromHome(file: string): Promise<void> {
     'jsonpath={.items[0].spec.containers[0].image}',
   )
   const claim = await scene.run('get', 'pvc', '-o', 'jsonpath={.items[0].metadata.name}')
-  const pod = (await blocksOf('docs/saves.md')).find(({ text }) => text.startsWith('apiVersion: v1\nkind: Pod\n'))
-  assert.ok(pod, 'docs/saves.md has no pod')
+  const pod = (await blocksOf('docs/storage.md')).find(({ text }) => text.startsWith('apiVersion: v1\nkind: Pod\n'))
+  assert.ok(pod, 'docs/storage.md has no pod')
   const text = pod.text.replace(/image: \S+/, `image: ${image}`).replace('ada-home', claim)
   await scene.kubectl.applyObjects(NAMESPACE, parse(text) as object)
   await scene.run('wait', '--for=condition=Ready', '--timeout=120s', 'pod/copy')

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The README's room after `npm run up`, and the only relay pod is lost during play.
+// The room of docs/cluster.md after `npm run up`, and the only relay pod is lost during play.
 
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
@@ -12,9 +12,11 @@ import { assertWhole, startPlaying, threeNodes } from '../support/nodes/scene.ts
 
 const { scene, step } = threeNodes()
 
-step("the README's room streams beside the demo, and all of it fits on two cores", async () => {
+step("the manual's second room streams beside the demo, and all of it fits on two cores", async () => {
   const [, input = ''] =
-    /```yaml\n(apiVersion: nestri[^`]*kind: NestriRoom[^`]*)```/.exec(await readFile(`${ROOT}README.md`, 'utf8')) ?? []
+    /```yaml\n(apiVersion: nestri[^`]*kind: NestriRoom[^`]*)```/.exec(
+      await readFile(`${ROOT}docs/cluster.md`, 'utf8'),
+    ) ?? []
   const [, room] = /\/(\S+) created$/.exec(await scene.kubectl.run(['apply', '-f', '-'], { input })) ?? []
   assert.ok(room, 'the room is not a new one')
   await roomIs(scene, NAMESPACE, room, 'Streaming')

@@ -355,7 +355,7 @@ const PLACES: Readonly<Record<string, string>> = {
 }
 
 test('every resource of examples/ and of the page about saved games can be applied', async () => {
-  const page = readFileSync(fileURLToPath(new URL('../../../docs/saves.md', import.meta.url)), 'utf8')
+  const page = readFileSync(fileURLToPath(new URL('../../../docs/storage.md', import.meta.url)), 'utf8')
   const blocks = [...page.matchAll(/^```yaml\n([^]*?)^```$/gm)].map(([, text = '']) => text)
   const files = readdirSync(EXAMPLES_FOLDER)
     .filter((name) => name.endsWith('.yaml'))
