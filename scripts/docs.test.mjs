@@ -40,11 +40,40 @@ function problemOf(file, link) {
   return `${file}: ${target} has no heading for #${anchor}`
 }
 
+/** Targets of a document's links, as it writes them. */
+function linksOf(text) {
+  return [...prose(text).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link]) => link)
+}
+
 test('links of documents lead to files and headings that are there', () => {
   const problems = [...documents].flatMap(([file, text]) =>
-    [...prose(text).matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, link]) => problemOf(file, link) ?? []),
+    linksOf(text).flatMap((link) => problemOf(file, link) ?? []),
   )
   deepEqual(problems, [])
+})
+
+test('the index of the manual links to every page', () => {
+  const linked = new Set(linksOf(documents.get('docs/README.md')).map((link) => join('docs', link.split('#')[0])))
+  const pages = projectFiles(/^docs\/([^/]+|[^/]+\/README)\.md$/).filter((file) => file !== 'docs/README.md')
+  ok(pages.length > 40)
+  deepEqual(
+    pages.filter((file) => !linked.has(file)),
+    [],
+  )
+})
+
+test('pages and headings that releases cite are still there', () => {
+  const cited = read('scripts/checks/cited-documents.txt').match(/^[^#\n].*/gm)
+  deepEqual(
+    cited.flatMap((link) => problemOf('.', link) ?? []),
+    [],
+  )
+})
+
+test('the README links to the common tasks by name', () => {
+  for (const task of ['install with Helm', 'restore a backup', 'see why a game lags', 'play on a phone']) {
+    ok(documents.get('README.md').includes(`[${task}](docs/`), task)
+  }
 })
 
 test('variables that documents name are read somewhere', () => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The commands that helm prints after an installation, run as a user would paste them into a shell. Nothing runs rooms and
-// relays here: the test says of each that it is as it should be.
+// The commands that helm prints after an installation, and those of the README, run as a user would paste them into a
+// shell. Nothing runs rooms and relays here: the test says of each that it is as it should be.
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -10,7 +10,9 @@ import { startApiServer, waitEstablished } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { CHART } from '@nestri/deploy'
 import type { Tool } from '@nestri/deploy'
-import { helmFor, HELMS, NAMESPACE, personEnv } from './helm.ts'
+import { ROOT } from '../support/config.ts'
+import { blocksOf, commandsOf as commandsOfBlock } from './document.ts'
+import { helmFor, HELMS, NAMESPACE, objectsOf, personEnv } from './helm.ts'
 
 const run = promisify(execFile)
 const LINK = 'https://play.example.org/?room=games.doom#t=x'
@@ -102,3 +104,38 @@ for (const program of HELMS) {
     })
   })
 }
+
+test("the README's commands lead from an empty cluster to a GPU room, a link and dashboards", async () => {
+  const blocks = await blocksOf('README.md')
+  const textOf = (language: string): string =>
+    blocks
+      .filter((block) => block.language === language)
+      .map(({ text }) => text)
+      .join('')
+  const [install = '', apply = '', list = '', link = '', monitor = '', ...more] = commandsOfBlock(textOf('sh')).filter(
+    (command) => /^(helm|kubectl) /.test(command),
+  )
+  assert.deepEqual(more, [])
+
+  await using api = await startApiServer()
+  const env = await personEnv(api, 'helm4')
+  const shell = async (command: string): Promise<string> =>
+    (await run('/bin/sh', ['-ec', command], { cwd: ROOT, env, timeout: STEP_WITHIN_MS })).stdout
+
+  assert.match(await shell(install), /STATUS: deployed/)
+  for (const plural of ['nestrirooms', 'nestrirelays']) await waitEstablished(api, `${plural}.nestri.io`)
+  await shell(apply)
+  const stored = await api.request('GET', `/apis/nestri.io/v1alpha1/namespaces/${NAMESPACE}/nestrirooms/racer`)
+  assert.partialDeepStrictEqual(stored.json, objectsOf(textOf('yaml'))[0])
+
+  const table = await shell(list)
+  assert.match(table, /^doom .*\nracer .* exclusive /m)
+
+  const body = { metadata: { name: 'doom-invites' }, stringData: { 'player-link': LINK } }
+  await api.request('POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, { body })
+  assert.equal(await shell(link), LINK)
+
+  await shell(monitor)
+  const dashboards = await shell(`kubectl get configmaps -n ${NAMESPACE} -l grafana_dashboard -o name`)
+  assert.equal(dashboards.trim().split('\n').length, 5, dashboards)
+})
