@@ -20,6 +20,8 @@ const TRIAL = `
   echo 0 >/proc/sys/net/ipv4/ip_forward`
 /** A new namespace forwards packets where the machine does. */
 const QUIET = 'echo 0 >/proc/sys/net/ipv4/ip_forward; ip link set lo up'
+/** X servers of two networks choose the same display number, and would replace each other's socket. */
+const OWN_DISPLAYS = 'mkdir -p -m 1777 /tmp/.X11-unix; mount -t tmpfs -o mode=1777 none /tmp/.X11-unix'
 /** A link-local address appears seconds after its link, and Chromium then aborts its requests. IPv6 may be off. */
 const withoutLinkLocal = (link: string): string => `ip link set ${link} addrgenmode none || true`
 const START_MS = 10_000
@@ -43,7 +45,7 @@ export function enterOwnNetwork(url: string): string | false {
     const output = trial.stderr?.trim().split('\n').at(-1) ?? trial.error?.message ?? ''
     return `needs network namespaces, ip and nft: ${output}`
   }
-  const program = `${QUIET}; exec setpriv --pdeathsig KILL -- "$0" "$@"`
+  const program = `${QUIET}; ${OWN_DISPLAYS}; exec setpriv --pdeathsig KILL -- "$0" "$@"`
   const command = [process.execPath, ...process.execArgv, fileURLToPath(url), ...process.argv.slice(2)]
   const { status } = spawnSync('unshare', [...SPACES, program, ...command], { env, stdio: 'inherit' })
   process.exit(status ?? 1)
