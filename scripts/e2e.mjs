@@ -3,14 +3,15 @@
 // Kubernetes with everything on it, runs the journeys of e2e/cluster one after the other, and takes everything away. With
 // KUBECONFIG set only the journeys run, against that cluster.
 
-import { mkdirSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { node24, root } from './setup/paths.mjs'
-import { affectedBy, changedOrExit } from './test/changed.mjs'
+import { affectedBy, changedOrExit, omissions } from './test/changed.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
-import { runsInCi } from './test/slow.mjs'
+import { isLeftOver, runsInCi } from './test/slow.mjs'
+import { filesWith, rowOf } from './test/table.mjs'
 
 const MINUTE_MS = 60_000
 /** All programs of a Kubernetes are compiled in it, where none is in the cache. CI does that at idle priority. */
@@ -25,44 +26,36 @@ const CLEAN_WITHIN_MS = 5 * MINUTE_MS
 /** Journeys in the order in which they are run: first what everything else needs. */
 const FOLDER = 'e2e/cluster'
 const SUFFIX = '.test.ts'
-const found = readdirSync(join(root, FOLDER))
-  .filter((file) => file.endsWith(SUFFIX))
-  .map((file) => file.slice(0, -SUFFIX.length))
-  .sort()
+const journeysWith = (columns) => filesWith({ tier: 'cluster', ...columns }).map((file) => basename(file, SUFFIX))
+const found = journeysWith({})
 const FIRST = ['play']
 /** End or change the operator that the others use. */
 const ALONE = ['failures', 'gpu', 'library', 'uninstall', 'upgrade']
 /** Looks back at all others. */
 const LAST = ['rights']
 /** Build much, and leave the cluster changed: they run only by name, as `npm run verify:long` does it. */
-const BY_NAME = [
-  'from-release',
-  'launchers',
-  'library-journeys',
-  'moonlight',
-  'network',
-  'nvenc',
-  'real-saves',
-  'saved-games',
-]
-/** Show no picture, and wait for the kubelet most of the time: run beside those that share the operator. */
-const QUIET = ['wrong-input', 'saves']
-const sharing = found.filter((name) => ![...FIRST, ...ALONE, ...LAST, ...BY_NAME].includes(name))
+const named = journeysWith({ when: 'named' })
+const sharing = found.filter((name) => ![...FIRST, ...ALONE, ...LAST, ...named].includes(name))
 const usual = [...FIRST, ...sharing, ...ALONE, ...LAST]
-const journeys = [...usual, ...BY_NAME]
+const journeys = [...usual, ...named]
 const fileOf = (journey) => `${FOLDER}/${journey}${SUFFIX}`
 /** Needs no cluster. */
 const MACHINE = 'gpu-machine'
+/** Needs only a control plane. */
+const CHART = 'chart'
 
-const USAGE = `Usage: npm run e2e -- [--only JOURNEY[,JOURNEY] | --changed [REV] | --ci] [--name NAME] [--keep] [--long] | --build
+const USAGE = `Usage: npm run e2e -- [--only JOURNEY[,JOURNEY] | --changed [REV] [--slow] | --ci | --beyond-ci]
+                     [--name NAME] [--keep] [--long] | --build
 
 Starts a Kubernetes on this machine, as root, and runs the journeys of e2e/cluster on it. Without --only, it first tests
 the node, the images, the chart and the operator. With KUBECONFIG set, it runs the journeys on that cluster and nothing
 else. That cluster must accept images from files (npm run cluster, kind, k3d).
 
---only JOURNEY  run only these journeys: ${[...journeys, MACHINE].join(', ')}
+--only JOURNEY  run only these journeys: ${[...journeys, MACHINE, CHART].join(', ')}
 --changed [REV] run only the tests that changes since REV can affect (default: origin/main)
+--slow          with --changed: also run the slow tests
 --ci            leave out the slow tests, as CI does
+--beyond-ci     run the journeys, and of the other files those that CI and the other parts of verify:long do not cover
 --name NAME     the cluster's name (default e2e)
 --keep          keep the cluster at the end, for the next run
 --long          longer deadlines
@@ -76,12 +69,12 @@ function wrong(problem) {
 }
 
 function parseArguments(args) {
-  const options = { long: false, keep: false, build: false, machine: false, name: 'e2e', files: [] }
+  const options = { long: false, keep: false, build: false, apart: [], name: 'e2e', files: [], notes: [] }
   const add = (text = '') => {
     for (const one of text.split(',')) {
       const journey = one.replace(`${FOLDER}/`, '').replace(SUFFIX, '')
-      if (journey === MACHINE) {
-        options.machine = true
+      if (journey === MACHINE || journey === CHART) {
+        options.apart.push(journey)
         continue
       }
       if (!journeys.includes(journey)) wrong(`"${one}" is not a journey`)
@@ -93,16 +86,24 @@ function parseArguments(args) {
     if (arg === '--help') {
       process.stdout.write(USAGE)
       process.exit(0)
-    } else if (['--long', '--keep', '--build'].includes(arg)) options[arg.slice(2)] = true
+    } else if (['--long', '--keep', '--build', '--slow', '--beyond-ci'].includes(arg)) options[arg.slice(2)] = true
     else if (arg === '--ci') Object.assign(options, { ci: true, selects: runsInCi })
     else if (arg === '--changed')
-      options.selects = affectedBy(changedOrExit(args[index + 1]?.startsWith('-') ? undefined : args[++index], wrong))
+      options.changed = changedOrExit(args[index + 1]?.startsWith('-') ? undefined : args[++index], wrong)
     else if (arg === '--only') add(args[++index])
     else if (arg === '--name') options.name = args[++index] ?? wrong('--name wants a name')
     else if (arg.startsWith('-')) wrong(`${arg} is not an option`)
     else add(arg)
   }
   return options
+}
+
+/** Adds what `--changed` selects, and what it has to say about the rest. */
+function withChanges(options) {
+  const { changed } = options
+  if (changed === undefined) return options.slow ? wrong('--slow needs --changed') : options
+  const slow = options.slow || options.long
+  return { ...options, ci: !slow, selects: affectedBy(changed, { slow }), notes: omissions(changed, { slow }) }
 }
 
 function phasesFor({ name, keep, long, files }) {
@@ -114,7 +115,7 @@ function phasesFor({ name, keep, long, files }) {
     deadlineMs: Math.max(JOURNEYS_WITHIN_MS, fileDeadlineMs),
     tests: {
       files: group.map(fileOf).filter((file) => chosen.includes(file)),
-      beside: QUIET.map(fileOf),
+      beside: found.map(fileOf).filter((file) => !rowOf(file).needsIdle),
       timeoutMs: 4 * MINUTE_MS,
       fileDeadlineMs,
     },
@@ -143,14 +144,12 @@ function phasesFor({ name, keep, long, files }) {
       run('journeys', 'journeys that share an operator', sharing),
       run('changes', 'journeys that end or replace it', ALONE),
       run('rights', 'what all of them asked for', LAST),
-      run('long', 'journeys that leave the cluster changed', BY_NAME, 45 * MINUTE_MS),
+      run('long', 'journeys that leave the cluster changed', named, 45 * MINUTE_MS),
     ].filter(({ tests }) => tests.files.length > 0),
     clean: keep ? undefined : { ...clean, commands: [prepare('down')] },
   }
 }
 
-/** Takes longest, and so begins first. */
-const RIGHTS = 'e2e/chart/rights.test.ts'
 /** Waits for what a node starts and ends. */
 const NODE = 'tools/cluster/test/node/node.test.ts'
 
@@ -174,23 +173,32 @@ function imagesOf(what, flags) {
 function partsOf(options) {
   return [
     toolsOf(options),
-    {
-      name: 'simulated',
-      what: 'the operator on simulated nodes, the chart, and the node of this machine',
-      deadlineMs: PARTS_WITHIN_MS,
-      tests: {
-        files: [RIGHTS, 'e2e/simulated/*.test.ts', 'e2e/chart/*.test.ts', NODE],
-        timeoutMs: 4 * MINUTE_MS,
-        fileDeadlineMs: 15 * MINUTE_MS,
-        atOnce: 2,
-        beside: [NODE],
-      },
-    },
-    imagesOf('each image does what it is for', ['--test']),
+    simulated,
+    { ...imagesOf('each image does what it is for', ['--test']), timedAs: 'images' },
     release,
     machine,
     nodes,
   ]
+}
+
+const simulated = {
+  name: 'simulated',
+  what: 'the operator on simulated nodes, the chart, and the node of this machine',
+  deadlineMs: PARTS_WITHIN_MS,
+  tests: {
+    files: filesWith({ tier: 'simulated' }),
+    timeoutMs: 4 * MINUTE_MS,
+    fileDeadlineMs: 15 * MINUTE_MS,
+    atOnce: 2,
+    beside: [NODE],
+  },
+}
+
+const chart = {
+  ...simulated,
+  name: CHART,
+  what: 'the chart, as Helm renders and installs it',
+  tests: { ...simulated.tests, files: simulated.tests.files.filter((file) => file.startsWith('e2e/chart/')) },
 }
 
 /** Starts a cluster of its own. The other files of its folder are parts of `npm run verify:long`. */
@@ -198,7 +206,11 @@ const nodes = {
   name: 'nodes',
   what: "three nodes, of which the relay's dies",
   deadlineMs: PARTS_WITHIN_MS,
-  tests: { files: ['e2e/nodes/relay.test.ts'], timeoutMs: 8 * MINUTE_MS, fileDeadlineMs: 11 * MINUTE_MS },
+  tests: {
+    files: filesWith({ tier: 'nodes' }).filter((file) => rowOf(file).when !== 'named'),
+    timeoutMs: 8 * MINUTE_MS,
+    fileDeadlineMs: 11 * MINUTE_MS,
+  },
 }
 
 /** Its images have a few files, so that it takes seconds. */
@@ -206,7 +218,7 @@ const release = {
   name: 'release',
   what: 'a release is published, and installed from there',
   deadlineMs: PARTS_WITHIN_MS,
-  tests: { files: ['scripts/release/journey.mjs'], timeoutMs: 5 * MINUTE_MS, fileDeadlineMs: 8 * MINUTE_MS },
+  tests: { files: filesWith({ tier: 'release' }), timeoutMs: 5 * MINUTE_MS, fileDeadlineMs: 8 * MINUTE_MS },
 }
 
 /** The runner's image on a virtual GPU. Emulated, so that everything in it takes ten times as long. */
@@ -214,7 +226,7 @@ const machine = {
   name: MACHINE,
   what: 'a room in a machine with a GPU, played from outside',
   deadlineMs: PREPARE_WITHIN_MS,
-  tests: { files: [`e2e/${MACHINE}/*.test.ts`], timeoutMs: 8 * MINUTE_MS, fileDeadlineMs: 10 * MINUTE_MS },
+  tests: { files: filesWith({ tier: MACHINE }), timeoutMs: 8 * MINUTE_MS, fileDeadlineMs: 10 * MINUTE_MS },
 }
 
 /** What the machine is made of. */
@@ -235,9 +247,10 @@ async function main(options) {
   const phases = phasesFor(options)
   const select = (list) => narrow(list, options.selects ?? (() => true))
   const [parts, onCluster] = [select(before(phases.parts, options)), select(phases.journeys)]
-  const needsCluster = onCluster.length > 0 && !options.build && !(options.machine && options.files.length === 0)
+  const needsCluster =
+    onCluster.length > 0 && !options.build && !(options.apart.length > 0 && options.files.length === 0)
   if (!needsCluster && parts.every(({ name }) => name === 'tools')) {
-    process.stdout.write('the change affects no test of npm run e2e\n')
+    process.stdout.write(['the change selects no test of npm run e2e', ...options.notes, ''].join('\n'))
     return
   }
   await setupOrExit('test')
@@ -245,18 +258,21 @@ async function main(options) {
   const chosen = needsCluster ? [...parts, phases.prepare, ...onCluster] : parts
   const cleanUp = needsCluster ? phases.clean : undefined
   const again = (name) => {
-    const only = name === MACHINE ? [MACHINE] : onCluster.find((phase) => phase.name === name)?.tests.files
+    const only = [MACHINE, CHART].includes(name) ? [name] : onCluster.find((phase) => phase.name === name)?.tests.files
     return only === undefined ? 'npm run e2e' : `npm run e2e -- --only ${only.join()}`
   }
   // Each phase has its own files.
-  process.exit(await runInOrder(chosen, { ...options, files: [] }, { startedMs, again, cleanUp }))
+  process.exit(await runInOrder(chosen, { ...options, files: [] }, { startedMs, again, cleanUp, notes: options.notes }))
 }
 
 /** What is run without a cluster. */
 function before(parts, options) {
   if (options.build) return [toolsOf(options), imagesOf('they are built', []), machineFiles]
-  if (options.machine) return [machine]
-  return options.files.length === 0 && (process.env.KUBECONFIG ?? '') === '' ? parts : []
+  if (options.apart.length > 0)
+    return options.apart.flatMap((name) => (name === CHART ? [toolsOf(options), chart] : machine))
+  if (options.files.length > 0 || (process.env.KUBECONFIG ?? '') !== '') return []
+  // All journeys still run: the last one compares the rights that they used with those that were granted.
+  return options['beyond-ci'] ? narrow(parts, isLeftOver) : parts
 }
 
-await main(parseArguments(process.argv.slice(2)))
+await main(withChanges(parseArguments(process.argv.slice(2))))

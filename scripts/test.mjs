@@ -2,19 +2,22 @@
 // `npm test`: prepares the machine, runs the chosen phases, and ends with a table and the counts. A phase that fails does not
 // stop the others.
 
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { root } from './setup/paths.mjs'
-import { affectedBy, changedOrExit } from './test/changed.mjs'
+import { affectedBy, changedOrExit, omissions } from './test/changed.mjs'
 import { phases, SHORT_RUN, SMOKE, stepsFor } from './test/phases.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
 import { runsInCi } from './test/slow.mjs'
+import { recordTimes, TIMES_LOG } from './test/times.mjs'
 
 const isShort = ({ name }) => SHORT_RUN.includes(name)
 const list = (some) => some.map(({ name, what }) => `  ${name.padEnd(11)}${what}`).join('\n')
 
-const USAGE = `Usage: npm test -- [--all | --changed [REV] | --ci] [--only PHASE[,PHASE]] [--long] [FILE...]
+const USAGE = `Usage: npm test -- [--all | --changed [REV] [--slow] | --ci] [--only PHASE[,PHASE]] [--long] [FILE...]
+       npm test -- --record-times [LOG]
 
 Without options it runs these phases, in a few minutes:
 
@@ -26,9 +29,11 @@ ${list(phases.filter((phase) => !isShort(phase)))}
 
 --all            run every phase
 --changed [REV]  run the tests that changes since REV can affect, including those of npm run e2e (default: origin/main)
+--slow           with --changed: also run the slow tests, which CI leaves out
 --ci             run what CI runs after the short run: the other phases, without their slow tests
 --only PHASE     run only these phases; FILEs replace the phase's own list of test files
 --long           like --all, and also run the long tests, with longer deadlines
+--record-times   copy the times of earlier runs from LOG (default: build/test-times.txt) to scripts/test/table.txt
 --help           this text
 `
 const E2E_WITHIN_MS = 120 * 60_000
@@ -44,7 +49,7 @@ function parseArguments([...args]) {
     if (arg === '--help') {
       process.stdout.write(USAGE)
       process.exit(0)
-    } else if (['--all', '--ci', '--long'].includes(arg)) options[arg.slice(2)] = true
+    } else if (['--all', '--ci', '--long', '--slow', '--record-times'].includes(arg)) options[arg.slice(2)] = true
     else if (arg === '--changed') {
       options.changed = true
       options.revision = args[0]?.startsWith('-') ? undefined : args.shift()
@@ -53,10 +58,11 @@ function parseArguments([...args]) {
     else if (arg.startsWith('-')) wrong(`${arg} is not an option`)
     else options.files.push(arg)
   }
-  return options
+  return { ...options, slow: options.slow || (options.changed && options.long) }
 }
 
-function check({ all, changed, ci, only, files }) {
+function check({ all, changed, ci, slow, only, files }) {
+  if (slow && !changed) wrong('--slow needs --changed')
   const unknown = only.find((name) => !phases.some((phase) => phase.name === name))
   if (unknown !== undefined) wrong(`"${unknown}" is not a phase`)
   if (files.length > 0 && only.length !== 1) wrong('FILEs need one phase: --only unit FILE...')
@@ -72,18 +78,21 @@ function phasesNamed({ all, changed, ci, long, only }) {
 }
 
 /** The phases that a change affects, then `npm run e2e`, which makes the same choice among its own. */
-function affected(named, { revision, only }) {
-  const changed = changedOrExit(revision, wrong)
+function affected(named, changed, { revision, only, slow }) {
   process.stdout.write(`${changed.length} files have changed\n`)
   const command = [process.execPath, join(root, 'scripts', 'e2e.mjs'), '--changed', ...(revision ? [revision] : [])]
+  if (slow) command.push('--slow')
   const e2e = { name: 'e2e', what: 'the affected tests of npm run e2e', deadlineMs: E2E_WITHIN_MS, commands: [command] }
-  return [...narrow(named, affectedBy(changed)), ...(only.length === 0 && process.getuid() === 0 ? [e2e] : [])]
+  return [
+    ...narrow(named, affectedBy(changed, { slow })),
+    ...(only.length === 0 && process.getuid() === 0 ? [e2e] : []),
+  ]
 }
 
 /** What this run leaves out, and the commands that run it. */
 function leftOut(chosen, { ci, changed, only }) {
   if (only.length > 0) return []
-  if (ci) return ['left out: the slow tests of scripts/test/slow.mjs (npm run verify:long)']
+  if (ci) return ['left out: the slow tests of scripts/test/table.txt (npm run verify:long)']
   const others = phases.filter(({ name }) => name !== 'smoke' && !chosen.some((phase) => phase.name === name))
   const hasE2e = chosen.some(({ name }) => name === 'e2e')
   return [
@@ -102,18 +111,27 @@ async function prepare(chosen) {
   if (steps.includes('worker')) await setupOrExit('start', { only: ['worker'] })
 }
 
+function record([log = TIMES_LOG]) {
+  if (!existsSync(log)) wrong(`${log} is missing: run some integration tests first`)
+  process.stdout.write(`recorded the times of ${recordTimes(log)} files in scripts/test/table.txt\n`)
+}
+
 async function main(options) {
+  if (options['record-times']) return record(options.files)
   check(options)
   const startedMs = Date.now()
   let chosen = phasesNamed(options)
   // Node 24 lists the test files.
   if (options.changed || options.ci) await setupOrExit('node')
-  if (options.changed) chosen = affected(chosen, options)
+  const changed = options.changed ? changedOrExit(options.revision, wrong) : undefined
+  if (changed) chosen = affected(chosen, changed, options)
   if (options.ci) chosen = narrow(chosen, (file) => runsInCi(file) && !SMOKE.includes(file))
   await prepare(chosen)
   const again = (name) =>
     name === 'e2e' ? 'npm run e2e -- --changed' : `npm test -- --only ${name}${options.long ? ' --long' : ''}`
-  process.exit(await runInOrder(chosen, options, { startedMs, again, notes: leftOut(chosen, options) }))
+  const notes = [...leftOut(chosen, options), ...(changed ? omissions(changed, options) : [])]
+  const ci = options.changed ? !options.slow : options.ci
+  process.exit(await runInOrder(chosen, { ...options, ci }, { startedMs, again, notes }))
 }
 
 await main(parseArguments(process.argv.slice(2)))

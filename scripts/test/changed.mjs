@@ -1,90 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the tests that a change can affect. A test depends on its workspace, on the workspaces that this one imports, and on
-// what USES lists for its folder.
+// Finds the tests that a change can affect.
 
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { root } from '../setup/paths.mjs'
+import { TestInputs } from './inputs.mjs'
+import { runsInCi, SLOW } from './slow.mjs'
+import { rowOf } from './table.mjs'
 
-const ROOM = ['streamer', 'relay', 'web']
-const MANIFESTS = ['charts', 'crds', 'examples']
-/** What the tests of a folder start or read without importing it. The first folder that contains the test counts. */
-const USES = [
-  // One of them decodes our x264's slices with the window's decoder.
-  ['streamer/native/tests', ['view']],
-  ['streamer/test', ['relay', 'images']],
-  ['relay/test/runner-renditions.test.ts', ['streamer']],
-  ['relay/test', ['web', 'charts', 'e2e/released']],
-  ['operator/test', ['relay', 'e2e/released', ...MANIFESTS]],
-  ['local/test', [...ROOM, 'view', 'gateway', 'e2e/released', ...MANIFESTS]],
-  ['e2e/local', [...ROOM, 'local', 'view', 'crds', 'examples']],
-  ['e2e/sandbox', [...ROOM, 'local', 'crds']],
-  ['e2e/moonlight', [...ROOM, 'local', 'gateway', 'crds', 'examples']],
-  ['e2e/friends', [...ROOM, 'local', 'gateway', 'crds', 'examples']],
-  ['e2e/library', [...ROOM, 'local', 'view', 'crds', 'examples']],
-  ['e2e/gpu', [...ROOM, 'local', 'gateway', 'crds', 'examples']],
-  ['e2e/gpu-machine', [...ROOM, 'view', 'images']],
-  ['e2e/cluster', [...ROOM, 'operator', 'images', ...MANIFESTS]],
-  ['e2e/nodes', [...ROOM, 'operator', 'images', ...MANIFESTS]],
-  ['e2e', ['operator', ...MANIFESTS]],
-  ['tools/deploy/test', MANIFESTS],
-  ['images', [...ROOM, 'operator', 'images']],
-]
-/** Unit tests that look at the whole repository. */
-const SEES_ALL = /^(scripts|e2e\/released)\//
-/** Data that unit tests of several workspaces read. */
-const READ_BY_UNITS = [...MANIFESTS, 'e2e/released']
-/** What every test is built or started with. */
-const AFFECTS_ALL = /^(package(-lock)?\.json|tsconfig\.base\.json|\.npmrc|scripts\/)/
-const TEST = /\.test\.(ts|mjs)$/
-
-const isIn = (path, folder) => path === folder || path.startsWith(`${folder}/`)
-const readJson = (path) => JSON.parse(readFileSync(join(root, path), 'utf8'))
-
-/** @returns {Map<string, string[]>} the folders of the workspaces that each workspace imports */
-function workspaceGraph() {
-  const manifests = readJson('package.json').workspaces.map((folder) => [folder, readJson(`${folder}/package.json`)])
-  const folders = new Map(manifests.map(([folder, { name }]) => [name, folder]))
-  const importsOf = ({ dependencies, devDependencies }) =>
-    Object.keys({ ...dependencies, ...devDependencies }).flatMap((name) => folders.get(name) ?? [])
-  return new Map(manifests.map(([folder, manifest]) => [folder, importsOf(manifest)]))
-}
-
-/** The folders whose sources a test depends on. */
-function foldersOf(test, graph) {
-  const own = [...graph.keys()].filter((folder) => isIn(test, folder))
-  const uses = USES.find(([folder]) => isIn(test, folder))?.[1] ?? (test.includes('/src/') ? READ_BY_UNITS : [])
-  const folders = new Set([...own, ...uses])
-  // A Set also visits what is added during the loop.
-  for (const folder of folders) for (const imported of graph.get(folder) ?? []) folders.add(imported)
-  return [...folders]
-}
-
-/** Whether a test names a document. Some tests run the examples of the manual. */
-function reads(test, document) {
-  return TEST.test(test) && readFileSync(join(root, test), 'utf8').includes(basename(document))
-}
+/** Made once, because it reads all sources. */
+let inputs
 
 /**
  * Returns a function that says whether changes to these files can affect a test.
  * @param {readonly string[]} changed paths from the root
+ * @param {{slow?: boolean}} [options] `slow`: also select the files that CI leaves out
  * @returns {(test: string) => boolean} takes a test file, or a folder that a phase covers
  */
-export function affectedBy(changed) {
-  const graph = workspaceGraph()
-  return (test) => {
-    const folders = foldersOf(test, graph)
-    return changed.some((path) => {
-      if (TEST.test(path)) return path === test
-      if (SEES_ALL.test(test) && TEST.test(test)) return true
-      if (path.endsWith('.md')) return reads(test, path)
-      // Helpers of tests are not part of a workspace's program.
-      const helpers = /^(?!scripts).*\/tests?(?=\/)/.exec(dirname(path).concat('/'))?.[0]
-      if (helpers !== undefined) return isIn(test, helpers)
-      return AFFECTS_ALL.test(path) || folders.some((folder) => isIn(path, folder))
-    })
-  }
+export function affectedBy(changed, { slow = false } = {}) {
+  inputs ??= new TestInputs()
+  return (test) => (slow || runsInCi(test)) && changed.some((path) => inputs.affects(path, test))
+}
+
+/**
+ * Lines that say which of the affected tests a run leaves out.
+ * @param {readonly string[]} changed
+ * @param {{slow?: boolean}} options
+ * @returns {string[]}
+ */
+export function omissions(changed, { slow = false }) {
+  const affected = Object.keys(SLOW).filter(affectedBy(changed, { slow: true }))
+  const named = affected.filter((file) => rowOf(file).when === 'named')
+  const others = slow ? 0 : affected.length - named.length
+  const parts = [...new Set(named.map((file) => rowOf(file).part))]
+  return [
+    ...(others > 0 ? [`affected, but left out: the slow tests of ${others} file(s); add --slow to run them`] : []),
+    ...(parts.length > 0 ? [`affected, but left out: npm run verify:long -- --only ${parts.join()}`] : []),
+  ]
 }
 
 /**

@@ -7,7 +7,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'node:test'
-import { affectedBy, changedSince } from './changed.mjs'
+import { projectFiles } from '../project-files.mjs'
+import { affectedBy, changedSince, omissions } from './changed.mjs'
+import { ROWS } from './table.mjs'
 
 const TESTS = {
   protocol: 'packages/protocol/src/errors/exit-status.test.ts',
@@ -24,23 +26,23 @@ const TESTS = {
 const ALL = Object.keys(TESTS).join(' ')
 
 for (const [path, expected] of [
-  ['packages/protocol/src/messages/input.ts', ALL],
+  ['packages/protocol/src/errors/errors.ts', ALL],
   ['package-lock.json', ALL],
   ['scripts/setup/steps.mjs', ALL],
   ['operator/src/main.ts', 'operator chart cluster images'],
-  ['packages/room/src/index.ts', 'native operator launcher browser chart cluster images'],
-  ['relay/src/main.ts', 'relay streamer operator launcher browser cluster images'],
-  ['web/src/main.ts', 'relay launcher browser cluster images'],
+  ['packages/room/src/index.ts', 'operator launcher chart cluster images'],
+  ['relay/src/main.ts', 'relay streamer launcher browser cluster images'],
+  ['web/src/main.ts', 'browser cluster images'],
   ['streamer/native/session.cpp', 'streamer native launcher browser cluster images'],
-  ['local/src/main.ts', 'launcher browser'],
-  ['relay/test/support/viewer.ts', 'relay'],
+  ['local/src/main.ts', 'launcher cluster images'],
+  ['relay/test/support/publisher.ts', 'relay'],
   ['relay/test/admission.test.ts', 'relay'],
-  ['streamer/native/tests/meson.build', 'native'],
+  ['streamer/native/tests/new_test.cpp', 'native'],
   ['README.md', 'launcher'],
   ['docs/lifecycles.md', 'protocol'],
 ]) {
   test(`a change of ${path} affects: ${expected}`, () => {
-    const isAffected = affectedBy([path])
+    const isAffected = affectedBy([path], { slow: true })
     assert.equal(
       Object.keys(TESTS)
         .filter((name) => isAffected(TESTS[name]))
@@ -49,6 +51,30 @@ for (const [path, expected] of [
     )
   })
 }
+
+const selectedBy = (...paths) => ROWS.map(({ file }) => file).filter(affectedBy(paths))
+
+test('all stylesheets together select fewer than 30 integration files, and so do the dashboards', () => {
+  for (const pattern of [/^web\/.*\.css$/, /^charts\/nestri\/dashboards\/|^scripts\/generate\/.*dashboard/]) {
+    const { length } = selectedBy(...projectFiles(pattern))
+    assert.ok(length > 0 && length < 30, `${pattern}: ${length}`)
+  }
+})
+
+test('a file that no test claims selects the tests of the code around it, or else all', () => {
+  assert.ok(selectedBy('packages/homes/src/gone/deleted.ts').includes('packages/homes/test/copies.test.ts'))
+  assert.ok(selectedBy('relay/worker/patches/new.patch').includes('e2e/local/loss.test.ts'))
+  assert.deepEqual(selectedBy('unknown/file'), selectedBy('package-lock.json'))
+})
+
+test('slow tests are selected only on request, and a run says that it left them out', () => {
+  const file = 'relay/test/consent.test.ts'
+  assert.equal(affectedBy([file])(file), false)
+  assert.match(omissions([file], {}).join(), /of 1 file.*--slow/)
+  assert.equal(affectedBy([file], { slow: true })(file), true)
+  assert.deepEqual(omissions([file], { slow: true }), [])
+  assert.match(omissions(['e2e/nodes/random.test.ts'], { slow: true }).join(), /--only nodes-random$/)
+})
 
 test('any changed document runs the check of links, and no change runs no test', () => {
   assert.equal(affectedBy(['docs/saves.md'])('scripts/docs.test.mjs'), true)

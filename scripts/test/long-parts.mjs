@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of `npm run verify:long`. Each takes at most 40 minutes on two slow cores; split a part that outgrows that.
+// table.txt says which integration tests each part runs.
 
 import { join } from 'node:path'
 import { node24, ownProgram, root } from '../setup/paths.mjs'
 import { phases } from './phases.mjs'
-import { expand, filesOf } from './select.mjs'
-import { SLOW } from './slow.mjs'
+import { isLeftOver } from './slow.mjs'
+import { filesWith } from './table.mjs'
 
 const MINUTE_MS = 60_000
 const TOOLS = ['helm3', 'kubeconform', 'kube-linter', 'kube-score', 'kube-router', 'gitops']
@@ -44,40 +45,27 @@ function slowOf(name) {
     group: 'slow',
     what: `the tests of the phase ${name} that CI leaves out`,
     options: { long: false },
-    // A getter, because listing files needs the set-up and --help does not.
-    get tests() {
-      const elsewhere = expand(parts.flatMap((part) => (part.group === 'slow' ? [] : (part.tests?.files ?? []))))
-      return {
-        ...phase.tests,
-        files: filesOf(phase.tests).filter((file) => file in SLOW && !elsewhere.includes(file)),
-      }
-    },
+    tests: { ...phase.tests, files: phase.tests.files.filter(isLeftOver) },
   }
 }
 
 /**
- * A part with journeys of e2e/nodes.
- * @param {string} name
- * @param {string} what
- * @param {string[]} files
+ * Adds the files that the table gives to a part. Journeys of e2e/cluster run after its commands, on one cluster.
+ * @param {Part} part
  * @returns {Part}
  */
-function onNodes(name, what, files) {
-  const paths = files.map((file) => `e2e/nodes/${file}.test.ts`)
-  return { name: `nodes-${name}`, group: 'nodes', what: `on three nodes: ${what}`, tests: tests(paths) }
+function withRows(part) {
+  const files = filesWith({ part: part.name })
+  if (files.length === 0) return part
+  if (filesWith({ part: part.name, tier: 'cluster' }).length > 0) {
+    return { ...part, covers: files, commands: [...(part.commands ?? []), journeys(files.join())] }
+  }
+  const own = part.tests ?? tests([])
+  return { ...part, tests: { ...own, files: [...own.files, ...files] } }
 }
 
-/**
- * A part with journeys of e2e/service.
- * @param {string} name
- * @param {string} what
- * @param {string[]} [files]
- * @returns {Part}
- */
-function asService(name, what, files = [name]) {
-  const paths = files.map((file) => `e2e/service/${file}.test.ts`)
-  return { name: `service-${name}`, group: 'service', what: `with a real systemd: ${what}`, tests: tests(paths) }
-}
+const onNodes = (name, what) => ({ name: `nodes-${name}`, group: 'nodes', what: `on three nodes: ${what}` })
+const asService = (name, what) => ({ name: `service-${name}`, group: 'service', what: `with a real systemd: ${what}` })
 
 /** @type {Part[]} */
 export const parts = [
@@ -85,104 +73,82 @@ export const parts = [
   {
     name: 'slow-e2e',
     group: 'slow',
-    what: 'all of npm run e2e, with the journeys that CI leaves out',
+    what: 'the tests of npm run e2e that CI leaves out, and the journeys that share their cluster',
     options: { long: false },
-    commands: [program('e2e.mjs')],
+    commands: [program('e2e.mjs', '--beyond-ci')],
+    covers: [...filesWith({ tier: 'simulated' }), ...filesWith({ tier: 'cluster' })],
   },
   {
     name: 'models',
     what: 'many more random sequences against access control, the decision about a room, the portal, and saves',
     tests: tests(
-      [
-        'relay/src/auth/access-model.test.ts',
-        'operator/src/room/model.test.ts',
-        'portal/src/state/model.test.ts',
-        'packages/homes/test/model.test.ts',
-      ],
+      ['relay/src/auth/access-model.test.ts', 'operator/src/room/model.test.ts', 'portal/src/state/model.test.ts'],
       2,
     ),
   },
   {
     name: 'relays',
     what: '5,000 simulated meshes, relays behind NATs, 20,000 invalid messages of each kind, and libsrtp',
-    tests: tests(
-      [
-        'relay/src/mesh/directory/simulation.test.ts',
-        'relay/test/{fuzz,mesh-hosts}.test.ts',
-        'scripts/setup/worker-recipe.test.mjs',
-      ],
-      2,
-    ),
+    tests: tests(['relay/src/mesh/directory/simulation.test.ts', 'scripts/setup/worker-recipe.test.mjs'], 2),
   },
   {
     name: 'parsers',
     what: 'libFuzzer runs ten minutes on each native parser',
-    tests: tests(['e2e/local/fuzz.test.ts']),
   },
   {
     name: 'input',
     group: 'rooms',
     what: '10,000 clicks and taps, and a phone in the demo',
-    tests: tests(['e2e/local/{phone,pointer}.test.ts']),
   },
   {
     name: 'video',
     group: 'rooms',
     what: 'other frame sizes and codecs, long lines, and a minute at 80 Mbit/s',
-    tests: tests(['e2e/local/{far,h265,high-rate,sizes}.test.ts']),
   },
   {
     name: 'install',
     group: 'rooms',
     what: "upstream's media worker, and nestri from a git URL",
-    tests: tests(['e2e/local/upstream-worker.test.ts', 'local/test/installed.test.ts']),
   },
   {
     name: 'friends',
     what: 'friends play through routers and a public relay, in network namespaces',
-    tests: tests(['e2e/friends/{public-relay,router}.test.ts']),
   },
   {
     name: 'library-machine',
     group: 'library',
     what: "the library's journeys on one machine, with screenshots in build/screenshots",
-    tests: tests(['e2e/library/*.test.ts', 'e2e/friends/library.test.ts']),
   },
   {
     name: 'library-cluster',
     group: 'library',
     what: "the library's journeys on a cluster",
-    commands: [journeys('library,library-journeys,saved-games')],
   },
   {
     name: 'moonlight-machine',
     group: 'moonlight',
     what: "Moonlight's protocol core pairs and plays on one machine",
-    tests: tests(['e2e/moonlight/*.test.ts', 'e2e/friends/moonlight.test.ts', 'e2e/local/bitrate-cap.test.ts']),
   },
   {
     name: 'moonlight-cluster',
     group: 'moonlight',
     what: 'the same on a cluster',
-    commands: [program('images.mjs', '--test', 'gateway'), journeys('moonlight')],
+    commands: [program('images.mjs', '--test', 'gateway')],
   },
   {
     name: 'gpu-rooms',
     group: 'gpu',
     what: 'browsers and Moonlight play on the test drivers of NVENC and VA-API, which also hang and crash',
-    tests: tests(['e2e/gpu/*.test.ts', 'e2e/local/gpu-choice.test.ts', 'streamer/test/hardware-session.test.ts']),
   },
   {
     name: 'gpu-pod',
     group: 'gpu',
     what: "a room with nvidia.com/gpu plays through NVENC's test driver, and the doctor tests it in the pod",
-    commands: [journeys('nvenc')],
   },
   {
     name: 'other-systems',
     group: 'systems',
     what: "the set-up with the os-release of Ubuntu, Fedora and Arch, and conda-forge's newest GCC (with micromamba)",
-    tests: tests(['e2e/friends/other-systems.test.ts']),
   },
   {
     name: 'one-image',
@@ -190,50 +156,43 @@ export const parts = [
     what: 'builds the image nestri, and plays it',
     commands: [program('images.mjs', '--test', 'nestri')],
   },
-  asService('debian12', 'the package on Debian 12, also with the data of 80b9206', ['debian12', 'released']),
+  asService('debian12', 'the package on Debian 12, also with the data of 80b9206'),
   asService('debian13', 'the package on Debian 13'),
   asService('units', 'nestri service install, user units and the watchdog'),
   asService('podman', 'the Quadlet and the Compose files, with rootless Podman'),
   {
     name: 'soak',
     what: "half an hour of sessions, while one of the launcher's children is killed each minute",
-    tests: { ...tests(['e2e/service/soak.test.ts']), timeoutMs: 38 * MINUTE_MS },
+    tests: { ...tests([]), timeoutMs: 38 * MINUTE_MS },
   },
   {
     name: 'unattended',
     what: 'late networks, 400 days, reverse proxies and an idle library; it needs micromamba and an idle machine',
-    tests: tests(['e2e/friends/{unattended,proxy,local-name,idle}.test.ts']),
   },
   {
     name: 'saves',
     what: 'Godot, Wine and LÖVE save at Ctrl-C, and Wine runs inside and outside a room',
-    tests: tests(['e2e/local/real-saves.test.ts']),
   },
   {
     name: 'sandbox',
     what: 'what sandboxed games reach and save, their limits, and a labwc room',
-    tests: tests(['e2e/sandbox/*.test.ts']),
   },
   {
     name: 'games',
     what: 'fifteen emulators and games are played through the page',
-    tests: tests(['e2e/local/games.test.ts']),
   },
   {
     name: 'screen',
     group: 'rooms',
     what: 'SuperTux and a large LÖVE window fill the video, and more encoders follow the size of the page',
-    tests: tests(['e2e/local/screen.test.ts']),
   },
   {
     name: 'clients',
     what: 'aiortc, pion, ffmpeg and GStreamer play and publish rooms; Caddy and Traefik (with cargo and micromamba)',
-    tests: tests(['e2e/local/{clients,proxies}.test.ts']),
   },
   {
     name: 'view',
     what: 'nestri view with certificates, other codecs, a mesh, bad lines and bad decoders, and on the GPU machine',
-    tests: tests(['e2e/local/view-troubles.test.ts', 'e2e/gpu-machine/view.test.ts']),
   },
   {
     name: 'tools',
@@ -243,18 +202,16 @@ export const parts = [
   {
     name: 'chart',
     what: 'the chart with both Helms and the manifest checkers',
-    tests: tests(['e2e/chart/*.test.ts'], 2),
+    tests: tests([], 2),
   },
   {
     name: 'pod-saves',
     what: 'Godot, Wine and LÖVE save when their room on a cluster is suspended',
-    commands: [journeys('real-saves')],
   },
   {
     name: 'launcher-rooms',
     group: 'launchers',
     what: 'RetroArch plays a ROM on one machine',
-    tests: tests(['e2e/local/launchers.test.ts']),
   },
   {
     name: 'launcher-images',
@@ -266,7 +223,6 @@ export const parts = [
     name: 'launcher-pods',
     group: 'launchers',
     what: 'Steam, Lutris and RetroArch start in pods, and a gamepad works in a sandbox under the seccomp profile',
-    commands: [journeys('launchers')],
   },
   {
     name: 'released-images',
@@ -279,13 +235,13 @@ export const parts = [
     group: 'cluster',
     what: 'an upgrade from the images of 0.1.0 and back, and enforced network policies',
     // Compiling kube-router inside the journey would use up that test's deadline.
-    commands: [tools('kube-router'), journeys('from-release,network')],
+    commands: [tools('kube-router')],
   },
-  onNodes('faults', 'nodes die, are drained and are cut off during play', ['relay', 'faults']),
-  onNodes('changes', 'zones, and a restored backup', ['zones', 'restore']),
-  onNodes('moonlight', 'an app plays through the load balancer, and a full home is refused', ['moonlight']),
-  onNodes('upgrade', 'an upgrade from the images of 80b9206 during play', ['upgrade']),
-  onNodes('random', '30 random faults', ['random']),
+  onNodes('faults', 'nodes die, are drained and are cut off during play'),
+  onNodes('changes', 'zones, and a restored backup'),
+  onNodes('moonlight', 'an app plays through the load balancer, and a full home is refused'),
+  onNodes('upgrade', 'an upgrade from the images of 80b9206 during play'),
+  onNodes('random', '30 random faults'),
   {
     name: 'desktops',
     what: "apt's simulation of the set-up on GNOME, KDE and others, on Debian 12 and 13",
@@ -313,4 +269,4 @@ export const parts = [
     what: 'an operator with 10,000 rooms; it measures, so the machine must be idle',
     commands: [program('bench.mjs', 'reconcile', '--json', join(root, 'build', 'reconcile.json'))],
   },
-]
+].map(withRows)

@@ -9,6 +9,7 @@ import { gatewayPackages, testPackages, viewPackages } from '../packages.mjs'
 import { plainEnvironment } from '../setup/command.mjs'
 import { prepareBuild, surroundings } from '../setup/meson.mjs'
 import { root } from '../setup/paths.mjs'
+import { logTime } from './times.mjs'
 
 const PROJECTS = [
   { folder: 'streamer/native' },
@@ -87,6 +88,7 @@ const all = []
 for (const { folder, packages } of PROJECTS) {
   const source = join(root, folder)
   const build = await buildTests(source, packages)
+  const startedMs = Date.now()
   const status = run('meson', 'test', '-C', build, '--print-errorlogs', '--no-rebuild')
   const tests = results(build)
   if (tests.length === 0) {
@@ -95,5 +97,6 @@ for (const { folder, packages } of PROJECTS) {
   }
   all.push(...tests.map((one) => ({ ...one, file: join(source, 'tests') })))
   if (status !== 0) process.exitCode = status
+  else logTime(`${folder}/tests`, Date.now() - startedMs)
 }
 if (process.argv[2]) writeFileSync(process.argv[2], JSON.stringify(summarize(all)))

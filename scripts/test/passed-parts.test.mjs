@@ -9,7 +9,7 @@ import test from 'node:test'
 import { parts } from './long-parts.mjs'
 import { recordResult, remaining } from './passed-parts.mjs'
 
-const THREE = [{ name: 'a' }, { name: 'b' }, { name: 'c' }]
+const THREE = ['a', 'b', 'c'].map((name) => ({ name, fingerprint: 'now' }))
 
 function resultsFor(t) {
   const folder = mkdtempSync(join(tmpdir(), 'nestri-parts-'))
@@ -17,7 +17,8 @@ function resultsFor(t) {
   const file = join(folder, 'results.json')
   return {
     file,
-    record: (name, failed) => recordResult(file, { name, ms: 1, result: { failed } }, 'abc'),
+    record: (name, failed, fingerprint = 'now') =>
+      recordResult(file, { name, ms: 1, result: { failed } }, 'abc', fingerprint),
     left: (options) =>
       remaining(file, THREE, options)
         .map(({ name }) => name)
@@ -32,6 +33,14 @@ test('repeats failed and unfinished parts, and not passed ones', (t) => {
   assert.equal(left(), 'ac')
   record('b', 1)
   assert.equal(left(), 'abc', 'a failure removes the earlier pass')
+})
+
+test('repeats a part that passed with other inputs, or under a release that recorded none', (t) => {
+  const { file, record, left } = resultsFor(t)
+  writeFileSync(file, '{"a": {"commit": "eb24aa4", "ms": 1}}')
+  record('b', 0, 'earlier')
+  record('c', 0)
+  assert.equal(left(), 'ab')
 })
 
 test('starts a new round after a complete one, or on request', (t) => {

@@ -3,6 +3,7 @@
 
 import { join } from 'node:path'
 import { node24, root } from '../setup/paths.mjs'
+import { filesWith, ROWS } from './table.mjs'
 
 const MINUTE_MS = 60_000
 const bin = (name) => join(root, 'node_modules', '.bin', name)
@@ -19,16 +20,17 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
  * @property {Tests} [tests]
  * @property {boolean} [isRequired] if it fails, the later phases do not run
  * @property {{long?: boolean}} [options] replace those of the run
+ * @property {string} [timedAs] the row of the table that gets the time of `commands`
  * @property {string[]} [covers] for `--changed`: the tests that `program` or `commands` run, as files or folders
  */
 
 /**
  * @typedef {object} Tests node:test files; each test counts
  * @property {string[]} files globs
- * @property {string[]} [except] globs of those that another phase runs
  * @property {number} timeoutMs for each test
  * @property {number} [fileDeadlineMs] with it the files run one after the other, each within it
  * @property {number} [atOnce] so many of them at the same time
+ * @property {string[]} [alone] files that run one by one, after the others
  * @property {string[]} [beside] files that mostly wait, and run beside the others
  */
 
@@ -36,20 +38,6 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
 const BASIC = ['packages', 'npm', 'node']
 /** Those whose results a room streams with. */
 export const MEDIA = ['worker', 'addon', 'viewer']
-
-/** Tests of sockets, files and processes. They mostly wait, and no frame in them has to arrive on time. */
-const UNTIMED = [
-  'relay/test/{admission,alerts,drain,exposure,http,latecomers,metrics,monitoring,pod,released,revocation,router-pipe,shared-port,whep,whip,worker-smoke}.test.ts',
-  'relay/test/{consent,game,play,portal,routes,seats,whep-mesh}.test.ts',
-  'relay/test/mesh-{garbage,host,hosts,multicast,port,strangers}.test.ts',
-  'streamer/test/{game-life,game-quit,hardware-encoders,home-lock,pod,relay-link,retroarch-saves,retroarch-states,runner,stream-host}.test.ts',
-  'local/test/{foreign-variables,game-quit,homes,installed,launch,released,shells}.test.ts',
-  'tools/deploy/test/*.test.ts',
-  'packages/homes/test/*.test.ts',
-]
-
-/** What `npm start` reads, beside what an API server does. */
-const BESIDE_A_CLUSTER = 'local/test/api-server.test.ts'
 
 /** The real journeys of the short run. */
 export const SMOKE = ['e2e/local/input.test.ts', 'relay/test/admission.test.ts']
@@ -127,7 +115,7 @@ export const phases = [
     deadlineMs: 20 * MINUTE_MS,
     builds: ['go-modules', 'api-server'],
     tests: {
-      files: ['tools/cluster/test/*.test.ts', 'operator/test/**/*.test.ts', BESIDE_A_CLUSTER],
+      files: filesWith({ tier: 'api-server' }),
       timeoutMs: 3 * MINUTE_MS,
       fileDeadlineMs: 6 * MINUTE_MS,
       // Half of the time they wait for a lease, a back-off or a server that starts.
@@ -146,14 +134,19 @@ export const phases = [
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
     deadlineMs: 20 * MINUTE_MS,
     program: script('test/native.mjs'),
-    covers: ['streamer/native/tests', 'view/native/tests', 'gateway/native/tests'],
+    covers: filesWith({ tier: 'native' }),
   },
   {
     name: 'sockets',
     what: 'tests of the real relay, `npm start` and `npm run up` that do not depend on timing',
     deadlineMs: 20 * MINUTE_MS,
     builds: MEDIA,
-    tests: { files: UNTIMED, timeoutMs: 3 * MINUTE_MS, fileDeadlineMs: 6 * MINUTE_MS, atOnce: 2 },
+    tests: {
+      files: filesWith({ tier: 'sockets' }),
+      timeoutMs: 3 * MINUTE_MS,
+      fileDeadlineMs: 6 * MINUTE_MS,
+      atOnce: 2,
+    },
   },
   {
     name: 'process',
@@ -161,13 +154,11 @@ export const phases = [
     deadlineMs: 55 * MINUTE_MS,
     builds: [...MEDIA, 'window', 'gateway'],
     tests: {
-      files: [
-        '{streamer,view,relay,gateway,local,packages/*}/test/**/*.test.ts',
-        'e2e/{local,friends,gpu,library,moonlight,sandbox}/**/*.test.ts',
-      ],
-      except: [...UNTIMED, BESIDE_A_CLUSTER],
+      files: filesWith({ tier: 'process' }),
+      atOnce: 2,
+      // Media at 60 frames a second does not share two cores with another test.
+      alone: ROWS.filter(({ needsIdle }) => needsIdle).map(({ file }) => file),
       timeoutMs: 5 * MINUTE_MS,
-      // One by one: media at 60 frames a second does not share two cores with another test.
       fileDeadlineMs: 12 * MINUTE_MS,
     },
   },

@@ -8,9 +8,10 @@ import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { passOnIdleness } from '../setup/idleness.mjs'
 import { compileCache, logFolder, node24, root } from '../setup/paths.mjs'
-import { expand, filesOf } from './select.mjs'
+import { expand } from './select.mjs'
 import { skipOptions } from './slow.mjs'
 import { mayRetry } from './timed.mjs'
+import { logTime, longestFirst } from './times.mjs'
 
 const reporter = fileURLToPath(new URL('./reporter.mjs', import.meta.url))
 /** Between the request to end and the end by force. */
@@ -117,14 +118,16 @@ function testCommand({ tests: { timeoutMs } }, files, options, summary) {
  * in which only timed media tests failed runs once more at the end, alone, and is reported as unsteady if it passes.
  */
 async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
-  const { fileDeadlineMs, atOnce = 1, beside = [] } = phase.tests
+  const { fileDeadlineMs, atOnce = 1, beside = [], alone = [] } = phase.tests
   const runFile = async (file, title, output) => {
     const ownDeadlineAtMs = Date.now() + (options.long ? fileDeadlineMs * 4 : fileDeadlineMs)
     const deadlineAtMs = Math.min(ownDeadlineAtMs, phaseDeadlineAtMs)
     if (output === undefined) process.stdout.write(`-- ${title}\n`)
     const makeCommand = (summary) => testCommand(phase, [file], options, summary)
     const name = `test-${file.replaceAll('/', '-')}`
+    const startedMs = Date.now()
     const result = await runCounting(name, makeCommand, options, deadlineAtMs, output)
+    if (result.failed === 0) logTime(file, Date.now() - startedMs, options)
     if (output !== undefined) process.stdout.write(Buffer.concat([Buffer.from(`-- ${title}\n`), ...output]))
     const why = result.late ? ['its process had not ended; does it leave something open?'] : []
     return { ...result, why: [...why, ...result.why].map((one) => `${file}: ${one}`) }
@@ -138,15 +141,17 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
     if (second.failed === 0) unsteady.push(...first.why)
     results.set(file, second)
   }
-  const waiting = files.filter((file) => !beside.includes(file))
+  const sharing = files.filter((file) => !beside.includes(file) && !alone.includes(file))
+  const waiting = atOnce > 1 ? longestFirst(sharing) : sharing
   const quiet = files.filter((file) => beside.includes(file))
-  const isAlone = atOnce === 1 && quiet.length === 0
+  const isAlone = (atOnce === 1 || waiting.length === 1) && quiet.length === 0
   const runAll = async (queue) => {
     for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
       results.set(file, await runFile(file, file, isAlone ? undefined : []))
     }
   }
   await Promise.all([...Array.from({ length: atOnce }, () => runAll(waiting)), runAll(quiet)])
+  for (const file of files.filter((one) => alone.includes(one))) results.set(file, await runFile(file, file))
   for (const file of results.keys()) await runAgain(file)
   const all = [...results.values()]
   const sum = (key) => all.reduce((total, result) => total + result[key], 0)
@@ -157,6 +162,7 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
 
 async function runCommands(phase, options, deadlineAtMs) {
   const result = { passed: 0, failed: 0, skipped: 0, why: [] }
+  const startedMs = Date.now()
   for (const command of phase.commands) {
     const how = await runCommand(command, environment(options), deadlineAtMs)
     if (how === '') result.passed += 1
@@ -166,6 +172,7 @@ async function runCommands(phase, options, deadlineAtMs) {
       result.why.push(`${command.join(' ').replaceAll(`${root}/`, '')}: ${how}`)
     }
   }
+  if (result.failed === 0 && phase.timedAs) logTime(phase.timedAs, Date.now() - startedMs, options)
   return result
 }
 
@@ -180,7 +187,7 @@ export function runPhase(phase, options) {
   const deadlineAtMs = Date.now() + (options.deadlineMs ?? (options.long ? phase.deadlineMs * 6 : phase.deadlineMs))
   if (phase.commands) return runCommands(phase, options, deadlineAtMs)
   // Files that are named run whichever phase they belong to.
-  const files = options.files.length > 0 ? expand(options.files) : phase.tests && filesOf(phase.tests)
+  const files = options.files.length > 0 ? expand(options.files) : phase.tests && expand(phase.tests.files)
   if (files?.length === 0) {
     return Promise.resolve({ passed: 0, failed: 1, skipped: 0, why: [`no file matches ${options.files.join(' ')}`] })
   }

@@ -17,16 +17,6 @@ export function expand(globs) {
 }
 
 /**
- * The test files of a phase.
- * @param {import('./phases.mjs').Tests} tests
- * @returns {string[]}
- */
-export function filesOf({ files, except = [] }) {
-  const excepted = new Set(expand(except))
-  return expand(files).filter((file) => !excepted.has(file))
-}
-
-/**
  * Keeps the test files that `keep` accepts, and drops phases that have none left. A phase that is one program is kept or
  * dropped as a whole, by the paths that it covers. Checks cover no path and are always kept.
  * @param {readonly import('./phases.mjs').Phase[]} phases
@@ -36,7 +26,7 @@ export function filesOf({ files, except = [] }) {
 export function narrow(phases, keep) {
   return phases.flatMap((phase) => {
     if (phase.tests === undefined) return (phase.covers?.some(keep) ?? true) ? [phase] : []
-    const files = filesOf(phase.tests).filter(keep)
-    return files.length === 0 ? [] : [{ ...phase, tests: { ...phase.tests, files, except: [] } }]
+    const files = expand(phase.tests.files).filter(keep)
+    return files.length === 0 ? [] : [{ ...phase, tests: { ...phase.tests, files } }]
   })
 }

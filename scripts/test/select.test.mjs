@@ -9,19 +9,33 @@ import { projectFiles } from '../project-files.mjs'
 import { root } from '../setup/paths.mjs'
 import { parts } from './long-parts.mjs'
 import { phases, SHORT_RUN, stepsFor } from './phases.mjs'
-import { expand, filesOf, narrow } from './select.mjs'
+import { expand, narrow } from './select.mjs'
 import { runsInCi, SLOW } from './slow.mjs'
+import { ROWS } from './table.mjs'
 
-/** `npm run e2e` runs every file of these folders. */
-const OF_E2E = /^(e2e\/(chart|simulated|cluster|gpu-machine)|tools\/cluster\/test\/node)\//
-const filesOfAll = (list) => list.flatMap(({ tests }) => (tests === undefined ? [] : filesOf(tests)))
+const E2E_TIERS = ['simulated', 'images', 'release', 'gpu-machine', 'nodes', 'cluster']
+/** What `npm run e2e` runs without options. */
+const OF_E2E = ROWS.filter(({ tier, when }) => E2E_TIERS.includes(tier) && when !== 'named').map(({ file }) => file)
+const filesOfAll = (list) => list.flatMap(({ tests }) => (tests === undefined ? [] : expand(tests.files)))
 
-test('each test file outside npm run e2e runs exactly once, in npm test -- --all, on three nodes or as a service', () => {
-  const onlyLong = parts.filter(({ name, group = name }) => ['nodes', 'service', 'soak'].includes(group))
-  const run = filesOfAll([...phases.filter(({ name }) => name !== 'smoke'), ...onlyLong])
-  const all = projectFiles(/\.test\.(ts|mjs)$/).filter((file) => !OF_E2E.test(file))
-  assert.deepEqual(new Set(run), new Set(all))
-  assert.equal(run.length, all.length)
+test('each test file is a unit test or has one row in table.txt', () => {
+  const known = [...filesOfAll(phases.filter(({ name }) => name === 'unit')), ...ROWS.map(({ file }) => file)]
+  assert.deepEqual(
+    projectFiles(/\.test\.(ts|mjs)$/).filter((file) => !known.includes(file)),
+    [],
+    'these need a row',
+  )
+  assert.deepEqual(known, [...new Set(known)])
+})
+
+test('each row is in a phase of its tier, or runs by name in a part of verify:long', () => {
+  const runs = (list, name, file) =>
+    list.some((one) => one.name === name && (one.tests?.files ?? one.covers)?.includes(file))
+  for (const { file, tier, when, part } of ROWS) {
+    if (when === 'named' || part !== undefined) assert.ok(runs(parts, part, file), `${file}: no part ${part}`)
+    if (when !== 'named') assert.ok(OF_E2E.includes(file) || runs(phases, tier, file), `${file}: no tier ${tier}`)
+  }
+  for (const { name, tests, commands } of parts) assert.ok((tests?.files ?? commands)?.length > 0, `${name} is empty`)
 })
 
 test('the short run needs no Go build', () => {
@@ -30,18 +44,20 @@ test('the short run needs no Go build', () => {
 })
 
 test('verify:long runs every test that CI leaves out, and no file twice', () => {
-  const run = filesOfAll(parts)
+  const run = parts.flatMap(({ tests }) => tests?.files ?? [])
   assert.deepEqual(run, [...new Set(run)])
   assert.deepEqual(
-    Object.keys(SLOW).filter((file) => !run.includes(file) && !OF_E2E.test(file)),
+    Object.keys(SLOW).filter(
+      (file) => ![...run, ...OF_E2E, ...parts.flatMap(({ covers = [] }) => covers)].includes(file),
+    ),
     [],
   )
 })
 
 test('every file that a part of verify:long names exists', () => {
-  const globs = parts.filter(({ group }) => group !== 'slow').flatMap(({ tests }) => tests?.files ?? [])
+  const files = parts.filter(({ group }) => group !== 'slow').flatMap(({ tests }) => tests?.files ?? [])
   assert.deepEqual(
-    globs.filter((glob) => expand([glob]).length === 0),
+    files.filter((file) => !existsSync(join(root, file))),
     [],
   )
 })
@@ -61,7 +77,9 @@ test('every slow test is in its file', () => {
 })
 
 test('CI replays every release', () => {
-  const replays = projectFiles(/(^e2e\/released\/[^/]+|\/released)\.test\.ts$/)
+  const replays = projectFiles(/(^e2e\/released\/[^/]+|\/released)\.test\.ts$/).filter(
+    (file) => !file.startsWith('e2e/service/'),
+  )
   assert.ok(replays.length >= 5)
   assert.deepEqual(
     replays.filter((file) => file in SLOW),
