@@ -13,7 +13,7 @@ export const workerPackages = {
   'ca-certificates': 'lets npm check the registry',
   // Libraries of the mediasoup worker.
   'flatbuffers-compiler': 'generates the messages between Node and the worker',
-  'libabsl-dev': 'containers, and congestion control of libwebrtc',
+  'libabsl-dev': 'hash maps',
   'libflatbuffers-dev': 'messages between Node and the worker',
   'libsrtp2-dev': 'SRTP where libsrtp cannot be built with OpenSSL; says which version to build',
   'libssl-dev': 'DTLS and the ciphers of SRTP; the addon needs these too',

@@ -9,6 +9,7 @@ import { buildRtp, parseRtp } from '@nestri/testing'
 import { createWorker } from 'mediasoup'
 import { PARITY_PAYLOAD_TYPE } from '../src/sdp/parity.ts'
 import { routerCodecs, viewerCapabilities } from '../src/sfu/router-codecs.ts'
+import { ViewerLink } from '../src/sfu/viewer-link.ts'
 
 const CODECS = {
   video: { mimeType: 'video/VP8', clockRate: 90_000, payloadType: 96 },
@@ -47,13 +48,14 @@ async function openStream(
   })
   const rtpCapabilities = viewerCapabilities(router.rtpCapabilities)
   const consumer = await transport.consume({ producerId: producer.id, rtpCapabilities })
+  const link = (await ViewerLink.of(transport)) ?? assert.fail("this is upstream's worker")
   const sent: Buffer[] = []
   socket.on('message', (packet) => {
     if (isRow(packet) || parseRtp(packet)?.ssrc === consumer.rtpParameters.encodings?.[0]?.ssrc) sent.push(packet)
   })
   const forwarded = (): number => new Set(sent.filter((packet) => !isRow(packet)).map(seqOf)).size
   return async (percent, frames) => {
-    await consumer.setPriority(1 + percent)
+    await link.setFec(consumer, percent)
     for (const [index, frame] of frames.entries()) {
       for (const sequence of frame) {
         const payload = Buffer.from([...VP8_KEY_FRAME, ...range(1_000 + ((sequence * 37) % 100), sequence)])

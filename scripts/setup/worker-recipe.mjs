@@ -19,8 +19,8 @@ export const recipeFolder = join(root, 'relay', 'worker')
 export const sharedHeader = join(root, 'packages', 'native', 'rtp', 'link_meter.h')
 
 const upstreamFolder = join(root, 'node_modules', 'mediasoup', 'worker')
-/** Without these patches upstream's source is not built, or does not run, with the distribution's libraries. */
-export const neededPatches = ['01-dtls-bio-callback.patch', '02-meson-version.patch', '03-precompiled-header.patch']
+/** Without these patches upstream's source is not built with the distribution's libraries. */
+export const neededPatches = ['02-meson-version.patch', '03-precompiled-header.patch']
 /** Two cores need two to three minutes. */
 const BUILD_WITHIN_MS = 30 * 60_000
 const MIB = 1024 * 1024
@@ -143,8 +143,7 @@ async function compile(folder, progress, { srtp, asUpstream, inUnits }) {
     const count = /^\[(\d+\/\d+)\]/.exec(line)?.[1]
     if (count) progress.update(`compiling ${count}`)
   }
-  // Upstream's libwebrtc includes the generated headers without depending on them: a compiler that is faster than the
-  // generator would not find them.
+  // The precompiled header includes generated ones, which must exist before the compiler starts.
   await run('ninja', [GENERATED_HEADER, '-C', output], options)
   await run('ninja', ['mediasoup-worker', '-C', output, `-j${await jobs()}`], { ...options, onLine })
   return join(output, 'mediasoup-worker')

@@ -8,15 +8,9 @@ import { SetupError } from './errors.mjs'
 
 /** Larger ones save little time and leave processors idle at the end. */
 const UNIT_BYTES = 200 * 1024
-/** Lists of sources in meson.build files of the worker. */
-const LISTS = [
-  { file: 'meson.build', list: 'common_sources' },
-  { file: join('deps', 'libwebrtc', 'meson.build'), list: 'libwebrtc_sources' },
-]
-/** What a file defines outside of functions and classes for itself alone, and constants in libwebrtc's way. */
+/** What a file defines outside of functions and classes for itself alone. */
 const OWN_NAMES = [
   /^\t{0,3}(?:(?:alignas\(\d+\)|static|inline|constexpr|thread_local|const)\s+)+[\w:<>,*& ]*?\b(\w+)\s*(?=[[({=;])/gm,
-  /\b(k[A-Z]\w*)\s*(?=[={[])/g,
   /^#define (\w+)/gm,
 ]
 /** Each file names itself so for its log lines; the next one replaces it. */
@@ -80,5 +74,5 @@ async function replaceList(folder, list) {
  * @param {string} source
  */
 export async function compileInUnits(source) {
-  for (const { file, list } of LISTS) await replaceList(dirname(join(source, file)), list)
+  await replaceList(source, 'common_sources')
 }

@@ -21,7 +21,7 @@ export interface LinkSample {
   estimateKbps: number | undefined
   /** Newest round-trip time, in ms. */
   rttMs: number | undefined
-  /** Share of packets lost by the feedback of the last seconds, the newest counting most, 0..1: quick to rise, slow to fall. */
+  /** Share of packets lost lately, 0..1. It keeps its value between receiver reports. */
   recentLossFraction: number
   /** Share of packets lost that a receiver report told of since the last look, 0..1: late, but it is known about what. */
   lossFraction: number

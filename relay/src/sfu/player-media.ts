@@ -10,7 +10,7 @@ export interface LinkStats {
   estimateKbps: number | undefined
   /** Newest round-trip time of the receiver's reports, in ms. */
   rttMs: number | undefined
-  /** Share of packets lost by the feedback of the last seconds, the newest counting most, 0..1. */
+  /** Share of packets lost by the newest receiver report, 0..1. */
   recentLossFraction: number
   packetsSent: number
   bytesSent: number
@@ -20,7 +20,7 @@ export interface LinkStats {
 /** What can be done with the video of a viewer on this relay. Repeating a call costs nothing. */
 export interface VideoControl {
   readonly shown: Rendition
-  /** False once it is known that the worker cannot move the viewer to the second rendition. */
+  /** False if the worker cannot move the viewer to the second rendition. */
   readonly canSwitch: boolean
   readonly canPad: boolean
   /** Whether receiver reports have told of loss lately. */

@@ -10,6 +10,7 @@ import type { Consumer, DataConsumer, DataProducer, PipeTransport, Producer } fr
 import type { MediaSource } from './media-source.ts'
 import type { RtpParameters, SctpStreamParameters, SrtpParameters } from './media-types.ts'
 import type { RoomMedia } from './room-media.ts'
+import { withKnownExtensions } from './router-codecs.ts'
 import { consumerCounters, producerCounters, settledCounters } from './stream-counters.ts'
 import type { StreamCounters } from './stream-counters.ts'
 
@@ -141,18 +142,9 @@ export class RelayPipe {
     const produced: Producers = {}
     try {
       return await this.#withPeerParameters(async () => {
-        for (const { id, kind, rtpParameters } of media) {
-          // No key-frame throttle: only the origin has one, delays of two hops would add up.
-          produced[kind] = await this.#transport.produce({ id, kind, rtpParameters: rtpParameters as RtpParameters })
-        }
-        if (surround !== undefined) {
-          const rtpParameters = surround.rtpParameters as RtpParameters
-          produced.surround = await this.#transport.produce({ id: surround.id, kind: 'audio', rtpParameters })
-        }
-        if (second !== undefined) {
-          const rtpParameters = second.rtpParameters as RtpParameters
-          produced.second = await this.#transport.produce({ id: second.id, kind: 'video', rtpParameters })
-        }
+        for (const stream of media) produced[stream.kind] = await this.#produce(stream)
+        if (surround !== undefined) produced.surround = await this.#produce({ ...surround, kind: 'audio' })
+        if (second !== undefined) produced.second = await this.#produce({ ...second, kind: 'video' })
         const echoed = echo === null ? undefined : await this.#transport.produceData({ sctpStreamParameters: echo })
         this.#received = Object.values(produced)
         return new PipedSource(this.#transport, produced, echoed)
@@ -180,6 +172,15 @@ export class RelayPipe {
 
   close(): void {
     this.#transport.close()
+  }
+
+  /** No key-frame throttle: only the origin has one, delays of two hops would add up. */
+  async #produce({ id, kind, rtpParameters }: PipedStreams['media'][number]): Promise<Producer> {
+    return await this.#transport.produce({
+      id,
+      kind,
+      rtpParameters: withKnownExtensions(rtpParameters as RtpParameters),
+    })
   }
 
   /** Does what the other relay's parameters say. What the worker does not take of them is that relay's mistake. */

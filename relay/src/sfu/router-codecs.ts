@@ -3,6 +3,7 @@
 // matching.
 
 import { OPUS, SURROUND_OPUS, VIDEO_CODECS } from '@nestri/protocol'
+import { getSupportedRtpCapabilities } from 'mediasoup'
 import type { RouterRtpCodecCapability, RtpCapabilities, RtpParameters } from 'mediasoup/types'
 import { H265_CODEC } from './h265.ts'
 
@@ -52,24 +53,13 @@ export function viewerCapabilities(router: RtpCapabilities): RtpCapabilities {
   }
 }
 
-/**
- * The same for a spectator. mediasoup's estimate would cost the worker a third of its time for each packet. Our worker
- * measures the line without it, if the consumer has the header extension.
- */
-export function withoutEstimate({ codecs = [], headerExtensions = [] }: RtpCapabilities): RtpCapabilities {
-  return {
-    codecs: codecs.map((codec) => ({
-      ...codec,
-      rtcpFeedback: (codec.rtcpFeedback ?? []).filter(({ type }) => type !== 'transport-cc' && type !== 'goog-remb'),
-    })),
-    headerExtensions,
-  }
+/** Leaves out transport-wide numbers. mediasoup then also asks for no feedback, and sends no probes. */
+export function withoutTransportFeedback({ codecs = [], headerExtensions = [] }: RtpCapabilities): RtpCapabilities {
+  return { codecs, headerExtensions: headerExtensions.filter(({ uri }) => uri !== TRANSPORT_CC) }
 }
 
-/** Asks the viewer for the transport-wide feedback that `withoutEstimate` hides from mediasoup. */
-export function withTransportFeedback(parameters: RtpParameters): RtpParameters {
-  const [codec, ...others] = parameters.codecs
-  const feedback = codec?.rtcpFeedback ?? []
-  if (codec === undefined || feedback.some(({ type }) => type === 'transport-cc')) return parameters
-  return { ...parameters, codecs: [{ ...codec, rtcpFeedback: [...feedback, { type: 'transport-cc' }] }, ...others] }
+/** Drops the header extensions that only another relay's version of mediasoup knows. Ours would refuse the stream. */
+export function withKnownExtensions(parameters: RtpParameters): RtpParameters {
+  const known = new Set(getSupportedRtpCapabilities().headerExtensions?.map(({ uri }) => uri))
+  return { ...parameters, headerExtensions: (parameters.headerExtensions ?? []).filter(({ uri }) => known.has(uri)) }
 }

@@ -1,32 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pauses a viewer's video, moves it between the renditions and pads its line, by relay/worker/patches/10-renditions.patch.
+// Pauses a viewer's video, moves it between the renditions and pads its line.
 // The consumer stays the same, so the viewer sees one stream whose size changes at a key frame.
 
 import type { Rendition } from '@nestri/protocol'
-import type { Consumer, Producer, WebRtcTransport } from 'mediasoup/types'
+import type { Consumer, Producer } from 'mediasoup/types'
 import { SerialQueue } from '../flow/serial-queue.ts'
 import type { Outlet } from './dialects.ts'
 import type { VideoControl } from './player-media.ts'
+import type { ViewerLink } from './viewer-link.ts'
 
-const LAYERS = { first: 0, second: 1 } as const
 /** mediasoup's score of a stream that has lost nothing. */
 const PERFECT_SCORE = 10
-/** mediasoup refuses lower bitrates. */
-const MIN_PADDED_KBPS = 30
 
 export class VideoSwitch implements VideoControl {
   shown: Rendition = 'first'
-  canSwitch = true
+  readonly canSwitch: boolean
   canPad = false
   isLossy = false
-  readonly #transport: WebRtcTransport
+  readonly #link: ViewerLink | undefined
   readonly #outlet: Outlet
   readonly #queue: SerialQueue
-  #video: { consumer: Consumer; second: Producer | undefined; isAccepted: boolean } | undefined
+  #video: { consumer: Consumer; second: Producer | undefined; takes: Rendition; isAccepted: boolean } | undefined
   #paddedKbps = 0
 
-  constructor(transport: WebRtcTransport, outlet: Outlet, onError: (error: unknown) => void) {
-    this.#transport = transport
+  constructor(link: ViewerLink | undefined, outlet: Outlet, onError: (error: unknown) => void) {
+    this.#link = link
+    this.canSwitch = link !== undefined
     this.#outlet = outlet
     this.#queue = new SerialQueue((error) => {
       if (this.#video?.consumer.closed === false) onError(error)
@@ -35,7 +34,7 @@ export class VideoSwitch implements VideoControl {
 
   /** Takes a new consumer of the first rendition. It stays paused until `play`. */
   use(consumer: Consumer | undefined, second: Producer | undefined): void {
-    this.#video = consumer && { consumer, second, isAccepted: false }
+    this.#video = consumer && { consumer, second, takes: 'first', isAccepted: false }
     this.canPad = consumer?.rtpParameters.encodings?.[0]?.rtx !== undefined
     consumer?.on('score', ({ score }) => {
       this.isLossy = score < PERFECT_SCORE
@@ -56,23 +55,22 @@ export class VideoSwitch implements VideoControl {
   }
 
   padTo(kbps: number): void {
-    if (kbps === this.#paddedKbps || this.#transport.closed) return
+    if (kbps === this.#paddedKbps) return
     this.#paddedKbps = kbps
-    const bitrate = kbps < MIN_PADDED_KBPS ? 0 : Math.round(kbps * 1_000)
-    this.#queue.add(() => this.#transport.setMinOutgoingBitrate(bitrate))
+    this.#queue.add(async () => await this.#link?.padTo(kbps))
   }
 
   async #apply(): Promise<void> {
-    if (this.#video?.isAccepted !== true || this.#video.consumer.closed) return
-    const { consumer, second } = this.#video
-    if (this.shown === 'none') return await consumer.pause()
-    const spatialLayer = LAYERS[this.shown]
-    if (second !== undefined && spatialLayer !== (consumer.preferredLayers?.spatialLayer ?? LAYERS.first)) {
+    const video = this.#video
+    if (video?.isAccepted !== true || video.consumer.closed) return
+    const { consumer, second } = video
+    const { shown } = this
+    if (shown === 'none') return await consumer.pause()
+    if (this.#link !== undefined && second !== undefined && shown !== video.takes) {
       await consumer.pause()
-      await this.#outlet.bring(second)
-      await consumer.setPreferredLayers({ spatialLayer })
-      // Upstream's worker ignores the request.
-      this.canSwitch = consumer.preferredLayers !== undefined
+      const secondId = shown === 'second' ? await this.#outlet.bring(second) : undefined
+      await this.#link.move(consumer, secondId ?? consumer.producerId)
+      video.takes = shown
     }
     if (consumer.paused) await consumer.resume()
   }

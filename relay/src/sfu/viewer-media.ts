@@ -5,28 +5,23 @@
 import { INPUT_STREAM_ID, MAX_INPUT_BYTES, MOTION_LIFETIME_MS, MOTION_STREAM_ID } from '@nestri/protocol'
 import type { LinkReport } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
-import type {
-  Consumer,
-  DataConsumer,
-  DataProducer,
-  Producer,
-  TransportTraceEventData,
-  WebRtcTransport,
-} from 'mediasoup/types'
+import type { Consumer, DataConsumer, DataProducer, Producer, WebRtcTransport } from 'mediasoup/types'
 import type { Outlet } from './dialects.ts'
-import { linkReportOf } from './link-reports.ts'
 import type { MediaSource } from './media-source.ts'
 import type { RemoteDtls, RtpParameters, TransportDescription } from './media-types.ts'
 import type { MediaWorkers } from './media-workers.ts'
 import type { LinkStats, PlayerMedia } from './player-media.ts'
-import { withoutEstimate, withTransportFeedback } from './router-codecs.ts'
+import { withoutTransportFeedback } from './router-codecs.ts'
 import { openTransport } from './transport.ts'
 import type { OpenTransport } from './transport.ts'
 import { VideoSwitch } from './video-switch.ts'
+import { ViewerLink } from './viewer-link.ts'
 import { ViewerParity } from './viewer-parity.ts'
 
 /** Start of the bandwidth estimate over the stream's maximum: an estimate that starts below it would look like a thin link. */
 const ESTIMATE_HEADROOM = 1.2
+/** Receiver reports give loss in 256ths (RFC 3550, 6.4.1). */
+const FRACTION_LOST_SCALE = 256
 
 export interface ViewerMediaOptions {
   player: boolean
@@ -45,6 +40,8 @@ export class ViewerMedia implements PlayerMedia {
   readonly transport: WebRtcTransport
   readonly description: TransportDescription
   readonly player: boolean
+  /** Missing with upstream's worker. */
+  readonly link: ViewerLink | undefined
   readonly video: VideoSwitch
   readonly parity: ViewerParity
   /** Sections in the order in which they were first offered. */
@@ -63,14 +60,15 @@ export class ViewerMedia implements PlayerMedia {
   private constructor(
     log: Logger,
     outlet: Outlet,
-    { transport, description, player }: OpenTransport & { player: boolean },
+    { transport, description, player, link }: OpenTransport & { player: boolean; link: ViewerLink | undefined },
   ) {
     this.#log = log
     this.#outlet = outlet
     this.transport = transport
     this.description = description
     this.player = player
-    this.video = new VideoSwitch(transport, outlet, (error) => log.warn({ err: error }, 'video could not be switched'))
+    this.link = link
+    this.video = new VideoSwitch(link, outlet, (error) => log.warn({ err: error }, 'video could not be switched'))
     this.parity = new ViewerParity(this, log)
   }
 
@@ -87,7 +85,7 @@ export class ViewerMedia implements PlayerMedia {
     }
     const location = { workers, slot: outlet.slot, router: await outlet.router() }
     const opened = await openTransport(location, 'viewer', transportOptions)
-    const media = new ViewerMedia(log, outlet, { ...opened, player })
+    const media = new ViewerMedia(log, outlet, { ...opened, player, link: await ViewerLink.of(opened.transport) })
     if (player) await media.#openInput()
     return media
   }
@@ -212,16 +210,16 @@ export class ViewerMedia implements PlayerMedia {
     this.transport.on('listenserverclose', () => end('the media worker died'))
   }
 
-  /** Estimates come once a second, and at once when they fall by a quarter. */
+  /** Our worker sends link reports. Upstream's says when its bandwidth estimate has changed. */
   onFeedback(handler: (report: LinkReport | undefined) => void): () => void {
-    const onTrace = (trace: TransportTraceEventData): void => {
-      if (trace.type === 'bwe') handler(linkReportOf(trace))
-    }
-    this.transport.on('trace', onTrace)
-    this.transport.enableTraceEvent(['bwe']).catch((error: unknown) => {
+    const enabled = this.link?.setReports(this.player ? 'all' : 'sparse') ?? this.transport.enableTraceEvent(['bwe'])
+    enabled.catch((error: unknown) => {
       if (!this.closed) this.#log.warn({ err: error }, 'bandwidth estimates could not be enabled')
     })
-    return () => void this.transport.off('trace', onTrace)
+    if (this.link !== undefined) return this.link.onReport(handler)
+    const onEstimate = (): void => handler(undefined)
+    this.transport.on('trace', onEstimate)
+    return () => void this.transport.off('trace', onEstimate)
   }
 
   async linkStats(): Promise<LinkStats | undefined> {
@@ -234,7 +232,7 @@ export class ViewerMedia implements PlayerMedia {
     return {
       estimateKbps: estimate === undefined || estimate <= 0 ? undefined : estimate / 1_000,
       rttMs: sent.roundTripTime,
-      recentLossFraction: transport?.rtpPacketLossSent ?? 0,
+      recentLossFraction: sent.fractionLost / FRACTION_LOST_SCALE,
       packetsSent: sent.packetCount,
       bytesSent: sent.byteCount,
       packetsLost: sent.packetsLost,
@@ -269,7 +267,7 @@ export class ViewerMedia implements PlayerMedia {
     const mid = sent?.mid ?? kind
     const consumer = await this.#openConsumer(producer, mid)
     if (consumer === undefined) return
-    const parameters = kind === 'video' ? withTransportFeedback(consumer.rtpParameters) : consumer.rtpParameters
+    const parameters = consumer.rtpParameters
     if (sent === undefined) this.sent.push({ kind, mid, parameters, consumer })
     else Object.assign(sent, { parameters, consumer })
   }
@@ -280,9 +278,11 @@ export class ViewerMedia implements PlayerMedia {
     const producerId = await this.#outlet.bring(producer)
     if (producerId === undefined) return undefined
     const capabilities = this.#outlet.capabilities(router.rtpCapabilities)
+    // Our worker numbers only video. Upstream's numbers all packets for its estimator, which is too costly for spectators.
+    const isNumbered = this.link === undefined ? this.player : producer.kind === 'video'
     return await this.transport.consume({
       producerId,
-      rtpCapabilities: this.player ? capabilities : withoutEstimate(capabilities),
+      rtpCapabilities: isNumbered ? capabilities : withoutTransportFeedback(capabilities),
       paused: true,
       mid,
       enableRtx: producer.kind === 'video' || this.player,

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies `controlParity` to one viewer's consumers (relay/worker/patches/11-parity.patch). Upstream's worker sends no
-// link reports, so parity stays off there.
+// Applies `controlParity` to one viewer's consumers. Upstream's worker sends no link reports, so parity stays off there.
 
 import { controlParity, type LinkReport, NO_PARITY, noteSoundLoss } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { Consumer } from 'mediasoup/types'
 import type { PlayerMedia } from './player-media.ts'
+import type { ViewerLink } from './viewer-link.ts'
 
 interface ProtectedMedia extends Pick<PlayerMedia, 'onFeedback'> {
+  readonly link: ViewerLink | undefined
   consumer: (kind: 'audio' | 'video') => Consumer | undefined
 }
 
@@ -70,7 +71,7 @@ export class ViewerParity {
   #setPercent(consumer: Consumer | undefined, percent: number): void {
     if (consumer === undefined || consumer.closed || percent === (this.#percents.get(consumer) ?? 0)) return
     this.#percents.set(consumer, percent)
-    consumer.setPriority(1 + percent).catch((error: unknown) => this.#warn(consumer, error))
+    this.#media.link?.setFec(consumer, percent).catch((error: unknown) => this.#warn(consumer, error))
   }
 
   #warn(consumer: Consumer, error: unknown): void {

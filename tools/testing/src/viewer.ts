@@ -116,6 +116,11 @@ export class TestViewer implements Disposable {
     this.#video?.requestKeyframe()
   }
 
+  /** Encrypts and sends any RTCP packet. */
+  sendRtcp(packet: Buffer): void {
+    this.#video?.sendMessageBinary(packet)
+  }
+
   /** Sends on the reliable or the motion channel; waits until it is open. */
   async input(channel: 'input' | 'motion', bytes: Uint8Array): Promise<void> {
     const open = (): DataChannel | undefined => {

@@ -8,7 +8,7 @@
 #include "common.hpp"
 #include "RTC/Consumer.hpp"
 #include "RTC/Producer.hpp"
-#include "RTC/RTP/SharedPacket.hpp"
+#include "RTC/RTP/PacketUtils.hpp"
 #include <ankerl/unordered_dense.h>
 #include <uv.h>
 #include <vector>
@@ -37,9 +37,9 @@ namespace RTC
 		struct Held
 		{
 			// Each consumer rewrites this one while it sends it.
-			RTP::SharedPacket working;
+			std::shared_ptr<RTP::Packet> working;
 			// Filled by the first consumer that keeps it for retransmissions.
-			RTP::SharedPacket kept;
+			std::shared_ptr<RTP::Packet> kept;
 		};
 
 	private:

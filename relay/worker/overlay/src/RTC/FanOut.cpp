@@ -50,7 +50,7 @@ namespace RTC
 		}
 
 		// The loop reads a limited number of datagrams from a socket in each turn, which bounds these.
-		this->packets.push_back({ RTP::SharedPacket(packet), RTP::SharedPacket() });
+		this->packets.push_back({ RTP::PacketUtils::ClonePacket(packet), nullptr });
 
 		return true;
 	}
@@ -80,7 +80,7 @@ namespace RTC
 
 			for (auto& held : this->packets)
 			{
-				auto* packet = held.working.GetPacket();
+				auto* packet = held.working.get();
 
 				if (!mid.empty())
 				{

@@ -229,10 +229,7 @@ namespace RTC
 		row[16] = (WideSeqId << 4) | 1;
 
 		const std::unique_ptr<RTP::Packet> packet{ RTP::Packet::Parse(row.data(), row.size()) };
-		RTP::HeaderExtensionIds ids;
 
-		ids.transportWideCc01 = WideSeqId;
-		packet->AssignExtensionIds(ids);
 		this->creditBytes -= static_cast<double>(row.size());
 		send(packet.get());
 	}
