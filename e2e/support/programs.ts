@@ -3,7 +3,7 @@
 
 import { waitFor } from '@nestri/runtime'
 import { inviteClaims, operatorClaims, runnerClaims, startOurs, startRelay } from '@nestri/testing'
-import type { Program, RelayProcess, TestKeys } from '@nestri/testing'
+import type { Program, RelayHost, RelayProcess, TestKeys } from '@nestri/testing'
 import { X11_CLOCK } from './config.ts'
 
 const RUNNER = 'streamer/src/runner/main.ts'
@@ -18,8 +18,12 @@ export interface Relay extends RelayProcess {
 }
 
 /** Starts a relay on free ports of loopback and waits until it is ready. Relays with the same keys can be one mesh. */
-export async function openRelay(env: Readonly<Record<string, string>> = {}, sharedKeys?: TestKeys): Promise<Relay> {
-  const relay = await startRelay(env, undefined, sharedKeys)
+export async function openRelay(
+  env: Readonly<Record<string, string>> = {},
+  sharedKeys?: TestKeys,
+  host?: RelayHost,
+): Promise<Relay> {
+  const relay = await startRelay(env, undefined, sharedKeys, host)
   const { url, keys, metricsPort } = relay
   return Object.assign<RelayProcess, Omit<Relay, keyof RelayProcess>>(relay, {
     link: async (room, role) => `${url}/?room=${room}#token=${await keys.sign(inviteClaims(room, role))}`,

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { openRelay } from '@nestri/e2e'
+import { openRelay, type RelayHost, setUpRelease } from '@nestri/e2e'
 import { readOptions, wants } from './options.ts'
 import { measureRound, PEERS, type Round, roundRows } from './peers/compare.ts'
 import { distributionRow, type Row, valueRow } from './report.ts'
@@ -31,14 +31,18 @@ const JOINS_AT_ONCE = 10
 
 const options = readOptions(
   'fanout',
-  ['cpu', 'limit', 'latency'],
+  ['cpu', 'limit', 'latency', 'release'],
   { starts: 5, seconds: 10, warmUpSeconds: 5 },
   process.argv.slice(2),
   PEERS,
 )
 
+/** Only if it is named, because its first set-up compiles that release's media worker. */
+const release = options.only.includes('release') ? setUpRelease('eb24aa4d', 'relay') : undefined
+
 interface Pair {
   cpuUs?: number
+  releaseCpuUs?: number | undefined
   /** Share of the packets that arrived. */
   delivered?: number
   limitUs?: number
@@ -46,13 +50,15 @@ interface Pair {
   latencyMs: Map<number, number[]>
 }
 
-async function measurePair(): Promise<Pair> {
+/** With `host`, measures only the CPU of that release's relay. */
+async function measurePair(host?: RelayHost): Promise<Pair> {
+  const has = (part: string): boolean => (part === 'cpu' && release !== undefined) || (!host && wants(options, part))
   const pair: Pair = { latencyMs: new Map() }
-  if (wants(options, 'limit')) {
+  if (has('limit')) {
     pair.limitUs = await limitUs('sendto')
     pair.segmentedLimitUs = await limitUs('gso')
   }
-  await using relay = await openRelay()
+  await using relay = await openRelay({}, undefined, host)
   await using publisher = await Publisher.open(relay, { ...STREAM, cpu: OTHER_CPU })
   await using receivers = new Receivers(OTHER_CPU)
   const player = await receivers.join(relay, ROOM, 'player')
@@ -66,19 +72,19 @@ async function measurePair(): Promise<Pair> {
     }
     await wait(SETTLE_MS)
   }
-  for (const count of wants(options, 'latency') ? SPECTATORS : []) {
-    if (count > VIEWERS - 1 && wants(options, 'cpu')) continue
+  for (const count of has('latency') ? SPECTATORS : []) {
+    if (count > VIEWERS - 1 && has('cpu')) continue
     await joinUpTo(count)
     pair.latencyMs.set(count, await forwardLatencyMs(publisher, receivers, player))
   }
-  if (wants(options, 'cpu')) {
+  if (has('cpu')) {
     await joinUpTo(VIEWERS - 1)
     const packetsPerSecond = STREAM.framesPerSecond * STREAM.packetsPerFrame * VIEWERS
     const window = { seconds: options.seconds, cpu: RELAY_CPU, packetsPerSecond }
     const { cpuUs, delivered } = await cpuPerPacket(relay.program.child.pid ?? 0, receivers, window)
     Object.assign(pair, { cpuUs, delivered })
   }
-  if (wants(options, 'latency') && !pair.latencyMs.has(VIEWERS)) {
+  if (has('latency') && !pair.latencyMs.has(VIEWERS)) {
     await joinUpTo(VIEWERS)
     pair.latencyMs.set(VIEWERS, await forwardLatencyMs(publisher, receivers, player))
   }
@@ -125,10 +131,11 @@ function rowsOf(pairs: readonly Pair[]): Row[] {
     some(({ segmentedLimitUs }) => segmentedLimitUs),
     { ...perPacket, name: 'segmented-gcm-limit' },
   )
-  const over = (limit: 'limitUs' | 'segmentedLimitUs'): number[] =>
+  const over = (limit: 'limitUs' | 'segmentedLimitUs' | 'releaseCpuUs'): number[] =>
     some(({ cpuUs, [limit]: us }) => (cpuUs === undefined || us === undefined ? undefined : cpuUs / us))
   add(over('limitUs'), { name: 'relay-cpu-over-limit', unit: 'x' })
   add(over('segmentedLimitUs'), { name: 'relay-cpu-over-segmented-limit', unit: 'x', target: { value: 1.8 } })
+  add(over('releaseCpuUs'), { name: 'relay-cpu-over-release', unit: 'x', target: { value: 1.1 } })
   add(
     some(({ delivered }) => delivered),
     { name: 'delivered 50 viewers', unit: '%', target: { atLeast: 99 } },
@@ -170,7 +177,8 @@ async function measurePairs(save: (rows: Row[]) => Promise<void>): Promise<Row[]
   const pairs: Pair[] = []
   for (let i = 0; i < options.starts; i++) {
     progress(`pair ${i + 1} of ${options.starts}`)
-    pairs.push(await measurePair())
+    const pair = await measurePair()
+    pairs.push({ ...pair, releaseCpuUs: release && (await measurePair(release)).cpuUs })
     await save(rowsOf(pairs))
   }
   return rowsOf(pairs)

@@ -36,9 +36,10 @@ export interface RelayProcess extends AsyncDisposable {
   workerPids: () => Promise<number[]>
 }
 
-/** Another place than loopback (TestNetwork). */
+/** Another place to run: a host of a TestNetwork, or the clone of a release. */
 export interface RelayHost {
-  address: string
+  /** Default: loopback. */
+  address?: string
   /** The command line that runs a program there. */
   command: (program: string, args: readonly string[]) => [string, string[]]
 }
@@ -55,7 +56,7 @@ export async function startRelay(
 ): Promise<RelayProcess> {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-relay-'))
   const keys = sharedKeys ?? (await makeKeys(folder))
-  const port = host === undefined ? await freePorts(6) : HOST_PORT
+  const port = host?.address === undefined ? await freePorts(6) : HOST_PORT
   const all = { ...defaults(port, host), NESTRI_KEYS_DIR: keys.folder, PERSIST_DIR: folder, ...env }
   let program = await run(all, readyLine, host)
   const url = `${env['NESTRI_TLS_CERT'] === undefined ? 'http' : 'https'}://${host?.address ?? '127.0.0.1'}:${port}`
@@ -103,7 +104,7 @@ function defaults(port: number, host: RelayHost | undefined): Record<string, str
     WEBRTC_UDP_MUX: String(port + 1),
     METRICS: 'true',
     METRICS_PORT: String(port + 5),
-    ...(host === undefined ? { NESTRI_LISTEN_ADDRESS: '127.0.0.1' } : {}),
+    ...(host?.address === undefined ? { NESTRI_LISTEN_ADDRESS: '127.0.0.1' } : {}),
     NESTRI_WORKERS: '2',
     NESTRI_MESH: 'off',
   }
