@@ -32,7 +32,6 @@ export async function makeKeys(folder: string): Promise<TestKeys> {
     await writeFile(
       join(folder, `${kid}.json`),
       JSON.stringify({ ...(await exportJWK(privateKey)), alg: 'EdDSA', use, kid, namespace }),
-      { mode: 0o600 },
     )
   }
   const signWith = async (kid: string, claims: AnyClaims): Promise<string> => {
