@@ -38,7 +38,13 @@ export function workerLicences() {
   const source = join(MEDIASOUP, 'worker')
   const inSource = readdirSync(source, { recursive: true, encoding: 'utf8' })
     .filter((path) => NOTICE.test(path))
-    .map((path) => [`mediasoup-${basename(dirname(path))}-${basename(path)}`.toLowerCase(), join(source, path)])
+    .map(
+      (path) =>
+        /** @type {const} */ ([
+          `mediasoup-${basename(dirname(path))}-${basename(path)}`.toLowerCase(),
+          join(source, path),
+        ]),
+    )
   // A worker that the user brings was not linked with this machine's packages, which may be absent.
   const linked = LINKED.map((name) => /** @type {const} */ ([name, `/usr/share/doc/${name}/copyright`])).filter(
     ([, file]) => !process.env['MEDIASOUP_WORKER_BIN'] || existsSync(file),
@@ -55,7 +61,7 @@ export function workerLicences() {
 export async function copyLicences(licences, folder) {
   await mkdir(folder, { recursive: true })
   for (const [name, file] of Object.entries(licences)) {
-    await copyFile(file, join(folder, name)).catch((cause) => {
+    await copyFile(file, join(folder, name)).catch((/** @type {Error} */ cause) => {
       throw new SetupError(`the licence notice of ${name} cannot be copied: ${cause.message}`, {
         whatToDo: `Install ${name} again.`,
       })
