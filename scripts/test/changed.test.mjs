@@ -54,6 +54,17 @@ for (const [path, expected] of [
 
 const selectedBy = (...paths) => ROWS.map(({ file }) => file).filter(affectedBy(paths))
 
+// Each fault was planted, and its test failed.
+for (const [fault, path, catcher] of [
+  ['a drain that cannot be undone', 'relay/src/http/routes.ts', 'relay/test/drain.test.ts'],
+  ['a wrong atom for closing windows', 'streamer/src/runner/desktop/x11-probe.ts', 'streamer/test/game-quit.test.ts'],
+  ['swapped exit statuses', 'local/src/status-main.ts', 'local/test/status.test.ts'],
+  ['long names that are cut off', 'packages/homes/src/archive/pack.ts', 'packages/homes/test/archives.test.ts'],
+  ['hidden elements that show', 'web/src/styles/base.css', 'relay/test/wake.test.ts'],
+]) {
+  test(`selects the test that catches ${fault}`, () => assert.ok(selectedBy(path).includes(catcher)))
+}
+
 test('all stylesheets together select fewer than 30 integration files, and so do the dashboards', () => {
   for (const pattern of [/^web\/.*\.css$/, /^charts\/nestri\/dashboards\/|^scripts\/generate\/.*dashboard/]) {
     const { length } = selectedBy(...projectFiles(pattern))
