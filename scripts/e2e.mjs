@@ -11,7 +11,7 @@ import { affectedBy, changedOrExit, omissions } from './test/changed.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
 import { isLeftOver, runsInCi } from './test/slow.mjs'
-import { filesWith, rowOf } from './test/table.mjs'
+import { filesOfTier, filesWith, rowOf } from './test/table.mjs'
 
 const MINUTE_MS = 60_000
 /** All programs of a Kubernetes are compiled in it, where none is in the cache. CI does that at idle priority. */
@@ -186,7 +186,7 @@ const simulated = {
   what: 'the operator on simulated nodes, the chart, and the node of this machine',
   deadlineMs: PARTS_WITHIN_MS,
   tests: {
-    files: filesWith({ tier: 'simulated' }),
+    files: filesOfTier('simulated'),
     timeoutMs: 4 * MINUTE_MS,
     fileDeadlineMs: 15 * MINUTE_MS,
     atOnce: 2,
@@ -207,7 +207,7 @@ const nodes = {
   what: "three nodes, of which the relay's dies",
   deadlineMs: PARTS_WITHIN_MS,
   tests: {
-    files: filesWith({ tier: 'nodes' }).filter((file) => rowOf(file).when !== 'named'),
+    files: filesOfTier('nodes'),
     timeoutMs: 8 * MINUTE_MS,
     fileDeadlineMs: 11 * MINUTE_MS,
   },
@@ -218,7 +218,7 @@ const release = {
   name: 'release',
   what: 'a release is published, and installed from there',
   deadlineMs: PARTS_WITHIN_MS,
-  tests: { files: filesWith({ tier: 'release' }), timeoutMs: 5 * MINUTE_MS, fileDeadlineMs: 8 * MINUTE_MS },
+  tests: { files: filesOfTier('release'), timeoutMs: 5 * MINUTE_MS, fileDeadlineMs: 8 * MINUTE_MS },
 }
 
 /** The runner's image on a virtual GPU. Emulated, so that everything in it takes ten times as long. */
@@ -226,7 +226,7 @@ const machine = {
   name: MACHINE,
   what: 'a room in a machine with a GPU, played from outside',
   deadlineMs: PREPARE_WITHIN_MS,
-  tests: { files: filesWith({ tier: MACHINE }), timeoutMs: 8 * MINUTE_MS, fileDeadlineMs: 10 * MINUTE_MS },
+  tests: { files: filesOfTier(MACHINE), timeoutMs: 8 * MINUTE_MS, fileDeadlineMs: 10 * MINUTE_MS },
 }
 
 /** What the machine is made of. */

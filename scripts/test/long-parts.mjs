@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { node24, ownProgram, root } from '../setup/paths.mjs'
 import { phases } from './phases.mjs'
 import { isLeftOver } from './slow.mjs'
-import { filesWith } from './table.mjs'
+import { filesOfTier, filesWith } from './table.mjs'
 
 const MINUTE_MS = 60_000
 const TOOLS = ['helm3', 'kubeconform', 'kube-linter', 'kube-score', 'kube-router', 'gitops']
@@ -76,7 +76,7 @@ export const parts = [
     what: 'the tests of npm run e2e that CI leaves out, and the journeys that share their cluster',
     options: { long: false },
     commands: [program('e2e.mjs', '--beyond-ci')],
-    covers: [...filesWith({ tier: 'simulated' }), ...filesWith({ tier: 'cluster' })],
+    covers: [...filesOfTier('simulated'), ...filesOfTier('cluster')],
   },
   {
     name: 'models',
@@ -223,6 +223,10 @@ export const parts = [
     name: 'launcher-pods',
     group: 'launchers',
     what: 'Steam, Lutris and RetroArch start in pods, and a gamepad works in a sandbox under the seccomp profile',
+  },
+  {
+    name: 'released-programs',
+    what: "the newest release's runner, page and relay play with today's; it needs the git history",
   },
   {
     name: 'released-images',

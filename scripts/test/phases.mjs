@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { node24, root } from '../setup/paths.mjs'
-import { filesWith, ROWS } from './table.mjs'
+import { filesOfTier, ROWS } from './table.mjs'
 
 const MINUTE_MS = 60_000
 const bin = (name) => join(root, 'node_modules', '.bin', name)
@@ -115,7 +115,7 @@ export const phases = [
     deadlineMs: 20 * MINUTE_MS,
     builds: ['go-modules', 'api-server'],
     tests: {
-      files: filesWith({ tier: 'api-server' }),
+      files: filesOfTier('api-server'),
       timeoutMs: 3 * MINUTE_MS,
       fileDeadlineMs: 6 * MINUTE_MS,
       // Half of the time they wait for a lease, a back-off or a server that starts.
@@ -134,7 +134,7 @@ export const phases = [
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
     deadlineMs: 20 * MINUTE_MS,
     program: script('test/native.mjs'),
-    covers: filesWith({ tier: 'native' }),
+    covers: filesOfTier('native'),
   },
   {
     name: 'sockets',
@@ -142,7 +142,7 @@ export const phases = [
     deadlineMs: 20 * MINUTE_MS,
     builds: MEDIA,
     tests: {
-      files: filesWith({ tier: 'sockets' }),
+      files: filesOfTier('sockets'),
       timeoutMs: 3 * MINUTE_MS,
       fileDeadlineMs: 6 * MINUTE_MS,
       atOnce: 2,
@@ -154,7 +154,7 @@ export const phases = [
     deadlineMs: 55 * MINUTE_MS,
     builds: [...MEDIA, 'window', 'gateway'],
     tests: {
-      files: filesWith({ tier: 'process' }),
+      files: filesOfTier('process'),
       atOnce: 2,
       // Media at 60 frames a second does not share two cores with another test.
       alone: ROWS.filter(({ needsIdle }) => needsIdle).map(({ file }) => file),

@@ -74,6 +74,15 @@ export function filesWith(wanted) {
 }
 
 /**
+ * The files that a tier runs unless others are named.
+ * @param {string} tier
+ * @returns {string[]}
+ */
+export function filesOfTier(tier) {
+  return filesWith({ tier }).filter((file) => rowOf(file)?.when !== 'named')
+}
+
+/**
  * The table's text with new times. Other rows keep theirs.
  * @param {string} text
  * @param {ReadonlyMap<string, number>} seconds by file
