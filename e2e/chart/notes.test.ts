@@ -129,6 +129,7 @@ test("the README's commands lead from an empty cluster to a GPU room, a link and
   assert.partialDeepStrictEqual(stored.json, objectsOf(textOf('yaml'))[0])
 
   const table = await shell(list)
+  assert.deepEqual(textOf('text').split('\n')[0]?.split(/ +/), table.split('\n')[0]?.split(/ +/))
   assert.match(table, /^doom .*\nracer .* exclusive /m)
 
   const body = { metadata: { name: 'doom-invites' }, stringData: { 'player-link': LINK } }
