@@ -9,6 +9,7 @@ import type { ApiServer } from '@nestri/cluster'
 import { CHART } from '@nestri/deploy'
 import type { Tool } from '@nestri/deploy'
 import { ROOT } from '../support/config.ts'
+import { VERSION } from '../support/versions.ts'
 import { applyStrictly, createNamespace, helmFor, objectsOf } from './helm.ts'
 import { OLD_GATEWAY, STRANGERS } from './strangers.ts'
 
@@ -58,6 +59,12 @@ for (const { commit, chart, values, more } of UPGRADES) {
     )
     const [, image = 'runner-retroarch'] = /^ +retroarch: (\S+)/m.exec(readFileSync(`${chart}/${values}`, 'utf8')) ?? []
     assert.match(await helm.run(['get', 'manifest', ...release]), new RegExp(`retroarch=\\S*${image}`), 'a new flavor')
+    if (more.includes('--reuse-values')) {
+      const tags = (await helm.run(['get', 'manifest', ...release])).match(
+        /(?<=\/(?:operator|relay|runner-\w+):)[\w.-]+/g,
+      )
+      assert.deepEqual(new Set(tags), new Set([VERSION]), 'the old values keep no old image')
+    }
     await helm.run(['uninstall', ...release])
   })
 }

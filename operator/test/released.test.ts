@@ -16,6 +16,7 @@ import { makeConfig } from '../src/config.ts'
 import { fromKubeConfigFiles } from '../src/kube/kube-config.ts'
 import type { KubeObject, Pod } from '../src/kube/objects.ts'
 import { runOperator } from '../src/operator.ts'
+import { VERSION } from '../src/version.ts'
 import { running } from './kube/support.ts'
 import { withRemovedLink, wouldRestore } from './support/backup.ts'
 import { TestKubelet } from './support/kubelet.ts'
@@ -127,13 +128,14 @@ async function startOperator(): Promise<AsyncDisposable> {
     operator?: Record<string, string>
   }
   const shiftMs = atUnixMs - Date.now()
-  const images = ['demo', 'custom'].map((flavor) => `${flavor}=localhost/nestri/runner-${flavor}:0.1.0`)
+  const images = ['demo', 'custom'].map((flavor) => `${flavor}=localhost/nestri/runner-${flavor}:${VERSION}`)
   const config = makeConfig(
     {
       NESTRI_LEADER_ELECTION: 'false',
       NESTRI_RELAY_IMAGE: 'localhost/nestri/relay:0.1.0',
-      NESTRI_RUNNER_IMAGES: images.join(),
       ...settings,
+      // An upgrade changes the default images, which must restart no room.
+      NESTRI_RUNNER_IMAGES: images.join(),
       METRICS_PORT: '0',
       NESTRI_PROBE_PORT: '0',
     },

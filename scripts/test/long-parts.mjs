@@ -158,6 +158,7 @@ export const parts = [
   },
   asService('debian12', 'the package on Debian 12, also with the data of 80b9206'),
   asService('debian13', 'the package on Debian 13'),
+  asService('upgrade', "apt upgrades the latest release's package"),
   asService('units', 'nestri service install, user units and the watchdog'),
   asService('podman', 'the Quadlet and the Compose files, with rootless Podman'),
   {
@@ -231,13 +232,14 @@ export const parts = [
   {
     name: 'released-images',
     group: 'cluster',
-    what: 'builds the images of 0.1.0',
+    what: 'builds the images of the first release',
     commands: [program('released-images.mjs')],
   },
+  { name: 'upgrade-page', group: 'cluster', what: 'docs/upgrading.md upgrades the latest release during play' },
   {
     name: 'upgrade',
     group: 'cluster',
-    what: 'an upgrade from the images of 0.1.0 and back, and enforced network policies',
+    what: 'an upgrade from the first release and back, and enforced network policies',
     // Compiling kube-router inside the journey would use up that test's deadline.
     commands: [tools('kube-router')],
   },

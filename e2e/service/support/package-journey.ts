@@ -26,7 +26,8 @@ const ANSWER_MS = 10_000
 const RAISE_VERSION = `cp "$0" newer.deb; dpkg-deb --control newer.deb control; sed -i 's/^Version: .*/&.1/' control/control
   tar -cJf control.tar.xz -C control .; ar r newer.deb control.tar.xz`
 
-async function openToLan(system: System): Promise<void> {
+/** Adds a game, opens the library to the LAN and to Moonlight apps, and enables the service. */
+export async function openToLan(system: System): Promise<void> {
   system.write('/var/lib/nestri/games/saver.json', GAME)
   await system.run(`sed -i 's/^START_ARGS="[^"]*/& --lan --moonlight/' /etc/default/nestri; systemctl enable nestri`)
 }
@@ -44,6 +45,16 @@ export function packageJourney(deb: string, release: string): void {
       assert.equal(await system.run('ss -Hlntu; pgrep -u nestri || true'), '')
       assert.equal(await system.run('systemd-analyze verify --man=no nestri.service nestri-relay.service'), '')
       assert.match(await system.runAsUser('nestri start examples/test-pattern.yaml --check'), /is a valid NestriRoom/)
+    })
+
+    await t.test('carries the licence notices of Node, the worker and the page', async () => {
+      const names = (await system.run('dpkg --listfiles nestri')).split('\n')
+      for (const name of ['licences/node', 'licences/mediasoup', 'licences/libabsl-dev', 'web/dist/licences.txt']) {
+        assert.ok(
+          names.some((path) => path.includes(name)),
+          name,
+        )
+      }
     })
 
     await t.test("answers within 10 s of the unit's start", async () => {
