@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands of docs/upgrading.md upgrade the latest release while a friend plays. Unlike in other journeys, images are
-// tagged by version and pulled from a registry, as they are for users.
+// tagged by version and pulled from a registry, as they are for users. No journey can follow on this cluster: after that
+// pull, the node no longer starts the same images under their preloaded names.
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -99,10 +100,6 @@ describe('the upgrade page', () => {
       await cluster.loadImages(released.map(({ archive }) => archive))
       for (const { name, ref } of released) await cluster.tagImage(ref, `${registry.host}/nestri/${name}:${version}`)
       await suite.helm.run(['uninstall', RELEASE, '-n', NAMESPACE, '--wait'])
-      stack.defer(async () => {
-        await kubectl('delete', 'ng,nr,nrl', '--all')
-        await install(suite)
-      })
       await suite.kubectl.applyObjects(NAMESPACE, relayObject('nestri', { portal: {} }))
       // A pinned tag is the harder case: Helm keeps it unless the page says otherwise.
       const values = [`images.registry=${registry.host}/nestri`, `images.tag=${version}`, 'portal.enabled=true']
