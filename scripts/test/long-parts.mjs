@@ -235,7 +235,12 @@ export const parts = [
     what: 'builds the images of the first release',
     commands: [program('released-images.mjs')],
   },
-  { name: 'upgrade-page', group: 'cluster', what: 'docs/upgrading.md upgrades the latest release during play' },
+  {
+    name: 'upgrade-page',
+    group: 'cluster',
+    what: 'docs/upgrading.md upgrades the latest release during play',
+    commands: [program('images.mjs', 'runner-common')],
+  },
   {
     name: 'upgrade',
     group: 'cluster',
