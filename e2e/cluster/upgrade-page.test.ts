@@ -26,6 +26,7 @@ import { poll } from '../support/nodes/installation.ts'
 import { LATEST_RELEASE, VERSION } from '../support/versions.ts'
 
 const SET_UP_WITHIN_MS = 30 * 60_000
+const JOURNEY_WITHIN_MS = 40 * 60_000
 const suite = await openSuite()
 const cluster: Cluster =
   suite.cluster ?? assert.fail('this journey installs older definitions, so it needs its own cluster')
@@ -90,7 +91,7 @@ async function followPage(): Promise<string> {
   return (await promisify(execFile)('sh', ['-ec', script], { cwd: ROOT, env })).stdout
 }
 
-describe('the upgrade page', () => {
+describe('the upgrade page', { timeout: JOURNEY_WITHIN_MS }, () => {
   before(
     async () => {
       const { commit, chart, version } = LATEST_RELEASE
