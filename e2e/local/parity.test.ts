@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
-import { inboundStats, openBrowser, openMediaProxies, openRelay, openRunner, openStreamer } from '../support/index.ts'
+import { inboundStats, openBrowser, openMediaProxies, openRelay, openRunner } from '../support/index.ts'
 
 const ROOM = 'parity'
 const PAYLOAD_TYPE = { parity: 99, sound: 100, video: 101, retransmission: 102, probe: 127 }
@@ -19,7 +19,7 @@ test('a seated player gets parity only on a lossy line, and Chromium restores pa
   await using _runner = await openRunner(origin, { room: ROOM, env: { AUDIO_CAPTURE_METHOD: 'pulseaudio' } })
   await using line = await openMediaProxies(edge, ROOM)
   await using browser = await openBrowser()
-  const seen = { video: 0, parity: 0, repeatedSound: 0, lost: 0 }
+  const seen = { video: 0, parity: 0, repeatedSound: 0, lost: 0, probes: 0 }
   const drops = { video: false, retransmissions: false }
   const soundSeqs = new Set<number>()
   line.impair({
@@ -27,6 +27,7 @@ test('a seated player gets parity only on a lossy line, and Chromium restores pa
     loses: (packet) => {
       const type = payloadTypeOf(packet)
       if (type === PAYLOAD_TYPE.parity) seen.parity++
+      if (type === PAYLOAD_TYPE.probe) seen.probes++
       if (type === PAYLOAD_TYPE.sound && soundSeqs.size === soundSeqs.add(packet.readUInt16BE(2)).size)
         seen.repeatedSound++
       if (type === PAYLOAD_TYPE.retransmission) return drops.retransmissions
@@ -61,26 +62,6 @@ test('a seated player gets parity only on a lossy line, and Chromium restores pa
   const withoutSeat = [seen.parity, seen.repeatedSound]
   await decodeFrames(20)
   assert.deepEqual([seen.parity, seen.repeatedSound], withoutSeat)
-})
-
-test("lost probes of mediasoup's own estimator do not count as loss, which would keep parity on", async () => {
-  await using relay = await openRelay({ VERBOSE: 'true' })
-  await using _runner = await openStreamer(relay, { room: ROOM, env: { RESOLUTION: '320x240', FRAMERATE: '60' } })
-  await using line = await openMediaProxies(relay, ROOM)
-  await using browser = await openBrowser()
-  const losses = () => relay.program.lines.flatMap((text) => /"lostBytes":(\d+)/.exec(text)?.[1] ?? [])
-  let packets = 0
-  let probedAt = Infinity
-  line.impair({
-    loses: (packet) => {
-      const isProbe = payloadTypeOf(packet) === PAYLOAD_TYPE.probe
-      const reports = losses().length
-      if (isProbe && reports > 60) probedAt = Math.min(probedAt, reports)
-      // mediasoup probes every 5 s once loss has lowered its estimate.
-      return isProbe || (reports > 5 && reports < 45 && ++packets % 5 === 0)
-    },
-  })
-  await line.openPage(browser, 'player')
-  await waitFor(() => losses().length > probedAt + 10, { what: 'reports after a probe', deadlineMs: 40_000 })
-  assert.deepEqual(new Set(losses().slice(probedAt)), new Set(['0']))
+  // A viewer may ignore the probes of mediasoup's estimator, which would look like loss and keep parity on.
+  assert.equal(seen.probes, 0)
 })
