@@ -26,6 +26,7 @@ import { openGamepads, wantsKernelGamepads, withGamepads } from './game/gamepads
 import type { Gamepads } from './game/gamepads.ts'
 import { startGamepadServer } from './game/gamepad-server.ts'
 import { gameGraceMs, gameStep } from './game/game.ts'
+import { withDrawingLibrary, withSoftwareDrawing } from './game/software-drawing.ts'
 import { takeHome } from './home/room-home.ts'
 import { prepareLaunch } from './launcher/launcher.ts'
 import type { Launch } from './launcher/launcher.ts'
@@ -36,7 +37,7 @@ import { chooseDesktop, drawingOf, existingDesktop, givenOffers } from './room-d
 import type { ChosenDesktop, Drawing } from './room-desktop.ts'
 import type { StepChange, StepStatus } from './steps/step-change.ts'
 import { requirePrograms } from './steps/step.ts'
-import type { Step } from './steps/step.ts'
+import type { Offers, Step } from './steps/step.ts'
 import { streamStep } from './stream-step.ts'
 import type { Stream } from './stream-step.ts'
 import { Supervisor } from './steps/supervisor.ts'
@@ -128,7 +129,8 @@ async function launchOf(
     settings,
     gameEnv: gameEnv(env, mark, {}),
     serviceEnv: serviceEnv(env, mark, 'bus'),
-    gamepadEnv: gamepads.env,
+    // A Flatpak's command is fixed before the desktop starts. The library does nothing if a GPU draws after all.
+    gamepadEnv: chosen.gpu === undefined ? withDrawingLibrary(gamepads.env, gamepads.env) : gamepads.env,
     folder: mark.folder,
     gpu: chosen.gpu,
     warn: (message) => log.warn(message),
@@ -186,6 +188,11 @@ interface StepOptions extends RoomOptions {
   homeLost: AbortSignal
 }
 
+function completeGameEnv(own: Offers, { settings, gamepads, launch }: StepOptions, drawing?: Drawing): Offers {
+  const game = withGamepads(own, gamepads)
+  return launch?.env(drawing?.renderer === 'software' ? withSoftwareDrawing(game, gamepads.env, settings) : game) ?? {}
+}
+
 function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log: App['log']): Step[] {
   const { settings, env, openStream, chosen, gamepads, launch, onChange } = options
   let drawing: Drawing | undefined
@@ -232,7 +239,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
       beforeStart: () => launch?.beforeStart(),
       workingDirectory: partsOf(settings).game ? settings.workingDirectory : '',
       endsRoom: settings.onExit === 'end',
-      env: (offers) => launch?.env(withGamepads(gameEnv(env, mark, offers), gamepads)) ?? {},
+      env: (offers) => completeGameEnv(gameEnv(env, mark, offers), options, drawing),
       graceMs: gameGraceMs(settings.graceSeconds),
       isBorrowed: existingDesktop(settings) !== undefined,
       kill: options.homeLost,

@@ -12,6 +12,7 @@ import { gpuEnv } from '../../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
 import { ASK_DOCTOR } from '../../gpu/unused-gpu.ts'
 import { layoutParts } from './keyboard-layout.ts'
+import { refreshHzOf } from './refresh-rate.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Step } from '../steps/step.ts'
 import { openWayland } from './wayland-client.ts'
@@ -23,8 +24,6 @@ import type { X11Probe } from './x11-probe.ts'
 /** Drivers compile their shaders at the first start. Who gives up too early leaves the room without its GPU for good. */
 const READY_MS = 90_000
 const RETRY_MS = 20
-/** wlroots counts in whole milliseconds: above this rate a frame would have none. */
-const MOST_HZ = 500
 /** The output does not grow beyond the largest room. */
 const LARGEST: Resolution = { widthPx: 7680, heightPx: 4320 }
 
@@ -58,7 +57,7 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
           onDisplay(number)
           const path = join(folder, socket)
           const wayland = open.use(await openWayland(path, READY_MS))
-          const refreshHz = labwcRefreshHz(options)
+          const refreshHz = refreshHzOf('labwc', options)
           const resize = async (size: Resolution): Promise<void> => await wayland.setMode({ ...size, refreshHz })
           await resize(options.screen.framing.size)
           // Xwayland answers: games may start.
@@ -80,10 +79,6 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
       })
     },
   }
-}
-
-function labwcRefreshHz({ refreshRateHz, framerateFps }: DesktopOptions): number {
-  return refreshRateHz > 0 ? refreshRateHz : Math.min(MOST_HZ, 2 * framerateFps)
 }
 
 /** Xwayland starts with the first that asks; on a slow machine it takes longer than anybody waits for an answer. */

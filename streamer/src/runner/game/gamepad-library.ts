@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Installs the preload library (native/preload) so that one LD_PRELOAD serves 64-bit and 32-bit programs.
+// Installs the preload libraries (native/preload) so that one LD_PRELOAD serves 64-bit and 32-bit programs.
 
 import { spawnSync } from 'node:child_process'
 import { accessSync, chmodSync, constants, copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url'
 import { isInDist } from '@nestri/runtime'
 
 const LIBRARY = 'libnestri-pads.so'
+/** Lies beside the gamepads' library, in the one folder that every sandbox shares. */
+export const DRAWING_LIBRARY = 'libnestri-drawing.so'
 const BUILT = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../../..' : '../../..'}/native/build/preload/`, import.meta.url),
 )
@@ -49,12 +51,15 @@ export function installGamepadLibrary(folder: string, [own, ...others] = LOADERS
 /** Returns the reason if it cannot. */
 function install(folder: string, { path, build }: Loader): string | undefined {
   const source = join(BUILT, build)
-  if (!existsSync(source)) return `${source} is not built`
+  const drawing = join(BUILT, build.replace('pads', 'drawing'))
+  const missing = [source, drawing].find((file) => !existsSync(file))
+  if (missing !== undefined) return `${missing} is not built`
   const lib = libOf(path)
   if (lib === undefined) return `${path} --list-diagnostics does not say what $LIB is; it needs glibc 2.33`
   for (const name of new Set([lib, FLATPAK_LIBS[build] ?? lib])) {
     mkdirSync(join(folder, name), { recursive: true })
     copyOrLink(source, join(folder, name, LIBRARY))
+    copyOrLink(drawing, join(folder, name, DRAWING_LIBRARY))
   }
   return undefined
 }
