@@ -11,7 +11,7 @@ const run = promisify(execFile)
 const SOURCES = fileURLToPath(new URL('../../native/', import.meta.url))
 const BUILD = join(SOURCES, 'build')
 
-export type NativeProgram = 'viewers' | 'publisher' | 'rtp-tap' | 'sendto-limit' | 'pad-reader'
+export type NativeProgram = 'viewers' | 'publisher' | 'rtp-tap' | 'sendto-limit' | 'pad-reader' | 'beep-game'
 
 /** Path of a built program. */
 export function nativeProgram(name: NativeProgram): string {
