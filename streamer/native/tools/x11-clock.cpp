@@ -33,10 +33,12 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr const char* kUsage =
-    "usage: nestri-x11-clock [--display NAME] [--fps 1..240] [--uneven] [--size WxH] [--static] [--flash] [--events]\n"
+    "usage: nestri-x11-clock [--display NAME] [--fps 1..240] [--uneven] [--jumps] [--size WxH] [--static] [--flash]\n"
+    "                        [--events]\n"
     "  --display NAME  X display (default: DISPLAY)\n"
     "  --fps N         frames per second (default 60)\n"
     "  --uneven        each frame takes between 70 and 130 % of its time, by chance\n"
+    "  --jumps         half the frames for 4 s, then all for 4 s, and so on\n"
     "  --size WxH      size of the window (default: the screen), at least 768x64\n"
     "  --static        the scene stands still; the clock and the input rows do not\n"
     "  --flash         white for 100 ms at each whole second of the wall clock, and a line `flash VALUE` on standard\n"
@@ -57,6 +59,7 @@ struct Options {
   int widthPx = 0;
   int heightPx = 0;
   bool uneven = false;
+  bool jumps = false;
   bool still = false;
   bool flash = false;
   bool events = false;
@@ -95,6 +98,8 @@ Options parse(int count, char** words) {
       options.still = true;
     } else if (word == "--uneven") {
       options.uneven = true;
+    } else if (word == "--jumps") {
+      options.jumps = true;
     } else if (word == "--flash") {
       options.flash = true;
     } else if (word == "--events") {
@@ -177,6 +182,8 @@ class Program {
       if (now < due)
         continue;
       due += options_.uneven ? period * static_cast<int>(70 + chance() % 61) / 100 : period;
+      if (options_.jumps && (now - start) / std::chrono::seconds(4) % 2 == 0)
+        due += period;
       if (due < now)
         due = now + period;  // the machine was busy: do not catch up
       const double seconds = options_.still ? 0 : std::chrono::duration<double>(now - start).count();

@@ -12,12 +12,12 @@ import { measureGamepads } from './latency/gamepads.ts'
 import { GAMES, gapRow, latencyRows, LINES } from './latency/rows.ts'
 import type { Line, Measured } from './latency/rows.ts'
 import { startRecording, takeRecording } from './latency/page-reader.ts'
-import { openScene, ROOM, type Scene } from './latency/scene.ts'
+import { openScene, ROOM, type Scene, treeOf } from './latency/scene.ts'
 import { gapsBetween, glassToGlassMs, ingestMbps } from './latency/samples.ts'
 import { measureWindow, type Window } from './latency/window.ts'
 import { readOptions, wants } from './options.ts'
-import { measurePair, pairRows, ROOM_PEERS } from './peers/rooms.ts'
-import type { Pair } from './peers/rooms.ts'
+import { SELKIES } from './peers/pair-rows.ts'
+import { compareRooms, ROOM_PEERS } from './peers/rooms.ts'
 import type { Row } from './report.ts'
 import { percentiles } from './stats.ts'
 import { buildNativePrograms } from './support/native-programs.ts'
@@ -33,7 +33,9 @@ const STEPS_PER_START = 3
 /** Above the origin's throttle of 500 ms, with a remainder that fits no frame rate. */
 const BETWEEN_PLIS_MS = 700
 
-const DEFAULTS = { starts: 3, seconds: 30, warmUpSeconds: 20 }
+const DEFAULTS = process.argv.some((word) => word.startsWith('--peer'))
+  ? { starts: 8, seconds: 3, warmUpSeconds: 3 }
+  : { starts: 3, seconds: 30, warmUpSeconds: 20 }
 const options = readOptions('latency', PARTS, DEFAULTS, process.argv.slice(2), ROOM_PEERS)
 /** CPU of programs that are not ours above which a window's results are unreliable, in percent of a core. */
 const BUSY_PERCENT = 25
@@ -52,7 +54,10 @@ async function measure720p60(measured: Measured): Promise<void> {
   await wait(options.warmUpSeconds * 1000)
   if (wants(options, '720p60')) measured.still.push(describe(await measureWindow(scene, options.seconds, false)))
   if (wants(options, 'input')) measured.played.push(describe(await measureWindow(scene, options.seconds, true)))
-  if (wants(options, 'pad')) measured.gamepadMs.push(await measureGamepads(scene, Math.ceil(PRESSES_PER_START * share)))
+  if (wants(options, 'pad'))
+    measured.gamepadMs.push(
+      await measureGamepads(scene.page, treeOf(scene.runner), Math.ceil(PRESSES_PER_START * share)),
+    )
   if (wants(options, 'bitrate-step')) {
     const steps = await measureSteps(scene, Math.ceil(STEPS_PER_START * share))
     progress(steps.map(describeStep).join('; '))
@@ -152,16 +157,8 @@ async function measureAlone(save: (rows: Row[]) => Promise<void>): Promise<Row[]
   return latencyRows(measured)
 }
 
-async function compareWithPeers(save: (rows: Row[]) => Promise<void>): Promise<Row[]> {
-  const pairs: Pair[] = []
-  for (let i = 0; i < options.starts; i++) {
-    progress(`pair ${i + 1} of ${options.starts}`)
-    pairs.push(await measurePair(options.peers, i, options))
-    await save(pairRows(pairs))
-  }
-  return pairRows(pairs)
-}
-
+const comparison = options.peers.includes(SELKIES) ? 'rooms' : 'releases'
 if (options.native) await runBench('viewers', options, async (save) => await compareViewers(options, save))
-else if (options.peers.length > 0) await runBench('rooms', options, compareWithPeers)
+else if (options.peers.length > 0)
+  await runBench(comparison, options, async (save) => await compareRooms(options, save))
 else await runBench('latency', options, measureAlone)

@@ -5,8 +5,10 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { plugInGamepad, pressGamepad, startProgram } from '@nestri/e2e'
 import { waitFor } from '@nestri/runtime'
+import type { Page } from 'playwright-core'
+import type { ProcessInfo } from '../processes.ts'
 import { nativeProgram } from '../support/native-programs.ts'
-import { runnerParts, type Scene, treeOf } from './scene.ts'
+import { runnerParts } from './scene.ts'
 
 const SOUTH = 0
 /** Apart by times that fit neither the page's look at its pads nor a frame. */
@@ -14,9 +16,9 @@ const BETWEEN_MS = 40
 const SPREAD_MS = 30
 
 /** Presses and releases a button `count` times. Returns the milliseconds that each took. */
-export async function measureGamepads({ page, runner }: Scene, count: number): Promise<number[]> {
+export async function measureGamepads(page: Page, room: readonly ProcessInfo[], count: number): Promise<number[]> {
   await page.evaluate(plugInGamepad)
-  const [game] = runnerParts(treeOf(runner)).game
+  const [game] = runnerParts(room).game
   if (game === undefined) throw new Error('the room has no game')
   // A reader finds the pads as the game does.
   const env: Record<string, string> = {}

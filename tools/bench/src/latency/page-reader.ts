@@ -20,6 +20,8 @@ export interface PresentedFrame {
   clock: number | undefined
   /** Value of row 1 (last key and number of presses). */
   input: number | undefined
+  /** Whether most of both rows is black, for a game that draws no clock. */
+  isBlack?: boolean | undefined
 }
 
 interface RawFrame {
@@ -39,6 +41,7 @@ interface Recorder {
 }
 
 const ROWS = 2
+const BLACK_BELOW = 22
 const CLOCK_TICKS_PER_MS = 10
 
 /** Starts recording. Call it once per page, when it shows a frame. */
@@ -116,5 +119,7 @@ function decodeFrame({ at, composed, received, processing, rtp, aheadMs, levels 
     rtpTimestamp: rtp,
     clock: isReplaced && clock !== undefined ? clock - Math.round(aheadMs * CLOCK_TICKS_PER_MS) : clock,
     input: isReplaced ? undefined : decodeRow(levels.slice(CELLS, 2 * CELLS)),
+    isBlack:
+      levels.length === 0 ? undefined : levels.filter((level) => level < BLACK_BELOW).length > levels.length * 0.8,
   }
 }

@@ -73,7 +73,8 @@ export interface RunnerParts {
 export function runnerParts(tree: readonly ProcessInfo[]): RunnerParts {
   // setpriv becomes the program that it starts: no process of it stays.
   const isXServer = ({ command }: ProcessInfo): boolean => /(^|\/)(Xvfb|openbox)\b/.test(command.split(' ')[0] ?? '')
-  const isGame = ({ command }: ProcessInfo): boolean => command.startsWith(X11_CLOCK)
+  const isGame = ({ command }: ProcessInfo): boolean =>
+    command.startsWith(X11_CLOCK) || command.startsWith('/usr/games/')
   return {
     runner: tree.filter((process) => !isXServer(process) && !isGame(process)),
     xServer: tree.filter(isXServer),

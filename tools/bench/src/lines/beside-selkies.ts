@@ -10,8 +10,9 @@ import { type TestHost, TestNetwork } from '@nestri/cluster'
 import { CHROMIUM, openScreen } from '@nestri/e2e'
 import { openChromiumOn, watchScreen } from '../latency/on-screen.ts'
 import type { OpenRoom } from '../peers/open-room.ts'
-import { openOurs } from '../peers/rooms.ts'
+import { openOurs } from '../peers/ours.ts'
 import { openSelkies } from '../peers/selkies.ts'
+import { SCENE } from '../peers/turns.ts'
 import { median } from '../stats.ts'
 import { CLEAN_LINE, SCENARIOS } from './scenarios.ts'
 import { type Staleness, stalenessOf } from './staleness.ts'
@@ -40,7 +41,12 @@ export async function measureBeside(
   // A large segment would be dropped as a whole.
   execFileSync('ip', ['link', 'set', segment.bridge, 'gso_max_segs', '1'])
   shape(CLEAN_LINE.rateKbps, CLEAN_LINE.queueMs)
-  await using room = await open({ framerateFps: 60, bitrateKbps: 6_000, gameFps: 59, address: '192.0.2.250' })
+  await using room = await open({
+    ...SCENE,
+    size: { widthPx: 1280, heightPx: 720 },
+    bitrateKbps: 6_000,
+    address: '192.0.2.250',
+  })
   await using screen = await openScreen()
   const executablePath = await chromiumAt(player, screen.folder)
   const args = [`--unsafely-treat-insecure-origin-as-secure=${new URL(room.link).origin}`]

@@ -29,7 +29,7 @@ export interface LineRoom extends AsyncDisposable {
 }
 
 /** The room shows the test pattern, unless `game` is a launch command. */
-export async function openLineRoom(scenario: Scenario, game?: string): Promise<LineRoom> {
+export async function openLineRoom(scenario: Scenario, game: string | undefined = scenario.game): Promise<LineRoom> {
   await using stack = new AsyncDisposableStack()
   const relay = stack.use(await openRelay())
   const line = stack.use(await openMediaProxies(relay, ROOM, openUdpProxyProcess))

@@ -2,6 +2,7 @@
 // The bad lines of `bench:lines`, and their targets.
 
 import { setTimeout as wait } from 'node:timers/promises'
+import { X11_CLOCK } from '@nestri/e2e'
 import type { Impairment } from '@nestri/e2e'
 import type { Role } from '@nestri/protocol'
 import type { Target } from '../report.ts'
@@ -24,6 +25,8 @@ export interface Scenario {
   /** Whether the line is between runner and relay, and not between relay and player. */
   isUplink?: true
   env?: Readonly<Record<string, string>>
+  /** A launch command, in place of the test pattern. */
+  game?: string
   /** Who shares the line while the first seat has a clean one. Without this, the first seat is on the line. */
   friends?: readonly Role[]
   /** Holds from the start, and is no fault. */
@@ -58,6 +61,8 @@ const FIRST_SEAT_UNTOUCHED = { 'first-seat-key-frames': { value: 2 }, 'lowest-bi
 /** Two cores encode two renditions and decode several pages only at half the frame rate. */
 const WITH_FRIENDS = { FRAMERATE: '30', VIDEO_BITRATE: '8000' }
 const PERIOD_MS = 4_000
+/** Its frames get twice the bits at 30 a second, which would overrun the line at 60. */
+const JUMPING_GAME = `${X11_CLOCK} --fps 60 --jumps`
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   clean: { figures: { stale: { value: 0.5 } } },
@@ -65,6 +70,17 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     capacityKbps: () => 1_500,
     impairment: { queueMs: 800 },
     figures: { stale: { value: 15 }, oldest: { value: 2_000 }, used: USES_LINE, 'back-after': { value: 10 } },
+  },
+  'jumps-8M': {
+    game: JUMPING_GAME,
+    base: { rateKbps: 8_000 },
+    figures: { stale: { value: 0.5 }, 'lowest-bitrate': STAYS_UP },
+  },
+  'jumps-1.5M': {
+    game: JUMPING_GAME,
+    capacityKbps: () => 1_500,
+    impairment: { queueMs: 800 },
+    figures: { stale: { value: 15 }, oldest: { value: 2_000 }, used: USES_LINE },
   },
   'outage-200ms': {
     periodic: { ms: 200, impairment: { loss: 1 } },

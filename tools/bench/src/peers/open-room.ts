@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A room of any streaming system, as the comparison starts and measures it.
 
+import type { Resolution } from '@nestri/protocol'
 import type { ProcessInfo } from '../processes.ts'
 
 /** A room that runs, with the game in it. */
@@ -15,12 +16,16 @@ export interface Room extends AsyncDisposable {
   relay?: () => ProcessInfo[]
 }
 
-export type OpenRoom = (work: {
+export interface Work {
+  size: Resolution
   framerateFps: number
   bitrateKbps: number
-  gameFps: number
+  /** The game's command line. */
+  game: readonly string[]
   /** Where it listens, instead of loopback. */
   address?: string
   /** For a system that has other transports too. */
   isWebRtc?: boolean
-}) => Promise<Room>
+}
+
+export type OpenRoom = (work: Work) => Promise<Room>

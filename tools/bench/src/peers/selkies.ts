@@ -5,11 +5,11 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pythonWith, startProgram, X11_CLOCK } from '@nestri/e2e'
+import { pythonWith, startProgram } from '@nestri/e2e'
 import type { Program } from '@nestri/e2e'
 import { freePorts, waitFor } from '@nestri/runtime'
 import { listProcesses, processTree } from '../processes.ts'
-import type { OpenRoom } from './open-room.ts'
+import type { OpenRoom, Work } from './open-room.ts'
 
 const VERSION = '2.1.0'
 const READY_MS = 30_000
@@ -20,13 +20,8 @@ export async function prepareSelkies(): Promise<string> {
 }
 
 /** Starts an X server, Selkies and the game. */
-export const openSelkies: OpenRoom = async ({
-  framerateFps,
-  bitrateKbps,
-  gameFps,
-  address = '127.0.0.1',
-  isWebRtc = false,
-}) => {
+export const openSelkies: OpenRoom = async (work) => {
+  const { size, game, address = '127.0.0.1', isWebRtc = false } = work
   const selkies = await prepareSelkies()
   await using stack = new AsyncDisposableStack()
   const folder = await mkdtemp(join(tmpdir(), 'nestri-selkies-'))
@@ -43,14 +38,25 @@ export const openSelkies: OpenRoom = async ({
       throw new Error(`${String(error)}\n${program.lines.slice(-20).join('\n')}`)
     })
   }
-  const screen = ['-screen', '0', '1280x720x24', '-nolisten', 'tcp', '-noreset', '-s', '0', '-dpi', '96']
+  const screen = [
+    '-screen',
+    '0',
+    `${size.widthPx}x${size.heightPx}x24`,
+    '-nolisten',
+    'tcp',
+    '-noreset',
+    '-s',
+    '0',
+    '-dpi',
+    '96',
+  ]
   // As our rooms have it; the bench reads the screen there.
   const memory = await mkdtemp('/dev/shm/nestri-selkies-')
   stack.defer(async () => await rm(memory, { recursive: true, force: true }))
   const server = ['-fbdir', memory, '-displayfd', '1', ...screen]
   const display = { DISPLAY: `:${await start('Xvfb', server, {}, /^\d+$/)}` }
   const port = await freePorts(1)
-  const settings = settingsOf({ port, framerateFps, bitrateKbps })
+  const settings = settingsOf(port, work)
   // Its default STUN and TURN servers are on the Internet, and ICE would wait for them.
   const iceServers = join(folder, 'rtc.json')
   await writeFile(iceServers, JSON.stringify({ iceServers: [] }))
@@ -59,7 +65,7 @@ export const openSelkies: OpenRoom = async ({
     ? { SELKIES_MODE: 'webrtc', SELKIES_RTC_CONFIG_JSON: iceServers, SELKIES_ADDR: '0.0.0.0' }
     : { SELKIES_MODE: 'websockets', SELKIES_ADDR: address }
   await start(selkies, [], { ...display, ...settings, ...mode }, /server running on/)
-  await start(X11_CLOCK, ['--fps', String(gameFps)], display, /^ready/)
+  await start(game[0] ?? '', game.slice(1), display, /./)
   const opened = stack.move()
   return {
     link: `http://${address}:${port}/`,
@@ -73,11 +79,7 @@ export const openSelkies: OpenRoom = async ({
 }
 
 /** The same work as our room has: size, rate, bitrate, no sound, no login. */
-function settingsOf({
-  port,
-  framerateFps,
-  bitrateKbps,
-}: Record<'port' | 'framerateFps' | 'bitrateKbps', number>): Record<string, string> {
+function settingsOf(port: number, { size, framerateFps, bitrateKbps }: Work): Record<string, string> {
   return {
     SELKIES_PORT: String(port),
     SELKIES_ENABLE_BASIC_AUTH: 'false',
@@ -87,8 +89,8 @@ function settingsOf({
     SELKIES_FRAMERATE: `${framerateFps}-${framerateFps}`,
     SELKIES_VIDEO_BITRATE: `${bitrateKbps}-${bitrateKbps}`,
     SELKIES_MANUAL_RESOLUTION: 'true',
-    SELKIES_MANUAL_WIDTH: '1280',
-    SELKIES_MANUAL_HEIGHT: '720',
+    SELKIES_MANUAL_WIDTH: String(size.widthPx),
+    SELKIES_MANUAL_HEIGHT: String(size.heightPx),
     SELKIES_ENABLE_RESIZE: 'false',
     SELKIES_AUDIO_ENABLED: 'false',
     SELKIES_GAMEPAD_ENABLED: 'false',

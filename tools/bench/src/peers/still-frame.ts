@@ -11,7 +11,6 @@ import type { Page } from 'playwright-core'
 import type { ProcessInfo } from '../processes.ts'
 
 const AT_REST_MS = 1_000
-const GOES_ON_MS = 1_500
 /** The clock's rows; the time in them may be drawn again while the rest is not. */
 const FIRST_ROW = 4 * CELL_PX
 /** Another system may leave the pointer to the browser. */
@@ -41,7 +40,6 @@ export async function stillFramePsnrDb(
     return psnrDb(screenOf(framebufferOf(xServer), screen), await shownBy(page), pointer)
   } finally {
     for (const { pid } of game) process.kill(pid, 'SIGCONT')
-    await wait(GOES_ON_MS)
   }
 }
 
