@@ -71,6 +71,15 @@ void AudioSource::listenTo(GstElement* sink) {
   gst_app_sink_set_callbacks(GST_APP_SINK(sink), &callbacks, this, nullptr);
 }
 
+void AudioSource::setCapturing(bool isCapturing) {
+  if (!pipeline_)
+    return;
+  for (const GList* child = GST_BIN_CHILDREN(pipeline_.get()); child != nullptr; child = child->next) {
+    if (GST_OBJECT_FLAG_IS_SET(child->data, GST_ELEMENT_FLAG_SOURCE))
+      gst_element_set_state(GST_ELEMENT(child->data), isCapturing ? GST_STATE_PLAYING : GST_STATE_READY);
+  }
+}
+
 void AudioSource::stop() {
   if (!pipeline_)
     return;

@@ -28,6 +28,9 @@ class AudioSource {
 
   /// Begins to play; what goes wrong now or later is an `error` event of the part `audio`, never a failure.
   void start();
+  /// Closes or reopens the stream from the sound server, which can sleep without it. The payloader keeps running, so
+  /// that sequence numbers continue.
+  void setCapturing(bool isCapturing);
   /// Returns when its threads have ended. Idempotent.
   void stop();
 

@@ -122,6 +122,7 @@ EncoderOptions toEncoderOptions(const Napi::Object& from) {
           .keyFrameByBitrate = from.Get("keyFrameByBitrate").ToBoolean().Value(),
           .restoresTimestamps = from.Get("restoresTimestamps").ToBoolean().Value(),
           .restingShare = from.Get("restingShare").ToNumber().DoubleValue(),
+          .followsGameRate = from.Get("followsGameRate").ToBoolean().Value(),
           .payloader = text(from, "payloader"),
           .rtpCaps = text(from, "rtpCaps")};
 }

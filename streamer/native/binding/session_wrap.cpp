@@ -201,7 +201,7 @@ Napi::Value SessionWrap::close(const Napi::CallbackInfo& info) {
 
 void SessionWrap::setWatched(const Napi::CallbackInfo& info) {
   if (!closing_)
-    session_->setWatched(info[0].ToBoolean());
+    control_->post([session = session_, watched = info[0].ToBoolean().Value()] { session->setWatched(watched); });
 }
 
 void SessionWrap::setHalved(const Napi::CallbackInfo& info) {

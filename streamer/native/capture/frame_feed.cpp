@@ -19,7 +19,7 @@ constexpr int64_t kSharpenNs = 1'000'000'000;
 }  // namespace
 
 FrameFeed::FrameFeed(const ProducerContext& context)
-    : context_(context), periodNs_(1'000'000'000LL / context.options.framerateFps) {}
+    : context_(context), periodNs_(1'000'000'000LL / context.options.framerateFps), budget_(context.options.framerateFps) {}
 
 void FrameFeed::keep(Pace& pace, int64_t now) {
   pace.shift(context_.phase.take());
@@ -60,7 +60,9 @@ void FrameFeed::put(BufferPtr frame, int64_t capturedAt, bool changed) {
   putAt_ = context_.timeline.now();
   context_.counters.framesCaptured.fetch_add(1, std::memory_order_relaxed);
   context_.counters.lastCapturedAt.store(putAt_, std::memory_order_relaxed);
-  context_.slot.put({std::move(frame), share(caps_.get()), capturedAt, changed});
+  // Repeated frames come at the room's own rate.
+  const double budgetPeriods = changed ? budget_.next(capturedAt) : 1;
+  context_.slot.put({std::move(frame), share(caps_.get()), capturedAt, changed, budgetPeriods});
 }
 
 }  // namespace nestri

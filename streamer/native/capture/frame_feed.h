@@ -4,6 +4,7 @@
 // consumer is waiting for a frame. For one thread.
 #pragma once
 
+#include "frame_budget.h"
 #include "pace.h"
 #include "producer.h"
 
@@ -32,6 +33,7 @@ class FrameFeed {
 
   const ProducerContext& context_;
   const int64_t periodNs_;
+  FrameBudget budget_;
   BufferPtr last_;
   CapsPtr caps_;
   int64_t changedAt_ = 0;

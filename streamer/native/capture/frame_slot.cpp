@@ -14,7 +14,7 @@ void FrameSlot::put(RawFrame frame) {
     return store(std::move(frame));
   // The copy shares the pixels.
   RawFrame copy{BufferPtr(gst_buffer_copy(frame.buffer.get())), share(frame.caps.get()), frame.capturedAt,
-                frame.changed};
+                frame.changed, frame.budgetPeriods};
   store(std::move(frame));
   follower->store(std::move(copy));
 }

@@ -20,6 +20,8 @@ namespace nestri {
 /// Time between frames that only tell that all is well: figures are made each second, and one without a frame means
 /// that nothing comes.
 inline constexpr int64_t kRestingNs = 500'000'000;
+/// How often a resting producer checks for a viewer. A viewer's connection takes longer to open.
+inline constexpr std::chrono::milliseconds kWakeInterval{50};
 
 struct RawFrame {
   BufferPtr buffer;
@@ -28,6 +30,8 @@ struct RawFrame {
   int64_t capturedAt = 0;
   /// Whether the picture differs from the producer's last one, as far as it knows.
   bool changed = true;
+  /// From FrameBudget.
+  double budgetPeriods = 1;
 };
 
 class FrameSlot {
@@ -71,10 +75,10 @@ class FrameSlot {
   /// Every second frame is left out: the others may be larger.
   void setHalved(bool halved) { halved_.store(halved); }
   [[nodiscard]] bool isHalved() const { return halved_.load(std::memory_order_relaxed); }
-  /// Whether few frames are enough.
+  /// Whether no frame is wanted. The producer then neither captures nor repeats one.
   [[nodiscard]] bool isResting() const { return !watched_.load() && !isAwaited(); }
   /// Time between two frames as it is now.
-  [[nodiscard]] int64_t paceNs() const { return isResting() ? kRestingNs : periodNs_ * (isHalved() ? 2 : 1); }
+  [[nodiscard]] int64_t paceNs() const { return periodNs_ * (isHalved() ? 2 : 1); }
 
   /// Holds frames back for so long from now on, while a queue in the network drains. One frame still passes every
   /// kRestingNs, so that no watchdog takes this for a stall.

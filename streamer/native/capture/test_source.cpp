@@ -34,6 +34,10 @@ void TestSource::run() {
   int64_t putAt = 0;
   std::unique_lock lock(mutex_);
   while (!wake_.wait_until(lock, next, [this] { return stopping_; })) {
+    if (context_.slot.isResting()) {
+      next = std::chrono::steady_clock::now() + kWakeInterval;
+      continue;
+    }
     lock.unlock();
     const int64_t capturedAt = context_.timeline.now();
     auto frame = painter_.paint();

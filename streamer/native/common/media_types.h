@@ -53,6 +53,7 @@ struct EncoderOptions {
   bool restoresTimestamps = false;
   /// What it is told of the bitrate while the picture rests, as a share.
   double restingShare = 1;
+  bool followsGameRate = false;
   std::string payloader;
   std::string rtpCaps;
 };

@@ -92,7 +92,7 @@ void VideoEncoder::onNeedData() {
   owner_.prepare(*frame);
   pushedCapturedAt_ = frame->capturedAt;
   const bool isResized = applyStreamSize(sizeOf(frame->caps.get()));
-  applyBitrate(!frame->changed, isResized || !sourceCaps_);
+  applyBitrate(*frame, isResized || !sourceCaps_);
   if (sourceCaps_.get() != frame->caps.get()) {
     gst_app_src_set_caps(videoSource_.get(), withFramerate(frame->caps.get(), context_.options.framerateFps).get());
     sourceCaps_ = std::move(frame->caps);

@@ -149,19 +149,23 @@ Result<void> VideoEncoder::start(const BusWatch& watch) {
 }
 
 /// Between two frames, so that the element sees bitrate, buffer and size change together, and makes one key frame.
-void VideoEncoder::applyBitrate(bool isResting, bool opensSession) {
+void VideoEncoder::applyBitrate(const RawFrame& frame, bool opensSession) {
   const EncoderOptions& options = encoderOptions_;
   const auto set = [this](const std::string& property, double value) {
     gst_util_set_object_arg(G_OBJECT(encoder_.get()), property.c_str(), std::to_string(std::llround(value)).c_str());
   };
-  const double factor = (isResting ? options.restingShare : 1) * (isHalved_.load() ? 2 : 1);
-  const double kbps = bitrateKbps_.load() * factor;
+  const double factor = (frame.changed ? 1 : options.restingShare) * (isHalved_.load() ? 2 : 1);
+  const double askedKbps = bitrateKbps_.load();
+  double kbps = askedKbps * std::max(factor, options.followsGameRate ? frame.budgetPeriods : 0);
+  double bufferKbps = kbps;
+  if (options.bufferReopensSession) {
+    // The game's rate alone never costs a key frame: it gets what the buffer holds.
+    bufferKbps = bufferBitrate(bufferKbps_, askedKbps * factor, options.maxBitrateKbps * factor, opensSession);
+    kbps = std::min(kbps, bufferKbps * kOutgrownFactor);
+  }
   const bool isRepeated = repeatsBitrate_.exchange(false);
   if (std::exchange(appliedKbps_, kbps) != kbps || isRepeated)
     set(options.bitrateProperty, kbps * options.bitrateUnitsPerKbps);
-  const double bufferKbps = options.bufferReopensSession
-                                ? bufferBitrate(bufferKbps_, kbps, options.maxBitrateKbps * factor, opensSession)
-                                : kbps;
   if (std::exchange(bufferKbps_, bufferKbps) != bufferKbps && !options.bufferProperty.empty())
     set(options.bufferProperty, std::ceil(bufferKbps * options.bufferSeconds));
 }

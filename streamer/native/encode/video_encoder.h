@@ -73,7 +73,7 @@ class VideoEncoder {
   Result<void> linkOutlet();
   void addProbes();
 
-  void applyBitrate(bool isResting, bool opensSession);
+  void applyBitrate(const RawFrame& frame, bool opensSession);
   /// Returns whether the stream's size has changed.
   bool applyStreamSize(FrameSize captured);
   [[nodiscard]] BufferPtr clean(BufferPtr frame) const;

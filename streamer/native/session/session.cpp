@@ -196,6 +196,12 @@ Result<void> Session::startSecond(const EncoderOptions& options) {
   return second_.start(options, current->uplink());
 }
 
+void Session::setWatched(bool watched) {
+  slot_.setWatched(watched);
+  if (audio_)
+    audio_->setCapturing(watched);
+}
+
 void Session::addInputStream(const std::string& viewer, int streamId) {
   const std::scoped_lock lock(mutex_);
   if (encoder_)

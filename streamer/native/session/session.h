@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // One room's media: a producer, an encoder pipeline (two while one replaces the other), audio and input. Two kinds of
 // callers:
-//   control: start, setAnswer, restartEncoder, replaceEncoder, leaveOldEncoder, startSecond, close; one thread, they
-//   may wait any:     the others; they return at once
+// - control: start, setAnswer, restartEncoder, replaceEncoder, leaveOldEncoder, startSecond, setWatched, close; one
+//   thread, they may wait
+// - any: the others; they return at once
 // Events come from streaming threads and stop when close() has returned.
 #pragma once
 
@@ -55,12 +56,12 @@ class Session {
   /// Starts the second rendition on the newest connection. It ends with that connection at the latest.
   Result<void> startSecond(const EncoderOptions& encoder);
   [[nodiscard]] SecondRendition& second() { return second_; }
+  /// While it is false, neither video nor sound is captured, except for a requested key frame. True at first.
+  void setWatched(bool watched);
   /// Ends everything. Idempotent.
   void close();
 
   void setBitrate(int bitrateKbps);
-  /// Whether anybody sees the picture; until it is told somebody does.
-  void setWatched(bool watched) { slot_.setWatched(watched); }
   void pause(std::chrono::milliseconds duration) { slot_.pause(duration); }
   /// Half the frames, each with twice the bits.
   void setHalved(bool halved);

@@ -36,6 +36,7 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     'media-tests',
     'media/bitstream_test.cpp',
     'media/colours_test.cpp',
+    'media/frame_budget_test.cpp',
     'media/key_frames_test.cpp',
     'media/main.cpp',
     'media/pace_test.cpp',

@@ -136,9 +136,11 @@ void WaylandSource::run() {
   const int64_t periodNs = kNsPerSecond / context_.options.framerateFps;
   while (!stopping_) {
     int64_t nextIn = waiting_ == nullptr ? feed_.repeatsIn() : pace_.dueAt() - context_.timeline.now();
-    if (frame_ == nullptr && waiting_ == nullptr && sparingFrames_ > 0 && !context_.slot.isResting())
+    if (frame_ == nullptr && waiting_ == nullptr && sparingFrames_ > 0)
       nextIn = std::min(nextIn, pace_.lastChanceAt() - context_.timeline.now());
-    if (!connection_->dispatch(std::chrono::nanoseconds(std::clamp<int64_t>(nextIn, 0, periodNs)))) {
+    const bool isResting = context_.slot.isResting();
+    const std::chrono::nanoseconds timeout(std::clamp<int64_t>(nextIn, 0, periodNs));
+    if (!connection_->dispatch(isResting ? kWakeInterval : timeout)) {
       context_.events(
           ErrorEvent{"producer", "screencopy", "the Wayland display " + context_.options.source.display + " is gone"});
       return;
@@ -147,6 +149,8 @@ void WaylandSource::run() {
       context_.events(ErrorEvent{"producer", "screencopy", "the compositor stopped delivering frames"});
       return;
     }
+    if (isResting)
+      continue;
     followViewport();
     giveWhenDue();
     if (waiting_ == nullptr && feed_.repeatsIn() <= 0)
@@ -158,8 +162,6 @@ void WaylandSource::run() {
 
 bool WaylandSource::wantsCopy() const {
   const int64_t now = context_.timeline.now();
-  if (context_.slot.isResting())
-    return now >= nextAt_;
   return sparingFrames_ == 0 || (waiting_ == nullptr && now >= pace_.lastChanceAt());
 }
 
@@ -250,8 +252,6 @@ void WaylandSource::onReady(int64_t drawnAtNs) {
     sparingFrames_ = kSparingFrames;
   const bool missesDrawings = sparingFrames_ > 0 || context_.slot.isResting();
   giveWhenDue();
-  if (context_.slot.isResting())
-    nextAt_ = now + kRestingNs;
   if (missesDrawings)
     pace_.lose();
   else

@@ -59,8 +59,6 @@ class WaylandSource final : public Producer {
   // Touched by the capturing thread only, once it runs.
   wl_proxy* frame_ = nullptr;
   CanvasShape shape_;
-  /// When it is asked again while nobody looks.
-  int64_t nextAt_ = 0;
   /// The compositor has said what it wants, and a canvas is still to be found.
   bool wantsCanvas_ = false;
   /// The next frame is copied even if nothing was drawn.

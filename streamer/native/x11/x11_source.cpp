@@ -55,7 +55,7 @@ void X11Source::handleDamage() {
   const int64_t now = context_.timeline.now();
   pace_.drawn(now);
   // The server is silent until it is listened to again, as with each picture.
-  if (now >= dueAt())
+  if (now >= pace_.dueAt())
     return;
   if (std::exchange(hasMoreDamage_, true)) {
     // Twice in a frame's time is enough to know.
@@ -65,15 +65,10 @@ void X11Source::handleDamage() {
   }
 }
 
-int64_t X11Source::dueAt() const {
-  return context_.slot.isResting() ? takenAt_ + kRestingNs : pace_.dueAt();
-}
-
 bool X11Source::take() {
   // Nothing that happens later can be in the picture.
   const int64_t now = context_.timeline.now();
   feed_.keep(pace_, now);
-  takenAt_ = now;
   hasMoreDamage_ = false;
   BufferPtr frame = screen_->take();
   if (!frame)
@@ -90,10 +85,10 @@ void X11Source::run() {
     screen_->setViewport(context_.framing.viewport());
     const bool isDrawn = screen_->isDrawn();
     const int64_t now = context_.timeline.now();
-    const int64_t dueIn = isDrawn ? dueAt() - now : std::min(pointerAt - now, feed_.repeatsIn());
-    if (dueIn > 0) {
-      // Somebody may come to look.
-      if (screen_->wait(nanoseconds(std::min(dueIn, periodNs * 3 / 2))))
+    const int64_t dueIn = isDrawn ? pace_.dueAt() - now : std::min(pointerAt - now, feed_.repeatsIn());
+    if (const bool isResting = context_.slot.isResting(); isResting || dueIn > 0) {
+      // Somebody may ask for a key frame meanwhile.
+      if (screen_->wait(isResting ? kWakeInterval : nanoseconds(std::min(dueIn, periodNs * 3 / 2))))
         continue;
       context_.events(ErrorEvent{"producer", "x11", "the X display " + context_.options.source.display + " is gone"});
       return;

@@ -24,7 +24,6 @@ class X11Source final : public Producer {
  private:
   void handleDamage();
   bool take();
-  [[nodiscard]] int64_t dueAt() const;
   void run();
 
   const ProducerContext context_;
@@ -33,8 +32,6 @@ class X11Source final : public Producer {
   Pace pace_;
   /// Drawings were listened to more than once since the last picture.
   bool hasMoreDamage_ = false;
-  /// When the last picture was taken.
-  int64_t takenAt_ = 0;
   std::thread thread_;
   std::atomic<bool> stopping_{false};
 };

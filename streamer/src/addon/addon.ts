@@ -98,6 +98,8 @@ export interface NativeEncoder {
   restoresTimestamps: boolean
   /** What `encoder` is told of the bitrate while the picture rests, as a share: 1 = all of it. */
   restingShare: number
+  /** Whether `encoder` is told a higher bitrate while the game draws fewer frames than the room has. */
+  followsGameRate: boolean
   /** gst-launch text of the payloader. Empty: `launch` gives a byte stream of H.264 with its parameter sets, which the addon cuts itself. */
   payloader: string
   /** The format as it is offered, without source and extensions: the addon adds them. */

@@ -168,7 +168,8 @@ export class GstreamerBackend implements EncoderBackend {
   }
 
   setWatched(watched: boolean): void {
-    this.#session().setWatched(watched)
+    const { rest } = this.#running ?? notStarted()
+    rest.setWatched(watched)
   }
 
   setHalved(halved: boolean): void {
@@ -219,6 +220,7 @@ export class GstreamerBackend implements EncoderBackend {
     if (running === undefined) notStarted()
     running.connected = false
     running.overlaps = overlap
+    running.rest.wake()
     running.second.leaveToConnection()
     const { native } = describeEncoder(running.candidate, running.video)
     running.restarting ??= (
@@ -329,20 +331,23 @@ export class GstreamerBackend implements EncoderBackend {
     const stats = running.session.stats()
     for (const report of running.session.takePlayerScreens()) this.#events.emit({ type: 'player-screen', ...report })
     running.window = addSample(running.window, stats)
+    const { isResting } = running.rest
     // Half a tick of tolerance: timers are late, and a missed second would halve the rate of the figures.
     if (nowMs - running.window.startMs >= STATS_MS - TICK_MS / 2) {
       const { shares, video } = running
       const framerateFps = running.isHalved ? video.framerateFps / 2 : video.framerateFps
       const measured = statsOf(running.window, { nowMs, targetBitrateKbps: video.bitrateKbps, shares })
-      running.stats = { ...measured, targetFramesPerSecond: framerateFps }
+      running.stats = { ...measured, targetFramesPerSecond: framerateFps, ...(isResting && { resting: true }) }
       this.#events.emit({ type: 'stats', stats: running.stats })
       this.#events.emit({ type: 'load', ...loadOf(running.window, nowMs) })
+      if (running.connected && running.stall.step === 0 && measured.framesPerSecond >= 1) running.rest.onFlowing()
       running.window = openWindow(nowMs, stats)
       const { seconds, warning } = countSlowSeconds(running.slowSeconds, running.stats, { ...video, framerateFps })
       running.slowSeconds = seconds
       if (warning !== undefined) this.#warn(running.candidate.name, warning)
     }
-    const { state, actions } = nextStall(running.stall, { nowMs, ages: stats.ages, connected: running.connected })
+    const sample = { nowMs, ages: stats.ages, connected: running.connected, isResting }
+    const { state, actions } = nextStall(running.stall, sample)
     running.stall = state
     for (const action of actions) this.#recover(action)
   }

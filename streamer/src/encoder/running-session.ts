@@ -8,6 +8,7 @@ import { describeSecondEncoder } from '../pipeline/describe.ts'
 import type { VideoSettings } from '../pipeline/settings.ts'
 import type { BackendEvents } from './backend.ts'
 import type { SessionRequest } from './contract.ts'
+import { Rest } from './rest.ts'
 import { SecondEncoder } from './second-encoder.ts'
 import { startOfStalls } from './stall-watchdog.ts'
 import type { FaultState, StallState } from './stall-watchdog.ts'
@@ -36,6 +37,7 @@ export interface Running {
   overlaps: boolean
   timer: NodeJS.Timeout
   second: SecondEncoder
+  rest: Rest
 }
 
 /** The state of a session that was opened, but not yet started. */
@@ -63,6 +65,7 @@ export function openRunning(
     restarting: undefined,
     overlaps: false,
     timer,
+    rest: new Rest((isCapturing) => session.setWatched(isCapturing)),
     second: new SecondEncoder({
       session,
       describe: (bitrateKbps) => describeSecondEncoder(candidate, { ...video, bitrateKbps }),

@@ -15,6 +15,8 @@ export interface StallSample {
   ages: { captured: number; encoded: number; sent: number }
   /** Whether there is a media connection: without one nothing is sent, and after its first frame nothing is encoded. */
   connected: boolean
+  /** Nothing is captured, because nobody watches. */
+  isResting?: boolean
 }
 
 export type StallAction =
@@ -36,6 +38,7 @@ export function startOfStalls(nowMs: number): StallState {
 /** The next state and what to do now. Called a few times a second. */
 export function nextStall(state: StallState, sample: StallSample): { state: StallState; actions: StallAction[] } {
   const { nowMs, ages, connected } = sample
+  if (sample.isResting === true) return { state: startOfStalls(nowMs), actions: [] }
   const last = (age: number, before: number): number => lastFrameMs(age, before, nowMs)
   const lastMs = {
     source: last(ages.captured, state.lastMs.source),

@@ -12,7 +12,7 @@ import {
 } from '@nestri/protocol'
 import type { NativeAudio, NativeElement, NativeEncoder, ProbeOptions, SessionOptions } from '../addon/addon.ts'
 import type { DirectOptions, NativeSource } from '../addon/options.ts'
-import { formatOf } from './choose.ts'
+import { formatOf, liveBitrateOf } from './choose.ts'
 import type { Candidate } from './choose.ts'
 import type { BitrateProperty, BufferProperty, MemoryPath, Setting, VideoInfo } from './encoder-record.ts'
 import { rtpParametersOf } from './rtp-parameters.ts'
@@ -59,6 +59,9 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
       keyFrameByBitrate: candidate.keyFrameByBitrate,
       restoresTimestamps: record.replacesTimestamps === true,
       restingShare: record.restingShare ?? 1,
+      // A card's variable bitrate has a fixed peak, which its mean must not exceed.
+      followsGameRate:
+        liveBitrateOf(candidate) === 'smooth' && (record.type === 'software' || video.rateControl === 'cbr'),
       payloader: payloaderOf(record),
       rtpCaps: rtpCapsOf(candidate, video),
     },

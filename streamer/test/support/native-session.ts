@@ -26,6 +26,7 @@ export function sessionOptions(): SessionOptions {
       keyFrameByBitrate: false,
       restoresTimestamps: false,
       restingShare: 1,
+      followsGameRate: false,
       payloader: 'rtph264pay config-interval=-1 aggregate-mode=zero-latency',
       rtpCaps: `application/x-rtp,media=video,encoding-name=H264,clock-rate=90000,payload=96,packetization-mode=(string)1,profile-level-id=(string)${H264_PROFILE_LEVEL_ID}`,
     },

@@ -50,6 +50,8 @@ export const gameInfo = v.object({
   reason: text,
   /** Milliseconds until it is started again; 0 = nothing is waited for. */
   againInMs: counter,
+  /** Its processes are stopped until a player returns. The state stays `playing`, since older relays know no other. */
+  paused: v.exactOptional(v.boolean()),
 })
 export type GameInfo = v.InferOutput<typeof gameInfo>
 
@@ -65,6 +67,8 @@ export const streamStats = v.object({
   framesPerSecond: measure,
   /** The room's frame rate, or half of it for sharper video. Missing from older runners and relays. */
   targetFramesPerSecond: v.exactOptional(measure),
+  /** Nothing is captured or sent, because nobody watches. */
+  resting: v.exactOptional(v.boolean()),
   bitrateKbps: measure,
   targetBitrateKbps: measure,
   encodeMsP50: measure,
@@ -119,6 +123,8 @@ export const seatInfo = v.object({
    * are in every seat. Missing from relays that do not know it: there all seats share them.
    */
   keys: v.exactOptional(v.boolean()),
+  /** The holder's page is hidden. */
+  away: v.exactOptional(v.boolean()),
   /** What the holder calls himself. Missing where he says nothing. */
   name: v.exactOptional(chosenName),
 })

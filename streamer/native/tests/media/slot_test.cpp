@@ -70,11 +70,11 @@ TEST_CASE("a waiting taker is woken by a frame and by its own interruption, and 
   CHECK(slot.take(other).has_value());
 }
 
-TEST_CASE("few frames are enough while nobody looks and nobody waits") {
+TEST_CASE("no frame is wanted while nobody watches and nobody waits") {
   FrameSlot slot(60);
-  CHECK(slot.paceNs() == 1'000 * kMs / 60);
+  CHECK_FALSE(slot.isResting());
   slot.setWatched(false);
-  CHECK(slot.paceNs() == kRestingNs);
+  CHECK(slot.isResting());
   slot.setAwaited(true);
-  CHECK(slot.paceNs() == 1'000 * kMs / 60);
+  CHECK_FALSE(slot.isResting());
 }
