@@ -24,7 +24,7 @@ function cartridge(name: string): Buffer {
 }
 
 /** Plays a ROM in a newly started library, and returns how many boots its save has counted. */
-async function play(user: HostUser, name: string): Promise<number> {
+async function play(user: HostUser, name: string, until = '"step":"ready"'): Promise<number> {
   const library = await TestLibrary.open(user)
   await using launcher = library.launcher
   const key = `ROMs\n${user.home}/roms/gb/${name}`
@@ -35,7 +35,7 @@ async function play(user: HostUser, name: string): Promise<number> {
   assert.deepEqual(await library.send('host', 'play', { game, fresh: true, video: VIDEO }), {})
   const saves = `${user.home}/.local/share/nestri/homes/host/.config/retroarch/saves/**/*.srm`
   const written = () => globSync(saves).find((file) => statSync(file).mtimeMs > startMs)
-  const isReady = async () => JSON.stringify(await library.view('state')).includes('"step":"ready"')
+  const isReady = async () => JSON.stringify(await library.view('state')).includes(until)
   await whileRunning(launcher, 'a save', async () => (await isReady()) && written() !== undefined)
   await launcher[Symbol.asyncDispose]()
   return (readFileSync(written() ?? '').readUInt8() + 1) % 256
@@ -57,4 +57,15 @@ test('a save follows its renamed and packed ROM, and a hidden namesake keeps its
     execFileSync('sh', ['-ec', change], { cwd: join(user.home, 'roms/gb') })
     assert.equal(await play(user, name), count, change)
   }
+})
+
+test('a found ROM pauses without a player, and saves its state when it is ended then', { skip }, async () => {
+  await using user = new HostUser()
+  user.put('roms/gb/Tennis.gb', cartridge('one'))
+  assert.equal(await play(user, 'Tennis.gb', '"isPaused":true'), 1)
+  const states = globSync(`${user.home}/.local/share/nestri/homes/host/.config/retroarch/**/*.state.auto`)
+  assert.deepEqual(
+    states.map((file) => statSync(file).size > 0),
+    [true],
+  )
 })

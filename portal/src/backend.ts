@@ -16,6 +16,8 @@ export interface Game {
   /** `name` selects a second home, and has at most 14 characters. */
   home: { of: 'person' | 'none' | 'host'; name?: string | undefined }
   seats: number
+  /** How long it waits while paused. Undefined = it never pauses. */
+  pauseSeconds?: number | undefined
   /** A short name, such as `Game Boy`. */
   system?: string | undefined
   description?: string | undefined

@@ -133,15 +133,17 @@ export class Portal implements AsyncDisposable {
     person: string
     game: string
     state: 'queued' | 'starting' | 'playing'
+    paused?: true
     since: string
     graphics?: GraphicsView
   }[] {
     const { accounts, play } = this.#services.library.state
     const rooms = this.#services.backend.rooms()
-    return [...play.sessions, ...play.queue].map(({ person, room, title, askedAt, startedAt, readyAt }) => ({
+    return [...play.sessions, ...play.queue].map(({ person, room, title, askedAt, startedAt, readyAt, pausedAt }) => ({
       person: accounts.people.find(({ handle }) => handle === person)?.name ?? person,
       game: title,
       state: startedAt === undefined ? 'queued' : readyAt === undefined ? 'starting' : 'playing',
+      ...(pausedAt !== undefined && { paused: true }),
       since: new Date(readyAt ?? startedAt ?? askedAt).toISOString(),
       ...graphicsOf(room, rooms),
     }))
@@ -200,6 +202,7 @@ export class Portal implements AsyncDisposable {
     this.relays.follow(backend.relays())
     this.#checkViewers()
     library.inputs.set(this.relays.inputCounts)
+    library.pauses = this.relays.pauses
     metrics.relays.set(this.relays.openCount)
     this.#checkWarnings()
     this.#services.savesJobs.expire()

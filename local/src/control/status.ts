@@ -11,6 +11,7 @@ export interface SessionStatus {
   person: string
   game: string
   state: 'queued' | 'starting' | 'playing'
+  paused?: true
   /** ISO 8601. */
   since?: string
   graphics?: GraphicsView
@@ -53,7 +54,7 @@ export function statusLines(status: Status): string[] {
     ...disks.map((disk) => row('disk', `${gib(disk.freeBytes)} of ${gib(disk.totalBytes)} GiB free in ${disk.folder}`)),
     ...graphicsRows('video', status.graphics),
     ...sessions.flatMap((one) => [
-      row(one.state, `${one.person && `${one.person}: `}${one.game}${since(one.since)}`),
+      row(one.paused ? 'paused' : one.state, `${one.person && `${one.person}: `}${one.game}${since(one.since)}`),
       ...graphicsRows('', one.graphics),
     ]),
     ...(isRunning && kind !== 'relay' && sessions.length === 0 ? [row('playing', 'nobody')] : []),

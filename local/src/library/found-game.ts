@@ -31,12 +31,13 @@ export function gameOf(found: Found, id: string = foundId(found.source, found.ke
     seats = USUAL_SEATS,
   } = found
   const { runner, storage, session } = NESTRI_ROOM_DEFAULT_SPEC
+  const isRom = source === 'ROMs' || source === 'RetroArch'
   const room = {
     // The flavor gives RetroArch a profile for the players' gamepads.
     flavor: basename(command[0] ?? '') === 'retroarch' ? 'retroarch' : 'custom',
     runner: { ...runner, launchCommand: command, workingDirectory, env, onExit: 'end' },
     storage: { ...storage, folders: [...new Set(folders)].map((path) => ({ path, readOnly: true })) },
-    session: { ...session, seats },
+    session: { ...session, seats, pauseWithoutPlayers: isRom },
   }
   const description = descriptionText(found.description)
   return {
@@ -44,7 +45,7 @@ export function gameOf(found: Found, id: string = foundId(found.source, found.ke
     source,
     coverFile: found.cover,
     problem: found.problem,
-    isRom: source === 'ROMs' || source === 'RetroArch',
+    isRom,
     romFiles: found.romFiles,
     spec: {
       ...NESTRI_GAME_DEFAULT_SPEC,

@@ -3,9 +3,12 @@
 
 import type { Game } from '@nestri/portal'
 import type { NestriGameSpec } from '@nestri/protocol'
-import { sessionSpec } from '@nestri/room'
+import { pauseSecondsOf, sessionSpec } from '@nestri/room'
 
-type Traits = Pick<Game, 'system' | 'description' | 'needsKeyboard' | 'isEmulated' | 'gamepadPreset' | 'seats'>
+type Traits = Pick<
+  Game,
+  'system' | 'description' | 'needsKeyboard' | 'isEmulated' | 'gamepadPreset' | 'seats' | 'pauseSeconds'
+>
 
 /** RetroArch's bare menu does not count as emulated, because it has no state to continue from. */
 export function gameTraits(spec: NestriGameSpec): Traits {
@@ -18,5 +21,6 @@ export function gameTraits(spec: NestriGameSpec): Traits {
     isEmulated: flavor === 'retroarch' && hasRom && spec.home.of === 'person',
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
+    pauseSeconds: pauseSecondsOf(session),
   }
 }

@@ -72,7 +72,8 @@ function unusedFields(spec: NestriRoom['spec'], { isSandboxed, isSession }: Room
   // A sandbox applies the limit of memory, and a library sets some fields of its sessions itself.
   const fields = CLUSTER_FIELDS.flatMap((path) => (path === 'resources' && isSandboxed ? SANDBOX_IGNORES : path))
   const defaults = isSession ? SESSION_DEFAULTS : NESTRI_ROOM_DEFAULT_SPEC
-  const unused = fields.filter((path) => !isDeepStrictEqual(at(spec, path), at(defaults, path)))
+  const used = isSession && spec.session.pauseWithoutPlayers ? 'session.idleTimeoutSeconds' : ''
+  const unused = fields.filter((path) => path !== used && !isDeepStrictEqual(at(spec, path), at(defaults, path)))
   if (unused.length > 0)
     notes.push(`${unused.map((path) => `spec.${path}`).join(', ')}: has no effect without a cluster`)
   return notes

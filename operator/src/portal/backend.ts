@@ -2,7 +2,7 @@
 // The portal's surroundings on a cluster: one relay, and the games and sessions of its namespace.
 
 import type { Backend, Game as PortalGame, RelayAddress } from '@nestri/portal'
-import { sessionSpec } from '@nestri/room'
+import { pauseSecondsOf, sessionSpec } from '@nestri/room'
 import { conditionOf } from '../api/conditions.ts'
 import { GAMES, LIBRARY_LABEL, PORTAL_FILES } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
@@ -114,6 +114,7 @@ function gameOf({ metadata, spec, status }: Game): PortalGame {
     isEmulated: flavor === 'retroarch' && runner.launchCommand.some((word) => /^(-L|--libretro)/.test(word)),
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
+    pauseSeconds: pauseSecondsOf(session),
     cover: String(metadata.generation),
     problem,
   }

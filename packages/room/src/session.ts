@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The room of a library's session, as the operator and the launcher make it from a game. Pure.
 
-import { SURROUND_OPUS } from '@nestri/protocol'
+import { NESTRI_ROOM_DEFAULT_SPEC, SURROUND_OPUS } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
 import { boundVideo, LOWEST_VIDEO } from '@nestri/protocol/library'
 import type { GamepadPreset, VideoMode, VideoRequest, Wish } from '@nestri/protocol/library'
@@ -11,6 +11,8 @@ import { gameRoomSpec } from './graphics-choice.ts'
 const SLACK_SECONDS = 60
 /** The highest `maxDurationSeconds`. */
 const WEEK_SECONDS = 604_800
+/** How long a paused game waits for its player, unless its file sets a time. */
+export const PAUSE_SECONDS = 3_600
 /** Apps cannot decode longer frames, and their error correction needs packets of one size. */
 const MOONLIGHT_AUDIO = { frameMs: 5, rateControl: 'cbr' } as const
 
@@ -33,6 +35,8 @@ export function sessionSpec(
   const { storage, session } = spec
   const { seats = session.seats } = wish
   const { of, ...volume } = game.home
+  const waitsLonger =
+    session.pauseWithoutPlayers && session.idleTimeoutSeconds === NESTRI_ROOM_DEFAULT_SPEC.session.idleTimeoutSeconds
   const limits = [session.maxDurationSeconds, wish.seconds && wish.seconds + SLACK_SECONDS].filter(
     (seconds) => seconds > 0,
   )
@@ -47,6 +51,7 @@ export function sessionSpec(
     },
     session: {
       ...session,
+      ...(waitsLonger && { idleTimeoutSeconds: PAUSE_SECONDS }),
       seats,
       maxParticipants: Math.max(seats, session.maxParticipants),
       maxDurationSeconds: limits.length === 0 ? 0 : Math.min(WEEK_SECONDS, ...limits),
@@ -57,6 +62,11 @@ export function sessionSpec(
       ...(of === 'person' && { home: { ...volume, name: wish.home } }),
     },
   }
+}
+
+/** How long the portal keeps a paused session, from the result of `sessionSpec`. Undefined = the game never pauses. */
+export function pauseSecondsOf(session: NestriRoomSpec['session']): number | undefined {
+  return session.pauseWithoutPlayers ? session.idleTimeoutSeconds || PAUSE_SECONDS : undefined
 }
 
 /** `none` leaves the field out, because runner images of earlier releases refuse it. */

@@ -8,6 +8,7 @@ import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
 import { editOf } from './games.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
+import { followPause, pauseLimitMs } from './pauses.ts'
 import { findPerson, homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
 import { endSession, maxSessions } from './sessions.ts'
@@ -27,6 +28,7 @@ export function decide(state: State, facts: Facts): void {
   // The queue comes first: somebody who has left it shortens no session.
   for (const session of [...play.queue, ...play.sessions]) {
     const owner = people.get(session.person)
+    if (owner !== undefined) followPause(accounts.limits, owner, session, facts)
     const end = owner === undefined ? { reason: 'removed' as const } : endOf(state, owner, session, facts)
     if (end !== undefined) endSession(state, session, end, facts)
     else if (owner !== undefined) follow(state, owner, session, facts)
@@ -46,17 +48,28 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   if (ofRoom !== undefined) return ofRoom
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0) return { reason: 'time' }
   if (isUntouched(session, facts)) return { reason: 'untouched' }
-  const seenMs =
-    session.readyAt === undefined
-      ? Math.max(session.askedAt, facts.pageSeenMs(owner.handle))
-      : Math.max(session.readyAt, facts.passSeenMs(session.pass))
-  return nowMs - seenMs >= (isWanted({ accounts, play }, session, facts) ? AWAY_MS.contended : AWAY_MS.alone)
-    ? { reason: 'idle' }
-    : undefined
+  return isAbandoned({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
 }
 
-function isUntouched({ room, readyAt }: Session, { lastInputMs, nowMs }: Facts): boolean {
-  return nowMs - Math.max(readyAt ?? nowMs, lastInputMs(room) ?? nowMs) >= NO_INPUT_MS
+function isAbandoned(state: State, session: Session, facts: Facts): boolean {
+  const { nowMs } = facts
+  const { askedAt, readyAt, pausedAt, resumedAt = 0 } = session
+  const seenMs =
+    readyAt === undefined
+      ? Math.max(askedAt, facts.pageSeenMs(session.person))
+      : Math.max(readyAt, facts.passSeenMs(session.pass))
+  let sinceMs = seenMs
+  if (pausedAt !== undefined) {
+    // A hidden page stays connected, so its pass says nothing. But without a report, the owner may be back.
+    sinceMs = facts.isPaused(session.room) === true ? pausedAt : Math.max(pausedAt, seenMs)
+  }
+  if (isWanted(state, session, facts) && nowMs - Math.min(seenMs, sinceMs) >= AWAY_MS.contended) return true
+  return nowMs - Math.max(sinceMs, resumedAt) >= (pausedAt === undefined ? AWAY_MS.alone : pauseLimitMs(session, facts))
+}
+
+function isUntouched({ room, readyAt, pausedAt, resumedAt }: Session, { lastInputMs, nowMs }: Facts): boolean {
+  const touchedMs = Math.max(resumedAt ?? readyAt ?? nowMs, lastInputMs(room) ?? nowMs)
+  return pausedAt === undefined && nowMs - touchedMs >= NO_INPUT_MS
 }
 
 /** Whether somebody waits for what this session holds. Each press passes through the queue, so its length says little. */
@@ -89,11 +102,15 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
     session.readyAt = nowMs
     owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT)
   }
-  const { readyAt = nowMs } = session
+  const { readyAt = nowMs, pausedAt } = session
   // All sessions are counted at the full minute, in one write.
-  if (countedUntilMs(owner, readyAt) < nowMs - (nowMs % MINUTE_MS)) count(limits, owner, session, nowMs)
-  const lengthMs = nowMs - readyAt + leftMs(limits, owner, session, nowMs)
-  session.seconds = Number.isFinite(lengthMs) ? Math.ceil(lengthMs / 1_000) : 0
+  if (pausedAt === undefined && countedUntilMs(owner, readyAt) < nowMs - (nowMs % MINUTE_MS))
+    count(limits, owner, session, nowMs)
+  const playsOnMs = pausedAt === undefined ? nowMs : pausedAt + pauseLimitMs(session, facts)
+  const lengthMs = playsOnMs - readyAt + leftMs(limits, owner, session, nowMs)
+  // A pause counts as the longest one and never shortens the wish, which would otherwise be stored each second.
+  const minSeconds = pausedAt === undefined ? 0 : session.seconds
+  session.seconds = Number.isFinite(lengthMs) ? Math.max(minSeconds, Math.ceil(lengthMs / 1_000)) : 0
   dropStaleVisitors(state.accounts, session, facts)
 }
 

@@ -113,6 +113,11 @@ const session = v.object({
   askedAt: v.number(),
   startedAt: v.exactOptional(v.number()),
   readyAt: v.exactOptional(v.number()),
+  /** Set while the game is paused. */
+  pausedAt: v.exactOptional(v.number()),
+  /** The end of the last pause, and the length of all that have ended. */
+  resumedAt: v.exactOptional(v.number()),
+  pausedMs: v.exactOptional(v.number()),
   isOpen: v.boolean(),
   visitors: v.array(visitor),
 })

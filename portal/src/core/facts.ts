@@ -21,6 +21,8 @@ export interface Facts {
   isPassConnected: (id: string) => boolean
   /** When a room last got input. Undefined = nothing reports it at the moment. */
   lastInputMs: (room: string) => number | undefined
+  /** Whether a room's game is paused. Undefined = nothing reports it at the moment. */
+  isPaused: (room: string) => boolean | undefined
   /** Whether the store may still list a session, so that its room could yet be created. */
   isWishStored: (room: string) => boolean
   /** Logged and counted once the change counts. */

@@ -40,7 +40,8 @@ export function playedTodayMs(
   const { name, startMs } = dayOf(limits, nowMs)
   const stored = person.played?.day === name ? person.played.ms : 0
   // Time in one's own session and in a friend's at once counts once.
-  const sinceMs = Math.min(session?.readyAt ?? Infinity, person.playsAlongSince ?? Infinity)
+  const ownSinceMs = session?.pausedAt === undefined ? (session?.resumedAt ?? session?.readyAt) : undefined
+  const sinceMs = Math.min(ownSinceMs ?? Infinity, person.playsAlongSince ?? Infinity)
   return stored + Math.max(0, nowMs - Math.max(startMs, countedUntilMs(person, sinceMs)))
 }
 
@@ -64,8 +65,9 @@ export function leftTodayMs(
 
 /** What both limits leave of a session. */
 export function leftMs(limits: LibraryLimits, person: Person, session: Session, nowMs: number): number {
-  const ofSession =
-    limitMs(person.limits.minutesPerSession ?? limits.minutesPerSession) - (nowMs - (session.readyAt ?? nowMs))
+  const { readyAt = nowMs, pausedAt = nowMs, pausedMs = 0 } = session
+  const playedMs = pausedAt - readyAt - pausedMs
+  const ofSession = limitMs(person.limits.minutesPerSession ?? limits.minutesPerSession) - playedMs
   return Math.min(ofSession, leftTodayMs(limits, person, session, nowMs))
 }
 

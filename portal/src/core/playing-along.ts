@@ -15,7 +15,7 @@ const MAX_UNCOUNTED_MS = 2 * MINUTE_MS
 export function followPlayingAlong(state: State, facts: Facts): void {
   const { accounts, play } = state
   const players = play.sessions
-    .flatMap(({ readyAt, visitors }) => (readyAt === undefined ? [] : visitors))
+    .flatMap(({ readyAt, pausedAt, visitors }) => (readyAt === undefined || pausedAt !== undefined ? [] : visitors))
     .filter(({ role }) => role === 'player')
   const connected = new Set(players.filter(({ id }) => facts.isPassConnected(id)).map(({ person }) => person))
   for (const person of accounts.people) countVisit(state, person, connected.has(person.handle), facts.nowMs)

@@ -70,12 +70,15 @@ export function personViews({ accounts, play }: State, facts: Facts): PersonView
 export function sessionView(state: State, session: Session, facts: Facts): SessionView {
   const { room, game, title, isOpen } = session
   const endsUnixMs = endMs(state, session, facts)
+  const { pauseSeconds } = facts.games.get(game) ?? {}
   return {
     ...{ id: room, game, title, isOpen },
     ...progressOf(state, session, facts),
     sinceUnixMs: session.readyAt ?? session.askedAt,
     ...(endsUnixMs < Infinity && { endsUnixMs }),
     ...(isWanted(state, session, facts) && { isWanted: true }),
+    ...(session.pausedAt !== undefined && { isPaused: true }),
+    ...(pauseSeconds !== undefined && { pauseSeconds }),
     visitors: session.visitors
       .filter(({ isRemoved }) => isRemoved !== true)
       .map(({ id, person, role, request }) => ({
@@ -118,8 +121,8 @@ function progressOf(
 }
 
 function endMs({ accounts }: State, session: Session, { nowMs }: Facts): number {
-  const owner =
-    session.seconds === 0 || session.readyAt === undefined ? undefined : findPerson(accounts, session.person)
+  const isCounted = session.seconds > 0 && session.readyAt !== undefined && session.pausedAt === undefined
+  const owner = isCounted ? findPerson(accounts, session.person) : undefined
   return owner === undefined ? Infinity : nowMs + leftMs(accounts.limits, owner, session, nowMs)
 }
 

@@ -3,7 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { Http2Server } from 'node:http2'
-import type { EncoderInfo, RoomInfo } from '@nestri/protocol'
+import type { EncoderInfo, RoomInfo, StreamStats } from '@nestri/protocol'
 import { RelayClient } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
@@ -52,12 +52,12 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
 
   /** The input messages that each room's runner has counted. Rooms without current stats are left out. */
   get inputCounts(): InputCount[] {
-    const { roomPrefix } = this.#backend
-    return [...this.#connections.values()]
-      .flatMap(({ rooms, isWatching }) => (isWatching ? rooms : []))
-      .flatMap(({ room, stats }) =>
-        stats === null ? [] : { room: room.slice(roomPrefix.length), count: stats.inputEvents + stats.inputRejected },
-      )
+    return this.#currentStats().map(({ room, stats }) => ({ room, count: stats.inputEvents + stats.inputRejected }))
+  }
+
+  /** Whether each room's game is paused. Rooms without current stats are left out. */
+  get pauses(): Map<string, boolean> {
+    return new Map(this.#currentStats().map(({ room, stats }) => [room, stats.game?.paused === true]))
   }
 
   /** The encoder of each session's room whose runner has reported one. */
@@ -91,6 +91,13 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
 
   [Symbol.dispose](): void {
     this.follow([])
+  }
+
+  #currentStats(): { room: string; stats: StreamStats }[] {
+    const { roomPrefix } = this.#backend
+    return [...this.#connections.values()]
+      .flatMap(({ rooms, isWatching }) => (isWatching ? rooms : []))
+      .flatMap(({ room, stats }) => (stats === null ? [] : { room: room.slice(roomPrefix.length), stats }))
   }
 
   #connect(relay: RelayAddress): Connection {

@@ -54,6 +54,8 @@ export class Library extends EventEmitter<Events> {
   readonly pages: Presence
   readonly passes: Presence
   readonly inputs: InputTimes
+  /** Whether each room's game is paused, as far as its runner reports. */
+  pauses: ReadonlyMap<string, boolean> = new Map()
   readonly #options: LibraryOptions
   readonly #documents: Record<Part, StoredDocument<State[Part]>>
   /** Changes that the store lacks. They are applied again if somebody replaces the document meanwhile. */
@@ -105,6 +107,7 @@ export class Library extends EventEmitter<Events> {
       passSeenMs: (id) => this.passes.seenMs(id),
       isPassConnected: (id) => this.passes.isHere(id),
       lastInputMs: (room) => this.inputs.lastMs(room),
+      isPaused: (room) => this.pauses.get(room),
       isWishStored: (room) =>
         this.#documents.play.possibleValues.some((play) => (play as Play).sessions.some((wish) => wish.room === room)),
     }

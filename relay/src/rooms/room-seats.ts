@@ -56,7 +56,7 @@ export class RoomSeats implements Disposable {
 
   get message(): SeatsMessage {
     const asks = this.#state.asks.map((ask) => ({ ...ask, ...this.#nameOf(ask.viewer) }))
-    return { type: 'seats', seats: this.status, asks, canRemove: true }
+    return { type: 'seats', seats: this.status, asks, canRemove: true, canBeAway: true }
   }
 
   of(viewer: string): number | undefined {

@@ -284,7 +284,8 @@ export class Room implements ViewerRoom, Disposable {
 
   /** The runner's figures of the last second. Frames on the media that is still there end an interruption. */
   report(runner: RoomRunner, stats: StreamStats): void {
-    const isNewGameState = this.stats === null || this.stats.game?.state !== stats.game?.state
+    const { state, paused } = this.stats?.game ?? {}
+    const isNewGameState = this.stats === null || state !== stats.game?.state || paused !== stats.game?.paused
     const hasChanged = isNewGameState || unreadGamepads(this.stats).length !== unreadGamepads(stats).length
     this.stats = stats
     if (hasChanged) this.broadcastStats()

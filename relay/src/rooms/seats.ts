@@ -12,6 +12,8 @@ interface Seat {
   reservedUntilMs: number | null
   /** Given because it was free, not asked for, granted or claimed with a token. */
   automatic: boolean
+  /** Its holder's page is hidden. A new holder or connection ends that. */
+  away?: boolean
 }
 
 export interface Seats {
@@ -142,6 +144,11 @@ export function actOnSeats(
       return action.leaving === true ? leaveSeat(state, viewer, nowMs) : releaseSeat(state, viewer, action.seat)
     case 'seat-lend':
       return lendKeys(state, viewer, action)
+    case 'seat-away': {
+      // The message may have crossed the loss of the seat.
+      const own = seatOf(state, viewer)
+      return own === undefined ? state : put(state, own, { ...at(state, own), away: action.away })
+    }
   }
 }
 
@@ -220,20 +227,21 @@ export function nextExpiryMs({ seats, left }: Seats): number | undefined {
 /** What everybody may know of the seats. */
 export function seatStatusOf(state: Seats): SeatInfo[] {
   const owner = ownerOfKeys(state)
-  return state.seats.map(({ holder, reservedUntilMs }, seat) => ({
+  return state.seats.map(({ holder, reservedUntilMs, away }, seat) => ({
     seat,
     holder,
     connected: holder !== null && reservedUntilMs === null,
     keys: holder !== null && (holder === owner || state.lent.includes(holder)),
+    ...(away === true && { away }),
   }))
 }
 
 /** Seats whose holder or connection is another one; a seat that is gone has nobody. */
 export function changedSeats(before: readonly SeatInfo[], after: readonly SeatInfo[]): SeatInfo[] {
   const gone = before.slice(after.length).map(({ seat }) => ({ seat, holder: null, connected: false, keys: false }))
-  return [...after, ...gone].filter(({ seat, holder, connected, keys }) => {
+  return [...after, ...gone].filter(({ seat, holder, connected, keys, away }: SeatInfo) => {
     const old = before[seat]
-    return old?.holder !== holder || old.connected !== connected || old.keys !== keys
+    return old?.holder !== holder || old.connected !== connected || old.keys !== keys || old.away !== away
   })
 }
 

@@ -21,6 +21,7 @@ import { desktopStep } from './desktop/desktop.ts'
 import { requireSockets } from './desktop/display-files.ts'
 import { gameEnv, hostEnv, serviceEnv } from './environments.ts'
 import type { Mark } from './environments.ts'
+import { GamePauser } from './game/game-pauser.ts'
 import { GameReporter } from './game/game-reporter.ts'
 import { openGamepads, wantsKernelGamepads, withGamepads } from './game/gamepads.ts'
 import type { Gamepads } from './game/gamepads.ts'
@@ -197,6 +198,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
   const { settings, env, openStream, chosen, gamepads, launch, onChange } = options
   let drawing: Drawing | undefined
   const screen = new SharedScreen(settings.resolution)
+  const pauser = settings.pauseWithoutPlayers ? new GamePauser((isPaused) => reporter.onPaused(isPaused)) : undefined
   return [
     desktopStep(chosen.kinds, {
       ...settings,
@@ -224,6 +226,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
         const config = makeConfig(hostEnv(env, mark, offers), availableParallelism())
         // What cannot be asked for is told before anything is started.
         sessionRequest(config.settings, config.machine)
+        config.onAudience = (audience) => pauser?.setAudience(audience)
         return openStream({ ...config, ...gamepads.ofStream, ...ofDesktop(screen, drawing, chosen.gpu) }, onStatus)
       },
       onState: (state, reason) => {
@@ -243,6 +246,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
       graceMs: gameGraceMs(settings.graceSeconds),
       isBorrowed: existingDesktop(settings) !== undefined,
       kill: options.homeLost,
+      pauser,
       onChange,
       log,
     }),

@@ -9,6 +9,7 @@ import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { LogLevel } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import type { NativeGamepads } from '../addon/options.ts'
+import type { Audience } from './audience.ts'
 import type { SharedScreen } from './shared-screen.ts'
 
 export interface StreamerConfig {
@@ -24,6 +25,7 @@ export interface StreamerConfig {
   gamepads?: NativeGamepads
   /** Size and viewport of the room's own desktop. */
   screen?: SharedScreen
+  onAudience?: (audience: Audience) => void
   /** Environment of the encoder process: ours without what it needs not know. */
   encoderEnv: Readonly<Record<string, string>>
 }

@@ -8,6 +8,7 @@ import type { GameInfo, RelayToRunner, RunnerMessage, StreamStats } from '@nestr
 import { backoffMs, messageOf, socketBufferWarning } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Framing } from '../addon/options.ts'
+import { nextAudience, NOBODY } from './audience.ts'
 import type { StreamerConfig } from './config.ts'
 import type { CommandBody, EncoderEvent } from '../encoder/contract.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
@@ -56,6 +57,7 @@ export class StreamHost implements AsyncDisposable {
   #closing: Promise<void> = Promise.resolve()
   #game: KnownGame | undefined
   #stats: StreamStats | undefined
+  #audience = NOBODY
 
   /** @throws {ExitError} 78 where the token's file cannot be read */
   constructor(options: StreamHostOptions) {
@@ -165,6 +167,9 @@ export class StreamHost implements AsyncDisposable {
   }
 
   #dispatch(event: SessionEvent): void {
+    const before = this.#audience
+    this.#audience = nextAudience(before, event)
+    if (this.#audience !== before) this.#options.config.onAudience?.(this.#audience)
     this.#apply(next(this.#state, event))
   }
 

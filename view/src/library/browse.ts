@@ -158,6 +158,7 @@ export class LibraryBrowser {
   }
 
   async #checkTouched(): Promise<void> {
+    if (this.#seen.state?.session?.isPaused) this.#touchedMs = performance.now()
     const overMs = performance.now() - this.#touchedMs - UNTOUCHED_MS
     if (overMs > UNTOUCHED_GRACE_MS) await this.#options.client.send('end', { untouched: true })
     else if (overMs > 0)

@@ -43,6 +43,7 @@ export class RoomPage {
   readonly #seats: SeatKeeper = new SeatKeeper({
     send: (message) => this.#send(message),
     onAsk: (seat) => this.#start(seat),
+    signal: this.#closed.signal,
   })
   #iceServers: readonly IceServer[] = []
   readonly #player: Player = new Player(this.#frame.stage, this.#closed.signal, {

@@ -9,6 +9,7 @@ export interface SeatKeeperOptions {
   send: (message: ViewerMessage) => void
   /** The person wants to play, in this seat. */
   onAsk: (seat: number) => void
+  signal: AbortSignal
 }
 
 export class SeatKeeper {
@@ -17,10 +18,12 @@ export class SeatKeeper {
   #view: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
   /** Seats are known only since the last welcome; until then the old ones may be wrong. */
   #isKnown = false
+  #canBeAway = false
 
   constructor(options: SeatKeeperOptions) {
     this.#options = options
-    const { send, onAsk } = options
+    const { send, onAsk, signal } = options
+    document.addEventListener('visibilitychange', () => this.#reportAway(), { signal })
     this.bar = new SeatBar({
       onAsk,
       onGrant: ({ seat, viewer }) => send({ type: 'seat-grant', seat, to: viewer }),
@@ -54,9 +57,11 @@ export class SeatKeeper {
     this.#view = { ...this.#view, viewer, role }
   }
 
-  update({ seats, asks }: Extract<RelayToViewer, { type: 'seats' }>): void {
+  update({ seats, asks, canBeAway = false }: Extract<RelayToViewer, { type: 'seats' }>): void {
     this.#view = { ...this.#view, seats, asks }
     this.#isKnown = true
+    this.#canBeAway = canBeAway
+    this.#reportAway()
   }
 
   forget(): void {
@@ -71,5 +76,13 @@ export class SeatKeeper {
 
   show(): void {
     this.bar.show(this.offer)
+  }
+
+  /** Lets the game pause at once when a phone is locked. The relay would notice a frozen page only after 15 s. */
+  #reportAway(): void {
+    const own = this.#view.seats.find(({ holder }) => holder === this.viewer)
+    if (!this.#isKnown || !this.#canBeAway || own === undefined) return
+    const away = document.hidden && !document.pictureInPictureElement
+    if (away !== (own.away === true)) this.#options.send({ type: 'seat-away', away })
   }
 }

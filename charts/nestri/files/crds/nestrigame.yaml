@@ -633,13 +633,17 @@ spec:
                           maximum: 2147483647
                           default: 0
                           description: Raising it revokes all earlier links and disconnects their viewers.
+                        pauseWithoutPlayers:
+                          type: boolean
+                          default: false
+                          description: Whether the game's processes are stopped while no player is in a seat. Leave it off for online games and downloads.
                         idleTimeoutSeconds:
                           type: integer
                           format: int32
                           minimum: 0
                           maximum: 604800
                           default: 900
-                          description: How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it.
+                          description: How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it. In a library, a value other than 0 and the default is also how long a paused game waits.
                         spectatorTimeoutSeconds:
                           type: integer
                           format: int32

@@ -369,7 +369,8 @@ function settingsDigest({ spec: { video, session, disruption } }: Room): string 
   const ofVideo = [bitrateKbps, maxBitrateKbps, minBitrateKbps, h264Profile, adaptiveResolution]
   // Counts only if it is set, so that pods of earlier releases keep their digest.
   if (!video.secondRendition) ofVideo.push(false)
-  const settings = [ofVideo, session.terminationGracePeriodSeconds, disruption.evictionSafe]
+  const settings: unknown[] = [ofVideo, session.terminationGracePeriodSeconds, disruption.evictionSafe]
+  if (session.pauseWithoutPlayers) settings.push('pauses')
   return createHash('sha256').update(settings.join()).digest('hex').slice(0, 8)
 }
 

@@ -4,7 +4,7 @@
 import { NESTRI_ROOM_DEFAULT_SPEC } from '../room/nestri-room.gen.ts'
 import { booleanVariable, enumVariable, textVariable } from './env.ts'
 
-const { runner } = NESTRI_ROOM_DEFAULT_SPEC
+const { runner, session } = NESTRI_ROOM_DEFAULT_SPEC
 
 export const gameVariables = {
   workingDirectory: textVariable({
@@ -20,6 +20,13 @@ export const gameVariables = {
     description: 'What happens when the game quits: it starts again, or the runner ends.',
     values: ['restart', 'end'],
     default: runner.onExit,
+  }),
+  pauseWithoutPlayers: booleanVariable({
+    // Not NESTRI_, so that images of earlier releases start the examples. They do not pause.
+    name: 'ROOM_PAUSE_WITHOUT_PLAYERS',
+    since: '0.2.0',
+    description: "Whether the game's processes are stopped while no player is in a seat.",
+    default: session.pauseWithoutPlayers,
   }),
   allowSandbox: booleanVariable({
     name: 'NESTRI_ALLOW_SANDBOX',

@@ -98,6 +98,7 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     ...inputSettings(spec),
     microphone: a.microphone,
     seats: s.seats,
+    pauseWithoutPlayers: s.pauseWithoutPlayers,
     maxParticipants: s.maxParticipants,
     visibility: s.visibility,
   }

@@ -70,6 +70,9 @@ export interface SessionView {
   endsUnixMs?: number
   /** Somebody waits for its place, so changing the game means waiting in line. */
   isWanted?: true
+  isPaused?: true
+  /** How long the game waits while paused, unless it is wanted. Missing = it never pauses. */
+  pauseSeconds?: number
   isOpen: boolean
   visitors: VisitorView[]
 }

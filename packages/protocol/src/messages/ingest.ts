@@ -109,12 +109,14 @@ const seat = v.object({
   connected: v.boolean(),
   /** Whether keyboard and mouse are in this seat. Missing from relays that do not know it: all seats share them. */
   keys: v.exactOptional(v.boolean()),
+  /** The holder's page is hidden. */
+  away: v.exactOptional(v.boolean()),
 })
 /** Addresses of other relays that take this runner in when this one is lost, best first. Replaces the list before. */
 const relays = v.object({ type: v.literal('relays'), urls: v.pipe(v.array(origin), v.maxLength(MAX_OTHER_RELAYS)) })
 /** This relay will go: the runner announces itself at `url`, and leaves here when it is admitted there. */
 const migrate = v.object({ type: v.literal('migrate'), url: origin })
-/** Whether anybody looks at the room: without, a few frames a second are enough. Until it is told somebody does. */
+/** Whether anybody looks at the room: without, no media is needed. Until it is told somebody does. */
 const watched = v.object({ type: v.literal('watched'), watched: v.boolean() })
 const relayHeartbeat = v.object({ type: v.literal('heartbeat') })
 /** The room is closed for good: end the runner. */

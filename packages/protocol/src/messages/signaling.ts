@@ -63,7 +63,9 @@ const seatRelease = v.object({
 })
 /** The first player lends keyboard and mouse to the player of another seat, or takes them back. For seats that tell of `keys`. */
 const seatLend = v.object({ type: v.literal('seat-lend'), seat: counter, lent: v.boolean() })
-export const seatAction = v.variant('type', [seatAsk, seatGrant, seatRelease, seatLend])
+/** The holder's page is hidden, or visible again. For relays whose `seats` message has `canBeAway`. */
+const seatAway = v.object({ type: v.literal('seat-away'), away: v.boolean() })
+export const seatAction = v.variant('type', [seatAsk, seatGrant, seatRelease, seatLend, seatAway])
 export type SeatAction = v.InferOutput<typeof seatAction>
 /** The page cannot decode or lost its media connection: asks for a new offer on a new transport. */
 const restart = v.object({ type: v.literal('restart'), reason: text })
@@ -97,6 +99,7 @@ export const viewerMessage = v.variant('type', [
   seatGrant,
   seatRelease,
   seatLend,
+  seatAway,
   restart,
   wake,
   listViewers,
@@ -172,6 +175,8 @@ const seats = v.object({
   ),
   /** Whether the relay lets the first seat remove viewers. */
   canRemove: v.exactOptional(v.boolean()),
+  /** Whether the relay understands `seat-away`. Earlier ones end the connection for it. */
+  canBeAway: v.exactOptional(v.boolean()),
 })
 /** Viewers in one `viewers` message. */
 export const MAX_LISTED_VIEWERS = 100

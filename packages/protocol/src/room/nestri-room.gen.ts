@@ -379,7 +379,9 @@ export interface RoomSessionInput {
   visibility?: 'private' | 'public'
   /** Raising it revokes all earlier links and disconnects their viewers. Range: 0 to 2147483647. Default: 0. */
   accessGeneration?: number
-  /** How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
+  /** Whether the game's processes are stopped while no player is in a seat. Leave it off for online games and downloads. Default: false. */
+  pauseWithoutPlayers?: boolean
+  /** How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it. In a library, a value other than 0 and the default is also how long a paused game waits. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds?: number
   /** How long a room on a cluster may have spectators but no player before it is suspended; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
   spectatorTimeoutSeconds?: number
@@ -747,7 +749,9 @@ export interface RoomSession {
   visibility: 'private' | 'public'
   /** Raising it revokes all earlier links and disconnects their viewers. Range: 0 to 2147483647. Default: 0. */
   accessGeneration: number
-  /** How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it. Unit: s. Range: 0 to 604800. Default: 900. */
+  /** Whether the game's processes are stopped while no player is in a seat. Leave it off for online games and downloads. Default: false. */
+  pauseWithoutPlayers: boolean
+  /** How long a room on a cluster may have no viewers, or no video, before it is suspended; 0 never suspends it. In a library, a value other than 0 and the default is also how long a paused game waits. Unit: s. Range: 0 to 604800. Default: 900. */
   idleTimeoutSeconds: number
   /** How long a room on a cluster may have spectators but no player before it is suspended; 0 sets no limit. Unit: s. Range: 0 to 604800. Default: 0. */
   spectatorTimeoutSeconds: number
@@ -1036,6 +1040,7 @@ export const NESTRI_ROOM_DEFAULT_SPEC: NestriRoomSpec = {
     "seats": 1,
     "visibility": "private",
     "accessGeneration": 0,
+    "pauseWithoutPlayers": false,
     "idleTimeoutSeconds": 900,
     "spectatorTimeoutSeconds": 0,
     "maxDurationSeconds": 0,

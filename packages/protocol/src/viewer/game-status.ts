@@ -5,7 +5,7 @@ import type { GameInfo } from '../messages/room-info.ts'
 
 /** A game that does not play. */
 export interface GameStatus {
-  state: Exclude<GameInfo['state'], 'playing'>
+  state: Exclude<GameInfo['state'], 'playing'> | 'paused'
   /** How it failed, in the runner's words; empty where it did not. */
   reason: string
   /** When it is started again, in monotonic ms; undefined = that is not known. */
@@ -29,6 +29,7 @@ export function nextGameStatus(
   info: GameInfo | undefined,
   nowMs: number,
 ): GameStatus | undefined {
+  if (info?.paused === true) return { state: 'paused', reason: '', restartAtMs: undefined }
   if (info === undefined || info.state === 'playing') return undefined
   const { state, againInMs } = info
   const reason = state === 'failed' ? info.reason : ''
@@ -43,6 +44,8 @@ export function nextGameStatus(
 /** The sentences for it. */
 export function gameMessage({ state, reason, restartAtMs }: GameStatus, nowMs: number): GameMessage {
   if (state === 'starting') return { title: 'The game is starting', text: '', hint: '', busy: true }
+  if (state === 'paused')
+    return { title: 'The game is paused', text: 'It continues when a player is back.', hint: '', busy: false }
   const title = state === 'ended' ? 'The game has ended' : 'The game has stopped'
   const seconds = restartAtMs === undefined ? 0 : Math.ceil((restartAtMs - nowMs) / 1000)
   const text = seconds > 0 ? `It starts again in ${seconds} s.` : 'It starts again in a moment.'

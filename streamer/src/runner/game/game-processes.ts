@@ -2,7 +2,7 @@
 // Tracks all processes of one run of the game. A launcher may exit before the game it started, and a game may leave
 // helper processes behind.
 
-import { scanMarkedProcesses, pause, programOf } from '@nestri/runtime'
+import { scanMarkedProcesses, pause, programOf, signalAll } from '@nestri/runtime'
 import type { Child } from '@nestri/runtime'
 import { endGame, endLeftovers } from './game-ending.ts'
 import type { GameEnding } from './game-ending.ts'
@@ -20,6 +20,8 @@ const POLL_MS = 250
 const RESCAN_MS = 50
 /** How often a game that has had no window yet is checked for one. */
 const WINDOW_POLL_MS = 500
+/** A process may fork between a scan and its signal. */
+const PAUSE_SCANS = 3
 
 export interface GameProcessesOptions
   extends GameDesktop,
@@ -33,6 +35,7 @@ export class GameProcesses implements Descendants {
   readonly #tree: GameTree
   readonly #stopping = new AbortController()
   #hadWindow = false
+  #isPaused = false
   #ending: Promise<void> | undefined
 
   constructor(options: GameProcessesOptions) {
@@ -54,7 +57,8 @@ export class GameProcesses implements Descendants {
       const left = pids.filter((pid) => !isHelper(programOf(pid)))
       emptyScans = left.length === 0 && !isAnyLoading() ? emptyScans + 1 : 0
       if (emptyScans === 2) break
-      if (left.length === 0 || (await isOnScreen(left, screen)) !== false) seenAtMs = performance.now()
+      if (left.length === 0 || this.#isPaused || (await isOnScreen(left, screen)) !== false)
+        seenAtMs = performance.now()
       else if (performance.now() - seenAtMs > HIDDEN_MS) break
       await pause(emptyScans === 0 ? POLL_MS : RESCAN_MS, this.#stopping.signal)
     }
@@ -64,11 +68,30 @@ export class GameProcesses implements Descendants {
   }
 
   async stop(children: readonly Child[]): Promise<void> {
-    for (const { pid, status } of children) if (pid !== undefined && status === undefined) this.#tree.add(pid)
+    this.adopt(children)
+    // A paused game has to run in order to save, unless it must not write any more.
+    if (!this.#options.kill.aborted) this.setPaused(false)
     const openWindows = async (): Promise<GameWindows> => await this.#openWindows()
     this.#ending ??= endGame({ ...this.#options, tree: this.#tree, openWindows, hadWindow: this.#hadWindow })
     this.#stopping.abort()
     await this.#ending
+  }
+
+  /** Counts these processes as the game's, also if they have cleared their environment. */
+  adopt(children: readonly Child[]): void {
+    for (const { pid, status } of children) if (pid !== undefined && status === undefined) this.#tree.add(pid)
+  }
+
+  /** Stops or continues the game. Helpers keep running, because programs outside the room may use them. */
+  setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused || this.#ending !== undefined) return
+    this.#isPaused = isPaused
+    // Parents stop first and continue last, so that no shell sees a stopped job.
+    if (!isPaused) return signalAll(this.#pids().toReversed(), 'SIGCONT')
+    for (let scan = 0; scan < PAUSE_SCANS; scan++) {
+      const pids = this.#tree.list().flatMap(({ pid, program }) => (isHelper(program) ? [] : pid))
+      signalAll(pids, 'SIGSTOP')
+    }
   }
 
   /** ERR_WINE_IN_USE where the game has joined a wineserver from outside the room. */

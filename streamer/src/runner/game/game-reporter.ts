@@ -22,6 +22,13 @@ export class GameReporter {
     this.#report()
   }
 
+  onPaused(isPaused: boolean): void {
+    if (this.#known === undefined) return
+    const { paused: _, ...info } = this.#known.info
+    this.#known = { ...this.#known, info: { ...info, ...(isPaused && { paused: true }) } }
+    this.#report()
+  }
+
   /** From now on `reportGame` leads to the stream. */
   onStream(reportGame: (info: GameInfo) => void): void {
     this.#reportGame = reportGame

@@ -8,6 +8,7 @@ import type { ChildOptions, Logger } from '@nestri/runtime'
 import { CONFINE, SYSTEM_PATH } from '../../system/confined.ts'
 import { killMarked } from './reaper.ts'
 import { prepareDoom } from './doom-gamepad.ts'
+import type { GamePauser } from './game-pauser.ts'
 import { GameProcesses } from './game-processes.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
@@ -34,6 +35,8 @@ export interface GameOptions {
   isBorrowed: boolean
   /** Aborts when the game must not write any more: stopping it then kills it at once. */
   kill: AbortSignal
+  /** Undefined = the game never pauses. */
+  pauser?: GamePauser | undefined
   /** Told when the game is asked to quit, and when it had to be killed. */
   onChange: (change: StepChange) => void
   log: Logger
@@ -83,7 +86,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   }
   const running = startProcesses({
     programs: [programOptions(command, start, env, onLine)],
-    ready: async (_children, signal) => {
+    ready: async (children, signal) => {
       using screen = await openScreen(env).catch((error: unknown) => {
         if (isDesktopBusy(error)) return undefined
         isWithoutDesktop = true
@@ -92,6 +95,8 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
       if (screen !== undefined) await windowShown(screen, signal)
       wineProblem = processes.wineProblem()
       if (wineProblem !== undefined) throw wineProblem
+      processes.adopt(children)
+      options.pauser?.setGame(processes, signal)
       return {}
     },
     descendants: processes,

@@ -29,11 +29,12 @@ export function Hero({
 }: Parent & { game: GameView; lead: string; first: boolean }): VNode {
   const { session } = store.state ?? {}
   const step = session?.game === game.id ? session.step : undefined
+  const readyText = session?.isPaused ? 'Paused' : 'Still running'
   return (
     <section class="hero">
       <Cover game={game} />
       <div class="stack">
-        <p class="lead">{step === undefined ? lead : step === 'ready' ? 'Still running' : STEP_TEXTS[step]}</p>
+        <p class="lead">{step === undefined ? lead : step === 'ready' ? readyText : STEP_TEXTS[step]}</p>
         <h1 class={game.title.length > LONG_TITLE_CHARS ? 'long' : undefined}>
           <bdi>{game.title}</bdi>
         </h1>

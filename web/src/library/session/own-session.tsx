@@ -50,7 +50,7 @@ function Running({ session }: { session: SessionView }): VNode {
   const [hasVideo, setHasVideo] = useState(false)
   const [isMenuOpen, setMenuOpen] = useState(false)
   const isStarting = !hasVideo && session.step !== 'ready'
-  const { activity, isAsked, stay } = useUntouched()
+  const { activity, isAsked, stay } = useUntouched(session.isPaused === true)
   const nowMs = useNowMs()
   useNotice(session.step === 'ready' ? session.isWanted && 'Somebody is waiting for a free place.' : undefined)
   useNotice(timeWarning(session, nowMs))
@@ -105,16 +105,21 @@ function useNotice(text: string | undefined): void {
 }
 
 /** Asks, and then ends the session, when this page gets no input. Its caller renders each second. */
-function useUntouched(): { activity: Activity; isAsked: boolean; stay: () => void } {
+function useUntouched(isPaused: boolean): { activity: Activity; isAsked: boolean; stay: () => void } {
   const [activity] = useState(() => new Activity(Date.now()))
   const [askedMs, setAskedMs] = useState<number | undefined>(undefined)
   const stay = (): void => {
     activity.atMs = Date.now()
     setAskedMs(undefined)
   }
+  // A locked phone freezes the page before it learns of the pause.
+  useEffect(() => {
+    document.addEventListener('visibilitychange', stay)
+    return () => document.removeEventListener('visibilitychange', stay)
+  }, [])
   useEffect(() => {
     // Without video, the person waits, or has moved on to another device.
-    if (document.querySelector('.stream video') === null) stay()
+    if (isPaused || document.querySelector('.stream video') === null) stay()
     else if (askedMs === undefined && Date.now() - activity.atMs >= UNTOUCHED_MS) setAskedMs(Date.now())
     else if (Date.now() - (askedMs ?? Infinity) >= UNTOUCHED_GRACE_MS) act('end', { untouched: true })
   }, [Math.floor(Date.now() / 1_000)])

@@ -29,8 +29,8 @@ export function SessionMenu({ session, onClose }: { session: SessionView; onClos
         <EndButton />
       </div>
       <p>
-        {session.isWanted && 'Somebody is waiting for a free place. '}If you leave, the game runs on for up to{' '}
-        {session.isWanted ? 2 : 5} minutes. You can continue on any device.
+        {session.isWanted && 'Somebody is waiting for a free place. '}
+        {leavingText(session)} You can continue on any device.
       </p>
       <Switch label="Friends can watch" value={session.isOpen} onChange={(isOpen) => act('open', { isOpen })} />
       <ul class="rows">
@@ -84,4 +84,10 @@ export function Answer({ id }: { id: string }): VNode {
       <Button onClick={() => act('answer', { id, yes: false })}>Not now</Button>
     </>
   )
+}
+
+function leavingText({ isWanted, pauseSeconds }: SessionView): string {
+  if (pauseSeconds === undefined) return `If you leave, the game runs on for up to ${isWanted ? 2 : 5} minutes.`
+  const minutes = Math.min(Math.ceil(pauseSeconds / 60), isWanted ? 2 : Infinity)
+  return `When all players have left, the game pauses and waits up to ${minutes} min for you.`
 }

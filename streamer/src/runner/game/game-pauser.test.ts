@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { TestContext } from 'node:test'
+import { nextAudience, NOBODY } from '../../stream/audience.ts'
+import type { SessionEvent } from '../../stream/session.ts'
+import { GamePauser, LOADING_MS, PAUSE_AFTER_MS } from './game-pauser.ts'
+
+const WATCHED: SessionEvent = { type: 'relay-message', message: { type: 'watched', watched: true } }
+
+function seat(number: number, change = {}): SessionEvent {
+  return { type: 'relay-message', message: { type: 'seat', seat: number, holder: 'v', connected: true, ...change } }
+}
+
+function open(t: TestContext) {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  const ended = new AbortController()
+  const reports: boolean[] = []
+  const pauser = new GamePauser((paused) => void reports.push(paused))
+  let [audience, isPaused] = [NOBODY, false]
+  pauser.setGame({ setPaused: (paused) => void (isPaused = paused) }, ended.signal)
+  const isPausedAfter = (ms: number, ...events: SessionEvent[]) => {
+    for (const event of events) pauser.setAudience((audience = nextAudience(audience, event)))
+    t.mock.timers.tick(ms)
+    return isPaused
+  }
+  return { isPausedAfter, ended, reports }
+}
+
+test('pauses when the last player has gone in any way, although spectators stay', (t) => {
+  const { isPausedAfter } = open(t)
+  const lost: SessionEvent = { type: 'relay-lost', reason: '' }
+  for (const gone of [seat(1, { holder: null }), seat(1, { connected: false }), seat(1, { away: true }), lost]) {
+    assert.equal(isPausedAfter(0, WATCHED, seat(0), seat(1)), false)
+    assert.equal(isPausedAfter(LOADING_MS, seat(0, { holder: null })), false)
+    assert.equal(isPausedAfter(PAUSE_AFTER_MS, gone), true)
+  }
+})
+
+test('a move to another relay does not pause', (t) => {
+  const { isPausedAfter, reports } = open(t)
+  isPausedAfter(PAUSE_AFTER_MS - 1, seat(0), { type: 'admitted' })
+  isPausedAfter(LOADING_MS, seat(0))
+  assert.deepEqual(reports, [])
+})
+
+test('before its first player, a game loads, pauses, and runs for a spectator', (t) => {
+  const { isPausedAfter } = open(t)
+  assert.deepEqual([isPausedAfter(LOADING_MS - 1), isPausedAfter(1)], [false, true])
+  assert.equal(isPausedAfter(LOADING_MS, WATCHED), false)
+})
+
+test('a game that has ended is not reported as paused', (t) => {
+  const { isPausedAfter, ended, reports } = open(t)
+  isPausedAfter(LOADING_MS)
+  ended.abort()
+  isPausedAfter(LOADING_MS)
+  assert.deepEqual(reports, [true, false])
+})

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// `session.pauseWithoutPlayers`: decides when the game is paused. Until its first player comes, it also runs for
+// spectators.
+
+import { NOBODY } from '../../stream/audience.ts'
+import type { Audience } from '../../stream/audience.ts'
+
+/** The game reads the release of held keys meanwhile, and a move to another relay does not interrupt it. */
+export const PAUSE_AFTER_MS = 1_000
+/** A game that nobody has played yet may still be loading behind its window. */
+export const LOADING_MS = 10_000
+
+export interface Pausable {
+  setPaused: (isPaused: boolean) => void
+}
+
+export class GamePauser {
+  readonly #onChange: (isPaused: boolean) => void
+  #audience = NOBODY
+  #game: Pausable | undefined
+  #wasPlayed = false
+  #isPaused = false
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(onChange: (isPaused: boolean) => void) {
+    this.#onChange = onChange
+  }
+
+  setAudience(audience: Audience): void {
+    this.#audience = audience
+    this.#follow()
+  }
+
+  /** Takes a game that has started, until `ended` aborts. */
+  setGame(game: Pausable, ended: AbortSignal): void {
+    if (ended.aborted) return
+    const use = (next: Pausable | undefined): void => {
+      this.#game = next
+      this.#wasPlayed = false
+      this.#follow()
+    }
+    use(game)
+    ended.addEventListener('abort', () => use(undefined), { once: true })
+  }
+
+  #follow(): void {
+    const isPlayed = this.#audience.playedSeats.length > 0
+    this.#wasPlayed ||= isPlayed
+    if (this.#game === undefined || isPlayed || (this.#audience.isWatched && !this.#wasPlayed)) {
+      clearTimeout(this.#timer)
+      this.#timer = undefined
+      this.#set(false)
+    } else {
+      this.#timer ??= setTimeout(() => this.#set(true), this.#wasPlayed ? PAUSE_AFTER_MS : LOADING_MS)
+    }
+  }
+
+  #set(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return
+    this.#isPaused = isPaused
+    this.#game?.setPaused(isPaused)
+    this.#onChange(isPaused)
+  }
+}
