@@ -11,6 +11,7 @@ import { MEDIA, stepsFor } from './test/phases.mjs'
 /** Each with the steps of the set-up whose results it uses, beside packages. */
 const BUILDS = {
   latency: [...MEDIA, 'window'],
+  sessions: MEDIA,
   encoders: ['addon'],
   renditions: MEDIA,
   desktops: MEDIA,

@@ -1,25 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-// Programs for emulators, in machine code. Each shows a light screen, and a dark one while a button is held.
+// Programs for emulators, in machine code. Those that react show a light screen, and a dark one while a button is held.
 
 function assemble(...instructions: string[]): Buffer {
   return Buffer.from(instructions.join('').replaceAll(' ', ''), 'hex')
 }
 
-/** A Game Boy cartridge that reacts to A, B, Start and Select. */
-export function gameBoyRom(): Buffer {
+function cartridge(title: string, ...instructions: string[]): Buffer {
   const rom = Buffer.alloc(32 * 1024)
   // Jumps to 0x150. Emulators recognize a cartridge by the eight bytes that follow.
   assemble('00 c35001', 'ceed6666cc0d000b').copy(rom, 0x100)
-  rom.write('PRESS', 0x134)
+  rom.write(title, 0x134)
   rom[0x14d] = rom.subarray(0x134, 0x14d).reduce((checksum, byte) => checksum - byte - 1, 0) & 0xff
-  assemble(
+  assemble(...instructions).copy(rom, 0x150)
+  return rom
+}
+
+/** A Game Boy cartridge that reacts to A, B, Start and Select. */
+export function gameBoyRom(): Buffer {
+  return cartridge(
+    'PRESS',
     'f3 3e91 e040', // disable interrupts, enable the display
     '3e10 e000 f000 f000', // read the buttons
     '2f e60f 2802 3eff', // a = 0xff if one is held, else 0
     'e047', // make that the palette
     '18ed', // read again
-  ).copy(rom, 0x150)
-  return rom
+  )
+}
+
+/** A Game Boy cartridge whose whole screen moves by one pixel in each frame. */
+export function scrollingRom(): Buffer {
+  const awaitBlank = 'f044 fe90 20fa'
+  return cartridge(
+    'SCROLL',
+    `f3 ${awaitBlank} af e040`, // disable interrupts and the display
+    '210080 7d ac 0f ad 22 7c fe9c 20f6', // fill tiles and map with a pattern
+    '3ee4 e047 3e91 e040', // set the palette, enable the display
+    `${awaitBlank} f043 3c e043`, // scroll
+    'f044 fe90 28fa 18ed', // wait for the next line, and repeat
+  )
 }
 
 /** A .COM program for DOS that reacts to the joystick's first button. */

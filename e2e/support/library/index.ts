@@ -3,6 +3,7 @@
 
 export { linksOf } from '../cluster/rooms.ts'
 export { openSuite, type Suite } from '../cluster/suite.ts'
+export { scrollingRom } from '../game-roms.ts'
 export * from './cluster.ts'
 export * from './machine.ts'
 export { appId, pair } from './moonlight-journey.ts'

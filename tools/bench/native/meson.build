@@ -29,3 +29,4 @@ executable('publisher', 'publisher.cpp', link_with: [peer, srtp], dependencies: 
 executable('rtp-tap', 'rtp_tap.cpp', link_with: srtp, dependencies: openssl)
 executable('sendto-limit', 'sendto_limit.cpp', link_with: srtp, dependencies: [openssl, dependency('threads')])
 executable('pad-reader', 'gamepad_reader.cpp')
+executable('beep-game', 'beep_game.cpp', dependencies: dependency('sdl2', required: false, disabler: true))

@@ -39,10 +39,15 @@ export class Receivers implements AsyncDisposable {
 
   /** Joins one viewer and waits for its first packet of video; returns its id. */
   async join(relay: Relay, room: string, role: 'player' | 'spectator'): Promise<number> {
+    const token = await relay.keys.sign(inviteClaims(room, role))
+    return await this.joinWith(`ws://127.0.0.1:${relay.port}/signal`, room, token)
+  }
+
+  /** The same with a given token, at the signalling address `url`. */
+  async joinWith(url: string, room: string, token: string): Promise<number> {
     return await this.connect(async ({ fingerprint, fragment }) => {
-      const socket = await RoomSocket.open<ViewerMessage, RelayToViewer>(`ws://127.0.0.1:${relay.port}/signal`)
+      const socket = await RoomSocket.open<ViewerMessage, RelayToViewer>(url)
       this.#sockets.push(socket)
-      const token = await relay.keys.sign(inviteClaims(room, role))
       socket.send({ type: 'hello', version: SIGNALING_VERSION, room, token })
       const { negotiation, sdp } = await socket.next('offer')
       socket.send({ type: 'answer', negotiation, sdp: writeAnswer(sdp, fingerprint, fragment) })

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { sessionRows } from './rows.ts'
+import { withCpuFigures, withSizingTable } from './sizing.ts'
+
+const ours = { cpuPercent: 35, fps: 35, kbps: 3_000, memoryMib: 200, unwatchedPercent: 10 }
+const rows = sessionRows('doom', [{ ours, released: { ...ours, cpuPercent: 100, fps: 25, unwatchedPercent: 20 } }])
+
+test('compares CPU time for each frame, so that lost frames are no saving', () => {
+  assert.deepEqual(
+    rows.filter(({ target }) => target !== null).map(({ name, value, ok }) => `${name} ${value} ${ok}`),
+    ['frames doom 35 true', 'ratio frame-cpu doom 0.25 true', 'ratio unwatched-cpu doom 0.5 false'],
+  )
+})
+
+test("replaces a page's figures by ours, and keeps its text", () => {
+  const page = withSizingTable('A\n\n| game | cores used |\n|---|---|\n| old | 9 |\n\nB\n', rows)
+  assert.deepEqual(page.split('\n').slice(4), ['| Doom, as `npm start` runs it | 0.35 | 200 | 35 | 3.0 |', '', 'B', ''])
+  assert.equal(withCpuFigures('- 140 % of one core for Doom', rows), '- 35 % of one core for Doom')
+})

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the figures of `bench:sessions` into the two hand-written pages that show some. Pure.
+
+import type { Report } from '../report.ts'
+import { RELEASE } from './rows.ts'
+
+const LABELS: Readonly<Record<string, string>> = { doom: 'Doom, as `npm start` runs it', rom: 'a Game Boy ROM' }
+const HEAD = '| game | cores used | memory, MiB | frames a second | video, Mbit/s |\n|---|--:|--:|--:|--:|\n'
+
+type Rows = Report['rows']
+
+function figure(rows: Rows, name: string, divisor = 1, digits = 0): string | undefined {
+  const value = rows.find((row) => row.name === name)?.value
+  return value === undefined ? undefined : (value / divisor).toFixed(digits)
+}
+
+/** docs/choosing.md with its table of games replaced. */
+export function withSizingTable(page: string, rows: Rows): string {
+  const games = rows.flatMap(({ name }) => (name.endsWith(RELEASE) ? [] : (/^cpu (.+)/.exec(name)?.[1] ?? [])))
+  const lines = games.map((game) => {
+    const cells = [
+      LABELS[game] ?? `the example ${game}`,
+      figure(rows, `cpu ${game}`, 100, 2),
+      figure(rows, `memory ${game}`),
+      figure(rows, `frames ${game}`),
+      figure(rows, `video ${game}`, 1_000, 1),
+    ]
+    return `| ${cells.join(' | ')} |\n`
+  })
+  return page.replace(/^\| game \| cores used .*\n(\|.*\n)*/m, () => HEAD + lines.join(''))
+}
+
+/** README.md with its two CPU figures replaced. */
+export function withCpuFigures(page: string, rows: Rows): string {
+  return page
+    .replace(/\d+(?= % of one core for Doom)/, (old) => figure(rows, 'cpu doom') ?? old)
+    .replace(/\d+(?= % for a Game Boy ROM)/, (old) => figure(rows, 'cpu rom') ?? old)
+}
