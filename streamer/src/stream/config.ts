@@ -4,7 +4,7 @@
 
 import { availableParallelism } from 'node:os'
 import { formatEnvProblems, fromStreamerEnv, nearestName, relayEnv, streamerEnv, variableNames } from '@nestri/protocol'
-import type { Environment, StreamSettings } from '@nestri/protocol'
+import type { Environment, StreamSettings, StreamStats } from '@nestri/protocol'
 import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { LogLevel } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
@@ -25,6 +25,8 @@ export interface StreamerConfig {
   gamepads?: NativeGamepads
   /** Size and viewport of the room's own desktop. */
   screen?: SharedScreen
+  /** Adds `gameOverloaded` to each second's stats, for the room's own game. */
+  withGameLoad?: (stats: StreamStats) => StreamStats
   onAudience?: (audience: Audience) => void
   /** Environment of the encoder process: ours without what it needs not know. */
   encoderEnv: Readonly<Record<string, string>>

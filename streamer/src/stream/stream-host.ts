@@ -191,7 +191,8 @@ export class StreamHost implements AsyncDisposable {
       case 'target':
         return this.#governor.onRelayTarget(effect)
       case 'send':
-        if (effect.message.type === 'stats') this.#sendStats(effect.message.stats)
+        if (effect.message.type === 'stats')
+          this.#sendStats(this.#options.config.withGameLoad?.(effect.message.stats) ?? effect.message.stats)
         else this.#link.send(effect.message)
         return
       case 'await-media':

@@ -103,6 +103,8 @@ export const streamStats = v.object({
   followsPlayer: v.exactOptional(v.boolean()),
   /** Missing where the room has no program of its own, and from runners that do not know it. */
   game: v.exactOptional(gameInfo),
+  /** Whether the game draws few frames because it cannot draw more. Missing if the runner cannot tell. */
+  gameOverloaded: v.exactOptional(v.boolean()),
 })
 export type StreamStats = v.InferOutput<typeof streamStats>
 

@@ -18,6 +18,7 @@ import {
   removeScreenFolder,
 } from './display-files.ts'
 import { layoutParts } from './keyboard-layout.ts'
+import { refreshHzOf } from './refresh-rate.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, Step } from '../steps/step.ts'
 import { outputOf } from '../../system/output-of.ts'
@@ -35,8 +36,6 @@ const READY_MS = 15_000
 const MANAGED_MS = 3_000
 /** The screen can grow to this size for a large window. Memory is used only for the part that is shown. */
 const RESERVE: Resolution = { widthPx: 2560, heightPx: 1600 }
-/** Games that time themselves by the refresh rate would slow down at the rate of a slower stream. */
-const USUAL_HZ = 60
 
 /** Xvfb; offers DISPLAY and XAUTHORITY, and with `mayOffload` the variables that let an NVIDIA card draw on it. */
 export function xvfbStep(options: DesktopOptions, mayOffload = false): Pick<Step, 'start'> {
@@ -135,7 +134,7 @@ async function shrinkScreen(
   { refreshRateHz, framerateFps, screen, env }: DesktopOptions,
   screenFolder: string | undefined,
 ): Promise<Resize> {
-  const refreshHz = refreshRateHz > 0 ? refreshRateHz : Math.max(USUAL_HZ, framerateFps)
+  const refreshHz = refreshHzOf('xvfb', { refreshRateHz, framerateFps })
   const resize = await openRandr(x11, refreshHz)
   const { size } = screen.framing
   await resize(size)
