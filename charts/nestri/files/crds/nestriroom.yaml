@@ -294,6 +294,14 @@ spec:
                       type: boolean
                       default: false
                       description: Whether desktop and video take the size and shape of the first player's window, with at most widthPixels times heightPixels pixels.
+                    pixelArt:
+                      type: boolean
+                      description: Whether the video is enlarged without smoothing. Give such a game twice its own width and height.
+                    aspectRatio:
+                      type: string
+                      maxLength: 5
+                      pattern: ^[1-9][0-9]?:[1-9][0-9]?$
+                      description: Shape to which the desktop is stretched if the game's pixels are not square, e.g. "4:3". The video then keeps its size on a slow connection. Ignored with followPlayer.
                 video:
                   type: object
                   default: {}
@@ -352,6 +360,11 @@ spec:
                       type: boolean
                       default: true
                       description: Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner.
+                    maxSize:
+                      type: string
+                      maxLength: 9
+                      pattern: ^[1-9][0-9]{2,3}x[1-9][0-9]{2,3}$
+                      description: Largest video that a Moonlight app can ask for, e.g. 1920x1080. Only the number of pixels counts. By default it is the desktop's size.
                     secondRendition:
                       type: boolean
                       default: true

@@ -9,6 +9,7 @@ import { booleanVariable, choiceVariable, enumVariable, integerVariable, textVar
 import type { EnvValues, Variable } from './env.ts'
 import { audioVariables } from './streamer-audio-env.ts'
 import { gameVariables } from './streamer-game-env.ts'
+import { layoutVariables } from './streamer-layout-env.ts'
 import { lifecycleVariables } from './streamer-lifecycle-env.ts'
 import { STUN_PORT, STUN_SERVER } from './stun.ts'
 
@@ -194,6 +195,7 @@ export const streamerEnv = {
       "Whether desktop and video take the size and shape of the first player's window, with at most the pixels of RESOLUTION.",
     default: display.followPlayer,
   }),
+  ...layoutVariables,
   videoCodec: enumVariable({
     name: 'VIDEO_CODEC',
     description:

@@ -69,7 +69,7 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     resolution,
     framerateFps: spec.display.framerate,
     refreshRateHz: spec.display.refreshRateHz,
-    followPlayer: spec.display.followPlayer,
+    ...layoutSettings(spec),
     videoCodec: v.codec,
     videoEncoderType: v.encoder.type,
     videoEncoder: v.encoder.name,
@@ -102,6 +102,11 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     maxParticipants: s.maxParticipants,
     visibility: s.visibility,
   }
+}
+
+function layoutSettings({ display, video }: NestriRoomSpec): Partial<StreamSettings> {
+  const { followPlayer, pixelArt = false, aspectRatio = '' } = display
+  return { followPlayer, pixelArt, aspectRatio: followPlayer ? '' : aspectRatio, videoMaxSize: video.maxSize ?? '' }
 }
 
 function inputSettings({ input }: NestriRoomSpec): Partial<StreamSettings> {

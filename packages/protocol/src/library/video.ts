@@ -2,6 +2,7 @@
 // A player's own size, frame rate and bitrate, and the one function that bounds them. Pure.
 
 import * as v from 'valibot'
+import type { VideoSize } from '../messages/video-layout.ts'
 
 export interface VideoMode {
   widthPixels: number
@@ -16,6 +17,8 @@ export const HIGHEST_VIDEO: VideoMode = { widthPixels: 7_680, heightPixels: 4_32
 
 /** Larger and more frequent frames have more in common, so the bitrate grows more slowly than the pixels per second. */
 const BITRATE_EXPONENT = 0.75
+/** Every Moonlight app offers these. Any other size has to be typed in. */
+const APP_HEIGHTS = [720, 1_080, 1_440, 2_160]
 
 const asked = v.exactOptional(v.pipe(v.number(), v.minValue(1), v.maxValue(2 ** 32)))
 /** What is missing is the game's default. With one side alone, the video keeps its shape. */
@@ -26,6 +29,8 @@ export const videoRequest = v.object({
   maxKbps: asked,
   /** The size never changes in this session, neither with the line nor with a player's window. */
   pinned: v.exactOptional(v.boolean()),
+  /** The size is that of a Moonlight app's video, which gets bars. So the game keeps its own shape. */
+  hasBars: v.exactOptional(v.boolean()),
 })
 export type VideoRequest = v.InferOutput<typeof videoRequest>
 
@@ -67,9 +72,18 @@ export function exceededVideoLimit({ usual, most }: VideoRules): string | undefi
   return usual.maxKbps > most.maxKbps ? 'bitrate' : undefined
 }
 
-type Size = Pick<VideoMode, 'widthPixels' | 'heightPixels'>
+/** The video of an app that asks for `wanted`: that size, or above `maxSize` a smaller one of the same shape. */
+export function appVideoSize(wanted: VideoSize, maxSize: VideoSize): VideoSize {
+  return boundSize(wanted, { usual: wanted, most: maxSize })
+}
 
-function boundSize(request: VideoRequest, { usual, most }: VideoRules): Size {
+/** The largest size in the apps' menus that is within `maxSize`. If none is, `maxSize` itself. */
+export function appSizeToChoose(maxSize: VideoSize): VideoSize {
+  const offered = APP_HEIGHTS.map((heightPixels) => ({ widthPixels: (heightPixels * 16) / 9, heightPixels }))
+  return offered.findLast((size) => pixelsOf(size) <= pixelsOf(maxSize)) ?? appVideoSize(maxSize, maxSize)
+}
+
+function boundSize(request: VideoRequest, { usual, most }: Record<keyof VideoRules, VideoSize>): VideoSize {
   const shape = usual.widthPixels / usual.heightPixels
   const width = request.widthPixels ?? (request.heightPixels ?? usual.heightPixels) * shape
   const height = request.heightPixels ?? width / shape
@@ -87,7 +101,7 @@ function evenSide(pixels: number, least: number, most: number): number {
   return 2 * clamp(Math.round(pixels / 2), least / 2, Math.floor(most / 2))
 }
 
-function pixelsOf({ widthPixels, heightPixels }: Size): number {
+function pixelsOf({ widthPixels, heightPixels }: VideoSize): number {
   return widthPixels * heightPixels
 }
 

@@ -31,6 +31,8 @@ export interface Greeting {
 /** `GET /portal/game?id=ID`: what is too long for the list of games. */
 export interface GameDetails {
   description: string
+  /** The largest size to choose in a Moonlight app, such as `1920x1080`. Missing without a gateway. */
+  appSize?: string
   /** For hosts. `own` has the values without the edit. */
   host?: { isFound: boolean; own: Required<Omit<GameEdit, 'gamepadPreset'>>; edit: GameEdit; hasUploadedCover: boolean }
 }

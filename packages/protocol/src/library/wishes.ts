@@ -4,6 +4,7 @@
 
 import * as v from 'valibot'
 import { counter } from '../messages/message.ts'
+import { videoSize } from '../messages/video-layout.ts'
 import { gameId, handle, MAX_SESSIONS, seats } from './commands.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
 import { graphicsChoice } from './graphics.ts'
@@ -23,6 +24,10 @@ export const wish = v.object({
   seconds: counter,
   /** The player's own quality. Whoever starts the room bounds it by the game's spec. */
   video: v.exactOptional(videoRequest),
+  /** Neither host nor player has chosen the size in `video`, so a found game with a size of its own keeps that. */
+  isDefaultSize: v.exactOptional(v.literal(true)),
+  /** The host's limit for a found game. */
+  maxSize: v.exactOptional(videoSize),
   /** The host's choice for the library when the session started. */
   graphics: v.exactOptional(graphicsChoice),
   /** For the copy before the session, if the host has set any. */

@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { encoderInfo, streamStats } from './room-info.ts'
+import { videoSize } from './video-layout.ts'
 
 /** Version of this file's messages. */
 export const INGEST_VERSION = 1
@@ -85,6 +86,8 @@ const targetBitrate = v.object({
   pauseMs: v.exactOptional(measure),
   /** The video keeps its full size at any bitrate. */
   pinned: v.exactOptional(v.boolean()),
+  /** A player needs exactly this size. It replaces the desktop's as the full size of both renditions. */
+  size: v.exactOptional(videoSize),
 })
 /** Only if the runner's offer named a second rendition. 0 stops its encoder, as a new media connection does. */
 const secondTarget = v.object({

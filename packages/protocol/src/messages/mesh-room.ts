@@ -9,6 +9,7 @@ import type { ErrorCode } from '../errors/errors.ts'
 import { linkChain } from './access.ts'
 import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
 import { moderation, quality, relayToViewer, seatAction } from './signaling.ts'
+import { videoSize } from './video-layout.ts'
 
 const port = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535))
 
@@ -63,7 +64,13 @@ const need = v.object({
 export type Need = v.InferOutput<typeof need>
 
 /** The needs of a relay's viewers: for the first rendition, and of seated players and spectators on the second. */
-const demand = v.object({ first: v.optional(need), players: v.optional(need), spectators: v.optional(need) })
+const demand = v.object({
+  first: v.optional(need),
+  players: v.optional(need),
+  spectators: v.optional(need),
+  /** Of a player's `cap-bitrate`. */
+  size: v.exactOptional(videoSize),
+})
 export type Demand = v.InferOutput<typeof demand>
 
 /** What a room's encoders are asked for, by which each relay places its own viewers. */

@@ -5,6 +5,7 @@ import * as v from 'valibot'
 import { linkId, removedLinks } from './access.ts'
 import { MAX_GAMEPADS } from './gamepad.ts'
 import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
+import { videoLayout } from './video-layout.ts'
 
 /** What really encodes the room, and why nothing better does (NestriRoom `status.encoder`). */
 export const encoderInfo = v.object({
@@ -26,6 +27,7 @@ export const encoderInfo = v.object({
   rendererReason: v.exactOptional(text),
   /** Stages in which the processor copies every frame: `capture`, `conversion`, `upload`, `encoder`. Empty = none. */
   copies: v.exactOptional(v.pipe(v.array(shortText), v.maxLength(8))),
+  layout: v.exactOptional(videoLayout),
 })
 export type EncoderInfo = v.InferOutput<typeof encoderInfo>
 

@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { chosenName, counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { encoderInfo, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
+import { videoLayout, videoSize } from './video-layout.ts'
 
 /** Version of this file's messages; a relay refuses others with ERR_PROTOCOL_VERSION. */
 export const SIGNALING_VERSION = 1
@@ -88,6 +89,8 @@ const capBitrate = v.object({
   maxKbps: measure,
   /** Frames are skipped for so long, while a queue drains. */
   pauseMs: v.exactOptional(v.pipe(measure, v.maxValue(MAX_CAP_PAUSE_MS))),
+  /** The only size that the player can decode. A room with a `layout` adds bars to reach it, up to its `maxSize`. */
+  size: v.exactOptional(videoSize),
 })
 export type BitrateCap = v.InferOutput<typeof capBitrate>
 const ping = v.object({ type: v.literal('ping'), at: v.pipe(v.number(), v.finite()) })
@@ -154,6 +157,8 @@ const roomState = v.object({
   reason: text,
   /** Missing while a runner is there, and where no operator tells it. */
   outlook: v.exactOptional(viewerWaitStatus),
+  /** Missing before the runner's encoder has started, and with runners or relays of earlier releases. */
+  layout: v.optional(videoLayout),
 })
 const offer = v.object({
   type: v.literal('offer'),

@@ -489,6 +489,8 @@ export interface RoomVideoInput {
   h264Profile?: 'baseline' | 'high'
   /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution?: boolean
+  /** Largest video that a Moonlight app can ask for, e.g. 1920x1080. Only the number of pixels counts. By default it is the desktop's size. Range: at most 9 characters. */
+  maxSize?: string
   /** Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
   secondRendition?: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
@@ -525,6 +527,10 @@ export interface RoomDisplayInput {
   refreshRateHz?: number
   /** Whether desktop and video take the size and shape of the first player's window, with at most widthPixels times heightPixels pixels. Default: false. */
   followPlayer?: boolean
+  /** Whether the video is enlarged without smoothing. Give such a game twice its own width and height. */
+  pixelArt?: boolean
+  /** Shape to which the desktop is stretched if the game's pixels are not square, e.g. "4:3". The video then keeps its size on a slow connection. Ignored with followPlayer. Range: at most 5 characters. */
+  aspectRatio?: string
 }
 
 /** The program and its container. */
@@ -859,6 +865,8 @@ export interface RoomVideo {
   h264Profile: 'baseline' | 'high'
   /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution: boolean
+  /** Largest video that a Moonlight app can ask for, e.g. 1920x1080. Only the number of pixels counts. By default it is the desktop's size. Range: at most 9 characters. */
+  maxSize?: string
   /** Runs a second encoder while a viewer's line is too slow for the first seat's stream. If false, the one stream follows the slowest seated player. A change applies from the next runner. Default: true. */
   secondRendition: boolean
   /** Bitrate at which the encoder starts. Changed bitrates apply from the next runner. Unit: kbit/s. Range: 100 to 200000. Default: 6000. */
@@ -895,6 +903,10 @@ export interface RoomDisplay {
   refreshRateHz: number
   /** Whether desktop and video take the size and shape of the first player's window, with at most widthPixels times heightPixels pixels. Default: false. */
   followPlayer: boolean
+  /** Whether the video is enlarged without smoothing. Give such a game twice its own width and height. */
+  pixelArt?: boolean
+  /** Shape to which the desktop is stretched if the game's pixels are not square, e.g. "4:3". The video then keeps its size on a slow connection. Ignored with followPlayer. Range: at most 5 characters. */
+  aspectRatio?: string
 }
 
 /** The program and its container. */
