@@ -38,6 +38,8 @@ export class BitrateLoop implements Disposable {
   /** Undefined while the runner has no media connection. */
   #runner: { range: BitrateRange; offersSecond: boolean; hasSecond: boolean } | undefined
   #sent: { first?: Need; second?: Need | undefined } = {}
+  /** Null while a new media connection leaves it open which size the runner has. */
+  #sentSize: Demand['size'] | null
 
   constructor(options: BitrateLoopOptions) {
     const { log, seats } = options
@@ -54,6 +56,7 @@ export class BitrateLoop implements Disposable {
   start(range: BitrateRange, offersSecond: boolean): void {
     this.#runner = { range, offersSecond, hasSecond: offersSecond }
     this.#sent = planEncoders({}, { ...this.#runner, before: undefined, isFirstSeatHeld: false })
+    if (this.#sentSize !== undefined) this.#sentSize = null
     this.update()
     this.lines.review()
   }
@@ -101,8 +104,16 @@ export class BitrateLoop implements Disposable {
     const room = { range, hasSecond, before: sent.first, isFirstSeatHeld: seats.isTaken(0) }
     const { first, second } = planEncoders(demand, room)
     this.#sent = { first, second }
-    if (isNewNeed(sent.first, first)) {
-      send({ type: 'target-bitrate', ...fieldsOf(first), reason: first.reason, ...(first.halved && { halved: true }) })
+    const { size } = demand
+    if (isNewNeed(sent.first, first) || !isDeepStrictEqual(size, this.#sentSize)) {
+      this.#sentSize = size
+      send({
+        type: 'target-bitrate',
+        ...fieldsOf(first),
+        reason: first.reason,
+        ...(first.halved && { halved: true }),
+        ...(size && { size }),
+      })
     }
     if (isNewNeed(sent.second, second))
       send({ type: 'second-rendition', bitrateKbps: 0, ...(second && fieldsOf(second)) })

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns what viewers need into the bitrates of a room's two renditions. Pure.
 
-import type { Demand, Need, Renditions } from '@nestri/protocol'
+import { isDeepStrictEqual } from 'node:util'
+import type { Demand, Need, Renditions, VideoSize } from '@nestri/protocol'
 import type { BitrateRange } from './bitrate-control.ts'
 
 const GROUPS = ['first', 'players', 'spectators'] as const
@@ -14,12 +15,18 @@ const PAUSING_MARGIN = 1.1
 export function mergeDemands(demands: Iterable<Demand>): Demand {
   const merged: Demand = {}
   for (const demand of demands) {
+    if (demand.size !== undefined) merged.size = smallerSize(merged.size ?? demand.size, demand.size)
     for (const group of GROUPS) {
       const [known, need] = [merged[group], demand[group]]
       if (need !== undefined) merged[group] = known === undefined ? need : mergeNeeds(known, need)
     }
   }
   return merged
+}
+
+/** The order of the viewers must not matter, or the size would change with each demand. */
+function smallerSize(a: VideoSize, b: VideoSize): VideoSize {
+  return (a.heightPixels - b.heightPixels || a.widthPixels - b.widthPixels) <= 0 ? a : b
 }
 
 function mergeNeeds(a: Need, b: Need): Need {
@@ -34,7 +41,10 @@ function mergeNeeds(a: Need, b: Need): Need {
 
 /** A pause is asked for once; the rest of a demand holds until the next one. */
 export function withoutPauses(demand: Demand): Demand {
-  return Object.fromEntries(GROUPS.map((group) => [group, demand[group] && { ...demand[group], pauseMs: 0 }]))
+  return {
+    ...demand,
+    ...Object.fromEntries(GROUPS.map((group) => [group, demand[group] && { ...demand[group], pauseMs: 0 }])),
+  }
 }
 
 /** Whether an encoder that was given `before` has to hear of `need`. */
@@ -45,7 +55,7 @@ export function isNewNeed(before: Need | undefined, need: Need | undefined): boo
 
 /** The same for all groups. */
 export function isNewDemand(before: Demand, demand: Demand): boolean {
-  return GROUPS.some((group) => isNewNeed(before[group], demand[group]))
+  return GROUPS.some((group) => isNewNeed(before[group], demand[group])) || !isDeepStrictEqual(before.size, demand.size)
 }
 
 /** `kbps` within the range, or `beforeKbps` if that is nearly the same. The range's ends are reached exactly. */

@@ -18,6 +18,9 @@ export interface LineViewer {
   readonly maxKbps?: number | undefined
   /** Of its latest `cap-bitrate`. */
   capKbps?: number
+  /** Likewise. It also counts without a seat, because an app cannot decode another size. */
+  size?: Demand['size']
+  readonly role?: 'player' | 'spectator'
   readonly pinned?: boolean | undefined
   renditionChanged?: (rendition: Rendition) => void
 }
@@ -210,7 +213,7 @@ export class ViewerLine implements Disposable {
     const { range, seat, ceilingKbps } = situation
     const { rendition } = this.#choice
     if (rendition !== 'second' && !leads(this.#choice, situation)) return {}
-    const { quality, pinned = false } = this.#options.viewer
+    const { quality, pinned = false, size } = this.#options.viewer
     const lineKbps = Math.min(range.maxKbps, ceilingKbps, this.#controller.targetKbps)
     const maxKbps = Math.max(range.minKbps, Math.round(Math.min(range.maxKbps, ceilingKbps) * this.#videoShare))
     this.#needKbps = steppedKbps(Math.round(lineKbps * this.#videoShare), this.#needKbps, { ...range, maxKbps })
@@ -219,7 +222,7 @@ export class ViewerLine implements Disposable {
       reason: decision?.reason ?? 'wish',
       pauseMs: decision?.pauseMs ?? 0,
       halved: quality === 'sharper' && seat === 0,
-      pinned: pinned && seat !== undefined,
+      pinned: (pinned && seat !== undefined) || size !== undefined,
     }
     if (rendition === 'first') return { first: need }
     return seat === undefined ? { spectators: need } : { players: need }

@@ -42,7 +42,7 @@ export class ViewerLines implements Disposable {
       log: this.#options.log,
       seat: () => this.#options.seatOf(id),
       renditions: () => this.renditions,
-      onDemand: (demand) => this.#onDemand(id, demand),
+      onDemand: (demand) => this.#onDemand(id, viewer.size === undefined ? demand : { ...demand, size: viewer.size }),
     })
     this.#lines.get(id)?.[Symbol.dispose]()
     this.#lines.set(id, line)
@@ -57,8 +57,9 @@ export class ViewerLines implements Disposable {
   }
 
   /** The viewer keeps its cap, also for later media connections and when the room moves. */
-  cap(viewer: LineViewer, { maxKbps, pauseMs = 0 }: Omit<BitrateCap, 'type'>): void {
+  cap(viewer: LineViewer, { maxKbps, pauseMs = 0, size }: Omit<BitrateCap, 'type'>): void {
     viewer.capKbps = maxKbps
+    if (viewer.role === 'player') viewer.size = size
     this.#lines.get(viewer.id)?.onCap(pauseMs)
   }
 

@@ -370,7 +370,7 @@ export class Room implements ViewerRoom, Disposable {
   }
 
   get #state(): RelayToViewer {
-    return { type: 'room-state', ...stateOf(this.#life), ...this.waitStatus.forViewers }
+    return { type: 'room-state', ...stateOf(this.#life), ...this.waitStatus.forViewers, layout: this.#encoder?.layout }
   }
 
   #broadcastState(): void {

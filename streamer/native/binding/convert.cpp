@@ -156,6 +156,10 @@ SessionOptions toSessionOptions(const Napi::Object& from) {
   options.gamepadMapping = gamepadMappingOf(object(from, "gamepadMapping"));
   options.sharesClipboard = from.Get("sharesClipboard").ToBoolean().Value();
   options.offersSecondRendition = from.Get("offersSecondRendition").ToBoolean().Value();
+  const Napi::Object layout = object(from, "layout");
+  options.isPixelArt = layout.Get("pixelArt").ToBoolean().Value();
+  options.shapeWidth = number(object(layout, "shape"), "widthPixels");
+  options.shapeHeight = number(object(layout, "shape"), "heightPixels");
   options.microphone = text(from, "microphone");
   options.stunServer = text(from, "stunServer");
   options.extensions = {.absCaptureTime = static_cast<unsigned>(number(extensions, "absCaptureTime")),

@@ -88,6 +88,11 @@ struct SessionOptions {
   std::string microphone;
   std::string stunServer;
   bool offersSecondRendition = false;
+  /// Whether frames are enlarged without smoothing.
+  bool isPixelArt = false;
+  /// The ratio to which the desktop is stretched in a stream of another size; 0 = its pixels are square.
+  int shapeWidth = 0;
+  int shapeHeight = 0;
   ExtensionIds extensions;
   int echoStreamId = 0;
 };

@@ -68,9 +68,31 @@ ColourDescription colourDescriptionAt(GstPad* pad) {
 bool VideoEncoder::applyStreamSize(FrameSize captured) {
   const FrameSize size = context_.framing.stream();
   // The CPU adds bars, because Mesa's VA-API scaler does not clear what lies around the picture.
-  setFilterSize(cpuSizeFilter_.get(), gpuSizeFilter_ && hasSameShape(captured, size) ? captured : size);
+  const bool isPlain = !context_.options.isPixelArt && context_.options.shapeWidth == 0 && hasSameShape(captured, size);
+  setFilterSize(cpuSizeFilter_.get(), gpuSizeFilter_ && isPlain ? captured : size);
   setFilterSize(gpuSizeFilter_.get(), size);
   return std::exchange(streamSize_, size) != size;
+}
+
+/// A stream of the desktop's size is stretched by its viewers. For any other size, the scaler does that.
+void VideoEncoder::applySourceCaps(CapsPtr caps) {
+  const SessionOptions& options = context_.options;
+  const CapsPtr offered = withFramerate(caps.get(), options.framerateFps);
+  const FrameSize captured = sizeOf(caps.get());
+  FrameSize shown = captured;
+  if (options.shapeWidth > 0 && streamSize_ != FrameSize{options.widthPx, options.heightPx}) {
+    const int pixelWidth = options.shapeWidth * options.heightPx;
+    const int pixelHeight = options.shapeHeight * options.widthPx;
+    gst_caps_set_simple(offered.get(), "pixel-aspect-ratio", GST_TYPE_FRACTION, pixelWidth, pixelHeight, nullptr);
+    shown.widthPx = static_cast<int32_t>(gst_util_uint64_scale_int_round(captured.widthPx, pixelWidth, pixelHeight));
+  }
+  if (options.isPixelArt && cpuScaler_) {
+    const bool enlarges = streamSize_.widthPx >= shown.widthPx && streamSize_.heightPx >= shown.heightPx;
+    gst_util_set_object_arg(G_OBJECT(cpuScaler_.get()), "method", enlarges ? "nearest-neighbour" : "bilinear");
+  }
+  gst_app_src_set_caps(videoSource_.get(), offered.get());
+  sourceCaps_ = std::move(caps);
+  owner_.onCapturedSize(shown);
 }
 
 /// NVENC takes up to five frames before it blocks, which would be five frames of delay when it is too slow.
@@ -93,11 +115,8 @@ void VideoEncoder::onNeedData() {
   pushedCapturedAt_ = frame->capturedAt;
   const bool isResized = applyStreamSize(sizeOf(frame->caps.get()));
   applyBitrate(*frame, isResized || !sourceCaps_);
-  if (sourceCaps_.get() != frame->caps.get()) {
-    gst_app_src_set_caps(videoSource_.get(), withFramerate(frame->caps.get(), context_.options.framerateFps).get());
-    sourceCaps_ = std::move(frame->caps);
-    owner_.onCapturedSize(sizeOf(sourceCaps_.get()));
-  }
+  if (isResized || sourceCaps_.get() != frame->caps.get())
+    applySourceCaps(std::move(frame->caps));
   gst_app_src_push_buffer(videoSource_.get(), frame->buffer.release());
 }
 

@@ -117,6 +117,7 @@ Result<void> VideoEncoder::linkSource(GstElement* source) {
     for (GstElement* element : {scale.get(), size.get()})
       gst_bin_add(GST_BIN(pipeline_), element);
     isLinked = gst_element_link_many(source, scale.get(), size.get(), encoderBin_.get(), nullptr) == TRUE;
+    cpuScaler_ = share(scale.get());
     cpuSizeFilter_ = share(size.get());
   } else {
     isLinked = gst_element_link(source, encoderBin_.get()) == TRUE;

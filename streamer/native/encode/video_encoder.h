@@ -76,6 +76,7 @@ class VideoEncoder {
   void applyBitrate(const RawFrame& frame, bool opensSession);
   /// Returns whether the stream's size has changed.
   bool applyStreamSize(FrameSize captured);
+  void applySourceCaps(CapsPtr caps);
   [[nodiscard]] BufferPtr clean(BufferPtr frame) const;
   void awaitEncoder();
   void onNeedData();
@@ -96,6 +97,8 @@ class VideoEncoder {
   ObjectPtr<GstElement> encoder_;
   /// The encoder, and its payloader if it has one.
   ObjectPtr<GstElement> encoderBin_;
+  /// videoscale; null if frames stay on a GPU.
+  ObjectPtr<GstElement> cpuScaler_;
   /// The capsfilter behind videoscale; null if frames stay on a GPU.
   ObjectPtr<GstElement> cpuSizeFilter_;
   /// The capsfilter behind the GPU's scaler; null if there is none.

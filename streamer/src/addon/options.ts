@@ -2,6 +2,7 @@
 // Schemas of the session options that the host sends to the encoder process in the form that the addon takes.
 
 import { count, name } from '@nestri/native'
+import { videoLayout } from '@nestri/protocol'
 import * as v from 'valibot'
 
 export const captureSource = v.variant('kind', [
@@ -73,5 +74,6 @@ export const directOptions = v.object({
   stunServer: name,
   /** Whether the offer names a second rendition. */
   offersSecondRendition: v.exactOptional(v.boolean()),
+  layout: v.exactOptional(videoLayout),
 })
 export type DirectOptions = v.InferOutput<typeof directOptions>

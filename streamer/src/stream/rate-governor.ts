@@ -2,6 +2,7 @@
 // Sets the first rendition's bitrate and size, and leaves the rest of the upload to the second. The bitrate is the lower
 // of two targets: the relay's, which follows the player's line, and our own for the way to the relay.
 
+import { isDeepStrictEqual } from 'node:util'
 import { controlLink, startLink } from '@nestri/protocol'
 import type { LinkReport, LinkState, Resolution } from '@nestri/protocol'
 import type { EncoderLoad } from '../encoder/contract.ts'
@@ -10,6 +11,7 @@ import { RenditionRate } from './rendition-rate.ts'
 import type { RelayTarget } from './rendition-rate.ts'
 import { SecondGovernor } from './second-governor.ts'
 import type { GovernorOptions } from './second-governor.ts'
+import { allowedSize } from './video-layout.ts'
 import { scaledSize } from './video-scale.ts'
 
 const LOGGED_CUT = 0.7
@@ -33,8 +35,10 @@ export class RateGovernor implements Disposable {
   #relayKbps: number
   /** The most that the first encoder has spent lately. */
   #peakKbps: number
+  #exactSize: Resolution | undefined
 
-  constructor(options: RateGovernorOptions) {
+  constructor(given: RateGovernorOptions) {
+    const options = { ...given, screenSize: () => this.#exactSize ?? given.screenSize() }
     const { settings, command } = options
     const renditions = settings.videoSecondRendition ? 2 : 1
     this.#options = options
@@ -62,12 +66,19 @@ export class RateGovernor implements Disposable {
     return scaledSize(this.#options.screenSize(), this.#first)
   }
 
-  onRelayTarget({ bitrateKbps, pauseMs = 0, pinned = false }: RelayTarget): void {
-    const { step } = this.#first
-    this.#relayKbps = Math.min(bitrateKbps, this.#options.settings.videoMaxBitrateKbps)
-    this.#first.isPinned = pinned
+  /** The size that a player needs, if one does. */
+  get exactSize(): Resolution | undefined {
+    return this.#exactSize
+  }
+
+  onRelayTarget({ bitrateKbps, pauseMs = 0, pinned = false, size }: RelayTarget): void {
+    const { settings, onResized } = this.#options
+    const before = this.size
+    this.#relayKbps = Math.min(bitrateKbps, settings.videoMaxBitrateKbps)
+    this.#exactSize = size && allowedSize(size, settings)
+    this.#first.isPinned = pinned || size !== undefined
     this.#follow(pauseMs, 0)
-    if (this.#first.step !== step) this.#options.onResized()
+    if (!isDeepStrictEqual(this.size, before)) onResized()
   }
 
   /** A new media connection has other clocks, and perhaps another route. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The bitrate, the pauses and the scale of one rendition over time.
 
-import type { Resolution, StreamSettings } from '@nestri/protocol'
+import { isDeepStrictEqual } from 'node:util'
+import type { Resolution, StreamSettings, VideoSize } from '@nestri/protocol'
 import type { LiveBitrate } from '../pipeline/encoder-record.ts'
 import { openGate, passTarget, withCongestion } from './bitrate-gate.ts'
 import type { BitrateGate } from './bitrate-gate.ts'
@@ -16,6 +17,7 @@ export interface RelayTarget {
   bitrateKbps: number
   pauseMs?: number
   pinned?: boolean
+  size?: VideoSize
 }
 
 export interface RateContext {
@@ -55,7 +57,10 @@ export class RenditionRate implements Disposable {
   }
 
   get mayScale(): boolean {
-    return this.#context.settings.videoAdaptiveResolution && !this.isPinned
+    const { settings, screenSize } = this.#context
+    // Viewers stretch only frames of the desktop's size.
+    const isStretched = settings.aspectRatio !== '' && isDeepStrictEqual(screenSize(), settings.resolution)
+    return settings.videoAdaptiveResolution && !this.isPinned && !isStretched
   }
 
   /** A step of video-scale.ts. */

@@ -8,6 +8,7 @@ import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import type { NativeGamepads, NativeInput, NativeSource } from '../addon/options.ts'
 import type { SessionRequest } from '../encoder/contract.ts'
 import type { AudioSettings, EncoderPreference, Rejection, VideoSettings } from '../pipeline/settings.ts'
+import { layoutOf } from './video-layout.ts'
 
 /** Source of the room's own sink, which its supervisor makes; other programs' sound is not streamed. */
 export const ROOM_MONITOR = 'nestri.monitor'
@@ -28,16 +29,18 @@ export function sessionRequest(
     excluded?: readonly Rejection[]
     gpu?: DrawingGpu
     isOwnDesktop?: boolean
+    scalesOnCpu?: boolean
     gamepads?: NativeGamepads
   } = {},
 ): SessionRequest {
   const source = sourceOf(settings)
+  const zeroCopy = settings.zeroCopy && change.scalesOnCpu !== true
   return {
     source,
     video: videoOf(settings, machine, change.bitrateKbps ?? settings.videoBitrateKbps),
     preference: {
       ...preferenceOf(settings, change.excluded ?? [], change.gpu),
-      frameMemory: settings.zeroCopy && source.kind === 'wayland' && change.gpu !== undefined ? 'DMABuf' : 'system',
+      frameMemory: zeroCopy && source.kind === 'wayland' && change.gpu !== undefined ? 'DMABuf' : 'system',
     },
     audio: audioOf(settings, machine),
     input: inputOf(source, settings, change.isOwnDesktop ?? false),
@@ -50,6 +53,7 @@ export function sessionRequest(
     sharesClipboard: settings.clipboard && (change.isOwnDesktop ?? false),
     microphone: hasMicrophone(settings) ? { server: machine.pulseServer, device: MICROPHONE_SINK } : null,
     offersSecondRendition: settings.videoSecondRendition,
+    layout: layoutOf(settings),
     stunServer:
       settings.stunServer === ''
         ? ''

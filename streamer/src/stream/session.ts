@@ -84,7 +84,7 @@ export type Effect =
   /** Ask the encoder for a new offer; `failures` in a row set the wait before it. `overlap`: the old connection goes on. */
   | { kind: 'restart-encoder'; failures: number; overlap: boolean }
   | { kind: 'command'; body: CommandBody }
-  | { kind: 'target'; bitrateKbps: number; reason: string; pauseMs?: number; pinned?: boolean }
+  | ({ kind: 'target' } & Omit<Extract<RelayToRunner, { type: 'target-bitrate' }>, 'type' | 'halved'>)
   | { kind: 'send'; message: RunnerMessage }
   /** Report `media-timeout` unless the negotiation has led to a connection by then. */
   | { kind: 'await-media'; negotiation: number }

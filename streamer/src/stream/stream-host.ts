@@ -2,6 +2,7 @@
 // Executes the effects of session.ts. Owns the encoder process, the relay socket and the timers. One instance runs one
 // room.
 
+import { isDeepStrictEqual } from 'node:util'
 import { CommandError } from '@nestri/native'
 import { TERMINATED_MESSAGE, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomPreferences } from '@nestri/protocol'
 import type { GameInfo, RelayToRunner, RunnerMessage, StreamStats } from '@nestri/protocol'
@@ -23,6 +24,7 @@ import type { RunnerToken } from './runner-token.ts'
 import { sessionRequest } from './session-request.ts'
 import { next, startSession } from './session.ts'
 import type { Effect, SessionEnd, SessionEvent, SessionState, Step } from './session.ts'
+import { layoutOf } from './video-layout.ts'
 
 /** Waits before the encoder process, or its webrtcbin, is started again. */
 const START_BACKOFF = { baseMs: 250, maxMs: 5_000 }
@@ -218,9 +220,18 @@ export class StreamHost implements AsyncDisposable {
 
   #sendFraming(): void {
     if (this.#state.kind !== 'running' || this.#state.encoder.kind !== 'up') return
+    const { capture, copies } = this.#state.encoder.info
+    if (this.#scalesOnCpu() && capture === 'wayland' && copies?.includes('capture') === false)
+      return this.#dispatch({ type: 'encoder-ended', reason: 'a player needs another size', crashed: false })
     const { viewport } = this.#framing()
     this.#command({ type: 'framing', framing: { size: this.#governor.size, viewport } })
     this.#governor.second.sendTarget()
+  }
+
+  /** Frames that stay on a GPU get no exact size: NVIDIA's path does not scale, and Mesa does not clear the bars. */
+  #scalesOnCpu(): boolean {
+    const { exactSize } = this.#governor
+    return exactSize !== undefined && !isDeepStrictEqual(exactSize, this.#framing().size)
   }
 
   #framing(): Framing {
@@ -264,6 +275,7 @@ export class StreamHost implements AsyncDisposable {
         bitrateKbps,
         excluded,
         isOwnDesktop,
+        scalesOnCpu: this.#scalesOnCpu(),
         ...(gamepads === undefined ? {} : { gamepads }),
         ...(gpu === undefined ? {} : { gpu }),
       }
@@ -272,6 +284,7 @@ export class StreamHost implements AsyncDisposable {
       log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
       const info = {
         ...started.encoder,
+        layout: layoutOf(settings),
         ...(renderer === undefined ? {} : { renderer }),
         ...(rendererReason && { rendererReason }),
       }
