@@ -7,6 +7,7 @@ import type { Logger } from '@nestri/runtime'
 import { readConfig, terminationLog } from './config.ts'
 import type { RunnerConfig } from './config.ts'
 import { gameGraceMs } from './game/game.ts'
+import { withGameLayout } from './launcher/game-video.ts'
 import { runRoom } from './room.ts'
 import type { OpenStream, RoomOptions } from './room.ts'
 import { statusLine } from './steps/step-change.ts'
@@ -46,7 +47,7 @@ export async function runRunner(makeOpener: (log: Logger) => OpenStream): Promis
     async (app) => {
       try {
         if (config === undefined) throw problem
-        await runRoom({ ...config, openStream: makeOpener(app.log), onChange }, app)
+        await runRoom({ ...withGameLayout(config), openStream: makeOpener(app.log), onChange }, app)
       } catch (error) {
         if (!app.signal.aborted)
           writeTerminationLog(terminationLog(), withGameOutput(formatExitMessage(error), gameOutput))

@@ -21,6 +21,9 @@ const SETTINGS = {
     joyb_nextweapon: 3,
     joyb_toggle_automap: 6,
     joyb_menu_activate: 7,
+    // The sound server's own rate, which it need not resample, in small buffers.
+    snd_samplerate: 48_000,
+    snd_maxslicetime_ms: 11,
   },
 } as const
 

@@ -15,8 +15,9 @@ import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
 import type { Screen } from '../desktop/screen.ts'
 import type { StepChange } from '../steps/step-change.ts'
 import type { Offers, RunningStep, Step, StepEnd } from '../steps/step.ts'
-import { gameStart } from './working-directory.ts'
-import type { GameStart } from './working-directory.ts'
+import { gameStart } from '../home/working-directory.ts'
+import type { GameStart } from '../home/working-directory.ts'
+import { fitGameVideo } from '../launcher/game-video.ts'
 import { makeWineFolder, refillWineFolder } from './wine-folder.ts'
 
 type Variables = Readonly<Record<string, string>>
@@ -72,6 +73,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   const { NESTRI_RUN_ID: mark = 'none' } = env
   options.beforeStart()
   prepareDoom(command, env)
+  const restoreVideo = fitGameVideo(command, env, (message) => log.warn(message))
   makeWineFolder(env)
   const refilled = refillWineFolder(env)
   if (refilled !== undefined)
@@ -100,7 +102,10 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
       return {}
     },
     descendants: processes,
-    cleanUp: async () => await killMarked(mark, CONFINE in env ? SYSTEM_PATH : (env['PATH'] ?? '')),
+    cleanUp: async () => {
+      await killMarked(mark, CONFINE in env ? SYSTEM_PATH : (env['PATH'] ?? ''))
+      if (!options.kill.aborted) restoreVideo()
+    },
     fatal: () => wineProblem,
   })
   const ended = running.ended.then(async (end): Promise<StepEnd> => {

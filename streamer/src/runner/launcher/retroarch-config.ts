@@ -4,6 +4,9 @@
 import { join } from 'node:path'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
 
+/** What RetroArch itself starts a new configuration from. It names the folders of cores and assets. */
+export const SKELETON = '/etc/retroarch.cfg'
+
 export type Settings = Readonly<Record<string, string | number>>
 
 export class RetroArchConfig {
@@ -36,7 +39,7 @@ export class RetroArchConfig {
   }
 
   get(key: string): string | undefined {
-    return new RegExp(String.raw`^${key}[ \t]*=[ \t]*"?([^"\r\n]*)`, 'm').exec(this.#text ?? '')?.[1]
+    return settingIn(this.#text ?? '', key)
   }
 
   /** The path that a setting names, or else `usual` in RetroArch's folder. */
@@ -51,6 +54,11 @@ export class RetroArchConfig {
     if (text !== this.#text) this.filesAt(this.#file).write(this.#file, text)
     this.#text = text
   }
+}
+
+/** A setting's value in the text of a configuration file. */
+export function settingIn(text: string, key: string): string | undefined {
+  return new RegExp(String.raw`^${key}[ \t]*=[ \t]*"?([^"\r\n]*)`, 'm').exec(text)?.[1]
 }
 
 /** The text of a configuration file with these settings changed or added. */

@@ -40,6 +40,8 @@ export function readCommand(command: readonly string[]): {
   romIndex: number | undefined
   core: string
   choosesSaves: boolean
+  /** It names further settings, or a shader. */
+  hasOwnConfig: boolean
 } {
   const start = command.findIndex((word) => basename(word) === 'retroarch') + 1
   const { values, tokens } = parseArgs({
@@ -51,7 +53,8 @@ export function readCommand(command: readonly string[]): {
   const rom = tokens.findLast(({ kind }) => kind === 'positional')
   const choosesSaves = ['config', 'save', 'savestate', 'appendconfig'].some((name) => name in values)
   const core = basename(String(values['libretro'] ?? '')).replace(/(_libretro)?(\.so)?$/, '')
-  return { romIndex: rom && start + rom.index, core, choosesSaves }
+  const hasOwnConfig = ['config', 'appendconfig', 'set-shader'].some((name) => name in values)
+  return { romIndex: rom && start + rom.index, core, choosesSaves, hasOwnConfig }
 }
 
 /** The ROMs of the history, which were played, and those of the playlists and of `romFolder`. */

@@ -5,13 +5,11 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
-import { RetroArchConfig, withSettings } from './retroarch-config.ts'
+import { RetroArchConfig, SKELETON, withSettings } from './retroarch-config.ts'
 import type { Settings } from './retroarch-config.ts'
 import { readCommand } from './retroarch-roms.ts'
 
 const GAMEPAD_NAME = 'Microsoft X-Box 360 pad'
-/** What RetroArch itself starts a new configuration from. It names the folders of cores and assets. */
-const SKELETON = '/etc/retroarch.cfg'
 
 /**
  * The udev driver numbers buttons and axes in the order of their evdev codes (native/gamepad/gamepad_model.h). The names

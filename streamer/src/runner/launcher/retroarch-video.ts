@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+// Fits RetroArch's video settings to the room: no OpenGL on the CPU, and a game that fills a small desktop. The
+// player's own settings win.
+
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { streamerEnv } from '@nestri/protocol'
+import { TemporarySettings } from '../home/temporary-settings.ts'
+import type { GameDefaults } from '../home/temporary-settings.ts'
+import { UntrustedFolder } from '../home/untrusted-folder.ts'
+import { RetroArchConfig, settingIn, SKELETON } from './retroarch-config.ts'
+import { filesBelow, readCommand } from './retroarch-roms.ts'
+
+type Variables = Readonly<Record<string, string>>
+
+const INFO_FOLDERS = ['/usr/share/libretro/info', '/usr/local/share/libretro/info']
+const ASPECT = { ofCore: '22', ofScreen: '24' }
+/** Any other value needs more pixels than the game has, or square ones. */
+const PLAIN_LOOK: GameDefaults = {
+  aspect_ratio_index: [ASPECT.ofCore],
+  video_scale_integer: ['false'],
+  video_smooth: ['false'],
+  video_rotation: ['0'],
+  video_filter: [''],
+  input_overlay: [''],
+}
+const ONLY_WITH_OPENGL = ['input_overlay', 'video_rotation']
+const DEFAULTS: GameDefaults = {
+  ...PLAIN_LOOK,
+  video_driver: ['gl'],
+  video_vsync: ['true'],
+  video_allow_rotate: ['true'],
+  vrr_runloop_enable: ['false'],
+  video_font_size: ['32.000000'],
+}
+/** Only this menu works without OpenGL, and can be read on a small desktop. */
+const SIMPLE_MENU = 'rgui'
+const WITHOUT_OPENGL = {
+  video_driver: 'sdl2',
+  menu_driver: SIMPLE_MENU,
+  // That driver crops what it rotates, so a core has to rotate upright games itself.
+  video_allow_rotate: 'false',
+  // RetroArch's own timer gives the core's exact speed, also for PAL games and in a room without sound.
+  video_vsync: 'false',
+  vrr_runloop_enable: 'true',
+}
+const ON_SMALL_DESKTOP = { menu_driver: SIMPLE_MENU, video_font_size: '12.000000' }
+/** These cores count on the video driver to rotate upright games. */
+const ROTATING_CORE = /^(fbneo|fbalpha|(hb)?mame|mednafen_lynx)/
+/** Bounds the time that a start spends on a hostile home. */
+const MAX_OVERRIDES = 200
+
+/**
+ * Changes the settings for one run.
+ * @throws {Error} if the settings cannot be read or written
+ */
+export function fitRetroArch(env: Variables, command: readonly string[]): void {
+  const config = new RetroArchConfig(env)
+  const { core, hasOwnConfig } = readCommand(command)
+  if (!config.exists) return
+  const settings = temporarySettings(config)
+  // The runner sets this if the CPU draws, unless the room's own variables say otherwise.
+  const drawsOnCpu =
+    env['SDL_FRAMEBUFFER_ACCELERATION'] === '0' && (env['SDL_RENDER_DRIVER'] ?? 'software') === 'software'
+  const avoidsOpenGl =
+    drawsOnCpu &&
+    !hasOwnConfig &&
+    !coreUsesOpenGl(core) &&
+    !mayRotate(core, config) &&
+    !playerUsesOpenGl(config, settings)
+  settings.apply({
+    ...(avoidsOpenGl && WITHOUT_OPENGL),
+    ...(streamerEnv.pixelArt.name in env && ON_SMALL_DESKTOP),
+    ...(streamerEnv.aspectRatio.name in env && { aspect_ratio_index: ASPECT.ofScreen }),
+  })
+}
+
+/** Undoes `fitRetroArch`, and throws as it does. */
+export function restoreRetroArch(env: Variables): void {
+  const config = new RetroArchConfig(env)
+  if (config.exists) temporarySettings(config).apply({})
+}
+
+/** Whether the player has a shader, a shape or the like, which a desktop for pixel art would spoil. Throws likewise. */
+export function hasOwnLook(env: Variables): boolean {
+  const config = new RetroArchConfig(env)
+  const settings = temporarySettings(config)
+  const keys = Object.keys(PLAIN_LOOK)
+  return keys.some((key) => settings.chosen(key) !== undefined) || hasShaderOrOverride(config, keys)
+}
+
+function temporarySettings(config: RetroArchConfig): TemporarySettings {
+  const menu = settingIn(textOf(SKELETON), 'menu_driver') ?? 'ozone'
+  const record = join(config.folder, 'nestri-video.json')
+  // The home may come from Debian, whose default is xmb.
+  return new TemporarySettings(config, { ...DEFAULTS, menu_driver: [menu, 'xmb'] }, config.filesAt(record), record)
+}
+
+/** If another core asks for OpenGL, such as one that the menu loads, RetroArch changes its driver by itself. */
+function coreUsesOpenGl(core: string): boolean {
+  const infos = INFO_FOLDERS.map((folder) => textOf(join(folder, `${core}_libretro.info`)))
+  return infos.some((info) => settingIn(info, 'hw_render') === 'true' || Boolean(settingIn(info, 'required_hw_api')))
+}
+
+/** Without a core in the command, the menu may load any installed one. */
+function mayRotate(core: string, config: RetroArchConfig): boolean {
+  if (core !== '') return ROTATING_CORE.test(core)
+  const folder = config.pathOf('libretro_directory', 'cores')
+  const files = folder.startsWith('/usr/') ? new UntrustedFolder('/usr') : config.filesAt(folder)
+  return (
+    !files.contains(folder) || files.list(folder).some(({ name }) => ROTATING_CORE.test(name) && name.endsWith('.so'))
+  )
+}
+
+function playerUsesOpenGl(config: RetroArchConfig, settings: TemporarySettings): boolean {
+  return (
+    (settings.chosen('video_driver') ?? 'sdl2') !== 'sdl2' ||
+    (settings.chosen('menu_driver') ?? SIMPLE_MENU) !== SIMPLE_MENU ||
+    ONLY_WITH_OPENGL.some((key) => settings.chosen(key) !== undefined) ||
+    config.get('driver_switch_enable') === 'false' ||
+    hasShaderOrOverride(config, [...ONLY_WITH_OPENGL, 'menu_driver'])
+  )
+}
+
+/** Only a running core tells the name of its folder, so the presets and overrides of all cores count. */
+function hasShaderOrOverride(config: RetroArchConfig, keys: readonly string[]): boolean {
+  const folder = config.pathOf('rgui_config_directory', 'config')
+  const files = config.filesAt(folder)
+  const names = filesBelow(files, folder)
+  if (config.get('video_shader_enable') === 'true' && names.some((name) => /\.(glsl|slang|cg)p$/.test(name)))
+    return true
+  const overrides = names.filter((name) => name.endsWith('.cfg')).slice(0, MAX_OVERRIDES)
+  return overrides.some((name) => {
+    const text = files.read(join(folder, name))?.toString() ?? ''
+    return [...keys, 'video_shader_enable'].some((key) => settingIn(text, key) !== undefined)
+  })
+}
+
+function textOf(systemFile: string): string {
+  return existsSync(systemFile) ? readFileSync(systemFile, 'utf8') : ''
+}
