@@ -92,6 +92,19 @@ Napi::Value countsOf(Napi::Env env, Meter& meter, const Connection::Stats& stats
   return counts;
 }
 
+SDL_Point toSize(const Napi::Value& size) {
+  if (!size.IsObject())
+    return {};
+  return {size.ToObject().Get("widthPixels").ToNumber(), size.ToObject().Get("heightPixels").ToNumber()};
+}
+
+VideoLayout toLayout(const Napi::Value& value) {
+  if (!value.IsObject())
+    return {};
+  const Napi::Object layout = value.ToObject();
+  return {toSize(layout.Get("desktop")), layout.Get("pixelArt").ToBoolean(), toSize(layout.Get("shape"))};
+}
+
 void defineWindow(Napi::Object exports, View* view) {
   define(exports, "open", [view](Call call) {
     const Fields from(call);
@@ -103,8 +116,10 @@ void defineWindow(Napi::Object exports, View* view) {
   define(exports, "setSurface", [view](Call call) {
     const Fields from(call);
     view->window.speaker.isMuted = from.flag("muted");
-    view->window.setSurface(
-        {from.text("title"), from.flag("fullscreen"), {from.text("notice"), from.text("note"), from.text("table")}});
+    view->window.setSurface({from.text("title"),
+                             from.flag("fullscreen"),
+                             {from.text("notice"), from.text("note"), from.text("table")},
+                             toLayout(from.object.Get("layout"))});
   });
   define(exports, "hasSurround", [](Call call) { return Napi::Boolean::New(call.Env(), Speaker::hasSurround()); });
   define(exports, "setInput", [view](Call call) { view->window.setRules(toRules(Fields(call))); });

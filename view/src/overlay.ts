@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The text shown over the video, and the toggles behind the shortcuts. Notices are also printed to the terminal.
 
+import type { VideoLayout } from '@nestri/protocol'
 import { printable } from '@nestri/runtime'
 import type { InputRules } from './window/contract.ts'
 import type { Switches } from './config.ts'
@@ -24,6 +25,7 @@ export interface Content {
   /** Dark modules by row, below this notice. */
   qrCode?: readonly (readonly boolean[])[] | undefined
   statistics: readonly string[]
+  layout?: VideoLayout | undefined
   /** What the room allows this player. */
   rights: Omit<InputRules, 'relative' | 'shortcuts'>
 }
@@ -65,7 +67,7 @@ export class Overlay {
     if (this.#isFinished) return
     const before = this.#content.notice[0]
     this.#content = { ...this.#content, ...(change.notice && { qrCode: undefined }), ...change }
-    const { title, statistics, rights, qrCode } = this.#content
+    const { title, statistics, rights, qrCode, layout } = this.#content
     const notice = this.#content.notice.filter((line) => line !== '')
     if (notice[0] !== before) for (const line of notice) this.#print(line)
     const { fullscreen, mute, stats, help, mouse } = this.#switches
@@ -78,7 +80,7 @@ export class Overlay {
       note: this.#notes.slice(-3).join('\n'),
       table: table.join('\n'),
     }
-    this.#window.set({ type: 'surface', surface: { ...texts, fullscreen, muted: mute } })
+    this.#window.set({ type: 'surface', surface: { ...texts, fullscreen, muted: mute, layout } })
     this.#window.set({
       type: 'input',
       rules: { ...rights, microphone, clipboard, relative: mouse, shortcuts: SHORTCUTS_BY_LETTER },

@@ -253,6 +253,7 @@ export class ViewerSession implements Disposable {
       }),
       statistics: this.#statistics.lines(window.output),
       rights: this.#rights(stats),
+      ...(this.#state?.state === 'live' && { layout: this.#state.layout }),
     })
     const frames = connection.kind === 'joined' && this.#state?.state === 'live' && !isSoundOnly
     window.set({ type: 'expect', frames, rttMs: 20 * Math.round(rttMs / 20) })

@@ -23,19 +23,19 @@ Planes planesOf(const GstVideoFrame& frame) {
   return {plane(0), plane(1), plane(2), stride[0], stride[1], stride[2], frame.info.width, frame.info.height};
 }
 
-Planes scale(const Planes& from, int width, int height, std::vector<uint8_t>& memory) {
+Planes scale(const Planes& from, int width, int height, libyuv::FilterMode filter, std::vector<uint8_t>& memory) {
   const size_t area = static_cast<size_t>(width) * height;
   memory.resize(area * 3 / 2);
   uint8_t* y = memory.data();
   uint8_t* u = y + area;
   if (from.v == nullptr) {
     libyuv::NV12Scale(from.y, from.yStride, from.u, from.uStride, from.width, from.height, y, width, u, width, width,
-                      height, libyuv::kFilterBilinear);
+                      height, filter);
     return {y, u, nullptr, width, width, 0, width, height};
   }
   uint8_t* v = u + area / 4;
   libyuv::I420Scale(from.y, from.yStride, from.u, from.uStride, from.v, from.vStride, from.width, from.height, y, width,
-                    u, width / 2, v, width / 2, width, height, libyuv::kFilterBilinear);
+                    u, width / 2, v, width / 2, width, height, filter);
   return {y, u, v, width, width / 2, width / 2, width, height};
 }
 
@@ -73,10 +73,10 @@ SDL_YUV_CONVERSION_MODE coloursOf(const GstVideoInfo& format) {
                                                                    : SDL_YUV_CONVERSION_BT709;
 }
 
-bool PixelWriter::write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rect rect) {
+bool PixelWriter::write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rect rect, bool isPixelArt) {
   Planes planes = planesOf(frame);
   if (planes.width != rect.w || planes.height != rect.h)
-    planes = scale(planes, rect.w, rect.h, scaled_);
+    planes = scale(planes, rect.w, rect.h, isPixelArt ? libyuv::kFilterNone : libyuv::kFilterBilinear, scaled_);
   uint8_t* corner =
       static_cast<uint8_t*>(target.pixels) + rect.y * target.pitch + rect.x * target.format->BytesPerPixel;
   const Uint32 format = target.format->format;

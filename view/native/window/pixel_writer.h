@@ -14,7 +14,7 @@ namespace nestri::view {
 class PixelWriter {
  public:
   /// `frame` is I420 or NV12; `rect` lies within `target` and has even sides.
-  bool write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rect rect);
+  bool write(const GstVideoFrame& frame, SDL_Surface& target, SDL_Rect rect, bool isPixelArt = false);
 
  private:
   TwoThreads threads_;

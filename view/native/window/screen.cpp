@@ -78,12 +78,31 @@ void Screen::resize(SDL_Point size) {
   panels_ = {};
 }
 
+VideoLayout Screen::layout() const {
+  const SDL_Point desktop = surface_.layout.desktop;
+  return desktop.x == format_.width && desktop.y == format_.height ? surface_.layout : VideoLayout{};
+}
+
+SDL_Point Screen::shape() const {
+  const SDL_Point stretched = layout().shape;
+  return stretched.x > 0 && stretched.y > 0 ? stretched : SDL_Point{format_.width, format_.height};
+}
+
+SamplePtr Screen::shapedFrame() const {
+  if (!frame_)
+    return nullptr;
+  const CapsPtr caps(gst_caps_copy(gst_sample_get_caps(frame_.get())));
+  gst_caps_set_simple(caps.get(), "pixel-aspect-ratio", GST_TYPE_FRACTION, shape().x * format_.height,
+                      shape().y * format_.width, nullptr);
+  return SamplePtr(gst_sample_new(gst_sample_get_buffer(frame_.get()), caps.get(), nullptr, nullptr));
+}
+
 SDL_Rect Screen::frameRect() const {
   if (!frame_)
     return {};
   // Colours come for two pixels by two.
-  const int width = std::min(size_.x, size_.y * format_.width / format_.height) & ~1;
-  const int height = std::min(size_.y, size_.x * format_.height / format_.width) & ~1;
+  const int width = std::min(size_.x, size_.y * shape().x / shape().y) & ~1;
+  const int height = std::min(size_.y, size_.x * shape().y / shape().x) & ~1;
   return {(size_.x - width) / 2, (size_.y - height) / 2, width, height};
 }
 
@@ -110,7 +129,7 @@ bool Screen::draw() {
   bool isDrawn = SDL_RectEmpty(&rect);
   GstVideoFrame frame;
   if (!isDrawn && gst_video_frame_map(&frame, &format_, gst_sample_get_buffer(frame_.get()), GST_MAP_READ)) {
-    isDrawn = renderer_ ? drawByGpu(frame) : writer_.write(frame, *target, rect);
+    isDrawn = renderer_ ? drawByGpu(frame) : writer_.write(frame, *target, rect, layout().isPixelArt);
     gst_video_frame_unmap(&frame);
   }
   drawPanels(target);
@@ -125,6 +144,7 @@ bool Screen::drawByGpu(const GstVideoFrame& frame) {
   if (!texture_)
     texture_.reset(
         SDL_CreateTexture(renderer_.get(), format, SDL_TEXTUREACCESS_STREAMING, format_.width, format_.height));
+  SDL_SetTextureScaleMode(texture_.get(), layout().isPixelArt ? SDL_ScaleModeNearest : SDL_ScaleModeLinear);
   const auto plane = [&](int i) { return static_cast<const Uint8*>(frame.data[i]); };
   const gint* stride = frame.info.stride;
   const int status = format == SDL_PIXELFORMAT_NV12

@@ -19,12 +19,21 @@ struct ScreenOptions {
   bool vsync = false;
 };
 
+/// VideoLayout of packages/protocol.
+struct VideoLayout {
+  SDL_Point desktop{};
+  bool isPixelArt = false;
+  /// Zero if the pixels are square.
+  SDL_Point shape{};
+};
+
 /// What the window looks like, beside the picture.
 struct Surface {
   std::string title;
   bool isFullscreen = false;
   /// By PanelKind; empty = none.
   std::array<std::string, 3> panels;
+  VideoLayout layout;
 };
 
 class Screen {
@@ -40,6 +49,8 @@ class Screen {
   [[nodiscard]] SDL_Window* window() const { return window_.get(); }
   [[nodiscard]] GstSample* frame() const { return frame_.get(); }
   [[nodiscard]] const GstVideoInfo& format() const { return format_; }
+  /// The current frame, if any, with the shape of its pixels in its caps.
+  [[nodiscard]] SamplePtr shapedFrame() const;
   /// In pixels, as of the last draw().
   [[nodiscard]] SDL_Point size() const { return size_; }
   [[nodiscard]] bool isFullscreen() const { return surface_.isFullscreen; }
@@ -54,6 +65,10 @@ class Screen {
   };
 
   void resize(SDL_Point size);
+  /// What applies to the current frame.
+  [[nodiscard]] VideoLayout layout() const;
+  /// The ratio of width and height in which it is shown.
+  [[nodiscard]] SDL_Point shape() const;
   [[nodiscard]] SDL_Rect frameRect() const;
   bool drawByGpu(const GstVideoFrame& frame);
   void drawPanels(SDL_Surface* target);

@@ -195,12 +195,11 @@ std::string Window::clipboard() {
 }
 
 Result<void> Window::screenshot(const std::string& path) {
-  const SamplePtr frame =
-      ask([this] { return SamplePtr(screen_->frame() ? gst_sample_ref(screen_->frame()) : nullptr); });
+  const SamplePtr frame = ask([this] { return screen_->shapedFrame(); });
   if (!frame)
     return fail("ERR_SCREENSHOT", "there is no frame yet");
   GError* raw = nullptr;
-  const CapsPtr caps(gst_caps_new_empty_simple("image/png"));
+  const CapsPtr caps(gst_caps_from_string("image/png,pixel-aspect-ratio=1/1"));
   if (const SamplePtr png{gst_video_convert_sample(frame.get(), caps.get(), 5 * GST_SECOND, &raw)}) {
     withBytes(gst_sample_get_buffer(png.get()), [&](Bytes bytes) {
       g_file_set_contents(path.c_str(), reinterpret_cast<const char*>(bytes.data()), static_cast<gssize>(bytes.size()),

@@ -3,7 +3,7 @@
 // types are inferred from the schemas. Media and input do not pass here: the window has its own WebRTC connection.
 
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
-import { iceServer } from '@nestri/protocol'
+import { iceServer, videoLayout } from '@nestri/protocol'
 import * as v from 'valibot'
 import { RECOVERY_ACTIONS, STAGES } from './watchdog.ts'
 
@@ -38,6 +38,7 @@ const surface = v.object({
   note: longText,
   /** In the corner, with a tab between two columns. */
   table: longText,
+  layout: v.optional(videoLayout),
 })
 export type Surface = v.InferOutput<typeof surface>
 

@@ -7,6 +7,7 @@ import { cleanName, type Person } from '@nestri/protocol/viewer'
 import { copyText } from '../shared/copy-text.ts'
 import { el } from '../shared/dom.ts'
 import { roomHref } from '../shared/link.ts'
+import { shownSize } from '../shared/video-layout.ts'
 import { Menu } from './ui/menu.ts'
 import { Microphone } from './media/microphone.ts'
 import { clock, type PlayControl } from './play-control.ts'
@@ -168,9 +169,8 @@ export class RoomMenu {
   #saveScreenshot(): void {
     const video = this.#options.video()
     const canvas = el('canvas')
-    canvas.width = video?.videoWidth ?? 0
-    canvas.height = video?.videoHeight ?? 0
-    if (video !== undefined) canvas.getContext('2d')?.drawImage(video, 0, 0)
+    Object.assign(canvas, video === undefined ? { width: 0 } : shownSize(video))
+    if (video !== undefined) canvas.getContext('2d')?.drawImage(video, 0, 0, canvas.width, canvas.height)
     canvas.toBlob((image) => {
       if (image === null) {
         this.#options.onNote('There is no video to capture yet.')

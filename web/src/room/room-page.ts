@@ -119,6 +119,7 @@ export class RoomPage {
 
   #onMessage(message: RelayToViewer): void {
     this.#menu.onMessage(message)
+    this.#player.onMessage(message)
     switch (message.type) {
       case 'welcome':
         this.#room = this.#visit?.title ?? message.room
@@ -131,11 +132,9 @@ export class RoomPage {
         if (message.state === 'ended') this.#end()
         break
       case 'offer':
-        if (message.fresh) this.#player.setRendition('first')
         this.#media.handleOffer(message)
         break
       case 'rendition':
-        this.#player.setRendition(message.rendition)
         break
       case 'seats':
         this.#seats.update(message)

@@ -150,6 +150,9 @@ function Details({ game }: { game: GameView }): VNode {
       <p class="description" dir="auto">
         {details?.description}
       </p>
+      {details?.appSize && (
+        <p class="description">In a Moonlight app, choose {details.appSize} or less for this game.</p>
+      )}
     </div>
   )
 }

@@ -2,6 +2,7 @@
 // Captures keyboard, mouse and touch events on the stage and passes evdev codes to the sender. It releases all input
 // whenever the page could miss a release event. The caller decides whether input is allowed.
 
+import { shownSize } from '../../shared/video-layout.ts'
 import { Keyboard } from './input-capture-keyboard.ts'
 import type { Clock, InputSender } from './input-sender.ts'
 import { BTN_LEFT, evdevButton } from './keymap.ts'
@@ -254,9 +255,9 @@ export class InputCapture {
     const video = this.#options.video()
     if (video === undefined || video.videoWidth === 0) return
     const box = video.getBoundingClientRect()
-    const scale = Math.min(box.width / video.videoWidth, box.height / video.videoHeight)
-    const width = video.videoWidth * scale
-    const height = video.videoHeight * scale
+    const shown = shownSize(video)
+    const scale = Math.min(box.width / shown.width, box.height / shown.height)
+    const [width, height] = [shown.width * scale, shown.height * scale]
     const x = (event.clientX - box.left - (box.width - width) / 2) / width
     const y = (event.clientY - box.top - (box.height - height) / 2) / height
     this.#options.sender.moveTo(x, y, event.timeStamp)

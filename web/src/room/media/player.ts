@@ -2,8 +2,9 @@
 // Plays video and audio. A new stream gets its own video element, which replaces the old one at its first frame, so the
 // last frame stays visible until then. Playback is muted until the user clicks (autoplay policy).
 
-import type { Rendition } from '@nestri/protocol'
+import type { RelayToViewer, Rendition, VideoLayout } from '@nestri/protocol'
 import { el } from '../../shared/dom.ts'
+import { applyLayout } from '../../shared/video-layout.ts'
 
 export interface PlayerHandlers {
   /** A frame was presented (`requestVideoFrameCallback`), by the refresh of the screen at `shownMs`. */
@@ -30,6 +31,7 @@ export class Player {
   #muted = true
   #volume = 1
   #rendition: Rendition = 'first'
+  #layout: VideoLayout | undefined
 
   constructor(stage: HTMLElement, signal: AbortSignal, handlers: PlayerHandlers) {
     this.#stage = stage
@@ -94,12 +96,23 @@ export class Player {
     element.addEventListener('loadeddata', () => {
       if (document.visibilityState === 'hidden' && video.readyState === 'live') this.#takeOver(shown)
     })
+    element.addEventListener('resize', () => applyLayout(element, this.#layout))
     element.addEventListener('pause', () => void this.#resume(shown))
     void this.#play(element)
   }
 
+  /** Follows what the relay says about the video. */
+  onMessage(message: RelayToViewer): void {
+    if (message.type === 'offer' && message.fresh) this.#setRendition('first')
+    if (message.type === 'rendition') this.#setRendition(message.rendition)
+    // The last frame stays while the room waits, and so does its layout.
+    if (message.type !== 'room-state' || message.state !== 'live') return
+    this.#layout = message.layout
+    for (const shown of [this.#current, this.#next]) if (shown !== undefined) applyLayout(shown.element, this.#layout)
+  }
+
   /** An element is silent until its video track has had a frame. So that track is left out while no frames come. */
-  setRendition(rendition: Rendition): void {
+  #setRendition(rendition: Rendition): void {
     this.#rendition = rendition
     const isSoundOnly = rendition === 'none'
     const shown = isSoundOnly ? this.#next : this.#current
