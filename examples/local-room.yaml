@@ -8,8 +8,11 @@ metadata:
 spec:
   flavor: demo
   display:
-    widthPixels: 1280
-    heightPixels: 720
+    # Twice Doom's own 320x200, whose pixels are not square. For most other games, remove these four lines.
+    widthPixels: 640
+    heightPixels: 400
+    pixelArt: true
+    aspectRatio: "4:3"
     framerate: 60
   video:
     codec: h264

@@ -28,6 +28,7 @@ spec:
           bindings:
             - {control: south, to: [ArrowUp]}
             - {control: back, to: []}
+    video: {maxSize: 1920x1080} # for Moonlight apps
     gpu: {mode: auto}
     sandbox: {network: none}
     resources:

@@ -9,6 +9,8 @@ spec:
     fires, B opens doors, X and Y change the weapon, and Start opens the menu.
   room:
     flavor: demo # on a cluster, its image has this game
+    display: {widthPixels: 640, heightPixels: 400, pixelArt: true, aspectRatio: "4:3"}
+    video: {maxSize: 1920x1080} # for Moonlight apps
     gpu: {mode: auto}
     sandbox: {network: none}
     resources:

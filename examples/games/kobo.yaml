@@ -19,6 +19,7 @@ spec:
           bindings:
             - {control: south, to: [ControlLeft]}
     display: {widthPixels: 960, heightPixels: 720}
+    video: {maxSize: 1920x1080} # for Moonlight apps
     gpu: {mode: auto}
     sandbox: {network: none}
     resources:

@@ -28,6 +28,7 @@ spec:
             - {control: west, to: [KeyN]}
             - {control: start, to: [KeyP]}
     display: {widthPixels: 856, heightPixels: 480}
+    video: {maxSize: 1920x1080} # for Moonlight apps
     gpu: {mode: auto}
     sandbox: {network: none}
     resources:

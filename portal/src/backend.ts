@@ -25,6 +25,8 @@ export interface Game {
   /** It continues from an automatic state, unless the wish is `fresh`. */
   isEmulated?: boolean | undefined
   gamepadPreset?: Wish['gamepadPreset'] | undefined
+  /** The largest video for a Moonlight app. For a found game, the host's rules count instead. */
+  maxSize?: Wish['maxSize'] | undefined
   /** Changes with the cover; undefined = there is none. */
   cover?: string | undefined
   /** Set if it was discovered, e.g. `Steam`. It is hidden until the host shares it. */

@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
-import type { Environment } from '@nestri/protocol'
+import type { Environment, NestriRoomSpec } from '@nestri/protocol'
 import { fileProblem, findProgram, messageOf } from '@nestri/runtime'
 
 export interface Found {
@@ -25,6 +25,8 @@ export interface Found {
   description?: string | undefined
   seats?: number | undefined
   needsKeyboard?: boolean | undefined
+  /** Its own desktop, unless host or player choose a size. */
+  display?: NestriRoomSpec['display'] | undefined
   /** Of a ROM: the files of all ROMs that were found. */
   romFiles?: () => string[]
   /** What is missing. */

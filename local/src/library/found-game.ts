@@ -4,6 +4,8 @@
 import { hash } from 'node:crypto'
 import { basename } from 'node:path'
 import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import { romRoom } from '@nestri/room'
+import { coreName } from '../discovery/roms/cores.ts'
 import type { Emulator } from '../discovery/roms/emulators.ts'
 import { fileOf } from '../discovery/roms/rom.ts'
 import type { Rom } from '../discovery/roms/rom.ts'
@@ -36,6 +38,7 @@ export function gameOf(found: Found, id: string = foundId(found.source, found.ke
     // The flavor gives RetroArch a profile for the players' gamepads.
     flavor: basename(command[0] ?? '') === 'retroarch' ? 'retroarch' : 'custom',
     runner: { ...runner, launchCommand: command, workingDirectory, env, onExit: 'end' },
+    ...(found.display && { display: found.display }),
     storage: { ...storage, folders: [...new Set(folders)].map((path) => ({ path, readOnly: true })) },
     session: { ...session, seats, pauseWithoutPlayers: isRom },
   }
@@ -68,6 +71,8 @@ export function emulatorGame({ command, core, bios, isFlatpak, system, problem }
     title: system.name,
     system: system.name,
     needsKeyboard: system.isComputer,
+    // The runner cannot fit the Flatpak's settings to a small desktop.
+    display: isFlatpak ? undefined : romRoom(system.database, coreName(core) ?? '')?.display,
     command: [...command, '--fullscreen', '-L', core],
     folders: [core, ...files].filter(Boolean),
     env: isFlatpak || files.length === 0 ? [] : [{ name: 'RETROARCH_BIOS_FILES', value: JSON.stringify(bios) }],

@@ -3,11 +3,11 @@
 
 import type { Game } from '@nestri/portal'
 import type { NestriGameSpec } from '@nestri/protocol'
-import { pauseSecondsOf, sessionSpec } from '@nestri/room'
+import { maxVideoSize, pauseSecondsOf, sessionSpec } from '@nestri/room'
 
 type Traits = Pick<
   Game,
-  'system' | 'description' | 'needsKeyboard' | 'isEmulated' | 'gamepadPreset' | 'seats' | 'pauseSeconds'
+  'system' | 'description' | 'needsKeyboard' | 'isEmulated' | 'gamepadPreset' | 'seats' | 'pauseSeconds' | 'maxSize'
 >
 
 /** RetroArch's bare menu does not count as emulated, because it has no state to continue from. */
@@ -22,5 +22,6 @@ export function gameTraits(spec: NestriGameSpec): Traits {
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
     pauseSeconds: pauseSecondsOf(session),
+    maxSize: maxVideoSize(sessionSpec(spec)),
   }
 }

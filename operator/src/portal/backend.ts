@@ -2,7 +2,7 @@
 // The portal's surroundings on a cluster: one relay, and the games and sessions of its namespace.
 
 import type { Backend, Game as PortalGame, RelayAddress } from '@nestri/portal'
-import { pauseSecondsOf, sessionSpec } from '@nestri/room'
+import { maxVideoSize, pauseSecondsOf, sessionSpec } from '@nestri/room'
 import { conditionOf } from '../api/conditions.ts'
 import { GAMES, LIBRARY_LABEL, PORTAL_FILES } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
@@ -115,6 +115,7 @@ function gameOf({ metadata, spec, status }: Game): PortalGame {
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
     pauseSeconds: pauseSecondsOf(session),
+    maxSize: maxVideoSize(sessionSpec(spec)),
     cover: String(metadata.generation),
     problem,
   }

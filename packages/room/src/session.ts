@@ -3,9 +3,9 @@
 
 import { NESTRI_ROOM_DEFAULT_SPEC, SURROUND_OPUS } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
-import { boundVideo, LOWEST_VIDEO } from '@nestri/protocol/library'
-import type { GamepadPreset, VideoMode, VideoRequest, Wish } from '@nestri/protocol/library'
+import type { GamepadPreset, VideoMode, Wish } from '@nestri/protocol/library'
 import { gameRoomSpec } from './graphics-choice.ts'
+import { sessionVideo } from './session-video.ts'
 
 /** A room's time counts from its runner's start and the portal's from Ready. The portal, which warns, should be first. */
 const SLACK_SECONDS = 60
@@ -22,10 +22,7 @@ const MOONLIGHT_AUDIO = { frameMs: 5, rateControl: 'cbr' } as const
  */
 export function sessionSpec(
   game: NestriGameSpec,
-  wish: Pick<
-    Wish,
-    'home' | 'seconds' | 'video' | 'graphics' | 'seats' | 'gamepadPreset' | 'surround' | 'hasGateway'
-  > = {
+  wish: Pick<Wish, 'home' | 'seconds'> & Partial<Wish> = {
     home: '',
     seconds: 0,
   },
@@ -42,7 +39,7 @@ export function sessionSpec(
   )
   return {
     ...spec,
-    ...(wish.video && requestedVideo(spec, wish.video, mostVideo)),
+    ...sessionVideo(spec, wish, mostVideo),
     ...(wish.gamepadPreset && { input: withPreset(spec.input, wish.gamepadPreset) }),
     audio: {
       ...spec.audio,
@@ -75,25 +72,4 @@ function withPreset(
   preset: GamepadPreset,
 ): NestriRoomSpec['input'] {
   return preset === 'none' ? input : { ...input, gamepadMapping: [{ preset }] }
-}
-
-function requestedVideo(
-  { display, video }: NestriRoomSpec,
-  request: VideoRequest,
-  most: VideoMode | undefined,
-): Pick<NestriRoomSpec, 'display' | 'video'> {
-  const usual = { ...display, maxKbps: video.maxBitrateKbps }
-  const { maxKbps, ...mode } = boundVideo(request, { usual, most: most ?? usual })
-  const bitrateKbps = Math.max(LOWEST_VIDEO.maxKbps, Math.round((maxKbps * video.bitrateKbps) / video.maxBitrateKbps))
-  const mayResize = request.pinned !== true
-  return {
-    display: { ...display, ...mode, followPlayer: display.followPlayer && mayResize },
-    video: {
-      ...video,
-      bitrateKbps,
-      maxBitrateKbps: maxKbps,
-      minBitrateKbps: Math.min(video.minBitrateKbps, bitrateKbps),
-      adaptiveResolution: video.adaptiveResolution && mayResize,
-    },
-  }
 }

@@ -2,6 +2,7 @@
 // Moves sessions along: ends what must end, counts minutes, and starts what has a place. It runs after every change and
 // once a second, and depends only on the documents and the facts, so it continues after any crash.
 
+import { formatSize } from '@nestri/protocol'
 import { boundVideo, DEFAULT_VIDEO_RULES, UNTOUCHED_GRACE_MS, UNTOUCHED_MS } from '@nestri/protocol/library'
 import type { Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
@@ -147,7 +148,13 @@ function startQueued(state: State, facts: Facts): void {
 
 /** A found game has no spec that could bound the player's request, so the host's rules do. */
 function boundFoundGame({ accounts }: State, session: Session): void {
-  session.video = { ...session.video, ...boundVideo(session.video ?? {}, accounts.video ?? DEFAULT_VIDEO_RULES) }
+  const { video: request = {} } = session
+  const rules = accounts.video ?? DEFAULT_VIDEO_RULES
+  const hasPlayerChosen = request.hasBars !== true && (request.widthPixels ?? request.heightPixels) !== undefined
+  const hasHostChosen = formatSize(rules.usual) !== formatSize(DEFAULT_VIDEO_RULES.usual)
+  if (!hasPlayerChosen && !hasHostChosen) session.isDefaultSize = true
+  session.maxSize = { widthPixels: rules.most.widthPixels, heightPixels: rules.most.heightPixels }
+  session.video = { ...request, ...boundVideo(request, rules) }
 }
 
 function applyEdit({ accounts }: State, session: Session): void {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // `GET /portal/game?id=ID`, and the check of who may read about a game.
 
-import { NestriError } from '@nestri/protocol'
+import { formatSize, NestriError } from '@nestri/protocol'
+import { appSizeToChoose, DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import type { GameDetails } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
 import { isHost } from '../core/devices.ts'
@@ -24,9 +25,15 @@ export function readableGame(context: Context, id: string): Game {
 export function gameDetails(context: Context, id: string): GameDetails {
   const game = readableGame(context, id)
   const { description = '', source } = game
-  if (!isHost(currentCaller(context))) return { description }
+  const details = { description, ...appSizeOf(context, game) }
+  if (!isHost(currentCaller(context))) return details
   const { title, seats, needsKeyboard = false } = context.backend.games().find((one) => one.id === id) ?? game
   const { game: _, cover, ...edit } = editOf(context.library.state.accounts, id)
   const own = { title, seats, needsKeyboard }
-  return { description, host: { isFound: source !== undefined, own, edit, hasUploadedCover: cover !== undefined } }
+  return { ...details, host: { isFound: source !== undefined, own, edit, hasUploadedCover: cover !== undefined } }
+}
+
+function appSizeOf({ library, settings }: Context, game: Game): Pick<GameDetails, 'appSize'> {
+  const maxSize = game.source === undefined ? game.maxSize : (library.state.accounts.video ?? DEFAULT_VIDEO_RULES).most
+  return maxSize === undefined || settings.gatewaySecret === '' ? {} : { appSize: formatSize(appSizeToChoose(maxSize)) }
 }
