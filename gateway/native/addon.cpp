@@ -46,6 +46,13 @@ StreamKeys toKeys(const Fields& from) {
   return keys;
 }
 
+SizeGate toSizeGate(const Napi::Value& value) {
+  if (!value.IsObject())
+    return {};
+  const Napi::Object expected = value.ToObject();
+  return SizeGate(CodedSize{expected.Get("widthPixels").ToNumber(), expected.Get("heightPixels").ToNumber()});
+}
+
 void defineStreams(Napi::Object exports, Gateway* gateway) {
   define(exports, "open", [gateway](Call call) {
     const int id = call[1].ToNumber();
@@ -58,8 +65,9 @@ void defineStreams(Napi::Object exports, Gateway* gateway) {
   });
   define(exports, "play", [gateway](Call call) {
     const Fields from(call);
-    const StreamFormat format{from.number("packetBytes"), from.number("audioPacketMs"), from.number("widthPixels"),
-                              from.number("heightPixels"), from.flag("addsSilentStream")};
+    const StreamFormat format{from.number("packetBytes"),    from.number("audioPacketMs"),
+                              from.number("widthPixels"),    from.number("heightPixels"),
+                              from.flag("addsSilentStream"), toSizeGate(from.object.Get("expected"))};
     gateway->post(call, [format](Stream& stream) { stream.play(format); });
   });
   define(exports, "setInput", [gateway](Call call) {

@@ -44,6 +44,7 @@ void AppSession::play(const StreamFormat& format) {
     return;
   video_.emplace(key_, format.packetBytes);
   audio_.emplace(key_, keyId_, format.audioPacketMs, format.addsSilentStream);
+  sizeGate_ = format.sizeGate;
   input_.setScreen(format.widthPx, format.heightPx);
   playedUs_ = outlets_.nowUs();
   nextStatsUs_ = playedUs_ + kSecondUs;
@@ -144,7 +145,8 @@ int64_t AppSession::send(const Path& path, std::span<const Data> datagrams) cons
 
 void AppSession::takeFrame(const Frame& frame) {
   std::vector<Data> datagrams;
-  if (video_ && reaches(videoPath_) && (frame.isKeyFrame || !hasSkipped_) && bursts_.size() < kMaxWaitingBursts)
+  const bool isDecodable = frame.isKeyFrame ? sizeGate_.admits(frame, outlets_.nowUs()) : !hasSkipped_;
+  if (video_ && reaches(videoPath_) && isDecodable && bursts_.size() < kMaxWaitingBursts)
     datagrams = video_->pack(frame, parity_);
   hasSkipped_ = datagrams.empty();
   if (hasSkipped_)

@@ -7,6 +7,7 @@
 #include "control/enet_link.h"
 #include "control/line_meter.h"
 #include "media/audio_packer.h"
+#include "media/size_gate.h"
 #include "media/video_packer.h"
 #include "route.h"
 
@@ -23,6 +24,7 @@ struct Event {
 struct StreamFormat {
   int packetBytes, audioPacketMs, widthPx, heightPx;
   bool addsSilentStream = false;
+  SizeGate sizeGate;
 };
 
 class AppSession {
@@ -78,6 +80,7 @@ class AppSession {
   AppInput input_;
   LineMeter meter_;
   std::unique_ptr<EnetLink> link_;
+  SizeGate sizeGate_;
   std::optional<VideoPacker> video_;
   std::optional<AudioPacker> audio_;
   Path controlPath_, videoPath_, audioPath_;

@@ -42,6 +42,7 @@ const format = v.object({
   addsSilentStream: v.exactOptional(v.boolean()),
   widthPixels: u16,
   heightPixels: u16,
+  expected: v.exactOptional(v.object({ widthPixels: u16, heightPixels: u16 })),
 })
 const rights = v.object({ viewer: name, seated: v.boolean(), keys: v.boolean(), screen: v.boolean() })
 const parity = v.object({ percent: integer(0, 255), minPackets: integer(0, 255) })

@@ -24,6 +24,8 @@ export interface StreamFormat {
   addsSilentStream?: boolean
   widthPixels: number
   heightPixels: number
+  /** What the room has promised. Frames of another size are held back. */
+  expected?: { widthPixels: number; heightPixels: number }
 }
 
 export interface InputRights {

@@ -34,7 +34,7 @@ export function readLaunchRequest(query: URLSearchParams): LaunchRequest {
     keyId: Number(keyId) >>> 0,
     channels,
     video: {
-      ...(width && height ? { widthPixels: width, heightPixels: height } : {}),
+      ...(width && height ? { widthPixels: width, heightPixels: height, hasBars: true } : {}),
       ...(framerate ? { framerate } : {}),
       // The app names its bitrate only after the launch. So the room gets the host's limit, and the stream caps it.
       maxKbps: HIGHEST_VIDEO.maxKbps,

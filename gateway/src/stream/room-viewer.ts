@@ -34,6 +34,8 @@ export interface RoomViewerOptions {
 
 export class RoomViewer implements Disposable {
   welcome: Message<'welcome'> | undefined
+  /** Undefined if runner or relay are too old to give an app its size. */
+  layout: Message<'room-state'>['layout']
   readonly #options: RoomViewerOptions
   #link: SignalLink | undefined
   #offer: Message<'offer'> | undefined
@@ -98,6 +100,7 @@ export class RoomViewer implements Disposable {
 
   #onMessage(message: RelayToViewer): void {
     if (message.type === 'welcome') this.welcome = message
+    if (message.type === 'room-state') this.layout = message.layout
     if (message.type === 'offer') this.#answer(message).catch(this.#options.onEnd)
     if (message.type === 'seats') {
       const viewer = this.welcome?.viewer ?? ''

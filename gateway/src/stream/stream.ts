@@ -2,6 +2,7 @@
 // One stream from a room to an app, from its launch until either side leaves. Its end never ends the game.
 
 import { randomBytes } from 'node:crypto'
+import { appVideoSize } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Device } from '../library/device.ts'
@@ -112,11 +113,17 @@ export class Stream {
   async #play(announcement: Announcement, media: MediaStream): Promise<void> {
     const { log } = this.#options
     const { bitrateKbps: appKbps, framerate, ...format } = announcement
-    const { packetBytes } = format
-    const send: RoomViewer['send'] = (message) => this.#viewer?.send(message) ?? false
+    const { packetBytes, widthPixels, heightPixels } = format
+    const size = { widthPixels, heightPixels }
+    const maxSize = this.#viewer?.layout?.maxSize
+    const expected = maxSize && appVideoSize(size, maxSize)
+    if (expected?.widthPixels !== widthPixels || expected.heightPixels !== heightPixels)
+      log.warn({ size, maxSize }, 'the video may not have the size that the app has asked for')
+    const send: RoomViewer['send'] = (message) =>
+      this.#viewer?.send(message.type === 'cap-bitrate' ? { ...message, size } : message) ?? false
     this.#line = new AppLine({ appKbps, framerate, packetBytes, media, send, log })
     if (this.#viewer?.welcome !== undefined) this.#line.onRelay(this.#viewer.welcome)
-    await media.play(format)
+    await media.play({ ...format, ...(expected && { expected }) })
     this.#awaitsUdp = true
     log.info(announcement, 'stream started')
   }
