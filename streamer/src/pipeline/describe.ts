@@ -238,8 +238,8 @@ const MTU_BYTES = 1200
 const OPUS_FRAME_MS = 10
 /** The highest bitrate that opusenc accepts. */
 const OPUS_MAX_KBPS = 650
-/** 256 samples at 48 kHz: what sound servers deliver without dropping out. */
-const CAPTURE_PERIOD_US = 5_333
+/** Sound that the capture can hold while its thread waits for the CPU. It adds no delay. */
+const CAPTURE_BUFFER_MS = 80
 /** Front left and right, centre, LFE, rear left and right. */
 const SURROUND_MASK = '(bitmask)0x3f'
 /** Any number will do: it only has to differ from the random SSRCs of the same connection. */
@@ -257,14 +257,15 @@ const DOWNMIX = [
 
 /** The addon's description of the sound. Six channels are sent twice: as they are, and as a stereo downmix. */
 export function describeAudio(audio: AudioSettings): NativeAudio {
-  const { server, device, channels } = audio
+  const { server, device, channels, frameMs = OPUS_FRAME_MS } = audio
   const isSurround = channels === SURROUND_OPUS.channels
   const capture = [
     [
       'pulsesrc client-name=nestri',
       ...(server === '' ? [] : [`server=${quotedValue(server)}`]),
       `device=${quotedValue(device)}`,
-      `buffer-time=${CAPTURE_PERIOD_US * 8} latency-time=${CAPTURE_PERIOD_US} provide-clock=false`,
+      // One read fills one Opus frame, so no remainder waits for the next read.
+      `buffer-time=${CAPTURE_BUFFER_MS * 1000} latency-time=${frameMs * 1000} provide-clock=false`,
     ].join(' '),
     'audioconvert',
     'audioresample',
