@@ -84,6 +84,29 @@ double meanOf(const std::vector<double>& sizes) {
   return std::reduce(sizes.begin(), sizes.end()) / static_cast<double>(sizes.size());
 }
 
+/// The squared error of a ramp after a few coarse frames, which leave steps at the edges of blocks.
+double rampError(Grid grid, double intervalMs) {
+  const auto encoder = FrameEncoder::open({grid, kFps, 1, {}, "ultrafast", 1, 12, 40});
+  const int pixels = grid.widthPx * grid.heightPx;
+  std::vector<uint8_t> luma(pixels);
+  std::vector<uint8_t> grey(pixels / 4, 128);
+  const Plane colour{grey.data(), grid.widthPx / 2, 1};
+  for (int i = 0; i < pixels; ++i)
+    luma[i] = static_cast<uint8_t>((i % grid.widthPx + i / grid.widthPx) / 6);
+  const Planes ramp{{{luma.data(), grid.widthPx, 1}, colour, colour}};
+  for (int frame = 0; frame < 12; ++frame)
+    REQUIRE(encoder->encode({ramp, nullptr, 2000, intervalMs}, [](std::span<const uint8_t>, bool) {}));
+  double squares = 0;
+  for (int i = 0; i < pixels; ++i)
+    squares += std::pow(luma[i] - encoder->decoded()[0](i % grid.widthPx, i / grid.widthPx), 2);
+  return squares;
+}
+
+TEST_CASE("x264: only large frames of a slow game are deblocked") {
+  CHECK(rampError({960, 540}, 33) < 0.95 * rampError({960, 540}, 17));
+  CHECK(rampError({640, 400}, 33) == rampError({640, 400}, 17));
+}
+
 TEST_CASE("x264: a game gets three quarters of the bitrate, and no cut, rush or key frame fills the line for long") {
   Film film;
   const auto calm = film.play(0, 60);

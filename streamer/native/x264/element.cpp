@@ -7,6 +7,7 @@
 #include <gst/video/video.h>
 
 #include <atomic>
+#include <utility>
 
 namespace nestri {
 namespace {
@@ -47,6 +48,7 @@ struct State {
   /// Held, so that nobody draws into it: what has changed is found by comparing.
   std::unique_ptr<MappedFrame> before;
   int64_t sinceKeyFrame = 0;
+  GstClockTime pts = 0;
 };
 
 struct NestriX264Enc {
@@ -119,6 +121,7 @@ GstFlowReturn handleFrame(GstVideoEncoder* element, GstVideoCodecFrame* given) {
   if (isKeyFrame)
     GST_VIDEO_CODEC_FRAME_SET_SYNC_POINT(frame.get());
   frame->dts = frame->pts;
+  const double intervalMs = static_cast<double>(frame->pts - std::exchange(state.pts, frame->pts)) / GST_MSECOND;
 
   GstFlowReturn flow = GST_FLOW_OK;
   const auto send = [&](std::span<const uint8_t> bytes, bool isLast) {
@@ -131,7 +134,8 @@ GstFlowReturn handleFrame(GstVideoEncoder* element, GstVideoCodecFrame* given) {
                   : gst_video_encoder_finish_subframe(element, frame.get());
   };
   const Planes before = isKeyFrame ? Planes{} : state.before->planes();
-  if (!state.encoder->encode({mapped->planes(), isKeyFrame ? nullptr : &before, state.values[kBitrate]}, send)) {
+  if (!state.encoder->encode({mapped->planes(), isKeyFrame ? nullptr : &before, state.values[kBitrate], intervalMs},
+                             send)) {
     GST_ELEMENT_ERROR(element, STREAM, ENCODE, ("x264 failed to encode a frame"), (nullptr));
     return GST_FLOW_ERROR;
   }

@@ -10,6 +10,13 @@ namespace {
 
 /// More make Chromium's decoder slower, and each one costs bits.
 constexpr int kSlices = 4;
+// Where deblocking is worth its time; ADR 13 has the measurements.
+/// Smaller frames are mostly pixel art, whose edges it blurs.
+constexpr int kDeblockFromPixels = 960 * 540;
+/// Finer quantizers leave no visible blocks.
+constexpr int kDeblockFromQuantizer = 24;
+/// At 50 frames/s and more, the time counts more.
+constexpr double kDeblockFromIntervalMs = 24;
 
 x264_image_t imageOf(const Planes& planes) {
   const bool sharesPlane = planes[1].stepBytes == 2;
@@ -67,6 +74,7 @@ std::unique_ptr<FrameEncoder> FrameEncoder::open(const Options& options) {
   if (x264_param_apply_profile(&settings, "baseline") < 0)
     return nullptr;
   std::unique_ptr<FrameEncoder> encoder(new FrameEncoder(options));
+  encoder->alwaysDeblocks_ = settings.b_deblocking_filter != 0;
   encoder->x264_ = x264_encoder_open(&settings);
   return encoder->x264_ != nullptr ? std::move(encoder) : nullptr;
 }
@@ -108,9 +116,23 @@ FrameEncoder::Plan FrameEncoder::plan(const Frame& frame) {
   return {rate.quantizer, stillBits};
 }
 
+void FrameEncoder::chooseDeblocking(double intervalMs, int quantizer) {
+  meanIntervalMs_ += (std::min(intervalMs, 2 * kDeblockFromIntervalMs) - meanIntervalMs_) / 8;
+  const bool deblocks = options_.grid.widthPx * options_.grid.heightPx >= kDeblockFromPixels &&
+                        quantizer >= kDeblockFromQuantizer && meanIntervalMs_ >= kDeblockFromIntervalMs;
+  if (alwaysDeblocks_ || std::exchange(deblocks_, deblocks) == deblocks)
+    return;
+  // Each slice header says it, so the change needs no key frame.
+  x264_param_t settings;
+  x264_encoder_parameters(x264_, &settings);
+  settings.b_deblocking_filter = deblocks ? 1 : 0;
+  x264_encoder_reconfig(x264_, &settings);
+}
+
 bool FrameEncoder::encode(const Frame& frame, const Sink& sink) {
   const Planes& source = frame.source;
   const auto [quantizer, stillBits] = plan(frame);
+  chooseDeblocking(frame.intervalMs, quantizer);
   x264_picture_t in;
   x264_picture_init(&in);
   // x264 skips blocks that are marked as constant, unless the quantizer is finer than in the frame before.

@@ -51,6 +51,8 @@ class FrameEncoder {
     /// The picture of the last call, which must not have been written to. Null asks for a key frame.
     const Planes* before;
     int bitrateKbps;
+    /// Since the frame before; 0 = not known.
+    double intervalMs = 0;
   };
 
   /// Null where x264 refuses the options.
@@ -73,6 +75,7 @@ class FrameEncoder {
     double stillBits;
   };
   Plan plan(const Frame& frame);
+  void chooseDeblocking(double intervalMs, int quantizer);
   static void onUnit(x264_t* x264, x264_nal_t* unit, void* self);
 
   const Options options_;
@@ -83,6 +86,10 @@ class FrameEncoder {
   Planes decoded_{};
   int quantizer_ = 0;
   int64_t frames_ = 0;
+  double meanIntervalMs_ = 0;
+  /// The preset's choice.
+  bool alwaysDeblocks_ = false;
+  bool deblocks_ = false;
   // Of the frame that is being encoded.
   const Sink* sink_ = nullptr;
   std::vector<uint8_t> units_;
