@@ -102,6 +102,10 @@ NESTRI_AVX2 inline __m256i meanOfSquares(__m256i upper, __m256i upperNext, __m25
 NESTRI_AVX2 void convertByAvx2(const ColourRows& rows) {
   int x = 0;
   for (; x + 32 <= rows.widthPx; x += 32) {
+    for (const uint8_t* row : {rows.upper, rows.lower}) {
+      __builtin_prefetch(row + rows.aheadBytes + x * 4);
+      __builtin_prefetch(row + rows.aheadBytes + x * 4 + 64);
+    }
     __m256i upper[4];
     __m256i lower[4];
     for (int i = 0; i < 4; ++i) {

@@ -3,6 +3,7 @@
 // the same bytes. Independent of GStreamer.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 namespace nestri {
@@ -16,6 +17,8 @@ struct ColourRows {
   uint8_t* lowerLuma;
   uint8_t* cb;
   uint8_t* cr;
+  /// From these pixels to those that are converted next. The CPU's own prefetching stops at the end of each row.
+  ptrdiff_t aheadBytes = 0;
 };
 
 using ConvertRows = void (*)(const ColourRows& rows);

@@ -19,7 +19,8 @@ constexpr int64_t kSharpenNs = 1'000'000'000;
 }  // namespace
 
 FrameFeed::FrameFeed(const ProducerContext& context)
-    : context_(context), periodNs_(1'000'000'000LL / context.options.framerateFps), budget_(context.options.framerateFps) {}
+    : context_(context), periodNs_(1'000'000'000LL / context.options.framerateFps),
+      budget_(context.options.framerateFps) {}
 
 void FrameFeed::keep(Pace& pace, int64_t now) {
   pace.shift(context_.phase.take());

@@ -8,6 +8,9 @@
 namespace nestri {
 namespace {
 
+/// A smaller frame is converted in about the time that a second thread needs to wake.
+constexpr int kTwoThreadsFromPixels = 500'000;
+
 /// Row `y` of a plane.
 uint8_t* rowOf(const GstVideoFrame& frame, int plane, int y) {
   return static_cast<uint8_t*>(GST_VIDEO_FRAME_PLANE_DATA(&frame, plane)) +
@@ -100,7 +103,8 @@ void ScreenConverter::convertPair(const ColourRows& pixels, const GstVideoFrame&
                           nestri::rowOf(frame, 0, y),
                           nestri::rowOf(frame, 0, next),
                           nestri::rowOf(frame, 1, y / 2),
-                          isPlanar ? nestri::rowOf(frame, 2, y / 2) : nullptr};
+                          isPlanar ? nestri::rowOf(frame, 2, y / 2) : nullptr,
+                          pixels.aheadBytes};
   if (format == GST_VIDEO_FORMAT_I420)
     return convertRows_(target);
   ColourRows rows = target;
@@ -134,13 +138,18 @@ BufferPtr ScreenConverter::convertAll(const ScreenPixels& screen, const std::opt
   GstVideoFrame video;
   if (!frame || gst_video_frame_map(&video, &frames_->info(), frame.get(), GST_MAP_WRITE) == FALSE)
     return nullptr;
-  threads_.share(heightPx, [&](int firstRow, int rows, int thread) {
+  const auto convertBand = [&](int firstRow, int rows, int thread) {
     for (int y = firstRow; y < firstRow + rows; y += 2) {
       const int next = std::min(y + 1, screen.heightPx - 1);
-      convertPair({rowOf(screen, overlay, y, thread), rowOf(screen, overlay, next, thread), screen.widthPx}, video, y,
-                  next, thread);
+      ColourRows pair{rowOf(screen, overlay, y, thread), rowOf(screen, overlay, next, thread), screen.widthPx};
+      pair.aheadBytes = 2 * static_cast<ptrdiff_t>(screen.strideBytes);
+      convertPair(pair, video, y, next, thread);
     }
-  });
+  };
+  if (widthPx * heightPx < kTwoThreadsFromPixels)
+    convertBand(0, heightPx, 0);
+  else
+    threads_.share(heightPx, convertBand);
   gst_video_frame_unmap(&video);
   return frame;
 }
