@@ -14,10 +14,11 @@ import { filesBelow, readCommand } from './retroarch-roms.ts'
 type Variables = Readonly<Record<string, string>>
 
 const INFO_FOLDERS = ['/usr/share/libretro/info', '/usr/local/share/libretro/info']
-const ASPECT = { ofCore: '22', ofScreen: '24' }
+const ASPECT_OF_CORE = '22'
 /** Any other value needs more pixels than the game has, or square ones. */
 const PLAIN_LOOK: GameDefaults = {
-  aspect_ratio_index: [ASPECT.ofCore],
+  aspect_ratio_index: [ASPECT_OF_CORE],
+  video_force_aspect: ['true'],
   video_scale_integer: ['false'],
   video_smooth: ['false'],
   video_rotation: ['0'],
@@ -71,7 +72,7 @@ export function fitRetroArch(env: Variables, command: readonly string[]): void {
   settings.apply({
     ...(avoidsOpenGl && WITHOUT_OPENGL),
     ...(streamerEnv.pixelArt.name in env && ON_SMALL_DESKTOP),
-    ...(streamerEnv.aspectRatio.name in env && { aspect_ratio_index: ASPECT.ofScreen }),
+    ...(streamerEnv.aspectRatio.name in env && { video_force_aspect: 'false' }),
   })
 }
 
