@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Rest } from './rest.ts'
+import { Rest, TRIAL_SECONDS } from './rest.ts'
 
 test('capture stops only after frames have flowed for nobody, and returns for a viewer or a new connection', () => {
   const calls: boolean[] = []
   const rest = new Rest((isCapturing) => void calls.push(isCapturing))
-  rest.onFlowing()
+  const flow = (seconds: number) => {
+    for (let i = 0; i < seconds; i++) rest.onFlowing()
+    return calls.splice(0)
+  }
+  assert.deepEqual(flow(10), [])
   rest.setWatched(false)
-  assert.equal(calls.length, 0)
-  rest.onFlowing()
+  assert.deepEqual(flow(1), [false])
   rest.wake()
-  rest.onFlowing()
-  assert.deepEqual(calls, [false, true, false])
+  assert.deepEqual([flow(TRIAL_SECONDS - 1), flow(1)], [[true], [false]])
   rest.setWatched(true)
-  rest.onFlowing()
-  assert.deepEqual(calls.slice(3), [true])
+  assert.deepEqual(flow(10), [true])
 })

@@ -2,10 +2,14 @@
 // Stops capture and encoding while nobody watches. A connection first has to carry frames, because a relay calls a
 // room live only after it has received some.
 
+/** An encoder that fails soon after its start is replaced before the first viewer comes. */
+export const TRIAL_SECONDS = 3
+
 export class Rest {
   readonly #setCapturing: (isCapturing: boolean) => void
   #isWatched = true
   #isResting = false
+  #flowedSeconds = 0
 
   constructor(setCapturing: (isCapturing: boolean) => void) {
     this.#setCapturing = setCapturing
@@ -22,11 +26,13 @@ export class Rest {
 
   /** The relay was sent a second of frames, and their stats. */
   onFlowing(): void {
-    this.#set(!this.#isWatched)
+    this.#flowedSeconds++
+    this.#set(!this.#isWatched && this.#flowedSeconds >= TRIAL_SECONDS)
   }
 
-  /** Captures at least until the next `onFlowing`. */
+  /** Captures at least until frames have flowed for `TRIAL_SECONDS`. */
   wake(): void {
+    this.#flowedSeconds = 0
     this.#set(false)
   }
 

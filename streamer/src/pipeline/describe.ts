@@ -59,13 +59,18 @@ export function describeEncoder(candidate: Candidate, video: VideoSettings): Des
       keyFrameByBitrate: candidate.keyFrameByBitrate,
       restoresTimestamps: record.replacesTimestamps === true,
       restingShare: record.restingShare ?? 1,
-      // A card's variable bitrate has a fixed peak, which its mean must not exceed.
-      followsGameRate:
-        liveBitrateOf(candidate) === 'smooth' && (record.type === 'software' || video.rateControl === 'cbr'),
+      followsGameRate: followsGameRate(candidate, video),
       payloader: payloaderOf(record),
       rtpCaps: rtpCapsOf(candidate, video),
     },
   }
+}
+
+function followsGameRate(candidate: Candidate, { rateControl }: VideoSettings): boolean {
+  const { type, followsTimestamps } = candidate.record
+  if (followsTimestamps || liveBitrateOf(candidate) !== 'smooth') return false
+  // A card's variable bitrate has a fixed peak, which its mean must not exceed.
+  return type === 'software' || rateControl === 'cbr'
 }
 
 /** The encoder of the second rendition: the first one's element, format and profile, on half of its threads. */

@@ -108,6 +108,8 @@ export interface EncoderRecord {
    * to make it sharp. Absent = all of it.
    */
   restingShare?: number
+  /** It sizes each frame by the time since the last one, and so follows a game's rate by itself. */
+  followsTimestamps?: true
   keyFrameDistance: {
     property: string
     /** Value that means no periodic key frame, or the largest distance where the element knows no such value. */

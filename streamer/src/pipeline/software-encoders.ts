@@ -181,6 +181,7 @@ function vp8Quantizer(quantizer: number): number {
 
 const vp8: EncoderRecord = {
   element: 'vp8enc',
+  followsTimestamps: true,
   codec: 'vp8',
   type: 'software',
   vendors: [],
@@ -267,6 +268,7 @@ export const AV1_CAPS = 'video/x-av1,stream-format=obu-stream,alignment=tu'
 
 const av1: EncoderRecord = {
   element: 'av1enc',
+  followsTimestamps: true,
   codec: 'av1',
   type: 'software',
   vendors: [],
