@@ -12,6 +12,7 @@ spec:
     launchCommand: [supertuxkart, --fullscreen]
   session:
     seats: 4
+    pauseWithoutPlayers: true
   input:
     gamepads: 4
   sandbox:

@@ -22,5 +22,7 @@ spec:
     captureMethod: pulseaudio
   gpu:
     mode: auto
+  session:
+    pauseWithoutPlayers: true
   sandbox:
     network: none

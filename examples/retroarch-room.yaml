@@ -13,6 +13,7 @@ spec:
     mode: auto
   session:
     seats: 2
+    pauseWithoutPlayers: true
   input:
     gamepads: 2
   storage:

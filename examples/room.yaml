@@ -15,6 +15,8 @@ spec:
       memory: 1Gi
     limits:
       memory: 2Gi
+  session:
+    pauseWithoutPlayers: true
   storage:
     saves:
       enabled: false

@@ -12,7 +12,7 @@ spec:
     flavor: demo # on a cluster, its image has this game
     runner: {launchCommand: [blobby]}
     display: {widthPixels: 800, heightPixels: 600}
-    session: {seats: 2}
+    session: {seats: 2, pauseWithoutPlayers: true}
     input:
       # The players share a keyboard: A, D and W on the left, and the arrow keys on the right.
       gamepadMapping:

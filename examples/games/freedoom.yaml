@@ -12,6 +12,7 @@ spec:
     display: {widthPixels: 640, heightPixels: 400, pixelArt: true, aspectRatio: "4:3"}
     video: {maxSize: 1920x1080} # for Moonlight apps
     gpu: {mode: auto}
+    session: {pauseWithoutPlayers: true}
     sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}

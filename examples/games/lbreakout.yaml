@@ -30,6 +30,7 @@ spec:
     display: {widthPixels: 856, heightPixels: 480}
     video: {maxSize: 1920x1080} # for Moonlight apps
     gpu: {mode: auto}
+    session: {pauseWithoutPlayers: true}
     sandbox: {network: none}
     resources:
       requests: {cpu: 250m, memory: 512Mi}
