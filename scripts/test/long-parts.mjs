@@ -14,6 +14,7 @@ const LAUNCHER_IMAGES = ['launcher', 'steam', 'heroic', 'lutris', 'retroarch'].m
 /** The modes that `npm run bench` leaves out. */
 const COMPARISONS = [
   ['latency', '--peer', 'selkies'],
+  ['latency', '--peer', 'eb24aa4d'],
   ['latency', '--viewer', 'native'],
   ['lines', '--peer', 'selkies'],
   ['fanout', '--peer', 'janus', '--peer', 'livekit'],

@@ -22,6 +22,8 @@ export const HEADLINES: readonly Headline[] = [
   { bench: 'rooms', row: 'ratio glass-to-glass p50 ours/selkies', label: 'Delay of a frame' },
   { bench: 'rooms', row: 'ratio input-to-photon p50 ours/selkies', label: 'Delay of a key press' },
   { bench: 'rooms', row: 'ratio cpu ours/selkies', label: 'CPU time' },
+  { bench: 'rooms', row: 'ratio input-to-photon doom p50 ours/selkies', label: 'Delay of a key press in Doom' },
+  { bench: 'rooms', row: 'ratio cpu doom ours/selkies', label: 'CPU time for Doom' },
   { bench: 'rooms', row: 'ratio memory ours/selkies', label: 'Memory' },
   { bench: 'fanout', row: 'relay-cpu-per-packet', label: 'Relay CPU for each packet to each viewer' },
   { bench: 'fanout', row: 'player-forward-latency 50 spectators', label: 'A frame passes the relay to the player' },

@@ -26,6 +26,8 @@ export interface BenchText {
   rows: Readonly<Record<string, string>>
   /** Rows that the page shows, where they are so many that the plots say more; the others stay in tools/bench/results. */
   shown?: RegExp
+  /** Whether single values are followed by the range of their starts. */
+  showsSpread?: true
   plots: readonly Plot[]
 }
 
@@ -111,7 +113,7 @@ function summary(text: BenchText, report: Report, { headlines, notes }: Sources)
   const cells = headlines.flatMap(({ bench, row: name, label }) => {
     const row = report.rows.find((candidate) => candidate.name === name)
     if (bench !== text.bench || row === undefined) return []
-    const tail = row.p95 === undefined ? '' : ` (p95: ${rounded(row.p95)})`
+    const tail = row.p95 === undefined ? spreadOf(text, row) : ` (p95: ${rounded(row.p95)})`
     return [[label, `${rounded(row.value ?? row.p50)} ${row.unit}${tail}`]]
   })
   if (cells.length === 0) return ''
@@ -147,7 +149,7 @@ function resultTable(text: BenchText, rows: readonly Row[]): string {
   const meanings = shown.map(({ name }) => meaningOf(text, name))
   const cells = shown.map((row, i) => [
     row.name,
-    row.ok === false ? `**${resultOf(row)}**` : resultOf(row),
+    (row.ok === false ? `**${resultOf(row)}**` : resultOf(row)) + spreadOf(text, row),
     row.target === null ? '' : describeTarget(row.target),
     meanings[i] === meanings[i - 1] ? 'as above' : (meanings[i] ?? ''),
   ])
@@ -165,6 +167,11 @@ export function meaningOf({ rows }: Pick<BenchText, 'rows'>, name: string): stri
 function resultOf({ unit, p50, p95, p99, value }: Row): string {
   const values = value === undefined ? [p50, p95, p99] : [value]
   return `${values.map(rounded).join(' / ')} ${unit}`.trim()
+}
+
+function spreadOf({ showsSpread }: BenchText, { value, starts = [] }: Row): string {
+  if (!showsSpread || value === undefined || starts.length < 2) return ''
+  return ` (${rounded(Math.min(...starts.flat()))} to ${rounded(Math.max(...starts.flat()))})`
 }
 
 function rounded(value: number | undefined): string {

@@ -3,6 +3,8 @@
 
 import type { BenchText } from './markdown.ts'
 
+const SPREAD = 'The lowest and highest pair are in brackets.'
+
 export const ROOM_TEXTS: readonly BenchText[] = [
   {
     bench: 'renditions',
@@ -55,19 +57,35 @@ Chromium slows down more than the window does, so the ratios are better on a slo
     title: 'Compared with Selkies',
     command: 'npm run bench:latency -- --peer selkies',
     about: `Selkies streams a desktop to one player without a relay, here by WebSocket, which is its faster way. Both stream the
-same program to the same Chromium, in turns: 720p60 in H.264 at 6 Mbit/s, by x264.`,
+same program to the same Chromium, in turns: 800x600 at 60 frames a second and 3 Mbit/s, by x264, without sound. The
+program is the test scene, or Doom with the same command line on both sides. ${SPREAD}`,
+    showsSpread: true,
     rows: {
       'glass-to-glass': 'From drawing a frame in the program to showing it in the page.',
       'input-to-photon': 'From a key press in the page to the first frame that shows it.',
       join: 'Until a second viewer shows a frame.',
-      gap: 'Between two shown frames that differ.',
-      'gap without refresh': 'The same by the pixels of a screen that shows each frame at once.',
+      'input-to-photon doom': 'From the Tab key to the first frame with or without the map.',
+      'cpu doom': 'The server with X server and relay, while the player turns.',
       shown: 'Different frames that the page shows with 60 refreshes a second. The program draws 59.',
-      'shown without refresh': 'The same by the pixels of a screen that shows each frame at once.',
       rest: 'PSNR of the luma, against the original, after the scene has stood still for a second.',
       cpu: 'The server with X server and relay.',
       memory: 'The server without X server and relay.',
       ratio: 'Ours divided by theirs, in each turn. Below 1, we need less.',
+    },
+    plots: [],
+  },
+  {
+    bench: 'releases',
+    title: 'Compared with earlier releases',
+    command: 'npm run bench:latency -- --peer eb24aa4d --peer 80b9206',
+    about: `As beside Selkies, with the test scene. Each release runs its own runner, relay and page. ${SPREAD}`,
+    showsSpread: true,
+    rows: {
+      'glass-to-glass': 'From drawing a frame in the program to showing it in the page.',
+      'pad-to-game': 'From a gamepad button in the browser to a program in the room.',
+      join: 'Until a second viewer shows a frame.',
+      cpu: 'The runner with X server and relay.',
+      ratio: 'Today’s divided by the release’s, in each turn.',
     },
     plots: [],
   },

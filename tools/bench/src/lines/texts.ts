@@ -12,6 +12,7 @@ export const LINES_TEXTS: readonly BenchText[] = [
 player's connection: 30 Mbit/s, a 200 ms queue and a 30 ms round trip. For 20 s, the connection then has one fault.
 
 - \`drop-1.5M\`: it falls to 1.5 Mbit/s, behind a queue of 800 ms.
+- \`jumps\`: a game alternates between 30 and 60 frames a second, every 4 s, on 8 Mbit/s or with that fall.
 - \`outage-200ms\`, \`stall-150ms\`: every 4 s it loses everything, or holds everything back as Wi-Fi does.
 - \`loss\`: it loses packets at random. \`far\` has a round trip of 80 ms, and \`sound\` plays a tone.
 - \`upload-85%\`: for 45 s, the runner's upload carries 85 % of a 1 Mbit/s stream, behind a queue of 1 s.
