@@ -14,8 +14,8 @@ constexpr uint32_t windowOpenGl = 0x2;
 constexpr uint32_t rendererSoftware = 0x1;
 constexpr uint32_t rendererVsync = 0x4;
 constexpr int largestTexturePx = 16'384;
-/// A game without any limit would spend the saved CPU on frames that nobody sees. Games' own limits are below this one.
-constexpr double refreshesWithoutVsync = 0.25;
+/// Games that limit themselves stay at or below this rate.
+constexpr double highestOwnFps = 125;
 constexpr char driverHint[] = "SDL_RENDER_DRIVER";
 
 /// An argument that is an int in SDL 2 and a pointer in SDL 3.
@@ -109,18 +109,23 @@ int setVsync(int (*real)(Surface, int), Surface renderer, int vsync) {
   return real(renderer, vsync);
 }
 
+/// A game without any limit would spend the saved CPU on frames that nobody sees.
+double refreshesWithoutVsync() {
+  return refreshHz() < highestOwnFps ? refreshHz() / highestOwnFps : 1;
+}
+
 /// Only SDL 3 returns a value.
 int present(int (*real)(Surface), Surface renderer) {
   const int result = real(renderer);
   const int interval = intervalOf(renderer);
   if (interval != unsetInterval)
-    waitAfterFrame(renderer, interval == 0 ? refreshesWithoutVsync : interval);
+    waitAfterFrame(renderer, interval == 0 ? refreshesWithoutVsync() : interval);
   return result;
 }
 
 int updateWindow(int (*real)(Surface), Surface window) {
   const int result = real(window);
-  waitAfterFrame(window, refreshesWithoutVsync);
+  waitAfterFrame(window, refreshesWithoutVsync());
   return result;
 }
 
