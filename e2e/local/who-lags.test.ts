@@ -30,11 +30,13 @@ const DEMANDING = {
   VIDEO_LATENCY_CONTROL: 'highest-quality',
 }
 const ROOMS = {
-  healthy: { env: SMALL },
+  // It holds a rate of its own, far below the room's.
+  healthy: { env: { ...SMALL, FRAMERATE: '15' }, game: `${X11_CLOCK} --fps 6` },
   lossy: { env: SMALL },
   still: { env: SMALL, game: 'sleep infinity' },
   unwatched: { env: SMALL },
-  crawling: { env: { ...SMALL, FRAMERATE: '15' }, game: `${X11_CLOCK} --fps 6` },
+  // The same rate, but it takes all the CPU that it gets.
+  crawling: { env: { ...SMALL, FRAMERATE: '15' }, game: `sh -c 'nice sha1sum /dev/zero & exec ${X11_CLOCK} --fps 6'` },
   slow: { env: DEMANDING },
 }
 /** One a second. */
@@ -44,9 +46,10 @@ const NICE = 10
 const AUTOGROUP_EVERY_MS = 110
 const WAIT = { deadlineMs: 120_000, everyMs: 1_000 }
 
-/** The slow room takes all the CPU that it gets, which would make the other rooms lag too. */
-async function lowerPriority(runner: number): Promise<void> {
-  for (const pid of descendants(runner, /./)) {
+/** Two rooms take all the CPU that they get, which would make the other rooms lag too. */
+async function lowerPriority(runner: number, programs: RegExp): Promise<void> {
+  await waitFor(() => descendants(runner, programs).length > 0, { what: 'the busy program', ...WAIT })
+  for (const pid of descendants(runner, programs)) {
     // Where the kernel schedules by session, only the session's own nice value counts against other sessions.
     spawnSync('sh', ['-c', `echo ${NICE} >/proc/${pid}/autogroup; renice ${NICE} $(ls /proc/${pid}/task)`])
     await pause(AUTOGROUP_EVERY_MS)
@@ -59,7 +62,9 @@ test('the table names a slow encoder, a lossy line and a slow game, and no healt
   const operator = stack.use(startOurs('operator/test/support/sample-metrics-main.ts', {}, Object.keys(ROOMS)))
   for (const [name, options] of Object.entries(ROOMS)) {
     const runner = stack.use(await openRunner(relay, { room: `play.${name}`, ...options }))
-    if (name === 'slow') await lowerPriority(runner.child.pid ?? assert.fail('no runner'))
+    const pid = runner.child.pid ?? assert.fail('no runner')
+    if (name === 'slow') await lowerPriority(pid, /./)
+    if (name === 'crawling') await lowerPriority(pid, /^sha1sum/)
   }
   const line = stack.use(await openMediaProxies(relay, 'play.lossy'))
   const browser = stack.use(await openBrowser())

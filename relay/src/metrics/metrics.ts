@@ -191,7 +191,8 @@ export class RelayMetrics {
       this.#target,
       live.flatMap(({ bitrate: { targetKbps } }) => (targetKbps === undefined ? [] : [targetKbps * 1_000])),
     )
-    const stats = live.flatMap((room) => room.stats ?? [])
+    // Resting and paused rooms would pull the means down, and their delays bother nobody.
+    const stats = live.flatMap((room) => room.stats ?? []).filter(({ resting, game }) => !resting && !game?.paused)
     for (const key of Object.keys(RUNNER_STATS) as RunnerStat[]) {
       summarize(this.#runnerStats[key], stats.map(RUNNER_STATS[key]))
     }

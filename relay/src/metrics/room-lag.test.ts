@@ -37,6 +37,10 @@ const CASES: [title: string, cause: string, Change][] = [
   ['a still screen', '', { framesPerSecond: 2, encodeMsP50: 30, seat: { packets: 20, packetsLost: 1 } }],
   ['a slow animation without input', '', { framesPerSecond: 10, inputEvents: 0 }],
   ['a game that is capped at 30', '', { framesPerSecond: 30 }],
+  ['Doom on an older runner', '', { framesPerSecond: 35, encodeMsP50: 18 }],
+  ['a game that holds its own rate', '', { framesPerSecond: 20, encodeMsP50: 18, gameOverloaded: false }],
+  ['a resting room', '', { framesPerSecond: 0, resting: true }],
+  ['Doom at 30 for lack of CPU', 'game', { framesPerSecond: 30, gameOverloaded: true }],
   ['a game at 60 in a room of 144', '', { targetFramesPerSecond: 144, encodeMsP50: 8 }],
   ["a spectator's loss", '', { seat: { isSeated: false, packetsLost: 500 } }],
   ['a game at 17 of 60', 'game', { framesPerSecond: 17 }],
@@ -55,6 +59,13 @@ for (const [title, cause, change] of CASES) {
     assert.equal(ratios.flatMap(([name, ratio]) => (ratio <= 1 ? [] : name)).join(), cause)
   })
 }
+
+test('a paused game has no delay that could raise an alert', async () => {
+  const registry = new Registry()
+  const game = { state: 'playing', reason: '', againInMs: 0, paused: true } as const
+  new RoomMetrics(registry).set(new Map([['doom', sampleAt(0, { game, captureToSendMsP99: 80 })]]))
+  assert.doesNotMatch(await registry.metrics(), /capture_to_send_p99_seconds\{/)
+})
 
 test('a room has eleven series, which disappear with it', async () => {
   const registry = new Registry()

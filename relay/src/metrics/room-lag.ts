@@ -2,15 +2,9 @@
 // Judges why a room lags, from two samples of it. It shares its limits with the page, which judges for one viewer. Pure.
 
 import type { StreamStats } from '@nestri/protocol'
-import { LAG_LIMITS } from '@nestri/protocol/viewer'
+import { expectedFps, isStill, LAG_LIMITS } from '@nestri/protocol/viewer'
 import type { StreamCounters } from '../sfu/stream-counters.ts'
 
-/** A still screen is repeated twice a second. */
-const STILL_FPS = 3
-/** Many games stop at this rate, whatever the room offers. */
-const ENOUGH_FPS = 60
-/** A game that stays in this range has chosen 30 frames a second. */
-const CAPPED_FPS = { min: 28, max: 32 }
 const SLOW_FORWARD_SECONDS = 0.01
 /** Of fewer packets, a single lost one would already be above the limit. */
 const MIN_PACKETS = 200
@@ -63,14 +57,12 @@ function runnerRatios(before: StreamStats, now: StreamStats): Record<'game' | 'e
   const skipped = growth(({ drops }) => drops.network ?? 0)
   const frames = Math.max(1, growth(({ framesEncoded }) => framesEncoded) + dropped + skipped)
   const { framesPerSecond: fps, targetFramesPerSecond: targetFps = fps } = now
-  const expectedFps = Math.min(targetFps, ENOUGH_FPS)
-  const isStill = fps <= STILL_FPS
-  const encodeRatio = isStill ? 0 : (now.encodeMsP50 * expectedFps) / 1_000 / LAG_LIMITS.intervalShare
+  const neededFps = expectedFps(fps, targetFps, now.gameOverloaded)
+  const encodeRatio = isStill(fps) ? 0 : (now.encodeMsP50 * neededFps) / 1_000 / LAG_LIMITS.intervalShare
   const encoder = Math.max(encodeRatio, dropped / frames / (1 - LAG_LIMITS.fpsShare))
   const line = skipped / frames / LAG_LIMITS.dropShare
   // Without input, few frames are more likely a menu or a film. Encoder and line lower the frame rate too.
   const isPlayed = growth(({ inputEvents }) => inputEvents) > 0
-  const isCapped = fps >= CAPPED_FPS.min && fps <= CAPPED_FPS.max
-  const isUpToTheGame = isPlayed && !isStill && !isCapped && encoder <= 1 && line <= 1
-  return { encoder, line, game: isUpToTheGame ? (expectedFps * LAG_LIMITS.fpsShare) / fps : 0 }
+  const isUpToTheGame = isPlayed && fps < neededFps && encoder <= 1 && line <= 1
+  return { encoder, line, game: isUpToTheGame ? (neededFps * LAG_LIMITS.fpsShare) / fps : 0 }
 }

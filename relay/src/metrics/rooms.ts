@@ -27,7 +27,7 @@ const GAUGES: readonly { name: string; help: string; read: Read }[] = [
   {
     name: 'room_capture_to_send_p99_seconds',
     help: '99th percentile of the time from capture to the last packet, by watched room',
-    read: ({ stats }) => stats && stats.captureToSendMsP99 / 1_000,
+    read: ({ stats }) => (stats && !stats.game?.paused ? stats.captureToSendMsP99 / 1_000 : undefined),
   },
   {
     name: 'room_bitrate_bits_per_second',

@@ -21,6 +21,7 @@ import { desktopStep } from './desktop/desktop.ts'
 import { requireSockets } from './desktop/display-files.ts'
 import { gameEnv, hostEnv, serviceEnv } from './environments.ts'
 import type { Mark } from './environments.ts'
+import { GameLoad } from './game/game-load.ts'
 import { GamePauser } from './game/game-pauser.ts'
 import { GameReporter } from './game/game-reporter.ts'
 import { openGamepads, wantsKernelGamepads, withGamepads } from './game/gamepads.ts'
@@ -182,6 +183,12 @@ function ofDesktop(screen: SharedScreen, drawing?: Drawing, gpu?: DrawingGpu): P
   return { ...(drawing === undefined ? {} : { ...drawing, screen }), ...(gpu === undefined ? {} : { gpu }) }
 }
 
+function ofGame({ settings, env }: RunnerConfig, mark: Mark, drawing?: Drawing): Partial<StreamerConfig> {
+  if (!partsOf(settings).game) return {}
+  const load = new GameLoad(gameEnv(env, mark, {})['NESTRI_RUN_ID'] ?? 'none', drawing?.renderer !== 'software')
+  return { withGameLoad: (stats) => load.addTo(stats) }
+}
+
 interface StepOptions extends RoomOptions {
   chosen: ChosenDesktop
   gamepads: Gamepads
@@ -227,7 +234,8 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
         // What cannot be asked for is told before anything is started.
         sessionRequest(config.settings, config.machine)
         config.onAudience = (audience) => pauser?.setAudience(audience)
-        return openStream({ ...config, ...gamepads.ofStream, ...ofDesktop(screen, drawing, chosen.gpu) }, onStatus)
+        const ofRoom = { ...ofDesktop(screen, drawing, chosen.gpu), ...ofGame(options, mark, drawing) }
+        return openStream({ ...config, ...gamepads.ofStream, ...ofRoom }, onStatus)
       },
       onState: (state, reason) => {
         if (state === 'connecting') {

@@ -4,6 +4,7 @@
 export * from './connection.ts'
 export * from './game-status.ts'
 export * from './gamepad-notice.ts'
+export * from './game-rate.ts'
 export * from './lag.ts'
 export * from './link.ts'
 export * from './wait-message.ts'

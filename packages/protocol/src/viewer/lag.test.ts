@@ -43,7 +43,7 @@ test('each cause is told from its figure', () => {
   assert.equal(causeOf({ droppedFps: 8, fps: 52 }), 'decoder')
   assert.equal(causeOf({ encodeMsP50: 18, sentFps: 55 }), 'encoder')
   assert.equal(causeOf({ encoderDropsFps: 10, sentFps: 50 }), 'encoder')
-  assert.equal(causeOf({ sentFps: 31, fps: 31 }), 'game')
+  assert.equal(causeOf({ sentFps: 22, fps: 22 }), 'game')
   assert.equal(causeOf({ targetBitrateKbps: 2_000 }), 'bitrate')
   assert.equal(causeOf({ inputBacklogBytes: 8_000 }), 'input')
   assert.equal(causeOf({ hidden: true, fps: 1 }), 'background')
@@ -80,6 +80,17 @@ test('limits themselves count as bad, just below them does not', () => {
 test('a game that always ran at 30 frames a second is not slow', () => {
   const history = Array.from({ length: 20 }, () => second({ fps: 30, sentFps: 30 }))
   assert.equal(lagCause(history).cause, 'none')
+})
+
+test('a game that becomes still, or holds its own rate, is not slow, and nor is its encoder', () => {
+  for (const gameOverloaded of [false, undefined]) {
+    for (const sentFps of [0, 2, 35]) assert.equal(causeOf({ sentFps, encodeMsP50: 18, gameOverloaded }), 'none')
+  }
+  assert.equal(causeOf({ sentFps: 12, gameOverloaded: false }), 'none')
+})
+
+test('an overloaded game is slow, also if it has never been faster', () => {
+  assert.equal(lagCause([second({ sentFps: 30, gameOverloaded: true })]).cause, 'game')
 })
 
 test('coming back from the background, hidden seconds are not judged', () => {

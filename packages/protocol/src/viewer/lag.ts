@@ -4,6 +4,7 @@
 // and a full line has jitter and skipped frames.
 
 import type { StreamStats } from '../messages/room-info.ts'
+import { expectedFps } from './game-rate.ts'
 
 /** Figures of one second; undefined = not known. */
 export interface LagStats {
@@ -15,6 +16,8 @@ export interface LagStats {
   sentFps: number | undefined
   /** The frame rate that the room aims for. */
   targetFps: number | undefined
+  /** Whether the game cannot draw more frames. Older runners and relays do not say. */
+  gameOverloaded?: boolean | undefined
   /** How much longer than usual the slowest frames took from capture to send. */
   sendJitterMs: number | undefined
   lossPercent: number | undefined
@@ -63,7 +66,7 @@ export const LAG_LIMITS = {
   intervalShare: 0.9,
   /** Share of the frames that may be dropped. */
   dropShare: 0.05,
-  /** Share of the best frame rate below which a game counts as slow. */
+  /** Share of the expected frame rate below which a game counts as slow. */
   fpsShare: 0.8,
   /** Share of the best target bitrate below which the relay counts as having lowered it. */
   bitrateShare: 0.7,
@@ -75,10 +78,11 @@ const JUDGED_SECONDS = 3
 /** The part of a second's figures that comes straight from the room's stats. */
 export function roomLagStats(
   stats: StreamStats | null | undefined,
-): Pick<LagStats, 'sentFps' | 'targetFps' | 'sendJitterMs' | 'encodeMsP50' | 'targetBitrateKbps'> {
+): Pick<LagStats, 'sentFps' | 'targetFps' | 'gameOverloaded' | 'sendJitterMs' | 'encodeMsP50' | 'targetBitrateKbps'> {
   return {
     sentFps: stats?.framesPerSecond,
     targetFps: stats?.targetFramesPerSecond,
+    gameOverloaded: stats?.gameOverloaded,
     sendJitterMs: stats == null ? undefined : stats.captureToSendMsP99 - stats.captureToSendMsP50,
     encodeMsP50: stats?.encodeMsP50,
     targetBitrateKbps: stats?.targetBitrateKbps,
@@ -106,7 +110,7 @@ export function lagCause(history: readonly LagStats[]): Lag {
   )
 }
 
-type Medians = { [K in Exclude<keyof LagStats, 'hidden'>]: number | undefined }
+type Medians = { [K in Exclude<keyof LagStats, 'hidden' | 'gameOverloaded'>]: number | undefined }
 
 function networkLoss(now: Medians): Lag | undefined {
   if (!above(now.lossPercent, LAG_LIMITS.lossPercent)) return undefined
@@ -136,9 +140,11 @@ function slowDecoder(now: Medians): Lag | undefined {
 
 function slowEncoder(now: Medians, history: readonly LagStats[]): Lag | undefined {
   const fps = Math.max(now.sentFps ?? 0, 1)
-  // A slow encoder lowers the rate that is sent, so it would always seem fast enough for that.
   const targetFps = now.targetFps ?? highest(history.map((stats) => stats.sentFps)) ?? fps
-  const slow = above(now.encodeMsP50, (1000 / Math.max(targetFps, 1)) * LAG_LIMITS.intervalShare)
+  // A slow encoder lowers the rate that is sent, so it would always seem fast enough for that.
+  const drawnFps = (now.sentFps ?? targetFps) + (now.encoderDropsFps ?? 0)
+  const neededFps = Math.max(drawnFps, expectedFps(drawnFps, targetFps, history.at(-1)?.gameOverloaded), 1)
+  const slow = above(now.encodeMsP50, (1000 / neededFps) * LAG_LIMITS.intervalShare)
   if (!slow && !above(now.encoderDropsFps, Math.max(1, fps * LAG_LIMITS.dropShare))) return undefined
   if (!slow) {
     const dropped = round(now.encoderDropsFps)
@@ -168,13 +174,13 @@ function jitter(now: Medians): Lag | undefined {
   return lag('jitter', `Frames wait ${round(now.jitterBufferMs)} ms in the jitter buffer because they arrive unevenly.`)
 }
 
-function slowGame(now: Medians, history: readonly LagStats[]): Lag | undefined {
-  const best = highest(history.map((stats) => stats.sentFps))
-  if (best === undefined || now.sentFps === undefined || now.sentFps >= best * LAG_LIMITS.fpsShare) return undefined
-  return lag(
-    'game',
-    `The game itself is slow: it draws ${round(now.sentFps)} frames a second, down from ${round(best)}.`,
-  )
+function slowGame({ sentFps, targetFps }: Medians, history: readonly LagStats[]): Lag | undefined {
+  const isOverloaded = history.at(-1)?.gameOverloaded
+  // If the runner does not say, only a fall from an earlier rate shows that the game wants more.
+  const wantedFps = isOverloaded === undefined ? highest(history.map((stats) => stats.sentFps)) : targetFps
+  if (wantedFps === undefined || sentFps === undefined) return undefined
+  if (sentFps >= expectedFps(sentFps, wantedFps, isOverloaded) * LAG_LIMITS.fpsShare) return undefined
+  return lag('game', `The game itself is slow: it draws only ${round(sentFps)} frames a second.`)
 }
 
 function loweredBitrate(now: Medians, history: readonly LagStats[]): Lag | undefined {
