@@ -46,7 +46,7 @@ test('stored defaults give way for one run, and return on a GPU even after a cra
 test("a player's return to a default is their own choice from then on", (t) => {
   const { start, drivers, config, env } = aHome(t)
   const end = start({ ...ON_CPU, ...STRETCHED })
-  config().set({ video_driver: 'gl', video_force_aspect: 'true' })
+  config().set({ video_driver: 'gl', aspect_ratio_index: 22 })
   end()
   start(ON_CPU)()
   start(ON_CPU)

@@ -24,6 +24,7 @@ export function withGameLayout(config: RunnerConfig): RunnerConfig {
   if (!settings.pixelArt && settings.aspectRatio === '') return config
   if (!needsOrdinaryDesktop(config)) {
     const ofGame = {
+      [GAME_ENV_PREFIX + resolution.name]: resolution.format(settings.resolution),
       ...(settings.pixelArt && { [GAME_ENV_PREFIX + pixelArt.name]: 'true' }),
       ...(settings.aspectRatio && { [GAME_ENV_PREFIX + aspectRatio.name]: settings.aspectRatio }),
     }

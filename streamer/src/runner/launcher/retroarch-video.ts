@@ -14,11 +14,11 @@ import { filesBelow, readCommand } from './retroarch-roms.ts'
 type Variables = Readonly<Record<string, string>>
 
 const INFO_FOLDERS = ['/usr/share/libretro/info', '/usr/local/share/libretro/info']
-const ASPECT_OF_CORE = '22'
+const ASPECT = { ofSetting: '20', ofCore: '22' }
 /** Any other value needs more pixels than the game has, or square ones. */
 const PLAIN_LOOK: GameDefaults = {
-  aspect_ratio_index: [ASPECT_OF_CORE],
-  video_force_aspect: ['true'],
+  aspect_ratio_index: [ASPECT.ofCore],
+  video_aspect_ratio: ['1.333300', '1.333333', '-1.000000'],
   video_scale_integer: ['false'],
   video_smooth: ['false'],
   video_rotation: ['0'],
@@ -72,7 +72,7 @@ export function fitRetroArch(env: Variables, command: readonly string[]): void {
   settings.apply({
     ...(avoidsOpenGl && WITHOUT_OPENGL),
     ...(streamerEnv.pixelArt.name in env && ON_SMALL_DESKTOP),
-    ...(streamerEnv.aspectRatio.name in env && { video_force_aspect: 'false' }),
+    ...(streamerEnv.aspectRatio.name in env && fillingSettings(env)),
   })
 }
 
@@ -88,6 +88,14 @@ export function hasOwnLook(env: Variables): boolean {
   const settings = temporarySettings(config)
   const keys = Object.keys(PLAIN_LOOK)
   return keys.some((key) => settings.chosen(key) !== undefined) || hasShaderOrOverride(config, keys)
+}
+
+/** The sdl2 driver ignores both `video_force_aspect` and the ratio "Full". */
+function fillingSettings(env: Variables): Variables {
+  const { name, parse, default: usual } = streamerEnv.resolution
+  const { widthPx, heightPx } = parse(env[name] ?? '') ?? usual
+  // With as many digits as RetroArch stores, or the value would pass for the player's.
+  return { aspect_ratio_index: ASPECT.ofSetting, video_aspect_ratio: (widthPx / heightPx).toFixed(6) }
 }
 
 function temporarySettings(config: RetroArchConfig): TemporarySettings {
