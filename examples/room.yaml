@@ -6,9 +6,11 @@ metadata:
   name: doom
 spec:
   flavor: demo
+  # Twice Doom's own 320x200, whose pixels are not square. For most other games, remove this line.
+  display: {widthPixels: 640, heightPixels: 400, pixelArt: true, aspectRatio: "4:3"}
   gpu:
     mode: auto
-  # Enough for 720p60 on the CPU. A larger game needs more; docs/configuration.md has the defaults.
+  # Enough for Doom on the CPU. A larger game needs more; docs/configuration.md has the defaults.
   resources:
     requests:
       cpu: "1"
