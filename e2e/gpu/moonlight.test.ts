@@ -13,12 +13,19 @@ import { openMachineSite } from '../support/library/machine.ts'
 import { appId, pair, plays, SMALL } from '../support/library/moonlight-journey.ts'
 import { signIn, until } from '../support/library/pages.ts'
 import { gameObject } from '../support/library/site.ts'
+import { hasShape, readPng } from '../support/picture-grid.ts'
 
 const CODECS = ['h264', 'h265'] as const
 const VK_LEFT = 0x25
+const DISPLAY = { widthPixels: 640, heightPixels: 400, pixelArt: true, aspectRatio: '4:3' }
 const GAMES = CODECS.map((codec) =>
   gameObject(codec, codec, {
-    room: { flavor: 'demo', video: { codec, encoder: { fallback: 'deny' } }, sandbox: { network: 'none' } },
+    room: {
+      flavor: 'demo',
+      display: DISPLAY,
+      video: { codec, maxSize: '1920x1080', encoder: { fallback: 'deny' } },
+      sandbox: { network: 'none' },
+    },
   }),
 )
 
@@ -60,6 +67,10 @@ for (const [card, encoder] of [
       })
       await app.key(VK_LEFT, true)
       await until('a turn', async () => difference(standing, await look()) > 0.1)
+      await app.resume({ widthPixels: 1920, heightPixels: 1080, codecs: [codec] })
+      await plays(app)
+      await look()
+      assert.ok(hasShape(readPng(join(site.home, 'frame.png')), 4 / 3), 'Doom lies between black bars')
       await app.disconnect()
       await app.quit()
     }

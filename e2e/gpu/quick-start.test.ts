@@ -21,7 +21,9 @@ const ENCODERS = [
   ['nvidia', 'nvautogpuh264enc'],
   ['amd', 'vah264enc'],
 ] as const
-const DOOM = await readFile(`${ROOT}examples/local-room.yaml`, 'utf8')
+const EXAMPLE = await readFile(`${ROOT}examples/local-room.yaml`, 'utf8')
+/** At 720p, because the example's own video is too small to shrink on a slow connection. */
+const DOOM = EXAMPLE.replace(/widthPixels[^]*aspectRatio.*/, 'widthPixels: 1280\n    heightPixels: 720')
 const SMALL_DOOM = DOOM.replace('1280', '320').replace('720', '240').replace('framerate: 60', 'framerate: 15')
 /** Of pixels that differ visibly. Doom's lights flicker and its face looks around. */
 const SAME_BELOW_SHARE = 0.03

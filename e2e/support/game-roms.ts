@@ -51,3 +51,19 @@ export function dosProgram(): Buffer {
     'f4 ebe7', // wait for the timer, and read again
   )
 }
+
+/** A NES cartridge whose pixels are black and white by turns. */
+export function nesChequerboard(): Buffer {
+  const program = {
+    awaitThreeFrames: `78${'2c022010fb'.repeat(3)}`,
+    addressPalettes: 'a93f8d0620a9008d0620',
+    fillWithBlackAndWhite: 'a210a90f8d0720a9308d0720cad0f3',
+    resetScroll: 'a9008d06208d06208d05208d0520',
+    showBackgroundForever: 'a90a8d0120d0fe',
+  }
+  const [header, code] = [Buffer.alloc(16), Buffer.alloc(16_384)]
+  header.write('NES\x1a\x01\x01')
+  code.write(Object.values(program).join(''), 'hex')
+  code.write('00c0'.repeat(3), code.length - 6, 'hex')
+  return Buffer.concat([header, code, Buffer.alloc(8_192, 'aa55'.repeat(4) + '00'.repeat(8), 'hex')])
+}

@@ -59,10 +59,10 @@ async function playBlobby(player: Controller): Promise<void> {
 
 async function playFreedoom(player: Controller): Promise<void> {
   const { page } = player
-  const bullets: Area = [0.16, 0.85, 0.07, 0.09]
+  const bullets: Area = [0.05, 0.85, 0.09, 0.09]
   await until('the status bar', async () => await shows(page, 'red', bullets))
   await holdUntil(player, 'A', 'fewer bullets', await watch(page, bullets))
-  await holdUntil(player, 1, 'a step aside', await watch(page, [0.18, 0.15, 0.15, 0.4]))
+  await holdUntil(player, 1, 'a step aside', await watch(page, [0.04, 0.15, 0.2, 0.4]))
 }
 
 async function playKobo(player: Controller, inHome: HomeCheck): Promise<void> {

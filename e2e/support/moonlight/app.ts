@@ -5,6 +5,7 @@ import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { formatSize } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { Driver, prepareMoonlight } from './driver.ts'
 import type {
@@ -31,6 +32,7 @@ export const MOONLIGHT_DEFAULTS: MoonlightSettings = {
   packetBytes: 1_392,
   decodes: true,
   resumesWithMode: true,
+  takesAnySize: false,
 }
 
 const GAMEPAD_BUTTONS: Readonly<Record<MoonlightButton, number>> = {
@@ -143,8 +145,13 @@ export class MoonlightApp implements AsyncDisposable {
     return this.#endCode ?? Number.NaN
   }
 
+  /** Rejects if any frame had another size than the app has asked for. */
   async stats(): Promise<MoonlightStats> {
-    return await this.#driver.call('stats')
+    const stats: MoonlightStats = await this.#driver.call('stats')
+    const [asked, { sizes }] = [formatSize(this.#settings), stats.video]
+    if (!this.#settings.takesAnySize && sizes.some((size) => size !== asked))
+      throw new Error(`the app asked for ${asked}, and got frames of ${sizes.join(' and ')}`)
+    return stats
   }
 
   async untilStats(

@@ -28,6 +28,8 @@ export interface MoonlightSettings {
   decodes: boolean
   /** Whether `/resume` has `appid` and `mode`, which some apps leave out. */
   resumesWithMode: boolean
+  /** If false, a frame of another size than the requested one is a failure, as in Moonlight Embedded. */
+  takesAnySize: boolean
 }
 
 export interface MoonlightServerInfo {
@@ -54,6 +56,8 @@ export interface MoonlightStats {
     /** Of the newest decoded frame. */
     widthPixels: number
     heightPixels: number
+    /** Of all decoded frames, such as `1280x720`. */
+    sizes: string[]
     codec: MoonlightCodec
   }
   audio: {

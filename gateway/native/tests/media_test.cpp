@@ -2,6 +2,7 @@
 // Video and audio datagrams, read as an app reads them.
 #include "media/audio_packer.h"
 #include "media/opus_framer.h"
+#include "media/size_gate.h"
 #include "media/video_packer.h"
 
 #include <doctest/doctest.h>
@@ -22,6 +23,28 @@ std::vector<Data> packetsOf(const Frame& frame, Parity parity = {}) {
     packet.erase(packet.begin(), packet.begin() + 32);
   }
   return packets;
+}
+
+Frame frameOfHex(Codec codec, const std::string& hex) {
+  Frame frame{codec};
+  for (size_t at = 0; at < hex.size(); at += 2)
+    frame.bytes.push_back(std::stoi(hex.substr(at, 2), nullptr, 16));
+  return frame;
+}
+
+TEST_CASE("a key frame of another size is held back, but not for good") {
+  // From x264, x265 and SVT-AV1. The first two are cropped on both sides.
+  for (Frame frame : {frameOfHex(Codec::h264, "000000016764001facd940d83fe69e10"),
+                      frameOfHex(Codec::h265, "0000000142010101600000030090000003000003005aa006b201e9d5e595"),
+                      frameOfHex(Codec::av1, "12000a0c0200002566355f18d5f30080")}) {
+    CHECK(SizeGate(CodedSize{854, 484}).admits(frame, 0));
+    SizeGate gate(CodedSize{854, 480});
+    CHECK_FALSE(gate.admits(frame, 0));
+    CHECK_FALSE(gate.admits(frame, 5'000'000));
+    CHECK(gate.admits(frame, 6'000'000));
+    frame.bytes.resize(10);
+    CHECK_FALSE(codedSize(frame).has_value());
+  }
 }
 
 TEST_CASE("each parity packet repairs a lost video packet") {

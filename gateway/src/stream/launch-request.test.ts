@@ -11,13 +11,18 @@ test('a launch has the key, the channels and the mode', () => {
     key: 'ab'.repeat(16),
     keyId: 0xffff_fffe,
     channels: 6,
-    video: { widthPixels: 1920, heightPixels: 1080, framerate: 120, maxKbps: 200_000 },
+    video: { widthPixels: 1920, heightPixels: 1080, hasBars: true, framerate: 120, maxKbps: 200_000 },
   })
 })
 
 test("a missing or zero part of the mode is the game's own", () => {
   assert.deepEqual(read({}).video, { maxKbps: 200_000 })
-  assert.deepEqual(read({ mode: '640x480x0' }).video, { widthPixels: 640, heightPixels: 480, maxKbps: 200_000 })
+  assert.deepEqual(read({ mode: '640x480x0' }).video, {
+    widthPixels: 640,
+    heightPixels: 480,
+    hasBars: true,
+    maxKbps: 200_000,
+  })
 })
 
 test('old apps, 7.1 and invalid keys are refused with their cause', () => {

@@ -43,7 +43,7 @@ export const VALUE_CASES: readonly Case[] = [
     spec: {
       flavor: 'retroarch',
       runner: { workingDirectory: '~/Spiele und ROMs/größer', onExit: 'end' },
-      display: { refreshRateHz: 60, followPlayer: true },
+      display: { refreshRateHz: 60, followPlayer: true, pixelArt: true, aspectRatio: '4:3' },
       audio: { channels: 6, frameMs: 5 },
       input: { gamepads: 0 },
     },

@@ -256,6 +256,25 @@ test('a runner hears of the second rendition only on a connection that offers it
   ])
 })
 
+test("a player's size reaches each new runner, and ends when that player leaves", () => {
+  const sizes: unknown[] = []
+  using loop = new BitrateLoop({
+    log: createLogger('test', 'silent'),
+    seats: { of: () => undefined, isTaken: () => false },
+    send: (message) => sizes.push('size' in message && message.size),
+  })
+  const size = { widthPixels: 1_920, heightPixels: 1_080 }
+  const edge = loop.addEdge(() => undefined)
+  loop.start(DEFAULT_RANGE, true)
+  edge.set({ size })
+  loop.update()
+  loop.start(DEFAULT_RANGE, true)
+  loop.stop()
+  edge[Symbol.dispose]()
+  loop.start(DEFAULT_RANGE, true)
+  assert.deepEqual(sizes, [size, size, false])
+})
+
 const CAPS = [
   { atMs: 5_010, maxKbps: 2_000, pauseMs: 300 },
   { atMs: 8_000, maxKbps: 0 },

@@ -207,3 +207,21 @@ test('a room without a second rendition ignores requests for it', (t) => {
   room.ask(3_000)
   assert.deepEqual(room.commands, [])
 })
+
+test("a player's exact size holds at any bitrate and in both renditions, within the room's limit", (t) => {
+  const room = new Room(t, { videoMaxSize: '1920x1080' })
+  room.ask(500, true)
+  room.governor.onRelayTarget({ bitrateKbps: 500, size: { widthPixels: 3_840, heightPixels: 2_160 } })
+  room.run(10)
+  assert.deepEqual([room.governor.size, room.secondHeight], [{ widthPx: 1_920, heightPx: 1_080 }, 1_080])
+  room.governor.onRelayTarget({ bitrateKbps: 6_000 })
+  assert.deepEqual([room.governor.size, room.secondHeight], [room.screen, 720])
+})
+
+test('a desktop that viewers stretch keeps its size', (t) => {
+  const room = new Room(t, { aspectRatio: '4:3' })
+  room.governor.onRelayTarget({ bitrateKbps: 500 })
+  room.ask(500)
+  room.run(10)
+  assert.deepEqual([room.governor.size, room.secondHeight], [room.screen, 720])
+})

@@ -34,13 +34,15 @@ class Video:
         self._counts = dict.fromkeys(("received", "decoded", "errors", "missing", "keyFrames", "bytes"), 0)
         self._log: deque[Frame] = deque(maxlen=MAX_LOGGED_FRAMES)
         self._newest: av.VideoFrame | None = None
+        self._sizes: frozenset[str] = frozenset()
 
     def submit(self, frame: Frame, data: bytes) -> None:
         self._worker.submit(self._process, frame, data)
 
     def stats(self) -> dict[str, object]:
         width, height = (self._newest.width, self._newest.height) if self._newest else (0, 0)
-        return {**self._counts, "codec": self._codec, "widthPixels": width, "heightPixels": height}
+        size = {"widthPixels": width, "heightPixels": height, "sizes": sorted(self._sizes)}
+        return {**self._counts, "codec": self._codec, **size}
 
     def take_frames(self) -> list[Frame]:
         """Waits for the frames that are still being decoded."""
@@ -74,6 +76,7 @@ class Video:
             frames = self._decoder.decode(packet)
         except av.FFmpegError:
             return False
+        self._sizes |= {f"{frame.width}x{frame.height}" for frame in frames}
         if not frames or frames[-1].is_corrupt:
             return False
         self._newest = frames[-1]
