@@ -10,6 +10,15 @@ interface Latency {
   p95: number
 }
 
+/** How long sound waited on the viewer's device during the last second. */
+export interface SoundStats {
+  bufferMs: number
+  /** From the jitter buffer to the speakers, if the browser reports it. */
+  outputMs: number | undefined
+  /** Share of the sound that was missing and had to be made up, 0..100. */
+  concealedPercent: number | undefined
+}
+
 /** What a viewer knows of the last second. */
 export interface OverlayStats
   extends Record<
@@ -29,6 +38,7 @@ export interface OverlayStats
     Record<'codec' | 'decoder' | 'protocol', string | undefined> {
   room: { encoder: EncoderInfo | null; stats: StreamStats | null } | undefined
   rendition?: Rendition
+  sound?: SoundStats | undefined
   glassToGlassMs: Latency | undefined
   /** False if this browser has never reported a frame's capture time. */
   hasCaptureTime?: boolean
@@ -85,6 +95,7 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
     row('Decode', ms(sample.decodeMs), 'Mean time per frame'),
     row('Glass to glass', latency(sample.glassToGlassMs), clockNote(sample), true),
     row('Input to photon', latency(sample.inputToPhotonMs), 'From your input to the first picture that shows it'),
+    ...soundRows(sample),
     row('Dropped', count(sample.framesDropped), 'Frames that arrived here but were not shown'),
     row('Key frames', count(sample.keyFrames), 'Whole pictures since the stream began; made only on request'),
   ]
@@ -105,6 +116,15 @@ function renditionRows({ rendition = 'first' }: OverlayStats): OverlayRow[] {
   if (rendition === 'first') return []
   const value = rendition === 'second' ? 'second, lower quality' : 'none, sound only'
   return [row('Rendition', value, 'The first one needs more than your connection or your bitrate limit allows', true)]
+}
+
+/** A viewer that measures sound always has the row, so that the overlay does not jump during a stall. */
+function soundRows(sample: OverlayStats): OverlayRow[] {
+  if (!('sound' in sample)) return []
+  if (sample.sound === undefined) return [row('Sound delay', UNKNOWN, 'No sound was played in the last second')]
+  const { bufferMs, outputMs, concealedPercent } = sample.sound
+  const parts = `jitter buffer ${ms(bufferMs)}, output ${ms(outputMs)}; ${percent(concealedPercent)} concealed`
+  return [row('Sound delay', ms(bufferMs + (outputMs ?? 0)), `From arrival to the speakers: ${parts}`)]
 }
 
 /** The room's stats tell only the target of the first rendition. */

@@ -4,6 +4,7 @@
 
 import type { FrameEcho, GamepadRumble, IceServer, ViewerMessage } from '@nestri/protocol'
 import { MediaConnection, type Offer } from './media.ts'
+import { loadSoundWorker } from './sound-transform.ts'
 
 /** State of the media connection, for the status screens. */
 export type MediaState =
@@ -60,6 +61,8 @@ export class MediaPath {
 
   constructor(options: MediaPathOptions) {
     this.#options = options
+    // It loads while the page connects to the relay.
+    void loadSoundWorker()
   }
 
   get state(): MediaState {

@@ -14,7 +14,8 @@ import {
   MOTION_STREAM_ID,
   type RelayToViewer,
 } from '@nestri/protocol'
-import { hasDataChannels, refusedVideoCodec, withStereo } from './sdp.ts'
+import { hasDataChannels, hasSound, refusedVideoCodec, withStereo } from './sdp.ts'
+import { attachSoundWorker, loadSoundWorker } from './sound-transform.ts'
 import { surroundEdit } from './surround.ts'
 
 export type Offer = Extract<RelayToViewer, { type: 'offer' }>
@@ -70,6 +71,8 @@ export class MediaConnection {
     // The relay is ICE-lite with public candidates in its offer: it needs no server to be found, some networks do.
     const iceServers = [...options.iceServers]
     this.pc = new RTCPeerConnection({ bundlePolicy: 'max-bundle', rtcpMuxPolicy: 'require', iceServers })
+    // Spectators do not react to the sound, so they keep a longer buffer and fewer gaps.
+    if (options.player) this.pc.ontrack = attachSoundWorker
     this.pc.onconnectionstatechange = () => {
       if (!this.#closed) options.handlers.onPath(this.pc.connectionState)
     }
@@ -92,6 +95,7 @@ export class MediaConnection {
   /** Applies an offer and returns the answer. Offers are applied one after the other by the caller. */
   async answer(offer: Offer): Promise<Answered> {
     const edit = await surroundEdit(offer.sdp)
+    if (this.#options.player && hasSound(offer.sdp)) await loadSoundWorker()
     await this.pc.setRemoteDescription({ type: 'offer', sdp: edit(offer.sdp) })
     if (this.#options.player && hasDataChannels(offer.sdp)) this.#openChannels(offer.echoStreamId)
     const answer = await this.pc.createAnswer()

@@ -6,6 +6,11 @@ export function hasDataChannels(sdp: string): boolean {
   return /^m=application [1-9]/m.test(sdp)
 }
 
+/** Whether the description carries sound. */
+export function hasSound(sdp: string): boolean {
+  return /^m=audio [1-9]/m.test(sdp)
+}
+
 /**
  * The video codec that an answer turned down, e.g. `H264`, or undefined where video is accepted or absent: a browser
  * without a decoder answers with port 0 (RFC 3264 §6).

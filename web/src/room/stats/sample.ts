@@ -2,6 +2,8 @@
 // Computes per-second stats from two results of `RTCPeerConnection.getStats()` (W3C webrtc-stats). Pure. Browsers omit
 // members, so each is checked, and an unknown value is undefined, never 0.
 
+import type { SoundStats } from '@nestri/protocol/viewer'
+
 /** One entry of an `RTCStatsReport`, as untyped as it comes. */
 export type StatsEntry = Readonly<Record<string, unknown>>
 
@@ -13,6 +15,8 @@ export interface Reading {
   streamId: string
   video: StatsEntry
   audio: StatsEntry | undefined
+  /** The browser's sound output. */
+  playout: StatsEntry | undefined
   codec: StatsEntry | undefined
   pair: StatsEntry | undefined
   local: StatsEntry | undefined
@@ -53,6 +57,8 @@ export interface ViewerStats {
   protocol: string | undefined
   /** Energy of the sound since the stream began (webrtc-stats totalAudioEnergy). */
   audioEnergy: number | undefined
+  /** Undefined while no sound is played. */
+  sound: SoundStats | undefined
 }
 
 /** Picks what belongs to the video track `trackId` from a report, or undefined before its first packet. */
@@ -63,28 +69,32 @@ export function readReport(
   const all = [...entries]
   const byId = (id: unknown): StatsEntry | undefined => all.find((entry) => entry['id'] === id)
   const inbound = all.filter((entry) => entry['type'] === 'inbound-rtp')
-  // A replaced producer may leave the entry of its SSRC behind: the one that packets come for is meant.
-  const video = inbound
-    .filter((entry) => entry['kind'] === 'video' && entry['trackIdentifier'] === options.trackId)
-    .toSorted(
-      (a, b) => (count(b, 'lastPacketReceivedTimestamp') ?? 0) - (count(a, 'lastPacketReceivedTimestamp') ?? 0),
-    )[0]
+  const video = newest(
+    inbound.filter((entry) => entry['kind'] === 'video' && entry['trackIdentifier'] === options.trackId),
+  )
   if (video === undefined) return undefined
   const transport = byId(video['transportId'])
   const pair =
     byId(transport?.['selectedCandidatePairId']) ??
     all.find((entry) => entry['type'] === 'candidate-pair' && entry['nominated'] === true)
-  const audio = inbound.filter((entry) => entry['kind'] === 'audio')
+  const audio = newest(inbound.filter((entry) => entry['kind'] === 'audio'))
   return {
     atMs: options.atMs,
     streamId: `${options.trackId} ${count(video, 'ssrc') ?? ''}`,
     video,
-    audio: audio.toSorted((a, b) => (count(b, 'packetsReceived') ?? 0) - (count(a, 'packetsReceived') ?? 0))[0],
+    audio,
+    playout: all.find((entry) => entry['type'] === 'media-playout'),
     codec: byId(video['codecId']),
     pair,
     local: byId(pair?.['localCandidateId']),
     remote: byId(video['remoteId']),
   }
+}
+
+/** The entry that got a packet last. A replaced producer may leave the entry of its SSRC behind. */
+function newest(entries: readonly StatsEntry[]): StatsEntry | undefined {
+  const lastMs = (entry: StatsEntry): number => count(entry, 'lastPacketReceivedTimestamp') ?? 0
+  return entries.toSorted((a, b) => lastMs(b) - lastMs(a))[0]
 }
 
 /** Figures of the time between two readings of the same track. */
@@ -122,6 +132,20 @@ export function statsBetween(before: Reading, after: Reading): ViewerStats {
     nackCount: count(video, 'nackCount'),
     protocol: word(after.local, 'protocol'),
     audioEnergy: count(after.audio, 'totalAudioEnergy'),
+    sound: soundBetween(before, after),
+  }
+}
+
+function soundBetween(before: Reading, after: Reading): SoundStats | undefined {
+  const mean = (entry: 'audio' | 'playout', sum: string, samples: string): number | undefined =>
+    divide(difference(before[entry], after[entry], sum), difference(before[entry], after[entry], samples))
+  const bufferMs = times1000(mean('audio', 'jitterBufferDelay', 'jitterBufferEmittedCount'))
+  if (bufferMs === undefined) return undefined
+  const concealed = mean('audio', 'concealedSamples', 'totalSamplesReceived')
+  return {
+    bufferMs,
+    outputMs: times1000(mean('playout', 'totalPlayoutDelay', 'totalSamplesCount')),
+    concealedPercent: concealed === undefined ? undefined : 100 * concealed,
   }
 }
 
