@@ -27,9 +27,9 @@ export interface AudioOptions {
 }
 
 const READY_MS = 15_000
-/** Latency that the server asks of both sides, in ms. */
-const FRAGMENT_MS = 10
 const RATE_HZ = 48_000
+/** PipeWire's cycle in samples: one Opus frame of 10 ms. Half of it costs more CPU and is hardly earlier. */
+const QUANTUM = 480
 
 /** The sound server; offers PULSE_SERVER, and where PipeWire is or would be: a game must not find that of the machine. */
 export function audioStep(options: AudioOptions): Step {
@@ -103,7 +103,11 @@ function pulseAudioArgs(socket: string, channels: number): string[] {
     ...quiet,
     // The socket lies in a folder that other users cannot enter.
     ...['-L', `module-native-protocol-unix auth-anonymous=1 socket=${socket}`],
-    ...['-L', `module-null-sink sink_name=${SINK} ${format} sink_properties=device.description=${SINK}`],
+    // With rewinds, the monitor holds sound back, and an unused sink sleeps for 2 s before it serves a new stream.
+    ...['-L', `module-null-sink sink_name=${SINK} ${format} norewinds=1 sink_properties=device.description=${SINK}`],
+    // The sink renders a little too much whenever a game's write ends inside a cycle. Its cycles then drift against the
+    // Opus frames, which adds 5 ms of jitter. This unused sink feeds it silence in whole cycles, and so keeps them exact.
+    ...['-L', `module-remap-sink master=${SINK} sink_name=${SINK}-pace`],
   ]
 }
 
@@ -115,7 +119,11 @@ const MICROPHONE_MODULES: readonly string[] = [
 
 function pipeWire({ folder, channels, microphone }: AudioOptions): Program[] {
   const configuration = pipeWireConfiguration(channels) + (microphone ? PIPEWIRE_MICROPHONE : '')
-  writeFiles(folder, { 'pipewire/pipewire.conf.d/nestri.conf': configuration, ...NO_HARDWARE })
+  writeFiles(folder, {
+    'pipewire/pipewire.conf.d/nestri.conf': configuration,
+    'pipewire/pipewire-pulse.conf.d/nestri.conf': PIPEWIRE_PULSE,
+    ...NO_HARDWARE,
+  })
   // The server, what connects streams to the sink, and what speaks PulseAudio's protocol.
   const [server = '', ...others] = SOUND_PROGRAMS.pipewire.filter((program) => program !== 'pactl')
   const socket = join(folder, 'pipewire-0')
@@ -123,6 +131,14 @@ function pipeWire({ folder, channels, microphone }: AudioOptions): Program[] {
   const wait = ['-c', 'until [ -S "$1" ]; do sleep 0.02; done; exec "$2"', 'sh', socket]
   return [{ command: server, args: [] }, ...others.map((program) => ({ command: 'sh', args: [...wait, program] }))]
 }
+
+/** A game's buffer is at least one cycle plus two requests. Small requests keep it at 15 ms. */
+const PIPEWIRE_PULSE = `pulse.properties = {
+  pulse.min.req = ${QUANTUM / 4}/${RATE_HZ}
+  pulse.default.req = ${QUANTUM / 4}/${RATE_HZ}
+  pulse.min.frag = ${QUANTUM / 2}/${RATE_HZ}
+}
+`
 
 /** WirePlumber links streams and sink here and nothing else: it looks for no device and needs no D-Bus. 0.4 reads the first two. */
 const NO_HARDWARE: Readonly<Record<string, string>> = {
@@ -171,15 +187,16 @@ const PIPEWIRE_MICROPHONE = `context.modules = [
 ]
 `
 
-/** A fragment for PipeWire's configuration: the sink, and a quantum of 10 ms. Pure. */
+/** A fragment for PipeWire's configuration: the sink, and a fixed cycle, which it would otherwise round down to 256. Pure. */
 function pipeWireConfiguration(channels: number): string {
-  const quantum = (RATE_HZ * FRAGMENT_MS) / 1000
   const positions = channels === 1 ? 'MONO' : ['FL', 'FR', 'FC', 'LFE', 'RL', 'RR'].slice(0, channels).join(' ')
   return `context.properties = {
   support.dbus = false
   default.clock.rate = ${RATE_HZ}
-  default.clock.quantum = ${quantum}
-  default.clock.max-quantum = ${quantum}
+  clock.power-of-two-quantum = false
+  default.clock.quantum = ${QUANTUM}
+  default.clock.min-quantum = ${QUANTUM}
+  default.clock.max-quantum = ${QUANTUM}
 }
 context.objects = [
   { factory = adapter

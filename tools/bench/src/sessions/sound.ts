@@ -27,7 +27,7 @@ const ROOM = 'beep'
 /** The jitter buffer starts long, and first has to forget the busy start of the page. */
 const WARM_UP_MS = 8_000
 /** No multiple of a video frame or a sound buffer, so that the presses meet all of their phases. */
-const PRESS_EVERY_MS = 403
+const PRESS_EVERY_MS = 803
 /** A beep that is over a second late must still come before the next press. */
 const SLOW_PRESS_EVERY_MS = 1_403
 const STALL_EVERY_MS = 4_000
@@ -94,8 +94,8 @@ export async function measureSound({ root = ROOT, server = 'pulseaudio' }: Sound
   const presses = await recordPresses(page)
   await pause(WARM_UP_MS)
 
-  const clean = await play(page, presses, 40)
-  const [stalling] = await Promise.all([play(page, presses, 40), stallRepeatedly(proxies, 4)])
+  const clean = await play(page, presses, 20)
+  const [stalling] = await Promise.all([play(page, presses, 20), stallRepeatedly(proxies, 4)])
   await stall(proxies, 1_000)
   // The second of three presses comes 3 s after the stall.
   await pause(3_000 - SLOW_PRESS_EVERY_MS)
