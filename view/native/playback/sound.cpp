@@ -1,19 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sound.h"
 
-#include <algorithm>
-
 namespace nestri::view {
 namespace {
 
 constexpr int kRateHz = 48'000;
 constexpr int kSurroundChannels = 6;
-/// Of one channel, like the limits below.
-constexpr uint32_t kBytesPerMs = kRateHz / 1000 * 2;
-/// If so much has waited all through kWatchedPackets, one of them is left out.
-constexpr uint32_t kSpareBytes = 20 * kBytesPerMs;
-constexpr int kWatchedPackets = 100;
-constexpr uint32_t kMostQueuedBytes = 120 * kBytesPerMs;
+constexpr uint32_t kMostQueuedSamples = 120 * SoundTrimmer::kSamplesPerMs;
 
 }  // namespace
 
@@ -48,12 +41,13 @@ void Speaker::play(Bytes samples, int channels) {
     return;
   if (device_ == 0 || isMuted)
     return;
-  const uint32_t waiting = SDL_GetQueuedAudioSize(device_) / static_cast<uint32_t>(channels);
-  if (waiting > kMostQueuedBytes)
+  const auto sampleBytes = static_cast<uint32_t>(channels) * 2;
+  uint32_t queued = SDL_GetQueuedAudioSize(device_) / sampleBytes;
+  if (queued > kMostQueuedSamples) {
     SDL_ClearQueuedAudio(device_);
-  leastBytes_ = std::min(leastBytes_, waiting);
-  packets_ = (packets_ + 1) % kWatchedPackets;
-  if (packets_ == 0 && std::exchange(leastBytes_, UINT32_MAX) > kSpareBytes)
+    queued = 0;
+  }
+  if (trimmer_.skips(queued, static_cast<uint32_t>(samples.size()) / sampleBytes))
     return;
   SDL_QueueAudio(device_, samples.data(), static_cast<Uint32>(samples.size()));
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "native/receive/pipeline.h"
+#include "sound_trimmer.h"
 
 #include <SDL.h>
 
@@ -23,9 +24,7 @@ class Speaker {
 
   SDL_AudioDeviceID device_ = 0;
   int channels_ = 0;
-  /// The least that has waited, of so many packets.
-  uint32_t leastBytes_ = 0;
-  int packets_ = 0;
+  SoundTrimmer trimmer_;
 };
 
 /// Listens for as long as it exists.
