@@ -31,13 +31,13 @@ function recordFlashes(presses: Press[]): void {
   const video = document.querySelector('video')
   const pixel = new OffscreenCanvas(1, 1).getContext('2d', { willReadFrequently: true })
   if (video === null || pixel === null) throw new Error('the page has no video')
-  let wasWhite = false
   const onFrame: VideoFrameRequestCallback = (_, { presentationTime, width, height }) => {
-    pixel.drawImage(video, width / 2, height / 2, 8, 8, 0, 0, 1, 1)
-    const isWhite = (pixel.getImageData(0, 0, 1, 1).data[0] ?? 0) > 128
     const press = presses.at(-1)
-    if (press !== undefined && isWhite && !wasWhite) press.flashMs ??= presentationTime
-    wasWhite = isWhite
+    // Reading a frame is expensive, so only a press that still waits for its flash does it.
+    if (press !== undefined && press.flashMs === undefined) {
+      pixel.drawImage(video, width / 2, height / 2, 8, 8, 0, 0, 1, 1)
+      if ((pixel.getImageData(0, 0, 1, 1).data[0] ?? 0) > 128) press.flashMs = presentationTime
+    }
     video.requestVideoFrameCallback(onFrame)
   }
   video.requestVideoFrameCallback(onFrame)

@@ -13,6 +13,7 @@ import {
   ROOT,
   roomIsLive,
   runnerEnv,
+  SMALL_WINDOW,
   startProgram,
 } from '@nestri/e2e'
 import type { SoundServer } from '@nestri/protocol'
@@ -25,7 +26,7 @@ import { type Press, recordPresses } from './sound-probe.ts'
 
 const ROOM = 'beep'
 /** The jitter buffer starts long, and first has to forget the busy start of the page. */
-const WARM_UP_MS = 8_000
+const WARM_UP_MS = 12_000
 /** No multiple of a video frame or a sound buffer, so that the presses meet all of their phases. */
 const PRESS_EVERY_MS = 803
 /** A beep that is over a second late must still come before the next press. */
@@ -90,6 +91,8 @@ export async function measureSound({ root = ROOT, server = 'pulseaudio' }: Sound
   await using proxies = await openMediaProxies(relay, ROOM, openUdpProxyProcess)
   await using browser = await openBrowser()
   const page = await proxies.openPage(browser, 'player')
+  // Painting a large flash in software would take the CPU from the sound at the moment of its beep.
+  await page.setViewportSize(SMALL_WINDOW)
   await page.locator('.play').click()
   const presses = await recordPresses(page)
   await pause(WARM_UP_MS)
