@@ -42,19 +42,22 @@ interface Stall {
 export class StallFilter {
   #newest: (Arrival & { timestamp: number }) | undefined
   #passed: Arrival[] = []
+  #lastAtMs = 0
   #stalls: Stall[] = []
   #backlog: { usualMs: number; untilMs: number } | undefined
 
   /** Whether the packet with this RTP timestamp is played. `atMs` is its arrival on a monotonic clock. */
   passes(timestamp: number, atMs: number): boolean {
     const before = this.#newest ?? { timestamp, atMs, delayMs: 0 }
+    const gapMs = atMs - this.#lastAtMs
+    this.#lastAtMs = atMs
     // The signed 32-bit difference survives a wrap.
     const mediaMs = ((timestamp - before.timestamp) | 0) / TICKS_PER_MS
     if (mediaMs < 0 && mediaMs > -REORDER_MS) return true
     const growthMs = mediaMs < 0 ? 0 : atMs - before.atMs - mediaMs
     const packet = { timestamp, atMs, delayMs: before.delayMs + growthMs }
     this.#newest = packet
-    if (growthMs > STALL_MS) this.#onStall(atMs, growthMs)
+    if (growthMs > STALL_MS && gapMs > STALL_MS) this.#onStall(atMs, growthMs)
     if (this.#isBacklog(packet, growthMs)) return false
     this.#backlog = undefined
     this.#passed.push(packet)

@@ -60,6 +60,24 @@ test('figures of a second are the differences of two readings', () => {
   assert.equal(stats.audioEnergy, 0.5)
 })
 
+test("the sound's delay is that of the last second and of the newest stream", () => {
+  const at = (seconds: number, jitterBufferDelay: number, concealedSamples: number): Reading => {
+    const samples = 48_000 * seconds
+    const counts = {
+      jitterBufferDelay,
+      concealedSamples,
+      jitterBufferEmittedCount: samples,
+      totalSamplesReceived: samples,
+    }
+    const audio = { type: 'inbound-rtp', kind: 'audio', lastPacketReceivedTimestamp: seconds, ...counts }
+    const playout = { type: 'media-playout', totalPlayoutDelay: samples / 50, totalSamplesCount: samples }
+    return read([...report(), audio, playout], 1_000 * seconds)
+  }
+  const first = at(1, 9_000, 0)
+  assert.deepEqual(statsBetween(first, at(2, 10_440, 960)).sound, { bufferMs: 30, outputMs: 20, concealedPercent: 2 })
+  assert.equal(statsBetween(first, first).sound, undefined)
+})
+
 test('a report without the shown track is no reading', () => {
   assert.equal(readReport(report(), { trackId: 'other', atMs: 0 }), undefined)
   assert.equal(readReport([], { trackId: 'track', atMs: 0 }), undefined)
