@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads the page's sound worker and attaches it to receivers. If it is missing, the browser gets the sound directly.
 
+// oxlint-disable-next-line import/default -- Vite provides the URL as the default export.
 import workerUrl from './sound-worker.ts?worker&url'
 
 /** The longest that a connection waits for the worker. Its script normally arrives before the relay's offer. */
