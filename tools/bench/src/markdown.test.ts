@@ -97,7 +97,8 @@ test("no recorded time, rate or memory size has a target, except the gateway's t
   const rows = reports.flatMap((one) => one.rows).filter(({ unit }) => absolute.has(unit))
   assert.ok(rows.length > 100)
   assert.deepEqual(
-    rows.filter(({ target }) => target !== null).map(({ name }) => name),
+    // The sound's delay follows from buffer lengths.
+    rows.filter(({ name, target }) => target !== null && !name.startsWith('sound-behind')).map(({ name }) => name),
     ['later-than-view', 'gateway-cpu'],
   )
 })

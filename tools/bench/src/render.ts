@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes docs/benchmarks.md, its plots and tools/bench/README.md from tools/bench/results/ and tools/bench/notes.md.
+// It also updates the figures of real games in README.md and docs/choosing.md.
 
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
@@ -7,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { BENCH_TEXTS, HEADLINES } from './bench-texts.ts'
 import { parseNotes, renderPage, renderPlots, renderReadme, type Sources } from './markdown.ts'
 import { parseReport, type Report } from './report.ts'
+import { withCpuFigures, withSizingTable } from './sessions/sizing.ts'
 
 /** Where the committed reports are. */
 export const RESULTS: string = fileURLToPath(new URL('../results/', import.meta.url))
@@ -40,6 +42,10 @@ export async function render(): Promise<Map<string, string>> {
     [README, renderReadme(sources(dirname(README)))],
   ])
   for (const [name, svg] of renderPlots(BENCH_TEXTS, reports)) files.set(join(DOCS, 'img', name), svg)
+  const sessions = reports.find(({ bench }) => bench === 'sessions')?.rows ?? []
+  const [choosing, front] = [join(DOCS, 'choosing.md'), join(DOCS, '../README.md')]
+  files.set(choosing, withSizingTable(await readFile(choosing, 'utf8'), sessions))
+  files.set(front, withCpuFigures(await readFile(front, 'utf8'), sessions))
   return files
 }
 

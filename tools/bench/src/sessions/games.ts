@@ -36,7 +36,9 @@ function launcherOf(root: string): string[] {
 /** The default room. `unwatchedPercent` is that of runner and sound server, before the first player. */
 export async function measureDoom(root: string, timing: Timing): Promise<Session> {
   await using home = await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))
-  const file = await readFile(`${root}examples/local-room.yaml`, 'utf8')
+  const example = await readFile(`${root}examples/local-room.yaml`, 'utf8')
+  // A paused game would leave the sound server nothing to do.
+  const file = example.replace('pauseWithoutPlayers: true', 'pauseWithoutPlayers: false')
   await using room = await openLauncher(file, { HOME: home.path }, [], launcherOf(root))
   const unwatchedPercent = await measureUnwatched(room.program, timing, isStreaming)
   await using browser = await openBrowser()

@@ -17,6 +17,7 @@ function figure(rows: Rows, name: string, divisor = 1, digits = 0): string | und
 /** docs/choosing.md with its table of games replaced. */
 export function withSizingTable(page: string, rows: Rows): string {
   const games = rows.flatMap(({ name }) => (name.endsWith(RELEASE) ? [] : (/^cpu (.+)/.exec(name)?.[1] ?? [])))
+  if (games.length === 0) return page
   const lines = games.map((game) => {
     const cells = [
       LABELS[game] ?? `the example ${game}`,

@@ -19,7 +19,7 @@ one run, and \`--only doom\` measures one case. The targets are for a machine wi
     memory: 'The same processes, with shared pages divided among their users (PSS).',
     video: 'Video that the player receives.',
     'frame-cpu': 'CPU time of the session for each decoded frame.',
-    'unwatched-cpu': 'Runner and sound server, before anybody has connected.',
+    'unwatched-cpu': 'Runner and sound server, before anybody has connected. Pausing is off, so the game runs.',
     'left-cpu': 'The whole session, after its player has closed the page.',
     ratio: `Ours divided by that of \`${RELEASE}\` in the same run.`,
     vsync: 'What `glxgears` draws in a room of 30 frames a second, whose desktop has 60 Hz.',
