@@ -11,6 +11,7 @@ if doctest.found()
     'payloaders_test.cpp',
     'pixels_test.cpp',
     'receiver_test.cpp',
+    'sound_test.cpp',
     '..' / shared / 'input/input_sender.cpp',
     '../window/pixel_writer.cpp',
     '..' / shared / 'receive/rtcp.cpp',
