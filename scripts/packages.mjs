@@ -166,6 +166,7 @@ export const testPackages = {
   gxmessage: 'a program of GTK that takes text',
   'mesa-vulkan-drivers': 'lavapipe, on which Zink draws without a GPU',
   'mesa-utils': 'OpenGL programs that name their renderer',
+  'gstreamer1.0-x': 'replays a recorded game for bench:sessions',
   xterm: 'one without any toolkit',
   xdotool: 'presses keys and moves the mouse in the window of `nestri view`',
   weston: 'shows that window by Wayland',
