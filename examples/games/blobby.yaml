@@ -32,5 +32,5 @@ spec:
     gpu: {mode: auto}
     sandbox: {network: none}
     resources:
-      requests: {cpu: 250m, memory: 512Mi}
+      requests: {cpu: "1", memory: 512Mi}
       limits: {memory: 2Gi}

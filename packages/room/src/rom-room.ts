@@ -36,6 +36,8 @@ const WITHOUT_GRID =
 const WITH_BORDER = /^(mesen|bluemsx) |^(mgba|sameboy|vbam|bsnes\w*|mesen-s) .*Game Boy( Color)?$/
 /** Three times the rows of a television keep uneven pixels from showing. */
 const TELEVISION = { widthPixels: 960, heightPixels: 720 }
+/** `bench:sessions` measures this size. The requests of larger systems are estimates. */
+const GAME_BOY_PIXELS = 320 * 288
 /** Their emulators need several times the CPU of the other 2D systems. */
 const DEMANDING = /Nintendo DS|32X|^bsnes|^mesen/
 
@@ -61,6 +63,8 @@ export function romRoom(system: string, core: string): RomRoom | undefined {
   const [, widthPixels, heightPixels, aspectRatio] = grid
   return {
     display: { ...display, widthPixels, heightPixels, pixelArt: true, ...(aspectRatio && { aspectRatio }) },
-    requests: DEMANDING.test(emulator) ? large : { cpu: '750m', memory: '512Mi' },
+    requests: DEMANDING.test(emulator)
+      ? large
+      : { cpu: widthPixels * heightPixels <= GAME_BOY_PIXELS ? '500m' : '750m', memory: '512Mi' },
   }
 }
