@@ -32,7 +32,7 @@ export function playedRows(game: string, runs: readonly Played[], leastFps?: num
 }
 
 /** Each ratio is the median of the pairs' own ratios. */
-export function sessionRows(game: keyof typeof TARGETS, pairs: readonly Pair<Session>[]): Row[] {
+export function sessionRows(game: 'doom' | 'rom', pairs: readonly Pair<Session>[]): Row[] {
   const { fps, frameRatio, unwatched, unwatchedRatio } = TARGETS[game]
   const ours = pairs.map((pair) => pair.ours)
   const released = pairs.map((pair) => pair.released)
