@@ -17,10 +17,10 @@ const PERIOD_KBIT = VIDEO.bitrateKbps / VIDEO.framerateFps
 
 /** VA-API needs a key frame for each change, so its frames keep the room's size. */
 const CASES = [
-  { name: 'nestrix264enc', least: 1.2 },
-  { name: 'x264enc', least: 1.2 },
-  { name: 'openh264enc', least: 1.2 },
-  { name: 'vp8enc', codec: 'vp8', least: 1.2 },
+  { element: 'nestrix264enc', least: 1.2 },
+  { element: 'x264enc', least: 1.2 },
+  { element: 'openh264enc', least: 1.2 },
+  { element: 'vp8enc', codec: 'vp8', least: 1.2 },
   { card: 'nvidia', least: 1.05 },
   { card: 'amd', least: 0.5 },
 ] as const
