@@ -38,7 +38,8 @@ function formatVideo(room: RoomInfo): string {
   if (isElsewhere(room) && room.state === 'live') return 'On another relay'
   if (room.encoder === null) return room.reason === '' ? 'No video yet' : room.reason
   const codec = { h264: 'H.264', h265: 'H.265', av1: 'AV1', vp8: 'VP8' }[room.encoder.codec]
-  const fps = room.stats === null || room.stats.resting === true ? '' : `, ${Math.round(room.stats.framesPerSecond)} fps`
+  const fps =
+    room.stats === null || room.stats.resting === true ? '' : `, ${Math.round(room.stats.framesPerSecond)} fps`
   const by = room.encoder.type === 'hardware' ? 'GPU' : 'CPU'
   return `${codec}${fps}, encoded on the ${by}`
 }
