@@ -126,6 +126,11 @@ export const parts = [
     what: "the library's journeys on a cluster",
   },
   {
+    name: 'library-pause',
+    group: 'library',
+    what: "a game pauses on a cluster, and starts with the last release's runner image",
+  },
+  {
     name: 'moonlight-machine',
     group: 'moonlight',
     what: "Moonlight's protocol core pairs and plays on one machine",
