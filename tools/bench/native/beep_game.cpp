@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // An ordinary SDL game for timing sound: it hums, turns white while a key is down, and beeps at each press.
-#include <SDL.h>
+#include <SDL2/SDL.h>
 
 #include <atomic>
 #include <cmath>
