@@ -62,7 +62,9 @@ test('a save follows its renamed and packed ROM, and a hidden namesake keeps its
 test('a found ROM pauses without a player, and saves its state when it is ended then', { skip }, async () => {
   await using user = new HostUser()
   user.put('roms/gb/Tennis.gb', cartridge('one'))
-  assert.equal(await play(user, 'Tennis.gb', '"isPaused":true'), 1)
+  assert.equal(await play(user, 'Tennis.gb', '"isPaused":true,"pauseSeconds":3600'), 1)
+  const settings = `${user.home}/.local/share/nestri/homes/host/.config/retroarch/retroarch.cfg`
+  assert.match(readFileSync(settings, 'utf8'), /^autosave_interval = "1"$/m)
   const states = globSync(`${user.home}/.local/share/nestri/homes/host/.config/retroarch/**/*.state.auto`)
   assert.deepEqual(
     states.map((file) => statSync(file).size > 0),

@@ -35,7 +35,7 @@ export class RomViews {
   /** Reads no file of the ROM, so `cover` changes only with the cover's path. */
   async of(listed: ListedRom): Promise<Game> {
     const { id, formerIds, rom, start } = listed
-    const { groups, home, seats, system, needsKeyboard, problem, sandbox } = await this.#commonOf(listed)
+    const { groups, home, seats, system, needsKeyboard, pauseSeconds, problem, sandbox } = await this.#commonOf(listed)
     // What an earlier release shared keeps the name and the seats that its players know.
     const isOld = this.#choices?.wasSharedEarlier(id) === true
     return {
@@ -49,6 +49,7 @@ export class RomViews {
       system,
       description: rom.description,
       needsKeyboard,
+      pauseSeconds,
       isEmulated: !start.emulator.isFlatpak,
       cover: rom.cover && crc32(rom.cover).toString(36),
       problem: romProblem(listed, this.#choices) ?? problem,

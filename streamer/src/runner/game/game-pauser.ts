@@ -5,8 +5,8 @@
 import { NOBODY } from '../../stream/audience.ts'
 import type { Audience } from '../../stream/audience.ts'
 
-/** The game reads the release of held keys meanwhile, and a move to another relay does not interrupt it. */
-export const PAUSE_AFTER_MS = 1_000
+/** Meanwhile the game reads the release of held keys, RetroArch writes its save, and a move to another relay ends. */
+export const PAUSE_AFTER_MS = 1_200
 /** A game that nobody has played yet may still be loading behind its window. */
 export const LOADING_MS = 10_000
 

@@ -13,7 +13,7 @@ import { probeSandbox } from '../../system/sandbox-probe.ts'
 import { gameStart } from '../home/working-directory.ts'
 import { startBus } from './bus.ts'
 import { prepareFlatpakRetroArch, withFlatpakGamepads } from './flatpak.ts'
-import { prepareRetroArch } from './retroarch.ts'
+import { prepareRetroArch, saveBeforePauses } from './retroarch.ts'
 import { linkBios } from './retroarch-bios.ts'
 import { adoptDiscSave } from './retroarch-discs.ts'
 import { separateSaves } from './retroarch-saves.ts'
@@ -101,6 +101,8 @@ async function retroArchCommand(
   const { launchCommand: command, libraryFolder } = settings
   const [romFolder, cwd] = [gameFolder || libraryFolder, gameFolder || (env['HOME'] ?? '')]
   await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareRetroArch(env, romFolder, command))
+  if (settings.pauseWithoutPlayers)
+    await orWarn(warn, 'RetroArch may hold a save back during a pause', () => saveBeforePauses(env))
   await orWarn(warn, 'RetroArch may miss its BIOS files', () => linkBios(env))
   const consequence = 'RetroArch may miss older saves, or mix up those of ROMs with the same name'
   const sorted = (await orWarn(warn, consequence, () => separateSaves({ env, command, cwd, romFolder }))) ?? command

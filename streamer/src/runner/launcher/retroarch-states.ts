@@ -16,7 +16,7 @@ import type { Rom } from './retroarch-roms.ts'
 
 const STATE_SUFFIX = '.state.auto'
 const SORT_BY_CORE = 'sort_savefiles_enable'
-/** At a clean exit, RetroArch writes the battery save just after the state. During play it does so only every 10 s. */
+/** At a clean exit, RetroArch writes the battery save just after the state. A new run takes longer to change it. */
 const SAME_EXIT_MS = 5_000
 /** It also marks a home whose automatic states are ours, unless it says `isOutsideLibrary`. */
 const RECORD_FILE = 'nestri-states.json'

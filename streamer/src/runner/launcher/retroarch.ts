@@ -64,6 +64,17 @@ export function prepareRetroArch(
   addProfile(config)
 }
 
+/**
+ * Players save and then leave, and a paused RetroArch writes nothing. So it has to write a changed save before the pause
+ * begins. Another interval than our first one is the player's, and stays.
+ * @throws {Error} if the home cannot be written
+ */
+export function saveBeforePauses(env: Readonly<Record<string, string>>): void {
+  const config = new RetroArchConfig(env)
+  if (Number(config.get('autosave_interval')) === FIRST_SETTINGS['autosave_interval'])
+    config.set({ autosave_interval: 1 })
+}
+
 /** RetroArch reads the driver's subfolder if that has any profile, and otherwise the folder itself. */
 export function addProfile(config: RetroArchConfig): void {
   const base = config.pathOf('joypad_autoconfig_dir', 'autoconfig')
