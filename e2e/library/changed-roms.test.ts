@@ -23,8 +23,8 @@ function cartridge(name: string): Buffer {
     .fill(name, 0x1000)
 }
 
-/** Plays a ROM in a newly started library, and returns how many boots its save has counted. */
-async function play(user: HostUser, name: string, until = '"step":"ready"'): Promise<number> {
+/** Plays a ROM in a newly started library until its save has counted `boots`, and returns the count at the end. */
+async function play(user: HostUser, name: string, boots: number, until = '"step":"ready"'): Promise<number> {
   const library = await TestLibrary.open(user)
   await using launcher = library.launcher
   const key = `ROMs\n${user.home}/roms/gb/${name}`
@@ -36,9 +36,12 @@ async function play(user: HostUser, name: string, until = '"step":"ready"'): Pro
   const saves = `${user.home}/.local/share/nestri/homes/host/.config/retroarch/saves/**/*.srm`
   const written = () => globSync(saves).find((file) => statSync(file).mtimeMs > startMs)
   const isReady = async () => JSON.stringify(await library.view('state')).includes(until)
-  await whileRunning(launcher, 'a save', async () => (await isReady()) && written() !== undefined)
+  const counted = () => (readFileSync(written() ?? '').at(0) ?? Number.NaN) + 1
+  // An inherited save is written before the game has booted.
+  const hasBooted = async () => (await isReady()) && written() !== undefined && counted() === boots
+  await whileRunning(launcher, `boot ${boots} of ${name}`, hasBooted)
   await launcher[Symbol.asyncDispose]()
-  return (readFileSync(written() ?? '').readUInt8() + 1) % 256
+  return counted()
 }
 
 test('a save follows its renamed and packed ROM, and a hidden namesake keeps its own', { skip }, async () => {
@@ -55,14 +58,14 @@ test('a save follows its renamed and packed ROM, and a hidden namesake keeps its
     [`${zip} Court.zip Court.gb ../../extra; rm Court.gb`, 'Court.zip', 3],
   ] as const) {
     execFileSync('sh', ['-ec', change], { cwd: join(user.home, 'roms/gb') })
-    assert.equal(await play(user, name), count, change)
+    assert.equal(await play(user, name, count), count, change)
   }
 })
 
 test('a found ROM pauses without a player, and saves its state when it is ended then', { skip }, async () => {
   await using user = new HostUser()
   user.put('roms/gb/Tennis.gb', cartridge('one'))
-  assert.equal(await play(user, 'Tennis.gb', '"isPaused":true,"pauseSeconds":3600'), 1)
+  assert.equal(await play(user, 'Tennis.gb', 1, '"isPaused":true,"pauseSeconds":3600'), 1)
   const settings = `${user.home}/.local/share/nestri/homes/host/.config/retroarch/retroarch.cfg`
   assert.match(readFileSync(settings, 'utf8'), /^autosave_interval = "1"$/m)
   const states = globSync(`${user.home}/.local/share/nestri/homes/host/.config/retroarch/**/*.state.auto`)
