@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { StreamStats } from '@nestri/protocol'
-import { pause, waitFor } from '@nestri/runtime'
+import { listProcesses, pause, waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { difference, look, showsPicture } from '../support/game-picture.ts'
 import { inboundStats, LONG, openBrowser, openPage, openRelay, openRunner, SMALL_WINDOW } from '../support/index.ts'
@@ -68,3 +68,20 @@ for (const server of LONG ? ['pulseaudio', 'pipewire'] : ['pulseaudio']) {
     assert.equal((await relay.room(ROOM))?.stats?.keyFrames.start, 1)
   })
 }
+
+test('a game that is killed while paused starts again', {
+  skip: !LONG && 'runs with npm run verify:long',
+}, async () => {
+  await using relay = await openRelay()
+  // Like RetroArch's xprop, the follower is on the display and ends with the game.
+  const game = `sh -c '(xprop -root -spy & tail --pid=$$ -f /dev/null; kill $!) & exec ${DOOM}'`
+  await using runner = await openRunner(relay, { room: ROOM, game, env: ENV })
+  const isPaused = async () => (await relay.room(ROOM))?.stats?.game?.paused === true
+  const doom = () =>
+    listProcesses().find(({ parent, program }) => parent === runner.child.pid && program === 'chocolate-doom')?.pid
+  await waitFor(isPaused, { what: 'the pause', deadlineMs: 20_000, everyMs: 200 })
+  const pid = doom() ?? assert.fail('Doom does not run')
+  process.kill(pid, 'SIGKILL')
+  await waitFor(() => (doom() ?? pid) !== pid, { what: 'a new game', deadlineMs: 15_000, everyMs: 200 })
+  assert.equal(await isPaused(), false)
+})

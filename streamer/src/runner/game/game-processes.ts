@@ -49,6 +49,8 @@ export class GameProcesses implements Descendants {
    * Where the display cannot tell whose its clients are, any such process will do. What is left then is ended.
    */
   async gone(): Promise<void> {
+    // What a killed game has left behind must run in order to exit.
+    this.setPaused(false)
     const { mark, screen } = this.#options
     let seenAtMs = performance.now()
     let emptyScans = 0
