@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { after } from 'node:test'
 import { buildImages, loadBuilt, RELEASE } from '@nestri/deploy'
+import { inboundStats } from '../support/browser.ts'
 import { inRunner, roomIs } from '../support/cluster/rooms.ts'
 import { openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
@@ -46,6 +47,7 @@ step('Doom stops without its player, stays Ready, and continues', async () => {
   await click(host, 'Continue')
   await drawsGame(host)
   await reacts(host, { press: { key: 'ArrowLeft' }, back: 'never', times: 1, share: 0.05 }, 30_000)
+  await until('sound', async () => ((await inboundStats(host, 'audio'))?.totalAudioEnergy ?? 0) > 0.001)
   await end()
 })
 

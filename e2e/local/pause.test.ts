@@ -29,45 +29,43 @@ async function setHidden(page: Page, isHidden: boolean) {
   }, isHidden)
 }
 
-for (const server of LONG ? ['pulseaudio', 'pipewire'] : ['pulseaudio']) {
-  test(`the game waits for its player, who gets video and sound again from ${server}`, async () => {
-    await using relay = await openRelay()
-    const env = { ...ENV, AUDIO_CAPTURE_METHOD: server }
-    await using runner = await openRunner(relay, { room: ROOM, game: DOOM, env })
-    await using browser = await openBrowser()
-    const statsWith = async (what: string, holds: (stats: StreamStats) => boolean) => {
-      const read = async () => [(await relay.room(ROOM))?.stats].find((stats) => stats && holds(stats)) ?? undefined
-      return await waitFor(read, { what, deadlineMs: 15_000, everyMs: 100 })
-    }
-    const link = await relay.link(ROOM, 'player')
-    const page = await openPage(browser, link, SMALL_WINDOW)
-    await moves(page)
+test('the game waits for its player, who gets video and sound again', async () => {
+  await using relay = await openRelay()
+  const env = { ...ENV, AUDIO_CAPTURE_METHOD: 'pulseaudio' }
+  await using runner = await openRunner(relay, { room: ROOM, game: DOOM, env })
+  await using browser = await openBrowser()
+  const statsWith = async (what: string, holds: (stats: StreamStats) => boolean) => {
+    const read = async () => [(await relay.room(ROOM))?.stats].find((stats) => stats && holds(stats)) ?? undefined
+    return await waitFor(read, { what, deadlineMs: 15_000, everyMs: 100 })
+  }
+  const link = await relay.link(ROOM, 'player')
+  const page = await openPage(browser, link, SMALL_WINDOW)
+  await moves(page)
 
-    await setHidden(page, true)
-    await page.getByText('The game is paused').first().waitFor()
-    await pause(500)
-    const still = await look(page)
-    await pause(700)
-    assert.equal(difference(still, await look(page)), 0)
-    await setHidden(page, false)
-    await moves(page)
+  await setHidden(page, true)
+  await page.getByText('The game is paused').first().waitFor()
+  await pause(500)
+  const still = await look(page)
+  await pause(700)
+  assert.equal(difference(still, await look(page)), 0)
+  await setHidden(page, false)
+  await moves(page)
 
-    await page.goto('about:blank')
-    const first = await statsWith('a resting room', (stats) => stats.resting === true && stats.framesPerSecond === 0)
-    await pause(REST_MS)
-    const last = await statsWith('a paused game', ({ game }) => game?.paused === true)
-    assert.deepEqual([last.framesCaptured, last.audioPackets], [first.framesCaptured, first.audioPackets])
-    assert.equal((await relay.room(ROOM))?.state, 'live')
+  await page.goto('about:blank')
+  const first = await statsWith('a resting room', (stats) => stats.resting === true && stats.framesPerSecond === 0)
+  await pause(REST_MS)
+  const last = await statsWith('a paused game', ({ game }) => game?.paused === true)
+  assert.deepEqual([last.framesCaptured, last.audioPackets], [first.framesCaptured, first.audioPackets])
+  assert.equal((await relay.room(ROOM))?.state, 'live')
 
-    await page.goto(link)
-    await moves(page)
-    await page.locator('.stage').click()
-    const isHeard = async () => ((await inboundStats(page, 'audio'))?.totalAudioEnergy ?? 0) > 0.001
-    await waitFor(isHeard, { what: 'sound', deadlineMs: 10_000 })
-    assert.doesNotMatch(runner.lines.join('\n'), /video stalled|failed in/)
-    assert.equal((await relay.room(ROOM))?.stats?.keyFrames.start, 1)
-  })
-}
+  await page.goto(link)
+  await moves(page)
+  await page.locator('.stage').click()
+  const isHeard = async () => ((await inboundStats(page, 'audio'))?.totalAudioEnergy ?? 0) > 0.001
+  await waitFor(isHeard, { what: 'sound', deadlineMs: 10_000 })
+  assert.doesNotMatch(runner.lines.join('\n'), /video stalled|failed in/)
+  assert.equal((await relay.room(ROOM))?.stats?.keyFrames.start, 1)
+})
 
 test('a game that is killed while paused starts again', {
   skip: !LONG && 'runs with npm run verify:long',
