@@ -33,5 +33,5 @@ spec:
     session: {pauseWithoutPlayers: true}
     sandbox: {network: none}
     resources:
-      requests: {cpu: 750m, memory: 512Mi}
+      requests: {cpu: 850m, memory: 512Mi}
       limits: {memory: 2Gi}
