@@ -3,11 +3,12 @@
 
 import { NODE, openRelay, roomIsLive, ROOT, runnerEnv, startProgram } from '@nestri/e2e'
 import type { RelayHost } from '@nestri/e2e'
+import { RUNNER_V8_FLAGS } from '@nestri/runtime'
 import { treeOf } from '../latency/scene.ts'
 import type { Room, Work } from './open-room.ts'
 
 const ROOM = 'ours'
-const RUNNER_ARGS = ['--conditions=source', `${ROOT}streamer/src/runner/main.ts`]
+const RUNNER_ARGS = [...RUNNER_V8_FLAGS, '--conditions=source', `${ROOT}streamer/src/runner/main.ts`]
 
 /** @param release from `setUpRelease` */
 export async function openOurs(work: Work, release?: RelayHost): Promise<Room> {
