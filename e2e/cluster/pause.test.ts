@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { after } from 'node:test'
 import { buildImages, loadBuilt, RELEASE } from '@nestri/deploy'
 import { inboundStats } from '../support/browser.ts'
-import { inRunner, roomIs } from '../support/cluster/rooms.ts'
+import { inRunner, relayIs, relayObject, roomIs } from '../support/cluster/rooms.ts'
 import { openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
 import { reacts } from '../support/game-picture.ts'
@@ -38,8 +38,11 @@ step('Doom stops without its player, stays Ready, and continues', async () => {
   const processes = await inRunner(suite, LIBRARY_NAMESPACE, room, 'cat /proc/[0-9]*/stat || true')
   assert.match(processes, /\(chocolate-doom\) T /)
   // The chart's test has no viewer either, and this room comes to rest meanwhile.
+  await kubectl.applyObjects(OPERATOR_NAMESPACE, relayObject('nestri'))
+  await relayIs(suite, OPERATOR_NAMESPACE, 'nestri', 'Available')
   const test = ['test', RELEASE, '--namespace', OPERATOR_NAMESPACE, '--timeout', '120s']
   assert.match(await suite.helm.run(test, { timeoutMs: 130_000 }), /Succeeded/)
+  await kubectl.run(['delete', 'nrl', 'nestri', '-n', OPERATOR_NAMESPACE])
   for (const condition of ['Ready', 'Streaming']) await roomIs(suite, LIBRARY_NAMESPACE, room, condition)
   const timeout = await kubectl.run(['get', 'nr', room, ...HERE, '-o', 'jsonpath={.spec.session.idleTimeoutSeconds}'])
   assert.equal(timeout, '3600')
