@@ -67,6 +67,7 @@ async function prepare(launchCommand: string[]): Promise<readonly string[]> {
       allowSandbox: false,
       acceptSteamLicense: false,
       libraryFolder: join(root, 'roms'),
+      pauseWithoutPlayers: false,
       workingDirectory: '',
     },
     gameEnv: { HOME: home },

@@ -29,6 +29,7 @@ const SETTINGS: LauncherOptions['settings'] = {
   allowSandbox: false,
   acceptSteamLicense: false,
   libraryFolder: '',
+  pauseWithoutPlayers: false,
   workingDirectory: '',
 }
 

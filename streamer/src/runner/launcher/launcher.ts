@@ -26,7 +26,13 @@ type Variables = Readonly<Record<string, string>>
 export interface LauncherOptions {
   settings: Pick<
     StreamSettings,
-    'flavor' | 'launchCommand' | 'allowSandbox' | 'acceptSteamLicense' | 'libraryFolder' | 'workingDirectory'
+    | 'flavor'
+    | 'launchCommand'
+    | 'allowSandbox'
+    | 'acceptSteamLicense'
+    | 'libraryFolder'
+    | 'pauseWithoutPlayers'
+    | 'workingDirectory'
   >
   /** Environment of the game, without desktop and sound. */
   gameEnv: Variables
