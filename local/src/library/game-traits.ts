@@ -12,7 +12,8 @@ type Traits = Pick<
 
 /** RetroArch's bare menu does not count as emulated, because it has no state to continue from. */
 export function gameTraits(spec: NestriGameSpec): Traits {
-  const { flavor, runner, input, session } = sessionSpec(spec)
+  const room = sessionSpec(spec)
+  const { flavor, runner, input, session } = room
   const hasRom = runner.launchCommand.slice(1).some((word) => /^[^-].*\.(?!(so|cfg)$)\w+$/.test(word))
   return {
     system: spec.system || undefined,
@@ -22,6 +23,6 @@ export function gameTraits(spec: NestriGameSpec): Traits {
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
     pauseSeconds: pauseSecondsOf(session),
-    maxSize: maxVideoSize(sessionSpec(spec)),
+    maxSize: maxVideoSize(room),
   }
 }

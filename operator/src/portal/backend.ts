@@ -98,7 +98,8 @@ async function homesIn(client: KubeClient, namespace: string): Promise<string[]>
 
 function gameOf({ metadata, spec, status }: Game): PortalGame {
   const { title, groups, home, system, description, needsKeyboard } = spec
-  const { session, flavor, input, runner } = sessionSpec(spec)
+  const room = sessionSpec(spec)
+  const { session, flavor, input, runner } = room
   const accepted = conditionOf(status?.conditions, 'Accepted')
   const problem = accepted?.status === 'False' ? accepted.message : undefined
   // Covers are not watched. The page draws its own if this one turns out to be missing.
@@ -115,7 +116,7 @@ function gameOf({ metadata, spec, status }: Game): PortalGame {
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,
     pauseSeconds: pauseSecondsOf(session),
-    maxSize: maxVideoSize(sessionSpec(spec)),
+    maxSize: maxVideoSize(room),
     cover: String(metadata.generation),
     problem,
   }
