@@ -15,6 +15,7 @@ const WORKSPACES = [
   'packages/runtime',
   'packages/room',
   'packages/homes',
+  'packages/collections',
   'packages/native',
   'streamer',
   'view',

@@ -2,8 +2,7 @@
 // What a package's AppStream file adds to its menu entry.
 
 import { join } from 'node:path'
-import { firstExisting } from './files.ts'
-import { readXml } from './xml.ts'
+import { firstExisting, readXml } from '@nestri/collections'
 
 export interface AppStream {
   name: string

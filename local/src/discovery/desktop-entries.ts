@@ -2,14 +2,14 @@
 // Games in the desktop's menu (freedesktop.org Desktop Entry Specification).
 
 import { isAbsolute, join, relative } from 'node:path'
+import { filesIn, readList } from '@nestri/collections'
+import type { Found, Scan } from '@nestri/collections'
 import { findProgram } from '@nestri/runtime'
 import { readAppStream } from './appstream.ts'
 import type { AppStream } from './appstream.ts'
 import { flatpakApp, readCommandLine } from './command-line.ts'
-import { filesIn, readList } from './files.ts'
 import { iconFinder } from './icons.ts'
 import { launcherOf } from './running.ts'
-import type { Found, Scan } from './scan.ts'
 
 const ESCAPES: Readonly<Record<string, string>> = { s: ' ', n: '\n', t: '\t', r: '\r', '\\': '\\' }
 const TOOL_CATEGORY = /(^|;)(Emulator|PackageManager|Settings|Utility|GameTool|LauncherStore)(;|$)/

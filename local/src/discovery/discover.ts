@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the games that are installed on this machine. It only reads.
 
+import { findRoms, Scan } from '@nestri/collections'
+import type { Found, Places, RomFindings } from '@nestri/collections'
 import { desktopEntries } from './desktop-entries.ts'
 import { heroic } from './heroic.ts'
 import { lutris } from './lutris.ts'
-import { findRoms } from './roms/find-roms.ts'
-import type { RomFindings } from './roms/find-roms.ts'
-import { Scan } from './scan.ts'
-import type { Found, Places } from './scan.ts'
 import { steam } from './steam.ts'
 
 export interface Discovery {

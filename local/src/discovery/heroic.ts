@@ -4,9 +4,9 @@
 import { createHash } from 'node:crypto'
 import { basename, join } from 'node:path'
 import { unescape } from 'node:querystring'
+import { firstExisting, readList } from '@nestri/collections'
+import type { Scan } from '@nestri/collections'
 import * as v from 'valibot'
-import { firstExisting, readList } from './files.ts'
-import type { Scan } from './scan.ts'
 
 /** By Heroic's name for a store: the list of owned games, and that of installed ones. */
 const STORES = {

@@ -6,8 +6,8 @@ import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { extname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
+import { existing } from '@nestri/collections'
 import { findProgram } from '@nestri/runtime'
-import { existing } from './files.ts'
 
 const CONVERTER = 'gdk-pixbuf-thumbnailer'
 const CONVERTED = /\.(svgz?|xpm|gif|ico|bmp)$/i

@@ -5,8 +5,8 @@ import { existsSync } from 'node:fs'
 import { copyFile, mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { firstExisting } from './files.ts'
-import type { Scan } from './scan.ts'
+import { firstExisting } from '@nestri/collections'
+import type { Scan } from '@nestri/collections'
 
 export async function lutris(scan: Scan): Promise<void> {
   for (const { data, cache, command, problem } of scan.installations('lutris', 'net.lutris.Lutris')) {

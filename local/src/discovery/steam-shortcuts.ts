@@ -2,9 +2,9 @@
 // The games that were added to Steam by hand, from the binary `shortcuts.vdf` of an account.
 
 import { crc32 } from 'node:zlib'
+import { readSmall } from '@nestri/collections'
 import { readVdf } from 'steam-binary-vdf'
 import * as v from 'valibot'
-import { readSmall } from './files.ts'
 
 const MAX_BYTES = 16 * 2 ** 20
 /** The lower half of a game's 64-bit id, if it is a shortcut. */

@@ -4,8 +4,8 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { filesIn, firstExisting, imagesAmong, readList } from './files.ts'
-import type { Found, Scan } from './scan.ts'
+import { filesIn, firstExisting, imagesAmong, readList } from '@nestri/collections'
+import type { Found, Scan } from '@nestri/collections'
 import { readShortcuts } from './steam-shortcuts.ts'
 
 const FULLY_INSTALLED = 4

@@ -3,14 +3,10 @@
 
 import { hash } from 'node:crypto'
 import { basename } from 'node:path'
+import { coreName, descriptionText, fileOf, titleText } from '@nestri/collections'
+import type { Emulator, Found, Rom } from '@nestri/collections'
 import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import { romRoom } from '@nestri/room'
-import { coreName } from '../discovery/roms/cores.ts'
-import type { Emulator } from '../discovery/roms/emulators.ts'
-import { fileOf } from '../discovery/roms/rom.ts'
-import type { Rom } from '../discovery/roms/rom.ts'
-import type { Found } from '../discovery/scan.ts'
-import { descriptionText, titleText } from '../discovery/text.ts'
 import type { LocalGame } from './game-files.ts'
 
 const USUAL_SEATS = 4

@@ -4,8 +4,8 @@
 import { hash } from 'node:crypto'
 import { closeSync, constants, existsSync, fstatSync, openSync, readSync } from 'node:fs'
 import { basename } from 'node:path'
-import { fileOf, memberOf, Rom } from '../discovery/roms/rom.ts'
-import type { Found } from '../discovery/scan.ts'
+import { fileOf, memberOf, Rom } from '@nestri/collections'
+import type { Found } from '@nestri/collections'
 import { foundId } from './found-game.ts'
 import type { FoundRecord, FoundRecords } from './found-records.ts'
 

@@ -5,9 +5,9 @@
 import { constants, existsSync } from 'node:fs'
 import { open, readlink, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
+import { fileOf } from '@nestri/collections'
 import type { NestriRoom } from '@nestri/protocol'
 import * as v from 'valibot'
-import { fileOf } from '../discovery/roms/rom.ts'
 import type { LocalGame } from './game-files.ts'
 
 const INDEX_FILE = '.config/retroarch/nestri-saves.json'

@@ -4,9 +4,9 @@
 
 import { dirname } from 'node:path'
 import { crc32 } from 'node:zlib'
+import type { Emulator } from '@nestri/collections'
 import type { Game } from '@nestri/portal'
 import { printable } from '@nestri/runtime'
-import type { Emulator } from '../discovery/roms/emulators.ts'
 import { emulatorGame, gameOf, romSeats, romShares } from './found-game.ts'
 import type { ListedRom } from './found-list.ts'
 import type { LocalGame } from './game-files.ts'

@@ -4,8 +4,8 @@
 
 import { basename, dirname } from 'node:path'
 import { messageOf } from '@nestri/runtime'
-import { descriptionText, folded, titleText } from '../text.ts'
-import { readXml } from '../xml.ts'
+import { descriptionText, folded, titleText } from '../read/text.ts'
+import { readXml } from '../read/xml.ts'
 import { isWithin } from './disk.ts'
 import type { Disk, Listing } from './disk.ts'
 import type { SystemFolder } from './layouts.ts'

@@ -2,8 +2,8 @@
 // Makes one tile of each game, however many links, playlists and discs lead to it, and gives it a title of its own.
 
 import { basename, dirname } from 'node:path'
-import { takeBreak } from '../breaks.ts'
-import { titleText } from '../text.ts'
+import { takeBreak } from '../read/breaks.ts'
+import { titleText } from '../read/text.ts'
 import { fileOf, memberOf, stemOf } from './rom.ts'
 import type { Rom } from './rom.ts'
 

@@ -2,7 +2,7 @@
 // Finds the ROMs in one system's folder and its subfolders.
 
 import { basename, dirname } from 'node:path'
-import { takeBreak } from '../breaks.ts'
+import { takeBreak } from '../read/breaks.ts'
 import { addScrapedCovers } from './covers.ts'
 import { addParts } from './discs.ts'
 import { isWithin } from './disk.ts'

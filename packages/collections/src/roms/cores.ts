@@ -2,9 +2,9 @@
 // An installation of RetroArch: its folders, and its cores as their `.info` files describe them.
 
 import { basename, join, resolve } from 'node:path'
-import { readList } from '../files.ts'
-import { flatpakFolder } from '../scan.ts'
-import type { Installation, Scan } from '../scan.ts'
+import { readList } from '../read/files.ts'
+import { flatpakFolder } from '../read/scan.ts'
+import type { Installation, Scan } from '../read/scan.ts'
 import type { Disk, Listing } from './disk.ts'
 
 export const FLATPAK = 'org.libretro.RetroArch'

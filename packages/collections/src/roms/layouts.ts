@@ -2,7 +2,7 @@
 // Where EmuDeck, ES-DE, Batocera, RetroPie and RomM keep each system's ROMs, list, art and BIOS files.
 
 import { basename, dirname, join, resolve } from 'node:path'
-import { readXml } from '../xml.ts'
+import { readXml } from '../read/xml.ts'
 import { readSettings } from './cores.ts'
 import type { Listing } from './disk.ts'
 import type { RomSearch } from './rom.ts'

@@ -2,8 +2,8 @@
 // Finds the art that scrapers and RetroArch name after a ROM.
 
 import { basename, dirname, join, relative } from 'node:path'
-import { takeBreak } from '../breaks.ts'
-import { folded } from '../text.ts'
+import { takeBreak } from '../read/breaks.ts'
+import { folded } from '../read/text.ts'
 import type { Disk, Listing } from './disk.ts'
 import type { SystemFolder } from './layouts.ts'
 import { fileOf, stemOf } from './rom.ts'

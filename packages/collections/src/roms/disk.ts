@@ -4,7 +4,7 @@
 import { opendir, realpath, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileProblem, messageOf } from '@nestri/runtime'
-import { folded } from '../text.ts'
+import { folded } from '../read/text.ts'
 
 /** FAT's clock ticks every 2 s, so a second change within that time may leave the stamp as it is. */
 const SETTLED_AFTER_MS = 2_000

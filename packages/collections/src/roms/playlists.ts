@@ -3,9 +3,9 @@
 
 import { basename, dirname, isAbsolute, normalize } from 'node:path'
 import * as v from 'valibot'
-import { takeBreak } from '../breaks.ts'
-import { readList } from '../files.ts'
-import { folded, titleText } from '../text.ts'
+import { takeBreak } from '../read/breaks.ts'
+import { readList } from '../read/files.ts'
+import { folded, titleText } from '../read/text.ts'
 import { coreName, coreOf } from './cores.ts'
 import type { Core, RetroArch } from './cores.ts'
 import { thumbnailFolders, thumbnailOf } from './covers.ts'

@@ -2,9 +2,9 @@
 // Finds the games for RetroArch: those in the folders of collections, and those of its playlists.
 
 import { join } from 'node:path'
-import { takeBreak } from '../breaks.ts'
-import { Scan } from '../scan.ts'
-import type { Places } from '../scan.ts'
+import { takeBreak } from '../read/breaks.ts'
+import { Scan } from '../read/scan.ts'
+import type { Places } from '../read/scan.ts'
 import { FLATPAK, readRetroArch } from './cores.ts'
 import type { RetroArch } from './cores.ts'
 import { thumbnailFolders, thumbnailOf } from './covers.ts'

@@ -4,7 +4,7 @@
 
 import { basename, dirname, relative, resolve } from 'node:path'
 import { messageOf } from '@nestri/runtime'
-import { readList } from '../files.ts'
+import { readList } from '../read/files.ts'
 import { isWithin } from './disk.ts'
 import type { Disk, DiskFile, Listing } from './disk.ts'
 import { fileOf, stemOf } from './rom.ts'

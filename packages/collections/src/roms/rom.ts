@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A found ROM. A library may hold 50,000, so what they have in common is in their `Emulator`.
 
-import type { Scan } from '../scan.ts'
+import type { Scan } from '../read/scan.ts'
 import type { Disk, DiskFile } from './disk.ts'
 import type { Emulator } from './emulators.ts'
 import type { Systems } from './systems.ts'
