@@ -2,7 +2,7 @@
 // Sets up what a command's program needs, and becomes it. Without options, relay and runner take their settings from
 // variables (docs/docker.md).
 
-import { commandOf, helpOf } from '../packages/cli/src/index.mjs'
+import { helpOf, programOf } from '../packages/cli/src/index.mjs'
 import { setupOrExit } from './setup.mjs'
 import { becomeProgram, forgetSetupVariables } from './setup/become.mjs'
 import { stepsOf } from './setup/steps.mjs'
@@ -26,7 +26,7 @@ if (args.includes('--help') || args.includes('-h')) {
   process.stdout.write(`${helpOf(name)}\n`)
   process.exit(0)
 }
-const { program = commandOf(name).program, nodeArgs, goal, only = stepsOf[goal] } = choose()
+const { program = programOf(name, args), nodeArgs, goal, only = stepsOf[goal] } = choose()
 await setupOrExit(goal, { only })
 // That command runs the set-up of the unit's program, once it has checked its arguments.
 if (name !== 'service') forgetSetupVariables()

@@ -37,3 +37,10 @@ test('every command of the package has a program', () => {
   for (const name of COMMAND_NAMES.filter((one) => isBuiltCommand(one) && one !== 'completion'))
     assert.ok(existsSync(`${ROOT}${String(outcome(name, false)).split(' ')[0]}.ts`), name)
 })
+
+test('the package reaches a cluster with a namespace or as a plugin, and the image says that it cannot', () => {
+  assert.equal(outcome('status', false), 'local/src/status-main')
+  assert.equal(outcome('status -n games', false), 'operator/src/commands/status-main -n games')
+  assert.equal(outcome('--kubectl status', false), 'operator/src/commands/status-main --namespace=')
+  assert.equal(outcome('status -n games', true), 64)
+})

@@ -106,7 +106,8 @@ export function fromKubeConfig(config: KubeConfig): ClusterAccess {
     credentials: async () => {
       const options: HttpsOptions = { headers: {} }
       await config.applyToHTTPSOptions(options)
-      const headers = { ...options.headers }
+      // A token file may end with a line break.
+      const headers = Object.fromEntries(Object.entries(options.headers).map(([name, value]) => [name, value.trim()]))
       if (typeof options.auth === 'string') {
         headers['authorization'] = `Basic ${Buffer.from(options.auth).toString('base64')}`
       }

@@ -2,7 +2,17 @@
 // @ts-check
 // The one table of commands. Parsing, help, completion, docs/commands.md and the entry scripts read it.
 
-import { CLUSTER_OPTIONS, flag, help, RELAY_OPTIONS, START_OPTIONS, text, VIEW_OPTIONS } from './options.mjs'
+import {
+  CLUSTER_OPTIONS,
+  flag,
+  forNamespace,
+  help,
+  NAMESPACE_OPTIONS,
+  RELAY_OPTIONS,
+  START_OPTIONS,
+  text,
+  VIEW_OPTIONS,
+} from './options.mjs'
 
 /**
  * @typedef {object} Command
@@ -19,6 +29,7 @@ import { CLUSTER_OPTIONS, flag, help, RELAY_OPTIONS, START_OPTIONS, text, VIEW_O
  * @property {number} [usageStatus] exit status after a usage error, where a release has used another than 64
  * @property {readonly string[]} [script] the file in scripts/ that sets it up and runs it, and its first arguments
  * @property {string} [program] its main file, without the extension
+ * @property {string} [clusterProgram] its main file with --namespace; `kubectl nestri` has only such commands
  */
 
 export const EXIT_USAGE = 64
@@ -26,6 +37,7 @@ const EXIT_CONFIG = 78
 
 const FOR_SERVICE = 'For a system service, run it with sudo.'
 const RESERVE = text('NAME=N', 'change how much of a disk stays free, such as free-disk=500Mi or free-disk=none')
+const JOB_IMAGE = forNamespace('IMAGE', "the image of the pods that open volumes; by default the operator's")
 const NEEDS_ROOT = 'It needs root, unless KUBECONFIG names a cluster that you have. It then uses that cluster.'
 
 /** @satisfies {Record<string, Command>} */
@@ -63,10 +75,11 @@ export const COMMANDS = {
   status: {
     summary: 'shows addresses, health and who plays',
     usage: [''],
-    options: { json: flag('print it as JSON'), help },
+    options: { json: flag('print it as JSON'), ...NAMESPACE_OPTIONS, help },
     notes: [`It exits with 0 if all is well, 1 if something needs attention, and 3 if nothing runs. ${FOR_SERVICE}`],
     script: ['serve.mjs', 'status'],
     program: 'local/src/status-main',
+    clusterProgram: 'operator/src/commands/status-main',
   },
   'host-link': {
     summary: "prints a new link that signs the library's host in",
@@ -82,10 +95,11 @@ export const COMMANDS = {
     summary: 'writes accounts, saved games and keys into one file',
     usage: ['FILE'],
     operands: { FILE: 'a .tar.gz to write, or - for standard output (docs/backups.md)' },
-    options: { limit: RESERVE, help },
+    options: { limit: RESERVE, ...NAMESPACE_OPTIONS, image: JOB_IMAGE, help },
     notes: [`The library can keep running. ${FOR_SERVICE}`],
     script: ['serve.mjs', 'backup'],
     program: 'local/src/backup-main',
+    clusterProgram: 'operator/src/commands/backup-main',
   },
   restore: {
     summary: 'checks a backup, and puts it in place',
@@ -94,11 +108,15 @@ export const COMMANDS = {
     options: {
       replace: flag('move existing accounts and saved games aside, instead of refusing'),
       limit: RESERVE,
+      ...NAMESPACE_OPTIONS,
+      'storage-class': forNamespace('NAME', 'the class of the volumes that it creates'),
+      image: JOB_IMAGE,
       help,
     },
-    notes: [`Stop the library first. ${FOR_SERVICE}`],
+    notes: [`On one machine, stop the library first. ${FOR_SERVICE}`],
     script: ['serve.mjs', 'restore'],
     program: 'local/src/restore-main',
+    clusterProgram: 'operator/src/commands/restore-main',
   },
   link: {
     summary: "lists, adds and revokes friends' links to a room",

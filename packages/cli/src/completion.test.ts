@@ -34,7 +34,7 @@ for (const [shell, script] of Object.entries(SCRIPTS)) {
         .match(/^[^\t\n]+/gm)
         ?.toSorted()
     assert.deepEqual(complete('sta'), ['start', 'status'])
-    assert.deepEqual(complete('status --'), ['--help', '--json'])
+    assert.deepEqual(complete('status --'), ['--context', '--help', '--json', '--kubeconfig', '--namespace'])
     assert.deepEqual(
       complete('start --'),
       Object.keys(COMMANDS.start.options)

@@ -70,20 +70,30 @@ function mainHelp(names) {
   ].join('\n\n')
 }
 
+/** @param {readonly CommandName[]} names */
+function pluginHelp(names) {
+  return [
+    "Self-hosted cloud gaming on Kubernetes. Without --namespace, commands use the context's namespace.",
+    table(names.map((name) => [`kubectl nestri ${name} ${commandOf(name).usage[0]}`, commandOf(name).summary])),
+    'kubectl nestri COMMAND --help explains more.',
+  ].join('\n\n')
+}
+
 /**
  * Answers what needs no program: help, version, completion, and an unknown command.
  * @param {readonly string[]} words after `nestri`
- * @param {{version: string, names?: readonly CommandName[]}} installed `names` are the commands that it has
+ * @param {{version: string, names?: readonly CommandName[], isPlugin?: boolean}} installed `names` are the commands that it has
  * @returns {{text: string, status: number} | {name: CommandName, args: string[]}} the answer, or what to run
  */
-export function dispatch([name = 'help', ...args], { version, names = COMMAND_NAMES }) {
+export function dispatch([name = 'help', ...args], { version, names = COMMAND_NAMES, isPlugin = false }) {
+  const overview = isPlugin ? pluginHelp : mainHelp
   if (['--version', '-v', 'version'].includes(name)) return { text: version, status: 0 }
   if (['--help', '-h', 'help'].includes(name)) {
     const topic = names.find((one) => one === args[0])
-    return { text: topic === undefined ? mainHelp(names) : helpOf(topic), status: 0 }
+    return { text: topic === undefined ? overview(names) : helpOf(topic), status: 0 }
   }
   if (!isCommand(name) || !names.includes(name))
-    return { text: `${name} is no command of nestri\n\n${mainHelp(names)}`, status: EXIT_USAGE }
+    return { text: `${name} is no command of nestri\n\n${overview(names)}`, status: EXIT_USAGE }
   if (args.includes('--help') || args.includes('-h')) return { text: helpOf(name), status: 0 }
   if (name !== 'completion') return { name, args }
   const text = completionFor(args[0], names)

@@ -9,6 +9,7 @@
  * @property {string} help
  * @property {string} [value] the value's name in the help; shells complete paths for one that starts with FILE
  * @property {readonly string[]} [choices] what shells offer; the command checks the value
+ * @property {string} [needs] another option, without which this one is refused
  * @property {string} [short]
  * @property {boolean} [multiple]
  * @property {string | boolean} [default]
@@ -29,8 +30,21 @@ export const flag = (help) => ({ type: 'boolean', default: false, help })
  */
 export const text = (value, help) => ({ type: 'string', value, help })
 
+/**
+ * An option with a value that only a command for a cluster takes.
+ * @param {string} value
+ * @param {string} help
+ */
+export const forNamespace = (value, help) => ({ ...text(value, `with --namespace: ${help}`), needs: 'namespace' })
+
 export const help = { ...flag('this text'), short: 'h' }
 export const NETWORKS = /** @type {const} */ (['none', 'internet', 'host'])
+
+export const NAMESPACE_OPTIONS = {
+  namespace: { ...text('NAME', 'act on this namespace of a cluster, instead of this machine; also -n'), short: 'n' },
+  context: forNamespace('NAME', "the kubeconfig's context to use"),
+  kubeconfig: forNamespace('FILE', 'use FILE instead of KUBECONFIG or ~/.kube/config'),
+}
 
 const service = flag('run unattended: log no secret, and wait for what is not there yet')
 const acmeUrl = text('URL', 'get the certificate from another authority')

@@ -43,6 +43,8 @@ export function parseCommand(name, args) {
     const { values, positionals } = parseArgs({ args: own, options, allowPositionals: true, allowNegative })
     if (operands === undefined && positionals.length > 0)
       throw new Error(`"${positionals[0]}" is one argument too many`)
+    for (const [option, { needs }] of Object.entries(options))
+      if (needs !== undefined && option in values && !(needs in values)) throw new Error(`--${option} needs --${needs}`)
     return /** @type {Parsed<N>} */ ({ values, positionals: [...positionals, ...args.slice(own.length)] })
   } catch (error) {
     // Node explains at length; the first sentence says what is wrong.

@@ -38,7 +38,7 @@ export function debFile(version, release) {
  * @throws {SetupError} with the builder's last lines
  */
 export async function buildDebs(releases, folder, options) {
-  const workshop = await openWorkshop(['nestri'], options)
+  const workshop = await openWorkshop(['nestri', 'operator'], options)
   try {
     await mkdir(folder, { recursive: true })
     await makeContexts()
@@ -71,6 +71,8 @@ async function makeContexts() {
     const parts = (image.parts ?? []).filter((part) => !['native', 'gateway-native', 'worker'].includes(part))
     await copyPayload({ ...image, parts }, source)
   }
+  // It has the commands for a cluster.
+  await copyPayload({ workspace: 'operator' }, source)
   const documents = join(source, 'files/usr/share/doc/nestri')
   for (const path of ['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs'])
     await cp(join(root, path), join(documents, path), { recursive: true })

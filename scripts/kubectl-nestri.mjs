@@ -1,0 +1,9 @@
+#!/usr/bin/env node
+// SPDX-License-Identifier: Apache-2.0
+// @ts-check
+// `kubectl nestri`: kubectl runs this if the PATH has it as kubectl-nestri.
+
+import { dispatchPlugin } from '../packages/cli/src/index.mjs'
+import { run } from './nestri/run.mjs'
+
+run(dispatchPlugin)
