@@ -9,8 +9,6 @@ import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/prot
 import { romRoom } from '@nestri/room'
 import type { LocalGame } from './game-files.ts'
 
-const USUAL_SEATS = 4
-
 /** The accounts say which ids are shared, so this rule must not change. */
 export function foundId(source: string, key: string): string {
   return `found-${hash('sha256', `${source}\n${key}`).slice(0, 12)}`
@@ -91,14 +89,4 @@ export function romGame(rom: Rom, start: Rom): Found {
     command: [...common.command, start.key],
     folders: [...(common.folders ?? []), ...romShares(start)],
   }
-}
-
-/** The ROM's own files, which its sandbox reads. */
-export function romShares({ key, folder, parts = [] }: Rom): string[] {
-  return [...(folder === undefined ? [] : [folder]), fileOf(key), ...parts.map(({ path }) => path)]
-}
-
-/** A handheld's further players would each need a device of their own. */
-export function romSeats({ emulator, players = USUAL_SEATS }: Rom): number {
-  return emulator.system.isHandheld ? 1 : Math.min(players, USUAL_SEATS)
 }

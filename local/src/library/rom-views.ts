@@ -4,10 +4,11 @@
 
 import { dirname } from 'node:path'
 import { crc32 } from 'node:zlib'
+import { romSeats, romShares } from '@nestri/collections'
 import type { Emulator } from '@nestri/collections'
 import type { Game } from '@nestri/portal'
 import { printable } from '@nestri/runtime'
-import { emulatorGame, gameOf, romSeats, romShares } from './found-game.ts'
+import { emulatorGame, gameOf } from './found-game.ts'
 import type { ListedRom } from './found-list.ts'
 import type { LocalGame } from './game-files.ts'
 import type { SandboxChoices } from './sandbox-choices.ts'

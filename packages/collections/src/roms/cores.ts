@@ -127,8 +127,8 @@ async function shippedFolders(
   }
 }
 
-/** The first folder wins. */
-function byCore(folders: readonly Listing[], extension: string): Map<string, string> {
+/** The files with that extension, by the name of their core. The first folder wins. */
+export function byCore(folders: readonly Listing[], extension: string): Map<string, string> {
   const suffix = `_libretro${extension}`
   return new Map(
     folders

@@ -39,6 +39,18 @@ export async function addScrapedCovers(
   }
 }
 
+/** Gives each ROM that has no cover yet its thumbnail from one of these folders. */
+export async function addThumbnails(roms: readonly Rom[], roots: readonly string[], disk: Disk): Promise<void> {
+  const bare = roms.filter(({ cover }) => cover === undefined)
+  for (const [system, ofSystem] of Map.groupBy(bare, ({ emulator }) => emulator.system)) {
+    const art = await thumbnailFolders(roots, [system.database], disk)
+    for (const rom of ofSystem) {
+      await takeBreak()
+      rom.cover = thumbnailOf(rom, art)
+    }
+  }
+}
+
 /** The folders of RetroArch's thumbnails for these playlists or systems. */
 export async function thumbnailFolders(
   roots: readonly string[],

@@ -22,14 +22,19 @@ export interface Emulator {
   problem: string | undefined
 }
 
+/** What the choice needs to know of an installation. */
+export interface EmulatorSource extends Pick<RetroArch, 'command' | 'problem' | 'isFlatpak' | 'cores'> {
+  folders: Pick<RetroArch['folders'], 'system'>
+}
+
 /** For the ROMs of one folder or playlist. */
 export class Emulators {
-  readonly #retroArch: RetroArch
+  readonly #retroArch: EmulatorSource
   readonly #biosFolders: readonly string[]
   readonly #disk: Disk
   readonly #known = new Map<string, Emulator>()
 
-  constructor(retroArch: RetroArch, biosFolders: readonly string[], disk: Disk) {
+  constructor(retroArch: EmulatorSource, biosFolders: readonly string[], disk: Disk) {
     const { system } = retroArch.folders
     this.#retroArch = retroArch
     // The Flatpak runs with the host's own settings.

@@ -2,12 +2,11 @@
 // Finds the games for RetroArch: those in the folders of collections, and those of its playlists.
 
 import { join } from 'node:path'
-import { takeBreak } from '../read/breaks.ts'
 import { Scan } from '../read/scan.ts'
 import type { Places } from '../read/scan.ts'
 import { FLATPAK, readRetroArch } from './cores.ts'
 import type { RetroArch } from './cores.ts'
-import { thumbnailFolders, thumbnailOf } from './covers.ts'
+import { addThumbnails } from './covers.ts'
 import { Disk, hasChanged } from './disk.ts'
 import type { Stamps } from './disk.ts'
 import { Emulators } from './emulators.ts'
@@ -35,20 +34,11 @@ export async function findRoms(places: Places, last?: RomFindings): Promise<RomF
   const both = [await readRetroArch(native, scan, disk), await readRetroArch(flatpak, scan, disk)] as const
   const systems = new Systems(both.flatMap(({ cores }) => [...cores.values()]))
   const roms = await tilesOf(await readSources(both, { scan, disk, systems }))
-  for (const [system, bare] of Map.groupBy(
-    roms.filter(({ cover }) => cover === undefined),
-    ({ emulator }) => emulator.system,
-  )) {
-    const art = await thumbnailFolders(
-      both.flatMap(({ folders }) => folders.thumbnails),
-      [system.database],
-      disk,
-    )
-    for (const rom of bare) {
-      await takeBreak()
-      rom.cover = thumbnailOf(rom, art)
-    }
-  }
+  await addThumbnails(
+    roms,
+    both.flatMap(({ folders }) => folders.thumbnails),
+    disk,
+  )
   return {
     roms,
     problems: [...new Set([...disk.problems, ...scan.problems, ...missingLines(roms)])],

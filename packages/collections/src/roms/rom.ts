@@ -6,6 +6,9 @@ import type { Disk, DiskFile } from './disk.ts'
 import type { Emulator } from './emulators.ts'
 import type { Systems } from './systems.ts'
 
+/** Of a found game, unless a list names its players. */
+export const USUAL_SEATS = 4
+
 /** What the steps of one search share. */
 export interface RomSearch {
   scan: Scan
@@ -65,4 +68,14 @@ export function memberOf(key: string): string {
 export function stemOf(path: string): string {
   const name = path.slice(path.lastIndexOf('/') + 1)
   return name.includes('.') ? name.slice(0, name.lastIndexOf('.')) : name
+}
+
+/** The ROM's own files, which its sandbox reads. */
+export function romShares({ key, folder, parts = [] }: Rom): string[] {
+  return [...(folder === undefined ? [] : [folder]), fileOf(key), ...parts.map(({ path }) => path)]
+}
+
+/** A handheld's further players would each need a device of their own. */
+export function romSeats({ emulator, players = USUAL_SEATS }: Rom): number {
+  return emulator.system.isHandheld ? 1 : Math.min(players, USUAL_SEATS)
 }

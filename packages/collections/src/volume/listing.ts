@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a volume's scanner is asked, and what it answers. The scanner reads files that anybody may have written, so its
+// answer holds only text, names of cores and paths inside the volume.
+
+import * as v from 'valibot'
+import { USUAL_SEATS } from '../roms/rom.ts'
+
+/** Twice a library's limit, so that the games which it offers can stay while others are added. */
+export const MAX_LISTED = 10_000
+export const MAX_PROBLEMS = 50
+export const MAX_PROBLEM_CHARS = 500
+/** A room takes 512 paths of 1,024 characters, with the mount point and a core. */
+const [MAX_FILES, MAX_PATH_CHARS] = [500, 1_000]
+
+/** All paths are relative to the volume's root. */
+export interface VolumeRom {
+  path: string
+  /** Further paths of the same file, through links. */
+  aliases: string[]
+  title: string
+  /** Such as `Game Boy`. */
+  system: string
+  /** libretro's name of the system. */
+  database: string
+  /** Empty if none fits. */
+  core: string
+  /** The core comes from `coresPath`. */
+  isExtraCore: boolean
+  /** All that the game reads: ROM, discs, tracks, patches and BIOS files. */
+  files: string[]
+  /** By the name under which the core looks for it. */
+  bios: Record<string, string>
+  seats: number
+  needsKeyboard: boolean
+  description?: string | undefined
+  problem?: string | undefined
+  /** Changes with the cover's file. */
+  coverVersion?: string | undefined
+}
+
+export interface VolumeListing {
+  /** Without hidden ones. Playable ones come first. */
+  roms: VolumeRom[]
+  hiddenCount: number
+  /** Those beyond MAX_LISTED. */
+  unlistedCount: number
+  /** Folders that may hold further ROMs. */
+  unreadable: string[]
+  /** False if the volume changed during the scan, which may then have missed files. */
+  isSettled: boolean
+  problems: string[]
+}
+
+/** An administrator's choice for a ROM or a folder. */
+export interface Override {
+  path: string
+  hidden?: boolean | undefined
+  title?: string | undefined
+  groups?: string[] | undefined
+}
+
+export interface ScanRequest {
+  /** The collection's folder; empty = the whole volume. */
+  path: string
+  /** Empty = none. */
+  coresPath: string
+  overrides: Override[]
+}
+
+const text = (maxChars: number): v.GenericSchema<string> => v.pipe(v.string(), v.maxLength(maxChars))
+const count = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(10 ** 9))
+const path = v.pipe(
+  v.string(),
+  v.maxLength(MAX_PATH_CHARS, `a path has more than ${MAX_PATH_CHARS} characters`),
+  v.regex(/^[^\p{Cc}\ufffd]*$/u, 'a file name has a control character, or is not UTF-8'),
+  v.check((one) => one.split('/').every((name) => !['', '.', '..'].includes(name)), 'it needs more than its own files'),
+)
+
+export const volumeRom: v.GenericSchema<unknown, VolumeRom> = v.object({
+  path,
+  aliases: v.array(path),
+  title: text(120),
+  system: text(40),
+  database: text(200),
+  core: v.pipe(v.string(), v.regex(/^(\w[\w-]{0,63})?$/, "its core's file has an unusual name")),
+  isExtraCore: v.boolean(),
+  files: v.pipe(v.array(path), v.minLength(1), v.maxLength(MAX_FILES, `it has more than ${MAX_FILES} files`)),
+  bios: v.record(path, path),
+  seats: v.pipe(count, v.minValue(1), v.maxValue(USUAL_SEATS)),
+  needsKeyboard: v.boolean(),
+  description: v.optional(text(400)),
+  problem: v.optional(text(MAX_PROBLEM_CHARS)),
+  coverVersion: v.optional(text(16)),
+})
+
+export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({
+  roms: v.pipe(v.array(volumeRom), v.maxLength(MAX_LISTED)),
+  hiddenCount: count,
+  unlistedCount: count,
+  unreadable: v.array(v.string()),
+  isSettled: v.boolean(),
+  problems: v.pipe(v.array(text(MAX_PROBLEM_CHARS)), v.maxLength(MAX_PROBLEMS)),
+})
+
+export const scanRequest: v.GenericSchema<unknown, ScanRequest> = v.object({
+  path: v.string(),
+  coresPath: v.string(),
+  overrides: v.array(v.object({ path: v.string(), hidden: v.optional(v.boolean()) })),
+})

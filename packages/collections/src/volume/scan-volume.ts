@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the ROMs in a volume, for the cores of the RetroArch image. It reads neither playlists nor RetroArch's settings,
+// because those choose cores.
+
+import { hash } from 'node:crypto'
+import { access, constants, realpath, stat } from 'node:fs/promises'
+import { isAbsolute, join, relative, resolve } from 'node:path'
+import { printable } from '@nestri/runtime'
+import * as v from 'valibot'
+import { Scan } from '../read/scan.ts'
+import { titleText } from '../read/text.ts'
+import { byCore, coreName, coreOf, readSettings } from '../roms/cores.ts'
+import type { Core } from '../roms/cores.ts'
+import { addThumbnails } from '../roms/covers.ts'
+import { hasChanged, isWithin } from '../roms/disk.ts'
+import { Emulators } from '../roms/emulators.ts'
+import type { EmulatorSource } from '../roms/emulators.ts'
+import { readFolder } from '../roms/folders.ts'
+import { findLayouts } from '../roms/layouts.ts'
+import { romSeats, romShares } from '../roms/rom.ts'
+import type { Rom } from '../roms/rom.ts'
+import { Systems } from '../roms/systems.ts'
+import { tilesOf } from '../roms/tiles.ts'
+import { IMAGE_CORES } from './image-cores.ts'
+import { MAX_LISTED, MAX_PROBLEM_CHARS, MAX_PROBLEMS, volumeRom } from './listing.ts'
+import type { ScanRequest, VolumeListing, VolumeRom } from './listing.ts'
+import { Overrides } from './overrides.ts'
+import { VolumeDisk } from './volume-disk.ts'
+
+export interface VolumeScan {
+  listing: VolumeListing
+  /** The image's file, by the path of its ROM. */
+  covers: ReadonlyMap<string, string>
+  /** Looks only at folders and lists, so it misses an image that is overwritten in place. */
+  hasChanged: () => Promise<boolean>
+}
+
+/** @throws if `volume` does not exist. Every other fault is among the listing's problems. */
+export async function scanVolume(volume: string, request: ScanRequest): Promise<VolumeScan> {
+  const root = await realpath(volume)
+  const top = resolve(root, `./${request.path}`)
+  const disk = new VolumeDisk(root, top)
+  const scan = new Scan({ home: top, library: top, added: [top], env: {}, path: '' })
+  const cores = await readCores(request.coresPath && resolve(root, `./${request.coresPath}`), scan, disk)
+  const isThere = (await disk.list(top)) !== undefined
+  if (!isThere && disk.unreadable.size === 0) scan.problems.push(`the volume has no folder ${request.path}`)
+  const overrides = new Overrides(request.overrides)
+  const all = (isThere ? await findTiles(top, cores, scan, disk) : []).map((rom) => ({
+    rom,
+    entry: entryOf(rom, root),
+  }))
+  const shown = all.filter(({ entry }) => overrides.of(entry).hidden !== true)
+  shown.sort((a, b) => Number(a.entry.problem !== undefined) - Number(b.entry.problem !== undefined))
+  const [roms, covers] = [[] as VolumeRom[], new Map<string, string>()]
+  for (const { rom, entry } of shown.slice(0, MAX_LISTED)) {
+    const result = v.safeParse(volumeRom, await withFileFacts(entry, rom))
+    if (result.success) roms.push(result.output)
+    else scan.problems.push(`${entry.path} is skipped: ${result.issues[0].message}`)
+    if (rom.cover !== undefined) covers.set(entry.path, rom.cover)
+  }
+  const unused = all.length === 0 ? [] : overrides.unused.map((path) => `the override for ${path} matches no game`)
+  const problems = [...new Set([...unused, ...disk.problems, ...scan.problems])]
+  const { stamps } = disk
+  const listing = {
+    roms,
+    hiddenCount: all.length - shown.length,
+    unlistedCount: Math.max(0, shown.length - MAX_LISTED),
+    unreadable: [...disk.unreadable].map((folder) => relative(root, folder)),
+    isSettled: !(await hasChanged(stamps)),
+    problems: problems.slice(0, MAX_PROBLEMS).map((problem) => problemText(problem, root)),
+  }
+  return { listing, covers, hasChanged: hasChanged.bind(undefined, stamps) }
+}
+
+/** A core in `folder` replaces the image's core of that name. Links do not count: a game might write their targets. */
+async function readCores(folder: string, scan: Scan, disk: VolumeDisk): Promise<Map<string, Core>> {
+  const cores = new Map(IMAGE_CORES.map((core) => [core.name, core]))
+  if (folder === '') return cores
+  const listing = await disk.list(folder)
+  const files = listing?.real === folder ? [...byCore([listing], '.so')] : []
+  const usable = files.filter(([name]) => listing?.links.has(`${name}_libretro.so`) === false)
+  if (usable.length === 0) scan.problems.push(`the folder of cores, ${folder}, has no file like NAME_libretro.so`)
+  for (const [name, file] of usable) {
+    const info = await readSettings(file.replace(/so$/, 'info'), scan, disk)
+    if (info.size === 0) scan.problems.push(`${file} has no .info file beside it, so its BIOS files are not known`)
+    cores.set(name, coreOf(name, file, info))
+  }
+  return cores
+}
+
+async function findTiles(top: string, cores: Map<string, Core>, scan: Scan, disk: VolumeDisk): Promise<Rom[]> {
+  const search = { scan, disk, systems: new Systems([...cores.values()]) }
+  const retroArch: EmulatorSource = {
+    command: [],
+    problem: undefined,
+    isFlatpak: false,
+    cores,
+    folders: { system: [join(top, 'bios'), join(top, 'system')] },
+  }
+  const { folders, bios } = await findLayouts(search)
+  const found: Rom[][] = []
+  // A frontend's settings may name any folder.
+  for (const folder of folders.filter(({ listing }) => isWithin(top, listing.path)))
+    found.push(await readFolder(folder, new Emulators(retroArch, [...folder.bios, ...bios], disk), search))
+  const tiles = (await tilesOf(found.flat())).filter(({ isExcluded }) => !isExcluded)
+  await addThumbnails(tiles, [join(top, 'thumbnails')], disk)
+  return tiles
+}
+
+function entryOf(rom: Rom, root: string): VolumeRom {
+  const { core, bios, system } = rom.emulator
+  const inVolume = (path: string): string => relative(root, path)
+  const isExtraCore = isAbsolute(core)
+  const hasPackedDisc = !isExtraCore && rom.parts?.some(({ path }) => /\.(chd|pbp)$/i.test(path)) === true
+  const problem =
+    rom.problem ?? (hasPackedDisc ? 'it needs a libretro core for .chd and .pbp discs' : rom.emulator.problem)
+  const aliases = new Set([rom.real, ...(rom.twins ?? []).map(({ key }) => key)])
+  return {
+    path: inVolume(rom.key),
+    aliases: [...aliases].filter((path) => path !== rom.key).map(inVolume),
+    title: titleText(rom.title),
+    system: system.name,
+    database: system.database,
+    core: coreName(core) ?? core,
+    isExtraCore,
+    files: [...new Set([...romShares(rom), ...Object.values(bios)])].map(inVolume),
+    bios: Object.fromEntries(Object.entries(bios).map(([name, path]) => [name, inVolume(path)])),
+    seats: romSeats(rom),
+    needsKeyboard: system.isComputer,
+    description: rom.description,
+    problem: problem && problemText(problem, root),
+  }
+}
+
+/** The scanner's pod has the user of a game's pod, so it sees the same permissions. */
+async function withFileFacts(entry: VolumeRom, { key, cover }: Rom): Promise<VolumeRom> {
+  const [isDenied, image] = await Promise.all([
+    access(key, constants.R_OK).then(
+      () => false,
+      (error: NodeJS.ErrnoException) => error.code === 'EACCES',
+    ),
+    cover === undefined ? undefined : stat(cover).catch(() => undefined),
+  ])
+  return {
+    ...entry,
+    ...(isDenied && { problem: `its file is not readable for the user ${process.getuid?.()}` }),
+    coverVersion: image && hash('sha256', [cover, image.size, image.mtimeMs, image.mode].join()).slice(0, 12),
+  }
+}
+
+/** The volume's mount point means nothing to the reader. */
+function problemText(text: string, root: string): string {
+  return printable(` ${text}`.replaceAll(` ${root}/`, ' ').trim()).slice(0, MAX_PROBLEM_CHARS)
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the folders of one volume and nothing outside it.
+
+import { basename, dirname } from 'node:path'
+import { Disk, isWithin } from '../roms/disk.ts'
+import type { Listing } from '../roms/disk.ts'
+
+/** Recycle bins and snapshots of Synology and QNAP, which hold copies of ROMs. */
+const NAS_FOLDER = /^(#recycle|#snapshot|@Recycle|@Recently-Snapshot)$/
+
+export class VolumeDisk extends Disk {
+  /** Folders that exist and could not be listed. */
+  readonly unreadable: Set<string> = new Set()
+  readonly #root: string
+  readonly #collection: string
+  readonly #checked = new Map<Listing, Set<string>>()
+
+  /** Links are followed only into `collection`. Neither path has links itself. */
+  constructor(root: string, collection: string) {
+    super()
+    this.#root = root
+    this.#collection = collection
+  }
+
+  override async watch(path: string): Promise<boolean> {
+    return isWithin(this.#root, path) && (await super.watch(path))
+  }
+
+  /** The parent must list that exact name, because an SMB share opens both `roms` and `ROMs`. */
+  override async list(folder: string): Promise<Listing | undefined> {
+    if (!isWithin(this.#root, folder)) return undefined
+    if (folder !== this.#root) {
+      const parent = await this.list(dirname(folder))
+      if (parent === undefined || this.#checked.get(parent)?.has(basename(folder)) !== true) return undefined
+    }
+    const listing = await super.list(folder)
+    if (listing === undefined) this.unreadable.add(folder)
+    else if (!this.#checked.has(listing)) this.#check(listing)
+    return listing
+  }
+
+  #check(listing: Listing): void {
+    const outside = new Set(
+      [...listing.links].flatMap(([name, real]) => (isWithin(this.#collection, real) ? [] : name)),
+    )
+    if (isWithin(this.#collection, listing.path))
+      for (const name of outside)
+        this.problems.push(`${listing.path}/${name} is skipped: it links out of the collection`)
+    for (const names of [listing.files, listing.folders])
+      for (const name of names.splice(0)) if (!outside.has(name) && !NAS_FOLDER.test(name)) names.push(name)
+    this.#checked.set(listing, new Set(listing.folders))
+  }
+}
