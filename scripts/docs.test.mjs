@@ -142,9 +142,12 @@ function hasField(schema, [name, ...rest]) {
 const FOREIGN = new Set(['status.addresses'])
 
 test('fields of resources that documents name are in a definition', () => {
-  const schemas = ['crds/nestriroom.yaml', 'crds/nestrirelay.yaml', 'crds/nestrigame.yaml'].map(
-    (file) => parse(read(file)).spec.versions[0].schema.openAPIV3Schema,
-  )
+  const schemas = [
+    'crds/nestriroom.yaml',
+    'crds/nestrirelay.yaml',
+    'crds/nestrigame.yaml',
+    'crds/nestricollection.yaml',
+  ].map((file) => parse(read(file)).spec.versions[0].schema.openAPIV3Schema)
   const problems = [...documents].flatMap(([file, text]) =>
     [...text.matchAll(/`((?:spec|status)(?:\.[A-Za-z]+)+)/g)].flatMap(([, path]) =>
       FOREIGN.has(path) || schemas.some((schema) => hasField(schema, path.split('.')))

@@ -18,6 +18,7 @@ const ROOT = new URL('../', import.meta.url)
 const ROOM_CRD = 'crds/nestriroom.yaml'
 const RELAY_CRD = 'crds/nestrirelay.yaml'
 const GAME_CRD = 'crds/nestrigame.yaml'
+const COLLECTION_CRD = 'crds/nestricollection.yaml'
 
 /** The CRDs that have generated parts. */
 function crds(): Record<string, string> {
@@ -40,6 +41,7 @@ function generatedTypes(): Record<string, string> {
     'packages/protocol/src/room/nestri-room.gen.ts': types(ROOM_CRD),
     'packages/protocol/src/room/nestri-game.gen.ts': generateTypes({ ...gameResource(), source: GAME_CRD }),
     'operator/src/api/nestri-relay.gen.ts': types(RELAY_CRD),
+    'operator/src/api/nestri-collection.gen.ts': types(COLLECTION_CRD),
   }
 }
 
@@ -53,6 +55,7 @@ async function generatedDocs(): Promise<Record<string, string>> {
       room: readCrdSchema(new URL(ROOM_CRD, ROOT)),
       relay: readCrdSchema(new URL(RELAY_CRD, ROOT)),
       game: gameResource(),
+      collection: readCrdSchema(new URL(COLLECTION_CRD, ROOT)),
     }),
     'docs/errors.md': generateErrors({
       room: await reasonsOf('reasons.ts', 'ROOM_REASONS'),
@@ -75,7 +78,7 @@ function monitoring(): Record<string, string> {
 
 /** The definitions as the chart carries them: helm takes no file from outside of a chart's folder. */
 function chartCopies(): Record<string, string> {
-  const paths = [ROOM_CRD, RELAY_CRD, GAME_CRD]
+  const paths = [ROOM_CRD, RELAY_CRD, GAME_CRD, COLLECTION_CRD]
   return Object.fromEntries(
     paths.map((path) => [`charts/nestri/files/${path}`, readFileSync(new URL(path, ROOT), 'utf8')]),
   )

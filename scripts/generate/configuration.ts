@@ -28,7 +28,12 @@ export interface Resource {
 }
 
 /** The text of docs/configuration.md. */
-export function generateConfiguration({ room, relay, game }: Record<'room' | 'relay' | 'game', Resource>): string {
+export function generateConfiguration({
+  room,
+  relay,
+  game,
+  collection,
+}: Record<'room' | 'relay' | 'game' | 'collection', Resource>): string {
   return `<!-- Generated from crds/ and packages/protocol/src/env/ by npm run generate; do not edit. -->
 # Configuration
 
@@ -37,6 +42,7 @@ export function generateConfiguration({ room, relay, game }: Record<'room' | 're
 | [\`npm start FILE\`](local.md) | a NestriRoom | [NestriRoom](#nestriroom) |
 | a cluster | NestriRooms and NestriRelays | [NestriRoom](#nestriroom), [NestriRelay](#nestrirelay) |
 | [a library](library.md) | NestriGames | [NestriGame](#nestrigame), [Portal](#portal) |
+| [ROMs on a cluster](cluster-collections.md) | a NestriCollection | [NestriCollection](#nestricollection) |
 | containers, \`nestri relay\`, \`nestri runner\` | environment variables | [Runner](#runner), [Relay](#relay) |
 | the operator without its chart | environment variables | [Operator](#operator) |
 | \`nestri view\` | options and environment variables | [nestri view](#nestri-view) |
@@ -46,7 +52,7 @@ export function generateConfiguration({ room, relay, game }: Record<'room' | 're
 Typing errors are found. \`kubectl\` refuses unknown fields, and a program refuses unknown names that start with
 \`NESTRI_\`. It lists every wrong value at once and ends with status 78.
 
-${[room, relay, game].map(resourceSection).join('\n\n')}
+${[room, relay, game, collection].map(resourceSection).join('\n\n')}
 
 ## Runner
 

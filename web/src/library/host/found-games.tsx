@@ -64,7 +64,8 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
   if (folders === undefined && known.length === 0)
     return (
       <p class="panel">
-        Add a NestriGame with kubectl. To change its controls, choose Edit on its page in the library.
+        On a cluster, a NestriCollection lists the ROMs of a volume, and can hide or retitle them. A NestriGame adds any
+        other game. Apply them with kubectl. To change a game's controls, choose Edit on its page in the library.
       </p>
     )
   return (

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// NestriCollection as the operator handles it, and what marks the objects that are made from one.
+
+import { resourceType } from '../kube/objects.ts'
+import type { KubeObject, ResourceType } from '../kube/objects.ts'
+import type { NestriCollection } from './nestri-collection.gen.ts'
+
+export type Collection = NestriCollection & KubeObject
+
+export const COLLECTIONS: ResourceType<Collection> = resourceType(
+  'nestri.io/v1alpha1',
+  'NestriCollection',
+  'nestricollections',
+)
+
+/** On games, covers and scanner pods: their NestriCollection. */
+export const COLLECTION_LABEL = 'nestri.io/collection'
+/** On a game: why it cannot start, such as a missing core. */
+export const PROBLEM_ANNOTATION = 'nestri.io/problem'
+/** On a game: changes with its cover. Empty = it has none. */
+export const COVER_ANNOTATION = 'nestri.io/cover'
+/** On a collection's games and scanner pod: a hash of what they were made from. */
+export const DIGEST_ANNOTATION = 'nestri.io/digest'
+
+/** The metadata of an object that is deleted with its collection. */
+export function childMetadata(
+  { apiVersion, kind, metadata: { namespace = '', name: owner, uid } }: Collection,
+  name: string,
+): { namespace: string; name: string; labels: Record<string, string>; ownerReferences: object[] } {
+  return {
+    namespace,
+    name,
+    labels: { [COLLECTION_LABEL]: owner },
+    ownerReferences: [{ apiVersion, kind, name: owner, uid, controller: true }],
+  }
+}
