@@ -205,12 +205,20 @@ spec:
                           message: exposure.page.nodePort needs exposure.page.type NodePort
                           fieldPath: .nodePort
                           reason: FieldValueForbidden
+                        - rule: "!has(self.externalTrafficPolicy) || self.externalTrafficPolicy == 'Cluster' || self.type == 'LoadBalancer'"
+                          message: exposure.page.externalTrafficPolicy Local needs exposure.page.type LoadBalancer, which finds the nodes that have a relay pod
+                          fieldPath: .externalTrafficPolicy
+                          reason: FieldValueForbidden
                       properties:
                         type:
                           type: string
-                          enum: [NodePort, LoadBalancer]
+                          enum: [NodePort, LoadBalancer, ClusterIP]
                           default: NodePort
-                          description: NodePort answers on every node. LoadBalancer has the class of exposure.loadBalancerClass.
+                          description: NodePort answers on every node. LoadBalancer has the class of exposure.loadBalancerClass. ClusterIP is for an Ingress or a Gateway, whose address goes into publicURL.
+                        externalTrafficPolicy:
+                          type: string
+                          enum: [Cluster, Local]
+                          description: Local keeps the visitors' addresses, so that each has limits of their own. It needs the type LoadBalancer. If it is not set, Cluster.
                         nodePort:
                           type: integer
                           format: int32

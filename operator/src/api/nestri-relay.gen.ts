@@ -323,8 +323,10 @@ export interface RelayExposureNodePortsInput {
 
 /** Exposes the page at one address that leads to any ready pod, so that links and sign-ins outlast a pod or its node. Media still goes to each pod. */
 export interface RelayExposurePageInput {
-  /** NodePort answers on every node. LoadBalancer has the class of exposure.loadBalancerClass. Default: "NodePort". */
-  type?: 'NodePort' | 'LoadBalancer'
+  /** NodePort answers on every node. LoadBalancer has the class of exposure.loadBalancerClass. ClusterIP is for an Ingress or a Gateway, whose address goes into publicURL. Default: "NodePort". */
+  type?: 'NodePort' | 'LoadBalancer' | 'ClusterIP'
+  /** Local keeps the visitors' addresses, so that each has limits of their own. It needs the type LoadBalancer. If it is not set, Cluster. */
+  externalTrafficPolicy?: 'Cluster' | 'Local'
   /** Node port of the page; 0 allocates one. Range: 0 to 65535. Default: 0. */
   nodePort?: number
   /** Annotations of the page's Service. */
@@ -544,8 +546,10 @@ export interface RelayExposureNodePorts {
 
 /** Exposes the page at one address that leads to any ready pod, so that links and sign-ins outlast a pod or its node. Media still goes to each pod. */
 export interface RelayExposurePage {
-  /** NodePort answers on every node. LoadBalancer has the class of exposure.loadBalancerClass. Default: "NodePort". */
-  type: 'NodePort' | 'LoadBalancer'
+  /** NodePort answers on every node. LoadBalancer has the class of exposure.loadBalancerClass. ClusterIP is for an Ingress or a Gateway, whose address goes into publicURL. Default: "NodePort". */
+  type: 'NodePort' | 'LoadBalancer' | 'ClusterIP'
+  /** Local keeps the visitors' addresses, so that each has limits of their own. It needs the type LoadBalancer. If it is not set, Cluster. */
+  externalTrafficPolicy?: 'Cluster' | 'Local'
   /** Node port of the page; 0 allocates one. Range: 0 to 65535. Default: 0. */
   nodePort: number
   /** Annotations of the page's Service. */

@@ -56,7 +56,7 @@ export function clientService(relay: Relay): Applied {
   const { name } = relay.metadata
   const { endpointPort, exposure } = relay.spec
   const { page, loadBalancerClass, ipFamilyPolicy } = exposure
-  const { type = 'ClusterIP', nodePort = 0, annotations = {} } = page ?? {}
+  const { type = 'ClusterIP', nodePort = 0, annotations = {}, externalTrafficPolicy = 'Cluster' } = page ?? {}
   const port = { name: ENDPOINT_PORT_NAME, port: endpointPort, targetPort: ENDPOINT_PORT_NAME, protocol: 'TCP' }
   return child(
     relay,
@@ -64,8 +64,7 @@ export function clientService(relay: Relay): Applied {
     {
       spec: {
         type,
-        // Every node must answer, wherever the pods are.
-        ...(page !== undefined && { externalTrafficPolicy: 'Cluster' }),
+        ...(type !== 'ClusterIP' && { externalTrafficPolicy }),
         ...(type === 'LoadBalancer' && loadBalancerClass !== '' && { loadBalancerClass }),
         ...(ipFamilyPolicy !== undefined && { ipFamilyPolicy }),
         selector: relaySelector(name),

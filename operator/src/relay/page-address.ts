@@ -4,6 +4,7 @@
 import type { Finding } from '../api/conditions.ts'
 import { relayFinding } from '../api/relay-reasons.ts'
 import { relayNames } from '../api/relay.ts'
+import type { Relay } from '../api/relay.ts'
 import type { Node } from '../kube/objects.ts'
 import { ingressOf, type PageAddress } from './exposure.ts'
 import { addressesOf, liveNodes, ofType, selectedNodes } from './nodes.ts'
@@ -11,9 +12,15 @@ import type { Observed } from './observed.ts'
 
 const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane'
 
-/** Returns where `spec.exposure.page` is reached or what that waits for; undefined without the field. */
+/** `ClusterIP` only annotates the Service. Browsers cannot reach it, so it changes no link. */
+function exposedPage({ spec: { exposure } }: Relay): Relay['spec']['exposure']['page'] {
+  return exposure.page?.type === 'ClusterIP' ? undefined : exposure.page
+}
+
+/** Returns where `spec.exposure.page` is reached or what that waits for; undefined if it is not exposed. */
 export function pageAddressOf({ relay, clientService, nodes }: Observed): PageAddress | undefined {
-  const { page, addresses } = relay.spec.exposure
+  const { addresses } = relay.spec.exposure
+  const page = exposedPage(relay)
   if (page === undefined) return undefined
   const service = relayNames.clientService(relay.metadata.name)
   if (clientService?.spec?.type !== page.type) return { kind: 'waiting', reason: 'ServicePending', service }
@@ -45,9 +52,10 @@ function steadiestAddresses(nodes: readonly Node[]): string[] {
 export function lastingAddress({ relay, nodes }: Observed): Finding {
   const { publicURL, exposure } = relay.spec
   if (publicURL !== '') return relayFinding('LastingAddress', 'PublicURL')
-  const { type } = exposure.page ?? exposure
+  const page = exposedPage(relay)
+  const { type } = page ?? exposure
   if (type === 'LoadBalancer' || type === 'ClusterIP') return relayFinding('LastingAddress', 'ServiceAddress')
-  if (exposure.page !== undefined || (type === 'NodePort' && exposure.externalTrafficPolicy === 'Cluster'))
+  if (page !== undefined || (type === 'NodePort' && exposure.externalTrafficPolicy === 'Cluster'))
     return relayFinding('LastingAddress', 'EveryNode')
   return relayFinding('LastingAddress', selectedNodes(relay, nodes).length > 1 ? 'AddressFollowsPod' : 'SingleNode')
 }

@@ -720,8 +720,8 @@ spec:
                       properties:
                         folders:
                           type: array
-                          maxItems: 32
-                          description: Folders of this machine that a game in the sandbox of npm start sees. Not used on a cluster.
+                          maxItems: 512
+                          description: Folders and files that the game sees besides its own folder. On a cluster, they are paths below library.mountPath, and hide the rest of that volume if the sandbox is enforced.
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - path
@@ -783,6 +783,12 @@ spec:
                               maxLength: 253
                               default: ""
                               description: PersistentVolumeClaim with the files. Empty mounts none.
+                            mirrorMiB:
+                              type: integer
+                              format: int32
+                              minimum: 0
+                              maximum: 65536
+                              description: How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256. With 0, the game cannot save beside its files.
                             readOnly:
                               type: boolean
                               default: true
@@ -885,8 +891,11 @@ spec:
                           description: Scheduler of the pod. Empty uses the cluster's.
                     sandbox:
                       type: object
-                      description: The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach.
+                      description: What the game can reach. On a cluster, the condition Confined names the fields that are ignored.
                       properties:
+                        enforce:
+                          type: boolean
+                          description: Whether a cluster applies network and storage.folders. If the chart's sandbox.enforce is set, it does so for every room. Not used on one machine.
                         network:
                           type: string
                           enum:

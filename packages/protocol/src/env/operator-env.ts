@@ -121,6 +121,11 @@ export const operatorEnv = {
       'Gives each room a NetworkPolicy, with which games reach only name servers, their relay and the internet.',
     default: false,
   }),
+  enforceSandbox: booleanVariable({
+    name: 'NESTRI_ENFORCE_SANDBOX',
+    description: 'Applies `sandbox.network` and `storage.folders` of every room, as if it had `sandbox.enforce`.',
+    default: false,
+  }),
   roomClosedNetworks: listVariable({
     name: 'NESTRI_ROOM_CLOSED_NETWORKS',
     description: 'Networks that this policy closes besides the private ones.',

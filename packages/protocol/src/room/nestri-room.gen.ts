@@ -252,7 +252,7 @@ export interface NestriRoomSpecInput {
   pod?: RoomPodInput
   /** Where the runner pod may run on a cluster. */
   scheduling?: RoomSchedulingInput
-  /** The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach. */
+  /** What the game can reach. On a cluster, the condition Confined names the fields that are ignored. */
   sandbox?: RoomSandbox
   /** CPU and memory of the runner's container on a cluster. A limit of memory other than the default also applies in the sandbox of npm start. */
   resources?: RoomResourcesInput
@@ -310,7 +310,7 @@ export interface RoomPodInput {
 
 /** Volumes of the room. Without a cluster only home and folders matter. */
 export interface RoomStorageInput {
-  /** Folders of this machine that a game in the sandbox of npm start sees. Not used on a cluster. Range: at most 32 items. */
+  /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below library.mountPath, and hide the rest of that volume if the sandbox is enforced. Range: at most 512 items. */
   folders?: RoomStorageFoldersItemInput[]
   /** Home folder of the game, kept over suspension. */
   saves?: RoomStorageSavesInput
@@ -324,6 +324,8 @@ export interface RoomStorageInput {
 export interface RoomStorageLibraryInput {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim?: string
+  /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
+  mirrorMiB?: number
   /** Whether the game can only read it. Default: true. */
   readOnly?: boolean
   /** Where it is mounted. Range: at most 256 characters. Default: "/games". */
@@ -593,7 +595,7 @@ export interface NestriRoomSpec {
   pod?: RoomPod
   /** Where the runner pod may run on a cluster. */
   scheduling: RoomScheduling
-  /** The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach. */
+  /** What the game can reach. On a cluster, the condition Confined names the fields that are ignored. */
   sandbox?: RoomSandbox
   /** CPU and memory of the runner's container on a cluster. A limit of memory other than the default also applies in the sandbox of npm start. */
   resources: RoomResources
@@ -639,8 +641,10 @@ export interface RoomResources {
   limits: Record<string, number | string>
 }
 
-/** The sandbox of npm start. Not used on a cluster, where the chart's networkPolicy.rooms decides what games reach. */
+/** What the game can reach. On a cluster, the condition Confined names the fields that are ignored. */
 export interface RoomSandbox {
+  /** Whether a cluster applies network and storage.folders. If the chart's sandbox.enforce is set, it does so for every room. Not used on one machine. */
+  enforce?: boolean
   /** What the game can connect to. internet leaves out the LAN and this machine; host includes them. If it is not set, the option --network decides, and otherwise it is host. */
   network?: 'none' | 'internet' | 'host'
 }
@@ -686,7 +690,7 @@ export interface RoomPod {
 
 /** Volumes of the room. Without a cluster only home and folders matter. */
 export interface RoomStorage {
-  /** Folders of this machine that a game in the sandbox of npm start sees. Not used on a cluster. Range: at most 32 items. */
+  /** Folders and files that the game sees besides its own folder. On a cluster, they are paths below library.mountPath, and hide the rest of that volume if the sandbox is enforced. Range: at most 512 items. */
   folders?: RoomStorageFoldersItem[]
   /** Home folder of the game, kept over suspension. */
   saves: RoomStorageSaves
@@ -700,6 +704,8 @@ export interface RoomStorage {
 export interface RoomStorageLibrary {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim: string
+  /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
+  mirrorMiB?: number
   /** Whether the game can only read it. Default: true. */
   readOnly: boolean
   /** Where it is mounted. Range: at most 256 characters. Default: "/games". */
