@@ -3,7 +3,7 @@
 
 import { hash } from 'node:crypto'
 import { basename } from 'node:path'
-import { coreName, descriptionText, fileOf, titleText } from '@nestri/collections'
+import { coreName, descriptionText, fileOf, romSeats, romShares, titleText, USUAL_SEATS } from '@nestri/collections'
 import type { Emulator, Found, Rom } from '@nestri/collections'
 import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import { romRoom } from '@nestri/room'
