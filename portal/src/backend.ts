@@ -33,7 +33,7 @@ export interface Game {
   source?: string | undefined
   /** Why it cannot be played. */
   problem?: string | undefined
-  /** Set if it runs in the sandbox of one machine. Only hosts see it. */
+  /** Set if it runs in the sandbox of one machine. Only hosts see it, `hint` and `graphics`. */
   sandbox?: SandboxView | undefined
 }
 
@@ -63,7 +63,15 @@ export interface CoverStore {
 
 /** `output` has a failed game's last lines. Only hosts see it. */
 export type RoomStatus =
-  | { step: Exclude<Step, 'queue'>; detail?: string; position?: number; latestUnixMs?: number; graphics?: GraphicsView }
+  | {
+      step: Exclude<Step, 'queue'>
+      heading?: string
+      detail?: string
+      hint?: string
+      position?: number
+      latestUnixMs?: number
+      graphics?: GraphicsView
+    }
   | { step: 'ended'; reason: EndReason; detail?: string; hint?: string; output?: string[] }
 
 export interface HomeJobRun {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holds a launch until the person's session is ready.
 
-import { endText, STEP_TEXTS, waitText } from '@nestri/protocol/library'
+import { endText, stepText, waitText } from '@nestri/protocol/library'
 import type { SessionView } from '@nestri/protocol/library'
 import { pause } from '@nestri/runtime'
 import { Refusal } from '../refusal.ts'
@@ -23,6 +23,6 @@ export async function untilReady(
     if (session.step === 'ready') return session
     if (performance.now() < endMs) continue
     const advice = `Keep this app open, and resume ${session.title} in a minute.`
-    throw new Refusal([`${STEP_TEXTS[session.step]}.`, waitText(session, nowMs), advice].filter(Boolean).join(' '))
+    throw new Refusal([`${stepText(session)}.`, waitText(session, nowMs), advice].filter(Boolean).join(' '))
   }
 }

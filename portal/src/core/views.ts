@@ -94,6 +94,12 @@ export function graphicsOf(room: string, rooms: Facts['rooms']): { graphics?: Gr
   return status?.step !== 'ended' && status?.graphics ? { graphics: status.graphics } : {}
 }
 
+/** What keeps a session from starting, with the names of volumes and machines. For hosts. */
+export function hintOf(room: string, rooms: Facts['rooms']): { hint?: string } {
+  const hint = rooms.get(room)?.hint
+  return hint === undefined ? {} : { hint }
+}
+
 export function named(accounts: Accounts, handle: string): Named {
   return { handle, name: findPerson(accounts, handle)?.name ?? handle }
 }
@@ -102,13 +108,13 @@ function progressOf(
   state: State,
   session: Session,
   facts: Facts,
-): Pick<SessionView, 'step' | 'detail' | 'position' | 'latestUnixMs'> {
+): Pick<SessionView, 'step' | 'heading' | 'detail' | 'position' | 'latestUnixMs'> {
   const { queue, sessions, closing } = state.play
   const position = queue.indexOf(session) + 1
   if (position === 0) {
     const status = facts.rooms.get(session.room)
     if (status === undefined || status.step === 'ended') return { step: 'node' }
-    const { graphics: _forHosts, ...progress } = status
+    const { graphics: _graphics, hint: _hint, ...progress } = status
     return progress
   }
   if (closing.some(({ person }) => person === session.person))

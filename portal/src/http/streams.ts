@@ -12,7 +12,7 @@ import { DAY_MS } from '../core/facts.ts'
 import type { Facts } from '../core/facts.ts'
 import { foundGames, foundViews, gameViews, sandboxViews } from '../core/game-views.ts'
 import { groupsOf } from '../core/people.ts'
-import { graphicsOf, libraryState, named, personViews, sessionView } from '../core/views.ts'
+import { graphicsOf, hintOf, libraryState, named, personViews, sessionView } from '../core/views.ts'
 import { isGroupsHeaderUntrusted } from '../sign-in/proxy.ts'
 import type { Services, SignedIn } from './context.ts'
 
@@ -165,6 +165,7 @@ export class Streams implements Disposable {
         ...sessionView(state, session, facts),
         owner: named(state.accounts, session.person),
         ...graphicsOf(session.room, facts.rooms),
+        ...hintOf(session.room, facts.rooms),
       })),
       limits: state.accounts.limits,
       video: state.accounts.video ?? DEFAULT_VIDEO_RULES,

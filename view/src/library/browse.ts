@@ -6,7 +6,7 @@ import { hostname } from 'node:os'
 import {
   endText,
   isJoinable,
-  STEP_TEXTS,
+  stepText,
   timeWarning,
   UNTOUCHED_GRACE_MS,
   UNTOUCHED_MS,
@@ -123,12 +123,7 @@ export class LibraryBrowser {
   async #untilJoinable(): Promise<boolean> {
     for (let session = this.#seen.state?.session; session !== undefined; session = this.#seen.state?.session) {
       if (isJoinable(session)) return true
-      this.#show([
-        session.title,
-        STEP_TEXTS[session.step],
-        waitText(session, this.#seen.clock ?? 0),
-        'B or Esc goes back.',
-      ])
+      this.#show([session.title, stepText(session), waitText(session, this.#seen.clock ?? 0), 'B or Esc goes back.'])
       if (['back', 'leave'].includes(await this.#next())) break
     }
     return false

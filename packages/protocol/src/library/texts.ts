@@ -3,7 +3,7 @@
 
 import type { EndReason, LibraryState, SessionView, Step } from './views.ts'
 
-export const STEP_TEXTS: Readonly<Record<Step, string>> = {
+const STEP_TEXTS: Readonly<Record<Step, string>> = {
   queue: 'Waiting for a free place',
   node: 'Finding a machine',
   volume: 'Opening your saved games',
@@ -21,6 +21,11 @@ const END_TEXTS: Readonly<Record<EndReason, string>> = {
   host: 'was ended by the host.',
   removed: 'is no longer in your library.',
   failed: "has stopped. The host's page has the details.",
+}
+
+/** What a session does or waits for, as a heading. */
+export function stepText({ step, heading }: { step: Step; heading?: string }): string {
+  return heading ?? STEP_TEXTS[step]
 }
 
 export function endText({ title, reason, detail }: NonNullable<LibraryState['ended']>): string {

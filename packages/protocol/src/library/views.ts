@@ -61,6 +61,8 @@ export interface SessionView {
   game: string
   title: string
   step: Step
+  /** Replaces the step's name, if that would mislead. */
+  heading?: string
   /** More about the step, as a sentence. */
   detail?: string
   /** In the queue, or among the rooms that wait for a GPU; 1 = next. */
@@ -136,8 +138,8 @@ export interface AuditEntry {
 }
 
 export interface HostView {
-  /** Running ones, then the queue. */
-  sessions: (SessionView & { owner: Named; graphics?: GraphicsView })[]
+  /** Running ones, then the queue. `hint` says what keeps one from starting, and what to do. */
+  sessions: (SessionView & { owner: Named; graphics?: GraphicsView; hint?: string })[]
   limits: LibraryLimits
   /** For found games. Earlier releases leave it out. */
   video?: VideoRules

@@ -172,6 +172,8 @@ export const waitStatus = v.object({
   length: v.exactOptional(counter),
   /** When a GPU is free for it at the latest. Missing where nobody knows. */
   latestUnixMs: v.exactOptional(counter),
+  /** A WaitCause. Readers ignore one that they do not know. */
+  cause: v.exactOptional(v.pipe(v.string(), v.maxLength(32))),
 })
 export type RoomWaitStatus = v.InferOutput<typeof waitStatus>
 

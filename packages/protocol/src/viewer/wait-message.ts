@@ -2,6 +2,7 @@
 // What the page says of a room that has no runner: what it waits for, and what the reader can do about it. Pure.
 
 import type { ViewerWaitStatus } from '../messages/signaling.ts'
+import { causeText } from './wait-causes.ts'
 
 export interface WaitMessage {
   title: string
@@ -15,6 +16,7 @@ export interface WaitMessage {
 /** The sentences for it. `mayWake` = the reader came with a player's link. */
 export function formatWaitStatus(room: string, outlook: ViewerWaitStatus, mayWake: boolean): WaitMessage {
   const calm = { busy: false, wakes: false }
+  const cause = causeText(outlook.cause)?.text
   switch (outlook.state) {
     case 'asleep':
       return asleepMessage(room, outlook, mayWake)
@@ -28,16 +30,21 @@ export function formatWaitStatus(room: string, outlook: ViewerWaitStatus, mayWak
       return {
         ...calm,
         title: `${room} could not start`,
-        text: 'Tell its host, who can see the reason and start it again.',
+        text: cause ?? 'Tell its host, who can see the reason and start it again.',
       }
     case 'queued':
       return { busy: true, wakes: false, title: `${room} waits for its turn`, text: queueText(outlook) }
     case 'pending': {
       const text = 'Something that it needs is not free yet. The game appears here by itself; if not, tell its host.'
-      return { busy: true, wakes: false, title: `${room} cannot start yet`, text }
+      return { busy: true, wakes: false, title: `${room} cannot start yet`, text: cause ?? text }
     }
     case 'starting':
-      return { busy: true, wakes: false, title: `${room} is starting`, text: 'The game appears here by itself.' }
+      return {
+        busy: true,
+        wakes: false,
+        title: `${room} is starting`,
+        text: cause ?? 'The game appears here by itself.',
+      }
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The host's page: its tabs, who plays, and the audit log.
 
-import { graphicsText, STEP_TEXTS } from '@nestri/protocol/library'
+import { graphicsText, stepText } from '@nestri/protocol/library'
 import type { AuditEntry, HostView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { act } from '../data/portal.ts'
@@ -127,21 +127,21 @@ function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
   const time = (unixMs: number): string => new Date(unixMs).toLocaleTimeString([], { timeStyle: 'short' })
   return (
     <ul class="rows">
-      {sessions.map(({ id, owner: { handle, name }, title, step, detail, sinceUnixMs, endsUnixMs, graphics }) => (
+      {sessions.map(({ id, owner: { handle, name }, title, sinceUnixMs, endsUnixMs, graphics, hint, ...progress }) => (
         <Row
           key={id}
           icon={<Avatar name={name} />}
           title={name}
           text={[
             title,
-            `${STEP_TEXTS[step]} since ${time(sinceUnixMs)}`,
+            `${stepText(progress)} since ${time(sinceUnixMs)}`,
             endsUnixMs !== undefined && `until ${time(endsUnixMs)}`,
-            detail,
+            hint === undefined && progress.detail,
             graphics && graphicsText(graphics),
           ]}
-          note={graphics?.cpuReason}
+          note={hint ?? graphics?.cpuReason}
         >
-          {step === 'ready' && handle !== store.state?.me.handle && (
+          {progress.step === 'ready' && handle !== store.state?.me.handle && (
             <Link class="button" href={`?watch=${handle}`}>
               Watch
             </Link>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One game, large, with its Play button: at the top of the library, and as a screen of its own.
 
-import { STEP_TEXTS } from '@nestri/protocol/library'
+import { stepText } from '@nestri/protocol/library'
 import type { GameView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { counted, sentence } from '../../shared/text.ts'
@@ -28,13 +28,13 @@ export function Hero({
   children,
 }: Parent & { game: GameView; lead: string; first: boolean }): VNode {
   const { session } = store.state ?? {}
-  const step = session?.game === game.id ? session.step : undefined
+  const own = session?.game === game.id ? session : undefined
   const readyText = session?.isPaused ? 'Paused' : 'Still running'
   return (
     <section class="hero">
       <Cover game={game} />
       <div class="stack">
-        <p class="lead">{step === undefined ? lead : step === 'ready' ? readyText : STEP_TEXTS[step]}</p>
+        <p class="lead">{own === undefined ? lead : own.step === 'ready' ? readyText : stepText(own)}</p>
         <h1 class={game.title.length > LONG_TITLE_CHARS ? 'long' : undefined}>
           <bdi>{game.title}</bdi>
         </h1>

@@ -3,8 +3,8 @@
 
 import {
   isJoinable,
-  STEP_TEXTS,
   STEPS,
+  stepText,
   timeWarning,
   UNTOUCHED_GRACE_MS,
   UNTOUCHED_MS,
@@ -136,7 +136,7 @@ function Starting({ session, nowMs }: { session: SessionView; nowMs: number }): 
         ))}
       </div>
       <div role="status">
-        <h2>{STEP_TEXTS[step]}</h2>
+        <h2>{stepText(session)}</h2>
         <p>{waitText(session, nowMs)}</p>
       </div>
       {step === 'queue' && <p>Keep this page open. Your game starts by itself.</p>}

@@ -4,6 +4,7 @@
 
 import type { Role, RoomState, ViewerWaitStatus } from '@nestri/protocol'
 import {
+  causeText,
   type Connection,
   type Refusal,
   type GameStatus,
@@ -185,7 +186,7 @@ function interruptedScreen(input: ScreenInput): Screen {
     cover: 'veil',
     title: 'The game was interrupted',
     text: 'You keep your place. The game goes on here by itself as soon as the room is back.',
-    hint: reasonOf(input),
+    hint: causeText(input.roomState?.outlook?.cause)?.text ?? reasonOf(input),
     actions: [ROOMS],
   })
 }
