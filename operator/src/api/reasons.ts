@@ -3,6 +3,7 @@
 // sentence. docs/errors.md is generated from this table, and every failure has a page in docs/runbook.
 
 import type { ConditionStatus, Finding } from './conditions.ts'
+import type { RoomReasons } from './reason-names.ts'
 
 export interface ReasonInfo {
   /** Status of the condition that has this reason. */
@@ -30,86 +31,6 @@ const WAITING_FOR_RESTORE = fault(
   'the room waits until {entry} is back from the backup',
   'Restore it too. To go on without it, with an empty volume or new links, run: kubectl annotate {holder} -n {namespace} nestri.io/inventory-',
 )
-
-/** Condition types with their reasons. */
-export interface RoomReasons {
-  Accepted: 'Accepted' | 'InvalidSpec' | 'NoSandboxProfile'
-  RelayAssigned:
-    | 'Assigned'
-    | 'ExternalRelay'
-    | 'Draining'
-    | 'NoRelayAvailable'
-    | 'RelayNotFound'
-    | 'RelayNotAllowed'
-    | 'RelayNotReady'
-    | 'RelayFull'
-    | 'WaitingForRestore'
-    | 'Suspended'
-  PodScheduled:
-    | 'Scheduled'
-    | 'Scheduling'
-    | 'InvalidSpec'
-    | 'WaitingForRelay'
-    | 'WaitingForRestore'
-    | 'WaitingForOldRunner'
-    | 'OldRunnerOnLostNode'
-    | 'WaitingForGPU'
-    | 'NoGPUNode'
-    | 'Unschedulable'
-    | 'QuotaExceeded'
-    | 'AdmissionRefused'
-    | 'QueueTimeout'
-    | 'SaveVolumePending'
-    | 'VolumeOnOtherNode'
-    | 'SaveVolumeTerminating'
-    | 'SaveVolumeInUse'
-    | 'HomeInUse'
-    | 'LibraryPending'
-    | 'ClaimPending'
-    | 'Suspended'
-  RunnerReady:
-    | 'Running'
-    | 'WaitingForPod'
-    | 'Starting'
-    | 'ImagePullFailed'
-    | 'ConfigError'
-    | 'StartTimeout'
-    | 'OOMKilled'
-    | 'CrashLoop'
-    | 'RunnerFailed'
-    | 'DiskFull'
-    | 'Evicted'
-    | 'NodeLost'
-    | 'NodeRestarted'
-    | 'HomeLocked'
-    | 'SandboxRefused'
-    | 'Preempted'
-    | 'PodDeleted'
-    | 'Suspended'
-  RelayConnected: 'Connected' | 'WaitingForRunner' | 'RelayUnreachable' | 'TokenRefused' | 'ExternalRelay' | 'Suspended'
-  Streaming:
-    | 'Live'
-    | 'WaitingForMedia'
-    | 'VideoStalled'
-    | 'EncoderUnavailable'
-    | 'RelayUnreachable'
-    | 'ExternalRelay'
-    | 'Suspended'
-  GPUUsed: 'Used' | 'DrawnOnCPU' | 'EncodedOnCPU' | 'NotKnown'
-  SizesFit: 'Fit' | 'TooSmall'
-  RunnerUpToDate: 'UpToDate' | 'ChangePending'
-  Stalled: 'Failed' | 'NotStalled'
-  Suspended:
-    | 'NotSuspended'
-    | 'UserSuspended'
-    | 'IdleTimeout'
-    | 'SpectatorTimeout'
-    | 'MaxDuration'
-    | 'GameQuit'
-    | 'Preempted'
-    | 'RunnerEnded'
-  Ready: 'Ready' | 'Failed'
-}
 
 export type ConditionType = keyof RoomReasons
 export type ReasonOf<Type extends ConditionType> = RoomReasons[Type]
@@ -216,6 +137,18 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     Running: ok('the runner of epoch {epoch} is running'),
     WaitingForPod: wait('there is no runner yet'),
     Starting: wait('the runner of epoch {epoch} starts{detail}'),
+    WaitingForVolumes: wait(
+      'node {node} has not finished mounting {claims} and creating the pod. A file server that is off is reported only after some minutes',
+    ),
+    LibraryUnavailable: fault(
+      'the games volume, PersistentVolumeClaim {claim}, cannot be mounted: {detail}',
+      'Check that its server is on, has the files, and admits node {node}.',
+    ),
+    SaveVolumeUnavailable: fault(
+      'the volume for saved games, PersistentVolumeClaim {claim}, cannot be mounted: {detail}',
+      'Check its storage and node {node}. A node that does not answer keeps its volumes for six minutes.',
+    ),
+    PodSetupFailed: fault('node {node} cannot set up the pod: {detail}', 'Run: kubectl describe node {node}.'),
     ImagePullFailed: fault(
       'image {image} cannot be pulled: {detail}',
       'Check spec.runner.image, the registry, and its credentials (images.pullSecrets of the chart).',
@@ -268,6 +201,10 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
   RelayConnected: {
     Connected: ok('the runner is connected to its relay'),
     WaitingForRunner: wait('the relay waits for the runner of epoch {epoch}{detail}'),
+    WaitingForHome: fault(
+      'a game on a lost node probably still locks the home, PersistentVolumeClaim {claim}',
+      'Reconnect that node or switch it off (kubectl get nodes). The lock expires a minute after that game has stopped.',
+    ),
     RelayUnreachable: {
       status: 'Unknown',
       message: 'the operator cannot reach relay pod {pod}, so the state of the room is unknown',
@@ -392,4 +329,9 @@ export function finding<Type extends ConditionType>(
     text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? `{${name}}`))
   const message = fill(info.message).replace(/[.\s]+$/, '')
   return { type, status: info.status, reason, message: info.hint === '' ? message : `${message}. ${fill(info.hint)}` }
+}
+
+/** Whether the catalogue has advice for a reason. */
+export function needsAction(type: string, reason: string): boolean {
+  return (ROOM_REASONS[type as ConditionType]?.[reason]?.hint ?? '') !== ''
 }

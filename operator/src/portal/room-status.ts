@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a session's NestriRoom waits for, in words for its player. Pure.
+// What a session's NestriRoom waits for, in words for its player and for the host. Pure.
 
 import type { RoomStatus } from '@nestri/portal'
-import type { EndReason, GraphicsView } from '@nestri/protocol/library'
+import type { EndReason, GraphicsView, Step } from '@nestri/protocol/library'
+import { causeText } from '@nestri/protocol/viewer'
 import { conditionOf } from '../api/conditions.ts'
+import type { Condition } from '../api/conditions.ts'
+import { adviceForGame, firstUnmet, waitCauseOf } from '../api/obstacles.ts'
+import { needsAction } from '../api/reasons.ts'
 import type { ReasonOf } from '../api/reasons.ts'
 import type { Room } from '../api/room.ts'
+
+type Conditions = readonly Condition[] | undefined
 
 const ENDS: Partial<Record<string, EndReason>> = {
   UserSuspended: 'host',
@@ -17,28 +23,26 @@ const ENDS: Partial<Record<string, EndReason>> = {
   RunnerEnded: 'quit',
 } satisfies Record<Exclude<ReasonOf<'Suspended'>, 'NotSuspended'>, EndReason>
 
-const WAITS: Partial<Record<string, RoomStatus>> = {
-  WaitingForGPU: { step: 'node', detail: 'All graphics cards are in use.' },
-  NoGPUNode: { step: 'node', detail: 'No machine has the graphics card that this game needs.' },
-  Unschedulable: { step: 'node', detail: 'No machine has room for this game yet.' },
-  QuotaExceeded: { step: 'node', detail: 'The library has used up its share of the cluster.' },
-  HomeInUse: { step: 'volume', detail: 'Your last game is still saving.' },
-  SaveVolumePending: { step: 'volume' },
-  SaveVolumeTerminating: { step: 'volume' },
-  SaveVolumeInUse: { step: 'volume' },
-  LibraryPending: { step: 'volume' },
-  WaitingForRestore: { step: 'volume', detail: 'Your saved games are being restored from a backup.' },
-  VolumeOnOtherNode: {
-    step: 'volume',
-    detail: 'Your saved games are on a machine that cannot run this game right now. Ask the host.',
-  },
-  OldRunnerOnLostNode: { step: 'volume', detail: 'Your saved games are held by a machine that does not answer.' },
-  HomeLocked: { step: 'volume', detail: 'Your saved games are still held by an earlier game.' },
-  ImagePullFailed: { step: 'image', detail: "The game's image cannot be downloaded at the moment." },
-} satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady'>, RoomStatus>>
-
-/** It names no volume, because DiskFull is also the reason for a full /tmp or node. */
-const DISK_FULL = 'The disk is full. You can play again when the host has made space.'
+/** The steps between `node` and `game`. */
+const STEPS: Partial<Record<string, Exclude<Step, 'queue'>>> = {
+  HomeInUse: 'volume',
+  SaveVolumePending: 'volume',
+  SaveVolumeTerminating: 'volume',
+  SaveVolumeInUse: 'volume',
+  LibraryPending: 'volume',
+  WaitingForRestore: 'volume',
+  VolumeOnOtherNode: 'volume',
+  OldRunnerOnLostNode: 'volume',
+  WaitingForVolumes: 'volume',
+  LibraryUnavailable: 'volume',
+  SaveVolumeUnavailable: 'volume',
+  PodSetupFailed: 'volume',
+  HomeLocked: 'volume',
+  WaitingForHome: 'volume',
+  WaitingForPod: 'image',
+  Starting: 'image',
+  ImagePullFailed: 'image',
+} satisfies Partial<Record<ReasonOf<'PodScheduled' | 'RunnerReady' | 'RelayConnected'>, Step>>
 
 export function statusOf({ status: { conditions, queue, gameStarted, gameOutput, encoder } = {} }: Room): RoomStatus {
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
@@ -48,12 +52,11 @@ export function statusOf({ status: { conditions, queue, gameStarted, gameOutput,
     return {
       step: 'ended',
       reason: 'failed',
-      ...(reasonOf('RunnerReady') === 'DiskFull' && { detail: DISK_FULL }),
-      hint: conditionOf(conditions, 'Ready')?.message ?? '',
+      ...failureOf(conditions),
       ...(gameOutput && { output: gameOutput }),
     }
   if (reasonOf('Ready') === 'Ready') return { step: gameStarted === false ? 'game' : 'ready', ...graphicsOf(encoder) }
-  return waitOf(reasonOf, queue?.position)
+  return waitOf(conditions, queue?.position)
 }
 
 function graphicsOf({ name, type, renderer, cpuReason }: NonNullable<Room['status']>['encoder'] = {}): {
@@ -65,9 +68,24 @@ function graphicsOf({ name, type, renderer, cpuReason }: NonNullable<Room['statu
   }
 }
 
-function waitOf(reasonOf: (type: string) => string, position: number | undefined): RoomStatus {
-  const wait = WAITS[reasonOf('PodScheduled')] ?? WAITS[reasonOf('RunnerReady')]
-  if (wait !== undefined) return { ...wait, ...(position !== undefined && { position }) }
-  if (reasonOf('PodScheduled') !== 'Scheduled') return { step: 'node' }
-  return { step: reasonOf('RunnerReady') === 'Running' ? 'game' : 'image' }
+function failureOf(conditions: Conditions): { detail?: string; hint: string } {
+  const cause = causeText(waitCauseOf(conditions))
+  return { ...(cause && { detail: cause.text }), hint: adviceOf(conditions) }
+}
+
+function waitOf(conditions: Conditions, position: number | undefined): RoomStatus {
+  const { type = '', reason = '' } = firstUnmet(conditions) ?? {}
+  const hasNode = conditionOf(conditions, 'PodScheduled')?.status === 'True'
+  const { heading, text } = causeText(waitCauseOf(conditions)) ?? {}
+  return {
+    step: STEPS[reason] ?? (hasNode ? 'game' : 'node'),
+    ...(heading && { heading }),
+    ...(text && { detail: text }),
+    ...((text !== undefined || needsAction(type, reason)) && { hint: adviceOf(conditions) }),
+    ...(position !== undefined && { position }),
+  }
+}
+
+function adviceOf(conditions: Conditions): string {
+  return adviceForGame(conditionOf(conditions, 'Ready')?.message ?? '').replace(/^./, (first) => first.toUpperCase())
 }

@@ -10,6 +10,7 @@ import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
 import { timeMs } from '../api/conditions.ts'
 import { relayRoomName } from '../api/labels.ts'
+import { waitCauseOf } from '../api/obstacles.ts'
 import type { Room, RoomStatus } from '../api/room.ts'
 import type { ReconcileContext, ReconcileResult } from '../kube/contract.ts'
 import type { RelayPodRef, RoomAtRelay, RoomsAtRelays } from '../relay-pods/contract.ts'
@@ -59,12 +60,15 @@ export function waitStatusOf(
   turnMs: (resource: string, position: number) => number | undefined,
 ): RoomWaitStatus | undefined {
   const generation = room.spec.session.accessGeneration
+  const cause = waitCauseOf(status.conditions)
+  // Outside a library, the room that has the home may be somebody else's, and still be played.
+  const because = cause === undefined || cause === 'saving' ? {} : { cause }
   switch (status.phase) {
     case 'Suspending':
     case 'Suspended':
       return { state: isAsleep({ ...room, status }) ? 'asleep' : 'suspended', generation }
     case 'Failed':
-      return { state: 'failed', generation }
+      return { state: 'failed', generation, ...because }
     case 'Queued': {
       const { position, length } = status.queue ?? {}
       if (position === undefined || length === undefined) return { state: 'queued', generation }
@@ -72,10 +76,10 @@ export function waitStatusOf(
       return { state: 'queued', generation, position, length, ...(latestUnixMs !== undefined && { latestUnixMs }) }
     }
     case 'Pending':
-      return { state: 'pending', generation }
+      return { state: 'pending', generation, ...because }
     case 'Scheduling':
     case 'Starting':
-      return { state: 'starting', generation }
+      return { state: 'starting', generation, ...because }
     default:
       return undefined
   }

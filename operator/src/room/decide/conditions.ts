@@ -8,7 +8,7 @@ import type { ConditionType, ReasonOf, ReasonValues } from '../../api/reasons.ts
 import { relayNames } from '../../api/relay.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
-import { hasPendingChange, imageOf } from '../children/pod.ts'
+import { hasPendingChange, imageOf, savesClaim } from '../children/pod.ts'
 import { hasLauncher, smallSizes, usesSandbox } from '../state/launchers.ts'
 import { isNewEpoch, ownPod, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
@@ -171,6 +171,8 @@ function runnerReady({ room, pod }: Observed, runner: Runner): Finding {
       return condition(room, 'RunnerReady', runner.wasDeleted ? 'PodDeleted' : 'WaitingForPod')
     case 'starting':
       return condition(room, 'RunnerReady', 'Starting', { epoch, detail: runner.detail })
+    case 'mounting':
+      return condition(room, 'RunnerReady', 'WaitingForVolumes', { node, claims: runner.claims })
     case 'stuck':
       return condition(room, 'RunnerReady', runner.problem.reason, runner.problem.values)
     case 'running':
@@ -194,6 +196,8 @@ function runnerFailed(room: Room, runner: Extract<Runner, { state: 'ended' | 're
   const { reason, values } = runner.end
   const failed = condition(room, 'RunnerReady', reason, values)
   if (runner.end.kind === 'wait') return failed
+  if (runner.end.code === 'ERR_HOME_FULL')
+    return withSentence(failed, `The home is PersistentVolumeClaim ${savesClaim(room)}.`)
   if (runner.state === 'replaced') return withSentence(failed, `Runner ${runner.restarts} of ${RESTART_LIMIT} follows.`)
   const { next } = runner
   if (next.kind === 'restart') {
@@ -210,7 +214,8 @@ function runnerFailed(room: Room, runner: Extract<Runner, { state: 'ended' | 're
 /** The runner of a room that was not ready in time; `found` = what is known of runner, connection and stream. */
 function startTimeout(room: Room, runner: Runner, found: readonly [Finding, Finding, Finding]): Finding {
   const limit = room.spec.session.startTimeoutSeconds
-  if (runner.state === 'stuck') return withSentence(found[0], `Given up after ${limit} s.`)
+  if (runner.state === 'stuck' || runner.state === 'mounting')
+    return withSentence(found[0], `Given up after ${limit} s.`)
   const lacking = found.find(({ status }) => status !== 'True')
   return condition(room, 'RunnerReady', 'StartTimeout', { limit, detail: lacking?.message ?? 'the room is not ready' })
 }
@@ -225,6 +230,8 @@ function relayConnected(room: Room, epoch: number, stream: Stream): Finding {
     case 'unreachable':
       return condition(room, 'RelayConnected', 'RelayUnreachable', { pod: stream.pod, namespace: stream.namespace })
     case 'away':
+      if (stream.isLockedOut && stream.refused === undefined)
+        return condition(room, 'RelayConnected', 'WaitingForHome', { claim: savesClaim(room) ?? '' })
       return stream.refused === undefined
         ? condition(room, 'RelayConnected', 'WaitingForRunner', { epoch, detail: stream.detail })
         : condition(room, 'RelayConnected', 'TokenRefused', { detail: stream.refused })

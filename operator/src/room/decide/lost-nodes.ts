@@ -6,18 +6,15 @@ import { timeMs, timestamp } from '../../api/conditions.ts'
 import type { RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { savesClaim } from '../children/pod.ts'
+import { runnerContainer, scheduledAtMs } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
 
 type Timestamps = NonNullable<RoomStatus['timestamps']>
 
 /** How long Kubernetes waits for a node to unmount a volume before it detaches it by force. */
 export const FORCE_DETACH_MS = 360_000
-
-/** When the pod got its node, in Unix ms. */
-export function scheduledAtMs({ metadata, status }: Pod): number | undefined {
-  const condition = status?.conditions?.find(({ type, status: holds }) => type === 'PodScheduled' && holds === 'True')
-  return timeMs(condition?.lastTransitionTime) ?? timeMs(metadata.creationTimestamp)
-}
+/** A runner that gets its home has connected to the relay by then. */
+const USUAL_CONNECT_MS = 15_000
 
 /** When the pod's node counts as lost, in Unix ms; undefined = it answers. For a node that is not cached, the pod's age counts. */
 export function nodeLostAtMs({ node, config }: Pick<Observed, 'node' | 'config'>, pod: Pod): number | undefined {
@@ -44,4 +41,15 @@ export function withSuspectedLostNode(observed: Observed, timestamps: Timestamps
 export function volumeFreeAtMs({ nodeLostAt }: Timestamps): number {
   const lostMs = timeMs(nodeLostAt)
   return lostMs === undefined ? 0 : lostMs + FORCE_DETACH_MS
+}
+
+/**
+ * From when a runner that has never connected is taken to wait for a lost node's lock, in Unix ms; undefined = no node
+ * can hold one. The runner takes its home before it connects, so it reports a lock only when it gives up.
+ */
+export function lockSuspectedAtMs(observed: Observed, timestamps: Timestamps): number | undefined {
+  const { room, pod, hasUnreadyNode, nowMs } = observed
+  if (savesClaim(room) === undefined || !(hasUnreadyNode || nowMs < volumeFreeAtMs(timestamps))) return undefined
+  const startedMs = pod && timeMs(runnerContainer(pod)?.state?.running?.startedAt)
+  return startedMs && startedMs + USUAL_CONNECT_MS
 }

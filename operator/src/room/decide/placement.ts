@@ -5,7 +5,7 @@
 import { timestamp } from '../../api/conditions.ts'
 import { ANNOTATIONS } from '../../api/labels.ts'
 import type { ReasonOf, ReasonValues } from '../../api/reasons.ts'
-import type { Room, RoomStatus } from '../../api/room.ts'
+import type { RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { isClaimLeaving } from '../children/claim-owners.ts'
 import { savesClaim } from '../children/pod.ts'
@@ -131,7 +131,7 @@ function beforeNode(observed: Observed, pod: Pod, sinceMs: number): Placement {
   if (message === undefined || gpuDeadlineMs(room, pod) !== undefined) return { reason: 'Scheduling' }
   const conflict = volumeConflict(observed, pod)
   if (conflict !== undefined) return { reason: 'VolumeOnOtherNode', values: conflict }
-  return isGpuTheCause(observed, pod, message) ? withoutGpu(observed, pod, sinceMs) : lackingBy(room, message)
+  return isGpuTheCause(observed, pod, message) ? withoutGpu(observed, pod, sinceMs) : lackingBy(observed, message)
 }
 
 /** Every node without a GPU reports it as insufficient, even if those with a free one refuse the pod for another reason. */
@@ -166,7 +166,8 @@ function withoutGpu({ cluster, queue }: Observed, { metadata }: Pod, sinceMs: nu
 }
 
 /** Everything else that the scheduler can lack. */
-function lackingBy(room: Room, message: string): Placement {
+function lackingBy(observed: Observed, message: string): Placement {
+  const { room } = observed
   const claim = savesClaim(room) ?? ''
   const detail = message.replace(/^\w*: /, '').replace(/\s*(no new claims to deallocate|preemption: ).*$/i, '')
   if (message.startsWith('SchedulingGated')) {
@@ -179,12 +180,20 @@ function lackingBy(room: Room, message: string): Placement {
   if (/ReadWriteOncePod/.test(message)) {
     return { reason: 'SaveVolumeInUse', values: { claim, pod: 'of another room' } }
   }
-  if (/persistentvolumeclaim|persistent volumes/i.test(message) || VOLUME_AFFINITY.test(message)) {
+  if (/persistentvolumeclaim|persistent volumes|binding volumes/i.test(message) || VOLUME_AFFINITY.test(message)) {
     const library = room.spec.storage.library.existingClaim
-    const [, named = claim] = /persistentvolumeclaim "([^"]*)"/i.exec(message) ?? []
-    const isOfLibrary = library !== '' && (named === library || claim === '')
-    if (isOfLibrary) return { reason: 'LibraryPending', values: { claim: library, detail } }
+    if (library !== '' && isOfLibrary(observed, message))
+      return { reason: 'LibraryPending', values: { claim: library, detail } }
     return { reason: 'SaveVolumePending', values: { claim, detail } }
   }
   return { reason: /resource ?claim/i.test(message) ? 'ClaimPending' : 'Unschedulable', values: { detail } }
+}
+
+/** Whether the scheduler's complaint about a volume means the games volume. It names only claims that do not exist. */
+function isOfLibrary({ room, saves, slowStart }: Observed, message: string): boolean {
+  if (savesClaim(room) === undefined) return true
+  const named = /persistentvolumeclaim "([^"]*)"/i.exec(message)?.[1]
+  if (named !== undefined) return named === room.spec.storage.library.existingClaim
+  if (!VOLUME_AFFINITY.test(message)) return slowStart?.library?.status?.phase === 'Pending'
+  return saves.claim?.status?.phase === 'Pending' || saves.volumeTerms?.length === 0
 }

@@ -5,8 +5,7 @@ import { earliest } from '@nestri/room'
 import type { Annotations } from '../../api/annotations.ts'
 import { conditionOf } from '../../api/conditions.ts'
 import type { Condition } from '../../api/conditions.ts'
-import { ROOM_REASONS } from '../../api/reasons.ts'
-import type { ConditionType } from '../../api/reasons.ts'
+import { needsAction } from '../../api/reasons.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import type { Applied, RecordedEvent } from '../../kube/contract.ts'
@@ -101,7 +100,14 @@ export function planOf(observed: Observed, situation: Situation, status: RoomSta
     create,
     nextGpu: nextGpuOf(observed, runner, create),
     events: eventsOf(observed.room, status),
-    wakeAtMs: earliest(lifecycle.untilMs, movesAtMs, runner.wakeAtMs, stream.wakeAtMs, placement.wakeAtMs),
+    wakeAtMs: earliest(
+      lifecycle.untilMs,
+      movesAtMs,
+      runner.wakeAtMs,
+      stream.wakeAtMs,
+      placement.wakeAtMs,
+      observed.slowStart?.checkAtMs,
+    ),
   }
 }
 
@@ -131,7 +137,7 @@ function releaseOfHeldPod(observed: Observed): Partial<Plan> {
 
 /** A pod without a node does not protect its claim, which can therefore vanish while the pod waits. */
 function isYetToStart({ state }: Runner): boolean {
-  return state === 'unplaced' || state === 'starting'
+  return ['unplaced', 'starting', 'mounting', 'stuck'].includes(state)
 }
 
 function newPodOf(observed: Observed, { relay, runner, placement }: Situation): NewPod | undefined {
@@ -218,8 +224,7 @@ function eventOf(condition: Condition, before: Condition | undefined, status: Ro
     const encoder = status.encoder?.name === undefined ? '' : `, encoded by ${status.encoder.name}`
     return { type: 'Normal', reason: 'Streaming', action: 'Stream', note: note(`${message}${encoder}`) }
   }
-  const needsAction = (ROOM_REASONS[type as ConditionType]?.[reason]?.hint ?? '') !== ''
-  return needsAction ? { type: 'Warning', reason, action: 'Reconcile', note: note(message) } : undefined
+  return needsAction(type, reason) ? { type: 'Warning', reason, action: 'Reconcile', note: note(message) } : undefined
 }
 
 function note(text: string): string {

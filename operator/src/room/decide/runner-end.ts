@@ -159,7 +159,9 @@ function unexplainedNodeEnd(pod: Pod, node: string): Cause | undefined {
 }
 
 function isDiskFull(text: string): boolean {
-  return /ephemeral.?(?:local.)?storage|disk ?pressure|no space left|ENOSPC|inodes|usage of EmptyDir/i.test(text)
+  return /ephemeral.?(?:local.)?storage|disk ?pressure|no space left|ENOSPC|EDQUOT|disk quota|inodes|usage of EmptyDir/i.test(
+    text,
+  )
 }
 
 /** Ends that the program decided. */

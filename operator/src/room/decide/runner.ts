@@ -11,11 +11,20 @@ import { isOwnedBy } from '../../kube/objects.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { specDigest } from '../children/pod.ts'
 import type { Gpu } from '../state/gpu.ts'
-import { epochOf, isNewEpoch, isPlaying, isRunning, isTerminal, runnerContainer } from '../state/observed.ts'
+import {
+  epochOf,
+  isNewEpoch,
+  isPlaying,
+  isRunning,
+  isTerminal,
+  runnerContainer,
+  scheduledAtMs,
+} from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
 import { otherVendor } from './gpu-vendor.ts'
-import { nodeLostAtMs, scheduledAtMs, withLostNode, withSuspectedLostNode } from './lost-nodes.ts'
+import { nodeLostAtMs, withLostNode, withSuspectedLostNode } from './lost-nodes.ts'
 import { gpuDeadlineMs, isGpuOptional } from './optional-gpu.ts'
+import { awaitedVolumes, setupProblem, withLibraryCause } from './pod-setup.ts'
 import { withoutPod } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import {
@@ -59,6 +68,8 @@ type State =
   /** The pod has no node. */
   | { state: 'unplaced'; sinceMs: number }
   | { state: 'starting'; detail: string }
+  /** It is slow, and has not come to its image. */
+  | { state: 'mounting'; claims: string }
   /** The kubelet tries to start it again and again. */
   | { state: 'stuck'; problem: StartProblem }
   | { state: 'running' }
@@ -289,18 +300,22 @@ function started(observed: Observed, here: RunnerInfo, pod: Pod): Runner {
     const startedAt = here.timestamps.startedAt ?? running?.startedAt ?? timestamp(observed.nowMs)
     return { ...here, timestamps: { ...here.timestamps, startedAt }, state: 'running' }
   }
-  const problem = startProblem(pod)
-  if (problem !== undefined) return { ...here, state: 'stuck', problem }
-  // A pod whose volumes cannot be mounted says so only in events; the sandbox that is missing is all that is known here.
-  const isUsual = waiting?.reason === undefined || waiting.reason === 'ContainerCreating'
-  const timestamps = withSuspectedLostNode(observed, here.timestamps, pod)
+  const hasVolumes = startProblem(pod) !== undefined
+  const timestamps = hasVolumes ? here.timestamps : withSuspectedLostNode(observed, here.timestamps, pod)
+  const problem = setupProblem(observed, pod)
+  if (problem !== undefined) return { ...here, timestamps, state: 'stuck', problem }
+  const claims = awaitedVolumes(observed)
+  if (claims !== '') return { ...here, timestamps, state: 'mounting', claims }
+  const isUsual = waiting?.reason === undefined || ['ContainerCreating', 'PodInitializing'].includes(waiting.reason)
   return { ...here, timestamps, state: 'starting', detail: isUsual ? '' : `: ${waiting.reason}` }
 }
 
 /** A pod that ended: what kind of end it was decides whether another one follows. */
-function ended({ room, nowMs }: Observed, here: RunnerInfo, pod: Pod): Runner {
+function ended(observed: Observed, here: RunnerInfo, pod: Pod): Runner {
+  const { room, nowMs } = observed
   const { resources, session } = room.spec
-  const end = runnerEnd(pod, { memory: String(resources.limits['memory'] ?? 'the node has') })
+  const found = runnerEnd(pod, { memory: String(resources.limits['memory'] ?? 'the node has') })
+  const end = found && withLibraryCause(observed, found)
   if (end === undefined || end.code === 'ERR_ROOM_CLOSED') {
     return { ...here, state: 'finished', message: end?.message ?? exitMessageOf(pod) }
   }

@@ -4,7 +4,7 @@
 
 import { EXIT_STATUS, exitStatusOf } from '@nestri/protocol'
 import type { RoomInfo } from '@nestri/protocol'
-import { graphicsView } from '@nestri/room'
+import { earliest, graphicsView } from '@nestri/room'
 import { timeMs, timestamp } from '../../api/conditions.ts'
 import type { Condition } from '../../api/conditions.ts'
 import { ANNOTATIONS } from '../../api/labels.ts'
@@ -12,6 +12,7 @@ import type { Room, RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { hasRunner, isNewEpoch, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
+import { lockSuspectedAtMs } from './lost-nodes.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import type { Runner, Session } from './runner.ts'
 
@@ -19,7 +20,7 @@ type State =
   /** The operator has no view of a relay outside the cluster. */
   | { state: 'external' }
   /** The relay has no connection to the runner. `refused` = why it, or `noEncoder` = why nothing could be encoded. */
-  | { state: 'away'; detail: string; refused?: string; noEncoder?: string }
+  | { state: 'away'; detail: string; refused?: string; noEncoder?: string; isLockedOut?: boolean }
   /** The runner is connected, and no media flows. */
   | { state: 'connected'; detail: string }
   /** The picture stands still. */
@@ -106,15 +107,24 @@ function streamAtRelay(observed: Observed, relay: RoomRelay, runner: Runner): St
     if (unheard !== undefined) return { ...stored, ...unheard, wakeAtMs }
   }
   if (info !== undefined && info.epoch >= epoch) return { ...stored, ...reported(observed, info), wakeAtMs }
-  return { ...nobody, ...refusedBy(observed, epoch), wakeAtMs, state: 'away', detail: lockHint(observed, runner) }
+  return {
+    ...nobody,
+    ...refusedBy(observed, epoch),
+    ...lockWait(observed, runner, wakeAtMs),
+    state: 'away',
+    detail: '',
+  }
 }
 
-/** A runner that waits for the lock of its home reports that only when it gives up, after minutes. */
-function lockHint({ hasUnreadyNode, pod }: Observed, { timestamps }: Runner): string {
-  const mayWait = hasUnreadyNode && timestamps.nodeLostAt !== undefined && !wasReady(timestamps, pod)
-  return mayWait
-    ? '. If this lasts, a game on the lost node still locks its home: reconnect that node or switch it off'
-    : ''
+/** Whether a runner that the relay does not know waits for the lock of its home, or else when to ask again. */
+function lockWait(
+  observed: Observed,
+  { timestamps }: Runner,
+  wakeAtMs: number | undefined,
+): { isLockedOut: boolean; wakeAtMs: number | undefined } {
+  const atMs = wasReady(timestamps, observed.pod) ? undefined : lockSuspectedAtMs(observed, timestamps)
+  const isLockedOut = observed.nowMs >= (atMs ?? Infinity)
+  return { isLockedOut, wakeAtMs: isLockedOut ? wakeAtMs : earliest(wakeAtMs, atMs) }
 }
 
 /** Why there is no stream, where the last words of a runner explain it. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gathers what a decision about a room rests on, from caches. The API server is asked only for a claim of the user's
-// own and for a volume, which no cache holds, and only until the pod has a node.
+// own and for a volume, which no cache holds, and only until the pod has a node. slow-starts.ts asks more about a
+// pod that does not start.
 
 import type { Clock } from '@nestri/runtime'
 import { relayRoomName } from '../../api/labels.ts'
@@ -21,6 +22,7 @@ import type { ClusterView, RelayPlacements } from './cluster.ts'
 import { EarlierSigners } from './earlier-signers.ts'
 import { GpuUsage } from './gpu-usage.ts'
 import { Homes } from './homes.ts'
+import { SlowStarts } from './slow-starts.ts'
 import { VolumeTerms } from './volume-terms.ts'
 
 export interface ObserverOptions {
@@ -45,6 +47,7 @@ export class Observer {
   /** Told of every decision too. */
   readonly gpus: GpuUsage
   readonly #volumeTerms: VolumeTerms
+  readonly #slowStarts: SlowStarts
 
   constructor(options: ObserverOptions) {
     this.#options = options
@@ -52,6 +55,7 @@ export class Observer {
     this.homes = new Homes(options.informers)
     this.gpus = new GpuUsage(options.informers, options.clock)
     this.#volumeTerms = new VolumeTerms(options.client)
+    this.#slowStarts = new SlowStarts(options.client, options.clock)
   }
 
   /** Forgets a room that is gone. */
@@ -70,6 +74,7 @@ export class Observer {
     const pod = informers.pods.get({ namespace, name: childNames.pod(name) })
     const saves = await this.#saves(room, pod, signal)
     const volumeTerms = needsNode(room, pod) ? await this.#volumeTerms.of(saves.claim, signal) : undefined
+    const slowStart = await this.#slowStarts.of(room, pod, signal)
     const relayRoom = relayRoomName({ namespace, name })
     const bound = relayPodOf(room)
     const found = bound && findRunner(room, { bound, relayRoom }, watcher)
@@ -86,6 +91,7 @@ export class Observer {
         volumeTerms,
         ownClaim: informers.claims.get({ namespace, name: childNames.saves(name) }),
       },
+      slowStart,
       homeUser: () => this.homes.otherUser(room),
       cluster: cluster.gpus,
       nodes: () => [...informers.nodes.list()],

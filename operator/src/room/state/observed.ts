@@ -2,7 +2,7 @@
 // Everything that a decision about a room rests on, gathered before it is made. Types, and readings of single objects.
 
 import type { RemovedLink, RoomInfo, RunnerRefusal } from '@nestri/protocol'
-import { conditionOf } from '../../api/conditions.ts'
+import { conditionOf, timeMs } from '../../api/conditions.ts'
 import type { Condition } from '../../api/conditions.ts'
 import { ANNOTATIONS } from '../../api/labels.ts'
 import type { ConditionType } from '../../api/reasons.ts'
@@ -10,6 +10,7 @@ import type { RelayPodStatus } from '../../api/relay.ts'
 import type { Room } from '../../api/room.ts'
 import { isOwnedBy } from '../../kube/objects.ts'
 import type { Node, PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
+import type { PodWarning } from '../../kube/pod-events.ts'
 import type { RoomConfig } from './config.ts'
 import type { ClusterGpus, Gpu } from './gpu.ts'
 import type { NodeTerm } from './node-terms.ts'
@@ -90,6 +91,19 @@ export interface PodRefusal {
   retryAtMs: number
 }
 
+/** What is known about a pod whose container has not started. */
+export interface SlowStart {
+  /** When to look again, in Unix ms: events and the user's own claims are not watched. */
+  checkAtMs: number
+  /** The claim of the games volume, if it was read and exists. */
+  library?: PersistentVolumeClaim | undefined
+  warning?: PodWarning | undefined
+  /** The claim whose volume the warning names. */
+  failedClaim?: string | undefined
+  /** Whether the events show that the kubelet has not come to the image yet. */
+  isBeforeImage?: boolean
+}
+
 export interface Observed {
   nowMs: number
   config: RoomConfig
@@ -100,6 +114,7 @@ export interface Observed {
   /** Whether any node of the cluster is not ready, and so may hold volumes that it cannot release. */
   hasUnreadyNode: boolean
   saves: SavesInfo
+  slowStart?: SlowStart | undefined
   /** The room that has the home of this one; asked when it is decided, because another room may be given it until then. */
   homeUser: () => string | undefined
   cluster: ClusterGpus
@@ -172,6 +187,12 @@ export function isTerminal(pod: Pod): boolean {
 /** The runner's pod; undefined also where that of an earlier room has its name. */
 export function ownPod({ room, pod }: Observed): Pod | undefined {
   return pod !== undefined && isOwnedBy(pod, room) ? pod : undefined
+}
+
+/** When the pod got its node, in Unix ms. */
+export function scheduledAtMs({ metadata, status }: Pod): number | undefined {
+  const condition = status?.conditions?.find(({ type, status: holds }) => type === 'PodScheduled' && holds === 'True')
+  return timeMs(condition?.lastTransitionTime) ?? timeMs(metadata.creationTimestamp)
 }
 
 /** Incarnation of a runner pod. */

@@ -157,12 +157,3 @@ test('a room that waits for an old pod names its finalizer and the remedy', () =
   const plan = decide({ room: aRoom({}, aStatus({ epoch: 2 })), pod: leaving({ finalizers: ['example.org/hold'] }) })
   assert.match(condition(plan, 'Ready').message ?? '', /example.org\/hold.*kubectl patch pod doom-runner -n play/)
 })
-
-test('names the lock of the home while the replacement of a lost runner does not connect', () => {
-  const room = aRoom(HOME, aStatus())
-  const replaced = stored(decide({ room, pod: aPod(running()), node: LOST }), room)
-  const message = (hasUnreadyNode: boolean): string =>
-    condition(decide({ room: replaced, pod: aPod(running(), 2), hasUnreadyNode }), 'Ready')?.message ?? ''
-  assert.match(message(true), /still locks its home/)
-  assert.doesNotMatch(message(false), /lock/)
-})
