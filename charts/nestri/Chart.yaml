@@ -27,6 +27,11 @@ annotations:
       name: nestrigames.nestri.io
       displayName: Game
       description: A game of the library, which gives each player a room
+    - kind: NestriCollection
+      version: v1alpha1
+      name: nestricollections.nestri.io
+      displayName: Collection
+      description: A volume whose ROMs become games of the library
   artifacthub.io/crdsExamples: |
     - apiVersion: nestri.io/v1alpha1
       kind: NestriRelay

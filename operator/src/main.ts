@@ -18,6 +18,7 @@ const USAGE = `Usage: operator [self-test [--namespace NAME] [--relay NAME] [--t
        operator portal RELAY
        operator host-link
        operator home-job FOLDER TOKEN_HASH
+       operator scan FOLDER TOKEN_HASH [ADDRESS]
 
 Runs the NestriRoom and NestriRelay resources of a cluster. It finds the cluster by KUBECONFIG, the pod's service account
 or ~/.kube/config, and takes its settings from environment variables (docs/configuration.md).
@@ -27,6 +28,7 @@ or ~/.kube/config, and takes its settings from environment variables (docs/confi
   portal      serve the game library of the NestriRelay RELAY in NESTRI_NAMESPACE
   host-link   in the portal's container: print a link that signs the host in, once
   home-job    in a pod that the operator starts: let the portal work on the saved games in FOLDER
+  scan        in a pod that the operator starts: list the ROMs in FOLDER for a NestriCollection
 `
 
 async function main(app: App, config: OperatorConfig): Promise<void> {
@@ -42,6 +44,12 @@ async function main(app: App, config: OperatorConfig): Promise<void> {
     if (!home || !tokenHash) throw new ExitError(64, `home-job needs a folder and a token's hash\n\n${USAGE}`)
     const { serveHome } = await import('./portal/home-job-http.ts')
     return await serveHome({ home, tokenHash, listen: { port: HOME_JOB_PORT }, signal, log })
+  }
+  if (command === 'scan') {
+    const [volume, tokenHash, address] = args
+    if (!volume || !tokenHash) throw new ExitError(64, `scan needs a folder and a token's hash\n\n${USAGE}`)
+    const { serveScanner } = await import('./collection/scanner-server.ts')
+    return await serveScanner({ volume, tokenHash, address, signal, log })
   }
   if (command === 'portal') {
     if (args[0] === undefined) throw new ExitError(64, `portal needs the name of a NestriRelay\n\n${USAGE}`)

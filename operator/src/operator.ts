@@ -3,11 +3,13 @@
 
 import type { Clock, Logger } from '@nestri/runtime'
 import { pause } from '@nestri/runtime'
+import { COLLECTIONS } from './api/collection.ts'
 import { GAMES } from './api/game.ts'
 import { MANAGED_BY_SELECTOR } from './api/labels.ts'
 import { RELAYS } from './api/relay.ts'
 import { ROOMS } from './api/room.ts'
 import { createClaimController } from './claims/controller.ts'
+import { createCollectionController, SCANNER_INDEXERS } from './collection/controller.ts'
 import type { OperatorConfig } from './config.ts'
 import { createEventRecorder } from './kube/events.ts'
 import type { ClusterAccess } from './kube/kube-config.ts'
@@ -98,6 +100,7 @@ export async function runOperator(options: OperatorOptions, signal: AbortSignal)
     createRelayController({ ...common, keys, config: config.relay }),
     createRoomController({ ...common, signers: keys, workers: roomWorkers, watchNamespaces }),
     createHomeController(common),
+    createCollectionController(common),
     ...[createInventoryController, createZoneController, createGameController, createSessionController].map((create) =>
       create(common),
     ),
@@ -147,9 +150,10 @@ function createCaches(kube: Kube, namespaces: readonly string[]) {
     relays: kube.informer(RELAYS, { namespaces }),
     // The definitions and rights of an older chart do not have them.
     games: kube.informer(GAMES, { namespaces, optional: true, transform: sharingRoomParts() }),
+    collections: kube.informer(COLLECTIONS, { namespaces, optional: true }),
     pods: kube.informer(resources.pods, {
       ...children,
-      indexers: { ...POD_INDEXERS, ...RELAY_INDEXERS, ...HOME_JOB_INDEXERS },
+      indexers: { ...POD_INDEXERS, ...RELAY_INDEXERS, ...HOME_JOB_INDEXERS, ...SCANNER_INDEXERS },
       transform: withoutTemplate,
     }),
     claims: kube.informer(resources.persistentVolumeClaims, children),

@@ -74,5 +74,7 @@ export function isUsed(packageName, path) {
   const [top = ''] = path.split('/')
   if (path.includes('/') && DEVELOPERS.has(top)) return false
   if (LEFT_OUT[packageName]?.has(top)) return false
+  // Its README lists the licences of the libraries in it.
+  if (packageName.includes('sharp-libvips')) return true
   return /^licen[cs]e/i.test(path) || !UNUSED_FILE.test(path)
 }

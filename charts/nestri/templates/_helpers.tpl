@@ -134,10 +134,10 @@ seccompProfile: {type: RuntimeDefault}
 {{- /* Rights inside the namespaces that are watched. Each verb is used; a test compares with the API server's audit log. */ -}}
 {{- define "nestri.roomRules" -}}
 - apiGroups: [nestri.io]
-  resources: [nestrirooms, nestrirelays, nestrigames]
+  resources: [nestrirooms, nestrirelays, nestrigames, nestricollections]
   verbs: [list, watch]
 - apiGroups: [nestri.io]
-  resources: [nestrirooms/status, nestrirelays/status, nestrigames/status]
+  resources: [nestrirooms/status, nestrirelays/status, nestrigames/status, nestricollections/status]
   verbs: [patch]
 # For the annotations that a restore needs.
 - apiGroups: [nestri.io]

@@ -41,13 +41,13 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects:
   - {kind: ServiceAccount, name: {{ $account.name }}, namespace: {{ quote $namespace }}}
 ---
-# The operator creates rooms and deletes homes only in the library's namespace.
+# The operator creates rooms and games, and deletes homes and covers, only in the library's namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- toYaml $forOperator | nindent 2 }}
 rules:
-  - {apiGroups: [nestri.io], resources: [nestrirooms], verbs: [create, patch, delete]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete]}
+  - {apiGroups: [nestri.io], resources: [nestrirooms, nestrigames], verbs: [create, patch, delete]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims, configmaps], verbs: [delete]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -144,6 +144,24 @@ spec:
       ports:
         - {port: 8090}
 {{- end }}
+---
+# A collection's scanner answers the operator, and reaches nothing.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- merge (dict "name" (printf "%s-scanners" $name)) $metadata | toYaml | nindent 2 }}
+  annotations:
+    ignore-check.kube-linter.io/dangling-networkpolicy: the operator creates these pods
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: nestri-scanner}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from:
+        - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: {{ quote .Release.Namespace }}}}
+          podSelector: {matchLabels: {app.kubernetes.io/name: nestri-operator}}
+      ports:
+        - {port: 8091}
 {{- if and .Values.metrics.relayPodMonitor.enabled (include "nestri.canMonitor" (list . "PodMonitor")) }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -106,7 +106,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [nestri.io]
-    resources: [nestrirooms, nestrirelays, nestrigames, nestrirooms/status, nestrirelays/status, nestrigames/status, nestrirelays/scale]
+    resources: [nestrirooms, nestrirelays, nestrigames, nestricollections, nestrirooms/status, nestrirelays/status, nestrigames/status, nestricollections/status, nestrirelays/scale]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -119,5 +119,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [nestri.io]
-    resources: [nestrirooms, nestrirelays, nestrigames, nestrirelays/scale]
+    resources: [nestrirooms, nestrirelays, nestrigames, nestricollections, nestrirelays/scale]
     verbs: [create, update, patch, delete, deletecollection]

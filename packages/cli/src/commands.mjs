@@ -118,6 +118,19 @@ export const COMMANDS = {
     program: 'local/src/restore-main',
     clusterProgram: 'operator/src/commands/restore-main',
   },
+  games: {
+    summary: "writes a volume's ROMs as a kustomization, for GitOps",
+    usage: ['FOLDER --claim NAME', 'FOLDER --collection FILE'],
+    operands: { FOLDER: "where this machine has the volume's root (docs/cluster-collections.md)" },
+    options: {
+      claim: text('NAME', "the volume's PersistentVolumeClaim"),
+      collection: text('FILE', 'a NestriCollection with the claim, groups, room and overrides'),
+      output: text('FOLDER', 'where to write (default nestri-games)'),
+      help,
+    },
+    script: ['serve.mjs', 'games'],
+    program: 'operator/src/commands/games-main',
+  },
   link: {
     summary: "lists, adds and revokes friends' links to a room",
     usage: ['[add NAME | revoke NAME]'],

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// The pod that reads a collection's volume. It passes Pod Security `restricted`, and has no API token. Pure.
+
+import { hash } from 'node:crypto'
+import { hashOf } from '@nestri/runtime'
+import { childMetadata, DIGEST_ANNOTATION, SCANNER_PORT } from '../api/collection.ts'
+import type { Collection } from '../api/collection.ts'
+import { MANAGED_BY } from '../api/labels.ts'
+import { nodeSelectorOf, podAccount, podMetadata } from '../api/pod-parts.ts'
+import type { Room } from '../api/room.ts'
+import type { Applied } from '../kube/contract.ts'
+import { podUser } from '../room/children/pod.ts'
+import type { RoomConfig } from '../room/state/config.ts'
+import { MOUNT_PATH } from './game-spec.ts'
+
+/** The token admits to titles and covers only. It is in the pod, so that the next operator has it too. */
+export const TOKEN_ANNOTATION = 'nestri.io/scanner-token'
+
+/** The API server checks these fields when the pod is created. */
+type RoomFields = { scheduling?: Partial<Room['spec']['scheduling']>; pod?: Room['spec']['pod'] }
+
+/** Changes when the pod has to be replaced. */
+export function scannerDigest(collection: Collection, config: RoomConfig): string {
+  const parts = [collection.metadata.uid, collection.spec.room?.['pod'], podSpec(collection, config, '')]
+  return hash('sha256', JSON.stringify(parts)).slice(0, 16)
+}
+
+/** The pod, for a create. Each has a new name, because one with a hanging mount may never go. */
+export function renderScannerPod(
+  collection: Collection,
+  config: RoomConfig,
+  token: string,
+): Applied & { spec: object } {
+  const { pod }: RoomFields = collection.spec.room ?? {}
+  const metadata = childMetadata(collection, `${collection.metadata.name}-scanner-${hash('sha256', token).slice(0, 5)}`)
+  const labels = {
+    ...metadata.labels,
+    'app.kubernetes.io/managed-by': MANAGED_BY,
+    'app.kubernetes.io/name': 'nestri-scanner',
+  }
+  const annotations = {
+    [TOKEN_ANNOTATION]: token,
+    [DIGEST_ANNOTATION]: scannerDigest(collection, config),
+    'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true',
+  }
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...metadata, ...podMetadata(pod, { labels, annotations }) },
+    spec: podSpec(collection, config, hashOf(token)),
+  }
+}
+
+function podSpec({ spec }: Collection, config: RoomConfig, tokenHash: string): object {
+  const { scheduling, pod }: RoomFields = spec.room ?? {}
+  const container = {
+    name: 'scanner',
+    image: config.homeJobImage,
+    imagePullPolicy: config.imagePullPolicy,
+    args: ['scan', MOUNT_PATH, tokenHash],
+    ports: [{ name: 'scanner', containerPort: SCANNER_PORT }],
+    startupProbe: { tcpSocket: { port: 'scanner' }, periodSeconds: 1, failureThreshold: 120 },
+    resources: { requests: { cpu: '10m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } },
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] }, readOnlyRootFilesystem: true },
+    volumeMounts: [{ name: 'games', mountPath: MOUNT_PATH, readOnly: true }],
+  }
+  return {
+    terminationGracePeriodSeconds: 2,
+    ...podAccount(pod),
+    enableServiceLinks: false,
+    imagePullSecrets: config.imagePullSecrets.map((name) => ({ name })),
+    nodeSelector: nodeSelectorOf(scheduling?.nodeSelector ?? {}, '', config.imageArchitecture),
+    tolerations: scheduling?.tolerations,
+    affinity: scheduling?.affinity,
+    securityContext: { ...podUser(config), seccompProfile: { type: 'RuntimeDefault' } },
+    containers: [container],
+    volumes: [{ name: 'games', persistentVolumeClaim: { claimName: spec.existingClaim, readOnly: true } }],
+  }
+}
