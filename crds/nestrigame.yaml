@@ -25,8 +25,9 @@ spec:
         - {name: Home, type: string, jsonPath: .spec.home.of, description: Whose saved games it uses.}
         - {name: Groups, type: string, jsonPath: .spec.groups, priority: 1, description: Who sees it.}
         - {name: Sessions, type: integer, jsonPath: .status.sessions, description: People who play it now.}
-        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether people can play it.}
+        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether a library offers it.}
         - {name: Reason, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].reason', description: Why or why not.}
+        - {name: Obstacle, type: string, jsonPath: '.status.conditions[?(@.type=="Obstacle")].reason', description: What keeps it from starting.}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
       schema:
         openAPIV3Schema:
@@ -49,7 +50,7 @@ spec:
                 sessions: {type: integer, format: int32, minimum: 0, description: Rooms of this game.}
                 conditions:
                   type: array
-                  description: Accepted says whether a room can be made of it, and Ready whether a library also offers it. Stalled appears when Accepted is false.
+                  description: Accepted says whether a room can be made of it, and Ready whether a library also offers it. Stalled appears when Accepted is false. Obstacle is there while the cluster lacks something for it, or its last start has failed. Confined says whether its sandbox fields are enforced.
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
@@ -57,9 +58,9 @@ spec:
                     type: object
                     required: [type, status, reason, lastTransitionTime]
                     properties:
-                      type: {type: string, maxLength: 316, description: "Accepted, Stalled or Ready."}
+                      type: {type: string, maxLength: 316, description: "Accepted, Stalled, Confined, Obstacle or Ready."}
                       status: {type: string, enum: ["True", "False", Unknown], description: Whether it holds.}
-                      reason: {type: string, minLength: 1, maxLength: 1024, description: "Accepted, Listed, NoLibrary, HostHome, InvalidSpec or NoSandboxProfile."}
+                      reason: {type: string, minLength: 1, maxLength: 1024, description: "Accepted, Listed, NoLibrary, HostHome, InvalidSpec, MissingFile or NoSandboxProfile. Confined and Obstacle have the reasons of rooms."}
                       message: {type: string, maxLength: 32768, description: "The cause, and what to do."}
                       lastTransitionTime: {type: string, format: date-time, description: When the status last changed.}
                       observedGeneration: {type: integer, format: int64, minimum: 0, description: Generation of the spec that it is about.}

@@ -22,6 +22,7 @@ import type { ManagedInformer } from './kube/manager.ts'
 import { createKubeMetrics } from './kube/metrics.ts'
 import { resources } from './kube/objects.ts'
 import { createGameController } from './library/game-controller.ts'
+import { withoutClaimDetails } from './library/game-obstacle.ts'
 import { createHomeController } from './library/home-controller.ts'
 import { HOME_JOB_INDEXERS, SESSION_INDEXERS, sharingRoomParts } from './library/informers.ts'
 import { createSessionController } from './library/session-controller.ts'
@@ -157,6 +158,8 @@ function createCaches(kube: Kube, namespaces: readonly string[]) {
       transform: withoutTemplate,
     }),
     claims: kube.informer(resources.persistentVolumeClaims, children),
+    // Games volumes are the user's own claims, which have no label.
+    allClaims: kube.informer(resources.persistentVolumeClaims, { namespaces, transform: withoutClaimDetails }),
     services: kube.informer(resources.services, { ...children, indexers: RELAY_INDEXERS }),
     statefulSets: kube.informer(resources.statefulSets, children),
     configMaps: kube.informer(resources.configMaps, children),

@@ -3,17 +3,32 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { sessionSpec } from '@nestri/room'
+import { PROBLEM_ANNOTATION } from '../api/collection.ts'
 import { conditionOf, mergeConditions } from '../api/conditions.ts'
-import type { Finding } from '../api/conditions.ts'
+import type { Condition, Finding } from '../api/conditions.ts'
 import { GAME_LABEL, GAMES } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
+import type { Room } from '../api/room.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import { keyOf, keyText } from '../kube/objects.ts'
 import { accepted } from '../room/decide/conditions.ts'
+import { ClusterView } from '../room/observe/cluster.ts'
 import type { RoomConfig } from '../room/state/config.ts'
+import type { RoomInformers } from '../room/state/informers.ts'
+import { hasStartObstacle, obstacleOf } from './game-obstacle.ts'
+import type { ObservedGame } from './game-obstacle.ts'
 import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
+import { fitText } from './node-fit.ts'
+
+interface GameOptions extends LibraryOptions {
+  informers: LibraryOptions['informers'] &
+    Pick<RoomInformers, 'nodes' | 'pods' | 'deviceClasses' | 'runtimeClasses'> & { allClaims: RoomInformers['claims'] }
+}
+
+/** Behind the games that somebody has just changed or started. */
+const BACKGROUND = -10
 
 const HOST_HOME: Finding = {
   type: 'Accepted',
@@ -30,9 +45,18 @@ const NO_LIBRARY: Finding = {
 }
 
 /** Whether a room can be made of a game. */
-export function gameAccepted({ apiVersion, metadata, spec }: Game, config: RoomConfig): Finding {
-  if (spec.home.of === 'host') return HOST_HOME
-  const found = accepted({ room: { apiVersion, kind: 'NestriRoom', metadata, spec: sessionSpec(spec) }, config })
+export function gameAccepted(game: Game, config: RoomConfig): Finding {
+  if (game.spec.home.of === 'host') return HOST_HOME
+  const problem = game.metadata.annotations?.[PROBLEM_ANNOTATION]
+  if (problem) return { type: 'Accepted', status: 'False', reason: 'MissingFile', message: problem }
+  return withGameFields(accepted({ room: roomOf(game), config }))
+}
+
+function roomOf({ apiVersion, metadata, spec }: Game): Room {
+  return { apiVersion, kind: 'NestriRoom', metadata, spec: sessionSpec(spec) }
+}
+
+function withGameFields(found: Finding): Finding {
   return { ...found, message: found.message.replaceAll(/\bspec\.(?=\w)/g, 'spec.room.') }
 }
 
@@ -42,8 +66,21 @@ function stalled({ status }: Game, valid: Finding): Finding[] {
   return conditionOf(status?.conditions, 'Stalled') ? [{ ...valid, type: 'Stalled', status: 'False' }] : []
 }
 
-export function createGameController({ client, informers, config, ...options }: LibraryOptions): Controller {
-  const { games, relays, rooms } = informers
+function conditionsOf(observed: ObservedGame, hasLibrary: boolean, nowMs: number): Condition[] {
+  const { game, config } = observed
+  const valid = gameAccepted(game, config)
+  const ready = valid.status === 'False' ? { ...valid, type: 'Ready' } : hasLibrary ? LISTED : NO_LIBRARY
+  const obstacle = valid.status === 'True' ? obstacleOf(observed) : undefined
+  // An obstacle that is cured leaves no condition, and another one starts at its own time.
+  const stored = game.status?.conditions?.filter(
+    ({ type, reason }) => type !== 'Obstacle' || reason === obstacle?.reason,
+  )
+  const findings = [valid, ...stalled(game, valid), obstacle, ready].filter((one) => one !== undefined)
+  return mergeConditions(stored, findings, { nowMs, generation: game.metadata.generation ?? 0 })
+}
+
+export function createGameController({ client, informers, config, ...options }: GameOptions): Controller {
+  const { games, relays, rooms, nodes, pods, allClaims } = informers
   const controller = createController({
     ...options,
     name: 'game',
@@ -51,35 +88,63 @@ export function createGameController({ client, informers, config, ...options }: 
     reconcile: async (key, { signal }) => {
       const game = games.get(key)
       if (game === undefined) return undefined
-      const {
-        apiVersion,
-        kind,
-        metadata: { generation = 0 },
-      } = game
-      const valid = gameAccepted(game, config)
-      const hasLibrary = [...relays.list()].some(
-        ({ metadata, spec }) => metadata.namespace === key.namespace && spec.portal,
-      )
-      const ready = valid.status === 'False' ? { ...valid, type: 'Ready' } : hasLibrary ? LISTED : NO_LIBRARY
+      const { apiVersion, kind, metadata } = game
+      const { namespace } = key
+      const room = roomOf(game)
+      const observed: ObservedGame = {
+        game,
+        room,
+        config,
+        sessions: rooms.byIndex(GAME_LABEL, keyText(key)),
+        claim: allClaims.get({ namespace, name: room.spec.storage.library.existingClaim }),
+        nodes: [...nodes.list()],
+        gpus: cluster.gpus,
+        pods: () => [...pods.list()].filter((pod) => pod.metadata.namespace === namespace),
+      }
+      const hasLibrary = [...relays.list()].some((relay) => relay.metadata.namespace === namespace && relay.spec.portal)
       const status = {
-        observedGeneration: generation,
-        sessions: rooms.countByIndex(GAME_LABEL, keyText(key)),
-        conditions: mergeConditions(game.status?.conditions, [valid, ...stalled(game, valid), ready], {
-          nowMs: options.clock.unixMs(),
-          generation,
-        }),
+        observedGeneration: metadata.generation ?? 0,
+        sessions: observed.sessions.length,
+        conditions: conditionsOf(observed, hasLibrary, options.clock.unixMs()),
       }
       if (!isDeepStrictEqual(status, game.status))
         await client.applyStatus(GAMES, { apiVersion, kind, metadata: key, status }, signal)
       return undefined
     },
   })
+  const cluster = watchCluster(controller, { informers, config })
   controller.watch(games)
   controller.watch(rooms, namedBy(GAME_LABEL))
-  // A relay's status changes with every viewer, and there may be thousands of games.
-  relays.onChange((before, now) => {
-    if ((before?.spec.portal === undefined) === (now?.spec.portal === undefined)) return
-    for (const game of games.list()) controller.enqueue(keyOf(game))
-  })
   return controller
+}
+
+/** Relays, nodes and pods change all the time, and there may be thousands of games, so each change is filtered. */
+function watchCluster(
+  controller: Controller,
+  { informers, config }: Pick<GameOptions, 'informers' | 'config'>,
+): ClusterView {
+  const { games, relays, nodes, pods, allClaims } = informers
+  const enqueue = (isConcerned: (game: Game) => boolean = () => true): void => {
+    for (const game of games.list()) if (isConcerned(game)) controller.enqueue(keyOf(game), { priority: BACKGROUND })
+  }
+  relays.onChange((before, now) => {
+    if ((before?.spec.portal === undefined) !== (now?.spec.portal === undefined)) enqueue()
+  })
+  nodes.onChange((before, now) => {
+    if (nodes.hasSynced && fitText(before) !== fitText(now)) enqueue()
+  })
+  allClaims.onChange((before, now) => {
+    const { name, namespace } = (now ?? before)?.metadata ?? {}
+    if (allClaims.hasSynced) enqueue((game) => game.metadata.namespace === namespace && claimNameOf(game) === name)
+  })
+  pods.onChange((before, now) => {
+    if (pods.hasSynced && now?.status?.phase === 'Running' && before?.status?.phase !== 'Running')
+      enqueue(hasStartObstacle)
+  })
+  const ignore = (): void => undefined
+  return new ClusterView({ ...informers, gpu: config.gpu, onGpus: () => enqueue(), onNode: ignore, onQueue: ignore })
+}
+
+function claimNameOf({ spec }: Game): string {
+  return (spec.room['storage'] as Room['spec']['storage']).library.existingClaim
 }

@@ -42,16 +42,16 @@ export interface NestriGameStatus {
   observedGeneration?: number
   /** Rooms of this game. Range: at least 0. */
   sessions?: number
-  /** Accepted says whether a room can be made of it, and Ready whether a library also offers it. Stalled appears when Accepted is false. Range: at most 16 items. */
+  /** Accepted says whether a room can be made of it, and Ready whether a library also offers it. Stalled appears when Accepted is false. Obstacle is there while the cluster lacks something for it, or its last start has failed. Confined says whether its sandbox fields are enforced. Range: at most 16 items. */
   conditions?: GameStatusConditionsItem[]
 }
 
 export interface GameStatusConditionsItem {
-  /** Accepted, Stalled or Ready. Range: at most 316 characters. */
+  /** Accepted, Stalled, Confined, Obstacle or Ready. Range: at most 316 characters. */
   type: string
   /** Whether it holds. */
   status: 'True' | 'False' | 'Unknown'
-  /** Accepted, Listed, NoLibrary, HostHome, InvalidSpec or NoSandboxProfile. Range: at most 1024 characters. */
+  /** Accepted, Listed, NoLibrary, HostHome, InvalidSpec, MissingFile or NoSandboxProfile. Confined and Obstacle have the reasons of rooms. Range: at most 1024 characters. */
   reason: string
   /** The cause, and what to do. Range: at most 32768 characters. */
   message?: string
