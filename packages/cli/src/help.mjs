@@ -10,11 +10,12 @@ import { completionFor } from './completion.mjs'
 const COLUMNS = 100
 
 /**
+ * Breaks a text at its spaces.
  * @param {string} text
  * @param {number} indent of every line but the first
  */
-function wrap(text, indent) {
-  const lines = text.match(new RegExp(`\\S.{0,${COLUMNS - indent - 1}}(?=\\s|$)|\\S+`, 'g')) ?? []
+export function wrap(text, indent, columns = COLUMNS) {
+  const lines = text.match(new RegExp(`\\S.{0,${columns - indent - 1}}(?=\\s|$)|\\S+`, 'g')) ?? []
   return lines.join(`\n${' '.repeat(indent)}`)
 }
 

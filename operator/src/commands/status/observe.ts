@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads what the status of a namespace is made of. It writes nothing, and needs only the right to list Nestri's kinds.
+
+import { COLLECTIONS } from '../../api/collection.ts'
+import type { Collection } from '../../api/collection.ts'
+import { GAMES } from '../../api/game.ts'
+import type { Game } from '../../api/game.ts'
+import { RELAYS } from '../../api/relay.ts'
+import type { Relay } from '../../api/relay.ts'
+import { ROOMS } from '../../api/room.ts'
+import type { Room } from '../../api/room.ts'
+import { apiVersionOf } from '../../kube/objects.ts'
+import type { KubeObject, ResourceType } from '../../kube/objects.ts'
+import { libraryUrl } from '../../portal/host-link.ts'
+import type { Connection } from '../connect.ts'
+import type { Check } from './check.ts'
+import { checkHttps } from './https.ts'
+import { checkOperator, checkPortal } from './leaders.ts'
+
+export interface ObservedRelay {
+  relay: Relay
+  address: string | undefined
+  https: Check | undefined
+  portal: Check | undefined
+}
+
+export interface ObservedNamespace {
+  server: string
+  namespace: string
+  operator: Check
+  relays: ObservedRelay[]
+  rooms: Room[]
+  games: Game[]
+  collections: Collection[]
+}
+
+/** Kinds that the cluster does not know, as under an older chart, count as empty. */
+export async function observeNamespace(connection: Connection): Promise<ObservedNamespace> {
+  const { kube, access, namespace, signal } = connection
+  const served = (await kube.client.discover(apiVersionOf(ROOMS), signal)) ?? []
+  const list = async <T extends KubeObject>(type: ResourceType<T>): Promise<T[]> =>
+    served.includes(type.plural) ? await kube.client.list(type, { namespace, signal }) : []
+  const found = await list(RELAYS)
+  const [operator, relays, rooms, games, collections] = await Promise.all([
+    checkOperator(connection),
+    Promise.all(found.map(async (relay) => await observeRelay(relay, connection))),
+    list(ROOMS),
+    list(GAMES),
+    list(COLLECTIONS),
+  ])
+  return { server: access.server, namespace, operator, relays, rooms, games, collections }
+}
+
+async function observeRelay(relay: Relay, connection: Connection): Promise<ObservedRelay> {
+  const portal = relay.spec.portal && (await checkPortal(relay.metadata.name, connection))
+  const address = portal?.url ?? libraryUrl(relay.status)
+  const https = address === undefined ? undefined : await checkHttps(address, relay, connection)
+  return { relay, address, https, portal: portal?.check }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+// Judges a namespace by the conditions of its objects. The result is what `nestri status --json` prints. Pure.
+
+import type { Collection } from '../../api/collection.ts'
+import { conditionOf } from '../../api/conditions.ts'
+import type { Condition } from '../../api/conditions.ts'
+import { gameFault, groupByCondition } from '../../api/game-groups.ts'
+import { GAME_LABEL, PERSON_LABEL } from '../../api/game.ts'
+import type { Game } from '../../api/game.ts'
+import { adviceForGame, firstUnmet } from '../../api/obstacles.ts'
+import { CONDITION_TYPES, needsAction } from '../../api/reasons.ts'
+import type { Room } from '../../api/room.ts'
+import type { Check } from './check.ts'
+import type { ObservedNamespace, ObservedRelay } from './observe.ts'
+
+export interface Session {
+  room: string
+  /** Empty outside a library. */
+  person: string
+  /** Its title; outside a library, the room's name. */
+  game: string
+  state: 'queued' | 'starting' | 'playing' | 'idle'
+  /** Of the room's condition Ready. */
+  reason: string
+  viewers: number
+  /** ISO 8601. */
+  since: string | undefined
+}
+
+export interface Report {
+  /** Whether something is there, and no check is a fault. */
+  ok: boolean
+  /** Whether the namespace has no object of Nestri's kinds. */
+  isEmpty: boolean
+  server: string
+  namespace: string
+  addresses: string[]
+  games: number
+  checks: Check[]
+  sessions: Session[]
+}
+
+const LEVELS = { True: 'ok', Unknown: 'warning', False: 'fault' } as const
+/** The catalogue has advice for them, but they pass without it. */
+const USUAL_WAITS = new Set(['WaitingForGPU', 'HomeInUse', 'SaveVolumeTerminating', 'PodDeleted'])
+
+export function reportOf(observed: ObservedNamespace): Report {
+  const { server, namespace, operator, relays, rooms, games, collections } = observed
+  const awake = rooms.filter(({ status }) => !['Suspending', 'Suspended', 'Terminating'].includes(status?.phase ?? ''))
+  const checks = [
+    ...relays.flatMap(addressChecks),
+    operator,
+    ...relays.flatMap(relayChecks),
+    ...collections.flatMap(collectionChecks),
+    ...gameChecks(games),
+    ...roomChecks(awake, games),
+    ...homeChecks(relays),
+    ...sandboxChecks([...games, ...rooms.filter((room) => gameOf(room, games) === undefined)]),
+  ]
+  const isEmpty = [relays, rooms, games, collections].every((objects) => objects.length === 0)
+  return {
+    ok: !isEmpty && checks.every(({ level }) => level !== 'fault'),
+    isEmpty,
+    server,
+    namespace,
+    addresses: relays.flatMap(({ address }) => address ?? []),
+    games: games.length,
+    checks,
+    sessions: awake.filter(({ status }) => status?.phase !== 'Failed').map((room) => sessionOf(room, games)),
+  }
+}
+
+function check(
+  topic: Check['topic'],
+  level: Check['level'],
+  condition: Pick<Condition, 'reason' | 'message'> | undefined,
+  names?: string[],
+): Check {
+  const { reason = 'NotObserved', message = 'the operator has not seen it yet' } = condition ?? {}
+  return { topic, level, reason, message, ...(names && { names }) }
+}
+
+function ifFalse({ status }: { status?: { conditions?: readonly Condition[] } }, type: string): Condition | undefined {
+  const condition = conditionOf(status?.conditions, type)
+  return condition?.status === 'False' ? condition : undefined
+}
+
+function addressChecks({ relay, address, https }: ObservedRelay): Check[] {
+  if (address === undefined || https === undefined) return []
+  const doubts = ['Reachable', 'LastingAddress'].flatMap((type) => ifFalse(relay, type) ?? [])
+  return [
+    check('address', 'ok', { reason: 'Address', message: address }),
+    ...doubts.map((doubt) => check('address', 'warning', doubt)),
+    https,
+  ]
+}
+
+function relayChecks({ relay, portal }: ObservedRelay): Check[] {
+  const { metadata, spec, status } = relay
+  const available = conditionOf(status?.conditions, 'Available')
+  const trouble = ifFalse(relay, 'Ready') ?? ifFalse(relay, 'Available') ?? ifFalse(relay, 'MeshReady')
+  const isFault =
+    available?.status !== 'True' ||
+    status?.conditions?.some((one) => ['Degraded', 'Stalled'].includes(one.type) && one.status === 'True')
+  const healthy = available && { reason: 'Ready', message: `${status?.readyReplicas} of ${spec.replicas} pods ready` }
+  const level = isFault ? 'fault' : trouble ? 'warning' : 'ok'
+  return [check('relay', level, trouble ?? healthy, [metadata.name]), ...(portal ? [portal] : [])]
+}
+
+function collectionChecks(collection: Collection): Check[] {
+  const { metadata, status } = collection
+  const ready = conditionOf(status?.conditions, 'Ready')
+  const level = LEVELS[ready?.status ?? 'Unknown']
+  const reason = ifFalse(collection, 'Complete')?.reason ?? 'Incomplete'
+  const problems = (status?.problems ?? []).map((message) =>
+    check('collection', 'warning', { reason, message }, [metadata.name]),
+  )
+  return [check('collection', level, ready, [metadata.name]), ...problems]
+}
+
+function gameChecks(games: readonly Game[]): Check[] {
+  if (games.length === 0) return []
+  const groups = groupByCondition(
+    games,
+    (game) => ifFalse(game, 'Ready') ?? conditionOf(game.status?.conditions, 'Obstacle'),
+  )
+  const stopped = games.filter((game) => ifFalse(game, 'Ready') ?? gameFault(game)).length
+  const unseen = games.filter(({ metadata, status }) => status?.observedGeneration !== metadata.generation).length
+  const counts = [`${games.length} in all`, stopped && `${stopped} cannot start`, unseen && `${unseen} not checked yet`]
+  return [
+    check('games', 'ok', { reason: 'Counted', message: counts.filter(Boolean).join(', ') }),
+    ...groups.map(({ condition, names }) => {
+      // Most large collections have a ROM without its core or BIOS.
+      const isMinor = condition.status === 'Unknown' || condition.reason === 'MissingFile'
+      return check('games', isMinor ? 'warning' : 'fault', condition, names)
+    }),
+  ]
+}
+
+/** Rooms that need somebody, unless their game already says why. */
+function roomChecks(rooms: readonly Room[], games: readonly Game[]): Check[] {
+  const faultOf = (room: Room): Condition | undefined => {
+    const unready = ifFalse(room, 'Ready')
+    if (unready === undefined || USUAL_WAITS.has(unready.reason)) return undefined
+    const { reason, message = '' } = unready
+    if (!['Failed', 'WaitingForVolumes'].includes(reason) && !CONDITION_TYPES.some((type) => needsAction(type, reason)))
+      return undefined
+    const game = gameOf(room, games)
+    if (game === undefined) return unready
+    const isSaid = gameFault(game)?.reason === (firstUnmet(room.status?.conditions)?.reason ?? reason)
+    return isSaid ? undefined : { ...unready, message: adviceForGame(message) }
+  }
+  return groupByCondition(rooms, faultOf).map(({ condition, names }) => check('rooms', 'fault', condition, names))
+}
+
+function homeChecks(relays: readonly ObservedRelay[]): Check[] {
+  const groups = groupByCondition(
+    relays.map(({ relay }) => relay),
+    ({ status }) => conditionOf(status?.conditions, 'HomesProtected'),
+  )
+  return groups.map(({ condition }) => check('homes', LEVELS[condition.status], condition))
+}
+
+function sandboxChecks(objects: readonly (Game | Room)[]): Check[] {
+  const groups = groupByCondition(objects, (object) => ifFalse(object, 'Confined'))
+  return groups.map(({ condition, names }) => check('sandbox', 'fault', condition, names))
+}
+
+function gameOf({ metadata: { labels } }: Room, games: readonly Game[]): Game | undefined {
+  return labels?.[GAME_LABEL] === undefined
+    ? undefined
+    : games.find(({ metadata }) => metadata.name === labels[GAME_LABEL])
+}
+
+function sessionOf(room: Room, games: readonly Game[]): Session {
+  const { name, labels = {}, creationTimestamp } = room.metadata
+  const { conditions, participants = {}, timestamps = {}, phase } = room.status ?? {}
+  const { reason } = conditionOf(conditions, 'Ready') ?? { reason: 'NotObserved' }
+  const viewers = participants.count ?? 0
+  const waiting = phase === 'Queued' ? 'queued' : 'starting'
+  return {
+    room: name,
+    person: labels[PERSON_LABEL] ?? '',
+    game: gameOf(room, games)?.spec.title ?? name,
+    state: reason !== 'Ready' ? waiting : viewers > 0 ? 'playing' : 'idle',
+    reason,
+    viewers,
+    since: timestamps.readyAt ?? creationTimestamp,
+  }
+}
