@@ -3,8 +3,9 @@
 
 import type { Backend, Game as PortalGame, RelayAddress } from '@nestri/portal'
 import { maxVideoSize, pauseSecondsOf, sessionSpec } from '@nestri/room'
+import { COVER_ANNOTATION } from '../api/collection.ts'
 import { conditionOf } from '../api/conditions.ts'
-import { GAMES, LIBRARY_LABEL, PORTAL_FILES } from '../api/game.ts'
+import { GAMES, LIBRARY_LABEL, PORTAL_FILES, problemLines } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
 import { relayNames, RELAYS } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
@@ -50,8 +51,7 @@ export function clusterBackend(kube: Kube, { namespace, name }: ObjectKey): Clus
     informers: [games, rooms, relays, slices],
     relay,
     games: () => (list ??= [...games.list()].map(gameOf)),
-    problems: () =>
-      (list ?? []).flatMap(({ id, problem }) => (problem === undefined ? [] : `NestriGame ${id}: ${problem}`)),
+    problems: () => problemLines(list ?? []),
     cover: async (game) => {
       const stored = await client.get(resources.configMaps, { namespace, name: `${game}-cover` })
       return Buffer.from(Object.values(stored?.binaryData ?? {})[0] ?? '', 'base64')
@@ -117,7 +117,7 @@ function gameOf({ metadata, spec, status }: Game): PortalGame {
     seats: session.seats,
     pauseSeconds: pauseSecondsOf(session),
     maxSize: maxVideoSize(room),
-    cover: String(metadata.generation),
+    cover: (metadata.annotations?.[COVER_ANNOTATION] ?? String(metadata.generation)) || undefined,
     problem,
   }
 }
