@@ -23,6 +23,7 @@ const BUILDS = {
   portal: MEDIA,
   saves: [],
   scan: MEDIA,
+  collection: ['go-modules', 'api-server'],
   reconcile: ['go-modules', 'api-server'],
   directory: MEDIA,
 }

@@ -57,6 +57,8 @@ export class Scenario {
     await room('plain', {})
     await this.#make('nestrigames', 'kart', { title: 'Kart', room: {} })
     await this.#until('its status', 'nestrigames', 'kart', ({ status }) => status?.['conditions'] !== undefined)
+    await this.#make('nestricollections', 'roms', { existingClaim: 'none' })
+    await this.#until('its status', 'nestricollections', 'roms', ({ status }) => status?.['conditions'] !== undefined)
     await this.#post('/apis/storage.k8s.io/v1/storageclasses', {
       ...{ metadata: { name: 'grows' }, provisioner: 'nestri.io/none', allowVolumeExpansion: true },
     })
@@ -106,7 +108,12 @@ export class Scenario {
   }
 
   async #make(plural: string, name: string, spec: object): Promise<void> {
-    const kind = { nestrirooms: 'NestriRoom', nestrirelays: 'NestriRelay', nestrigames: 'NestriGame' }[plural]
+    const kind = {
+      nestrirooms: 'NestriRoom',
+      nestrirelays: 'NestriRelay',
+      nestrigames: 'NestriGame',
+      nestricollections: 'NestriCollection',
+    }[plural]
     await this.#post(this.#path(plural), { apiVersion: 'nestri.io/v1alpha1', kind, metadata: { name }, spec })
   }
 

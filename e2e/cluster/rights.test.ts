@@ -34,6 +34,8 @@ const RARE: readonly string[] = [
   'delete configmaps',
   'delete statefulsets.apps',
   'delete poddisruptionbudgets.policy',
+  // The journey with a collection runs on a cluster of its own.
+  'patch nestricollections/status.nestri.io',
   // A room cannot be scheduled because of its volume.
   'get persistentvolumes',
 ]

@@ -67,3 +67,47 @@ export function nesChequerboard(): Buffer {
   code.write('00c0'.repeat(3), code.length - 6, 'hex')
   return Buffer.concat([header, code, Buffer.alloc(8_192, 'aa55'.repeat(4) + '00'.repeat(8), 'hex')])
 }
+
+/** A Game Boy cartridge that is light until a button is pressed. Its battery save keeps it grey from then on. */
+export function rememberingRom(): Buffer {
+  const rom = cartridge(
+    'REMEMBER',
+    'f3 3e0a ea0000 3e91 e040', // disable interrupts, enable the save's memory and the display
+    '3e10 e000 f000 f000 2f e60f', // read the buttons
+    '2805 3e42 ea00a0', // if one is held, save a mark
+    'fa00a0 fe42 3e00 2001 3c 87 e047', // make the palette grey if the mark is there
+    '18df', // repeat
+  )
+  // 8 KiB of RAM with a battery. The header's checksum falls by the sum of these bytes.
+  rom.set([3, 0, 2], 0x147)
+  rom[0x14d] = rom.readUInt8(0x14d) - 5
+  return rom
+}
+
+/** A PC Engine card that shows a red screen. */
+export function redPcEngineRom(): Buffer {
+  const rom = Buffer.alloc(8_192)
+  assemble(
+    '78 d4 a9ff 5301', // disable interrupts, map the video chips
+    '030a 1302 2302 030b 131f 2303 030c 1302 230f 030d 13ef 2300 030e 1303 2300', // 256x240
+    '0305 1380 2300', // show the background
+    'a938 8d0404 9c0504 80f6', // make every colour red
+  ).copy(rom)
+  rom.writeUInt16LE(0xe000, rom.length - 2)
+  return rom
+}
+
+/** A PlayStation BIOS that shows a red screen, whatever the disc. */
+export function redPlayStationBios(): Buffer {
+  const send = (port: number, values: number[]): number[] =>
+    values.flatMap((value) => [0x3c090000 + (value >>> 16), 0x35290000 + (value & 0xffff), 0xad090000 + port])
+  const program = [
+    0x3c081f80, // address the GPU
+    ...send(0x1814, [0x08000001, 0x06c60260, 0x07040010, 0x03000000]), // show 320x240
+    ...send(0x1810, [0x020000ff, 0, 0x01000200]), // fill it with red
+    0x1000ffff, // stay here
+  ]
+  const bios = Buffer.alloc(512 * 1024)
+  for (const [at, word] of program.entries()) bios.writeUInt32LE(word, at * 4)
+  return bios
+}

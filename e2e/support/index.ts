@@ -3,6 +3,8 @@
 
 export * from '@nestri/testing'
 export * from './browser.ts'
+export * from './cluster/collection-rig.ts'
+export * from './cluster/rom-volume.ts'
 export * from './config.ts'
 export * from './foreign/debian-package.ts'
 export * from './debian13.ts'

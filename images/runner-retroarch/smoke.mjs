@@ -11,6 +11,7 @@ export async function smoke({ start, say }) {
   assert.equal((await retroarch.ended).code, 0, retroarch.lastLines())
   assert.match(retroarch.lines.join('\n'), /UDEV.*yes/)
   const cores = retroarch.lines.filter((line) => line.endsWith('_libretro.so'))
-  assert.ok(cores.includes('gambatte_libretro.so'), retroarch.lastLines())
+  for (const core of ['gambatte', 'mednafen_psx', 'mednafen_pce_fast'])
+    assert.ok(cores.includes(`${core}_libretro.so`), retroarch.lastLines())
   say(`${cores.length} cores`)
 }

@@ -126,6 +126,12 @@ export const parts = [
     what: "the library's journeys on a cluster",
   },
   {
+    name: 'collection',
+    group: 'library',
+    what: 'a volume with 500 ROMs is listed and played on a cluster',
+    commands: [program('images.mjs', 'runner-retroarch')],
+  },
+  {
     name: 'library-pause',
     group: 'library',
     what: "a game pauses on a cluster, and starts with the last release's runner image",

@@ -340,6 +340,7 @@ test('the kinds have short names and a category', async () => {
   const named = json.resources.filter(({ name }) => !name.includes('/'))
   const described = Object.fromEntries(named.map(({ name, ...rest }) => [name, [rest.shortNames, rest.categories]]))
   assert.deepEqual(described, {
+    nestricollections: [['ncol'], ['nestri']],
     nestrigames: [['ng'], ['nestri']],
     nestrirelays: [['nrl'], ['nestri']],
     nestrirooms: [['nr'], ['nestri']],
