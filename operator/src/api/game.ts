@@ -21,12 +21,3 @@ export const SAVES_LIMITS_ANNOTATION = 'nestri.io/saves-limits'
 
 /** The entries of the portal's ConfigMap and Secrets. */
 export const PORTAL_FILES = { sessions: 'sessions.json', people: 'people.json', key: 'key.json' } as const
-
-/** One line for all games with the same problem, since a missing core can stop thousands. */
-export function problemLines(games: readonly { title: string; problem?: string | undefined }[]): string[] {
-  const stuck = games.filter(({ problem }) => problem !== undefined)
-  return [...Map.groupBy(stuck, ({ problem }) => problem)].map(
-    ([problem, [first, ...more]]) =>
-      `${first?.title}${more.length > 0 ? ` (and ${more.length} more)` : ''}: ${problem}`,
-  )
-}

@@ -10,11 +10,11 @@ import type { VolumeScan } from '@nestri/collections'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import { stringify } from 'yaml'
 import { COVER_ANNOTATION, coverObject } from '../api/collection.ts'
-import { GAMES, problemLines } from '../api/game.ts'
+import { GAMES } from '../api/game.ts'
 import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
 import { smallCover } from './covers.ts'
 import { gameName, gameSpec } from './game-spec.ts'
-import { isEmpty, selectRoms } from './selection.ts'
+import { isEmpty, problemLines, selectRoms } from './selection.ts'
 
 const INDEX = 'kustomization.yaml'
 /** The scanner trusts a folder once it is 2 s old. */

@@ -48,7 +48,8 @@ test("spec.room changes a ROM's defaults, but neither its command nor its confin
     sandbox: { enforce: false },
   }
   const [game] = gamesOf(plan({ roms: [rom('a.gb', { bios: { x: 'bios/X' } })] }, [], { room }))
-  const { gpu, resources, runner, storage, sandbox } = game?.spec.room as unknown as NestriRoomSpec
+  assert.ok(game)
+  const { gpu, resources, runner, storage, sandbox } = game.spec.room as unknown as NestriRoomSpec
   assert.deepEqual(
     [gpu, resources.requests, sandbox],
     [{ mode: 'none' }, { cpu: '1', memory: '512Mi' }, { network: 'none', enforce: true }],

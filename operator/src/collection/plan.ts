@@ -15,14 +15,14 @@ import {
   PROBLEM_ANNOTATION,
 } from '../api/collection.ts'
 import type { Collection } from '../api/collection.ts'
-import { GAMES, problemLines } from '../api/game.ts'
+import { GAMES } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
 import type { Room } from '../api/room.ts'
 import type { Applied } from '../kube/contract.ts'
 import { isOwnedBy } from '../kube/objects.ts'
 import { savesClaim } from '../room/children/pod.ts'
 import { gameName, gameSpec } from './game-spec.ts'
-import { selectRoms } from './selection.ts'
+import { problemLines, selectRoms } from './selection.ts'
 
 const ROM_ANNOTATION = 'nestri.io/rom'
 

@@ -40,7 +40,7 @@ export async function fetchListing(
 
 /** Empty if the ROM's image cannot be decoded. */
 export async function fetchCover(scanner: ScannerAddress, rom: VolumeRom, signal: AbortSignal): Promise<Buffer> {
-  const path = `/cover?${new URLSearchParams({ rom: rom.path })}`
+  const path = `/cover?${new URLSearchParams({ rom: rom.path }).toString()}`
   return await read(await send(scanner, { path, signal }), MAX_STORED_COVER_BYTES)
 }
 

@@ -58,9 +58,9 @@ export class CollectionScanner {
     if (typeof pod === 'string') return fault('ScannerFailed', pod)
     if (this.#waiting?.pod !== pod.metadata.name) this.#waiting = { pod: pod.metadata.name, sinceMs: clock.unixMs() }
     const waitedMs = clock.unixMs() - this.#waiting.sinceMs
-    const { podIP: host, containerStatuses: [container] = [] } = pod.status ?? {}
-    if (host === undefined || container?.ready !== true) return await whyNotReady(pass, pod, waitedMs)
-    const reading = await this.#ask(pass, { host, token: pod.metadata.annotations?.[TOKEN_ANNOTATION] ?? '' })
+    const address = addressOf(pod)
+    if (address === undefined) return await whyNotReady(pass, pod, waitedMs)
+    const reading = await this.#ask(pass, address)
     if (reading.found !== undefined) this.#waiting = undefined
     else if (waitedMs > (reading.fault ? REMOUNT_AFTER_MS : LONGEST_SCAN_MS))
       await client.delete(resources.pods, keyOf(pod), { signal })
@@ -109,6 +109,12 @@ async function ensurePod({ collection, pods, client, config, signal }: ScannerPa
     // The pod's random name would change the status at each attempt.
     return `the scanner's pod is refused: ${error.message.replaceAll(/-scanner-\w{5}/g, '-scanner')}`
   }
+}
+
+/** Undefined until the pod is ready. */
+function addressOf({ metadata, status }: Pod): ScannerAddress | undefined {
+  const { podIP: host, containerStatuses: [container] = [] } = status ?? {}
+  return host && container?.ready ? { host, token: metadata.annotations?.[TOKEN_ANNOTATION] ?? '' } : undefined
 }
 
 async function whyNotReady(pass: ScannerPass, pod: Pod, waitedMs: number): Promise<Reading> {

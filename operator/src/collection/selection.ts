@@ -43,6 +43,15 @@ export function selectRoms({ stored, listing, overrides, otherGames }: Selection
   return { roms, leftOut, problems: [...ofLimit, ...(listing?.problems ?? [])] }
 }
 
+/** One line for all games with the same problem, since a missing core can stop thousands. */
+export function problemLines(games: readonly VolumeRom[]): string[] {
+  const stuck = games.filter(({ problem }) => problem !== undefined)
+  return [...Map.groupBy(stuck, ({ problem }) => problem)].map(
+    ([problem, [first, ...more]]) =>
+      `${first?.title}${more.length > 0 ? ` (and ${more.length} more)` : ''}: ${problem}`,
+  )
+}
+
 function candidates(stored: readonly VolumeRom[], listing: VolumeListing | undefined): readonly VolumeRom[] {
   if (listing === undefined || isEmpty(listing)) return stored
   const isInDoubt = ({ path }: VolumeRom): boolean =>

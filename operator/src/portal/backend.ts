@@ -5,7 +5,8 @@ import type { Backend, Game as PortalGame, RelayAddress } from '@nestri/portal'
 import { maxVideoSize, pauseSecondsOf, sessionSpec } from '@nestri/room'
 import { COVER_ANNOTATION } from '../api/collection.ts'
 import { conditionOf } from '../api/conditions.ts'
-import { GAMES, LIBRARY_LABEL, PORTAL_FILES, problemLines } from '../api/game.ts'
+import { gameFault, gameProblems } from '../api/game-groups.ts'
+import { GAMES, LIBRARY_LABEL, PORTAL_FILES } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
 import { relayNames, RELAYS } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
@@ -47,11 +48,12 @@ export function clusterBackend(kube: Kube, { namespace, name }: ObjectKey): Clus
   })
   const relay = (): Relay | undefined => relays.get({ namespace, name })
   let list: PortalGame[] | undefined
+  let problems: string[] | undefined
   return {
     informers: [games, rooms, relays, slices],
     relay,
     games: () => (list ??= [...games.list()].map(gameOf)),
-    problems: () => problemLines(list ?? []),
+    problems: () => (problems ??= gameProblems(games.list())),
     cover: async (game) => {
       const stored = await client.get(resources.configMaps, { namespace, name: `${game}-cover` })
       return Buffer.from(Object.values(stored?.binaryData ?? {})[0] ?? '', 'base64')
@@ -80,9 +82,9 @@ export function clusterBackend(kube: Kube, { namespace, name }: ObjectKey): Clus
       for (const informer of [rooms, relays, slices]) informer.onChange(listener)
       let timer: NodeJS.Timeout | undefined
       games.onChange((before, now) => {
-        if (before && now && JSON.stringify(gameOf(before)) === JSON.stringify(gameOf(now))) return
+        if (before && now && shownOf(before) === shownOf(now)) return
         timer ??= setTimeout(() => {
-          timer = list = undefined
+          timer = list = problems = undefined
           listener()
         }, GAMES_MS)
       })
@@ -94,6 +96,11 @@ export function clusterBackend(kube: Kube, { namespace, name }: ObjectKey): Clus
 async function homesIn(client: KubeClient, namespace: string): Promise<string[]> {
   const claims = await client.list(resources.persistentVolumeClaims, { namespace })
   return claims.flatMap(({ metadata }) => /^(.+)-home$/.exec(metadata.name)?.[1] ?? [])
+}
+
+/** Changes with anything that a page shows of the game. */
+function shownOf(game: Game): string {
+  return JSON.stringify([gameOf(game), gameFault(game)?.message])
 }
 
 function gameOf({ metadata, spec, status }: Game): PortalGame {
