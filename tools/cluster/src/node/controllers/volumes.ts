@@ -17,6 +17,7 @@ const PROVISIONER = 'nestri.io/node-folder'
 /** Inside of the node, so on the disk of the host under the cluster's folder. */
 export const VOLUMES = '/var/lib/nestri-volumes'
 
+const STORAGE_CLASSES = '/apis/storage.k8s.io/v1/storageclasses'
 const CLAIMS = '/api/v1/persistentvolumeclaims'
 const PERSISTENT_VOLUMES = '/api/v1/persistentvolumes'
 
@@ -34,6 +35,12 @@ export interface Claim {
   }
 }
 
+interface StorageClass {
+  metadata: Metadata
+  provisioner: string
+  reclaimPolicy: string
+}
+
 interface Volume {
   metadata: Metadata
   spec: { storageClassName?: string; persistentVolumeReclaimPolicy?: string; local?: { path: string } }
@@ -44,7 +51,7 @@ interface Volume {
 export async function applyStorageClasses(api: ApiClient, nodes: number): Promise<void> {
   for (const name of CLASSES) {
     const isDefault = name === (nodes > 1 ? SHARED_CLASS : LOCAL_CLASS)
-    await apply(api, `/apis/storage.k8s.io/v1/storageclasses/${name}`, {
+    await apply(api, `${STORAGE_CLASSES}/${name}`, {
       apiVersion: 'storage.k8s.io/v1',
       kind: 'StorageClass',
       metadata: { name, annotations: { 'storageclass.kubernetes.io/is-default-class': String(isDefault) } },
@@ -59,11 +66,12 @@ export async function applyStorageClasses(api: ApiClient, nodes: number): Promis
 export async function reconcileVolumes(api: ApiClient): Promise<void> {
   const [claims, volumes] = await Promise.all([list<Claim>(api, CLAIMS), list<Volume>(api, PERSISTENT_VOLUMES)])
   const names = new Set(volumes.map(({ metadata }) => metadata.name))
+  const classes = (await list<StorageClass>(api, STORAGE_CLASSES)).filter((one) => one.provisioner === PROVISIONER)
   for (const claim of claims) {
     const node = claim.metadata.annotations?.['volume.kubernetes.io/selected-node']
-    const ours = CLASSES.includes(claim.spec.storageClassName ?? '') && (claim.spec.volumeName ?? '') === ''
-    if (!ours || node === undefined || claim.metadata.deletionTimestamp !== undefined) continue
-    if (!names.has(volumeName(claim))) await provision(api, claim, node)
+    const ours = classes.find(({ metadata }) => metadata.name === claim.spec.storageClassName)
+    if (!ours || claim.spec.volumeName || node === undefined || claim.metadata.deletionTimestamp !== undefined) continue
+    if (!names.has(volumeName(claim))) await provision(api, claim, node, ours.reclaimPolicy)
   }
   for (const volume of volumes) if (isOver(volume)) await remove(api, volume)
 }
@@ -79,18 +87,18 @@ function isOver({ metadata, spec, status }: Volume): boolean {
 
 const volumeName = ({ metadata }: Claim): string => `pvc-${metadata.uid}`
 
-async function provision(api: ApiClient, claim: Claim, node: string): Promise<void> {
+async function provision(api: ApiClient, claim: Claim, node: string, reclaimPolicy: string): Promise<void> {
   const path = join(VOLUMES, volumeName(claim))
   await mkdir(path, { recursive: true })
   // Whichever user a pod runs as; the umask does not apply to chmod.
   await chmod(path, 0o777)
-  const created = await api.request('POST', PERSISTENT_VOLUMES, { body: volumeFor(claim, node, path) })
+  const created = await api.request('POST', PERSISTENT_VOLUMES, { body: volumeFor(claim, node, path, reclaimPolicy) })
   // 409: another pass was faster than the list.
   if (created.status !== 409) accepted(created, `volume for ${claim.metadata.namespace}/${claim.metadata.name}`)
 }
 
 /** The volume for a claim. Pure. */
-export function volumeFor(claim: Claim, node: string, path: string): object {
+export function volumeFor(claim: Claim, node: string, path: string, reclaimPolicy: string): object {
   const { namespace = 'default', name, uid } = claim.metadata
   const { storageClassName } = claim.spec
   const nodes = storageClassName === SHARED_CLASS ? { operator: 'Exists' } : { operator: 'In', values: [node] }
@@ -102,7 +110,7 @@ export function volumeFor(claim: Claim, node: string, path: string): object {
       capacity: { storage: claim.spec.resources?.requests?.['storage'] ?? '1Gi' },
       accessModes: claim.spec.accessModes ?? ['ReadWriteOnce'],
       volumeMode: 'Filesystem',
-      persistentVolumeReclaimPolicy: 'Delete',
+      persistentVolumeReclaimPolicy: reclaimPolicy,
       storageClassName,
       claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid },
       // Unlike hostPath, local volumes are given to the pod's fsGroup.
