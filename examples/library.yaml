@@ -1,12 +1,13 @@
 # Games that are installed once, for many rooms: kubectl apply -n nestri -f examples/library.yaml
-# This room fills the volume. Other rooms name it, too, and can only read it; docs/saves.md shows one.
+# This room fills the volume. Other rooms name it, too, and can only read it; docs/storage.md shows one.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: games
 spec:
-  # Rooms on several nodes need a storage class with ReadWriteMany volumes, e.g. on NFS. On one node ReadWriteOnce is enough.
-  accessModes: [ReadWriteMany]
+  # Every storage class offers this, but only one node at a time can mount it. Rooms on several nodes need ReadWriteMany and a
+  # class that has it, which the default ones of k3s, GKE and EKS do not. nas.yaml shows a share that exists already.
+  accessModes: [ReadWriteOnce]
   resources:
     requests:
       storage: 200Gi

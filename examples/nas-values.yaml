@@ -1,0 +1,15 @@
+# The chart's values for the library of nas.yaml (docs/nas.md). Add images.registry and ingress.host.
+operator:
+  # The operator gets no rights in other namespaces.
+  watchNamespaces: [nestri]
+portal:
+  enabled: true
+# A game sees only the files, and reaches only the network, that its spec names.
+sandbox:
+  enforce: true
+networkPolicy:
+  rooms: true
+ingress:
+  enabled: true
+  tlsSecretName: play-tls
+  annotations: {cert-manager.io/issuer: letsencrypt}
