@@ -82,7 +82,7 @@ step('a game does not start on a full volume, says why, and has its save once th
       const answer = await app.launch(doom, SMALL).then(() => 'The game has started.', messageOf)
       return /has (?:started|stopped)/.test(answer) && answer
     })
-    assert.match(refusal, /The disk is full. You can play again/)
+    assert.match(refusal, /The disk is full where your saved games are/)
     await untilNoRunner()
     await deleteFromHome('filler')
     await scene.friend.goto(urlOf(scene.friend))

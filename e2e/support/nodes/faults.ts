@@ -43,6 +43,10 @@ export async function moveTo(scene: Scene, node: string, ...parts: Part[]): Prom
 async function killNodeOf(scene: Scene, part: Part): Promise<{ node: string; notReadyMs: number }> {
   const node = (await readyPod(scene, 'runner')).spec.nodeName === 'node1' ? 'node2' : 'node1'
   await moveTo(scene, node, part)
+  return await powerOff(scene, node)
+}
+
+async function powerOff(scene: Scene, node: string): Promise<{ node: string; notReadyMs: number }> {
   await assertOnePortalLeads(scene)
   await scene.cluster.worker(node).powerOff()
   await scene.run('wait', `node/${node}`, '--for=condition=Ready=Unknown', '--timeout=90s')
@@ -83,6 +87,22 @@ export async function relayNodeDies(scene: Scene): Promise<Recovery> {
   const measured = since('video after NotReady', notReadyMs)
   assert.equal(await gameRun(scene), game)
   assert.match(await scene.run('events', '--for', 'nrl/nestri'), /Warning +NodeLost .* of pod nestri-0 is not ready/)
+  await restore(scene, node)
+  return measured
+}
+
+/** The usual case: the scheduler has put the runner beside its relay, and that node dies. */
+export async function sharedNodeDies(scene: Scene): Promise<Recovery> {
+  // The control plane is on node0. Only the relay is moved; the next runner follows it by itself.
+  await moveTo(scene, 'node1', 'relay')
+  await runnerIsDeleted(scene)
+  const [game, pod] = [await gameRun(scene), await readyPod(scene, 'runner')]
+  assert.equal(pod.spec.nodeName, 'node1')
+  const { node, notReadyMs } = await powerOff(scene, 'node1')
+  await readyPod(scene, 'runner', pod)
+  await showsGame(scene.friend)
+  const measured = since('a restarted game after NotReady', notReadyMs)
+  assert.notEqual(await gameRun(scene), game)
   await restore(scene, node)
   return measured
 }
