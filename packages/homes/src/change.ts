@@ -17,6 +17,7 @@ import { UPLOADS_FOLDER } from './files/rules.ts'
 import { checkSnapshot, shown, totalBytes, withOutsideLinks, withParents } from './files/snapshot.ts'
 import type { FileEntry, Snapshot } from './files/snapshot.ts'
 import type { Tree } from './files/tree.ts'
+import { translated } from './mirror/translate.ts'
 import { forCopy, forUndo } from './saves/budget.ts'
 import { decide, hasChanges, movable } from './saves/decide.ts'
 import { nameList, previewOf, sentence } from './saves/summary.ts'
@@ -77,13 +78,15 @@ export async function change(tree: Tree, store: Store, job: Change, file: string
 async function wantedBy(tree: Tree, store: Store, job: Change, file: string): Promise<Wanted> {
   if (job.kind === 'upload') {
     const { snapshot, notes } = await (await import('./archive/unpack.ts')).unpack(file, tree, store, job.titles)
-    return { snapshotFrom: () => snapshot, games: [ANY_GAME], notes }
+    return { snapshotFrom: () => translated(snapshot, tree.places), games: [ANY_GAME], notes }
   }
   if (job.kind === 'restore') {
     const copy = loadHistory(store).copies.find(({ id }) => id === job.copy)
     const snapshot = copy && loadSnapshot(store, copy.id)
     if (copy === undefined || snapshot === undefined) throw damagedCopy()
-    return { snapshotFrom: () => snapshot, games: copy.affects, notes: [] }
+    // A volume has a machine's copies after its backup was restored there.
+    const own = tree.places.layers === undefined ? translated(snapshot, tree.places) : snapshot
+    return { snapshotFrom: () => own, games: copy.affects, notes: [] }
   }
   const path = `${UPLOADS}/${job.game}`
   const content = await store.add(createReadStream(file))

@@ -17,15 +17,20 @@ import { codeOf, describeCode, refusal } from './files/problems.ts'
 import type { Snapshot } from './files/snapshot.ts'
 import { Tree } from './files/tree.ts'
 import type { HomePlaces } from './files/tree.ts'
+import { clearMirrors } from './mirror/clear.ts'
 import { forCopy, forDownload } from './saves/budget.ts'
 import { sentence, summarize } from './saves/summary.ts'
 import type { SavesSession } from './session.ts'
 
-/** Rolls back an interrupted restore or upload. Whoever takes the lock calls it first, and starts no game if it throws. */
+/**
+ * Rolls back an interrupted restore or upload, and clears the mirrors that a killed runner has left. Whoever takes the lock
+ * calls it first, and starts no game if it throws.
+ */
 export async function recoverHome(places: HomePlaces, signal: AbortSignal): Promise<void> {
   const tree = new Tree(places, signal)
   using store = Store.find(tree)
   if (store !== undefined) await recover(tree, store)
+  if (places.layers === undefined) await clearMirrors(places.home, signal)
 }
 
 /** Copies the saves before a session. Returns a warning if that failed, and throws only the signal's reason. */

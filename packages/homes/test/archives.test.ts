@@ -35,7 +35,7 @@ test('a download comes back whole, also repacked', async () => {
   }
 })
 
-test('a layer goes to the game of the same title, and a volume says that it cannot use it', async () => {
+test('a layer goes to the game of the same title, and a library without that game says so', async () => {
   using source = await downloaded(`ln -s / home/root; ${ODD_SAVES}`)
   using target = new TestHome()
   assert.deepEqual(
@@ -45,7 +45,7 @@ test('a layer goes to the game of the same title, and a volume says that it cann
   assert.equal(target.sh('cat layers/found-1/files/games/kart/score'), '6')
   target.places = volumePlaces(target.places.home)
   assert.match(
-    String((await target.run(UPLOAD, `${source.root}/file`)).notes),
+    String((await target.run({ kind: 'upload', titles: [] }, `${source.root}/file`)).notes),
     /Kart saved beside its own files is not used/,
   )
 })

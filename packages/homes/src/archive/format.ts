@@ -4,7 +4,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import * as v from 'valibot'
-import { UPLOADS_FOLDER } from '../files/rules.ts'
+import { BESIDE_FOLDER, UPLOADS_FOLDER } from '../files/rules.ts'
 import { snapshotSchema } from '../files/snapshot.ts'
 import type { Snapshot } from '../files/snapshot.ts'
 
@@ -12,7 +12,9 @@ export const LIST_FILE = 'nestri-saved-games.json'
 /** What file managers add. */
 export const CLUTTER: RegExp = /(^|\/)(__MACOSX(\/|$)|(\._[^/]*|\.DS_Store|Thumbs\.db|desktop\.ini)$)/
 /** Finds the game's id in a path that has one. */
-export const GAME_IN_PATH: RegExp = new RegExp(`(?<=^layers/|^home/\\${UPLOADS_FOLDER}/)[^/]+`)
+export const GAME_IN_PATH: RegExp = new RegExp(
+  `(?<=^layers/|^home/\\${BESIDE_FOLDER}/|^home/\\${UPLOADS_FOLDER}/)[^/]+`,
+)
 
 export type Titles = [id: string, title: string][]
 

@@ -6,7 +6,7 @@ import { basename, parse } from 'node:path'
 import { HIGHEST_SAVES_LIMITS, isRomSave } from '@nestri/protocol/library'
 import type { Store } from '../copies/store.ts'
 import { refusal } from '../files/problems.ts'
-import { isRecord } from '../files/rules.ts'
+import { asLayerPath, isRecord } from '../files/rules.ts'
 import { checkLimits, checkSnapshot, filesOf, MAX_DEPTH, shown, totalBytes, withParents } from '../files/snapshot.ts'
 import type { Entry, FileEntry, Omitted, Snapshot } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
@@ -45,19 +45,17 @@ export async function unpack(
   checkLimits(entries.length, totalBytes(entries), tree.limits)
   const absent = absentFiles(new Set(paths.values()), list.snapshot)
   const ids = matchGames(list, titles)
-  const hasLayers = tree.places.layers !== undefined
   // A stamp says nothing about the files of another home.
   const moved = <T extends { path: string }>(items: T[]): T[] =>
-    items
-      .filter(({ path }) => hasLayers || !path.startsWith('layers/'))
-      .map((item) => ({ ...item, stamp: '', path: item.path.replace(GAME_IN_PATH, (id) => ids.get(id) ?? id) }))
-  const layered = new Set(filesOf(entries).flatMap(({ path }) => /^layers\/([^/]+)\/files\//.exec(path)?.[1] ?? []))
-  const why = hasLayers ? 'you have no game of that title here' : 'games on a cluster save only in the home'
+    items.map((item) => ({ ...item, stamp: '', path: item.path.replace(GAME_IN_PATH, (id) => ids.get(id) ?? id) }))
+  const layered = new Set(
+    filesOf(entries).flatMap(({ path }) => /^layers\/([^/]+)\/files\//.exec(asLayerPath(path))?.[1] ?? []),
+  )
   const notes = [...layered]
-    .filter((id) => !hasLayers || !ids.has(id))
+    .filter((id) => !ids.has(id))
     .slice(0, MAX_NOTES)
     .map((id) => (list.titles.find(([other]) => other === id)?.[1] ?? id).slice(0, MAX_TITLE_CHARS))
-    .map((title) => `What ${title} saved beside its own files is not used: ${why}.`)
+    .map((title) => `What ${title} saved beside its own files is not used: you have no game of that title here.`)
   notes.push(
     ...absent.notes,
     ...sentence('Found under another name, and given its old one', nameList(guessed.map(shown))),

@@ -9,6 +9,10 @@ export const STORE_FOLDER = '.nestri-copies'
 export const STAGING_FOLDER = '.nestri-staging'
 /** In the home: a ROM's uploaded save under the game's id, until the runner puts it where RetroArch looks. */
 export const UPLOADS_FOLDER = '.nestri-uploads'
+/** In a volume: what games have saved beside their files, laid out as the layers of one machine. */
+export const BESIDE_FOLDER = '.saved-beside'
+/** In a pod: the host's version of a mirrored path is at that path below this folder. */
+export const ORIGINALS_FOLDER = '/.nestri-originals'
 
 /** What a restored backup has set aside in a mounted home may be another person's. */
 const OURS =
@@ -33,8 +37,15 @@ const INSTALLED = [
   /^layers\/.*\/(drive_c\/windows|dosdevices|\.update-timestamp)$/,
 ]
 
+/** The path that something in `BESIDE_FOLDER` would have on one machine. Other paths stay as they are. */
+export function asLayerPath(path: string): string {
+  const top = `home/${BESIDE_FOLDER}/`
+  return path.startsWith(top) ? `layers/${path.slice(top.length)}` : path
+}
+
 /** Why a path is left out, provided that its parents are not. Nobody is told about `ours`. */
-export function ruleFor(path: string): LeftOut['reason'] | 'ours' | undefined {
+export function ruleFor(savedPath: string): LeftOut['reason'] | 'ours' | undefined {
+  const path = asLayerPath(savedPath)
   if (OURS.test(path)) return 'ours'
   if (CACHES.some((rule) => rule.test(path))) return 'cache'
   return INSTALLED.some((rule) => rule.test(path)) ? 'installed' : undefined

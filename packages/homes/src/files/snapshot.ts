@@ -8,7 +8,7 @@ import { formatBytes, HIGHEST_SAVES_LIMITS, leftOutFile } from '@nestri/protocol
 import type { LeftOut, SavesLimits } from '@nestri/protocol/library'
 import * as v from 'valibot'
 import { overLimit, refusal } from './problems.ts'
-import { ruleFor } from './rules.ts'
+import { asLayerPath, ruleFor } from './rules.ts'
 
 export const MAX_PATH_BYTES = 1_024
 /** Enough for the highest limit of files. */
@@ -212,7 +212,7 @@ export function idOf(snapshot: Snapshot): string {
 
 /** A path for people. One in a layer does not show the host's folders. */
 export function shown(path: string): string {
-  return Buffer.from(path.slice(0, MAX_PATH_BYTES), 'latin1')
+  return Buffer.from(asLayerPath(path).slice(0, MAX_PATH_BYTES), 'latin1')
     .toString()
     .replace(/^home(?=\/|$)/, '~')
     .replace(/^layers\/([^/]+)(\/files(\/.*(?=\/))?)?/, '(saved beside $1)')

@@ -27,6 +27,7 @@ const LARGE_BYTES = 32 * 2 ** 20
 const SAME_TIME_MS = 1_000
 const EXECUTABLE = 0o111
 const PERMISSIONS = 0o777
+const MAX_NAME_BYTES = 255
 
 const originalSchema = v.object({ stamp: v.string(), bytes: v.number(), mode: v.number(), hash: v.string() })
 const recordSchema = v.pipe(v.string(), v.parseJson(), v.array(v.tuple([v.string(), v.array(originalSchema)])))
@@ -139,10 +140,17 @@ function seemsCopied({ own, host }: FilePair): boolean {
 /** Unchanged data may belong to a changed file beside it, or to a journal, which fits no other version. */
 function isPartOfSave({ key, name, upper, own }: FilePair, withSaves: ReadonlySet<string>): boolean {
   if ((own.mode & EXECUTABLE) === 0 && withSaves.has(dirname(key))) return true
-  return own.nlink > 1 || ['-wal', '-journal'].some((suffix) => (upper.stat(name + suffix)?.size ?? 0) > 0)
+  return own.nlink > 1 || hasJournal(upper, name)
 }
 
-async function hashOf(chunks: Iterable<Buffer>, signal: AbortSignal): Promise<string> {
+/** Whether a database has changes in a file beside it. */
+export function hasJournal(folder: Folder, name: string): boolean {
+  const journals = [`${name}-wal`, `${name}-journal`].filter(({ length }) => length <= MAX_NAME_BYTES)
+  return journals.some((journal) => (folder.stat(journal)?.size ?? 0) > 0)
+}
+
+/** The SHA-256 of a content. Other work runs between its chunks. */
+export async function hashOf(chunks: Iterable<Buffer>, signal: AbortSignal): Promise<string> {
   const hash = createHash('sha256')
   for (const chunk of chunks) {
     hash.update(chunk)

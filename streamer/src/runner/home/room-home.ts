@@ -8,6 +8,7 @@ import {
   adoptHome,
   copyHome,
   lockHome,
+  mirrorIn,
   recoverHome,
   requireSpaceToSave,
   scopeOf,
@@ -19,6 +20,7 @@ import { fromGameEnv } from '@nestri/protocol'
 import type { Environment, StreamSettings } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { StepChange } from '../steps/step-change.ts'
+import { openMirror } from './game-mirror.ts'
 
 export interface RoomHomeOptions {
   settings: StreamSettings
@@ -34,7 +36,7 @@ export interface RoomHomeOptions {
 
 /**
  * Locks the room's home, where it has one to itself. It then rolls back an interrupted restore, finds the home's user
- * name, and copies a session's saves.
+ * name, copies a session's saves, and fills the mirror of the game's folder.
  * @throws {NestriError} ERR_HOME_IN_USE, or ERR_HOME_FULL for a session
  */
 export async function takeHome(options: RoomHomeOptions): Promise<HomeLock & Pick<AdoptedHome, 'env'>> {
@@ -63,8 +65,10 @@ export async function takeHome(options: RoomHomeOptions): Promise<HomeLock & Pic
     // The check comes second, because copying may delete old copies and so free space.
     requireSpaceToSave(await statfs(folder))
   }
-  stack.move()
-  return Object.assign(lock, { env: adopted.env })
+  const mirror = mirrorIn(env)
+  if (mirror !== undefined) stack.use(await openMirror(folder, mirror, { signal: held, lost: lock.lost, log }))
+  const taken = stack.move()
+  return { env: adopted.env, lost: lock.lost, [Symbol.asyncDispose]: async () => await taken.disposeAsync() }
 }
 
 async function folderToLock(mode: StreamSettings['homeLock'], env: Environment): Promise<string | undefined> {
