@@ -42,13 +42,18 @@ export class Rates {
     return this.#entry(what, who).count++ < PER_MINUTE[what]
   }
 
-  /** Runs a lookup by a secret, and counts it only if it throws. */
+  /**
+   * Runs a lookup by a secret, and counts it only if it throws. Beyond the limit, only links are still looked up: they are
+   * too long to guess, and behind a load balancer a friend shares a stranger's address.
+   */
   guess<T>(what: RateName, who: string, lookUp: () => T): T {
-    const entry = this.#allowed(what, who)
-    entry.count++
-    const found = lookUp()
-    entry.count--
-    return found
+    if (what !== 'wrong links') this.#allowed(what, who)
+    try {
+      return lookUp()
+    } catch (error) {
+      this.take(what, who)
+      throw error
+    }
   }
 
   #allowed(what: RateName, who: string): { count: number } {
