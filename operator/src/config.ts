@@ -3,6 +3,7 @@
 // of it.
 
 import { randomBytes } from 'node:crypto'
+import { getServers } from 'node:dns'
 import { hostname } from 'node:os'
 import { formatEnvProblems, operatorEnv, parseEnv, portalEnv, variableNames } from '@nestri/protocol'
 import type { Environment, NestriRoomSpec, OperatorSettings, PortalSettings } from '@nestri/protocol'
@@ -29,7 +30,9 @@ export interface OperatorConfig {
  * @throws {ExitError} 78 with all problems, one per line
  */
 export function readConfig(): OperatorConfig {
-  return makeConfig(process.env, `${hostname()}-${randomBytes(4).toString('hex')}`)
+  const config = makeConfig(process.env, `${hostname()}-${randomBytes(4).toString('hex')}`)
+  // The kubelet gives runners the same ones.
+  return { ...config, room: { ...config.room, nameServers: getServers() } }
 }
 
 /** The words after the program's name. */
@@ -86,6 +89,7 @@ function roomConfig(settings: OperatorSettings): RoomConfig {
     gpu: gpuConfig(settings),
     gpuPlacement: settings.gpuPlacement,
     deviceGroups: settings.gpuDeviceGroups.map(Number),
+    enforceSandbox: settings.enforceSandbox,
     networkPolicy: settings.roomNetworkPolicy,
     closedNetworks: [...DEFAULT_ROOM_CONFIG.closedNetworks, ...settings.roomClosedNetworks],
   }

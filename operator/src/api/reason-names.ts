@@ -78,6 +78,7 @@ export interface RoomReasons {
     | 'Suspended'
   GPUUsed: 'Used' | 'DrawnOnCPU' | 'EncodedOnCPU' | 'NotKnown'
   SizesFit: 'Fit' | 'TooSmall'
+  Confined: 'Enforced' | 'FieldsIgnored'
   RunnerUpToDate: 'UpToDate' | 'ChangePending'
   Stalled: 'Failed' | 'NotStalled'
   Suspended:

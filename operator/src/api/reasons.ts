@@ -245,6 +245,10 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
       'It runs, but may fill its disk or be killed for lack of memory. examples/steam-room.yaml has sizes that fit.',
     ),
   },
+  Confined: {
+    Enforced: ok('no field that confines the game is ignored, provided that the cluster enforces network policies'),
+    FieldsIgnored: fault('the game is not confined as its spec says: {detail}', '{remedy}.'),
+  },
   RunnerUpToDate: {
     UpToDate: ok('no change of the spec waits for a new runner'),
     ChangePending: wait(
@@ -308,6 +312,7 @@ export const CONDITION_TYPES: readonly ConditionType[] = [
   'Streaming',
   'GPUUsed',
   'SizesFit',
+  'Confined',
   'RunnerUpToDate',
   'Stalled',
   'Suspended',

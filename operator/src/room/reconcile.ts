@@ -37,6 +37,7 @@ import type { RelayPlacements } from './observe/cluster.ts'
 import type { Observer } from './observe/observe.ts'
 import { Orphans } from './orphans.ts'
 import type { RoomConfig } from './state/config.ts'
+import { networkOf } from './state/confinement.ts'
 import { claimTemplate } from './state/gpu.ts'
 import { CLAIM_TEMPLATES } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
@@ -266,7 +267,7 @@ export class RoomReconciler {
   async #keepPolicy(room: Room, { networkPolicy, create }: Plan, { signal }: ReconcileContext): Promise<void> {
     const { config, recorder } = this.#options
     const key = { namespace: room.metadata.namespace ?? '', name: childNames.networkPolicy(room.metadata.name) }
-    if (!config.networkPolicy) return await this.#policies.remove(room, 'NetworkPolicy', key, signal)
+    if (networkOf(room.spec, config) === 'host') return await this.#policies.remove(room, 'NetworkPolicy', key, signal)
     const refused = networkPolicy && (await this.#policies.apply(room, networkPolicy, signal))
     if (refused === undefined) return
     const note = `NetworkPolicy ${key.name}: ${refused.detail}`.slice(0, 1000)

@@ -65,3 +65,15 @@ test('a closed network that is written with a host address keeps no room from st
   const closed = json.spec?.egress?.flatMap(({ to = [] }) => to.flatMap(({ ipBlock }) => ipBlock?.except ?? []))
   assert.deepEqual(closed, ['203.0.113.0/24', '2001:db8::/32'])
 })
+
+test('a room that enforces its sandbox has its policy before its pod, until it asks for the network host', async () => {
+  await using world = await RoomWorld.make(server, 'own')
+  await using _operator = await startOperator(server, { namespace: 'own' })
+  await world.apply('doom', { sandbox: { network: 'none', enforce: true } })
+  await world.untilPod('doom')
+  await untilOwners('own', 'NestriRoom,Pod')
+  assert.match((await world.writes()).find((write) => /\b(networkpolicies|pods) /.test(write)) ?? '', /networkpolicies/)
+  await world.untilReason('doom', 'Confined', 'Enforced')
+  await world.apply('doom', { sandbox: { network: 'host', enforce: true } })
+  await untilOwners('own', '')
+})

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// The NetworkPolicy of a room: its game reaches name servers, the internet and the room's relay, and nobody else reaches it.
-// Pure.
+// The NetworkPolicy of a room: its game reaches name servers, the room's relay and perhaps the internet, and nobody else
+// reaches it. Pure.
 
+import { isIP } from 'node:net'
 import { ROOM_LABEL, roomLabels } from '../../api/labels.ts'
 import { relaySelector } from '../../api/relay.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import type { Applied } from '../../kube/contract.ts'
 import type { Pod } from '../../kube/objects.ts'
+import type { RoomConfig } from '../state/config.ts'
+import { networkOf } from '../state/confinement.ts'
 import { maskedCidr } from './cidr.ts'
 import { ownerOf } from './pod.ts'
 
@@ -15,8 +18,7 @@ interface RoomNetwork {
   room: Room
   pod: Pod | undefined
   relay: RoomStatus['relay']
-  /** CIDRs that are not the internet. */
-  closedNetworks: readonly string[]
+  config: RoomConfig
 }
 
 const inNamespace = (name: string): object => ({
@@ -24,11 +26,13 @@ const inNamespace = (name: string): object => ({
 })
 const udpAndTcp = (port: number): object[] => ['UDP', 'TCP'].map((protocol) => ({ port, protocol }))
 
-/** Name servers are pods, a cache on the node or a service of the cloud. OpenShift's listen on another port. */
-const NAME_SERVERS = [{ ports: udpAndTcp(53) }, { to: [inNamespace('openshift-dns')], ports: udpAndTcp(5353) }]
+/** OpenShift's name servers listen on another port. */
+const OPENSHIFT_DNS = { to: [inNamespace('openshift-dns')], ports: udpAndTcp(5353) }
 
-/** The policy, for an apply. */
-export function networkPolicy({ room, pod, relay, closedNetworks }: RoomNetwork): Applied {
+/** The policy, for an apply. Undefined if the room gets none. */
+export function roomPolicy({ room, pod, relay, config }: RoomNetwork): Applied | undefined {
+  const network = networkOf(room.spec, config)
+  if (network === 'host') return undefined
   const { name, namespace = '' } = room.metadata
   const { name: relayName = '', namespace: relayNamespace = '' } = relay ?? {}
   const relayPods = { ...inNamespace(relayNamespace), podSelector: { matchLabels: relaySelector(relayName) } }
@@ -49,12 +53,25 @@ export function networkPolicy({ room, pod, relay, closedNetworks }: RoomNetwork)
       policyTypes: ['Ingress', 'Egress'],
       ...(relayName !== '' && { ingress: [{ from: [relayPods] }] }),
       egress: [
-        ...NAME_SERVERS,
-        ...toInternet(closedNetworks.map(maskedCidr)),
+        { ...(network === 'none' && { to: ownNameServers(config) }), ports: udpAndTcp(53) },
+        OPENSHIFT_DNS,
+        ...(network === 'none' ? [] : toInternet(config.closedNetworks.map(maskedCidr))),
         ...(relayName === '' ? [] : [{ to: [relayPods] }]),
       ],
     },
   } as Applied
+}
+
+/**
+ * Wherever a cluster's name servers may be, without port 53 of the internet: pods, nodes behind a Service, or the address
+ * in resolv.conf, which may be a cache on the node or a service of the cloud.
+ */
+function ownNameServers({ nameServers, closedNetworks }: RoomConfig): object[] {
+  const named = nameServers
+    .filter((address) => isIP(address) !== 0 && !address.includes('%'))
+    .map((address) => `${address}/${isIP(address) === 4 ? 32 : 128}`)
+  const blocks = [...closedNetworks, ...named].map((cidr) => ({ ipBlock: { cidr: maskedCidr(cidr) } }))
+  return [{ namespaceSelector: {} }, ...blocks]
 }
 
 /** A rule for each family of addresses that is not closed as a whole. */

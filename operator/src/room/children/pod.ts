@@ -16,12 +16,14 @@ import type { Applied } from '../../kube/contract.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { quantityValue } from '../../kube/quantity.ts'
 import type { RoomConfig } from '../state/config.ts'
+import { FOLDERS_ANNOTATION, foldersDigest } from '../state/confinement.ts'
 import { claimDigest, resourceOf } from '../state/gpu.ts'
 import type { ClaimedGpu, GpuChoice } from '../state/gpu.ts'
 import { hasLauncher, usesSandbox } from '../state/launchers.ts'
 import { affinityOf } from './affinity.ts'
 import type { HomeNodes } from './affinity.ts'
 import { gameVariables } from './game-env.ts'
+import { gamesVolume, literal } from './games-volume.ts'
 
 /** What a runner pod is made of. */
 export interface RunnerPod {
@@ -82,7 +84,12 @@ export function renderPod(pod: RunnerPod): Applied {
   const { room, gpu, config } = pod
   const { scheduling, session } = room.spec
   const name = childNames.pod(room.metadata.name)
+  const { prepare } = gamesVolume(pod)
   const optional = {
+    // With the runner's resources, it changes neither the pod's quota nor its class of service.
+    ...(prepare && {
+      initContainers: [{ ...container({ ...pod, gpu: { kind: 'none' }, inputDevice: false }), ...prepare }],
+    }),
     ...(scheduling.priorityClassName === '' ? {} : { priorityClassName: scheduling.priorityClassName }),
     ...(scheduling.schedulerName === '' ? {} : { schedulerName: scheduling.schedulerName }),
     ...(gpu.kind === 'none' || gpu.runtimeClass === '' ? {} : { runtimeClassName: gpu.runtimeClass }),
@@ -133,7 +140,8 @@ function podLabels({ room: { metadata, spec }, gpu }: RunnerPod): Record<string,
   }
 }
 
-function podAnnotations({ room, epoch, relayURL, access, gpu }: RunnerPod): Record<string, string> {
+function podAnnotations({ room, epoch, relayURL, access, gpu, config }: RunnerPod): Record<string, string> {
+  const folders = foldersDigest(room.spec, config)
   const mayGoAnyTime = room.spec.disruption.evictionSafe === 'Always'
   return {
     [ANNOTATIONS.epoch]: String(epoch),
@@ -141,6 +149,7 @@ function podAnnotations({ room, epoch, relayURL, access, gpu }: RunnerPod): Reco
     [ANNOTATIONS.access]: access,
     [ANNOTATIONS.spec]: specDigest(room),
     [ANNOTATIONS.settings]: settingsDigest(room),
+    ...(folders !== undefined && { [FOLDERS_ANNOTATION]: folders }),
     ...(room.spec.session.restartPolicy === 'Never' && { [ANNOTATIONS.restartPolicy]: 'Never' }),
     // One for the cluster autoscaler, one for Karpenter, which moves pods also to save money.
     'cluster-autoscaler.kubernetes.io/safe-to-evict': String(mayGoAnyTime),
@@ -219,7 +228,7 @@ function pullPolicyOf({ spec: { runner } }: Room, { imagePullPolicy }: RoomConfi
 }
 
 /** The game's variables first: none of them can replace one of the runner's. */
-function environment({ room, epoch, relayURL, relayFallback, token, gpu }: RunnerPod): object[] {
+function environment({ room, epoch, relayURL, relayFallback, token, gpu, config }: RunnerPod): object[] {
   const { metadata, spec } = room
   // A pod sees its node's cards in sysfs, and would report that it cannot open them.
   const mode = spec.gpu.mode === 'auto' && gpu.kind === 'none' ? 'none' : spec.gpu.mode
@@ -241,13 +250,13 @@ function environment({ room, epoch, relayURL, relayFallback, token, gpu }: Runne
     ...(gpu.kind === 'none' ? {} : gpu.env),
     ...streamer,
     ...savesEnv(room),
+    ...gamesVolume({ room, config }).env,
   }
   const all = [
     ...gameVariables(spec.runner.env, new Set(Object.keys(own))),
     ...Object.entries(own).map(([name, value]) => ({ name, value })),
   ]
-  // The kubelet replaces $(NAME) and makes one of two dollar signs; without a cluster nobody does.
-  return all.map((one) => (one.value === undefined ? one : { ...one, value: one.value.replaceAll('$', '$$$$') }))
+  return all.map((one) => (one.value === undefined ? one : { ...one, value: literal(one.value) }))
 }
 
 function savesEnv({ metadata: { name, labels = {}, annotations }, spec }: Room): Record<string, string> {
@@ -271,17 +280,15 @@ function resourcesOf({ room, gpu, inputDevice, config }: RunnerPod): object {
   }
 }
 
-function mounts({ room, token }: RunnerPod): object[] {
-  const { saves, library } = room.spec.storage
+function mounts({ room, token, config }: RunnerPod): object[] {
+  const { saves } = room.spec.storage
   return [
     { name: 'home', mountPath: saves.mountPath },
     { name: 'tmp', mountPath: '/tmp' },
     { name: 'run', mountPath: RUN_DIR },
     { name: 'shm', mountPath: '/dev/shm' },
     ...(token === undefined ? [] : [{ name: 'token', mountPath: TOKEN_DIR, readOnly: true }]),
-    ...(library.existingClaim === ''
-      ? []
-      : [{ name: 'library', mountPath: library.mountPath, readOnly: library.readOnly }]),
+    ...gamesVolume({ room, config }).mounts,
   ]
 }
 
@@ -354,6 +361,7 @@ export function specDigest({ spec }: Room): string {
     ]),
     saves,
     ...(storage.home !== undefined && { home: storage.home.name }),
+    ...(spec.sandbox?.enforce === true && { folders: storage.folders }),
     ...(spec.pod !== undefined && { pod: spec.pod }),
     ...(input.gamepadMapping !== undefined && { gamepadMapping: input.gamepadMapping }),
   }

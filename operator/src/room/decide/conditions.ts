@@ -9,6 +9,7 @@ import { relayNames } from '../../api/relay.ts'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import { hasPendingChange, imageOf, savesClaim } from '../children/pod.ts'
+import { confinedCondition } from '../state/confinement.ts'
 import { hasLauncher, smallSizes, usesSandbox } from '../state/launchers.ts'
 import { isNewEpoch, ownPod, storedCondition } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
@@ -21,7 +22,7 @@ import type { Runner } from './runner.ts'
 import type { Stream } from './stream.ts'
 
 /** A room gets these only when they first concern it. */
-type Optional = 'GPUUsed' | 'SizesFit' | 'RunnerUpToDate' | 'Stalled'
+type Optional = 'GPUUsed' | 'SizesFit' | 'Confined' | 'RunnerUpToDate' | 'Stalled'
 
 /** The conditions of a room by type. */
 export type Conditions = Readonly<
@@ -60,6 +61,7 @@ export function conditionsOf(observed: Observed, situation: Situation): Conditio
     RunnerUpToDate: runnerUpToDate(room, isChanged),
     Stalled: stalled(room, accepted.status === 'False' ? accepted.message : undefined),
     SizesFit: sizesFit(room),
+    Confined: confined(observed),
     Suspended: condition(room, 'Suspended', 'NotSuspended'),
   }
   if (failedBy === undefined) return { ...conditions, Ready: ready(room, conditions, relay.kind === 'external') }
@@ -85,6 +87,7 @@ export function suspendedConditions(observed: Observed, why: Suspension): Condit
     Streaming: condition(room, 'Streaming', 'Suspended'),
     GPUUsed: gpuNotKnown(room),
     SizesFit: sizesFit(room),
+    Confined: confined(observed),
     RunnerUpToDate: runnerUpToDate(room, false),
     Stalled: stalled(room, spec.status === 'False' ? spec.message : undefined),
     Suspended: because,
@@ -322,6 +325,11 @@ export function stalled(room: Room, failure: string | undefined): Finding | unde
 function runnerUpToDate(room: Room, isChanged: boolean): Finding | undefined {
   if (isChanged) return condition(room, 'RunnerUpToDate', 'ChangePending')
   return storedCondition(room, 'RunnerUpToDate') && condition(room, 'RunnerUpToDate', 'UpToDate')
+}
+
+function confined(observed: Observed): Finding | undefined {
+  const { room, config } = observed
+  return confinedCondition({ spec: room.spec, config, pod: ownPod(observed) }, room.status?.conditions)
 }
 
 /** A condition that was published stays. */

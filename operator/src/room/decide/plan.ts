@@ -15,7 +15,7 @@ import { withAppliedHash } from '../../kube/server-side-apply.ts'
 import type { Access } from '../children/access.ts'
 import type { HomeNodes } from '../children/affinity.ts'
 import { claimToRetain } from '../children/claim-owners.ts'
-import { networkPolicy } from '../children/network-policy.ts'
+import { roomPolicy } from '../children/network-policy.ts'
 import { savesSize } from '../children/saves.ts'
 import type { Gpu, GpuChoice } from '../state/gpu.ts'
 import { isTerminal, ownPod } from '../state/observed.ts'
@@ -167,8 +167,8 @@ function nextGpuOf({ room, gpuCounts }: Observed, runner: Runner, create: NewPod
 function policyOf(observed: Observed, { relay }: RoomStatus, isPodMade: boolean): Applied | undefined {
   const { room, config } = observed
   const pod = ownPod(observed)
-  if (!config.networkPolicy || (pod === undefined && !isPodMade)) return undefined
-  return withAppliedHash(networkPolicy({ room, pod, relay, closedNetworks: config.closedNetworks }))
+  const policy = pod !== undefined || isPodMade ? roomPolicy({ room, pod, relay, config }) : undefined
+  return policy && withAppliedHash(policy)
 }
 
 /** Where the runner finds its token; undefined = the relay wants none. */

@@ -116,6 +116,10 @@ export interface RoomConfig {
   networkPolicy: boolean
   /** CIDRs that it closes. */
   closedNetworks: readonly string[]
+  /** Whether every room counts as having `spec.sandbox.enforce`. */
+  enforceSandbox: boolean
+  /** Addresses of the name servers that pods use. */
+  nameServers: readonly string[]
   /** Time that a node may be not ready before its runner is replaced, in ms. */
   nodeLostMs: number
   /** Time that a relay pod may be not ready before the room moves to another one, in ms. */
@@ -145,6 +149,8 @@ export const DEFAULT_ROOM_CONFIG: RoomConfig = {
   deviceGroups: [],
   networkPolicy: false,
   closedNetworks: PRIVATE_NETWORKS,
+  enforceSandbox: false,
+  nameServers: [],
   nodeLostMs: 60_000,
   relayLostMs: 120_000,
   roamMs: 10_000,

@@ -169,9 +169,16 @@ export function isNewEpoch({ status }: Room, epoch: number): boolean {
 
 export type ContainerStatus = NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]
 
-/** The runner's container. */
-export function runnerContainer(pod: Pod): ContainerStatus | undefined {
-  return pod.status?.containerStatuses?.find(({ name }) => name === 'runner')
+/** The init container of a pod that mounts parts of a volume. */
+export const PREPARE_CONTAINER = 'prepare'
+
+/** The runner's container, or its init container if that cannot start or has failed. */
+export function runnerContainer({ status }: Pod): ContainerStatus | undefined {
+  const runner = status?.containerStatuses?.find(({ name }) => name === 'runner')
+  const prepare = status?.initContainerStatuses?.find(({ name }) => name === PREPARE_CONTAINER)
+  const { waiting, terminated } = prepare?.state ?? {}
+  const isInTheWay = waiting !== undefined || (terminated?.exitCode ?? 0) !== 0
+  return isInTheWay && runner?.containerID === undefined ? prepare : runner
 }
 
 /** Whether the runner's container runs. */

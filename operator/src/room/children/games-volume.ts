@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// Renders what a runner pod has of the games volume: mounts, the mirror in which its game saves, and the init container
+// that both need. Pure.
+
+import { posix } from 'node:path'
+import { mirrorEnv, mirrorPath, ORIGINALS_FOLDER } from '@nestri/homes'
+import type { MirrorSettings } from '@nestri/homes'
+import { GAME_LABEL } from '../../api/game.ts'
+import type { Room } from '../../api/room.ts'
+import type { RoomConfig } from '../state/config.ts'
+import { isEnforced } from '../state/confinement.ts'
+import { mirroredFolder, visiblePaths, volumeRoot } from '../state/game-files.ts'
+import { PREPARE_CONTAINER } from '../state/observed.ts'
+import { MIRROR_MODULE, PREPARE_SCRIPT } from './prepare-script.ts'
+
+const DEFAULT_MIRROR_MIB = 256
+/** Apart from the games volume, which a room may mount inside its home or around it. */
+const INIT_HOME = '/.nestri-home'
+
+interface Mount {
+  name: string
+  mountPath: string
+  subPath?: string
+  readOnly?: boolean
+}
+
+export interface GamesVolume {
+  mounts: Mount[]
+  env: Record<string, string>
+  /** What the init container has instead of the runner's. Undefined if the pod needs none. */
+  prepare:
+    | { name: string; command: string[]; env: { name: string; value: string }[]; volumeMounts: Mount[] }
+    | undefined
+}
+
+/** The kubelet replaces $(NAME) in commands and variables, and makes one of two dollar signs. */
+export function literal(text: string): string {
+  return text.replaceAll('$', '$$$$')
+}
+
+/** The pod's parts for `storage.library`, which refer to its volumes `library` and `home`. */
+export function gamesVolume({ room, config }: { room: Room; config: RoomConfig }): GamesVolume {
+  const { spec, metadata } = room
+  const visible = visiblePaths(spec, isEnforced(spec, config))
+  const mounts = visible.map(({ path, readOnly }): Mount => {
+    const subPath = posix.relative(volumeRoot(spec), path)
+    return { name: 'library', mountPath: path, ...(subPath !== '' && { subPath }), readOnly }
+  })
+  const required = mounts.filter(({ subPath }) => subPath !== undefined).map(({ mountPath }) => mountPath)
+  const folder = mirroredFolder(spec, visible)
+  if (folder === undefined)
+    return { mounts, env: {}, prepare: required.length > 0 ? prepare(room, required) : undefined }
+  const mirror = {
+    game: metadata.labels?.[GAME_LABEL] || metadata.name,
+    folder,
+    copyBytes: (spec.storage.library.mirrorMiB ?? DEFAULT_MIRROR_MIB) * 2 ** 20,
+  }
+  return {
+    mounts: [
+      ...mounts.filter(({ mountPath }) => mountPath !== folder),
+      { name: 'home', mountPath: folder, subPath: mirrorPath(mirror) },
+      ...mounts.map(asOriginal),
+    ],
+    env: mirrorEnv(mirror),
+    prepare: prepare(room, [...new Set([...required, folder])], mirror),
+  }
+}
+
+function asOriginal(mount: Mount): Mount {
+  return { ...mount, mountPath: ORIGINALS_FOLDER + mount.mountPath }
+}
+
+/** It sees the whole volume, so it gets none of the game's variables and runs nothing from the home. */
+function prepare({ spec }: Room, required: readonly string[], mirror?: MirrorSettings): GamesVolume['prepare'] {
+  const whole = { name: 'library', mountPath: volumeRoot(spec), readOnly: true }
+  const env = {
+    CLAIM: spec.storage.library.existingClaim,
+    MIRROR: mirror === undefined ? '' : mirrorPath(mirror),
+    ...(mirror && {
+      FOLDER: mirror.folder,
+      VOLUME_HOME: INIT_HOME,
+      ORIGINALS: ORIGINALS_FOLDER,
+      MODULE: MIRROR_MODULE,
+    }),
+  }
+  return {
+    name: PREPARE_CONTAINER,
+    command: ['/bin/sh', '-c', PREPARE_SCRIPT, 'sh', ...required].map(literal),
+    env: Object.entries(env).map(([name, value]) => ({ name, value: literal(value) })),
+    volumeMounts: mirror === undefined ? [whole] : [whole, asOriginal(whole), { name: 'home', mountPath: INIT_HOME }],
+  }
+}

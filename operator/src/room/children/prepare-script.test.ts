@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdtempDisposableSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { condition, decide } from '../../../test/support/decisions.ts'
+import { aPod, aRoom, aStatus, merged, onNode } from '../../../test/support/room-fixtures.ts'
+import { MIRROR_MODULE, PREPARE_SCRIPT } from './prepare-script.ts'
+
+/** The module's source, so that moving it fails these tests. */
+const MODULE = join(
+  import.meta.dirname,
+  '../../../..',
+  MIRROR_MODULE.replace(/\/opt\/nestri|\/dist/g, '').replace(/js$/, 'ts'),
+)
+
+/** Runs shell lines that can call `prepare`, and returns their output. */
+function run(lines: string): string {
+  using root = mkdtempDisposableSync(join(tmpdir(), 'nestri-prepare-'))
+  const env = {
+    PREPARE_SCRIPT,
+    MODULE,
+    CLAIM: 'nas',
+    MIRROR: 'a/-b */c',
+    FOLDER: `${root.path}/nas`,
+    ORIGINALS: '',
+    VOLUME_HOME: 'home',
+  }
+  const start =
+    'prepare() { sh -c "$PREPARE_SCRIPT" sh "$@"; }; mkdir -p home nas/data; echo host | tee nas/.cfg >nas/data/map'
+  const { stdout, stderr } = spawnSync('/bin/sh', ['-ec', `${start}; ${lines}`], {
+    cwd: root.path,
+    env,
+    encoding: 'utf8',
+  })
+  return (stdout + stderr).trim()
+}
+
+function runnerReady(state: object, phase: string) {
+  const status = {
+    phase,
+    initContainerStatuses: [{ name: 'prepare', image: 'game:1', imageID: '', ready: false, restartCount: 0, state }],
+  }
+  const pod = merged(aPod(onNode({ waiting: { reason: 'PodInitializing' } })), { status })
+  return condition(decide({ room: aRoom({}, aStatus()), pod }), 'RunnerReady')
+}
+
+test('the room names a file that the games volume lacks', () => {
+  const [message, code] = run('prepare nas/.cfg "nas/%s it\'s.gb" || echo $?').split('\n')
+  const found = runnerReady({ terminated: { exitCode: Number(code), message } }, 'Failed')
+  assert.equal(found.reason, 'LibraryUnavailable')
+  assert.match(found.message ?? '', /nas has no readable nas\/%s it's.gb: No such file/)
+})
+
+test('the room names an image that its init container cannot pull', () => {
+  assert.equal(runnerReady({ waiting: { reason: 'ErrImagePull' } }, 'Pending').reason, 'ImagePullFailed')
+})
+
+test('a planted link or file gives way to the mirror, and nothing is written behind it', () => {
+  assert.equal(run('ln -s ../nas home/a; prepare; ls nas; find home -empty'), 'data\nhome/a/-b */c')
+  assert.equal(run('echo save >home/a; prepare; cat home/a.old; find home -empty'), 'save\nhome/a/-b */c')
+})
+
+test("an image of an earlier release finds the host's present files beside the saves", () => {
+  const output = run(`MODULE=/missing; mkdir -p "home/$MIRROR/data"; echo mine >"home/$MIRROR/data/save"; touch nas/old
+    prepare; rm nas/old; echo new | tee nas/added >nas/data/save; prepare; cd "home/$MIRROR"; grep -R . | sort | xargs`)
+  assert.equal(output, '.cfg:host added:new data/map:host data/save:mine')
+})

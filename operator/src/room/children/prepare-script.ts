@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// The script of a runner pod's init container. The kubelet resolves subpaths only afterwards. It would create a missing
+// one as root, even on the NAS, and refuse for good one that a game has replaced by a link. It is plain sh, because it runs
+// in the room's image, which may be of any release.
+
+import { EXIT_STATUS } from '@nestri/protocol'
+
+/** An image that has this file fills the mirror itself. */
+export const MIRROR_MODULE = '/opt/nestri/streamer/dist/src/runner/home/game-mirror.js'
+
+/**
+ * Its arguments are the paths that must exist on the volume CLAIM. With MIRROR, it makes that folder below VOLUME_HOME for
+ * the game's FOLDER. If the image lacks MODULE, it links the host's files, which are below ORIGINALS.
+ */
+export const PREPARE_SCRIPT: string = String.raw`
+PATH=/usr/bin:/bin
+fail() { printf '%s (%s)\n' "$1" "$2"; exit ${EXIT_STATUS.config}; }
+for path; do
+  problem=$(LC_ALL=C stat -L -- "$path" 2>&1) ||
+    fail "the games volume $CLAIM has no readable $path: $(printf %s "$problem" | sed 's/.*: //'). Check the path, and that the share is mounted" ERR_CONFIG
+done
+[ -n "$MIRROR" ] || exit 0
+[ -d "$FOLDER" ] || fail "$FOLDER on the games volume $CLAIM is a file, not a folder" ERR_CONFIG
+ORIGINALS=$ORIGINALS$FOLDER
+cd "$VOLUME_HOME" || exit
+set -f
+IFS=/
+for name in $MIRROR; do
+  if [ -L "./$name" ]; then rm "./$name" || exit; fi
+  if [ -e "./$name" ] && [ ! -d "./$name" ]; then mv -T --backup=numbered "./$name" "./$name.old"; fi
+  problem=$(LC_ALL=C mkdir -p "./$name" 2>&1) || case $problem in
+    *space*|*quota*) fail "the home volume is full, so the game cannot save" ERR_HOME_FULL ;;
+    *) fail "the home volume cannot keep saves of $FOLDER: $problem. Repair it, or set storage.library.mirrorMiB to 0" ERR_CONFIG ;;
+  esac
+  chmod u+rwx "./$name" 2>/dev/null
+  cd "./$name" || exit
+done
+[ ! -e "$MODULE" ] || exit 0
+find . -xtype l -lname "$ORIGINALS/*" -delete
+find . -type d -printf '%P\0' | xargs -0 sh -c 'for folder; do
+  find "$ORIGINALS/$folder" -mindepth 1 -maxdepth 1 -exec ln -s -t "./$folder" {} + 2>/dev/null
+done' sh
+exit 0
+`

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which parts of the games volume a room sees, and in which folder its game can save. Paths are those in the pod. Pure.
+
+import { posix } from 'node:path'
+import type { NestriRoomSpec } from '@nestri/protocol'
+
+export interface VisiblePath {
+  path: string
+  readOnly: boolean
+}
+
+/** What `wine`, `sh`, `java` and the like run. Other arguments may be data, whose folder is not the game's. */
+const PROGRAM = /\.(exe|com|bat|sh|py|jar)$/i
+
+function isInside(folder: string, path: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`)
+}
+
+/** Where the games volume is mounted. */
+export function volumeRoot({ storage }: NestriRoomSpec): string {
+  return posix.resolve(storage.library.mountPath)
+}
+
+/** Whether a path of the spec lies on the games volume. */
+export function isOnVolume(spec: NestriRoomSpec, path: string): boolean {
+  if (spec.storage.library.existingClaim === '' || !path.startsWith('/')) return false
+  const [root, home, plain] = [volumeRoot(spec), posix.resolve(spec.storage.saves.mountPath), posix.resolve(path)]
+  return isInside(root, plain) && !(isInside(root, home) && isInside(home, plain))
+}
+
+/** The working directory and the program's folder, as far as they are on the volume. */
+function ownFolders(spec: NestriRoomSpec): string[] {
+  const { workingDirectory, launchCommand } = spec.runner
+  const program = launchCommand
+    .filter((word, at) => (at === 0 ? word.includes('/') : PROGRAM.test(word) && !isShellText(launchCommand, at)))
+    .map((word) => (word.startsWith('/') ? word : posix.join(workingDirectory, word)))
+    .find((path) => isOnVolume(spec, path))
+  const folders = [workingDirectory, posix.dirname(program ?? '')]
+    .filter((path) => isOnVolume(spec, path))
+    .map((path) => posix.resolve(path))
+  return folders.filter((path) => !folders.some((outer) => outer !== path && isInside(outer, path)))
+}
+
+/** As in `sh -c '/games/a/run /games/a/b.sh'`. */
+function isShellText(words: readonly string[], at: number): boolean {
+  return /^-[a-z]*c$/.test(words[at - 1] ?? '') && /[\s$;&|*]/.test(words[at] ?? '')
+}
+
+/** The entries of `storage.folders` that are on the volume, normalized. */
+export function namedPaths(spec: NestriRoomSpec): VisiblePath[] {
+  return (spec.storage.folders ?? [])
+    .filter(({ path }) => isOnVolume(spec, path))
+    .map(({ path, readOnly }) => ({ path: posix.resolve(path), readOnly }))
+}
+
+/** What is mounted, outer paths first: the named paths and the game's own folders if enforced, or else the whole volume. */
+export function visiblePaths(spec: NestriRoomSpec, isEnforced: boolean): VisiblePath[] {
+  const { existingClaim, readOnly } = spec.storage.library
+  const [root, named] = [volumeRoot(spec), namedPaths(spec)]
+  if (existingClaim === '') return []
+  if (!isEnforced || named.length === 0) return [{ path: root, readOnly }]
+  // A folder is read-only by default. That alone must not end the sharing of a writable volume.
+  const isPerFolder = !readOnly && named.some((one) => !one.readOnly)
+  const own = ownFolders(spec).filter((path) => path !== root && !named.some((one) => isInside(one.path, path)))
+  const wanted = [
+    ...named.map((one) => (isPerFolder ? one : { ...one, readOnly })),
+    ...own.map((path) => ({ path, readOnly })),
+  ]
+  const visible: VisiblePath[] = []
+  for (const one of wanted.toSorted((a, b) => a.path.length - b.path.length)) {
+    const outer = visible.findLast(({ path }) => isInside(path, one.path))
+    if (outer?.readOnly !== one.readOnly && outer?.path !== one.path) visible.push(one)
+  }
+  return visible
+}
+
+/** The folder in which the game can save for each home, if any. RetroArch and game launchers save in the home anyway. */
+export function mirroredFolder(spec: NestriRoomSpec, visible: readonly VisiblePath[]): string | undefined {
+  const { library, saves } = spec.storage
+  if (!library.readOnly || library.mirrorMiB === 0 || !['custom', 'demo'].includes(spec.flavor)) return undefined
+  // A home that is mounted in the game's folder already takes its saves.
+  return ownFolders(spec).find(
+    (folder) => visible.some(({ path }) => isInside(path, folder)) && !isInside(folder, posix.resolve(saves.mountPath)),
+  )
+}
