@@ -35,6 +35,9 @@ operator:
   replicas: 2
   # Namespaces whose rooms and relays the operator runs; empty: all. The operator has rights only in these.
   watchNamespaces: []
+  # Grants the rights to delete that a restore needs if the API server has the admission plugin
+  # OwnerReferencesPermissionEnforcement. OpenShift and podSecurity.platformIds get them without this.
+  guardedOwners: false
   logLevel: info
   # Rooms that the operator works on at the same time.
   roomWorkers: 16
@@ -237,6 +240,10 @@ dashboards:
   labels: {grafana_dashboard: "1"}
   # For example grafana_folder: Games.
   annotations: {}
+
+sandbox:
+  # Applies sandbox.network and storage.folders of all rooms and games. See docs/confinement.md.
+  enforce: false
 
 networkPolicy:
   # Allows only scrapes and probes to reach the operator, and keeps the Moonlight gateway to its relay.

@@ -143,10 +143,6 @@ seccompProfile: {type: RuntimeDefault}
 - apiGroups: [nestri.io]
   resources: [nestrirooms, nestrirelays]
   verbs: [patch]
-# Never called. OwnerReferencesPermissionEnforcement demands them for giving a restored object its owner.
-- {apiGroups: [""], resources: [secrets, configmaps], verbs: [delete]}
-- {apiGroups: [apps], resources: [statefulsets], verbs: [delete]}
-- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [delete]}
 # Asked for by OwnerReferencesPermissionEnforcement, which OpenShift has on: what is made for a room or relay blocks its deletion.
 - apiGroups: [nestri.io]
   resources: [nestrirooms/finalizers, nestrirelays/finalizers]
@@ -186,6 +182,17 @@ seccompProfile: {type: RuntimeDefault}
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
+{{- end }}
+
+{{- /* Values that are reused from an older chart lack the switch, and keep the rights that they had. */ -}}
+{{- define "nestri.ownerRules" -}}
+{{- $isOpenShift := or (.Values.podSecurity).platformIds (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+{{- if or $isOpenShift (dig "guardedOwners" true .Values.operator) -}}
+# Never called. OwnerReferencesPermissionEnforcement demands them for giving a restored object its owner.
+- {apiGroups: [""], resources: [secrets, configmaps], verbs: [delete]}
+- {apiGroups: [apps], resources: [statefulsets], verbs: [delete]}
+- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [delete]}
+{{- end }}
 {{- end }}
 
 {{/* Tells kube-linter why pods with operator.resources may have no CPU limit. */}}

@@ -79,6 +79,11 @@ spec:
             {{- end }}
             {{- if .Values.networkPolicy.rooms }}
             - {name: NESTRI_ROOM_NETWORK_POLICY, value: "true"}
+            {{- end }}
+            {{- if (.Values.sandbox).enforce }}
+            - {name: NESTRI_ENFORCE_SANDBOX, value: "true"}
+            {{- end }}
+            {{- if or .Values.networkPolicy.rooms .Values.networkPolicy.closedNetworks }}
             - {name: NESTRI_ROOM_CLOSED_NETWORKS, value: {{ join "," .Values.networkPolicy.closedNetworks | quote }}}
             {{- end }}
             {{- if (.Values.portal).enabled }}

@@ -23,6 +23,7 @@ rules:
     verbs: [list, watch]
   {{- if not $namespaces }}
   {{- include "nestri.roomRules" . | nindent 2 }}
+  {{- include "nestri.ownerRules" . | nindent 2 }}
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -48,6 +49,7 @@ metadata:
   labels: {{- include "nestri.labels" $ | nindent 4 }}
 rules:
   {{- include "nestri.roomRules" $ | nindent 2 }}
+  {{- include "nestri.ownerRules" $ | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -27,6 +27,12 @@ async function chartRules(): Promise<object[]> {
   })
 }
 
+/** The rules that the chart adds on OpenShift. */
+export async function ownerRules(): Promise<object[]> {
+  const helpers = await readFile(new URL('_helpers.tpl', TEMPLATES), 'utf8')
+  return parse(/define "nestri\.ownerRules".*?\n(- .*?)\{\{- end/s.exec(helpers)?.[1] ?? '') as object[]
+}
+
 /** Gives the operator its rights in the whole cluster. */
 export async function grantChartRights(server: ApiServer, more: readonly object[] = []): Promise<void> {
   const apiGroup = 'rbac.authorization.k8s.io'

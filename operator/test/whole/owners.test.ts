@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test'
 import { applyCrds, startApiServer } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { waitFor } from '@nestri/runtime'
-import { grantChartRights, runWholeOperator } from '../support/whole-operator.ts'
+import { grantChartRights, ownerRules, runWholeOperator } from '../support/whole-operator.ts'
 
 const API = '/apis/nestri.io/v1alpha1/namespaces/games'
 const MADE = [
@@ -24,7 +24,7 @@ before(async () => {
     flags: ['--enable-admission-plugins=OwnerReferencesPermissionEnforcement'],
   })
   await applyCrds(server, new URL('../../../crds', import.meta.url).pathname)
-  await grantChartRights(server)
+  await grantChartRights(server, await ownerRules())
 })
 
 after(async () => await server.stop())

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// The chart's switches for what games and the operator may do.
+
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { helmFor, NAMESPACE, render } from './helm.ts'
+import type { RenderOptions } from './helm.ts'
+import { grantedTo } from './rights.ts'
+
+const helm = await helmFor()
+
+async function mayDeleteSecrets(options: RenderOptions): Promise<boolean> {
+  const scopes = grantedTo(await render(helm, options), { namespace: NAMESPACE, name: 'nestri-operator' })
+  return [...scopes.values()].some((rights) => rights.has('delete secrets'))
+}
+
+test('the operator may delete Secrets only if owners are guarded, which OpenShift need not say', async () => {
+  assert.equal(await mayDeleteSecrets({}), false)
+  for (const options of [
+    { has: ['security.openshift.io/v1'] },
+    { set: ['podSecurity.platformIds=true'] },
+    { set: ['operator.guardedOwners=true', 'operator.watchNamespaces={games}'] },
+    // As with --reuse-values.
+    { set: ['operator.guardedOwners=null', 'sandbox=null'] },
+  ])
+    assert.equal(await mayDeleteSecrets(options), true, JSON.stringify(options))
+})
+
+test('sandbox.enforce and the closed networks reach the operator without networkPolicy.rooms', async () => {
+  const objects = await render(helm, { set: ['sandbox.enforce=true', 'networkPolicy.closedNetworks={192.0.2.0/24}'] })
+  const deployment = JSON.stringify(objects.find(({ kind }) => kind === 'Deployment'))
+  assert.match(deployment, /NESTRI_ENFORCE_SANDBOX","value":"true".*CLOSED_NETWORKS","value":"192.0.2.0\/24"/)
+  assert.doesNotMatch(deployment, /NESTRI_ROOM_NETWORK_POLICY/)
+})
