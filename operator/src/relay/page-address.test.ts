@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { aNode, aPodService, aRelay, aRelayPod, lost, observed } from '../../test/support/relay-fixtures.ts'
 import { conditionOf } from '../api/conditions.ts'
 import type { Service } from '../kube/objects.ts'
+import { clientService as pageService } from './children.ts'
 import type { Observed } from './observed.ts'
 import { planOf } from './plan.ts'
 import { statusOf } from './status.ts'
@@ -67,4 +68,20 @@ test('dual stack reaches the exposed Services and the media ports', () => {
     ['main', 'main-0'],
   )
   assert.match(JSON.stringify(planOf(observed(aRelay({ exposure: { ipFamilyPolicy } }))).apply), /"value":"::"/)
+})
+
+test('a page of the type ClusterIP annotates its Service, and changes no link', () => {
+  const relay = aRelay({ exposure: { page: { type: 'ClusterIP', nodePort: 0, annotations: { timeout: '1d' } } } })
+  const { metadata, spec } = pageService(relay) as Service
+  assert.deepEqual([metadata.annotations, spec], [{ timeout: '1d' }, (pageService(aRelay()) as Service).spec])
+  assert.deepEqual(statusFor(observed(relay, { pods })), statusFor(observed(aRelay(), { pods })))
+})
+
+test("the page's load balancer has the policy Local only if it asks for it", () => {
+  const page = { type: 'LoadBalancer', nodePort: 0, annotations: {}, externalTrafficPolicy: 'Local' } as const
+  const services = [withPage('LoadBalancer'), aRelay({ exposure: { page } })].map(pageService) as Service[]
+  assert.deepEqual(
+    services.map(({ spec }) => spec?.externalTrafficPolicy),
+    ['Cluster', 'Local'],
+  )
 })

@@ -93,6 +93,13 @@ const exposure: Case[] = [
     refused: ['spec.exposure.page.nodePort: Forbidden: exposure.page.nodePort needs exposure.page.type NodePort'],
   },
   {
+    title: "the page's policy Local needs a load balancer",
+    spec: { exposure: { page: { type: 'ClusterIP', externalTrafficPolicy: 'Local' } } },
+    refused: [
+      'spec.exposure.page.externalTrafficPolicy: Forbidden: exposure.page.externalTrafficPolicy Local needs exposure.page.type LoadBalancer, which finds the nodes that have a relay pod',
+    ],
+  },
+  {
     title: 'node ports of one pod can be chosen',
     spec: { exposure: { type: 'NodePort', nodePorts: { endpoint: 30088, media: 30089 } } },
     refused: [],

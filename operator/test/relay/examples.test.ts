@@ -174,3 +174,14 @@ test('each pod has a wildcard’s name, which the certificate covers and the DNS
     assert.ok(spec?.ports?.some((one) => String(one.port) === port))
   }
 })
+
+test("GKE's Ingress finds the timeout for WebSockets by an annotation of a Service that is not exposed", async () => {
+  await using _operator = await startRelayOperator(server, { namespace: 'gke-ingress' })
+  const applied = await Applied.file('gke-ingress.yaml')
+  await applied.balance(1)
+  const { metadata, spec } = await applied.service('nestri')
+  assert.equal(spec?.type, 'ClusterIP')
+  const config: unknown = JSON.parse(metadata.annotations?.['cloud.google.com/backend-config'] ?? '')
+  assert.deepEqual(config, { default: applied.one('BackendConfig').metadata.name })
+  assert.equal((await applied.exposure('nestri-0')).publicURL, 'https://play.example.org')
+})
