@@ -60,7 +60,13 @@ describe('a game behind its network policy', () => {
     const client = stack.use(await Client.attach(cluster))
     await runLocal(...client.command('ip', ['address', 'add', INTERNET, 'dev', 'lo']))
     await runLocal('nsenter', [...onNode, 'ip', 'route', 'add', INTERNET, 'via', client.address])
-    keep('server', client.command(process.execPath, ['-e', `net.createServer((s) => s.destroy()).listen(${PORT})`]))
+    keep(
+      'server',
+      client.command(process.execPath, [
+        '-e',
+        `for (const port of [${PORT}, 53]) net.createServer((s) => s.destroy()).listen(port)`,
+      ]),
+    )
     stack.use(await enforcePolicies(cluster, suite.kubeconfig))
     return client.address
   }
@@ -129,5 +135,25 @@ describe('a game behind its network policy', () => {
   step('does not reach public networks that the administrator has closed', async () => {
     await install(suite, ['networkPolicy.rooms=true', `networkPolicy.closedNetworks={${INTERNET}/32}`])
     await reaches(['relay'])
+  })
+
+  step('gets the network that its sandbox names, once the chart enforces that', async () => {
+    const setNetwork = async (network: string): Promise<void> => {
+      const patch = JSON.stringify({ spec: { sandbox: { network } } })
+      await suite.kubectl.run(['patch', 'nr', 'doom', '--namespace', NAMESPACE, '--type=merge', '-p', patch])
+    }
+    places['publicDns'] = `${INTERNET}/53`
+    await setNetwork('none')
+    await install(suite, ['sandbox.enforce=true'])
+    await reaches(['relay'])
+    await setSuspended(suite, NAMESPACE, 'doom', true)
+    await setSuspended(suite, NAMESPACE, 'doom', false)
+    using viewer = receive((await linksOf(suite, NAMESPACE, 'doom')).player)
+    await viewer.playing()
+    await reaches(['relay'])
+    await setNetwork('internet')
+    await reaches(['relay', 'internet', 'publicDns'])
+    await setNetwork('host')
+    await reaches(Object.keys(places))
   })
 })

@@ -219,7 +219,7 @@ export const parts = [
   },
   {
     name: 'pod-saves',
-    what: 'Godot, Wine and LÖVE save when their room on a cluster is suspended',
+    what: 'Godot, Wine and LÖVE save when their room on a cluster is suspended, and Doom saves beside its files',
   },
   {
     name: 'launcher-rooms',
