@@ -36,7 +36,7 @@ metadata:
   name: roms
 spec:
   existingClaim: nas
-  home: {size: 2Gi, storageClassName: nestri-homes}
+  home: {size: 2Gi}
 ---
 # cert-manager gets the certificate of the chart's Ingress from here.
 apiVersion: cert-manager.io/v1
@@ -56,7 +56,7 @@ metadata:
   name: nestri
 spec:
   publicURL: https://play.example.org # EDIT: your name
-  portal: {maxSessions: 4}
+  portal: {maxSessions: 4, homeStorageClassName: nestri-homes}
   # Each worker needs another port.
   workersPerPod: 1
   exposure:

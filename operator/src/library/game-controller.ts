@@ -3,12 +3,14 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { sessionSpec } from '@nestri/room'
-import { PROBLEM_ANNOTATION } from '../api/collection.ts'
+import { COLLECTION_LABEL, PROBLEM_ANNOTATION } from '../api/collection.ts'
+import type { Collection } from '../api/collection.ts'
 import { conditionOf, mergeConditions } from '../api/conditions.ts'
 import type { Condition, Finding } from '../api/conditions.ts'
 import { GAME_LABEL, GAMES } from '../api/game.ts'
 import type { Game } from '../api/game.ts'
 import type { Room } from '../api/room.ts'
+import type { Informer } from '../kube/contract.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import { keyOf, keyText } from '../kube/objects.ts'
@@ -24,7 +26,10 @@ import { fitText } from './node-fit.ts'
 
 interface GameOptions extends LibraryOptions {
   informers: LibraryOptions['informers'] &
-    Pick<RoomInformers, 'nodes' | 'pods' | 'deviceClasses' | 'runtimeClasses'> & { allClaims: RoomInformers['claims'] }
+    Pick<RoomInformers, 'nodes' | 'pods' | 'deviceClasses' | 'runtimeClasses'> & {
+      allClaims: RoomInformers['claims']
+      collections: Informer<Collection>
+    }
 }
 
 /** Behind the games that somebody has just changed or started. */
@@ -80,7 +85,7 @@ function conditionsOf(observed: ObservedGame, hasLibrary: boolean, nowMs: number
 }
 
 export function createGameController({ client, informers, config, ...options }: GameOptions): Controller {
-  const { games, relays, rooms, nodes, pods, allClaims } = informers
+  const { games, relays, rooms, nodes, pods, allClaims, collections } = informers
   const controller = createController({
     ...options,
     name: 'game',
@@ -97,6 +102,7 @@ export function createGameController({ client, informers, config, ...options }: 
         config,
         sessions: rooms.byIndex(GAME_LABEL, keyText(key)),
         claim: allClaims.get({ namespace, name: room.spec.storage.library.existingClaim }),
+        collection: collections.get({ namespace, name: metadata.labels?.[COLLECTION_LABEL] ?? '' }),
         nodes: [...nodes.list()],
         gpus: cluster.gpus,
         pods: () => [...pods.list()].filter((pod) => pod.metadata.namespace === namespace),
@@ -141,6 +147,7 @@ function watchCluster(
     if (pods.hasSynced && now?.status?.phase === 'Running' && before?.status?.phase !== 'Running')
       enqueue(hasStartObstacle)
   })
+  informers.collections.onChange(() => enqueue(hasStartObstacle))
   const ignore = (): void => undefined
   return new ClusterView({ ...informers, gpu: config.gpu, onGpus: () => enqueue(), onNode: ignore, onQueue: ignore })
 }

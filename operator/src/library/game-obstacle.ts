@@ -3,6 +3,7 @@
 // Play, because only another start shows that a NAS or a registry is back. Pure.
 
 import { isDeepStrictEqual } from 'node:util'
+import type { Collection } from '../api/collection.ts'
 import { conditionOf, timeMs, withSentence } from '../api/conditions.ts'
 import type { Condition, Finding } from '../api/conditions.ts'
 import type { Game } from '../api/game.ts'
@@ -21,6 +22,8 @@ export interface ObservedGame extends Machines {
   sessions: readonly Room[]
   /** Of its games volume; undefined = it names none, or one that does not exist. */
   claim: PersistentVolumeClaim | undefined
+  /** The one that it was made from. */
+  collection?: Collection | undefined
   /** The operator's pods in its namespace. */
   pods: () => readonly Pod[]
 }
@@ -94,11 +97,13 @@ function setupOf({ spec: { flavor, runner, resources, storage, pod } }: Room): u
   return [flavor, runner, resources, storage.library, storage.folders, pod]
 }
 
-function isCured(stored: Condition, { game, sessions, claim, pods }: ObservedGame): boolean {
+function isCured(stored: Condition, { game, sessions, claim, collection, pods }: ObservedGame): boolean {
   const { reason, message = '', lastTransitionTime, observedGeneration } = stored
   const isLater = (time: string | undefined): boolean => (timeMs(time) ?? 0) >= (timeMs(lastTransitionTime) ?? 0)
   if (observedGeneration !== game.metadata.generation) return true
   if (sessions.some(({ status }) => status?.gameStarted && isLater(status.timestamps?.readyAt))) return true
+  const scan = conditionOf(collection?.status?.conditions, 'Ready')
+  if (reason === 'LibraryUnavailable' && scan?.status === 'True' && isLater(scan.lastTransitionTime)) return true
   // Thousands of games may share a volume and an image, so a start of any of them counts.
   const shares = ({ spec }: Pod, image: string): boolean =>
     reason === 'LibraryUnavailable'

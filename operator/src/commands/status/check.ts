@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // One row of a namespace's status, and reading what a user may lack the right to read.
 
+import type { Named } from '../../api/game-groups.ts'
 import { isApiError } from '../../kube/errors.ts'
 
-export interface Check {
+export interface Check extends Partial<Named> {
   topic: 'address' | 'https' | 'operator' | 'relay' | 'portal' | 'collection' | 'games' | 'rooms' | 'homes' | 'sandbox'
   /** Only a fault changes the exit status. */
   level: 'ok' | 'warning' | 'fault'
   /** Stable, for programs. */
   reason: string
   message: string
-  /** All objects that it is about. */
-  names?: string[]
 }
 
 /** The answer, or `forbidden` if the user lacks the right. */

@@ -18,8 +18,8 @@ interface Deployment extends KubeObject {
 type Verdict = Omit<Check, 'topic'>
 
 const DEPLOYMENTS = resourceType<Deployment>('apps/v1', 'Deployment', 'deployments')
-/** Where the manual and `npm run up` install the operator. They are tried if not all namespaces may be listed. */
-const USUAL_NAMESPACES = ['nestri', 'nestri-system']
+/** Where the manual and `npm run up` install the operator. It is tried if not all namespaces may be listed. */
+const USUAL_NAMESPACE = 'nestri'
 /** A leader renews its Lease, and a replica takes a released one, within 2 s. */
 const RENEWAL_MS = 3_000
 
@@ -30,7 +30,7 @@ export async function checkOperator(connection: Connection): Promise<Check> {
   const lists =
     everywhere === 'forbidden'
       ? await Promise.all(
-          [...new Set([namespace, ...USUAL_NAMESPACES])].map(
+          [...new Set([namespace, USUAL_NAMESPACE])].map(
             async (one) => await deploymentsOf('nestri-operator', one, connection),
           ),
         )

@@ -4,7 +4,8 @@
 import type { Collection } from '../../api/collection.ts'
 import { conditionOf } from '../../api/conditions.ts'
 import type { Condition } from '../../api/conditions.ts'
-import { gameFault, groupByCondition } from '../../api/game-groups.ts'
+import { gameFault, groupByCondition, named } from '../../api/game-groups.ts'
+import type { Named } from '../../api/game-groups.ts'
 import { GAME_LABEL, PERSON_LABEL } from '../../api/game.ts'
 import type { Game } from '../../api/game.ts'
 import { adviceForGame, firstUnmet } from '../../api/obstacles.ts'
@@ -74,10 +75,10 @@ function check(
   topic: Check['topic'],
   level: Check['level'],
   condition: Pick<Condition, 'reason' | 'message'> | undefined,
-  names?: string[],
+  about?: Named,
 ): Check {
   const { reason = 'NotObserved', message = 'the operator has not seen it yet' } = condition ?? {}
-  return { topic, level, reason, message, ...(names && { names }) }
+  return { topic, level, reason, message, ...about }
 }
 
 function ifFalse({ status }: { status?: { conditions?: readonly Condition[] } }, type: string): Condition | undefined {
@@ -96,7 +97,7 @@ function addressChecks({ relay, address, https }: ObservedRelay): Check[] {
 }
 
 function relayChecks({ relay, portal }: ObservedRelay): Check[] {
-  const { metadata, spec, status } = relay
+  const { spec, status } = relay
   const available = conditionOf(status?.conditions, 'Available')
   const trouble = ifFalse(relay, 'Ready') ?? ifFalse(relay, 'Available') ?? ifFalse(relay, 'MeshReady')
   const isFault =
@@ -104,18 +105,18 @@ function relayChecks({ relay, portal }: ObservedRelay): Check[] {
     status?.conditions?.some((one) => ['Degraded', 'Stalled'].includes(one.type) && one.status === 'True')
   const healthy = available && { reason: 'Ready', message: `${status?.readyReplicas} of ${spec.replicas} pods ready` }
   const level = isFault ? 'fault' : trouble ? 'warning' : 'ok'
-  return [check('relay', level, trouble ?? healthy, [metadata.name]), ...(portal ? [portal] : [])]
+  return [check('relay', level, trouble ?? healthy, named([relay])), ...(portal ? [portal] : [])]
 }
 
 function collectionChecks(collection: Collection): Check[] {
-  const { metadata, status } = collection
+  const { status } = collection
   const ready = conditionOf(status?.conditions, 'Ready')
   const level = LEVELS[ready?.status ?? 'Unknown']
   const reason = ifFalse(collection, 'Complete')?.reason ?? 'Incomplete'
   const problems = (status?.problems ?? []).map((message) =>
-    check('collection', 'warning', { reason, message }, [metadata.name]),
+    check('collection', 'warning', { reason, message }, named([collection])),
   )
-  return [check('collection', level, ready, [metadata.name]), ...problems]
+  return [check('collection', level, ready, named([collection])), ...problems]
 }
 
 function gameChecks(games: readonly Game[]): Check[] {
@@ -129,10 +130,10 @@ function gameChecks(games: readonly Game[]): Check[] {
   const counts = [`${games.length} in all`, stopped && `${stopped} cannot start`, unseen && `${unseen} not checked yet`]
   return [
     check('games', 'ok', { reason: 'Counted', message: counts.filter(Boolean).join(', ') }),
-    ...groups.map(({ condition, names }) => {
+    ...groups.map(({ condition, ...about }) => {
       // Most large collections have a ROM without its core or BIOS.
       const isMinor = condition.status === 'Unknown' || condition.reason === 'MissingFile'
-      return check('games', isMinor ? 'warning' : 'fault', condition, names)
+      return check('games', isMinor ? 'warning' : 'fault', condition, about)
     }),
   ]
 }
@@ -150,20 +151,20 @@ function roomChecks(rooms: readonly Room[], games: readonly Game[]): Check[] {
     const isSaid = gameFault(game)?.reason === (firstUnmet(room.status?.conditions)?.reason ?? reason)
     return isSaid ? undefined : { ...unready, message: adviceForGame(message) }
   }
-  return groupByCondition(rooms, faultOf).map(({ condition, names }) => check('rooms', 'fault', condition, names))
+  return groupByCondition(rooms, faultOf).map(({ condition, ...about }) => check('rooms', 'fault', condition, about))
 }
 
 function homeChecks(relays: readonly ObservedRelay[]): Check[] {
   const groups = groupByCondition(
     relays.map(({ relay }) => relay),
-    ({ status }) => conditionOf(status?.conditions, 'HomesProtected'),
+    ({ status }) => conditionOf(status?.conditions, 'HomesRetained'),
   )
   return groups.map(({ condition }) => check('homes', LEVELS[condition.status], condition))
 }
 
 function sandboxChecks(objects: readonly (Game | Room)[]): Check[] {
   const groups = groupByCondition(objects, (object) => ifFalse(object, 'Confined'))
-  return groups.map(({ condition, names }) => check('sandbox', 'fault', condition, names))
+  return groups.map(({ condition, ...about }) => check('sandbox', 'fault', condition, about))
 }
 
 function gameOf({ metadata: { labels } }: Room, games: readonly Game[]): Game | undefined {

@@ -4,7 +4,6 @@
 import { styleText } from 'node:util'
 import { wrap } from '@nestri/cli'
 import { printable } from '@nestri/runtime'
-import { someNames } from '../../api/game-groups.ts'
 import type { Check } from './check.ts'
 import type { Report, Session } from './report.ts'
 
@@ -45,8 +44,8 @@ export function statusText(report: Report, stream: NodeJS.WriteStream): string {
   ].join('\n')
 }
 
-function checkRow({ level, topic, message, names }: Check): Row {
-  return { level, title: topic, text: names === undefined ? message : `${someNames(names)}: ${message}` }
+function checkRow({ level, topic, message, subject }: Check): Row {
+  return { level, title: topic, text: subject === undefined ? message : `${subject}: ${message}` }
 }
 
 function sessionRow({ state, person, game, since, reason }: Session): Row {
