@@ -48,3 +48,20 @@ function isWhole(lines: readonly string[]): boolean {
   if (mark !== undefined) return last === mark
   return first.startsWith('for ') ? last === 'done' : !/[\\|]$/.test(last)
 }
+
+/** A definition that takes any object of a kind that another project brings, such as cert-manager's Issuer. */
+export function standInDefinition(group: string, kind: string, version = 'v1'): object {
+  const plural = `${kind.toLowerCase()}s`
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `${plural}.${group}` },
+    spec: {
+      group,
+      scope: 'Namespaced',
+      names: { kind, plural },
+      versions: [{ name: version, served: true, storage: true, schema }],
+    },
+  }
+}

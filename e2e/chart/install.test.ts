@@ -5,19 +5,19 @@
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { startApiServer, waitEstablished } from '@nestri/cluster'
 import type { ApiServer } from '@nestri/cluster'
 import { ROOT } from '../support/config.ts'
-import { blocksOf, commandsOf } from './document.ts'
+import { blocksOf, commandsOf, standInDefinition } from './document.ts'
 import { applyStrictly, NAMESPACE, objectsOf, personEnv } from './helm.ts'
 import type { Rendered } from './helm.ts'
 
 const run = promisify(execFile)
-const PAGES = ['docs/install.md', 'docs/networking.md', 'docs/operations.md', 'docs/monitoring.md']
+const PAGES = ['docs/install.md', 'docs/networking.md', 'docs/operations.md', 'docs/monitoring.md', 'docs/nas.md']
 const blocks = (await Promise.all(PAGES.map(blocksOf))).flat()
 /** Types of the conditions that rooms and relays have. */
 const conditions = [...(await readFile(`${ROOT}docs/errors.md`, 'utf8')).matchAll(/^### (\w+)$/gm)].map(
@@ -30,6 +30,10 @@ const STEP_WITHIN_MS = 60_000
 const OTHERS = new Set(['aws', 'curl', 'docker', 'eksctl', 'export', 'for', 'gcloud'])
 /** Sections whose scripts need bound volumes, which this server does not have. */
 const NEED_VOLUMES = new Set(['Backups', 'Restoring'])
+/** Kinds that cert-manager and GKE bring. */
+const FOREIGN_KINDS: [group: string, kind: string, version?: string][] = [['cert-manager.io', 'Issuer']]
+/** They need running pods, and e2e/cluster/nas-recipe.test.ts runs them. */
+const NEEDS_PODS = /^(kubectl exec|node scripts\/nestri\.mjs) /
 /** Options of `npm run images` that a value follows. */
 const WITH_VALUE = new Set(['--archive', '--push'])
 
@@ -49,6 +53,30 @@ function checkOptions(command: string): void {
   }
 }
 
+/** The runner images that the rooms and collections of an example need. */
+function imagesOf(file: string): string[] {
+  return objectsOf(readFileSync(`${ROOT}${file}`, 'utf8')).flatMap((object) => {
+    if (object.kind === 'NestriCollection') return 'runner-retroarch'
+    const { flavor = 'demo' } = (object as { spec?: { flavor?: string } }).spec ?? {}
+    return object.kind === 'NestriRoom' ? `runner-${flavor === 'custom' ? 'common' : flavor}` : []
+  })
+}
+
+for (const headings of [['k3s and a GeForce'], ['GKE'], ['EKS'], ['Before you start', 'Install']]) {
+  test(`${headings.at(-1)}: the recipe builds the images that it uses, and confines games and operator`, () => {
+    const commands = blocks.filter(({ heading }) => headings.includes(heading)).flatMap(({ text }) => commandsOf(text))
+    const files = commands.flatMap((command) => command.match(/examples\/\S+\.yaml/g) ?? [])
+    // `helm test` and the example games have the flavor demo.
+    const needed = new Set(['operator', 'relay', 'runner-demo', ...files.flatMap(imagesOf)])
+    assert.deepEqual(new Set(commands.flatMap(imagesIn)), needed)
+    const repositories = /^for image in (.*);/m.exec(commands.join('\n'))?.[1]
+    if (repositories !== undefined) assert.deepEqual(new Set(repositories.split(' ')), needed)
+    const settings = [...commands, ...files.map((file) => readFileSync(`${ROOT}${file}`, 'utf8'))].join('\n')
+    assert.match(settings, /enforce(=|: )true/)
+    assert.match(settings, /watchNamespaces\W+nestri/)
+  })
+}
+
 describe('docs/install.md', () => {
   let api: ApiServer
   let env: Record<string, string>
@@ -56,6 +84,10 @@ describe('docs/install.md', () => {
   before(async () => {
     api = await startApiServer()
     env = await personEnv(api, 'helm4')
+    for (const [group, kind, version] of FOREIGN_KINDS) {
+      const body = standInDefinition(group, kind, version)
+      await api.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', { body })
+    }
   })
   after(async () => await api.stop())
 
@@ -110,7 +142,7 @@ describe('docs/install.md', () => {
       test(`${heading}: the script is valid shell`, async () => void (await run('/bin/sh', ['-nc', text])))
       continue
     }
-    for (const command of commandsOf(text)) {
+    for (const command of commandsOf(text).filter((one) => !NEEDS_PODS.test(one))) {
       const [title = ''] = command.split('\n')
       test(`${heading}: ${title}`, async () => {
         for (const image of imagesIn(command)) {

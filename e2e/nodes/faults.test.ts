@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The nodes of portal and runner die, a runner is deleted, all nodes are drained, and a node is cut off, during play.
+// The portal's node dies, a runner is deleted, all nodes are drained, and a node is cut off, during play.
 
 import {
   moveTo,
@@ -8,7 +8,6 @@ import {
   portalNodeDies,
   report,
   runnerIsDeleted,
-  sharedNodeDies,
 } from '../support/nodes/faults.ts'
 import { assertWhole, startPlaying, threeNodes } from '../support/nodes/scene.ts'
 
@@ -22,7 +21,6 @@ step("Play works within 45 s after the portal's node turned NotReady", async (t)
 })
 
 for (const [title, fault] of Object.entries({
-  'the game restarts from its save when the node of relay and runner dies': sharedNodeDies,
   'a deleted runner is replaced, with the save': runnerIsDeleted,
   'draining all nodes in turn loses nothing': nodesAreDrained,
 })) {

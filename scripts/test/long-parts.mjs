@@ -132,6 +132,12 @@ export const parts = [
     commands: [program('images.mjs', 'runner-retroarch')],
   },
   {
+    name: 'nas',
+    group: 'library',
+    what: 'the recipe of docs/nas.md, and what people read when a game cannot start',
+    commands: [program('images.mjs', 'runner-retroarch')],
+  },
+  {
     name: 'library-pause',
     group: 'library',
     what: "a game pauses on a cluster, and starts with the last release's runner image",
@@ -261,6 +267,7 @@ export const parts = [
     commands: [tools('kube-router')],
   },
   onNodes('faults', 'nodes die, are drained and are cut off during play'),
+  onNodes('runner', "the runner's node dies, and is cut off while it locks the home"),
   onNodes('changes', 'zones, and a restored backup'),
   onNodes('moonlight', 'an app plays through the load balancer, and a full home is refused'),
   onNodes('upgrade', 'an upgrade from the images of 80b9206 during play'),

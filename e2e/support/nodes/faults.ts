@@ -60,7 +60,8 @@ async function powerOff(scene: Scene, node: string): Promise<{ node: string; not
   return { node, notReadyMs: Date.parse(changedAt) }
 }
 
-async function restore(scene: Scene, node: string): Promise<void> {
+/** Brings a node back, and waits until portal and relay have settled. */
+export async function restore(scene: Scene, node: string): Promise<void> {
   await scene.cluster.worker(node).restore()
   await scene.run('wait', `node/${node}`, '--for=condition=Ready', '--timeout=90s')
   await assertOnePortalLeads(scene)

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands of docs/nas.md, typed as they stand there, end with a friend who plays a ROM over HTTPS. A folder stands
+// for the share. The test does the work of cert-manager and of the Ingress controller, from the chart's Ingress.
+
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { type AddressInfo, connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream'
+import { after } from 'node:test'
+import { createServer } from 'node:tls'
+import { promisify } from 'node:util'
+import { issue, makeCa } from '@nestri/cluster'
+import { blocksOf, commandsOf, standInDefinition } from '../chart/document.ts'
+import { openBrowser } from '../support/browser.ts'
+import { withRetroArch } from '../support/cluster/retroarch.ts'
+import { writeRomVolume } from '../support/cluster/rom-volume.ts'
+import { install, openSuite, step } from '../support/cluster/suite.ts'
+import { ROOT } from '../support/config.ts'
+import { newFriend, pressPlay, showsGame, signIn } from '../support/library/pages.ts'
+
+/** Chromium resolves it to loopback. */
+const NAME = 'play.localhost'
+const SHARE = '/var/lib/nestri-volumes/e2e-recipe'
+const ANY_NODE = '{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}'
+const PAGE_NODE_PORT = 30_088
+
+const suite = await openSuite()
+const { kubectl, helm } = suite
+const cluster = await withRetroArch(suite)
+const blocks = (await blocksOf('docs/nas.md')).filter(({ heading }) => heading === 'Install')
+const commands = blocks.flatMap(({ text }) => commandsOf(text))
+const clone = await mkdtemp(join(tmpdir(), 'nestri-recipe-'))
+const { certificatePem: cert, keyPem: key } = await issue(await makeCa(), { commonName: NAME, sans: [NAME] })
+const proxy = createServer({ cert, key }, (socket) =>
+  pipeline(socket, connect(PAGE_NODE_PORT, suite.nodeAddress), socket, () => socket.destroy()),
+)
+await once(proxy.listen(0, '127.0.0.1'), 'listening')
+let hostLink = ''
+
+async function shell(command = ''): Promise<string> {
+  const env = { ...process.env, PATH: `${clone}:/usr/bin:/bin`, KUBECONFIG: suite.kubeconfig }
+  const typed = command.replaceAll('play.example.org', NAME)
+  return (await promisify(execFile)('/bin/sh', ['-ec', typed], { cwd: clone, env, timeout: 310_000 })).stdout.trim()
+}
+
+async function field(object: string, path: string): Promise<string> {
+  return await kubectl.run(['get', '-n', 'nestri', object, '-o', `jsonpath={${path}}`])
+}
+
+async function uninstall(): Promise<void> {
+  await helm.run(['uninstall', 'nestri', '-n', 'nestri', '--ignore-not-found'])
+  await kubectl.run(['delete', 'namespace', 'nestri', '--ignore-not-found'], { timeoutMs: 180_000 })
+}
+
+/** What a reader makes of a line that is marked EDIT. */
+function edited(line: string): string {
+  return line
+    .replace(/nfs: .*/, `local: {path: ${SHARE}}\n  nodeAffinity: {required: {nodeSelectorTerms: [${ANY_NODE}]}}`)
+    .replace('rancher.io/local-path', 'nestri.io/node-folder')
+    .replace('https://play.example.org', `https://${NAME}:${(proxy.address() as AddressInfo).port}`)
+    .replace('play.example.org, 192.168.1.10', suite.nodeAddress)
+}
+
+after(async () => {
+  proxy.close()
+  const homes = await field('pv', '.items[?(@.spec.storageClassName=="nestri-homes")].metadata.name')
+  for (const home of homes.match(/\S+/g) ?? [])
+    await kubectl.run(['patch', 'pv', home, '-p', '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'])
+  await uninstall()
+  await kubectl.run(['delete', 'pv/nestri-nas', 'sc/nestri-homes', 'crd/issuers.cert-manager.io', '--ignore-not-found'])
+  for (const folder of [clone, join(cluster.root, SHARE)]) await rm(folder, { recursive: true, force: true })
+  await install(suite)
+})
+
+step('the reader has a share, the images and an edited example', async () => {
+  await uninstall()
+  await writeRomVolume(join(cluster.root, SHARE), 4)
+  const { version } = JSON.parse(await readFile(`${ROOT}package.json`, 'utf8')) as { version: string }
+  for (const [name, image] of Object.entries(suite.images))
+    await cluster.tagImage(image, `registry.example.org/nestri/${name}:${version}`)
+  const links = { ...suite.programs, node: process.execPath, charts: `${ROOT}charts`, scripts: `${ROOT}scripts` }
+  for (const [name, target] of Object.entries(links)) await symlink(target, join(clone, name))
+  await cp(`${ROOT}examples`, join(clone, 'examples'), { recursive: true })
+  const file = join(clone, 'examples/nas.yaml')
+  await writeFile(file, (await readFile(file, 'utf8')).replace(/^.* # EDIT.*$/gm, edited))
+})
+
+step("at most six commands lead to the host's link, and the last one names the missing certificate", async (t) => {
+  assert.ok(commands.length <= 6)
+  assert.match(commands[0] ?? '', /^helm install cert-manager /)
+  await kubectl.applyObjects('default', standInDefinition('cert-manager.io', 'Issuer'))
+  const startMs = performance.now()
+  for (const command of commands.slice(1, -1)) hostLink = await shell(command)
+  t.diagnostic(`the link after ${((performance.now() - startMs) / 1_000).toFixed(0)} s`)
+  await assert.rejects(shell(commands.at(-1)), { code: 1, stdout: /! https +Secret play-tls has no certificate/ })
+})
+
+step("the Ingress names the example's Issuer, and leads to the relay", async () => {
+  const issuer = await field('ingress/nestri', '.metadata.annotations.cert-manager\\.io/issuer')
+  assert.match(await field(`issuer/${issuer}`, '.spec.acme.server'), /letsencrypt/)
+  const backend = '.spec.rules[0].http.paths[0].backend.service'
+  const service = await field('ingress/nestri', `${backend}.name`)
+  assert.equal(
+    await field(`service/${service}`, '.spec.ports[0].port'),
+    await field('ingress/nestri', `${backend}.port.number`),
+  )
+  const metadata = { name: await field('ingress/nestri', '.spec.tls[0].secretName') }
+  await kubectl.applyObjects('nestri', {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata,
+    stringData: { 'tls.crt': cert, 'tls.key': key },
+  })
+})
+
+step('a friend plays a ROM over HTTPS in a protected home, and the status exits with 0', async (t) => {
+  assert.ok(hostLink.startsWith(`https://${NAME}`), hostLink)
+  await using browser = await openBrowser()
+  const host = await signIn(browser, hostLink, { ignoreHTTPSErrors: true })
+  const friend = await newFriend(host, 'Ada', { ignoreHTTPSErrors: true })
+  await pressPlay(friend, /Tower Road 1/)
+  await showsGame(friend)
+  const status = await shell(commands.at(-1))
+  t.diagnostic(status)
+  for (const row of [/^ {2}https +on; the certificate is valid/m, /^ {2}homes /m, /ada: Tower Road 1/])
+    assert.match(status, row)
+  const asOperator = '--as=system:serviceaccount:nestri:nestri-operator'
+  assert.equal(
+    (await kubectl.call(['auth', 'can-i', 'get', 'secrets', '-n', 'kube-system', asOperator])).stdout.trim(),
+    'no',
+  )
+})
