@@ -17,6 +17,7 @@ import { keyOf, keyText } from '../kube/objects.ts'
 import { accepted } from '../room/decide/conditions.ts'
 import { ClusterView } from '../room/observe/cluster.ts'
 import type { RoomConfig } from '../room/state/config.ts'
+import { confinedCondition } from '../room/state/confinement.ts'
 import type { RoomInformers } from '../room/state/informers.ts'
 import { hasStartObstacle, obstacleOf } from './game-obstacle.ts'
 import type { ObservedGame } from './game-obstacle.ts'
@@ -72,7 +73,7 @@ function stalled({ status }: Game, valid: Finding): Finding[] {
 }
 
 function conditionsOf(observed: ObservedGame, hasLibrary: boolean, nowMs: number): Condition[] {
-  const { game, config } = observed
+  const { game, room, config } = observed
   const valid = gameAccepted(game, config)
   const ready = valid.status === 'False' ? { ...valid, type: 'Ready' } : hasLibrary ? LISTED : NO_LIBRARY
   const obstacle = valid.status === 'True' ? obstacleOf(observed) : undefined
@@ -80,7 +81,10 @@ function conditionsOf(observed: ObservedGame, hasLibrary: boolean, nowMs: number
   const stored = game.status?.conditions?.filter(
     ({ type, reason }) => type !== 'Obstacle' || reason === obstacle?.reason,
   )
-  const findings = [valid, ...stalled(game, valid), obstacle, ready].filter((one) => one !== undefined)
+  const confined = confinedCondition({ spec: room.spec, config }, stored)
+  const findings = [valid, ...stalled(game, valid), confined && withGameFields(confined), obstacle, ready].filter(
+    (one) => one !== undefined,
+  )
   return mergeConditions(stored, findings, { nowMs, generation: game.metadata.generation ?? 0 })
 }
 

@@ -133,7 +133,10 @@ test('names an unmountable volume, a mistyped claim, a missing GPU and a dead op
     title: 'Typo',
     room: { gpu: { mode: 'none' }, storage: { library: { existingClaim: 'gmaes' } } },
   })
-  await create('NestriGame', 'rom', { title: 'Rom', room: { gpu: { mode: 'exclusive' } } })
+  await create('NestriGame', 'rom', {
+    title: 'Rom',
+    room: { gpu: { mode: 'exclusive' }, sandbox: { network: 'none' } },
+  })
   await send('POST', '/api/v1/namespaces', { metadata: { name: 'elsewhere' } })
   await Promise.all([addOperator('ours', 'a,default'), addOperator('theirs', 'b')])
   await Promise.all([untilObstacle('typo', 'LibraryPending'), untilObstacle('rom', 'NoGPUNode')])
@@ -143,6 +146,7 @@ test('names an unmountable volume, a mistyped claim, a missing GPU and a dead op
   assert.match(text, /^! games +typo: .*gmaes.*does not exist/m)
   assert.match(text, /^! games +rom: no node of the cluster offers a GPU/m)
   assert.match(text, /^! operator +not running.*deploy\/ours -n elsewhere/m)
+  assert.match(text, /^! sandbox +rom: .*spec\.room\.sandbox\.network is ignored/m)
   assert.match(text, /^! portal .*portal\.enabled/m)
   assert.match(text, /^! https +Secret tls has no certificate/m)
   assert.equal(code, 1)
