@@ -1,5 +1,6 @@
 # A relay on EKS, whose load balancer takes UDP and TCP: kubectl apply -n nestri -f examples/eks.yaml
 # You need the AWS Load Balancer Controller 2.13 or newer.
+# Its page is plain HTTP. Add HTTPS before you send links to anybody (docs/networking.md).
 apiVersion: nestri.io/v1alpha1
 kind: NestriRelay
 metadata:

@@ -50,7 +50,7 @@ function isWhole(lines: readonly string[]): boolean {
 }
 
 /** A definition that takes any object of a kind that another project brings, such as cert-manager's Issuer. */
-export function standInDefinition(group: string, kind: string, version = 'v1'): object {
+export function standInDefinition(group: string, kind: string): object {
   const plural = `${kind.toLowerCase()}s`
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
   return {
@@ -61,7 +61,7 @@ export function standInDefinition(group: string, kind: string, version = 'v1'): 
       group,
       scope: 'Namespaced',
       names: { kind, plural },
-      versions: [{ name: version, served: true, storage: true, schema }],
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
     },
   }
 }

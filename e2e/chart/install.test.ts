@@ -31,7 +31,11 @@ const OTHERS = new Set(['aws', 'curl', 'docker', 'eksctl', 'export', 'for', 'gcl
 /** Sections whose scripts need bound volumes, which this server does not have. */
 const NEED_VOLUMES = new Set(['Backups', 'Restoring'])
 /** Kinds that cert-manager and GKE bring. */
-const FOREIGN_KINDS: [group: string, kind: string, version?: string][] = [['cert-manager.io', 'Issuer']]
+const FOREIGN_KINDS: [group: string, kind: string][] = [
+  ['cert-manager.io', 'Issuer'],
+  ['cloud.google.com', 'BackendConfig'],
+  ['networking.gke.io', 'ManagedCertificate'],
+]
 /** They need running pods, and e2e/cluster/nas-recipe.test.ts runs them. */
 const NEEDS_PODS = /^(kubectl exec|node scripts\/nestri\.mjs) /
 /** Options of `npm run images` that a value follows. */
@@ -84,8 +88,8 @@ describe('docs/install.md', () => {
   before(async () => {
     api = await startApiServer()
     env = await personEnv(api, 'helm4')
-    for (const [group, kind, version] of FOREIGN_KINDS) {
-      const body = standInDefinition(group, kind, version)
+    for (const [group, kind] of FOREIGN_KINDS) {
+      const body = standInDefinition(group, kind)
       await api.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', { body })
     }
   })
