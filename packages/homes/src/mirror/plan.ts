@@ -13,6 +13,8 @@ import type { Mirrored, MirroredFile } from './records.ts'
 
 /** Folders that would exceed this many names are linked as a whole, which bounds the time of a start. */
 const MAX_NAMES = 10_000
+/** Folders with so few names get the same allowance again, so that assets do not crowd out a folder of saves. */
+const FEW_NAMES = 32
 /** A small file costs about as much time as this many bytes. */
 const MIN_COST_BYTES = 64 * 1024
 const MAX_PROGRAM_BYTES = 2 ** 30
@@ -69,7 +71,8 @@ function link({ originalOf, linked }: Walk, path: string): Mirrored {
 }
 
 async function addFolder(walk: Walk, path: string): Promise<void> {
-  const room = MAX_NAMES - walk.entries.length - walk.queue.length
+  const left = MAX_NAMES - walk.entries.length
+  const room = left > -MAX_NAMES && walk.queue.length < 2 * MAX_NAMES ? Math.max(left, FEW_NAMES) : 0
   const names = room > 0 ? await unlessUnreadable(readdir(walk.originalOf(path), 'latin1')) : undefined
   const fits = names !== undefined && names.length <= room && names.every((name) => isMirrorPath(`${path}/${name}`))
   walk.entries.push(fits ? { type: 'folder', path } : link(walk, path))
