@@ -3,9 +3,9 @@
 
 import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { freeDiskOf, parseCommand, UsageError } from '@nestri/cli'
+import { backupFileOf, freeDiskOf, parseCommand } from '@nestri/cli'
+import { Reserve } from '@nestri/homes/backup'
 import { ExitError, messageOf, printable, runApp, standardOutput } from '@nestri/runtime'
-import { Reserve } from './backup/reserve.ts'
 import { restore } from './backup/restore.ts'
 import { PartialRestoreError } from './backup/swap.ts'
 import { readConfig } from './config.ts'
@@ -13,8 +13,7 @@ import { asServiceUser, sudoHint } from './control/service-user.ts'
 
 await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
   const { values, positionals } = parseCommand('restore', process.argv.slice(2))
-  const [file, more] = positionals
-  if (!file || more !== undefined) throw new UsageError('restore', 'name one backup')
+  const file = backupFileOf('restore', positionals)
   const reserve = new Reserve(freeDiskOf('restore', values.limit))
   const own = readConfig({ isQuiet: true })
   // Also if a signal interrupts it.

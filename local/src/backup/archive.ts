@@ -7,12 +7,11 @@ import { once } from 'node:events'
 import type { Readable, Writable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
-import { createGunzip, createGzip } from 'node:zlib'
+import { createGzip } from 'node:zlib'
+import { headerOptions, TOLERANT_TAR } from '@nestri/homes/backup'
+import type { Filter, Sizes } from '@nestri/homes/backup'
 import { EXCLUDED, EXCLUDED_AT_ANY_DEPTH, namesOf } from './contents.ts'
 import type { Part } from './contents.ts'
-import { headerOptions } from './header.ts'
-import type { Sizes } from './header.ts'
-import type { Filter } from './reserve.ts'
 
 const XATTRS = ['--xattrs', '--xattrs-include=user.*']
 
@@ -72,7 +71,7 @@ export async function measure(parts: readonly Part[], options: TarOptions): Prom
 
 /**
  * Writes the parts of a folder as a backup.
- * @returns a line for each file that could not be read, or changed meanwhile. One such file must not prevent all backups
+ * @returns a line for each file that could not be read, or changed meanwhile
  */
 export async function writeArchive(
   { parts, sizes }: Contents,
@@ -81,14 +80,13 @@ export async function writeArchive(
   options: TarOptions,
 ): Promise<string[]> {
   const format = [...headerOptions(sizes), '--sparse']
-  const tolerance = ['--ignore-failed-read', '--warning=no-file-ignored', '--warning=no-file-removed']
   const choice = [
     '--anchored',
     ...EXCLUDED_AT_ANY_DEPTH.map(exclude),
     '--no-wildcards-match-slash',
     ...EXCLUDED.map(exclude),
   ]
-  const tar = await startTar(['--create', ...format, ...tolerance, ...choice, '--null', '--files-from=-'], options)
+  const tar = await startTar(['--create', ...format, ...TOLERANT_TAR, ...choice, '--null', '--files-from=-'], options)
   // The fastest level, because people may be playing.
   await Promise.all([
     pipeline(namesOf(parts), tar.stdin),
@@ -97,13 +95,4 @@ export async function writeArchive(
   const { status, messages } = await tar.ended
   if (status !== 0 && status !== 1) throw new Error(`tar has failed: ${messages[0] ?? 'it was killed'}`)
   return messages
-}
-
-/** The homes in a backup, such as `homes/ada`, as far as it can be read. */
-export async function listHomes(input: Readable, options: TarOptions): Promise<string[]> {
-  const tar = await startTar(['--list', '--anchored', '--exclude=*/*/./?*'], options)
-  const listed = text(tar.stdout)
-  await Promise.allSettled([pipeline(input, createGunzip(), tar.stdin, { signal: options.signal }), tar.ended])
-  options.signal.throwIfAborted()
-  return (await listed).match(/^homes\/[\w-]+(?=\/)/gm) ?? []
 }

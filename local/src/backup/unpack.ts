@@ -6,12 +6,11 @@ import { chmod, copyFile, lstat, realpath, utimes } from 'node:fs/promises'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
+import { checkHeader, gzipProblem } from '@nestri/homes/backup'
+import type { Reserve, Sizes } from '@nestri/homes/backup'
 import { startTar } from './archive.ts'
 import type { Program, TarOptions } from './archive.ts'
 import { below, makeWritable } from './game-paths.ts'
-import { checkHeader } from './header.ts'
-import type { Sizes } from './header.ts'
-import type { Reserve } from './reserve.ts'
 import { isWithin, targetOf } from './targets.ts'
 import type { Target, Targets } from './targets.ts'
 
@@ -39,7 +38,10 @@ export async function unpack(
         await startTar([...EXTRACT, ...membersOf(target, targets)], { folder: target.staging, path, signal }),
     ),
   )
-  const header = checkHeader((sizes) => requireSpace(sizes, targets, reserve))
+  const header = checkHeader(({ sizes, isCluster }) => {
+    if (isCluster) throw new Error('it is the backup of a cluster, so add --namespace')
+    requireSpace(sizes, targets, reserve)
+  })
   const guard = reserve.guard(targets.map(({ folder }) => folder))
   const [sent] = await Promise.allSettled([
     pipeline(input, createGunzip(), header, guard, async (chunks) => await feed(tars, chunks), { signal }),
@@ -52,8 +54,8 @@ export async function unpack(
   const problem = messages.find((message) => !LINK_TO_OTHER_DISK.test(message))
   if (sent.status === 'rejected') {
     const { code = '', message } = sent.reason as NodeJS.ErrnoException
-    if (message === 'incorrect header check') throw new Error('it is not a .tar.gz')
-    if (code.startsWith('Z_')) throw new Error(`it is damaged or incomplete (${message})`)
+    const damage = gzipProblem(sent.reason)
+    if (damage !== undefined) throw damage
     if (problem === undefined || !['EPIPE', 'ERR_STREAM_DESTROYED'].includes(code)) throw new Error(message)
   }
   if (problem !== undefined)

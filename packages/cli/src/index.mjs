@@ -3,6 +3,7 @@
 // The command line of `nestri`. This package is plain JavaScript without dependencies, because scripts/ also run it, on
 // Node 18 and before anything is installed.
 
+export * from './backup.mjs'
 export * from './cluster.mjs'
 export * from './commands.mjs'
 export * from './completion.mjs'

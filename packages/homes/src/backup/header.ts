@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The global pax header of a backup: its label names the format, and its comment the sizes of the parts.
 
+import { labelHeader } from './members.ts'
 import type { Filter } from './reserve.ts'
 
 /** Raise it when an earlier release would misread the data folder. */
 const FORMAT = 1
 const LABEL = 'nestri backup format'
+/** Earlier releases do not take it for a machine's. */
+const CLUSTER_LABEL = 'nestri cluster backup format'
 const SIZES = 'comment=nestri sizes '
 /** The label is in the archive's first two blocks. */
 const LABEL_WITHIN_BYTES = 1024
@@ -15,6 +18,17 @@ const HEAD_BYTES = LABEL_WITHIN_BYTES + MAX_SIZES_BYTES
 
 /** Bytes on the disk, by the path of a part. */
 export type Sizes = ReadonlyMap<string, number>
+
+export interface BackupHeader {
+  /** Empty for a cluster, and in backups of earlier releases. */
+  sizes: Sizes
+  isCluster: boolean
+}
+
+/** The first bytes of a cluster's backup, before compression. */
+export function clusterHeader(): Buffer {
+  return labelHeader(`${CLUSTER_LABEL} ${FORMAT}`)
+}
 
 /** The options that make tar write the header. */
 export function headerOptions(sizes: Sizes): string[] {
@@ -28,9 +42,9 @@ export function headerOptions(sizes: Sizes): string[] {
 
 /**
  * Passes a tar stream on, once its header is accepted.
- * @param admit may throw. Backups of earlier releases announce no sizes
+ * @param admit may throw
  */
-export function checkHeader(admit: (sizes: Sizes) => void): Filter {
+export function checkHeader(admit: (header: BackupHeader) => void): Filter {
   return async function* (chunks) {
     let head = Buffer.alloc(0)
     const accepted = (): Buffer => {
@@ -49,12 +63,13 @@ export function checkHeader(admit: (sizes: Sizes) => void): Filter {
   }
 }
 
-function parseHeader(head: string): Sizes {
-  const found = new RegExp(`${LABEL} (\\d+)(?:\n\\d+ ${SIZES}(.*))?`).exec(head)
+function parseHeader(head: string): BackupHeader {
+  const found = new RegExp(`(${LABEL}|${CLUSTER_LABEL}) (\\d+)(?:\n\\d+ ${SIZES}(.*))?`).exec(head)
   if (found === null || found.index > LABEL_WITHIN_BYTES)
     throw new Error('nestri backup has not written it, or it is damaged')
-  const [, format, list] = found
+  const [, label, format, list] = found
   if (Number(format) > FORMAT)
     throw new Error(`a newer release has written it (format ${format}), so upgrade nestri first`)
-  return new Map([...new URLSearchParams(list)].map(([path, bytes]) => [path, Number(bytes) || 0]))
+  const sizes = new Map([...new URLSearchParams(list)].map(([path, bytes]) => [path, Number(bytes) || 0]))
+  return { sizes, isCluster: label === CLUSTER_LABEL }
 }

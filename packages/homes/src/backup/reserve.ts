@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps backups and restores out of the disk space in which games save.
 
-import { spareBytes } from '@nestri/homes'
 import { formatBytes } from '@nestri/protocol/library'
+import { spareBytes } from '../space.ts'
 
 const CHECK_EVERY_BYTES = 128 * 1024
 /** Covers the data between two checks and in pipes, also if it unpacks into tiny files of one block each. */
