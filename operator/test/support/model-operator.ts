@@ -88,5 +88,7 @@ function claimClient(model: ModelCluster): KubeClient {
     create: async (_: unknown, claim: PersistentVolumeClaim) => store(model.created(claim)),
     mergePatch: async (_: unknown, key: ObjectKey, patch: object) =>
       store(merged(model.claims.get(key) as PersistentVolumeClaim, patch)),
+    // The model has no events.
+    list: async () => [],
   } as unknown as KubeClient
 }

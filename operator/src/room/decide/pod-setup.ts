@@ -8,7 +8,7 @@ import { startProblem } from './runner-end.ts'
 import type { StartProblem } from './runner-end.ts'
 
 /** What the kubelet and the init container say if a single file or folder of the games volume cannot be mounted. */
-const MISSING_PATH = /volumeMount "library"|\bthe games volume /
+const MISSING_PATH = /volumeMount "library"|\bthe games volume \S+ has no /
 
 /** What keeps a pod on its node from starting, by its status or else by its events; undefined = no fault is known. */
 export function setupProblem(observed: Observed, pod: Pod): StartProblem | undefined {
