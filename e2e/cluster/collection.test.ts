@@ -6,11 +6,10 @@ import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after } from 'node:test'
 import { IMAGE_CORES } from '@nestri/collections'
-import { buildImages, loadBuilt } from '@nestri/deploy'
 import type { Page } from 'playwright-core'
+import { withRetroArch } from '../support/cluster/retroarch.ts'
 import { putFile, towerRom, writeRomVolume } from '../support/cluster/rom-volume.ts'
 import { openSuite, step, table } from '../support/cluster/suite.ts'
-import { ROOT } from '../support/config.ts'
 import { look } from '../support/game-picture.ts'
 import { redPcEngineRom, redPlayStationBios } from '../support/game-roms.ts'
 import { LIBRARY_NAMESPACE, openClusterSite } from '../support/library/cluster.ts'
@@ -31,15 +30,8 @@ const HERE = ['-n', LIBRARY_NAMESPACE]
 const SHARE = '/var/lib/nestri-volumes/e2e-roms'
 
 const suite = await openSuite()
-const { kubectl, cluster } = suite
-assert.ok(cluster, 'this journey loads an image, so it needs a cluster of its own')
-if (suite.images['runner-retroarch'] === undefined) {
-  const built = await buildImages(`${ROOT}scripts/images.mjs`, ['runner-retroarch'], console.log)
-  Object.assign(
-    suite.images,
-    await loadBuilt({ cluster, loadImages: async (all) => await cluster.loadImages(all) }, built),
-  )
-}
+const { kubectl } = suite
+const cluster = await withRetroArch(suite)
 const volume = join(cluster.root, SHARE)
 const stack = new AsyncDisposableStack()
 after(async () => await stack.disposeAsync())

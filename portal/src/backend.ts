@@ -33,7 +33,7 @@ export interface Game {
   source?: string | undefined
   /** Why it cannot be played. */
   problem?: string | undefined
-  /** Set if it runs in the sandbox of one machine. Only hosts see it, `hint` and `graphics`. */
+  /** Set if it runs in the sandbox of one machine. Only hosts see it. */
   sandbox?: SandboxView | undefined
 }
 
@@ -61,7 +61,7 @@ export interface CoverStore {
   write: (game: string, image: Uint8Array | undefined) => Promise<void>
 }
 
-/** `output` has a failed game's last lines. Only hosts see it. */
+/** `output` has a failed game's last lines. Only hosts see it, `hint` and `graphics`. */
 export type RoomStatus =
   | {
       step: Exclude<Step, 'queue'>
