@@ -273,6 +273,11 @@ spec:
                       maximum: 200
                       default: 4
                       description: Most sessions at once. The host can set a lower number on the library's page.
+                    homeStorageClassName:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      description: Storage class of new homes, unless their game names one. With the reclaim policy Retain, they outlive the namespace.
                 stunServers:
                   type: array
                   maxItems: 8

@@ -291,6 +291,8 @@ export interface RelayTurnInput {
 export interface RelayPortalInput {
   /** Most sessions at once. The host can set a lower number on the library's page. Range: 1 to 200. Default: 4. */
   maxSessions?: number
+  /** Storage class of new homes, unless their game names one. With the reclaim policy Retain, they outlive the namespace. Range: at most 253 characters. */
+  homeStorageClassName?: string
 }
 
 /** How browsers reach each pod. */
@@ -514,6 +516,8 @@ export interface RelayTurn {
 export interface RelayPortal {
   /** Most sessions at once. The host can set a lower number on the library's page. Range: 1 to 200. Default: 4. */
   maxSessions: number
+  /** Storage class of new homes, unless their game names one. With the reclaim policy Retain, they outlive the namespace. Range: at most 253 characters. */
+  homeStorageClassName?: string
 }
 
 /** How browsers reach each pod. */

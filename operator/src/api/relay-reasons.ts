@@ -58,6 +58,7 @@ export interface RelayReasons {
     | 'VolumePending'
     | 'RelayUnreachable'
   LastingAddress: 'PublicURL' | 'ServiceAddress' | 'EveryNode' | 'SingleNode' | 'AddressFollowsPod'
+  HomesRetained: 'Retained' | 'DeletedWithNamespace' | 'PolicyUnknown'
   /** While something is wrong, these two repeat the reason of another condition. */
   Ready: 'Ready'
   Stalled: 'NotStalled'
@@ -213,6 +214,14 @@ const catalogue: { readonly [Type in keyof RelayReasons]: Readonly<Record<RelayR
       'Set spec.exposure.page.type to NodePort or LoadBalancer, and hand out the new links.',
     ),
   },
+  HomesRetained: {
+    Retained: yes('the volumes with saved games would outlive the namespace'),
+    DeletedWithNamespace: no(
+      'deleting namespace {namespace} would delete the saved games in {claims}',
+      'Back them up with: nestri backup FILE -n {namespace}. To keep the volumes, give them the reclaim policy Retain.',
+    ),
+    PolicyUnknown: unknown('the operator has not been able to read the volumes of {claims}'),
+  },
   Ready: { Ready: yes('all pods match the spec and are ready') },
   Stalled: { NotStalled: no('nothing needs to be corrected by hand') },
 } satisfies Record<string, Record<string, ReasonInfo>>
@@ -233,6 +242,7 @@ export const RELAY_CONDITION_TYPES: readonly RelayConditionType[] = [
   'MeshReady',
   'Degraded',
   'LastingAddress',
+  'HomesRetained',
   'Ready',
   'Stalled',
 ]

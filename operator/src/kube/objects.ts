@@ -6,10 +6,12 @@ import type {
   CoreV1Event,
   EventsV1Event,
   V1ConfigMap,
+  V1Deployment,
   V1Lease,
   V1NetworkPolicy,
   V1Node,
   V1ObjectMeta,
+  V1PersistentVolume,
   V1PersistentVolumeClaim,
   V1Pod,
   V1PodDisruptionBudget,
@@ -41,11 +43,13 @@ export interface KubeObject {
 type Stored<T> = Omit<Json<T>, 'apiVersion' | 'kind' | 'metadata'> & KubeObject
 
 export type ConfigMap = Stored<V1ConfigMap>
+export type Deployment = Stored<V1Deployment>
 export type Event = Stored<EventsV1Event>
 export type LegacyEvent = Stored<CoreV1Event>
 export type Lease = Stored<V1Lease>
 export type NetworkPolicy = Stored<V1NetworkPolicy>
 export type Node = Stored<V1Node>
+export type PersistentVolume = Stored<V1PersistentVolume>
 export type PersistentVolumeClaim = Stored<V1PersistentVolumeClaim>
 export type Pod = Stored<V1Pod>
 export type PodDisruptionBudget = Stored<V1PodDisruptionBudget>
@@ -87,11 +91,13 @@ export function apiVersionOf({ group, version }: ResourceType): string {
 /** The built-in resources that the operator reads or writes. */
 export interface Resources {
   readonly configMaps: ResourceType<ConfigMap>
+  readonly deployments: ResourceType<Deployment>
   readonly events: ResourceType<Event>
   readonly leases: ResourceType<Lease>
   readonly networkPolicies: ResourceType<NetworkPolicy>
   readonly nodes: ResourceType<Node>
   readonly persistentVolumeClaims: ResourceType<PersistentVolumeClaim>
+  readonly persistentVolumes: ResourceType<PersistentVolume>
   readonly pods: ResourceType<Pod>
   readonly podDisruptionBudgets: ResourceType<PodDisruptionBudget>
   readonly secrets: ResourceType<Secret>
@@ -101,11 +107,13 @@ export interface Resources {
 
 export const resources: Resources = {
   configMaps: resourceType('v1', 'ConfigMap', 'configmaps'),
+  deployments: resourceType('apps/v1', 'Deployment', 'deployments'),
   events: resourceType('events.k8s.io/v1', 'Event', 'events'),
   leases: resourceType('coordination.k8s.io/v1', 'Lease', 'leases'),
   networkPolicies: resourceType('networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies'),
   nodes: resourceType('v1', 'Node', 'nodes', { namespaced: false }),
   persistentVolumeClaims: resourceType('v1', 'PersistentVolumeClaim', 'persistentvolumeclaims'),
+  persistentVolumes: resourceType('v1', 'PersistentVolume', 'persistentvolumes', { namespaced: false }),
   pods: resourceType('v1', 'Pod', 'pods'),
   podDisruptionBudgets: resourceType('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'),
   secrets: resourceType('v1', 'Secret', 'secrets'),

@@ -2,7 +2,6 @@
 // Answers a portal's requests for homes: starts a pod on one, or deletes one. The portal faces the Internet, so a request
 // reaches only the homes of its own library, and only while no room has them.
 
-import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import { sessionSpec } from '@nestri/room'
 import { messageOf } from '@nestri/runtime'
 import { LIBRARY_LABEL } from '../api/game.ts'
@@ -23,6 +22,7 @@ import { newClaim } from '../room/children/saves.ts'
 import { INDEX } from '../room/state/informers.ts'
 import { isTerminal } from '../room/state/observed.ts'
 import { homeJobName, renderHomeJobPod } from './home-job-pod.ts'
+import { homeRoom } from './home-room.ts'
 import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
 
@@ -166,13 +166,7 @@ async function startPod(pass: Pass, request: HomeRequest, claim: PersistentVolum
     ({ metadata, spec }) => metadata.namespace === namespace && spec.home.of === 'person',
   )
   const game = games.find(({ metadata }) => metadata.name === request.game)
-  const spec = (game ?? games[0])?.spec ?? { ...NESTRI_GAME_DEFAULT_SPEC, title: '', room: {} }
-  const room: Room = {
-    apiVersion: NESTRI_ROOM_API_VERSION,
-    kind: 'NestriRoom',
-    metadata: { namespace, name: homeJobName(request), labels: { [LIBRARY_LABEL]: relay.metadata.name } },
-    spec: sessionSpec(spec, { home: request.home, seconds: 0 }),
-  }
+  const room = homeRoom(relay, request.home, game ?? games[0])
   if (claim === undefined) await createClaim(pass, room, request.action === 'create' && game !== undefined)
   const gameTolerations = games.flatMap((one) => sessionSpec(one.spec).scheduling.tolerations)
   const isBound = Boolean(claim?.spec?.volumeName)

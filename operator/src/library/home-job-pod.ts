@@ -88,7 +88,9 @@ export function renderHomeJobPod(pod: HomeJobPod): Applied {
   } as Applied
 }
 
-function placementOf({ room, isBound, gameTolerations, nodes, config }: HomeJobPod): object {
+/** The fields of a pod's spec that bring it to a home, or to where a new one belongs. */
+export function placementOf(pod: Omit<HomeJobPod, 'request' | 'relay'>): object {
+  const { room, isBound, gameTolerations, nodes, config } = pod
   const homeNodes = homeNodesOf({ room, config, saves: {}, nodes: () => nodes } as unknown as Observed)
   const runner = { room, config, homeNodes, gpu: { kind: 'none' } as const, relayNode: undefined }
   const all = [...tolerations(runner), ...(isBound ? gameTolerations : [])]

@@ -27,6 +27,7 @@ import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import { isOwnedBy, keyOf, keyText, resources } from '../kube/objects.ts'
 import { gameAccepted } from './game-controller.ts'
+import { withHomeClass } from './home-room.ts'
 import { namedBy } from './informers.ts'
 import type { LibraryOptions } from './informers.ts'
 
@@ -168,7 +169,7 @@ async function create(
     apiVersion: NESTRI_ROOM_API_VERSION,
     kind: 'NestriRoom',
     metadata: { namespace, name: wish.room, labels, ...limits, ownerReferences: [relayOwner(relay)] },
-    spec: { ...sessionSpec(game.spec, wish), relayRef: { name } },
+    spec: { ...sessionSpec(withHomeClass(game.spec, relay), wish), relayRef: { name } },
   }
   return await client.create(ROOMS, room, signal)
 }

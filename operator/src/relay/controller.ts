@@ -58,14 +58,20 @@ export function createRelayController(options: RelayControllerOptions): Controll
   informers.nodes.onChange((before, now) => {
     // Nodes report every few seconds; little of that matters here.
     if (nodeText(before) === nodeText(now)) return
-    for (const relay of informers.relays.list()) controller.enqueue(keyOf(relay), { afterMs: NODES_MS })
+    for (const relay of informers.relays.list()) controller.enqueue(keyOf(relay), { afterMs: BATCH_MS })
+  })
+  informers.claims.onChange((before, now) => {
+    if (before?.spec?.volumeName === now?.spec?.volumeName) return
+    for (const relay of informers.relays.list())
+      if (relay.metadata.namespace === (now ?? before)?.metadata.namespace)
+        controller.enqueue(keyOf(relay), { afterMs: BATCH_MS })
   })
   watcher.onPodChange((pod) => controller.enqueue(relayKeyOf(pod)))
   return controller
 }
 
-/** Nodes that come together are looked at together, in ms. */
-const NODES_MS = 500
+/** Nodes or claims that come together are looked at together, in ms. */
+const BATCH_MS = 500
 
 function nodeText(node: Node | undefined): string {
   return node === undefined

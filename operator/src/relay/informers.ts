@@ -10,6 +10,7 @@ import type {
   NetworkPolicy,
   Node,
   ObjectKey,
+  PersistentVolumeClaim,
   Pod,
   PodDisruptionBudget,
   Service,
@@ -27,6 +28,7 @@ export interface RelayInformers {
   configMaps: Informer<ConfigMap>
   podDisruptionBudgets: Informer<PodDisruptionBudget>
   networkPolicies: Informer<NetworkPolicy>
+  claims: Informer<PersistentVolumeClaim>
   nodes: Informer<Node>
 }
 

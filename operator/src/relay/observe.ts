@@ -5,9 +5,11 @@
 import type { Clock } from '@nestri/runtime'
 import { relayNames } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
+import { ReclaimPolicies } from '../claims/retention.ts'
 import type { KubeClient } from '../kube/contract.ts'
-import { keyOf, keyText, resources, resourceType } from '../kube/objects.ts'
-import type { LegacyEvent, Pod, ResourceType, Service, StatefulSet } from '../kube/objects.ts'
+import { keyOf, keyText, resources } from '../kube/objects.ts'
+import type { Pod, Service, StatefulSet } from '../kube/objects.ts'
+import { lastSeenMs, LEGACY_EVENTS } from '../kube/pod-events.ts'
 import type { RelayWatcher, RelayPodInfo } from '../relay-pods/watcher.ts'
 import type { RelayConfig } from './config.ts'
 import { RELAY_INDEX } from './informers.ts'
@@ -15,8 +17,6 @@ import type { RelayInformers } from './informers.ts'
 import { isReady, ordinalOf } from './observed.ts'
 import type { Observed } from './observed.ts'
 
-/** Events as the StatefulSet controller writes them. */
-const EVENTS: ResourceType<LegacyEvent> = resourceType('v1', 'Event', 'events')
 /** How old an answer about events may be, in ms. */
 const EVENTS_MS = 5_000
 /** Time that the StatefulSet controller has to make its pods before its events are looked at, in ms. */
@@ -40,6 +40,7 @@ export type Seen = Omit<Observed, 'keys' | 'refusals'>
 
 export class RelayObserver {
   readonly #options: ObserverOptions
+  readonly #policies: ReclaimPolicies
   readonly #tls = new Map<string, Answer<Observed['tlsProblem']>>()
   readonly #events = new Map<string, Answer<string | undefined>>()
   /** By uid of the pod. */
@@ -47,6 +48,7 @@ export class RelayObserver {
 
   constructor(options: ObserverOptions) {
     this.#options = options
+    this.#policies = new ReclaimPolicies(options)
   }
 
   /** Forgets a relay that is gone. */
@@ -83,6 +85,7 @@ export class RelayObserver {
       unreachableSinceMs: this.#unreachableSince(pods, podInfo),
       tlsProblem: await this.#tlsProblem(relay, signal),
       podRefusal: await this.#podRefusal(relay, { statefulSet, pods: pods.size }, signal),
+      homePolicies: await this.#policies.of(namespace, signal),
     }
   }
 
@@ -150,9 +153,9 @@ export class RelayObserver {
     const { namespace = '', name } = relay.metadata
     return await this.#remembered(this.#events, keyText(keyOf(relay)), EVENTS_MS, async () => {
       const fieldSelector = `involvedObject.kind=StatefulSet,involvedObject.name=${name},reason=FailedCreate`
-      const events = await this.#options.client.list(EVENTS, { namespace, fieldSelector, signal })
+      const events = await this.#options.client.list(LEGACY_EVENTS, { namespace, fieldSelector, signal })
       const own = events.filter(({ involvedObject }) => involvedObject.uid === undefined || involvedObject.uid === uid)
-      const [newest] = own.toSorted((a, b) => (lastOf(a) < lastOf(b) ? 1 : -1))
+      const [newest] = own.toSorted((a, b) => lastSeenMs(b) - lastSeenMs(a))
       return newest?.message
     })
   }
@@ -170,10 +173,6 @@ export class RelayObserver {
     answers.set(text, { atMs: nowMs, value })
     return value
   }
-}
-
-function lastOf(event: LegacyEvent): string {
-  return event.lastTimestamp ?? event.eventTime ?? event.metadata.creationTimestamp ?? ''
 }
 
 function byOrdinal<T extends { metadata: { name: string } }>(relay: string, objects: readonly T[]): Map<number, T> {

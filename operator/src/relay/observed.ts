@@ -3,6 +3,7 @@
 
 import type { ChildRefusal } from '../api/child-store.ts'
 import type { Relay } from '../api/relay.ts'
+import type { HomePolicies } from '../claims/retention.ts'
 import type { ConfigMap, Node, Pod, Service, StatefulSet } from '../kube/objects.ts'
 import type { RelayPodInfo } from '../relay-pods/watcher.ts'
 import type { RelayConfig } from './config.ts'
@@ -37,6 +38,7 @@ export interface Observed {
   tlsProblem: { reason: 'TLSSecretMissing' | 'TLSSecretInvalid'; detail: string } | undefined
   /** Why the StatefulSet controller could not make a pod, as its last event says. */
   podRefusal: string | undefined
+  homePolicies: HomePolicies
   refusals: readonly ChildRefusal[]
 }
 

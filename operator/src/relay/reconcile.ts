@@ -9,6 +9,7 @@ import { conditionOf } from '../api/conditions.ts'
 import { awaitedByRelay } from '../api/inventory.ts'
 import { relayNames, RELAYS } from '../api/relay.ts'
 import type { Relay, RelayStatus } from '../api/relay.ts'
+import { POLICY_RECHECK_MS } from '../claims/retention.ts'
 import type { Applied, EventRecorder, KubeClient, ReconcileContext, ReconcileResult } from '../kube/contract.ts'
 import { isApiError, isConflict } from '../kube/errors.ts'
 import { Expectations } from '../kube/expectations.ts'
@@ -203,6 +204,7 @@ function nextOf(observed: Observed, plan: Plan, softAfterMs: number | undefined)
     until(meshDueMs(observed)),
     keysRetryMs(observed),
     refusalRetryMs(observed),
+    observed.homePolicies.size > 0 ? POLICY_RECHECK_MS : undefined,
     tlsProblem && config.refusedRetryMs,
     pods.size < (statefulSet?.spec?.replicas ?? 0) ? MISSING_PODS_MS : undefined,
     ...[...unreachableSinceMs.values()]

@@ -2,11 +2,12 @@
 // The status of a relay: its pods as rooms need them, and conditions that say what is wrong and what to do. Pure.
 
 import type { MeshInfo } from '@nestri/protocol'
-import { mergeConditions, timestamp, withSentence } from '../api/conditions.ts'
+import { conditionOf, mergeConditions, timestamp, withSentence } from '../api/conditions.ts'
 import type { Finding } from '../api/conditions.ts'
 import { relayFinding } from '../api/relay-reasons.ts'
 import { relayNames, relaySelector, runnerUrl } from '../api/relay.ts'
 import type { Relay, RelayPodStatus, RelayStatus } from '../api/relay.ts'
+import { homesRetained } from '../claims/retention.ts'
 import type { KubeObject, Pod } from '../kube/objects.ts'
 import { APPLIED_HASH } from '../kube/server-side-apply.ts'
 import { targetOf } from '../relay-pods/pod-ref.ts'
@@ -63,9 +64,16 @@ function findingsOf(observed: Observed, plan: Plan): Finding[] {
     ...[meshReady(observed) ?? []].flat(),
     degraded(observed),
     lastingAddress(observed),
+    ...retention(observed),
   ]
   const isRefused = observed.refusals.some(({ leaving }) => !leaving)
   return [...findings, ...readiness(findings, isRefused)]
+}
+
+/** The condition appears with the namespace's first home. */
+function retention({ relay: { metadata, status }, homePolicies }: Observed): Finding[] {
+  const applies = homePolicies.size > 0 || conditionOf(status?.conditions, 'HomesRetained') !== undefined
+  return applies ? [homesRetained(homePolicies, metadata.namespace ?? '')] : []
 }
 
 /** The address of a ready pod, else the one that the first pod will have. */
@@ -148,7 +156,8 @@ function addressAssigned(observed: Observed, { exposures }: Plan): Finding {
   const { relay, refusals } = observed
   const page = pageAddressOf(observed)
   const { name, namespace = '' } = relay.metadata
-  const refused = refusals.find((one) => one.kind === 'Service' && (one.name !== name || page !== undefined))
+  const hasPage = relay.spec.exposure.page !== undefined
+  const refused = refusals.find((one) => one.kind === 'Service' && (one.name !== name || hasPage))
   if (refused !== undefined) {
     const { name: service, detail } = refused
     const remedy = detail.includes('provided port')

@@ -113,6 +113,7 @@ export function observed(relay: Relay, change: Partial<Observed> = {}): Observed
     unreachableSinceMs: new Map(),
     tlsProblem: undefined,
     podRefusal: undefined,
+    homePolicies: new Map(),
     refusals: [],
     ...change,
   }

@@ -44,6 +44,7 @@ export async function startRelayOperator(server: ApiServer, options: RelayOperat
     configMaps: kube.informer(resources.configMaps, managed),
     podDisruptionBudgets: kube.informer(resources.podDisruptionBudgets, managed),
     networkPolicies: kube.informer(resources.networkPolicies, managed),
+    claims: kube.informer(resources.persistentVolumeClaims, managed),
     nodes: kube.informer(resources.nodes),
   }
   const keys = createRelayKeys({ client, clock: systemClock, settleSeconds: 2 })
