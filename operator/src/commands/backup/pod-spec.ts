@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// The pod through which a command reaches a volume. It passes Pod Security `restricted`, has no API token, and listens
+// on no port. Pure.
+
+import { sessionSpec } from '@nestri/room'
+import { HOME_LABEL, MANAGED_BY } from '../../api/labels.ts'
+import { podAccount, podMetadata } from '../../api/pod-parts.ts'
+import { ROOMS } from '../../api/room.ts'
+import type { Deployment, Node, PersistentVolumeClaim } from '../../kube/objects.ts'
+import { placementOf } from '../../library/home-job-pod.ts'
+import { homeRoom } from '../../library/home-room.ts'
+import { podUser, savesClaim } from '../../room/children/pod.ts'
+import { DEFAULT_ROOM_CONFIG } from '../../room/state/config.ts'
+import type { PodSettings } from './format.ts'
+import { gamesIn, ofType } from './kinds.ts'
+import type { Saved } from './kinds.ts'
+
+export const NAME_LABEL = 'app.kubernetes.io/name'
+export const CONTAINER = 'files'
+export const MOUNT_PATH = '/volume'
+/** The pod ends, and frees the volume, after a whole period without this command. */
+export const HEARTBEAT = { script: 'touch /tmp/alive', periodSeconds: 60 }
+
+export interface PodContext {
+  job: 'nestri-backup' | 'nestri-restore'
+  namespace: string
+  settings: PodSettings
+  /** Their rooms and games say where volumes belong. */
+  objects: readonly Saved[]
+  nodes: Node[]
+}
+
+/** How the chart's Deployment of operator or portal runs their image. Without one, the defaults and no image. */
+export function settingsOf(deployment: Deployment | undefined): PodSettings {
+  const {
+    containers = [],
+    imagePullSecrets = [],
+    nodeSelector,
+    securityContext,
+  } = deployment?.spec?.template.spec ?? {}
+  const { image = '', imagePullPolicy = 'IfNotPresent' } = { ...containers[0] }
+  return {
+    homeJobImage: image,
+    imagePullPolicy: imagePullPolicy as PodSettings['imagePullPolicy'],
+    imagePullSecrets: imagePullSecrets.flatMap(({ name }) => name ?? []),
+    imageArchitecture: nodeSelector?.['kubernetes.io/arch'] ?? '',
+    platformIds: securityContext !== undefined && securityContext.runAsUser === undefined,
+  }
+}
+
+/**
+ * The pod, for a create.
+ * @param nodeName of a game that has the volume mounted
+ */
+export function renderVolumePod(context: PodContext, claim: PersistentVolumeClaim, nodeName?: string): Saved {
+  const { job, namespace, settings, objects, nodes } = context
+  const config = { ...DEFAULT_ROOM_CONFIG, ...settings }
+  const { name: claimName, labels: claimLabels } = claim.metadata
+  const games = gamesIn(objects)
+  const room =
+    ofType(ROOMS, objects).find((one) => savesClaim(one) === claimName) ??
+    homeRoom({ metadata: { name: '' }, spec: {} }, claimLabels?.[HOME_LABEL] ?? '', games[0])
+  const gameTolerations = games.flatMap(({ spec }) => sessionSpec(spec).scheduling.tolerations)
+  // The operator starts no game on a home while a pod with its label has it.
+  const labels = { [NAME_LABEL]: job, ...(nodeName === undefined && { 'app.kubernetes.io/managed-by': MANAGED_BY }) }
+  const container = {
+    name: CONTAINER,
+    image: config.homeJobImage,
+    imagePullPolicy: config.imagePullPolicy,
+    command: ['sh', '-c', `trap exit TERM; while sleep ${HEARTBEAT.periodSeconds} & wait; rm /tmp/alive; do :; done`],
+    resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '1', memory: '512Mi' } },
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] }, readOnlyRootFilesystem: true },
+    volumeMounts: [
+      { name: 'volume', mountPath: MOUNT_PATH, readOnly: job === 'nestri-backup' },
+      { name: 'tmp', mountPath: '/tmp' },
+    ],
+  }
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: {
+      namespace,
+      name: '',
+      generateName: `${job}-`,
+      ...podMetadata(room.spec.pod, { labels, annotations: {} }),
+    },
+    spec: {
+      restartPolicy: 'Never',
+      terminationGracePeriodSeconds: 2,
+      ...podAccount(undefined),
+      enableServiceLinks: false,
+      imagePullSecrets: config.imagePullSecrets.map((name) => ({ name })),
+      ...placementOf({ room, isBound: Boolean(claim.spec?.volumeName), gameTolerations, nodes, config }),
+      nodeName,
+      securityContext: { ...podUser(config), seccompProfile: { type: 'RuntimeDefault' } },
+      containers: [container],
+      volumes: [
+        { name: 'volume', persistentVolumeClaim: { claimName } },
+        { name: 'tmp', emptyDir: {} },
+      ],
+    },
+  }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+// Opens volumes one by one, each through a short-lived pod.
+
+import { pause, waitFor } from '@nestri/runtime'
+import { keyOf, resources, resourceType } from '../../kube/objects.ts'
+import type { KubeObject, PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
+import { podWarning } from '../../kube/pod-events.ts'
+import { execInPod } from '../../kube/user/pod-exec.ts'
+import { isTerminal } from '../../room/state/observed.ts'
+import type { Connection } from '../connect.ts'
+import type { PodSettings } from './format.ts'
+import { listIfAllowed, ofType } from './kinds.ts'
+import type { Saved } from './kinds.ts'
+import { CONTAINER, HEARTBEAT, MOUNT_PATH, NAME_LABEL, renderVolumePod, settingsOf } from './pod-spec.ts'
+import type { PodContext } from './pod-spec.ts'
+import { say } from './report.ts'
+import { runScript } from './volume-files.ts'
+import type { Shell } from './volume-files.ts'
+
+/** Enough for a cloud to make a disk, and for a node to pull the image. */
+const START_WITHIN_MS = 5 * 60_000
+const EXPLAIN_EVERY_MS = 10_000
+const POLL_MS = 300
+const HEARTBEATS_PER_PERIOD = 4
+const REVIEWS = resourceType<KubeObject & { status: { allowed: boolean } }>(
+  'authorization.k8s.io/v1',
+  'SelfSubjectAccessReview',
+  'selfsubjectaccessreviews',
+  { namespaced: false },
+)
+
+export interface OpenVolume extends AsyncDisposable {
+  shell: Shell
+}
+
+/**
+ * How the operator's image runs here: as in this namespace, else as in another, else as `recorded`.
+ * @param image the user's choice
+ */
+export async function findPodSettings(
+  connection: Connection,
+  live: readonly Saved[],
+  image: string | undefined,
+  recorded?: PodSettings,
+): Promise<PodSettings> {
+  const deployment =
+    ofType(resources.deployments, live).find(({ metadata }) =>
+      /^nestri-(operator|portal)$/.test(metadata.labels?.[NAME_LABEL] ?? ''),
+    ) ?? (await listIfAllowed(connection, resources.deployments, `${NAME_LABEL}=nestri-operator`))?.[0]
+  return { ...settingsOf(deployment), ...(deployment === undefined && recorded), ...(image && { homeJobImage: image }) }
+}
+
+export class VolumePods {
+  readonly #connection: Connection
+  readonly #context: PodContext
+
+  constructor(connection: Connection, context: Omit<PodContext, 'namespace' | 'nodes'>) {
+    this.#connection = connection
+    this.#context = { ...context, namespace: connection.namespace, nodes: [] }
+  }
+
+  /**
+   * Call it once before `open`. It removes the pods that an interrupted command has left.
+   * @throws if no volume could be opened
+   */
+  async prepare(): Promise<void> {
+    const { kube, namespace, signal } = this.#connection
+    const { job, settings } = this.#context
+    if (settings.homeJobImage === '')
+      throw new Error("no operator was found; install the chart, or name the operator's image with --image")
+    for (const [verb, subresource] of [
+      ['create', ''],
+      ['get', 'exec'],
+      ['create', 'exec'],
+    ]) {
+      const spec = { resourceAttributes: { namespace, verb, resource: 'pods', subresource } }
+      const review = { apiVersion: 'authorization.k8s.io/v1', kind: REVIEWS.kind, metadata: { name: '' }, spec }
+      if (!(await kube.client.create(REVIEWS, review, signal)).status.allowed)
+        throw new Error(`you may not ${verb} pods${subresource && `/${subresource}`} in namespace ${namespace}`)
+    }
+    this.#context.nodes = (await listIfAllowed(this.#connection, resources.nodes)) ?? []
+    const areGone = async (): Promise<boolean> => {
+      const pods = await kube.client.list(resources.pods, { namespace, labelSelector: `${NAME_LABEL}=${job}`, signal })
+      // Two backups can run at once, but an earlier restore must not write any more.
+      const left = pods.filter((pod) => job === 'nestri-restore' || isTerminal(pod))
+      for (const pod of left) await kube.client.delete(resources.pods, keyOf(pod), { signal })
+      return left.every(isTerminal)
+    }
+    await waitFor(areGone, {
+      what: `the end of the earlier pods ${job}-*`,
+      deadlineMs: START_WITHIN_MS,
+      everyMs: 1_000,
+      signal,
+    })
+  }
+
+  /** The pod that `open` would create. */
+  render(claim: PersistentVolumeClaim, nodeName?: string): Saved {
+    return renderVolumePod(this.#context, claim, nodeName)
+  }
+
+  /** The other pods that have the claim, or are about to. */
+  async usersOf({ metadata: { name } }: PersistentVolumeClaim): Promise<Pod[]> {
+    const { kube, namespace, signal } = this.#connection
+    const labelSelector = `${NAME_LABEL}!=${this.#context.job}`
+    return (await kube.client.list(resources.pods, { namespace, labelSelector, signal })).filter(
+      (pod) => !isTerminal(pod) && pod.spec?.volumes?.some((one) => one.persistentVolumeClaim?.claimName === name),
+    )
+  }
+
+  /** @throws with the cause if the pod does not start */
+  async open(claim: PersistentVolumeClaim, nodeName?: string): Promise<OpenVolume> {
+    const { kube, access, signal } = this.#connection
+    await using stack = new AsyncDisposableStack()
+    const pod = await kube.client.create(resources.pods, this.render(claim, nodeName), signal)
+    // If this fails, the pod ends by itself.
+    stack.defer(async () => await kube.client.delete(resources.pods, keyOf(pod)).catch(() => undefined))
+    await this.#untilRunning(pod, claim.metadata.name)
+    const target = { ...keyOf(pod), container: CONTAINER }
+    const shell: Shell = async (script, ...args) =>
+      await execInPod(
+        access,
+        target,
+        ['sh', '-ec', `export LC_ALL=C.UTF-8; cd ${MOUNT_PATH}\n${script}`, 'sh', ...args],
+        signal,
+      )
+    const beat = (): void => void runScript(shell, HEARTBEAT.script).catch(() => undefined)
+    stack.use(setInterval(beat, (HEARTBEAT.periodSeconds * 1_000) / HEARTBEATS_PER_PERIOD))
+    const opened = stack.move()
+    return { shell, [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
+  }
+
+  async #untilRunning(created: Pod, claim: string): Promise<void> {
+    const { kube, signal } = this.#connection
+    const startMs = performance.now()
+    let [cause, explainedMs] = ['', startMs]
+    while (performance.now() - startMs < START_WITHIN_MS) {
+      const pod = await kube.client.get(resources.pods, keyOf(created), signal)
+      if (pod === undefined || isTerminal(pod))
+        throw new Error(`its pod has ended early. ${pod?.status?.message ?? ''}`.trim())
+      if (pod.status?.phase === 'Running') return
+      if (performance.now() - explainedMs > EXPLAIN_EVERY_MS) {
+        explainedMs = performance.now()
+        const { message = cause } = (await podWarning(kube.client, pod, signal)) ?? {}
+        if (message !== cause) say(`${claim}: waiting: ${message}`)
+        cause = message
+      }
+      await pause(POLL_MS, signal)
+    }
+    throw new Error(`its pod has not started: ${cause || `see kubectl describe pvc ${claim}`}`)
+  }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// `nestri restore FILE --namespace NAME`.
+
+import { resolve } from 'node:path'
+import { backupFileOf, freeDiskOf, parseCommand } from '@nestri/cli'
+import { Reserve } from '@nestri/homes/backup'
+import { printable, runApp, standardOutput } from '@nestri/runtime'
+import { reasonOf, say } from './backup/report.ts'
+import { readCommandConfig } from './config.ts'
+import { withCluster } from './connect.ts'
+import { Archive } from './restore/archive.ts'
+import { openInput } from './restore/input.ts'
+import { restore } from './restore/restore.ts'
+
+/** It is restored, but something had to be left out. */
+const EXIT_INCOMPLETE = 2
+
+await runApp({ name: 'restore', logLevel: 'warn' }, async (app) => {
+  const { values, positionals } = parseCommand('restore', process.argv.slice(2))
+  const file = backupFileOf('restore', positionals)
+  const reserve = new Reserve(freeDiskOf('restore', values.limit))
+  const { workingFolder, env } = readCommandConfig()
+  let state = 'Nothing was changed.'
+  const options = {
+    replace: values.replace,
+    image: values.image,
+    storageClass: values['storage-class'],
+    isNamespaceGiven: Boolean(values.namespace),
+    workingFolder,
+    reserve,
+    onChange: (sentence: string) => void (state = sentence),
+  }
+  // Also if a signal interrupts it.
+  process.exitCode = 1
+  await withCluster(values, app, async (connection) => {
+    try {
+      // /tmp is often in memory.
+      const spool = { folder: env['TMPDIR'] || '/var/tmp', reserve }
+      await using input = await openInput(file === '-' ? file : resolve(workingFolder, file), spool, app.signal)
+      await using archive = await Archive.check(input, app.signal)
+      const { lines, warnings } = await restore(connection, archive, options)
+      standardOutput.write(`${lines.map(printable).join('\n')}\n`)
+      for (const warning of warnings) say(`Warning: ${warning}`)
+      process.exitCode = warnings.length > 0 ? EXIT_INCOMPLETE : 0
+    } catch (error) {
+      say(`${file} was not restored: ${reasonOf(error, app.signal)}. ${state}`)
+    }
+  })
+})

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// The objects that a backup stands for. A machine's backup has none, so they are made from its accounts and homes. Pure.
+
+import { homeName } from '@nestri/protocol/library'
+import * as v from 'valibot'
+import { LIBRARY_LABEL, PORTAL_FILES } from '../../api/game.ts'
+import { MANAGED_BY } from '../../api/labels.ts'
+import { relayNames, RELAYS } from '../../api/relay.ts'
+import { resources } from '../../kube/objects.ts'
+import { homeRoom } from '../../library/home-room.ts'
+import type { Library } from '../../library/home-room.ts'
+import { newClaim } from '../../room/children/saves.ts'
+import { MANIFEST_FILE, manifestSchema, OBJECTS_FOLDER } from '../backup/format.ts'
+import type { Manifest } from '../backup/format.ts'
+import { gamesIn, isMoonlightSecret, KINDS, ofType, typeOf } from '../backup/kinds.ts'
+import type { Saved } from '../backup/kinds.ts'
+import { portable } from '../backup/portable.ts'
+import { namesOf, sentence } from '../backup/report.ts'
+import type { Outcome } from '../backup/report.ts'
+import type { Archive } from './archive.ts'
+
+/** Of the chart's `portal.relay`. */
+const DEFAULT_RELAY = 'nestri'
+const MOONLIGHT_FILES = ['secret', 'tls.crt', 'tls.key']
+const objectSchema = v.looseObject({
+  apiVersion: v.string(),
+  kind: v.string(),
+  metadata: v.looseObject({ name: v.string() }),
+})
+
+export interface Backup extends Outcome {
+  /** In the order of KINDS. */
+  objects: Saved[]
+  manifest: Manifest
+}
+
+type Source = Pick<Archive, 'isCluster' | 'documents' | 'volumes'>
+
+/** @throws if the backup cannot be used for this namespace, whose objects are `live` */
+export function contentsOf(archive: Source, namespace: string, live: readonly Saved[]): Backup {
+  return archive.isCluster ? ofCluster(archive) : ofMachine(archive, namespace, live)
+}
+
+function ofCluster({ documents }: Source): Backup {
+  const read = <T>(schema: v.GenericSchema<unknown, T>, path: string): T =>
+    v.parse(v.pipe(v.string(), v.parseJson(), schema), documents.get(path)?.toString(), {
+      message: `its ${path} is damaged`,
+    })
+  const manifest = read(manifestSchema, MANIFEST_FILE)
+  const paths = [...documents.keys()].filter((path) => path.startsWith(`${OBJECTS_FOLDER}/`))
+  const byType = Map.groupBy(
+    paths.map((path): Saved => read(objectSchema, path)),
+    typeOf,
+  )
+  return {
+    objects: KINDS.flatMap((type) => byType.get(type) ?? []),
+    manifest,
+    lines: sentence('These were in use during the backup, and may lack their newest saves', manifest.inUse),
+    warnings: sentence('The backup could not read these volumes, so they are not restored', manifest.unread),
+  }
+}
+
+function ofMachine({ documents, volumes }: Source, namespace: string, live: readonly Saved[]): Backup {
+  const accounts = documents.get(`library/${PORTAL_FILES.people}`)
+  const names = [...volumes.keys()]
+    .filter((part) => part.startsWith('homes/'))
+    .map((part) => part.slice('homes/'.length))
+  const homes = names.filter((name) => v.is(homeName, name))
+  if (accounts === undefined && homes.length === 0) throw new Error('it has neither accounts nor homes')
+  const library = libraryIn(live)
+  const { name } = library.metadata
+  const games = gamesIn(live)
+  const claims = homes.map((home) => {
+    const game = games.find(({ spec }) => (spec.home.name ?? '') === (home.split('--')[1] ?? ''))
+    return newClaim(homeRoom(library, home, game))
+  })
+  return {
+    objects: [...(accounts ? [accountsSecret(name, accounts)] : []), ...moonlightSecrets(documents, live), ...claims],
+    manifest: { namespace, labels: {}, inUse: [], unread: [] },
+    lines: [
+      `The machine's people and homes now belong to the library of NestriRelay ${name}. Disable the library on the machine.`,
+      'Browsers stay signed in if the library keeps its host name. Games, and who may play them, are set on the cluster.',
+    ],
+    warnings: sentence(
+      'No home can have the name of these folders, so they are left out',
+      names.filter((one) => !homes.includes(one)),
+    ),
+  }
+}
+
+/** The relay need not exist yet. */
+function libraryIn(live: readonly Saved[]): Library {
+  const relays = ofType(RELAYS, live).filter(({ spec }) => spec.portal !== undefined)
+  if (relays.length > 1) throw new Error(`the namespace has several libraries: ${namesOf(relays).join(', ')}`)
+  const [, name = DEFAULT_RELAY] =
+    ofType(resources.deployments, live)
+      .map(({ spec }) => spec?.template.spec?.containers[0]?.args)
+      .find((args) => args?.[0] === 'portal') ?? []
+  return relays[0] ?? { metadata: { name }, spec: {} }
+}
+
+function accountsSecret(library: string, accounts: Buffer): Saved {
+  const labels = { 'app.kubernetes.io/managed-by': MANAGED_BY, [LIBRARY_LABEL]: library }
+  const metadata = { name: relayNames.portalPeople(library), labels }
+  return { apiVersion: 'v1', kind: 'Secret', metadata, data: { [PORTAL_FILES.people]: accounts.toString('base64') } }
+}
+
+/** Apps stay paired if the chart's gateway gets the machine's keys. */
+function moonlightSecrets(documents: Source['documents'], live: readonly Saved[]): Saved[] {
+  const data = Object.fromEntries(
+    MOONLIGHT_FILES.map((name) => [name, documents.get(`moonlight/${name}`)?.toString('base64') ?? '']),
+  )
+  return Object.values(data).includes('')
+    ? []
+    : live.filter(isMoonlightSecret).map((secret) => ({ ...portable(secret), data }))
+}

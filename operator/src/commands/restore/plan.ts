@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides what a restore does with each object other than claims and volumes. Keys, accounts and Nestri's own kinds
+// take the place of those that exist. Anything else is only created if it is missing. Pure.
+
+import { isDeepStrictEqual } from 'node:util'
+import { LIBRARY_LABEL } from '../../api/game.ts'
+import { RELAY_LABEL } from '../../api/labels.ts'
+import { RELAYS } from '../../api/relay.ts'
+import { ROOMS } from '../../api/room.ts'
+import { peopleIn } from '../backup/accounts.ts'
+import {
+  CLAIMS,
+  idOf,
+  isMoonlightSecret,
+  isNestriKind,
+  isOfChart,
+  isOfOperator,
+  ofType,
+  releaseOf,
+  VOLUMES,
+} from '../backup/kinds.ts'
+import type { Saved } from '../backup/kinds.ts'
+import { portable } from '../backup/portable.ts'
+
+export interface Step {
+  /** `recreate` deletes the live object first. `rebind` offers a released volume to a new claim. */
+  action: 'create' | 'update' | 'recreate' | 'rebind'
+  object: Saved
+  live?: Saved | undefined
+}
+
+/** Whether an object belongs to an installation of the chart. Helm keeps Moonlight's keys beyond that. */
+export function isOfInstallation(object: Saved): boolean {
+  return (isOfChart(object) || releaseOf(object) !== undefined) && !isMoonlightSecret(object)
+}
+
+/**
+ * The steps, in the order of `wanted`.
+ * @throws if an object is still being deleted
+ */
+export function planObjects(wanted: readonly Saved[], existing: readonly Saved[]): Step[] {
+  const byId = new Map(existing.map((object) => [idOf(object), object]))
+  const steps: Step[] = []
+  const getsKeys = ({ metadata }: Saved): boolean =>
+    steps.some(({ object }) => object.kind === 'Secret' && object.metadata.labels?.[RELAY_LABEL] === metadata.name)
+  for (const object of wanted.filter(({ kind }) => kind !== CLAIMS.kind && kind !== VOLUMES.kind)) {
+    const live = byId.get(idOf(object))
+    if (live === undefined) steps.push({ action: 'create', object })
+    else if (live.metadata.deletionTimestamp)
+      throw new Error(`${idOf(live)} is being deleted; try again when it is gone`)
+    // The operator remembers the keys of a relay for as long as that exists.
+    else if (object.kind === RELAYS.kind && getsKeys(object)) steps.push({ action: 'recreate', object, live })
+    else if (replaces(object, live))
+      steps.push({ action: live.immutable ? 'recreate' : 'update', object: withFixedFields(object, live), live })
+  }
+  return steps
+}
+
+/** The API server refuses to lower a room's access generation, or to take back what its volume has become. */
+function withFixedFields(object: Saved, live: Saved): Saved {
+  const [old, now] = ofType(ROOMS, [object, live])
+  if (old === undefined || now === undefined) return object
+  const accessGeneration = Math.max(old.spec.session.accessGeneration, now.spec.session.accessGeneration)
+  const { enabled, existingClaim, mountPath } = old.spec.storage.saves
+  const storage = { ...old.spec.storage, saves: { ...now.spec.storage.saves, enabled, existingClaim, mountPath } }
+  return { ...old, spec: { ...old.spec, storage, session: { ...old.spec.session, accessGeneration } } }
+}
+
+function replaces(object: Saved, live: Saved): boolean {
+  if (!isNestriKind(object) && !isOfOperator(object) && !isMoonlightSecret(object)) return false
+  const { spec, data } = portable(live)
+  return !isDeepStrictEqual([object.spec, object.data], [spec, data])
+}
+
+/** Whether a step needs --replace. The documents of a library that nobody has joined do not. */
+export function needsConsent({ action, live }: Step): boolean {
+  if (live === undefined || action === 'rebind') return false
+  if (!isOfOperator(live) || live.metadata.labels?.[LIBRARY_LABEL] === undefined) return true
+  try {
+    const people = peopleIn(live)
+    return people.length > 1 || people.some(({ devices }) => devices.length > 0)
+  } catch {
+    // Damaged accounts may still be repaired.
+    return true
+  }
+}
