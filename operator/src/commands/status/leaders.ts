@@ -4,20 +4,14 @@
 import { operatorEnv, parseEnv } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
 import { timeMs } from '../../api/conditions.ts'
-import { keyOf, resources, resourceType } from '../../kube/objects.ts'
-import type { KubeObject, Lease, Pod } from '../../kube/objects.ts'
+import { keyOf, resources } from '../../kube/objects.ts'
+import type { Deployment, Lease } from '../../kube/objects.ts'
 import type { Connection } from '../connect.ts'
 import { ifAllowed } from './check.ts'
 import type { Check } from './check.ts'
 
-interface Deployment extends KubeObject {
-  spec: { replicas: number; template: Pick<Pod, 'spec'> }
-  status?: { readyReplicas?: number }
-}
-
 type Verdict = Omit<Check, 'topic'>
 
-const DEPLOYMENTS = resourceType<Deployment>('apps/v1', 'Deployment', 'deployments')
 /** Where the manual and `npm run up` install the operator. It is tried if not all namespaces may be listed. */
 const USUAL_NAMESPACE = 'nestri'
 /** A leader renews its Lease, and a replica takes a released one, within 2 s. */
@@ -63,7 +57,7 @@ export async function checkPortal(
   const topic = 'portal'
   const found = await deploymentsOf('nestri-portal', connection.namespace, connection)
   if (found === 'forbidden') return { check: { topic, ...unknown('you may not list Deployments') } }
-  const portal = found.find(({ spec }) => spec.template.spec?.containers[0]?.args?.[1] === relay)
+  const portal = found.find(({ spec }) => spec?.template.spec?.containers[0]?.args?.[1] === relay)
   if (portal !== undefined)
     return { check: { topic, ...(await judge(portal, connection)) }, url: envOf(portal)['NESTRI_PORTAL_URL'] }
   const message = `NestriRelay ${relay} has spec.portal, but no portal. Set portal.enabled=true in the chart.`
@@ -80,11 +74,11 @@ async function deploymentsOf(
   { kube, signal }: Connection,
 ): Promise<Deployment[] | 'forbidden'> {
   const labelSelector = `app.kubernetes.io/name=${program}`
-  return await ifAllowed(kube.client.list(DEPLOYMENTS, { namespace, labelSelector, signal }))
+  return await ifAllowed(kube.client.list(resources.deployments, { namespace, labelSelector, signal }))
 }
 
 function envOf({ spec }: Deployment): Record<string, string | undefined> {
-  return Object.fromEntries(spec.template.spec?.containers[0]?.env?.map(({ name, value }) => [name, value]) ?? [])
+  return Object.fromEntries(spec?.template.spec?.containers[0]?.env?.map(({ name, value }) => [name, value]) ?? [])
 }
 
 function settingsOf(deployment?: Deployment): {
@@ -100,7 +94,7 @@ async function judge(deployment: Deployment, connection: Connection): Promise<Ve
   const { namespace, name } = keyOf(deployment)
   const { leaseName, leaderElection } = settingsOf(deployment)
   const ready = deployment.status?.readyReplicas ?? 0
-  const pods = `${ready} of ${deployment.spec.replicas} pods ready`
+  const pods = `${ready} of ${deployment.spec?.replicas} pods ready`
   const advice = `${pods}. Run: kubectl describe deploy/${name} -n ${namespace}`
   // Portals of earlier releases have no Lease.
   const hasLease = leaderElection && 'NESTRI_LEASE_NAME' in envOf(deployment)

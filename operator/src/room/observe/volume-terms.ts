@@ -3,15 +3,9 @@
 
 import type { KubeClient } from '../../kube/contract.ts'
 import { isApiError } from '../../kube/errors.ts'
-import { resourceType } from '../../kube/objects.ts'
-import type { KubeObject, PersistentVolumeClaim } from '../../kube/objects.ts'
+import { resources } from '../../kube/objects.ts'
+import type { PersistentVolumeClaim } from '../../kube/objects.ts'
 import type { NodeTerm } from '../state/node-terms.ts'
-
-interface Volume extends KubeObject {
-  spec: { nodeAffinity?: { required?: { nodeSelectorTerms: NodeTerm[] } } }
-}
-
-const VOLUMES = resourceType<Volume>('v1', 'PersistentVolume', 'persistentvolumes', { namespaced: false })
 
 export class VolumeTerms {
   readonly #client: KubeClient
@@ -31,8 +25,8 @@ export class VolumeTerms {
 
   async #read(name: string, signal: AbortSignal): Promise<NodeTerm[] | undefined> {
     try {
-      const volume = await this.#client.get(VOLUMES, { namespace: '', name }, signal)
-      return volume && (volume.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [])
+      const volume = await this.#client.get(resources.persistentVolumes, { namespace: '', name }, signal)
+      return volume && (volume.spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
     } catch (error) {
       // The rights of an older chart do not include volumes.
       if (isApiError(error, 'Forbidden')) return undefined
