@@ -92,6 +92,7 @@ step('the example scripts restore too, and mistakes with them lose nothing', asy
   await scene.kubectl.applyObjects(NAMESPACE, relayObject('nestri', { portal: {} }))
   await relayIs(scene, NAMESPACE, 'nestri')
   const [, advice = ''] = /kubectl (delete .*portal-people.*)/.exec(await restore().catch(String)) ?? []
+  assert.doesNotMatch(advice, /PersistentVolumeClaim/)
   await scene.kubectl.run(advice.split(' '))
   await restore()
 

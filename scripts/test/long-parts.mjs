@@ -132,6 +132,12 @@ export const parts = [
     commands: [program('images.mjs', 'runner-retroarch')],
   },
   {
+    name: 'cluster-backup',
+    group: 'library',
+    what: 'a library moves from a machine to a cluster, and is restored after its namespace is deleted',
+    commands: [program('images.mjs', 'runner-retroarch')],
+  },
+  {
     name: 'nas',
     group: 'library',
     what: 'the recipe of docs/nas.md, and what people read when a game cannot start',
