@@ -36,6 +36,7 @@ export const EXIT_USAGE = 64
 const EXIT_CONFIG = 78
 
 const FOR_SERVICE = 'For a system service, run it with sudo.'
+const ON_CLUSTER = 'For a cluster, see docs/cluster-backups.md.'
 const RESERVE = text('NAME=N', 'change how much of a disk stays free, such as free-disk=500Mi or free-disk=none')
 const JOB_IMAGE = forNamespace('IMAGE', "the image of the pods that open volumes; by default the operator's")
 const NEEDS_ROOT = 'It needs root, unless KUBECONFIG names a cluster that you have. It then uses that cluster.'
@@ -96,7 +97,7 @@ export const COMMANDS = {
     usage: ['FILE'],
     operands: { FILE: 'a .tar.gz to write, or - for standard output (docs/backups.md)' },
     options: { limit: RESERVE, ...NAMESPACE_OPTIONS, image: JOB_IMAGE, help },
-    notes: [`The library can keep running. ${FOR_SERVICE}`],
+    notes: [`The library can keep running. ${FOR_SERVICE}`, ON_CLUSTER],
     script: ['serve.mjs', 'backup'],
     program: 'local/src/backup-main',
     clusterProgram: 'operator/src/commands/backup-main',
@@ -113,7 +114,7 @@ export const COMMANDS = {
       image: JOB_IMAGE,
       help,
     },
-    notes: [`On one machine, stop the library first. ${FOR_SERVICE}`],
+    notes: [`On one machine, stop the library first. ${FOR_SERVICE}`, ON_CLUSTER],
     script: ['serve.mjs', 'restore'],
     program: 'local/src/restore-main',
     clusterProgram: 'operator/src/commands/restore-main',
