@@ -8,23 +8,12 @@ import { after } from 'node:test'
 import { IMAGE_CORES } from '@nestri/collections'
 import type { Page } from 'playwright-core'
 import { withRetroArch } from '../support/cluster/retroarch.ts'
+import { collectionObjects, colour, play, shows } from '../support/cluster/rom-play.ts'
 import { putFile, towerRom, writeRomVolume } from '../support/cluster/rom-volume.ts'
 import { openSuite, step, table } from '../support/cluster/suite.ts'
-import { look } from '../support/game-picture.ts'
 import { redPcEngineRom, redPlayStationBios } from '../support/game-roms.ts'
 import { LIBRARY_NAMESPACE, openClusterSite } from '../support/library/cluster.ts'
-import {
-  command,
-  inspect,
-  newFriend,
-  PAD,
-  sees,
-  showsGame,
-  signIn,
-  tap,
-  until,
-  urlOf,
-} from '../support/library/pages.ts'
+import { command, inspect, newFriend, PAD, sees, signIn, tap, until, urlOf } from '../support/library/pages.ts'
 
 const HERE = ['-n', LIBRARY_NAMESPACE]
 const SHARE = '/var/lib/nestri-volumes/e2e-roms'
@@ -55,57 +44,14 @@ async function reaches(reason: string, games: number) {
     await kubectl.run(['wait', 'ncol/roms', ...HERE, one, '--timeout=150s'], { timeoutMs: 160_000 })
 }
 
-/** Starts without the automatic state, so that only the battery save carries over. */
-async function play(page: Page, game: string) {
-  await page.goto(urlOf(page))
-  await until('a session', async () => (await command(page, 'play', { game, fresh: true })).code === undefined)
-  await page.goto(urlOf(page, '?play'))
-  await showsGame(page)
-}
-
 async function end(...pages: Page[]) {
   for (const page of pages) await command(page, 'end', {})
   await until('the end of the rooms', async () => (await site.countRooms()) === 0)
 }
 
-async function colour(page: Page) {
-  const [red = 0, green = 0] = await look(page, [0.5, 0.4, 0.1, 0.1])
-  return green > 150 ? 'light' : red > 150 ? 'red' : green > 40 ? 'grey' : 'black'
-}
-
-const shows = async (page: Page, wanted: string) =>
-  await until(`a ${wanted} screen`, async () => (await colour(page)) === wanted)
-
 step('500 ROMs are listed with their covers', async (t) => {
-  const common = { accessModes: ['ReadWriteMany'], storageClassName: '' }
-  const anyNode = { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'Exists' }] }
   const startMs = performance.now()
-  await kubectl.applyObjects(
-    LIBRARY_NAMESPACE,
-    {
-      apiVersion: 'v1',
-      kind: 'PersistentVolume',
-      metadata: { name: 'e2e-roms' },
-      spec: {
-        ...common,
-        capacity: { storage: '1Gi' },
-        local: { path: SHARE },
-        nodeAffinity: { required: { nodeSelectorTerms: [anyNode] } },
-      },
-    },
-    {
-      apiVersion: 'v1',
-      kind: 'PersistentVolumeClaim',
-      metadata: { name: 'nas' },
-      spec: { ...common, volumeName: 'e2e-roms', resources: { requests: { storage: '1Gi' } } },
-    },
-    {
-      apiVersion: 'nestri.io/v1alpha1',
-      kind: 'NestriCollection',
-      metadata: { name: 'roms' },
-      spec: { existingClaim: 'nas' },
-    },
-  )
+  await kubectl.applyObjects(LIBRARY_NAMESPACE, ...collectionObjects('e2e-roms', SHARE))
   await reaches('Listed', 500)
   await host.waitForFunction(() => [...document.images].filter(({ naturalWidth }) => naturalWidth >= 180).length > 4)
   t.diagnostic(`listed after ${Math.round((performance.now() - startMs) / 1_000)} s`)

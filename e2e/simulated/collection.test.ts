@@ -76,7 +76,7 @@ test('follows added and removed ROMs, and keeps a chosen title', async () => {
 
 test('names a wrong field of spec.room, and keeps the games', async () => {
   await rig.change({ room: { video: { bitrate: 1 } } })
-  assert.match(JSON.stringify(await rig.reaches('GamesRefused', 3)), /spec\.room\.video\.bitrate/)
+  assert.match(JSON.stringify(await rig.reaches('GamesRefused', 3, 20_000)), /spec\.room\.video\.bitrate/)
   await rig.change({ room: null })
 })
 

@@ -53,7 +53,12 @@ export class CollectionRig implements AsyncDisposable {
   }
 
   async startOperator(): Promise<OperatorProcess> {
-    return this.#stack.use(await startOperator(await this.api.kubeconfigFile(), { HOME_JOB_IMAGE: 'localhost/none:1' }))
+    return this.#stack.use(
+      await startOperator(await this.api.kubeconfigFile(), {
+        HOME_JOB_IMAGE: 'localhost/none:1',
+        NESTRI_RUNNER_IMAGES: 'retroarch=localhost/none:1',
+      }),
+    )
   }
 
   /** Returns when the pod is ready. */

@@ -42,7 +42,8 @@ export class ApiError extends Error {
 
   constructor(status: number, body: Partial<StatusBody>, retryAfterSeconds?: number) {
     super(body.message === undefined || body.message === '' ? `the API server answered ${status}` : body.message)
-    this.status = status
+    // An apply with an unknown field gets a 500 without a reason, which no retry cures.
+    this.status = status === 500 && this.message.includes('failed to create typed patch object') ? 400 : status
     this.reason = body.reason === undefined || body.reason === '' ? 'Unknown' : body.reason
     this.details = body.details ?? {}
     this.retryAfterSeconds = retryAfterSeconds ?? body.details?.retryAfterSeconds
