@@ -6,6 +6,7 @@ import { symlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import { applyCrds, ensureTools, startApiServer } from '@nestri/cluster'
+import { helmFor } from '../chart/helm.ts'
 import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
 import { collectionObjects } from '../support/cluster/rom-play.ts'
 import { relayObject, roomObject } from '../support/cluster/rooms.ts'
@@ -75,6 +76,38 @@ test('a restore replaces only with --replace, can be undone, and takes nothing f
   await sh(`kubectl nestri restore before-restore-play-* --replace; ${state}`, 0, /true,3/)
   await sh('kubectl nestri -n copy restore all.tgz', 2, /claim nas is not restored.*\n.*already allocated/)
   await sh('kubectl get -n copy nrl/nestri')
+})
+
+test('a restore replaces only a lost part of the chart, also if the operator has another namespace', async () => {
+  const helm = await helmFor(server)
+  const values =
+    'crds.install=false,portal.enabled=true,portal.namespace=games,moonlight.enabled=true,operator.watchNamespaces={games}'
+  const install = async (tag: string) =>
+    await helm.run([
+      'upgrade',
+      '-i',
+      'nestri',
+      `${ROOT}charts/nestri`,
+      '-n',
+      'default',
+      '--set',
+      `${values},images.tag=${tag}`,
+    ])
+  const all = '-n games deploy,sa,role,rolebinding,secret,svc,netpol'
+  const keys = 'kubectl get -n games secret/nestri-moonlight -o jsonpath={.data}'
+  await create('games', relayObject('nestri', { portal: {} }))
+  await install('first')
+  const before = await sh(`kubectl get ${all} -o name; ${keys}`)
+  await sh(
+    `kubectl nestri backup chart.tgz -n games; kubectl delete ${all} --all; kubectl nestri restore chart.tgz -n games`,
+  )
+  assert.equal(await sh(`kubectl get ${all} -o name; ${keys}`), before)
+  await sh('kubectl delete -n games secret/nestri-moonlight')
+  await install('second')
+  await sh(`kubectl nestri restore chart.tgz -n games --replace; kubectl get ${all} -o wide`, 0, /operator:second/)
+  assert.equal(await sh(`kubectl get ${all} -o name; ${keys}`), before)
+  await helm.run(['uninstall', 'nestri', '-n', 'default'])
+  await sh('kubectl nestri restore chart.tgz -n games', 2, /Install the chart/)
 })
 
 test('mistakes are named, and change nothing', async () => {
