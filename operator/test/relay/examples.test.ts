@@ -60,8 +60,9 @@ class Applied {
     const applied = new Applied(documents, world)
     for (const document of documents) {
       const path = PATHS[document.kind]
-      // No API server here knows cert-manager.
-      if (path === undefined) assert.match(document.apiVersion, /^cert-manager\.io\//)
+      // No API server here knows the kinds of cert-manager or GKE.
+      if (path === undefined)
+        assert.match(document.apiVersion, /^(cert-manager\.io|cloud\.google\.com|networking\.gke\.io)\//)
       else await applied.#post(path, document)
     }
     return applied

@@ -69,11 +69,11 @@ test('a closed network that is written with a host address keeps no room from st
 test('a room that enforces its sandbox has its policy before its pod, until it asks for the network host', async () => {
   await using world = await RoomWorld.make(server, 'own')
   await using _operator = await startOperator(server, { namespace: 'own' })
-  await world.apply('doom', { sandbox: { network: 'none', enforce: true } })
+  await world.apply('doom', { gpu: { mode: 'none' }, sandbox: { network: 'none', enforce: true } })
   await world.untilPod('doom')
   await untilOwners('own', 'NestriRoom,Pod')
   assert.match((await world.writes()).find((write) => /\b(networkpolicies|pods) /.test(write)) ?? '', /networkpolicies/)
   await world.untilReason('doom', 'Confined', 'Enforced')
-  await world.apply('doom', { sandbox: { network: 'host', enforce: true } })
+  await world.apply('doom', { gpu: { mode: 'none' }, sandbox: { network: 'host', enforce: true } })
   await untilOwners('own', '')
 })
