@@ -22,7 +22,7 @@ const HOME = server.folder
 const kubectl = (await ensureTools(['kubectl'], { assets: true })).bin('kubectl')
 const PATH = [HOME, dirname(kubectl), dirname(process.execPath), '/usr/bin'].join(':')
 const env = { HOME, PATH, KUBECONFIG: await server.kubeconfigFile(), EXAMPLES: `${ROOT}examples` }
-await symlink(`${ROOT}scripts/kubectl-nestri.mjs`, join(HOME, 'kubectl-nestri'))
+await symlink(`${ROOT}scripts/nestri/kubectl.mjs`, join(HOME, 'kubectl-nestri'))
 
 const sh = async (script: string, status = 0, pattern?: RegExp) =>
   await ends(startCommand(['sh', '-ec', script], env), status, pattern)
