@@ -33,6 +33,8 @@ const CAUSES: Partial<Record<string, WaitCause>> = {
   WaitingForHome: 'saves-on-lost-node',
 } satisfies Partial<Record<ReasonOf<(typeof STAGES)[number]>, WaitCause>>
 
+/** The space between two sentences of a condition's message. */
+export const SENTENCE_END: RegExp = /(?<=\.) (?=[A-Z])/
 /** Sentences of the catalogue that need the room or its pod, which a library deletes with the session. */
 const NEEDS_ROOM = /kubectl (annotate nr|patch nr|logs)|resume the room|by itself|spec\.suspend|^Runner \d+ of/
 const ROOM_FIELD = new RegExp(`\\bspec\\.(?=(${Object.keys(NESTRI_ROOM_DEFAULT_SPEC).join('|')})\\b)`, 'g')
@@ -55,7 +57,7 @@ export function waitCauseOf(conditions: readonly Condition[] | undefined): WaitC
 /** A session room's message as it applies to its game: with the game's fields, and without advice about the room. */
 export function adviceForGame(message: string): string {
   return message
-    .split(/(?<=\.) (?=[A-Z])/)
+    .split(SENTENCE_END)
     .filter((sentence, index) => index === 0 || !NEEDS_ROOM.test(sentence))
     .join(' ')
     .replace(/spec\.storage\.saves\.size \(.*?spec\.home\.size; /, 'spec.home.size of the game or its collection (')

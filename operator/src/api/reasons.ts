@@ -125,7 +125,7 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
     ),
     LibraryPending: fault(
       'the game library, PersistentVolumeClaim {claim}, cannot be used yet: {detail}',
-      'Run: kubectl describe pvc {claim} -n {namespace}. Create the claim (examples/library.yaml), or change spec.storage.library.existingClaim.',
+      'Run: kubectl get pvc -n {namespace}. Create the claim (examples/nas.yaml or library.yaml), or change spec.storage.library.existingClaim.',
     ),
     ClaimPending: fault(
       'the resource claim for the GPU is not there yet: {detail}',

@@ -4,6 +4,7 @@
 import { styleText } from 'node:util'
 import { wrap } from '@nestri/cli'
 import { printable } from '@nestri/runtime'
+import { SENTENCE_END } from '../../api/obstacles.ts'
 import type { Check } from './check.ts'
 import type { Report, Session } from './report.ts'
 
@@ -30,7 +31,13 @@ export function statusText(report: Report, stream: NodeJS.WriteStream): string {
       stream,
     })
     const plain = printable(text.replaceAll(/\s+/g, ' '))
-    return `${label} ${stream.isTTY ? wrap(plain, INDENT, columns) : plain}`
+    if (!stream.isTTY) return `${label} ${plain}`
+    // Each piece of advice starts a line, so that its command can be copied.
+    const sentences = level === 'ok' ? [plain] : plain.split(SENTENCE_END)
+    const [cause, ...advice] = sentences.map((sentence) => wrap(sentence, INDENT, columns))
+    return [`${label} ${cause}`, ...advice.map((one) => ' '.repeat(INDENT) + styleText('dim', one, { stream }))].join(
+      '\n',
+    )
   }
   const topics = [...Map.groupBy(checks, ({ topic }) => topic).values()]
   const playing: Row[] =
