@@ -8,7 +8,7 @@ import { after, test } from 'node:test'
 import { applyCrds, ensureTools, startApiServer } from '@nestri/cluster'
 import { helmFor } from '../chart/helm.ts'
 import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
-import { collectionObjects } from '../support/cluster/rom-play.ts'
+import { collectionObjects } from '../support/library/rom-play.ts'
 import { relayObject, roomObject } from '../support/cluster/rooms.ts'
 import { ROOT } from '../support/config.ts'
 

@@ -3,7 +3,7 @@
 
 import type { Page } from 'playwright-core'
 import { look } from '../game-picture.ts'
-import { command, showsGame, until, urlOf } from '../library/pages.ts'
+import { command, showsGame, until, urlOf } from './pages.ts'
 
 /** The static volume `name` on a folder that all nodes have, its claim `nas`, and the collection `roms` of it. */
 export function collectionObjects(name: string, path: string): object[] {
