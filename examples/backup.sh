@@ -8,9 +8,13 @@ namespace=$1
 file=$2
 ours=app.kubernetes.io/managed-by=nestri-operator
 
-# Earlier charts have no NestriCollections. A collection makes its games again.
+# Earlier charts, and roles written for them, have no NestriCollections. A collection makes its games again.
 kinds=nrl,nr,ng
-case $(kubectl get --raw /apis/nestri.io/v1alpha1) in *nestricollections*) kinds=$kinds,nestricollections ;; esac
+if answer=$(kubectl get -n "$namespace" nestricollections 2>&1); then
+  kinds=$kinds,nestricollections
+elif kubectl get --raw /apis/nestri.io/v1alpha1 | grep -q nestricollections; then
+  echo "Warning: NestriCollections are left out. $answer" >&2
+fi
 resources=$(kubectl get -n "$namespace" "$kinds" -l '!nestri.io/collection' -o json)
 claims=$(kubectl get -n "$namespace" pvc -l "$ours" -o json)
 children=$(kubectl get -n "$namespace" secret,configmap,service -l "$ours,!nestri.io/room" -o json)
