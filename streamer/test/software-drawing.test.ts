@@ -61,3 +61,10 @@ for (const [game, command, renderer, waits] of CASES) {
     assert.ok(waits ? ratio > 0.6 && ratio < 1.5 : ratio > 1.5, stdout)
   })
 }
+
+test('a game can ask for the screensaver without a display, as RetroArch 1.20 does', () => {
+  const input = `void* XOpenDisplay(char*); int XScreenSaverQueryExtension(void*, int*, int*);
+int main() { int base; return XScreenSaverQueryExtension(0, &base, &base) || !XScreenSaverQueryExtension(XOpenDisplay(0), &base, &base); }`
+  execFileSync('cc', ['-xc', '-', '-o', 'screensaver', '-l:libXss.so.1', '-l:libX11.so.6'], { cwd, input })
+  assert.equal(spawnSync('./screensaver', { cwd, env: environmentOf(runner.pidOf('game')) }).status, 0)
+})

@@ -129,6 +129,11 @@ int updateWindow(int (*real)(Surface), Surface window) {
   return result;
 }
 
+/// If RetroArch 1.20 draws with SDL, it passes a display that it has not opened, and crashes. No setting avoids that.
+int queryScreensaver(int (*real)(void*, int*, int*), void* display, int* firstEvent, int* firstError) {
+  return display == nullptr ? 0 : real(display, firstEvent, firstError);
+}
+
 }  // namespace
 
 const Hook sdlHooks[] = {
@@ -138,6 +143,7 @@ const Hook sdlHooks[] = {
     {"SDL_RenderSetVSync", Wrappers<setVsync>::wrap},
     {"SDL_RenderPresent", Wrappers<present>::wrap},
     {"SDL_UpdateWindowSurface", Wrappers<updateWindow>::wrap},
+    {"XScreenSaverQueryExtension", Wrappers<queryScreensaver>::wrap},
     {},
 };
 
@@ -164,6 +170,10 @@ EXPORT int SDL_RenderPresent(Surface renderer) {
 
 EXPORT int SDL_UpdateWindowSurface(Surface window) {
   return Wrappers<updateWindow>::callLinked(__func__, window);
+}
+
+EXPORT int XScreenSaverQueryExtension(void* display, int* firstEvent, int* firstError) {
+  return Wrappers<queryScreensaver>::callLinked(__func__, display, firstEvent, firstError);
 }
 
 }  // namespace nestri::drawing
