@@ -25,7 +25,7 @@ Dlsym realDlsym() {
 }
 
 const Hook* hookOf(const char* name) {
-  for (const Hook* hook = name[0] == 'S' ? sdlHooks : openGlHooks; hook->name != nullptr; ++hook) {
+  for (const Hook* hook = name[0] == 'S' || name[0] == 'X' ? sdlHooks : openGlHooks; hook->name != nullptr; ++hook) {
     if (strcmp(hook->name, name) == 0)
       return hook;
   }
