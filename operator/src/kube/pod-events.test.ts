@@ -25,6 +25,7 @@ test('reports the newest failed mount, without its command line and not the time
 })
 
 test('ignores warnings that the pod has overcome', () => {
+  assert.equal(warningOf(['AlreadyMountedVolume', 'The requested fsGroup is 1000']), undefined)
   assert.equal(warningOf(['Scheduled'], ['FailedScheduling', 'no node']), undefined)
   assert.equal(warningOf(['FailedMount', 'off'], ['Pulling'], ['DNSConfigForming', 'too many']), undefined)
 })

@@ -16,21 +16,22 @@ export interface PodWarning {
   message: string
 }
 
-/** The events of a start, stage by stage. Their times cannot order them: they have seconds, from several clocks. */
+/**
+ * The events of a start, stage by stage. Their times cannot order them: they have seconds, from several clocks. The
+ * kubelet goes on after other warnings, such as AlreadyMountedVolume and DNSConfigForming.
+ */
 const STAGES = [
   ['FailedScheduling'],
-  ['Scheduled', 'FailedAttachVolume'],
-  ['FailedMount', 'FailedMapVolume'],
-  ['FailedCreatePodSandBox'],
-  ['Pulling', 'Pulled', 'Created', 'Started'],
+  ['Scheduled', 'FailedAttachVolume', 'NetworkNotReady', 'FailedCreatePodContainer', 'FailedValidation'],
+  ['FailedMount', 'FailedMapVolume', 'FailedMountOnFilesystemMismatch'],
+  ['FailedPrepareDynamicResources', 'FailedCreatePodSandBox'],
+  ['Pulling', 'Pulled', 'Created', 'Started', 'Failed', 'BackOff', 'InspectFailed', 'ErrImageNeverPull'],
 ]
-/** The kubelet goes on after these warnings. */
-const HARMLESS = new Set(['DNSConfigForming', 'MissingClusterDNS', 'FailedToRetrieveImagePullSecret'])
 /** Follows the event that has the cause. */
 const MOUNT_TIMEOUT = /^Unable to attach or mount volumes/
 const MAX_MESSAGE_CHARS = 500
 
-/** The newest warning of a pod that still applies. Undefined if there is none, or if events may not be listed. */
+/** The newest warning that keeps a pod from starting. Undefined if there is none, or if events may not be listed. */
 export async function podWarning(
   client: Pick<KubeClient, 'list'>,
   pod: KubeObject,
@@ -56,10 +57,9 @@ export async function podEvents(
 /** The newest warning among one pod's events, without those of stages that the pod has passed. Pure. */
 export function newestWarning(events: readonly LegacyEvent[]): PodWarning | undefined {
   const isVague = ({ message = '' }: LegacyEvent): boolean => MOUNT_TIMEOUT.test(message)
-  const reached = Math.max(...events.filter((event) => !isVague(event)).map(stageOf))
+  const reached = Math.max(0, ...events.filter((event) => !isVague(event)).map(stageOf))
   const [newest] = events
-    .filter(({ type, reason = '' }) => type === 'Warning' && !HARMLESS.has(reason))
-    .filter((event) => stageOf(event) === -1 || stageOf(event) >= reached)
+    .filter((event) => event.type === 'Warning' && stageOf(event) >= reached)
     .toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)) || lastSeenMs(b) - lastSeenMs(a))
   return newest && { reason: newest.reason ?? '', message: summary(newest.message ?? '') }
 }

@@ -47,11 +47,13 @@ export class SlowStarts {
     const slowAtMs = (scheduledAtMs(pod) ?? 0) + USUAL_START_MS
     if (this.#clock.unixMs() < slowAtMs) return { checkAtMs: slowAtMs }
     const events = (await podEvents(this.#client, pod, signal)) ?? []
-    const warning = newestWarning(events)
+    const isBeforeImage = events.length > 0 && !hasReachedImage(events)
+    // Later faults are in the pod's status, which also shows when they are over.
+    const warning = isBeforeImage ? newestWarning(events) : undefined
     return {
       warning,
       failedClaim: warning && (await this.#claimNamedIn(warning.message, room, signal)),
-      isBeforeImage: events.length > 0 && !hasReachedImage(events),
+      isBeforeImage,
       checkAtMs: this.#clock.unixMs() + RECHECK_MS,
     }
   }
