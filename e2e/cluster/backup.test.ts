@@ -42,6 +42,17 @@ stack.defer(async () => {
 const { browser } = stack.use(await viewerPlace(cluster))
 const cookies = { host: [] as Cookie[], ada: [] as Cookie[] }
 let url = ''
+let isOnTrack = true
+
+/** A step that needs all earlier ones. */
+function stage(title: string, work: Parameters<typeof step>[1]): void {
+  step(title, async (t) => {
+    if (!isOnTrack) return t.skip('an earlier step failed')
+    isOnTrack = false
+    await work(t)
+    isOnTrack = true
+  })
+}
 
 async function deleteEverything(): Promise<void> {
   const volumes = await field('pv', `.items[?(@.spec.claimRef.namespace=="${NAMESPACE}")].metadata.name`)
@@ -95,7 +106,7 @@ async function measured(...args: string[]): Promise<string> {
   return `${args[0]}: ${Math.round(peakMiB)} MiB, ${Math.round((performance.now() - startMs) / 1_000)} s`
 }
 
-step('a friend saves in a ROM on one machine, which is backed up', async () => {
+stage('a friend saves in a ROM on one machine, which is backed up', async () => {
   const prepare = async (home: string) => await putFile(home, 'roms/gb/Tower.gb', rememberingRom())
   await using site = await openMachineSite({ games: [], prepare })
   const host = await signIn(site.browser, site.hostLink)
@@ -115,7 +126,7 @@ step('a friend saves in a ROM on one machine, which is backed up', async () => {
   await ends(startCommand([...NESTRI, 'backup', join(env.HOME, 'machine.tar.gz')], { ...env, HOME: site.home }), 0)
 })
 
-step('she is signed in on the cluster, and the ROM continues under another path', async () => {
+stage('she is signed in on the cluster, and the ROM continues under another path', async () => {
   await putFile(join(cluster.root, SHARE), 'ROMs/gameboy/Tower (Europe).gb', rememberingRom())
   await install(suite, VALUES)
   await kubectl('label', 'namespace', NAMESPACE, '--overwrite', 'pod-security.kubernetes.io/enforce=restricted')
@@ -135,7 +146,7 @@ step('she is signed in on the cluster, and the ROM continues under another path'
   assert.match(await field('nrl/nestri', '.status.conditions'), /would delete the saved games in ada-home, doom-saves/)
 })
 
-step('one command brings back the deleted namespace with a home of 2 GiB, also after an interruption', async (t) => {
+stage('one command brings back the deleted namespace with a home of 2 GiB, also after an interruption', async (t) => {
   // The random part alone is larger than the command's memory.
   const large = await inVolume('ada-home', '(head -c 384M /dev/urandom; yes | head -c 1664M) >large; cksum large')
   await inVolume('doom-saves', 'echo level 9 >save')
@@ -164,7 +175,7 @@ step('one command brings back the deleted namespace with a home of 2 GiB, also a
   await adaHasHerSave(true)
 })
 
-step('Helm upgrades the restored release, and --replace takes over a new library and keeps what it had', async () => {
+stage('Helm upgrades the restored release, and --replace takes over a new library and keeps what it had', async () => {
   await kubectl('delete', 'nrl/nestri', '--cascade=foreground')
   await kubectl('delete', 'secret/nestri-portal-people', 'configmap/nestri-portal-sessions')
   await suite.kubectl.applyObjects(NAMESPACE, RELAY)
@@ -176,7 +187,7 @@ step('Helm upgrades the restored release, and --replace takes over a new library
   await adaHasHerSave(true)
 })
 
-step("a released machine's backup is restored from a pipe", async () => {
+stage("a released machine's backup is restored from a pipe", async () => {
   const file = `${ROOT}e2e/released/eb24aa4/services/backup.tar.gz`
   await ends(
     startCommand(['sh', '-c', 'cat "$0" | "$@"', file, ...NESTRI, 'restore', '-', '-n', NAMESPACE, '--replace'], env),
