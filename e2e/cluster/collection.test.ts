@@ -11,7 +11,7 @@ import { withRetroArch } from '../support/cluster/retroarch.ts'
 import { collectionObjects, colour, play, shows } from '../support/library/rom-play.ts'
 import { putFile, towerRom, writeRomVolume } from '../support/cluster/rom-volume.ts'
 import { openSuite, step, table } from '../support/cluster/suite.ts'
-import { redPcEngineRom, redPlayStationBios } from '../support/game-roms.ts'
+import { blankTrack, redPcEngineRom, redPlayStationBios } from '../support/game-roms.ts'
 import { LIBRARY_NAMESPACE, openClusterSite } from '../support/library/cluster.ts'
 import { command, inspect, newFriend, PAD, sees, signIn, tap, until, urlOf } from '../support/library/pages.ts'
 
@@ -91,7 +91,7 @@ step('two people play one ROM at once, confined to it, and keep their own saves'
 
 step('added games appear, and a disc plays once its BIOS is there', async () => {
   await putFile(volume, 'ROMs/pcengine/Red: "Card" $(HOME).pce', redPcEngineRom())
-  await putFile(volume, 'ROMs/psx/Saga (USA).bin', Buffer.alloc(2_352 * 300))
+  await putFile(volume, 'ROMs/psx/Saga (USA).bin', blankTrack())
   await putFile(
     volume,
     'ROMs/psx/Saga (USA).cue',

@@ -111,3 +111,17 @@ export function redPlayStationBios(): Buffer {
   for (const [at, word] of program.entries()) bios.writeUInt32LE(word, at * 4)
   return bios
 }
+
+/** A MODE2/2352 track without files. Each sector is the descriptor of an empty ISO 9660 volume. */
+export function blankTrack(): Buffer {
+  const sector = Buffer.alloc(2_352)
+  assemble('00 ffffffffffffffffffff 00', '000000 02').copy(sector)
+  sector.write('\x01CD001', 24)
+  let checksum = 0
+  for (const byte of sector.subarray(16, 2_072)) {
+    checksum ^= byte
+    for (let bit = 0; bit < 8; bit++) checksum = (checksum >>> 1) ^ (checksum & 1 ? 0xd8018001 : 0)
+  }
+  sector.writeInt32LE(checksum, 2_072)
+  return Buffer.alloc(300 * sector.length, sector)
+}
