@@ -28,12 +28,7 @@ export interface Resource {
 }
 
 /** The text of docs/configuration.md. */
-export function generateConfiguration({
-  room,
-  relay,
-  game,
-  collection,
-}: Record<'room' | 'relay' | 'game' | 'collection', Resource>): string {
+export function generateConfiguration(resources: Record<'room' | 'relay' | 'game' | 'collection', Resource>): string {
   return `<!-- Generated from crds/ and packages/protocol/src/env/ by npm run generate; do not edit. -->
 # Configuration
 
@@ -52,7 +47,7 @@ export function generateConfiguration({
 Typing errors are found. \`kubectl\` refuses unknown fields, and a program refuses unknown names that start with
 \`NESTRI_\`. It lists every wrong value at once and ends with status 78.
 
-${[room, relay, game, collection].map(resourceSection).join('\n\n')}
+${Object.values(resources).map(resourceSection).join('\n\n')}
 
 ## Runner
 

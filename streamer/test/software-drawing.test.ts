@@ -66,5 +66,5 @@ test('a game can ask for the screensaver without a display, as RetroArch 1.20 do
   const input = `void* XOpenDisplay(char*); int XScreenSaverQueryExtension(void*, int*, int*);
 int main() { int base; return XScreenSaverQueryExtension(0, &base, &base) || !XScreenSaverQueryExtension(XOpenDisplay(0), &base, &base); }`
   execFileSync('cc', ['-xc', '-', '-o', 'screensaver', '-l:libXss.so.1', '-l:libX11.so.6'], { cwd, input })
-  assert.equal(spawnSync('./screensaver', { cwd, env: environmentOf(runner.pidOf('game')) }).status, 0)
+  assert.equal(spawnSync(`${cwd}/screensaver`, { env: environmentOf(runner.pidOf('game')) }).status, 0)
 })
