@@ -70,7 +70,8 @@ function graphicsOf({ name, type, renderer, cpuReason }: NonNullable<Room['statu
 
 function failureOf(conditions: Conditions): { detail?: string; hint: string } {
   const cause = causeText(waitCauseOf(conditions))
-  return { ...(cause && { detail: cause.text }), hint: adviceOf(conditions) }
+  // The host's page shows the detail of a failure too.
+  return { ...(cause && { detail: cause.text.replace(/ Tell the host\.$/, '') }), hint: adviceOf(conditions) }
 }
 
 function waitOf(conditions: Conditions, position: number | undefined): RoomStatus {

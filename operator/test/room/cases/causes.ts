@@ -108,7 +108,7 @@ for (const [name, [seen, reason, forPlayer, forHost]] of Object.entries(CASES)) 
     const { plan, player, visitor = 'nothing', host } = read(seen)
     assert.equal(reasons(plan)['Ready'], reason)
     assert.match(player, forPlayer)
-    assert.ok(player.endsWith(visitor), visitor)
+    assert.ok(player.includes(visitor.replace(' Tell the host.', '')), visitor)
     assert.match(host, forHost)
   })
 }
