@@ -14,13 +14,14 @@ import { after } from 'node:test'
 import { createServer } from 'node:tls'
 import { promisify } from 'node:util'
 import { issue, makeCa } from '@nestri/cluster'
+import type { Page } from 'playwright-core'
 import { blocksOf, commandsOf, standInDefinition } from '../chart/document.ts'
 import { openBrowser } from '../support/browser.ts'
 import { withRetroArch } from '../support/cluster/retroarch.ts'
 import { writeRomVolume } from '../support/cluster/rom-volume.ts'
 import { install, openSuite, step } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
-import { newFriend, pressPlay, showsGame, signIn } from '../support/library/pages.ts'
+import { command as send, newFriend, pressPlay, showsGame, signIn, until, urlOf } from '../support/library/pages.ts'
 
 /** Chromium resolves it to loopback. */
 const NAME = 'play.localhost'
@@ -39,7 +40,9 @@ const proxy = createServer({ cert, key }, (socket) =>
   pipeline(socket, connect(PAGE_NODE_PORT, suite.nodeAddress), socket, () => socket.destroy()),
 )
 await once(proxy.listen(0, '127.0.0.1'), 'listening')
+const browser = await openBrowser()
 let hostLink = ''
+let friend: Page
 
 async function shell(command = ''): Promise<string> {
   const env = { ...process.env, PATH: `${clone}:/usr/bin:/bin`, KUBECONFIG: suite.kubeconfig }
@@ -66,6 +69,7 @@ function edited(line: string): string {
 }
 
 after(async () => {
+  await browser.close()
   proxy.close()
   const homes = await field('pv', '.items[?(@.spec.storageClassName=="nestri-homes")].metadata.name')
   for (const home of homes.match(/\S+/g) ?? [])
@@ -119,9 +123,8 @@ step("the Ingress names the example's Issuer, and leads to the relay", async () 
 
 step('a friend plays a ROM over HTTPS in a protected home, and the status exits with 0', async (t) => {
   assert.ok(hostLink.startsWith(`https://${NAME}`), hostLink)
-  await using browser = await openBrowser()
   const host = await signIn(browser, hostLink, { ignoreHTTPSErrors: true })
-  const friend = await newFriend(host, 'Ada', { ignoreHTTPSErrors: true })
+  friend = await newFriend(host, 'Ada', { ignoreHTTPSErrors: true })
   await pressPlay(friend, /Tower Road 1/)
   await showsGame(friend)
   const status = await shell(commands.at(-1))
@@ -133,4 +136,18 @@ step('a friend plays a ROM over HTTPS in a protected home, and the status exits 
     (await kubectl.call(['auth', 'can-i', 'get', 'secrets', '-n', 'kube-system', asOperator])).stdout.trim(),
     'no',
   )
+})
+
+step('one command restores the deleted namespace, and the friend plays again', async () => {
+  await send(friend, 'end', {})
+  await until('the end of the game', async () => !(await field('pods', '.items[*].metadata.name')).includes('-runner'))
+  await shell(`node scripts/nestri.mjs backup ${clone}/all.tar.gz -n nestri`)
+  await shell('kubectl delete namespace nestri')
+  await shell(`node scripts/nestri.mjs restore ${clone}/all.tar.gz -n nestri`)
+  const isWell = async (): Promise<boolean> => (await shell(commands.at(-1)).catch(() => '')).includes('4 in all')
+  await until('a status without faults', isWell, 120_000)
+  assert.equal(await field('issuers', '.items[*].metadata.name'), 'letsencrypt')
+  await friend.goto(urlOf(friend))
+  await pressPlay(friend, /Tower Road 1/)
+  await showsGame(friend)
 })
