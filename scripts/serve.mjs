@@ -2,7 +2,7 @@
 // Sets up what a command's program needs, and becomes it. Without options, relay and runner take their settings from
 // variables (docs/docker.md).
 
-import { helpOf, programOf } from '../packages/cli/src/index.mjs'
+import { helpOf, nodeArgsOf, programOf } from '../packages/cli/src/index.mjs'
 import { setupOrExit } from './setup.mjs'
 import { becomeProgram, forgetSetupVariables } from './setup/become.mjs'
 import { stepsOf } from './setup/steps.mjs'
@@ -30,4 +30,4 @@ const { program = programOf(name, args), nodeArgs, goal, only = stepsOf[goal] } 
 await setupOrExit(goal, { only })
 // That command runs the set-up of the unit's program, once it has checked its arguments.
 if (name !== 'service') forgetSetupVariables()
-becomeProgram(program, args, nodeArgs)
+becomeProgram(program, args, nodeArgs ?? nodeArgsOf(program))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `nestri` runs in the Debian package and in the image, which never run the set-up. Pure.
 
-import { COMMAND_NAMES, COMMANDS, dispatch, dispatchPlugin, EXIT_USAGE, programOf } from '@nestri/cli'
+import { COMMAND_NAMES, COMMANDS, dispatch, dispatchPlugin, EXIT_USAGE, nodeArgsOf, programOf } from '@nestri/cli'
 import { RUNNER_V8_FLAGS } from '@nestri/runtime'
 import { isBuiltCommand } from './built-commands.mjs'
 
@@ -28,5 +28,7 @@ export function entryOf(words: readonly string[], { version, isImage }: { versio
 }
 
 function withProgram(program: string, args: string[], isImage: boolean): Entry {
-  return isImage && program.startsWith('operator/') ? { text: NOT_IN_IMAGE, status: EXIT_USAGE } : { program, args }
+  return isImage && program.startsWith('operator/')
+    ? { text: NOT_IN_IMAGE, status: EXIT_USAGE }
+    : { program, args, nodeArgs: nodeArgsOf(program) }
 }

@@ -4,7 +4,7 @@
 // happens to exist.
 
 import { parseArgs } from 'node:util'
-import { COMMAND_NAMES, commandOf, EXIT_USAGE } from './commands.mjs'
+import { COMMAND_NAMES, commandOf, COMMANDS, EXIT_USAGE } from './commands.mjs'
 import { dispatch } from './help.mjs'
 import { NAMESPACE_OPTIONS } from './options.mjs'
 
@@ -38,4 +38,15 @@ export function dispatchPlugin(words, { version }) {
   if ('text' in chosen || commandOf(chosen.name).options['context'] === undefined) return chosen
   // As for kubectl, an empty namespace means that of the context. A later --namespace wins.
   return { name: chosen.name, args: ['--namespace=', ...chosen.args] }
+}
+
+/**
+ * Node's options for a result of `programOf`. Backup and restore pass gigabytes through short-lived buffers, and a small
+ * young generation frees those without full collections. That saves about 35 MiB.
+ * @param {string} program
+ * @returns {string[]}
+ */
+export function nodeArgsOf(program) {
+  const streams = [COMMANDS.backup, COMMANDS.restore].some(({ clusterProgram }) => clusterProgram === program)
+  return streams ? ['--max-semi-space-size=1'] : []
 }
