@@ -17,8 +17,9 @@ import { gameObject, SMALL_ROOM } from '../support/library/site.ts'
 const VOLUME = 'e2e-game-folder'
 const ON_NODE = `/var/lib/nestri-volumes/${VOLUME}`
 const HERE = ['-n', LIBRARY_NAMESPACE]
+/** Without the mouse, whose motion would choose another slot in the menu. */
 const DOOM =
-  'chocolate-doom -iwad /usr/share/games/doom/freedoom1.wad -window -geometry 320x240 -warp 1 1 -nomonsters -savedir .'
+  'chocolate-doom -iwad /usr/share/games/doom/freedoom1.wad -window -geometry 320x240 -warp 1 1 -nomonsters -nomouse -savedir .'
 const QUEST = gameObject('quest', 'Quest', {
   room: {
     ...SMALL_ROOM,
@@ -46,6 +47,7 @@ const inGame = async (person: string, line: string): Promise<string> =>
 /** A save begins with the name that the player has typed. */
 const saveName = async (person: string): Promise<string> =>
   await inGame(person, 'head -c 24 doomsav0.dsg | tr -d "\\0"')
+const savedMap = async (person: string): Promise<string> => await inGame(person, 'od -An -tu1 -j42 -N1 doomsav0.dsg')
 const conditionOf = async (type: string, ...objects: string[]): Promise<string> =>
   await kubectl.run(['get', ...HERE, ...objects, '-o', `jsonpath={..status.conditions[?(@.type=="${type}")].message}`])
 
@@ -76,9 +78,13 @@ async function play(page: Page): Promise<void> {
   await page.locator('video').click()
 }
 
+async function press(page: Page, ...keys: string[]): Promise<void> {
+  for (const key of keys) await page.keyboard.press(key, { delay: 300 })
+}
+
 /** Saves into the first slot. Doom offers the name of the save that it finds there, and the letter is added to that. */
 async function save(page: Page, person: string, letter: string): Promise<string> {
-  for (const key of ['F2', 'Enter', `Key${letter}`, 'Enter']) await page.keyboard.press(key, { delay: 400 })
+  await press(page, 'F2', 'Enter', `Key${letter}`, 'Enter')
   await until(`the save of ${person}`, async () => (await saveName(person)).endsWith(letter))
   return await saveName(person)
 }
@@ -88,8 +94,11 @@ step("two people save at the chart's defaults, and the condition names what thes
   ada = await newFriend(scene.host, 'Ada')
   await using bob = await newFriend(scene.host, 'Bob')
   await play(ada)
+  // The cheat for another map. Every session starts on the first, so only loading leads back there.
+  await ada.keyboard.type('idclev12', { delay: 150 })
   assert.equal(await save(ada, 'ada', 'A'), 'A')
   await play(bob)
+  await bob.keyboard.type('idclev13', { delay: 150 })
   assert.equal(await save(bob, 'bob', 'B'), 'B')
   assert.equal(await inGame('ada', 'echo mine >/games/quest/config; cat ../adults/secret.rom'), 'v1')
   assert.equal(await onNas('echo $(ls quest; cat quest/config)'), 'config data movie old v1')
@@ -97,7 +106,8 @@ step("two people save at the chart's defaults, and the condition names what thes
     assert.match(await conditionOf('Confined', kind), /sandbox.network and .*folders are ignored/)
   await endAll(scene, 'ada', 'bob')
   await play(bob)
-  assert.equal(await save(bob, 'bob', 'C'), 'BC')
+  await press(bob, 'F3', 'Enter')
+  assert.deepEqual([await save(bob, 'bob', 'C'), await savedMap('bob')], ['BC', '3'])
   await endAll(scene, 'bob')
 })
 
@@ -113,7 +123,8 @@ step("once enforced, the game finds its save and the host's update, and no other
     '{"spec":{"room":{"sandbox":{"enforce":true}}}}',
   ])
   await play(ada)
-  assert.equal(await save(ada, 'ada', 'D'), 'AD')
+  await press(ada, 'F3', 'Enter')
+  assert.deepEqual([await save(ada, 'ada', 'D'), await savedMap('ada')], ['AD', '2'])
   assert.equal(
     await inGame('ada', 'echo * $(cat config data/map; wc -c <movie)'),
     `added config data doomsav0.dsg movie mine v2 ${2 ** 30}`,
