@@ -74,6 +74,14 @@ test('follows added and removed ROMs, and keeps a chosen title', async () => {
   assert.equal((await covers()).length, 2)
 })
 
+test('a renamed folder of one group is not offered to everybody', async () => {
+  await rig.change({ overrides: [{ path: 'ROMs/nes', groups: ['adults'] }] })
+  await rename(join(volume, 'ROMs/nes'), join(volume, 'ROMs/famicom'))
+  assert.match(JSON.stringify(await rig.reaches('OverrideLost', 2)), /restricts ROMs\/nes, which is not in the volume/)
+  await rig.change({ overrides: [{ path: 'ROMs/famicom', groups: ['adults'] }] })
+  await rig.reaches('Listed', 3)
+})
+
 test('names a wrong field of spec.room, and keeps the games', async () => {
   await rig.change({ room: { video: { bitrate: 1 } } })
   assert.match(JSON.stringify(await rig.reaches('GamesRefused', 3, 20_000)), /spec\.room\.video\.bitrate/)
@@ -82,7 +90,7 @@ test('names a wrong field of spec.room, and keeps the games', async () => {
 
 test('hides a game and changes groups while the volume cannot be read', async () => {
   await scanner[Symbol.asyncDispose]()
-  await rig.change({ groups: ['adults'], overrides: [{ path: 'ROMs/nes', hidden: true }] })
+  await rig.change({ groups: ['adults'], overrides: [{ path: 'ROMs/famicom', hidden: true }] })
   await rig.reaches('VolumeUnavailable', 2)
   assert.deepEqual(
     (await games()).map(({ spec }) => spec.groups),

@@ -105,6 +105,7 @@ function readiness(
       message: `a game or its cover cannot be stored: ${failure}`,
     }
   if (fault !== undefined) return fault
+  if (plan.heldBack !== undefined) return { type, status: 'False', reason: 'OverrideLost', message: plan.heldBack }
   if (writesIn(plan) > 0) return { type, status: 'Unknown', reason: 'Scanning', message: 'its games are being updated' }
   if (found !== undefined) return { type, status: 'True', reason: 'Listed', message: 'its games match the volume' }
   // A repeated scan or a new pod leaves the last result standing.

@@ -45,7 +45,8 @@ export async function writeKustomization(
     throw new Error(`${index} was not written for the collection ${name}; choose another --output`)
   const { listing, covers } = await soundScan(options)
   const overrides = new Overrides(spec.overrides)
-  const { roms, problems } = selectRoms({ stored: [], listing, overrides, otherGames: 0 })
+  const { roms, problems, heldBack } = selectRoms({ stored: [], listing, overrides, otherGames: 0 })
+  if (heldBack !== undefined) throw new Error(heldBack)
   const files = new Set<string>()
   await mkdir(output, { recursive: true })
   for (const rom of roms.filter(({ problem }) => problem === undefined)) {

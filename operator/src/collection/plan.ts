@@ -23,6 +23,7 @@ import { isOwnedBy } from '../kube/objects.ts'
 import { savesClaim } from '../room/children/pod.ts'
 import { gameName, gameSpec } from './game-spec.ts'
 import { problemLines, selectRoms } from './selection.ts'
+import type { Selection } from './selection.ts'
 
 const ROM_ANNOTATION = 'nestri.io/rom'
 
@@ -45,14 +46,12 @@ export interface GameWrite {
   hasChanged: boolean
 }
 
-export interface Plan {
+export interface Plan extends Omit<Selection, 'roms'> {
   remove: Game[]
   /** Changes come before new games, because they may take a game away from somebody. */
   write: GameWrite[]
   /** How many it has now. */
   games: number
-  leftOut: number
-  problems: string[]
 }
 
 /** An unchanged volume and spec give no writes. A game of the same name that is not the collection's stays as it is. */
@@ -63,7 +62,12 @@ export function planGames(input: PlanInput): Plan {
   const own = games.filter(isOwn)
   const overrides = new Overrides(collection.spec.overrides)
   const stored = own.flatMap((game) => storedRom(game) ?? [])
-  const { roms, leftOut, problems } = selectRoms({ stored, listing, overrides, otherGames: games.length - own.length })
+  const { roms, leftOut, heldBack, problems } = selectRoms({
+    stored,
+    listing,
+    overrides,
+    otherGames: games.length - own.length,
+  })
   const refusal = roms.some(({ isExtraCore }) => isExtraCore) ? coresRefusal(input) : undefined
   const byName = new Map(games.map((game) => [game.metadata.name, game]))
   const [unwanted, write, stuck] = [new Set(own), [] as GameWrite[], [] as VolumeRom[]]
@@ -76,7 +80,7 @@ export function planGames(input: PlanInput): Plan {
   }
   write.sort((a, b) => Number(b.hasChanged) - Number(a.hasChanged) || Number(a.isNew) - Number(b.isNew))
   const lines = problems.toSpliced(leftOut > 0 ? 1 : 0, 0, ...problemLines(stuck))
-  return { remove: [...unwanted], write, games: own.length, leftOut, problems: lines }
+  return { remove: [...unwanted], write, games: own.length, leftOut, heldBack, problems: lines }
 }
 
 function writesOf(

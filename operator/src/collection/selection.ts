@@ -18,6 +18,8 @@ export interface Selection {
   roms: VolumeRom[]
   /** ROMs beyond the library's limit. */
   leftOut: number
+  /** Why new ROMs are not offered, if there are any. */
+  heldBack: string | undefined
   /** Sentences for the administrator. That about the limit comes first. */
   problems: string[]
 }
@@ -33,14 +35,20 @@ export function isEmpty({ roms, hiddenCount }: VolumeListing): boolean {
 export function selectRoms({ stored, listing, overrides, otherGames }: SelectionInput): Selection {
   const known = new Set(stored.map(({ path }) => path))
   const rank = ({ path, problem }: VolumeRom): number => (problem === undefined ? 0 : 2) + (known.has(path) ? 0 : 1)
-  const shown = candidates(stored, listing)
-    .filter((rom) => overrides.of(rom).hidden !== true)
+  const all = candidates(stored, listing).filter((rom) => overrides.of(rom).hidden !== true)
+  const lostPath = listing?.lostPath
+  const shown = all
+    .filter(({ path }) => lostPath === undefined || known.has(path))
     .sort((a, b) => rank(a) - rank(b) || (a.path < b.path ? -1 : 1))
   const roms = shown.slice(0, Math.max(0, MAX_GAMES - otherGames))
   const surplus = shown.slice(roms.length)
   const leftOut = surplus.length + (listing?.unlistedCount ?? 0)
   const ofLimit = leftOut === 0 ? [] : [limitLine(leftOut, surplus)]
-  return { roms, leftOut, problems: [...ofLimit, ...(listing?.problems ?? [])] }
+  const heldBack =
+    shown.length === all.length
+      ? undefined
+      : `no game is added, because spec.overrides hides or restricts ${lostPath}, which is not in the volume and may have been renamed. Correct or remove that override`
+  return { roms, leftOut, heldBack, problems: [...ofLimit, ...(listing?.problems ?? [])] }
 }
 
 /** One line for all games with the same problem, since a missing core can stop thousands. */

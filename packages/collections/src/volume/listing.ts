@@ -46,6 +46,8 @@ export interface VolumeListing {
   unlistedCount: number
   /** Folders that may hold further ROMs. */
   unreadable: string[]
+  /** The path of an override that hides or restricts something that is gone. It may be back under another name. */
+  lostPath?: string | undefined
   /** False if the volume changed during the scan, which may then have missed files. */
   isSettled: boolean
   problems: string[]
@@ -98,6 +100,7 @@ export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({
   hiddenCount: count,
   unlistedCount: count,
   unreadable: v.array(v.string()),
+  lostPath: v.optional(v.string()),
   isSettled: v.boolean(),
   problems: v.pipe(v.array(text(MAX_PROBLEM_CHARS)), v.maxLength(MAX_PROBLEMS)),
 })
@@ -105,5 +108,7 @@ export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({
 export const scanRequest: v.GenericSchema<unknown, ScanRequest> = v.object({
   path: v.string(),
   coresPath: v.string(),
-  overrides: v.array(v.object({ path: v.string(), hidden: v.optional(v.boolean()) })),
+  overrides: v.array(
+    v.object({ path: v.string(), hidden: v.optional(v.boolean()), groups: v.optional(v.array(v.string())) }),
+  ),
 })

@@ -29,13 +29,14 @@ export class Overrides {
     return result
   }
 
-  /** The paths that have matched no ROM so far. */
-  get unused(): string[] {
-    return [...this.#unused].map(({ path }) => path)
+  /** Those that have matched no ROM so far. */
+  get unused(): Override[] {
+    return [...this.#unused]
   }
 }
 
-function namesOf(path: string): string[] {
+/** The names in an override's path, in the form in which they are compared. */
+export function namesOf(path: string): string[] {
   return folded(path)
     .split(/[\\/]/)
     .filter((name) => name !== '' && name !== '.')

@@ -97,6 +97,15 @@ test('a hidden ROM stays hidden behind a link, and a mistyped override is named'
   assert.deepEqual([paths, hiddenCount, problems], [[], 1, ['the override for roms/gb/typo.gb matches no game']])
 })
 
+test('a restricted path is lost if it is gone, and not if it has no games yet', async () => {
+  const files = { 'gb/renamed/a.gb': '', 'gb/Later/notes.txt': '' }
+  const lost = async (path: string, choice: object) =>
+    (await scan(files, { overrides: [{ path, ...choice }] })).lostPath
+  for (const choice of [{ hidden: true }, { groups: ['adults'] }])
+    assert.deepEqual([await lost('gb/adults', choice), await lost('gb/later/', choice)], ['gb/adults', undefined])
+  assert.equal(await lost('gb/gone.gb', { title: 'Gone' }), undefined)
+})
+
 test('the deepest override wins, and a folder gives no title', () => {
   const overrides = new Overrides([
     { path: '.', hidden: true, groups: ['all'] },

@@ -8,7 +8,7 @@ import { isAbsolute, join, relative, resolve } from 'node:path'
 import { printable } from '@nestri/runtime'
 import * as v from 'valibot'
 import { Scan } from '../read/scan.ts'
-import { titleText } from '../read/text.ts'
+import { folded, titleText } from '../read/text.ts'
 import { byCore, coreName, coreOf, readSettings } from '../roms/cores.ts'
 import type { Core } from '../roms/cores.ts'
 import { addThumbnails } from '../roms/covers.ts'
@@ -24,7 +24,7 @@ import { tilesOf } from '../roms/tiles.ts'
 import { IMAGE_CORES } from './image-cores.ts'
 import { MAX_LISTED, MAX_PROBLEM_CHARS, MAX_PROBLEMS, volumeRom } from './listing.ts'
 import type { ScanRequest, VolumeListing, VolumeRom } from './listing.ts'
-import { Overrides } from './overrides.ts'
+import { namesOf, Overrides } from './overrides.ts'
 import { VolumeDisk } from './volume-disk.ts'
 
 export interface VolumeScan {
@@ -58,18 +58,29 @@ export async function scanVolume(volume: string, request: ScanRequest): Promise<
     else scan.problems.push(`${entry.path} is skipped: ${result.issues[0].message}`)
     if (rom.cover !== undefined) covers.set(entry.path, rom.cover)
   }
-  const unused = all.length === 0 ? [] : overrides.unused.map((path) => `the override for ${path} matches no game`)
+  const unused = all.length === 0 ? [] : overrides.unused.map(({ path }) => `the override for ${path} matches no game`)
   const problems = [...new Set([...unused, ...disk.problems, ...scan.problems])]
   const { stamps } = disk
   const listing = {
     roms,
     hiddenCount: all.length - shown.length,
     unlistedCount: Math.max(0, shown.length - MAX_LISTED),
+    lostPath: await findLostPath(overrides, root, disk),
     unreadable: [...disk.unreadable].map((folder) => relative(root, folder)),
     isSettled: !(await hasChanged(stamps)),
     problems: problems.slice(0, MAX_PROBLEMS).map((problem) => problemText(problem, root)),
   }
   return { listing, covers, hasChanged: hasChanged.bind(undefined, stamps) }
+}
+
+async function findLostPath({ unused }: Overrides, root: string, disk: VolumeDisk): Promise<string | undefined> {
+  const top = await disk.list(root)
+  for (const { path } of unused.filter(({ hidden, groups = [] }) => hidden === true || groups.length > 0)) {
+    const names = namesOf(path)
+    const { files = [], folders = [] } = (top && (await disk.below(top, names.slice(0, -1).join('/')))) ?? {}
+    if (![...files, ...folders].some((name) => folded(name) === names.at(-1))) return path
+  }
+  return undefined
 }
 
 /** A core in `folder` replaces the image's core of that name. Links do not count: a game might write their targets. */
