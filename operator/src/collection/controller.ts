@@ -54,6 +54,10 @@ export function createCollectionController(options: CollectionOptions): Controll
     },
   })
   controller.watch(collections)
+  // One collection's folder may lie in another's.
+  controller.watch(collections, ({ metadata }) =>
+    [...collections.list()].map(keyOf).filter(({ namespace }) => namespace === metadata.namespace),
+  )
   controller.watch(pods, namedBy(COLLECTION_LABEL))
   // A new writer of the volume must stop its cores at once, however seldom the volume is scanned.
   const checkCores = (before: KubeObject | undefined, now: KubeObject | undefined): void => {
@@ -77,6 +81,7 @@ async function reconcile(pass: Pass, scanner: CollectionScanner): Promise<Reconc
     listing: reading.found?.listing,
     games: [...informers.games.list()].filter(isHere),
     rooms: [...informers.rooms.list()].filter(isHere),
+    collections: [...informers.collections.list()].filter(isHere),
   })
   const failure = await carryOut(plan, { ...pass, scanner: reading.found?.address })
   await writeStatus(pass, plan, readiness(collection, reading, plan, failure), reading.found !== undefined)

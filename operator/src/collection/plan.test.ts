@@ -22,8 +22,9 @@ function plan(listing: Partial<VolumeListing> | undefined, games: Game[] = [], s
     metadata: { name: 'roms', namespace: 'games', uid },
     spec: { ...NESTRI_COLLECTION_DEFAULT_SPEC, existingClaim: 'nas', ...spec },
   }
+  const collections = [collection, { ...collection, spec: { ...collection.spec, path: 'adults/' } }]
   const empty = { roms: [], hiddenCount: 0, unlistedCount: 0, unreadable: [], isSettled: true, problems: [] }
-  return planGames({ collection, listing: listing && { ...empty, ...listing }, games, rooms: [] })
+  return planGames({ collection, listing: listing && { ...empty, ...listing }, games, rooms: [], collections })
 }
 
 const gamesOf = ({ write }: Plan) => write.map(({ game }) => game as unknown as Game)
@@ -84,6 +85,12 @@ test('a scan of a changing volume adds games, and alters none', () => {
 test("adopts restored games, and leaves an administrator's game of the same name alone", () => {
   assert.deepEqual(changes(plan({ roms }, stored, {}, 'restored')), ['+gb/a.gb', '+nes/b.nes'])
   assert.deepEqual(changes(plan({ roms }, [foreign(stored[0]?.metadata.name ?? '')])), ['+nes/b.nes'])
+})
+
+test('a folder with a collection of its own is left to that one', () => {
+  const both = [rom('adults/a.gb'), rom('adults2/b.gb')]
+  assert.deepEqual(changes(plan({ roms: both })), ['+adults2/b.gb'])
+  assert.deepEqual(changes(plan({ roms: both.slice(0, 1) }, [], { path: '/adults' })), ['+adults/a.gb'])
 })
 
 test('at the limit, listed and playable games keep their place, and the rest is named', () => {

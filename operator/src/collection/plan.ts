@@ -3,6 +3,7 @@
 // hiding it or changing its groups needs no volume. Pure.
 
 import { hash } from 'node:crypto'
+import { posix } from 'node:path'
 import { Overrides, volumeRom } from '@nestri/collections'
 import type { VolumeListing, VolumeRom } from '@nestri/collections'
 import { sessionSpec } from '@nestri/room'
@@ -30,9 +31,10 @@ const ROM_ANNOTATION = 'nestri.io/rom'
 export interface PlanInput {
   collection: Collection
   listing: VolumeListing | undefined
-  /** All of the namespace, as are the rooms. */
+  /** All of the namespace, as are rooms and collections. */
   games: readonly Game[]
   rooms: readonly Room[]
+  collections: readonly Collection[]
 }
 
 export interface GameWrite {
@@ -60,7 +62,7 @@ export function planGames(input: PlanInput): Plan {
   const { name } = collection.metadata
   const isOwn = ({ metadata }: Game): boolean => metadata.labels?.[COLLECTION_LABEL] === name
   const own = games.filter(isOwn)
-  const overrides = new Overrides(collection.spec.overrides)
+  const overrides = new Overrides([...innerFolders(input), ...collection.spec.overrides])
   const stored = own.flatMap((game) => storedRom(game) ?? [])
   const { roms, leftOut, heldBack, problems } = selectRoms({
     stored,
@@ -81,6 +83,17 @@ export function planGames(input: PlanInput): Plan {
   write.sort((a, b) => Number(b.hasChanged) - Number(a.hasChanged) || Number(a.isNew) - Number(b.isNew))
   const lines = problems.toSpliced(leftOut > 0 ? 1 : 0, 0, ...problemLines(stuck))
   return { remove: [...unwanted], write, games: own.length, leftOut, heldBack, problems: lines }
+}
+
+/** A folder with a collection of its own belongs to that one, which may have narrower groups. */
+function innerFolders({ collection, collections }: PlanInput): Collection['spec']['overrides'] {
+  const folderOf = ({ spec }: Collection): string => posix.join('/', spec.path, '/')
+  const own = folderOf(collection)
+  return collections
+    .filter(({ spec }) => spec.existingClaim === collection.spec.existingClaim)
+    .map(folderOf)
+    .filter((path) => path !== own && path.startsWith(own))
+    .map((path) => ({ path, hidden: true }))
 }
 
 function writesOf(

@@ -18,7 +18,7 @@ export interface Selection {
   roms: VolumeRom[]
   /** ROMs beyond the library's limit. */
   leftOut: number
-  /** Why new ROMs are not offered, if there are any. */
+  /** Why new ROMs are not offered. */
   heldBack: string | undefined
   /** Sentences for the administrator. That about the limit comes first. */
   problems: string[]
@@ -45,9 +45,9 @@ export function selectRoms({ stored, listing, overrides, otherGames }: Selection
   const leftOut = surplus.length + (listing?.unlistedCount ?? 0)
   const ofLimit = leftOut === 0 ? [] : [limitLine(leftOut, surplus)]
   const heldBack =
-    shown.length === all.length
+    lostPath === undefined
       ? undefined
-      : `no game is added, because spec.overrides hides or restricts ${lostPath}, which is not in the volume and may have been renamed. Correct or remove that override`
+      : `no game is added, because spec.overrides hides or restricts ${lostPath}, which is not in the volume and may have been renamed. Correct or remove that override; its path counts from the volume's root`
   return { roms, leftOut, heldBack, problems: [...ofLimit, ...(listing?.problems ?? [])] }
 }
 
