@@ -146,7 +146,7 @@ for (const program of HELMS) {
       const args = ['install', 'second', CHART, '-n', 'second', '--create-namespace']
       const { status, stderr } = await helm.call(args)
       assert.notEqual(status, 0)
-      assert.match(stderr, /nestri(games|rooms|relays)\.nestri\.io.*release-name/s)
+      assert.match(stderr, /nestri(collections|games|rooms|relays)\.nestri\.io.*release-name/s)
       await helm.run([...args, '--set', 'crds.install=false', '--set', 'operator.watchNamespaces={games}'])
       await areKept()
     })
