@@ -166,6 +166,7 @@ stage('one command brings back the deleted namespace with a home of 2 GiB, also 
   }
   await until('the transfer', isWriting, 180_000).finally(() => first.child.kill('SIGKILL'))
   await ends(nestri('backup', 'all.tar.gz'), 1, /a restore is unfinished/)
+  await ends(nestri('status'), 1, /a restore is unfinished/)
   t.diagnostic(await measured('restore', 'all.tar.gz'))
 
   assert.equal(await inVolume('ada-home', 'cksum large; rm large; find . -name ".nestri-restore*"'), large)

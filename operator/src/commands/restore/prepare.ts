@@ -20,7 +20,7 @@ import type { Backup } from './contents.ts'
 import { Journal } from './journal.ts'
 import { isOfInstallation, needsConsent, planObjects } from './plan.ts'
 import type { Step } from './plan.ts'
-import { planStorage } from './storage.ts'
+import { planStorage, releasedVolumes } from './storage.ts'
 import type { Filling } from './storage.ts'
 
 type Binding = KubeObject & { subjects?: { name: string; namespace?: string }[] }
@@ -83,11 +83,15 @@ export async function prepare(connection: Connection, archive: Archive, choices:
   const settings = await findPodSettings(connection, live, choices.image, manifest.pods)
   const pods = new VolumePods(connection, { job: 'nestri-restore', settings, objects: [...backup.objects, ...live] })
   const others = namesOf(savesClaims(live)).filter((name) => !sizes.has(partOf(name)))
+  const retained = storage.fillings.flatMap(({ claim }) =>
+    namesOf(releasedVolumes(claim, { namespace, live })).map((volume) => `${volume} (${claim.metadata.name})`),
+  )
   const lines = [
     `Restored namespace ${namespace}. Accounts: ${people.length}. Volumes with saved games: ${storage.fillings.length}.`,
     'People, devices and links that you removed after this backup are back: remove them again.',
     ...(manifest.namespace === namespace ? [] : ['Rooms have new links, because the namespace is part of them.']),
     ...sentence('The backup has no files for these volumes, so they are unchanged', others),
+    ...sentence('These retained volumes are not used, and may have newer saves (docs/cluster-backups.md)', retained),
     ...backup.lines,
   ]
   const warnings = [...backup.warnings, ...storage.warnings]

@@ -49,3 +49,16 @@ test("a games volume is created or bound again, but never taken from another nam
   }
   assert.deepEqual([actions(), actions('play'), actions('other')], [['create', 'create'], ['rebind', 'create'], []])
 })
+
+test('a games claim that was applied again gets its released volume back', () => {
+  const claim = object('PersistentVolumeClaim', 'nas', { volumeName: 'share' })
+  const specs = (phase: string, namespace = 'play') => {
+    const volume = {
+      ...object('PersistentVolume', 'share', { claimRef: { namespace, name: 'nas', uid: 'old' } }),
+      status: { phase },
+    }
+    return plan([claim], { live: [claim, volume] }).steps.map((step) => step.object.spec)
+  }
+  assert.deepEqual(specs('Released'), [{ claimRef: { namespace: 'play', name: 'nas' } }])
+  assert.deepEqual([specs('Bound'), specs('Released', 'other')], [[], []])
+})

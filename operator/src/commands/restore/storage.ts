@@ -52,11 +52,31 @@ export function planStorage({ objects, manifest }: Backup, facts: StorageFacts):
     if (live?.metadata.deletionTimestamp)
       throw new Error(`the claim ${name} is being deleted; try again when it is gone`)
     if (bytes !== undefined) plan.fillings.push(fillingOf(claim, live, bytes, facts))
-    else if (live !== undefined || manifest.unread.includes(name)) continue
+    else if (live !== undefined) plan.steps.push(...rebindings(live, facts))
+    else if (manifest.unread.includes(name)) continue
     else if (saves.has(claim)) plan.steps.push({ action: 'create', object: unbound(claim, 0, facts) })
     else planGamesClaim(plan, claim, objects, facts)
   }
   return plan
+}
+
+/** The retained volumes of a deleted claim of that name. */
+export function releasedVolumes(
+  { metadata }: Saved,
+  { namespace, live }: Pick<StorageFacts, 'namespace' | 'live'>,
+): PersistentVolume[] {
+  return ofType(VOLUMES, live).filter(
+    ({ spec, status }) =>
+      status?.phase === 'Released' && spec?.claimRef?.namespace === namespace && spec.claimRef.name === metadata.name,
+  )
+}
+
+/** A claim that was applied again waits for ever, because its volume remembers the deleted one. */
+function rebindings(claim: PersistentVolumeClaim, facts: StorageFacts): Step[] {
+  const claimRef = { namespace: facts.namespace, name: claim.metadata.name }
+  return releasedVolumes(claim, facts)
+    .filter(({ metadata }) => metadata.name === claim.spec?.volumeName)
+    .map((live) => ({ action: 'rebind', object: { ...live, spec: { claimRef } }, live }))
 }
 
 function fillingOf(

@@ -9,9 +9,10 @@ import { RELAYS } from '../../api/relay.ts'
 import type { Relay } from '../../api/relay.ts'
 import { ROOMS } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
-import { apiVersionOf } from '../../kube/objects.ts'
+import { apiVersionOf, resources } from '../../kube/objects.ts'
 import type { KubeObject, ResourceType } from '../../kube/objects.ts'
 import { libraryUrl } from '../../portal/host-link.ts'
+import { JOURNAL } from '../backup/kinds.ts'
 import type { Connection } from '../connect.ts'
 import type { Check } from './check.ts'
 import { checkHttps } from './https.ts'
@@ -32,6 +33,8 @@ export interface ObservedNamespace {
   rooms: Room[]
   games: Game[]
   collections: Collection[]
+  /** Whether a restore runs, or was interrupted. */
+  isRestoring?: boolean
 }
 
 /** Kinds that the cluster does not know, as under an older chart, count as empty. */
@@ -48,7 +51,10 @@ export async function observeNamespace(connection: Connection): Promise<Observed
     list(GAMES),
     list(COLLECTIONS),
   ])
-  return { server: access.server, namespace, operator, relays, rooms, games, collections }
+  const journal = await kube.client
+    .get(resources.configMaps, { namespace, name: JOURNAL }, signal)
+    .catch(() => undefined)
+  return { server: access.server, namespace, operator, relays, rooms, games, collections, isRestoring: !!journal }
 }
 
 async function observeRelay(relay: Relay, connection: Connection): Promise<ObservedRelay> {

@@ -44,9 +44,10 @@ export interface Report {
 const LEVELS = { True: 'ok', Unknown: 'warning', False: 'fault' } as const
 /** The catalogue has advice for them, but they pass without it. */
 const USUAL_WAITS = new Set(['WaitingForGPU', 'HomeInUse', 'SaveVolumeTerminating', 'PodDeleted'])
+const RESTORING = { reason: 'RestoreUnfinished', message: 'a restore is unfinished. If it has stopped, run it again.' }
 
 export function reportOf(observed: ObservedNamespace): Report {
-  const { server, namespace, operator, relays, rooms, games, collections } = observed
+  const { server, namespace, operator, relays, rooms, games, collections, isRestoring } = observed
   const awake = rooms.filter(({ status }) => !['Suspending', 'Suspended', 'Terminating'].includes(status?.phase ?? ''))
   const checks = [
     ...relays.flatMap(addressChecks),
@@ -55,10 +56,11 @@ export function reportOf(observed: ObservedNamespace): Report {
     ...collections.flatMap(collectionChecks),
     ...gameChecks(games),
     ...roomChecks(awake, games),
+    ...(isRestoring ? [check('homes', 'fault', RESTORING)] : []),
     ...homeChecks(relays),
     ...sandboxChecks([...games, ...rooms.filter((room) => gameOf(room, games) === undefined)]),
   ]
-  const isEmpty = [relays, rooms, games, collections].every((objects) => objects.length === 0)
+  const isEmpty = !isRestoring && [relays, rooms, games, collections].every((objects) => objects.length === 0)
   return {
     ok: !isEmpty && checks.every(({ level }) => level !== 'fault'),
     isEmpty,
