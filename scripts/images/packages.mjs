@@ -22,7 +22,8 @@ const DEVELOPERS = new Set([
 const LEFT_OUT = { mediasoup: new Set(['worker', 'npm-scripts.mjs']) }
 /** Images and the Debian package have a stripped Node of their own. */
 const NODE_PACKAGE = /^node-linux-/
-const UNUSED_FILE = /(\.[cm]?ts|\.map|\.md|\.markdown|\.flow|\.tsbuildinfo)$/i
+/** `.bare` files are addons for another runtime, and for CPUs that dh_strip refuses. */
+const UNUSED_FILE = /(\.[cm]?ts|\.map|\.md|\.markdown|\.flow|\.tsbuildinfo|\.bare)$/i
 
 /**
  * What `workspace` needs at run time.
