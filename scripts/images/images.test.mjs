@@ -34,6 +34,7 @@ test('the operator takes the Kubernetes client along, and no other workspace doe
 test('types, maps and the sources of the media worker stay out of images', () => {
   assert.equal(isUsed('mediasoup', 'node/lib/index.js'), true)
   assert.equal(isUsed('mediasoup', 'worker/src/Worker.cpp'), false)
+  assert.equal(isUsed('bare-url', 'prebuilds/android-arm/bare-url.bare'), false)
   assert.equal(isUsed('ws', 'index.d.ts'), false)
   assert.equal(isUsed('ws', 'lib/sender.js.map'), false)
   assert.equal(isUsed('ws', 'LICENSE'), true)
