@@ -13,7 +13,7 @@ import { isApiError, isNotFound } from '../../kube/errors.ts'
 import { apiVersionOf, resources, resourceType } from '../../kube/objects.ts'
 import type { KubeObject, ResourceType } from '../../kube/objects.ts'
 import type { Connection } from '../connect.ts'
-import { ifAllowed } from '../status/check.ts'
+import { ifAllowed } from '../if-allowed.ts'
 
 /** An object of any kind. */
 export type Saved = KubeObject & { spec?: object; data?: Record<string, string>; immutable?: boolean }

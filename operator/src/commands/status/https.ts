@@ -7,7 +7,7 @@ import type { Relay } from '../../api/relay.ts'
 import { resources, resourceType } from '../../kube/objects.ts'
 import type { KubeObject } from '../../kube/objects.ts'
 import type { Connection } from '../connect.ts'
-import { ifAllowed } from './check.ts'
+import { ifAllowed } from '../if-allowed.ts'
 import type { Check } from './check.ts'
 
 interface Ingress extends KubeObject {

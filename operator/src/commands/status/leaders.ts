@@ -7,7 +7,7 @@ import { timeMs } from '../../api/conditions.ts'
 import { keyOf, resources } from '../../kube/objects.ts'
 import type { Deployment, Lease } from '../../kube/objects.ts'
 import type { Connection } from '../connect.ts'
-import { ifAllowed } from './check.ts'
+import { ifAllowed } from '../if-allowed.ts'
 import type { Check } from './check.ts'
 
 type Verdict = Omit<Check, 'topic'>
