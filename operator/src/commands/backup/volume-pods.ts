@@ -124,6 +124,7 @@ export class VolumePods {
         ['sh', '-ec', `export LC_ALL=C.UTF-8; cd ${MOUNT_PATH}\n${script}`, 'sh', ...args],
         signal,
       )
+    // One missed beat is harmless. If all fail, the pod ends, and the transfer reports that.
     const beat = (): void => void runScript(shell, HEARTBEAT.script).catch(() => undefined)
     stack.use(setInterval(beat, (HEARTBEAT.periodSeconds * 1_000) / HEARTBEATS_PER_PERIOD))
     const opened = stack.move()

@@ -14,6 +14,7 @@ import type { KubeObject, ResourceType } from '../../kube/objects.ts'
 import { libraryUrl } from '../../portal/host-link.ts'
 import { JOURNAL } from '../backup/kinds.ts'
 import type { Connection } from '../connect.ts'
+import { ifAllowed } from '../if-allowed.ts'
 import type { Check } from './check.ts'
 import { checkHttps } from './https.ts'
 import { checkOperator, checkPortal } from './leaders.ts'
@@ -44,17 +45,16 @@ export async function observeNamespace(connection: Connection): Promise<Observed
   const list = async <T extends KubeObject>(type: ResourceType<T>): Promise<T[]> =>
     served.includes(type.plural) ? await kube.client.list(type, { namespace, signal }) : []
   const found = await list(RELAYS)
-  const [operator, relays, rooms, games, collections] = await Promise.all([
+  const [operator, relays, rooms, games, collections, journal] = await Promise.all([
     checkOperator(connection),
     Promise.all(found.map(async (relay) => await observeRelay(relay, connection))),
     list(ROOMS),
     list(GAMES),
     list(COLLECTIONS),
+    ifAllowed(kube.client.get(resources.configMaps, { namespace, name: JOURNAL }, signal)),
   ])
-  const journal = await kube.client
-    .get(resources.configMaps, { namespace, name: JOURNAL }, signal)
-    .catch(() => undefined)
-  return { server: access.server, namespace, operator, relays, rooms, games, collections, isRestoring: !!journal }
+  const isRestoring = journal !== undefined && journal !== 'forbidden'
+  return { server: access.server, namespace, operator, relays, rooms, games, collections, isRestoring }
 }
 
 async function observeRelay(relay: Relay, connection: Connection): Promise<ObservedRelay> {
