@@ -6,12 +6,27 @@ import type { InputEvent } from '@nestri/protocol'
 export interface Visit {
   /** In place of the room's name. */
   title: string
+  /** `gamepad`: no video or sound. `screen`: others play, and this page is no player. Unset: it shows and plays. */
+  mode?: 'gamepad' | 'screen' | undefined
+  /** A ROM's system as the library names it, such as `NES`. Unset for other games. */
+  system?: string | undefined
   /** Closes the page. */
   signal: AbortSignal
+  /** The first frame is shown or, in the mode `gamepad`, input can be sent. */
   onVideo?: () => void
   onInput?: (event: InputEvent) => void
   onMenu: () => void
   onLeave: () => void
   /** The relay accepts neither the pass nor the resume token. */
   onPassRefused: () => void
+}
+
+/** The page's own dialogs: which key is which button, and who is which player. */
+export type RoomDialog = 'controls' | 'players'
+
+/** A question that waits beside the game. Its first answer is highlighted. */
+export interface Question {
+  title: string
+  text: string
+  answers: readonly { label: string; onChoose: () => void }[]
 }
