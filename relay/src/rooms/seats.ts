@@ -144,6 +144,8 @@ export function actOnSeats(
       return action.leaving === true ? leaveSeat(state, viewer, nowMs) : releaseSeat(state, viewer, action.seat)
     case 'seat-lend':
       return lendKeys(state, viewer, action)
+    case 'seat-swap':
+      return state
     case 'seat-away': {
       // The message may have crossed the loss of the seat.
       const own = seatOf(state, viewer)

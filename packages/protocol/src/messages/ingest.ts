@@ -5,6 +5,7 @@
 import * as v from 'valibot'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
+import { seatTraits } from './players.ts'
 import { encoderInfo, streamStats } from './room-info.ts'
 import { videoSize } from './video-layout.ts'
 
@@ -114,6 +115,7 @@ const seat = v.object({
   keys: v.exactOptional(v.boolean()),
   /** The holder's page is hidden. */
   away: v.exactOptional(v.boolean()),
+  ...seatTraits.entries,
 })
 /** Addresses of other relays that take this runner in when this one is lost, best first. Replaces the list before. */
 const relays = v.object({ type: v.literal('relays'), urls: v.pipe(v.array(origin), v.maxLength(MAX_OTHER_RELAYS)) })

@@ -8,6 +8,7 @@ import { ERRORS, NestriError } from '../errors/errors.ts'
 import type { ErrorCode } from '../errors/errors.ts'
 import { linkChain } from './access.ts'
 import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
+import { playerNumber, seatTraits } from './players.ts'
 import { moderation, quality, relayToViewer, seatAction } from './signaling.ts'
 import { videoSize } from './video-layout.ts'
 
@@ -98,7 +99,9 @@ export const edgeMessage = v.variant('type', [
     /** Missing from relays of earlier releases. */
     link: v.exactOptional(linkChain),
     /** Seat that the viewer had, and the Unix second of the claim; 0 = from before the room came to this relay. */
-    claim: v.nullable(v.object({ seat: counter, issuedAt: counter })),
+    claim: v.nullable(v.object({ seat: counter, issuedAt: counter, player: v.optional(playerNumber) })),
+    /** From its pass and its hello. `player` is the preferred number. */
+    traits: v.exactOptional(seatTraits),
     takesSeat: v.exactOptional(v.boolean()),
     name: v.exactOptional(chosenName),
     quality: v.exactOptional(quality),

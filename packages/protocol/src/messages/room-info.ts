@@ -5,6 +5,7 @@ import * as v from 'valibot'
 import { linkId, removedLinks } from './access.ts'
 import { MAX_GAMEPADS } from './gamepad.ts'
 import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
+import { playerNumber, seatTraits } from './players.ts'
 import { videoLayout } from './video-layout.ts'
 
 /** What really encodes the room, and why nothing better does (NestriRoom `status.encoder`). */
@@ -64,6 +65,10 @@ const gamepadInfo = v.object({
   unreadBy: v.exactOptional(shortText),
 })
 
+/** A gamepad that somebody has pressed. `index` is the `pad` of the viewer's input messages. */
+const gamepadPlayer = v.object({ viewer: shortText, index: counter, player: playerNumber })
+export type GamepadPlayer = v.InferOutput<typeof gamepadPlayer>
+
 /** The runner's figures of the last second. Times in milliseconds, rates in kbit/s. */
 export const streamStats = v.object({
   framesPerSecond: measure,
@@ -94,6 +99,8 @@ export const streamStats = v.object({
   inputRejected: counter,
   /** Gamepads that are plugged in, and how many times the game has each open. Missing from runners that do not know them. */
   pads: v.exactOptional(v.pipe(v.array(gamepadInfo), v.maxLength(MAX_GAMEPADS))),
+  /** Which player each gamepad is, also a mapped one. Missing from runners that do not follow player numbers. */
+  gamepadPlayers: v.exactOptional(v.pipe(v.array(gamepadPlayer), v.maxLength(MAX_GAMEPADS))),
   /**
    * Whether the room chooses when it takes each picture, because its programs draw faster than the stream: then a player's
    * page may ask for pictures that suit its screen. Missing from runners that do not know it.
@@ -131,6 +138,7 @@ export const seatInfo = v.object({
   away: v.exactOptional(v.boolean()),
   /** What the holder calls himself. Missing where he says nothing. */
   name: v.exactOptional(chosenName),
+  ...seatTraits.entries,
 })
 export type SeatInfo = v.InferOutput<typeof seatInfo>
 

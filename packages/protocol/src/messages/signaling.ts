@@ -5,6 +5,7 @@
 import * as v from 'valibot'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { chosenName, counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
+import { playerNumber } from './players.ts'
 import { encoderInfo, waitStatus, roomStates, seatInfo, streamStats } from './room-info.ts'
 import { videoLayout, videoSize } from './video-layout.ts'
 
@@ -37,6 +38,10 @@ const hello = v.object({
   role: v.optional(v.picklist(['player', 'spectator'])),
   /** False: takes no seat until it asks for one, because whoever holds a phone may only want to watch. */
   takesSeat: v.exactOptional(v.boolean()),
+  /** A player that is only a gamepad: its offers have the data section alone, and no echo stream. */
+  inputOnly: v.exactOptional(v.boolean()),
+  /** With an owner's pass: keeps the first seat, but uses no player number and none of the game's seats. */
+  screenOnly: v.exactOptional(v.boolean()),
   /** What the viewer calls itself. */
   name: v.exactOptional(chosenName),
   /** What counts more where not everything can be had. Holds while the viewer plays in the first seat. */
@@ -66,7 +71,9 @@ const seatRelease = v.object({
 const seatLend = v.object({ type: v.literal('seat-lend'), seat: counter, lent: v.boolean() })
 /** The holder's page is hidden, or visible again. For relays whose `seats` message has `canBeAway`. */
 const seatAway = v.object({ type: v.literal('seat-away'), away: v.boolean() })
-export const seatAction = v.variant('type', [seatAsk, seatGrant, seatRelease, seatLend, seatAway])
+/** The holder of `seat` becomes `player`, and whoever was that gets its number. For relays whose `seats` has `canSwap`. */
+const seatSwap = v.object({ type: v.literal('seat-swap'), seat: counter, player: playerNumber })
+export const seatAction = v.variant('type', [seatAsk, seatGrant, seatRelease, seatLend, seatAway, seatSwap])
 export type SeatAction = v.InferOutput<typeof seatAction>
 /** The page cannot decode or lost its media connection: asks for a new offer on a new transport. */
 const restart = v.object({ type: v.literal('restart'), reason: text })
@@ -103,6 +110,7 @@ export const viewerMessage = v.variant('type', [
   seatRelease,
   seatLend,
   seatAway,
+  seatSwap,
   restart,
   wake,
   listViewers,
@@ -182,6 +190,8 @@ const seats = v.object({
   canRemove: v.exactOptional(v.boolean()),
   /** Whether the relay understands `seat-away`. Earlier ones end the connection for it. */
   canBeAway: v.exactOptional(v.boolean()),
+  /** Whether the relay numbers players, and understands `seat-swap`, `inputOnly` and `screenOnly`. */
+  canSwap: v.exactOptional(v.boolean()),
 })
 /** Viewers in one `viewers` message. */
 export const MAX_LISTED_VIEWERS = 100

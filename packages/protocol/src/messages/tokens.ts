@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { MAX_SEATS } from './limits.ts'
 import { linkChain, linkId, MAX_REMOVED_LINKS } from './access.ts'
 import { chosenName, counter, measure, roomName, shortText } from './message.ts'
+import { passTraits, playerNumber } from './players.ts'
 
 /** `iss` and `aud` of every token of ours. */
 export const TOKEN_ISSUER = 'nestri'
@@ -50,6 +51,7 @@ const pass = v.object({
   /** A second device with the same id takes over the seat. Missing for guests, like `name`. */
   viewer: v.exactOptional(shortText),
   name: v.exactOptional(chosenName),
+  ...passTraits.entries,
   exp: counter,
 })
 
@@ -63,10 +65,12 @@ const resume = v.object({
   viewer: shortText,
   /** The seat that the viewer held when the token was issued. */
   seat: v.exactOptional(counter),
+  /** Its player number at that time. */
+  player: v.exactOptional(playerNumber),
   /** The link that the viewer joined with, and its expiry. Missing without a link, and in tokens of earlier releases. */
   link: v.exactOptional(v.object({ ids: linkChain, exp: counter })),
   /** Set if the viewer joined with a pass. */
-  pass: v.exactOptional(v.pick(pass, ['name'])),
+  pass: v.exactOptional(v.object({ name: pass.entries.name, ...passTraits.entries })),
   exp: counter,
 })
 

@@ -3,13 +3,7 @@
 // to do when is decided by connection.ts; this file owns the timers, and the sockets that it is given.
 
 import { parseMessage } from '../messages/message.ts'
-import {
-  type Quality,
-  type RelayToViewer,
-  relayToViewer,
-  SIGNALING_VERSION,
-  type ViewerMessage,
-} from '../messages/signaling.ts'
+import { type RelayToViewer, relayToViewer, SIGNALING_VERSION, type ViewerMessage } from '../messages/signaling.ts'
 import {
   type Connection,
   type ConnectionEffect,
@@ -19,6 +13,7 @@ import {
   type Refusal,
 } from './connection.ts'
 import type { Link } from './link.ts'
+import { helloFields, type Person } from './person.ts'
 import { QuietMove } from './quiet-move.ts'
 
 // Node and browsers both have these; the types of neither are loaded here.
@@ -55,18 +50,6 @@ const WELCOME_TIMEOUT_MS = 8_000
 /** The page's own heartbeat; a line on which this many answers are missing is dead even if TCP does not know it yet. */
 const PING_MS = 2_000
 const MISSED_PONGS = 3
-
-/** What the page says of the person in front of it. */
-export interface Person {
-  /** What others see; undefined = a name that is made up. */
-  name: string | undefined
-  /** Whether a free seat is taken without a word: on a phone it waits for the wish to play. */
-  takesSeat: boolean
-  quality: Quality
-  /** A ceiling for the video's bitrate; 0 = none. */
-  maxKbps?: number
-  pinned?: boolean
-}
 
 export interface SignalHandlers {
   person(): Person
@@ -246,7 +229,6 @@ export class SignalLink {
   #hello(): ViewerMessage {
     const { room, token, role } = this.#link
     const resume = this.#state.kind !== 'dialing' || this.#state.resume ? this.#resume : undefined
-    const { name, takesSeat, quality, maxKbps = 0, pinned = false } = this.#handlers.person()
     return {
       type: 'hello',
       version: SIGNALING_VERSION,
@@ -254,11 +236,7 @@ export class SignalLink {
       ...(token === undefined ? {} : { token }),
       ...(resume === undefined ? {} : { resume }),
       ...(role === undefined ? {} : { role }),
-      ...(name === undefined ? {} : { name }),
-      ...(takesSeat ? {} : { takesSeat }),
-      ...(quality === 'automatic' ? {} : { quality }),
-      ...(maxKbps > 0 && { maxKbps }),
-      ...(pinned && { pinned }),
+      ...helloFields(this.#handlers.person()),
       renditions: true,
     }
   }

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Player numbers, and what passes and seats say about a player's device.
+
+import * as v from 'valibot'
+import { MAX_GAMEPADS } from './gamepad.ts'
+import { counter } from './message.ts'
+
+/** Which of the game's players somebody is, from 0. People read it plus one. */
+export const playerNumber = v.pipe(counter, v.maxValue(MAX_GAMEPADS - 1))
+
+/** An XKB layout with an optional variant, as in `input.keyboardLayout`: `de`, `us(intl)`. */
+export const keyboardLayoutName = v.pipe(
+  v.string(),
+  v.maxLength(64),
+  v.regex(/^[a-z]\w*(\([\w-]+\))?$/, 'is not a keyboard layout'),
+)
+
+/** What a library says about a player in its pass. */
+export const passTraits = v.object({
+  /** The session is this player's: it gets the first seat whoever connects first, and may swap players. */
+  owner: v.exactOptional(v.boolean()),
+  /** The device is only a gamepad, and gets no media. */
+  inputOnly: v.exactOptional(v.boolean()),
+  /** The preferred number. It counts if it is free and the game has that many seats. */
+  player: v.exactOptional(playerNumber),
+  /** The game's layout while the keyboard belongs to this player. */
+  keyboardLayout: v.exactOptional(keyboardLayoutName),
+})
+export type PassTraits = v.InferOutput<typeof passTraits>
+
+/** What a taken seat says about its holder. Relays of earlier releases send none of it. */
+export const seatTraits = v.object({
+  ...passTraits.entries,
+  /** Missing with `screenOnly`. */
+  player: v.exactOptional(playerNumber),
+  /** The number also holds for a room's only gamepad, which is otherwise the game's first. */
+  fixedPlayer: v.exactOptional(v.boolean()),
+  /** The holder shows the game to others. Its seat is in addition to the game's seats. */
+  screenOnly: v.exactOptional(v.boolean()),
+})
+export type SeatTraits = v.InferOutput<typeof seatTraits>
