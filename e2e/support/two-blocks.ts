@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// A NES cartridge for two: player 1's D-pad moves a red block and player 2's a green one, by a pixel in each frame.
+// Tests read from decoded video which block an input moves.
+
+import { waitFor } from '@nestri/runtime'
+import type { Page } from 'playwright-core'
+
+export type Block = 'red' | 'green'
+/** The top left corner of each block, on a screen of 256x240. Blocks wrap around at the edges. */
+export type Blocks = Record<Block, { x: number; y: number }>
+
+/** More than the encoder blurs an edge. */
+const MOVED_PX = 3
+const STILL_MS = 250
+const DEADLINE_MS = 20_000
+
+function assemble(...instructions: string[]): Buffer {
+  return Buffer.from(instructions.join('').replaceAll(' ', ''), 'hex')
+}
+
+/** The contents of a `.nes` file. Without a battery save, a reset puts both blocks back at their start. */
+export function twoBlocksRom(): Buffer {
+  const colour = (entry: string, value: string): string => `a93f 8d0620 a9${entry} 8d0620 a9${value} 8d0720`
+  const program = Buffer.alloc(16_384)
+  assemble(
+    '78 a2ff 9a 2c0220 10fb 2c0220 10fb', // wait for the video chip
+    colour('00', '0f'),
+    colour('11', '16'),
+    colour('15', '2a'),
+    'a200 a9ff 9d0002 e8 d0fa', // hide all sprites
+    'a95a 8d0003 a9a0 8d0103 a950 8d0203 a990 8d0303', // start in different rows, so that neither hides the other
+    'a902 8d0102 8d0502 a900 8d0202 a901 8d0602', // tiles and palettes
+    'a9a0 8d0020 a914 8d0120 18 90fe', // switch on, and idle
+  ).copy(program)
+  assemble(
+    'a901 8d1640 a900 8d1640 a201', // each frame: latch the controllers
+    'a008 bd1640 4a 2600 88 d0f7', // read one
+    '4600 9003 fe0003 4600 9003 de0003 4600 9003 fe0203 4600 9003 de0203', // right, left, down, up
+    'ca 10d6', // the other one
+    'ad0003 8d0302 ad0103 8d0702 ad0203 8d0002 ad0303 8d0402 a902 8d1440 40', // draw
+  ).copy(program, 0x100)
+  assemble('00c1 00c0 00c0').copy(program, 0x3ffa)
+  const tiles = Buffer.alloc(8_192).fill(0xff, 32, 40).fill(0xff, 48, 56)
+  return Buffer.concat([assemble('4e45531a 01 01 00 00 0000000000000000'), program, tiles])
+}
+
+/** Runs in the page. One block may be missing, because it can stand at the very edge. */
+function findBlocks(): Blocks | undefined {
+  const [width, height] = [256, 240]
+  const video = document.querySelector('video')
+  const context = Object.assign(document.createElement('canvas'), { width, height }).getContext('2d')
+  if (video === null || video.readyState < 2 || context === null) return undefined
+  context.drawImage(video, 0, 0, width, height)
+  const { data } = context.getImageData(0, 0, width, height)
+  const find = (channel: number): Blocks[Block] => {
+    const corner = { x: width, y: height }
+    for (let at = 0; at < data.length; at += 4) {
+      const others = Math.max(data[at + 1 - channel] ?? 0, data[at + 2] ?? 0)
+      if ((data[at + channel] ?? 0) - others < 70) continue
+      corner.x = Math.min(corner.x, (at / 4) % width)
+      corner.y = Math.min(corner.y, Math.floor(at / 4 / width))
+    }
+    return corner
+  }
+  const [red, green] = [find(0), find(1)]
+  return red.x === width && green.x === width ? undefined : { red, green }
+}
+
+/** Where the blocks are in the page's video. Waits until it shows the cartridge. */
+export async function blocksOf(screen: Page): Promise<Blocks> {
+  return await waitFor(async () => await screen.evaluate(findBlocks), { what: 'the blocks', deadlineMs: DEADLINE_MS })
+}
+
+/** The blocks whose positions differ. */
+export function movedBetween(before: Blocks, after: Blocks): Block[] {
+  const distance = (block: Block): number =>
+    Math.hypot(after[block].x - before[block].x, after[block].y - before[block].y)
+  return (['red', 'green'] as const).filter((block) => distance(block) > MOVED_PX)
+}
+
+/** Where the blocks are once both stand still. */
+export async function restingBlocks(screen: Page): Promise<Blocks> {
+  const resting = async (): Promise<Blocks | undefined> => {
+    const before = await blocksOf(screen)
+    await screen.waitForTimeout(STILL_MS)
+    const after = await blocksOf(screen)
+    return movedBetween(before, after).length === 0 ? after : undefined
+  }
+  return await waitFor(resting, { what: 'resting blocks', deadlineMs: DEADLINE_MS })
+}
+
+/** Holds a direction until a block moves on `screen`, and returns all that moved: none if `withinMs` passes first. */
+export async function blocksMovedBy(
+  screen: Page,
+  hold: (isDown: boolean) => unknown,
+  withinMs = DEADLINE_MS,
+): Promise<Block[]> {
+  const before = await restingBlocks(screen)
+  const endMs = performance.now() + withinMs
+  let moved: Block[] = []
+  await hold(true)
+  while (moved.length === 0 && performance.now() < endMs) {
+    await screen.waitForTimeout(30)
+    moved = movedBetween(before, await blocksOf(screen))
+  }
+  await hold(false)
+  return [...new Set([...moved, ...movedBetween(before, await restingBlocks(screen))])]
+}
