@@ -84,6 +84,9 @@ describe("an app's media and input", { skip: !LONG && 'it runs in npm run verify
     await notes('events', /button 7,/)
     await app.press(VK_W)
     await notes('events', /keycode 25 /)
+    // The digit 2 with the flag for Shift, as Android's keyboard sends it.
+    for (const isDown of [true, false]) await app.key(0x32, isDown, 1)
+    await notes('events', /, at\)/)
     await app.text('Zé')
     await notes('events', /, Z\).*, eacute\)/s)
     await pause(PAST_CONSENT_TIMEOUTS_MS)

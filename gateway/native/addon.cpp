@@ -81,14 +81,17 @@ void defineStreams(Napi::Object exports, Gateway* gateway) {
     gateway->post(call, [parity](Stream& stream) { stream.app().setParity(parity); });
   });
   define(exports, "tell", [gateway](Call call) {
-    if (call[0].ToString().Utf8Value() == "close")
-      gateway->post(call, [](Stream& stream) { stream.app().end("the gateway has closed the stream"); });
+    const std::string what = call[0].ToString().Utf8Value();
+    if (what == "close")
+      gateway->post(call, [](Stream& stream) { stream.app().end("the gateway has closed the stream", true); });
+    else if (what == "abort")
+      gateway->post(call, [](Stream& stream) { stream.app().end("the stream has failed"); });
     else
       gateway->post(call, [](Stream& stream) { stream.app().requestKeyFrame(); });
   });
   define(exports, "closeAll", [gateway](Call) {
     for (const auto& entry : gateway->streams)
-      entry.second->post([](Stream& stream) { stream.app().end("the media process is stopping"); });
+      entry.second->post([](Stream& stream) { stream.app().end("the media process is stopping", true); });
   });
 }
 

@@ -101,7 +101,10 @@ export async function playTogether({ site, host, apps, killGateway }: MoonlightS
   await deck.resume(SMALL)
   await plays(deck)
   await click(friend, 'Use this tab')
+  assert.equal(await deck.ended(), 0)
+  // Moonlight Qt does this after a normal end, if it is set to quit games after streaming.
+  await deck.quit()
   await drawsGame(friend)
-  assert.deepEqual([await deck.ended(), (await command(friend, 'pass', {})).room], [0, room])
+  assert.equal((await command(friend, 'pass', {})).room, room)
   await command(friend, 'end', {})
 }

@@ -183,9 +183,12 @@ export class MoonlightApp implements AsyncDisposable {
     await this.#driver.call('request-key-frame')
   }
 
-  /** @param virtualKey a Windows virtual-key code, such as 0x41 for A */
-  async key(virtualKey: number, isDown: boolean): Promise<void> {
-    await this.#input('LiSendKeyboardEvent', virtualKey, isDown ? KEY_ACTION.down : KEY_ACTION.up, 0)
+  /**
+   * @param virtualKey a Windows virtual-key code, such as 0x41 for A
+   * @param modifiers 1 is Shift, 2 Ctrl and 4 Alt
+   */
+  async key(virtualKey: number, isDown: boolean, modifiers = 0): Promise<void> {
+    await this.#input('LiSendKeyboardEvent', virtualKey, isDown ? KEY_ACTION.down : KEY_ACTION.up, modifiers)
   }
 
   async press(virtualKey: number): Promise<void> {

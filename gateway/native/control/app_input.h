@@ -89,6 +89,9 @@ class AppInput {
   static constexpr uint8_t kGamepads = 4;
   static constexpr size_t kRumbleBytes = 10;
   static constexpr uint16_t kMouseButtons[] = {0, BTN_LEFT, BTN_MIDDLE, BTN_RIGHT, BTN_SIDE, BTN_EXTRA};
+  /// The left and right key for each bit of a key event's modifiers.
+  static constexpr uint16_t kModifiers[][2] = {
+      {KEY_LEFTSHIFT, KEY_RIGHTSHIFT}, {KEY_LEFTCTRL, KEY_RIGHTCTRL}, {KEY_LEFTALT, KEY_RIGHTALT}};
   /// The app's bit for each of GAMEPAD_BUTTONS.
   static constexpr int kButtonBits[] = {12, 13, 14, 15, 8, 9, 5, 4, 10, 6, 7, 0, 1, 2, 3};
 
@@ -102,7 +105,7 @@ class AppInput {
     const size_t size = fields.size();
     const auto number = [&](size_t index) { return static_cast<int16_t>(loadBe16(&fields[2 * index])); };
     if ((kind == keyDown || kind == keyUp) && size >= 3)
-      sender_.press(kEvdevOfVirtualKey[fields[1]], kind == keyDown);
+      onKey(kEvdevOfVirtualKey[fields[1]], kind == keyDown, size > 3 ? fields[3] : 0);
     else if ((kind == buttonDown || kind == buttonUp) && fields[0] < std::size(kMouseButtons))
       sender_.press(kMouseButtons[fields[0]], kind == buttonDown);
     else if (kind == relative && size >= 4)
@@ -115,6 +118,29 @@ class AppInput {
       sender_.wheel(number(0), 0);
     else if (kind == text && size <= kMaxTextBytes)
       sender_.text({reinterpret_cast<const char*>(fields.data()), size});
+  }
+
+  /// Android's on-screen keyboards only name their modifiers, and never press them.
+  void onKey(uint16_t code, bool isDown, unsigned modifiers) {
+    unsigned missing = isDown && code != 0 ? modifiers : 0;
+    for (size_t bit = 0; bit < std::size(kModifiers); ++bit) {
+      for (const uint16_t key : kModifiers[bit]) {
+        if (key == code)
+          missing = 0;
+        else if (sender_.isHeld(key))
+          missing &= ~(1U << bit);
+      }
+    }
+    pressModifiers(missing, true);
+    sender_.press(code, isDown);
+    pressModifiers(missing, false);
+  }
+
+  void pressModifiers(unsigned modifiers, bool isDown) {
+    for (size_t bit = 0; bit < std::size(kModifiers); ++bit) {
+      if ((modifiers >> bit & 1) != 0)
+        sender_.press(kModifiers[bit][0], isDown);
+    }
   }
 
   void onGamepad(Bytes fields) {

@@ -180,14 +180,14 @@ void AppSession::sendBurst(int64_t nowUs) {
   nextBurstUs_ = nowUs + kBurstUs;
 }
 
-void AppSession::end(std::string reason) {
+void AppSession::end(std::string reason, bool isNormal) {
   if (endedUs_)
     return;
   endedUs_ = outlets_.nowUs();
   bursts_.clear();
   input_.setRights({});
-  // The code of a normal end.
-  sendMessage({MessageType::goodbye, {0x80, 0x03, 0x00, 0x23}});
+  // Apps know the first code, and show any other as a number: here 503.
+  sendMessage({MessageType::goodbye, isNormal ? Data{0x80, 0x03, 0x00, 0x23} : Data{0x00, 0x00, 0x01, 0xF7}});
   outlets_.emit({"ended", std::move(reason)});
 }
 

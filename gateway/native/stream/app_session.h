@@ -51,7 +51,8 @@ class AppSession {
   void requestKeyFrame() { wantsKeyFrame_ = true; }
 
   /// Releases held input and says goodbye. The event `ended` is the last.
-  void end(std::string reason);
+  /// After a normal end an app shows no error, and may be set to quit the game.
+  void end(std::string reason, bool isNormal = false);
   /// Sends what is due; call it after anything else. Returns the time of the next call, or nothing once all is over.
   std::optional<int64_t> tick();
 

@@ -181,6 +181,25 @@ TEST_CASE_FIXTURE(Session, "rumble reaches its own player, and stops after its l
   CHECK(toApp[MessageType::rumble].back() == Data{0, 0, 0, 0, 1, 0, 0, 0, 0, 0});
 }
 
+TEST_CASE_FIXTURE(Session, "a modifier that a key only names is pressed around it, and a held one stays down") {
+  start();
+  // Releases are negative.
+  const auto keysFor = [&](const Message& message) {
+    toRoom.clear();
+    say(message);
+    std::vector<int> keys;
+    for (const auto& bytes : toRoom) {
+      if (const auto input = decodeInput(bytes); input && input->type == InputType::key)
+        keys.push_back(input->pressed ? input->code : -input->code);
+    }
+    return keys;
+  };
+  CHECK(keysFor(inputOf(3, {0, '2', 0x80, 1, 0, 0})) == std::vector{KEY_LEFTSHIFT, KEY_2, -KEY_LEFTSHIFT});
+  CHECK(keysFor(inputOf(4, {0, '2', 0x80, 1, 0, 0})) == std::vector{-KEY_2});
+  CHECK(keysFor(inputOf(3, {0, 0xA1, 0x80, 1, 0, 0})) == std::vector{KEY_RIGHTSHIFT});
+  CHECK(keysFor(inputOf(3, {0, 'A', 0x80, 3, 0, 0})) == std::vector{KEY_LEFTCTRL, KEY_A, -KEY_LEFTCTRL});
+}
+
 TEST_CASE_FIXTURE(Session, "the end releases held input, says goodbye and lets nothing more through") {
   start();
   say(kPressA);

@@ -29,6 +29,7 @@ export async function readCover(context: Context): ReturnType<Device['cover']> {
 export async function startStream(context: Context, kind: 'launch' | 'resume'): Promise<string> {
   const { query, signal, outside, streams, metrics } = context
   const device = await pairedDevice(context)
+  streams.takeRecentEnd(device.token)
   try {
     const request = readLaunchRequest(query)
     if (kind === 'launch') {
@@ -46,7 +47,9 @@ export async function startStream(context: Context, kind: 'launch' | 'resume'): 
 }
 
 export async function quit(context: Context): Promise<Elements> {
-  await (await pairedDevice(context)).change('end', {})
+  const device = await pairedDevice(context)
+  // An app may quit by itself when its stream ends, but by then another device may be playing.
+  if (!context.streams.takeRecentEnd(device.token)) await device.change('end', {})
   return { cancel: 1 }
 }
 

@@ -20,7 +20,7 @@ export interface GatewayAddon {
   play: (format: StreamFormat, stream: number) => void
   setInput: (rights: InputRights, stream: number) => void
   setParity: (parity: { percent: number; minPackets: number }, stream: number) => void
-  tell: (what: 'key-frame' | 'close', stream: number) => void
+  tell: (what: 'key-frame' | 'close' | 'abort', stream: number) => void
   closeAll: () => void
 }
 

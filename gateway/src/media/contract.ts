@@ -55,7 +55,7 @@ const command = v.variant('type', [
   v.object({ type: v.literal('play'), id, stream, format }),
   v.object({ type: v.literal('input'), id, stream, rights }),
   v.object({ type: v.literal('parity'), id, stream, parity }),
-  v.object({ type: v.picklist(['key-frame', 'close']), id, stream }),
+  v.object({ type: v.picklist(['key-frame', 'close', 'abort']), id, stream }),
   v.object({ type: v.literal('stop'), id }),
 ])
 export type Command = v.InferOutput<typeof command>

@@ -46,6 +46,7 @@ function run(command: Command): void {
       return addon?.setParity(command.parity, command.stream)
     case 'key-frame':
     case 'close':
+    case 'abort':
       return addon?.tell(command.type, command.stream)
     case 'stop':
       return undefined

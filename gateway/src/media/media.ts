@@ -74,8 +74,8 @@ export interface MediaStream {
   /** Parity packets for 100 data packets, and the fewest for one block. */
   setParity: (parity: { percent: number; minPackets: number }) => void
   requestKeyFrame: () => void
-  /** Tells the app that the stream has ended. No event follows. */
-  close: () => void
+  /** Tells the app that the stream has ended, or that it has failed. No event follows. */
+  close: (hasFailed?: boolean) => void
 }
 
 export interface Media {

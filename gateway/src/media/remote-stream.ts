@@ -51,8 +51,8 @@ export class RemoteStream implements MediaStream {
     this.#tell({ type: 'key-frame', stream: this.#stream })
   }
 
-  close(): void {
-    this.#tell({ type: 'close', stream: this.#stream })
+  close(hasFailed = false): void {
+    this.#tell({ type: hasFailed ? 'abort' : 'close', stream: this.#stream })
     this.#end('the stream was closed')
   }
 
@@ -83,7 +83,7 @@ export class RemoteStream implements MediaStream {
   #tell(command: WithoutId<Command>): void {
     this.#ask(command).catch((error: unknown) => {
       if (this.#endReason !== undefined) return
-      this.close()
+      this.close(true)
       this.#onEvent({ type: 'ended', reason: messageOf(error) })
     })
   }

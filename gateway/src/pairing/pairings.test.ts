@@ -20,7 +20,8 @@ function gateway(typed: string | null = '1234') {
     return { id: 'id', pin: typed }
   }
   const options = { identity: host, metrics: new GatewayMetrics(), log: createLogger('test', 'silent') }
-  return { outcomes, pairings: new Pairings({ ...options, portal: () => ({ send: send as never }) }) }
+  const type = (pin: string) => (typed = pin)
+  return { outcomes, type, pairings: new Pairings({ ...options, portal: () => ({ send: send as never }) }) }
 }
 
 /** Returns a function that sends the steps with the given numbers. */
@@ -127,11 +128,28 @@ test('an attempt that stalls expires', async (t) => {
 test('a waiting request is withdrawn when its app asks again or disconnects', async () => {
   const { pairings, outcomes } = gateway(null)
   const socket = new AbortController()
-  const [first, second] = [app(pairings)([1]), app(pairings, { signal: socket.signal })([1])]
-  await assert.rejects(first, /started another pairing/)
+  const [first, second] = [app(pairings)([1]).catch(String), app(pairings, { signal: socket.signal })([1])]
+  await setImmediate()
+  assert.deepEqual(outcomes, ['failed'])
   socket.abort(new Error('disconnected'))
   await assert.rejects(second, /disconnected/)
+  assert.equal(await first, 'Refusal: This app has started another pairing.')
   assert.deepEqual(outcomes, ['failed', 'failed'])
+})
+
+test('cancelled requests stay unanswered until the newest pairing has ended', async () => {
+  const { pairings, outcomes, type } = gateway(null)
+  let answered = 0
+  const cancelled = [1, 2].map(async () => await app(pairings)([1]).catch(() => answered++))
+  await setImmediate()
+  type('1234')
+  const send = app(pairings)
+  await send([1, 2, 3, 4])
+  await setImmediate()
+  assert.deepEqual([answered, outcomes], [0, ['failed', 'failed']])
+  await send([5])
+  await Promise.all(cancelled)
+  assert.deepEqual([answered, outcomes.at(-1)], [2, host.tokenOf(tv.certificate)])
 })
 
 test('keys that were saved on Windows give the same id and tokens, and unusable ones are named', async () => {

@@ -3,6 +3,7 @@
 
 import type { X509Certificate } from 'node:crypto'
 import type { PortalClient } from '@nestri/room'
+import { untilAborted } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { ConcurrencyLimit } from '../limit.ts'
 import type { GatewayMetrics } from '../metrics.ts'
@@ -31,6 +32,12 @@ export interface PairingRequest {
   signal: AbortSignal
 }
 
+interface Waiting {
+  replaced: AbortController
+  /** Resolves when the app's newest pairing ends. The requests that it has replaced share it. */
+  ended: PromiseWithResolvers<void>
+}
+
 interface Attempt {
   id: string
   certificate: X509Certificate
@@ -42,7 +49,7 @@ interface Attempt {
 export class Pairings {
   readonly #options: PairingOptions
   /** Requests without a PIN, by address and certificate. */
-  readonly #waiting = new Map<string, AbortController>()
+  readonly #waiting = new Map<string, Waiting>()
   /** Requests with a PIN, by `clientOf`. */
   readonly #attempts = new Map<string, Attempt>()
   readonly #offers = new ConcurrencyLimit()
@@ -90,7 +97,7 @@ export class Pairings {
     const salt = hexParameter(request.query, 'salt', SALT_BYTES)
     const certificate = readCertificate(hexParameter(request.query, 'clientcert'))
     if (certificate === undefined) throw new Refusal('The app sent no self-signed RSA certificate.', STATUS.invalid)
-    const { id, pin } = await this.#awaitPin(request, certificate)
+    const { id, pin, ended } = await this.#awaitPin(request, certificate)
     const client = clientOf(request)
     while (this.#attempts.has(client)) await this.#attempts.get(client)?.ended.promise
     this.#attempts.set(client, {
@@ -98,31 +105,39 @@ export class Pairings {
       certificate,
       handshake: new Handshake(identity, certificate, salt, pin),
       timer: setTimeout(() => this.cancel(request), HANDSHAKE_MS).unref(),
-      ended: Promise.withResolvers(),
+      ended,
     })
     return { plaincert: Buffer.from(identity.tls.cert).toString('hex') }
   }
 
-  async #awaitPin(request: PairingRequest, certificate: X509Certificate): Promise<{ id: string; pin: string }> {
+  async #awaitPin(
+    request: PairingRequest,
+    certificate: X509Certificate,
+  ): Promise<Pick<Attempt, 'id' | 'ended'> & { pin: string }> {
     const portal = this.#options.portal(request.address)
     const key = `${request.address} ${certificate.fingerprint256}`
     const replaced = new AbortController()
     const signal = AbortSignal.any([request.signal, replaced.signal])
     const { id } = await this.#offers.run(request.address, async () => await portal.send('offer-pairing', {}))
     // An app whose dialog was closed may leave its request open, and the person could not tell the two apart.
-    this.#waiting.get(key)?.abort(new Refusal('This app has started another pairing.'))
-    this.#waiting.set(key, replaced)
+    const earlier = this.#waiting.get(key)
+    earlier?.replaced.abort(new Refusal('This app has started another pairing.'))
+    const ended = earlier?.ended ?? Promise.withResolvers<void>()
+    this.#waiting.set(key, { replaced, ended })
     try {
       for (;;) {
         const { pin } = await portal.send('await-pin', { id }, signal)
-        if (pin !== undefined) return { id, pin }
+        if (pin !== undefined) return { id, pin, ended }
       }
     } catch (error) {
       this.#withdraw(id, request.address)
+      // Moonlight Qt closes its one PIN dialog when any request ends, so a replaced request is answered last.
+      if (replaced.signal.aborted) await Promise.race([ended.promise, untilAborted(request.signal)])
+      else ended.resolve()
       signal.throwIfAborted()
       throw error
     } finally {
-      if (this.#waiting.get(key) === replaced) this.#waiting.delete(key)
+      if (this.#waiting.get(key)?.replaced === replaced) this.#waiting.delete(key)
     }
   }
 

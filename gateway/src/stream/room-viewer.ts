@@ -7,7 +7,7 @@ import type { NativeOffer } from '@nestri/native'
 import type { RelayToViewer, ViewerMessage } from '@nestri/protocol'
 import { seatOffer, SignalLink } from '@nestri/protocol/viewer'
 import type { Connection, Person } from '@nestri/protocol/viewer'
-import { ExpectedError } from '@nestri/runtime'
+import { ExpectedError, isExpectedError } from '@nestri/runtime'
 import type { Device } from '../library/device.ts'
 import type { InputRights, MediaStream } from '../media/media.ts'
 import { Refusal } from '../refusal.ts'
@@ -22,6 +22,9 @@ const PERSON: Person = { name: undefined, takesSeat: true, quality: 'automatic',
 /** An app cannot show that it reconnects. After this time, its list of games is better than a frozen frame. */
 const RELAY_AWAY_MS = 30_000
 
+/** The session has ended, has moved to another device, or is no longer open to this one. */
+const NORMAL_ENDS = ['ERR_SUPERSEDED', 'ERR_NO_SESSION', 'ERR_SIGNED_OUT', 'ERR_TOKEN_REMOVED']
+
 export interface RoomViewerOptions {
   device: Pick<Device, 'pass' | 'sockets'>
   media: Pick<MediaStream, 'connect' | 'setInput'>
@@ -29,7 +32,8 @@ export interface RoomViewerOptions {
   /** Called after each answer, always with the same source. */
   onSource: (source: Source) => void
   onMessage: (message: RelayToViewer) => void
-  onEnd: (reason: unknown) => void
+  /** Without `isNormal`, the stream has failed. */
+  onEnd: (reason: unknown, isNormal?: boolean) => void
 }
 
 export class RoomViewer implements Disposable {
@@ -87,11 +91,12 @@ export class RoomViewer implements Disposable {
 
   #onConnection(connection: Connection): void {
     const { onEnd } = this.#options
-    if (connection.kind === 'finished') onEnd(new Refusal('The game has ended.'))
+    const onRefused = (error: unknown): void => onEnd(error, isExpectedError(error) && NORMAL_ENDS.includes(error.code))
+    if (connection.kind === 'finished') onEnd(new Refusal('The game has ended.'), true)
     else if (connection.kind === 'refused') {
       // A restarted relay may not know our resume token. A removed device gets no new pass.
-      if (this.welcome !== undefined && connection.refusal.code.startsWith('ERR_TOKEN')) this.#join().catch(onEnd)
-      else onEnd(new ExpectedError(connection.refusal))
+      if (this.welcome !== undefined && connection.refusal.code.startsWith('ERR_TOKEN')) this.#join().catch(onRefused)
+      else onRefused(new ExpectedError(connection.refusal))
     } else if (connection.kind === 'joined') {
       clearTimeout(this.#away)
       this.#away = undefined

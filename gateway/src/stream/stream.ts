@@ -35,7 +35,7 @@ export interface StreamOptions extends StreamServices {
   port: number
   /** The stream cannot be served, and its launch has been answered already. */
   onRefused: (error: unknown) => void
-  onEnd: () => void
+  onEnd: (isNormal: boolean) => void
 }
 
 export class Stream {
@@ -45,6 +45,7 @@ export class Stream {
   readonly #keys: StreamKeys
   readonly #stack = new DisposableStack()
   readonly #ready = Promise.withResolvers<void>()
+  #media: MediaStream | undefined
   #viewer: RoomViewer | undefined
   #line: AppLine | undefined
   #deadline: NodeJS.Timeout | undefined
@@ -66,7 +67,7 @@ export class Stream {
   }
 
   /** May be called again. */
-  end(reason: unknown): void {
+  end(reason: unknown, isNormal = false): void {
     if (this.#stack.disposed) return
     const { log, port, onRefused } = this.#options
     log.info({ reason: messageOf(reason) }, 'stream ended')
@@ -76,15 +77,16 @@ export class Stream {
     }
     clearTimeout(this.#deadline)
     this.#stack.dispose()
+    this.#media?.close(!isNormal)
     this.#ready.reject(reason)
-    this.#options.onEnd()
+    this.#options.onEnd(isNormal)
   }
 
   async #join(): Promise<void> {
     const { device, request } = this.#options
     const media = await this.#options.media.open(this.#keys, (event) => this.#onMedia(event))
     if (this.#stack.disposed) return media.close()
-    this.#stack.defer(() => media.close())
+    this.#media = media
     this.#viewer = this.#stack.use(
       new RoomViewer({
         device,
@@ -92,7 +94,7 @@ export class Stream {
         channels: request.channels,
         onSource: (source) => this.#awaitApp(source, media),
         onMessage: (message) => this.#line?.onRelay(message),
-        onEnd: (reason) => this.end(reason),
+        onEnd: (reason, isNormal) => this.end(reason, isNormal),
       }),
     )
   }

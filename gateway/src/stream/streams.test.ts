@@ -10,7 +10,7 @@ import type { Media, StreamEvent } from '../media/media.ts'
 import { GatewayMetrics } from '../metrics.ts'
 import { seal } from '../rtsp/envelope.ts'
 import { CONNECT_MS, JOIN_MS } from './stream.ts'
-import { Streams } from './streams.ts'
+import { AUTOMATIC_QUIT_MS, Streams } from './streams.ts'
 
 const KEY = Buffer.alloc(16, 1)
 const nothing = () => undefined
@@ -19,11 +19,16 @@ function scene(t: TestContext) {
   t.mock.timers.enable({ apis: ['setTimeout'] })
   const sockets: SignalSocket[] = []
   const open = new Set<(event: StreamEvent) => void>()
+  const failures: boolean[] = []
   const media: Media = {
     open: async (_, onEvent) => {
       open.add(onEvent)
       const ignored = { setInput: nothing, setParity: nothing, requestKeyFrame: nothing, play: async () => undefined }
-      return { ...ignored, connect: async () => 'answer', close: () => open.delete(onEvent) }
+      return {
+        ...ignored,
+        connect: async () => 'answer',
+        close: (hasFailed = false) => open.delete(onEvent) && failures.push(hasFailed),
+      }
     },
   }
   const dial = () => {
@@ -56,7 +61,7 @@ function scene(t: TestContext) {
     else await offer(codec)
     return await outcome
   }
-  return { streams, sockets, open, launch, relay, offer }
+  return { streams, failures, sockets, open, launch, relay, offer }
 }
 
 test('a room that the app cannot play refuses the launch, and leaves no stream', async (t) => {
@@ -122,4 +127,26 @@ test('a refused token gets one new pass', async (t) => {
   assert.deepEqual([sockets.length, open.size], [2, 1])
   await relay(refusal)
   assert.deepEqual([sockets.length, open.size], [2, 0])
+})
+
+test('a failure is not reported as a normal end, after which an app may quit the game', async (t) => {
+  const { launch, open, offer, failures } = scene(t)
+  await launch()
+  await offer('AV1')
+  await launch()
+  for (const onEvent of open) onEvent({ type: 'unfit-audio' })
+  assert.deepEqual(failures, [true, true])
+})
+
+test('a move to another device is silent, and counts once within its deadline', async (t) => {
+  const { launch, relay, streams, failures } = scene(t)
+  const move = async () => {
+    await launch()
+    await relay({ type: 'error', code: 'ERR_SUPERSEDED', message: 'moved', hint: '', final: true })
+  }
+  await move()
+  assert.deepEqual([failures, streams.takeRecentEnd('token'), streams.takeRecentEnd('token')], [[false], true, false])
+  await move()
+  t.mock.timers.tick(AUTOMATIC_QUIT_MS)
+  assert.equal(streams.takeRecentEnd('token'), false)
 })

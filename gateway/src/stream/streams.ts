@@ -8,6 +8,9 @@ import type { LaunchRequest } from './launch-request.ts'
 import { Stream } from './stream.ts'
 import type { StreamServices } from './stream.ts'
 
+/** An app that is set to quit the game after each stream does so within this time. */
+export const AUTOMATIC_QUIT_MS = 10_000
+
 export interface Launch {
   device: Pick<Device, 'token' | 'address' | 'pass' | 'sockets'>
   /** The id of the person's session. */
@@ -21,6 +24,8 @@ export class Streams implements Disposable {
   readonly #byToken = new Map<string, Stream>()
   /** Apps show only a number for a later error. So its sentence answers the device's next attempt at that session. */
   readonly #unexplained = new WeakMap<Launch['device'], { session: string; message: string }>()
+  /** By token: the devices whose stream has just had a normal end. */
+  readonly #justEnded = new Map<string, NodeJS.Timeout>()
 
   constructor(services: StreamServices) {
     this.#services = services
@@ -40,7 +45,12 @@ export class Streams implements Disposable {
       request,
       port,
       onRefused: (error) => this.#unexplained.set(device, { session, message: refusalOf(error).message }),
-      onEnd: () => {
+      onEnd: (isNormal) => {
+        if (isNormal)
+          this.#justEnded.set(
+            device.token,
+            setTimeout(() => this.takeRecentEnd(device.token), AUTOMATIC_QUIT_MS).unref(),
+          )
         this.#byToken.delete(device.token)
         metrics.streams.dec()
       },
@@ -50,11 +60,17 @@ export class Streams implements Disposable {
     await stream.start()
   }
 
+  /** True once, if the device's stream has just had a normal end. */
+  takeRecentEnd(token: string): boolean {
+    clearTimeout(this.#justEnded.get(token))
+    return this.#justEnded.delete(token)
+  }
+
   dialogs(): RtspDialog[] {
     return [...this.#byToken.values()].flatMap(({ dialog }) => dialog ?? [])
   }
 
   [Symbol.dispose](): void {
-    for (const stream of this.#byToken.values()) stream.end(new Refusal('The gateway is stopping.'))
+    for (const stream of this.#byToken.values()) stream.end(new Refusal('The gateway is stopping.'), true)
   }
 }

@@ -30,6 +30,7 @@ class InputSender {
 
   /// A key or a button of the mouse, by its evdev code.
   void press(uint16_t code, bool isDown);
+  [[nodiscard]] bool isHeld(uint16_t code) const { return held_.contains(code); }
   void locks(bool caps, bool num);
   /// In 1/120 notch; fractions are carried over.
   void wheel(double x, double y);
