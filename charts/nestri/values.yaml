@@ -122,6 +122,8 @@ moonlight:
   enabled: false
   # The name that apps show.
   name: Nestri
+  # What the pairing dialog tells people to type into their app, such as games.example.org:47989.
+  address: ""
   # A Secret in the library's namespace with `tls.key`, `tls.crt` and `secret`. Empty: the chart makes one and keeps it, which
   # Argo CD and `helm template` cannot do. See docs/gitops.md.
   existingSecret: ""

@@ -37,12 +37,12 @@ test('with --lan, an app finds the library and plays, and finds it again at a ne
   await using lab = await Lab.open()
   const library = lab.nestri(lab.home, ['start', await addGames(lab), '--lan', '--moonlight'])
   const page = await signIn(await lab.browser(lab.neighbour), await library.says(HOST_LINK), DEVICE)
-  await library.says(/^Moonlight apps add the host 192\.168\.77\.10 /)
+  await library.says(/^Moonlight apps add the host 192\.168\.77\.10:47989 /)
   await using app = await MoonlightApp.start({ ...(await discover(lab)), network: lab.neighbour })
   await pairAndPlay(app, page)
 
   lab.setAddress(lab.home, '192.168.77.11')
-  await library.says(/Moonlight apps add the host 192\.168\.77\.11$/)
+  await library.says(/Moonlight apps add the host 192\.168\.77\.11:47989$/)
   assert.deepEqual(await discover(lab), { address: '192.168.77.11', port: 47_989 })
 })
 
@@ -77,7 +77,7 @@ test('a service outlives a gateway that cannot restart, and shows it in its stat
   await using lab = await Lab.open()
   const library = startService(lab, lab.home, 'library', ['start', await addGames(lab), '--lan', '--moonlight'])
   await library.reaches()
-  assert.match(await library.ask('status'), /moonlight +Moonlight apps add the host 192\.168\.77\.10$/m)
+  assert.match(await library.ask('status'), /moonlight +Moonlight apps add the host 192\.168\.77\.10:47989$/m)
   const keys = join(library.dataFolder, 'moonlight')
   renameSync(keys, `${keys}-away`)
   for (const pid of descendants(library.child.pid ?? 0, /gateway\/src\/main/)) process.kill(pid, 'SIGKILL')

@@ -78,7 +78,13 @@ async function refusalIn(messages: RelayToViewer[], deadlineMs?: number): Promis
 }
 
 describe('a library with a gateway', { skip: !LONG && 'it runs in npm run verify:long' }, () => {
-  const scene = sceneOf(async () => await openMachineSite({ env: { NESTRI_PORTAL_GATEWAY_SECRET: SECRET }, prepare }))
+  const scene = sceneOf(
+    async () =>
+      await openMachineSite({
+        env: { NESTRI_PORTAL_GATEWAY_SECRET: SECRET, NESTRI_PORTAL_GATEWAY_ADDRESS: 'games.example.org:47989' },
+        prepare,
+      }),
+  )
 
   test('the page preselects only the own address, warns of others, and shows each outcome', async () => {
     const { host } = scene
@@ -89,9 +95,10 @@ describe('a library with a gateway', { skip: !LONG && 'it runs in npm run verify
     }
     await host.goto(urlOf(host, '?account'))
     await click(host, 'Pair Moonlight')
+    await sees(host, 'games.example.org:47989')
     await inspect(host, 'pairing-empty')
     const stranger = showPin(host, '9999', '203.0.113.9')
-    await sees(host, '203.0.113.9')
+    await sees(host, '*.*.*.9')
     await enter('1111', 'Choose your app in the list.')
     const own = showPin(host, '0042')
     await host.getByRole('button', { name: /Your address/, pressed: true }).waitFor()

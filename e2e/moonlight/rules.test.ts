@@ -71,6 +71,10 @@ describe('a library with a gateway', { skip: !LONG && 'it runs in npm run verify
   })
   after(async () => await stack.disposeAsync())
 
+  test("the pairing dialog gets this machine's address with its port", async () => {
+    assert.equal((await command(friend, 'list-pairings', {})).gatewayAddress, `127.0.0.1:${port}`)
+  })
+
   test('a wrong PIN fails on both sides, and its certificate stays unknown', async () => {
     await Promise.all([assert.rejects(app.pair('1111')), assert.rejects(pairInPage(friend, '2222'), /PIN/)])
     await assert.rejects(app.apps(), { status: 401 })

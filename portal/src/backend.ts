@@ -148,6 +148,8 @@ export interface Backend {
   relays: () => readonly RelayAddress[]
   /** The address for friends, if the host's own browser may use another. */
   publicUrl?: () => string
+  /** What people type into a Moonlight app, as a part of a sentence. */
+  gatewayAddress?: () => string | undefined
   /** What stands before a room's name at the relays: `NAMESPACE.`, `HOME.` or nothing. */
   roomPrefix: string
   sign: Sign

@@ -110,6 +110,9 @@ spec:
             {{- end }}
             {{- if (.Values.moonlight).enabled }}
             - {name: NESTRI_PORTAL_GATEWAY_SECRET, valueFrom: {secretKeyRef: {name: {{ include "nestri.moonlightSecret" . | quote }}, key: secret}}}
+            {{- with .Values.moonlight.address }}
+            - {name: NESTRI_PORTAL_GATEWAY_ADDRESS, value: {{ quote . }}}
+            {{- end }}
             {{- end }}
           ports:
             - {name: metrics, containerPort: 8080}

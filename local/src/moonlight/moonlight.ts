@@ -25,7 +25,7 @@ import { superviseProgram } from '../process/supervise.ts'
 import { parseLogLine } from '../terminal/child-output.ts'
 import type { Screen } from '../terminal/screen.ts'
 import { keptGatewayKeys } from './keys.ts'
-import { reachCondition, reachLines } from './reach.ts'
+import { addressText, reachCondition, reachLines } from './reach.ts'
 import type { Reach } from './reach.ts'
 import { claimGatewayPort, gatewaySettings } from './settings.ts'
 
@@ -78,6 +78,11 @@ export class Moonlight implements AsyncDisposable {
     this.#settings = settings
     this.#pair = options.internet?.addPair(settings.port)
     this.secret = secret
+  }
+
+  /** For the pairing dialog. */
+  get address(): string | undefined {
+    return addressText(this.#reach)
   }
 
   /** Sentences for below the library's links. */

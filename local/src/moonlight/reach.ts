@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What people type into a Moonlight app, and what the host has to open for it. Pure.
 
-import { MOONLIGHT_PORT } from '@nestri/protocol'
 import type { Condition } from '../conditions.ts'
 import type { PortPair } from '../friends/router.ts'
 
@@ -16,20 +15,26 @@ export interface Reach {
   usesPublicRelay?: boolean
 }
 
-const typed = (host: string, port: number): string => (port === MOONLIGHT_PORT ? host : `${host}:${port}`)
 const portsOf = (port: number): string => `${port}/tcp and ${port}/udp`
 
+/** What people type. It always has the port, because the app for LG's TVs would try another one. */
+export function addressText({ port, home, publicAddress, pair }: Reach): string | undefined {
+  if (home === undefined) return undefined
+  if (publicAddress === undefined) return `${home}:${port}`
+  return `${home}:${port} at home, and ${publicAddress}:${pair?.outside ?? port} elsewhere`
+}
+
 /** One line for the terminal and for `nestri status`. */
-export function reachCondition({ port, home, publicAddress, pair }: Reach): Condition {
+export function reachCondition(reach: Reach): Condition {
+  const { port, home, publicAddress, pair } = reach
   if (home === undefined)
     return { ok: false, message: 'Moonlight apps need an IPv4 address, and this machine has none' }
-  const add = `Moonlight apps add the host ${typed(home, port)}`
+  const add = `Moonlight apps add the host ${addressText(reach)}`
   if (publicAddress === undefined) return { ok: true, message: add }
-  const both = `${add} at home, and ${typed(publicAddress, pair?.outside ?? port)} elsewhere`
-  const byHand = `${both} if you forward ${portsOf(port)}`
+  const byHand = `${add} if you forward ${portsOf(port)}`
   if (pair?.problem !== undefined)
-    return { ok: false, message: `${pair.outside === undefined ? byHand : both}; the router failed: ${pair.problem}` }
-  return { ok: true, message: pair?.outside === undefined ? byHand : both }
+    return { ok: false, message: `${pair.outside === undefined ? byHand : add}; the router failed: ${pair.problem}` }
+  return { ok: true, message: pair?.outside === undefined ? byHand : add }
 }
 
 /** Sentences for below the library's links. */

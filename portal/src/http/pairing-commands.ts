@@ -28,7 +28,10 @@ export const PAIRING_HANDLERS: Handlers = {
     return {}
   },
 
-  'list-pairings': (_, { pairings, exchange }) => ({ pairings: pairings.list(exchange.address) }),
+  'list-pairings': (_, { pairings, exchange, settings, backend }) => {
+    const gatewayAddress = settings.gatewayAddress || backend.gatewayAddress?.()
+    return { pairings: pairings.list(exchange.address), ...(gatewayAddress && { gatewayAddress }) }
+  },
   'confirm-pairing': ({ id, pin, name = DEFAULT_APP_NAME }, context) => {
     const { person, token } = authorize(context)
     const address = context.pairings.confirm(id, { handle: person.handle, token, pin, name })

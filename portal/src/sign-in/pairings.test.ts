@@ -62,3 +62,12 @@ test('a request lasts while the gateway asks for it, up to ten minutes', async (
   while (Date.now() < 10 * MINUTE_MS - AWAIT_PIN_MS) await ask()
   await assert.rejects(ask, GONE)
 })
+
+test("a person sees only the end of others' addresses, and which requests share one", () => {
+  const pairings = new Pairings(() => 0)
+  for (const address of [HOME, HOME, '203.0.113.1']) pairings.offer(address)
+  const seenFrom = (own: string) =>
+    pairings.list(own).map(({ address, isSharedAddress = false }) => `${address} ${isSharedAddress}`)
+  assert.deepEqual(seenFrom(HOME), [`${HOME} true`, `${HOME} true`, '*.*.*.1 false'])
+  assert.deepEqual(seenFrom('203.0.113.1'), ['203.0.113.1 false', '*.*.*.1 true', '*.*.*.1 true'])
+})

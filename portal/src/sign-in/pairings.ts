@@ -71,11 +71,16 @@ export class Pairings {
   list(ownAddress: string): PairingView[] {
     // A browser reaches localhost over IPv6, and the gateway has only IPv4.
     const own = ownAddress === '::1' ? '127.0.0.1' : ownAddress
-    return this.#waiting()
+    const waiting = this.#waiting()
+    return waiting
       .map(({ id, address, offeredAtMs }) => ({
         id,
-        address,
+        // The last part tells a TV from a phone, but not where somebody lives.
+        address: address === own ? address : address.replaceAll(/\w+(?=[.:])/g, '*'),
         isOwnAddress: address === own,
+        ...(waiting.some((other) => other.address === address && other.id !== id) && {
+          isSharedAddress: true as const,
+        }),
         ageSeconds: Math.floor(this.#ageMs(offeredAtMs) / 1_000),
       }))
       .reverse()

@@ -42,7 +42,7 @@ export const gatewayEnv = {
   }),
   httpsPort: integerVariable<number | undefined>({
     name: 'NESTRI_GATEWAY_HTTPS_PORT',
-    description: 'A second TCP port, for old apps that insist on 47984.',
+    description: 'A second TCP port, for apps that try 47984 if no port is typed, such as Moonlight TV.',
     default: undefined,
     ...PORTS,
   }),

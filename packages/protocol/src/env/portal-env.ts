@@ -95,6 +95,14 @@ export const portalEnv = {
     secret: true,
     since: '0.2.0',
   }),
+  gatewayAddress: textVariable({
+    name: 'NESTRI_PORTAL_GATEWAY_ADDRESS',
+    description: 'What the pairing dialog tells people to type into a Moonlight app. One machine finds it by itself.',
+    default: '',
+    pattern: /^[\w.-]+:\d{1,5}$/,
+    expected: 'a host with its port, such as games.example.org:47989',
+    since: '0.2.0',
+  }),
   metricsPort: integerVariable<number | undefined>({
     name: 'NESTRI_PORTAL_METRICS_PORT',
     description: "On one machine, serves the portal's `/metrics` on this port of 127.0.0.1.",

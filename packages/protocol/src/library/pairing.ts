@@ -45,9 +45,12 @@ export type PairingCommand = keyof typeof gatewayCommands | keyof typeof account
 /** An app that waits for its PIN. */
 export interface PairingView {
   id: string
+  /** Only its last part, unless it is the caller's. */
   address: string
   /** The caller has the same address. */
   isOwnAddress: boolean
+  /** Another app waits at this address. */
+  isSharedAddress?: true
   ageSeconds: number
 }
 
@@ -55,6 +58,6 @@ export interface PairingResults {
   'offer-pairing': { id: string }
   'await-pin': { pin?: string }
   /** The caller's address first, then the newest. */
-  'list-pairings': { pairings: PairingView[] }
+  'list-pairings': { pairings: PairingView[]; gatewayAddress?: string }
   'read-pairing': { isPaired: boolean }
 }

@@ -3,7 +3,7 @@
 
 import { MAX_NAME_CHARS } from '@nestri/protocol'
 import { DEFAULT_APP_NAME } from '@nestri/protocol/library'
-import type { CommandBody, PairingView } from '@nestri/protocol/library'
+import type { CommandBody, CommandResult, PairingView } from '@nestri/protocol/library'
 import type { Refusal } from '@nestri/protocol/viewer'
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
@@ -25,9 +25,6 @@ export function PairMoonlight(): VNode {
       <Button onClick={() => setStep('open')}>Pair Moonlight</Button>
       {step === 'open' && (
         <Dialog title="Pair Moonlight" onClose={close}>
-          <p>In Moonlight, choose this library, or add it by its address. The app then shows a PIN.</p>
-          {/* Always shown: behind a NAT or a cluster's node, a stranger's app can have the same address. */}
-          <p>Enter only a PIN that you see on your own screen, never one that somebody sent you.</p>
           <PairingForm onPaired={() => setStep('paired')} onCancel={close} />
         </Dialog>
       )}
@@ -44,7 +41,7 @@ export function PairMoonlight(): VNode {
 }
 
 function PairingForm({ onPaired, onCancel }: { onPaired: () => void; onCancel: () => void }): VNode {
-  const waiting = useWaiting()
+  const { pairings: waiting, gatewayAddress } = useWaiting()
   const [pickedId, setPickedId] = useState('')
   const [pin, setPin] = useState('')
   const [name, setName] = useState(DEFAULT_APP_NAME)
@@ -69,6 +66,7 @@ function PairingForm({ onPaired, onCancel }: { onPaired: () => void; onCancel: (
   }
   return (
     <Form onSubmit={submit}>
+      <Instructions address={gatewayAddress} />
       {isBusy || waiting.length === 0 ? (
         <p role="status">{isBusy ? 'Pairing…' : 'Waiting for an app…'}</p>
       ) : (
@@ -96,6 +94,19 @@ function PairingForm({ onPaired, onCancel }: { onPaired: () => void; onCancel: (
   )
 }
 
+function Instructions({ address }: { address: string | undefined }): VNode {
+  return (
+    <>
+      <p>
+        In Moonlight, choose this library, or add{' '}
+        {address ? <b>{address}</b> : 'the address and port that your host gives you'}. The app then shows a PIN.
+      </p>
+      {/* Always shown: behind a NAT or a cluster's node, a stranger's app can have the same address. */}
+      <p>Enter only a PIN that you see on your own screen, never one that somebody sent you.</p>
+    </>
+  )
+}
+
 interface RequestsProps {
   waiting: PairingView[]
   chosen: PairingView | undefined
@@ -117,21 +128,23 @@ function Requests({ waiting, chosen, onPick }: RequestsProps): VNode {
         ))}
       </div>
       <p class="callout" role="status">
-        {chosen?.isOwnAddress === false ? "This app's address is not yours. Make sure that it is your app." : null}
+        {chosen?.isOwnAddress === false ? "This app's address is not yours. Make sure that it is your app. " : null}
+        {chosen?.isSharedAddress &&
+          'Several apps wait at this address. Yours is the one whose time began when it showed its PIN.'}
       </p>
     </>
   )
 }
 
 /** The page itself reports a portal that is away, so a failed request only keeps the last list. */
-function useWaiting(): PairingView[] {
-  const [waiting, setWaiting] = useState<PairingView[]>([])
+function useWaiting(): CommandResult<'list-pairings'> {
+  const [waiting, setWaiting] = useState<CommandResult<'list-pairings'>>({ pairings: [] })
   useEffect(() => {
     let isWanted = true
     const refresh = async (): Promise<void> => {
       if (!isWanted) return
       const answer = await send('list-pairings', {}).catch(() => undefined)
-      if (answer !== undefined) setWaiting(answer.pairings)
+      if (answer !== undefined) setWaiting(answer)
       setTimeout(() => void refresh(), LIST_EVERY_MS)
     }
     void refresh()
