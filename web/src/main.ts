@@ -3,7 +3,9 @@
 
 import './styles/game.css'
 import './styles/menu.css'
+import './styles/messages.css'
 import './styles/pad.css'
+import './styles/sheet.css'
 import { readLink } from '@nestri/protocol/viewer'
 import { NO_ROOM, publishDiagnostics } from './room/diagnostics.ts'
 import { openRoomList } from './rooms/room-list.ts'

@@ -5,10 +5,11 @@
 import type { InputEvent } from '@nestri/protocol'
 import { el } from '../shared/dom.ts'
 import { GamepadNotice } from '@nestri/protocol/viewer'
-import { Gamepads } from './input/gamepads.ts'
+import { GamepadControl, type SeatOptions } from './gamepad-control.ts'
+import { type KeyLabels, watchKeyLabels } from './input/key-labels.ts'
 import { InputCapture, type ReleaseReason } from './input/input-capture.ts'
 import { type Clock, InputSender } from './input/input-sender.ts'
-import { KEY_ENTER, KEY_ESC } from './input/keymap.ts'
+import { KEY_ESC } from './input/keymap.ts'
 import {
   canFillScreen,
   canFullscreen,
@@ -25,29 +26,18 @@ import { ScreenReporter } from './screen-reporter.ts'
 import { TextBox } from './ui/text-box.ts'
 import type { MouseMode } from './ui/toolbar.ts'
 import type { TouchMode } from './input/touch-gestures.ts'
-import { TouchGamepad } from './input/touch-gamepad.ts'
 
-/** `yes` = seat held and connected; `paused` = it will be so again in a moment; `no` = not ours. */
-export type Permission = 'yes' | 'paused' | 'no'
+export { physicalGamepads } from './input/gamepads.ts'
 
-export interface PlayControlOptions {
-  /** Aborts when the room is closed. */
-  signal: AbortSignal
+export interface PlayControlOptions extends SeatOptions {
   stage: HTMLElement
-  /** The stage and the bars. Gets the grip that shows the bars. */
-  page: HTMLElement
   video: () => HTMLVideoElement | undefined
-  permission: () => Permission
-  /** Whether keyboard and mouse are in our seat; gamepads are in every one. */
-  hasKeys: () => boolean
   send: (channel: 'input' | 'motion', bytes: Uint8Array<ArrayBuffer>) => boolean
   onSent: (seq: number, atMs: number, event: InputEvent) => void
-  onShortcut: (code: string) => boolean
+  onShortcut: (letter: string) => boolean
   /** See InputCaptureOptions. */
   onPaste: (press: () => void) => boolean
   onCopy: () => void
-  /** The player pressed a button of a gamepad, and has no seat. */
-  onJoin: () => void
   onChange: () => void
   /** Something to tell the player in a few words. */
   onNote: (text: string) => void
@@ -59,7 +49,6 @@ const PLAY_REQUEST_MS = 4_000
 const BROWSER_KEYS: readonly number[] = [29, 97, 125, 126]
 const MOUSE_MODE_KEY = 'nestri:mouse'
 const MOUSE_SPEED_KEY = 'nestri:mouse-speed'
-const TOUCH_GAMEPAD_KEY = 'nestri:touch-pad'
 const TOUCH_MODE_KEY = 'nestri:touch'
 
 export const clock: Clock = {
@@ -73,7 +62,9 @@ export const clock: Clock = {
 /** The player's hand on the game. */
 export class PlayControl {
   readonly sender: InputSender
-  readonly gamepads: Gamepads
+  readonly gamepads: GamepadControl
+  readonly labels: KeyLabels
+  readonly text: TextBox
   readonly gamepadNotice: GamepadNotice = new GamepadNotice((text) => this.#options.onNote(text))
   readonly screen: ScreenReporter
   readonly #options: PlayControlOptions
@@ -81,20 +72,10 @@ export class PlayControl {
   /** Shows and hides the bars while a free mouse or a finger plays: a captured mouse could not reach them anyway. */
   readonly #grip: HTMLElement = el('button', {
     class: 'grip',
-    attributes: { type: 'button', title: 'Controls', 'aria-label': 'Show or hide the controls' },
+    attributes: { type: 'button', title: 'Menu', 'aria-label': 'Show or hide the controls' },
     onClick: () => this.#showBars(this.#options.page.dataset['bars'] !== 'true'),
   })
-  readonly #touchGamepad = new TouchGamepad(
-    () => this.gamepads.start(),
-    (event) => this.#capture.tap(event),
-  )
   readonly #fingers: MediaQueryList = matchMedia('(pointer: coarse)')
-  /** Too small to hit anything in the picture: there the pad is shown at first. */
-  readonly #small: MediaQueryList = matchMedia('(max-width: 600px), (max-height: 500px)')
-  readonly #text = new TextBox({
-    onText: (text, enters) => this.#type(text, enters),
-    onClosed: () => this.play(),
-  })
   #mouseMode: MouseMode = remembered(MOUSE_MODE_KEY) === 'free' ? 'free' : 'captured'
   #mouseSpeed = Number(remembered(MOUSE_SPEED_KEY) ?? 1) || 1
   #requestedUntilMs = 0
@@ -109,11 +90,19 @@ export class PlayControl {
       onSent: options.onSent,
     })
     this.screen = new ScreenReporter(options.page, options.stage, this.sender)
-    this.gamepads = new Gamepads({
-      gamepads: () => (options.signal.aborted ? [] : [...physicalGamepads(), this.#touchGamepad]),
+    this.labels = watchKeyLabels(options.signal)
+    this.text = new TextBox(
+      this.sender,
+      (letter) => this.labels.codeOf(letter),
+      () => this.play(),
+    )
+    this.gamepads = new GamepadControl({
+      ...options,
       sender: this.sender,
       clock,
-      onJoin: options.onJoin,
+      isTouchDevice: () => this.isTouchDevice,
+      isEngaged: () => this.engaged,
+      onStickTap: (event) => this.#capture.tap(event),
     })
     this.#capture = new InputCapture({
       signal: options.signal,
@@ -126,10 +115,12 @@ export class PlayControl {
       clock,
       touchMode: () => this.touchMode ?? 'direct',
       onShortcut: options.onShortcut,
+      labels: this.labels,
+      onGamepadKey: (code, pressed) => this.gamepads.takeKey(code, pressed),
       onPaste: options.onPaste,
       onCopy: options.onCopy,
     })
-    options.page.append(this.#touchGamepad.element, this.#grip, this.#text.element)
+    options.page.append(this.#grip)
     options.stage.addEventListener('pointerdown', () => this.#showBars(false))
     options.stage.addEventListener('click', () => {
       if (!this.#capture.engaged || !this.#holdsPointer()) this.play()
@@ -139,16 +130,8 @@ export class PlayControl {
 
   #watchPage({ signal, onChange }: PlayControlOptions): void {
     signal.addEventListener('abort', () => this.screen.setWanted(false))
-    for (const type of ['gamepadconnected', 'gamepaddisconnected']) {
-      addEventListener(
-        type,
-        () => {
-          this.gamepads.start()
-          this.update()
-        },
-        { signal },
-      )
-    }
+    for (const type of ['gamepadconnected', 'gamepaddisconnected'])
+      addEventListener(type, () => this.update(), { signal })
     this.#fingers.addEventListener('change', () => this.update(), { signal })
     document.addEventListener('fullscreenchange', onChange, { signal })
     // Ctrl+W may be crouch and walk; without keyboard lock it closes the tab, so the browser asks first.
@@ -167,15 +150,16 @@ export class PlayControl {
 
   /** Whether the game has the whole page, and bars only on demand: they would lie under the thumbs of who plays by pad. */
   get fillsScreen(): boolean {
-    const { permission, hasKeys } = this.#options
-    return this.engaged || (this.#fingers.matches && permission() === 'yes' && !hasKeys())
+    return this.engaged || (this.isTouchDevice && this.#options.permission() !== 'no')
   }
 
   /** The player may play, but mouse and keyboard are free: `seat` = the seat is new, `free` = they were let go. */
   get released(): 'seat' | 'free' | undefined {
     const requested = performance.now() < this.#requestedUntilMs
-    const { permission, hasKeys } = this.#options
-    if (this.engaged || requested || this.#text.isOpen || permission() !== 'yes' || !hasKeys()) return undefined
+    const { permission, hasKeys, visit } = this.#options
+    // Fingers have nothing to free, and on a shared screen the card would cover other people's game.
+    if (this.isTouchDevice || visit?.mode === 'screen') return undefined
+    if (this.engaged || requested || this.text.isOpen || permission() !== 'yes' || !hasKeys()) return undefined
     return this.#hasPlayed ? 'free' : 'seat'
   }
 
@@ -192,6 +176,7 @@ export class PlayControl {
   /** A person wants to play: takes mouse and keyboard now, or as soon as the seat is given. Needs a gesture. */
   play(): void {
     this.#requestedUntilMs = performance.now() + PLAY_REQUEST_MS
+    this.#showBars(false)
     this.update()
   }
 
@@ -200,18 +185,20 @@ export class PlayControl {
     const permission = this.#options.permission()
     if (permission === 'no') this.#stop()
     if (permission === 'paused') this.sender.releaseAll()
-    if (permission !== 'yes') this.gamepads.forget()
     const { hasKeys } = this.#options
+    const isWanted = performance.now() < this.#requestedUntilMs || (this.isTouchDevice && !this.engaged)
     if (permission === 'yes' && !hasKeys()) this.#stop()
-    if (permission === 'yes' && hasKeys() && performance.now() < this.#requestedUntilMs) this.#engage()
+    if (permission === 'yes' && hasKeys() && isWanted) this.#engage()
     this.#grip.hidden = this.mouseMode === 'captured'
-    this.#touchGamepad.connected = permission === 'yes' && this.touchGamepad === true
-    this.gamepads.start()
+    this.gamepads.update()
+    if (!this.canType) this.text.close()
     this.#options.onChange()
   }
 
   /** Gives mouse and keyboard back to the page; the seat is kept. */
   releaseInput(): void {
+    this.#requestedUntilMs = 0
+    this.#showBars(this.isTouchDevice)
     this.#capture.disengage()
     unlockPointer()
     this.#options.onChange()
@@ -226,19 +213,14 @@ export class PlayControl {
   /** The channels to the room are gone or new: nothing is held any more, there or here. */
   releaseHeld(): void {
     this.sender.releaseAll()
-    this.gamepads.forget()
+    this.gamepads.all.forget()
+    this.gamepads.all.start()
   }
 
-  /** Whether the gamepad on the screen is wanted; undefined where there are no fingers, or a real one is there. */
-  get touchGamepad(): boolean | undefined {
-    if (!this.#fingers.matches || physicalGamepads().some((gamepad) => gamepad !== null)) return undefined
-    const preference = remembered(TOUCH_GAMEPAD_KEY)
-    return preference === undefined ? this.#small.matches : preference === 'shown'
-  }
-
-  toggleTouchGamepad(): void {
-    remember(TOUCH_GAMEPAD_KEY, this.touchGamepad === true ? 'hidden' : 'shown')
-    this.update()
+  /** Whether this page may send text and keys. */
+  get canType(): boolean {
+    const { isGamepad, canSwitch } = this.gamepads.keyboardUse
+    return this.#options.permission() !== 'no' && (canSwitch || !isGamepad)
   }
 
   /** What fingers on the picture do; undefined where there are none. */
@@ -269,12 +251,15 @@ export class PlayControl {
 
   /** Opens a line for text, or closes it. */
   toggleText(): void {
-    if (this.#text.isOpen) {
-      this.#text.close()
+    if (this.text.isOpen) {
+      this.text.close()
       return
     }
-    this.releaseInput()
-    this.#text.open()
+    if (!this.canType) return
+    // A finger can still point in the game meanwhile.
+    if (this.isTouchDevice) this.#showBars(false)
+    else this.releaseInput()
+    this.text.open()
     this.#options.onChange()
   }
 
@@ -296,7 +281,8 @@ export class PlayControl {
     }
     const video = this.#options.video()
     if (canFillScreen(video)) {
-      video.webkitEnterFullscreen()
+      // The system's player takes no input, and would hide the note.
+      if (this.#options.permission() === 'no') video.webkitEnterFullscreen()
       this.#options.onNote('To play in full screen, add this page to the Home Screen and open it there.')
       return
     }
@@ -312,23 +298,13 @@ export class PlayControl {
     this.play()
   }
 
-  #type(text: string, enters: boolean): void {
-    this.sender.text(text)
-    if (!enters) return
-    this.sender.key(KEY_ENTER, true)
-    this.sender.key(KEY_ENTER, false)
-  }
-
   #engage(): void {
     this.#requestedUntilMs = 0
     this.#hasPlayed = true
     this.#capture.engage()
     this.#showBars(false)
     if (this.mouseMode === 'captured') void this.#lock()
-    else
-      this.#explain(
-        `The handle at the top shows the controls.${this.#fingers.matches ? '' : ' Ctrl+Alt+Q stops playing.'}`,
-      )
+    else if (!this.isTouchDevice) this.#explain('The handle at the top shows the menu. Ctrl+Alt+Q stops playing.')
   }
 
   #showBars(shown: boolean): void {
@@ -346,7 +322,7 @@ export class PlayControl {
     const locked = await lockPointer(stage)
     if (!locked) onNote('Click the picture once more to capture the mouse.')
     else if (!this.#capture.engaged) unlockPointer()
-    else this.#explain('Ctrl+Alt+Q frees your mouse, Ctrl+Alt+F is full screen, Ctrl+Alt+S shows statistics.')
+    else this.#explain('Ctrl+Alt+Q frees your mouse, and Ctrl+Alt+C shows the controls.')
     onChange()
   }
 
@@ -363,11 +339,6 @@ export class PlayControl {
 
   #onReleased(why: ReleaseReason): void {
     if (why !== 'pointer-lock') unlockPointer()
-    this.#options.onChange()
+    this.update()
   }
-}
-
-/** Pads of this device. Pages without HTTPS are shown none by some browsers, whatever their types say. */
-export function physicalGamepads(): readonly (Gamepad | null)[] {
-  return 'getGamepads' in navigator ? navigator.getGamepads() : []
 }

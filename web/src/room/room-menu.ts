@@ -73,6 +73,11 @@ export class RoomMenu {
       onInvite: (role) => void this.#invite(role),
       onRemove: (viewer) => options.send({ type: 'remove-viewer', viewer }),
       onScreenshot: () => this.#saveScreenshot(),
+      onArrange: () => {
+        this.toggle()
+        options.control().gamepads.touch.setArranging(true)
+        options.control().play()
+      },
       onQuality: (quality) => this.#prefer(quality),
       onClipboard: (shared) => this.clipboard.share(shared),
       onTakeText: () => void this.clipboard.take(),
@@ -119,7 +124,10 @@ export class RoomMenu {
     const isPlayer = this.#options.role() === 'player'
     const { seated } = this.#options.plays()
     if (this.#microphone.isOn && !seated) this.#microphone.stop()
+    const hasVideo = this.#options.video() !== undefined
     this.#menu.show({
+      hasVideo,
+      hasTouchGamepad: seated && this.#options.control().gamepads.wantsTouch === true,
       // A spectator passes on its own link.
       invites:
         isPlayer || !this.#options.hasLinks ? ROLES.filter((role) => this.#tokens[role] !== undefined) : ['spectator'],
@@ -127,7 +135,7 @@ export class RoomMenu {
       quality: seated && this.#options.isFirst() ? this.#quality : undefined,
       clipboard: this.clipboard.isShared,
       hasText: this.clipboard.waiting !== undefined,
-      microphone: seated && this.#shares?.microphone === true ? this.#microphone.isOn : undefined,
+      microphone: seated && hasVideo && this.#shares?.microphone === true ? this.#microphone.isOn : undefined,
       microphoneObstacle: Microphone.obstacle,
       touchMode: isPlaying(this.#options.plays()) ? this.#options.control().touchMode : undefined,
     })

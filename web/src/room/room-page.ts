@@ -9,22 +9,20 @@ import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
 import { iceServersOf, type MediaConnection } from './media/media.ts'
 import { MediaPath } from './media/media-path.ts'
-import { Toast } from './ui/toast.ts'
-import { StatsOverlay } from './stats/overlay.ts'
-import { type Permission, PlayControl } from './play-control.ts'
+import type { Permission } from './gamepad-control.ts'
+import { PlayControl } from './play-control.ts'
 import { Player } from './media/player.ts'
-import { hasKeyboardLock } from './input/pointer.ts'
 import { FreezeDetector } from './media/freeze-detector.ts'
 import { RoomMenu } from './room-menu.ts'
 import { type Screen, type ScreenAction, type ScreenInput, codecOf, screenOf } from './ui/screens.ts'
-import { ScreenView } from './ui/screen-view.ts'
+import { noticeText } from './ui/refusals.ts'
+import { RoomView } from './room-view.ts'
 import { SeatKeeper } from './seat-keeper.ts'
-import { runShortcut } from './input/shortcuts.ts'
 import { StatsCollector, type ViewerSample } from './stats/stats.ts'
-import { Toolbar } from './ui/toolbar.ts'
 import { RoomFrame } from './ui/room-frame.ts'
 import { SoundControl } from './sound-control.ts'
-import type { Visit } from './visit.ts'
+import type { Question, RoomDialog, Visit } from './visit.ts'
+import { keepAwake } from './wake-lock.ts'
 
 /** The screen is drawn anew at least as often: countdowns and standstills come from the clock alone. */
 const TICK_MS = 250
@@ -35,16 +33,9 @@ export class RoomPage {
   #room: string
   readonly #visit: Visit | undefined
   readonly #closed = new AbortController()
-  readonly #frame = new RoomFrame()
-  readonly #toast: Toast = new Toast()
-  readonly #screen: ScreenView = new ScreenView((action) => this.#onAction(action))
-  readonly #overlay: StatsOverlay = new StatsOverlay()
-  readonly #toolbar: Toolbar
-  readonly #seats: SeatKeeper = new SeatKeeper({
-    send: (message) => this.#send(message),
-    onAsk: (seat) => this.#start(seat),
-    signal: this.#closed.signal,
-  })
+  readonly #frame = new RoomFrame(this.#closed.signal)
+  readonly #view: RoomView
+  readonly #seats: SeatKeeper
   #iceServers: readonly IceServer[] = []
   readonly #player: Player = new Player(this.#frame.stage, this.#closed.signal, {
     onFrame: (metadata, shownMs) => this.#onFrame(metadata, shownMs),
@@ -52,7 +43,7 @@ export class RoomPage {
   })
   readonly #sound: SoundControl = new SoundControl({
     player: this.#player,
-    onNote: (text) => this.#toast.show(text),
+    onNote: (text) => this.#view.toast.show(text),
     onChange: () => this.#render(),
   })
   readonly #freezes: FreezeDetector = new FreezeDetector()
@@ -60,33 +51,40 @@ export class RoomPage {
   readonly #media: MediaPath = this.#makeMediaPath()
   readonly #stats: StatsCollector = this.#makeStats()
   readonly #menu: RoomMenu
-  readonly #control: PlayControl = this.#makeControl()
+  readonly #control: PlayControl
   #roomState: ScreenInput['roomState']
   #viewers: number | undefined
   #game: GameStatus | undefined
   #started = false
+  #hasLibraryDialog = false
   #isPaused = false
   #shown: Screen | undefined
 
   constructor(root: HTMLElement, link: Link & { room: string }, visit?: Visit) {
     this.#room = visit?.title ?? link.room
     this.#visit = visit
-    this.#screen.leaveLabel = visit && 'Library'
-    this.#toolbar = this.#makeToolbar()
-    this.#menu = this.#makeMenu()
-    this.#frame.mount(root, {
-      ...{ screen: this.#screen, toolbar: this.#toolbar, seats: this.#seats.bar, stats: this.#overlay.element },
-      ...{ toast: this.#toast.element, menu: this.#menu.element, question: this.#menu.clipboard.question },
+    const { signal } = this.#closed
+    this.#seats = new SeatKeeper({
+      send: (message) => this.#send(message),
+      onAsk: (seat) => this.#start(seat),
+      canRelease: visit?.mode === undefined,
+      signal,
     })
+    this.#control = this.#makeControl()
+    this.#menu = this.#makeMenu()
+    this.#view = this.#makeView(root)
+    const device = { inputOnly: this.#isGamepad, screenOnly: visit?.mode === 'screen' }
     const handlers: SignalHandlers = {
-      person: () => ({ ...this.#menu.person, takesSeat: visit !== undefined || !this.#control.isTouchDevice }),
+      person: () => ({ ...this.#menu.person, ...device, takesSeat: !!visit || !this.#control.isTouchDevice }),
       onMessage: (message) => this.#onMessage(message),
       onConnection: (connection) => this.#onConnection(connection),
       onNotice: (refusal) => this.#onNotice(refusal),
     }
     this.#signal = signalLinkOfPage(link, handlers, visit)
     this.#signal.start()
-    this.#stats.start(this.#closed.signal)
+    if (this.#isGamepad) keepAwake(signal)
+    else this.#stats.start(signal)
+    addEventListener('resize', () => this.#render(), { signal })
     const timer = setInterval(() => this.#tick(), TICK_MS)
     visit?.signal.addEventListener('abort', () => {
       clearInterval(timer)
@@ -98,11 +96,28 @@ export class RoomPage {
   }
 
   /** A dialog of the library takes the input, or gives it back. */
-  setPaused(isPaused: boolean): void {
-    if (isPaused === this.#isPaused) return
+  setPaused(hasDialog: boolean): void {
+    this.#hasLibraryDialog = hasDialog
+    const isPaused = hasDialog || this.#view.hasDialog
+    if (isPaused === this.#isPaused) return this.#render()
     if (isPaused) this.#control.pause()
     this.#isPaused = isPaused
     this.#control.play()
+  }
+
+  open(dialog: RoomDialog): void {
+    this.#view.open(dialog)
+  }
+
+  /** Shows a sentence for a few seconds. */
+  notify(text: string): void {
+    this.#view.notice.show(text)
+  }
+
+  /** Shows a question until the next call. */
+  ask(question: Question | undefined): void {
+    this.#view.question = question
+    this.#render()
   }
 
   /** What `window.nestri` reads. */
@@ -115,6 +130,10 @@ export class RoomPage {
       stats: this.#stats,
       mayPlay: () => this.#permission() === 'yes',
     })
+  }
+
+  get #isGamepad(): boolean {
+    return this.#visit?.mode === 'gamepad'
   }
 
   #onMessage(message: RelayToViewer): void {
@@ -138,11 +157,12 @@ export class RoomPage {
         break
       case 'seats':
         this.#seats.update(message)
-        this.#control.update()
+        if (this.#isGamepad) this.#seats.take(this.#seats.free)
         break
       case 'room-stats':
         this.#viewers = message.players + message.spectators
         this.#game = nextGameStatus(this.#game, message.stats?.game, performance.now())
+        this.#seats.stats = message.stats ?? this.#seats.stats
         this.#stats.setRoom(message)
         this.#control.gamepadNotice.update(message.stats, this.#seats.viewer)
         if (message.stats !== null) this.#control.screen.setWanted(message.stats.followsPlayer === true)
@@ -150,7 +170,7 @@ export class RoomPage {
       default:
         return
     }
-    this.#render()
+    this.#control.update()
   }
 
   #onConnection(connection: Connection): void {
@@ -158,20 +178,12 @@ export class RoomPage {
     if (connection.kind === 'refused' || connection.kind === 'finished') this.#end()
     if (connection.kind === 'refused' && connection.refusal.code.startsWith('ERR_TOKEN')) this.#visit?.onPassRefused()
     this.#control.update()
-    this.#render()
   }
 
   #onNotice(refusal: Refusal): void {
-    switch (refusal.code) {
-      case 'ERR_CODEC':
-        this.#media.undecodable(codecOf(refusal))
-        return
-      case 'ERR_CONNECT_TIMEOUT':
-        this.#media.fail(refusal.message)
-        return
-      default:
-        this.#toast.show(`${refusal.message}. ${refusal.hint}`)
-    }
+    if (refusal.code === 'ERR_CODEC') this.#media.undecodable(codecOf(refusal))
+    else if (refusal.code === 'ERR_CONNECT_TIMEOUT') this.#media.fail(refusal.message)
+    else this.#view.toast.show(noticeText(refusal))
   }
 
   #onAction(action: ScreenAction): void {
@@ -196,7 +208,6 @@ export class RoomPage {
     this.#started = true
     this.#seats.take(seat)
     this.#control.play()
-    this.#render()
   }
 
   #end(): void {
@@ -216,6 +227,8 @@ export class RoomPage {
   }
 
   #onTracks(connection: MediaConnection, video?: MediaStreamTrack, audio?: MediaStreamTrack): void {
+    // An older relay sends video to a gamepad too.
+    if (this.#isGamepad) return this.#media.promote(connection)
     if (video === undefined) return
     this.#player.show(video, audio, () => {
       this.#media.promote(connection)
@@ -227,6 +240,13 @@ export class RoomPage {
     })
   }
 
+  #onInputChannels(isOpen: boolean): void {
+    this.#control.releaseHeld()
+    if (!isOpen || !this.#isGamepad) return
+    this.#visit?.onVideo?.()
+    this.#start()
+  }
+
   #onFrame(metadata: VideoFrameCallbackMetadata, shownMs: number): void {
     this.#freezes.frame(performance.now())
     this.#stats.addFrame(metadata, shownMs)
@@ -235,12 +255,12 @@ export class RoomPage {
   #onSample(sample: ViewerSample): void {
     // A hidden tab presents nothing, but its decoder tells that the stream lives. One that is held still is not seen either.
     if (!this.#player.paused) this.#freezes.decoded(sample.framesDecoded ?? 0, sample.atMs)
-    this.#overlay.update(this.#stats.history)
+    this.#view.overlay.update(this.#stats.history)
   }
 
   #tick(): void {
     const live = this.#signal.connection.kind === 'joined' && this.#roomState?.state === 'live'
-    const waiting = live && this.#media.state.kind === 'connected' && !this.#player.paused
+    const waiting = live && this.#media.state.kind === 'connected' && !this.#player.paused && !this.#isGamepad
     const nowMs = performance.now()
     const silenceMs = this.#freezes.silenceMs(nowMs)
     if (this.#freezes.shouldRestart(nowMs, waiting && this.#player.rendition !== 'none'))
@@ -251,7 +271,10 @@ export class RoomPage {
   #render(): void {
     if (this.#closed.signal.aborted) return
     const nowMs = performance.now()
-    const screen = screenOf({
+    const gamepad = { isOpen: this.#media.inputConnection !== undefined, hasSeat: this.#seats.offer.mine !== undefined }
+    this.#shown = screenOf({
+      ...(this.#isGamepad && { gamepad }),
+      isInLibrary: this.#visit !== undefined,
       room: this.#room,
       connection: this.#signal.connection,
       roomState: this.#roomState,
@@ -266,54 +289,31 @@ export class RoomPage {
       firefox: navigator.userAgent.includes('Firefox/'),
       nowMs,
     })
-    this.#shown = screen
-    this.#screen.show(screen)
-    this.#seats.show()
-    this.#menu.show()
-    const { kind: state, cover } = screen
-    this.#frame.show({ state, cover, engaged: this.#control.fillsScreen, role: this.#seats.role ?? '' })
-    this.#toolbar.show({
+    this.#view.show(this.#shown, {
       room: this.#room,
       live: this.#roomState?.state === 'live' && this.#signal.connection.kind === 'joined',
       viewers: this.#viewers,
       muted: this.#player.muted,
-      volume: this.#sound.volume,
-      mouseMode: this.#seats.role === 'player' ? this.#control.mouseMode : undefined,
-      mouseSpeed: this.#control.mouseSpeed,
-      touchGamepad: this.#control.touchGamepad,
-      plays: this.#permission() === 'yes',
-      hasKeys: this.#seats.offer.hasKeys,
-      stats: this.#overlay.visible,
-      menu: this.#menu.isOpen,
-      fullscreen: this.#control.fullscreen,
-      released: screen.kind === 'playing' ? this.#control.released : undefined,
-      keyboardLock: hasKeyboardLock(),
+      plays: this.#permission() !== 'no',
     })
-  }
-
-  #toggleStats(): void {
-    this.#overlay.toggle(this.#stats.history)
-    this.#render()
   }
 
   #send(message: ViewerMessage): boolean {
     return this.#signal.send(message)
   }
 
-  #makeToolbar(): Toolbar {
-    return new Toolbar({
-      onSession: this.#visit?.onMenu,
-      onMute: () => this.#sound.toggle(),
-      onVolume: (volume) => this.#sound.setVolume(volume),
-      onMouseMode: () => this.#control.toggleMouseMode(),
-      onMouseSpeed: (speed) => (this.#control.mouseSpeed = speed),
-      onText: () => this.#control.toggleText(),
-      onTouchGamepad: () => this.#control.toggleTouchGamepad(),
-      onStats: () => this.#toggleStats(),
-      onFullscreen: () => void this.#control.toggleFullscreen(),
-      onMenu: () => this.#menu.toggle(),
-      onResume: () => this.#control.play(),
-      onSendEscape: () => this.#control.sendEscape(),
+  #makeView(root: HTMLElement): RoomView {
+    return new RoomView(root, {
+      visit: this.#visit,
+      frame: this.#frame,
+      control: this.#control,
+      seats: this.#seats,
+      menu: this.#menu,
+      sound: this.#sound,
+      stats: this.#stats,
+      onAction: (action) => this.#onAction(action),
+      onDialog: () => this.setPaused(this.#hasLibraryDialog),
+      onChange: () => this.#render(),
     })
   }
 
@@ -325,10 +325,10 @@ export class RoomPage {
       control: () => this.#control,
       role: () => this.#seats.role,
       plays: () => ({ seated: this.#permission() === 'yes', keys: this.#seats.offer.hasKeys }),
-      isFirst: () => this.#seats.offer.mine === 0,
+      isFirst: () => this.#seats.offer.mine === 0 && !this.#isGamepad,
       video: () => this.#player.element,
       send: (message) => this.#send(message),
-      onNote: (text) => this.#toast.show(text),
+      onNote: (text) => this.#view.toast.show(text),
       onProfileChange: () => this.#signal.resendHello(),
       onChange: () => this.#render(),
     })
@@ -344,10 +344,10 @@ export class RoomPage {
         onState: () => this.#render(),
         onEcho: (echo, atMs) => this.#stats.addEcho(echo, atMs),
         onRumble: (rumble) => {
-          if (rumble.viewer === this.#seats.viewer) this.#control.gamepads.rumble(rumble)
+          if (rumble.viewer === this.#seats.viewer) this.#control.gamepads.all.rumble(rumble)
         },
         onCopied: (text) => this.#menu.clipboard.copied(text),
-        onInputChannels: () => this.#control.releaseHeld(),
+        onInputChannels: (isOpen) => this.#onInputChannels(isOpen),
       },
     })
   }
@@ -375,26 +375,21 @@ export class RoomPage {
       page: this.#frame.page,
       video: () => this.#player.element,
       permission: () => this.#permission(),
-      hasKeys: () => this.#seats.offer.hasKeys,
+      visit: this.#visit,
+      hasKeys: () => this.#seats.offer.hasKeys && !this.#isGamepad,
+      player: () => this.#seats.roster.own[0],
       send: (channel, bytes) => this.#media.inputConnection?.send(channel, bytes) ?? false,
       onSent: (seq, atMs, event) => {
         this.#stats.join.addInput(seq, atMs)
         this.#sound.onInput()
         this.#visit?.onInput?.(event)
       },
-      onShortcut: (code) =>
-        runShortcut(code, {
-          toggleStats: () => this.#toggleStats(),
-          toggleMouseMode: () => this.#control.toggleMouseMode(),
-          releaseInput: () => this.#control.releaseInput(),
-          toggleFullscreen: () => void this.#control.toggleFullscreen(),
-          toggleText: () => this.#control.toggleText(),
-        }),
+      onShortcut: (letter) => this.#view.runShortcut(letter),
       onPaste: (press) => this.#menu.clipboard.paste(press),
       onCopy: () => this.#menu.clipboard.expect(),
       onJoin: () => this.#start(),
       onChange: () => this.#render(),
-      onNote: (text) => this.#toast.show(text),
+      onNote: (text) => this.#view.toast.show(text),
     })
   }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tracks the room's seats and sends this page's seat requests.
 
-import type { RelayToViewer, Role, ViewerMessage } from '@nestri/protocol'
+import type { RelayToViewer, Role, StreamStats, ViewerMessage } from '@nestri/protocol'
 import { type SeatOffer, seatOffer, type SeatView } from '@nestri/protocol/viewer'
+import { type Roster, rosterOf } from './ui/players.ts'
 import { SeatBar } from './ui/seat-bar.ts'
 
 export interface SeatKeeperOptions {
@@ -10,10 +11,13 @@ export interface SeatKeeperOptions {
   /** The person wants to play, in this seat. */
   onAsk: (seat: number) => void
   signal: AbortSignal
+  canRelease: boolean
 }
 
 export class SeatKeeper {
   readonly bar: SeatBar
+  /** The runner's last stats, which say what player each gamepad is. */
+  stats: StreamStats | null = null
   readonly #options: SeatKeeperOptions
   #view: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
   /** Seats are known only since the last welcome; until then the old ones may be wrong. */
@@ -27,7 +31,7 @@ export class SeatKeeper {
     this.bar = new SeatBar({
       onAsk,
       onGrant: ({ seat, viewer }) => send({ type: 'seat-grant', seat, to: viewer }),
-      onRelease: (seat) => send({ type: 'seat-release', seat }),
+      onRelease: options.canRelease ? (seat) => send({ type: 'seat-release', seat }) : undefined,
       onLend: ({ seat, lent }) => send({ type: 'seat-lend', seat, lent: !lent }),
     })
   }
@@ -42,6 +46,10 @@ export class SeatKeeper {
 
   get offer(): SeatOffer {
     return seatOffer(this.#view)
+  }
+
+  get roster(): Roster {
+    return rosterOf(this.viewer, this.#view.seats, this.stats)
   }
 
   get isKnown(): boolean {
@@ -72,6 +80,10 @@ export class SeatKeeper {
   take(seat: number | undefined): void {
     if (this.role !== 'player' || seat === undefined || this.offer.mine !== undefined) return
     this.#options.send({ type: 'seat-ask', seat })
+  }
+
+  swap(seat: number, player: number): void {
+    this.#options.send({ type: 'seat-swap', seat, player })
   }
 
   show(): void {

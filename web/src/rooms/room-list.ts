@@ -37,7 +37,7 @@ export function openRoomList(root: HTMLElement): void {
 }
 
 function noteOf(rooms: readonly RoomInfo[] | undefined): string {
-  if (rooms === undefined) return 'The relay does not answer. Trying again.'
+  if (rooms === undefined) return 'The server does not answer. Trying again.'
   return rooms.length === 0 ? 'No room is public at the moment. Paste the link that you got.' : ''
 }
 

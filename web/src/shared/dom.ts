@@ -62,3 +62,13 @@ export function button(
     el('span', { text: label }),
   )
 }
+
+/** Fills an element only when its data has changed, because new children would lose the focus or a press. */
+export function renderer<T>(element: HTMLElement, build: (data: T) => HTMLElement[]): (data: T) => void {
+  let shown: string | undefined
+  return (data) => {
+    const key = JSON.stringify(data)
+    if (key !== shown) element.replaceChildren(...build(data))
+    shown = key
+  }
+}

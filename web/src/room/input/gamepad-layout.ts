@@ -11,10 +11,10 @@ export interface GamepadReading {
   readonly buttons: readonly { readonly pressed: boolean; readonly value: number }[]
 }
 
-type Control = GamepadButtonName | 'leftTrigger' | 'rightTrigger' | undefined
+export type Control = GamepadButtonName | 'leftTrigger' | 'rightTrigger'
 
 interface Layout {
-  buttons: readonly Control[]
+  buttons: readonly (Control | undefined)[]
   /** Left x and y, right x and y. */
   sticks: readonly [number, number, number, number]
   /** Axes of the triggers, -1..1, where they are no buttons. */
@@ -82,12 +82,20 @@ const OTHERS: Readonly<Record<string, Layout>> = {
   },
 }
 
+/** The buttons of a standard gamepad on which `pressed` are down. */
+export function standardButtons(pressed: Pick<ReadonlySet<Control>, 'has'>): GamepadReading['buttons'] {
+  return STANDARD.buttons.map((control) => {
+    const isDown = control !== undefined && pressed.has(control)
+    return { pressed: isDown, value: Number(isDown) }
+  })
+}
+
 /** What the pad does at the moment. One in a layout that nobody knows is taken for a standard one. */
 export function readGamepad(gamepad: GamepadReading): GamepadState {
   const { axes, buttons } = gamepad
   const layout = gamepad.mapping === 'standard' ? STANDARD : (OTHERS[`${buttons.length} ${axes.length}`] ?? STANDARD)
   const axis = (index: number): number => Math.max(-1, Math.min(1, axes[index] ?? 0))
-  const pressed = new Set<Control>(layout.buttons.filter((_, i) => buttons[i]?.pressed === true))
+  const pressed = new Set(layout.buttons.filter((_, i) => buttons[i]?.pressed === true))
   const [x = 0, y = 0] = layout.directions?.map(axis) ?? []
   if (x < -0.5) pressed.add('left')
   if (x > 0.5) pressed.add('right')

@@ -112,6 +112,20 @@ test('a press goes over the reliable channel within milliseconds, and a pad at r
   assert.deepEqual(desk.wait(2_000), ['input 0: 0 0'])
 })
 
+test('keys, fingers and the first physical gamepad are one gamepad, and a second one keeps its number', () => {
+  const desk = new Desk()
+  const holding = (index: number, button: number): BrowserGamepad => ({
+    index,
+    connected: true,
+    ...reading('standard', 17, [], button),
+  })
+  desk.connected = [holding(2, 0), holding(3, 2), { ...holding(0, 1), isVirtual: true }]
+  desk.gamepads.start()
+  assert.deepEqual(desk.wait(1), ['input 0: 3 0', 'input 1: 4 0'])
+  desk.connected = [holding(3, 3)]
+  assert.deepEqual(desk.wait(POLL_MS), ['0 gone', 'input 1: 8 0'])
+})
+
 test('a stick goes over the fast channel; where it ends is told for sure, and again while it is held', () => {
   const desk = new Desk()
   desk.gamepads.start()

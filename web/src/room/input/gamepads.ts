@@ -5,6 +5,7 @@
 import { MAX_GAMEPADS, type GamepadRumble, type GamepadState } from '@nestri/protocol'
 import { type GamepadReading, readGamepad } from './gamepad-layout.ts'
 import { type Clock, HELD_INTERVAL_MS } from './input-sender.ts'
+import { SessionChord } from './session-chord.ts'
 
 /** Browsers read pads about as often themselves. */
 export const POLL_MS = 4
@@ -21,8 +22,8 @@ const AT_REST: GamepadState = { buttons: 0, sticks: [0, 0, 0, 0], triggers: [0, 
 export interface BrowserGamepad extends GamepadReading {
   readonly index: number
   readonly connected: boolean
-  /** It calls `start()` itself when something has changed, so that nobody has to look. */
-  readonly reportsChanges?: boolean
+  /** Fingers or keys play it. It is part of the first gamepad, and calls `start()` itself when it changes. */
+  readonly isVirtual?: boolean
   readonly vibrationActuator?: {
     playEffect(type: string, effect: Readonly<Record<string, number>>): Promise<unknown>
     reset?(): Promise<unknown>
@@ -41,6 +42,8 @@ export interface GamepadsOptions {
   clock: Clock
   /** A button was pressed that nobody took: the player wants to play. */
   onJoin: () => void
+  /** Whether a chord opens the session's menu. */
+  hasChord?: boolean
 }
 
 interface Sent {
@@ -55,6 +58,8 @@ export class Gamepads {
   readonly #sent = new Map<number, Sent>()
   /** Buttons that were down when somebody last looked, taken or not. */
   readonly #down = new Map<number, number>()
+  /** By the browser's index, which need not start at 0. `pad` is the number that the room knows. */
+  readonly #physical = new Map<number, { pad: number; chord: SessionChord }>()
   #isPolling = false
   #changedAtMs = 0
 
@@ -81,7 +86,9 @@ export class Gamepads {
 
   /** The game lets a pad rumble. */
   rumble({ pad, strong, weak, lengthMs }: GamepadRumble): void {
-    const actuator = this.#options.gamepads().find((one) => one?.index === pad)?.vibrationActuator
+    const actuator = this.#connected().find(
+      (one) => one.vibrationActuator && (one.isVirtual === true ? 0 : this.#physical.get(one.index)?.pad) === pad,
+    )?.vibrationActuator
     if (actuator === null || actuator === undefined) return
     const effect = {
       duration: Math.min(MAX_RUMBLE_MS, lengthMs),
@@ -93,18 +100,47 @@ export class Gamepads {
     played?.catch(() => undefined)
   }
 
+  #connected(): BrowserGamepad[] {
+    return this.#options.gamepads().filter((gamepad): gamepad is BrowserGamepad => gamepad?.connected === true)
+  }
+
+  /** States by the numbers that the room knows. A new gamepad takes the lowest free number, and keeps it. */
+  #read(gamepads: readonly BrowserGamepad[]): Map<number, GamepadState> {
+    const { hasChord = false, clock } = this.#options
+    const physical = gamepads.filter(({ isVirtual }) => isVirtual !== true).slice(0, MAX_GAMEPADS)
+    for (const index of this.#physical.keys())
+      if (!physical.some((gamepad) => gamepad.index === index)) this.#physical.delete(index)
+    const states = new Map<number, GamepadState>()
+    for (const gamepad of physical) {
+      const known = this.#physical.get(gamepad.index) ?? { pad: this.#freeNumber(), chord: new SessionChord() }
+      this.#physical.set(gamepad.index, known)
+      const state = readGamepad(gamepad)
+      if (hasChord) state.buttons = known.chord.filter(state.buttons, clock.nowMs())
+      states.set(known.pad, state)
+    }
+    for (const gamepad of gamepads)
+      if (gamepad.isVirtual === true) states.set(0, merge(readGamepad(gamepad), states.get(0) ?? AT_REST))
+    return states
+  }
+
+  #freeNumber(): number {
+    const taken = new Set([...this.#physical.values()].map(({ pad }) => pad))
+    let pad = 0
+    while (taken.has(pad)) pad++
+    return pad
+  }
+
   #poll(): void {
-    const gamepads = this.#options
-      .gamepads()
-      .filter((gamepad) => gamepad?.connected === true && gamepad.index < MAX_GAMEPADS) as BrowserGamepad[]
+    const gamepads = this.#connected()
+    const states = this.#read(gamepads)
     for (const index of this.#sent.keys()) {
-      if (gamepads.some((gamepad) => gamepad.index === index)) continue
+      if (states.has(index)) continue
       this.#sent.delete(index)
       this.#down.delete(index)
       this.#options.sender.unplug(index)
     }
-    for (const gamepad of gamepads) this.#follow(gamepad.index, readGamepad(gamepad))
-    this.#isPolling = gamepads.some(({ index, reportsChanges }) => reportsChanges !== true || !this.#isAsleep(index))
+    for (const [pad, state] of states) this.#follow(pad, state)
+    this.#isPolling = gamepads.some(({ isVirtual }) => isVirtual !== true || !this.#isAsleep(0))
     const idleMs = this.#options.clock.nowMs() - this.#changedAtMs
     const pauseMs = idleMs > IDLE_AFTER_MS ? IDLE_POLL_MS : POLL_MS
     if (this.#isPolling) this.#options.clock.after(pauseMs, () => this.#poll())
@@ -135,6 +171,21 @@ export class Gamepads {
     const isDue = nowMs - sent.atMs >= (sent.settled ? HELD_INTERVAL_MS : SETTLED_MS)
     if (!isDue || (sent.settled && isAtRest(state))) return
     if (sender.gamepad(index, state, 'input')) this.#sent.set(index, { state, atMs: nowMs, settled: true })
+  }
+}
+
+/** Pads of this device. Pages without HTTPS are shown none by some browsers, whatever their types say. */
+export function physicalGamepads(): readonly (Gamepad | null)[] {
+  // Older Chromiums return a list that is no array.
+  return 'getGamepads' in navigator ? [...navigator.getGamepads()] : []
+}
+
+function merge(a: GamepadState, b: GamepadState): GamepadState {
+  const axis = (i: 0 | 1 | 2 | 3): number => a.sticks[i] || b.sticks[i]
+  return {
+    buttons: a.buttons | b.buttons,
+    sticks: [axis(0), axis(1), axis(2), axis(3)],
+    triggers: [a.triggers[0] || b.triggers[0], a.triggers[1] || b.triggers[1]],
   }
 }
 

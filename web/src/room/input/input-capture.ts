@@ -5,6 +5,7 @@
 import { shownSize } from '../../shared/video-layout.ts'
 import { Keyboard } from './input-capture-keyboard.ts'
 import type { Clock, InputSender } from './input-sender.ts'
+import type { KeyLabels } from './key-labels.ts'
 import { BTN_LEFT, evdevButton } from './keymap.ts'
 import { WheelCounter } from './keymap-wheel.ts'
 import { isFullscreen, isPointerLocked } from './pointer.ts'
@@ -31,10 +32,16 @@ export interface InputCaptureOptions {
   /** Ctrl+C or Ctrl+X. */
   onCopy: () => void
   /** A shortcut of the page was pressed (with Ctrl+Alt); true = handled. */
-  onShortcut: (code: string) => boolean
+  onShortcut: (letter: string) => boolean
+  labels: KeyLabels
+  /** Offers a key to the keyboard's gamepad, also while nothing is captured; true = taken. */
+  onGamepadKey: (code: string, pressed: boolean) => boolean
 }
 
 export type ReleaseReason = 'blur' | 'hidden' | 'pointer-lock' | 'fullscreen'
+
+/** These need the focus, and all keys. */
+const FIELDS = 'input[type="text"], select, dialog'
 
 /** Captures input while it is engaged. */
 export class InputCapture {
@@ -77,7 +84,7 @@ export class InputCapture {
     stage.addEventListener('wheel', (event) => this.#wheel(event), { passive: false })
     stage.addEventListener('contextmenu', (event) => event.preventDefault())
     // A control that was clicked keeps the focus, and with it the keys that are meant for the game.
-    addEventListener('click', () => this.#takeFocus(), { signal })
+    addEventListener('click', (event) => this.#afterClick(event), { signal })
     this.#watchLosses(signal)
   }
 
@@ -147,18 +154,32 @@ export class InputCapture {
     if (this.#engaged) this.#options.stage.focus({ preventScroll: true })
   }
 
+  #afterClick({ detail }: MouseEvent): void {
+    const isByPointer = detail > 0
+    if (isWithin(document.activeElement, FIELDS)) return
+    if (this.#engaged || (isByPointer && isWithin(document.activeElement, '.bar, .top, .ask')))
+      this.#options.stage.focus({ preventScroll: true })
+  }
+
   #key(event: KeyboardEvent, pressed: boolean): void {
-    if (event.ctrlKey && event.altKey && pressed && this.#options.onShortcut(event.code)) {
-      event.preventDefault()
-      event.stopPropagation()
-      return
-    }
-    if (!this.#engaged || this.#isForControl(event)) return
-    // The browser tells what is pasted only where the key is left to it.
-    if (this.#pastes(event, pressed)) return
-    if (!this.#keyboard.stroke(event, pressed)) return
+    if (!this.#takesKey(event, pressed)) return
     event.preventDefault()
     event.stopPropagation()
+  }
+
+  #takesKey(event: KeyboardEvent, pressed: boolean): boolean {
+    const { onShortcut, labels } = this.#options
+    if (event.ctrlKey && event.altKey && pressed && onShortcut(labels.letterOf(event))) return true
+    if (this.#isForGamepad(event, pressed)) return true
+    if (!this.#engaged || this.#isForControl(event)) return false
+    // The browser tells what is pasted only where the key is left to it.
+    return !this.#pastes(event, pressed) && this.#keyboard.stroke(event, pressed)
+  }
+
+  #isForGamepad(event: KeyboardEvent, pressed: boolean): boolean {
+    const isForBrowser = !this.#engaged && (event.ctrlKey || event.metaKey || event.altKey)
+    const isForPage = isWithin(event.target, event.code === 'Enter' ? `${FIELDS}, button, a` : FIELDS)
+    return !(pressed && (isForBrowser || isForPage)) && this.#options.onGamepadKey(event.code, pressed)
   }
 
   /** Whether a key is kept back until the room has the player's clipboard. */
@@ -169,8 +190,9 @@ export class InputCapture {
     }
     const isShortcut = (this.#isApple ? event.metaKey : event.ctrlKey) && !event.altKey
     if (!isShortcut || event.repeat) return isShortcut && event.code === this.#pasting?.code
-    if (event.code === 'KeyC' || event.code === 'KeyX') this.#options.onCopy()
-    if (event.code !== 'KeyV') return false
+    const letter = this.#options.labels.letterOf(event)
+    if (letter === 'C' || letter === 'X') this.#options.onCopy()
+    if (letter !== 'V') return false
     const pasting = { code: event.code, isUp: false }
     const isKept = this.#options.onPaste(() => {
       this.#pasting = undefined
@@ -188,7 +210,7 @@ export class InputCapture {
   /** Controls of the page keep their keys, except while the pointer is locked and nothing else can be meant. */
   #isForControl(event: KeyboardEvent): boolean {
     if (isPointerLocked(this.#options.stage)) return false
-    return event.target instanceof Element && event.target.closest('input, button, a') !== null
+    return isWithin(event.target, 'input, select, button, a')
   }
 
   #mouse(event: MouseEvent, pressed: boolean): void {
@@ -270,6 +292,10 @@ export class InputCapture {
     const { x, y } = this.#wheelCounter.units(event)
     this.#options.sender.wheel(x, y, event.timeStamp)
   }
+}
+
+function isWithin(target: EventTarget | null, selector: string): boolean {
+  return target instanceof Element && target.closest(selector) !== null
 }
 
 /** The movements that an event stands for. Pages without HTTPS, and older Safaris, are told their sum alone. */

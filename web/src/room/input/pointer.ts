@@ -76,7 +76,8 @@ async function requestLock(element: Element, options?: PointerLockOptions): Prom
 }
 
 export function unlockPointer(): void {
-  if (document.pointerLockElement !== null) document.exitPointerLock()
+  // iPhones and iPads lack the property, as iPhones do `fullscreenElement`.
+  if (document.pointerLockElement) document.exitPointerLock()
 }
 
 export function canFullscreen(): boolean {
@@ -94,7 +95,7 @@ export function canFillScreen(video: object | undefined): video is WebkitVideo {
 }
 
 export function isFullscreen(): boolean {
-  return document.fullscreenElement !== null
+  return Boolean(document.fullscreenElement)
 }
 
 /** Puts `element` on the full screen and takes the keyboard where the browser gives it (secure pages of Chromium). */

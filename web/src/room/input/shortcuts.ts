@@ -7,19 +7,21 @@ export interface ShortcutActions {
   releaseInput: () => void
   toggleFullscreen: () => void
   toggleText: () => void
+  showControls: () => void
 }
 
 const SHORTCUTS: Readonly<Record<string, keyof ShortcutActions>> = {
-  KeyS: 'toggleStats',
-  KeyM: 'toggleMouseMode',
-  KeyQ: 'releaseInput',
-  KeyF: 'toggleFullscreen',
-  KeyT: 'toggleText',
+  S: 'toggleStats',
+  M: 'toggleMouseMode',
+  Q: 'releaseInput',
+  F: 'toggleFullscreen',
+  T: 'toggleText',
+  C: 'showControls',
 }
 
-/** Does what the key of this `code` stands for; false where it is none of the page's. */
-export function runShortcut(code: string, actions: ShortcutActions): boolean {
-  const name = SHORTCUTS[code]
+/** Does what an upper-case letter stands for; false if it is none of the page's. */
+export function runShortcut(letter: string, actions: ShortcutActions): boolean {
+  const name = SHORTCUTS[letter]
   if (name !== undefined) actions[name]()
   return name !== undefined
 }

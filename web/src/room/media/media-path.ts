@@ -15,6 +15,8 @@ export type MediaState =
   | { kind: 'no-path'; untilMs: number }
   /** The browser has no decoder for the room's codec. */
   | { kind: 'undecodable'; codec: string }
+  /** The browser has no WebRTC, or forbids it. */
+  | { kind: 'unsupported'; reason: string }
 
 /** ICE and DTLS take well under a second on a path that works; the relay gives up after 15 s. */
 const CONNECT_TIMEOUT_MS = 8_000
@@ -120,7 +122,7 @@ export class MediaPath {
   /** The relay gave up on the path, or the browser did. */
   fail(reason: string): void {
     clearTimeout(this.#deadline)
-    if (this.#state.kind === 'undecodable') return
+    if (this.#state.kind === 'undecodable' || this.#state.kind === 'unsupported') return
     this.#failures = Math.max(this.#failures + 1, this.#everConnected ? 0 : NO_PATH_FAILURES)
     const pauseMs = RESTART_PAUSES_MS[Math.min(this.#failures, RESTART_PAUSES_MS.length) - 1] ?? 0
     const untilMs = performance.now() + pauseMs
@@ -138,15 +140,17 @@ export class MediaPath {
   async #apply(offer: Offer): Promise<void> {
     const newest = this.#next ?? this.#current
     const fresh = offer.fresh || newest === undefined
-    const connection = fresh ? this.#begin() : newest
+    let connection: MediaConnection | undefined
     try {
+      connection = fresh ? this.#begin() : newest
       const answered = await connection.answer(offer)
       // Left without an answer the relay lets the offer lapse, and offers again when the room's codec has changed.
       if ('refusedCodec' in answered) this.undecodable(answered.refusedCodec)
       else this.#options.send({ type: 'answer', negotiation: offer.negotiation, sdp: answered.sdp })
     } catch (error) {
       console.warn('offer not applied', error)
-      if (this.#isNewest(connection)) this.fail(`the offer could not be applied: ${String(error)}`)
+      if (connection === undefined) this.#setState({ kind: 'unsupported', reason: String(error) })
+      else if (this.#isNewest(connection)) this.fail(`the offer could not be applied: ${String(error)}`)
     }
   }
 

@@ -23,7 +23,7 @@ export class StatsOverlay {
   constructor() {
     this.element = el(
       'section',
-      { class: 'stats', attributes: { 'aria-label': 'Stream statistics', hidden: '' } },
+      { class: 'stats', attributes: { 'aria-label': 'Stream statistics', tabindex: '0', hidden: '' } },
       this.#lag,
       this.#list,
     )

@@ -12,6 +12,7 @@ export interface MenuHandlers {
   onInvite(role: 'player' | 'spectator'): void
   onRemove(viewer: string): void
   onScreenshot(): void
+  onArrange(): void
   onQuality(quality: Quality): void
   onClipboard(shared: boolean): void
   onTakeText(): void
@@ -35,6 +36,8 @@ export interface MenuState {
   microphoneObstacle: string | undefined
   /** Undefined on devices without fingers. */
   touchMode: TouchMode | undefined
+  hasVideo: boolean
+  hasTouchGamepad: boolean
 }
 
 const NO_HTTPS =
@@ -59,6 +62,8 @@ export class Menu {
   readonly #text: HTMLButtonElement
   readonly #microphone: Switch
   readonly #trackpad: Switch
+  readonly #screenshot: HTMLButtonElement
+  readonly #arrange: HTMLButtonElement
 
   constructor(name: string, maxNameChars: number, handlers: MenuHandlers) {
     this.#name = el('input', {
@@ -84,6 +89,8 @@ export class Menu {
     this.#trackpad = new Switch('Use the screen as a trackpad', (on) =>
       handlers.onTouchMode(on ? 'trackpad' : 'direct'),
     )
+    this.#screenshot = button('Save a screenshot', () => handlers.onScreenshot())
+    this.#arrange = button('Arrange the gamepad', () => handlers.onArrange())
     this.element = el(
       'section',
       { class: 'menu', attributes: { 'aria-label': 'More', tabindex: '-1', hidden: '' } },
@@ -93,7 +100,8 @@ export class Menu {
       this.#player,
       this.#code,
       this.#viewers.element,
-      button('Save a screenshot', () => handlers.onScreenshot()),
+      this.#arrange,
+      this.#screenshot,
       this.#clipboard.element,
       this.#text,
       this.#microphone.element,
@@ -126,6 +134,8 @@ export class Menu {
   show(state: MenuState): void {
     this.#player.hidden = !state.invites.includes('player')
     this.#spectator.hidden = !state.invites.includes('spectator')
+    this.#screenshot.hidden = !state.hasVideo
+    this.#arrange.hidden = !state.hasTouchGamepad
     this.#viewers.show(state.viewers)
     this.#quality.parentElement?.toggleAttribute('hidden', state.quality === undefined)
     if (state.quality !== undefined) this.#quality.value = state.quality
@@ -137,7 +147,7 @@ export class Menu {
 }
 
 /** Something that is on or off. */
-class Switch {
+export class Switch {
   readonly element: HTMLButtonElement
   readonly #text: string
   readonly #label: HTMLElement = el('span')

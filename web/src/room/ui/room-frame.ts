@@ -2,18 +2,24 @@
 // The room page's outer elements. Its style sheets follow the data attributes that are set here.
 
 import { el } from '../../shared/dom.ts'
-import { icon } from '../../shared/icons.ts'
-import type { ScreenView } from './screen-view.ts'
-import type { SeatBar } from './seat-bar.ts'
-import type { Toolbar } from './toolbar.ts'
 
 /** Bars go away when neither mouse nor keyboard was used for so long. */
 const IDLE_MS = 3_000
+/** Narrower than any phone on its side. An open keyboard can make an upright phone wider than high. */
+const UPRIGHT_MAX_PX = 500
+const NARROW_WINDOW_PX = 600
 
-interface Parts extends Record<'stats' | 'toast' | 'menu' | 'question', HTMLElement> {
-  screen: ScreenView
-  toolbar: Toolbar
-  seats: SeatBar
+export interface FrameState {
+  state: string
+  cover: string
+  engaged: boolean
+  role: string
+  mode: string
+  touch: boolean
+  /** What has the place beside the video. */
+  panel: 'text' | 'menu' | 'stats' | 'pad' | 'none'
+  /** Whether the touch gamepad has sticks. */
+  sticks: boolean
 }
 
 export class RoomFrame {
@@ -24,31 +30,30 @@ export class RoomFrame {
   readonly page: HTMLElement = el('main', { class: 'room' })
   #activeAtMs = performance.now()
 
-  mount(root: HTMLElement, { screen, toolbar, seats, stats, toast, menu, question }: Parts): void {
-    this.stage.append(screen.play, screen.element)
-    this.page.append(
-      toolbar.top,
-      this.stage,
-      stats,
-      toolbar.card,
-      seats.requests,
-      el('div', { class: 'asks' }, question),
-      toast,
-      menu,
-      el('footer', { class: 'bar' }, seats.element, toolbar.controls),
-      el('p', { class: 'rotate' }, icon('rotate'), 'Turn the phone for a larger picture.'),
-      screen.live,
-    )
-    root.replaceChildren(this.page)
+  constructor(signal: AbortSignal) {
     const onActivity = (): void => {
       this.#activeAtMs = performance.now()
       this.page.dataset['idle'] = 'false'
     }
     for (const type of ['pointermove', 'pointerdown', 'keydown', 'focusin'])
       this.page.addEventListener(type, onActivity, { passive: true })
+    // In place of container query units, which older TVs lack.
+    const observer = new ResizeObserver(() => {
+      this.stage.style.setProperty('--stage-width', `${this.stage.clientWidth}px`)
+      this.stage.style.setProperty('--stage-height', `${this.stage.clientHeight}px`)
+    })
+    observer.observe(this.stage)
+    signal.addEventListener('abort', () => observer.disconnect())
   }
 
-  show(data: { state: string; cover: string; engaged: boolean; role: string }): void {
-    Object.assign(this.page.dataset, data, { idle: performance.now() - this.#activeAtMs > IDLE_MS })
+  show(state: FrameState): void {
+    const idle = performance.now() - this.#activeAtMs > IDLE_MS
+    Object.assign(this.page.dataset, state, { idle, layout: layoutOf(state) })
   }
+}
+
+function layoutOf({ touch, mode }: FrameState): 'upright' | 'sideways' | 'desktop' {
+  const { clientWidth: width, clientHeight: height } = document.documentElement
+  if (!touch && mode !== 'gamepad') return width > NARROW_WINDOW_PX ? 'desktop' : 'upright'
+  return width > Math.max(height, UPRIGHT_MAX_PX) ? 'sideways' : 'upright'
 }

@@ -19,6 +19,12 @@ export class ScreenView {
   readonly #text: HTMLElement = el('p', { class: 'screen-text' })
   readonly #hint: HTMLElement = el('p', { class: 'screen-hint' })
   readonly #code: HTMLElement = el('p', { class: 'screen-code' })
+  readonly #details: HTMLElement = el(
+    'details',
+    { class: 'screen-details' },
+    el('summary', { text: 'Details for the host' }),
+    this.#code,
+  )
   readonly #actions: HTMLElement = el('div', { class: 'screen-actions' })
   readonly #onAction: (action: ScreenAction) => void
   #shownActions = ''
@@ -38,7 +44,7 @@ export class ScreenView {
         this.#text,
         this.#hint,
         this.#actions,
-        this.#code,
+        this.#details,
       ),
     )
     this.play = el(
@@ -60,7 +66,8 @@ export class ScreenView {
     setText(this.#title, screen.title)
     setText(this.#text, screen.text)
     setText(this.#hint, screen.hint)
-    setText(this.#code, screen.code)
+    setText(this.#code, screen.details)
+    this.#details.hidden = screen.details === ''
     this.#showActions(screen)
     const key = `${screen.kind} ${screen.title} ${screen.hint}`
     if (key === this.#shownKey) return

@@ -131,12 +131,15 @@ test('an ended room offers the list, whichever way its end was told', () => {
   assert.equal(byState.text, 'The host closed it.')
 })
 
-test('every code that the relay can refuse with has a title, the sentence, the hint and the code', () => {
+test('every code that the relay can refuse with is explained, with its code only in the details', () => {
   for (const code of Object.keys(ERRORS)) {
     if (code === 'ERR_CODEC' || code === 'ERR_SUPERSEDED') continue
     const screen = refused(code)
     assert.equal(screen.kind, 'refused', code)
-    assert.ok(screen.title.length > 0 && screen.text.length > 0 && screen.hint.length > 0, code)
+    assert.ok(screen.title.length > 0 && screen.text.length > 0, code)
+    assert.ok(screen.details.includes(code), code)
+    if (code !== 'ERR_ORIGIN' && code !== 'ERR_WEBSOCKET')
+      assert.doesNotMatch(`${screen.title} ${screen.text} ${screen.hint}`, /relay|spec\.|ERR_|NESTRI_/, code)
     assert.equal(screen.code, code)
     assert.ok(screen.actions.length > 0, code)
   }
@@ -146,6 +149,16 @@ test('a tab that was superseded can take the seat back', () => {
   const screen = refused('ERR_SUPERSEDED')
   assert.equal(screen.tone, 'calm')
   assert.deepEqual(screen.actions[0], { action: 'retry', label: 'Use this tab' })
+  assert.equal(screen.details, '')
+})
+
+test('a gamepad plays without video, and says why it does not', () => {
+  const titleOf = (isOpen: boolean, hasSeat: boolean, started = true): string =>
+    screenOf(input({ video: 'none', started, gamepad: { isOpen, hasSeat } })).title
+  assert.match(titleOf(false, true, false), /^Joining/)
+  assert.match(titleOf(true, true), /^Playing/)
+  assert.equal(titleOf(true, false), 'All players are taken')
+  assert.equal(titleOf(false, true), 'Reconnecting')
 })
 
 test('a page that is out of date is reloaded, not tried again', () => {
@@ -180,7 +193,7 @@ test('a full room says why it waits and when it asks again', () => {
   const connection: Connection = { kind: 'waiting', attempt: 1, untilMs: 15_000, refusal }
   const screen = screenOf(input({ connection, video: 'none' }))
   assert.equal(screen.title, 'The room is full')
-  assert.equal(screen.text, 'Room doom is full: it already has 8 viewers. Next try in 5 s.')
+  assert.equal(screen.text, 'You can join when somebody has left. Next try in 5 s.')
 })
 
 test('who waits for the picture of a publisher that answers no requests, as OBS does, is told why it takes long', () => {

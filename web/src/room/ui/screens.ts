@@ -14,6 +14,7 @@ import {
 } from '@nestri/protocol/viewer'
 import type { MediaState } from '../media/media-path.ts'
 import { sentence } from '../../shared/text.ts'
+import { refusalText } from './refusals.ts'
 
 /** Everything that decides what is shown over the picture. */
 export interface ScreenInput {
@@ -35,8 +36,11 @@ export interface ScreenInput {
   /** Whether a person has started playback with a click; before, the picture is a muted preview. */
   started: boolean
   online: boolean
-  /** Whether the browser is Firefox, which decodes H.264 with a plugin that it fetches itself. */
+  /** Whether the browser is Firefox, which decodes H.264 with a plugin. */
   firefox: boolean
+  isInLibrary?: boolean
+  /** Set if the page is only a gamepad. `isOpen` = input can be sent. */
+  gamepad?: { isOpen: boolean; hasSeat: boolean }
   nowMs: number
 }
 
@@ -55,6 +59,7 @@ export type ScreenKind =
   | 'refused'
   | 'no-path'
   | 'undecodable'
+  | 'unsupported'
 
 export type ScreenAction = 'play' | 'wake' | 'retry' | 'rooms' | 'reload' | 'restart'
 
@@ -69,11 +74,14 @@ export interface Screen {
   actions: readonly { action: ScreenAction; label: string }[]
   /** The code that support asks for; empty where there is none. */
   code: string
+  /** For the host, and folded away. Only this may name settings and codes. */
+  details: string
 }
 
 const RETRY = { action: 'retry', label: 'Try now' } as const
 const ROOMS = { action: 'rooms', label: 'All rooms' } as const
 const PLAY = { action: 'play', label: 'Play' } as const
+const RECONNECTING = { cover: 'notice', title: 'Reconnecting', text: 'Your place is kept.' } as const
 const WAKE = { action: 'wake', label: 'Play' } as const
 
 /** Losses shorter than this many dials are shown as a small notice: most are over before anybody could read more. */
@@ -100,8 +108,14 @@ function joinedScreen(input: ScreenInput): Screen {
   const { roomState, media } = input
   if (roomState?.state === 'ended') return endedScreen(input)
   if (roomState?.state === 'waiting') return withoutRunner(input, roomState.outlook)
+  if (media.kind === 'unsupported') return unsupportedScreen(media.reason)
   if (media.kind === 'undecodable') return undecodableScreen(input, media.codec)
   if (media.kind === 'no-path' && input.video !== 'moving') return noPathScreen(input, media.untilMs)
+  return input.gamepad === undefined ? mediaScreen(input) : gamepadScreen(input, input.gamepad)
+}
+
+function mediaScreen(input: ScreenInput): Screen {
+  const { media } = input
   if (input.soundOnly === true) return soundOnlyScreen(input)
   if (input.paused && input.video !== 'moving') return pausedScreen()
   if (input.video === 'none') return joiningScreen(input)
@@ -109,15 +123,24 @@ function joinedScreen(input: ScreenInput): Screen {
     return screen('stalled', {
       cover: 'notice',
       title: 'The video is frozen',
-      text: media.kind === 'connected' ? 'Waiting for the next frame.' : 'The media connection is being set up again.',
+      text: media.kind === 'connected' ? 'Waiting for the next frame.' : 'Connecting again.',
     })
   }
   return videoScreen(input)
 }
 
+function gamepadScreen(input: ScreenInput, { isOpen, hasSeat }: NonNullable<ScreenInput['gamepad']>): Screen {
+  if (!isOpen || input.media.kind !== 'connected')
+    return input.started
+      ? screen('reconnecting', RECONNECTING)
+      : screen('joining', { title: `Joining ${input.room}`, text: 'This device becomes a gamepad.' })
+  if (hasSeat) return videoScreen(input)
+  return screen('waiting', { title: 'All players are taken', text: 'You join as soon as somebody leaves.' })
+}
+
 function joiningScreen({ room, media, connection, nowMs }: ScreenInput): Screen {
   const title = `Joining ${room}`
-  if (media.kind !== 'connected') return screen('joining', { title, text: 'Opening the media connection.' })
+  if (media.kind !== 'connected') return screen('joining', { title, text: 'Connecting to the game.' })
   const isLong = connection.kind === 'joined' && nowMs - connection.sinceMs > SOON_MS
   return screen('joining', {
     title,
@@ -158,7 +181,7 @@ function pausedScreen(): Screen {
 }
 
 function withoutRunner(input: ScreenInput, outlook: ViewerWaitStatus | undefined): Screen {
-  const seen = input.video !== 'none'
+  const seen = hasPlayed(input)
   // A game that comes back where it was is not started for the first time.
   if (outlook === undefined || (seen && ['pending', 'starting'].includes(outlook.state))) {
     return seen ? interruptedScreen(input) : waitingScreen(input)
@@ -204,22 +227,22 @@ function awayScreen(input: ScreenInput, connection: Extract<Connection, { kind: 
   const first = connection.attempt === 0
   const refusal = connection.refusal
   if (first && refusal === undefined) {
-    return screen('connecting', { title: `Connecting to ${input.room}`, text: 'Connecting to the relay.' })
+    return screen('connecting', { title: `Connecting to ${input.room}`, text: 'This takes a moment.' })
   }
   const next = nextDial(input, connection)
   if (refusal !== undefined) {
+    const said = refusalText(refusal, ['The server is not ready', 'The page keeps trying.'])
     return screen('reconnecting', {
-      title: REFUSED_TITLES[refusal.code] ?? 'The relay is not ready',
-      text: `${sentence(refusal.message)} ${next}`,
-      hint: refusal.hint,
+      ...said,
+      text: `${said.text} ${next}`,
       code: refusal.code,
       actions: [RETRY, ROOMS],
     })
   }
-  const shown = input.video !== 'none'
+  const shown = hasPlayed(input)
   // Media does not pass through the socket that was lost: while frames come the game goes on.
   if (shown && (connection.attempt <= QUIET_ATTEMPTS || input.video === 'moving')) {
-    return screen('reconnecting', { cover: 'notice', title: 'Reconnecting', text: 'Your place is kept.' })
+    return screen('reconnecting', RECONNECTING)
   }
   if (!input.online) {
     return screen('reconnecting', {
@@ -231,11 +254,15 @@ function awayScreen(input: ScreenInput, connection: Extract<Connection, { kind: 
   }
   return screen('reconnecting', {
     cover: shown ? 'veil' : 'full',
-    title: shown ? 'Connection lost' : 'The relay does not answer',
+    title: shown ? 'Connection lost' : 'The server does not answer',
     text: `${next} ${shown ? 'Your place is kept for a while.' : ''}`.trim(),
     hint: shown ? '' : 'It may be starting, or this device cannot reach it.',
     actions: [RETRY, ROOMS],
   })
+}
+
+function hasPlayed({ video, gamepad, started }: ScreenInput): boolean {
+  return gamepad === undefined ? video !== 'none' : started
 }
 
 function nextDial(input: ScreenInput, connection: Extract<Connection, { kind: 'dialing' | 'waiting' }>): string {
@@ -247,9 +274,10 @@ function noPathScreen(input: ScreenInput, untilMs: number): Screen {
   return screen('no-path', {
     cover: input.video === 'none' ? 'full' : 'veil',
     tone: 'bad',
-    title: 'No media connection',
-    text: `The relay answers, but its media ports do not. Next try ${inSeconds(untilMs - input.nowMs)}.`,
-    hint: 'A firewall or VPN probably blocks UDP. Allow UDP (or TCP) to the media ports of the relay, or try another network.',
+    title: 'The game does not get through',
+    text: `The server answers, but its stream does not arrive. Next try ${inSeconds(untilMs - input.nowMs)}.`,
+    hint: 'A firewall or VPN probably blocks UDP. Try another network, or tell the host.',
+    details: 'Allow UDP (or TCP) to the media ports of the relay. (ERR_CONNECT_TIMEOUT)',
     code: 'ERR_CONNECT_TIMEOUT',
     actions: [{ action: 'restart', label: 'Try now' }, ROOMS],
   })
@@ -263,46 +291,40 @@ export function codecOf(refusal: Refusal): string {
 /** For formats that even current browsers may lack. */
 const REMEDIES: Readonly<Record<string, string>> = {
   H265: 'Use nestri view, or Chrome or Safari on a device that decodes H.265, or ask the host to choose the codec h264.',
-  'H264 High': 'Use Chrome, Edge or nestri view, or ask the host to set spec.video.h264Profile to baseline.',
+  'H264 High': 'Use Chrome, Edge or nestri view, or ask the host to choose the baseline profile.',
 }
 
-function undecodableScreen({ firefox }: ScreenInput, codec: string): Screen {
+function undecodableScreen({ firefox, isInLibrary }: ScreenInput, codec: string): Screen {
   const lacksPlugin = firefox && /^h\.?264$/i.test(codec)
   const text = lacksPlugin
-    ? 'Firefox has a plugin for it, OpenH264, which it downloads by itself some minutes after its first start.'
-    : 'The room is running, but its video format is not supported here.'
+    ? 'Firefox needs its OpenH264 plugin for it, which is missing or switched off.'
+    : 'The game is running, but its video format is not supported here.'
   const help = lacksPlugin
-    ? 'Try again when about:addons lists the plugin as enabled, use another browser,'
+    ? 'Enable OpenH264 under Plugins in about:addons, use another browser,'
     : 'Use a current Chrome, Edge, Firefox or Safari,'
+  const setting = codec === 'H264 High' ? 'spec.video.h264Profile to baseline' : 'spec.video.codec to vp8'
   return screen('undecodable', {
     tone: 'bad',
     title: `This browser cannot decode ${codec}`,
     text,
-    hint: REMEDIES[codec] ?? `${help} or ask the host to set spec.video.codec to vp8.`,
+    hint: isInLibrary
+      ? `${help} or ask the session's owner to restart the game for you.`
+      : (REMEDIES[codec] ?? `${help} or ask the host to choose the codec vp8.`),
     code: 'ERR_CODEC',
+    details: `For this browser, set ${setting}. (ERR_CODEC)`,
     actions: [{ action: 'reload', label: 'Try again' }, ROOMS],
   })
 }
 
-/** What a refusal means for the person in front of the page; the relay's own sentence follows as the text. */
-const REFUSED_TITLES: Readonly<Record<string, string>> = {
-  ERR_TOKEN_MISSING: 'This link is not complete',
-  ERR_TOKEN_MALFORMED: 'This link is damaged',
-  ERR_TOKEN_KEY: 'This link is for another relay',
-  ERR_TOKEN_EXPIRED: 'You need a new link',
-  ERR_TOKEN_USE: 'This is not a link for viewers',
-  ERR_TOKEN_ROOM: 'This link is for another room',
-  ERR_TOKEN_GENERATION: 'You need a new link',
-  ERR_TOKEN_REMOVED: 'You were removed from the room',
-  ERR_ORIGIN: 'This page may not connect here',
-  ERR_WEBSOCKET: 'A proxy is in the way',
-  ERR_PROTOCOL_VERSION: 'This page is out of date',
-  ERR_ROOM_NAME: 'There is no such room',
-  ERR_ROOM_FULL: 'The room is full',
-  ERR_RELAY_FULL: 'The relay is full',
-  ERR_DRAINING: 'The relay is restarting',
-  ERR_RATE: 'Too many requests',
-  ERR_SUPERSEDED: 'You are playing somewhere else',
+function unsupportedScreen(details: string): Screen {
+  return screen('unsupported', {
+    tone: 'bad',
+    title: 'This browser cannot stream games',
+    text: 'It lacks WebRTC, or has it switched off.',
+    hint: 'Use a current Chrome, Edge, Firefox or Safari.',
+    details,
+    actions: [ROOMS],
+  })
 }
 
 function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
@@ -312,11 +334,7 @@ function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
   const reload = { action: 'reload', label: 'Reload the page' } as const
   return screen('refused', {
     tone: superseded ? 'calm' : 'bad',
-    title: REFUSED_TITLES[refusal.code] ?? 'The relay refused the connection',
-    text: superseded
-      ? 'You opened the same seat in another tab or app, so this tab gave it up.'
-      : sentence(refusal.message),
-    hint: superseded ? '' : refusal.hint,
+    ...refusalText(refusal),
     code: refusal.code,
     actions: [refusal.code === 'ERR_PROTOCOL_VERSION' ? reload : again, ROOMS],
   })
@@ -325,7 +343,7 @@ function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
 type ScreenParts = Partial<Omit<Screen, 'kind'>> & { title: string }
 
 function screen(kind: ScreenKind, parts: ScreenParts): Screen {
-  return { kind, cover: 'full', tone: 'busy', text: '', hint: '', actions: [], code: '', ...parts }
+  return { kind, cover: 'full', tone: 'busy', text: '', hint: '', actions: [], code: '', details: '', ...parts }
 }
 
 function reasonOf(input: ScreenInput): string {

@@ -7,7 +7,8 @@ import { button, el, setText } from '../../shared/dom.ts'
 export interface SeatBarHandlers {
   onAsk(seat: number): void
   onGrant(request: SeatRequest): void
-  onRelease(seat: number): void
+  /** Undefined if this page cannot do without its seat. */
+  onRelease: ((seat: number) => void) | undefined
   onLend(borrower: Borrower): void
 }
 
@@ -48,13 +49,10 @@ export class SeatBar {
       return [button(text, () => this.#handlers.onAsk(ask.seat), { class: 'button small primary' })]
     }
     if (offer.asked) return [el('span', { class: 'seat-note', text: 'Asked' })]
-    if (mine !== undefined) {
-      return [
-        ...offer.others.map((other) => this.#lender(other)),
-        button('Give up seat', () => this.#handlers.onRelease(mine), { class: 'button small' }),
-      ]
-    }
-    return []
+    const { onRelease } = this.#handlers
+    const lenders = offer.others.map((other) => this.#lender(other))
+    if (mine === undefined || onRelease === undefined) return lenders
+    return [...lenders, button('Give up seat', () => onRelease(mine), { class: 'button small' })]
   }
 
   #lender(other: Borrower): HTMLElement {

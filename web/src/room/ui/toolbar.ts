@@ -16,6 +16,7 @@ export interface ToolbarHandlers {
   onMouseSpeed(speed: number): void
   onText(): void
   onTouchGamepad(): void
+  onControls(): void
   onStats(): void
   onFullscreen(): void
   onMenu(): void
@@ -34,9 +35,13 @@ export interface ToolbarState {
   mouseSpeed: number
   /** Whether the gamepad on the screen is shown; undefined where none can be. */
   touchGamepad: boolean | undefined
-  /** Whether the player has a seat, and whether keyboard and mouse are in it. */
+  /** Whether the player has a seat. */
   plays: boolean
-  hasKeys: boolean
+  isTouchDevice: boolean
+  /** False on a page that is only a gamepad. */
+  hasMedia: boolean
+  /** Whether the text box is open; undefined if this page may not type. */
+  text: boolean | undefined
   stats: boolean
   menu: boolean
   fullscreen: boolean | undefined
@@ -58,6 +63,7 @@ export class Toolbar {
   readonly #mouse: HTMLButtonElement
   readonly #text: HTMLButtonElement
   readonly #touchGamepad: HTMLButtonElement
+  readonly #help: HTMLButtonElement
   readonly #speed: HTMLInputElement
   readonly #stats: HTMLButtonElement
   readonly #fullscreen: HTMLButtonElement
@@ -66,17 +72,8 @@ export class Toolbar {
   readonly #cardHint: HTMLElement = el('p', { class: 'card-hint' })
   readonly #cardFullscreen: HTMLButtonElement
 
-  constructor(handlers: ToolbarHandlers) {
-    const home = handlers.onSession ? 'Nestri, library' : 'Nestri, all rooms'
-    this.top = el(
-      'header',
-      { class: 'top' },
-      el('a', { class: 'brand', attributes: { href: './', 'aria-label': home } }, logo(), 'Nestri'),
-      el('span', { class: 'top-live', text: 'Live' }),
-      this.#room,
-      this.#viewers,
-      handlers.onSession && button('Session', handlers.onSession, { class: 'button session-button' }),
-    )
+  constructor(badge: HTMLElement, handlers: ToolbarHandlers) {
+    this.top = this.#makeTop(badge, handlers.onSession)
     this.#mute = tool(() => handlers.onMute())
     this.#volume = el('input', {
       class: 'volume',
@@ -86,6 +83,7 @@ export class Toolbar {
     this.#mouse = tool(() => handlers.onMouseMode())
     this.#text = tool(() => handlers.onText())
     this.#touchGamepad = tool(() => handlers.onTouchGamepad())
+    this.#help = tool(() => handlers.onControls())
     this.#stats = tool(() => handlers.onStats())
     this.#fullscreen = tool(() => handlers.onFullscreen())
     this.#menu = tool(() => handlers.onMenu())
@@ -97,6 +95,7 @@ export class Toolbar {
       this.#mouse,
       this.#touchGamepad,
       this.#text,
+      this.#help,
       this.#stats,
       this.#fullscreen,
       this.#menu,
@@ -114,6 +113,7 @@ export class Toolbar {
         'div',
         { class: 'card-actions' },
         button('Play on', () => handlers.onResume(), { class: 'button primary' }),
+        button('Show controls', () => handlers.onControls()),
         this.#cardFullscreen,
         button('Send Esc', () => handlers.onSendEscape()),
       ),
@@ -128,29 +128,54 @@ export class Toolbar {
     this.top.dataset['live'] = String(state.live)
     label(this.#mute, state.muted ? 'muted' : 'sound', state.muted ? 'Unmute' : 'Mute', state.muted)
     this.#volume.value = String(state.muted ? 0 : state.volume)
-    this.#mouse.hidden = state.mouseMode === undefined
-    const captured = state.mouseMode !== 'free'
-    label(
-      this.#mouse,
-      captured ? 'target' : 'pointer',
-      captured ? 'Mouse: captured for games (Ctrl+Alt+M)' : 'Mouse: free for desktop programs (Ctrl+Alt+M)',
-      captured,
+    for (const element of [this.#mute, this.#stats]) element.hidden = !state.hasMedia
+    // Phones have buttons for it, and an iPhone ignores a page's volume.
+    this.#volume.hidden = !state.hasMedia || state.isTouchDevice
+    this.#showTools(state)
+    this.#showCard(state)
+  }
+
+  #makeTop(badge: HTMLElement, onSession: ToolbarHandlers['onSession']): HTMLElement {
+    const home = onSession ? 'Nestri, library' : 'Nestri, all rooms'
+    return el(
+      'header',
+      { class: 'top' },
+      el(
+        'a',
+        { class: 'brand', attributes: { href: './', 'aria-label': home } },
+        logo(),
+        el('span', { text: 'Nestri' }),
+      ),
+      el('span', { class: 'top-live', text: 'Live' }),
+      this.#room,
+      this.#viewers,
+      el('div', { class: 'top-actions' }, badge, onSession && button('Session', onSession, { class: 'button small' })),
     )
-    this.#touchGamepad.hidden = !state.plays || state.touchGamepad === undefined
+  }
+
+  #showTools(state: ToolbarState): void {
+    const named = (text: string, letter: string): string =>
+      state.isTouchDevice ? text : `${text} (Ctrl+Alt+${letter})`
+    this.#mouse.hidden = state.mouseMode === undefined || !state.hasMedia
+    if (state.mouseMode === 'free') label(this.#mouse, 'pointer', named('Mouse: free for desktop programs', 'M'), false)
+    else label(this.#mouse, 'target', named('Mouse: captured for games', 'M'), true)
+    this.#touchGamepad.hidden = !state.plays || state.touchGamepad === undefined || !state.hasMedia
     label(this.#touchGamepad, 'pad', 'Gamepad on the screen', state.touchGamepad === true)
-    this.#text.hidden = !state.plays || !state.hasKeys
-    label(this.#text, 'keyboard', 'Type or paste text (Ctrl+Alt+T)', false)
-    this.#speed.value = String(Math.log2(state.mouseSpeed))
-    this.#speed.parentElement?.toggleAttribute('hidden', !captured || state.mouseMode === undefined)
-    label(this.#stats, 'chart', 'Statistics (Ctrl+Alt+S)', state.stats)
+    this.#text.hidden = state.text === undefined
+    label(this.#text, 'keyboard', named('Type or paste text', 'T'), state.text === true)
+    this.#help.hidden = !state.plays
+    label(this.#help, 'help', named('Show controls', 'C'), false)
+    label(this.#stats, 'chart', named('Statistics', 'S'), state.stats)
+    this.#menu.hidden = !state.hasMedia && state.touchGamepad !== true
     label(this.#menu, 'more', 'More', state.menu)
     this.#fullscreen.hidden = state.fullscreen === undefined
-    label(
-      this.#fullscreen,
-      state.fullscreen === true ? 'shrink' : 'expand',
-      state.fullscreen === true ? 'Leave full screen (Ctrl+Alt+F)' : 'Full screen (Ctrl+Alt+F)',
-      state.fullscreen === true,
-    )
+    if (state.fullscreen === true) label(this.#fullscreen, 'shrink', named('Leave full screen', 'F'), true)
+    else label(this.#fullscreen, 'expand', named('Full screen', 'F'), false)
+  }
+
+  #showCard(state: ToolbarState): void {
+    this.#speed.value = String(Math.log2(state.mouseSpeed))
+    this.#speed.parentElement?.toggleAttribute('hidden', state.mouseMode !== 'captured')
     this.card.hidden = state.released === undefined
     setText(this.#cardTitle, state.released === 'seat' ? 'The seat is yours' : 'Your mouse is free')
     this.#cardFullscreen.hidden = state.fullscreen !== false

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lets a keyboard play a gamepad, and decides when it does. No DOM.
+
+import type { Control } from './gamepad-layout.ts'
+import { gamepadOf } from './system-gamepads.ts'
+import type { VirtualGamepad } from './virtual-gamepad.ts'
+
+/** Key positions (KeyboardEvent.code) by control. */
+export type KeyBindings = Readonly<Partial<Record<Control, string>>>
+
+/** RetroArch's defaults for player 1. Every player gets them, so that a swap changes nobody's keys. */
+export const RETROARCH_KEYS: KeyBindings = {
+  up: 'ArrowUp',
+  left: 'ArrowLeft',
+  down: 'ArrowDown',
+  right: 'ArrowRight',
+  south: 'KeyZ',
+  east: 'KeyX',
+  west: 'KeyA',
+  north: 'KeyS',
+  leftShoulder: 'KeyQ',
+  rightShoulder: 'KeyW',
+  start: 'Enter',
+  back: 'ShiftRight',
+}
+export const GAMEPAD_KEYS: KeyBindings = { ...RETROARCH_KEYS, leftTrigger: 'KeyE', rightTrigger: 'KeyR' }
+/** Up, left, down and right of each stick. */
+export const STICK_KEYS = [
+  ['KeyI', 'KeyJ', 'KeyK', 'KeyL'],
+  ['KeyT', 'KeyF', 'KeyG', 'KeyH'],
+] as const
+
+export interface KeyboardUse {
+  isGamepad: boolean
+  /** Whether the player may choose. */
+  canSwitch: boolean
+}
+
+/**
+ * RetroArch gives all keys to player 1, so in a ROM every other player's keyboard is a gamepad.
+ * @param seat `player` counts from 0, and is undefined if the room does not number its players
+ */
+export function keyboardUse(
+  seat: { hasKeys: boolean; player: number | undefined },
+  system: string | undefined,
+  choice: boolean | undefined,
+): KeyboardUse {
+  const wouldMoveOther = system !== undefined && (seat.player ?? 0) !== 0
+  if (!seat.hasKeys || (wouldMoveOther && !gamepadOf(system).isComputer)) return { isGamepad: true, canSwitch: false }
+  return { isGamepad: choice ?? wouldMoveOther, canSwitch: true }
+}
+
+export class KeyboardGamepad {
+  readonly #output: VirtualGamepad
+  readonly #down = new Set<string>()
+
+  constructor(output: VirtualGamepad) {
+    this.#output = output
+  }
+
+  /** False if the key is not one of the gamepad's. The first press plugs the gamepad in. */
+  press(code: string): boolean {
+    if (![...Object.values(GAMEPAD_KEYS), ...STICK_KEYS.flat()].includes(code)) return false
+    this.#output.connected = true
+    this.#down.add(code)
+    this.#update()
+    return true
+  }
+
+  /** False if the key was not down here. */
+  release(code: string): boolean {
+    const wasDown = this.#down.delete(code)
+    if (wasDown) this.#update()
+    return wasDown
+  }
+
+  releaseAll(): void {
+    for (const code of this.#down) this.release(code)
+  }
+
+  #update(): void {
+    const controls = Object.keys(GAMEPAD_KEYS) as Control[]
+    this.#output.hold([...this.#down].flatMap((code) => controls.filter((control) => GAMEPAD_KEYS[control] === code)))
+    for (const stick of [0, 1] as const) {
+      const [up = 0, left = 0, down = 0, right = 0] = STICK_KEYS[stick].map((code) => Number(this.#down.has(code)))
+      this.#output.tilt(stick, right - left, down - up)
+    }
+  }
+}

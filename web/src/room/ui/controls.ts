@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says which key, button or gesture does what, for this device and this game. Pure.
+
+import type { Control } from '../input/gamepad-layout.ts'
+import { GAMEPAD_KEYS, type KeyboardUse, RETROARCH_KEYS, STICK_KEYS } from '../input/keyboard-gamepad.ts'
+import { gamepadOf, labelled, type Labels } from '../input/system-gamepads.ts'
+
+export interface ControlsInput {
+  system: string | undefined
+  keyboard: KeyboardUse
+  hasKeys: boolean
+  isTouchDevice: boolean
+  hasGamepad: boolean
+  /** Whether there is a session menu. */
+  isInLibrary: boolean
+  labelOf: (code: string) => string
+}
+
+export type ControlRow = readonly [action: string, ...inputs: string[]]
+
+export interface ControlSection {
+  title: string
+  rows: readonly ControlRow[]
+  note?: string
+}
+
+const GESTURES: readonly ControlRow[] = [
+  ['Click', 'Tap'],
+  ['Right click', 'Long press'],
+  ['Scroll', 'Two fingers'],
+]
+const SHORTCUTS: readonly ControlRow[] = [
+  ['Free the mouse', 'Q'],
+  ['Controls', 'C'],
+  ['Full screen', 'F'],
+  ['Type text', 'T'],
+  ['Mouse mode', 'M'],
+  ['Statistics', 'S'],
+]
+/** Makers disagree about the letters. */
+const PLACES: Labels = { south: 'Bottom button', east: 'Right button', west: 'Left button', north: 'Top button' }
+
+/** The keys of the game's gamepad. Empty if the game reads the keyboard itself. */
+export function keyRows({ system, keyboard, labelOf }: ControlsInput): ControlRow[] {
+  if (!keyboard.isGamepad && system === undefined) return []
+  const keys = keyboard.isGamepad ? GAMEPAD_KEYS : RETROARCH_KEYS
+  const keysOf = (...controls: Control[]): string[] => controls.flatMap((control) => keys[control] ?? []).map(labelOf)
+  const sticks = STICK_KEYS.slice(0, keyboard.isGamepad ? gamepadOf(system).sticks : 0)
+  const rows: ControlRow[] = [
+    ['D-pad', ...keysOf('up', 'left', 'down', 'right')],
+    ...sticks.map((codes, i): ControlRow => [i === 0 ? 'Left stick' : 'Right stick', ...codes.map(labelOf)]),
+    ...labelled(buttonsOf(system)).map(([control, label]): ControlRow => [label, ...keysOf(control)]),
+  ]
+  return rows.filter((row) => row.length > 1)
+}
+
+export function controlSections(input: ControlsInput): ControlSection[] {
+  if (!input.isTouchDevice)
+    return [keyboardSection(input), gamepadSection(input), { title: 'Ctrl+Alt and', rows: SHORTCUTS }]
+  return [gamepadSection(input), ...(input.hasKeys ? [{ title: 'On the video', rows: GESTURES }] : [])]
+}
+
+function keyboardSection(input: ControlsInput): ControlSection {
+  const { system, hasKeys, keyboard } = input
+  const menu: ControlRow[] = system !== undefined && hasKeys ? [['Emulator menu', 'F1']] : []
+  const section = { title: 'Keyboard', rows: [...keyRows(input), ...menu] }
+  if (keyboard.isGamepad) return section
+  if (system === undefined) return { ...section, note: 'The game has its own keys. Look for them in its settings.' }
+  const sticks = gamepadOf(system).sticks > 0 ? ' For sticks and triggers, use the keyboard as a gamepad.' : ''
+  return { ...section, note: `Keys that you have set in the emulator replace these.${sticks}` }
+}
+
+function gamepadSection({ system, hasGamepad, isTouchDevice, isInLibrary }: ControlsInput): ControlSection {
+  const title = 'Gamepad'
+  if (!hasGamepad && !isTouchDevice) return { title, rows: [], note: 'To use a gamepad, press one of its buttons.' }
+  const { back, start } = gamepadOf(hasGamepad ? undefined : system).middle
+  const menu: ControlRow[] = system !== undefined && back && start ? [['Emulator menu', back, start]] : []
+  if (!hasGamepad)
+    return {
+      title,
+      rows: menu,
+      note: 'Slide your thumb from button to button. Between two, it presses both. To use a real gamepad, press one of its buttons.',
+    }
+  const physical = { ...buttonsOf(undefined), ...PLACES }
+  const buttons = system === undefined ? [] : labelled(buttonsOf(system))
+  const rows = [...buttons.map(([control, label]): ControlRow => [label, physical[control] ?? '']), ...menu]
+  if (isInLibrary) rows.push(['Session', 'LB', 'RB', 'Back', 'Start'])
+  return { title, rows, ...(system === undefined && { note: 'The game sees an Xbox gamepad.' }) }
+}
+
+function buttonsOf(system: string | undefined): Labels {
+  const { face, leftTop, rightTop, middle } = gamepadOf(system)
+  return { ...face, ...leftTop, ...rightTop, ...middle }
+}
