@@ -97,7 +97,11 @@ describe('a relay with tokens', () => {
 
   describe('connections that it closes after a timeout', { concurrency: true }, () => {
     test('whoever says nothing is told so and let go', async () => {
-      assert.deepEqual(await refusal(relay.url, '/signal', []), { code: 'ERR_HELLO_TIMEOUT', final: true, close: 1008 })
+      assert.deepEqual(await refusal(relay.url, '/signal', []), {
+        code: 'ERR_HELLO_TIMEOUT',
+        final: false,
+        close: 1008,
+      })
     })
 
     test('whoever only pings shows no token, and is let go as well', async () => {

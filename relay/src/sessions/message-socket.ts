@@ -136,7 +136,9 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
 
   #onHelloTimeout(): void {
     if (this.#greeted) return
-    this.refuse(new NestriError('ERR_HELLO_TIMEOUT', { seconds: HELLO_TIMEOUT_MS / 1_000 }), { final: true })
+    // A phone that wakes under load may be this slow once, so it should dial again.
+    const error = new NestriError('ERR_HELLO_TIMEOUT', { seconds: HELLO_TIMEOUT_MS / 1_000 })
+    this.refuse(error, { final: false, closeCode: CLOSE.refused })
   }
 
   #beat(): void {
