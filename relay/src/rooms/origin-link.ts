@@ -40,6 +40,7 @@ export class OriginLink {
   takesDemand = false
   readonly #options: OriginLinkOptions
   readonly #stream: MeshStream
+  readonly #inputs = new Map<string, PlayerMedia>()
   readonly #queue: SerialQueue
   readonly #heartbeat: Heartbeat
   readonly #unwatchReceivers: () => void
@@ -82,7 +83,11 @@ export class OriginLink {
       const [input, motion] = [await this.#pipe.sendInput(keys), await this.#pipe.sendInput(moves)]
       if (media.closed || input.sctpStreamParameters === undefined || motion.sctpStreamParameters === undefined) return
       this.send({ type: 'input', viewer, input: input.sctpStreamParameters, motion: motion.sctpStreamParameters })
+      this.#inputs.set(viewer, media)
       media.onClosed(() => {
+        // The origin has replaced an older connection's input already, and would close the newer one's.
+        if (this.#inputs.get(viewer) !== media) return
+        this.#inputs.delete(viewer)
         if (!this.#closed) this.send({ type: 'input-closed', viewer })
       })
     })
