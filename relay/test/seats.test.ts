@@ -105,7 +105,7 @@ describe('a player that goes', () => {
     await first.closed
     second.send({ type: 'ping', at: 1 })
     await second.message('pong')
-    assert.deepEqual(await seat('tabs'), { seat: 0, holder: id, connected: true, keys: true })
+    assert.deepEqual(await seat('tabs'), { seat: 0, holder: id, connected: true, keys: true, player: 0 })
     first[Symbol.dispose]()
   })
 })

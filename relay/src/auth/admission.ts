@@ -7,6 +7,7 @@ import { isLinkSecret, NestriError } from '@nestri/protocol'
 import type {
   GuestClaims,
   InviteClaims,
+  PassTraits,
   PlayAlongClaims,
   ResumeClaims,
   Role,
@@ -28,8 +29,15 @@ interface LinkGrant extends Credentials {
   /** When the link expires, in Unix seconds; undefined = there is no link. */
   linkExp: number | undefined
   /** Set if it is a pass of the library. */
-  pass?: { name?: string }
+  pass?: PassTraits & { name?: string }
   viewer?: string
+}
+
+/** The seat and player number in a resume token, and the Unix second of its issue. */
+export interface TokenSeat {
+  seat: number
+  player?: number | undefined
+  issuedAt: number
 }
 
 /** A viewer that may join. */
@@ -37,7 +45,7 @@ export interface ViewerGrant extends LinkGrant {
   room: string
   viewer: string
   /** Claim on a seat from an earlier connection, with the second when it was put down. */
-  claim: { seat: number; issuedAt: number } | undefined
+  claim: TokenSeat | undefined
   /** Whether it came back with a resume token. */
   resumed: boolean
 }
@@ -175,9 +183,9 @@ export class Admission {
     const { claims } = await verifyToken(this.#keys, token, [...LINK_USES, 'pass'])
     assertRoom(claims.room, room)
     if (claims.use === 'pass') {
-      const { role, link, viewer = ulid(), name } = claims
+      const { role, link, viewer = ulid(), use: _use, room: _room, exp: _exp, ...pass } = claims
       // The expiry is only for joining. The visit lasts until the portal removes it.
-      return { role, link, viewer, generation: 0, linkExp: NEVER, pass: name === undefined ? {} : { name } }
+      return { role, link, viewer, generation: 0, linkExp: NEVER, pass }
     }
     const { role, generation, exp } = claims
     return { role, generation, link: chainOf(claims, token), linkExp: exp }
@@ -186,8 +194,8 @@ export class Admission {
   async #resumed(room: string, resume: string, token: string | undefined): Promise<ViewerGrant> {
     const { claims, issuedAt } = await verifyToken(this.#keys, resume, ['resume'])
     assertRoom(claims.room, room)
-    const { role, viewer, seat } = claims
-    const claim = seat === undefined ? undefined : { seat, issuedAt }
+    const { role, viewer, seat, player } = claims
+    const claim = seat === undefined ? undefined : { seat, issuedAt, ...(player !== undefined && { player }) }
     const grant = { room, role, viewer, claim, resumed: true, ...(await this.#linkBehind(claims, token)) }
     // Checked here too, so that a new link counts in a tab whose resume token is revoked.
     this.#access.assertAdmits(room, grant)

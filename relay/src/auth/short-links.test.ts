@@ -29,7 +29,7 @@ test('a revoked link takes its resume tokens and invitations with it, also after
   const grant = await new Admission(keys, 'token', first.list).viewer({ room: ROOM, token: revoked })
   assert.throws(() => first.list.shortLinks.find(spare.guest), { code: 'ERR_TOKEN_UNKNOWN' })
   giveAway(first.list.shortLinks, grant, spare)
-  const { resume } = await signViewerTokens(keys, grant, 0, spare)
+  const { resume } = await signViewerTokens(keys, grant, { seat: 0 }, spare)
   await first[Symbol.asyncDispose]()
 
   await using second = await AccessFile.open(folder.path, log)

@@ -65,7 +65,7 @@ function expiryIn({ linkExp }: ViewerGrant, seconds: number): number {
 export async function signViewerTokens(
   keys: KeyFolder,
   grant: ViewerGrant,
-  seat: number | undefined,
+  { seat, player }: { seat: number | undefined; player?: number | undefined },
   spare?: SpareLinks,
 ): Promise<ViewerTokens> {
   const { room, role, generation, viewer, link, linkExp, pass } = grant
@@ -77,6 +77,7 @@ export async function signViewerTokens(
     generation,
     viewer,
     ...(seat !== undefined && { seat }),
+    ...(player !== undefined && { player }),
     ...(linkExp !== undefined && { link: { ids: [...link], exp: linkExp } }),
     ...(pass && { pass }),
     exp: expIn(RESUME_SECONDS),

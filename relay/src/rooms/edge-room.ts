@@ -6,6 +6,7 @@ import { MESH_PROTOCOLS, NestriError, unpackFailure } from '@nestri/protocol'
 import type { BitrateCap, Moderation, RelayToViewer, Renditions, SeatAction, SeatInfo } from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
+import type { TokenSeat } from '../auth/admission.ts'
 import type { MeshHost } from '../mesh/contract.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
@@ -34,7 +35,7 @@ interface Member {
   viewer: RoomViewer
   seat: number | undefined
   /** Place that it had on an earlier connection: the Unix second says when. */
-  claim: { seat: number; issuedAt: number } | null
+  claim: TokenSeat | null
   media: ViewerMedia | undefined
   stopReport: (() => void) | undefined
 }
@@ -101,7 +102,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   }
 
   /** Takes a viewer in; a refusal of the origin ends it later. One with the same id is superseded. */
-  join(viewer: RoomViewer, claim: { seat: number; issuedAt: number } | null): void {
+  join(viewer: RoomViewer, claim: TokenSeat | null): void {
     const previous = this.#members.get(viewer.id)
     previous?.stopReport?.()
     const member: Member = { viewer, seat: undefined, claim, media: undefined, stopReport: undefined }
@@ -147,7 +148,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   addMedia(viewer: RoomViewer, media: ViewerMedia): void {
     const member = this.#members.get(viewer.id)
     if (member === undefined) return
-    this.#lines.add(viewer, media)
+    if (viewer.traits?.inputOnly !== true) this.#lines.add(viewer, media)
     if (!media.player) return
     member.media = media
     this.#linkInput(member)
@@ -280,11 +281,11 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   }
 
   #sendJoin({ viewer, seat, claim }: Member): void {
-    const { id, role, generation, link, takesSeat, name, quality } = viewer
+    const { id, role, generation, link, takesSeat, name, quality, traits = {} } = viewer
     // A seat that was held here is held still, whatever the origin has forgotten.
-    const held = seat === undefined ? claim : { seat, issuedAt: 0 }
+    const held = seat === undefined ? claim : { seat, issuedAt: 0, player: viewer.player?.() }
     const ageMs = Math.round(performance.now() - viewer.sinceMs)
-    const person = { takesSeat, quality, ...(name !== undefined && { name }) }
+    const person = { takesSeat, quality, traits, ...(name !== undefined && { name }) }
     this.#link?.send({ type: 'join', viewer: id, role, generation, link: [...link], claim: held, ageMs, ...person })
   }
 

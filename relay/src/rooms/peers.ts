@@ -9,6 +9,7 @@ import type {
   RelayToViewer,
   Role,
   SeatAction,
+  SeatTraits,
 } from '@nestri/protocol'
 import type { Credentials } from '../auth/access-record.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
@@ -23,10 +24,14 @@ export interface RoomViewer extends Credentials, LineViewer {
   readonly sinceMs: number
   /** Whether it takes a free seat without asking for it. */
   readonly takesSeat: boolean
+  /** What its pass and its hello say about it. `player` is the number that it prefers. */
+  readonly traits?: SeatTraits
   /** What it calls itself. */
   readonly name: string | undefined
   /** The relay that it is connected to, where that is another one. */
   readonly edge?: RoomEdge
+  /** The player number that it was last told. */
+  player?: () => number | undefined
   send: (message: RelayToViewer) => void
   /** The room's media was replaced: negotiate it. */
   mediaChanged: () => void

@@ -274,7 +274,7 @@ function enter(local: LocalRoom, viewer: RoomViewer, claim: ViewerGrant['claim']
 function move({ viewer, seat }: Departed, local: LocalRoom): void {
   viewer.moved(local)
   try {
-    enter(local, viewer, seat === undefined ? undefined : { seat, issuedAt: 0 })
+    enter(local, viewer, seat === undefined ? undefined : { seat, issuedAt: 0, player: viewer.player?.() })
   } catch (error) {
     if (!(error instanceof NestriError)) throw error
     viewer.end(error)

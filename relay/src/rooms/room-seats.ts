@@ -1,30 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// The seats of one room: applies the decisions of seats.ts, expires reservations, and stores the players' display
+// The seats of one room: applies the decisions of lineup.ts, expires reservations, and stores the players' display
 // names.
 
-import type { RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
+import type { GamepadPlayer, RelayToViewer, SeatAction, SeatInfo } from '@nestri/protocol'
 import type { End, RoomViewer } from './peers.ts'
-import {
-  actOnSeats,
-  changedSeats,
-  connectedHolder,
-  expireSeats,
-  isTaken,
-  joinSeats,
-  keptSeats,
-  leaveSeat,
-  loseConnection,
-  nextExpiryMs,
-  resizeSeats,
-  seatStatusOf,
-  seatOf,
-} from './seats.ts'
-import type { SeatClaim, Seats } from './seats.ts'
+import { Lineup } from './lineup.ts'
+import { changedSeats, connectedHolder, isTaken, nextExpiryMs, seatOf } from './seats.ts'
+import type { SeatClaim } from './seats.ts'
 
 export interface RoomSeatsOptions {
   /** Who sat where before this relay carried the room. */
   kept: readonly SeatInfo[]
-  count: number
   /** Seats have another holder, connection or right. */
   onChanged: (changed: readonly SeatInfo[]) => void
   /** A viewer has another seat, or none. */
@@ -38,12 +24,12 @@ type SeatsMessage = Extract<RelayToViewer, { type: 'seats' }>
 export class RoomSeats implements Disposable {
   readonly #options: RoomSeatsOptions
   readonly #names = new Map<string, string>()
-  #state: Seats
+  readonly #lineup: Lineup
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: RoomSeatsOptions) {
     this.#options = options
-    this.#state = keptSeats(options.kept, options.count, performance.now())
+    this.#lineup = new Lineup(options.kept, performance.now())
     for (const { holder, name } of options.kept) {
       if (holder !== null && name !== undefined) this.#names.set(holder, name)
     }
@@ -51,47 +37,51 @@ export class RoomSeats implements Disposable {
   }
 
   get status(): SeatInfo[] {
-    return seatStatusOf(this.#state).map((seat) => ({ ...seat, ...this.#nameOf(seat.holder) }))
+    return this.#lineup.status.map((seat) => ({ ...seat, ...this.#nameOf(seat.holder) }))
   }
 
   get message(): SeatsMessage {
-    const asks = this.#state.asks.map((ask) => ({ ...ask, ...this.#nameOf(ask.viewer) }))
-    return { type: 'seats', seats: this.status, asks, canRemove: true, canBeAway: true }
+    const asks = this.#lineup.seats.asks.map((ask) => ({ ...ask, ...this.#nameOf(ask.viewer) }))
+    return { type: 'seats', seats: this.status, asks, canRemove: true, canBeAway: true, canSwap: true }
   }
 
   of(viewer: string): number | undefined {
-    return seatOf(this.#state, viewer)
+    return seatOf(this.#lineup.seats, viewer)
   }
 
   /** The viewer that sends input in a seat right now. */
   playerOf(seat: number): string | undefined {
-    return connectedHolder(this.#state, seat)
+    return connectedHolder(this.#lineup.seats, seat)
   }
 
   isTaken(seat: number): boolean {
-    return isTaken(this.#state, seat)
+    return isTaken(this.#lineup.seats, seat)
   }
 
   /** A player has joined the room. */
-  join({ id, name, takesSeat }: RoomViewer, claim: SeatClaim | undefined): void {
+  join(viewer: RoomViewer, claim: SeatClaim | undefined): void {
+    const { id, name } = viewer
     if (name === undefined) this.#names.delete(id)
     else this.#names.set(id, name)
-    this.#use(joinSeats(this.#state, id, claim, takesSeat))
+    this.#change(() => this.#lineup.join(viewer, claim))
   }
 
   leave(viewer: string, end: End): void {
-    const part = end === 'closed' ? leaveSeat : loseConnection
-    this.#use(part(this.#state, viewer, performance.now()))
+    this.#change(() => this.#lineup.leave(viewer, end, performance.now()))
     if (this.of(viewer) === undefined) this.#names.delete(viewer)
   }
 
   /** @throws {NestriError} ERR_SEAT */
   act(viewer: string, action: SeatAction): void {
-    this.#use(actOnSeats(this.#state, viewer, { action, nowMs: performance.now() }))
+    this.#change(() => this.#lineup.act(viewer, action, performance.now()))
   }
 
   resize(count: number): void {
-    this.#use(resizeSeats(this.#state, count))
+    this.#change(() => this.#lineup.resize(count))
+  }
+
+  setGamepads(reported: readonly GamepadPlayer[] = []): void {
+    this.#lineup.setGamepads(reported)
   }
 
   [Symbol.dispose](): void {
@@ -103,11 +93,11 @@ export class RoomSeats implements Disposable {
     return name === undefined ? {} : { name }
   }
 
-  #use(next: Seats): void {
-    const before = this.#state
-    const previousStatus = seatStatusOf(before)
-    this.#state = next
-    const changed = changedSeats(previousStatus, seatStatusOf(next))
+  #change(apply: () => void): void {
+    const { seats: before, status: previousStatus } = this.#lineup
+    apply()
+    const { seats: next, status } = this.#lineup
+    const changed = changedSeats(previousStatus, status)
     if (changed.length > 0) this.#options.onChanged(changed)
     const affected = new Set(changed.flatMap(({ seat, holder }) => [holder, previousStatus[seat]?.holder ?? null]))
     for (const id of affected) if (id !== null) this.#options.onMoved(id, seatOf(next, id))
@@ -117,9 +107,9 @@ export class RoomSeats implements Disposable {
 
   #scheduleExpiry(): void {
     clearTimeout(this.#timer)
-    const at = nextExpiryMs(this.#state)
+    const at = nextExpiryMs(this.#lineup.seats)
     if (at === undefined) return
-    const expire = (): void => this.#use(expireSeats(this.#state, performance.now() + 1))
+    const expire = (): void => this.#change(() => this.#lineup.expire(performance.now() + 1))
     this.#timer = setTimeout(expire, Math.max(0, at - performance.now()))
     this.#timer.unref()
   }

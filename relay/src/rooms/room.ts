@@ -67,7 +67,7 @@ export class Room implements ViewerRoom, Disposable {
   readonly #viewers = new Map<string, RoomViewer>()
   readonly #edges = new Set<RoomEdge>()
   readonly #links: InputLinks
-  readonly #idleNotifier = new IdleNotifier(() => this.#viewers.size > 0)
+  readonly #idleNotifier = new IdleNotifier(() => this.viewers.some(({ traits }) => traits?.inputOnly !== true))
   #encoder: EncoderInfo | null = null
   #life: RoomLife
   readonly #seats: RoomSeats
@@ -83,7 +83,6 @@ export class Room implements ViewerRoom, Disposable {
     this.#life = newRoom(options.room, options.seats !== undefined)
     this.#seats = new RoomSeats({
       kept: options.seats ?? [],
-      count: this.#life.seats,
       onChanged: (changed) => {
         for (const { name: _, ...seat } of changed) this.#runner?.send({ type: 'seat', ...seat })
         this.bitrate.update()
@@ -181,7 +180,7 @@ export class Room implements ViewerRoom, Disposable {
 
   addMedia(viewer: RoomViewer, media: PlayerMedia): void {
     this.linkInput(viewer, media)
-    this.bitrate.lines.add(viewer, media)
+    if (viewer.traits?.inputOnly !== true) this.bitrate.lines.add(viewer, media)
   }
 
   /** For a player whose line another relay looks after. */
@@ -288,6 +287,7 @@ export class Room implements ViewerRoom, Disposable {
     const isNewGameState = this.stats === null || state !== stats.game?.state || paused !== stats.game?.paused
     const hasChanged = isNewGameState || unreadGamepads(this.stats).length !== unreadGamepads(stats).length
     this.stats = stats
+    this.#seats.setGamepads(stats.gamepadPlayers)
     if (hasChanged) this.broadcastStats()
     if (isNewGameState) this.#options.onChange()
     if (stats.framesPerSecond < 1 || this.media.source?.connected !== true) return

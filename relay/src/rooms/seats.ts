@@ -3,8 +3,10 @@
 // viewer holds at most one seat. A lost connection keeps its seat for a while, and a closed page frees it. Free seats
 // go to waiting viewers, first to those who requested one.
 
+import { isDeepStrictEqual } from 'node:util'
 import { NestriError, SEAT_GRACE_MS } from '@nestri/protocol'
 import type { SeatAction, SeatInfo } from '@nestri/protocol'
+import type { TokenSeat } from '../auth/admission.ts'
 
 interface Seat {
   holder: string | null
@@ -26,22 +28,26 @@ export interface Seats {
   readonly left: readonly { seat: number; viewer: string; untilMs: number }[]
   /** Viewers to whom the first player lends keyboard and mouse. */
   readonly lent: readonly string[]
+  /** Viewers that are only gamepads, and so never have keyboard and mouse. */
+  readonly inputOnly: readonly string[]
 }
 
 /** A place that a viewer had on an earlier connection. */
 export interface SeatClaim {
   seat: number
+  player?: number | undefined
   /** The claim is from an earlier life of this room's record (a relay that was restarted). */
   fromEarlierLife: boolean
 }
 
 /** The claim of a token that was issued at `issuedAt` (Unix seconds), for a room whose record began at `createdUnixMs`. */
-export function seatClaim(
-  claim: { seat: number; issuedAt: number } | null | undefined,
-  createdUnixMs: number,
-): SeatClaim | undefined {
+export function seatClaim(claim: TokenSeat | null | undefined, createdUnixMs: number): SeatClaim | undefined {
   if (!claim) return undefined
-  return { seat: claim.seat, fromEarlierLife: claim.issuedAt <= Math.floor(createdUnixMs / 1_000) }
+  return {
+    seat: claim.seat,
+    player: claim.player,
+    fromEarlierLife: claim.issuedAt <= Math.floor(createdUnixMs / 1_000),
+  }
 }
 
 /** More asks than this are forgotten, oldest first. */
@@ -60,18 +66,29 @@ export function freeSeats(count: number): Seats {
 export function keptSeats(status: readonly SeatInfo[], count: number, nowMs: number): Seats {
   const seats = Array.from({ length: Math.max(count, status.length) }, (_, index): Seat => {
     const holder = status[index]?.holder ?? null
-    return holder === null ? FREE : { holder, reservedUntilMs: nowMs + SEAT_GRACE_MS, automatic: false }
+    const keptMs = status[index]?.screenOnly === true ? Infinity : SEAT_GRACE_MS
+    return holder === null ? FREE : { holder, reservedUntilMs: nowMs + keptMs, automatic: false }
   })
-  return { seats, asks: [], waiting: [], left: [], lent: [] }
+  const inputOnly = status.flatMap((one) => (one.holder !== null && one.inputOnly === true ? [one.holder] : []))
+  return { seats, asks: [], waiting: [], left: [], lent: [], inputOnly }
 }
 
 /** The same seats, more or fewer of them. Holders of seats that go wait for another one. */
 export function resizeSeats(state: Seats, count: number): Seats {
   const seats = Array.from({ length: count }, (_, index) => state.seats[index] ?? FREE)
-  const dropped = state.seats.slice(count).flatMap(({ holder }) => (holder === null ? [] : [holder]))
   const asks = state.asks.filter(({ seat }) => seat < count)
   const left = state.left.filter(({ seat }) => seat < count)
-  return fill({ ...state, seats, asks, waiting: [...dropped, ...state.waiting], left })
+  return reseat({ ...state, seats, asks, left }, state.seats.slice(count))
+}
+
+/** Puts a session's owner into the first seat. Whoever had it gets another one, or waits. */
+export function takeFirstSeat(state: Seats, viewer: string): Seats {
+  const own = seatOf(state, viewer)
+  const vacated = own === undefined ? state : put(state, own, FREE)
+  const left = state.left.filter((one) => one.seat !== 0 && one.viewer !== viewer)
+  return reseat(put({ ...vacated, left }, 0, { holder: viewer, reservedUntilMs: null, automatic: false }), [
+    at(vacated, 0),
+  ])
 }
 
 /**
@@ -93,16 +110,18 @@ export function joinSeats(state: Seats, viewer: string, claim?: SeatClaim, takes
       return fill({ ...after, waiting: [claimed.holder, ...after.waiting] })
     }
   }
-  return takes ? fill({ ...state, waiting: [...without(state.waiting, viewer), viewer] }) : state
+  // A restarted relay knows only one seat until the runner is back.
+  const waits = takes || (claim?.fromEarlierLife === true && claimed === undefined)
+  return waits ? fill({ ...state, waiting: [...without(state.waiting, viewer), viewer] }) : state
 }
 
-/** A player's connection is lost: its seat is kept until `SEAT_GRACE_MS` from `nowMs`. */
-export function loseConnection(state: Seats, viewer: string, nowMs: number): Seats {
+/** A player's connection is lost: its seat is kept for `keptMs` from `nowMs`. */
+export function loseConnection(state: Seats, viewer: string, nowMs: number, keptMs: number = SEAT_GRACE_MS): Seats {
   const forgotten = forget(state, viewer)
   const own = seatOf(state, viewer)
   const seat = own === undefined ? undefined : state.seats[own]
   if (own === undefined || seat === undefined) return forgotten
-  return put(forgotten, own, { ...seat, reservedUntilMs: nowMs + SEAT_GRACE_MS })
+  return put(forgotten, own, { ...seat, reservedUntilMs: nowMs + keptMs })
 }
 
 /**
@@ -133,7 +152,7 @@ export function expireSeats(state: Seats, nowMs: number): Seats {
 export function actOnSeats(
   state: Seats,
   viewer: string,
-  { action, nowMs }: { action: SeatAction; nowMs: number },
+  { action, nowMs }: { action: Exclude<SeatAction, { type: 'seat-swap' }>; nowMs: number },
 ): Seats {
   switch (action.type) {
     case 'seat-ask':
@@ -144,8 +163,6 @@ export function actOnSeats(
       return action.leaving === true ? leaveSeat(state, viewer, nowMs) : releaseSeat(state, viewer, action.seat)
     case 'seat-lend':
       return lendKeys(state, viewer, action)
-    case 'seat-swap':
-      return state
     case 'seat-away': {
       // The message may have crossed the loss of the seat.
       const own = seatOf(state, viewer)
@@ -192,14 +209,15 @@ export function releaseSeat(state: Seats, holder: string, seat: number): Seats {
  */
 function lendKeys(state: Seats, owner: string, { seat, lent }: { seat: number; lent: boolean }): Seats {
   const { holder } = at(state, seat)
-  if (ownerOfKeys(state) !== owner || holder === null || holder === owner) throw new NestriError('ERR_SEAT', { seat })
+  if (ownerOfKeys(state) !== owner || holder === null || holder === owner || state.inputOnly.includes(holder))
+    throw new NestriError('ERR_SEAT', { seat })
   const seated = state.lent.filter((one) => one !== holder && seatOf(state, one) !== undefined)
   return { ...state, lent: lent ? [...seated, holder] : seated }
 }
 
-/** Keyboard and mouse belong to the first seat that is taken. */
-function ownerOfKeys({ seats }: Seats): string | undefined {
-  return seats.find(({ holder }) => holder !== null)?.holder ?? undefined
+/** Keyboard and mouse belong to the first seat that is taken by more than a gamepad. */
+export function ownerOfKeys({ seats, inputOnly }: Seats): string | undefined {
+  return seats.find(({ holder }) => holder !== null && !inputOnly.includes(holder))?.holder ?? undefined
 }
 
 /** The seat that a viewer holds. */
@@ -222,7 +240,7 @@ export function isTaken({ seats, left }: Seats, seat: number): boolean {
 /** When the next reservation or right to come back ends, or undefined. */
 export function nextExpiryMs({ seats, left }: Seats): number | undefined {
   const reserved = seats.flatMap(({ reservedUntilMs }) => (reservedUntilMs === null ? [] : [reservedUntilMs]))
-  const times = [...reserved, ...left.map(({ untilMs }) => untilMs)]
+  const times = [...reserved, ...left.map(({ untilMs }) => untilMs)].filter(Number.isFinite)
   return times.length === 0 ? undefined : Math.min(...times)
 }
 
@@ -233,18 +251,15 @@ export function seatStatusOf(state: Seats): SeatInfo[] {
     seat,
     holder,
     connected: holder !== null && reservedUntilMs === null,
-    keys: holder !== null && (holder === owner || state.lent.includes(holder)),
+    keys: holder !== null && (holder === owner || state.lent.includes(holder)) && !state.inputOnly.includes(holder),
     ...(away === true && { away }),
   }))
 }
 
-/** Seats whose holder or connection is another one; a seat that is gone has nobody. */
+/** Seats that differ in anything; a seat that is gone has nobody. */
 export function changedSeats(before: readonly SeatInfo[], after: readonly SeatInfo[]): SeatInfo[] {
   const gone = before.slice(after.length).map(({ seat }) => ({ seat, holder: null, connected: false, keys: false }))
-  return [...after, ...gone].filter(({ seat, holder, connected, keys, away }: SeatInfo) => {
-    const old = before[seat]
-    return old?.holder !== holder || old.connected !== connected || old.keys !== keys || old.away !== away
-  })
+  return [...after, ...gone].filter((one) => !isDeepStrictEqual(one, before[one.seat]))
 }
 
 function at({ seats }: Seats, seat: number): Seat {
@@ -261,6 +276,19 @@ function takeBack(state: Seats, viewer: string, index: number): Seats {
   if (holder === null || reservedUntilMs !== null) return seated
   const asks = automatic ? seated.asks : [{ seat: index, viewer: holder }, ...seated.asks]
   return fill({ ...seated, asks, waiting: [holder, ...seated.waiting] })
+}
+
+/** Moves the holders of `displaced` to free seats. If there is none, those who are connected wait before all others. */
+function reseat(state: Seats, displaced: readonly Seat[]): Seats {
+  let next = state
+  const unseated: string[] = []
+  for (const seat of displaced) {
+    if (seat.holder === null) continue
+    const free = next.seats.findIndex(({ holder }) => holder === null)
+    if (free >= 0) next = put(next, free, seat)
+    else if (seat.reservedUntilMs === null) unseated.push(seat.holder)
+  }
+  return fill({ ...next, waiting: [...unseated, ...next.waiting] })
 }
 
 /** Gives free seats to those who asked for them, then to those who wait. */

@@ -169,6 +169,7 @@ export class EdgeSession {
       takesSeat,
       name,
       quality,
+      traits: join.traits ?? {},
       edge: this.#edge,
       send: (message) => this.#send({ type: 'one', viewer: id, message }),
       mediaChanged: () => undefined,

@@ -34,8 +34,8 @@ export class ViewerPass {
     if (deps.registry.access.shortLinks.has(grant.room) && grant.link.length > 0) this.#spare = spareLinks()
   }
 
-  async tokens(seat: number | undefined): Promise<ViewerTokens> {
-    return await signViewerTokens(this.#deps.keys, this.#grant, seat, this.#spare)
+  async tokens(seat: number | undefined, player: number | undefined): Promise<ViewerTokens> {
+    return await signViewerTokens(this.#deps.keys, this.#grant, { seat, player }, this.#spare)
   }
 
   /** The player has handed out a link, and wants others for the next friend. */

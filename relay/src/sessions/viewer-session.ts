@@ -30,6 +30,7 @@ import { acceptsParity } from '../sdp/parity.ts'
 import { readViewerAnswer, writeViewerOffer } from '../sdp/viewer-offer.ts'
 import type { ViewerSection } from '../sdp/viewer-offer.ts'
 import { ViewerPass } from './viewer-pass.ts'
+import { profileOf } from './viewer-profile.ts'
 import { nextSections } from './viewer-sections.ts'
 import { attach, isShowing } from './viewer-source.ts'
 
@@ -70,6 +71,7 @@ export class ViewerSession {
   readonly #queue: SerialQueue
   readonly #openedAtMs: number = performance.now()
   #greeted = false
+  #player: number | undefined
   #joined: Joined | undefined
   #unwatchAccess: (() => void) | undefined
   #media: ViewerMedia | undefined
@@ -152,12 +154,16 @@ export class ViewerSession {
     let welcomed = false
     const roomViewer: RoomViewer = {
       ...viewer,
-      send: (message) => void (welcomed ? viewer.send(message) : early.push(message)),
+      send: (message) => {
+        if (message.type === 'seats') this.#onSeats(message.seats.find(({ holder }) => holder === viewer.id)?.player)
+        if (welcomed) viewer.send(message)
+        else early.push(message)
+      },
     }
     this.#unwatchAccess = this.#deps.registry.access.watch(grant.room, grant, (error) => this.#onRevoked(error))
     const room = this.#deps.registry.join(roomViewer, grant)
     this.#joined = { grant, room, viewer: roomViewer, pass: new ViewerPass(this.#deps, grant, hello.name) }
-    const tokens = await this.#joined.pass.tokens(room.seatOf(viewer.id))
+    const tokens = await this.#joined.pass.tokens(room.seatOf(viewer.id), this.#player)
     const iceServers = await this.#deps.ice.for(viewer.id)
     if (this.#socket.closed) return
     const { room: name, role } = grant
@@ -180,19 +186,11 @@ export class ViewerSession {
     await this.#negotiate()
   }
 
-  #asRoomViewer({ viewer, role, generation, link, pass }: ViewerGrant, hello: Hello): RoomViewer {
-    const { takesSeat = true, name, quality = 'automatic' } = hello
+  #asRoomViewer(grant: ViewerGrant, hello: Hello): RoomViewer {
     return {
-      id: viewer,
-      role,
-      generation,
-      link,
+      ...profileOf(grant, hello),
       sinceMs: this.#openedAtMs,
-      takesSeat,
-      name: pass?.name ?? name,
-      quality,
-      maxKbps: hello.maxKbps,
-      pinned: hello.pinned,
+      player: () => this.#player,
       renditionChanged: (rendition) => {
         if (hello.renditions === true) this.#socket.send({ type: 'rendition', rendition })
       },
@@ -254,10 +252,15 @@ export class ViewerSession {
     await this.#renewResume()
   }
 
+  #onSeats(player: number | undefined): void {
+    if (player !== this.#player) this.#queue.add(() => this.#renewResume())
+    this.#player = player
+  }
+
   async #renewResume(): Promise<void> {
     if (this.#joined === undefined) return
     const { pass, room, viewer } = this.#joined
-    this.#socket.send({ type: 'resume-token', ...(await pass.tokens(room.seatOf(viewer.id))) })
+    this.#socket.send({ type: 'resume-token', ...(await pass.tokens(room.seatOf(viewer.id), this.#player)) })
   }
 
   /** Offers what the room sends at the moment; on a new transport where there is none. */
@@ -288,7 +291,7 @@ export class ViewerSession {
   }
 
   async #openMedia({ room, viewer, pass }: Joined): Promise<void> {
-    const media = await room.media.openViewer(viewer.role, room.range.maxKbps)
+    const media = await room.media.openViewer(viewer.role, room.range.maxKbps, viewer.traits?.inputOnly)
     if (this.#socket.closed) {
       media.close()
       return

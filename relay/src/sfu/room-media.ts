@@ -63,7 +63,7 @@ export class RoomMedia implements Disposable {
 
   /** Whether a viewer on this relay has a media connection that can take a key frame. */
   get hasReceivers(): boolean {
-    return [...this.#viewers].some(({ connected }) => connected)
+    return [...this.#viewers].some(({ connected, inputOnly }) => connected && !inputOnly)
   }
 
   /** Calls `handler` when a viewer becomes ready for its first key frame, until the returned function is called. */
@@ -102,9 +102,9 @@ export class RoomMedia implements Disposable {
    * Opens a viewer's transport: a player's on the home worker, a spectator's on another one where there is one.
    * @param maxBitrateKbps upper end of the encoder's range, for the start of the bandwidth estimate
    */
-  async openViewer(role: 'player' | 'spectator', maxBitrateKbps: number): Promise<ViewerMedia> {
+  async openViewer(role: 'player' | 'spectator', maxBitrateKbps: number, inputOnly = false): Promise<ViewerMedia> {
     const slot = role === 'player' ? this.home : this.#awaySlot()
-    return await this.#openOn(this.#outlet(slot), { player: role === 'player', maxBitrateKbps })
+    return await this.#openOn(this.#outlet(slot), { player: role === 'player', maxBitrateKbps, inputOnly })
   }
 
   /** The same for a spectator that offered itself; undefined where that cannot be served in its payload types. */

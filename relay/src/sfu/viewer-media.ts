@@ -25,6 +25,8 @@ const FRACTION_LOST_SCALE = 256
 
 export interface ViewerMediaOptions {
   player: boolean
+  /** A player that is sent nothing. The echo alone would be a packet for each frame, and it carries the clipboard. */
+  inputOnly?: boolean
   maxBitrateKbps: number
 }
 
@@ -40,6 +42,7 @@ export class ViewerMedia implements PlayerMedia {
   readonly transport: WebRtcTransport
   readonly description: TransportDescription
   readonly player: boolean
+  readonly inputOnly: boolean
   /** Missing with upstream's worker. */
   readonly link: ViewerLink | undefined
   readonly video: VideoSwitch
@@ -60,13 +63,20 @@ export class ViewerMedia implements PlayerMedia {
   private constructor(
     log: Logger,
     outlet: Outlet,
-    { transport, description, player, link }: OpenTransport & { player: boolean; link: ViewerLink | undefined },
+    {
+      transport,
+      description,
+      player,
+      inputOnly = false,
+      link,
+    }: OpenTransport & ViewerMediaOptions & { link: ViewerLink | undefined },
   ) {
     this.#log = log
     this.#outlet = outlet
     this.transport = transport
     this.description = description
     this.player = player
+    this.inputOnly = inputOnly
     this.link = link
     this.video = new VideoSwitch(link, outlet, (error) => log.warn({ err: error }, 'video could not be switched'))
     this.parity = new ViewerParity(this, log)
@@ -85,7 +95,7 @@ export class ViewerMedia implements PlayerMedia {
     }
     const location = { workers, slot: outlet.slot, router: await outlet.router() }
     const opened = await openTransport(location, 'viewer', transportOptions)
-    const media = new ViewerMedia(log, outlet, { ...opened, player, link: await ViewerLink.of(opened.transport) })
+    const media = new ViewerMedia(log, outlet, { ...opened, ...options, link: await ViewerLink.of(opened.transport) })
     if (player) await media.#openInput()
     return media
   }
@@ -125,6 +135,7 @@ export class ViewerMedia implements PlayerMedia {
   /** Consumes what `source` sends, paused, in the same sections as before. The next offer tells the viewer. */
   async attach(source: MediaSource): Promise<void> {
     this.#attached = source
+    if (this.inputOnly) return
     for (const kind of ['video', 'audio'] as const) await this.#consume(kind, source)
     this.video.use(this.consumer('video'), source.second)
     if (this.player && source.echo !== undefined) {
@@ -173,7 +184,7 @@ export class ViewerMedia implements PlayerMedia {
 
   /** Lets the player's input through, or stops it in the worker. */
   async setSeated(seated: boolean): Promise<void> {
-    this.parity.setSeated(seated)
+    this.parity.setSeated(seated && !this.inputOnly)
     for (const producer of [this.input, this.motion]) {
       if (producer === undefined || producer.closed || producer.paused === !seated) continue
       await (seated ? producer.resume() : producer.pause())
@@ -297,7 +308,7 @@ export class ViewerMedia implements PlayerMedia {
         if (!consumer.closed) this.#log.warn({ err: error }, 'consumer could not be resumed')
       })
     })
-    if (this.#isListening) return
+    if (this.#isListening || this.inputOnly) return
     this.#isListening = true
     // Afterwards, so that what stood still begins with one key frame, and not with one for each who asks.
     void Promise.all(resumed).then(() => {

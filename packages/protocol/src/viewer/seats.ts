@@ -53,7 +53,7 @@ export function seatOffer(view: SeatView): SeatOffer {
   const asked = asks.some((ask) => ask.viewer === viewer)
   const free = seats.find((seat) => seat.holder === null)
   const mayAsk = view.role === 'player' && mine === undefined && !asked
-  const wanted = free ?? seats[0]
+  const wanted = free ?? seats.find(({ screenOnly }) => screenOnly !== true)
   return {
     mine,
     ask: mayAsk && wanted !== undefined ? { seat: wanted.seat, free: wanted === free } : undefined,
@@ -69,7 +69,7 @@ export function seatOffer(view: SeatView): SeatOffer {
 
 /** Keyboard and mouse belong to the first seat that is taken; relays that do not know it say nothing of `keys`. */
 function borrowers(seats: readonly SeatInfo[], mine: number | undefined): Borrower[] {
-  const taken = seats.filter(({ holder }) => holder !== null)
+  const taken = seats.filter(({ holder, inputOnly }) => holder !== null && inputOnly !== true)
   if (mine === undefined || taken[0]?.seat !== mine || taken[0].keys === undefined) return []
   return taken.slice(1).map((seat) => ({ seat: seat.seat, name: nameOf(seat), lent: seat.keys === true }))
 }
@@ -81,10 +81,10 @@ function nameOf({ holder, name }: SeatInfo): string {
 function seatText(view: SeatView, mine: number | undefined, asked: boolean): string {
   const { seats } = view
   if (seats.length === 0) return ''
-  const others = seats.filter((seat) => seat.holder !== null && seat.seat !== mine)
+  const others = seats.filter((seat) => seat.holder !== null && seat.seat !== mine && seat.screenOnly !== true)
   const free = seats.filter((seat) => seat.holder === null).length
   if (mine !== undefined) {
-    const place = seats.length > 1 ? `You play in seat ${mine + 1}` : 'You play'
+    const place = placeText(seats, mine)
     const playing = seats[mine]?.keys === false ? `${place} by gamepad` : place
     return others.length === 0 ? playing : `${playing}, with ${holders(others)}`
   }
@@ -94,6 +94,13 @@ function seatText(view: SeatView, mine: number | undefined, asked: boolean): str
   const playing = `${holders(others)} ${others.length === 1 ? 'plays' : 'play'}`
   if (asked) return `${playing}; you asked for the seat`
   return free > 0 && view.role === 'player' ? `${playing}; a seat is free` : playing
+}
+
+function placeText(seats: readonly SeatInfo[], mine: number): string {
+  const { player, fixedPlayer, screenOnly } = seats[mine] ?? {}
+  if (screenOnly === true) return 'This screen shows the game'
+  if (seats.length === 1) return 'You play'
+  return fixedPlayer === true && player !== undefined ? `You are player ${player + 1}` : `You play in seat ${mine + 1}`
 }
 
 function holders(seats: readonly SeatInfo[]): string {
