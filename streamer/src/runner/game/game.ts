@@ -18,6 +18,7 @@ import type { Offers, RunningStep, Step, StepEnd } from '../steps/step.ts'
 import { gameStart } from '../home/working-directory.ts'
 import type { GameStart } from '../home/working-directory.ts'
 import { fitGameVideo } from '../launcher/game-video.ts'
+import { fitRetroArchInput } from '../launcher/retroarch-input.ts'
 import { makeWineFolder, refillWineFolder } from './wine-folder.ts'
 
 type Variables = Readonly<Record<string, string>>
@@ -74,6 +75,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   options.beforeStart()
   prepareDoom(command, env)
   const restoreVideo = fitGameVideo(command, env, (message) => log.warn(message))
+  const restoreInput = fitRetroArchInput(command, env, (message) => log.warn(message))
   makeWineFolder(env)
   const refilled = refillWineFolder(env)
   if (refilled !== undefined)
@@ -104,7 +106,9 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
     descendants: processes,
     cleanUp: async () => {
       await killMarked(mark, CONFINE in env ? SYSTEM_PATH : (env['PATH'] ?? ''))
-      if (!options.kill.aborted) restoreVideo()
+      if (options.kill.aborted) return
+      restoreVideo()
+      restoreInput()
     },
     fatal: () => wineProblem,
   })

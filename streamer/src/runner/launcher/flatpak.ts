@@ -40,11 +40,17 @@ export function withFlatpakGamepads(
  * @throws {Error} if the folder of its profiles cannot be written
  */
 export function prepareFlatpakRetroArch(command: readonly string[], home: string): void {
-  const app = appIndex(command)
-  if (app === undefined || !command[app]?.split('/').includes(RETROARCH)) return
-  const config = new RetroArchConfig({ HOME: home, XDG_CONFIG_HOME: join(home, '.var/app', RETROARCH, 'config') })
+  const config = flatpakRetroArchConfig(command, home)
+  if (config === undefined) return
   // A folder in /app is read-only, and has the profiles that the Flatpak ships.
   if (!config.get('joypad_autoconfig_dir')?.startsWith('/app/')) addProfile(config)
+}
+
+/** The settings of RetroArch's Flatpak, if the command runs it. Throws as `RetroArchConfig` does. */
+export function flatpakRetroArchConfig(command: readonly string[], home: string): RetroArchConfig | undefined {
+  const app = appIndex(command)
+  if (app === undefined || !command[app]?.split('/').includes(RETROARCH)) return undefined
+  return new RetroArchConfig({ HOME: home, XDG_CONFIG_HOME: join(home, '.var/app', RETROARCH, 'config') })
 }
 
 /** Flatpak takes the first word without a dash for its subcommand, and the next one for the app. */

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes RetroArch safe to try keys in, and lets the left stick steer. The player's own settings win.
+
+import { basename, join } from 'node:path'
+import { MAX_GAMEPADS } from '@nestri/protocol'
+import { messageOf } from '@nestri/runtime'
+import { TemporarySettings } from '../home/temporary-settings.ts'
+import type { GameDefaults } from '../home/temporary-settings.ts'
+import { flatpakRetroArchConfig } from './flatpak.ts'
+import { RetroArchConfig } from './retroarch-config.ts'
+
+const UNBOUND = 'nul'
+/**
+ * RetroArch's default hotkeys that lose progress, change the game's speed, or leave a guest with a game that seems
+ * broken. F1 stays: its menu can do all that they do. So does Scroll Lock, which gives the keyboard to a home computer.
+ */
+const HOTKEYS: GameDefaults = {
+  input_reset: ['h'],
+  input_exit_emulator: ['escape'],
+  input_save_state: ['f2'],
+  input_load_state: ['f4'],
+  input_state_slot_decrease: ['f6'],
+  input_state_slot_increase: ['f7'],
+  input_rewind: ['r'],
+  input_toggle_fast_forward: ['space'],
+  input_hold_fast_forward: ['l'],
+  input_hold_slowmotion: ['e'],
+  input_frame_advance: ['k'],
+  input_pause_toggle: ['p'],
+  input_cheat_index_minus: ['t'],
+  input_cheat_index_plus: ['y'],
+  input_cheat_toggle: ['u'],
+  input_movie_record_toggle: ['o'],
+  input_netplay_game_watch: ['i'],
+  input_netplay_player_chat: ['tilde'],
+  input_shader_next: ['m'],
+  input_shader_prev: ['n'],
+  input_shader_toggle: ['comma'],
+  input_toggle_fullscreen: ['f'],
+  input_desktop_menu_toggle: ['f5'],
+  input_fps_toggle: ['f3'],
+  input_screenshot: ['f8'],
+  input_audio_mute: ['f9'],
+  input_grab_mouse_toggle: ['f11'],
+  input_volume_down: ['subtract'],
+  input_volume_up: ['add'],
+}
+const STICK_MODES: GameDefaults = Object.fromEntries(
+  Array.from({ length: MAX_GAMEPADS }, (_, player) => [`input_player${player + 1}_analog_dpad_mode`, ['0']]),
+)
+/** "Left Analog". RetroArch suspends it for a core that reads the sticks itself. */
+const STICK_AS_DPAD = '1'
+
+/** Changes the settings for one run, if the command runs RetroArch. Call the result once it has ended. Neither throws. */
+export function fitRetroArchInput(
+  command: readonly string[],
+  env: Readonly<Record<string, string>>,
+  warn: (message: string) => void,
+): () => void {
+  const isNative = command.some((word) => basename(word) === 'retroarch')
+  const apply = (wanted: typeof safeSettings): void => {
+    try {
+      const config = isNative ? new RetroArchConfig(env) : flatpakRetroArchConfig(command, env['HOME'] ?? '')
+      if (config?.exists === true) temporarySettings(config).apply(wanted(config))
+    } catch (error) {
+      warn(`RetroArch's hotkeys stay as they are: ${messageOf(error)}`)
+    }
+  }
+  apply(safeSettings)
+  return () => apply(() => ({}))
+}
+
+function safeSettings(config: RetroArchConfig): Record<string, string> {
+  // With such a key, hotkeys work only while the player holds it.
+  const hasHotkeyGuard = (config.get('input_enable_hotkey') ?? UNBOUND) !== UNBOUND
+  return { ...all(STICK_MODES, STICK_AS_DPAD), ...(!hasHotkeyGuard && all(HOTKEYS, UNBOUND)) }
+}
+
+function all(settings: GameDefaults, value: string): Record<string, string> {
+  return Object.fromEntries(Object.keys(settings).map((key) => [key, value]))
+}
+
+function temporarySettings(config: RetroArchConfig): TemporarySettings {
+  const record = join(config.folder, 'nestri-input.json')
+  return new TemporarySettings(config, { ...HOTKEYS, ...STICK_MODES }, config.filesAt(record), record)
+}
