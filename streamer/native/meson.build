@@ -85,6 +85,7 @@ core_sources = files(
   'encode/second_rendition.cpp',
   'encode/video_encoder.cpp',
   'gamepad/gamepad_client.cpp',
+  'gamepad/gamepad_players.cpp',
   'gamepad/gamepad_slots.cpp',
   'input/clipboard_thread.cpp',
   'input/data_channels.cpp',

@@ -100,6 +100,16 @@ Napi::Array gamepadsToJs(Napi::Env env, const std::vector<GamepadStatus>& gamepa
   return list;
 }
 
+Napi::Array playersToJs(Napi::Env env, const std::vector<GamepadPlayer>& players) {
+  Napi::Array list = Napi::Array::New(env);
+  for (const auto& [owner, player] : players) {
+    list.Set(
+        list.Length(),
+        make(env, {{"viewer", js(env, owner.viewer)}, {"index", js(env, owner.index)}, {"player", js(env, player)}}));
+  }
+  return list;
+}
+
 template <typename... Cases>
 struct Match : Cases... {
   using Cases::operator()...;
@@ -180,6 +190,14 @@ std::optional<Viewport> toViewport(const Napi::Value& from) {
   const auto viewport = from.As<Napi::Object>();
   return Viewport{number(viewport, "x"), number(viewport, "y"), toFrameSize(viewport),
                   toFrameSize(object(viewport, "desktop"))};
+}
+
+std::vector<SeatedPlayer> toSeatedPlayers(const Napi::Value& from) {
+  std::vector<SeatedPlayer> seats;
+  for (const Napi::Object& seat : objectsIn(from))
+    seats.push_back(
+        {.viewer = text(seat, "viewer"), .player = number(seat, "player"), .isFixed = seat.Get("isFixed").ToBoolean()});
+  return seats;
 }
 
 LoopbackStep toLoopbackStep(const Napi::Object& from) {
@@ -320,6 +338,7 @@ Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped) {
                     {"inputEvents", js(env, stats.inputEvents)},
                     {"inputRejected", js(env, stats.inputRejected)},
                     {"gamepads", gamepadsToJs(env, stats.gamepads)},
+                    {"gamepadPlayers", playersToJs(env, stats.gamepadPlayers)},
                     {"ages", make(env, {{"captured", js(env, stats.ages.captured)},
                                         {"encoded", js(env, stats.ages.encoded)},
                                         {"sent", js(env, stats.ages.sent)}})},

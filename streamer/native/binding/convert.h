@@ -20,6 +20,7 @@ EncoderOptions toEncoderOptions(const Napi::Object& from);
 FrameSize toFrameSize(const Napi::Object& from);
 /// Nothing for null.
 std::optional<Viewport> toViewport(const Napi::Value& from);
+std::vector<SeatedPlayer> toSeatedPlayers(const Napi::Value& from);
 LoopbackStep toLoopbackStep(const Napi::Object& from);
 ProbeOptions toProbeOptions(const Napi::Object& from);
 

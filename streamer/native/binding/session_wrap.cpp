@@ -61,6 +61,7 @@ Napi::Function SessionWrap::define(Napi::Env env) {
                       InstanceMethod<&SessionWrap::releaseInput>("releaseInput"),
                       InstanceMethod<&SessionWrap::setGamepadsOnly>("setGamepadsOnly"),
                       InstanceMethod<&SessionWrap::setSeats>("setSeats"),
+                      InstanceMethod<&SessionWrap::setKeyboardLayout>("setKeyboardLayout"),
                       InstanceMethod<&SessionWrap::injectInput>("injectInput"),
                       InstanceMethod<&SessionWrap::restartEncoder>("restartEncoder"),
                       InstanceMethod<&SessionWrap::replaceEncoder>("replaceEncoder"),
@@ -258,7 +259,12 @@ void SessionWrap::setGamepadsOnly(const Napi::CallbackInfo& info) {
 
 void SessionWrap::setSeats(const Napi::CallbackInfo& info) {
   if (!closing_)
-    session_->setSeats(firstTexts(info));
+    session_->setSeats(toSeatedPlayers(info[0]));
+}
+
+void SessionWrap::setKeyboardLayout(const Napi::CallbackInfo& info) {
+  if (!closing_)
+    session_->setKeyboardLayout(firstText(info));
 }
 
 Napi::Value SessionWrap::injectInput(const Napi::CallbackInfo& info) {

@@ -48,6 +48,7 @@ class SessionWrap : public Napi::ObjectWrap<SessionWrap> {
   void removeInputStream(const Napi::CallbackInfo& info);
   void releaseInput(const Napi::CallbackInfo& info);
   void setGamepadsOnly(const Napi::CallbackInfo& info);
+  void setKeyboardLayout(const Napi::CallbackInfo& info);
   void setSeats(const Napi::CallbackInfo& info);
   Napi::Value injectInput(const Napi::CallbackInfo& info);
   Napi::Value stats(const Napi::CallbackInfo& info);

@@ -11,6 +11,21 @@ namespace nestri {
 struct GamepadOwner {
   std::string viewer;
   uint8_t index = 0;
+  bool operator==(const GamepadOwner&) const = default;
+};
+
+/// A seated viewer, and which of the game's players it is, from 0.
+struct SeatedPlayer {
+  std::string viewer;
+  int player = 0;
+  /// Whether the number also holds for the room's only gamepad.
+  bool isFixed = false;
+};
+
+/// Which player a gamepad is.
+struct GamepadPlayer {
+  GamepadOwner owner;
+  int player = 0;
 };
 
 /// A gamepad that is plugged in.

@@ -168,6 +168,7 @@ struct Stats {
   uint64_t inputEvents = 0;
   uint64_t inputRejected = 0;
   std::vector<GamepadStatus> gamepads;
+  std::vector<GamepadPlayer> gamepadPlayers;
   struct {
     double captured = -1;
     double encoded = -1;

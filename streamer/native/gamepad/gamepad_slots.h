@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Assigns players' gamepads to the game's gamepad slots. The game's gamepads are never unplugged, because many games
-// look for them only once: a slot without a player rests until somebody takes it over. Guarded by InputHub's lock.
+// Moves the game's gamepads. They are never unplugged, because many games look for them only once: a slot without a
+// player rests until somebody takes it over. Guarded by InputHub's lock.
 #pragma once
 
 #include "common/gamepad_status.h"
+#include "gamepad_players.h"
 #include "native/input/gamepad_model.h"
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -31,48 +31,41 @@ class GamepadSlots {
   using Clock = std::chrono::steady_clock;
   /// A page repeats the state of a pad that is moved; after this silence it is gone or frozen.
   static constexpr std::chrono::milliseconds kSilence{2000};
-  /// After a player has left, players in other seats cannot take the gamepad for so long: the page may be reloading.
-  static constexpr std::chrono::seconds kKept{3};
 
-  /// Without devices nothing is played. Gamepads that are plugged in already go back to their owners, or to newcomers.
+  /// Without devices nothing is played.
   explicit GamepadSlots(std::shared_ptr<GamepadDevices> devices);
 
-  /// The holder of each seat, or an empty name. A seat's gamepads go to its next holder at once.
-  void setSeats(std::vector<std::string> holders);
-  /// Moves pad `index` of `viewer`, unless a newer message did. False = there are too many.
-  bool set(std::string_view viewer, uint8_t index, uint32_t seq, const gamepads::State& state, Clock::time_point now);
-  /// The player's gamepad sleeps or was disconnected. Its slot is kept for as long as the player stays.
-  void unplug(std::string_view viewer, uint8_t index);
-  /// The viewer has lost his connection or his seat.
-  void leave(std::string_view viewer, Clock::time_point now);
+  /// The gamepads that were plugged in before this process started.
+  [[nodiscard]] const std::vector<GamepadStatus>& inherited() const { return inherited_; }
+  /// Moves `gamepad`, unless a newer message of `owner` did. Plugs in the lower ones first: games count what they find.
+  void set(int gamepad, const GamepadOwner& owner, uint32_t seq, gamepads::State state, Clock::time_point now);
+  /// Releases the gamepads that `players` no longer gives to those who last moved them.
+  void follow(const GamepadPlayers& players);
+  /// The player's gamepad sleeps or was disconnected.
+  void unplug(const GamepadOwner& owner);
+  /// The viewer has lost its connection or its seat.
+  void leave(std::string_view viewer);
   /// Lets go of pads whose pages have fallen silent.
   void releaseSilent(Clock::time_point now);
   [[nodiscard]] std::optional<Clock::time_point> nextDeadline() const;
 
  private:
   struct Slot {
-    bool isPlugged = false;
     GamepadOwner owner;
-    /// The seat in which the gamepad was last used.
-    std::optional<size_t> seat;
     /// Number of the newest message, while the viewer is there.
     std::optional<uint32_t> seq;
-    bool isAsleep = false;
     bool isMoved = false;
+    /// Buttons that the game does not get until they are released.
+    uint32_t withheld = 0;
     Clock::time_point lastInputAt;
   };
 
-  std::optional<size_t> seatOf(std::string_view viewer) const;
-  std::string_view holderOf(const Slot& slot) const;
-  bool isOwn(const Slot& slot, std::string_view viewer) const;
-  int placeOf(std::string_view viewer, uint8_t index) const;
-  int slotForNew(std::string_view viewer, Clock::time_point now) const;
-  void rest(int gamepad);
+  void rest(Slot& slot);
 
   const std::shared_ptr<GamepadDevices> devices_;
-  std::array<Slot, gamepads::kMaxGamepads> slots_;
-  /// Empty until the relay has listed the seats.
-  std::vector<std::string> holders_;
+  std::vector<GamepadStatus> inherited_;
+  /// Those that are plugged in.
+  std::vector<Slot> slots_;
 };
 
 }  // namespace nestri

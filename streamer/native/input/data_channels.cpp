@@ -283,6 +283,8 @@ void DataChannels::send(std::span<const uint8_t> message) {
 
 void DataChannels::openInput(const std::string& viewer, int streamId) {
   closeInput(streamId);
+  // The viewer may be on another device now, while its old connection stays open for some seconds.
+  state_->context.hub->release(viewer);
   {
     const std::scoped_lock lock(state_->mutex);
     state_->inputs[streamId] = {std::make_shared<const std::string>(viewer), false};

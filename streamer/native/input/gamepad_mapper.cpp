@@ -56,14 +56,16 @@ int takeWhole(double& value) {
 
 }  // namespace
 
-void GamepadMapper::setSeats(std::vector<std::string> holders) {
-  holders_ = std::move(holders);
-  std::erase_if(gamepads_, [&](const Gamepad& gamepad) { return !maps(gamepad.viewer); });
-}
-
-bool GamepadMapper::maps(std::string_view viewer) const {
-  const auto seat = mapping_.seats.empty() ? std::nullopt : seatOf(viewer);
-  return seat && !mapping_.seats[std::min(*seat, mapping_.seats.size() - 1)].empty();
+void GamepadMapper::follow(const GamepadPlayers& players) {
+  for (auto gamepad = gamepads_.begin(); gamepad != gamepads_.end();) {
+    const auto player = players.playerOf({.viewer = gamepad->viewer, .index = gamepad->index});
+    if (!player || players.slotOf(*player)) {
+      gamepad = gamepads_.erase(gamepad);
+      continue;
+    }
+    gamepad->entry = std::min(static_cast<size_t>(*player), mapping_.seats.size() - 1);
+    ++gamepad;
+  }
 }
 
 bool GamepadMapper::set(std::string_view viewer, uint8_t index, uint32_t seq, const gamepads::State& state,
@@ -83,8 +85,6 @@ bool GamepadMapper::set(std::string_view viewer, uint8_t index, uint32_t seq, co
     gamepad->pressed[control] = gamepad->strengths[control] > (gamepad->pressed[control] ? kReleaseBelow : kPressAbove);
   if (gamepad->pressed[leftShoulder] && gamepad->pressed[rightShoulder])
     gamepad->pressed.reset(back).reset(start);
-  if (gamepad->joinOrder == 0 && gamepad->pressed.any())
-    gamepad->joinOrder = ++joined_;
   return true;
 }
 
@@ -105,7 +105,7 @@ std::vector<uint16_t> GamepadMapper::update(Clock::time_point now, InputInjector
       gamepad.pressed.reset();
       continue;
     }
-    for (const auto& [control, code, pointerX, pointerY, wheel] : bindingsOf(gamepad)) {
+    for (const auto& [control, code, pointerX, pointerY, wheel] : mapping_.seats[gamepad.entry]) {
       if (control >= kControls)
         continue;
       const double pxPerSecond = shareOfFullSpeed(gamepad.strengths[control]) * mapping_.pointerPxPerSecond;
@@ -131,35 +131,6 @@ std::optional<GamepadMapper::Clock::time_point> GamepadMapper::nextDeadline() co
       next = std::min(next.value_or(Clock::time_point::max()), gamepad.lastInputAt + GamepadSlots::kSilence);
   }
   return next;
-}
-
-std::optional<size_t> GamepadMapper::seatOf(std::string_view viewer) const {
-  const auto found = std::ranges::find(holders_, viewer);
-  if (found == holders_.end() && !holders_.empty())
-    return std::nullopt;
-  return static_cast<size_t>(found - holders_.begin());
-}
-
-/// People who share a screen share a seat, so a viewer's further gamepads get the bindings of the empty seats.
-const std::vector<GamepadBinding>& GamepadMapper::bindingsOf(const Gamepad& gamepad) const {
-  const size_t own = std::min(seatOf(gamepad.viewer).value_or(0), mapping_.seats.size() - 1);
-  const auto isFurther = [&](const Gamepad& one) {
-    return std::ranges::any_of(gamepads_, [&](const Gamepad& other) {
-      return other.viewer == one.viewer && other.joinOrder != 0 && other.joinOrder < one.joinOrder;
-    });
-  };
-  if (!isFurther(gamepad))
-    return mapping_.seats[own];
-  auto ahead = std::ranges::count_if(
-      gamepads_, [&](const Gamepad& other) { return other.joinOrder < gamepad.joinOrder && isFurther(other); });
-  for (size_t seat = 0; seat < mapping_.seats.size(); ++seat) {
-    const bool isTaken = seat == own || (seat < holders_.size() && !holders_[seat].empty());
-    if (isTaken || mapping_.seats[seat].empty())
-      continue;
-    if (ahead-- == 0)
-      return mapping_.seats[seat];
-  }
-  return mapping_.seats[own];
 }
 
 GamepadMapper::Gamepad* GamepadMapper::find(std::string_view viewer, uint8_t index) {

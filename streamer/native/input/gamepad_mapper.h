@@ -4,6 +4,7 @@
 #pragma once
 
 #include "common/gamepad_mapping.h"
+#include "gamepad/gamepad_players.h"
 #include "input_injector.h"
 #include "native/input/gamepad_model.h"
 
@@ -28,10 +29,8 @@ class GamepadMapper {
 
   explicit GamepadMapper(GamepadMapping mapping = {}) : mapping_(std::move(mapping)) {}
 
-  /// The holder of each seat, or an empty name. Until the first call, everybody has the first seat.
-  void setSeats(std::vector<std::string> holders);
-  /// Whether the viewer has a seat with bindings.
-  [[nodiscard]] bool maps(std::string_view viewer) const;
+  /// Gives each gamepad the bindings of its player, and releases those that have none. Call it after set(), too.
+  void follow(const GamepadPlayers& players);
   /// Takes a gamepad's state, unless a newer one is known. False if there are too many gamepads.
   bool set(std::string_view viewer, uint8_t index, uint32_t seq, const gamepads::State& state, Clock::time_point now);
   /// Releases the gamepad. States that were sent before `seq` and arrive later are ignored.
@@ -52,8 +51,8 @@ class GamepadMapper {
     /// 0..1.
     std::array<double, kControls> strengths{};
     std::bitset<kControls> pressed;
-    /// Counts up with each gamepad's first press; 0 before it. Browsers also list devices that nobody holds.
-    uint64_t joinOrder = 0;
+    /// Its place in the mapping.
+    size_t entry = 0;
   };
   /// In pixels and notches.
   struct Motion {
@@ -63,15 +62,11 @@ class GamepadMapper {
     bool operator==(const Motion&) const = default;
   };
 
-  [[nodiscard]] std::optional<size_t> seatOf(std::string_view viewer) const;
-  [[nodiscard]] const std::vector<GamepadBinding>& bindingsOf(const Gamepad& gamepad) const;
   Gamepad* find(std::string_view viewer, uint8_t index);
   void move(Motion speed, Clock::time_point now, InputInjector& injector);
 
   GamepadMapping mapping_;
-  std::vector<std::string> holders_;
   std::vector<Gamepad> gamepads_;
-  uint64_t joined_ = 0;
   /// Per second, since `movedAt_`.
   Motion speed_;
   Motion remainder_;

@@ -88,6 +88,7 @@ void InputHub::use(Extras extras) {
 
 void InputHub::mapGamepads(GamepadMapping mapping) {
   const std::scoped_lock lock(mutex_);
+  players_ = GamepadPlayers(gamepads_.inherited(), mapping);
   mapper_ = GamepadMapper(std::move(mapping));
 }
 
@@ -101,16 +102,29 @@ void InputHub::setGamepadsOnly(std::vector<std::string> viewers) {
   flush();
 }
 
-void InputHub::setSeats(std::vector<std::string> holders) {
+void InputHub::setSeats(std::vector<SeatedPlayer> seats) {
   const std::scoped_lock lock(mutex_);
-  mapper_.setSeats(holders);
-  gamepads_.setSeats(std::move(holders));
+  players_.setSeats(std::move(seats));
+  mapper_.follow(players_);
+  gamepads_.follow(players_);
   flush();
+}
+
+void InputHub::setKeyboardLayout(const std::string& name) {
+  const std::scoped_lock lock(mutex_);
+  injector_->layout(name);
+  flush();
+}
+
+std::vector<GamepadPlayer> InputHub::gamepadPlayers() {
+  const std::scoped_lock lock(mutex_);
+  return players_.list();
 }
 
 void InputHub::release(std::string_view viewer) {
   const std::scoped_lock lock(mutex_);
-  gamepads_.leave(viewer, now_());
+  players_.leave(viewer);
+  gamepads_.leave(viewer);
   mapper_.leave(viewer);
   if (extras_.left)
     extras_.left(viewer);
@@ -125,7 +139,8 @@ void InputHub::releaseAll() {
   const std::scoped_lock lock(mutex_);
   for (auto& [name, viewer] : viewers_) {
     letGo(viewer);
-    gamepads_.leave(name, now_());
+    players_.leave(name);
+    gamepads_.leave(name);
     mapper_.leave(name);
   }
   viewers_.clear();
@@ -217,18 +232,34 @@ bool InputHub::apply(std::string_view name, Viewer& viewer, const InputMessage& 
       return extras_.voice &&
              extras_.voice(name, {reinterpret_cast<const uint8_t*>(message.text.data()), message.text.size()});
     case InputType::gamepad:
-      if (mapper_.maps(name))
-        return mapper_.set(name, message.gamepadIndex, message.seq, message.gamepad, viewer.lastInputAt);
-      return gamepads_.set(name, message.gamepadIndex, message.seq, message.gamepad, viewer.lastInputAt);
-    case InputType::unplug:
+      return moveGamepad({.viewer = std::string(name), .index = message.gamepadIndex}, message, viewer.lastInputAt);
+    case InputType::unplug: {
+      const GamepadOwner owner{.viewer = std::string(name), .index = message.gamepadIndex};
       mapper_.unplug(name, message.gamepadIndex, message.seq);
-      gamepads_.unplug(name, message.gamepadIndex);
+      players_.unplug(owner);
+      gamepads_.unplug(owner);
       return true;
+    }
     case InputType::phase:
     case InputType::screen:
       return false;  // they concern the video; DataChannels handles them
   }
   return false;
+}
+
+/// False = there are too many mapped gamepads.
+bool InputHub::moveGamepad(const GamepadOwner& owner, const InputMessage& message, Clock::time_point now) {
+  players_.onState(owner, message.seq, message.gamepad);
+  gamepads_.follow(players_);
+  bool isTaken = true;
+  if (const auto player = players_.playerOf(owner)) {
+    if (const auto slot = players_.slotOf(*player))
+      gamepads_.set(*slot, owner, message.seq, message.gamepad, now);
+    else
+      isTaken = mapper_.set(owner.viewer, owner.index, message.seq, message.gamepad, now);
+  }
+  mapper_.follow(players_);
+  return isTaken;
 }
 
 /// Text comes in parts, in order. False = the room has no clipboard for players, or it is too long.

@@ -62,8 +62,11 @@ class InputHub {
   void mapGamepads(GamepadMapping mapping);
   /// Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before.
   void setGamepadsOnly(std::vector<std::string> viewers);
-  /// The holder of each seat, or an empty name.
-  void setSeats(std::vector<std::string> holders);
+  /// The viewers whose gamepads count. Replaces the list before.
+  void setSeats(std::vector<SeatedPlayer> seats);
+  /// See InputInjector::layout().
+  void setKeyboardLayout(const std::string& name);
+  [[nodiscard]] std::vector<GamepadPlayer> gamepadPlayers();
 
   /// Lets go of everything that `viewer` holds and forgets it (also its sequence numbers): call it when one of its
   /// channels closes.
@@ -93,6 +96,7 @@ class InputHub {
 
   Viewer* viewerOf(std::string_view name);
   bool apply(std::string_view name, Viewer& viewer, const InputMessage& message);
+  bool moveGamepad(const GamepadOwner& owner, const InputMessage& message, Clock::time_point now);
   bool takeClipboard(Viewer& viewer, const InputMessage& message);
   bool press(Viewer& viewer, const InputMessage& message);
   bool set(Viewer& viewer, uint16_t code, bool pressed);
@@ -107,6 +111,7 @@ class InputHub {
 
   const std::unique_ptr<InputInjector> injector_;
   GamepadSlots gamepads_;
+  GamepadPlayers players_{gamepads_.inherited()};
   GamepadMapper mapper_;
   /// What all mapped gamepads hold. Together they count as one holder.
   std::vector<uint16_t> mappedCodes_;

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace nestri {
@@ -31,6 +32,8 @@ class InputInjector {
   virtual void absolute(uint16_t x, uint16_t y) = 0;
   /// Caps Lock and Num Lock are on or off from now on; no key is pressed for it.
   virtual void locks(bool caps, bool num) = 0;
+  /// The keyboard has this XKB layout from now on; an unknown one is ignored. The caller sets an X server's beforehand.
+  virtual void layout(const std::string& /*name*/) {}
   /// Types well-formed UTF-8.
   virtual void text(std::string_view utf8) = 0;
   /// Everything before takes effect now. Called once per message.

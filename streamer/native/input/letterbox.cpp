@@ -36,6 +36,7 @@ class LetterboxInjector final : public InputInjector {
     desktop_->absolute(place.x, place.y);
   }
   void locks(bool caps, bool num) override { desktop_->locks(caps, num); }
+  void layout(const std::string& name) override { desktop_->layout(name); }
   void text(std::string_view utf8) override { desktop_->text(utf8); }
   void flush() override { desktop_->flush(); }
 

@@ -271,9 +271,14 @@ void Session::setGamepadsOnly(std::vector<std::string> viewers) {
     hub->setGamepadsOnly(std::move(viewers));
 }
 
-void Session::setSeats(std::vector<std::string> holders) {
+void Session::setSeats(std::vector<SeatedPlayer> seats) {
   if (const auto hub = inputHub())
-    hub->setSeats(std::move(holders));
+    hub->setSeats(std::move(seats));
+}
+
+void Session::setKeyboardLayout(const std::string& name) {
+  if (const auto hub = inputHub())
+    hub->setKeyboardLayout(name);
 }
 
 void Session::releaseInput(std::string_view viewer) {
@@ -341,6 +346,8 @@ Stats Session::stats() {
   }
   if (gamepads)
     stats.gamepads = gamepads->status();
+  if (const auto hub = inputHub())
+    stats.gamepadPlayers = hub->gamepadPlayers();
   stats.ages.captured = ageMs(counters_.lastCapturedAt, now);
   stats.ages.encoded = ageMs(counters_.lastEncodedAt, now);
   stats.ages.sent = ageMs(counters_.lastSentAt, now);

@@ -76,8 +76,10 @@ class Session {
   void releaseInput(std::string_view viewer);
   /// Viewers who have neither keyboard nor mouse. Replaces the list before.
   void setGamepadsOnly(std::vector<std::string> viewers);
-  /// The holder of each seat, or an empty name.
-  void setSeats(std::vector<std::string> holders);
+  /// The viewers whose gamepads count. Replaces the list before.
+  void setSeats(std::vector<SeatedPlayer> seats);
+  /// See InputInjector::layout().
+  void setKeyboardLayout(const std::string& name);
   bool injectInput(std::string_view viewer, std::span<const uint8_t> message);
   [[nodiscard]] Stats stats();
   /// Ends a wait of the control thread, because close() is next.

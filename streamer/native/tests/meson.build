@@ -9,6 +9,7 @@ if doctest.found() and x11.found() and xext.found()
     'main.cpp',
     'input/gamepad_mapper_test.cpp',
     'input/gamepad_nodes_test.cpp',
+    'input/gamepad_players_test.cpp',
     'input/gamepads_test.cpp',
     'input/clipboard_test.cpp',
     'input/clock_test.cpp',

@@ -133,6 +133,16 @@ class WaylandInjector final : public InputInjector {
     sendModifiers();
   }
 
+  void layout(const std::string& name) override {
+    auto opened = KeyboardLayout::open(name);
+    if (!opened)
+      return;
+    layout_ = std::move(*opened);
+    typing_.clear();
+    if (isReady())
+      sendMap();
+  }
+
   void text(std::string_view utf8) override {
     if (!isReady())
       return;

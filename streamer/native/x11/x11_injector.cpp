@@ -88,6 +88,9 @@ class X11Injector final : public InputInjector {
       connection_->setLocks(caps, num);
   }
 
+  /// The new layout has replaced what the typing keys meant.
+  void layout(const std::string& /*name*/) override { typingKeysyms_.clear(); }
+
   void text(std::string_view utf8) override {
     if (!isReady())
       return;

@@ -4,10 +4,10 @@
 
 import { fileURLToPath } from 'node:url'
 import { loadNative } from '@nestri/native'
-import type { LinkReport, Resolution } from '@nestri/protocol'
+import type { GamepadPlayer, LinkReport, Resolution } from '@nestri/protocol'
 import { isInDist } from '@nestri/runtime'
 import type { NativeLoopback } from './loopback.ts'
-import type { DirectOptions, Framing, NativeSource } from './options.ts'
+import type { DirectOptions, Framing, NativeSource, SeatedPlayer } from './options.ts'
 
 /** A GStreamer property, as introspection shows it. */
 export interface NativeProperty {
@@ -144,6 +144,8 @@ export interface NativeStats {
   audioPackets: number
   inputEvents: number
   inputRejected: number
+  /** The seats' first gamepads, and then the further ones. */
+  gamepadPlayers: GamepadPlayer[]
   /** Gamepads that are plugged in, and how many times programs have each open. */
   gamepads: {
     gamepad: number
@@ -203,8 +205,10 @@ export interface NativeSession {
   releaseInput: (viewer: string) => void
   /** Viewers whose keys and pointer count for nothing: they play with gamepads. Replaces the list before. */
   setGamepadsOnly: (viewers: readonly string[]) => void
-  /** The holder of each seat, or an empty name. Gamepads stay with their seat. */
-  setSeats: (holders: readonly string[]) => void
+  /** Replaces the list before. */
+  setSeats: (players: readonly SeatedPlayer[]) => void
+  /** An XKB layout. An X server must have been given it already. */
+  setKeyboardLayout: (name: string) => void
   /** Feeds one binary input message as if it had come from `viewer` (for tests). False = refused as malformed. */
   injectInput: (viewer: string, message: Uint8Array) => boolean
   /** Replaces encoder pipeline and webrtcbin; the producer (and the game) go on. A new offer follows. */

@@ -77,3 +77,7 @@ export const directOptions = v.object({
   layout: v.exactOptional(videoLayout),
 })
 export type DirectOptions = v.InferOutput<typeof directOptions>
+
+/** A viewer whose gamepads count. Without `isFixed`, the room's only gamepad is the game's first. */
+export const seatedPlayer = v.object({ viewer: name, player: count, isFixed: v.boolean() })
+export type SeatedPlayer = v.InferOutput<typeof seatedPlayer>

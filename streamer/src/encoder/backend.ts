@@ -31,7 +31,8 @@ export interface EncoderBackend extends AsyncDisposable {
   removeInputStream: (streamId: number) => void
   release: (viewer: string) => void
   setGamepadsOnly: (viewers: readonly string[]) => void
-  setSeats: (holders: readonly string[]) => void
+  setSeats: (players: CommandOf<'seats'>['players']) => void
+  setKeyboardLayout: (layout: string) => Promise<void>
   restartEncoder: (overlap: boolean) => Promise<void>
   /** Figures of the last second. */
   stats: () => StreamStats

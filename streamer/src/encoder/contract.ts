@@ -6,7 +6,7 @@ import { commandParser, count, longText, name, outputParser, sdp, type WithoutId
 import { encoderInfo, linkReport, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
 import { loopbackStep } from '../addon/loopback.ts'
-import { captureSource, directOptions, frameSize, framing } from '../addon/options.ts'
+import { captureSource, directOptions, frameSize, framing, seatedPlayer } from '../addon/options.ts'
 import {
   audioSettings,
   codec,
@@ -96,8 +96,8 @@ const command = v.variant('type', [
   v.object({ type: v.literal('release'), id, viewer: name }),
   /** Viewers who have neither keyboard nor mouse. Replaces the previous list. */
   v.object({ type: v.literal('pads-only'), id, viewers: v.pipe(v.array(name), v.readonly()) }),
-  /** The holder of each seat, or an empty name. */
-  v.object({ type: v.literal('seats'), id, holders: v.pipe(v.array(v.string()), v.readonly()) }),
+  v.object({ type: v.literal('seats'), id, players: v.pipe(v.array(seatedPlayer), v.readonly()) }),
+  v.object({ type: v.literal('keyboard-layout'), id, layout: name }),
   /**
    * Replaces encoder and webrtcbin while capture and game go on; a new offer follows. With `overlap`, the old connection
    * stays until the new one has taken over.

@@ -47,7 +47,9 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
     case 'pads-only':
       return backend.setGamepadsOnly(command.viewers)
     case 'seats':
-      return backend.setSeats(command.holders)
+      return backend.setSeats(command.players)
+    case 'keyboard-layout':
+      return await backend.setKeyboardLayout(command.layout)
     case 'restart-encoder':
       return await backend.restartEncoder(command.overlap === true)
     case 'stats':

@@ -22,6 +22,7 @@ export interface Running {
   startFaults: Fault[] | undefined
   candidate: Candidate
   video: VideoSettings
+  input: SessionRequest['input']
   connected: boolean
   stall: StallState
   faults: FaultState
@@ -43,7 +44,7 @@ export interface Running {
 /** The state of a session that was opened, but not yet started. */
 export function openRunning(
   { session, candidate, timer }: Pick<Running, 'session' | 'candidate' | 'timer'>,
-  { video, sharesClipboard, microphone }: SessionRequest,
+  { video, input, sharesClipboard, microphone }: SessionRequest,
   emit: BackendEvents['emit'],
 ): Running {
   const shares = { clipboard: sharesClipboard, microphone: microphone !== null }
@@ -54,6 +55,7 @@ export function openRunning(
     startFaults: [],
     candidate,
     video,
+    input,
     connected: false,
     stall: startOfStalls(nowMs),
     faults: [],

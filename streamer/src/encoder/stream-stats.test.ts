@@ -23,6 +23,7 @@ function sample(changes: Partial<NativeStats> = {}): NativeStats {
     inputEvents: 6,
     inputRejected: 0,
     gamepads: [],
+    gamepadPlayers: [],
     ages: { captured: 1, encoded: 2, sent: 3 },
     second: { framesEncoded: 0, bytesEncoded: 0, framesMissed: 0, keyFrames: 0 },
     eventsDropped: 0,

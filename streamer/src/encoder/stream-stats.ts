@@ -33,6 +33,7 @@ const NOTHING: NativeStats = {
   inputEvents: 0,
   inputRejected: 0,
   gamepads: [],
+  gamepadPlayers: [],
   ages: { captured: -1, encoded: -1, sent: -1 },
   second: { framesEncoded: 0, bytesEncoded: 0, framesMissed: 0, keyFrames: 0 },
   eventsDropped: 0,
@@ -82,6 +83,7 @@ export function statsOf(
       readers,
       ...(unreadBy !== '' && { unreadBy }),
     })),
+    gamepadPlayers: last.gamepadPlayers,
     shares,
   }
 }

@@ -40,6 +40,7 @@ export function openStubBackend(reason: string): EncoderBackend {
     release: notStarted,
     setGamepadsOnly: notStarted,
     setSeats: notStarted,
+    setKeyboardLayout: notStarted,
     restartEncoder: async () => notStarted(),
     stats: notStarted,
     [Symbol.asyncDispose]: async () => {},

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who is in a room, as far as its relay has said. Pure.
 
+import type { SeatInfo } from '@nestri/protocol'
 import type { SessionEvent } from './session.ts'
 
 export interface Audience {
-  /** Seats whose holder is connected, with a visible page. */
-  playedSeats: readonly number[]
+  /** The seats that are taken. */
+  seats: readonly SeatInfo[]
   isWatched: boolean
 }
 
-export const NOBODY: Audience = { playedSeats: [], isWatched: false }
+export const NOBODY: Audience = { seats: [], isWatched: false }
 
 /** Returns the same object if the event says nothing about the audience. */
 export function nextAudience(audience: Audience, event: SessionEvent): Audience {
@@ -19,7 +20,14 @@ export function nextAudience(audience: Audience, event: SessionEvent): Audience 
   const { message } = event
   if (message.type === 'watched') return { ...audience, isWatched: message.watched }
   if (message.type !== 'seat') return audience
-  const others = audience.playedSeats.filter((seat) => seat !== message.seat)
-  const isPlayed = message.holder !== null && message.connected && message.away !== true
-  return { ...audience, playedSeats: isPlayed ? [...others, message.seat] : others }
+  const others = audience.seats.filter(({ seat }) => seat !== message.seat)
+  return { ...audience, seats: message.holder === null ? others : [...others, message] }
+}
+
+/** Whether a player is connected, with a visible page. A device that is only a gamepad also needs a screen to look at. */
+export function hasPlayer({ seats, isWatched }: Audience): boolean {
+  const isPresent = ({ connected, away }: SeatInfo): boolean => connected && away !== true
+  const screens = seats.filter(({ inputOnly }) => inputOnly !== true)
+  const isShown = screens.length === 0 ? isWatched : screens.some(isPresent)
+  return isShown && seats.some((seat) => isPresent(seat) && seat.screenOnly !== true)
 }

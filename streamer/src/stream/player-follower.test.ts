@@ -41,7 +41,7 @@ test('a window that is being dragged resizes the room once, and repeated reports
   screen.watch(() => sizes.push(screen.framing.size))
   using follower = new PlayerFollower(screen, ROOM)
   for (const widthPx of [700, 750, 800, 800]) {
-    follower.report({ viewer: 'anna', screen: size(widthPx, 600) }, { 0: 'anna' })
+    follower.report({ viewer: 'anna', screen: size(widthPx, 600) }, 'anna')
     t.mock.timers.tick(SETTLE_MS / 2)
   }
   assert.deepEqual(sizes, [size(800, 600)])
@@ -52,7 +52,7 @@ test('only the player in the first occupied seat is followed, and not while that
   const screen = new SharedScreen(ROOM)
   using follower = new PlayerFollower(screen, ROOM)
   const after = (viewer: string, window: Resolution, holders: Record<number, string>): Resolution => {
-    follower.report({ viewer, screen: window }, holders)
+    follower.report({ viewer, screen: window }, Object.values(holders)[0])
     t.mock.timers.tick(SETTLE_MS)
     return screen.framing.size
   }

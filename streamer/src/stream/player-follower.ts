@@ -46,13 +46,10 @@ export class PlayerFollower implements Disposable {
     this.#room = room
   }
 
-  /**
-   * Takes a player's report. Only that of the first occupied seat counts.
-   * @param holders viewers by seat number
-   */
-  report({ viewer, screen }: { viewer: string; screen: Resolution }, holders: Readonly<Record<number, string>>): void {
-    // Integer keys are listed in ascending order. A hidden window has no size.
-    if (viewer !== Object.values(holders)[0] || screen.widthPx === 0 || screen.heightPx === 0) return
+  /** Takes a player's report. Only that of the viewer `followed` counts. */
+  report({ viewer, screen }: { viewer: string; screen: Resolution }, followed: string | undefined): void {
+    // A hidden window has no size.
+    if (viewer !== followed || screen.widthPx === 0 || screen.heightPx === 0) return
     const size = sizeForPlayer(screen, this.#room)
     if (isDeepStrictEqual(size, this.#wanted)) return
     this.#wanted = size

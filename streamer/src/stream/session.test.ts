@@ -221,7 +221,7 @@ test('input streams reach the encoder only over a connection', () => {
 
 test('what a seat holds down is released when its holder changes, is lost, or the relay is lost', () => {
   const held = relay({ type: 'seat', seat: 0, holder: 'ann', connected: true })
-  const seats = { kind: 'command', body: { type: 'seats', holders: ['ann'] } }
+  const seats = { kind: 'command', body: { type: 'seats', players: [{ viewer: 'ann', player: 0, isFixed: false }] } }
   assert.deepEqual(run(...STREAMING, held).effects, [seats])
   const releasesAnn = (effects: readonly Effect[]): void => {
     assert.deepEqual(
@@ -257,7 +257,7 @@ test('a restarted encoder is told the seats, and a player who moved to another o
     effects.flatMap((effect) => (effect.kind === 'command' ? [effect.body] : [])),
     [
       { type: 'pads-only', viewers: ['bob'] },
-      { type: 'seats', holders: ['', 'bob', ''] },
+      { type: 'seats', players: [{ viewer: 'bob', player: 1, isFixed: false }] },
     ],
   )
 })

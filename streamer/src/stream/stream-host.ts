@@ -16,6 +16,7 @@ import { EncoderProcess } from '../encoder/encoder-process.ts'
 import { isOnGpu } from './failed-encoders.ts'
 import { gameAt } from './known-game.ts'
 import type { KnownGame } from './known-game.ts'
+import { leadingSeat } from './encoder-overrides.ts'
 import { PlayerFollower } from './player-follower.ts'
 import { RateGovernor } from './rate-governor.ts'
 import { RelayLink } from './relay-link.ts'
@@ -357,7 +358,8 @@ export class StreamHost implements AsyncDisposable {
         log.debug({ event }, 'encoder process')
         break
       case 'player-screen':
-        if (this.#state.kind === 'running') this.#follower?.report(event, this.#state.holders)
+        if (this.#state.kind === 'running')
+          this.#follower?.report(event, leadingSeat(this.#state.overrides.seats)?.holder)
         break
       case 'load':
         this.#governor.onLoad(event, this.#stats?.targetFramesPerSecond)

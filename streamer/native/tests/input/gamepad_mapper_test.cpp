@@ -41,7 +41,7 @@ struct Mapped {
                                             {.control = north, .wheel = -1},
                                             {.control = rightStickRight, .pointerX = 1}};
     hub.mapGamepads({.seats = {first, {{south, KEY_UP}, {east, KEY_ENTER}}, {}}, .pointerPxPerSecond = 1000});
-    hub.setSeats({"ada", "bob", "eve"});
+    hub.setSeats({{"ada", 0}, {"bob", 1}, {"eve", 2}});
     hub.setGamepadsOnly({"bob", "eve"});
   }
 
@@ -81,9 +81,15 @@ TEST_CASE_FIXTURE(Mapped, "mapping: each seat presses its own keys, and only an 
   CHECK(log == Log{"+17", "+103"});
 }
 
+TEST_CASE_FIXTURE(Mapped, "mapping: a swap exchanges the keys, also those that are held") {
+  send("ada", {.buttons = 1 << south});
+  hub.setSeats({{"ada", 1}, {"bob", 0}});
+  CHECK(log == Log{"+17", "-17", "+103"});
+}
+
 TEST_CASE_FIXTURE(Mapped, "mapping: the last entry serves further seats") {
   hub.mapGamepads({.seats = {{{south, KEY_W}}}});
-  hub.setSeats({"", "", "eve"});
+  hub.setSeats({{"eve", 2}});
   send("eve", {.buttons = 1 << south});
   CHECK(log == Log{"+17"});
 }
@@ -109,7 +115,7 @@ TEST_CASE_FIXTURE(Mapped, "mapping: held keys are released in reverse order") {
     hub.release("ada");
   }
   SUBCASE("when the player loses the seat") {
-    hub.setSeats({"kim"});
+    hub.setSeats({{"kim", 0}});
   }
   SUBCASE("when the client falls silent") {
     pass(InputHub::kSilence);
@@ -162,12 +168,12 @@ TEST_CASE_FIXTURE(Mapped, "mapping: a press turns the wheel at once, and repeats
 }
 
 TEST_CASE_FIXTURE(Mapped, "mapping: a player's second gamepad has the keys of an empty seat until somebody takes it") {
-  hub.setSeats({"ada", ""});
+  hub.setSeats({{"ada", 0}});
   send("ada", {.index = 0});
   send("ada", {.index = 2, .buttons = 1 << south});
   send("ada", {.index = 1, .buttons = 1 << south});
   CHECK(log == Log{"+17", "+103"});
-  hub.setSeats({"ada", "bob"});
+  hub.setSeats({{"ada", 0}, {"bob", 1}});
   CHECK(log == Log{"+17", "+103", "-103"});
 }
 

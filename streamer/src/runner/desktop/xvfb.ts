@@ -17,11 +17,10 @@ import {
   removeDisplay,
   removeScreenFolder,
 } from './display-files.ts'
-import { layoutParts } from './keyboard-layout.ts'
 import { refreshHzOf } from './refresh-rate.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, Step } from '../steps/step.ts'
-import { outputOf } from '../../system/output-of.ts'
+import { setX11Layout } from '../../system/keyboard-layout.ts'
 import { largestSides } from '../../stream/player-follower.ts'
 import { WindowFitter } from './window-fitter.ts'
 import { startWindowManager } from './window-manager.ts'
@@ -146,9 +145,7 @@ async function shrinkScreen(
 /** Gives the keyboard its layout; the server begins with `us`. */
 async function setLayout({ keyboardLayout, env, log }: DesktopOptions, offers: Offers): Promise<void> {
   if (keyboardLayout === 'us') return
-  const { layout, variant } = layoutParts(keyboardLayout)
-  const args = ['-layout', layout, ...(variant === '' ? [] : ['-variant', variant])]
-  if ((await outputOf('setxkbmap', args, { ...env, ...offers })) === undefined) {
+  if (!(await setX11Layout(keyboardLayout, { ...env, ...offers }))) {
     log.warn(`setxkbmap does not know the keyboard layout ${keyboardLayout}; the game has an American keyboard`)
   }
 }

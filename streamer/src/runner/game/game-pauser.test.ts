@@ -57,3 +57,20 @@ test('a game that has ended is not reported as paused', (t) => {
   isPausedAfter(LOADING_MS)
   assert.deepEqual(reports, [true, false])
 })
+
+test('a game with a screen and a phone pauses when either is hidden', (t) => {
+  const { isPausedAfter } = open(t)
+  const screen = (away: boolean) => seat(0, { screenOnly: true, away })
+  const phone = (away: boolean) => seat(1, { inputOnly: true, away })
+  assert.equal(isPausedAfter(LOADING_MS, WATCHED, screen(false)), false)
+  for (const device of [phone, screen]) {
+    assert.equal(isPausedAfter(LOADING_MS, screen(false), phone(false)), false)
+    assert.equal(isPausedAfter(PAUSE_AFTER_MS, device(true)), true)
+  }
+})
+
+test('a phone plays while a spectator shows the game', (t) => {
+  const { isPausedAfter } = open(t)
+  assert.equal(isPausedAfter(LOADING_MS, seat(0, { inputOnly: true })), true)
+  assert.equal(isPausedAfter(LOADING_MS, WATCHED), false)
+})

@@ -2,7 +2,7 @@
 // `session.pauseWithoutPlayers`: decides when the game is paused. Until its first player comes, it also runs for
 // spectators.
 
-import { NOBODY } from '../../stream/audience.ts'
+import { hasPlayer, NOBODY } from '../../stream/audience.ts'
 import type { Audience } from '../../stream/audience.ts'
 
 /** Meanwhile the game reads the release of held keys, RetroArch writes its save, and a move to another relay ends. */
@@ -44,7 +44,7 @@ export class GamePauser {
   }
 
   #follow(): void {
-    const isPlayed = this.#audience.playedSeats.length > 0
+    const isPlayed = hasPlayer(this.#audience)
     this.#wasPlayed ||= isPlayed
     if (this.#game === undefined || isPlayed || (this.#audience.isWatched && !this.#wasPlayed)) {
       clearTimeout(this.#timer)
