@@ -212,3 +212,13 @@ test("launchers' shortcuts, stores and covers are read, and their hidden and lef
     ],
   )
 })
+
+test("the engines that come with Doom's package are listed only with their data", async () => {
+  using host = await scanned({
+    ...menuEntry('Heretic', 'chocolate-heretic'),
+    ...menuEntry('Hexen', 'chocolate-hexen'),
+    ...menuEntry('Strife', 'chocolate-strife -iwad HOME/own.wad'),
+    ...plain('usr/games/doom/HEXEN.WAD'),
+  })
+  assert.deepEqual(host.titles, ['Hexen', 'Strife'])
+})

@@ -2,7 +2,7 @@
 // What the portal needs from its surroundings. The launcher provides it on one machine, and operator/src/portal on a cluster.
 
 import type { ChangedFile, EndReason, Network, SandboxView, Step, Wish } from '@nestri/protocol/library'
-import type { GraphicsView, HomeJob, HomeJobResult } from '@nestri/protocol/library'
+import type { GraphicsView, HomeJob, HomeJobResult, Program, ProgramList } from '@nestri/protocol/library'
 import type { RelayClientOptions, Sign } from '@nestri/room'
 
 export interface Game {
@@ -52,6 +52,15 @@ export interface FolderControls {
   list: () => readonly string[]
   /** Resolves when they are stored, and may scan later. Rejects with the reason if one cannot be used. */
   set: (paths: readonly string[]) => Promise<void>
+}
+
+/** The downloaded games that a host has added. A change resolves when `Backend.games` shows it, or rejects with the reason. */
+export interface ProgramControls {
+  search: () => Promise<ProgramList>
+  get: (game: string) => Program | undefined
+  /** Without `game` it adds one. Returns the game's id. */
+  set: (program: Program, game?: string) => Promise<string>
+  remove: (game: string) => Promise<void>
 }
 
 /** The covers that a host has uploaded, by game. */
@@ -136,6 +145,7 @@ export interface Backend {
   homeJobs?: HomeJobs
   sandbox?: SandboxControls
   folders?: FolderControls
+  programs?: ProgramControls
   uploadedCovers?: CoverStore
   people: DocumentStore
   /** A `wishList` with further fields. Writing it starts and ends rooms. */

@@ -18,6 +18,12 @@ const LAUNCHER =
   /(^|[/.])(itch|minigalaxy|playonlinux|bottles|cartridges|gamehub|pegasus-fe|es-de|emulationstation|retrodeck|scummvm|retroarch)$/i
 /** Such games are played with a pointer or keys, which only the first seat has. */
 const DESK_CATEGORY = /(^|;)(BoardGame|CardGame|LogicGame)(;|$)/
+/** Doom's package also has menu entries for these engines, whose data is sold separately. */
+const ENGINE_DATA: Readonly<Record<string, RegExp>> = {
+  'chocolate-heretic': /\/(heretic1?|blasphem(er)?)\.wad$/i,
+  'chocolate-hexen': /\/hexen\.wad$/i,
+  'chocolate-strife': /\/strife1\.wad$/i,
+}
 
 export async function desktopEntries(scan: Scan): Promise<void> {
   const { env, path, home } = scan.places
@@ -35,11 +41,20 @@ export async function desktopEntries(scan: Scan): Promise<void> {
         const entry = parseEntry(await readList(file))
         const game = isGame(entry, path) ? gameOf(entry) : undefined
         if (game === undefined) return
+        if (!game.workingDirectory && (await lacksData(game.command, folders))) game.isExcluded = true
         const about = aboutGame(entry, await readAppStream(key, folders))
         scan.games.push({ ...game, ...about, cover: iconOf(entry.Icon ?? ''), source: 'Desktop', key })
       })
     }
   }
+}
+
+async function lacksData(command: readonly string[], dataFolders: readonly string[]): Promise<boolean> {
+  const data = Object.entries(ENGINE_DATA).find(([engine]) => command.join(' ').endsWith(engine))?.[1]
+  if (data === undefined || command.length > 1) return false
+  const folders = dataFolders.flatMap((folder) => [join(folder, 'games/doom'), join(folder, 'doom')])
+  const files = await Promise.all(folders.map(async (folder) => await filesIn(folder)))
+  return !files.flat().some((file) => data.test(file))
 }
 
 type Entry = Partial<

@@ -19,12 +19,7 @@ export async function checkFolders(
 ): Promise<string[]> {
   const folders = new Set<string>()
   for (const typed of paths) {
-    const path = typed
-      .trim()
-      .replace(/^(["'])(.*)\1$/, '$2')
-      .replace(/^~(?=\/|$)/, () => places.hostHome)
-    if (!isAbsolute(path)) throw new Error(`${typed} must start with / or ~/`)
-    const folder = resolve(path)
+    const folder = typedPath(typed, places)
     const problem = known.includes(folder)
       ? undefined
       : ((await folderState(folder)).problem ?? objection(realOrSame(folder), places))
@@ -33,4 +28,17 @@ export async function checkFolders(
     folders.add(folder)
   }
   return [...folders]
+}
+
+/**
+ * The absolute path for one that the host has typed or pasted.
+ * @throws with a sentence for the host if it is relative
+ */
+export function typedPath(typed: string, places: Places): string {
+  const path = typed
+    .trim()
+    .replace(/^(["'])(.*)\1$/, '$2')
+    .replace(/^~(?=\/|$)/, () => places.hostHome)
+  if (!isAbsolute(path)) throw new Error(`${typed} must start with / or ~/`)
+  return resolve(path)
 }

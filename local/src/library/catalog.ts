@@ -23,10 +23,12 @@ import { programsPath, withPrograms } from '../prepare.ts'
 import type { RoomToRun } from '../prepare.ts'
 import { localCheck } from '../room-file/local-checks.ts'
 import { desktopSocket } from '../sandbox/network.ts'
+import { realOrSame } from '../sandbox/paths.ts'
 import { readPlaces } from '../sandbox/places.ts'
 import type { Places } from '../sandbox/places.ts'
 import { Trust } from '../sandbox/trust.ts'
 import { checkFolders } from './added-folders.ts'
+import { AddedPrograms } from './added-programs.ts'
 import { CoverChecks } from './cover-checks.ts'
 import { gameOf, romGame } from './found-game.ts'
 import { listFound } from './found-list.ts'
@@ -66,6 +68,8 @@ export class Catalog {
   isComplete = false
   /** Undefined with `--check`, and if this machine has no sandbox and the host has accepted that. */
   readonly sandboxes: Sandboxes | undefined
+  /** A change shows after the next `refresh`. */
+  readonly programs: AddedPrograms
   readonly #folder: string
   readonly #trust: Trust
   readonly #files: GameFiles
@@ -86,6 +90,16 @@ export class Catalog {
     this.#records = new FoundRecords(config.dataFolder)
     this.#args = args
     this.#config = config
+    this.programs = new AddedPrograms({
+      records: this.#records,
+      trust: this.#trust,
+      places: () => ({
+        ...readPlaces(config),
+        gameFolders: [folder, ...this.folders].map(realOrSame),
+        hasSandbox: sandboxes !== undefined,
+      }),
+      inTurn: async (task) => await this.#inTurn(task),
+    })
   }
 
   /** The folders with collections that the host has added. */
@@ -142,7 +156,7 @@ export class Catalog {
 
   /** @throws if the game is gone or cannot run here */
   roomFor(wish: Wish): { room: NestriRoom; game: LocalGame } {
-    const game = this.#game(wish.game)
+    const game = this.programs.games(wish.game)[0] ?? this.#game(wish.game)
     if (game === undefined) throw new Error('the game is no longer in the library')
     return { room: this.#roomOf(game, wish).room, game }
   }
@@ -225,7 +239,8 @@ export class Catalog {
       for (const id of [game.id, ...(game.formerIds ?? [])]) byId.set(id, entry)
       await takeBreak()
     }
-    for (const game of findings.own) await add(game, await this.#describe(game, findings))
+    for (const game of [...findings.own, ...this.programs.games()])
+      await add(game, await this.#describe(game, findings))
     for (const { id, formerIds, problem, found: one } of found.games) {
       const game = { ...this.#gameOf(withNamedFiles(one, findings.places), id), problem: problem ?? one.problem }
       await add(game, { ...(await this.#describe(game, findings)), formerIds })

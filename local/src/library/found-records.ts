@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores the folders that the host has added, and how to recognize each found game that the accounts mention.
+// Stores the folders and programs that the host has added, and how to recognize each found game that the accounts mention.
 
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { EXIT_CONFIG, ExitError, makeFolder, replaceFile } from '@nestri/runtime'
 import * as v from 'valibot'
+import { PROGRAM_KINDS } from '../discovery/programs.ts'
 import { unlessMissing } from './reserved-file.ts'
 
 const json = v.pipe(v.string(), v.trim(), v.parseJson())
@@ -18,13 +19,27 @@ const record = v.object({
   sample: v.optional(v.string()),
   isSandboxed: v.boolean(),
 })
-const stored = v.object({ version: v.literal(1), folders: v.array(v.string()), games: v.record(v.string(), record) })
+const program = v.object({
+  /** The path under which it was added. The game's id, and so its saves, depend on it. */
+  key: v.string(),
+  path: v.string(),
+  kind: v.picklist(PROGRAM_KINDS),
+  arguments: v.string(),
+})
+const stored = v.object({
+  version: v.literal(1),
+  folders: v.array(v.string()),
+  games: v.record(v.string(), record),
+  programs: v.optional(v.array(program), []),
+})
 const accounts = v.object({ shared: v.record(v.string(), v.unknown()) })
 
 export type FoundRecord = v.InferOutput<typeof record>
+export type ProgramRecord = v.InferOutput<typeof program>
 
 export class FoundRecords {
   folders: readonly string[] = []
+  programs: readonly ProgramRecord[] = []
   /** By id. */
   games: Map<string, FoundRecord> = new Map()
   /** The ids that are shared, and all that the accounts mention, such as favourites. */
@@ -57,24 +72,34 @@ export class FoundRecords {
     if (!read.success)
       throw new ExitError(
         EXIT_CONFIG,
-        `${this.#file} is damaged, or a newer release has written it. Restore it, or delete it and add your folders again.`,
+        `${this.#file} is damaged, or a newer release has written it. Restore it, or delete it and add your folders and games again.`,
       )
     this.folders = read.output.folders
+    this.programs = read.output.programs
     this.games = new Map(Object.entries(read.output.games))
     this.#stored = this.#text(this.folders)
   }
 
-  /** Writes the file if it is out of date. New folders count only once they are stored. Calls must not overlap. */
-  async save(folders: readonly string[] = this.folders): Promise<void> {
-    const text = this.#text(folders)
+  /** Writes the file if it is out of date. New folders and programs count only once they are stored. Calls must not overlap. */
+  async save(
+    folders: readonly string[] = this.folders,
+    programs: readonly ProgramRecord[] = this.programs,
+  ): Promise<void> {
+    const text = this.#text(folders, programs)
     if (text === this.#stored) return
     await makeFolder(dirname(this.#file), { mode: 0o700 })
     await replaceFile(this.#file, text)
     this.#stored = text
     this.folders = folders
+    this.programs = programs
   }
 
-  #text(folders: readonly string[]): string {
-    return JSON.stringify({ version: 1, folders, games: Object.fromEntries(this.games) })
+  #text(folders: readonly string[], programs: readonly ProgramRecord[] = this.programs): string {
+    return JSON.stringify({
+      version: 1,
+      folders,
+      games: Object.fromEntries(this.games),
+      ...(programs.length > 0 && { programs }),
+    })
   }
 }

@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8'
 import { isOpenToInternet } from '@nestri/cli'
 import type { Arguments } from '@nestri/cli'
 import { Portal } from '@nestri/portal'
-import type { Backend, FolderControls, PortalOptions, SandboxControls } from '@nestri/portal'
+import type { Backend, PortalOptions } from '@nestri/portal'
 import {
   formatEnvProblems,
   gatewayEnv,
@@ -42,6 +42,7 @@ import { openData } from './data.ts'
 import type { LibraryData } from './data.ts'
 import { explainFullDisk, watchSpace } from './disk-space.ts'
 import { folderState, FolderWatch } from './folder-watch.ts'
+import { folderControls, programControls, sandboxControls } from './host-controls.ts'
 import { SandboxChoices } from './sandbox-choices.ts'
 import { Sandboxes } from './sandboxes.ts'
 import { Sessions } from './sessions.ts'
@@ -145,6 +146,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
     ...backendOf(host, internet, catalog, conditions),
     sandbox: sandboxControls(catalog, () => onChange()),
     folders: folderControls(catalog, scan),
+    programs: programControls(catalog, () => onChange()),
     gatewayAddress: () => moonlight?.address,
     people: data.people,
     homes: data.homes,
@@ -238,31 +240,6 @@ function scanner(
     if (!isAnnounced) screen.status(librarySummary(catalog, args.file ?? folder))
     isAnnounced = true
     onChange()
-  }
-}
-
-function folderControls(catalog: Catalog, scan: () => Promise<void>): FolderControls {
-  return {
-    list: () => catalog.folders,
-    set: async (paths) => {
-      await catalog.setFolders(paths)
-      void scan()
-    },
-  }
-}
-
-function sandboxControls(catalog: Catalog, onChange: () => void): SandboxControls {
-  const choices = catalog.sandboxes?.choices
-  const apply = async (change: () => Promise<void> | void): Promise<void> => {
-    await change()
-    await catalog.refresh()
-    onChange()
-  }
-  return {
-    changedFiles: () => catalog.changedFiles,
-    confirm: async (id) => await apply(async () => await catalog.confirm(id)),
-    setNetwork: async (games, network) => await apply(() => choices?.setNetwork(games, network)),
-    onHidden: async (games) => await apply(() => choices?.onHidden(games)),
   }
 }
 

@@ -55,6 +55,7 @@ export function discs(folder: string, name: string): Files {
 export class Collection implements Disposable {
   readonly home: string = mkdtempSync(join(tmpdir(), 'nestri-collection-'))
   catalog!: Catalog
+  hasSandbox = true
   #accounts: string | undefined
 
   constructor(files: Files) {
@@ -111,7 +112,7 @@ export class Collection implements Disposable {
     mkdirSync(`${home}/data/library`, { recursive: true })
     const choices = await SandboxChoices.open(config.dataFolder, this.#accounts)
     const sandboxes = new Sandboxes({ support: SUPPORT, choices, hasOutsiders: false, network: undefined })
-    this.catalog = new Catalog(`${home}/games`, readArguments([]), config, sandboxes)
+    this.catalog = new Catalog(`${home}/games`, readArguments([]), config, this.hasSandbox ? sandboxes : undefined)
     await this.catalog.scan(patienceMs)
   }
 

@@ -30,7 +30,12 @@ export function gameDetails(context: Context, id: string): GameDetails {
   const { title, seats, needsKeyboard = false } = context.backend.games().find((one) => one.id === id) ?? game
   const { game: _, cover, ...edit } = editOf(context.library.state.accounts, id)
   const own = { title, seats, needsKeyboard }
-  return { ...details, host: { isFound: source !== undefined, own, edit, hasUploadedCover: cover !== undefined } }
+  const program = context.backend.programs?.get(id)
+  return {
+    ...details,
+    ...(program && { program }),
+    host: { isFound: source !== undefined, own, edit, hasUploadedCover: cover !== undefined },
+  }
 }
 
 function appSizeOf({ library, settings }: Context, game: Game): Pick<GameDetails, 'appSize'> {

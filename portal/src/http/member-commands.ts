@@ -31,8 +31,12 @@ import {
 import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 import { storeCover } from './covers.ts'
+import type { ProgramCommand } from './program-commands.ts'
 
-export type MemberCommand = Exclude<Command, keyof typeof publicCommands | SavesCommand | PairingCommand>
+export type MemberCommand = Exclude<
+  Command,
+  keyof typeof publicCommands | SavesCommand | PairingCommand | ProgramCommand
+>
 
 interface Change extends Context, Caller {
   state: State

@@ -106,6 +106,9 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'edit-game': [HOSTS, { game: 'kart', needsKeyboard: true }, 'ok'],
   'set-cover': [HOSTS, { game: 'kart', image: null }, 'ERR_NO_GAME'],
   'set-folders': [HOSTS, { folders: [] }, 'ERR_LIBRARY_STATE'],
+  'list-programs': [HOSTS, {}, 'ERR_LIBRARY_STATE'],
+  'set-program': [HOSTS, { path: '/game', arguments: '' }, 'ERR_LIBRARY_STATE'],
+  'remove-program': [HOSTS, { game: 'game' }, 'ERR_LIBRARY_STATE'],
   'set-network': [HOSTS, { games: [], network: 'none' }, 'ok'],
   'confirm-file': [HOSTS, { file: 'unknown' }, 'ERR_LIBRARY_STATE'],
 }

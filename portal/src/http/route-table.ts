@@ -131,6 +131,9 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'edit-game': post('host', 'unlimited'),
   'set-cover': post('host', 'unlimited', { maxBodyChars: MAX_COVER_CHARS + BODY_CHARS }),
   'set-folders': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
+  'list-programs': post('host', 'unlimited'),
+  'set-program': post('host', 'unlimited'),
+  'remove-program': post('host', 'unlimited'),
   'set-network': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'confirm-file': post('host', 'unlimited'),
 }

@@ -22,6 +22,7 @@ import { gameDetails } from './game-details.ts'
 import { HOME_HANDLERS } from './home-commands.ts'
 import { runMemberCommand } from './member-commands.ts'
 import { PAIRING_HANDLERS } from './pairing-commands.ts'
+import { PROGRAM_HANDLERS } from './program-commands.ts'
 import { PROVIDER_ROUTES } from './provider-routes.ts'
 import { PUBLIC_HANDLERS } from './public-commands.ts'
 import { findRoute, needsSignIn, ROUTES } from './route-table.ts'
@@ -93,6 +94,7 @@ async function runCommand(context: Context, command: Command): Promise<object> {
   if (isKeyOf(SAVES_HANDLERS, command)) return await SAVES_HANDLERS[command](body, context)
   if (isKeyOf(HOME_HANDLERS, command)) return await HOME_HANDLERS[command](body, context)
   if (isKeyOf(PAIRING_HANDLERS, command)) return await PAIRING_HANDLERS[command](body, context)
+  if (isKeyOf(PROGRAM_HANDLERS, command)) return await PROGRAM_HANDLERS[command](body, context)
   if (isKeyOf(PUBLIC_HANDLERS, command)) return await PUBLIC_HANDLERS[command](body, context)
   return await runMemberCommand(command, body, context)
 }

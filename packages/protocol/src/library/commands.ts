@@ -8,6 +8,8 @@ import { gamepadPreset } from './gamepad-presets.ts'
 import { graphicsChoice } from './graphics.ts'
 import { accountPairingCommands } from './pairing.ts'
 import type { gatewayCommands, PairingResults } from './pairing.ts'
+import { program } from './programs.ts'
+import type { ProgramList } from './programs.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
 import type { SavesResults } from './saves.ts'
@@ -202,6 +204,11 @@ export const hostCommands = {
       v.maxLength(MAX_FOLDERS, `at most ${MAX_FOLDERS} folders are allowed`),
     ),
   }),
+  'list-programs': v.object({}),
+  /** Adds a hidden game, or changes what an added `game` runs. */
+  'set-program': v.object({ game: v.exactOptional(gameId), ...program.entries }),
+  /** Its files and saves stay. */
+  'remove-program': v.object({ game: gameId }),
   'set-network': v.object({ games: gameIds, network: v.picklist([...NETWORKS, 'default']) }),
   /** `file` is the id of a `ChangedFile`. */
   'confirm-file': v.object({ file: v.pipe(v.string(), v.maxLength(64)) }),
@@ -242,6 +249,8 @@ export interface Removal {
 interface Results extends SavesResults, PairingResults {
   /** `games` has the first `MAX_GAMES` of them. */
   'search-games': { count: number; games: FoundView[] }
+  'list-programs': ProgramList
+  'set-program': { game: string }
   'read-handle': { handle: string; hasHome: boolean }
   'read-device-removal': Removal
   'read-person-removal': Removal

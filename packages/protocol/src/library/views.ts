@@ -7,6 +7,7 @@ import type { GameEdit, LibraryLimits, OwnLimits, PersonRole } from './commands.
 import type { SystemCounts } from './game-filter.ts'
 import type { FoundView, GameView } from './game-views.ts'
 import type { GraphicsChoice, GraphicsView } from './graphics.ts'
+import type { Program } from './programs.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
 import type { SavesLimits } from './saves.ts'
 import type { VideoRules } from './video.ts'
@@ -35,6 +36,8 @@ export interface GameDetails {
   appSize?: string
   /** For hosts. `own` has the values without the edit. */
   host?: { isFound: boolean; own: Required<Omit<GameEdit, 'gamepadPreset'>>; edit: GameEdit; hasUploadedCover: boolean }
+  /** For hosts, if one of them has added the game with `set-program`. */
+  program?: Program
 }
 
 /** What a session waits for, in this order. */

@@ -13,6 +13,7 @@ import { useGrowing } from '../parts/hooks.ts'
 import { Row, Section } from '../parts/page.tsx'
 import { SystemPicker } from '../parts/picker.tsx'
 import { EditButton } from '../screens/edit-game.tsx'
+import { AddGameButton } from './add-game.tsx'
 import { FoldersButton } from './folders.tsx'
 import { Share } from './share-dialog.tsx'
 
@@ -59,6 +60,7 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
       <p role="status">{counted(count, 'game')}</p>
       <Search label="Search titles and sources" value={filter.text} onChange={(text) => change({ text })} />
       {folders && <FoldersButton folders={folders} />}
+      {folders && <AddGameButton known={known} />}
     </>
   )
   if (folders === undefined && known.length === 0)
@@ -84,7 +86,7 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
       <div class="heading">
         <p>
           {known.length === 0
-            ? "No installed games were found. Add a folder with ROMs, or a NestriGame file in the library's folder."
+            ? "No installed games were found. Add a downloaded game, a folder with ROMs, or a NestriGame file in the library's folder."
             : 'A game stays hidden until you share it.'}
           {count > games.length &&
             ` The first ${games.length} are listed; search or choose a system to reach the rest.`}

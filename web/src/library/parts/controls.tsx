@@ -83,8 +83,11 @@ export function Field({
   label,
   value,
   onChange,
+  isLiteral,
   ...rest
 }: Input<string> & {
+  /** A phone must not correct its capitals, dashes or quotes. */
+  isLiteral?: boolean
   placeholder?: string
   maxLength?: number
   required?: boolean
@@ -96,6 +99,7 @@ export function Field({
       <span>{label}</span>
       <input
         {...rest}
+        {...(isLiteral && { autocapitalize: 'none', spellcheck: false })}
         type="text"
         autocomplete="off"
         value={value}

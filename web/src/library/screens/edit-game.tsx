@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dialog in which a host changes a game's title, cover, seats and controls.
+// The dialog in which a host changes a game's title, cover, seats and controls, and the program of an added game.
 
 import { MAX_SEATS } from '@nestri/protocol'
 import { GAMEPAD_PRESETS, MAX_TITLE_CHARS } from '@nestri/protocol/library'
-import type { GameDetails, GameEdit, GameView } from '@nestri/protocol/library'
+import type { GameDetails, GameEdit, GameView, Program } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import { act, explain, readGame } from '../data/portal.ts'
+import { act, explain, readGame, send } from '../data/portal.ts'
 import { notify } from '../data/store.ts'
 import { Cover } from '../parts/art.tsx'
 import { Button, Field, Form, Stepper, Switch } from '../parts/controls.tsx'
-import { Dialog } from '../parts/dialog.tsx'
+import { Confirm, Dialog } from '../parts/dialog.tsx'
 import { Picker } from '../parts/picker.tsx'
+import { ProgramFields } from '../parts/program-fields.tsx'
 import { coverImage } from './cover-image.ts'
 
-type Stored = NonNullable<GameDetails['host']>
+type Stored = NonNullable<GameDetails['host']> & { program: Program | undefined }
 type Preset = GameEdit['gamepadPreset']
 
 const PRESETS = [
@@ -37,7 +38,9 @@ export function EditButton({ game }: { game: GameView }): VNode {
     <>
       <Button
         label={`Edit ${game.title}`}
-        onClick={() => void readGame(game.id).then(({ host }) => setStored(host), showError)}
+        onClick={() =>
+          void readGame(game.id).then(({ host, program }) => setStored(host && { ...host, program }), showError)
+        }
       >
         Edit
       </Button>
@@ -52,6 +55,7 @@ function EditGame({ game, stored, onClose }: { game: GameView; stored: Stored; o
   const [seats, setSeats] = useState(edit.seats ?? own.seats)
   const [needsKeyboard, setNeedsKeyboard] = useState(edit.needsKeyboard ?? own.needsKeyboard)
   const [gamepadPreset, setPreset] = useState<Preset>(edit.gamepadPreset)
+  const [program, setProgram] = useState(stored.program)
   // Only differences are stored, so that the rest follows a later scrape.
   const changed = {
     ...(!['', own.title].includes(title.trim()) && { title }),
@@ -65,7 +69,7 @@ function EditGame({ game, stored, onClose }: { game: GameView; stored: Stored; o
   }
   return (
     <Dialog title={`Edit ${game.title}`} onClose={onClose}>
-      <Form onSubmit={() => act('edit-game', { game: game.id, ...changed }, onClose)}>
+      <Form onSubmit={() => void save(game, changed, program).then(onClose, showError)}>
         {isFound ? (
           <>
             <CoverChoice game={game} wasUploaded={stored.hasUploadedCover} />
@@ -88,28 +92,47 @@ function EditGame({ game, stored, onClose }: { game: GameView; stored: Stored; o
         ) : (
           <p>Its title, cover and seats are set in its NestriGame.</p>
         )}
+        {program && <ProgramFields value={program} onChange={setProgram} />}
         <Picker label="Gamepad" options={PRESETS} value={gamepadPreset} onChange={choosePreset} />
         <Switch label="Needs a keyboard" value={needsKeyboard} onChange={setNeedsKeyboard} />
         <p>Changes apply from the next session on.</p>
         <div class="actions">
           <Button kind="primary">Save</Button>
           <Button onClick={onClose}>Cancel</Button>
+          {program && <RemoveButton game={game} />}
         </div>
       </Form>
     </Dialog>
   )
 }
 
+async function save({ id: game }: GameView, edit: GameEdit, program: Program | undefined): Promise<void> {
+  if (program !== undefined) await send('set-program', { game, ...program })
+  await send('edit-game', { game, ...edit })
+}
+
+function RemoveButton({ game }: { game: GameView }): VNode {
+  return (
+    <Confirm
+      text="Remove"
+      question={`Remove ${game.title}?`}
+      onConfirm={() => act('remove-program', { game: game.id })}
+    >
+      Its running sessions end. Its files and everybody's saved games stay.
+    </Confirm>
+  )
+}
+
 function CoverChoice({ game, wasUploaded }: { game: GameView; wasUploaded: boolean }): VNode {
   const [isUploaded, setUploaded] = useState(wasUploaded)
   const input = useRef<HTMLInputElement>(null)
-  const send = (image: string | null): void =>
+  const upload = (image: string | null): void =>
     act('set-cover', { game: game.id, image }, () => {
       setUploaded(image !== null)
       notify('The cover is saved.')
     })
   const onChange = (field: HTMLInputElement): void => {
-    for (const file of field.files ?? []) coverImage(file).then(send, showError)
+    for (const file of field.files ?? []) coverImage(file).then(upload, showError)
     field.value = ''
   }
   return (
@@ -117,7 +140,7 @@ function CoverChoice({ game, wasUploaded }: { game: GameView; wasUploaded: boole
       <Cover game={game} />
       <input ref={input} hidden type="file" accept="image/*" onChange={(event) => onChange(event.currentTarget)} />
       <Button onClick={() => input.current?.click()}>Choose a cover</Button>
-      {isUploaded && <Button onClick={() => send(null)}>Reset</Button>}
+      {isUploaded && <Button onClick={() => upload(null)}>Reset</Button>}
     </div>
   )
 }

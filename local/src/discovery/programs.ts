@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the files that may start a downloaded game. It only reads, and follows no links below its folders.
+
+import { constants, open, readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { ProgramList } from '@nestri/protocol/library'
+
+export const PROGRAM_KINDS = ['linux', 'app-image', 'windows'] as const
+export type ProgramKind = (typeof PROGRAM_KINDS)[number]
+
+const DEPTH = 4
+/** Folders and files together, so that a large disk answers within seconds. */
+const MAX_READS = 5_000
+const MAX_LISTED = 500
+/** Downloads have often lost their mode, so only name and content tell. The last pattern is for `game-1.2-linux`. */
+const PROGRAM_NAME = /^[^.]+$|\.(exe|appimage|sh|x86(_64)?|x64|amd64|arm64|aarch64|elf|bin\.?\w+)$|\d\.\d[^.]*$/i
+const NO_GAME = /\.so(\.|$)|^unins|crash.?(handler|report|pad)|redist|^dx(web)?setup|^chrome.sandbox$/i
+
+/**
+ * Undefined if the file is no program.
+ * @throws if it cannot be read
+ */
+export async function programKind(path: string): Promise<ProgramKind | undefined> {
+  // Opening a pipe would block.
+  await using file = await open(path, constants.O_NONBLOCK)
+  if (!(await file.stat()).isFile()) return undefined
+  const start = (await file.read(Buffer.alloc(10))).buffer.toString('latin1')
+  if (start.startsWith('\x7fELF')) return start.endsWith('AI') || /\.appimage$/i.test(path) ? 'app-image' : 'linux'
+  if (start.startsWith('MZ') && /\.exe$/i.test(path)) return 'windows'
+  return start.startsWith('#!') ? 'linux' : undefined
+}
+
+/**
+ * Lists the outermost programs first. Files and folders that cannot be read are left out.
+ * @param isSkipped whether a folder is left out
+ */
+export async function findPrograms(folders: string[], isSkipped: (folder: string) => boolean): Promise<ProgramList> {
+  const paths: string[] = []
+  // Iteration also visits what is added meanwhile. A file has no depth.
+  const depths = new Map<string, number | undefined>(folders.map((folder) => [folder, 0]))
+  let reads = 0
+  for (const [path, depth] of depths) {
+    if (++reads > MAX_READS || paths.length >= MAX_LISTED) return { folders, paths, isComplete: false }
+    if (depth !== undefined) {
+      const children = isSkipped(path) ? [] : await childrenOf(path, depth)
+      for (const child of children) depths.set(...child)
+    } else if (await programKind(path).catch(() => undefined)) paths.push(path)
+  }
+  return { folders, paths, isComplete: true }
+}
+
+async function childrenOf(folder: string, depth: number): Promise<[string, number | undefined][]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch(() => [])
+  return entries
+    .filter(({ name }) => !name.startsWith('.') && !NO_GAME.test(name))
+    .filter((entry) => (entry.isDirectory() ? depth < DEPTH : entry.isFile() && PROGRAM_NAME.test(entry.name)))
+    .map((entry) => [join(folder, entry.name), entry.isDirectory() ? depth + 1 : undefined])
+}

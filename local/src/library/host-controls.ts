@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a host's page can change about the games of one machine.
+
+import type { FolderControls, ProgramControls, SandboxControls } from '@nestri/portal'
+import type { Catalog } from './catalog.ts'
+
+export function folderControls(catalog: Catalog, scan: () => Promise<void>): FolderControls {
+  return {
+    list: () => catalog.folders,
+    set: async (paths) => {
+      await catalog.setFolders(paths)
+      void scan()
+    },
+  }
+}
+
+export function sandboxControls(catalog: Catalog, onChange: () => void): SandboxControls {
+  const choices = catalog.sandboxes?.choices
+  const apply = async (change: () => Promise<void> | void): Promise<void> => {
+    await change()
+    await catalog.refresh()
+    onChange()
+  }
+  return {
+    changedFiles: () => catalog.changedFiles,
+    confirm: async (id) => await apply(async () => await catalog.confirm(id)),
+    setNetwork: async (games, network) => await apply(() => choices?.setNetwork(games, network)),
+    onHidden: async (games) => await apply(() => choices?.onHidden(games)),
+  }
+}
+
+export function programControls(catalog: Catalog, onChange: () => void): ProgramControls {
+  const { programs } = catalog
+  const shown = async <T>(result: T): Promise<T> => {
+    await catalog.refresh()
+    onChange()
+    return result
+  }
+  return {
+    search: async () => await programs.search(),
+    get: (game) => programs.get(game),
+    set: async (program, game) => await programs.set(program, game).then(shown),
+    remove: async (game) => await programs.remove(game).then(shown),
+  }
+}

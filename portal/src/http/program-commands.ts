@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands by which a host adds, changes and removes downloaded games.
+
+import { NestriError } from '@nestri/protocol'
+import type { CommandBody, CommandResult } from '@nestri/protocol/library'
+import { fileProblem, messageOf } from '@nestri/runtime'
+import type { ProgramControls } from '../backend.ts'
+import { refusal } from '../core/facts.ts'
+import { applyChange, authorize } from './context.ts'
+import type { Context } from './context.ts'
+
+export type ProgramCommand = 'list-programs' | 'set-program' | 'remove-program'
+
+type Handlers = { [C in ProgramCommand]: (body: CommandBody<C>, context: Context) => Promise<CommandResult<C>> }
+
+export const PROGRAM_HANDLERS: Handlers = {
+  'list-programs': async (_, context) => await controlsOf(context).search(),
+  'set-program': async ({ game, ...program }, context) => {
+    // Not the arguments, which may have a server's password.
+    context.exchange.target = program.path
+    return { game: await controlsOf(context, game).set(program, game).catch(refuse) }
+  },
+  'remove-program': async ({ game }, context) => {
+    const programs = controlsOf(context, game)
+    context.exchange.target = programs.get(game)?.path
+    // The same program gets this id again, with its saves. It must be hidden then.
+    await applyChange(context, ({ accounts }) => void delete accounts.shared[game])
+    await programs.remove(game).catch(refuse)
+    return {}
+  },
+}
+
+function controlsOf(context: Context, game?: string): ProgramControls {
+  // The caller may have lost the right while the body arrived.
+  authorize(context)
+  const { programs } = context.backend
+  if (programs === undefined) throw refusal('only a library on one machine adds programs; a cluster needs a NestriGame')
+  if (game !== undefined && programs.get(game) === undefined) throw new NestriError('ERR_NO_GAME')
+  return programs
+}
+
+function refuse(error: unknown): never {
+  throw refusal(fileProblem(error) ?? messageOf(error))
+}
