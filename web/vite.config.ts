@@ -3,6 +3,7 @@
 // strict Content-Security-Policy. Paths are relative, so the pages work behind a proxy's path prefix.
 
 import { defaultClientConditions, type UserConfig } from 'vite'
+import { BROWSERS } from './compat/browsers.ts'
 
 const config: UserConfig = {
   root: import.meta.dirname,
@@ -11,7 +12,7 @@ const config: UserConfig = {
   build: {
     outDir: 'dist',
     emptyOutDir: true,
-    target: 'es2023',
+    target: [...new Set(BROWSERS.map(({ target, version }) => target + version))],
     // A data: URL would need an exception in the policy.
     assetsInlineLimit: 0,
     // The notices of the bundled libraries. Relays serve text files, but no Markdown.

@@ -121,6 +121,17 @@ export const parts = [
     what: "the library's journeys on one machine, with screenshots in build/screenshots",
   },
   {
+    name: 'game-night',
+    group: 'library',
+    what: 'each pair of devices plays together, every screen fits a phone, and downloaded games are added',
+  },
+  {
+    name: 'game-night-cluster',
+    group: 'library',
+    what: 'a TV and two phones play two games on a cluster',
+    commands: [program('images.mjs', 'runner-retroarch')],
+  },
+  {
     name: 'library-cluster',
     group: 'library',
     what: "the library's journeys on a cluster",

@@ -96,6 +96,7 @@ export const phases = [
       files: [
         '{streamer,view,relay,portal,gateway,operator,local,packages/*,tools/*}/src/**/*.test.ts',
         'web/src/**/*.test.ts',
+        'web/compat/*.test.ts',
         'e2e/{released,support}/**/*.test.ts',
         'scripts/**/*.test.{ts,mjs}',
       ],

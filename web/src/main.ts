@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The entry point: joins the room named in the URL. Without one it shows the library, or the room list if there is none.
 
+import './shared/polyfills.ts'
 import './styles/game.css'
 import './styles/menu.css'
 import './styles/messages.css'
@@ -10,6 +11,7 @@ import { readLink } from '@nestri/protocol/viewer'
 import { NO_ROOM, publishDiagnostics } from './room/diagnostics.ts'
 import { openRoomList } from './rooms/room-list.ts'
 import { RoomPage } from './room/room-page.ts'
+import { browserProblem } from './shared/browser-needs.ts'
 
 const root = document.getElementById('app') ?? document.body
 const url = new URL(location.href)
@@ -25,9 +27,22 @@ async function openFrontPage(): Promise<void> {
   openLibrary(root)
 }
 
-if (link.room === undefined) {
-  publishDiagnostics(NO_ROOM)
-  void openFrontPage()
+function openPage(): void {
+  if (link.room === undefined) {
+    publishDiagnostics(NO_ROOM)
+    void openFrontPage()
+  } else {
+    publishDiagnostics(new RoomPage(root, { ...link, room: link.room }).diagnostics())
+  }
+}
+
+const note = document.getElementById('browser-note')
+const problem = link.room === undefined ? undefined : browserProblem()
+// A browser without `hasOwn` can parse the script, but lacks more than the polyfills bring.
+if (problem === undefined && 'hasOwn' in Object) {
+  note?.remove()
+  openPage()
 } else {
-  publishDiagnostics(new RoomPage(root, { ...link, room: link.room }).diagnostics())
+  note?.setAttribute('role', 'alert')
+  if (problem !== undefined) note?.replaceChildren(problem)
 }

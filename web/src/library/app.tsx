@@ -7,6 +7,7 @@ import '../styles/library-games.css'
 import '../styles/library-browse.css'
 import type { GameView, LibraryState } from '@nestri/protocol/library'
 import { render, type VNode } from 'preact'
+import { browserProblem } from '../shared/browser-needs.ts'
 import { connect, followScreen, followVisibility } from './data/portal.ts'
 import { fragment, go, onUpdate, query, store } from './data/store.ts'
 import { HostPage } from './host/host-page.tsx'
@@ -52,6 +53,9 @@ function screen(): VNode | null {
   const { greeting, state, games } = store
   const [guest, invite] = [fragment('guest'), fragment('invite')]
   if (greeting === undefined) return loading()
+  const lack =
+    guest !== undefined || ['play', 'watch'].some((name) => query(name) !== null) ? browserProblem() : undefined
+  if (lack !== undefined) return <Refused title="This browser cannot play" problem={lack} />
   if (guest !== undefined) return <GuestVisit secret={guest} />
   if (invite !== undefined) return <AcceptInvite secret={invite} />
   if (greeting.people.length === 0 || query('sign-in') !== null || fragment('problem') !== undefined)

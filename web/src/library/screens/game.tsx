@@ -4,6 +4,7 @@
 import { stepText } from '@nestri/protocol/library'
 import type { GameView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
+import { browserProblem } from '../../shared/browser-needs.ts'
 import { counted, sentence } from '../../shared/text.ts'
 import { findGame, play } from '../data/play.ts'
 import { act, readGame } from '../data/portal.ts'
@@ -55,6 +56,8 @@ export function Hero({
 }
 
 function PlayButtons({ game, first }: { game: GameView; first: boolean }): VNode {
+  const lack = browserProblem()
+  if (lack !== undefined) return <p class="callout">{lack}</p>
   const { session } = store.state ?? {}
   if (session?.game === game.id) {
     return (
