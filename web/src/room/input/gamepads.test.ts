@@ -139,7 +139,7 @@ test('a stick goes over the fast channel; where it ends is told for sure, and ag
 
 test('a pad that tells of itself is not looked at while it rests', () => {
   const desk = new Desk()
-  const gamepad = { ...desk.gamepad, axes: desk.axes, reportsChanges: true }
+  const gamepad = { ...desk.gamepad, axes: desk.axes, isVirtual: true }
   desk.connected = [gamepad]
   desk.gamepads.start()
   desk.wait(10)
