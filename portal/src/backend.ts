@@ -22,6 +22,8 @@ export interface Game {
   system?: string | undefined
   description?: string | undefined
   needsKeyboard?: boolean | undefined
+  /** False if its keyboard layout follows the players' devices. */
+  hasFixedLayout?: boolean | undefined
   /** It continues from an automatic state, unless the wish is `fresh`. */
   isEmulated?: boolean | undefined
   gamepadPreset?: Wish['gamepadPreset'] | undefined
@@ -35,6 +37,8 @@ export interface Game {
   problem?: string | undefined
   /** Set if it runs in the sandbox of one machine. Only hosts see it. */
   sandbox?: SandboxView | undefined
+  /** On a cluster, such a pod counts as a sandbox. */
+  hasRestrictedPod?: boolean | undefined
 }
 
 /** What a host decides about the sandboxes of one machine. Each call resolves when `Backend.games` shows its result. */

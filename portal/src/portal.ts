@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto'
 import { createServer } from 'node:http2'
 import type { Http2Server } from 'node:http2'
+import { isDeepStrictEqual } from 'node:util'
 import { NestriError } from '@nestri/protocol'
 import type { PortalSettings } from '@nestri/protocol'
 import type { AuditEntry, GraphicsView } from '@nestri/protocol/library'
@@ -246,9 +247,11 @@ export class Portal implements AsyncDisposable {
   #checkViewers(): void {
     const { library } = this.#services
     const { accounts, play } = library.state
-    const { passes } = this.relays
+    const { passes, reports } = this.relays
     const admitted = new Map(play.sessions.map((session) => [session.room, admittedIds(accounts, session)]))
     for (const { room, id } of passes) if (admitted.get(room)?.has(id) !== true) this.relays.removePass(room, id)
+    if (!isDeepStrictEqual(reports, library.reports)) this.#streams.publish()
+    library.reports = reports
     if (library.passes.set(passes.map(({ id }) => id))) this.#streams.publish()
   }
 

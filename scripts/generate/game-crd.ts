@@ -8,7 +8,7 @@ const MARK = /^( *)# Generated from here on.*\n/m
 /** The library sets these. */
 const LEFT_OUT = ['replicas', 'suspend', 'relayRef', 'relaySelector', 'relayURL', 'relayTokenSecret', 'storage.home']
 const DESCRIPTION =
-  "The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), and a session has no saves volume of its own."
+  "The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), input.keyboardLayout is that of the player's device, and a session has no saves volume of its own."
 
 export function withRoomSpec(gameCrd: string, room: Schema): string {
   const mark = MARK.exec(gameCrd)
@@ -17,8 +17,9 @@ export function withRoomSpec(gameCrd: string, room: Schema): string {
   for (const path of LEFT_OUT.map((text) => text.split('.')))
     delete at(spec, path.slice(0, -1)).properties?.[path.at(-1) ?? '']
   at(spec, ['runner', 'onExit']).default = 'end'
-  // A default would hide whether the game has chosen h264 itself.
+  // A default would hide whether the game has chosen h264 or us itself.
   delete at(spec, ['video', 'codec']).default
+  delete at(spec, ['input', 'keyboardLayout']).default
   const unusable = ['oldSelf', ...LEFT_OUT.map((path) => `self.${path}`)]
   const rules = spec['x-kubernetes-validations']?.filter(({ rule }) => !unusable.some((text) => rule.includes(text)))
   const field = { room: { ...spec, description: DESCRIPTION, 'x-kubernetes-validations': rules } }

@@ -3,11 +3,19 @@
 
 import type { Game } from '@nestri/portal'
 import type { NestriGameSpec } from '@nestri/protocol'
-import { maxVideoSize, pauseSecondsOf, sessionSpec } from '@nestri/room'
+import { hasFixedLayout, maxVideoSize, pauseSecondsOf, sessionSpec } from '@nestri/room'
 
 type Traits = Pick<
   Game,
-  'system' | 'description' | 'needsKeyboard' | 'isEmulated' | 'gamepadPreset' | 'seats' | 'pauseSeconds' | 'maxSize'
+  | 'system'
+  | 'description'
+  | 'needsKeyboard'
+  | 'hasFixedLayout'
+  | 'isEmulated'
+  | 'gamepadPreset'
+  | 'seats'
+  | 'pauseSeconds'
+  | 'maxSize'
 >
 
 /** RetroArch's bare menu does not count as emulated, because it has no state to continue from. */
@@ -19,6 +27,7 @@ export function gameTraits(spec: NestriGameSpec): Traits {
     system: spec.system || undefined,
     description: spec.description || undefined,
     needsKeyboard: spec.needsKeyboard,
+    hasFixedLayout: hasFixedLayout(spec, room),
     isEmulated: flavor === 'retroarch' && hasRom && spec.home.of === 'person',
     gamepadPreset: input.gamepadMapping?.[0]?.preset,
     seats: session.seats,

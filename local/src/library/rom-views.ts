@@ -36,7 +36,8 @@ export class RomViews {
   /** Reads no file of the ROM, so `cover` changes only with the cover's path. */
   async of(listed: ListedRom): Promise<Game> {
     const { id, formerIds, rom, start } = listed
-    const { groups, home, seats, system, needsKeyboard, pauseSeconds, problem, sandbox } = await this.#commonOf(listed)
+    const { groups, home, seats, system, needsKeyboard, hasFixedLayout, pauseSeconds, problem, sandbox } =
+      await this.#commonOf(listed)
     // What an earlier release shared keeps the name and the seats that its players know.
     const isOld = this.#choices?.wasSharedEarlier(id) === true
     return {
@@ -50,6 +51,7 @@ export class RomViews {
       system,
       description: rom.description,
       needsKeyboard,
+      hasFixedLayout,
       pauseSeconds,
       isEmulated: !start.emulator.isFlatpak,
       cover: rom.cover && crc32(rom.cover).toString(36),

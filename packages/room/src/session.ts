@@ -5,6 +5,7 @@ import { NESTRI_ROOM_DEFAULT_SPEC, SURROUND_OPUS } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
 import type { GamepadPreset, VideoMode, Wish } from '@nestri/protocol/library'
 import { gameRoomSpec } from './graphics-choice.ts'
+import { sessionLayout, withDecodableCodec } from './session-device.ts'
 import { sessionVideo } from './session-video.ts'
 
 /** A room's time counts from its runner's start and the portal's from Ready. The portal, which warns, should be first. */
@@ -28,7 +29,8 @@ export function sessionSpec(
   },
   mostVideo?: VideoMode,
 ): NestriRoomSpec {
-  const spec = gameRoomSpec(game, wish.graphics)
+  const spec = withDecodableCodec(gameRoomSpec(game, wish.graphics), wish.codecs)
+  const input = wish.gamepadPreset ? withPreset(spec.input, wish.gamepadPreset) : spec.input
   const { storage, session } = spec
   const { seats = session.seats } = wish
   const { of, ...volume } = game.home
@@ -40,7 +42,7 @@ export function sessionSpec(
   return {
     ...spec,
     ...sessionVideo(spec, wish, mostVideo),
-    ...(wish.gamepadPreset && { input: withPreset(spec.input, wish.gamepadPreset) }),
+    input: { ...input, keyboardLayout: sessionLayout(game, { ...spec, input }, wish.keyboardLayout) },
     audio: {
       ...spec.audio,
       ...(wish.surround && mostVideo && { channels: SURROUND_OPUS.channels }),

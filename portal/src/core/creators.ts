@@ -38,9 +38,11 @@ export function confirmedBy(
 export function previewRemoval({ accounts, play }: State, creator: Creator, nowMs: number): Removal {
   const devices = revokedDevices(accounts, creator)
   const ids = new Set(devices.map(({ device }) => deviceId(device)))
-  const guestLinks = play.sessions.flatMap(({ person, visitors }) => {
+  const guestLinks = [...play.sessions, ...play.queue].flatMap(({ person, visitors }) => {
     const endsWhole = creator.device === undefined && person === creator.person.handle
-    return visitors.filter(({ hash, device = '' }) => hash !== undefined && (endsWhole || ids.has(device)))
+    return visitors.filter(
+      ({ hash, phone, device = '' }) => (hash ?? phone) !== undefined && (endsWhole || ids.has(device)),
+    )
   })
   return {
     devices: devices

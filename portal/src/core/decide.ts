@@ -3,11 +3,13 @@
 // once a second, and depends only on the documents and the facts, so it continues after any crash.
 
 import { formatSize } from '@nestri/protocol'
-import { boundVideo, DEFAULT_VIDEO_RULES, UNTOUCHED_GRACE_MS, UNTOUCHED_MS } from '@nestri/protocol/library'
+import { boundVideo, DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import type { Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
 import { editOf } from './games.ts'
+import { followPlayers } from './group.ts'
+import { abandonedAtMs, followWanted, untouchedAtMs } from './idle.ts'
 import { count, countedUntilMs, leftMs } from './minutes.ts'
 import { followPause, pauseLimitMs } from './pauses.ts'
 import { findPerson, homeOf, maySee } from './people.ts'
@@ -15,11 +17,7 @@ import { followPlayingAlong } from './playing-along.ts'
 import { endSession, maxSessions } from './sessions.ts'
 import { dropStaleVisitors } from './visitors.ts'
 
-/** How long an owner may be away: if nobody waits, and otherwise. The latter also holds in the queue. */
-const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
 const NO_ROOM_MS = 2 * MINUTE_MS
-/** Later than a client's own limit, so that a client that asks its player comes first. */
-const NO_INPUT_MS = UNTOUCHED_MS + UNTOUCHED_GRACE_MS + 2 * MINUTE_MS
 const MAX_RECENT = 6
 
 export function decide(state: State, facts: Facts): void {
@@ -48,38 +46,8 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   const ofRoom = roomEnd(session, facts)
   if (ofRoom !== undefined) return ofRoom
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0) return { reason: 'time' }
-  if (isUntouched(session, facts)) return { reason: 'untouched' }
-  return isAbandoned({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
-}
-
-function isAbandoned(state: State, session: Session, facts: Facts): boolean {
-  const { nowMs } = facts
-  const { askedAt, readyAt, pausedAt, resumedAt = 0 } = session
-  const seenMs =
-    readyAt === undefined
-      ? Math.max(askedAt, facts.pageSeenMs(session.person))
-      : Math.max(readyAt, facts.passSeenMs(session.pass))
-  let sinceMs = seenMs
-  if (pausedAt !== undefined) {
-    // A hidden page stays connected, so its pass says nothing. But without a report, the owner may be back.
-    sinceMs = facts.isPaused(session.room) === true ? pausedAt : Math.max(pausedAt, seenMs)
-  }
-  if (isWanted(state, session, facts) && nowMs - Math.min(seenMs, sinceMs) >= AWAY_MS.contended) return true
-  return nowMs - Math.max(sinceMs, resumedAt) >= (pausedAt === undefined ? AWAY_MS.alone : pauseLimitMs(session, facts))
-}
-
-function isUntouched({ room, readyAt, pausedAt, resumedAt }: Session, { lastInputMs, nowMs }: Facts): boolean {
-  const touchedMs = Math.max(resumedAt ?? readyAt ?? nowMs, lastInputMs(room) ?? nowMs)
-  return pausedAt === undefined && nowMs - touchedMs >= NO_INPUT_MS
-}
-
-/** Whether somebody waits for what this session holds. Each press passes through the queue, so its length says little. */
-export function isWanted(state: State, session: Session, facts: Facts): boolean {
-  const { queue, sessions } = state.play
-  if (session.startedAt === undefined) return true
-  if (session.usesHostHome && queue.some(({ game }) => facts.games.get(game)?.home.of === 'host')) return true
-  const waitsForGpu = sessions.some(({ room }) => 'position' in (facts.rooms.get(room) ?? {}))
-  return waitsForGpu || (queue.length > 0 && sessions.length + queue.length > maxSessions(state, facts))
+  if (nowMs >= untouchedAtMs(session, facts)) return { reason: 'untouched' }
+  return nowMs >= abandonedAtMs({ accounts, play }, session, facts) ? { reason: 'idle' } : undefined
 }
 
 function roomEnd({ room, hasRoom, startedAt = Infinity }: Session, { rooms, nowMs }: Facts): End | undefined {
@@ -113,6 +81,8 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
   const minSeconds = pausedAt === undefined ? 0 : session.seconds
   session.seconds = Number.isFinite(lengthMs) ? Math.max(minSeconds, Math.ceil(lengthMs / 1_000)) : 0
   dropStaleVisitors(state.accounts, session, facts)
+  followPlayers(session, facts)
+  followWanted(state, session, facts)
 }
 
 function startQueued(state: State, facts: Facts): void {

@@ -3,6 +3,7 @@
 
 import { NestriError } from '@nestri/protocol'
 import {
+  codecList,
   END_REASONS,
   gameEdit,
   graphicsChoice,
@@ -91,17 +92,26 @@ export const accountsDocument = v.object({
   groupsTrustedWith: v.exactOptional(v.string()),
 })
 
+/** From 0: the last number in the room, or the one to ask for in a new room. */
+const player = v.exactOptional(v.number())
+
 const visitor = v.object({
   /** In their passes. */
   id: v.string(),
   /** A friend has a handle, and a guest link a hash. */
   person: v.exactOptional(handle),
   hash: v.exactOptional(hash),
-  /** The id of the owner's device that made this guest link. The link ends with it. */
+  /** The id of the owner's device that made this guest link or admitted this phone. They end with it. */
   device: v.exactOptional(v.string()),
   role: v.picklist(['player', 'spectator']),
   request: v.exactOptional(v.picklist(['asked', 'declined'])),
   isRemoved: v.exactOptional(v.boolean()),
+  /** Its hash is apart from a link's, so that an earlier release gives it no video. `isOwn`: it is `device` itself. */
+  phone: v.exactOptional(v.object({ hash, isOwn: v.boolean() })),
+  /** They came along from the owner's last game. */
+  hasFollowed: v.exactOptional(v.literal(true)),
+  player,
+  codecs: v.exactOptional(codecList),
 })
 
 const session = v.object({
@@ -120,6 +130,12 @@ const session = v.object({
   pausedMs: v.exactOptional(v.number()),
   isOpen: v.boolean(),
   visitors: v.array(visitor),
+  player,
+  /** `device` has made it, and it ends with that device. */
+  phoneCode: v.exactOptional(v.object({ id: v.string(), hash, device: v.string() })),
+  screen: v.exactOptional(v.object({ device: v.string(), isOnly: v.boolean() })),
+  /** Since when somebody waits for its place. Set only if it has visitors. */
+  wantedAt: v.exactOptional(v.number()),
 })
 
 export const sessionsDocument = v.object({

@@ -23,10 +23,20 @@ export interface Facts {
   lastInputMs: (room: string) => number | undefined
   /** Whether a room's game is paused. Undefined = nothing reports it at the moment. */
   isPaused: (room: string) => boolean | undefined
+  /** The player number of a pass in a room, from 0. Undefined = it has no seat, or is only the screen. */
+  playerOf: (room: string, id: string) => number | undefined
+  codecOf: (room: string) => string | undefined
   /** Whether the store may still list a session, so that its room could yet be created. */
   isWishStored: (room: string) => boolean
   /** Logged and counted once the change counts. */
   report: (event: SessionEvent) => void
+}
+
+/** What a relay reports about a room. */
+export interface RoomReport {
+  /** By viewer. */
+  players: ReadonlyMap<string, number | undefined>
+  codec?: string | undefined
 }
 
 export interface End {

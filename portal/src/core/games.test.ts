@@ -71,7 +71,7 @@ test("the host's edit survives a restart, reaches the room, and can be taken bac
 test('a player reads the description only of a game that is shared with them', async () => {
   await using site = await openWith(2, ['rom-0'])
   const ada = await site.invite('Ada')
-  assert.equal((await ada.request('GET', 'game?id=rom-0')).body, '{"description":"About rom-0"}')
+  assert.equal((await ada.request('GET', 'game?id=rom-0')).body, '{"description":"About rom-0","isUnsandboxed":true}')
   assert.equal((await ada.request('GET', 'game?id=rom-1')).outcome, 'ERR_NO_GAME')
 })
 

@@ -17,6 +17,11 @@ export function isOffered({ shared }: Pick<Accounts, 'shared'>, { id, source }: 
   return source === undefined || Object.hasOwn(shared, id)
 }
 
+/** Whether a game is kept from the host's files, by the sandbox of one machine or by its pod. */
+export function isSandboxed({ sandbox, hasRestrictedPod }: Game): boolean {
+  return sandbox !== undefined || hasRestrictedPod === true
+}
+
 /** @throws {NestriError} ERR_NO_GAME, also for a game with a file */
 export function foundGame({ games }: Facts, id: string): Game {
   const game = games.get(id)
@@ -26,7 +31,13 @@ export function foundGame({ games }: Facts, id: string): Game {
 
 /** Why a game cannot start. A found game's reason may name the host's files, so only hosts read it. */
 export function problemFor({ role }: Person, { source, problem }: Game): string | undefined {
-  return source === undefined || role === 'host' ? problem : problem && 'it needs the host, whose page says what to do'
+  if (problem === undefined || role === 'host' || (source === undefined && !isForHosts(problem))) return problem
+  return 'it needs the host, whose page says what to do'
+}
+
+/** Whether a message names a field, a flag, a variable or an error code, about which a player can do nothing. */
+export function isForHosts(message: string): boolean {
+  return /\bspec\.\w|\b(ERR|NESTRI)_|\s--\w/.test(message)
 }
 
 /** Shares or hides all of the games, or throws. */

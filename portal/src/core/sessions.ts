@@ -6,12 +6,15 @@ import type { CommandBody } from '@nestri/protocol/library'
 import type { Person, Play, Session, State } from './documents.ts'
 import { MINUTE_MS, newPassId, refusal } from './facts.ts'
 import type { End, Facts } from './facts.ts'
-import { problemFor } from './games.ts'
+import { isForHosts, problemFor } from './games.ts'
+import { carryGroup } from './group.ts'
 import { count, countedUntilMs, leftTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
 
 const MAX_ENDED = 100
 const MAX_DETAIL_CHARS = 400
+
+type PlayRequest = CommandBody<'play'> & { hasGateway?: boolean }
 
 /** Running or in the queue. */
 export function sessionOf({ sessions, queue }: Play, handle: string): Session | undefined {
@@ -22,32 +25,31 @@ export function maxSessions({ accounts }: State, { capacity }: Facts): number {
   return Math.min(capacity.most, accounts.limits.sessions || capacity.usual)
 }
 
-export function play(
-  state: State,
-  person: Person,
-  { game: id, replace, video, fresh, surround, hasGateway }: CommandBody<'play'> & { hasGateway?: boolean },
-  facts: Facts,
-): void {
+/** Whether `play` asks for the session that the person already has. */
+export function isRepeated(session: Session | undefined, { game, restart }: CommandBody<'play'>): boolean {
+  return session?.game === game && session.room !== restart
+}
+
+export function play(state: State, person: Person, request: PlayRequest, facts: Facts): void {
+  const { game: id, replace, restart, keepGroup } = request
   const game = facts.games.get(id)
   if (game === undefined || !maySee(state.accounts, person, game)) throw new NestriError('ERR_NO_GAME')
   const before = sessionOf(state.play, person.handle)
-  if (before?.game === id) return
+  if (isRepeated(before, request)) return
   const problem = problemFor(person, game)
   if (problem !== undefined) throw refusal(problem)
   if (leftTodayMs(state.accounts.limits, person, before, facts.nowMs) <= 0) throw new NestriError('ERR_NO_MINUTES')
-  if (before !== undefined && replace !== true) throw new NestriError('ERR_HAS_SESSION', { title: before.title })
+  if (before !== undefined && replace !== true && restart !== before.room)
+    throw new NestriError('ERR_HAS_SESSION', { title: before.title })
   if (before !== undefined) endSession(state, before, { reason: 'left' }, facts)
   dismiss(state.play, person.handle)
-  state.play.queue.push({
+  const session: Session = {
     person: person.handle,
     game: id,
     room: `portal-${facts.random(6).toString('hex')}`,
     home: '',
     seconds: 0,
-    ...(video && { video }),
-    ...(fresh === true && { fresh }),
-    ...(surround === true && { surround }),
-    ...(hasGateway === true && { hasGateway }),
+    ...wishesOf(request),
     title: game.title,
     usesHostHome: false,
     pass: newPassId(facts),
@@ -55,7 +57,20 @@ export function play(
     hasRoom: false,
     isOpen: false,
     visitors: [],
-  })
+  }
+  if (before !== undefined && keepGroup === true) carryGroup(state.accounts, before, session, facts)
+  state.play.queue.push(session)
+}
+
+function wishesOf({ video, fresh, surround, hasGateway, codecs, keyboardLayout }: PlayRequest): Partial<Session> {
+  return {
+    ...(video && { video }),
+    ...(fresh === true && { fresh }),
+    ...(surround === true && { surround }),
+    ...(hasGateway === true && { hasGateway }),
+    ...(codecs && { codecs }),
+    ...(keyboardLayout && { keyboardLayout }),
+  }
 }
 
 export function endSession({ accounts, play }: State, session: Session, end: End, facts: Facts): void {
@@ -71,10 +86,15 @@ export function endSession({ accounts, play }: State, session: Session, end: End
   if (session.startedAt !== undefined) play.closing.push({ person, room, usesHostHome })
   play.sessions = play.sessions.filter((other) => other.room !== room)
   play.queue = play.queue.filter((other) => other.room !== room)
-  const detail = end.detail === undefined ? {} : { detail: end.detail.slice(0, MAX_DETAIL_CHARS) }
+  const detail = detailFor(owner, end)
   if (end.reason !== 'left')
     play.ended = [...play.ended, { person, title, reason: end.reason, ...detail }].slice(-MAX_ENDED)
   facts.report({ ...end, type: 'end', person, game, title })
+}
+
+function detailFor(owner: Person | undefined, { detail }: End): { detail?: string } {
+  if (detail === undefined || (owner?.role !== 'host' && isForHosts(detail))) return {}
+  return { detail: detail.slice(0, MAX_DETAIL_CHARS) }
 }
 
 export function dismiss({ ended }: Play, handle: string): void {

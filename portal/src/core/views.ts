@@ -3,23 +3,31 @@
 
 import type {
   DeviceView,
+  Ending,
   FriendView,
   GraphicsView,
+  GuestView,
   LibraryState,
   Named,
   PersonView,
   SessionView,
+  VisitorView,
 } from '@nestri/protocol/library'
-import { isWanted } from './decide.ts'
 import { deviceId, isValid } from './devices.ts'
 import type { Caller } from './devices.ts'
-import type { Accounts, Person, Session, State } from './documents.ts'
+import type { Accounts, Person, Session, State, Visitor } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { Facts } from './facts.ts'
+import { mustWait } from './group.ts'
+import { abandonedAtMs, isWanted, untouchedAtMs } from './idle.ts'
 import { leftMs, leftTodayMs, playedTodayMs } from './minutes.ts'
 import { findPerson, maySee } from './people.ts'
+import { showingDevice } from './phones.ts'
 import { maxSessions, sessionOf } from './sessions.ts'
-import { accessOf, findVisitor } from './visitors.ts'
+import { accessOf, findVisitor, guestName } from './visitors.ts'
+
+/** How long before a session ends by itself its visitors are told. */
+const WARNING_MS = 2 * MINUTE_MS
 
 export function libraryState(state: State, caller: Caller, facts: Facts): LibraryState {
   const { person, device } = caller
@@ -43,12 +51,10 @@ export function libraryState(state: State, caller: Caller, facts: Facts): Librar
     ...(favourites && { favourites }),
     ...(session && { session: sessionView(state, session, facts) }),
     ...(ended && { ended }),
-    friends: state.play.sessions
-      .filter(
-        (one) =>
-          one !== session && one.readyAt !== undefined && maySee(state.accounts, person, facts.games.get(one.game)),
-      )
-      .map((one) => friendView(state.accounts, one, caller)),
+    friends: [...state.play.sessions, ...state.play.queue]
+      .filter((one) => one.readyAt !== undefined || findVisitor(one, caller)?.hasFollowed)
+      .filter((one) => one !== session && maySee(state.accounts, person, facts.games.get(one.game)))
+      .map((one) => friendView(state, one, caller, facts)),
   }
 }
 
@@ -68,7 +74,9 @@ export function personViews({ accounts, play }: State, facts: Facts): PersonView
 }
 
 export function sessionView(state: State, session: Session, facts: Facts): SessionView {
-  const { room, game, title, isOpen } = session
+  const { room, game, title, isOpen, phoneCode, screen } = session
+  const codec = facts.codecOf(room)
+  const shownOn = showingDevice(session, findPerson(state.accounts, session.person), facts)
   const endsUnixMs = endMs(state, session, facts)
   const { pauseSeconds } = facts.games.get(game) ?? {}
   return {
@@ -79,13 +87,21 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
     ...(isWanted(state, session, facts) && { isWanted: true }),
     ...(session.pausedAt !== undefined && { isPaused: true }),
     ...(pauseSeconds !== undefined && { pauseSeconds }),
+    ...endingOf(state, session, facts),
+    ...(codec && { codec }),
+    ...(phoneCode && { phoneCode: phoneCode.id }),
+    ...(shownOn && { shownOn }),
+    ...(screen && { screen }),
     visitors: session.visitors
       .filter(({ isRemoved }) => isRemoved !== true)
-      .map(({ id, person, role, request }) => ({
-        ...{ id, role, isHere: facts.passSeenMs(id) === Infinity, asks: request === 'asked' },
-        ...(person !== undefined && { name: named(state.accounts, person).name }),
-      })),
+      .map((visitor) => visitorView(state.accounts, session, visitor, facts)),
   }
+}
+
+/** What a guest link or a phone may know of its session. */
+export function guestView(state: State, session: Session, visitor: Visitor, facts: Facts): GuestView {
+  const name = guestName(state.accounts, session, visitor)
+  return { title: session.title, name, nowUnixMs: facts.nowMs, ...visitView(state, session, visitor, facts) }
 }
 
 /** What draws and encodes a session, once its runner has reported that. For hosts. */
@@ -132,13 +148,54 @@ function endMs({ accounts }: State, session: Session, { nowMs }: Facts): number 
   return owner === undefined ? Infinity : nowMs + leftMs(accounts.limits, owner, session, nowMs)
 }
 
-function friendView(accounts: Accounts, session: Session, caller: Caller): FriendView {
-  const access = accessOf(session, caller)
-  const { request } = findVisitor(session, caller) ?? {}
+function endingOf(state: State, session: Session, facts: Facts): { ending?: Ending } {
+  const endings: Ending[] = [
+    { reason: 'idle', atUnixMs: abandonedAtMs(state, session, facts) },
+    { reason: 'untouched', atUnixMs: untouchedAtMs(session, facts) },
+    { reason: 'time', atUnixMs: endMs(state, session, facts) },
+  ]
+  const ending = endings.reduce((first, other) => (other.atUnixMs < first.atUnixMs ? other : first))
+  return session.readyAt !== undefined && ending.atUnixMs - facts.nowMs <= WARNING_MS ? { ending } : {}
+}
+
+function visitorView(accounts: Accounts, session: Session, visitor: Visitor, facts: Facts): VisitorView {
+  const { id, person, role, request, phone, device, codecs } = visitor
+  const player = facts.playerOf(session.room, id)
+  const codec = facts.codecOf(session.room)
   return {
-    ...named(accounts, session.person),
-    ...(access && { access, game: session.game }),
-    ...(request && { request }),
+    id,
+    role,
+    isHere: facts.isPassConnected(id),
+    asks: request === 'asked',
+    ...(person === undefined
+      ? { guestName: guestName(accounts, session, visitor) }
+      : { name: named(accounts, person).name }),
+    ...(phone && { phone: phone.isOwn && device !== undefined ? { ownDevice: device } : {} }),
+    ...(player !== undefined && { player }),
+    ...(codec !== undefined && codecs?.includes(codec) === false && { lacksCodec: true }),
+  }
+}
+
+function visitView(
+  state: State,
+  session: Session,
+  visitor: Visitor | undefined,
+  facts: Facts,
+): Pick<GuestView, 'sessionId' | 'isWaiting' | 'ending'> {
+  return {
+    sessionId: session.room,
+    ...(visitor !== undefined && mustWait(session, visitor, facts) && { isWaiting: true }),
+    ...endingOf(state, session, facts),
+  }
+}
+
+function friendView(state: State, session: Session, caller: Caller, facts: Facts): FriendView {
+  const access = accessOf(session, caller)
+  const visitor = findVisitor(session, caller)
+  return {
+    ...named(state.accounts, session.person),
+    ...(access && { access, game: session.game, ...visitView(state, session, visitor, facts) }),
+    ...(visitor?.request && { request: visitor.request }),
   }
 }
 

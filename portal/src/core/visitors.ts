@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who besides its owner may be in a session: friends, hosts and the holders of guest links.
+// Who besides its owner may be in a session: friends, hosts, phones and the holders of guest links.
 
 import { NestriError } from '@nestri/protocol'
 import type { Role } from '@nestri/protocol'
+import { viewerName } from '@nestri/protocol/viewer'
 import { hashOf } from '@nestri/runtime'
 import { deviceId, isHost } from './devices.ts'
 import type { Caller } from './devices.ts'
 import type { Accounts, Device, Session, State, Visitor } from './documents.ts'
 import { newPassId, newSecret, refusal } from './facts.ts'
 import type { Facts } from './facts.ts'
+import { isSandboxed } from './games.ts'
 import { findPerson, maySee } from './people.ts'
 
 const MAX_VISITORS = 32
@@ -32,8 +34,8 @@ export function accessOf(session: Session, caller: Caller): Role | undefined {
   return isHost(caller) || (session.isOpen && visitor?.isRemoved !== true) ? 'spectator' : undefined
 }
 
-export function join(session: Session, caller: Caller, facts: Facts): Pick<Visitor, 'id' | 'role'> {
-  if (session.person === caller.person.handle) return { id: session.pass, role: 'player' }
+/** Admits a friend or host. */
+export function join(session: Session, caller: Caller, facts: Facts): Visitor {
   if (accessOf(session, caller) === undefined) throw new NestriError('ERR_NO_SESSION')
   const visitor = friendOf(session, caller, facts)
   // Only a host gets here after a removal, and the owner has to see them.
@@ -61,25 +63,30 @@ export function answer(session: Session, id: string, yes: boolean): string {
 
 /** Returns whom it has removed. A new id makes their passes and resume tokens worthless. */
 export function removeVisitor(session: Session, id: string, facts: Facts): string {
-  const { person } = session.visitors.find((one) => one.id === id) ?? {}
-  session.visitors = session.visitors.filter((one) => one.id !== id)
+  const { person, phone } = session.visitors.find((one) => one.id === id) ?? {}
+  keepVisitors(session, (one) => one.id !== id)
   if (person !== undefined) session.visitors.push({ id: newPassId(facts), person, role: 'spectator', isRemoved: true })
-  return person ?? 'guest link'
+  return person ?? (phone === undefined ? 'guest link' : 'phone')
 }
 
 export function addGuestLink(session: Session, role: Role, device: Device, facts: Facts): string {
   const secret = newSecret(facts)
-  add(session, { id: newPassId(facts), hash: hashOf(secret), role, device: deviceId(device) })
+  addVisitor(session, { id: newPassId(facts), hash: hashOf(secret), role, device: deviceId(device) })
   return secret
 }
 
 export function guestOf({ play }: State, secret: string): { session: Session; visitor: Visitor } {
   const hash = hashOf(secret)
-  for (const session of play.sessions) {
-    const visitor = session.visitors.find((one) => one.hash === hash)
+  for (const session of [...play.sessions, ...play.queue]) {
+    const visitor = session.visitors.find((one) => (one.phone ?? one).hash === hash)
     if (visitor !== undefined) return { session, visitor }
   }
   throw new NestriError('ERR_GUEST_LINK')
+}
+
+/** The one name of a guest link or phone, in the room and in the library. */
+export function guestName(accounts: Accounts, session: Session, { id, phone }: Visitor): string {
+  return (phone?.isOwn ? findPerson(accounts, session.person)?.name : undefined) ?? viewerName(id)
 }
 
 export function setOpen(accounts: Accounts, session: Session, isOpen: boolean, facts: Facts): void {
@@ -90,19 +97,28 @@ export function setOpen(accounts: Accounts, session: Session, isOpen: boolean, f
 
 /**
  * Drops friends who were removed from the library, or have lost the right to the game or to watch as a host, and the guest
- * links of devices that are gone.
+ * links, phones and code of devices that are gone. Guests who have followed go if the game is not, or no longer, sandboxed.
  */
 export function dropStaleVisitors(accounts: Accounts, session: Session, { games }: Facts): void {
   const game = games.get(session.game)
-  const kept = session.visitors.filter((visitor) => {
-    if (visitor.device !== undefined)
-      return findPerson(accounts, session.person)?.devices.some((device) => deviceId(device) === visitor.device)
+  const hasDevice = (id: string): boolean =>
+    findPerson(accounts, session.person)?.devices.some((device) => deviceId(device) === id) === true
+  if (session.phoneCode !== undefined && !hasDevice(session.phoneCode.device)) delete session.phoneCode
+  keepVisitors(session, (visitor) => {
+    if (visitor.hasFollowed && visitor.phone?.isOwn === false && game !== undefined && !isSandboxed(game)) return false
+    if (visitor.device !== undefined) return hasDevice(visitor.device)
     if (visitor.person === undefined || visitor.isRemoved === true) return true
     const person = findPerson(accounts, visitor.person)
     const hasRight = game === undefined ? person !== undefined : maySee(accounts, person, game)
     return hasRight && (visitor.request !== undefined || isAdmitted(accounts, session, visitor))
   })
-  if (kept.length < session.visitors.length) session.visitors = kept
+}
+
+/** Removes all others. The code goes with any phone, which could otherwise return by it. */
+export function keepVisitors(session: Session, isKept: (visitor: Visitor) => boolean): void {
+  const dropped = session.visitors.filter((visitor) => !isKept(visitor))
+  if (dropped.some(({ phone }) => phone !== undefined)) delete session.phoneCode
+  if (dropped.length > 0) session.visitors = session.visitors.filter((visitor) => !dropped.includes(visitor))
 }
 
 /** The ids that the passes of a session's viewers may have. A viewer with any other id is removed. */
@@ -128,10 +144,11 @@ function isAdmitted(accounts: Accounts, { isOpen }: Session, { person, role, isR
 
 function friendOf(session: Session, caller: Caller, facts: Facts): Visitor {
   const visitor = { id: newPassId(facts), person: caller.person.handle, role: 'spectator' as const }
-  return findVisitor(session, caller) ?? add(session, visitor, isHost(caller))
+  return findVisitor(session, caller) ?? addVisitor(session, visitor, isHost(caller))
 }
 
-function add({ visitors }: Session, visitor: Visitor, isForced = false): Visitor {
+/** @throws {NestriError} ERR_LIBRARY_FULL */
+export function addVisitor({ visitors }: Session, visitor: Visitor, isForced = false): Visitor {
   if (!isForced && visitors.filter(({ isRemoved }) => isRemoved !== true).length >= MAX_VISITORS)
     throw new NestriError('ERR_LIBRARY_FULL', { limit: `${MAX_VISITORS} visitors and guest links in one session` })
   visitors.push(visitor)

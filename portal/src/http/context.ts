@@ -2,11 +2,12 @@
 // What request handlers work with, and how they learn who calls.
 
 import { NestriError } from '@nestri/protocol'
-import type { PortalSettings, Role } from '@nestri/protocol'
+import type { PortalSettings } from '@nestri/protocol'
 import type { Pass } from '@nestri/protocol/library'
 import { expiry } from '@nestri/room'
 import type { Logger } from '@nestri/runtime'
 import type { Backend } from '../backend.ts'
+import type { Admission } from '../core/admissions.ts'
 import { callerOf, isHost } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
 import { lock } from '../core/pins.ts'
@@ -118,17 +119,8 @@ export function signIn(context: Context, token: string): void {
   exchange.keepTokens([token, ...exchange.tokens.filter((other) => handleOf(other) !== handleOf(token))])
 }
 
-export interface Admission {
-  room: string
-  title: string
-  role: Role
-  link: string[]
-  viewer?: string
-  name?: string
-}
-
-export async function signPass({ backend, now }: Context, { title, ...claims }: Admission): Promise<Pass> {
+export async function signPass({ backend, now }: Context, { title, system, ...claims }: Admission): Promise<Pass> {
   const room = `${backend.roomPrefix}${claims.room}`
   const token = await backend.sign({ ...claims, use: 'pass', room, exp: expiry(now(), PASS_SECONDS) })
-  return { room, token, role: claims.role, title }
+  return { room, token, role: claims.role, title, ...(system !== undefined && { system }) }
 }

@@ -6,7 +6,7 @@ import { appSizeToChoose, DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import type { GameDetails } from '@nestri/protocol/library'
 import type { Game } from '../backend.ts'
 import { isHost } from '../core/devices.ts'
-import { editOf } from '../core/games.ts'
+import { editOf, isSandboxed } from '../core/games.ts'
 import { maySee } from '../core/people.ts'
 import { currentCaller } from './context.ts'
 import type { Context } from './context.ts'
@@ -25,7 +25,11 @@ export function readableGame(context: Context, id: string): Game {
 export function gameDetails(context: Context, id: string): GameDetails {
   const game = readableGame(context, id)
   const { description = '', source } = game
-  const details = { description, ...appSizeOf(context, game) }
+  const details = {
+    description,
+    ...appSizeOf(context, game),
+    ...(!isSandboxed(game) && { isUnsandboxed: true as const }),
+  }
   if (!isHost(currentCaller(context))) return details
   const { title, seats, needsKeyboard = false } = context.backend.games().find((one) => one.id === id) ?? game
   const { game: _, cover, ...edit } = editOf(context.library.state.accounts, id)

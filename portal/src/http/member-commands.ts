@@ -5,6 +5,7 @@ import { NestriError } from '@nestri/protocol'
 import { exceededVideoLimit } from '@nestri/protocol/library'
 import type { Command, CommandBody, PairingCommand, publicCommands, SavesCommand } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
+import { admitMember } from '../core/admissions.ts'
 import { confirmedBy, creatorsOf, previewRemoval, revoke } from '../core/creators.ts'
 import { addDevice, deviceId, isHost } from '../core/devices.ts'
 import type { Caller } from '../core/devices.ts'
@@ -15,19 +16,11 @@ import type { Facts } from '../core/facts.ts'
 import { searchFound } from '../core/game-views.ts'
 import { editGame, foundGame, setFavourite, share } from '../core/games.ts'
 import { addPlayer, editPerson, hasHome, invite, newHandle, personOf, removePerson, rename } from '../core/people.ts'
+import { isOwnPhone, joinOwnPhone, newPhoneCode } from '../core/phones.ts'
 import { removePin, setPin } from '../core/pins.ts'
 import { hasMinutes } from '../core/playing-along.ts'
-import { dismiss, endSession, play, sessionOf } from '../core/sessions.ts'
-import {
-  addGuestLink,
-  answer,
-  ask,
-  devicePassId,
-  join,
-  removeVisitor,
-  setOpen,
-  visibleSession,
-} from '../core/visitors.ts'
+import { dismiss, endSession, isRepeated, play, sessionOf } from '../core/sessions.ts'
+import { addGuestLink, answer, ask, removeVisitor, setOpen, visibleSession } from '../core/visitors.ts'
 import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
 import { storeCover } from './covers.ts'
@@ -57,6 +50,17 @@ function ownSession(change: Change): Session {
   return visibleSession(change.state, change, change.person.handle, change.facts)
 }
 
+/** A group waits in the queue with its owner. */
+function ownOrQueuedSession(change: Change): Session {
+  return sessionOf(change.state.play, change.person.handle) ?? ownSession(change)
+}
+
+/** If the owner's phone chooses the next game, that game still has to suit the screen. */
+function screenTraits(before: Session | undefined, { device }: Caller): Pick<Session, 'codecs' | 'keyboardLayout'> {
+  if (!before?.visitors.some((visitor) => isOwnPhone(visitor, device))) return {}
+  return { codecs: [...(before.codecs ?? [])], keyboardLayout: before.keyboardLayout ?? 'us' }
+}
+
 /** One of the caller's own devices, or anybody's for a host. */
 function removableDevice(change: Change, id: string): Caller {
   for (const person of isHost(change) ? change.library.state.accounts.people : [change.person]) {
@@ -72,9 +76,12 @@ function creators(change: Change): string[] {
 }
 
 const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) => Outcome } = {
-  play: (body, { state, person, facts, rates, settings }) => {
-    if (sessionOf(state.play, person.handle)?.game === body.game) return {}
-    play(state, person, { ...body, hasGateway: settings.gatewaySecret !== '' }, facts)
+  play: (body, change) => {
+    const { state, person, facts, rates, settings } = change
+    const before = sessionOf(state.play, person.handle)
+    if (isRepeated(before, body)) return {}
+    const traits = body.keepGroup === true && screenTraits(before, change)
+    play(state, person, { ...body, ...traits, hasGateway: settings.gatewaySecret !== '' }, facts)
     rates.take('starts', person.handle)
     return { target: body.game }
   },
@@ -91,19 +98,23 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     dismiss(state.play, person.handle)
     return {}
   },
-  pass: ({ owner }, change) => {
-    const { state, person, device, facts } = change
-    const session = visibleSession(state, change, owner ?? person.handle, facts)
-    const { id, role } = join(session, change, facts)
-    const admission = {
-      room: session.room,
-      title: session.title,
-      role,
-      link: [id, devicePassId(id, device)],
-      viewer: id,
-      name: person.name,
-    }
+  pass: (body, change) => {
+    const { state, person, facts } = change
+    const session = visibleSession(state, change, body.owner ?? person.handle, facts)
+    const admission = admitMember(session, change, body, facts)
     return { target: session.person, after: async () => await signPass(change, admission) }
+  },
+  'phone-code': (_, change) => ({
+    target: change.device.name,
+    result: newPhoneCode(ownSession(change), change.device, change.facts),
+  }),
+  'use-as-gamepad': (_, change) => ({
+    target: change.device.name,
+    result: { secret: joinOwnPhone(ownOrQueuedSession(change), change, change.facts) },
+  }),
+  'set-screen': ({ isOnly }, change) => {
+    ownSession(change).screen = { device: deviceId(change.device), isOnly }
+    return {}
   },
   open: ({ isOpen }, change) => {
     setOpen(change.state.accounts, ownSession(change), isOpen, change.facts)
@@ -115,7 +126,7 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     return { target: owner }
   },
   answer: ({ id, yes }, change) => ({ target: `${answer(ownSession(change), id, yes)}: ${yes ? 'yes' : 'no'}` }),
-  'remove-visitor': ({ id }, change) => ({ target: removeVisitor(ownSession(change), id, change.facts) }),
+  'remove-visitor': ({ id }, change) => ({ target: removeVisitor(ownOrQueuedSession(change), id, change.facts) }),
 
   'guest-link': ({ role }, change) => ({
     target: role,

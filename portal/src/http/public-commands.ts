@@ -3,11 +3,14 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { CommandBody, CommandResult, publicCommands } from '@nestri/protocol/library'
+import { admitGuest } from '../core/admissions.ts'
 import { deviceId, removeDevice } from '../core/devices.ts'
 import { isTimeZone } from '../core/documents.ts'
 import type { Person } from '../core/documents.ts'
 import { acceptInvite, invitedPerson, personOf } from '../core/people.ts'
+import { joinOwnPhone, joinPhone, readPhoneCode } from '../core/phones.ts'
 import { unlock } from '../core/pins.ts'
+import { guestView } from '../core/views.ts'
 import { guestOf } from '../core/visitors.ts'
 import { applyChange, callersOf, currentCaller, guess, lockProfiles, signIn, signPass } from './context.ts'
 import type { Context } from './context.ts'
@@ -49,12 +52,29 @@ export const PUBLIC_HANDLERS: Handlers = {
     signIn(context, token)
     return { isConfirmed: true }
   },
-  'guest-pass': async ({ secret }, context) => {
+  'guest-pass': async (body, context) => {
     const { rates, exchange, library } = context
-    const { session, visitor } = guess(context, () => guestOf(library.state, secret))
+    const { session, visitor } = guess(context, () => guestOf(library.state, body.secret))
     rates.take('guest joins', visitor.id)
     exchange.target = session.person
-    return await signPass(context, { room: session.room, title: session.title, role: visitor.role, link: [visitor.id] })
+    return await signPass(context, admitGuest(library.state, body, library.facts()))
+  },
+  'read-guest': ({ secret }, context) => {
+    const { library } = context
+    const { session, visitor } = guess(context, () => guestOf(library.state, secret))
+    return guestView(library.state, session, visitor, library.facts())
+  },
+  'join-phone': async (body, context) => {
+    const { rates, exchange, library } = context
+    const { room, person } = guess(context, () => readPhoneCode(library.state, body.code)).session
+    rates.take('guest joins', room)
+    exchange.target = person
+    const secret = await applyChange(context, (state, facts) => {
+      const [caller] = callersOf(context)
+      if (caller?.person.handle !== person || caller.device.lock !== undefined) return joinPhone(state, body, facts)
+      return joinOwnPhone(readPhoneCode(state, body.code).session, caller, facts)
+    })
+    return { secret }
   },
   switch: async ({ person, pin }, context) => {
     const caller = callersOf(context).find((one) => one.person.handle === person)

@@ -40,6 +40,8 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'new-code': [ANYBODY, {}, 'ok'],
   'poll-code': [ANYBODY, { secret: 'wrong' }, 'ERR_DEVICE_CODE'],
   'guest-pass': [ANYBODY, { secret: 'wrong' }, 'ERR_GUEST_LINK'],
+  'read-guest': [ANYBODY, { secret: 'wrong' }, 'ERR_GUEST_LINK'],
+  'join-phone': [ANYBODY, { code: 'wrong' }, 'ERR_PHONE_CODE'],
   switch: [
     {
       ...DEVICES,
@@ -58,6 +60,9 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   favourite: [PLAYERS, { game: 'kart', isFavourite: true }, 'ok'],
   dismiss: [PLAYERS, {}, 'ok'],
   pass: [PLAYERS, {}, 'ERR_NO_SESSION'],
+  'phone-code': [PLAYERS, {}, 'ERR_NO_SESSION'],
+  'use-as-gamepad': [PLAYERS, {}, 'ERR_NO_SESSION'],
+  'set-screen': [PLAYERS, { isOnly: true }, 'ERR_NO_SESSION'],
   open: [PLAYERS, { isOpen: true }, 'ERR_NO_SESSION'],
   ask: [PLAYERS, { owner: 'ada' }, 'ERR_NO_SESSION'],
   answer: [PLAYERS, { id: 'unknown', yes: true }, 'ERR_NO_SESSION'],

@@ -8,6 +8,7 @@ import { RelayClient } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Backend, RelayAddress } from '../backend.ts'
+import type { RoomReport } from '../core/facts.ts'
 import type { InputCount } from '../state/input-times.ts'
 import { runTunnel } from './tunnel.ts'
 
@@ -66,6 +67,17 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
     return [...this.#connections.values()]
       .flatMap(({ rooms }) => rooms)
       .flatMap(({ room, encoder }) => (encoder === null ? [] : { room: room.slice(roomPrefix.length), encoder }))
+  }
+
+  /** The players and the codec of each room that has a runner. */
+  get reports(): Map<string, RoomReport> {
+    const reports = new Map<string, RoomReport>()
+    for (const { room, seats, encoder } of [...this.#connections.values()].flatMap(({ rooms }) => rooms)) {
+      if (encoder === null || seats.length === 0) continue
+      const players = new Map(seats.map(({ holder, player }) => [holder ?? '', player]))
+      reports.set(room.slice(this.#backend.roomPrefix.length), { players, codec: encoder.codec })
+    }
+    return reports
   }
 
   /** Connects to new relays, and lets go of the others. */

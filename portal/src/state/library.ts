@@ -10,7 +10,7 @@ import type { Backend, DocumentStore } from '../backend.ts'
 import { decide } from '../core/decide.ts'
 import { accountsDocument, EMPTY, parseDocument, sessionsDocument } from '../core/documents.ts'
 import type { Play, State } from '../core/documents.ts'
-import type { Facts, SessionEvent } from '../core/facts.ts'
+import type { Facts, RoomReport, SessionEvent } from '../core/facts.ts'
 import { GameList } from './game-list.ts'
 import { InputTimes } from './input-times.ts'
 import { Presence } from './presence.ts'
@@ -56,6 +56,7 @@ export class Library extends EventEmitter<Events> {
   readonly inputs: InputTimes
   /** Whether each room's game is paused, as far as its runner reports. */
   pauses: ReadonlyMap<string, boolean> = new Map()
+  reports: ReadonlyMap<string, RoomReport> = new Map()
   readonly #options: LibraryOptions
   readonly #documents: Record<Part, StoredDocument<State[Part]>>
   /** Changes that the store lacks. They are applied again if somebody replaces the document meanwhile. */
@@ -108,6 +109,8 @@ export class Library extends EventEmitter<Events> {
       isPassConnected: (id) => this.passes.isHere(id),
       lastInputMs: (room) => this.inputs.lastMs(room),
       isPaused: (room) => this.pauses.get(room),
+      playerOf: (room, id) => this.reports.get(room)?.players.get(id),
+      codecOf: (room) => this.reports.get(room)?.codec,
       isWishStored: (room) =>
         this.#documents.play.possibleValues.some((play) => (play as Play).sessions.some((wish) => wish.room === room)),
     }

@@ -116,7 +116,7 @@ spec:
                 # Generated from here on; do not edit.
                 room:
                   type: object
-                  description: The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), and a session has no saves volume of its own.
+                  description: The spec of a NestriRoom, without suspend, storage.home and the choice of a relay. Here runner.onExit is end by default, video.codec is the host's choice for the library (at first h264), input.keyboardLayout is that of the player's device, and a session has no saves volume of its own.
                   x-kubernetes-validations:
                     - rule: self.flavor != 'custom' || self.capture == 'test' || size(self.runner.launchCommand) > 0
                       message: flavor custom needs runner.launchCommand
@@ -1127,7 +1127,6 @@ spec:
                           type: string
                           maxLength: 64
                           pattern: ^[a-z][A-Za-z0-9_]*(\([A-Za-z0-9_-]+\))?$
-                          default: us
                           description: Layout of the game's keyboard, as XKB names it, with a variant in brackets, e.g. de, fr or us(intl). Keys are sent by their position, so choose the layout of the players.
                         clipboard:
                           type: boolean

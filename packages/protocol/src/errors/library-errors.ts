@@ -92,6 +92,12 @@ export const libraryErrors = {
     status: 403,
     retry: false,
   },
+  ERR_PHONE_CODE: {
+    message: 'this QR code is no longer valid',
+    hint: 'Scan the one that the screen shows under Session → Phones as gamepads.',
+    status: 403,
+    retry: false,
+  },
   ERR_PROVIDER: {
     message: 'the sign-in provider did not confirm who you are',
     hint: "Try again, or ask the host for an invite link. The portal's log has the cause.",

@@ -3,9 +3,11 @@
 // Browsers are known by their cookie, and programs by `Authorization: Bearer`.
 
 import * as v from 'valibot'
+import { codecList, keyboardLayout } from './device.ts'
 import { FOUND_STATES } from './game-filter.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
 import { graphicsChoice } from './graphics.ts'
+import type { GuestView } from './guests.ts'
 import { accountPairingCommands } from './pairing.ts'
 import type { gatewayCommands, PairingResults } from './pairing.ts'
 import { program } from './programs.ts'
@@ -106,8 +108,17 @@ export const publicCommands = {
   'new-code': v.object({ device: v.exactOptional(name) }),
   /** Every 2 s. `bearer` asks for a token instead of a cookie. */
   'poll-code': v.object({ secret: shortText, bearer: v.exactOptional(v.boolean()) }),
-  /** A pass for the link `#guest=SECRET`. */
-  'guest-pass': v.object({ secret: shortText }),
+  /** A pass for the link `#guest=SECRET`, or for a phone's secret. */
+  'guest-pass': v.object({
+    secret: shortText,
+    /** A random text that stays over a reload, so that a guest keeps their seat. */
+    tab: v.exactOptional(shortText),
+    keyboardLayout: v.exactOptional(keyboardLayout),
+  }),
+  /** Every 2 s, with the same secret. */
+  'read-guest': v.object({ secret: shortText }),
+  /** Exchanges the code of `?scan#guest=CODE` for a phone's own secret. With its `earlier` one, a phone keeps its place. */
+  'join-phone': v.object({ code: shortText, earlier: v.exactOptional(shortText) }),
   /** Makes another person of this device the current one. A locked profile needs its PIN. */
   switch: v.object({ person: handle, pin: v.exactOptional(shortText) }),
   /** Locks every profile of this device that has a PIN. */
@@ -122,6 +133,12 @@ export const playerCommands = {
   play: v.object({
     game: gameId,
     replace: v.exactOptional(v.boolean()),
+    /** The id of one's session. It is replaced even by the same game. */
+    restart: v.exactOptional(shortText),
+    /** The phones and playing friends of the replaced session follow, as far as they may. */
+    keepGroup: v.exactOptional(v.boolean()),
+    codecs: v.exactOptional(codecList),
+    keyboardLayout: v.exactOptional(keyboardLayout),
     video: v.exactOptional(videoRequest),
     /** An emulated game starts without its automatic state. */
     fresh: v.exactOptional(v.boolean()),
@@ -134,7 +151,18 @@ export const playerCommands = {
   /** Clears `LibraryState.ended`. */
   dismiss: nothing,
   /** A pass for the session of `owner`, by default one's own. Each connection needs a new one. */
-  pass: v.object({ owner: v.exactOptional(handle) }),
+  pass: v.object({
+    owner: v.exactOptional(handle),
+    /** The next game that a friend follows into gets one of these. */
+    codecs: v.exactOptional(codecList),
+    keyboardLayout: v.exactOptional(keyboardLayout),
+  }),
+  /** A new code for phones. It replaces the last one, and ends when a phone is removed. */
+  'phone-code': nothing,
+  /** Makes this device a phone of one's own session. */
+  'use-as-gamepad': nothing,
+  /** Whether this device is only the screen while the session has phones. */
+  'set-screen': v.object({ isOnly: v.boolean() }),
   /** Opens one's session for watching. Closing it removes the friends who only watch. */
   open: v.object({ isOpen: v.boolean() }),
   /** Asks to play along. */
@@ -229,6 +257,8 @@ export interface Pass {
   role: Role
   /** Of the game. */
   title: string
+  /** Set for a ROM in RetroArch. */
+  system?: string
 }
 
 interface Invite {
@@ -259,6 +289,10 @@ interface Results extends SavesResults, PairingResults {
   'poll-code': { isConfirmed: boolean; token?: string }
   'guest-pass': Pass
   pass: Pass
+  'read-guest': GuestView
+  'join-phone': { secret: string }
+  'use-as-gamepad': { secret: string }
+  'phone-code': { id: string; code: string }
   'guest-link': { secret: string }
   'read-code': { device: string; address: string }
   invite: Invite

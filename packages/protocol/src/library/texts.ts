@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page and the window of `nestri view` say about a session. Pure.
 
+import type { Ending } from './guests.ts'
 import type { EndReason, LibraryState, SessionView, Step } from './views.ts'
 
 const STEP_TEXTS: Readonly<Record<Step, string>> = {
@@ -21,6 +22,18 @@ const END_TEXTS: Readonly<Record<EndReason, string>> = {
   host: 'was ended by the host.',
   removed: 'is no longer in your library.',
   failed: "has stopped. The host's page has the details.",
+}
+
+const ENDING_TEXTS: Readonly<Record<Ending['reason'], string>> = {
+  idle: 'Its owner is away. It goes on if they come back.',
+  untouched: 'Nobody has played for a while. It goes on if a player presses a button.',
+  time: "Its owner's time is nearly up.",
+}
+
+/** A countdown in steps of 10 s, so that a screen reader can keep up. */
+export function endingText({ reason, atUnixMs }: Ending, nowMs: number): { title: string; text: string } {
+  const seconds = 10 * Math.max(1, Math.ceil((atUnixMs - nowMs) / 10_000))
+  return { title: `The session ends within ${seconds} seconds`, text: ENDING_TEXTS[reason] }
 }
 
 /** What a session does or waits for, as a heading. */

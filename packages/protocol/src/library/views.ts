@@ -8,6 +8,7 @@ import type { SystemCounts } from './game-filter.ts'
 import type { FoundView, GameView } from './game-views.ts'
 import type { GraphicsChoice, GraphicsView } from './graphics.ts'
 import type { Program } from './programs.ts'
+import type { Ending } from './guests.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
 import type { SavesLimits } from './saves.ts'
 import type { VideoRules } from './video.ts'
@@ -34,6 +35,8 @@ export interface GameDetails {
   description: string
   /** The largest size to choose in a Moonlight app, such as `1920x1080`. Missing without a gateway. */
   appSize?: string
+  /** Guests do not follow a group into it. */
+  isUnsandboxed?: true
   /** For hosts. `own` has the values without the edit. */
   host?: { isFound: boolean; own: Required<Omit<GameEdit, 'gamepadPreset'>>; edit: GameEdit; hasUploadedCover: boolean }
   /** For hosts, if one of them has added the game with `set-program`. */
@@ -50,8 +53,16 @@ export type EndReason = (typeof END_REASONS)[number]
 
 export interface VisitorView {
   id: string
-  /** Missing for a guest link. */
+  /** Missing for a guest link and a phone. */
   name?: string
+  /** The name that these have in the room. */
+  guestName?: string
+  /** `ownDevice` is set for one of the owner's devices. */
+  phone?: { ownDevice?: string }
+  /** From 0, while they have a seat. */
+  player?: number
+  /** Their browser cannot decode this session's video. */
+  lacksCodec?: true
   role: Role
   isHere: boolean
   /** Whether they wait for an answer to play along. */
@@ -80,6 +91,15 @@ export interface SessionView {
   isPaused?: true
   /** How long the game waits while paused, unless it is wanted. Missing = it never pauses. */
   pauseSeconds?: number
+  ending?: Ending
+  /** Of the video, once it flows. */
+  codec?: string
+  /** The id of the valid code for phones. */
+  phoneCode?: string
+  /** The owner's device that is in the room. */
+  shownOn?: string
+  /** The last `set-screen`. */
+  screen?: { device: string; isOnly: boolean }
   isOpen: boolean
   visitors: VisitorView[]
 }
@@ -90,6 +110,10 @@ export interface FriendView extends Named {
   /** What a pass would allow. If it changes during a visit, join again with a new pass and without the resume token. */
   access?: Role
   request?: 'asked' | 'declined'
+  /** These three are as in `GuestView`, and need `access`. */
+  sessionId?: string
+  isWaiting?: true
+  ending?: Ending
 }
 
 export interface DeviceView {

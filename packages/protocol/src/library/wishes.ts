@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { counter } from '../messages/message.ts'
 import { videoSize } from '../messages/video-layout.ts'
 import { gameId, handle, MAX_SESSIONS, seats } from './commands.ts'
+import { codecList, keyboardLayout } from './device.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
 import { graphicsChoice } from './graphics.ts'
 import { savesLimits } from './saves.ts'
@@ -24,6 +25,10 @@ export const wish = v.object({
   seconds: counter,
   /** The player's own quality. Whoever starts the room bounds it by the game's spec. */
   video: v.exactOptional(videoRequest),
+  /** What the player and the friends who follow can all decode. */
+  codecs: v.exactOptional(codecList),
+  /** Of the player's device. A layout in the game's file wins. */
+  keyboardLayout: v.exactOptional(keyboardLayout),
   /** Neither host nor player has chosen the size in `video`, so a found game with a size of its own keeps that. */
   isDefaultSize: v.exactOptional(v.literal(true)),
   /** The host's limit for a found game. */

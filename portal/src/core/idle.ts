@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// When a session ends because its players are away, or send no input.
+
+import { UNTOUCHED_GRACE_MS, UNTOUCHED_MS } from '@nestri/protocol/library'
+import type { Session, State } from './documents.ts'
+import { MINUTE_MS } from './facts.ts'
+import type { Facts } from './facts.ts'
+import { pauseLimitMs } from './pauses.ts'
+import { maxSessions } from './sessions.ts'
+
+/** How long an owner may be away: if nobody waits, and otherwise. The latter also holds in the queue. */
+const AWAY_MS = { alone: 5 * MINUTE_MS, contended: 2 * MINUTE_MS }
+/** Later than a client's own limit, so that a client that asks its player comes first. */
+const NO_INPUT_MS = UNTOUCHED_MS + UNTOUCHED_GRACE_MS + 2 * MINUTE_MS
+
+/**
+ * When the session ends unless somebody returns; Infinity = not as things are. Visitors who play stand in for the owner
+ * until somebody waits, and then get as long as an owner would.
+ */
+export function abandonedAtMs(state: State, session: Session, facts: Facts): number {
+  const { askedAt, readyAt, pausedAt, resumedAt = 0, wantedAt = facts.nowMs } = session
+  const isContended = isWanted(state, session, facts)
+  const visitedMs = Math.min(visitorsSeenMs(session, facts), isContended ? wantedAt : Infinity)
+  const seenMs =
+    readyAt === undefined
+      ? Math.max(askedAt, facts.pageSeenMs(session.person))
+      : Math.max(readyAt, facts.passSeenMs(session.pass), visitedMs)
+  let sinceMs = seenMs
+  if (pausedAt !== undefined) {
+    // A hidden page stays connected, so its pass says nothing. But without a report, the owner may be back.
+    sinceMs = facts.isPaused(session.room) === true ? pausedAt : Math.max(pausedAt, seenMs)
+  }
+  return Math.min(
+    isContended ? Math.min(seenMs, sinceMs) + AWAY_MS.contended : Infinity,
+    Math.max(sinceMs, resumedAt) + (pausedAt === undefined ? AWAY_MS.alone : pauseLimitMs(session, facts)),
+  )
+}
+
+/** When the session ends unless it gets input; Infinity while it is paused. */
+export function untouchedAtMs({ room, readyAt, pausedAt, resumedAt }: Session, { lastInputMs, nowMs }: Facts): number {
+  const touchedMs = Math.max(resumedAt ?? readyAt ?? nowMs, lastInputMs(room) ?? nowMs)
+  return pausedAt === undefined ? touchedMs + NO_INPUT_MS : Infinity
+}
+
+/** Notes since when somebody waits for the place of a session with visitors. */
+export function followWanted(state: State, session: Session, facts: Facts): void {
+  if (session.visitors.length > 0 && isWanted(state, session, facts)) session.wantedAt ??= facts.nowMs
+  else delete session.wantedAt
+}
+
+/** Whether somebody waits for what this session holds. Each press passes through the queue, so its length says little. */
+export function isWanted(state: State, session: Session, facts: Facts): boolean {
+  const { queue, sessions } = state.play
+  if (session.startedAt === undefined) return true
+  if (session.usesHostHome && queue.some(({ game }) => facts.games.get(game)?.home.of === 'host')) return true
+  const waitsForGpu = sessions.some(({ room }) => 'position' in (facts.rooms.get(room) ?? {}))
+  return waitsForGpu || (queue.length > 0 && sessions.length + queue.length > maxSessions(state, facts))
+}
+
+/** A phone shows no game, so it counts only while the owner has a page open, as when choosing the next game. */
+function visitorsSeenMs({ person, visitors }: Session, facts: Facts): number {
+  const times = visitors
+    .filter(({ role }) => role === 'player')
+    .map(({ id, phone }) => Math.min(facts.passSeenMs(id), phone === undefined ? Infinity : facts.pageSeenMs(person)))
+  return Math.max(0, ...times)
+}
