@@ -8,6 +8,7 @@ import '../styles/library-browse.css'
 import type { GameView, LibraryState } from '@nestri/protocol/library'
 import { render, type VNode } from 'preact'
 import { browserProblem } from '../shared/browser-needs.ts'
+import { joinIfAccepted } from './data/play.ts'
 import { connect, followScreen, followVisibility } from './data/portal.ts'
 import { fragment, go, onUpdate, query, store } from './data/store.ts'
 import { HostPage } from './host/host-page.tsx'
@@ -19,10 +20,12 @@ import { GameScreen } from './screens/game.tsx'
 import { Home } from './screens/home.tsx'
 import { AcceptInvite, ConfirmCode, Refused, SignIn, Waiting, WhoPlays } from './screens/sign-in.tsx'
 import { OwnSession } from './session/own-session.tsx'
+import { PhoneVisit, ScannedCode } from './session/phone.tsx'
 import { FriendVisit, GuestVisit } from './session/visit.tsx'
 
 export function openLibrary(root: HTMLElement): void {
   const show = (): void => {
+    joinIfAccepted()
     followScreen()
     const away =
       store.isAway && store.state !== undefined && query('play') === null
@@ -56,12 +59,17 @@ function screen(): VNode | null {
   const lack =
     guest !== undefined || ['play', 'watch'].some((name) => query(name) !== null) ? browserProblem() : undefined
   if (lack !== undefined) return <Refused title="This browser cannot play" problem={lack} />
-  if (guest !== undefined) return <GuestVisit secret={guest} />
+  if (guest !== undefined) return guestScreen(guest)
   if (invite !== undefined) return <AcceptInvite secret={invite} />
   if (greeting.people.length === 0 || query('sign-in') !== null || fragment('problem') !== undefined)
     return <SignIn greeting={greeting} />
   if (query('who') !== null || greeting.isLocked) return <WhoPlays greeting={greeting} />
   return state === undefined || games === undefined ? loading() : memberScreen(state, games)
+}
+
+function guestScreen(secret: string): VNode {
+  if (query('scan') !== null) return <ScannedCode code={secret} />
+  return query('gamepad') === null ? <GuestVisit secret={secret} /> : <PhoneVisit key={secret} secret={secret} />
 }
 
 function loading(): VNode | null {

@@ -1,23 +1,63 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pressing Play.
+// The ways into a game: Play, as a gamepad, and by asking a friend.
 
-import type { GameView } from '@nestri/protocol/library'
+import type { CommandBody, GameView, SessionView } from '@nestri/protocol/library'
 import { videoChoice } from '../../shared/video-choice.ts'
+import { deviceTraits } from './device.ts'
 import { act } from './portal.ts'
-import { go, store } from './store.ts'
+import { go, query, store } from './store.ts'
 
 /** The answer to `play` may arrive before the state that has the session. */
 export const pending: { game?: GameView } = {}
 
-export function play(game: GameView, how: { replace?: boolean; fresh?: boolean } = {}): void {
-  if (store.state?.session?.game === game.id) return go('?play')
-  // Bitrate and pin go to the relay instead, so that they can change during the session.
-  const { heightPixels, framerate } = videoChoice()
-  const video = { ...(heightPixels > 0 && { heightPixels }), ...(framerate > 0 && { framerate }) }
-  act('play', { game: game.id, ...how, video }, () => {
+/** Whose session this page has asked to join. */
+let askedOwner: string | undefined
+
+type How = Pick<CommandBody<'play'>, 'replace' | 'restart' | 'fresh' | 'keepGroup'>
+
+export function play(game: GameView, how: How = {}): void {
+  const { session, me } = store.state ?? {}
+  if (session?.game === game.id) return go('?play')
+  const staysGamepad = how.keepGroup && session?.visitors.some(({ phone }) => phone?.ownDevice === me?.device)
+  if (staysGamepad) return act('play', { game: game.id, ...how }, becomeGamepad)
+  start(game.id, how, () => {
     pending.game = game
     go('?play')
   })
+}
+
+/** Starts the same game again, with its group and a codec that all of them decode. */
+export function restart({ id, game }: SessionView): void {
+  start(game, { restart: id, keepGroup: true })
+}
+
+/** Makes this device a gamepad of its person's session, which stays on its screen. */
+export function becomeGamepad(): void {
+  act('use-as-gamepad', {}, ({ secret }) => go(gamepadAddress(secret)))
+}
+
+/** The secret is in the address, so that a reload needs no storage. */
+export function gamepadAddress(secret: string): string {
+  return `?gamepad#guest=${secret}`
+}
+
+export function askToPlay(owner: string): void {
+  act('ask', { owner }, () => (askedOwner = owner))
+}
+
+/** Joins once the request of this page is accepted, unless the page shows a game. */
+export function joinIfAccepted(): void {
+  const friend = store.state?.friends.find(({ handle }) => handle === askedOwner)
+  if (friend?.access !== 'player') return
+  askedOwner = undefined
+  if (location.hash === '' && query('play') === null && query('watch') === null) go(`?watch=${friend.handle}`)
+}
+
+function start(game: string, how: How, then?: () => void): void {
+  // Bitrate and pin go to the relay instead, so that they can change during the session.
+  const { heightPixels, framerate } = videoChoice()
+  const video = { ...(heightPixels > 0 && { heightPixels }), ...(framerate > 0 && { framerate }) }
+  void deviceTraits().then((traits) => act('play', { game, ...how, ...traits, video }, then))
 }
 
 export function findGame(id: string | null | undefined): GameView | undefined {

@@ -36,11 +36,11 @@ function Invite({ onClose }: { onClose: () => void }): VNode {
   const [fallback] = useState(`Friend ${store.people?.length ?? 1}`)
   const [typed, setTyped] = useState('')
   const [groups, setGroups] = useState('')
-  const [handle, setHandle] = useState('')
+  const [handle, setHandle] = useState<string>()
   const [secret, setSecret] = useState('')
   const [home, setHome] = useState('')
   const name = typed.trim() || fallback
-  const typedHandle = handle === '' ? {} : { handle }
+  const typedHandle = handle ? { handle } : {}
   const invite = (chosen: { handle?: string }): void =>
     act('invite', { name, groups: commaList(groups), ...chosen }, (made) => setSecret(made.secret))
   const submit = (): void =>
@@ -70,18 +70,40 @@ function Invite({ onClose }: { onClose: () => void }): VNode {
       <Form onSubmit={submit}>
         <Field label="Name" placeholder={fallback} maxLength={MAX_NAME_CHARS} value={typed} onChange={setTyped} />
         <Field {...GROUPS} value={groups} onChange={setGroups} />
-        <Field
-          label="Handle of their saved games"
-          placeholder="Automatic"
-          value={handle}
-          onChange={(text) => setHandle(text.trim().toLowerCase())}
-        />
+        <HandleField handle={handle} onChange={setHandle} />
         <div class="actions">
           <Button kind="primary">Create link</Button>
           <Button onClick={onClose}>Cancel</Button>
         </div>
       </Form>
     </Dialog>
+  )
+}
+
+/** Folded away while `handle` is undefined, because only somebody who returns needs it. */
+function HandleField({
+  handle,
+  onChange,
+}: {
+  handle: string | undefined
+  onChange: (handle: string | undefined) => void
+}): VNode {
+  return (
+    <>
+      <Switch
+        label="They have played here before"
+        value={handle !== undefined}
+        onChange={(isOn) => onChange(isOn ? '' : undefined)}
+      />
+      {handle !== undefined && (
+        <Field
+          label="Handle of their saved games"
+          placeholder="Automatic"
+          value={handle}
+          onChange={(text) => onChange(text.trim().toLowerCase())}
+        />
+      )}
+    </>
   )
 }
 

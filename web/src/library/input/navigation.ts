@@ -3,7 +3,7 @@
 
 import { GAMEPAD_BUTTONS } from '@nestri/protocol'
 import { readGamepad } from '../../room/input/gamepad-layout.ts'
-import { physicalGamepads } from '../../room/play-control.ts'
+import { physicalGamepads } from '../../room/input/gamepads.ts'
 import { type Direction, nearest } from './nearest.ts'
 
 type Action = Direction | 'south' | 'east' | 'menu'

@@ -4,16 +4,18 @@
 import type { VNode } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { copyText } from '../../shared/copy-text.ts'
+import { isLoopback } from '../data/link-base.ts'
 import { notify, store } from '../data/store.ts'
 import { QrCode } from './art.tsx'
 import { Button, type Parent } from './controls.tsx'
 
 interface DialogProps extends Parent {
   title: string
+  isWide?: boolean
   onClose: () => void
 }
 
-export function Dialog({ title, onClose, children }: DialogProps): VNode {
+export function Dialog({ title, isWide, onClose, children }: DialogProps): VNode {
   const ref = useRef<HTMLDialogElement>(null)
   const id = useId()
   const [earlierNotice] = useState(store.notice)
@@ -26,7 +28,7 @@ export function Dialog({ title, onClose, children }: DialogProps): VNode {
   return (
     <dialog
       ref={ref}
-      class="panel"
+      class={isWide ? 'panel wide' : 'panel'}
       aria-labelledby={id}
       onClose={(event) => event.currentTarget.isConnected && onClose()}
     >
@@ -88,7 +90,7 @@ export function LinkDialog({ link, children, ...dialog }: DialogProps & { link: 
       <p>{children}</p>
       <QrCode link={link} />
       <input type="text" readOnly aria-label="Link" value={link} onFocus={(event) => event.currentTarget.select()} />
-      {/^\w+:\/\/(localhost|127\.)/.test(link) && (
+      {isLoopback(link) && (
         <p class="callout">
           This address works only on this machine. For others, start the library with --lan or --internet.
         </p>

@@ -89,10 +89,13 @@ export function LeftOutButton({ contents: { leftOut, leftOutCount } }: { content
   ))
   return (
     <>
-      <Button onClick={() => setOpen(true)}>{leftOutCount} left out</Button>
+      <Button onClick={() => setOpen(true)}>Details</Button>
       {isOpen && (
-        <Dialog title="Left out" onClose={() => setOpen(false)}>
-          <p>These are not copied or downloaded. Going back and uploading keep them as they are.</p>
+        <Dialog title="What a copy does not hold" onClose={() => setOpen(false)}>
+          <p>
+            Caches and installed software are no saved games. The files below are not copied or downloaded. Going back
+            and uploading keep them as they are.
+          </p>
           <PagedList lines={lines} count={leftOutCount}>
             <Button first onClick={() => setOpen(false)}>
               Done

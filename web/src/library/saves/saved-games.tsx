@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The screen `?saves`: a person's saved games, with a tab for each home. `?saves=GAME` opens the home of that game.
 
-import { ANY_GAME, formatNames } from '@nestri/protocol/library'
+import { formatNames } from '@nestri/protocol/library'
 import type { GameView, HomeJobResult, LibraryState } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
@@ -13,7 +13,7 @@ import { useAnswer } from '../parts/hooks.ts'
 import { Page, Row } from '../parts/page.tsx'
 import { Copies, LeftOutButton, sizeOf } from './copies.tsx'
 import { download, type Prepared, resultOf } from './jobs.ts'
-import { nameGames, type Titles } from './texts.ts'
+import { playedGames, type Titles } from './texts.ts'
 import { UploadButton } from './upload-button.tsx'
 
 /** Shows the home that the address selects. */
@@ -130,7 +130,7 @@ function Present({
   titles,
   chosen,
   game,
-  saves: { current },
+  saves: { current, copies },
   run,
 }: HomeProps & { game: string; saves: HomeJobResult; run: Work['run'] | undefined }): VNode {
   const file = ['saved-games', me.handle, name, new Date().toISOString().slice(0, 10)].filter(Boolean).join('-')
@@ -151,7 +151,7 @@ function Present({
         </p>
       )}
       <ul class="rows">
-        <Row title="Your saves now" text={[nameGames([ANY_GAME], titles), current && sizeOf(current)]}>
+        <Row title="Your saves now" text={[playedGames(copies, titles), current && sizeOf(current)]}>
           {current && <LeftOutButton contents={current} />}
           {run && !me.playsOnly && (
             <>

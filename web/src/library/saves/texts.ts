@@ -26,6 +26,14 @@ export function nameGames(ids: readonly string[], titles: Titles): string {
   return new Intl.ListFormat('en').format([...named, ...rest])
 }
 
+/** Names the games whose sessions have left a copy. Empty if there is none. */
+export function playedGames(copies: readonly Pick<SavesCopy, 'before' | 'game'>[], titles: Titles): string {
+  const ids = new Set(
+    copies.filter(({ before, game }) => before === 'session' && titles.has(game)).map(({ game }) => game),
+  )
+  return ids.size === 0 ? '' : `Recently played: ${nameGames([...ids].slice(0, MAX_TITLES_OF_ALL), titles)}`
+}
+
 /** Says when a copy was made, by what came after it. */
 export function copyTitle({ before, game }: SavesCopy, titles: Titles): string {
   if (before === 'session') return `Before you played ${titles.get(game) ?? 'another game'}`

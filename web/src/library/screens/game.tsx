@@ -6,21 +6,22 @@ import type { GameView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { browserProblem } from '../../shared/browser-needs.ts'
 import { counted, sentence } from '../../shared/text.ts'
-import { findGame, play } from '../data/play.ts'
+import { becomeGamepad, findGame, play } from '../data/play.ts'
 import { act, readGame } from '../data/portal.ts'
 import { store } from '../data/store.ts'
 import { Cover } from '../parts/art.tsx'
 import { Button, Link, type Parent } from '../parts/controls.tsx'
 import { Confirm } from '../parts/dialog.tsx'
 import { useAnswer } from '../parts/hooks.ts'
+import { KeyboardPicker } from '../parts/keyboard-picker.tsx'
 import { Gate, Page } from '../parts/page.tsx'
 import { QualityButton } from '../parts/quality-button.tsx'
+import { ChangeGameButton } from './change-game.tsx'
 import { EditButton } from './edit-game.tsx'
 
 const HOMES = { person: 'Your own saved games', none: 'Progress is not kept', host: "The host's saved games" }
 
 const LONG_TITLE_CHARS = 36
-const LOSES_PLACE = ' People are waiting, so you also lose your place and go to the end of the line.'
 
 export function Hero({
   game,
@@ -58,13 +59,18 @@ export function Hero({
 function PlayButtons({ game, first }: { game: GameView; first: boolean }): VNode {
   const lack = browserProblem()
   if (lack !== undefined) return <p class="callout">{lack}</p>
-  const { session } = store.state ?? {}
+  const { session, me } = store.state ?? {}
   if (session?.game === game.id) {
     return (
       <>
         <Button first kind="primary large" onClick={() => play(game)}>
           Continue
         </Button>
+        {session.shownOn !== undefined && session.shownOn !== me?.device && (
+          <Button kind="large" onClick={becomeGamepad}>
+            Use as gamepad
+          </Button>
+        )}
         <EndButton kind="large" />
       </>
     )
@@ -76,18 +82,7 @@ function PlayButtons({ game, first }: { game: GameView; first: boolean }): VNode
         Play
       </Button>
     )
-  return (
-    <Confirm
-      first
-      kind="primary large"
-      text="Play"
-      question={`End ${session.title}?`}
-      onConfirm={() => play(game, { replace: true })}
-    >
-      You can play one game at a time. Progress that the game does not save on quitting is lost.
-      {session.isWanted && LOSES_PLACE}
-    </Confirm>
-  )
+  return <ChangeGameButton session={session} game={game} />
 }
 
 export function EndButton(look: { kind?: 'large' }): VNode {
@@ -148,6 +143,7 @@ function Details({ game }: { game: GameView }): VNode {
             Saved games
           </Link>
         )}
+        <KeyboardPicker />
         {details?.host && <EditButton game={game} />}
       </div>
       <p class="description" dir="auto">

@@ -4,7 +4,7 @@
 import { endText } from '@nestri/protocol/library'
 import type { FriendView, GameView, LibraryState } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import { findGame } from '../data/play.ts'
+import { askToPlay, findGame } from '../data/play.ts'
 import { act } from '../data/portal.ts'
 import { Avatar } from '../parts/art.tsx'
 import { Button, Link } from '../parts/controls.tsx'
@@ -104,7 +104,7 @@ function Friend({ friend }: { friend: FriendView }): VNode {
 export function AskButton({ friend: { handle, access, request } }: { friend: FriendView }): VNode | null {
   if (access === 'player') return null
   return (
-    <Button onClick={() => act('ask', { owner: handle })}>
+    <Button onClick={() => askToPlay(handle)}>
       {request === 'asked' ? 'Waiting for an answer' : 'Ask to play along'}
     </Button>
   )

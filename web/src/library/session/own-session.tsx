@@ -2,6 +2,7 @@
 // One's own session, from the queue to the game, with its warnings.
 
 import {
+  endingText,
   isJoinable,
   STEPS,
   stepText,
@@ -12,17 +13,23 @@ import {
 } from '@nestri/protocol/library'
 import type { SessionView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import type { RoomPage } from '../../room/room-page.ts'
+import type { Question, RoomDialog } from '../../room/visit.ts'
+import { decodableCodecs, deviceTraits } from '../data/device.ts'
+import { groupOf, isScreenOnly, nameOf } from '../data/group.ts'
 import { findGame, pending } from '../data/play.ts'
 import { act, send } from '../data/portal.ts'
 import { go, notify, store } from '../data/store.ts'
 import { Activity } from '../input/activity.ts'
-import { Button } from '../parts/controls.tsx'
+import { Button, Link } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { useNowMs } from '../parts/hooks.ts'
 import { Gate } from '../parts/page.tsx'
-import { Answer, SessionMenu } from './session-menu.tsx'
+import { PhonesDialog } from './phones-dialog.tsx'
+import { RestartButton, SessionMenu } from './session-menu.tsx'
 import { Stream } from './stream.tsx'
+import { requestOf } from './visitor-rows.tsx'
 
 /** How long the state may lag behind the answer to `play`. */
 const PENDING_MS = 3_000
@@ -39,6 +46,9 @@ export function OwnSession({ session }: { session: SessionView | undefined }): V
       delete pending.game
     }
   }, [current?.id])
+  const codecs = useMemo(decodableCodecs, [])
+  if (current?.codec !== undefined && codecs?.includes(current.codec) === false)
+    return <Undecodable session={current} />
   return current === undefined ? (
     <Gate title={pending.game?.title ?? 'The session has ended'} art={pending.game} />
   ) : (
@@ -48,44 +58,38 @@ export function OwnSession({ session }: { session: SessionView | undefined }): V
 
 function Running({ session }: { session: SessionView }): VNode {
   const [hasVideo, setHasVideo] = useState(false)
-  const [isMenuOpen, setMenuOpen] = useState(false)
+  const [dialog, setDialog] = useState<'menu' | 'phones'>()
+  const page = useRef<RoomPage>(null)
   const isStarting = !hasVideo && session.step !== 'ready'
-  const { activity, isAsked, stay } = useUntouched(session.isPaused === true)
+  // This page does not see the others' input. The portal does, and announces the end.
+  const hasCompany = session.visitors.some(({ role, isHere }) => role === 'player' && isHere)
+  const { activity, isAsked, stay } = useUntouched(session.isPaused === true || hasCompany)
   const nowMs = useNowMs()
-  useNotice(session.step === 'ready' ? session.isWanted && 'Somebody is waiting for a free place.' : undefined)
-  useNotice(timeWarning(session, nowMs))
-  useNotice(
-    store.state?.isDiskFull && "The host's disk is full. Do not overwrite a saved game until there is space again.",
-  )
-  const here = session.visitors.filter(({ isHere }) => isHere).map(({ name = 'a guest' }) => name)
-  useNotice(here.length === 0 ? undefined : `Here with you: ${here.join(', ')}.`)
-  const asker = session.visitors.find(({ asks }) => asks)
+  useNotices(session, nowMs)
+  const close = (): void => setDialog(undefined)
+  const open = (next: RoomDialog | 'phones'): void => {
+    if (next === 'phones') return setDialog(next)
+    close()
+    page.current?.open(next)
+  }
   return (
     <>
       {(hasVideo || isJoinable(session)) && (
         <Stream
-          getPass={async () => await send('pass', {})}
-          isPaused={isMenuOpen || isAsked}
+          getPass={async () => await send('pass', await deviceTraits())}
+          page={page}
+          mode={isScreenOnly(session, store.state?.me.device) ? 'screen' : undefined}
+          question={dialog === 'menu' ? undefined : questionOf(session, nowMs)}
+          isPaused={dialog !== undefined || isAsked}
           isCovered={isStarting}
-          onMenu={() => setMenuOpen(true)}
+          onMenu={() => setDialog('menu')}
           onVideo={() => setHasVideo(true)}
           onInput={(event) => activity.take(event, Date.now())}
         />
       )}
       {isStarting && <Starting session={session} nowMs={nowMs} />}
-      {asker !== undefined && !isMenuOpen && (
-        <aside class="request panel stack" aria-label="Request">
-          <strong role="alert">
-            <bdi>{asker.name}</bdi> asks to play along
-          </strong>
-          <p>They would use your saved games and logins.</p>
-          <p class="keys">Ctrl+Alt+Q frees the mouse. On a gamepad, press both shoulders, Back and Start.</p>
-          <div class="actions">
-            <Answer id={asker.id} />
-          </div>
-        </aside>
-      )}
-      {isMenuOpen && <SessionMenu session={session} onClose={() => setMenuOpen(false)} />}
+      {dialog === 'menu' && <SessionMenu session={session} onOpen={open} onClose={close} />}
+      {dialog === 'phones' && <PhonesDialog session={session} isPlayedHere={activity.hasPlayed} onClose={close} />}
       {isAsked && (
         <Dialog title="Are you still there?" onClose={stay}>
           <p>Nobody has played for a while. The session ends within a minute.</p>
@@ -98,6 +102,37 @@ function Running({ session }: { session: SessionView }): VNode {
   )
 }
 
+/** It does not connect, so the device that shows the game keeps it. */
+function Undecodable({ session }: { session: SessionView }): VNode {
+  return (
+    <Gate title="This browser cannot show the game" art={findGame(session.game)}>
+      <p>The game runs with a video format that this browser lacks. Restart it here, or continue in another browser.</p>
+      <RestartButton session={session} />
+      <Link first class="button" href="./">
+        Library
+      </Link>
+    </Gate>
+  )
+}
+
+function questionOf({ visitors, ending }: SessionView, nowMs: number): Question | undefined {
+  if (ending?.reason === 'untouched') return { ...endingText(ending, nowMs), answers: [] }
+  const asker = visitors.find(({ asks }) => asks)
+  return asker && requestOf(asker)
+}
+
+function useNotices(session: SessionView, nowMs: number): void {
+  useNotice(session.step === 'ready' ? session.isWanted && 'Somebody is waiting for a free place.' : undefined)
+  useNotice(timeWarning(session, nowMs))
+  useNotice(
+    store.state?.isDiskFull && "The host's disk is full. Do not overwrite a saved game until there is space again.",
+  )
+  const here = session.visitors.filter(({ isHere }) => isHere).map(nameOf)
+  const blind = groupOf(session).find(({ isHere, lacksCodec }) => isHere && lacksCodec)
+  const advice = blind === undefined ? '' : ` ${nameOf(blind)} gets no video until you restart the game under Session.`
+  useNotice(here.length === 0 ? undefined : `Here with you: ${here.join(', ')}.${advice}`)
+}
+
 function useNotice(text: string | undefined): void {
   useEffect(() => {
     if (text !== undefined) notify(text)
@@ -105,7 +140,7 @@ function useNotice(text: string | undefined): void {
 }
 
 /** Asks, and then ends the session, when this page gets no input. Its caller renders each second. */
-function useUntouched(isPaused: boolean): { activity: Activity; isAsked: boolean; stay: () => void } {
+function useUntouched(isExempt: boolean): { activity: Activity; isAsked: boolean; stay: () => void } {
   const [activity] = useState(() => new Activity(Date.now()))
   const [askedMs, setAskedMs] = useState<number | undefined>(undefined)
   const stay = (): void => {
@@ -119,7 +154,7 @@ function useUntouched(isPaused: boolean): { activity: Activity; isAsked: boolean
   }, [])
   useEffect(() => {
     // Without video, the person waits, or has moved on to another device.
-    if (isPaused || document.querySelector('.stream video') === null) stay()
+    if (isExempt || document.querySelector('.stream video') === null) stay()
     else if (askedMs === undefined && Date.now() - activity.atMs >= UNTOUCHED_MS) setAskedMs(Date.now())
     else if (Date.now() - (askedMs ?? Infinity) >= UNTOUCHED_GRACE_MS) act('end', { untouched: true })
   }, [Math.floor(Date.now() / 1_000)])

@@ -2,22 +2,34 @@
 // The owner's menu in a game: who may join, and how to leave.
 
 import type { Role } from '@nestri/protocol'
-import type { SessionView, VisitorView } from '@nestri/protocol/library'
+import type { SessionView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import type { RoomDialog } from '../../room/visit.ts'
+import { groupOf } from '../data/group.ts'
+import { restart } from '../data/play.ts'
 import { act } from '../data/portal.ts'
 import { linkTo, store } from '../data/store.ts'
 import { Button, Link, Switch } from '../parts/controls.tsx'
-import { Dialog, LinkDialog } from '../parts/dialog.tsx'
-import { Row } from '../parts/page.tsx'
+import { Confirm, Dialog, LinkDialog } from '../parts/dialog.tsx'
+import { KeyboardPicker } from '../parts/keyboard-picker.tsx'
 import { QualityButton } from '../parts/quality-button.tsx'
+import { LOSES_PLACE } from '../screens/change-game.tsx'
 import { EndButton } from '../screens/game.tsx'
+import { VisitorRows } from './visitor-rows.tsx'
 
-export function SessionMenu({ session, onClose }: { session: SessionView; onClose: () => void }): VNode {
+interface MenuProps {
+  session: SessionView
+  /** Replaces the menu by another dialog. */
+  onOpen: (dialog: RoomDialog | 'phones') => void
+  onClose: () => void
+}
+
+export function SessionMenu({ session, onOpen, onClose }: MenuProps): VNode {
   const [guest, setGuest] = useState<{ role: Role; secret: string } | undefined>(undefined)
   const invite = (role: Role): void => act('guest-link', { role }, ({ secret }) => setGuest({ role, secret }))
   return (
-    <Dialog title={session.title} onClose={onClose}>
+    <Dialog isWide title={session.title} onClose={onClose}>
       <Button first kind="primary" onClick={onClose}>
         Back to the game
       </Button>
@@ -25,19 +37,20 @@ export function SessionMenu({ session, onClose }: { session: SessionView; onClos
         <Link class="button" href="./">
           Library
         </Link>
-        <QualityButton />
         <EndButton />
+        <Button onClick={() => onOpen('controls')}>Controls</Button>
+        <Button onClick={() => onOpen('players')}>Players</Button>
+        <Button onClick={() => onOpen('phones')}>Phones as gamepads</Button>
+        <QualityButton />
+        <KeyboardPicker />
       </div>
       <p>
         {session.isWanted && 'Somebody is waiting for a free place. '}
         {leavingText(session)} You can continue on any device.
       </p>
       <Switch label="Friends can watch" value={session.isOpen} onChange={(isOpen) => act('open', { isOpen })} />
-      <ul class="rows">
-        {session.visitors.map((visitor) => (
-          <Visitor key={visitor.id} visitor={visitor} />
-        ))}
-      </ul>
+      <VisitorRows visitors={session.visitors} />
+      {groupOf(session).some(({ lacksCodec }) => lacksCodec) && <RestartButton session={session} />}
       {store.state?.me.playsOnly === false && (
         <div class="actions even">
           <Button onClick={() => invite('spectator')}>Guest link to watch</Button>
@@ -54,40 +67,20 @@ export function SessionMenu({ session, onClose }: { session: SessionView; onClos
   )
 }
 
-function Visitor({ visitor: { id, name = 'Guest link', role, isHere, asks } }: { visitor: VisitorView }): VNode {
+/** A running room cannot change its codec. */
+export function RestartButton({ session }: { session: SessionView }): VNode {
   return (
-    <Row
-      title={name}
-      text={
-        asks
-          ? ['Asks to play, with your saved games']
-          : [role === 'player' ? 'Plays along' : 'Watches', !isHere && 'not here']
-      }
-    >
-      {asks ? (
-        <Answer id={id} />
-      ) : (
-        <Button label={`Remove ${name}`} onClick={() => act('remove-visitor', { id })}>
-          Remove
-        </Button>
-      )}
-    </Row>
-  )
-}
-
-export function Answer({ id }: { id: string }): VNode {
-  return (
-    <>
-      <Button kind="primary" onClick={() => act('answer', { id, yes: true })}>
-        Let them play
-      </Button>
-      <Button onClick={() => act('answer', { id, yes: false })}>Not now</Button>
-    </>
+    <Confirm text="Restart the game" question={`Restart ${session.title}?`} onConfirm={() => restart(session)}>
+      It starts with video that every player's browser can show, if the game's settings allow that. Phones and friends
+      who play come along. Progress that the game does not save on quitting is lost.
+      {session.isWanted && LOSES_PLACE}
+    </Confirm>
   )
 }
 
 function leavingText({ isWanted, pauseSeconds }: SessionView): string {
-  if (pauseSeconds === undefined) return `If you leave, the game runs on for up to ${isWanted ? 2 : 5} minutes.`
+  if (pauseSeconds === undefined)
+    return `${isWanted ? 'If you leave' : 'When all players have left'}, the game runs on for up to ${isWanted ? 2 : 5} minutes.`
   const minutes = Math.min(Math.ceil(pauseSeconds / 60), isWanted ? 2 : Infinity)
   return `When all players have left, the game pauses and waits up to ${minutes} min for you.`
 }

@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // Somebody else's session, as a friend or by a guest link.
 
-import { timeWarning } from '@nestri/protocol/library'
-import type { FriendView, Pass } from '@nestri/protocol/library'
+import { endingText, timeWarning } from '@nestri/protocol/library'
+import type { Ending, FriendView, Pass } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import type { RoomPage } from '../../room/room-page.ts'
+import { deviceTraits } from '../data/device.ts'
+import { findGame } from '../data/play.ts'
 import { send } from '../data/portal.ts'
 import { notify, store } from '../data/store.ts'
 import { Button, Link, type Parent } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
+import { useNowMs } from '../parts/hooks.ts'
+import { KeyboardPicker } from '../parts/keyboard-picker.tsx'
+import { Gate } from '../parts/page.tsx'
 import { QualityButton } from '../parts/quality-button.tsx'
 import { AskButton } from '../screens/home.tsx'
 import { Refused } from '../screens/sign-in.tsx'
+import { useGuestView } from './guest-view.ts'
 import { Stream } from './stream.tsx'
 
 export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNode {
@@ -25,11 +32,13 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
     return (
       <Refused title="This session is over for you" problem={notice ?? 'It has ended, or its owner has closed it.'} />
     )
+  if (friend.isWaiting) return <NextGame title={findGame(friend.game)?.title ?? 'The next game'} />
   return (
     <Visit
-      key={friend.access}
+      key={`${friend.access} ${friend.sessionId}`}
+      ending={friend.ending}
       title={`With ${friend.name}`}
-      getPass={async () => await send('pass', { owner: friend.handle })}
+      getPass={async () => await send('pass', { owner: friend.handle, ...(await deviceTraits()) })}
     >
       {friend.request === 'declined' && <p role="status">The answer was: not now.</p>}
       <AskButton friend={friend} />
@@ -38,24 +47,74 @@ export function FriendVisit({ friend }: { friend: FriendView | undefined }): VNo
 }
 
 export function GuestVisit({ secret }: { secret: string }): VNode {
-  return <Visit title="You are a guest" getPass={async () => await send('guest-pass', { secret })} />
+  const { view, isOver } = useGuestView(secret)
+  return (
+    <Visit
+      title={`You are ${view?.name ?? 'a guest'}`}
+      ending={isOver ? undefined : view?.ending}
+      getPass={async () => await send('guest-pass', { secret, tab: tabId(), ...(await deviceTraits()) })}
+    />
+  )
 }
 
-function Visit({ title, getPass, children }: Parent & { title: string; getPass: () => Promise<Pass> }): VNode {
+/** The history keeps it over a reload, also where storage is switched off. */
+function tabId(): string {
+  if (typeof history.state !== 'string') history.replaceState(crypto.getRandomValues(new Uint32Array(4)).join('-'), '')
+  return String(history.state)
+}
+
+/** What a group sees between two games. */
+export function NextGame({ title }: { title: string }): VNode {
+  return (
+    <Gate title={title}>
+      <p role="status">Keep this page open. You join as soon as the game is ready.</p>
+      <Link class="button" href="./">
+        Leave
+      </Link>
+    </Gate>
+  )
+}
+
+interface VisitProps extends Parent {
+  /** Of its menu. */
+  title: string
+  mode?: 'gamepad'
+  ending: Ending | undefined
+  getPass: () => Promise<Pass>
+}
+
+export function Visit({ title, mode, ending, getPass, children }: VisitProps): VNode {
   const [isMenuOpen, setMenuOpen] = useState(false)
+  const page = useRef<RoomPage>(null)
+  const nowMs = useNowMs()
+  const showControls = (): void => {
+    setMenuOpen(false)
+    page.current?.open('controls')
+  }
   return (
     <>
-      <Stream getPass={getPass} isPaused={isMenuOpen} onMenu={() => setMenuOpen(true)} />
+      <Stream
+        getPass={getPass}
+        page={page}
+        mode={mode}
+        question={ending && { ...endingText(ending, nowMs), answers: [] }}
+        isPaused={isMenuOpen}
+        onMenu={() => setMenuOpen(true)}
+      />
       {isMenuOpen && (
         <Dialog title={title} onClose={() => setMenuOpen(false)}>
           <Button first kind="primary" onClick={() => setMenuOpen(false)}>
             Back to the game
           </Button>
           {children}
-          <QualityButton />
-          <Link class="button" href="./">
-            Leave
-          </Link>
+          <div class="actions even">
+            <Button onClick={showControls}>Controls</Button>
+            {mode === undefined && <QualityButton />}
+            {mode === undefined && <KeyboardPicker />}
+            <Link class="button" href="./">
+              Leave
+            </Link>
+          </div>
         </Dialog>
       )}
     </>

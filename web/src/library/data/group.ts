@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who is with the owner of a session, and how they are named. Pure.
+
+import type { SessionView, VisitorView } from '@nestri/protocol/library'
+
+/** A portal of an earlier release names no guest. */
+export function nameOf({ name, guestName }: VisitorView): string {
+  return name ?? guestName ?? 'Guest link'
+}
+
+/** Those who can follow into another game: phones, and friends who play along. */
+export function groupOf({ visitors }: SessionView): VisitorView[] {
+  return visitors.filter(({ role, name, phone }) => role === 'player' && (name ?? phone) !== undefined)
+}
+
+export function phonesOf({ visitors }: SessionView): VisitorView[] {
+  return visitors.filter(({ phone }) => phone !== undefined)
+}
+
+/** Whether this device only shows the game. Without phones it plays, so that a game is never left without a player. */
+export function isScreenOnly(session: SessionView, device: string | undefined): boolean {
+  return session.screen?.isOnly === true && session.screen.device === device && phonesOf(session).length > 0
+}
