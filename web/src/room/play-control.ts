@@ -27,8 +27,6 @@ import { TextBox } from './ui/text-box.ts'
 import type { MouseMode } from './ui/toolbar.ts'
 import type { TouchMode } from './input/touch-gestures.ts'
 
-export { physicalGamepads } from './input/gamepads.ts'
-
 export interface PlayControlOptions extends SeatOptions {
   stage: HTMLElement
   video: () => HTMLVideoElement | undefined

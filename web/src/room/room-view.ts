@@ -252,7 +252,7 @@ export class RoomView {
 
   #makeToolbar(): Toolbar {
     const { visit, sound, control } = this.#options
-    return new Toolbar(this.#players.badge, {
+    return new Toolbar(this.#players.ownButton, {
       onSession: visit?.onMenu,
       onMute: () => sound.toggle(),
       onVolume: (volume) => sound.setVolume(volume),

@@ -11,7 +11,7 @@ type Row = Roster['rows'][number]
 const COLOURS = 4
 
 export class PlayersView {
-  readonly badge: HTMLElement
+  readonly ownButton: HTMLElement
   readonly large: HTMLElement = el('p', { class: 'player-large', attributes: { 'aria-hidden': 'true' } })
   readonly #list: HTMLElement = el('div', { class: 'player-list' })
   readonly dialog: HTMLDialogElement = sheet('Players', this.#list)
@@ -20,14 +20,17 @@ export class PlayersView {
 
   constructor(onOpen: () => void, onSwap: (seat: number, player: number) => void) {
     this.#onSwap = onSwap
-    this.badge = button('', onOpen, { class: 'button small player-badge', attributes: { 'aria-haspopup': 'dialog' } })
+    this.ownButton = button('', onOpen, {
+      class: 'button small player-badge',
+      attributes: { 'aria-haspopup': 'dialog' },
+    })
   }
 
   show(roster: Roster, hasSeat: boolean, isScreen: boolean): void {
-    this.badge.hidden = !hasSeat
-    setText(this.badge, isScreen ? 'Screen' : playersText(roster.own))
+    this.ownButton.hidden = !hasSeat
+    setText(this.ownButton, isScreen ? 'Screen' : playersText(roster.own))
     setText(this.large, numbers(roster.own))
-    for (const element of [this.badge, this.large]) element.dataset['colour'] = colourOf(roster.own)
+    for (const element of [this.ownButton, this.large]) element.dataset['colour'] = colourOf(roster.own)
     const focused = [...this.#list.querySelectorAll('button')].findIndex((one) => one === document.activeElement)
     this.#showList(this.dialog.open ? roster : undefined)
     this.#list.querySelectorAll('button')[focused]?.focus({ preventScroll: true })
