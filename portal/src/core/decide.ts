@@ -43,7 +43,8 @@ function endOf({ accounts, play }: State, owner: Person, session: Session, facts
   // A running game goes on while its file is being edited, or has gone.
   const needsGame = game !== undefined || session.startedAt === undefined
   if (needsGame && !maySee(accounts, owner, game)) return { reason: 'removed' }
-  const ofRoom = roomEnd(session, facts)
+  // A change of game still needs this session's group.
+  const ofRoom = facts.isWithdrawing(session.room) ? undefined : roomEnd(session, facts)
   if (ofRoom !== undefined) return ofRoom
   if (leftMs(accounts.limits, owner, session, nowMs) <= 0) return { reason: 'time' }
   if (nowMs >= untouchedAtMs(session, facts)) return { reason: 'untouched' }

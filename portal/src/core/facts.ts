@@ -28,6 +28,8 @@ export interface Facts {
   codecOf: (room: string) => string | undefined
   /** Whether the store may still list a session, so that its room could yet be created. */
   isWishStored: (room: string) => boolean
+  /** Whether a change that ends this session is being stored. Its room may end before that change counts. */
+  isWithdrawing: (room: string) => boolean
   /** Logged and counted once the change counts. */
   report: (event: SessionEvent) => void
 }

@@ -71,6 +71,16 @@ test('a screen takes no number, and the phone that a smaller game has no seat fo
   assert.deepEqual(waiting(), [])
 })
 
+test('the group follows although the last room ends before the change of game is confirmed', async () => {
+  const world = await withGroup([FRIEND])
+  world.beforeWrite = () => {
+    world.beforeWrite = () => undefined
+    world.rooms.set(current(world).room, { step: 'ended', reason: 'quit' })
+    void world.tick(60)
+  }
+  assert.deepEqual(await changeGame(world), [0, 1])
+})
+
 test('a phone that has gone home is not player 1 of the next game', async () => {
   const world = await withGroup(['a', 'b'].map(phone), true)
   await seat(world, 'a', 'b')

@@ -62,6 +62,8 @@ export class Library extends EventEmitter<Events> {
   /** Changes that the store lacks. They are applied again if somebody replaces the document meanwhile. */
   readonly #unsaved: Record<Part, Change<unknown>[]> = { accounts: [], play: [] }
   readonly #saving = new Map<Part, Promise<void>>()
+  /** The rooms that the running `update` closes. */
+  #withdrawing: Play['closing'] = []
   #state = EMPTY
   #isLoaded = false
   #last: Promise<unknown> = Promise.resolve()
@@ -111,6 +113,7 @@ export class Library extends EventEmitter<Events> {
       isPaused: (room) => this.pauses.get(room),
       playerOf: (room, id) => this.reports.get(room)?.players.get(id),
       codecOf: (room) => this.reports.get(room)?.codec,
+      isWithdrawing: (room) => this.#withdrawing.some((closing) => closing.room === room),
       isWishStored: (room) =>
         this.#documents.play.possibleValues.some((play) => (play as Play).sessions.some((wish) => wish.room === room)),
     }
@@ -121,7 +124,7 @@ export class Library extends EventEmitter<Events> {
    * @throws {NestriError} what `change` throws, ERR_PORTAL_STORAGE or ERR_PORTAL_DOCUMENT
    */
   async update<T>(change: Change<T>): Promise<T> {
-    const run = async (): Promise<T> => await this.#storeAndCommit(change)
+    const run = async (): Promise<T> => await this.#storeAndCommit(change).finally(() => (this.#withdrawing = []))
     const committed = this.#last.then(run, run)
     this.#last = committed
     const result = await committed
@@ -186,6 +189,7 @@ export class Library extends EventEmitter<Events> {
     for (;;) {
       const draft = this.#draft(change)
       for (const part of PARTS) assertFits(draft, part)
+      this.#withdrawing = draft.after.play.closing
       // A change of the sessions touches the accounts only to count minutes, and these can follow later.
       const part = changedParts(draft).at(-1)
       if (part === undefined) this.#commit(draft.after, draft.events)
