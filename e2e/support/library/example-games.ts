@@ -39,7 +39,8 @@ const BLOBS = {
   red: { start: 0.7, wall: 0.9, way: 1 },
 } as const
 
-async function blobStandsAt(page: Page, colour: keyof typeof BLOBS, place: 'start' | 'wall'): Promise<boolean> {
+/** Whether the page's video shows that blob there. */
+export async function blobStandsAt(page: Page, colour: keyof typeof BLOBS, place: 'start' | 'wall'): Promise<boolean> {
   return await shows(page, colour, [BLOBS[colour][place], 0.75, 0.1, 0.08])
 }
 

@@ -23,6 +23,7 @@ import {
   until,
   urlOf,
 } from './pages.ts'
+import { inspectOnPhones } from './phones.ts'
 import { viewJourney } from './view-journey.ts'
 
 const SAVED = 'cat .local/share/chocolate-doom/savegames/*/doomsav0.dsg 2>/dev/null | head -c 24 | tr -cd A-Z'
@@ -193,22 +194,22 @@ export function longJourneys(scene: Scene): void {
     await click(kim, 'Guest link to watch')
     await using guest = await openDevice(site.browser, await kim.getByLabel('Link', { exact: true }).inputValue())
     await showsGame(guest)
-    await click(kim, 'Done', 'Remove Guest link', 'Back to the game')
+    await click(kim, 'Done', /^Remove \w+ \w+$/, 'Back to the game')
     await sees(guest, 'guest link was withdrawn')
     await click(lee, 'Watch')
     await showsGame(lee)
     await lee.mouse.move(400, 50)
     await click(lee, 'Session', 'Ask to play along')
-    await inspect(lee, 'visit-menu')
+    await inspectOnPhones(lee, 'visit-menu')
     await sees(kim, 'Lee asks to play along')
-    await inspect(kim, 'request')
+    await inspectOnPhones(kim, 'request')
     await tap(kim, ...PAD.menu)
     await inspect(kim, 'session-menu')
     await padClick(kim, 'Let them play')
     await lee.locator('.room[data-role="player"]').waitFor()
     await showsGame(lee)
     await lee
-      .getByText(/You are player 2|You play/)
+      .getByText(/player 2/i)
       .first()
       .waitFor({ state: 'attached' })
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import type { Command, CommandBody, CommandResult } from '@nestri/protocol/library'
 import { waitFor } from '@nestri/runtime'
 import axe from 'axe-core'
-import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
+import type { Browser, BrowserContextOptions, Locator, Page, ViewportSize } from 'playwright-core'
 import { inboundStats, logPage } from '../browser.ts'
 import { LONG, ROOT } from '../config.ts'
 import { plugInGamepad, pressGamepad } from '../gamepad.ts'
@@ -156,10 +156,10 @@ export async function padReaches(page: Page, size: () => Promise<string>): Promi
 }
 
 /** Checks the screen against WCAG 2.2 AA. The long run does so in three sizes, and keeps screenshots in build/screenshots. */
-export async function inspect(page: Page, name: string): Promise<void> {
+export async function inspect(page: Page, name: string, sizes?: Record<string, ViewportSize>): Promise<void> {
   const own = page.viewportSize() ?? SCREENS.desktop
   if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source)
-  for (const [kind, size] of Object.entries(LONG ? SCREENS : { own })) {
+  for (const [kind, size] of Object.entries(sizes ?? (LONG ? SCREENS : { own }))) {
     await page.setViewportSize(size)
     // Colours in the middle of a transition have any contrast.
     await page.waitForFunction(() => !document.getAnimations().some((one) => one instanceof CSSTransition))
@@ -173,6 +173,9 @@ export async function inspect(page: Page, name: string): Promise<void> {
       )
       return [
         ...overflow,
+        ...[...document.querySelectorAll('dialog[open]')]
+          .filter((one) => one.scrollWidth > one.clientWidth || one.getBoundingClientRect().bottom > innerHeight)
+          .map(() => 'a dialog does not fit the screen'),
         ...bare.map(() => 'a panel has lost its style'),
         ...violations.flatMap(({ id, nodes }) =>
           nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`),

@@ -127,7 +127,7 @@ export function savesJourney(open: (games: readonly TestGame[]) => Promise<Site>
     await padClick(ada, 'Cancel')
     await padClick(ada, /^Go back: Before you played Kart/)
     await padClick(ada, 'Cancel')
-    await click(ada, /left out$/)
+    await click(ada, 'Details')
     await sees(ada, '~/.cache: a cache')
     await inspect(ada, 'saves-left-out')
     await padClick(ada, 'Done')
