@@ -42,7 +42,7 @@ export function ChangeGameButton({ session, game }: { session: SessionView; game
                 Play together
               </Button>
             )}
-            <Button kind="danger" onClick={() => change(false)}>
+            <Button {...(group.length === 0 && { kind: 'danger' })} onClick={() => change(false)}>
               {group.length > 0 ? 'Play alone' : 'Play'}
             </Button>
           </div>

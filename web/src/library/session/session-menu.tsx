@@ -33,6 +33,7 @@ export function SessionMenu({ session, onOpen, onClose }: MenuProps): VNode {
       <Button first kind="primary" onClick={onClose}>
         Back to the game
       </Button>
+      <VisitorRows visitors={session.visitors.filter(({ asks }) => asks)} />
       <div class="actions even">
         <Link class="button" href="./">
           Library
@@ -40,8 +41,8 @@ export function SessionMenu({ session, onOpen, onClose }: MenuProps): VNode {
         <EndButton />
         <Button onClick={() => onOpen('controls')}>Controls</Button>
         <Button onClick={() => onOpen('players')}>Players</Button>
-        <Button onClick={() => onOpen('phones')}>Phones as gamepads</Button>
         <QualityButton />
+        <Button onClick={() => onOpen('phones')}>Phones as gamepads</Button>
         <KeyboardPicker />
       </div>
       <p>
@@ -49,7 +50,7 @@ export function SessionMenu({ session, onOpen, onClose }: MenuProps): VNode {
         {leavingText(session)} You can continue on any device.
       </p>
       <Switch label="Friends can watch" value={session.isOpen} onChange={(isOpen) => act('open', { isOpen })} />
-      <VisitorRows visitors={session.visitors} />
+      <VisitorRows visitors={session.visitors.filter(({ asks }) => !asks)} />
       {groupOf(session).some(({ lacksCodec }) => lacksCodec) && <RestartButton session={session} />}
       {store.state?.me.playsOnly === false && (
         <div class="actions even">
