@@ -100,7 +100,7 @@ describe('a relay with tokens', () => {
       assert.deepEqual(await refusal(relay.url, '/signal', []), {
         code: 'ERR_HELLO_TIMEOUT',
         final: false,
-        close: 1008,
+        close: 1013,
       })
     })
 

@@ -192,7 +192,10 @@ export class EdgeSession {
         id,
         room.access.watch(room.name, viewer, (error) => this.#onRevoked(id, error)),
       )
+      const kept = room.seatOf(id)
       room.join(viewer, seatClaim(claim, room.createdUnixMs))
+      // A connection that replaces a live one changes no seat, so the room does not report it.
+      if (kept !== undefined && isCurrent()) viewer.seatChanged(room.seatOf(id))
     } catch (error) {
       if (!(error instanceof NestriError)) throw error
       viewer.end(error)

@@ -138,7 +138,7 @@ export class MessageSocket<S extends GenericSchema, Out extends Message> {
     if (this.#greeted) return
     // A phone that wakes under load may be this slow once, so it should dial again.
     const error = new NestriError('ERR_HELLO_TIMEOUT', { seconds: HELLO_TIMEOUT_MS / 1_000 })
-    this.refuse(error, { final: false, closeCode: CLOSE.refused })
+    this.refuse(error, { final: false, closeCode: CLOSE.tryAgain })
   }
 
   #beat(): void {
