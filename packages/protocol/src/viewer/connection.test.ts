@@ -166,3 +166,10 @@ test('what the relay says of a proxy in the way stays while the page goes on dia
   const joined: Connection = { kind: 'joined', attempt: 0, sinceMs: 0 }
   assert.equal(nextConnection(joined, { type: 'explained', refusal: because }).next, joined)
 })
+
+test('a slow hello is tried again, also if a released relay calls it final', () => {
+  for (const final of [false, true]) {
+    const { state } = run(firstDial(true), { type: 'error', refusal: refusal('ERR_HELLO_TIMEOUT'), final }, closed(0))
+    assert.equal(state.kind, 'dialing')
+  }
+})
