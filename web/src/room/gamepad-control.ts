@@ -77,7 +77,9 @@ export class GamepadControl {
   /** Whether the gamepad on the screen is wanted; undefined if this page cannot have one. */
   get wantsTouch(): boolean | undefined {
     const { isTouchDevice, visit, hasKeys } = this.#options
-    if (!isTouchDevice() || this.hasPhysical || visit?.mode === 'screen') return undefined
+    // A TV's remote is a coarse pointer too.
+    if (!isTouchDevice() || navigator.maxTouchPoints === 0 || this.hasPhysical || visit?.mode === 'screen')
+      return undefined
     if (visit?.mode === 'gamepad') return true
     const preference = remembered(TOUCH_GAMEPAD_KEY)
     if (preference !== undefined) return preference === 'shown'

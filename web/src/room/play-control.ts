@@ -71,7 +71,7 @@ export class PlayControl {
   readonly #grip: HTMLElement = el('button', {
     class: 'grip',
     attributes: { type: 'button', title: 'Menu', 'aria-label': 'Show or hide the controls' },
-    onClick: () => this.#showBars(this.#options.page.dataset['bars'] !== 'true'),
+    onClick: () => (this.#hasBars ? this.play() : this.#showBars(true)),
   })
   readonly #fingers: MediaQueryList = matchMedia('(pointer: coarse)')
   #mouseMode: MouseMode = remembered(MOUSE_MODE_KEY) === 'free' ? 'free' : 'captured'
@@ -184,7 +184,8 @@ export class PlayControl {
     if (permission === 'no') this.#stop()
     if (permission === 'paused') this.sender.releaseAll()
     const { hasKeys } = this.#options
-    const isWanted = performance.now() < this.#requestedUntilMs || (this.isTouchDevice && !this.engaged)
+    const isWanted =
+      performance.now() < this.#requestedUntilMs || (this.isTouchDevice && !this.engaged && !this.#hasBars)
     if (permission === 'yes' && !hasKeys()) this.#stop()
     if (permission === 'yes' && hasKeys() && isWanted) this.#engage()
     this.#grip.hidden = this.mouseMode === 'captured'
@@ -303,6 +304,10 @@ export class PlayControl {
     this.#showBars(false)
     if (this.mouseMode === 'captured') void this.#lock()
     else if (!this.isTouchDevice) this.#explain('The handle at the top shows the menu. Ctrl+Alt+Q stops playing.')
+  }
+
+  get #hasBars(): boolean {
+    return this.#options.page.dataset['bars'] === 'true'
   }
 
   #showBars(shown: boolean): void {

@@ -124,9 +124,7 @@ export class RoomMenu {
     const isPlayer = this.#options.role() === 'player'
     const { seated } = this.#options.plays()
     if (this.#microphone.isOn && !seated) this.#microphone.stop()
-    const hasVideo = this.#options.video() !== undefined
     this.#menu.show({
-      hasVideo,
       hasTouchGamepad: seated && this.#options.control().gamepads.wantsTouch === true,
       // A spectator passes on its own link.
       invites:
@@ -135,7 +133,7 @@ export class RoomMenu {
       quality: seated && this.#options.isFirst() ? this.#quality : undefined,
       clipboard: this.clipboard.isShared,
       hasText: this.clipboard.waiting !== undefined,
-      microphone: seated && hasVideo && this.#shares?.microphone === true ? this.#microphone.isOn : undefined,
+      microphone: seated && this.#shares?.microphone === true ? this.#microphone.isOn : undefined,
       microphoneObstacle: Microphone.obstacle,
       touchMode: isPlaying(this.#options.plays()) ? this.#options.control().touchMode : undefined,
     })

@@ -325,7 +325,7 @@ export class RoomPage {
       control: () => this.#control,
       role: () => this.#seats.role,
       plays: () => ({ seated: this.#permission() === 'yes', keys: this.#seats.offer.hasKeys }),
-      isFirst: () => this.#seats.offer.mine === 0 && !this.#isGamepad,
+      isFirst: () => this.#seats.offer.mine === 0,
       video: () => this.#player.element,
       send: (message) => this.#send(message),
       onNote: (text) => this.#view.toast.show(text),

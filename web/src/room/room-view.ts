@@ -25,6 +25,7 @@ import type { Question, RoomDialog, Visit } from './visit.ts'
 
 /** The button that closed a dialog should be up before the game reads the gamepad again. */
 const RESUME_MS = 200
+const SHOWN_MESSAGES = '.ask:not([hidden]), .notes > :not(:empty)'
 
 export interface RoomViewOptions {
   visit: Visit | undefined
@@ -122,6 +123,7 @@ export class RoomView {
     this.#showPlayers(state.plays)
     this.#showControls(state.plays && screen.cover === 'none' && released === undefined)
     this.#showQuestion([this.question, this.#answerHint()])
+    this.#players.large.hidden = screen.cover !== 'none' || frame.page.querySelector(SHOWN_MESSAGES) !== null
     frame.show({
       state: screen.kind,
       cover: screen.cover,
@@ -177,6 +179,7 @@ export class RoomView {
     const input = {
       system: visit?.system,
       keyboard: control.gamepads.keyboardUse,
+      isPlayerOne: (seats.roster.own[0] ?? 0) === 0,
       hasKeys: seats.offer.hasKeys,
       isTouchDevice: control.isTouchDevice,
       hasGamepad: control.gamepads.hasPhysical,
@@ -260,6 +263,10 @@ export class RoomView {
       onMouseSpeed: (speed) => (control.mouseSpeed = speed),
       onText: () => this.#toggle('text'),
       onTouchGamepad: () => {
+        if (visit?.mode === 'gamepad') {
+          control.gamepads.touch.setArranging(true)
+          return control.play()
+        }
         const isBehindPanel = control.gamepads.wantsTouch === true && this.#panel() !== 'pad'
         this.#toggle('none')
         if (!isBehindPanel) control.gamepads.toggleTouch()

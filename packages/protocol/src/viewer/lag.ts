@@ -122,7 +122,7 @@ function networkLoss(now: Medians): Lag | undefined {
 
 function roundTrip(now: Medians): Lag | undefined {
   if (!above(now.rttMs, LAG_LIMITS.rttMs)) return undefined
-  return lag('rtt', `The relay is far away: ${round(now.rttMs)} ms there and back. A nearer relay or no VPN helps.`)
+  return lag('rtt', `The server is far away: ${round(now.rttMs)} ms there and back. A nearer server or no VPN helps.`)
 }
 
 function inputBacklog(now: Medians): Lag | undefined {
@@ -189,7 +189,7 @@ function loweredBitrate(now: Medians, history: readonly LagStats[]): Lag | undef
   if (best === undefined || target === undefined || target >= best * LAG_LIMITS.bitrateShare) return undefined
   return lag(
     'bitrate',
-    `The relay lowered the picture's bitrate to ${round(target / 1000, 1)} Mbit/s to fit the player's link.`,
+    `The server lowered the picture's bitrate to ${round(target / 1000, 1)} Mbit/s to fit the player's link.`,
   )
 }
 

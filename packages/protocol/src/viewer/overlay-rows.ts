@@ -89,7 +89,7 @@ export function overlayRows(sample: OverlayStats): OverlayRow[] {
     ),
     ...(encoder?.renderer === undefined ? [] : [row('Drawn by', drawnBy(encoder.renderer), copiesNote(encoder))]),
     bitrateRow(sample),
-    row('Round trip', ms(sample.rttMs), `To the relay and back, over ${sample.protocol ?? 'an unknown protocol'}`),
+    row('Round trip', ms(sample.rttMs), `To the server and back, over ${sample.protocol ?? 'an unknown protocol'}`),
     row('Loss', percent(sample.lossPercent), 'Lost packets; most are sent again'),
     row('Jitter buffer', ms(sample.jitterBufferMs), `Packets vary by ${ms(sample.jitterMs)}`),
     row('Decode', ms(sample.decodeMs), 'Mean time per frame'),
@@ -109,7 +109,7 @@ export function clockNote(sample: OverlayStats): string {
   if (clock === undefined) return 'Capture to screen, if the clocks of both machines agree'
   if (clock.aheadMs === 0) return `Capture to screen; the clocks agree to ± ${ms(clock.uncertaintyMs)}`
   const side = clock.aheadMs < 0 ? 'behind' : 'ahead of'
-  return `Capture to screen; this clock is ${ms(Math.abs(clock.aheadMs))} ${side} the relay's, ± ${ms(clock.uncertaintyMs)}`
+  return `Capture to screen; this clock is ${ms(Math.abs(clock.aheadMs))} ${side} the server's, ± ${ms(clock.uncertaintyMs)}`
 }
 
 function renditionRows({ rendition = 'first' }: OverlayStats): OverlayRow[] {

@@ -70,8 +70,7 @@ export class StatsOverlay {
       'div',
       { class: 'stats-row' },
       el('dt', { text: label }),
-      el('dd', {}, spark?.element, value),
-      reason,
+      el('dd', {}, spark?.element, value, reason),
     )
     this.#list.append(element)
     const row = { element, value, reason, spark }

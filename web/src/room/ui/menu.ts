@@ -36,7 +36,6 @@ export interface MenuState {
   microphoneObstacle: string | undefined
   /** Undefined on devices without fingers. */
   touchMode: TouchMode | undefined
-  hasVideo: boolean
   hasTouchGamepad: boolean
 }
 
@@ -62,7 +61,6 @@ export class Menu {
   readonly #text: HTMLButtonElement
   readonly #microphone: Switch
   readonly #trackpad: Switch
-  readonly #screenshot: HTMLButtonElement
   readonly #arrange: HTMLButtonElement
 
   constructor(name: string, maxNameChars: number, handlers: MenuHandlers) {
@@ -89,7 +87,6 @@ export class Menu {
     this.#trackpad = new Switch('Use the screen as a trackpad', (on) =>
       handlers.onTouchMode(on ? 'trackpad' : 'direct'),
     )
-    this.#screenshot = button('Save a screenshot', () => handlers.onScreenshot())
     this.#arrange = button('Arrange the gamepad', () => handlers.onArrange())
     this.element = el(
       'section',
@@ -101,7 +98,7 @@ export class Menu {
       this.#code,
       this.#viewers.element,
       this.#arrange,
-      this.#screenshot,
+      button('Save a screenshot', () => handlers.onScreenshot()),
       this.#clipboard.element,
       this.#text,
       this.#microphone.element,
@@ -134,7 +131,6 @@ export class Menu {
   show(state: MenuState): void {
     this.#player.hidden = !state.invites.includes('player')
     this.#spectator.hidden = !state.invites.includes('spectator')
-    this.#screenshot.hidden = !state.hasVideo
     this.#arrange.hidden = !state.hasTouchGamepad
     this.#viewers.show(state.viewers)
     this.#quality.parentElement?.toggleAttribute('hidden', state.quality === undefined)

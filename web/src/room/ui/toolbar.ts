@@ -128,7 +128,7 @@ export class Toolbar {
     this.top.dataset['live'] = String(state.live)
     label(this.#mute, state.muted ? 'muted' : 'sound', state.muted ? 'Unmute' : 'Mute', state.muted)
     this.#volume.value = String(state.muted ? 0 : state.volume)
-    for (const element of [this.#mute, this.#stats]) element.hidden = !state.hasMedia
+    for (const element of [this.#mute, this.#stats, this.#menu]) element.hidden = !state.hasMedia
     // Phones have buttons for it, and an iPhone ignores a page's volume.
     this.#volume.hidden = !state.hasMedia || state.isTouchDevice
     this.#showTools(state)
@@ -159,14 +159,14 @@ export class Toolbar {
     this.#mouse.hidden = state.mouseMode === undefined || !state.hasMedia
     if (state.mouseMode === 'free') label(this.#mouse, 'pointer', named('Mouse: free for desktop programs', 'M'), false)
     else label(this.#mouse, 'target', named('Mouse: captured for games', 'M'), true)
-    this.#touchGamepad.hidden = !state.plays || state.touchGamepad === undefined || !state.hasMedia
-    label(this.#touchGamepad, 'pad', 'Gamepad on the screen', state.touchGamepad === true)
+    this.#touchGamepad.hidden = !state.plays || state.touchGamepad === undefined
+    if (state.hasMedia) label(this.#touchGamepad, 'pad', 'Gamepad on the screen', state.touchGamepad === true)
+    else label(this.#touchGamepad, 'pad', 'Arrange the gamepad', false)
     this.#text.hidden = state.text === undefined
     label(this.#text, 'keyboard', named('Type or paste text', 'T'), state.text === true)
     this.#help.hidden = !state.plays
     label(this.#help, 'help', named('Show controls', 'C'), false)
     label(this.#stats, 'chart', named('Statistics', 'S'), state.stats)
-    this.#menu.hidden = !state.hasMedia && state.touchGamepad !== true
     label(this.#menu, 'more', 'More', state.menu)
     this.#fullscreen.hidden = state.fullscreen === undefined
     if (state.fullscreen === true) label(this.#fullscreen, 'shrink', named('Leave full screen', 'F'), true)

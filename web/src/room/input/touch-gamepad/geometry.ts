@@ -43,6 +43,8 @@ export type SizeName = keyof typeof SIZES
 const GAP = 0.2
 const MAIN = 3
 const SECOND = 2.5
+/** Leaves half of the width between the thumbs, for the video and for messages. */
+const WIDTH_WITH_VIDEO = 13.5
 const PILL = { height: 0.8, shoulder: 1.15, middle: 1.35 }
 /** Thumbs miss, so a button reaches this far beyond its edge. */
 const REACH = 0.3
@@ -65,8 +67,7 @@ export function place(gamepad: SystemGamepad, areaPx: Size, size: SizeName, spar
   const topRow = labelled(gamepad.leftTop).length > 0 ? PILL.height + GAP : 0
   const lowRow = hasSticks ? SECOND : PILL.height
   const needed = { width: hasSticks ? 8.8 : 6.8, height: topRow + MAIN + lowRow + 3 * GAP }
-  // Beside the video, messages need room between the two halves.
-  const fitPx = Math.min(areaPx.width / (sparesVideo ? 12.5 : needed.width), areaPx.height / needed.height)
+  const fitPx = Math.min(areaPx.width / (sparesVideo ? WIDTH_WITH_VIDEO : needed.width), areaPx.height / needed.height)
   const unitPx = Math.min(SIZES[size].maxPx, fitPx * SIZES[size].share)
   const area = { width: areaPx.width / unitPx, height: areaPx.height / unitPx }
   const air = Math.min(0.6, (area.height - needed.height) / 4)
