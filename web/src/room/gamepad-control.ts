@@ -126,6 +126,8 @@ export class GamepadControl {
       this.#options.sender.releaseAll()
       this.#isKeyboardGamepad = isGamepad
     }
+    // A game misses the press that plugs a gamepad in. Outside a library, an unused one would take the first place.
+    if (isGamepad && this.#options.visit !== undefined) this.#keyboard.plugIn()
     if (permission !== 'yes') this.all.forget()
     this.touch.setShown(permission !== 'no' && this.wantsTouch === true)
     this.all.start()

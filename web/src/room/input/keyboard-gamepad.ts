@@ -58,10 +58,14 @@ export class KeyboardGamepad {
     this.#output = output
   }
 
+  plugIn(): void {
+    this.#output.connected = true
+  }
+
   /** False if the key is not one of the gamepad's. The first press plugs the gamepad in. */
   press(code: string): boolean {
     if (![...Object.values(GAMEPAD_KEYS), ...STICK_KEYS.flat()].includes(code)) return false
-    this.#output.connected = true
+    this.plugIn()
     this.#down.add(code)
     this.#update()
     return true
