@@ -5,6 +5,7 @@ import { NestriError } from '@nestri/protocol'
 import type { TokenClaims } from '@nestri/protocol'
 import type { CommandBody, KeyboardLayout, Pass } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
+import { deviceId } from './devices.ts'
 import type { Caller } from './devices.ts'
 import type { Session, State, Visitor } from './documents.ts'
 import type { Facts } from './facts.ts'
@@ -15,7 +16,7 @@ import { devicePassId, guestName, guestOf, join, keepVisitors } from './visitors
 export type Admission = Pick<Pass, 'title' | 'system'> & Omit<Extract<TokenClaims, { use: 'pass' }>, 'use' | 'exp'>
 
 /**
- * Admits a signed-in person. An owner's device that was a phone stops being one.
+ * Admits a signed-in person. An owner's device that was a phone becomes the screen, and plays there.
  * @throws {NestriError} ERR_NO_SESSION
  */
 export function admitMember(
@@ -36,7 +37,10 @@ export function admitMember(
     if (codecs !== undefined && codecs.join() !== visitor.codecs?.join()) visitor.codecs = codecs
     return { ...placeOf(session, visitor, facts), ...identity(visitor.id), role: visitor.role }
   }
-  keepVisitors(session, (visitor) => !isOwnPhone(visitor, device))
+  if (session.visitors.some((visitor) => isOwnPhone(visitor, device))) {
+    keepVisitors(session, (visitor) => !isOwnPhone(visitor, device))
+    session.screen = { device: deviceId(device), isOnly: false }
+  }
   return {
     ...placeOf(session, session, facts),
     ...identity(session.pass),

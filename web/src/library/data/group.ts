@@ -17,7 +17,12 @@ export function phonesOf({ visitors }: SessionView): VisitorView[] {
   return visitors.filter(({ phone }) => phone !== undefined)
 }
 
-/** Whether this device only shows the game. Without phones it plays, so that a game is never left without a player. */
-export function isScreenOnly(session: SessionView, device: string | undefined): boolean {
-  return session.screen?.isOnly === true && session.screen.device === device && phonesOf(session).length > 0
+/**
+ * Whether this device only shows the game. Without phones it plays, so that a game is never left without a player.
+ * Undefined if another device has taken over: a change would reconnect this one, and take the game back.
+ */
+export function isScreenOnly(session: SessionView, device: string | undefined): boolean | undefined {
+  const { screen, shownOn = device } = session
+  if (screen === undefined || screen.device !== device || shownOn !== device) return undefined
+  return screen.isOnly && phonesOf(session).length > 0
 }

@@ -60,6 +60,8 @@ function Running({ session }: { session: SessionView }): VNode {
   const [hasVideo, setHasVideo] = useState(false)
   const [dialog, setDialog] = useState<'menu' | 'phones'>()
   const page = useRef<RoomPage>(null)
+  const isScreen = useRef(false)
+  isScreen.current = isScreenOnly(session, store.state?.me.device) ?? isScreen.current
   const isStarting = !hasVideo && session.step !== 'ready'
   // This page does not see the others' input. The portal does, and announces the end.
   const hasCompany = session.visitors.some(({ role, isHere }) => role === 'player' && isHere)
@@ -78,7 +80,7 @@ function Running({ session }: { session: SessionView }): VNode {
         <Stream
           getPass={async () => await send('pass', await deviceTraits())}
           page={page}
-          mode={isScreenOnly(session, store.state?.me.device) ? 'screen' : undefined}
+          mode={isScreen.current ? 'screen' : undefined}
           question={dialog === 'menu' ? undefined : questionOf(session, nowMs)}
           isPaused={dialog !== undefined || isAsked}
           isCovered={isStarting}
