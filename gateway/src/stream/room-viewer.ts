@@ -141,6 +141,8 @@ export class RoomViewer implements Disposable {
 
 function sourceOf({ codec, isSurround }: NativeOffer, channels: number): Source {
   if (!Object.hasOwn(CODECS, codec))
-    throw new Refusal(`This game is sent as ${codec}, which Moonlight cannot decode. Play it in a browser.`)
+    throw new Refusal(
+      `This game is sent as ${codec}, which Moonlight cannot decode. Play it in a browser. If a browser has started it, you can also quit it and start it here.`,
+    )
   return { codec: codec as Source['codec'], isSurround, channels }
 }
