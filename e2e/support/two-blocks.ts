@@ -12,6 +12,7 @@ export type Blocks = Record<Block, { x: number; y: number }>
 /** More than the encoder blurs an edge. */
 const MOVED_PX = 3
 const STILL_MS = 250
+const STILL_FRAMES = 8
 const DEADLINE_MS = 20_000
 
 function assemble(...instructions: string[]): Buffer {
@@ -48,7 +49,9 @@ export function twoBlocksRom(): Buffer {
 function findBlocks(): Blocks | undefined {
   const [width, height] = [256, 240]
   const video = document.querySelector('video')
-  const context = Object.assign(document.createElement('canvas'), { width, height }).getContext('2d')
+  const context = Object.assign(document.createElement('canvas'), { width, height }).getContext('2d', {
+    willReadFrequently: true,
+  })
   if (video === null || video.readyState < 2 || context === null) return undefined
   context.drawImage(video, 0, 0, width, height)
   const { data } = context.getImageData(0, 0, width, height)
@@ -80,9 +83,17 @@ export function movedBetween(before: Blocks, after: Blocks): Block[] {
 
 /** Where the blocks are once both stand still. */
 export async function restingBlocks(screen: Page): Promise<Blocks> {
+  const frames = async (): Promise<number> =>
+    await screen.evaluate(() => document.querySelector('video')?.getVideoPlaybackQuality().totalVideoFrames ?? 0)
   const resting = async (): Promise<Blocks | undefined> => {
     const before = await blocksOf(screen)
+    const first = await frames()
     await screen.waitForTimeout(STILL_MS)
+    // On a busy machine, the video itself may have stood still.
+    await waitFor(async () => Math.abs((await frames()) - first) >= STILL_FRAMES, {
+      what: 'frames',
+      deadlineMs: DEADLINE_MS,
+    })
     const after = await blocksOf(screen)
     return movedBetween(before, after).length === 0 ? after : undefined
   }
