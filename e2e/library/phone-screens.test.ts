@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+// Walks through the screens of a game on a phone. Each is checked at three sizes, both ways up.
+
+import assert from 'node:assert/strict'
+import { afterEach, describe, test } from 'node:test'
+import type { Page } from 'playwright-core'
+import { openAs, PROFILES } from '../support/browser-profiles.ts'
+import { LONG, openBrowser, openRelay, openStreamer } from '../support/index.ts'
+import { click, command, control, sees, showsGame } from '../support/library/pages.ts'
+import { phoneScene } from '../support/library/phone-scene.ts'
+import { phoneProblems } from '../support/phone-layout.ts'
+import { thumbsOn } from '../support/touch-gamepad.ts'
+
+const { iPhone } = PROFILES
+const SMALL_SCREEN = { options: { viewport: { width: 320, height: 240 } }, lacks: [] }
+
+describe('on a phone, nothing overlaps or lies outside', { skip: !LONG && 'it runs in npm run verify:long' }, () => {
+  const scene = phoneScene()
+  const problems: string[] = []
+  afterEach(() => assert.deepEqual(problems.splice(0), []))
+
+  /** Presses the buttons, and checks the screen that follows. */
+  async function check(page: Page, name: string, ...buttons: (string | RegExp)[]): Promise<void> {
+    for (const button of buttons) await control(page, button).tap()
+    problems.push(...(await phoneProblems(page, name)))
+  }
+
+  test('in a ROM, with its panels and dialogs', async () => {
+    const page = await scene.play(iPhone, /Two Blocks/)
+    await check(page, 'rom')
+    await page.locator('.grip').dispatchEvent('click')
+    await check(page, 'rom-bars')
+    await check(page, 'rom-keys', 'Type or paste text')
+    await check(page, 'rom-function-keys', 'Fn')
+    await check(page, 'rom-statistics', 'Close', 'Statistics')
+    await check(page, 'rom-more', 'More')
+    await check(page, 'rom-arrange', 'Arrange the gamepad')
+    await check(page, 'rom-controls', 'Done', 'Show controls')
+    await check(page, 'rom-no-gamepad', 'Done', 'Gamepad on the screen')
+    await check(page, 'session', 'Session')
+    await check(page, 'session-quality', /^Quality/)
+    await page.keyboard.press('Escape')
+    await check(page, 'session-link', 'Guest link to play')
+    await page.keyboard.press('Escape')
+    await check(page, 'session-end', /^End/)
+    await page.keyboard.press('Escape')
+    await check(page, 'session-phones', 'Phones as gamepads')
+  })
+
+  test('in a game with a whole gamepad, and a friend', async () => {
+    const page = await scene.play(iPhone, /Name your/)
+    await check(page, 'game', 'Full screen')
+    await command(page, 'open', { isOpen: true })
+    const friend = await scene.signIn(iPhone, 'Maximiliane Musterfrau')
+    await click(friend, /^Watch/)
+    await showsGame(friend)
+    await check(friend, 'friend-watches')
+    await check(friend, 'friend-session', 'Session')
+    await click(friend, /^Ask/)
+    await sees(page, 'asks to play along')
+    await check(page, 'game-request')
+    await click(page, 'Let them play')
+    await control(friend, 'Player 2').waitFor()
+    await check(friend, 'friend-plays')
+    await check(page, 'game-players', 'Player 1')
+  })
+
+  test('as a gamepad for another screen', async () => {
+    const tv = await scene.play(SMALL_SCREEN, /Two Blocks/)
+    const phone = await scene.scan(iPhone, tv)
+    await control(phone, 'Start').waitFor()
+    await check(phone, 'gamepad')
+    await check(phone, 'gamepad-arrange', 'Arrange the gamepad')
+    const before = await control(phone, 'Up').boundingBox()
+    const thumbs = await thumbsOn(phone)
+    await thumbs.tilt('Up', 0, -0.4)
+    await thumbs.release()
+    await phone.reload()
+    await control(phone, 'Arrange the gamepad').tap()
+    assert.equal(
+      Math.round((before?.y ?? 0) - ((await control(phone, 'Up').boundingBox())?.y ?? 0)),
+      20,
+      'a drag is kept',
+    )
+    await check(phone, 'gamepad-session', 'Done', 'Session')
+  })
+
+  test('as a gamepad with sticks', async () => {
+    const tv = await scene.play(SMALL_SCREEN, /Name your/)
+    const phone = await scene.scan(iPhone, tv)
+    await control(phone, 'Start').waitFor()
+    await check(phone, 'gamepad-sticks')
+    await control(await scene.scan(iPhone, tv), 'Player 3').waitFor()
+    const late = await scene.scan(iPhone, tv)
+    await sees(late, 'All players are taken')
+    await check(late, 'gamepad-no-seat')
+  })
+
+  test('in a single room, and when something goes wrong', async () => {
+    await using relay = await openRelay()
+    await using browser = await openBrowser()
+    const link = await relay.link('demo', 'player')
+    const { page, errors } = await openAs(browser, iPhone, link)
+    await sees(page, 'is not running yet')
+    await check(page, 'room-waiting')
+    await using streamer = await openStreamer(relay, { room: 'demo', env: { RESOLUTION: '480x270' } })
+    await control(page, 'Play with sound').waitFor()
+    await check(page, 'room-preview')
+    await check(page, 'room-more', 'Play with sound', 'More')
+    await click(page, 'More')
+
+    const { page: other } = await openAs(browser, iPhone, await relay.link('demo', 'player'))
+    await click(other, 'Ask to play')
+    await check(other, 'room-asked')
+    await check(page, 'room-request')
+    await other.goto(`${relay.url}/?room=elsewhere#token=cut`)
+    await sees(other, 'This link is damaged')
+    await check(other, 'trouble-link')
+    const old = await openAs(browser, iPhone, 'about:blank')
+    // As an extension does that blocks WebRTC.
+    await old.page.addInitScript('window.RTCPeerConnection = function () { throw new Error("blocked") }')
+    await old.page.goto(link)
+    await sees(old.page, 'This browser cannot stream games')
+    await check(old.page, 'trouble-webrtc')
+
+    await streamer.child.stop()
+    await sees(page, 'The game was interrupted')
+    await check(page, 'trouble-interrupted')
+    await relay[Symbol.asyncDispose]()
+    await control(page, 'Try now').waitFor()
+    await check(page, 'trouble-connection')
+    assert.deepEqual([...errors, ...old.errors], [])
+  })
+})
