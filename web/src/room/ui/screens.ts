@@ -209,7 +209,8 @@ function interruptedScreen(input: ScreenInput): Screen {
     cover: 'veil',
     title: 'The game was interrupted',
     text: 'You keep your place. The game goes on here by itself as soon as the room is back.',
-    hint: causeText(input.roomState?.outlook?.cause)?.text ?? reasonOf(input),
+    hint: causeText(input.roomState?.outlook?.cause)?.text ?? '',
+    details: reasonOf(input),
     actions: [ROOMS],
   })
 }
