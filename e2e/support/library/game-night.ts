@@ -51,8 +51,8 @@ export async function gameNight(t: TestContext, site: Site, tv: Page): Promise<v
   await changeToCartridge(night)
   t.diagnostic(`a removed phone's block rests after ${(await removeOne(night)).toFixed()} ms`)
   await ownPhone(night)
-  await command(tv, 'end', {})
   await sees(two.page, 'no longer a gamepad')
+  await command(tv, 'end', {})
   assert.deepEqual([...one.errors, ...two.errors], [])
 }
 
@@ -158,4 +158,11 @@ async function ownPhone({ site, tv }: Night): Promise<void> {
   await click(own.page, 'Sign in', 'Use as gamepad')
   await isPlayer(own.page, 2)
   assert.deepEqual(await moves(tv, own), ['green'])
+  // Continue on the last phone moves the video there, and the TV does not take it back.
+  await inMenu(tv)
+  await remove(tv, 'Player 1')
+  await click(own.page, 'Session', 'Leave', 'Continue')
+  await showsGame(own.page)
+  await until('a TV without the game', async () => (await tv.locator('.room[data-state="playing"]').count()) === 0)
+  await showsGame(own.page)
 }
