@@ -211,7 +211,7 @@ test('a player that drops off keeps its seat and gets it back with its token; th
   await back.playing()
   assert.equal((await back.message('welcome')).viewer, viewer)
   const seats = await back.message('seats')
-  assert.deepEqual(seats.seats, [{ seat: 0, holder: viewer, connected: true, keys: true }])
+  assert.deepEqual(seats.seats, [{ seat: 0, holder: viewer, connected: true, keys: true, player: 0 }])
 })
 
 test('after kill -9 of the relay runner and viewers come back, the seat to whom it belonged', async () => {
@@ -233,7 +233,7 @@ test('after kill -9 of the relay runner and viewers come back, the seat to whom 
   using back = new TestViewer({ url, room: 'demo', resume })
   await back.playing()
   const { seats } = await back.message('seats', (message) => message.seats[0]?.holder === viewer)
-  assert.deepEqual(seats, [{ seat: 0, holder: viewer, connected: true, keys: true }])
+  assert.deepEqual(seats, [{ seat: 0, holder: viewer, connected: true, keys: true, player: 0 }])
   await second.message('input-stream')
   await back.input('input', KEY)
   await waitFor(() => second.inputs.some((input) => input.viewer === viewer), { what: 'input', deadlineMs: 3_000 })
