@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "gamepad_players.h"
 
-#include "input/pointer_trail.h"
-
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
@@ -56,7 +54,8 @@ void GamepadPlayers::onState(const GamepadOwner& owner, uint32_t seq, const game
     return;
   const auto found = std::ranges::find(gamepads_, owner, &Gamepad::owner);
   Gamepad& gamepad = found == gamepads_.end() ? gamepads_.emplace_back(Gamepad{.owner = owner}) : *found;
-  if (gamepad.presence == Presence::gone && gamepad.seq && !isOlder(*gamepad.seq, seq))
+  // Numbers wrap around (RFC 1982).
+  if (gamepad.presence == Presence::gone && gamepad.seq && static_cast<int32_t>(seq - *gamepad.seq) <= 0)
     gamepad.hasNewClient = true;
   gamepad.presence = Presence::awake;
   gamepad.seq = seq;

@@ -4,7 +4,7 @@
 
 import { CommandError } from '@nestri/native'
 import { NestriError } from '@nestri/protocol'
-import type { Environment, StreamStats } from '@nestri/protocol'
+import type { StreamStats } from '@nestri/protocol'
 import { messageOf, withDeadline } from '@nestri/runtime'
 import type { NativeAddon, NativeEvent, NativeSession, ProbeOptions } from '../addon/addon.ts'
 import { chooseEncoder, copiesOf, liveBitrateOf } from '../pipeline/choose.ts'
@@ -12,6 +12,7 @@ import type { Candidate, Registry } from '../pipeline/choose.ts'
 import { describeAudio, describeEncoder, describeProbe, describeSession } from '../pipeline/describe.ts'
 import type { VideoSettings } from '../pipeline/settings.ts'
 import { setX11Layout } from '../system/keyboard-layout.ts'
+import { displayEnv } from './config.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
@@ -40,7 +41,6 @@ const RESTART_MS = 8_000
 export class GstreamerBackend implements EncoderBackend {
   readonly #addon: NativeAddon
   readonly #events: BackendEvents
-  readonly #env: Environment
   readonly #registry: Registry
   readonly #loopbacks: Loopbacks
   readonly #warnings = new Warnings()
@@ -48,8 +48,7 @@ export class GstreamerBackend implements EncoderBackend {
   #starting = false
   #ended = false
 
-  constructor(addon: NativeAddon, events: BackendEvents, env: Environment) {
-    this.#env = env
+  constructor(addon: NativeAddon, events: BackendEvents) {
     this.#addon = addon
     this.#events = events
     this.#registry = (element) => addon.inspectElement(element)
@@ -223,7 +222,7 @@ export class GstreamerBackend implements EncoderBackend {
     if (input?.kind === 'x11') {
       // A display that is not the room's own is somebody's desktop.
       if (!input.focuses) return
-      const isSet = await setX11Layout(layout, { ...this.#env, DISPLAY: input.display })
+      const isSet = await setX11Layout(layout, displayEnv(input.display))
       if (!isSet)
         this.#events.emit({ type: 'log', level: 'warn', message: `setxkbmap could not set the layout ${layout}` })
     }

@@ -41,7 +41,7 @@ function endTrial(result: unknown): never {
 function openBackend(events: BackendEvents): EncoderBackend {
   if (values.backend === 'stub') return openStubBackend('')
   try {
-    return new GstreamerBackend(loadAddon(values.addon), events, process.env)
+    return new GstreamerBackend(loadAddon(values.addon), events)
   } catch (error) {
     return openStubBackend(messageOf(error))
   }
