@@ -104,7 +104,7 @@ export async function restingBlocks(screen: Page): Promise<Blocks> {
 export async function blocksMovedBy(
   screen: Page,
   hold: (isDown: boolean) => unknown,
-  withinMs = DEADLINE_MS,
+  withinMs: number = DEADLINE_MS,
 ): Promise<Block[]> {
   const before = await restingBlocks(screen)
   const endMs = performance.now() + withinMs
