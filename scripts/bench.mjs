@@ -21,6 +21,7 @@ const BUILDS = {
   lines: MEDIA,
   moonlight: [...MEDIA, 'window', 'gateway'],
   portal: MEDIA,
+  phones: MEDIA,
   saves: [],
   scan: MEDIA,
   collection: ['go-modules', 'api-server'],

@@ -151,6 +151,20 @@ times a second. The browser joins only after the CPU time was measured.`,
     plots: [],
   },
   {
+    bench: 'phones',
+    title: 'A phone as a gamepad',
+    command: 'npm run bench:phones',
+    about: `Two pages in Chromium play one session of a library over loopback: the owner with video, and a phone that joined by the QR
+code. They press a gamepad's button in turns.`,
+    rows: {
+      'press-to-game': 'From pressing the button to a program in the room reading it.',
+      'added delay': 'The phone’s median minus the watching player’s.',
+      received:
+        'What the phone receives over WebRTC, WebSocket and HTTP while its stick moves 60 times a second, with estimated IP headers.',
+    },
+    plots: [],
+  },
+  {
     bench: 'sandbox',
     title: 'The sandbox',
     command: 'npm run bench:sandbox',
