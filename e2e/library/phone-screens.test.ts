@@ -96,6 +96,16 @@ describe('on a phone, nothing overlaps or lies outside', { skip: !LONG && 'it ru
     await check(late, 'gamepad-no-seat')
   })
 
+  test('in a window of that size with a mouse', async () => {
+    const page = await scene.play({ options: { viewport: { width: 375, height: 550 } }, lacks: [] }, /Name your/)
+    await page.keyboard.press('Control+Alt+KeyQ')
+    await click(page, 'More')
+    await page.locator('.note:not(:empty)').waitFor({ state: 'detached' })
+    await check(page, 'mouse-more')
+    await click(page, 'More')
+    await check(page, 'mouse-free')
+  })
+
   test('in a single room, and when something goes wrong', async () => {
     await using relay = await openRelay()
     await using browser = await openBrowser()

@@ -77,6 +77,7 @@ async function contentProblems(): Promise<string[]> {
   const rules = { 'label-content-name-mismatch': { enabled: true } }
   const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({ runOnly, rules })
   const titles = [...document.querySelectorAll<HTMLElement>('[title]')].map(({ title }) => title)
-  const jargon = [document.body.innerText, ...titles].join('\n').match(/.*(relay|ERR_|spec\.|Ctrl\+).*/g) ?? []
+  const words = navigator.maxTouchPoints > 0 ? /.*(relay|ERR_|spec\.|Ctrl\+).*/g : /.*(relay|ERR_|spec\.).*/g
+  const jargon = [document.body.innerText, ...titles].join('\n').match(words) ?? []
   return [...jargon, ...violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 120)}`))]
 }
