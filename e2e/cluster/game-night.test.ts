@@ -12,7 +12,7 @@ import { LIBRARY_NAMESPACE, openClusterSite } from '../support/library/cluster.t
 import { CARTRIDGE, gameNight } from '../support/library/game-night.ts'
 import { sees, signIn, until } from '../support/library/pages.ts'
 import { collectionObjects } from '../support/library/rom-play.ts'
-import { twoBlocksRom } from '../support/two-blocks.ts'
+import { twoBlocksRom } from '../support/library/two-blocks.ts'
 
 const VOLUME = 'e2e-game-night'
 const SHARE = `/var/lib/nestri-volumes/${VOLUME}`

@@ -10,7 +10,7 @@ import { CARTRIDGE } from '../support/library/game-night.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import { click, command, inspect, pressPlay, sees, showsGame, signIn, until, urlOf } from '../support/library/pages.ts'
 import { inMenu, isPlayer } from '../support/library/phones.ts'
-import { blocksMovedBy } from '../support/two-blocks.ts'
+import { blocksMovedBy } from '../support/library/two-blocks.ts'
 
 const TILE = new RegExp(`^${CARTRIDGE}`)
 

@@ -11,7 +11,7 @@ import { plugInGamepad, pressGamepad, tiltGamepad } from '../support/gamepad.ts'
 import { click, command, control, PAD, showsGame, tap, until } from '../support/library/pages.ts'
 import { LAPTOP, phoneScene } from '../support/library/phone-scene.ts'
 import { thumbsOn } from '../support/touch-gamepad.ts'
-import { blocksMovedBy, blocksOf, restingBlocks } from '../support/two-blocks.ts'
+import { blocksMovedBy, blocksOf, restingBlocks } from '../support/library/two-blocks.ts'
 
 const long = { skip: !LONG && 'it runs in npm run verify:long' }
 

@@ -9,7 +9,7 @@ import { sceneOf } from '../support/library/first-journeys.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import { addCartridge, assertMoves, holdBy, startCartridge } from '../support/library/two-players.ts'
 import type { PageDevice, Person } from '../support/library/two-players.ts'
-import { movedBetween, restingBlocks } from '../support/two-blocks.ts'
+import { movedBetween, restingBlocks } from '../support/library/two-blocks.ts'
 
 describe('an owner and a friend', () => {
   const scene = sceneOf(async () => await openMachineSite({ games: [], prepare: addCartridge }))

@@ -5,6 +5,7 @@
 import data from '@mdn/browser-compat-data' with { type: 'json' }
 import type { BrowserName, Identifier } from '@mdn/browser-compat-data'
 import { parseSync, Visitor } from 'vite'
+import type { ESTree } from 'vite'
 import { BROWSERS } from './browsers.ts'
 
 type Features = Map<string, Identifier[]>
@@ -57,8 +58,8 @@ function scriptFeatures(): Features {
 export function unsupportedInScripts(scripts: readonly string[]): string[] {
   const features = scriptFeatures()
   const [used, own, memberNames] = [new Set<string>(), new Set<string>(), new Set<object>()]
-  const define = ({ key }: { key: { type: string; name?: string } }): void => {
-    own.add(`.${key.name}`)
+  const define = ({ key }: { key: ESTree.PropertyKey }): void => {
+    if (key.type === 'Identifier') own.add(`.${key.name}`)
     memberNames.add(key)
   }
   const visitor = new Visitor({

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { putFile } from '../cluster/rom-volume.ts'
 import { installPackages } from '../real-games.ts'
-import { twoBlocksRom } from '../two-blocks.ts'
+import { twoBlocksRom } from './two-blocks.ts'
 import { CARTRIDGE } from './game-night.ts'
 import { command, until } from './pages.ts'
 

@@ -8,8 +8,8 @@ import type { Browser, Page } from 'playwright-core'
 import { openAs, PROFILES } from '../browser-profiles.ts'
 import { plugInGamepad, pressGamepad } from '../gamepad.ts'
 import { thumbsOn } from '../touch-gamepad.ts'
-import { blocksMovedBy, blocksOf, twoBlocksRom } from '../two-blocks.ts'
-import type { Block } from '../two-blocks.ts'
+import { blocksMovedBy, blocksOf, twoBlocksRom } from './two-blocks.ts'
+import type { Block } from './two-blocks.ts'
 import { click, command, control, newFriend, PAD, pressPlay, showsGame, until, urlOf } from './pages.ts'
 
 export const PAGE_KINDS = ['keyboard', 'gamepad', 'touch'] as const
