@@ -18,5 +18,6 @@ export function layoutParts(name: string): LayoutParts {
 /** Sets the layout of the display in `env`. False if the layout is unknown or the display does not answer. */
 export async function setX11Layout(name: string, env: Readonly<Record<string, string>>): Promise<boolean> {
   const { layout, variant } = layoutParts(name)
-  return (await outputOf('setxkbmap', ['-layout', layout, '-variant', variant], env)) !== undefined
+  // Without -rules, it reads the file that a property of the display names, which a game can set.
+  return (await outputOf('setxkbmap', ['-rules', 'evdev', '-layout', layout, '-variant', variant], env)) !== undefined
 }
