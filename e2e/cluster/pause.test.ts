@@ -64,6 +64,7 @@ step("the last release's runner image plays the same game file", async () => {
   await kubectl.run(['patch', 'ng', 'freedoom', ...HERE, '--type=merge', '-p', patch])
   await pressPlay(host, 'Freedoom')
   await drawsGame(host)
+  await reacts(host, { press: { key: 'ArrowLeft' }, back: 'never', times: 1, share: 0.05 }, 30_000)
   assert.ok(image && (await kubectl.run(['get', 'pods', ...HERE, '-o', 'yaml'])).includes(image))
   await end()
 })
