@@ -20,6 +20,7 @@ const FILES = {
   'games/Kart/away': '-> HOME/private',
   'private/start.sh': SCRIPT,
   'Downloads/Lone.exe': EXE,
+  'Downloads/Boom/usr/games/boom': ELF,
 }
 
 async function add(host: Collection, path: string, args = '', id?: string) {
@@ -45,6 +46,7 @@ test('a game gets its own folder, and a program among other files only itself', 
     ['games/Kart/start.sh', 'Kart', `HOME/games/Kart ${LAYER}`],
     ['games/Süd & West/bin/x64/GAME.EXE', 'Süd & West', `HOME/games/Süd & West ${LAYER}`],
     ['games/Moon_Cave-x86_64.AppImage', 'Moon Cave', 'HOME/games/Moon_Cave-x86_64.AppImage (read-only)'],
+    ['Downloads/Boom/usr/games/boom', 'Boom', `HOME/Downloads/Boom ${LAYER}`],
     ['Downloads/Lone.exe', 'Lone', 'HOME/Downloads/Lone.exe (read-only)'],
   ] as const) {
     await add(host, path, `${host.home}/private/key.txt`)

@@ -68,6 +68,8 @@ function folderOf({ path, kind }: ProgramRecord, { gameFolders, personal }: Prog
   const mayGet = (folder: string): boolean => !isCommon(folder) && gameFolders.some((one) => isInside(one, folder))
   let folder = dirname(path)
   if (!mayGet(folder) || (kind === 'app-image' && gameFolders.includes(folder))) return undefined
+  const unpackedPackage = /^(.+)\/usr\/(bin|games)$/.exec(folder)?.[1]
+  if (unpackedPackage !== undefined && mayGet(unpackedPackage)) return unpackedPackage
   while (BINARY_FOLDER.test(basename(folder)) && mayGet(dirname(folder))) folder = dirname(folder)
   return folder
 }

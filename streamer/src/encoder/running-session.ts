@@ -22,7 +22,6 @@ export interface Running {
   startFaults: Fault[] | undefined
   candidate: Candidate
   video: VideoSettings
-  input: SessionRequest['input']
   connected: boolean
   stall: StallState
   faults: FaultState
@@ -44,7 +43,7 @@ export interface Running {
 /** The state of a session that was opened, but not yet started. */
 export function openRunning(
   { session, candidate, timer }: Pick<Running, 'session' | 'candidate' | 'timer'>,
-  { video, input, sharesClipboard, microphone }: SessionRequest,
+  { video, sharesClipboard, microphone }: SessionRequest,
   emit: BackendEvents['emit'],
 ): Running {
   const shares = { clipboard: sharesClipboard, microphone: microphone !== null }
@@ -55,7 +54,6 @@ export function openRunning(
     startFaults: [],
     candidate,
     video,
-    input,
     connected: false,
     stall: startOfStalls(nowMs),
     faults: [],
