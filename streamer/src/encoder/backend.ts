@@ -32,7 +32,7 @@ export interface EncoderBackend extends AsyncDisposable {
   release: (viewer: string) => void
   setGamepadsOnly: (viewers: readonly string[]) => void
   setSeats: (players: CommandOf<'seats'>['players']) => void
-  setKeyboardLayout: (layout: string) => Promise<void>
+  setKeyboardLayout: (layout: string) => void
   restartEncoder: (overlap: boolean) => Promise<void>
   /** Figures of the last second. */
   stats: () => StreamStats

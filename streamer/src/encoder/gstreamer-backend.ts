@@ -11,8 +11,6 @@ import { chooseEncoder, copiesOf, liveBitrateOf } from '../pipeline/choose.ts'
 import type { Candidate, Registry } from '../pipeline/choose.ts'
 import { describeAudio, describeEncoder, describeProbe, describeSession } from '../pipeline/describe.ts'
 import type { VideoSettings } from '../pipeline/settings.ts'
-import { setX11Layout } from '../system/keyboard-layout.ts'
-import { displayEnv } from './config.ts'
 import { ENCODER_CONTRACT_VERSION } from './contract.ts'
 import type { Capabilities, ProbedEncoder, SessionRequest, Started } from './contract.ts'
 import { ENCODERS } from '../pipeline/encoders.ts'
@@ -217,16 +215,8 @@ export class GstreamerBackend implements EncoderBackend {
     this.#session().setSeats(players)
   }
 
-  async setKeyboardLayout(layout: string): Promise<void> {
-    const { input } = this.#running ?? notStarted()
-    if (input?.kind === 'x11') {
-      // A display that is not the room's own is somebody's desktop.
-      if (!input.focuses) return
-      const isSet = await setX11Layout(layout, displayEnv(input.display))
-      if (!isSet)
-        this.#events.emit({ type: 'log', level: 'warn', message: `setxkbmap could not set the layout ${layout}` })
-    }
-    this.#running?.session.setKeyboardLayout(layout)
+  setKeyboardLayout(layout: string): void {
+    this.#session().setKeyboardLayout(layout)
   }
 
   async restartEncoder(overlap: boolean): Promise<void> {

@@ -49,7 +49,7 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
     case 'seats':
       return backend.setSeats(command.players)
     case 'keyboard-layout':
-      return await backend.setKeyboardLayout(command.layout)
+      return backend.setKeyboardLayout(command.layout)
     case 'restart-encoder':
       return await backend.restartEncoder(command.overlap === true)
     case 'stats':

@@ -15,6 +15,7 @@ import { explainUnusedGpu, NO_NVIDIA_DRM } from '../gpu/unused-gpu.ts'
 import type { Cards } from '../gpu/unused-gpu.ts'
 import { desktopKinds } from './desktop/desktop.ts'
 import type { DesktopKind } from './desktop/desktop.ts'
+import { layoutSwitcher } from './desktop/keyboard-layout.ts'
 import { serviceEnv } from './environments.ts'
 import type { Offers } from './steps/step.ts'
 import { openWayland } from './desktop/wayland-client.ts'
@@ -108,4 +109,14 @@ export function drawingOf(chosen: ChosenDesktop, renderer: string, reason: strin
 function accessOf(renderNode: string): ReturnType<Cards['accessOf']> {
   if (canOpenDevice(renderNode)) return 'open'
   return existsSync(renderNode) ? 'denied' : 'missing'
+}
+
+/** Undefined on somebody's own desktop, and on Wayland, where the encoder's virtual keyboard brings the layout. */
+export function ownLayoutSwitcher(
+  settings: StreamSettings,
+  env: Readonly<Record<string, string>>,
+  log: Logger,
+): ((name: string) => Promise<void>) | undefined {
+  const isOwnX11 = existingDesktop(settings) === undefined && 'DISPLAY' in env && !('WAYLAND_DISPLAY' in env)
+  return isOwnX11 ? layoutSwitcher(env, log) : undefined
 }

@@ -35,7 +35,7 @@ import type { Launch } from './launcher/launcher.ts'
 import { roomRules } from './steps/plan.ts'
 import type { RoomParts, StepId } from './steps/plan.ts'
 import { makePrivateFolder } from './private-folder.ts'
-import { chooseDesktop, drawingOf, existingDesktop, givenOffers } from './room-desktop.ts'
+import { chooseDesktop, drawingOf, existingDesktop, givenOffers, ownLayoutSwitcher } from './room-desktop.ts'
 import type { ChosenDesktop, Drawing } from './room-desktop.ts'
 import type { StepChange, StepStatus } from './steps/step-change.ts'
 import { requirePrograms } from './steps/step.ts'
@@ -234,6 +234,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
         // What cannot be asked for is told before anything is started.
         sessionRequest(config.settings, config.machine)
         config.onAudience = (audience) => pauser?.setAudience(audience)
+        config.setDesktopLayout = ownLayoutSwitcher(settings, { ...serviceEnv(env, mark, 'desktop'), ...offers }, log)
         const ofRoom = { ...ofDesktop(screen, drawing, chosen.gpu), ...ofGame(options, mark, drawing) }
         return openStream({ ...config, ...gamepads.ofStream, ...ofRoom }, onStatus)
       },

@@ -28,6 +28,8 @@ export interface StreamerConfig {
   /** Adds `gameOverloaded` to each second's stats, for the room's own game. */
   withGameLoad?: (stats: StreamStats) => StreamStats
   onAudience?: (audience: Audience) => void
+  /** Gives the room's own X server a keyboard layout, before the encoder is told. Never rejects. */
+  setDesktopLayout?: ((name: string) => Promise<void>) | undefined
   /** Environment of the encoder process: ours without what it needs not know. */
   encoderEnv: Readonly<Record<string, string>>
 }

@@ -320,7 +320,11 @@ export class StreamHost implements AsyncDisposable {
 
   #command(body: CommandBody): void {
     const encoder = this.#encoder
-    encoder?.request(body).catch((error: unknown) => this.#onCommandFailed(encoder, body.type, error))
+    const send = (): void =>
+      void encoder?.request(body).catch((error: unknown) => this.#onCommandFailed(encoder, body.type, error))
+    const { setDesktopLayout } = this.#options.config
+    if (body.type === 'keyboard-layout' && setDesktopLayout !== undefined) void setDesktopLayout(body.layout).then(send)
+    else send()
   }
 
   #onCommandFailed(encoder: EncoderProcess, type: CommandBody['type'], error: unknown): void {

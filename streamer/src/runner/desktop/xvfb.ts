@@ -20,7 +20,7 @@ import {
 import { refreshHzOf } from './refresh-rate.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, Step } from '../steps/step.ts'
-import { setX11Layout } from '../../system/keyboard-layout.ts'
+import { setX11Layout } from './keyboard-layout.ts'
 import { largestSides } from '../../stream/player-follower.ts'
 import { WindowFitter } from './window-fitter.ts'
 import { startWindowManager } from './window-manager.ts'
