@@ -76,6 +76,16 @@ test('phones move up when the owner becomes the screen, and back', () => {
   assert.deepEqual(players(lineup), { tv: 0, one: 1 })
 })
 
+test('phones that have followed from another game also move up and back, in their order', () => {
+  const lineup = open(4, { two: { ...PHONE, player: 2 }, tv: { ...OWNER, player: 0 }, one: { ...PHONE, player: 1 } })
+  join(lineup, 'tv', SCREEN)
+  lineup.leave('two', 'closed', 0)
+  join(lineup, 'two', { ...PHONE, player: 2 })
+  assert.deepEqual(players(lineup), { tv: undefined, one: 0, two: 1 })
+  join(lineup, 'tv', OWNER)
+  assert.deepEqual(players(lineup), { tv: 0, one: 1, two: 2 })
+})
+
 test('a group keeps its order in the next game, as far as that has seats', () => {
   const people = { two: { ...PHONE, player: 1 }, tv: SCREEN, one: { ...PHONE, player: 0 } }
   const [duel, solo] = [open(undefined, people), open(undefined, people)]

@@ -143,14 +143,29 @@ export class Lineup {
     this.#owner = { ...before, viewer: id, isScreen }
     if (isScreen !== before.isScreen) {
       const count = this.#count ?? this.#seats.seats.length - Number(before.isScreen)
-      // Phones close the gap that the owner leaves, or make room again. Friends with their own screen stay who they are.
-      if (before.viewer !== undefined) for (const viewer of this.#seats.inputOnly) this.#renumber(viewer)
-      return this.#seatOwner(id, Math.min(MAX_SEATS, count + Number(isScreen)))
+      const seatCount = Math.min(MAX_SEATS, count + Number(isScreen))
+      return before.viewer === undefined ? this.#seatOwner(id, seatCount) : this.#switchScreen(id, seatCount)
     }
     const joined = joinSeats(this.#seats, id, claim, takesSeat)
     const mayDisplace = takesSeat && !before.hasYielded && (claim?.seat ?? 0) === 0
     if (mayDisplace && seatOf(joined, id) !== 0) this.#seatOwner(id)
     else this.#use(joined)
+  }
+
+  /** Phones close the gap that the owner leaves, or make room again, in their order. Friends stay who they are. */
+  #switchScreen(owner: string, seatCount: number): void {
+    const rank = (viewer: string): number => this.#numbers.get(viewer) ?? Number.MAX_SAFE_INTEGER
+    const phones = this.#seats.inputOnly.toSorted((a, b) => rank(a) - rank(b))
+    for (const viewer of phones) {
+      this.#numbers.delete(viewer)
+      this.#forgetWishes(viewer)
+    }
+    this.#seatOwner(owner, seatCount)
+    // They have got the lowest free numbers, but in the order of their seats.
+    const seated = phones.filter((viewer) => this.#numbers.has(viewer))
+    const numbers = seated.map(rank).sort((a, b) => a - b)
+    for (const [at, viewer] of seated.entries()) this.#numbers.set(viewer, numbers[at] ?? at)
+    this.#use(this.#seats)
   }
 
   #seatOwner(viewer: string, seatCount = this.#seats.seats.length): void {
