@@ -155,6 +155,9 @@ export class Lineup {
   /** Phones close the gap that the owner leaves, or make room again, in their order. Friends stay who they are. */
   #switchScreen(owner: string, seatCount: number): void {
     const rank = (viewer: string): number => this.#numbers.get(viewer) ?? Number.MAX_SAFE_INTEGER
+    // A waiting phone may have got the owner's seat while that page reconnected. It is still the last.
+    const standIn = this.#seats.seats[0]?.holder ?? owner
+    if (this.#seats.inputOnly.includes(standIn)) this.#numbers.delete(standIn)
     const phones = this.#seats.inputOnly.toSorted((a, b) => rank(a) - rank(b))
     for (const viewer of phones) {
       this.#numbers.delete(viewer)
