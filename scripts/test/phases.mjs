@@ -126,7 +126,7 @@ export const phases = [
   {
     name: 'tidy',
     what: 'clang-tidy on the C++ files that are not exempt',
-    deadlineMs: 10 * MINUTE_MS,
+    deadlineMs: 20 * MINUTE_MS,
     builds: ['addon', 'window', 'gateway'],
     commands: [script('check-native-tidy.mjs')],
   },
