@@ -55,6 +55,8 @@ describe('input on the page', () => {
     await restingBlocks(page)
 
     await page.evaluate(plugInGamepad)
+    // Menus look for a new gamepad every 120 ms, and timers fire in order.
+    await page.evaluate('new Promise((resolve) => setTimeout(resolve, 150))')
     await tap(page, ...PAD.menu)
     await click(page, 'Back to the game')
     await tiltGamepad(page, 1, 1)
