@@ -4,6 +4,7 @@
 
 import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
+import { inboundStats } from '../browser.ts'
 
 export type Block = 'red' | 'green'
 /** The top left corner of each block, on a screen of 256x240. Blocks wrap around at the edges. */
@@ -83,8 +84,7 @@ export function movedBetween(before: Blocks, after: Blocks): Block[] {
 
 /** Where the blocks are once both stand still. */
 export async function restingBlocks(screen: Page): Promise<Blocks> {
-  const frames = async (): Promise<number> =>
-    await screen.evaluate(() => document.querySelector('video')?.getVideoPlaybackQuality().totalVideoFrames ?? 0)
+  const frames = async (): Promise<number> => (await inboundStats(screen))?.framesDecoded ?? 0
   const resting = async (): Promise<Blocks | undefined> => {
     const before = await blocksOf(screen)
     const first = await frames()
