@@ -55,9 +55,9 @@ describe('input on the page', () => {
     await restingBlocks(page)
 
     await page.evaluate(plugInGamepad)
-    // Menus look for a new gamepad every 120 ms, and timers fire in order.
-    await page.evaluate('new Promise((resolve) => setTimeout(resolve, 150))')
-    await tap(page, ...PAD.menu)
+    for (const button of PAD.menu) await pressGamepad(page, button, true)
+    await control(page, 'Back to the game').waitFor()
+    for (const button of PAD.menu) await pressGamepad(page, button, false)
     await click(page, 'Back to the game')
     await tiltGamepad(page, 1, 1)
     await redMoves(page, 0, 1)
