@@ -75,6 +75,8 @@ describe('the seat of a player', () => {
       assert.match((await again.locator('.seat-text').textContent()) ?? '', /^You play$/)
       await again.getByRole('link', { name: 'all rooms' }).click({ force: true })
       await isFree('the seat after a look at the other rooms')
+      // Chromium may never finish closing a context whose page is still navigating.
+      await again.getByRole('heading', { name: 'Pick a room and play' }).waitFor()
       await again.context().close()
       await page.context().close()
     }
