@@ -84,7 +84,8 @@ async function click(page: Page, place: readonly [number, number]): Promise<void
   await page.mouse.click(point.x, point.y)
 }
 
-async function happens(condition: () => Promise<boolean>, deadlineMs = REACTS_WITHIN_MS): Promise<boolean> {
+/** Whether the condition becomes true in time. */
+export async function happens(condition: () => Promise<boolean>, deadlineMs = REACTS_WITHIN_MS): Promise<boolean> {
   return await waitFor(condition, { what: 'it', deadlineMs }).catch((error: unknown) => {
     if (error instanceof DeadlineError) return false
     throw error
@@ -105,7 +106,7 @@ async function hold(
 }
 
 /** The picture goes on changing after a control is released, for as long as the stream's latency. */
-async function comesToRest(page: Page, area: Reaction['area'], share: number): Promise<boolean> {
+export async function comesToRest(page: Page, area: Reaction['area'], share: number): Promise<boolean> {
   const rests = async (): Promise<boolean> => {
     const before = await look(page, area)
     return !(await happens(async () => difference(before, await look(page, area)) > share / 2, RESTS_MS))

@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
-import { difference, look } from '../game-picture.ts'
+import { comesToRest, difference, happens, look } from '../game-picture.ts'
 import { holdUntil, press, pressUntil } from './controller.ts'
 import type { Controller } from './controller.ts'
 import { until } from './pages.ts'
@@ -18,14 +18,15 @@ const COLOURS = {
   blue: (r, g, b) => b > 120 && r < 70 && g < 70,
   yellow: (r, g, b) => r > 140 && g > 100 && b < 90,
   beige: (r, g, b) => r > 190 && g > 150 && b > 110 && r > b + 25,
+  white: (r, g, b) => r > 130 && g > 130 && b > 130,
 } satisfies Record<string, (r: number, g: number, b: number) => boolean>
 /** Less may be noise. */
 const VISIBLE_SHARE = 0.01
 
-async function shows(page: Page, colour: keyof typeof COLOURS, area: Area): Promise<boolean> {
+async function shows(page: Page, colour: keyof typeof COLOURS, area: Area, share = VISIBLE_SHARE): Promise<boolean> {
   const rgba = await look(page, area)
   const matches = rgba.filter((r, at) => at % 4 === 0 && COLOURS[colour](r, rgba[at + 1] ?? 0, rgba[at + 2] ?? 0))
-  return matches.length / (rgba.length / 4) > VISIBLE_SHARE
+  return matches.length / (rgba.length / 4) > share
 }
 
 /** Returns a check of whether the area has changed since this call. */
@@ -52,8 +53,22 @@ export async function moveBlob(player: Controller, colour: keyof typeof BLOBS): 
   await holdUntil(player, 'A', 'a jump', async () => !(await blobStandsAt(page, colour, 'wall')))
 }
 
+/** Chooses Start in Blobby's menu. It follows the highlight, because a slow machine loses or repeats presses. */
+export async function startMatch(page: Page, pressButton: (button: 'Down' | 'A') => Promise<void>): Promise<void> {
+  const menu: Area = [0.04, 0.5, 0.12, 0.45]
+  const isOnStart = async (): Promise<boolean> => {
+    const before = await look(page, menu)
+    await pressButton('Down')
+    await happens(async () => difference(before, await look(page, menu)) > VISIBLE_SHARE)
+    await comesToRest(page, menu, VISIBLE_SHARE)
+    return await shows(page, 'white', [0.04, 0.633, 0.12, 0.04], 0.09)
+  }
+  await until('the highlight on Start', isOnStart)
+  await pressButton('A')
+}
+
 async function playBlobby(player: Controller): Promise<void> {
-  await press(player, 'Down', 'Down', 'Down', 'A')
+  await startMatch(player.page, async (button) => await press(player, button))
   await moveBlob(player, 'blue')
   assert.ok(await blobStandsAt(player.page, 'red', 'start'), 'the other blob has not moved')
 }

@@ -3,13 +3,12 @@
 
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
-import { pause } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { openAs, PROFILES } from '../browser-profiles.ts'
 import { thumbsOn } from '../touch-gamepad.ts'
 import type { Thumbs } from '../touch-gamepad.ts'
 import { blocksMovedBy, blocksOf, movedBetween, restingBlocks } from './two-blocks.ts'
-import { blobStandsAt } from './example-games.ts'
+import { blobStandsAt, startMatch } from './example-games.ts'
 import { click, command, drawsGame, pressPlay, sees, showsGame, until, urlOf } from './pages.ts'
 import { inMenu, inspectOnPhones, isPlayer, reloadAndCount, scanScreen } from './phones.ts'
 import type { Site } from './site.ts'
@@ -84,10 +83,7 @@ async function onePhoneTooMany({ site, tv }: Night, link: string): Promise<void>
 
 async function playBlobby({ tv, one, two }: Night): Promise<void> {
   await drawsGame(tv)
-  for (const button of ['Down', 'Down', 'Down', 'A']) {
-    await one.thumbs.press(button)
-    await pause(300)
-  }
+  await startMatch(tv, one.thumbs.press)
   await until('the match', async () => await blobStandsAt(tv, 'blue', 'start'))
   await one.thumbs.hold('Left')
   await until('blue at its wall', async () => await blobStandsAt(tv, 'blue', 'wall'))
