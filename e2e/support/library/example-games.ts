@@ -55,13 +55,17 @@ export async function moveBlob(player: Controller, colour: keyof typeof BLOBS): 
 
 /** Chooses Start in Blobby's menu. It follows the highlight, because a slow machine loses or repeats presses. */
 export async function startMatch(page: Page, pressButton: (button: 'Down' | 'A') => Promise<void>): Promise<void> {
-  const menu: Area = [0.04, 0.5, 0.12, 0.45]
+  const hasMenuAt = async (left: number): Promise<number | false> =>
+    (await shows(page, 'white', [left, 0.5, 0.12, 0.04])) && left
+  // Debian 12's version has the menu on the right.
+  const left = await until('the menu', async () => (await hasMenuAt(0.04)) || (await hasMenuAt(0.54)))
+  const menu: Area = [left, 0.5, 0.12, 0.45]
   const isOnStart = async (): Promise<boolean> => {
     const before = await look(page, menu)
     await pressButton('Down')
     await happens(async () => difference(before, await look(page, menu)) > VISIBLE_SHARE)
     await comesToRest(page, menu, VISIBLE_SHARE)
-    return await shows(page, 'white', [0.04, 0.633, 0.12, 0.04], 0.09)
+    return await shows(page, 'white', [left, 0.633, 0.12, 0.04], 0.09)
   }
   await until('the highlight on Start', isOnStart)
   await pressButton('A')
