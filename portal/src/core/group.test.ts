@@ -89,6 +89,35 @@ test('a phone that has gone home is not player 1 of the next game', async () => 
   assert.deepEqual(await changeGame(world), [undefined, 1, 0])
 })
 
+test('a phone that stands in while the owner chooses the next game overtakes nobody', async () => {
+  const world = await withGroup(['a', 'b'].map(phone))
+  await seat(world, current(world).pass, 'a')
+  await seat(world, 'b', 'a')
+  assert.deepEqual(await changeGame(world), [0, 1, undefined])
+})
+
+test("the owner's phone keeps its number while it chooses the next game", async () => {
+  const own = { ...phone('o'), phone: { hash: 'o'.repeat(43), isOwn: true } }
+  const world = await withGroup([own, phone('a'), phone('b')], true)
+  await seat(world, 'o', 'a')
+  await seat(world, 'b', 'a')
+  assert.deepEqual(await changeGame(world), [undefined, 0, 1, undefined])
+})
+
+test('a phone that stood in during a reload overtakes nobody', async () => {
+  const world = await withGroup(['a', 'b', 'c'].map(phone), true)
+  for (const first of ['a', 'c', 'a']) await seat(world, first, 'b')
+  assert.deepEqual(await changeGame(world), [undefined, 0, 1, undefined])
+})
+
+test('a phone that has left and was replaced goes behind those that are there', async () => {
+  const world = await withGroup(['a', 'b', 'c'].map(phone), true)
+  await seat(world, 'a')
+  await seat(world, 'b')
+  world.library.passes.set(['b', 'c'])
+  assert.deepEqual(await changeGame(world), [undefined, undefined, 0, 1])
+})
+
 test('the next game gets a codec that the friends decode too', async () => {
   const world = await withGroup([{ ...FRIEND, codecs: ['vp8', 'av1'] }])
   await changeGame(world)

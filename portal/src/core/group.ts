@@ -12,11 +12,20 @@ const GONE_MS = 5 * MINUTE_MS
 const HEAD_START_MS = 30_000
 const LAST = Number.MAX_SAFE_INTEGER
 
-/** Notes the numbers that the relay has given. They outlast a seat, since the owner leaves to choose the next game. */
+/**
+ * Notes the numbers that the relay has given. A number outlasts its seat until somebody else gets it. The owner's
+ * outlasts that too, because a waiting phone stands in while the owner chooses the next game.
+ */
 export function followPlayers(session: Session, facts: Facts): void {
+  const playerOf = (member: Session | Visitor): number | undefined => facts.playerOf(session.room, passOf(member))
+  const unseated = playersOf(session).filter((member) => playerOf(member) === undefined)
   for (const member of [session, ...session.visitors]) {
-    const player = facts.playerOf(session.room, passOf(member))
-    if (player !== undefined) member.player = player
+    const player = playerOf(member)
+    if (player === undefined) continue
+    const replaced = unseated.filter((other) => other.player === player)
+    if (replaced.some((other) => mayBeChoosing(other, facts))) continue
+    member.player = player
+    for (const other of replaced) delete other.player
   }
 }
 
@@ -28,8 +37,10 @@ export function carryGroup(accounts: Accounts, before: Session, next: Session, f
   dropStaleVisitors(accounts, next, facts)
   if (before.screen !== undefined) next.screen = { ...before.screen }
   if (!isScreenOnly(next)) next.player = isScreenOnly(before) ? -1 : (before.player ?? -1)
-  const rank = (member: Session | Visitor): number =>
-    'id' in member && facts.nowMs - facts.passSeenMs(member.id) >= GONE_MS ? LAST : (member.player ?? LAST - 1)
+  const rank = (member: Session | Visitor): number => {
+    if ('id' in member && isGone(member, facts)) return LAST
+    return member.player ?? LAST - (facts.isPassConnected(passOf(member)) ? 2 : 1)
+  }
   const ordered = playersOf(next).sort((a, b) => rank(a) - rank(b))
   for (const [player, member] of ordered.entries()) member.player = player
   const common = next.codecs?.filter((codec) => next.visitors.every(({ codecs }) => codecs?.includes(codec) !== false))
@@ -50,6 +61,16 @@ export function mustWait(session: Session, visitor: Visitor, facts: Facts): bool
   if (readyAt === undefined) return true
   if (facts.isPassConnected(visitor.id) || hasNumber(visitor)) return false
   return facts.nowMs - readyAt < HEAD_START_MS && !playersOf(session).filter(hasNumber).every(isSeated)
+}
+
+function isGone({ id }: Visitor, facts: Facts): boolean {
+  return facts.nowMs - facts.passSeenMs(id) >= GONE_MS
+}
+
+/** Whether a member without a seat is one of the owner's devices, and may be in the library. */
+function mayBeChoosing(member: Session | Visitor, facts: Facts): boolean {
+  if (!('id' in member)) return true
+  return member.phone?.isOwn === true && !facts.isPassConnected(member.id) && !isGone(member, facts)
 }
 
 function isScreenOnly({ screen, visitors }: Session): boolean {
