@@ -86,6 +86,17 @@ test('phones that have followed from another game also move up and back, in thei
   assert.deepEqual(players(lineup), { tv: 0, one: 1, two: 2 })
 })
 
+test('in a full game the last player makes room for the screen, and a swap outlasts that', () => {
+  const lineup = open(2, { tv: SCREEN, one: PHONE, two: PHONE, three: PHONE })
+  lineup.act('tv', { type: 'seat-swap', seat: 2, player: 0 }, 0)
+  lineup.leave('tv', 'closed', 0)
+  join(lineup, 'tv', OWNER)
+  assert.deepEqual(players(lineup), { tv: 0, two: 1 })
+  lineup.leave('tv', 'closed', 0)
+  join(lineup, 'tv', SCREEN)
+  assert.deepEqual(players(lineup), { tv: undefined, two: 0, one: 1 })
+})
+
 test('a group keeps its order in the next game, as far as that has seats', () => {
   const people = { two: { ...PHONE, player: 1 }, tv: SCREEN, one: { ...PHONE, player: 0 } }
   const [duel, solo] = [open(undefined, people), open(undefined, people)]

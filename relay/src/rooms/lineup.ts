@@ -15,6 +15,7 @@ import {
   loseConnection,
   ownerOfKeys,
   resizeSeats,
+  seatLast,
   seatOf,
   seatStatusOf,
   takeFirstSeat,
@@ -155,6 +156,8 @@ export class Lineup {
   /** Phones close the gap that the owner leaves, or make room again, in their order. Friends stay who they are. */
   #switchScreen(owner: string, seatCount: number): void {
     const rank = (viewer: string): number => this.#numbers.get(viewer) ?? Number.MAX_SAFE_INTEGER
+    const [last] = [...this.#numbers.keys()].sort((a, b) => rank(b) - rank(a))
+    if (last !== undefined && seatCount < this.#seats.seats.length) this.#seats = seatLast(this.#seats, last)
     // A waiting phone may have got the owner's seat while that page reconnected. It is still the last.
     const standIn = this.#seats.seats[0]?.holder ?? owner
     if (this.#seats.inputOnly.includes(standIn)) this.#numbers.delete(standIn)

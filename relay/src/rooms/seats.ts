@@ -81,6 +81,13 @@ export function resizeSeats(state: Seats, count: number): Seats {
   return reseat({ ...state, seats, asks, left }, state.seats.slice(count))
 }
 
+/** If every seat is taken, moves a viewer to the last one, so that it has to wait when that seat goes. */
+export function seatLast(state: Seats, viewer: string): Seats {
+  const [own, last] = [seatOf(state, viewer), state.seats.length - 1]
+  if (own === undefined || state.seats.some(({ holder }) => holder === null)) return state
+  return { ...state, seats: state.seats.with(own, at(state, last)).with(last, at(state, own)) }
+}
+
 /** Puts a session's owner into the first seat. Whoever had it gets another one, or waits. */
 export function takeFirstSeat(state: Seats, viewer: string): Seats {
   const own = seatOf(state, viewer)
