@@ -83,6 +83,8 @@ async function onePhoneTooMany({ site, tv }: Night, link: string): Promise<void>
 
 async function playBlobby({ tv, one, two }: Night): Promise<void> {
   await drawsGame(tv)
+  // A thumb slips onto the logo.
+  await one.page.locator('.room .brand').tap({ force: true })
   await startMatch(tv, one.thumbs.press)
   await until('the match', async () => await blobStandsAt(tv, 'blue', 'start'))
   await one.thumbs.hold('Left')

@@ -129,6 +129,8 @@ export class Toolbar {
     label(this.#mute, state.muted ? 'muted' : 'sound', state.muted ? 'Unmute' : 'Mute', state.muted)
     this.#volume.value = String(state.muted ? 0 : state.volume)
     for (const element of [this.#mute, this.#stats, this.#menu]) element.hidden = !state.hasMedia
+    // On a gamepad the logo lies beside a shoulder button, and a slip of the thumb must not leave the game.
+    this.top.querySelector('.brand')?.toggleAttribute('inert', !state.hasMedia)
     // Phones have buttons for it, and an iPhone ignores a page's volume.
     this.#volume.hidden = !state.hasMedia || state.isTouchDevice
     this.#showTools(state)
