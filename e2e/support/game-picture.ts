@@ -85,7 +85,10 @@ async function click(page: Page, place: readonly [number, number]): Promise<void
 }
 
 /** Whether the condition becomes true in time. */
-export async function happens(condition: () => Promise<boolean>, deadlineMs = REACTS_WITHIN_MS): Promise<boolean> {
+export async function happens(
+  condition: () => Promise<boolean>,
+  deadlineMs: number = REACTS_WITHIN_MS,
+): Promise<boolean> {
   return await waitFor(condition, { what: 'it', deadlineMs }).catch((error: unknown) => {
     if (error instanceof DeadlineError) return false
     throw error
