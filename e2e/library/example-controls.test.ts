@@ -9,7 +9,7 @@ import type { Page } from 'playwright-core'
 import { LONG, ROOT } from '../support/index.ts'
 import { byGamepad, byTouch, PHONE } from '../support/library/controller.ts'
 import type { Controller } from '../support/library/controller.ts'
-import { EXAMPLE_GAMES, moveBlob } from '../support/library/example-games.ts'
+import { EXAMPLE_GAMES, moveBlob, showsFirstLevel } from '../support/library/example-games.ts'
 import { openMachineSite } from '../support/library/machine.ts'
 import type { MachineSite } from '../support/library/machine.ts'
 import {
@@ -84,9 +84,12 @@ describe('the examples', { skip: !LONG && 'npm run verify:long plays them' }, ()
 
   test('a tap on the touch stick chooses the menu item under it', async () => {
     await start(phone, 'LBreakoutHD')
-    // The last item, Quit.
-    await phone.page.getByLabel('Left stick').tap({ position: { x: 66, y: 86 } })
-    await until('the end of the game', async () => (await site.countRooms()) === 0, 20_000)
+    assert.equal(await showsFirstLevel(phone.page), false)
+    await until('the first level', async () => {
+      // New Game, and Start Original Levels.
+      for (const y of [107, 87]) await phone.page.getByLabel('Left stick').tap({ position: { x: 86, y } })
+      return await showsFirstLevel(phone.page)
+    })
   })
 
   test('two people each move their own blob', async () => {

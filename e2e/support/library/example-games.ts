@@ -101,9 +101,14 @@ async function playKobo(player: Controller, inHome: HomeCheck): Promise<void> {
   await until('the result', async () => await inHome('grep -q HISC .kobo-scores/A.*'), 10_000)
 }
 
+/** Whether the video shows the red bricks of LBreakoutHD's first level. */
+export async function showsFirstLevel(page: Page): Promise<boolean> {
+  return await shows(page, 'red', [0.1, 0.56, 0.2, 0.04])
+}
+
 async function playLBreakout(player: Controller, inHome: HomeCheck): Promise<void> {
   const { page } = player
-  await pressUntil(player, 'A', 'the first level', async () => await shows(page, 'red', [0.1, 0.56, 0.2, 0.04]))
+  await pressUntil(player, 'A', 'the first level', async () => await showsFirstLevel(page))
   await holdUntil(
     player,
     -1,
