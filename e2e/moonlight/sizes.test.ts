@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, afterEach, before, describe, test } from 'node:test'
-import { freePorts } from '@nestri/runtime'
+import { freePorts, waitFor } from '@nestri/runtime'
 import { inboundStats, LONG, MoonlightApp, ROOT } from '../support/index.ts'
 import { descendants } from '../support/launcher.ts'
 import { sceneOf } from '../support/library/first-journeys.ts'
@@ -39,6 +39,16 @@ describe("an app's video size", { skip: !LONG && 'it runs in npm run verify:long
       }),
   )
   let app: MoonlightApp
+  /** False at the limit of starts in a minute, which a fast machine reaches. */
+  const starts = async (title: string, mode: typeof HD) => {
+    try {
+      await app.launch(await appId(app, title), mode)
+      return true
+    } catch (error) {
+      if (String(error).includes('too many starts')) return false
+      throw error
+    }
+  }
   const shows = async (shape: number | undefined) => {
     const file = join(scene.site.home, 'frame.png')
     await plays(app)
@@ -78,7 +88,7 @@ describe("an app's video size", { skip: !LONG && 'it runs in npm run verify:long
       [FULL_HD, HD],
     ] as const) {
       test(`${title} starts at ${first.heightPixels}p and resumes at ${second.heightPixels}p, in its own shape`, async () => {
-        await app.launch(await appId(app, title), first)
+        await waitFor(async () => await starts(title, first), { what: 'a start', deadlineMs: 90_000, everyMs: 3_000 })
         await shows(shape)
         await app.stats()
         await app.resume({ ...second, resumesWithMode: false })
