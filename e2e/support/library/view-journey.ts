@@ -9,6 +9,11 @@ import { openBrowser, openListeningRoom, openRelay, openScreen, SMALL_WINDOW, st
 import { endAll, type Scene } from './first-journeys.ts'
 import { command, openDevice, PAD, padReaches, tap, until, urlOf } from './pages.ts'
 
+/** A room keeps the real chord from its programs, so the sticks' buttons are the window's Back and Start. */
+const MAPPING =
+  '030003f05e0400008e02000010010000,Sofa,a:b0,y:b3,leftshoulder:b4,rightshoulder:b5,back:b9,start:b10,dpdown:h0.4'
+const CHORD = [4, 5, 10, 11]
+
 export function viewJourney(scene: Scene): void {
   test('nestri view signs in by code, plays and returns to the list by gamepad alone, and stays signed in', async () => {
     const { site, host } = scene
@@ -20,7 +25,7 @@ export function viewJourney(scene: Scene): void {
     })
     await using browser = await openBrowser()
     const hand = await openDevice(browser, await relay.link('sofa', 'player'), { viewport: SMALL_WINDOW })
-    const env = { ...sofa.env, ...screen.env, XDG_DATA_HOME: screen.folder }
+    const env = { ...sofa.env, ...screen.env, XDG_DATA_HOME: screen.folder, SDL_GAMECONTROLLERCONFIG: MAPPING }
     await using view = startView([urlOf(host)], env)
     const code = (await view.says(/^Sign in with the code/)).slice(-9)
     await until(
@@ -35,13 +40,13 @@ export function viewJourney(scene: Scene): void {
       // Text on black has few colours.
       await until('the game in the window', async () => new Set(screen.line(200)).size > 60)
       await padReaches(hand, async () => await site.inHome('host', 'cat pad | wc -c'))
-      await tap(hand, ...PAD.menu)
+      await tap(hand, ...CHORD)
       await view.says(/^▶ +Continue Doom/)
     }
     await tap(hand, PAD.down)
     await tap(hand, PAD.a)
     await endAll(scene)
-    await tap(hand, ...PAD.menu)
+    await tap(hand, ...CHORD)
     assert.deepEqual(await view.child.exited, { code: 0, signal: null })
 
     assert.deepEqual(
