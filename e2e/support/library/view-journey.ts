@@ -11,7 +11,7 @@ import { command, openDevice, PAD, padReaches, tap, until, urlOf } from './pages
 
 /** A room keeps the real chord from its programs, so the sticks' buttons are the window's Back and Start. */
 const MAPPING =
-  '030003f05e0400008e02000010010000,Sofa,a:b0,y:b3,leftshoulder:b4,rightshoulder:b5,back:b9,start:b10,dpdown:h0.4'
+  '030003f05e0400008e02000010010000,Sofa,a:b0,y:b3,leftshoulder:b4,rightshoulder:b5,back:b9,start:b10,dpdown:h0.4,'
 const CHORD = [4, 5, 10, 11]
 
 export function viewJourney(scene: Scene): void {
@@ -44,6 +44,7 @@ export function viewJourney(scene: Scene): void {
       await view.says(/^▶ +Continue Doom/)
     }
     await tap(hand, PAD.down)
+    await view.says(/"text":"down"/)
     await tap(hand, PAD.a)
     await endAll(scene)
     await tap(hand, ...CHORD)
