@@ -366,7 +366,7 @@ function anyGestures(count: number): Gesture[] {
     state = (state * 48_271) % 2_147_483_647
     return state % end
   }
-  const place = (): Gesture['from'] => ({ x: below(SIZE.width), y: 20 + below(SIZE.height - 20) })
+  const place = (): Gesture['from'] => ({ x: below(SIZE.width), y: 40 + below(SIZE.height - 40) })
   return Array.from({ length: count }, () => ({ from: place(), to: place() }))
 }
 
