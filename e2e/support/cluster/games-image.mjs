@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto'
 import { buildImage, hasImage, loadImage, openEngine, saveImage } from '../../../scripts/images/engine.mjs'
 import { ensureImages } from '../../../scripts/images/ensure.mjs'
 
-const [NAME = 'runner-games', BASE = 'runner-common'] = process.argv.slice(3)
+const [NAME = 'runner-games', BASE = 'runner-common'] = process.argv.slice(3).filter((word) => word !== '--json')
 const log = `image-${NAME}`
 const context = process.argv[2]
 const image = {
