@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { buffer } from 'node:stream/consumers'
 import { test } from 'node:test'
-import { waitFor } from '@nestri/runtime'
+import { pause } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 import { endAll, type Scene } from './first-journeys.ts'
 import { click, command, control, inspect, newFriend, padClick, sees, signIn, until, urlOf } from './pages.ts'
@@ -26,12 +26,7 @@ function gameOf(id: string, title: string, home: object = {}): TestGame {
 
 /** Starts a game, and waits until the save has these lines. */
 async function play({ site }: Scene, page: Page, game: string, lines: string, home = 'ada'): Promise<void> {
-  const answer = async (): Promise<string | false> => {
-    const { code = 'ok' } = await command(page, 'play', { game })
-    // A fast machine reaches the limit of starts in a minute.
-    return code !== 'ERR_TOO_OFTEN' && code
-  }
-  assert.equal(await waitFor(answer, { what: 'a start', deadlineMs: 90_000, everyMs: 3_000 }), 'ok')
+  assert.equal((await command(page, 'play', { game })).code, undefined)
   await until(`the save "${lines}"`, async () => (await site.inHome(home, 'echo $(cat save)').catch(String)) === lines)
 }
 
@@ -144,6 +139,8 @@ export function savesJourney(open: (games: readonly TestGame[]) => Promise<Site>
     archive = await downloadFile(ada)
     await click(ada, 'steam')
     await sees(ada, 'There is none yet.')
+    // On a fast machine, both halves together exceed a person's starts and requests in one minute.
+    await pause(60_000)
     await largeWorld(scene, ada)
   })
 
