@@ -2,9 +2,10 @@
 // Which card a room takes, and what its host and the doctor say about it, on machines with test cards.
 
 import assert from 'node:assert/strict'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { test } from 'node:test'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { after, test } from 'node:test'
 import { openTestGpu } from '@nestri/gpu-drivers'
 import type { TestGpu } from '@nestri/gpu-drivers'
 import { freePorts } from '@nestri/runtime'
@@ -25,6 +26,10 @@ const ROOM = {
   },
 }
 
+/** Apart from the drivers' folder, which is mounted among the system's files. */
+const DATA = mkdtempSync(join(tmpdir(), 'nestri-gpu-data-'))
+after(() => rmSync(DATA, { recursive: true, force: true }))
+
 function startOn(
   { withCards: [command, ...words], folder }: TestGpu,
   entry: string,
@@ -35,7 +40,7 @@ function startOn(
     name: 'nestri',
     command,
     args: [...words, NODE, '--conditions=source', join(ROOT, entry), ...args],
-    env: { XDG_DATA_HOME: join(folder, 'data'), ...env },
+    env: { XDG_DATA_HOME: join(DATA, basename(folder)), ...env },
   })
 }
 
