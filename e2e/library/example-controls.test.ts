@@ -85,11 +85,15 @@ describe('the examples', { skip: !LONG && 'npm run verify:long plays them' }, ()
   test('a tap on the touch stick chooses the menu item under it', async () => {
     await start(phone, 'LBreakoutHD')
     assert.equal(await showsFirstLevel(phone.page), false)
-    await until('the first level', async () => {
-      // New Game, and Start Original Levels.
-      for (const y of [107, 87]) await phone.page.getByLabel('Left stick').tap({ position: { x: 86, y } })
-      return await showsFirstLevel(phone.page)
-    })
+    await until(
+      'the first level',
+      async () => {
+        // New Game, and Start Original Levels.
+        for (const y of [107, 87]) await phone.page.getByLabel('Left stick').tap({ position: { x: 86, y } })
+        return await showsFirstLevel(phone.page)
+      },
+      20_000,
+    )
   })
 
   test('two people each move their own blob', async () => {

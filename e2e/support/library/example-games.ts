@@ -30,9 +30,9 @@ async function shows(page: Page, colour: keyof typeof COLOURS, area: Area, share
 }
 
 /** Returns a check of whether the area has changed since this call. */
-async function watch(page: Page, area: Area): Promise<() => Promise<boolean>> {
+async function watch(page: Page, area: Area, share = 0.05): Promise<() => Promise<boolean>> {
   const before = await look(page, area)
-  return async () => difference(before, await look(page, area)) > 0.05
+  return async () => difference(before, await look(page, area)) > share
 }
 
 const BLOBS = {
@@ -61,9 +61,9 @@ export async function startMatch(page: Page, pressButton: (button: 'Down' | 'A')
   const left = await until('the menu', async () => (await hasMenuAt(0.04)) || (await hasMenuAt(0.54)))
   const menu: Area = [left, 0.5, 0.12, 0.45]
   const isOnStart = async (): Promise<boolean> => {
-    const before = await look(page, menu)
+    const hasMoved = await watch(page, menu, VISIBLE_SHARE)
     await pressButton('Down')
-    await happens(async () => difference(before, await look(page, menu)) > VISIBLE_SHARE)
+    await happens(hasMoved)
     await comesToRest(page, menu, VISIBLE_SHARE)
     return await shows(page, 'white', [left, 0.633, 0.12, 0.04], 0.09)
   }
