@@ -38,6 +38,8 @@ export async function measureGamepads(page: Page, room: readonly ProcessInfo[], 
   for (let i = 0; i < count; i++) {
     pressedMs.push(await pressGamepad(page, SOUTH, i % 2 === 0))
     await wait(BETWEEN_MS + SPREAD_MS * Math.random())
+    // A late press is a slow sample. The page polls, so it would miss a press that is released before then.
+    await waitFor(() => reader.lines.length > pressedMs.length, { what: `press ${i + 1}`, deadlineMs: 5_000 })
   }
   const readMs = reader.lines.slice(1).map((line) => Number(line.split(' ')[2]))
   if (readMs.length !== count) throw new Error(`${readMs.length} of ${count} presses came to the program`)
