@@ -27,3 +27,7 @@ test('a moment of load, nobody who watches, and few frames that are made quickly
   assert.deepEqual(warnings(Array.from({ length: 9 }, () => [0, 0])), [])
   assert.deepEqual(warnings(Array.from({ length: 9 }, () => [24, 5])), [])
 })
+
+test('an encoder that needs two seconds for each frame warns once', () => {
+  assert.equal(warnings(Array.from({ length: 20 }, (_, second) => (second % 2 ? [0, 0] : [1, 2_000]))).length, 1)
+})

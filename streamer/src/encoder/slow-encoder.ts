@@ -22,8 +22,9 @@ export function countSlowSeconds(
   { framesPerSecond, encodeMsP50 }: Pace,
   { framerateFps, widthPx, heightPx }: Pick<VideoSettings, 'framerateFps' | 'widthPx' | 'heightPx'>,
 ): { seconds: number; warning?: string } {
-  const isSlow =
-    framesPerSecond > 0 && framesPerSecond < ENOUGH * framerateFps && encodeMsP50 > (ENOUGH * 1_000) / framerateFps
+  // A second without a frame proves nothing: the encoder may rest, or need more than a second for each.
+  if (framesPerSecond === 0) return { seconds: before }
+  const isSlow = framesPerSecond < ENOUGH * framerateFps && encodeMsP50 > (ENOUGH * 1_000) / framerateFps
   const seconds = isSlow ? before + 1 : 0
   if (seconds !== SLOW_SECONDS) return { seconds }
   const made = `makes ${Math.round(framesPerSecond)} of ${framerateFps} frames a second at ${widthPx}x${heightPx}`
