@@ -118,3 +118,38 @@ test('follows every drain behind a shared address, but not in a loop', (t) => {
   }
   assert.deepEqual([0, 250, 60_000].map(socketsAfterMigrate), [2, 2, 3])
 })
+
+const SUPERSEDED = { type: 'error', code: 'ERR_SUPERSEDED', message: '', hint: '', final: true } as const
+
+for (const [when, afterMs, expected] of [
+  ['while its hello to another relay is unanswered', 3_000, 'dialing'],
+  ['after that hello has timed out', 12_000, 'dialing'],
+  ['a minute after that hello', 60_000, 'refused'],
+] as const) {
+  test(`a viewer that is superseded ${when} is ${expected}`, (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout', 'Date'] })
+    t.mock.method(performance, 'now', () => Date.now())
+    const { link, sockets, hear } = joinedAt(SHARED)
+    t.after(() => link.leave())
+    hear({ type: 'migrate', url: 'http://slow.example' })
+    sockets[1]?.onopen?.()
+    t.mock.timers.tick(afterMs)
+    sockets[0]?.onmessage?.({ data: JSON.stringify(SUPERSEDED) })
+    assert.equal(link.connection.kind, expected)
+
+    sockets.at(-1)?.onopen?.()
+    hear(WELCOME)
+    hear(SUPERSEDED)
+    assert.equal(link.connection.kind, 'refused', 'two tabs must not take turns')
+  })
+}
+
+test('a viewer that has moved gives way to another tab at once', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] })
+  const { link, sockets, hear } = joinedAt(SHARED)
+  hear({ type: 'migrate', url: 'http://second.example' })
+  sockets[1]?.onopen?.()
+  hear(WELCOME)
+  hear(SUPERSEDED)
+  assert.equal(link.connection.kind, 'refused')
+})

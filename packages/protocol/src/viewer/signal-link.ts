@@ -15,6 +15,7 @@ import {
 import type { Link } from './link.ts'
 import { helloFields, type Person } from './person.ts'
 import { QuietMove } from './quiet-move.ts'
+import { UnansweredHellos } from './unanswered-hellos.ts'
 
 // Node and browsers both have these; the types of neither are loaded here.
 declare const setTimeout: (callback: () => void, ms: number) => object
@@ -75,6 +76,7 @@ export class SignalLink {
   readonly #handlers: SignalHandlers
   readonly #platform: SignalPlatform
   readonly #move = new QuietMove()
+  readonly #unanswered = new UnansweredHellos()
   #state: Connection
   #resume: string | undefined
   #socket: SignalSocket | undefined
@@ -151,7 +153,7 @@ export class SignalLink {
     this.#timer = setTimeout(() => this.#lost(), WELCOME_TIMEOUT_MS)
     socket.onopen = () => {
       socket.onclose = () => this.#lost()
-      socket.send(JSON.stringify(this.#hello()))
+      this.#sendHello(socket, false)
     }
     socket.onmessage = (event) => this.#receive(event.data)
     socket.onclose = () => {
@@ -191,10 +193,10 @@ export class SignalLink {
       detach(socket)
     }
     const timer = setTimeout(giveUp, WELCOME_TIMEOUT_MS)
-    socket.onopen = () =>
-      socket.send(JSON.stringify({ ...this.#hello(), ...(originDials > 0 && { originOnly: true }) }))
+    socket.onopen = () => this.#sendHello(socket, originDials > 0)
     socket.onclose = giveUp
     socket.onmessage = (event) => {
+      this.#unanswered.answered(socket)
       const message = typeof event.data === 'string' ? parse(event.data) : undefined
       if (message?.type === 'error') {
         giveUp()
@@ -226,6 +228,11 @@ export class SignalLink {
     setTimeout(() => detach(old), LEAVE_MS)
   }
 
+  #sendHello(socket: SignalSocket, originOnly: boolean): void {
+    this.#unanswered.sent(socket)
+    socket.send(JSON.stringify({ ...this.#hello(), ...(originOnly && { originOnly }) }))
+  }
+
   #hello(): ViewerMessage {
     const { room, token, role } = this.#link
     const resume = this.#state.kind !== 'dialing' || this.#state.resume ? this.#resume : undefined
@@ -242,6 +249,7 @@ export class SignalLink {
   }
 
   #receive(data: unknown): void {
+    this.#unanswered.answered(this.#socket)
     const message = typeof data === 'string' ? parse(data) : undefined
     if (message === undefined) return
     switch (message.type) {
@@ -266,7 +274,8 @@ export class SignalLink {
         return
       case 'error':
         if (!message.final && this.#state.kind === 'joined') this.#handlers.onNotice(message)
-        this.#step({ type: 'error', refusal: pick(message), final: message.final })
+        if (message.code === 'ERR_SUPERSEDED' && this.#unanswered.take()) this.#lost()
+        else this.#step({ type: 'error', refusal: pick(message), final: message.final })
         return
       case 'room-state':
         this.#move.pass(message.state, () => this.#handlers.onMessage(message))
