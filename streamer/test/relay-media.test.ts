@@ -2,11 +2,12 @@
 // Media from the test source through a real encoder and webrtcbin into a real relay.
 
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import type { StreamStats, VideoCodec } from '@nestri/protocol'
+import { SIGNALING_VERSION, type StreamStats, type VideoCodec } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { collectStats, connect } from './support/connected-encoder.ts'
 import { startEncoder } from './support/encoder.ts'
@@ -32,11 +33,16 @@ test('an encoder process that is killed is replaced and streams again', async ()
   assert.equal(streamer.encoderPids().length, 2)
 })
 
-test('an encoder that is too slow for its picture says so, and what helps', async () => {
+test('an encoder that is too slow for its picture says so, and what helps', async (t) => {
   await using relay = await openRealRelay()
   const demanding = { RESOLUTION: '3840x2160', FRAMERATE: '120', VIDEO_LATENCY_CONTROL: 'highest-quality' }
   await using streamer = startStreamer(relay.url, demanding)
   await streamer.state('streaming')
+  // Without a viewer, the encoder rests before it has been slow for long enough.
+  const viewer = new WebSocket(`${relay.url}/signal`)
+  t.after(() => viewer.close())
+  await once(viewer, 'open')
+  viewer.send(JSON.stringify({ type: 'hello', version: SIGNALING_VERSION, room: 'demo' }))
   const isReported = (): boolean =>
     streamer.lines.some((line) => /x264enc: makes \d+ of 120 frames .* smaller/.test(line))
   await waitFor(isReported, { what: 'the warning', deadlineMs: 40_000 })

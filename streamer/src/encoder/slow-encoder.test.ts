@@ -31,3 +31,7 @@ test('a moment of load, nobody who watches, and few frames that are made quickly
 test('an encoder that needs two seconds for each frame warns once', () => {
   assert.equal(warnings(Array.from({ length: 20 }, (_, second) => (second % 2 ? [0, 0] : [1, 2_000]))).length, 1)
 })
+
+test('slow seconds do not add up across a rest', () => {
+  assert.deepEqual(countSlowSeconds(4, { framesPerSecond: 0, encodeMsP50: 0, resting: true }, video), { seconds: 0 })
+})

@@ -10,7 +10,7 @@ const SLOW_SECONDS = 5
 /** Share of the wanted frames from which on nobody would notice. */
 const ENOUGH = 0.8
 
-type Pace = Pick<StreamStats, 'framesPerSecond' | 'encodeMsP50'>
+type Pace = Pick<StreamStats, 'framesPerSecond' | 'encodeMsP50' | 'resting'>
 
 /**
  * Counts the seconds in a row in which it was too slow.
@@ -19,10 +19,11 @@ type Pace = Pick<StreamStats, 'framesPerSecond' | 'encodeMsP50'>
  */
 export function countSlowSeconds(
   before: number,
-  { framesPerSecond, encodeMsP50 }: Pace,
+  { framesPerSecond, encodeMsP50, resting }: Pace,
   { framerateFps, widthPx, heightPx }: Pick<VideoSettings, 'framerateFps' | 'widthPx' | 'heightPx'>,
 ): { seconds: number; warning?: string } {
-  // A second without a frame proves nothing: the encoder may rest, or need more than a second for each.
+  if (resting === true) return { seconds: 0 }
+  // A second without a frame proves nothing: the encoder may need more than a second for each.
   if (framesPerSecond === 0) return { seconds: before }
   const isSlow = framesPerSecond < ENOUGH * framerateFps && encodeMsP50 > (ENOUGH * 1_000) / framerateFps
   const seconds = isSlow ? before + 1 : 0
