@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
-import { openBrowser, openLauncher, plugInGamepad, pressGamepad, PROCESS, X11_CLOCK } from '../support/index.ts'
+import { openBrowser, openLauncher, plugInGamepad, pressUntil, PROCESS, X11_CLOCK } from '../support/index.ts'
 import type { Launcher } from '../support/index.ts'
 
 const folder = await mkdtemp(join(tmpdir(), 'nestri game-'))
@@ -40,18 +40,6 @@ async function joinWithGamepad(browser: Browser, { player }: Launcher): Promise<
   await page.addInitScript(plugInGamepad)
   await page.goto(player)
   return page
-}
-
-/** Presses a button again and again until `hasEffect`. */
-async function pressUntil(page: Page, button: number, what: string, hasEffect: () => Promise<boolean>): Promise<void> {
-  let isDown = false
-  const press = async (): Promise<boolean> => {
-    isDown = !isDown
-    await pressGamepad(page, button, isDown)
-    return await hasEffect()
-  }
-  await waitFor(press, { what, deadlineMs: 30_000, everyMs: 100 })
-  await pressGamepad(page, button, false)
 }
 
 test('a game that opens its gamepad once keeps it over sleep, reload and a crash of the encoder', async () => {

@@ -14,6 +14,7 @@ import {
   openRunner,
   plugInGamepad,
   pressGamepad,
+  pressUntil,
   type Program,
   type Relay,
   rumblesOf,
@@ -43,8 +44,9 @@ describe('two players with a gamepad each', () => {
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'nestri-gamepad-'))
     const game = join(folder, 'game.sh')
+    // A node exists a moment before it can be opened, and evtest tries only once.
     const read = (pad: number): string =>
-      `(until [ -e /dev/input/event${pad} ]; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event${pad} > ${folder}/pad${pad}) &`
+      `(until true 2>/dev/null </dev/input/event${pad}; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event${pad} > ${folder}/pad${pad}) &`
     const shake = `(until [ -e ${folder}/shake ]; do sleep 0.1; done; (echo 4; sleep 1; echo -1) | fftest /dev/input/event1) &`
     await writeFile(game, ['#!/bin/sh', read(0), read(1), shake, `exec ${X11_CLOCK} --fps 20`, ''].join('\n'), {
       mode: 0o755,
@@ -78,8 +80,10 @@ describe('two players with a gamepad each', () => {
           (await page.evaluate(() => (window as unknown as { nestri: { seat?: number } }).nestri.seat)) === player,
         { what: `seat ${player}`, deadlineMs: 10_000 },
       )
-      await pressGamepad(page, 9, false)
-      await hears(player, /Testing/)
+      // The seat comes before the input channel. Until the room gets a press, it takes the next gamepad for its only one.
+      await pressUntil(page, 9, `Start at pad ${player}`, async () =>
+        /\(BTN_START\), value 1/.test(await heard(player)),
+      )
     }
     const [first, second] = pages as [Page, Page]
     await pressGamepad(first, 0, true)

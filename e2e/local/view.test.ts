@@ -161,7 +161,7 @@ describe('nestri view', () => {
     await pressGamepad(hand, 3, true)
     await view.says(/^Gamepad: /)
     await using game = shell(
-      'until [ -e /dev/input/event0 ]; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event0',
+      'until true 2>/dev/null </dev/input/event0; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event0',
       room.env,
     )
     const reads = async (pattern: RegExp): Promise<unknown> =>

@@ -19,7 +19,7 @@ import { SURROUND, toneCommand } from '../support/speakers.ts'
 /** Notes its input in the home, and runs each script that the test puts there. */
 const RECORDER = `cd
   for n in 0 1 2 3; do
-    (until [ -e /dev/input/event$n ]; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event$n) >pad$n &
+    (until true 2>/dev/null </dev/input/event$n; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event$n) >pad$n &
   done
   while sleep 0.1; do [ -s next ] && mv next script && sh script; done &
   exec stdbuf -oL xev -geometry 320x240+0+0 >events`

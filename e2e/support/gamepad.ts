@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A gamepad that a test or bench plays: browsers without a screen have none. Everything behind `getGamepads` is real.
 
+import { waitFor } from '@nestri/runtime'
 import type { Page } from 'playwright-core'
 
 interface Played {
@@ -55,6 +56,23 @@ export async function pressGamepad(page: Page, button: number, isDown: boolean):
     button,
     isDown,
   ] as const)
+}
+
+/** Presses a button again and again until `hasEffect`. */
+export async function pressUntil(
+  page: Page,
+  button: number,
+  what: string,
+  hasEffect: () => Promise<boolean>,
+): Promise<void> {
+  let isDown = false
+  const press = async (): Promise<boolean> => {
+    isDown = !isDown
+    await pressGamepad(page, button, isDown)
+    return await hasEffect()
+  }
+  await waitFor(press, { what, deadlineMs: 30_000, everyMs: 100 })
+  await pressGamepad(page, button, false)
 }
 
 /** Moves an axis of the standard layout to -1..1. */
