@@ -27,4 +27,5 @@ test('an older relay or runner is offered no swap', () => {
 
 test('the badge names each gamepad of the page', () => {
   assert.deepEqual([[], [1], [0, 2]].map(playersText), ['Players', 'Player 2', 'Players 1 and 3'])
+  assert.equal(playersText([0, 2, 3]), 'Players 1, 3 and 4')
 })

@@ -37,6 +37,9 @@ export function rosterOf(
 
 /** Such as `Player 2` or `Players 1 and 3`. Without numbers it is `Players`. */
 export function playersText(players: readonly number[]): string {
-  const numbers = new Intl.ListFormat('en-GB').format(players.map((player) => String(player + 1)))
-  return `${players.length === 1 ? 'Player' : 'Players'} ${numbers}`.trim()
+  // Not Intl.ListFormat: its first use loads locale data, which delays the first frame.
+  const numbers = players.map((player) => player + 1)
+  const last = numbers.pop()
+  if (last === undefined) return 'Players'
+  return numbers.length === 0 ? `Player ${last}` : `Players ${numbers.join(', ')} and ${last}`
 }

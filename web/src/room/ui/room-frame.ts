@@ -6,8 +6,8 @@ import { el } from '../../shared/dom.ts'
 /** Bars go away when neither mouse nor keyboard was used for so long. */
 const IDLE_MS = 3_000
 /** Narrower than any phone on its side. An open keyboard can make an upright phone wider than high. */
-const UPRIGHT_MAX_PX = 500
-const NARROW_WINDOW_PX = 600
+const UPRIGHT = '(max-width: 500px), (orientation: portrait)'
+const NARROW_WINDOW = '(max-width: 600px)'
 
 export interface FrameState {
   state: string
@@ -53,7 +53,7 @@ export class RoomFrame {
 }
 
 function layoutOf({ touch, mode }: FrameState): 'upright' | 'sideways' | 'desktop' {
-  const { clientWidth: width, clientHeight: height } = document.documentElement
-  if (!touch && mode !== 'gamepad') return width > NARROW_WINDOW_PX ? 'desktop' : 'upright'
-  return width > Math.max(height, UPRIGHT_MAX_PX) ? 'sideways' : 'upright'
+  // Reading an element's size instead would force a layout at every render.
+  if (!touch && mode !== 'gamepad') return matchMedia(NARROW_WINDOW).matches ? 'upright' : 'desktop'
+  return matchMedia(UPRIGHT).matches ? 'upright' : 'sideways'
 }
