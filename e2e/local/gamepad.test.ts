@@ -65,7 +65,7 @@ describe('two players with a gamepad each', () => {
 
   test('a button of the pad takes the free seat, and each player moves his own', async () => {
     for (let player = 0; player < SEATS; player++) {
-      const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
+      const context = await browser.newContext({ viewport: SMALL_WINDOW })
       await context.addInitScript(plugInGamepad)
       const page = await context.newPage()
       pages.push(page)
