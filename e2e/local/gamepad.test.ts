@@ -9,6 +9,7 @@ import { after, before, describe, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import type { Browser, Page } from 'playwright-core'
 import {
+  evtestCommand,
   openBrowser,
   openRelay,
   openRunner,
@@ -44,9 +45,7 @@ describe('two players with a gamepad each', () => {
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'nestri-gamepad-'))
     const game = join(folder, 'game.sh')
-    // A node exists a moment before it can be opened, and evtest tries only once.
-    const read = (pad: number): string =>
-      `(until true 2>/dev/null </dev/input/event${pad}; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event${pad} > ${folder}/pad${pad}) &`
+    const read = (pad: number): string => `(${evtestCommand(pad)} > ${folder}/pad${pad}) &`
     const shake = `(until [ -e ${folder}/shake ]; do sleep 0.1; done; (echo 4; sleep 1; echo -1) | fftest /dev/input/event1) &`
     await writeFile(game, ['#!/bin/sh', read(0), read(1), shake, `exec ${X11_CLOCK} --fps 20`, ''].join('\n'), {
       mode: 0o755,

@@ -10,6 +10,7 @@ import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { waitFor } from '@nestri/runtime'
 import {
+  evtestCommand,
   FAULTY_DECODERS,
   type ListeningRoom,
   openBrowser,
@@ -160,10 +161,7 @@ describe('nestri view', () => {
     await hand.goto(await relay.link('home', 'player'))
     await pressGamepad(hand, 3, true)
     await view.says(/^Gamepad: /)
-    await using game = shell(
-      'until true 2>/dev/null </dev/input/event0; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event0',
-      room.env,
-    )
+    await using game = shell(evtestCommand(0), room.env)
     const reads = async (pattern: RegExp): Promise<unknown> =>
       await waitFor(() => pattern.test(game.lines.join('\n')), { what: String(pattern), ...WITHIN })
     await reads(/Testing/)

@@ -7,7 +7,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, afterEach, before, describe, test } from 'node:test'
 import { freePorts, pause } from '@nestri/runtime'
-import { LONG, MoonlightApp } from '../support/index.ts'
+import { evtestCommand, LONG, MoonlightApp } from '../support/index.ts'
 import { descendants } from '../support/launcher.ts'
 import { sceneOf } from '../support/library/first-journeys.ts'
 import { openMachineSite } from '../support/library/machine.ts'
@@ -19,7 +19,7 @@ import { SURROUND, toneCommand } from '../support/speakers.ts'
 /** Notes its input in the home, and runs each script that the test puts there. */
 const RECORDER = `cd
   for n in 0 1 2 3; do
-    (until true 2>/dev/null </dev/input/event$n; do sleep 0.1; done; exec stdbuf -oL evtest /dev/input/event$n) >pad$n &
+    (${evtestCommand('$n')}) >pad$n &
   done
   while sleep 0.1; do [ -s next ] && mv next script && sh script; done &
   exec stdbuf -oL xev -geometry 320x240+0+0 >events`

@@ -86,3 +86,10 @@ export async function tiltGamepad(page: Page, axis: number, value: number): Prom
 export async function rumblesOf(page: Page): Promise<Rumble[]> {
   return await page.evaluate(() => (window as unknown as { played: Played }).played.rumbles)
 }
+
+/** A shell command that prints the events of a room's gamepad, once that is plugged in. */
+export function evtestCommand(pad: number | string): string {
+  const node = `/dev/input/event${pad}`
+  // A node exists a moment before it can be opened, and evtest tries only once.
+  return `until true 2>/dev/null <${node}; do sleep 0.1; done; exec stdbuf -oL evtest ${node}`
+}
