@@ -84,12 +84,16 @@ export async function signInAsIda(): Promise<string> {
 }
 
 /** Plays one session, and returns what the game found at its start. */
-export async function playDiary(home: string, ida: string): Promise<string> {
-  const client = new PortalClient(ORIGIN)
+export async function playDiary(
+  home: string,
+  ida: string,
+  client: PortalClient = new PortalClient(ORIGIN),
+  game: string = GAME.game,
+): Promise<string> {
   const { handle } = (await client.events(ida, (all) => all.state)).state.me
   const found = join(home, 'data/nestri/homes', handle, '.cache/found')
   rmSync(found, { force: true })
-  await client.send(ida, 'play', GAME)
+  await client.send(ida, 'play', { game })
   const { state } = await client.events(ida, (all) => all.state && (all.state.session?.step ?? 'ready') === 'ready')
   assert.ok(state.session, JSON.stringify(state.ended))
   await waitFor(() => existsSync(found), { what: 'the game to save', deadlineMs: SOON_MS })

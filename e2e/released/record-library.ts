@@ -16,7 +16,8 @@ export const RECORDED_HOME = '/tmp/nestri-recorded-host'
 export const ROM = 'games/roms/gb/Count (USA).gb'
 const PROXY_SECRET = 'made-up-made-up-made-up'
 const BY_PROXY = { 'x-nestri-proxy-secret': PROXY_SECRET, 'x-forwarded-user': 'dee', 'x-forwarded-groups': 'family' }
-const PIXEL_PNG = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg=='
+export const PIXEL_PNG =
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg=='
 
 /** Tokens of devices, Cy's unused invite, and the id of the shared ROM. */
 export type Family = Record<'host' | 'ada' | 'adasTv' | 'bo' | 'dee' | 'removed' | 'invite' | 'rom', string>

@@ -52,6 +52,7 @@ const NESTRI = [
   'backup',
   'restore',
   'completion',
+  'games',
 ].map((name) => `nestri ${name}`)
 const REQUESTS = [
   'GET /',

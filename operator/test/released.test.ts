@@ -36,6 +36,7 @@ const STORED: Readonly<Record<string, { api: string; place: string }>> = {
   nestrirelays: { api: '/apis/nestri.io/v1alpha1', place: 'nestri.io/nestrirelays' },
   nestrirooms: { api: '/apis/nestri.io/v1alpha1', place: 'nestri.io/nestrirooms' },
   nestrigames: { api: '/apis/nestri.io/v1alpha1', place: 'nestri.io/nestrigames' },
+  nestricollections: { api: '/apis/nestri.io/v1alpha1', place: 'nestri.io/nestricollections' },
   endpointslices: { api: '/apis/discovery.k8s.io/v1', place: 'endpointslices' },
   statefulsets: { api: '/apis/apps/v1', place: 'statefulsets' },
   services: { api: '/api/v1', place: 'services/specs' },

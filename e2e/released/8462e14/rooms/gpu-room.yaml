@@ -1,0 +1,14 @@
+# A 3D game that a GPU draws and encodes: kubectl apply -n nestri -f examples/gpu-room.yaml
+# On this machine: apt-get install --no-remove extremetuxracer, then npm start -- examples/gpu-room.yaml. docs/gpu.md says what a GPU needs.
+apiVersion: nestri.io/v1alpha1
+kind: NestriRoom
+metadata:
+  name: racer
+spec:
+  flavor: custom
+  runner:
+    launchCommand: [etr]
+  gpu:
+    mode: exclusive
+  sandbox:
+    network: none
