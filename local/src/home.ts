@@ -5,7 +5,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HomePlaces } from '@nestri/homes'
-import { lockFile, makeFolder } from '@nestri/runtime'
+import { lockFile, logFailure, makeFolder } from '@nestri/runtime'
 import { removeGameFolder } from './sandbox/remove-folder.ts'
 
 export interface Home extends AsyncDisposable {
@@ -56,9 +56,9 @@ export async function openHome({ name, room, dataFolder, path, signal, onWait }:
       ),
   })
   // Whoever had the lock may have deleted the home.
-  await Promise.allSettled([makeFolder(folder, { mode: 0o700 })])
+  await logFailure(makeFolder(folder, { mode: 0o700 }), 'the home was not created')
   // The name only improves the message of a waiting room, so a full disk must not stop the start here.
-  await Promise.allSettled([writeFile(file, `${room}\n`)])
+  await logFailure(writeFile(file, `${room}\n`), "the home's user was not noted")
   return {
     folder,
     layerFolder: layers,

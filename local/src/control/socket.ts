@@ -10,7 +10,7 @@ import { createServer, request } from 'node:http'
 import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import { makeFolder, messageOf } from '@nestri/runtime'
+import { logFailure, makeFolder, messageOf } from '@nestri/runtime'
 import type { Status } from './status.ts'
 
 export interface Answers {
@@ -82,7 +82,7 @@ export async function askAll<Q extends keyof Answers>(dataFolder: string, questi
     } catch (error) {
       if (!['ECONNREFUSED', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? ''))
         return [{ kind, problem: signal.aborted ? `no answer within ${ANSWER_WITHIN_MS / 1000} s` : messageOf(error) }]
-      await Promise.allSettled([rm(join(path, name))])
+      await logFailure(rm(join(path, name), { force: true }), 'the socket of an ended launcher was not removed')
       return []
     }
   })

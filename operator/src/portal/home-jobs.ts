@@ -9,7 +9,7 @@ import { checkUpload, spareBytes } from '@nestri/homes'
 import type { HomeJobRun, HomeJobs } from '@nestri/portal'
 import { NestriError } from '@nestri/protocol'
 import type { HomeJobResult } from '@nestri/protocol/library'
-import { hashOf, messageOf, pause } from '@nestri/runtime'
+import { hashOf, logFailure, messageOf, pause } from '@nestri/runtime'
 import { answerIn, HOME_JOB_PORT, MAX_HOME_REQUESTS, mayBeHomeOf, REQUESTS_ANNOTATION } from '../api/home-jobs.ts'
 import type { HomeRequest } from '../api/home-jobs.ts'
 import { relayNames } from '../api/relay.ts'
@@ -94,7 +94,7 @@ export class ClusterHomeJobs implements HomeJobs {
     } finally {
       this.#requests.delete(request)
       // If this fails, the pod ends by itself, and the next write withdraws the request.
-      await Promise.allSettled([this.#publish()])
+      await logFailure(this.#publish(), 'the request for a job on a home was not withdrawn')
     }
   }
 

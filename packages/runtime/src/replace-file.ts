@@ -5,6 +5,7 @@ import { randomUUID } from 'node:crypto'
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { open, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { logFailure } from './log-failure.ts'
 import { makeFolder } from './make-folder.ts'
 
 /** `wx` never opens something that exists, such as a link or a FIFO. */
@@ -22,7 +23,7 @@ export async function replaceFile(file: string, content: string | Uint8Array): P
     await writeFile(draft, content, DRAFT)
     await rename(draft, file)
   } catch (error) {
-    await Promise.allSettled([rm(draft)])
+    await logFailure(rm(draft, { force: true }), 'the draft of a file was not removed')
     throw error
   }
   try {

@@ -9,6 +9,7 @@ import { pipeline } from 'node:stream/promises'
 import { NestriError } from '@nestri/protocol'
 import { formatBytes, MAX_ARCHIVE_BYTES } from '@nestri/protocol/library'
 import type { HomeJobResult } from '@nestri/protocol/library'
+import { logFailure } from '@nestri/runtime'
 import type { HomeJobs } from '../backend.ts'
 import { MINUTE_MS, refusal } from '../core/facts.ts'
 
@@ -196,7 +197,8 @@ export class SavesJobs implements AsyncDisposable {
 
 /** A file that cannot be removed goes with its folder at the next start. */
 async function removeFile({ transfer, file }: Job): Promise<void> {
-  if (transfer !== undefined) await Promise.allSettled([rm(file)])
+  if (transfer !== undefined)
+    await logFailure(rm(file, { force: true }), 'the file of a download or upload was not removed')
 }
 
 function tooFull(bytes: number): NestriError {

@@ -5,6 +5,7 @@
 import fs from 'node:fs'
 import { basename, dirname } from 'node:path'
 import * as v from 'valibot'
+import { logFailure } from '@nestri/runtime'
 import { HERE, OWNER_ALL } from '../files/folder.ts'
 import type { Folder } from '../files/folder.ts'
 import { setOpaque } from '../files/opaque.ts'
@@ -112,7 +113,7 @@ export async function recover(tree: Tree, store: Store): Promise<void> {
   for (const [at, step] of [...steps.entries()].reverse()) await rollBack(tree, step, at)
   if (store.folder.stat(JOURNAL) !== undefined) await dropJournal(tree, store)
   // Leftovers keep nobody from playing.
-  await Promise.allSettled([removeStaged(tree)])
+  await logFailure(removeStaged(tree), 'the staged files of a change of saves were not removed')
 }
 
 async function removeStaged(tree: Tree): Promise<void> {

@@ -7,7 +7,7 @@ import fs from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { replaceFileSync } from '@nestri/runtime'
+import { logFailure, replaceFileSync } from '@nestri/runtime'
 import * as v from 'valibot'
 import { stampOf } from '../files/examine.ts'
 import type { Folder } from '../files/folder.ts'
@@ -124,7 +124,8 @@ export class HostCopies {
     for (const isLarge of [false, true]) {
       for await (const pair of filePairs(this.#places, signal)) {
         // A file that is unreadable, or changes meanwhile, stays as it is.
-        if (isLarge === pair.own.size > LARGE_BYTES) await Promise.allSettled([use(pair)])
+        if (isLarge === pair.own.size > LARGE_BYTES)
+          await logFailure(use(pair), "a file in a layer may hide the game's update", signal)
       }
     }
   }

@@ -4,6 +4,7 @@
 
 import fs from 'node:fs'
 import { basename, dirname } from 'node:path'
+import { logFailure } from '@nestri/runtime'
 import { stampOf } from '../files/examine.ts'
 import { Folder } from '../files/folder.ts'
 import { codeOf, unlessAbsent } from '../files/problems.ts'
@@ -21,15 +22,17 @@ const MAX_GAMES = 20_000
  */
 export async function clearMirrors(home: string, signal: AbortSignal): Promise<void> {
   const clearAll = async (): Promise<void> => {
-    using root = Folder.at(home)
-    using stores = root.open(BESIDE_FOLDER)
+    using root = unlessAbsent(() => Folder.at(home))
+    using stores = unlessAbsent(() => root?.open(BESIDE_FOLDER))
+    if (stores === undefined) return
     const clearOne = async (game: string): Promise<void> => {
       using store = stores.open(game)
       await clearMirror(store, signal)
     }
-    for (const game of stores.list(MAX_GAMES)) await Promise.allSettled([clearOne(game)])
+    for (const game of stores.list(MAX_GAMES))
+      await logFailure(clearOne(game), "the mirror of a game's folder was not cleared", signal)
   }
-  await Promise.allSettled([clearAll()])
+  await logFailure(clearAll(), "the mirrors of games' folders were not cleared", signal)
   signal.throwIfAborted()
 }
 
@@ -44,8 +47,9 @@ export async function clearMirror(store: Folder, signal: AbortSignal): Promise<v
   const [noted] = await Promise.allSettled([writeDeleted(store, deleted)])
   fs.renameSync(store.place(MANIFEST.filled), store.place(MANIFEST.clearing))
   await removeListed(store, MANIFEST.clearing, signal)
-  // A full disk has space now. If this fails too, the deleted files come back.
-  if (noted.status === 'rejected') await Promise.allSettled([writeDeleted(store, deleted)])
+  // A full disk has space now.
+  if (noted.status === 'rejected')
+    await logFailure(writeDeleted(store, deleted), 'the files that a game has deleted will come back')
 }
 
 async function findDeleted(store: Folder, { inode, entries }: Manifest, signal: AbortSignal): Promise<string[]> {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { clearMirrors, fillMirror, mirrorPath, ORIGINALS_FOLDER } from '@nestri/homes'
 import type { MirrorSettings } from '@nestri/homes'
 import { NestriError } from '@nestri/protocol'
-import { messageOf } from '@nestri/runtime'
+import { logFailure, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 
 /** Fits into the end of a pod's grace period. The lock's next holder does the rest. */
@@ -27,8 +27,9 @@ export async function openMirror(
   const { folder } = settings
   await using stack = new AsyncDisposableStack()
   stack.defer(async () => {
-    if (!lost.aborted)
-      await Promise.allSettled([clearMirrors(home, AbortSignal.any([lost, AbortSignal.timeout(CLEAR_MS)]))])
+    if (lost.aborted) return
+    const cleared = clearMirrors(home, AbortSignal.any([lost, AbortSignal.timeout(CLEAR_MS)]))
+    await logFailure(cleared, "the mirror of the game's folder is cleared at the next start", lost)
   })
   try {
     // It was mounted before we had the lock. A new pod mounts the right one.
