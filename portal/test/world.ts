@@ -84,6 +84,12 @@ export class World {
     await this.library.updateNow(() => undefined)
   }
 
+  /** Lets time pass while the portal runs. One long `tick` would be a machine that sleeps. */
+  async run(seconds: number): Promise<void> {
+    for (let minute = 0; minute < Math.floor(seconds / 60); minute++) await this.tick(60)
+    await this.tick(seconds % 60)
+  }
+
   /** The operator's part: a room for each wish, and no other. */
   operate(step: 'game' | 'ready' = 'ready'): void {
     const { wishes, rooms } = this

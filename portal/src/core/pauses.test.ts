@@ -12,7 +12,7 @@ async function paused(limits: object = { minutesPerDay: 30 }) {
   await world.settle()
   const room = world.wishes[0]?.room ?? ''
   world.library.inputs.set([{ room, count: 1 }])
-  await world.tick(600)
+  await world.run(600)
   const report = async (isPaused: boolean | undefined, isConnected = false) => {
     world.library.passes.set(world.wishes.flatMap((one) => (isConnected || one.room !== room ? one.pass : [])))
     world.library.pauses = new Map(isPaused === undefined ? [] : [[room, isPaused]])
@@ -20,7 +20,7 @@ async function paused(limits: object = { minutesPerDay: 30 }) {
   }
   await report(true)
   const endAfter = async (seconds: number) => {
-    await world.tick(seconds)
+    await world.run(seconds)
     return world.state.play.ended.find(({ person }) => person === 'ada')?.reason
   }
   return { world, report, endAfter }

@@ -23,7 +23,7 @@ async function withVisitor(role: Visitor['role']): Promise<World> {
 async function stay(world: World, seconds: number, ...visitors: string[]): Promise<number> {
   world.library.passes.set([...world.wishes.map(({ pass }) => pass), ...visitors])
   await world.tick()
-  await world.tick(seconds)
+  await world.run(seconds)
   return (personOf(world.state.accounts, 'kid').played?.ms ?? 0) / 1_000
 }
 

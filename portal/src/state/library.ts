@@ -11,6 +11,7 @@ import { decide } from '../core/decide.ts'
 import { accountsDocument, EMPTY, parseDocument, sessionsDocument } from '../core/documents.ts'
 import type { Play, State } from '../core/documents.ts'
 import type { Facts, RoomReport, SessionEvent } from '../core/facts.ts'
+import { MIN_SLEEP_MS, skipSleep } from '../core/sleep.ts'
 import { GameList } from './game-list.ts'
 import { InputTimes } from './input-times.ts'
 import { Presence } from './presence.ts'
@@ -66,6 +67,7 @@ export class Library extends EventEmitter<Events> {
   #withdrawing: Play['closing'] = []
   #state = EMPTY
   #isLoaded = false
+  #draftedAtMs = Infinity
   #last: Promise<unknown> = Promise.resolve()
   readonly #games = new GameList()
 
@@ -212,6 +214,10 @@ export class Library extends EventEmitter<Events> {
   #draft<T>(change: Change<T>): Draft<T> {
     const events: SessionEvent[] = []
     const facts = this.facts((event) => events.push(event))
+    // Before the change, which may be the first request after a sleep.
+    if (facts.nowMs - this.#draftedAtMs > MIN_SLEEP_MS)
+      this.#state = produce(this.#state, (draft) => skipSleep(draft, this.#draftedAtMs, facts.nowMs))
+    this.#draftedAtMs = facts.nowMs
     let result: T | undefined
     const after = produce(this.#state, (draft) => void (result = change(draft, facts)))
     return { before: this.#state, after, result: result as T, events }
