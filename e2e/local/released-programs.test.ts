@@ -95,3 +95,15 @@ for (const released of ['origin', 'edge']) {
     await assertPlays(await openPage(browser, await linkWithPass(edge), SMALL_WINDOW))
   })
 }
+
+test("a relay that is told to use the release's older media worker plays with its own", async () => {
+  const worker = `${ROOT}build/released-eb24aa4d/node_modules/mediasoup/worker/out/Release/mediasoup-worker`
+  await using relay = await openRelay({ MEDIASOUP_WORKER_BIN: worker })
+  const game = { ...(await streamOn(relay)), NESTRI_CAPTURE: 'x11', NESTRI_LAUNCH_CMD: `${X11_CLOCK} --fps 20` }
+  const env = await runnerEnv(relay, { room: ROOM, env: game })
+  const args = ['--conditions=source', `${ROOT}streamer/src/runner/main.ts`]
+  await using runner = startProgram({ name: 'runner', command: NODE, args, env })
+  await roomIsLive(relay, ROOM, runner)
+  await assertPlays(await openPage(browser, await linkWithPass(relay), SMALL_WINDOW))
+  assert.match(relay.log.join('\n'), /is the worker of an older mediasoup; using .* instead/)
+})

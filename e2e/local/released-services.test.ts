@@ -5,13 +5,14 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdtempDisposableSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { connect } from 'node:tls'
 import { enterOwnNetwork } from '@nestri/cluster'
 import { assertKeepsFields } from '../released/fields.ts'
+import { type AddedRecord, SAVES_LIMITS } from '../released/record-added.ts'
 import { openAcmeRelay, PUBLIC_NAME } from '../released/record-acme.ts'
 import {
   nestri,
@@ -24,6 +25,7 @@ import {
   TAR_OPTIONS,
 } from '../released/record-household.ts'
 import type { HouseholdRecord } from '../released/record-household.ts'
+import { openLibrary, RECORDED_HOME } from '../released/record-library.ts'
 import { PortalClient } from '../released/record-portal-client.ts'
 import { ROOT } from '../support/config.ts'
 import { MoonlightApp } from '../support/moonlight/app.ts'
@@ -93,6 +95,8 @@ for (const { commit, folder } of releases) {
     using home = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
     cpSync(join(from, 'home'), home.path, { recursive: true })
     execFileSync('tar', [...TAR_OPTIONS, '-xf', join(from, 'data.tar.gz'), '-C', home.path])
+    // An update leaves the unit's copy of the worker behind. released-programs.test.ts has the real one of 0.1.0.
+    writeFileSync(join(home.path, 'mediasoup-worker'), '#!/bin/false --libwebrtcFieldTrials\n', { mode: 0o755 })
     await using _ = await openHousehold(from, home.path, clockAt(then.atUnixMs))
     await assertOpensWhole(from, home.path, then)
   })
@@ -118,5 +122,26 @@ for (const { commit, folder } of releases) {
     rmSync(join(stored, 'certificate.pem'))
     await using relay = await openAcmeRelay(from, home.path)
     assert.deepEqual([relay.orders.length, read(stored, 'account-key.pem')], [1, account])
+  })
+}
+
+for (const { commit, folder } of releases) {
+  const from = join(RELEASED, folder, 'added')
+  if (!existsSync(from)) continue
+
+  test(`${commit}: an added game keeps its id, arguments and sharing, and finds the save beside its files`, {
+    skip,
+  }, async () => {
+    using home = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
+    execFileSync('tar', [...TAR_OPTIONS, '-xf', join(from, 'home.tar.gz'), '-C', home.path])
+    // The game's id comes from its key, which stays when its files move.
+    const found = join(home.path, 'data/nestri/library/found.json')
+    writeFileSync(found, read(found).replaceAll(new RegExp(`(?<!"key": ?")${RECORDED_HOME}`, 'g'), home.path))
+    const { atUnixMs, host, game } = JSON.parse(read(from, 'added.json')) as AddedRecord
+    await using library = await openLibrary(home.path, clockAt(atUnixMs))
+    const events = await library.client.events(host, (all) => all.host && all.found?.some(({ id }) => id === game))
+    assert.partialDeepStrictEqual(events.found, [{ id: game, isShared: true, groups: ['family'] }])
+    assert.deepEqual(events.host.savesLimits, SAVES_LIMITS)
+    assert.equal(await playDiary(home.path, host, library.client, game), '--level two words score=I')
   })
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The units of `nestri service install`, and their programs started as systemd would start them.
 
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { type Program, startProgram } from '@nestri/testing'
 import { ROOT } from '../support/config.ts'
 
@@ -32,12 +32,17 @@ export async function recordUnit(file: string, home: string, [command = '', ...a
   )
 }
 
-/** Runs a unit's command line on its data folder. `env` stands for its environment file. */
+/**
+ * Runs a unit's command line on its data folder. `env` stands for its environment file. The worker that the unit names
+ * is the file `mediasoup-worker` in `home`, if there is one.
+ */
 export function startUnit(file: string, home: string, env: Record<string, string>): Program {
   const setting = (name: string): string => new RegExp(`^${name}=(.*)`, 'm').exec(readFileSync(file, 'utf8'))?.[1] ?? ''
   const here = (word: string): string =>
     placesOf(home).reduce((all, [real, recorded]) => all.replace(recorded, real), word)
   const args = ['-C', home, ...setting('ExecStart').split(' ').map(here)]
   const folders = { HOME: home, XDG_DATA_DIRS: home, XDG_DATA_HOME: here(setting('Environment=XDG_DATA_HOME')) }
-  return startProgram({ name: 'unit', command: 'env', args, env: { ...folders, NESTRI_WORKERS: '1', ...env } })
+  const worker = join(home, basename(setting('Environment=MEDIASOUP_WORKER_BIN')))
+  const all = { ...folders, ...(existsSync(worker) && { MEDIASOUP_WORKER_BIN: worker }), NESTRI_WORKERS: '1', ...env }
+  return startProgram({ name: 'unit', command: 'env', args, env: all })
 }

@@ -106,13 +106,19 @@ function proxyList(texts: readonly string[]): BlockList {
   }
 }
 
-/** The build of the pages, from the source tree (relay/src) and from the compiled one (relay/dist/src). */
-const VIEWER_FOLDER: string = fileURLToPath(
-  new URL(
-    import.meta.url.endsWith('/relay/dist/src/config.js') ? '../../../web/dist' : '../../web/dist',
-    import.meta.url,
-  ),
-)
+/** A path below the installation, from the source tree (relay/src) and from the compiled one (relay/dist/src). */
+function installed(path: string): string {
+  const root = import.meta.url.endsWith('/relay/dist/src/config.js') ? '../../..' : '../..'
+  return fileURLToPath(new URL(`${root}/${path}`, import.meta.url))
+}
+
+/** The build of the pages. */
+const VIEWER_FOLDER: string = installed('web/dist')
+/** Where the set-up links its media worker, and where images and the Debian package have theirs. */
+export const OWN_WORKERS: readonly string[] = [
+  installed('node_modules/mediasoup/worker/out/Release/mediasoup-worker'),
+  installed('bin/mediasoup-worker'),
+]
 
 const ALL_IPV4 = '0.0.0.0'
 const ALL_IPV6 = '::'

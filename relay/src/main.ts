@@ -8,7 +8,7 @@ import type { WebSocket } from 'ws'
 import { AccessFile } from './auth/access-file.ts'
 import { Admission } from './auth/admission.ts'
 import { KeyFolder } from './auth/key-folder.ts'
-import { announcedOf, machineAddresses, readConfig } from './config.ts'
+import { announcedOf, machineAddresses, OWN_WORKERS, readConfig } from './config.ts'
 import type { RelayConfig } from './config.ts'
 import { OutsideNames } from './exposure/names.ts'
 import { ExposureFile, NO_EXPOSURE } from './exposure/exposure.ts'
@@ -30,6 +30,7 @@ import { RelayMetrics } from './metrics/metrics.ts'
 import { drained } from './rooms/drain.ts'
 import { RoomRegistry } from './rooms/registry.ts'
 import { MediaWorkers } from './sfu/media-workers.ts'
+import { chooseWorker } from './sfu/worker-binary.ts'
 import { ViewerSession } from './sessions/viewer-session.ts'
 import type { ViewerSessionDeps } from './sessions/viewer-session.ts'
 import { MediaEndpoint } from './http/media-endpoint.ts'
@@ -108,7 +109,7 @@ async function openWorkers(
       return { ...now, addresses: names.toIpAddresses(now.addresses) }
     },
     pipePorts: config.pipePorts,
-    workerBin: config.workerBin,
+    workerBin: await chooseWorker(config.workerBin, OWN_WORKERS, log),
     log,
   })
 }
