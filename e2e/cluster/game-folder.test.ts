@@ -140,6 +140,7 @@ step('going back returns the earlier save', async () => {
     .getByRole('button', { name: /^Go back: Before you played/ })
     .first()
     .click()
+  await click(ada, 'Show files')
   await sees(ada, '(saved beside quest)')
   await click(ada, 'Go back')
   await sees(ada, 'Your saves are restored.')

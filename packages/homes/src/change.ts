@@ -6,8 +6,11 @@ import { ANY_GAME } from '@nestri/protocol/library'
 import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
 import { captureForUndo, hashFiles, survey } from './copies/capture.ts'
 import { HISTORY, loadHistory, loadSnapshot } from './copies/copies.ts'
+import { gameScope } from './copies/game-scope.ts'
 import { withCopy } from './copies/history.ts'
+import type { History } from './copies/history.ts'
 import { planSteps } from './copies/plan.ts'
+import type { PlannedStep } from './copies/plan.ts'
 import { pruned } from './copies/retention.ts'
 import { damagedCopy } from './copies/store.ts'
 import type { Store } from './copies/store.ts'
@@ -20,6 +23,7 @@ import type { Tree } from './files/tree.ts'
 import { translated } from './mirror/translate.ts'
 import { forCopy, forUndo } from './saves/budget.ts'
 import { decide, hasChanges, movable } from './saves/decide.ts'
+import { withScopeOfCopy } from './saves/scope.ts'
 import { nameList, previewOf, sentence } from './saves/summary.ts'
 import { spareBytes } from './space.ts'
 
@@ -37,42 +41,51 @@ const UPLOADS = `home/${UPLOADS_FOLDER}`
 /** Replaces each game's save whole, or leaves it alone and names it. Call `recover` and `sweep` afterwards. */
 export async function change(tree: Tree, store: Store, job: Change, file: string): Promise<Partial<HomeJobResult>> {
   const { snapshotFrom, games, notes } = await wantedBy(tree, store, job, file)
-  const { found } = await survey(tree, store)
+  const { found, ownersAfter } = await survey(tree, store)
+  const history = { ...loadHistory(store), owners: ownersAfter(found) }
   const listed = snapshotFrom(found)
   checkSnapshot(listed)
-  const wanted = job.kind === 'restore' ? withOutsideLinks(listed, found) : listed
-  const { kept, replaced } = decide(found, wanted, tree.limits)
+  const withLinks = (copy: Snapshot): Snapshot => (job.kind === 'restore' ? withOutsideLinks(copy, found) : copy)
+  const game = job.kind === 'restore' ? job.onlyGame : undefined
+  const scope = game ? await gameScope(tree, store, { game, history, present: found, copy: listed }) : undefined
+  const { kept, replaced } = decide(scope?.present ?? found, scope?.copy ?? withLinks(listed), tree.limits)
   const spare = spareBytes(store.folder.place('.'), tree.places.freeDisk)
   const present = forUndo(found, tree.limits, new Set(replaced.flatMap(movable)), spare)
   await hashFiles(tree, present)
+  const wanted = withLinks(scope ? withScopeOfCopy(present, scope) : listed)
   const untouched = [...kept.keys()].flatMap((save) => [...save.present.entries, ...save.wanted.entries])
   const { steps, skipped } = planSteps(present, wanted, new Set(untouched.map(({ path }) => path)))
   notes.push(...sentence('Not replaced, because copies leave it out', nameList(skipped.map(shown))))
   const concerned = [...kept].filter(([{ parts }]) => job.kind !== 'upload-rom-save' || parts.includes(UPLOADS))
-  const preview = previewOf({ kept: new Map(concerned), replaced })
+  const sharedWith = scope?.sharedWith.filter((one) => games.includes(one) || games.includes(ANY_GAME))
+  const preview = {
+    ...previewOf({ kept: new Map(concerned), replaced }, scope ? 'files' : 'saves'),
+    ...(sharedWith && { sharedWith }),
+  }
   if (job.isPreview === true) return { preview, notes }
   if (job.confirms !== undefined && job.confirms !== preview.id)
     throw refusal('your saves have changed since you were asked; try again')
   // A second press must not replace the way back.
   if (steps.length > 0) {
     const copy = await captureForUndo(tree, store, present, job.kind === 'restore' ? 'restore' : 'upload')
-    await stage(tree, store, steps)
     const replacedBytes = totalBytes(replaced.filter(hasChanges).flatMap(movable))
-    const history = {
-      ...withCopy(loadHistory(store), { ...copy, replacedBytes }, games),
-      undo: copy.id,
-      room: undefined,
-    }
-    store.save(HISTORY, history)
-    await commit(tree, store, steps)
-    try {
-      store.save(HISTORY, pruned(history, tree.limits))
-    } catch {
-      // The change is made. The next copy prunes instead.
-    }
+    const affected = game ? [game, ...(sharedWith ?? [])] : games
+    const withUndo = withCopy(history, { ...copy, game: game ?? '', replacedBytes }, affected)
+    await apply(tree, store, steps, { ...withUndo, undo: copy.id, room: undefined })
   }
   const removed = job.kind === 'upload' ? sentence('Removed', preview.removed) : []
   return { notes: [...sentence('Not replaced', preview.kept), ...removed, ...notes] }
+}
+
+async function apply(tree: Tree, store: Store, steps: readonly PlannedStep[], history: History): Promise<void> {
+  await stage(tree, store, steps)
+  store.save(HISTORY, history)
+  await commit(tree, store, steps)
+  try {
+    store.save(HISTORY, pruned(history, tree.limits))
+  } catch {
+    // The change is made. The next copy prunes instead.
+  }
 }
 
 async function wantedBy(tree: Tree, store: Store, job: Change, file: string): Promise<Wanted> {

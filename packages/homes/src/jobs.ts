@@ -6,6 +6,7 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { NestriError } from '@nestri/protocol'
 import { SAVES_LIMITS } from '@nestri/protocol/library'
 import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
+import { logFailure } from '@nestri/runtime'
 import { captureForSession, survey } from './copies/capture.ts'
 import { failureOf, HISTORY, loadHistory, setFailure, sweep } from './copies/copies.ts'
 import { affecting, withCopy, withOutcome } from './copies/history.ts'
@@ -45,8 +46,8 @@ export async function copyHome(
     using store = Store.make(tree)
     const history = loadHistory(store)
     if (history.room === room) return undefined
-    const { copy, outcome, isShortOfSpace } = await captureForSession(tree, store, game)
-    const added = withCopy({ ...withOutcome(history, outcome, copy.atUnixMs), room }, copy, [game])
+    const { copy, outcome, isShortOfSpace, owners } = await captureForSession(tree, store, game)
+    const added = withCopy({ ...withOutcome(history, outcome, copy.atUnixMs), room, owners }, copy, [game])
     const kept = pruned(added, tree.limits)
     store.save(HISTORY, kept)
     await setFailure(store, undefined)
@@ -57,14 +58,14 @@ export async function copyHome(
   } catch (error) {
     signal.throwIfAborted()
     // If the store cannot even take the note, the caller still gets the warning.
-    await Promise.allSettled([noteFailure(tree, game, codeOf(error))])
+    await logFailure(noteFailure(tree, game, codeOf(error)), 'the failure of a copy was not noted', signal)
     return `no copy of the saved games was made before this session: ${describeCode(codeOf(error))}`
   }
 }
 
 async function noteFailure(tree: Tree, game: string, code: string): Promise<void> {
   using store = Store.make(tree)
-  await Promise.allSettled([sweep(tree, store)])
+  await logFailure(sweep(tree, store), 'unused copies were not removed')
   await setFailure(store, code)
   await tree.pause()
   if (store.folder.stat(HISTORY)?.isDirectory()) await store.folder.remove(HISTORY)
@@ -117,8 +118,9 @@ async function perform(tree: Tree, job: HomeJob, file: string): Promise<Partial<
     // The change is made, also if the home cannot be listed again.
     return { ...result, ...(!job.isPreview && (await perform(tree, { kind: 'read' }, file).catch(() => ({})))) }
   } finally {
-    // This does not alter the outcome, and the lock's next holder repeats it.
-    await Promise.allSettled([recover(tree, store).then(async () => await sweep(tree, store))])
+    // This does not alter the outcome.
+    const cleanUp = recover(tree, store).then(async () => await sweep(tree, store))
+    await logFailure(cleanUp, 'a change of saves was not rolled back or cleaned up; the next session repeats that')
   }
 }
 

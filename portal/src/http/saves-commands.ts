@@ -35,11 +35,11 @@ export const SAVES_HANDLERS: Handlers<OwnCommand> = {
     const homes = [...Map.groupBy(savingGames(context), ({ home }) => home.name ?? '')]
       .map(([name, games]) => ({ name, games: games.map(({ id }) => id) }))
       .sort((a, b) => a.name.localeCompare(b.name))
-    return { homes, hasPreviews: true }
+    return { homes, hasPreviews: true, restoresOneGame: true }
   },
   'read-saves': async ({ game }, context) => await order(context, 'read-saves', game, { kind: 'read' }),
-  'restore-saves': async ({ game, ...fields }, context) =>
-    await order(context, 'restore-saves', game, { kind: 'restore', ...fields }),
+  'restore-saves': async ({ game, isOneGame, ...fields }, context) =>
+    await order(context, 'restore-saves', game, { kind: 'restore', ...fields, ...(isOneGame && { onlyGame: game }) }),
   'read-job': async ({ job }, { savesJobs, exchange }) => {
     const result = await savesJobs.poll(savesJobs.find(job, exchange.actor))
     return result === undefined ? {} : { result }

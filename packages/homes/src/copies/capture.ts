@@ -10,6 +10,8 @@ import type { FileEntry, Snapshot } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
 import { forCopy, withinBudget } from '../saves/budget.ts'
 import { joinedBySession } from '../saves/joined.ts'
+import { changedUnits, withSession } from '../saves/owners.ts'
+import type { Owners } from '../saves/owners.ts'
 import { summarize } from '../saves/summary.ts'
 import { onDisk, spareBytes } from '../space.ts'
 import { loadHistory, loadSnapshot } from './copies.ts'
@@ -25,27 +27,39 @@ export interface SessionCopy {
   outcome: Outcome
   /** Whether the largest changes were left out for lack of space. */
   isShortOfSpace: boolean
+  owners: Owners | undefined
 }
 
-/** Scans the home, and adds what its sessions have shown about its saves. `earlier` is the last copy. */
-export async function survey(
-  tree: Tree,
-  store: Store | undefined,
-): Promise<{ found: Snapshot; earlier: Snapshot | undefined }> {
+export interface Survey {
+  found: Snapshot
+  /** The last copy. */
+  earlier: Snapshot | undefined
+  /** Where each game saves, after the last session has left the home as `after`. */
+  ownersAfter: (after: Snapshot) => Owners | undefined
+}
+
+/** Scans the home, and adds what its sessions have shown about its saves. */
+export async function survey(tree: Tree, store: Store | undefined): Promise<Survey> {
   const {
     copies: [last],
     room,
+    owners,
   } = loadHistory(store)
   const earlier = store && last && loadSnapshot(store, last.id)
   const found = await scan(tree)
   const isAfterOneSession = last?.before === 'session' && last.affects.length === 1 && room !== undefined
   const learnt = earlier && isAfterOneSession ? joinedBySession(earlier, found) : []
-  return { found: { ...found, joined: [...new Set([...(earlier?.joined ?? []), ...learnt])] }, earlier }
+  return {
+    found: { ...found, joined: [...new Set([...(earlier?.joined ?? []), ...learnt])] },
+    earlier,
+    ownersAfter: (after) =>
+      earlier && isAfterOneSession ? withSession(owners, last, changedUnits(earlier, after)) : owners,
+  }
 }
 
 /** Reads only the files that have changed since the last copy. */
 export async function captureForSession(tree: Tree, store: Store, game: string): Promise<SessionCopy> {
-  const { found, earlier } = await survey(tree, store)
+  const { found, earlier, ownersAfter } = await survey(tree, store)
   const whole = forCopy(found, tree.limits)
   const known = filesOf(earlier?.entries ?? [])
   reuseHashes(whole, known, store)
@@ -61,7 +75,12 @@ export async function captureForSession(tree: Tree, store: Store, game: string):
     store.requireSpace(listBytes(snapshot))
     store.save(`${copy.id}.json`, snapshot)
   }
-  return { copy, outcome: outcomeOf(known, snapshot), isShortOfSpace: snapshot !== whole }
+  return {
+    copy,
+    outcome: outcomeOf(known, snapshot),
+    isShortOfSpace: snapshot !== whole,
+    owners: ownersAfter(snapshot),
+  }
 }
 
 /** Fills in the hashes of the present files, and writes nothing. */

@@ -5,6 +5,8 @@
 import { ANY_GAME, savesCopy } from '@nestri/protocol/library'
 import type { SavesCopy } from '@nestri/protocol/library'
 import * as v from 'valibot'
+import { ownersSchema } from '../saves/owners.ts'
+import type { Owners } from '../saves/owners.ts'
 
 const MAX_NAMED_GAMES = 50
 /** Runners of earlier releases discard a longer history. */
@@ -34,6 +36,8 @@ export interface History {
   room?: string | undefined
   /** The games since the last restore or upload, newest first. */
   played?: string[] | undefined
+  /** Where each game saves. Earlier releases drop this. */
+  owners?: Owners | undefined
 }
 
 const storedCopy = v.object({
@@ -50,6 +54,7 @@ export const historySchema: v.GenericSchema<unknown, History> = v.object({
   undo: v.optional(savesCopy.entries.id),
   room: v.optional(v.string()),
   played: v.optional(savesCopy.entries.affects),
+  owners: v.optional(ownersSchema),
 })
 
 /** Adds a copy of the present saves, which `games` are about to change. */
@@ -57,15 +62,15 @@ export function withCopy(history: History, copy: StoredCopy, games: readonly str
   const same = history.copies.find(({ id }) => id === copy.id)
   const isSession = copy.before === 'session'
   const recent = history.played ?? history.copies.at(-1)?.affects ?? []
-  const played = union(isSession ? [] : recent, same?.played ?? [])
+  // Going back for one game leaves the progress of the others in place.
+  const replaced = isSession ? [] : copy.game === '' ? recent : games
+  const played = union(replaced, same?.played ?? [])
   const copies =
     same !== undefined && !isSession
       ? history.copies.map((one) => (one === same ? { ...one, played, affects: [] } : one))
       : [{ ...copy, played }, ...history.copies.filter((one) => one !== same)]
-  return affecting(
-    { ...history, copies: copies.slice(0, MAX_COPIES), played: isSession ? union(games, recent) : [] },
-    games,
-  )
+  const inPlace = isSession ? union(games, recent) : recent.filter((game) => !replaced.includes(game))
+  return affecting({ ...history, copies: copies.slice(0, MAX_COPIES), played: inPlace }, games)
 }
 
 function union(games: readonly string[], others: readonly string[]): string[] {

@@ -14,6 +14,9 @@ export const BESIDE_FOLDER = '.saved-beside'
 /** In a pod: the host's version of a mirrored path is at that path below this folder. */
 export const ORIGINALS_FOLDER = '/.nestri-originals'
 
+/** What a killed RetroArch was about to rename into place (streamer/native/preload/states). */
+const DRAFT = '/.nestri-draft'
+
 /** What a restored backup has set aside in a mounted home may be another person's. */
 const OURS =
   /^(home|layers)\/(lost\+found|\.nestri-(copies|staging|restore[^/]*|lock,[^/]*))$|^layers\/[^/]+\/(?!(files|folders)$)[^/]+$/
@@ -46,7 +49,7 @@ export function asLayerPath(path: string): string {
 /** Why a path is left out, provided that its parents are not. Nobody is told about `ours`. */
 export function ruleFor(savedPath: string): LeftOut['reason'] | 'ours' | undefined {
   const path = asLayerPath(savedPath)
-  if (OURS.test(path)) return 'ours'
+  if (OURS.test(path) || path.endsWith(DRAFT)) return 'ours'
   if (CACHES.some((rule) => rule.test(path))) return 'cache'
   return INSTALLED.some((rule) => rule.test(path)) ? 'installed' : undefined
 }

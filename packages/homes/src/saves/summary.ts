@@ -6,7 +6,7 @@ import { formatNames } from '@nestri/protocol/library'
 import type { ChangePreview, LeftOut, NameList, SavesContents } from '@nestri/protocol/library'
 import { isShared } from '../files/parts.ts'
 import { isRecord } from '../files/rules.ts'
-import { filesOf, parentsOf, shown, totalBytes } from '../files/snapshot.ts'
+import { contentOf, filesOf, parentsOf, shown, totalBytes } from '../files/snapshot.ts'
 import type { Snapshot } from '../files/snapshot.ts'
 import { incompleteSaves } from './budget.ts'
 import { hasChanges, movable } from './decide.ts'
@@ -35,16 +35,19 @@ export function summarize(snapshot: Snapshot): SavesContents & { incomplete: Nam
   }
 }
 
-/** Names what a decision changes, keeps and removes. The movable files need their hashes. */
-export function previewOf(decision: Decision): ChangePreview {
+/**
+ * Names what a decision changes, keeps and removes. The movable files need their hashes.
+ * @param naming `files` if the decision covers only a part of a folder
+ */
+export function previewOf(decision: Decision, naming: 'saves' | 'files'): ChangePreview {
   const saves = decision.replaced.filter((save) => !save.parts.every(isRecord) && hasChanges(save))
-  const changed = saves.map(nameOf).sort()
+  const changed = (naming === 'saves' ? saves.map(nameOf) : saves.flatMap(changedFiles).map(shown)).sort()
   const kept = [...decision.kept]
     .filter(([{ parts }]) => !parts.every(isRecord))
     .map(([save, reason]) => `${nameOf(save)} (${reason})`)
     .sort()
   const removed = saves
-    .flatMap(removedFrom)
+    .flatMap(naming === 'saves' ? removedFrom : removedFiles)
     .sort((a, b) => a.length - b.length)
     .map(shown)
   const id = createHash('sha256')
@@ -57,10 +60,22 @@ export function previewOf(decision: Decision): ChangePreview {
 function removedFrom(save: GameSave): string[] {
   const { entries, gaps } = save.wanted
   const staying = new Set([...filesOf(entries), ...gaps].flatMap(({ path }) => [path, ...parentsOf(path)]))
-  const wanted = new Set(filesOf(entries).map(({ path }) => path))
-  const gone = filesOf(movable(save)).filter(({ path }) => !wanted.has(path))
   const topOf = (path: string): string => parentsOf(path).findLast((one) => !staying.has(one) && !isShared(one)) ?? path
-  return [...new Set(gone.map(({ path }) => topOf(path)))]
+  return [...new Set(removedFiles(save).map(topOf))]
+}
+
+function removedFiles(save: GameSave): string[] {
+  const wanted = new Set(filesOf(save.wanted.entries).map(({ path }) => path))
+  return filesOf(movable(save))
+    .map(({ path }) => path)
+    .filter((path) => !wanted.has(path))
+}
+
+function changedFiles(save: GameSave): string[] {
+  const present = new Map(movable(save).map((entry) => [entry.path, contentOf(entry)]))
+  return save.wanted.entries
+    .filter((entry) => contentOf(entry) !== (present.get(entry.path) ?? ''))
+    .map(({ path }) => path)
 }
 
 /** The first names, and how many there are. */

@@ -55,7 +55,7 @@ export const savesCopy = v.object({
   id: v.pipe(v.string(), v.regex(/^[a-f\d]{64}$/)),
   before: v.picklist(['session', 'restore', 'upload']),
   atUnixMs: amount,
-  /** Of that session. */
+  /** Of that session, or the only game that went back. Otherwise it is empty. */
   game: shortId,
   /** The games whose saves may have changed since. */
   affects: v.array(shortId),
@@ -72,6 +72,8 @@ const changePreview = v.object({
   kept: nameList,
   /** Files, and folders with all of their files. */
   removed: nameList,
+  /** If one game goes back: the other games that have saved in the same files since, and so go back too. */
+  sharedWith: v.optional(v.array(shortId)),
 })
 export type ChangePreview = v.InferOutput<typeof changePreview>
 
@@ -107,7 +109,7 @@ const change = { limits, isPreview, confirms }
 export const homeJob = v.variant('kind', [
   v.object({ kind: v.literal('read'), limits }),
   v.object({ kind: v.literal('measure') }),
-  v.object({ kind: v.literal('restore'), copy: shortId, ...change }),
+  v.object({ kind: v.literal('restore'), copy: shortId, onlyGame: v.optional(shortId), ...change }),
   v.object({ kind: v.literal('download'), titles, limits }),
   v.object({ kind: v.literal('upload'), titles, ...change }),
   v.object({ kind: v.literal('upload-rom-save'), game: v.pipe(shortId, v.regex(/^[a-z\d][a-z\d.-]*$/)), ...change }),
@@ -118,7 +120,8 @@ export type HomeJob = v.InferOutput<typeof homeJob>
 export const playerSavesCommands = {
   'list-saves': v.object({}),
   'read-saves': v.object({ game: shortId }),
-  'restore-saves': v.object({ game: shortId, copy: shortId, isPreview, confirms }),
+  /** It restores the whole home, or with `isOneGame` only the saves of `game`. */
+  'restore-saves': v.object({ game: shortId, copy: shortId, isOneGame: v.optional(v.boolean()), isPreview, confirms }),
   /** Waits a few seconds for the job's result. It is refused with the job's error, if that has failed. */
   'read-job': v.object({ job: shortId }),
 }
@@ -160,8 +163,11 @@ export interface HomeView {
 type JobCommand = 'read-saves' | 'restore-saves' | 'download-saves' | 'upload-saves' | 'measure-home' | 'delete-home'
 
 export interface SavesResults extends Record<JobCommand, { job: string }> {
-  /** `name` is empty for the first home. A portal without `hasPreviews` ignores `isPreview`, and makes the change. */
-  'list-saves': { homes: { name: string; games: string[] }[]; hasPreviews?: true }
+  /**
+   * `name` is empty for the first home. A portal without `hasPreviews` ignores `isPreview`, and makes the change. One
+   * without `restoresOneGame` ignores `isOneGame`.
+   */
+  'list-saves': { homes: { name: string; games: string[] }[]; hasPreviews?: true; restoresOneGame?: true }
   'read-job': { result?: HomeJobResult }
   'list-homes': { homes: HomeView[] }
 }

@@ -8,21 +8,24 @@ import { Button, type Parent } from '../parts/controls.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import type { Prepared, Progress } from './jobs.ts'
 import { PagedList } from './paged-list.tsx'
-import { changesNothing, previewLines, previewWarning } from './texts.ts'
+import { changesNothing, nameGames, previewLines, previewWarning, type Titles } from './texts.ts'
 
 interface ChangeProps extends Parent {
   title: string
   /** On the button that confirms. */
   text: string
+  /** Names the games that share files with one that goes back. With it, the list of files is folded away. */
+  titles?: Titles | undefined
   prepare: (progress: Progress) => Promise<Prepared>
   onConfirm: (prepared: Prepared) => void
   onClose: () => void
 }
 
 /** It can be confirmed only once the preview has come. */
-export function ChangeDialog({ title, text, prepare, onConfirm, onClose, children }: ChangeProps): VNode {
+export function ChangeDialog({ title, text, titles, prepare, onConfirm, onClose, children }: ChangeProps): VNode {
   const [status, setStatus] = useState('Checking your saves…')
   const [prepared, setPrepared] = useState<Prepared>()
+  const [isFolded, setFolded] = useState(titles !== undefined)
   useEffect(() => {
     const closed = new AbortController()
     prepare({ report: setStatus, signal: closed.signal }).then(setPrepared, (error: unknown) =>
@@ -30,7 +33,8 @@ export function ChangeDialog({ title, text, prepare, onConfirm, onClose, childre
     )
     return () => closed.abort()
   }, [])
-  const { lines, count } = prepared ? previewLines(prepared.preview) : { lines: [], count: 0 }
+  const { lines, count } = prepared ? previewLines(prepared.preview, isFolded) : { lines: [], count: 0 }
+  const { sharedWith = [] } = prepared?.preview ?? {}
   const items = lines.map(([label, name]) => (
     <li key={label + name}>
       <b>{label}:</b> <bdi>{name}</bdi>
@@ -44,6 +48,11 @@ export function ChangeDialog({ title, text, prepare, onConfirm, onClose, childre
   return (
     <Dialog title={title} onClose={onClose}>
       {offered && <p>{children} What it replaces is copied first, so you can undo it.</p>}
+      {offered && titles && sharedWith.length > 0 && (
+        <p class="callout">
+          It shares files with <b>{nameGames(sharedWith, titles)}</b>, and what is saved in those goes back too.
+        </p>
+      )}
       <p class="callout" role="status">
         {prepared ? [...previewWarning(prepared.preview), ...prepared.notes].join(' ') || null : status}
       </p>
@@ -55,6 +64,9 @@ export function ChangeDialog({ title, text, prepare, onConfirm, onClose, childre
           <Button kind="danger" onClick={() => confirm(offered)}>
             {text}
           </Button>
+        )}
+        {offered && titles && (
+          <Button onClick={() => setFolded(!isFolded)}>{isFolded ? 'Show files' : 'Hide files'}</Button>
         )}
       </PagedList>
     </Dialog>

@@ -11,10 +11,12 @@ import { Row, Section } from '../parts/page.tsx'
 import { ChangeDialog } from './change-dialog.tsx'
 import { type Prepared, prepareRestore } from './jobs.ts'
 import { PagedList } from './paged-list.tsx'
-import { copyTitle, LEFT_OUT_TEXTS, nameGames, type Titles } from './texts.ts'
+import { copiesOfGame, copyTitle, LEFT_OUT_TEXTS, nameGames, type Titles } from './texts.ts'
 
 interface CopiesProps {
   game: string
+  /** Whether it lists and restores only the saves of `game`, and not its whole home. */
+  isOneGame: boolean
   saves: HomeJobResult
   titles: Titles
   /** Undefined while nothing can be changed. */
@@ -22,12 +24,9 @@ interface CopiesProps {
 }
 
 /** Lists the copies. Going back to one first names the games that it affects. */
-export function Copies({
-  game,
-  saves: { copies, undo, limits = SAVES_LIMITS },
-  titles,
-  onRestore,
-}: CopiesProps): VNode {
+export function Copies({ game, isOneGame, saves, titles, onRestore }: CopiesProps): VNode {
+  const { undo, limits = SAVES_LIMITS } = saves
+  const copies = isOneGame ? copiesOfGame(saves, game) : saves.copies
   const [asked, setAsked] = useState<{ copy: SavesCopy; text: string; question: string }>()
   const timeOf = ({ atUnixMs }: SavesCopy): string =>
     new Date(atUnixMs).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' })
@@ -44,14 +43,16 @@ export function Copies({
   return (
     <Section title="Copies" tools={undone && button(undone, 'Undo', 'Undo your last upload or going back?')}>
       <p>
-        You can go back to before each of your last {KEPT_COPIES.session} sessions, and some earlier ones. A copy holds
-        up to {formatBytes(limits.bytes)}, and no file above {formatBytes(limits.fileBytes)}.
+        {isOneGame
+          ? 'You can go back to before your last sessions of this game.'
+          : `You can take all games back to before each of your last ${KEPT_COPIES.session} sessions, and some earlier ones.`}{' '}
+        A copy holds up to {formatBytes(limits.bytes)}, and no file above {formatBytes(limits.fileBytes)}.
         {copies.length === 0 && ' There is none yet.'}
       </p>
       <ul class="rows">
         {copies.map((copy) => (
-          <Row key={copy.id} title={copyTitle(copy, titles)} text={[timeOf(copy), sizeOf(copy)]}>
-            <LeftOutButton contents={copy} />
+          <Row key={copy.id} title={copyTitle(copy, titles)} text={[timeOf(copy), !isOneGame && sizeOf(copy)]}>
+            {!isOneGame && <LeftOutButton contents={copy} />}
             {button(copy, 'Go back', `Go back to ${timeOf(copy)}?`)}
           </Row>
         ))}
@@ -60,11 +61,12 @@ export function Copies({
         <ChangeDialog
           title={asked.question}
           text={asked.text}
-          prepare={async () => await prepareRestore(game, asked.copy.id)}
+          titles={isOneGame ? titles : undefined}
+          prepare={async () => await prepareRestore({ game, copy: asked.copy.id, isOneGame })}
           onConfirm={onRestore}
           onClose={() => setAsked(undefined)}
         >
-          This changes the saves of <b>{nameGames(asked.copy.affects, titles)}</b>.
+          This changes the saves of <b>{nameGames(isOneGame ? [game] : asked.copy.affects, titles)}</b>.
         </ChangeDialog>
       )}
     </Section>

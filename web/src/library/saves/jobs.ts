@@ -53,11 +53,11 @@ export async function download(game: string, name: string): Promise<HomeJobResul
   return result
 }
 
-/** Asks what going back to a copy would do. */
-export async function prepareRestore(game: string, copy: string): Promise<Prepared> {
+/** Asks what going back to a copy would do, for the game's whole home or only for that game. */
+export async function prepareRestore(wish: { game: string; copy: string; isOneGame: boolean }): Promise<Prepared> {
   return await prepare(
-    async (isPreview) => await send('restore-saves', { game, copy, isPreview }),
-    async (_, confirms) => await send('restore-saves', { game, copy, confirms }),
+    async (isPreview) => await send('restore-saves', { ...wish, isPreview }),
+    async (_, confirms) => await send('restore-saves', { ...wish, confirms }),
   )
 }
 

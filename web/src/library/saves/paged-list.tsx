@@ -21,7 +21,9 @@ export function PagedList({ lines, count, children }: Parent & { lines: VNode[];
       )}
       <div class="actions">
         {children}
-        {lines.length > LINES_PER_PAGE && <Button onClick={() => setStart(end < lines.length ? end : 0)}>Next</Button>}
+        {lines.length > LINES_PER_PAGE && (
+          <Button onClick={() => setStart(end < lines.length ? end : 0)}>More files</Button>
+        )}
       </div>
     </>
   )

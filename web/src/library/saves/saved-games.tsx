@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The screen `?saves`: a person's saved games, with a tab for each home. `?saves=GAME` opens the home of that game.
+// The screen `?saves`: a person's saved games, with a tab for each home. With `?saves=GAME`, only that
+// game goes back.
 
 import { formatNames } from '@nestri/protocol/library'
 import type { GameView, HomeJobResult, LibraryState } from '@nestri/protocol/library'
@@ -25,10 +26,22 @@ export function SavedGames({ state: { me, session }, games }: { state: LibrarySt
   const ids = new Set(home?.games)
   const titles = new Map(games.filter(({ id }) => ids.has(id)).map(({ id, title }) => [id, title]))
   const isPlaying = session !== undefined && ids.has(session.game)
+  const onlyTitle = value?.restoresOneGame ? titles.get(chosen) : undefined
   return (
     <Page title="Saved games">
-      <h1>Saved games</h1>
-      {homes.length > 1 && (
+      {onlyTitle === undefined ? (
+        <h1>Saved games</h1>
+      ) : (
+        <div class="heading">
+          <h1>
+            Saved games of <bdi>{onlyTitle}</bdi>
+          </h1>
+          <Link class="button" href={`?saves&home=${home?.name ?? ''}`}>
+            All games
+          </Link>
+        </div>
+      )}
+      {homes.length > 1 && onlyTitle === undefined && (
         <nav class="tabs" aria-label="Homes">
           {homes.map((one) => (
             <Link key={one.name} class="tab" href={`?saves&home=${one.name}`} isCurrent={one === home}>
@@ -49,11 +62,12 @@ export function SavedGames({ state: { me, session }, games }: { state: LibrarySt
         <p>{value ? 'None of your games keeps saves of your own.' : problem}</p>
       ) : (
         <HomeSaves
-          key={`${home.name} ${isPlaying}`}
+          key={`${home.name} ${chosen} ${isPlaying}`}
           me={me}
           name={home.name}
           titles={titles}
           chosen={ids.has(chosen) ? chosen : undefined}
+          isOneGame={onlyTitle !== undefined}
           isPlaying={isPlaying}
         />
       )}
@@ -66,6 +80,7 @@ interface HomeProps {
   name: string
   titles: Titles
   chosen: string | undefined
+  isOneGame: boolean
   isPlaying: boolean
 }
 
@@ -94,7 +109,7 @@ function useWork(): Work {
 }
 
 function HomeSaves(props: HomeProps): VNode {
-  const { titles, chosen, isPlaying } = props
+  const { titles, chosen, isOneGame, isPlaying } = props
   const { saves, status, run } = useWork()
   const game = chosen ?? [...titles.keys()][0] ?? ''
   const read = (): void =>
@@ -119,7 +134,15 @@ function HomeSaves(props: HomeProps): VNode {
           </div>
         )}
       </div>
-      {saves && <Copies game={game} saves={saves} titles={titles} onRestore={isFree ? restore : undefined} />}
+      {saves && (
+        <Copies
+          game={game}
+          isOneGame={isOneGame}
+          saves={saves}
+          titles={titles}
+          onRestore={isFree ? restore : undefined}
+        />
+      )}
     </>
   )
 }
@@ -129,6 +152,7 @@ function Present({
   name,
   titles,
   chosen,
+  isOneGame,
   game,
   saves: { current, copies },
   run,
@@ -151,7 +175,10 @@ function Present({
         </p>
       )}
       <ul class="rows">
-        <Row title="Your saves now" text={[playedGames(copies, titles), current && sizeOf(current)]}>
+        <Row
+          title="Your saves now"
+          text={[isOneGame ? 'All games' : playedGames(copies, titles), current && sizeOf(current)]}
+        >
           {current && <LeftOutButton contents={current} />}
           {run && !me.playsOnly && (
             <>

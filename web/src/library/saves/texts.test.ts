@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nameGames, previewLines, previewWarning } from './texts.ts'
+import { copiesOfGame, nameGames, previewLines, previewWarning } from './texts.ts'
 
 test('names every affected game, and counts those that the person no longer sees', () => {
   const titles = new Map([...'abcdefg'].map((id) => [id, id.toUpperCase()]))
@@ -27,4 +27,19 @@ test('a preview names what stays first, counts what its lists omit, and offers n
   })
   assert.deepEqual(previewWarning(preview), ['One save stays as it is now.', '3 files or folders are removed.'])
   assert.match(previewWarning({ ...preview, changed: none, removed: none }).join(), /nothing else to change/)
+})
+
+test("a game's page lists its own sessions and the changes that have concerned it", () => {
+  const copies = [
+    { id: 'went back for kart', before: 'restore', game: 'kart', affects: ['kart', 'quest'] },
+    { id: 'went back for quest', before: 'restore', game: 'quest', affects: ['quest'] },
+    { id: 'played kart', before: 'session', game: 'kart', affects: ['kart', 'quest'] },
+    { id: 'played quest', before: 'session', game: 'quest', affects: ['kart', 'quest'] },
+    { id: 'uploaded for kart', before: 'upload', game: '', affects: ['kart'] },
+    { id: 'uploaded all', before: 'upload', game: '', affects: ['*'] },
+  ] as const
+  assert.deepEqual(
+    copiesOfGame({ copies }, 'quest').map(({ id }) => id),
+    ['went back for quest', 'played quest', 'uploaded all'],
+  )
 })

@@ -34,15 +34,26 @@ export function playedGames(copies: readonly Pick<SavesCopy, 'before' | 'game'>[
   return ids.size === 0 ? '' : `Recently played: ${nameGames([...ids].slice(0, MAX_TITLES_OF_ALL), titles)}`
 }
 
+/** The copies that a game's page lists: those before its sessions, and before changes that have concerned it. */
+export function copiesOfGame<Copy extends Pick<SavesCopy, 'id' | 'before' | 'game' | 'affects'>>(
+  { copies, undo }: { copies: readonly Copy[]; undo?: string | undefined },
+  game: string,
+): Copy[] {
+  // Equal saves are one copy, so the one for undo may have another game's name.
+  const isOfWholeHome = (copy: Copy): boolean => copy.game === '' || (copy.id === undo && copy.before === 'session')
+  const affects = (copy: Copy): boolean => copy.affects.includes(game) || copy.affects.includes(ANY_GAME)
+  return copies.filter((copy) => copy.game === game || (isOfWholeHome(copy) && affects(copy)))
+}
+
 /** Says when a copy was made, by what came after it. */
 export function copyTitle({ before, game }: SavesCopy, titles: Titles): string {
   if (before === 'session') return `Before you played ${titles.get(game) ?? 'another game'}`
   return before === 'restore' ? 'Before you went back' : 'Before your upload'
 }
 
-/** Whether all that a change concerns has to stay as it is. */
-export function changesNothing({ changed, kept }: ChangePreview): boolean {
-  return changed.count === 0 && kept.count > 0
+/** Whether all that a change concerns has to stay as it is, or one game's saves are already those of the copy. */
+export function changesNothing({ changed, kept, removed, sharedWith }: ChangePreview): boolean {
+  return changed.count + removed.count === 0 && (kept.count > 0 || sharedWith !== undefined)
 }
 
 /** Counts what a player must not overlook, because the list may have several pages. */
@@ -50,17 +61,21 @@ export function previewWarning(preview: ChangePreview): string[] {
   const { kept, removed } = preview
   return [
     kept.count > 0 && (kept.count === 1 ? 'One save stays as it is now.' : `${kept.count} saves stay as they are now.`),
-    changesNothing(preview) && 'There is nothing else to change.',
+    changesNothing(preview) &&
+      (kept.count > 0 ? 'There is nothing else to change.' : "This game's saves are the same as in that copy."),
     removed.count > 0 &&
       (removed.count === 1 ? 'One file or folder is removed.' : `${removed.count} files or folders are removed.`),
   ].filter((text) => text !== false)
 }
 
-/** The first of `count` lines, each with its label. */
-export function previewLines({ kept, removed, changed }: ChangePreview): { lines: [string, string][]; count: number } {
-  const lists = Object.entries({ Stays: kept, Removed: removed, Changes: changed })
+/** The first of `count` lines, each with its label. A folded list has only the saves that stay. */
+export function previewLines(
+  { kept, removed, changed }: ChangePreview,
+  isFolded = false,
+): { lines: [string, string][]; count: number } {
+  const lists = Object.entries({ Stays: kept, ...(!isFolded && { Removed: removed, Changes: changed }) })
   return {
     lines: lists.flatMap(([label, { names }]) => names.map((name): [string, string] => [label, name])),
-    count: kept.count + removed.count + changed.count,
+    count: lists.reduce((sum, [, { count }]) => sum + count, 0),
   }
 }

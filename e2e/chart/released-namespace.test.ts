@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Today's operator, scanner and `nestri restore` take over the collections, mirrors and backups of earlier releases.
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { runHomeJob, volumePlaces } from '@nestri/homes'
+import { HOME_CLAIM, OBJECTS, playQuest } from '../released/record-namespace.ts'
+import { runOnVolumes } from '../released/record-volume-pods.ts'
+import { CollectionRig } from '../support/cluster/collection-rig.ts'
+import { ends } from '../support/cluster/command.ts'
+import { ROOT } from '../support/config.ts'
+
+interface Stored {
+  metadata: { name: string; uid: string; resourceVersion?: string }
+  spec: object
+}
+
+const RELEASED = join(ROOT, 'e2e/released')
+const read = (...path: string[]): string => readFileSync(join(RELEASED, ...path), 'utf8')
+const { signal } = new AbortController()
+const QUEST = 'grep -r . | sort | xargs'
+
+const gamesOf = async (rig: CollectionRig) => (await rig.send<{ items: Stored[] }>('GET', OBJECTS.games)).items
+const namesAndSpecs = (games: Stored[]) => games.map(({ metadata: { name }, spec }) => ({ name, spec }))
+
+for (const { commit, folder } of JSON.parse(read('releases.json')) as { commit: string; folder: string }[]) {
+  const from = join(folder, 'namespace')
+  if (!existsSync(join(RELEASED, from))) continue
+  const [collection] = JSON.parse(read(from, 'collections.json')) as Stored[]
+  const games = JSON.parse(read(from, 'games.json')) as Stored[]
+  const unpack = (into: string, ...parts: string[]) =>
+    execFileSync('tar', ['-xf', join(RELEASED, from, 'volumes.tar.gz'), '-C', into, ...parts])
+
+  async function assertOpensWhole(rig: CollectionRig, volumes: string): Promise<void> {
+    await rig.startOperator()
+    await rig.startScanner(join(volumes, 'nas'))
+    await rig.reaches('Listed', games.length)
+    assert.partialDeepStrictEqual(namesAndSpecs(await gamesOf(rig)), namesAndSpecs(games))
+    const places = volumePlaces(join(volumes, HOME_CLAIM))
+    const [{ id: copy }] = (await runHomeJob(places, { kind: 'read' }, '', signal)).copies
+    assert.equal(await playQuest(volumes, QUEST), 'level:mine manual:from the host score:2')
+    await runHomeJob(places, { kind: 'restore', copy, onlyGame: 'quest' }, '', signal)
+    assert.equal(await playQuest(volumes, QUEST), 'manual:from the host score:1')
+    assert.ok(existsSync(join(places.home, '.config/retroarch/states/gb/Count (USA).state.auto')))
+  }
+
+  test(`${commit}: a collection keeps its games with their groups, and a home its mirror and copies`, async () => {
+    using volumes = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
+    unpack(volumes.path)
+    await using rig = await CollectionRig.open(collection.spec)
+    const { uid } = (await rig.send<Stored>('GET', `${OBJECTS.collections}/roms`)).metadata
+    for (const kind of ['games', 'covers'] as const) {
+      const objects = JSON.parse(read(from, `${kind}.json`).replaceAll(collection.metadata.uid, uid)) as Stored[]
+      for (const { metadata, ...rest } of objects)
+        await rig.send('POST', OBJECTS[kind], { ...rest, metadata: { ...metadata, resourceVersion: undefined } })
+    }
+    const uids = async () => (await gamesOf(rig)).map(({ metadata }) => metadata.uid)
+    const before = await uids()
+    await assertOpensWhole(rig, volumes.path)
+    assert.deepEqual(await uids(), before)
+  })
+
+  test(`${commit}: the backup of that namespace brings all of it back`, async () => {
+    using volumes = mkdtempDisposableSync(join(tmpdir(), 'nestri-released-'))
+    unpack(volumes.path, './nas')
+    await using rig = await CollectionRig.open()
+    await rig.send('DELETE', `${OBJECTS.collections}/roms`)
+    await ends(runOnVolumes(rig.api, volumes.path, 'restore', join(RELEASED, from, 'backup.tar.gz')), 0)
+    await assertOpensWhole(rig, volumes.path)
+  })
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which of RetroArch's files belong to a ROM. The runner names them, and records that in the home. Pure.
+
+import { parse } from 'node:path'
+import * as v from 'valibot'
+
+/** In RetroArch's folder: the ROMs that the runner has started. */
+export const ROM_INDEX_FILE = 'nestri-saves.json'
+/** What follows a ROM's stem: one extension, a state's, or a numbered memory card's. */
+export const ROM_FILE_SUFFIX: RegExp = /^(\.\w+|\.state\d*(\.auto|\.entry)?(\.png)?|[._]\d\.mc[dr]|\.[A-D]\d\.bin)$/
+/** A file that RetroArch itself names after a ROM; the group is the stem. Others, such as a memory card, may be shared. */
+export const OF_ONE_ROM: RegExp = /^(.*)\.(?:srm|sav|dsv|rtc|state\d*(?:\.auto|\.entry)?(?:\.png)?)$/
+/** ROOT/FOLDER/[CORE/]NAME */
+const SORTED_FILE = /^(?<root>.*\/retroarch\/(?:saves|states))\/(?<folder>[^/]+)\/(?<core>(?:[^/]+\/)?)(?<name>[^/]+)$/
+
+/** Where a ROM's saves are, and what they are named after. */
+export interface RomSlot {
+  folder: string
+  stem: string
+}
+
+/** The part of the runner's records that says whose a slot is. */
+export interface RomEntry {
+  path: string
+  folder: string
+  game?: string | undefined
+  formerPaths?: string[] | undefined
+  isReplaced?: boolean | undefined
+}
+
+const romIndex = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    roms: v.array(
+      v.object({
+        path: v.string(),
+        folder: v.string(),
+        game: v.optional(v.string()),
+        formerPaths: v.optional(v.array(v.string())),
+        isReplaced: v.optional(v.boolean()),
+      }),
+    ),
+  }),
+)
+
+/** Splits `ARCHIVE#MEMBER` into the file on the disk, and the stem after which RetroArch names saves. */
+export function splitRomPath(path: string): { file: string; stem: string } {
+  const [, file = path, inner = path] = /^(.*?\.(?:zip|7z))#(.*)$/i.exec(path) ?? []
+  return { file, stem: parse(inner).name }
+}
+
+/** The ROMs of an index file. A damaged one has none. */
+export function parseRomIndex(text: string): RomEntry[] {
+  const parsed = v.safeParse(romIndex, text)
+  return parsed.success ? parsed.output.roms.filter(({ isReplaced }) => isReplaced !== true) : []
+}
+
+/** A ROM's slot, encoded like the paths of a snapshot. */
+export function slotOfEntry({ path, folder }: RomEntry): RomSlot {
+  const asBytes = (text: string): string => Buffer.from(text).toString('latin1')
+  return { folder: asBytes(folder), stem: asBytes(splitRomPath(path).stem) }
+}
+
+/** The path that a file of the slot `from` has in the slot `to`. Undefined for any other file. */
+export function movedPath(path: string, from: RomSlot, to: RomSlot): string | undefined {
+  const { root, folder, core, name = '' } = SORTED_FILE.exec(path)?.groups ?? {}
+  const suffix = name.slice(from.stem.length)
+  if (folder !== from.folder || !name.startsWith(from.stem) || !ROM_FILE_SUFFIX.test(suffix)) return undefined
+  return `${root}/${to.folder}/${core}${to.stem}${suffix}`
+}
+
+/** Whether a file is named after the slot's ROM. */
+export function isInSlot(path: string, slot: RomSlot): boolean {
+  return movedPath(path, slot, slot) !== undefined
+}
