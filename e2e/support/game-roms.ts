@@ -40,6 +40,21 @@ export function scrollingRom(): Buffer {
   )
 }
 
+/** A Game Boy cartridge without a battery, whose screen moves while a button is held. Only a state keeps its position. */
+export function walkingRom(): Buffer {
+  const awaitBlank = 'f044 fe90 20fa'
+  return cartridge(
+    'WALK',
+    `f3 ${awaitBlank} af e040`, // disable interrupts and the display
+    '210080 3eff 0610 22 05 20fc af 0610 22 05 20fc', // a dark tile, and a light one
+    '210098 7d e61f fe07 3e00 3801 3c 22 7c fe9c 20f0', // a dark bar on the left of the map
+    '3ee4 e047 3e91 e040', // set the palette, enable the display
+    `${awaitBlank} 3e10 e000 f000 f000 2f e60f`, // read the buttons
+    '2805 f043 3d e043', // if one is held, scroll
+    'f044 fe90 28fa 18e0', // wait for the next line, and repeat
+  )
+}
+
 /** A .COM program for DOS that reacts to the joystick's first button. */
 export function dosProgram(): Buffer {
   return assemble(

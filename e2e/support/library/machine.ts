@@ -6,7 +6,7 @@ import { cp, mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { freePorts, waitFor } from '@nestri/runtime'
+import { freePorts, signalAll, waitFor } from '@nestri/runtime'
 import { type Program, startOurs } from '@nestri/testing'
 import { openBrowser } from '../browser.ts'
 import { descendants, PROCESS } from '../launcher.ts'
@@ -28,6 +28,8 @@ export interface MachineSite extends Site {
   /** The user's. The games are in its folder `games`. */
   home: string
   launcher: () => Program
+  /** Kills the launcher and all of its processes at once. `restart` starts it again. */
+  cutPower: () => Promise<void>
 }
 
 export async function writeGames(folder: string, games: readonly TestGame[]): Promise<void> {
@@ -67,6 +69,12 @@ export async function openMachineSite({
       ).stdout.trim(),
     kill: async () => {
       for (const pid of pids(PROCESS.relay)) process.kill(pid, 'SIGKILL')
+    },
+    cutPower: async () => {
+      const all = [launcher.child.pid ?? 0, ...pids(/^/)]
+      // Stopped first, so that none of them reacts to the end of another.
+      for (const signal of ['SIGSTOP', 'SIGKILL'] as const) signalAll(all, signal)
+      await launcher.child.exited
     },
     restart: async () => {
       await stop()

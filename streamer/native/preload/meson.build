@@ -21,6 +21,11 @@ preloads = {
     ),
     'headers': files('drawing/hooks.h', 'drawing/imports.h', 'drawing/pacing.h'),
   },
+  # In RetroArch: checkpoints of a running game, and saves that a kill cannot tear.
+  'nestri-states': {
+    'sources': files('states/checkpoints.cpp', 'states/core.cpp', 'states/files.cpp', 'states/hooks.cpp'),
+    'headers': files('states/checkpoints.h', 'states/core.h', 'states/files.h'),
+  },
 }
 
 # Many games of Steam and Wine have 32 bits, on PCs of 64.

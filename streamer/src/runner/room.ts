@@ -233,7 +233,10 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
         const config = makeConfig(hostEnv(env, mark, offers), availableParallelism())
         // What cannot be asked for is told before anything is started.
         sessionRequest(config.settings, config.machine)
-        config.onAudience = (audience) => pauser?.setAudience(audience)
+        config.onAudience = (audience) => {
+          pauser?.setAudience(audience)
+          reporter.onAudience(audience)
+        }
         config.setDesktopLayout = ownLayoutSwitcher(settings, { ...serviceEnv(env, mark, 'desktop'), ...offers }, log)
         const ofRoom = { ...ofDesktop(screen, drawing, chosen.gpu), ...ofGame(options, mark, drawing) }
         return openStream({ ...config, ...gamepads.ofStream, ...ofRoom }, onStatus)
@@ -248,7 +251,8 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
     }),
     gameStep({
       command: launch?.command ?? [],
-      beforeStart: () => launch?.beforeStart(),
+      beforeStart: () => reporter.onResume(launch?.beforeStart()),
+      hasCheckpoints: launch?.hasCheckpoints === true,
       workingDirectory: partsOf(settings).game ? settings.workingDirectory : '',
       endsRoom: settings.onExit === 'end',
       env: (offers) => completeGameEnv(gameEnv(env, mark, offers), options, drawing),

@@ -2,6 +2,8 @@
 // Puts the room page's bars, panels, messages and dialogs together, and draws them from its state. All messages share
 // one column and the panels take turns, so that nothing covers anything but the video.
 
+import type { GameResume } from '@nestri/protocol'
+import { resumeText } from '@nestri/protocol/viewer'
 import { button, el, renderer } from '../shared/dom.ts'
 import { icon } from '../shared/icons.ts'
 import { hasKeyboardLock } from './input/pointer.ts'
@@ -25,6 +27,8 @@ import type { Question, RoomDialog, Visit } from './visit.ts'
 
 /** The button that closed a dialog should be up before the game reads the gamepad again. */
 const RESUME_MS = 200
+/** Long enough to read while the game begins. */
+const RESUME_NOTE_MS = 15_000
 const SHOWN_MESSAGES = '.ask:not([hidden]), .notes > :not(:empty)'
 
 export interface RoomViewOptions {
@@ -49,18 +53,22 @@ export class RoomView {
   readonly notice: Toast = new Toast()
   readonly overlay: StatsOverlay = new StatsOverlay()
   question: Question | undefined
+  /** Shown once, when the player first sees the game. */
+  resume: GameResume | undefined
   readonly #options: RoomViewOptions
   readonly #screen: ScreenView
   readonly #toolbar: Toolbar
   readonly #controls: ControlsView
   readonly #players: PlayersView
   readonly #playerNote = new Toast()
+  readonly #resumeNote = new Toast()
   readonly #bar: HTMLElement = el('footer', { class: 'bar' })
   readonly #asked: HTMLElement = el('div', { class: 'asks' })
   readonly #showQuestion = renderer<[Question | undefined, string]>(this.#asked, ([question, hint]) =>
     question ? [this.#drawQuestion(question, hint)] : [],
   )
   #announced = playersText([0])
+  #shownResume = ''
 
   constructor(root: HTMLElement, options: RoomViewOptions) {
     this.#options = options
@@ -122,6 +130,7 @@ export class RoomView {
     menu.show()
     this.#showPlayers(state.plays)
     this.#showControls(state.plays && screen.cover === 'none' && released === undefined)
+    if (state.plays && screen.cover === 'none') this.#showResume()
     this.#showQuestion([this.question, this.#answerHint()])
     this.#players.large.hidden = screen.cover !== 'none' || frame.page.querySelector(SHOWN_MESSAGES) !== null
     frame.show({
@@ -172,6 +181,12 @@ export class RoomView {
     if (!plays || roster.own.length === 0 || text === this.#announced || visit?.mode === 'gamepad') return
     this.#announced = text
     this.#playerNote.show(`You are ${text.toLowerCase()}.`)
+  }
+
+  #showResume(): void {
+    if (this.resume === undefined || JSON.stringify(this.resume) === this.#shownResume) return
+    this.#shownResume = JSON.stringify(this.resume)
+    this.#resumeNote.show(resumeText(this.resume), RESUME_NOTE_MS)
   }
 
   #showControls(isPlaying: boolean): void {
@@ -231,6 +246,7 @@ export class RoomView {
         'div',
         { class: 'notes' },
         this.notice.element,
+        this.#resumeNote.element,
         this.#playerNote.element,
         this.toast.element,
         this.#controls.hint,

@@ -42,6 +42,18 @@ const keyFramesByReason = v.object({
   unasked: counter,
 })
 
+/** Why an emulated game does not continue exactly where its last session ended. */
+const gameResume = v.object({
+  /**
+   * `checkpoint`: that session was killed, and the game continues from a state of before. `newer-save`: it was killed
+   * too, and the game boots with its battery save. `changed-rom`: the game boots, because the state is of another ROM.
+   */
+  cause: v.picklist(['checkpoint', 'newer-save', 'changed-rom']),
+  /** When that state or battery save was written. */
+  savedAtUnixMs: v.exactOptional(counter),
+})
+export type GameResume = v.InferOutput<typeof gameResume>
+
 /** What the room's program does. */
 export const gameInfo = v.object({
   /**
@@ -55,6 +67,8 @@ export const gameInfo = v.object({
   againInMs: counter,
   /** Its processes are stopped until a player returns. The state stays `playing`, since older relays know no other. */
   paused: v.exactOptional(v.boolean()),
+  /** Present until the game's first players have left. */
+  resume: v.exactOptional(gameResume),
 })
 export type GameInfo = v.InferOutput<typeof gameInfo>
 

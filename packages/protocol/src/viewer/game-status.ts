@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page says of the room's program while it does not play: a desktop without a game is a black picture. Pure.
 
-import type { GameInfo } from '../messages/room-info.ts'
+import type { GameInfo, GameResume } from '../messages/room-info.ts'
 
 /** A game that does not play. */
 export interface GameStatus {
@@ -50,4 +50,12 @@ export function gameMessage({ state, reason, restartAtMs }: GameStatus, nowMs: n
   const seconds = restartAtMs === undefined ? 0 : Math.ceil((restartAtMs - nowMs) / 1000)
   const text = seconds > 0 ? `It starts again in ${seconds} s.` : 'It starts again in a moment.'
   return { title, text, hint: reason, busy: false }
+}
+
+/** Tells the player from when the game continues, in the device's time zone. */
+export function resumeText({ cause, savedAtUnixMs }: GameResume): string {
+  if (cause === 'changed-rom') return "The game's file has changed, so it starts from its own last save."
+  const time = new Date(savedAtUnixMs ?? 0).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' })
+  const point = cause === 'checkpoint' ? `continues from ${time}` : `starts from its own save of ${time}`
+  return `The last session was interrupted. The game ${point}.`
 }

@@ -74,3 +74,18 @@ test('a phone plays while a spectator shows the game', (t) => {
   assert.equal(isPausedAfter(LOADING_MS, seat(0, { inputOnly: true })), true)
   assert.equal(isPausedAfter(LOADING_MS, WATCHED), false)
 })
+
+test('a pause waits until the game has stored its progress, and is dropped if a player returns meanwhile', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  for (const doesReturn of [false, true]) {
+    const [reports, stored] = [[] as boolean[], Promise.withResolvers<void>()]
+    const pauser = new GamePauser((paused) => void reports.push(paused))
+    pauser.setGame({ setPaused: () => undefined, beforePause: () => stored.promise }, new AbortController().signal)
+    t.mock.timers.tick(LOADING_MS)
+    if (doesReturn) pauser.setAudience(nextAudience(NOBODY, seat(0)))
+    assert.deepEqual(reports, [])
+    stored.resolve()
+    await stored.promise
+    assert.deepEqual(reports, doesReturn ? [] : [true])
+  }
+})

@@ -12,6 +12,8 @@ export const LOADING_MS = 10_000
 
 export interface Pausable {
   setPaused: (isPaused: boolean) => void
+  /** Lets the game store its progress. The pause begins when it resolves. */
+  beforePause?: () => Promise<void>
 }
 
 export class GamePauser {
@@ -51,8 +53,15 @@ export class GamePauser {
       this.#timer = undefined
       this.#set(false)
     } else {
-      this.#timer ??= setTimeout(() => this.#set(true), this.#wasPlayed ? PAUSE_AFTER_MS : LOADING_MS)
+      this.#timer ??= setTimeout(() => void this.#pause(), this.#wasPlayed ? PAUSE_AFTER_MS : LOADING_MS)
     }
+  }
+
+  async #pause(): Promise<void> {
+    const timer = this.#timer
+    if (this.#game?.beforePause !== undefined) await this.#game.beforePause()
+    // A player may have returned meanwhile.
+    if (this.#timer === timer) this.#set(true)
   }
 
   #set(isPaused: boolean): void {

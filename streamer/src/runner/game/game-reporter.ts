@@ -2,7 +2,9 @@
 // Reports the game's state to the stream: each change as it happens, and the latest state to a stream that starts
 // later.
 
-import type { GameInfo } from '@nestri/protocol'
+import type { GameInfo, GameResume } from '@nestri/protocol'
+import { hasPlayer } from '../../stream/audience.ts'
+import type { Audience } from '../../stream/audience.ts'
 import { gameAt } from '../../stream/known-game.ts'
 import type { KnownGame } from '../../stream/known-game.ts'
 import { gameInfoOf } from '../steps/step-change.ts'
@@ -13,6 +15,8 @@ const MAX_REASON_CHARS = 500
 
 export class GameReporter {
   #known: KnownGame | undefined
+  #resume: GameResume | undefined
+  #hasPlayer = false
   #reportGame: (info: GameInfo) => void = () => undefined
 
   onChange(change: StepChange): void {
@@ -29,6 +33,20 @@ export class GameReporter {
     this.#report()
   }
 
+  /** Sets what the players are told about the point from which this run of the game continues. */
+  onResume(resume: GameResume | undefined): void {
+    this.#resume = resume
+  }
+
+  /** Players who leave have read the note, and it would mislead them when they return. */
+  onAudience(audience: Audience): void {
+    const haveLeft = this.#hasPlayer && !hasPlayer(audience)
+    this.#hasPlayer = hasPlayer(audience)
+    if (!haveLeft || this.#resume === undefined) return
+    this.#resume = undefined
+    this.#report()
+  }
+
   /** From now on `reportGame` leads to the stream. */
   onStream(reportGame: (info: GameInfo) => void): void {
     this.#reportGame = reportGame
@@ -36,6 +54,8 @@ export class GameReporter {
   }
 
   #report(): void {
-    if (this.#known !== undefined) this.#reportGame(gameAt(this.#known, performance.now()))
+    if (this.#known === undefined) return
+    const info = gameAt(this.#known, performance.now())
+    this.#reportGame({ ...info, ...(info.state === 'playing' && this.#resume && { resume: this.#resume }) })
   }
 }

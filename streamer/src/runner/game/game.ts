@@ -7,8 +7,9 @@ import { pause, printable } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
 import { CONFINE, SYSTEM_PATH } from '../../system/confined.ts'
 import { killMarked } from './reaper.ts'
+import { Checkpoints } from './checkpoints.ts'
 import { prepareDoom } from './doom-gamepad.ts'
-import type { GamePauser } from './game-pauser.ts'
+import type { GamePauser, Pausable } from './game-pauser.ts'
 import { GameProcesses } from './game-processes.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
@@ -26,6 +27,8 @@ type Variables = Readonly<Record<string, string>>
 export interface GameOptions {
   command: readonly string[]
   beforeStart: () => void
+  /** Whether the game is RetroArch with the library that writes checkpoints. */
+  hasCheckpoints?: boolean
   /** Empty = the home folder. */
   workingDirectory: string
   /** Whether the room ends with the game. */
@@ -84,12 +87,17 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   let isWithoutDesktop = false
   let wineProblem: Error | undefined
   let lastLines: string[] = []
+  // Named, so that the terminal shows its warnings.
+  const checkpoints = options.hasCheckpoints
+    ? new Checkpoints((text) => log.child({ name: 'retroarch' }).warn(text))
+    : undefined
   const onLine = (line: string): void => {
+    if (checkpoints?.takeAnswer(line) === true) return
     log.debug({ line }, 'game says')
     if (line.trim() !== '') lastLines = [...lastLines, line.slice(0, MAX_LINE_CHARS)].slice(-LAST_LINES)
   }
   const running = startProcesses({
-    programs: [programOptions(command, start, env, onLine)],
+    programs: [{ ...programOptions(command, start, env, onLine), ...(checkpoints && { stdin: 'pipe' }) }],
     ready: async (children, signal) => {
       using screen = await openScreen(env).catch((error: unknown) => {
         if (isDesktopBusy(error)) return undefined
@@ -100,7 +108,8 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
       wineProblem = processes.wineProblem()
       if (wineProblem !== undefined) throw wineProblem
       processes.adopt(children)
-      options.pauser?.setGame(processes, signal)
+      checkpoints?.start((line) => children[0]?.writeLine(line) === true, signal)
+      options.pauser?.setGame(checkpoints ? withCheckpoints(processes, checkpoints) : processes, signal)
       return {}
     },
     descendants: processes,
@@ -118,6 +127,16 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
     return { ...end, output: lastLines.map(printable), ...(lacksDesktop && { lacks: 'desktop' }) }
   })
   return { ...running, ended }
+}
+
+function withCheckpoints(game: Pausable, checkpoints: Checkpoints): Pausable {
+  return {
+    beforePause: async () => await checkpoints.write(),
+    setPaused: (isPaused) => {
+      game.setPaused(isPaused)
+      checkpoints.setPaused(isPaused)
+    },
+  }
 }
 
 async function isDesktopGone(env: Variables): Promise<boolean> {

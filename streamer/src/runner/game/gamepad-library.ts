@@ -4,13 +4,15 @@
 import { spawnSync } from 'node:child_process'
 import { accessSync, chmodSync, constants, copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { machine } from 'node:os'
-import { join } from 'node:path'
+import { join, parse } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isInDist } from '@nestri/runtime'
 
 const LIBRARY = 'libnestri-pads.so'
 /** Lies beside the gamepads' library, in the one folder that every sandbox shares. */
 export const DRAWING_LIBRARY = 'libnestri-drawing.so'
+/** Likewise. */
+export const STATES_LIBRARY = 'libnestri-states.so'
 const BUILT = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../../..' : '../../..'}/native/build/preload/`, import.meta.url),
 )
@@ -48,18 +50,23 @@ export function installGamepadLibrary(folder: string, [own, ...others] = LOADERS
   return join(folder, '$LIB', LIBRARY)
 }
 
+/** A service whose clone was updated without the set-up lacks it. Its games still get their gamepads. */
+export function hasStatesLibrary(): boolean {
+  return existsSync(join(BUILT, STATES_LIBRARY))
+}
+
 /** Returns the reason if it cannot. */
 function install(folder: string, { path, build }: Loader): string | undefined {
-  const source = join(BUILT, build)
-  const drawing = join(BUILT, build.replace('pads', 'drawing'))
-  const missing = [source, drawing].find((file) => !existsSync(file))
+  const required = [LIBRARY, DRAWING_LIBRARY]
+  const sourceOf = (library: string): string => join(BUILT, build.replace(parse(LIBRARY).name, parse(library).name))
+  const missing = required.map(sourceOf).find((file) => !existsSync(file))
   if (missing !== undefined) return `${missing} is not built`
   const lib = libOf(path)
   if (lib === undefined) return `${path} --list-diagnostics does not say what $LIB is; it needs glibc 2.33`
+  const libraries = hasStatesLibrary() ? [...required, STATES_LIBRARY] : required
   for (const name of new Set([lib, FLATPAK_LIBS[build] ?? lib])) {
     mkdirSync(join(folder, name), { recursive: true })
-    copyOrLink(source, join(folder, name, LIBRARY))
-    copyOrLink(drawing, join(folder, name, DRAWING_LIBRARY))
+    for (const library of libraries) copyOrLink(sourceOf(library), join(folder, name, library))
   }
   return undefined
 }

@@ -4,20 +4,23 @@
 
 import { basename } from 'node:path'
 import { GAME_LAUNCHERS, NestriError } from '@nestri/protocol'
-import type { StreamSettings } from '@nestri/protocol'
+import type { GameResume, StreamSettings } from '@nestri/protocol'
 import { isContainer, messageOf } from '@nestri/runtime'
 import { no32BitDriver } from '../../doctor/findings.ts'
 import { has32BitDriver, limitFindings, readLimits } from '../../doctor/launcher-limits.ts'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
 import { probeSandbox } from '../../system/sandbox-probe.ts'
+import { withStatesLibrary } from '../game/checkpoints.ts'
+import { hasStatesLibrary, STATES_LIBRARY } from '../game/gamepad-library.ts'
 import { gameStart } from '../home/working-directory.ts'
 import { startBus } from './bus.ts'
 import { prepareFlatpakRetroArch, withFlatpakGamepads } from './flatpak.ts'
 import { prepareRetroArch, saveBeforePauses } from './retroarch.ts'
 import { linkBios } from './retroarch-bios.ts'
 import { adoptDiscSave } from './retroarch-discs.ts'
+import { romOfCommand } from './retroarch-roms.ts'
 import { separateSaves } from './retroarch-saves.ts'
-import { dropStaleStates } from './retroarch-states.ts'
+import { dropStaleStates, hasAutomaticStates } from './retroarch-states.ts'
 import { sharedFolders, withSharedFolders } from './shared-folders.ts'
 import { acceptSteamLicense, requireNoOtherSteam } from './steam.ts'
 
@@ -51,11 +54,15 @@ export interface LauncherOptions {
 /** How the game is started. Disposing of it stops the bus. */
 export interface Launch extends AsyncDisposable {
   command: readonly string[]
-  /** Call it before each start of the game, also after a crash. */
-  beforeStart: () => void
+  /** Call it before each start of the game, also after a crash. It returns what the player has to know, if anything. */
+  beforeStart: () => GameResume | undefined
+  /** Whether the game's environment has the library that writes checkpoints. */
+  hasCheckpoints: boolean
   /** Completes the game's environment. */
   env: (game: Variables) => Variables
 }
+
+type FlavorLaunch = Omit<Launch, typeof Symbol.asyncDispose>
 
 /**
  * Prepares what the room's game needs; for other games than launchers, Flatpaks and RetroArch that is nothing.
@@ -68,14 +75,14 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
   const program = basename(launchCommand[0] ?? '')
   const gameFolder =
     settings.workingDirectory === '' ? '' : (gameStart(program, settings.workingDirectory, home).cwd ?? '')
-  const ofFlavor = flavor === 'retroarch' ? await retroArchCommand(options, gameFolder) : launchCommand
+  const ofFlavor: FlavorLaunch =
+    flavor === 'retroarch'
+      ? await retroArchLaunch(options, gameFolder)
+      : { command: launchCommand, beforeStart: () => undefined, hasCheckpoints: false, env: (game) => game }
   await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareFlatpakRetroArch(launchCommand, home))
-  const command = withFlatpakGamepads(ofFlavor, gamepadEnv)
-  const beforeStart = (): void => {
-    if (flavor === 'retroarch') dropStaleStates(gameEnv, warn)
-  }
+  const command = withFlatpakGamepads(ofFlavor.command, gamepadEnv)
   if (!settings.allowSandbox && ![flavor, program].some((name) => GAME_LAUNCHERS.includes(name))) {
-    return { command, beforeStart, env: (game) => game, [Symbol.asyncDispose]: async () => undefined }
+    return { ...ofFlavor, command, [Symbol.asyncDispose]: async () => undefined }
   }
   if (flavor === 'steam' || program === 'steam') requireNoOtherSteam(home)
   const hasSandbox = await checkSandbox(options, settings.allowSandbox || program === 'steam')
@@ -89,21 +96,21 @@ export async function prepareLaunch(options: LauncherOptions): Promise<Launch> {
       ? undefined
       : await orWarn(warn, 'the game has no D-Bus', async () => await startBus(folder, options.serviceEnv))
   return {
+    ...ofFlavor,
     command: program === 'heroic' ? electronCommand(command, hasSandbox) : command,
-    beforeStart,
     env: (game) => ({
       ...bus?.env,
-      ...withSharedFolders(game, shared),
+      ...withSharedFolders(ofFlavor.env(game), shared),
       ...(wrappers !== undefined && { PATH: `${wrappers}:${game['PATH'] ?? ''}` }),
     }),
     [Symbol.asyncDispose]: async () => await bus?.[Symbol.asyncDispose](),
   }
 }
 
-async function retroArchCommand(
-  { settings, gameEnv: env, warn }: LauncherOptions,
+async function retroArchLaunch(
+  { settings, gameEnv: env, gamepadEnv, warn }: LauncherOptions,
   gameFolder: string,
-): Promise<readonly string[]> {
+): Promise<FlavorLaunch> {
   const { launchCommand: command, libraryFolder } = settings
   const [romFolder, cwd] = [gameFolder || libraryFolder, gameFolder || (env['HOME'] ?? '')]
   await orWarn(warn, 'RetroArch may ignore gamepads', () => prepareRetroArch(env, romFolder, command))
@@ -111,9 +118,27 @@ async function retroArchCommand(
     await orWarn(warn, 'RetroArch may hold a save back during a pause', () => saveBeforePauses(env))
   await orWarn(warn, 'RetroArch may miss its BIOS files', () => linkBios(env))
   const consequence = 'RetroArch may miss older saves, or mix up those of ROMs with the same name'
-  const sorted = (await orWarn(warn, consequence, () => separateSaves({ env, command, cwd, romFolder }))) ?? command
+  let isRomChanged = false
+  const saves = { env, command, cwd, romFolder, onChangedRom: () => void (isRomChanged = true) }
+  const sorted = (await orWarn(warn, consequence, () => separateSaves(saves))) ?? command
   await orWarn(warn, 'RetroArch may miss the save of a single disc', () => adoptDiscSave(env, command, sorted))
-  return sorted
+  const hasStates = await orWarn(warn, 'a crash may lose progress', () => hasAutomaticStates(env, command))
+  // Our libraries are installed together with that of the gamepads.
+  const hasCheckpoints = hasStates === true && 'LD_PRELOAD' in gamepadEnv && hasStatesLibrary()
+  if (hasStates && !hasCheckpoints)
+    warn(`a crash may lose progress: ${STATES_LIBRARY} is not built, or cannot be loaded`)
+  const beforeStart = (): GameResume | undefined => {
+    const resume = dropStaleStates(env, warn, romOfCommand(sorted, cwd))
+    if (!isRomChanged) return resume
+    isRomChanged = false
+    return { cause: 'changed-rom' }
+  }
+  return {
+    command: sorted,
+    beforeStart,
+    hasCheckpoints,
+    env: (game) => (hasCheckpoints ? withStatesLibrary(game, gamepadEnv) : game),
+  }
 }
 
 /** Heroic and Lutris run native and Wine games without a sandbox, so they start unless the room has asked for one. */

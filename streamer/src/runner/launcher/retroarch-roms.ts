@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the ROMs that RetroArch may load in a room: the one on its command line, or those that its menu offers.
 
-import { basename, dirname, join, parse } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { splitRomPath } from '@nestri/homes'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
 import type { RetroArchConfig } from './retroarch-config.ts'
 
@@ -31,8 +32,8 @@ export interface Rom {
 
 /** Describes the ROM at an absolute path, which need not exist. */
 export function romAt(path: string): Rom {
-  const [, file = path, inner = path] = /^(.*?\.(?:zip|7z))#(.*)$/i.exec(path) ?? []
-  return { path, file, stem: parse(inner).name, folder: basename(dirname(file)) }
+  const { file, stem } = splitRomPath(path)
+  return { path, file, stem, folder: basename(dirname(file)) }
 }
 
 /** The position of the ROM in a command, if it has one, its core's name, and whether the command chooses the place of saves itself. */
@@ -42,6 +43,8 @@ export function readCommand(command: readonly string[]): {
   choosesSaves: boolean
   /** It names further settings, or a shader. */
   hasOwnConfig: boolean
+  /** The patch files that it names. */
+  patches: string[]
 } {
   const start = command.findIndex((word) => basename(word) === 'retroarch') + 1
   const { values, tokens } = parseArgs({
@@ -54,7 +57,14 @@ export function readCommand(command: readonly string[]): {
   const choosesSaves = ['config', 'save', 'savestate', 'appendconfig'].some((name) => name in values)
   const core = basename(String(values['libretro'] ?? '')).replace(/(_libretro)?(\.so)?$/, '')
   const hasOwnConfig = ['config', 'appendconfig', 'set-shader'].some((name) => name in values)
-  return { romIndex: rom && start + rom.index, core, choosesSaves, hasOwnConfig }
+  const patches = ['ips', 'bps', 'ups'].flatMap((name) => (name in values ? String(values[name]) : []))
+  return { romIndex: rom && start + rom.index, core, choosesSaves, hasOwnConfig, patches }
+}
+
+/** The ROM of a command that runs in `cwd`. Undefined if RetroArch starts in its menu. */
+export function romOfCommand(command: readonly string[], cwd: string): Rom | undefined {
+  const { romIndex } = readCommand(command)
+  return romIndex === undefined ? undefined : romAt(resolve(cwd, command[romIndex] ?? ''))
 }
 
 /** The ROMs of the history, which were played, and those of the playlists and of `romFolder`. */

@@ -3,11 +3,11 @@
 // ROM's folder. That also works in its menu, and stays right when RetroArch stores its settings at exit.
 
 import { basename, dirname, join, resolve } from 'node:path'
-import { sessionIn } from '@nestri/homes'
+import { OF_ONE_ROM, ROM_INDEX_FILE, sessionIn } from '@nestri/homes'
 import * as v from 'valibot'
 import { RetroArchConfig } from './retroarch-config.ts'
 import { followCore } from './retroarch-cores.ts'
-import { filesBelow, readCommand, romAt, romsOfMenu } from './retroarch-roms.ts'
+import { filesBelow, readCommand, romAt, romOfCommand, romsOfMenu } from './retroarch-roms.ts'
 import type { Rom } from './retroarch-roms.ts'
 import { prepareStates, setStatesAside } from './retroarch-states.ts'
 import type { StartedRom } from './retroarch-states.ts'
@@ -15,11 +15,11 @@ import { RomIdentity } from './rom-identity.ts'
 import { claimRecord, romRecord } from './rom-records.ts'
 import type { RomRecord } from './rom-records.ts'
 import { MAX_COPY_BYTES, RomSaves } from './rom-saves.ts'
+import { romVersion } from './rom-version.ts'
+import type { RomVersion } from './rom-version.ts'
 
 /** As in the names of RetroArch's settings, with the usual folder. */
 const KINDS = { savefile: 'saves', savestate: 'states' }
-/** Other files, such as a memory card, may belong to any ROM. */
-const OF_ONE_ROM = /^(.*)\.(?:srm|sav|dsv|rtc|state\d*(?:\.auto|\.entry)?(?:\.png)?)$/
 const pathList = v.pipe(v.string(), v.parseJson(), v.array(v.string()))
 
 const indexSchema = v.object({
@@ -40,6 +40,8 @@ export interface SavesOptions {
   cwd: string
   /** Empty if there is none. */
   romFolder: string
+  /** Called if the ROM's automatic state is set aside because it is of another version. */
+  onChangedRom?: () => void
 }
 
 /**
@@ -47,8 +49,8 @@ export interface SavesOptions {
  * have loaded. Only an uploaded save overwrites another.
  * @throws {Error} if the saves are outside the home or behind a link, or cannot be copied; the settings stay as they were
  */
-export function separateSaves({ env, command, cwd, romFolder }: SavesOptions): readonly string[] {
-  const { romIndex, core, choosesSaves } = readCommand(command)
+export function separateSaves({ env, command, cwd, romFolder, onChangedRom }: SavesOptions): readonly string[] {
+  const { core, choosesSaves, patches } = readCommand(command)
   const config = new RetroArchConfig(env)
   const kinds = Object.entries(KINDS)
     .filter(([kind]) => config.get(`${kind}s_in_content_dir`) !== 'true')
@@ -58,13 +60,13 @@ export function separateSaves({ env, command, cwd, romFolder }: SavesOptions): r
       folder: config.pathOf(`${kind}_directory`, usual),
     }))
   if (choosesSaves || kinds.length === 0) return command
-  const indexFile = join(config.folder, 'nestri-saves.json')
+  const indexFile = join(config.folder, ROM_INDEX_FILE)
   const files = config.filesAt(indexFile)
   const index = parseIndex(files.read(indexFile), indexFile)
   const slotsBefore = slotsOf(index)
   for (const { kind, setting, folder } of kinds)
     index.unsorted[kind] ??= config.get(setting) === 'true' ? [] : filesBelow(config.filesAt(folder), folder)
-  const named = romIndex === undefined ? undefined : romAt(resolve(cwd, command[romIndex] ?? ''))
+  const named = romOfCommand(command, cwd)
   const saves = new RomSaves(
     config,
     kinds.map(({ folder }) => folder),
@@ -72,7 +74,15 @@ export function separateSaves({ env, command, cwd, romFolder }: SavesOptions): r
   const record = named && recordOf(index, named, saves, env)
   const rom: StartedRom | undefined = named && record && { ...named, folder: record.folder, core }
   copyUnsorted(index, config, kinds, [...(rom ? [rom] : []), ...withUnsortedSaves(index, config, romFolder)])
-  if (rom !== undefined && record !== undefined) switchCore(config, rom, record, saves)
+  if (rom !== undefined && record !== undefined) {
+    const version = romVersion(
+      rom,
+      config.home,
+      patches.map((patch) => resolve(cwd, patch)),
+    )
+    if (followVersion(config, rom, record, { version, saves })) onChangedRom?.()
+    switchCore(config, rom, record, saves)
+  }
   storeIndex(config, indexFile, index, slotsBefore)
   config.set(Object.fromEntries(kinds.map(({ setting }) => [setting, 'true'])))
   prepareStates(config, rom, sessionIn(env))
@@ -88,6 +98,24 @@ function recordOf(index: Index, rom: Rom, saves: RomSaves, env: SavesOptions['en
   const key = join(record.folder, rom.stem)
   if (record.formerPaths !== undefined && !index.copied.includes(key)) index.copied.push(key)
   return record
+}
+
+/**
+ * A state holds memory and a program counter, which mean something else in another version of the ROM. Returns whether
+ * it has set such a state aside. The record keeps the time of the change, because going back can return an older state.
+ */
+function followVersion(
+  config: RetroArchConfig,
+  rom: Rom,
+  record: RomRecord,
+  { version, saves }: { version: RomVersion | undefined; saves: RomSaves },
+): boolean {
+  if (version === undefined) return false
+  // Earlier releases recorded no version, so only its time tells whether a patch is new.
+  if (record.version === undefined) record.changedAtMs ??= version.patchedAtMs
+  else if (record.version !== version.id) record.changedAtMs = Math.max(Date.now(), saves.list(rom)[0]?.modifiedMs ?? 0)
+  record.version = version.id
+  return record.changedAtMs !== undefined && setStatesAside(config, rom, record.changedAtMs)
 }
 
 function switchCore(config: RetroArchConfig, rom: StartedRom, record: RomRecord, saves: RomSaves): void {

@@ -5,19 +5,25 @@
 import { basename, dirname, join, parse } from 'node:path'
 import { UPLOADS_FOLDER } from '@nestri/homes'
 import type { SavesSession } from '@nestri/homes'
+import type { GameResume } from '@nestri/protocol'
 import { isRomSave, MAX_ROM_SAVE_BYTES } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import * as v from 'valibot'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
 import { RetroArchConfig } from './retroarch-config.ts'
+import { supportsStates } from './retroarch-core-info.ts'
 import { saveSuffixes } from './retroarch-cores.ts'
-import { filesBelow } from './retroarch-roms.ts'
+import { filesBelow, readCommand } from './retroarch-roms.ts'
 import type { Rom } from './retroarch-roms.ts'
 
 const STATE_SUFFIX = '.state.auto'
 const SORT_BY_CORE = 'sort_savefiles_enable'
 /** At a clean exit, RetroArch writes the battery save just after the state. A new run takes longer to change it. */
 const SAME_EXIT_MS = 5_000
+/** How a state begins that was written while its game ran on (native/preload/states). */
+const CHECKPOINT_HEAD = 'RASTATE\x01NSTR'
+/** What follows the ROM's name in a battery save or memory card. A clock's `.rtc` holds no progress. */
+const SAVE_SUFFIX = /(\.(srm|sav|dsv|eep|fla|sra|mpk|brm|bkr|nv)|([._]\d)?\.mc[dr]|\.[A-D]\d\.bin)$/i
 /** It also marks a home whose automatic states are ours, unless it says `isOutsideLibrary`. */
 const RECORD_FILE = 'nestri-states.json'
 
@@ -49,8 +55,7 @@ export function prepareStates(
   const file = join(config.folder, RECORD_FILE)
   const before = config.filesAt(file).read(file)?.toString()
   if (before === undefined && session === undefined && !rom?.isUnsorted) return
-  // Beside the ROM, we could not tell which of save and state is the newer one.
-  if (['savefiles', 'savestates'].some((kind) => config.get(`${kind}_in_content_dir`) === 'true')) return
+  if (savesBesideRom(config)) return
   const record = parseRecord(before)
   if (record.sortByCore !== undefined) config.set({ [SORT_BY_CORE]: record.sortByCore })
   if (session !== undefined) beginSession(config, rom, session, record)
@@ -59,6 +64,26 @@ export function prepareStates(
   if (text !== before) config.filesAt(file).write(file, text)
   if (isUnsorted) config.set({ [SORT_BY_CORE]: 'false' })
   if (!record.isOutsideLibrary) enableStates(config, rom, session)
+}
+
+/**
+ * Whether `prepareStates` has switched automatic states on for this command, and its core has states.
+ * @throws {Error} if the settings cannot be read
+ */
+export function hasAutomaticStates(env: Readonly<Record<string, string>>, command: readonly string[]): boolean {
+  const config = new RetroArchConfig(env)
+  const { core, choosesSaves } = readCommand(command)
+  return isLibraryHome(config) && !savesBesideRom(config) && !choosesSaves && supportsStates(core, config)
+}
+
+function isLibraryHome(config: RetroArchConfig): boolean {
+  const record = config.filesAt(config.folder).read(join(config.folder, RECORD_FILE))
+  return parseRecord(record?.toString()).isOutsideLibrary !== true
+}
+
+/** Beside the ROM, we could not tell which of save and state is the newer one. */
+function savesBesideRom(config: RetroArchConfig): boolean {
+  return ['savefiles', 'savestates'].some((kind) => config.get(`${kind}_in_content_dir`) === 'true')
 }
 
 function beginSession(
@@ -86,6 +111,8 @@ function enableStates(config: RetroArchConfig, rom: Rom | undefined, session: Sa
   config.set({
     savestate_auto_save: 'true',
     savestate_auto_load: String(!isFreshMenu),
+    // Polling for commands is what lets a checkpoint be written while the menu is open.
+    stdin_cmd_enable: 'true',
   })
 }
 
@@ -113,32 +140,61 @@ function installUpload(config: RetroArchConfig, rom: StartedRom, game: string): 
   home.remove(upload)
 }
 
-/** Sets aside each automatic state that is older than its ROM's battery save, as after a crash. Never throws. */
-export function dropStaleStates(env: Readonly<Record<string, string>>, warn: (message: string) => void): void {
+/**
+ * Sets aside each automatic state that is older than its ROM's battery save, as after a crash. Never throws.
+ * @returns from when `rom` continues, if its last session did not end cleanly
+ */
+export function dropStaleStates(
+  env: Readonly<Record<string, string>>,
+  warn: (message: string) => void,
+  rom?: Rom,
+): GameResume | undefined {
   try {
     const config = new RetroArchConfig(env)
-    const record = config.filesAt(config.folder).read(join(config.folder, RECORD_FILE))
-    if (parseRecord(record?.toString()).isOutsideLibrary) return
+    if (!isLibraryHome(config)) return undefined
     const [saves, states] = [savesFolder(config), statesFolder(config)]
-    const modifiedMs = (file: string): number => config.filesAt(file).modifiedMs(file) ?? 0
     const keyOf = (file: string, stem: string): string => join(dirname(file).split('/')[0] ?? '', stem)
-    const byRom = Map.groupBy(filesBelow(config.filesAt(saves), saves).filter(isRomSave), (save) =>
-      keyOf(save, parse(save).name),
-    )
+    const allSaves = filesBelow(config.filesAt(saves), saves).filter((save) => SAVE_SUFFIX.test(save))
+    const byRom = Map.groupBy(allSaves, (save) => keyOf(save, basename(save).replace(SAVE_SUFFIX, '')))
+    let resume: GameResume | undefined
     for (const state of filesBelow(config.filesAt(states), states).filter((file) => file.endsWith(STATE_SUFFIX))) {
-      const latestMs = modifiedMs(join(states, state)) + SAME_EXIT_MS
-      const ofRom = byRom.get(keyOf(state, basename(state, STATE_SUFFIX))) ?? []
-      if (ofRom.some((save) => modifiedMs(join(saves, save)) > latestMs)) setAside(config, join(states, state))
+      const key = keyOf(state, basename(state, STATE_SUFFIX))
+      const ofRom = (byRom.get(key) ?? []).map((save) => join(saves, save))
+      const found = dropIfStale(config, join(states, state), ofRom)
+      if (rom !== undefined && key === join(rom.folder, rom.stem)) resume ??= found
     }
+    return resume
   } catch (error) {
     warn(`RetroArch may continue from an outdated state: ${messageOf(error)}`)
+    return undefined
   }
 }
 
-/** Makes the ROM boot at its next start. */
-export function setStatesAside(config: RetroArchConfig, { folder, stem }: Rom): void {
-  for (const file of filesIn(config, join(statesFolder(config), folder)))
-    if (basename(file) === stem + STATE_SUFFIX) setAside(config, file)
+function dropIfStale(config: RetroArchConfig, state: string, saves: readonly string[]): GameResume | undefined {
+  const isCheckpoint = String(config.filesAt(state).head(state, CHECKPOINT_HEAD.length)?.bytes) === CHECKPOINT_HEAD
+  const stateMs = modifiedMs(config, state)
+  const saveMs = saves.reduce((latest, save) => Math.max(latest, modifiedMs(config, save)), 0)
+  // A battery save that a checkpoint includes has exactly its time.
+  if (saveMs <= stateMs + (isCheckpoint ? 0 : SAME_EXIT_MS))
+    return isCheckpoint ? { cause: 'checkpoint', savedAtUnixMs: Math.round(stateMs) } : undefined
+  setAside(config, state)
+  return { cause: 'newer-save', savedAtUnixMs: Math.round(saveMs) }
+}
+
+/**
+ * Makes the ROM boot at its next start, and returns whether it had a state.
+ * @param untilMs spares the states that were written after this time
+ */
+export function setStatesAside(config: RetroArchConfig, { folder, stem }: Rom, untilMs = Infinity): boolean {
+  const states = filesIn(config, join(statesFolder(config), folder)).filter(
+    (file) => basename(file) === stem + STATE_SUFFIX && modifiedMs(config, file) <= untilMs,
+  )
+  for (const state of states) setAside(config, state)
+  return states.length > 0
+}
+
+function modifiedMs(config: RetroArchConfig, file: string): number {
+  return config.filesAt(file).modifiedMs(file) ?? 0
 }
 
 function setAside(config: RetroArchConfig, state: string): void {

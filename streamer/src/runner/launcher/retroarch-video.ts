@@ -9,11 +9,11 @@ import { TemporarySettings } from '../home/temporary-settings.ts'
 import type { GameDefaults } from '../home/temporary-settings.ts'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
 import { RetroArchConfig, settingIn, SKELETON } from './retroarch-config.ts'
+import { systemCoreInfo } from './retroarch-core-info.ts'
 import { filesBelow, readCommand } from './retroarch-roms.ts'
 
 type Variables = Readonly<Record<string, string>>
 
-const INFO_FOLDERS = ['/usr/share/libretro/info', '/usr/local/share/libretro/info']
 const ASPECT = { ofSetting: '20', ofCore: '22' }
 /** Any other value needs more pixels than the game has, or square ones. */
 const PLAIN_LOOK: GameDefaults = {
@@ -107,8 +107,7 @@ function temporarySettings(config: RetroArchConfig): TemporarySettings {
 
 /** If another core asks for OpenGL, such as one that the menu loads, RetroArch changes its driver by itself. */
 function coreUsesOpenGl(core: string): boolean {
-  const infos = INFO_FOLDERS.map((folder) => textOf(join(folder, `${core}_libretro.info`)))
-  return infos.some((info) => settingIn(info, 'hw_render') === 'true' || Boolean(settingIn(info, 'required_hw_api')))
+  return systemCoreInfo(core, 'hw_render').includes('true') || systemCoreInfo(core, 'required_hw_api').some(Boolean)
 }
 
 /** Without a core in the command, the menu may load any installed one. */

@@ -109,8 +109,8 @@ function sheetOf(file: string): RegExp | undefined {
   return SHEETS[extname(file).toLowerCase()]
 }
 
-/** A sheet's text changes when its files are renamed, so their contents identify it. */
-function tracksDigest(sheet: string, home: string): string {
+/** The files with a ROM's content: the tracks that a sheet names, or else the file itself. */
+export function tracksOf(sheet: string, home: string): string[] {
   const filesOf = (file: string): string[] => {
     const pattern = sheetOf(file)
     if (pattern === undefined) return [file]
@@ -119,7 +119,12 @@ function tracksDigest(sheet: string, home: string): string {
     // A game must not learn the hashes of files elsewhere.
     return named.filter((path) => path.startsWith(`${dirname(sheet)}/`))
   }
-  const tracks = filesOf(sheet).flatMap(filesOf).slice(0, MAX_TRACKS)
+  return filesOf(sheet).flatMap(filesOf).slice(0, MAX_TRACKS)
+}
+
+/** A sheet's text changes when its files are renamed, so their contents identify it. */
+function tracksDigest(sheet: string, home: string): string {
+  const tracks = tracksOf(sheet, home)
   const hash = createHash('sha256')
   for (const track of tracks) {
     const head = headOf(track, home, TRACK_BYTES)
@@ -134,14 +139,16 @@ function digestOf(stem: string, { size, bytes }: Head): string {
   return createHash('sha256').update(`${stem}/${size}/`).update(bytes).digest('hex')
 }
 
-function headOf(file: string, home: string, maxBytes: number): Head | undefined {
+/** Undefined if the file cannot be read. */
+export function headOf(file: string, home: string, maxBytes: number): Head | undefined {
   return attempt(() => {
     const path = new UntrustedFolder(home).contains(file) ? file : realpathSync(file)
     return UntrustedFolder.around(dirname(path), home).head(path, maxBytes)
   })
 }
 
-function attempt(read: () => Head | undefined): Head | undefined {
+/** Undefined if `read` throws. */
+export function attempt<T>(read: () => T | undefined): T | undefined {
   try {
     return read()
   } catch {

@@ -22,6 +22,10 @@ export interface RomRecord extends Recorded {
   isReplaced?: boolean | undefined
   /** Its battery save lies above the cores' folders. */
   isUnsorted?: boolean | undefined
+  /** Of the ROM at its last start. Earlier releases have not recorded it. */
+  version?: string | undefined
+  /** Automatic states up to this time are of another version. */
+  changedAtMs?: number | undefined
 }
 
 export const romRecord: v.GenericSchema<RomRecord> = v.object({
@@ -34,6 +38,8 @@ export const romRecord: v.GenericSchema<RomRecord> = v.object({
   formerPaths: v.optional(v.array(v.string())),
   isReplaced: v.optional(v.boolean()),
   isUnsorted: v.optional(v.boolean()),
+  version: v.optional(v.string()),
+  changedAtMs: v.optional(v.number()),
 })
 
 export interface RomStart {
@@ -48,6 +54,8 @@ export interface RomStart {
 
 /** Bounds the folders that are listed for a hostile index. */
 const MAX_CANDIDATES = 16
+/** Matches no ROM. */
+const OTHER_VERSION = 'other'
 
 /** Returns the record of the ROM, with its saves in place. It updates `records`. */
 export function claimRecord(records: RomRecord[], start: RomStart): RomRecord {
@@ -55,6 +63,7 @@ export function claimRecord(records: RomRecord[], start: RomStart): RomRecord {
   const known = records.find((one) => one.path === rom.path && !one.isReplaced)
   const record = known === undefined ? ofNewPath(records, start) : ofKnownPath(records, known, start)
   if (!records.includes(record)) records.push(record)
+  if (record.digest !== '' && identity.digest !== '' && !identity.isSame(record)) record.version = OTHER_VERSION
   for (const one of records) one.formerPaths &&= one.formerPaths.filter((path) => path !== rom.path)
   return Object.assign(record, { path: rom.path, digest: identity.digest, content: identity.content, game })
 }

@@ -3,14 +3,13 @@
 
 import { lutimesSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { ROM_FILE_SUFFIX } from '@nestri/homes'
 import type { RetroArchConfig } from './retroarch-config.ts'
 import { filesBelow } from './retroarch-roms.ts'
 import type { Rom } from './retroarch-roms.ts'
 
 /** A game can leave any number of sparse files of any size. */
 export const MAX_COPY_BYTES: { file: number; start: number } = { file: 256 * 1024 ** 2, start: 2 * 1024 ** 3 }
-/** What follows the stem: one extension, a state's, or a numbered memory card's. */
-const SUFFIX = /^(\.\w+|\.state\d*(\.auto|\.entry)?(\.png)?|[._]\d\.mc[dr]|\.[A-D]\d\.bin)$/
 
 /** Where a ROM's saves are, and what they are named after. */
 export type Slot = Pick<Rom, 'folder' | 'stem'>
@@ -42,7 +41,7 @@ export class RomSaves {
       const files = this.#config.filesAt(root)
       return filesBelow(files, join(root, folder)).flatMap((file) => {
         const [path, suffix] = [join(root, folder, file), basename(file).slice(stem.length)]
-        if (!basename(file).startsWith(stem) || !SUFFIX.test(suffix)) return []
+        if (!basename(file).startsWith(stem) || !ROM_FILE_SUFFIX.test(suffix)) return []
         return [{ path, root, subfolder: dirname(file), suffix, modifiedMs: files.modifiedMs(path) ?? 0 }]
       })
     })

@@ -7,7 +7,16 @@ import { inflateRawSync, constants as zlib } from 'node:zlib'
 /** Holds the directory of any archive of one game. */
 const TAIL_BYTES = 256 * 1024
 const END = { magic: 'PK\x05\x06', directoryAt: 16 }
-const ENTRY = { magic: 0x02014b50, method: 10, packedSize: 20, size: 24, lengths: [28, 30, 32], offset: 42, name: 46 }
+const ENTRY = {
+  magic: 0x02014b50,
+  method: 10,
+  crc: 16,
+  packedSize: 20,
+  size: 24,
+  lengths: [28, 30, 32],
+  offset: 42,
+  name: 46,
+}
 const LOCAL = { nameLength: 26, extraLength: 28, name: 30 }
 const METHODS = { stored: 0, deflated: 8 }
 const NO_ROM = /^__MACOSX\/|\/$|\.(txt|nfo|diz|pdf|jpe?g|html?|url|DS_Store)$|readme/i
@@ -24,10 +33,16 @@ interface Member {
 }
 
 /**
- * The first `maxBytes` of the member `name`, or of the only ROM if that is empty. Undefined if there is no such member.
+ * The first `maxBytes` of the member `name`, or of the only ROM if that is empty, with the CRC-32 of all of it.
+ * Undefined if there is no such member.
  * @throws if the archive is damaged, or uses ZIP64
  */
-export function zippedHead(file: string, fileBytes: number, name: string, maxBytes: number): Head | undefined {
+export function zippedHead(
+  file: string,
+  fileBytes: number,
+  name: string,
+  maxBytes: number,
+): (Head & { crc: number }) | undefined {
   using stack = new DisposableStack()
   const descriptor = stack.adopt(openSync(file, constants.O_NOFOLLOW | constants.O_NONBLOCK), closeSync)
   const read = (position: number, length: number): Buffer => {
@@ -44,9 +59,10 @@ export function zippedHead(file: string, fileBytes: number, name: string, maxByt
   const start = offset + LOCAL.name + local.readUInt16LE(LOCAL.nameLength) + local.readUInt16LE(LOCAL.extraLength)
   const packed = read(start, Math.min(entry.readUInt32LE(ENTRY.packedSize), 2 * maxBytes))
   const method = entry.readUInt16LE(ENTRY.method)
-  if (method === METHODS.stored) return { bytes: packed.subarray(0, maxBytes), size }
+  const crc = entry.readUInt32LE(ENTRY.crc)
+  if (method === METHODS.stored) return { bytes: packed.subarray(0, maxBytes), size, crc }
   const bytes = method === METHODS.deflated ? inflateHead(packed, Math.min(size, maxBytes)) : undefined
-  return bytes && { bytes, size }
+  return bytes && { bytes, size, crc }
 }
 
 function membersOf(directory: Buffer): Member[] {

@@ -10,9 +10,9 @@ export class Toast {
   readonly element: HTMLElement = el('p', { class: 'note', attributes: { role: 'status' } })
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  show(text: string): void {
+  show(text: string, durationMs: number = TOAST_MS): void {
     setText(this.element, text)
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => setText(this.element, ''), TOAST_MS)
+    this.#timer = setTimeout(() => setText(this.element, ''), durationMs)
   }
 }

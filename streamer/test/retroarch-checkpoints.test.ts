@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+// The real RetroArch runs without a screen, with the library that writes checkpoints, and is killed.
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { test } from 'node:test'
+import { sessionEnv } from '@nestri/homes'
+import { pause, spawnChild, waitFor } from '@nestri/runtime'
+import fc from 'fast-check'
+import { Checkpoints } from '../src/runner/game/checkpoints.ts'
+import { installGamepadLibrary } from '../src/runner/game/gamepad-library.ts'
+import { prepareLaunch } from '../src/runner/launcher/launcher.ts'
+import { RetroArchConfig } from '../src/runner/launcher/retroarch-config.ts'
+
+const SOON = { deadlineMs: 30_000, everyMs: 20 }
+const SAVED = 0x42
+/** What a cartridge does in each frame. DE counts the frames since it has booted. */
+const EACH_FRAME = {
+  nothing: '',
+  /** As games do that use the cartridge's memory for their variables. */
+  storesPosition: '7b ea02a0 7a ea03a0',
+  savesAtFrame120: '7a b7 200a 7b fe78 2005 3e42 ea01a0',
+}
+
+/** It counts its boots in the first byte of its battery save, which starts at 255. */
+function cartridge(eachFrame: string): Buffer {
+  const loop = `f044 fe90 20fa 13 ${eachFrame} f044 fe90 28fa`.replaceAll(' ', '')
+  const back = (256 - 2 - loop.length / 2).toString(16)
+  const rom = Buffer.alloc(32_768).fill('00c35001', 0x100, 0x104, 'hex').fill('030002', 0x147, 0x14a, 'hex')
+  rom.write(`f33e0aea00002100a0341100003e91e040${loop}18${back}`, 0x150, 'hex')
+  return rom
+}
+
+class Player implements Disposable {
+  readonly #root = fs.mkdtempDisposableSync(join(tmpdir(), 'nestri-checkpoints-'))
+  readonly home = join(this.#root.path, 'home')
+  rom = join(this.#root.path, 'gb/Quest.gb')
+  readonly warnings: string[] = []
+  readonly #gamepadEnv = { LD_PRELOAD: installGamepadLibrary(join(this.#root.path, 'lib')) }
+
+  constructor(eachFrame: string, settings: Record<string, string> = {}) {
+    fs.mkdirSync(dirname(this.rom))
+    fs.writeFileSync(this.rom, cartridge(eachFrame))
+    const drivers = ['video', 'audio', 'input', 'input_joypad', 'menu'].map((name) => [`${name}_driver`, 'null'])
+    const realTime = { vrr_runloop_enable: 'true', video_vsync: 'false', autosave_interval: '1' }
+    const skeleton = fs.readFileSync('/etc/retroarch.cfg', 'utf8')
+    new RetroArchConfig({ HOME: this.home }).set({ ...Object.fromEntries(drivers), ...realTime, ...settings }, skeleton)
+  }
+
+  find(name: string): string {
+    return fs.globSync(`${this.home}/.config/retroarch/{saves,states}/**/${name}`).join()
+  }
+
+  get save() {
+    const bytes = this.find('*.srm') === '' ? Buffer.alloc(8_192, 255) : fs.readFileSync(this.find('*.srm'))
+    assert.equal(bytes.length, 8_192, 'the battery save is torn')
+    return { boots: (bytes.readUInt8(0) + 1) % 256, mark: bytes.readUInt8(1), position: bytes.readUInt16LE(2) }
+  }
+
+  /** Starts a session as a runner does. */
+  async start({ options = [] as string[] } = {}) {
+    const session = { game: 'quest', room: crypto.randomUUID(), fresh: false, copiedBy: 'runner' } as const
+    const gameEnv = { HOME: this.home, PATH: '/usr/bin', ...sessionEnv(session) }
+    const warn = (message: string) => void this.warnings.push(message)
+    await using launch = await prepareLaunch({
+      settings: {
+        flavor: 'retroarch',
+        launchCommand: ['retroarch', ...options, '-L', 'gambatte', this.rom],
+        allowSandbox: false,
+        acceptSteamLicense: false,
+        libraryFolder: '',
+        pauseWithoutPlayers: true,
+        workingDirectory: '',
+      },
+      ...{ gameEnv, serviceEnv: {}, gamepadEnv: this.#gamepadEnv, folder: this.#root.path, gpu: undefined, warn },
+    })
+    const resume = launch.beforeStart()
+    const [checkpoints, answers, ended] = [new Checkpoints(warn), [] as string[], new AbortController()]
+    const [command = '', ...args] = launch.command
+    const onStdout = (line: string) => void (checkpoints.takeAnswer(line) && answers.push(line))
+    const child = spawnChild({ name: 'retroarch', command, args, env: launch.env(gameEnv), onStdout })
+    checkpoints.start((line) => child.writeLine(line), ended.signal)
+    const exited = child.exited.finally(() => ended.abort())
+    const kill = async () => {
+      child.signal('SIGKILL')
+      await exited
+    }
+    /** RetroArch skips requests until its game runs. */
+    const checkpoint = async () => {
+      const answer = async () => {
+        await checkpoints.write()
+        return /(?<=: )(?!skipped).+/.exec(answers.at(-1) ?? '')?.[0]
+      }
+      return await waitFor(answer, { what: 'a checkpoint', ...SOON })
+    }
+    return { resume, child, exited, kill, checkpoint, checkpoints, [Symbol.asyncDispose]: kill }
+  }
+
+  /** Plays a few frames and quits, which writes the battery save. */
+  async playBriefly() {
+    await using game = await this.start({ options: ['--max-frames=20'] })
+    assert.equal((await game.exited).code, 0)
+    return { cause: game.resume?.cause, ...this.save }
+  }
+
+  [Symbol.dispose](): void {
+    this.#root.remove()
+  }
+}
+
+test("a killed game continues from its checkpoint, and the player's slot stays as it is", async () => {
+  using player = new Player(EACH_FRAME.nothing, { state_slot: '3', savestate_auto_index: 'true' })
+  assert.partialDeepStrictEqual(await player.playBriefly(), { cause: undefined, boots: 1 })
+  const slot = player.find('*.state.auto').replace('.auto', '3')
+  fs.writeFileSync(slot, "the player's")
+  const startMs = Date.now()
+  await using game = await player.start()
+  assert.equal(await game.checkpoint(), 'written')
+  await game.kill()
+  await using next = await player.start({ options: ['--max-frames=20'] })
+  await next.exited
+  assert.equal(next.resume?.cause, 'checkpoint')
+  assert.ok(next.resume.savedAtUnixMs > startMs && next.resume.savedAtUnixMs < Date.now())
+  assert.partialDeepStrictEqual(await player.playBriefly(), { cause: undefined, boots: 1 })
+  assert.deepEqual(fs.readdirSync(dirname(slot)).sort(), ['Quest.state.auto', 'Quest.state3'])
+  assert.deepEqual([fs.readFileSync(slot, 'utf8'), player.warnings], ["the player's", []])
+})
+
+test('a battery save that follows a checkpoint survives a kill, and so does the position', async () => {
+  using player = new Player(EACH_FRAME.savesAtFrame120)
+  await using game = await player.start()
+  await game.checkpoint()
+  await waitFor(() => player.save.mark === SAVED, { what: 'the battery save', ...SOON })
+  await game.kill()
+  assert.partialDeepStrictEqual(await player.playBriefly(), { cause: 'checkpoint', boots: 1, mark: SAVED })
+})
+
+for (const name of ['Quest.srm', 'Quest.1.mcr']) {
+  test(`${name}, written one second after a checkpoint and without another, wins over it`, async () => {
+    using player = new Player(EACH_FRAME.nothing)
+    await using game = await player.start()
+    await waitFor(() => player.save.boots === 1, { what: 'the battery save', ...SOON })
+    await game.kill()
+    const [file, state] = [join(dirname(player.find('*.srm')), name), fs.statSync(player.find('*.state.auto'))]
+    fs.writeFileSync(file, Buffer.alloc(8_192, 7))
+    fs.utimesSync(file, state.mtimeMs / 1_000 + 1, state.mtimeMs / 1_000 + 1)
+    const boots = name.endsWith('.srm') ? 9 : 2
+    assert.partialDeepStrictEqual(await player.playBriefly(), { cause: 'newer-save', boots })
+  })
+}
+
+test('a game that writes its battery memory in every frame never boots or goes back, whenever it is killed', async () => {
+  using player = new Player(EACH_FRAME.storesPosition, { savestate_file_compression: 'true' })
+  await player.playBriefly()
+  const run = fc.record({ afterMs: fc.integer({ min: 0, max: 1_300 }), isPausing: fc.boolean() })
+  const killAndContinue = async ({ afterMs, isPausing }: { afterMs: number; isPausing: boolean }) => {
+    await using game = await player.start()
+    await game.checkpoint()
+    await pause(afterMs)
+    if (isPausing) void game.checkpoints.write()
+    await game.kill()
+    const stored = player.save.position
+    const { cause, boots, position } = await player.playBriefly()
+    assert.deepEqual({ cause, boots }, { cause: 'checkpoint', boots: 1 })
+    assert.ok(position >= stored, `it went back from ${stored} to ${position}`)
+  }
+  const numRuns = process.env['NESTRI_TEST_LONG'] === '1' ? 60 : 3
+  await fc.assert(fc.asyncProperty(run, killAndContinue), { seed: 47, numRuns, endOnFailure: true })
+})
+
+test('a state that cannot be written whole leaves the earlier one, and is reported', async () => {
+  using player = new Player(EACH_FRAME.nothing, { savestate_file_compression: 'false', config_save_on_exit: 'false' })
+  await using game = await player.start()
+  await game.checkpoint()
+  await waitFor(() => player.save.boots === 1, { what: 'the battery save', ...SOON })
+  const whole = fs.readFileSync(player.find('*.state.auto'))
+  // The kernel ends a write at this size. At the exit, it also kills RetroArch in the middle of its own state.
+  execFileSync('prlimit', [`--pid=${game.child.pid}`, `--fsize=${whole.length - 100}`])
+  assert.equal(await game.checkpoint(), 'File too large')
+  game.child.signal('SIGTERM')
+  assert.equal((await game.exited).signal, 'SIGXFSZ')
+  assert.deepEqual(fs.readFileSync(player.find('*.state.auto')), whole)
+  assert.deepEqual(player.warnings, [
+    'RetroArch wrote no automatic state, so a crash may lose progress: File too large',
+  ])
+})
+
+test('a core without states plays and saves as without the library', async () => {
+  using player = new Player(EACH_FRAME.nothing)
+  const info = fs.readFileSync('/usr/share/libretro/info/gambatte_libretro.info', 'utf8')
+  fs.writeFileSync(join(player.home, 'gambatte_libretro.info'), info.replace(/^savestate = .*/m, 'savestate = "false"'))
+  new RetroArchConfig({ HOME: player.home }).set({ libretro_info_path: player.home })
+  await using game = await player.start()
+  await waitFor(() => player.save.boots === 1, { what: 'the battery save', ...SOON })
+  await game.kill()
+  assert.equal(player.find('*.state*'), '')
+  assert.partialDeepStrictEqual(await player.playBriefly(), { cause: undefined, boots: 2 })
+  assert.deepEqual(player.warnings, [])
+})
+
+test('a state is not loaded into a changed or patched ROM, also if the player brings it back', async () => {
+  using player = new Player(EACH_FRAME.nothing)
+  const sh = (script: string) => execFileSync('sh', ['-ec', script], { cwd: dirname(player.rom) })
+  await player.playBriefly()
+  const state = player.find('*.state.auto')
+  sh(`cp -p '${state}' first-state`)
+  let boots = 1
+  for (const { change, isSameGame } of [
+    { change: 'touch Quest.gb', isSameGame: true },
+    { change: 'printf x | dd of=Quest.gb bs=1 seek=9000 conv=notrunc status=none', isSameGame: false },
+    { change: `cp -p first-state '${state}'`, isSameGame: false },
+    { change: String.raw`printf 'PATCH\0\40\0\0\1xEOF' >Quest.ips`, isSameGame: false },
+    { change: 'touch Quest.ips', isSameGame: true },
+    { change: 'rm Quest.ips', isSameGame: false },
+  ]) {
+    sh(change)
+    if (!isSameGame) boots++
+    const cause = isSameGame ? undefined : 'changed-rom'
+    assert.partialDeepStrictEqual(await player.playBriefly(), { cause, boots }, change)
+  }
+})
+
+for (const isChanged of [false, true]) {
+  test(`the state of 0.2.0 ${isChanged ? 'is not loaded into a changed ROM' : 'continues'}`, async () => {
+    using player = new Player(EACH_FRAME.nothing)
+    const released = join(import.meta.dirname, '../../e2e/released/8462e14/library')
+    const [from, to] = [join(released, 'data/nestri/homes/ada'), player.home].map((one) => `${one}/.config/retroarch`)
+    // Git keeps no times, and the state was written with the battery save.
+    for (const name of ['saves', 'states', 'nestri-states.json'])
+      fs.cpSync(join(from, name), join(to, name), { recursive: true })
+    const records = fs.readFileSync(join(from, 'nestri-saves.json'), 'utf8')
+    player.rom = join(dirname(player.rom), 'Count (USA).gb')
+    fs.writeFileSync(join(to, 'nestri-saves.json'), records.replace(/(?<="path":")[^"]+/, player.rom))
+    fs.copyFileSync(join(released, 'games/roms/gb/Count (USA).gb'), player.rom)
+    if (isChanged) fs.appendFileSync(player.rom, 'x')
+    const expected = isChanged ? { cause: 'changed-rom', boots: 2 } : { cause: undefined, boots: 1 }
+    assert.partialDeepStrictEqual(await player.playBriefly(), expected)
+  })
+}
