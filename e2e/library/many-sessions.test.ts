@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// The launcher's memory stays level over 200 sessions. Its resident size also follows V8's choice of when to collect, so
+// this measures what is left after a collection.
+
+import assert from 'node:assert/strict'
+import { readdirSync } from 'node:fs'
+import { test } from 'node:test'
+import { PortalClient } from '../released/record-portal-client.ts'
+import { openMachineSite } from '../support/library/machine.ts'
+import { until } from '../support/library/pages.ts'
+import { gameObject, SMALL_ROOM } from '../support/library/site.ts'
+
+const SESSIONS = 200
+/** Until here, V8 still compiles code, and bounded lists fill up. */
+const WARM_SESSIONS = 50
+const MAX_GROWTH_MIB = 2
+/** Each may start six sessions a minute. */
+const PEOPLE = ['Ada', 'Ben', 'Cy', 'Dee']
+const REPORTER = `import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+if (process.argv[1].endsWith('local/src/main.ts')) process.on('SIGUSR2', () => {
+  setFlagsFromString('--expose-gc')
+  runInNewContext('gc')()
+  console.log('memory ' + JSON.stringify(process.memoryUsage()))
+})`
+
+test(`the launcher keeps nothing of ${SESSIONS} sessions`, { timeout: 38 * 60_000 }, async (t) => {
+  const runner = { launchCommand: ['sh', '-c', 'date >>~/save; exec xev'] }
+  await using site = await openMachineSite({
+    games: [gameObject('diary', 'Diary', { room: { ...SMALL_ROOM, runner } })],
+    env: { NODE_OPTIONS: `--import=data:text/javascript;base64,${btoa(REPORTER)}` },
+  })
+  const { child, lines } = site.launcher()
+  const [origin = '', secret] = site.hostLink.split('/#invite=')
+  const client = new PortalClient(origin)
+  const { cookie: host } = await client.send('', 'accept-invite', { secret })
+  const players: string[] = []
+  for (const name of PEOPLE) players.push(await client.admit(host, { name }))
+
+  const measure = async (sessions: number) => {
+    await until('the end of the room', async () => (await site.countRooms()) === 0)
+    const seen = lines.length
+    process.kill(child.pid ?? assert.fail('no launcher'), 'SIGUSR2')
+    const line = await until('the report', async () => lines.slice(seen).find((one) => one.startsWith('memory ')))
+    const { rss, heapUsed, external } = JSON.parse(line.slice('memory '.length)) as NodeJS.MemoryUsage
+    const [liveMiB, descriptors] = [(heapUsed + external) / 2 ** 20, readdirSync(`/proc/${child.pid}/fd`).length]
+    t.diagnostic(
+      `${sessions} sessions: ${liveMiB.toFixed(1)} MiB live, ${Math.round(rss / 2 ** 20)} MiB resident, ${descriptors} descriptors`,
+    )
+    return liveMiB
+  }
+  const liveMiB = new Map<number, number>()
+  for (let sessions = 1; sessions <= SESSIONS; sessions++) {
+    const player = players[sessions % players.length] ?? ''
+    await client.send(player, 'play', { game: 'diary' })
+    await client.events(player, ({ state }) => state?.session?.step === 'ready')
+    await client.send(player, 'end')
+    if (sessions === 1 || sessions % 25 === 0) liveMiB.set(sessions, await measure(sessions))
+  }
+  const growthMiB = (liveMiB.get(SESSIONS) ?? NaN) - (liveMiB.get(WARM_SESSIONS) ?? NaN)
+  assert.ok(growthMiB < MAX_GROWTH_MIB, `it grew by ${growthMiB.toFixed(1)} MiB`)
+})
