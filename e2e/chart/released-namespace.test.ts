@@ -30,7 +30,7 @@ const namesAndSpecs = (games: Stored[]) => games.map(({ metadata: { name }, spec
 for (const { commit, folder } of JSON.parse(read('releases.json')) as { commit: string; folder: string }[]) {
   const from = join(folder, 'namespace')
   if (!existsSync(join(RELEASED, from))) continue
-  const [collection] = JSON.parse(read(from, 'collections.json')) as Stored[]
+  const [collection] = JSON.parse(read(from, 'collections.json')) as [Stored]
   const games = JSON.parse(read(from, 'games.json')) as Stored[]
   const unpack = (into: string, ...parts: string[]) =>
     execFileSync('tar', ['-xf', join(RELEASED, from, 'volumes.tar.gz'), '-C', into, ...parts])
@@ -41,7 +41,7 @@ for (const { commit, folder } of JSON.parse(read('releases.json')) as { commit: 
     await rig.reaches('Listed', games.length)
     assert.partialDeepStrictEqual(namesAndSpecs(await gamesOf(rig)), namesAndSpecs(games))
     const places = volumePlaces(join(volumes, HOME_CLAIM))
-    const [{ id: copy }] = (await runHomeJob(places, { kind: 'read' }, '', signal)).copies
+    const copy = (await runHomeJob(places, { kind: 'read' }, '', signal)).copies[0]?.id ?? ''
     assert.equal(await playQuest(volumes, QUEST), 'level:mine manual:from the host score:2')
     await runHomeJob(places, { kind: 'restore', copy, onlyGame: 'quest' }, '', signal)
     assert.equal(await playQuest(volumes, QUEST), 'manual:from the host score:1')

@@ -44,7 +44,9 @@ class Player implements Disposable {
   constructor(eachFrame: string, settings: Record<string, string> = {}) {
     fs.mkdirSync(dirname(this.rom))
     fs.writeFileSync(this.rom, cartridge(eachFrame))
-    const drivers = ['video', 'audio', 'input', 'input_joypad', 'menu'].map((name) => [`${name}_driver`, 'null'])
+    const drivers = ['video', 'audio', 'input', 'input_joypad', 'menu'].map(
+      (name) => [`${name}_driver`, 'null'] as const,
+    )
     const realTime = { vrr_runloop_enable: 'true', video_vsync: 'false', autosave_interval: '1' }
     const skeleton = fs.readFileSync('/etc/retroarch.cfg', 'utf8')
     new RetroArchConfig({ HOME: this.home }).set({ ...Object.fromEntries(drivers), ...realTime, ...settings }, skeleton)
@@ -123,7 +125,8 @@ test("a killed game continues from its checkpoint, and the player's slot stays a
   await using next = await player.start({ options: ['--max-frames=20'] })
   await next.exited
   assert.equal(next.resume?.cause, 'checkpoint')
-  assert.ok(next.resume.savedAtUnixMs > startMs && next.resume.savedAtUnixMs < Date.now())
+  const { savedAtUnixMs = 0 } = next.resume
+  assert.ok(savedAtUnixMs > startMs && savedAtUnixMs < Date.now())
   assert.partialDeepStrictEqual(await player.playBriefly(), { cause: undefined, boots: 1 })
   assert.deepEqual(fs.readdirSync(dirname(slot)).sort(), ['Quest.state.auto', 'Quest.state3'])
   assert.deepEqual([fs.readFileSync(slot, 'utf8'), player.warnings], ["the player's", []])
@@ -227,7 +230,9 @@ for (const isChanged of [false, true]) {
   test(`the state of 0.2.0 ${isChanged ? 'is not loaded into a changed ROM' : 'continues'}`, async () => {
     using player = new Player(EACH_FRAME.nothing)
     const released = join(import.meta.dirname, '../../e2e/released/8462e14/library')
-    const [from, to] = [join(released, 'data/nestri/homes/ada'), player.home].map((one) => `${one}/.config/retroarch`)
+    const [from = '', to = ''] = [join(released, 'data/nestri/homes/ada'), player.home].map(
+      (one) => `${one}/.config/retroarch`,
+    )
     // Git keeps no times, and the state was written with the battery save.
     for (const name of ['saves', 'states', 'nestri-states.json'])
       fs.cpSync(join(from, name), join(to, name), { recursive: true })

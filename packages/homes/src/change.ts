@@ -3,7 +3,7 @@
 
 import { createReadStream } from 'node:fs'
 import { ANY_GAME } from '@nestri/protocol/library'
-import type { HomeJob, HomeJobResult } from '@nestri/protocol/library'
+import type { ChangePreview, HomeJob, HomeJobResult } from '@nestri/protocol/library'
 import { captureForUndo, hashFiles, survey } from './copies/capture.ts'
 import { HISTORY, loadHistory, loadSnapshot } from './copies/copies.ts'
 import { gameScope } from './copies/game-scope.ts'
@@ -38,43 +38,63 @@ interface Wanted {
 
 const UPLOADS = `home/${UPLOADS_FOLDER}`
 
+interface Plan {
+  steps: PlannedStep[]
+  preview: ChangePreview
+  notes: string[]
+  /** The saves that the copy for undo holds. */
+  present: Snapshot
+  replacedBytes: number
+  /** Whose saves may change. */
+  games: readonly string[]
+  history: History
+}
+
 /** Replaces each game's save whole, or leaves it alone and names it. Call `recover` and `sweep` afterwards. */
 export async function change(tree: Tree, store: Store, job: Change, file: string): Promise<Partial<HomeJobResult>> {
-  const { snapshotFrom, games, notes } = await wantedBy(tree, store, job, file)
-  const { found, ownersAfter } = await survey(tree, store)
-  const history = { ...loadHistory(store), owners: ownersAfter(found) }
-  const listed = snapshotFrom(found)
-  checkSnapshot(listed)
-  const withLinks = (copy: Snapshot): Snapshot => (job.kind === 'restore' ? withOutsideLinks(copy, found) : copy)
-  const game = job.kind === 'restore' ? job.onlyGame : undefined
-  const scope = game ? await gameScope(tree, store, { game, history, present: found, copy: listed }) : undefined
-  const { kept, replaced } = decide(scope?.present ?? found, scope?.copy ?? withLinks(listed), tree.limits)
-  const spare = spareBytes(store.folder.place('.'), tree.places.freeDisk)
-  const present = forUndo(found, tree.limits, new Set(replaced.flatMap(movable)), spare)
-  await hashFiles(tree, present)
-  const wanted = withLinks(scope ? withScopeOfCopy(present, scope) : listed)
-  const untouched = [...kept.keys()].flatMap((save) => [...save.present.entries, ...save.wanted.entries])
-  const { steps, skipped } = planSteps(present, wanted, new Set(untouched.map(({ path }) => path)))
-  notes.push(...sentence('Not replaced, because copies leave it out', nameList(skipped.map(shown))))
-  const concerned = [...kept].filter(([{ parts }]) => job.kind !== 'upload-rom-save' || parts.includes(UPLOADS))
-  const sharedWith = scope?.sharedWith.filter((one) => games.includes(one) || games.includes(ANY_GAME))
-  const preview = {
-    ...previewOf({ kept: new Map(concerned), replaced }, scope ? 'files' : 'saves'),
-    ...(sharedWith && { sharedWith }),
-  }
+  const { steps, preview, notes, present, replacedBytes, games, history } = await planChange(tree, store, job, file)
   if (job.isPreview === true) return { preview, notes }
   if (job.confirms !== undefined && job.confirms !== preview.id)
     throw refusal('your saves have changed since you were asked; try again')
   // A second press must not replace the way back.
   if (steps.length > 0) {
     const copy = await captureForUndo(tree, store, present, job.kind === 'restore' ? 'restore' : 'upload')
-    const replacedBytes = totalBytes(replaced.filter(hasChanges).flatMap(movable))
-    const affected = game ? [game, ...(sharedWith ?? [])] : games
-    const withUndo = withCopy(history, { ...copy, game: game ?? '', replacedBytes }, affected)
+    const withUndo = withCopy(history, { ...copy, game: onlyGameOf(job) ?? '', replacedBytes }, games)
     await apply(tree, store, steps, { ...withUndo, undo: copy.id, room: undefined })
   }
   const removed = job.kind === 'upload' ? sentence('Removed', preview.removed) : []
   return { notes: [...sentence('Not replaced', preview.kept), ...removed, ...notes] }
+}
+
+async function planChange(tree: Tree, store: Store, job: Change, file: string): Promise<Plan> {
+  const { snapshotFrom, games, notes } = await wantedBy(tree, store, job, file)
+  const { found, ownersAfter } = await survey(tree, store)
+  const history = { ...loadHistory(store), owners: ownersAfter(found) }
+  const listed = snapshotFrom(found)
+  checkSnapshot(listed)
+  const withLinks = (copy: Snapshot): Snapshot => (job.kind === 'restore' ? withOutsideLinks(copy, found) : copy)
+  const game = onlyGameOf(job)
+  const scope = game ? await gameScope(tree, store, { game, history, present: found, copy: listed }) : undefined
+  const sides = scope ?? { present: found, copy: withLinks(listed) }
+  const { kept, replaced } = decide(sides.present, sides.copy, tree.limits)
+  const spare = spareBytes(store.folder.place('.'), tree.places.freeDisk)
+  const present = forUndo(found, tree.limits, new Set(replaced.flatMap(movable)), spare)
+  await hashFiles(tree, present)
+  const wanted = scope ? withLinks(withScopeOfCopy(present, scope)) : sides.copy
+  const untouched = [...kept.keys()].flatMap((save) => [...save.present.entries, ...save.wanted.entries])
+  const { steps, skipped } = planSteps(present, wanted, new Set(untouched.map(({ path }) => path)))
+  notes.push(...sentence('Not replaced, because copies leave it out', nameList(skipped.map(shown))))
+  const concerned = [...kept].filter(([{ parts }]) => job.kind !== 'upload-rom-save' || parts.includes(UPLOADS))
+  const preview = previewOf({ kept: new Map(concerned), replaced }, scope ? 'files' : 'saves')
+  const replacedBytes = totalBytes(replaced.filter(hasChanges).flatMap(movable))
+  const plan = { steps, preview, notes, present, replacedBytes, games, history }
+  if (!game || !scope) return plan
+  const sharedWith = scope.sharedWith.filter((one) => games.includes(one) || games.includes(ANY_GAME))
+  return { ...plan, preview: { ...preview, sharedWith }, games: [game, ...sharedWith] }
+}
+
+function onlyGameOf(job: Change): string | undefined {
+  return job.kind === 'restore' ? job.onlyGame : undefined
 }
 
 async function apply(tree: Tree, store: Store, steps: readonly PlannedStep[], history: History): Promise<void> {

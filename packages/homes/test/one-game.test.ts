@@ -10,28 +10,31 @@ import { TestHome } from './test-home.ts'
 
 const RUNS = { seed: Number(process.env['SEED'] ?? 35), numRuns: process.env['NESTRI_TEST_LONG'] ? 150 : 4 }
 const RETROARCH = 'home/.config/retroarch'
+const LAYER = 'layers/doom/files/doom'
 const WINE_SAVES = 'home/.wine/drive_c/users/nestri/AppData/Roaming'
 
-function romFiles(stem: string, folder = 'gb'): string[] {
+type Four = [string, string, string, string]
+
+function romFiles(stem: string, folder = 'gb'): Four {
   const [saves, states] = [`${RETROARCH}/saves/${folder}/${stem}`, `${RETROARCH}/states/${folder}/${stem}`]
   return [`${saves}.srm`, `${saves}.1.mcr`, `${states}.state.auto`, `${states}.state2`]
 }
 
 /** Where each game keeps its files. */
-const FILES: Record<string, string[]> = {
+const FILES = {
   world: ['home/world.db', 'home/world.db-wal', 'home/world/region', 'home/level.dat'],
   scores: ['home/.scores', 'home/scores.txt', 'home/.config/scores.ini', 'home/Documents/scores'],
   mine: ['home/.config/mine/a', 'home/.local/share/mine/a', 'home/.local/share/mine/b/c', 'home/.mine/d'],
-  doom: ['a', 'b', 'c/d', 'c/e'].map((name) => `layers/doom/files/doom/${name}`),
+  doom: [`${LAYER}/a`, `${LAYER}/b`, `${LAYER}/c/d`, `${LAYER}/c/e`],
   tennis: romFiles('Ténnis'),
   sequel: romFiles('Ténnis 2'),
   namesake: romFiles('Ténnis', 'nes'),
-}
+} satisfies Record<string, Four>
 const ROMS = [
   { game: 'tennis', path: '/roms/gb/Ténnis.gb', folder: 'gb' },
   { game: 'sequel', path: '/roms/gb/Pack.zip#Ténnis 2.gb', folder: 'gb' },
   { game: 'namesake', path: '/roms/nes/Ténnis.nes', folder: 'nes' },
-]
+] as const
 
 class Home extends TestHome {
   /** Undefined removes the file. */
@@ -45,7 +48,7 @@ class Home extends TestHome {
     return fs.existsSync(join(this.root, path)) ? fs.readFileSync(join(this.root, path), 'utf8') : undefined
   }
 
-  recordRoms(roms: object[]): void {
+  recordRoms(roms: readonly object[]): void {
     this.write(`${RETROARCH}/nestri-saves.json`, JSON.stringify({ roms }))
   }
 
@@ -62,7 +65,7 @@ class Home extends TestHome {
 
   /** Leaves the history as release 0.2.0 writes it. */
   forgetOwners(): void {
-    const { owners: _, ...history } = JSON.parse(this.read('copies/history.json') ?? '')
+    const { owners: _, ...history } = JSON.parse(this.read('copies/history.json') ?? '') as { owners: unknown }
     this.write('copies/history.json', JSON.stringify(history))
   }
 }
@@ -87,7 +90,10 @@ test('after any sessions and changes, only the chosen game goes back, and all of
       const { id: copy, game: played } = copies[choice % copies.length] ?? {}
       const game = (kind === 'one game' && choice % 4 > 0 && played) || anyGame
       if (kind === 'play' || copy === undefined) {
-        const files = writes.map(({ file, isDeleted }) => [FILES[game][file], isDeleted ? undefined : `${game} ${at}`])
+        const own = FILES[game as keyof typeof FILES]
+        const files = writes.map(
+          ({ file, isDeleted }) => [own[file] ?? '', isDeleted ? undefined : `${game} ${at}`] as const,
+        )
         savesOfCopy.set(await home.session(game, Object.fromEntries(files)), before)
         continue
       }

@@ -8,7 +8,8 @@ import { chooseWorker } from './worker-binary.ts'
 
 test('replaces only an older worker, and names it if there is no other', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'nestri-workers-'))
-  const [older, current, own, missing] = ['older', 'current', 'own', 'missing'].map((name) => join(folder.path, name))
+  const at = (name: string) => join(folder.path, name)
+  const [older, current, own, missing] = [at('older'), at('current'), at('own'), at('missing')]
   writeFileSync(older, '\0dtlsPrivateKeyFile\0libwebrtcFieldTrials\0')
   for (const file of [current, own]) writeFileSync(file, '\0dtlsPrivateKeyFile\0')
   const warnings: unknown[] = []

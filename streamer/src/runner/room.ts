@@ -28,6 +28,7 @@ import { openGamepads, wantsKernelGamepads, withGamepads } from './game/gamepads
 import type { Gamepads } from './game/gamepads.ts'
 import { startGamepadServer } from './game/gamepad-server.ts'
 import { gameGraceMs, gameStep } from './game/game.ts'
+import type { GameOptions } from './game/game.ts'
 import { withDrawingLibrary, withSoftwareDrawing } from './game/software-drawing.ts'
 import { takeHome } from './home/room-home.ts'
 import { prepareLaunch } from './launcher/launcher.ts'
@@ -201,8 +202,25 @@ function completeGameEnv(own: Offers, { settings, gamepads, launch }: StepOption
   return launch?.env(drawing?.renderer === 'software' ? withSoftwareDrawing(game, gamepads.env, settings) : game) ?? {}
 }
 
+function gameOptions(
+  { settings, launch, homeLost, onChange }: StepOptions,
+  reporter: GameReporter,
+): Omit<GameOptions, 'env' | 'log'> {
+  return {
+    command: launch?.command ?? [],
+    beforeStart: () => reporter.onResume(launch?.beforeStart()),
+    hasCheckpoints: launch?.hasCheckpoints === true,
+    workingDirectory: partsOf(settings).game ? settings.workingDirectory : '',
+    endsRoom: settings.onExit === 'end',
+    graceMs: gameGraceMs(settings.graceSeconds),
+    isBorrowed: existingDesktop(settings) !== undefined,
+    kill: homeLost,
+    onChange,
+  }
+}
+
 function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log: App['log']): Step[] {
-  const { settings, env, openStream, chosen, gamepads, launch, onChange } = options
+  const { settings, env, openStream, chosen, gamepads, onChange } = options
   let drawing: Drawing | undefined
   const screen = new SharedScreen(settings.resolution)
   const pauser = settings.pauseWithoutPlayers ? new GamePauser((isPaused) => reporter.onPaused(isPaused)) : undefined
@@ -250,17 +268,9 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
       onStarted: (stream) => reporter.onStream((info) => stream.reportGame(info)),
     }),
     gameStep({
-      command: launch?.command ?? [],
-      beforeStart: () => reporter.onResume(launch?.beforeStart()),
-      hasCheckpoints: launch?.hasCheckpoints === true,
-      workingDirectory: partsOf(settings).game ? settings.workingDirectory : '',
-      endsRoom: settings.onExit === 'end',
+      ...gameOptions(options, reporter),
       env: (offers) => completeGameEnv(gameEnv(env, mark, offers), options, drawing),
-      graceMs: gameGraceMs(settings.graceSeconds),
-      isBorrowed: existingDesktop(settings) !== undefined,
-      kill: options.homeLost,
       pauser,
-      onChange,
       log,
     }),
   ]

@@ -34,7 +34,6 @@ export function ChangeDialog({ title, text, titles, prepare, onConfirm, onClose,
     return () => closed.abort()
   }, [])
   const { lines, count } = prepared ? previewLines(prepared.preview, isFolded) : { lines: [], count: 0 }
-  const { sharedWith = [] } = prepared?.preview ?? {}
   const items = lines.map(([label, name]) => (
     <li key={label + name}>
       <b>{label}:</b> <bdi>{name}</bdi>
@@ -48,11 +47,7 @@ export function ChangeDialog({ title, text, titles, prepare, onConfirm, onClose,
   return (
     <Dialog title={title} onClose={onClose}>
       {offered && <p>{children} What it replaces is copied first, so you can undo it.</p>}
-      {offered && titles && sharedWith.length > 0 && (
-        <p class="callout">
-          It shares files with <b>{nameGames(sharedWith, titles)}</b>, and what is saved in those goes back too.
-        </p>
-      )}
+      {titles && <SharedFiles games={offered?.preview.sharedWith} titles={titles} />}
       <p class="callout" role="status">
         {prepared ? [...previewWarning(prepared.preview), ...prepared.notes].join(' ') || null : status}
       </p>
@@ -70,5 +65,14 @@ export function ChangeDialog({ title, text, titles, prepare, onConfirm, onClose,
         )}
       </PagedList>
     </Dialog>
+  )
+}
+
+function SharedFiles({ games = [], titles }: { games: string[] | undefined; titles: Titles }): VNode | null {
+  if (games.length === 0) return null
+  return (
+    <p class="callout">
+      It shares files with <b>{nameGames(games, titles)}</b>, and what is saved in those goes back too.
+    </p>
   )
 }

@@ -29,27 +29,7 @@ export function SavedGames({ state: { me, session }, games }: { state: LibrarySt
   const onlyTitle = value?.restoresOneGame ? titles.get(chosen) : undefined
   return (
     <Page title="Saved games">
-      {onlyTitle === undefined ? (
-        <h1>Saved games</h1>
-      ) : (
-        <div class="heading">
-          <h1>
-            Saved games of <bdi>{onlyTitle}</bdi>
-          </h1>
-          <Link class="button" href={`?saves&home=${home?.name ?? ''}`}>
-            All games
-          </Link>
-        </div>
-      )}
-      {homes.length > 1 && onlyTitle === undefined && (
-        <nav class="tabs" aria-label="Homes">
-          {homes.map((one) => (
-            <Link key={one.name} class="tab" href={`?saves&home=${one.name}`} isCurrent={one === home}>
-              {one.name || 'Most games'}
-            </Link>
-          ))}
-        </nav>
-      )}
+      <Heading homes={homes.map(({ name }) => name)} home={home?.name ?? ''} onlyTitle={onlyTitle} />
       {isPlaying && (
         <div class="callout heading">
           <span>{session.title} is using these saves. End it to go back, download or upload.</span>
@@ -72,6 +52,42 @@ export function SavedGames({ state: { me, session }, games }: { state: LibrarySt
         />
       )}
     </Page>
+  )
+}
+
+interface HeadingProps {
+  homes: string[]
+  home: string
+  /** Set on the page of one game. */
+  onlyTitle: string | undefined
+}
+
+function Heading({ homes, home, onlyTitle }: HeadingProps): VNode {
+  if (onlyTitle !== undefined) {
+    return (
+      <div class="heading">
+        <h1>
+          Saved games of <bdi>{onlyTitle}</bdi>
+        </h1>
+        <Link class="button" href={`?saves&home=${home}`}>
+          All games
+        </Link>
+      </div>
+    )
+  }
+  return (
+    <>
+      <h1>Saved games</h1>
+      {homes.length > 1 && (
+        <nav class="tabs" aria-label="Homes">
+          {homes.map((name) => (
+            <Link key={name} class="tab" href={`?saves&home=${name}`} isCurrent={name === home}>
+              {name || 'Most games'}
+            </Link>
+          ))}
+        </nav>
+      )}
+    </>
   )
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { SavesCopy } from '@nestri/protocol/library'
 import { copiesOfGame, nameGames, previewLines, previewWarning } from './texts.ts'
 
 test('names every affected game, and counts those that the person no longer sees', () => {
@@ -30,14 +31,14 @@ test('a preview names what stays first, counts what its lists omit, and offers n
 })
 
 test("a game's page lists its own sessions and the changes that have concerned it", () => {
-  const copies = [
+  const copies: Pick<SavesCopy, 'id' | 'before' | 'game' | 'affects'>[] = [
     { id: 'went back for kart', before: 'restore', game: 'kart', affects: ['kart', 'quest'] },
     { id: 'went back for quest', before: 'restore', game: 'quest', affects: ['quest'] },
     { id: 'played kart', before: 'session', game: 'kart', affects: ['kart', 'quest'] },
     { id: 'played quest', before: 'session', game: 'quest', affects: ['kart', 'quest'] },
     { id: 'uploaded for kart', before: 'upload', game: '', affects: ['kart'] },
     { id: 'uploaded all', before: 'upload', game: '', affects: ['*'] },
-  ] as const
+  ]
   assert.deepEqual(
     copiesOfGame({ copies }, 'quest').map(({ id }) => id),
     ['went back for quest', 'played quest', 'uploaded all'],
