@@ -44,7 +44,7 @@ const IMPORTS: [files: string, ours: string[], others?: Confined[]][] = [
   ['portal/**/*.test.ts', [...BASE, 'room', 'homes']],
   ['{operator,local}/src/**', [...BASE, 'cli', 'room', 'homes', 'collections', 'portal']],
   ['operator/src/kube/**', ['runtime'], ['kubernetes']],
-  ['operator/test/**', [...BASE, 'room', 'portal', 'cluster'], ['kubernetes']],
+  ['operator/test/**', [...BASE, 'room', 'homes', 'portal', 'cluster'], ['kubernetes']],
   ['relay/src/**', BASE],
   ['relay/src/**/*.test.ts', [...BASE, 'testing']],
   ['relay/src/sfu/**', BASE, ['mediasoup']],

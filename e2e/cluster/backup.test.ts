@@ -151,6 +151,7 @@ stage('one command brings back the deleted namespace with a home of 2 GiB, also 
   const large = await inVolume('ada-home', '(head -c 384M /dev/urandom; yes | head -c 1664M) >large; cksum large')
   await inVolume('doom-saves', 'echo level 9 >save')
   t.diagnostic(await measured('backup', 'all.tar.gz'))
+  await ends(nestri('restore', 'all.tar.gz', '--check'), 0, /is whole.*count of its source.*homes\/ada: 2/s)
   await deleteEverything()
 
   await sh('head -c -1 small.tar.gz >damaged.tar.gz')
@@ -186,6 +187,19 @@ stage('Helm upgrades the restored release, and --replace takes over a new librar
   await ends(nestri('restore', 'small.tar.gz', '--replace'), 0, /kept in .*before-restore-/)
   assert.equal(await inVolume('doom-saves', 'test ! -e save; cat .nestri-restore-old-*/save'), 'level 9\n')
   await adaHasHerSave(true)
+})
+
+stage('a home that 0.2.0 has damaged keeps its files, and the other homes are restored', async () => {
+  const files = 'find . -type f -exec cksum {} + | sort'
+  const before = await inVolume('ada-home', files)
+  const file = `${ROOT}operator/test/backup/damaged-by-0.2.0.tar.gz`
+  await ends(
+    nestri('restore', file, '--storage-class', 'nestri-shared'),
+    2,
+    /homes\/ada is damaged.*abe-home: writing/s,
+  )
+  assert.equal(await inVolume('ada-home', files), before)
+  assert.equal(await inVolume('bob-home', 'cat save'), 'bob\n')
 })
 
 stage("a released machine's backup is restored from a pipe", async () => {

@@ -123,6 +123,13 @@ test('mistakes are named, and change nothing', async () => {
   assert.equal(await sh('kubectl get -n newer secret,cm,ncol -o name'), '')
 })
 
+test('a home that 0.2.0 has damaged is named before a restore begins, and by --check without a cluster', async () => {
+  const file = `${ROOT}operator/test/backup/damaged-by-0.2.0.tar.gz`
+  await sh(`kubectl nestri restore ${file} -n damaged`, 1, /^Warning: homes\/ada is damaged.* Nothing was changed/s)
+  await sh(`KUBECONFIG=/nowhere kubectl nestri restore ${file} --check`, 2, /homes\/ada is damaged/)
+  await sh('KUBECONFIG=/nowhere kubectl nestri restore all.tgz --check', 0, /all.tgz is whole/)
+})
+
 test('the scripts name unprotected homes, keep a live one and leave out a lost one', async () => {
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
   const home = (name: string, volumeName: string) =>

@@ -52,8 +52,7 @@ await runApp({ name: 'backup', logLevel: 'warn' }, async ({ signal }) => {
     const contents = await measure(parts, options)
     const admit = async (disk: string) => await requireSpace(disk, contents, reserve, options)
     const write = async (output: Writable, disks: string[]) => {
-      const warnings = await writeArchive(contents, reserve.guard(disks), output, options)
-      return { parts: parts.map(({ path }) => path), warnings }
+      return { warnings: await writeArchive(contents, reserve.guard(disks), output, options) }
     }
     const target = file === '-' ? file : resolve(config.workingFolder, file)
     const warnings = await storeBackup(target, { admit, write }, signal)

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// `nestri restore FILE`: puts a backup in place of the data folder's contents.
+// `nestri restore FILE`: puts a backup in place of the data folder's contents, or only checks it.
 
 import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { backupFileOf, freeDiskOf, parseCommand } from '@nestri/cli'
-import { Reserve } from '@nestri/homes/backup'
-import { ExitError, messageOf, printable, runApp, standardOutput } from '@nestri/runtime'
+import { checkBackup, EXIT_INCOMPLETE, Reserve } from '@nestri/homes/backup'
+import { accountsDocument, parseDocument } from '@nestri/portal'
+import { ExitError, messageOf, printable, runApp, standardError, standardOutput } from '@nestri/runtime'
 import { restore } from './backup/restore.ts'
 import { PartialRestoreError } from './backup/swap.ts'
 import { readConfig } from './config.ts'
@@ -18,11 +19,21 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
   const own = readConfig({ isQuiet: true })
   // Also if a signal interrupts it.
   process.exitCode = 1
+  if (values.check) {
+    const checkAccounts = (text: string, path: string): void => void parseDocument(accountsDocument, text, path)
+    process.exitCode = await checkBackup(file, { workingFolder: own.workingFolder, checkAccounts, signal })
+    return
+  }
   try {
     // Opened before root is given up, because the service's user cannot read root's backup.
     const input = file === '-' ? process.stdin : (await open(resolve(own.workingFolder, file))).createReadStream()
     const config = asServiceUser(own)
-    const { people, homes, asides } = await restore(input, { ...config, replace: values.replace, reserve, signal })
+    const { people, homes, asides, warnings } = await restore(input, {
+      ...config,
+      replace: values.replace,
+      reserve,
+      signal,
+    })
     const lines = [
       `Restored ${config.dataFolder}. Accounts: ${people}. Homes with saved games: ${homes}.${sudoHint(config)}`,
       'People, devices and links that you removed after this backup are back: remove them again.',
@@ -31,7 +42,8 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
       ...asides.map((aside) => `What was there before is in ${aside}. Delete it when you no longer need it.`),
     ]
     standardOutput.write(`${lines.join('\n')}\n`)
-    process.exitCode = 0
+    for (const warning of warnings) standardError.write(`Warning: ${printable(warning)}\n`)
+    process.exitCode = warnings.length > 0 ? EXIT_INCOMPLETE : 0
   } catch (error) {
     const outcome = error instanceof PartialRestoreError ? '' : ' Nothing was changed.'
     throw new ExitError(1, `${file} was not restored: ${printable(messageOf(error)).replace(/\.$/, '')}.${outcome}`)

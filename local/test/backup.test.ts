@@ -120,6 +120,14 @@ test('an earlier backup is kept if it has a home that is gone, as when a disk is
   assert.equal(it.sh('cmp kept-*-b good; tar tf b | grep -c homes/ada || true'), '0\n')
 })
 
+test('every kind of name, owner and time is counted, and a backup through a pipe passes the check', { skip }, () => {
+  using it = open()
+  it.sh(String.raw`cd old/nestri/homes; odd=$(printf 'a b\\c\n\303\251'); mkdir "$odd"; touch "$odd/tar: x" stray; ln -s stray link
+    touch -d @-5 ada/early; touch -d @99999999999 ada/late; chown 4000000000:70000 ada/late; mknod ada/device c 1 3`)
+  assert.match(it.nestri('old', 'backup -', ['sh', '-c', '"$@" | cat >b', 'sh']), /^0 Backed up(?!.*Warning)/s)
+  assert.match(it.nestri('new', 'restore - --check', ['sh', '-c', 'cat b | "$@"', 'sh']), /^0 - is whole/)
+})
+
 test('damaged accounts do not overwrite a good backup', () => {
   using it = open()
   it.sh('echo good >b; : >old/nestri/library/people.json')
@@ -146,6 +154,7 @@ test('a backup that would take the reserve is refused unwritten, unless it fits 
   assert.equal(it.sh('stat -c %Y small; cat small/b'), '1\nearlier\n')
   it.sh('yes | head -c 30M >old/nestri/homes/ada/world')
   assert.match(it.nestri('old', 'backup small/b'), /^0 .*installed in their homes are in it/s)
+  assert.equal(it.sh('cat small/kept-*-b'), 'earlier\n')
 })
 
 test('a restore keeps the reserve, and refuses by the announced size before it has read the rest', { skip }, () => {

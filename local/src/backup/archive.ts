@@ -4,14 +4,23 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
-import { headerOptions, TOLERANT_TAR } from '@nestri/homes/backup'
-import type { Filter, Sizes } from '@nestri/homes/backup'
+import {
+  CHUNK_BYTES,
+  countHeader,
+  END_OF_ARCHIVE,
+  headerOptions,
+  LISTING_OPTIONS,
+  TOLERANT_TAR,
+} from '@nestri/homes/backup'
+import type { Counts, Filter, Sizes } from '@nestri/homes/backup'
 import { EXCLUDED, EXCLUDED_AT_ANY_DEPTH, namesOf } from './contents.ts'
 import type { Part } from './contents.ts'
+import { countListed } from './listing.ts'
 
 const XATTRS = ['--xattrs', '--xattrs-include=user.*']
 
@@ -27,7 +36,7 @@ export interface TarOptions {
 export interface Program {
   stdin: Writable
   stdout: Readable
-  ended: Promise<{ status: number | null; messages: string[] }>
+  ended: Promise<{ status: number | null; messages: string[]; counts: Counts }>
 }
 
 export interface Contents {
@@ -47,12 +56,16 @@ async function start(program: string, args: string[], { folder, path, user }: Ta
     ...user,
   })
   await once(child, 'spawn')
-  const ended = Promise.all([text(child.stderr), once(child, 'exit')]).then(([errors]) => ({
+  const messages: string[] = []
+  const counts: Counts = new Map()
+  // While tar writes an archive to its standard output, its listing comes with the messages.
+  const lines = createInterface(child.stderr).on('line', (line) => {
+    if (line !== '' && !countListed(counts, line)) messages.push(line.replace(/^tar: /, '').replace('/./', '/'))
+  })
+  const ended = Promise.all([once(lines, 'close'), once(child, 'exit')]).then(() => ({
     status: child.exitCode,
-    messages: errors
-      .split('\n')
-      .filter(Boolean)
-      .map((line) => line.replace(/^tar: /, '').replace('/./', '/')),
+    messages,
+    counts,
   }))
   return { stdin: child.stdin, stdout: child.stdout, ended }
 }
@@ -70,7 +83,7 @@ export async function measure(parts: readonly Part[], options: TarOptions): Prom
 }
 
 /**
- * Writes the parts of a folder as a backup.
+ * Writes the parts of a folder as a backup. Their counts follow tar's end marker.
  * @returns a line for each file that could not be read, or changed meanwhile
  */
 export async function writeArchive(
@@ -79,7 +92,7 @@ export async function writeArchive(
   output: Writable,
   options: TarOptions,
 ): Promise<string[]> {
-  const format = [...headerOptions(sizes), '--sparse']
+  const format = [...headerOptions(sizes), '--sparse', '--blocking-factor=128', ...LISTING_OPTIONS]
   const choice = [
     '--anchored',
     ...EXCLUDED_AT_ANY_DEPTH.map(exclude),
@@ -87,12 +100,18 @@ export async function writeArchive(
     ...EXCLUDED.map(exclude),
   ]
   const tar = await startTar(['--create', ...format, ...TOLERANT_TAR, ...choice, '--null', '--files-from=-'], options)
+  const withCounts = async function* (chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    yield* chunks
+    const { status, messages, counts } = await tar.ended
+    if (status !== 0 && status !== 1) throw new Error(`tar has failed: ${messages[0] ?? 'it was killed'}`)
+    for (const [part, count] of counts) yield countHeader(part, count)
+    yield END_OF_ARCHIVE
+  }
   // The fastest level, because people may be playing.
+  const gzip = createGzip({ level: 1, chunkSize: CHUNK_BYTES })
   await Promise.all([
     pipeline(namesOf(parts), tar.stdin),
-    pipeline(tar.stdout, createGzip({ level: 1 }), guard, output, { signal: options.signal }),
+    pipeline(tar.stdout, withCounts, gzip, guard, output, { signal: options.signal }),
   ])
-  const { status, messages } = await tar.ended
-  if (status !== 0 && status !== 1) throw new Error(`tar has failed: ${messages[0] ?? 'it was killed'}`)
-  return messages
+  return (await tar.ended).messages
 }

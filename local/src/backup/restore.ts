@@ -32,6 +32,8 @@ export interface Restored {
   homes: number
   /** The folders that hold what was there before. */
   asides: string[]
+  /** What had to be left out. */
+  warnings: string[]
 }
 
 const ACCOUNTS = 'library/people.json'
@@ -58,7 +60,7 @@ export async function restore(input: Readable, options: RestoreOptions): Promise
     await mkdir(staging, { mode: 0o700 })
     stack.defer(async () => await removeGameFolder(staging))
   }
-  await unpack(input, targets, options)
+  const warnings = await unpack(input, targets, options)
   await checkStaged(targets)
   const people = await countPeople(targetOf(targets, ACCOUNTS).staging)
   // A folder that a game could write since the backup must stay distrusted.
@@ -67,7 +69,7 @@ export async function restore(input: Readable, options: RestoreOptions): Promise
   signal.throwIfAborted()
   const parts = await stagedParts(targets)
   const asides = await swap(before, parts, targets, path)
-  return { people, homes: parts.filter((part) => part.path.startsWith('homes/')).length, asides }
+  return { people, homes: parts.filter((part) => part.path.startsWith('homes/')).length, asides, warnings }
 }
 
 /** Keeps libraries, rooms with a home, and other restores out. */

@@ -3,14 +3,14 @@
 
 import { constants, statSync } from 'node:fs'
 import { chmod, copyFile, lstat, realpath, utimes } from 'node:fs/promises'
+import { addAbortSignal } from 'node:stream'
 import type { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
-import { createGunzip } from 'node:zlib'
-import { checkHeader, gzipProblem } from '@nestri/homes/backup'
-import type { Reserve, Sizes } from '@nestri/homes/backup'
+import { inspectBackup, lossWarnings, PATH_MAX_BYTES } from '@nestri/homes/backup'
+import type { BackupHeader, Reserve, Sizes } from '@nestri/homes/backup'
 import { startTar } from './archive.ts'
 import type { Program, TarOptions } from './archive.ts'
 import { below, makeWritable } from './game-paths.ts'
+import { unescaped } from './listing.ts'
 import { isWithin, targetOf } from './targets.ts'
 import type { Target, Targets } from './targets.ts'
 
@@ -19,48 +19,58 @@ const EXTRACT = ['--extract', '--ignore-zeros', '--no-same-owner', '--no-same-pe
 /** A backup need not have anything for a disk. */
 const HARMLESS = /: Not found in archive$|^Exiting with failure status due to previous errors$/
 const LINK_TO_OTHER_DISK = /^((?:\\.|[^\\:])+): Cannot hard link to [‘'](.+)[’']: No such file or directory$/
-const ESCAPES: Record<string, string> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 
 type UnpackOptions = Pick<TarOptions, 'path' | 'signal'> & { reserve: Reserve }
 
 /**
- * Unpacks a backup into the targets' empty staging folders. Gzip's checksum covers every byte.
+ * Unpacks a backup into the targets' empty staging folders. It is checked on its way to tar.
+ * @returns a warning for each home that is not unpacked whole
  * @throws with the reason if it is damaged, newer, too large or no backup. The folders may then hold a part of it
  */
 export async function unpack(
   input: Readable,
   targets: Targets,
   { path, signal, reserve }: UnpackOptions,
-): Promise<void> {
+): Promise<string[]> {
   const tars = await Promise.all(
     targets.map(
       async (target) =>
         await startTar([...EXTRACT, ...membersOf(target, targets)], { folder: target.staging, path, signal }),
     ),
   )
-  const header = checkHeader(({ sizes, isCluster }) => {
+  const admit = ({ sizes, isCluster }: BackupHeader): void => {
     if (isCluster) throw new Error('it is the backup of a cluster, so add --namespace')
     requireSpace(sizes, targets, reserve)
-  })
+  }
   const guard = reserve.guard(targets.map(({ folder }) => folder))
   const [sent] = await Promise.allSettled([
-    pipeline(input, createGunzip(), header, guard, async (chunks) => await feed(tars, chunks), { signal }),
+    inspectBackup(addAbortSignal(signal, input), { admit, through: (chunks) => feed(tars, guard(chunks)) }),
   ])
   for (const { stdin } of tars) stdin.end()
   const messages = (await Promise.all(tars.map(async ({ ended }) => await ended))).flatMap((end) => {
     if (end.status === null) return ['tar was killed']
-    return end.status === 0 ? [] : end.messages.filter((message) => !HARMLESS.test(message))
+    return end.status === 0
+      ? []
+      : end.messages.filter((message) => !HARMLESS.test(message) && !isAboutDeepPath(message))
   })
   const problem = messages.find((message) => !LINK_TO_OTHER_DISK.test(message))
   if (sent.status === 'rejected') {
     const { code = '', message } = sent.reason as NodeJS.ErrnoException
-    const damage = gzipProblem(sent.reason)
-    if (damage !== undefined) throw damage
-    if (problem === undefined || !['EPIPE', 'ERR_STREAM_DESTROYED'].includes(code)) throw new Error(message)
+    const hasTarEnded = problem !== undefined && ['EPIPE', 'ERR_STREAM_DESTROYED'].includes(code)
+    throw hasTarEnded ? tarError(problem) : new Error(message)
   }
-  if (problem !== undefined)
-    throw new Error(/Wrote only|No space left|quota/.test(problem) ? 'the disk has no space for it' : problem)
+  if (problem !== undefined) throw tarError(problem)
   for (const message of messages) await copyHardLink(message, targets, reserve)
+  return lossWarnings(sent.value)
+}
+
+function tarError(message: string): Error {
+  return new Error(/Wrote only|No space left|quota/.test(message) ? 'the disk has no space for it' : message)
+}
+
+/** One game's endless folders must not prevent everybody's restore. The check warns of them. */
+function isAboutDeepPath(message: string): boolean {
+  return message.endsWith('File name too long') && Buffer.byteLength(message) > PATH_MAX_BYTES
 }
 
 function membersOf({ path }: Target, targets: Targets): string[] {
@@ -83,14 +93,17 @@ function requireSpace(sizes: Sizes, targets: Targets, reserve: Reserve): void {
     )
 }
 
-async function feed(tars: readonly Program[], chunks: AsyncIterable<Buffer>): Promise<void> {
+async function* feed(tars: readonly Program[], chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   // The callback of the write gets the same error.
   for (const { stdin } of tars) stdin.on('error', () => undefined)
-  for await (const chunk of chunks)
+  for await (const chunk of chunks) {
+    // The check comes first, because it words the damage better than tar.
+    yield chunk
     for (const { stdin } of tars)
       await new Promise<void>((resolve, reject) => {
         stdin.write(chunk, (error) => (error ? reject(error) : resolve()))
       })
+  }
 }
 
 /** A tool that merges equal files may have linked two parts, which are now on different disks. */
@@ -107,14 +120,4 @@ async function copyHardLink(message: string, targets: Targets, reserve: Reserve)
   await copyFile(from, to, constants.COPYFILE_EXCL)
   await utimes(to, file.atime, file.mtime)
   if (mode !== undefined) await chmod(folder, mode)
-}
-
-/** The bytes of a name in tar's messages. */
-function unescaped(name: string): Buffer {
-  const text = Buffer.from(name)
-    .toString('latin1')
-    .replaceAll(/\\([0-7]{3}|.)/g, (_, code: string) =>
-      code.length > 1 ? String.fromCodePoint(Number.parseInt(code, 8)) : (ESCAPES[code] ?? code),
-    )
-  return Buffer.from(text, 'latin1')
 }

@@ -3,7 +3,8 @@
 
 import { resolve } from 'node:path'
 import { backupFileOf, freeDiskOf, parseCommand } from '@nestri/cli'
-import { Reserve } from '@nestri/homes/backup'
+import { checkBackup, EXIT_INCOMPLETE, Reserve } from '@nestri/homes/backup'
+import { accountsDocument, parseDocument } from '@nestri/portal'
 import { printable, runApp, standardOutput } from '@nestri/runtime'
 import { reasonOf, say } from './backup/report.ts'
 import { readCommandConfig } from './config.ts'
@@ -11,9 +12,6 @@ import { withCluster } from './connect.ts'
 import { Archive } from './restore/archive.ts'
 import { openInput } from './restore/input.ts'
 import { restore } from './restore/restore.ts'
-
-/** It is restored, but something had to be left out. */
-const EXIT_INCOMPLETE = 2
 
 await runApp({ name: 'restore', logLevel: 'warn' }, async (app) => {
   const { values, positionals } = parseCommand('restore', process.argv.slice(2))
@@ -32,16 +30,22 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async (app) => {
   }
   // Also if a signal interrupts it.
   process.exitCode = 1
+  if (values.check) {
+    const checkAccounts = (text: string, path: string): void => void parseDocument(accountsDocument, text, path)
+    process.exitCode = await checkBackup(file, { workingFolder, checkAccounts, signal: app.signal })
+    return
+  }
   await withCluster(values, app, async (connection) => {
     try {
       // /tmp is often in memory.
       const spool = { folder: env['TMPDIR'] || '/var/tmp', reserve }
       await using input = await openInput(file === '-' ? file : resolve(workingFolder, file), spool, app.signal)
       await using archive = await Archive.check(input, app.signal)
+      for (const warning of archive.losses) say(`Warning: ${warning}`)
       const { lines, warnings } = await restore(connection, archive, options)
       standardOutput.write(`${lines.map(printable).join('\n')}\n`)
       for (const warning of warnings) say(`Warning: ${warning}`)
-      process.exitCode = warnings.length > 0 ? EXIT_INCOMPLETE : 0
+      process.exitCode = warnings.length + archive.losses.length > 0 ? EXIT_INCOMPLETE : 0
     } catch (error) {
       say(`${file} was not restored: ${reasonOf(error, app.signal)}. ${state}`)
     }

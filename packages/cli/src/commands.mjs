@@ -107,6 +107,7 @@ export const COMMANDS = {
     usage: ['FILE'],
     operands: { FILE: 'the backup, or - for standard input (docs/backups.md)' },
     options: {
+      check: flag('only say whether the backup is whole; it needs no cluster, and the library can keep running'),
       replace: flag('move existing accounts and saved games aside, instead of refusing'),
       limit: RESERVE,
       ...NAMESPACE_OPTIONS,

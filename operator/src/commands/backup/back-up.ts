@@ -46,9 +46,8 @@ export async function backUp(connection: Connection, { target, reserve, image }:
   const write = async (output: Writable, disks: string[]) => {
     const run: Run = { ...connection, pods, manifest, warnings: [] }
     await writeArchive({ objects, files: filesOf(claims, run), manifest }, reserve.guard(disks), output, signal)
-    const read = namesOf(claims).filter((name) => !manifest.unread.includes(name))
     const inUse = sentence('In use, so their newest saves may be missing or torn', manifest.inUse)
-    return { parts: read.map(partOf), warnings: [...inUse, ...run.warnings] }
+    return { warnings: [...inUse, ...run.warnings] }
   }
   const warnings = await storeBackup(target, { write }, signal)
   const lines = [
@@ -99,5 +98,6 @@ async function* filesOfClaim(
     if (hasBegun || signal.aborted) throw new Error(`${name}: ${messageOf(cause)}`, { cause })
     warnings.unshift(`${name} is NOT in the backup: ${messageOf(cause)}`)
   }
-  if (!hasBegun) manifest.unread.push(name)
+  if (hasBegun) (manifest.parts ??= []).push(partOf(name))
+  else manifest.unread.push(name)
 }

@@ -4,14 +4,13 @@
 import type { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
-import { clusterHeader, END_OF_ARCHIVE, fileMember } from '@nestri/homes/backup'
+import { CHUNK_BYTES, clusterHeader, END_OF_ARCHIVE, fileMember, MANIFEST_FILE } from '@nestri/homes/backup'
 import type { Filter } from '@nestri/homes/backup'
 import * as v from 'valibot'
 import { idOf } from './kinds.ts'
 import type { Saved } from './kinds.ts'
 import { portable } from './portable.ts'
 
-export const MANIFEST_FILE = 'backup.json'
 export const OBJECTS_FOLDER = 'objects'
 
 const names = v.array(v.string())
@@ -32,6 +31,8 @@ export const manifestSchema = v.object({
   inUse: names,
   /** Claims whose files are missing. */
   unread: names,
+  /** The folders of the volumes that were read. 0.2.0 did not list them. */
+  parts: v.optional(names),
 })
 export type Manifest = v.InferOutput<typeof manifestSchema>
 /** How the operator's image is run. */
@@ -58,7 +59,7 @@ export async function writeArchive(
 ): Promise<void> {
   // After a failure, the pipeline does not wait until its source has removed its pod.
   await using source = members(contents)
-  await pipeline(source, createGzip({ level: 1, chunkSize: 128 * 1024 }), guard, output, { signal })
+  await pipeline(source, createGzip({ level: 1, chunkSize: CHUNK_BYTES }), guard, output, { signal })
 }
 
 async function* members({ objects, files, manifest }: Contents): AsyncGenerator<Buffer> {

@@ -4,7 +4,17 @@
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { BESIDE_FOLDER, volumePlaces } from '@nestri/homes'
-import { END_OF_ARCHIVE, fileMember, membersOf, TOLERANT_TAR } from '@nestri/homes/backup'
+import {
+  COUNT_COMMENT,
+  countHeader,
+  END_OF_ARCHIVE,
+  fileMember,
+  LISTING_OPTIONS,
+  membersOf,
+  parseCount,
+  TOLERANT_TAR,
+} from '@nestri/homes/backup'
+import type { Count } from '@nestri/homes/backup'
 import type { RemoteProgram } from '../../kube/user/pod-exec.ts'
 
 /** Starts `sh -ec SCRIPT sh ARGS` at the top of a volume. */
@@ -14,10 +24,27 @@ export type Shell = (script: string, ...args: string[]) => Promise<RemoteProgram
 const WORK = '.nestri-restore'
 const STAGING = `${WORK}-new`
 
-/** It ends only when its input does, because a container runtime may drop the last output of a program that has ended. */
+/**
+ * Writes the archive, and then an empty one whose comment has the count from tar's listing. It ends only when its input
+ * does, because a container runtime may drop the last output of a program that has ended.
+ */
 const PACK = `
-tar --create --file=- --format=posix --sparse --blocking-factor=128 ${TOLERANT_TAR.join(' ')} --anchored \\
-  --exclude='./${WORK}*' --exclude='./.nestri-lock,*' --exclude=./lost+found --transform="s,^,$1/,S" . || [ $? = 1 ]
+pack() {
+  tar --create --file=- --format=posix --sparse --blocking-factor=128 ${TOLERANT_TAR.join(' ')} --anchored \\
+    --exclude='./${WORK}*' --exclude='./.nestri-lock,*' --exclude=./lost+found --transform="s,^,$1/,S" \\
+    ${LISTING_OPTIONS.join(' ')} --index-file=/proc/self/fd/3 . 3>&1 >&4 || [ $? = 1 ] || echo "- - failed"
+}
+count() {
+  members=0 bytes=0
+  while read -r size; do
+    members=$((members + 1))
+    case $size in failed) exit 2 ;; *,*) ;; *) bytes=$((bytes + size)) ;; esac
+  done
+  echo "$members $bytes"
+}
+exec 4>&1
+counted=$(pack "$1" | tr -s ' ' | cut -d ' ' -f 3 | count)
+tar --create --file=- --format=posix --pax-option="comment=${COUNT_COMMENT} $counted $1" --files-from=/dev/null
 cat >/dev/null`
 
 /** A game may have left a link of this name, or read-only folders. */
@@ -65,14 +92,19 @@ rmdir "$aside" 2>/dev/null || echo "$aside"
 sync --file-system .`
 
 /**
- * The volume's files as members below `part`.
+ * The volume's files as members below `part`, and then the header with their count.
  * @param warn told of each file that cannot be read, or changes meanwhile
  */
 export async function* packVolume(shell: Shell, part: string, warn: (line: string) => void): AsyncGenerator<Buffer> {
   using tar = await shell(PACK, part)
   let hasRoot = false
+  let count: Count | undefined
+  const onComment = (comment: string): void => {
+    count = parseCount(comment)?.count
+    tar.stdin.end()
+  }
   try {
-    for await (const { path, original = path, head, body } of membersOf(tar.stdout, () => tar.stdin.end())) {
+    for await (const { path, original = path, head, body } of membersOf(tar.stdout, { onComment })) {
       // One volume must never add objects to the backup, or files to another home.
       if (![path, original].every((one) => `${one}/`.startsWith(`${part}/`)))
         throw new Error(`it has sent the foreign file ${path}`)
@@ -85,7 +117,9 @@ export async function* packVolume(shell: Shell, part: string, warn: (line: strin
     throw error
   }
   for (const line of await succeeded(tar)) warn(line)
-  if (!hasRoot) warn('none of its files could be read')
+  if (count === undefined) throw new Error('it has not sent the count of its files')
+  if (hasRoot || count.members > 0) yield countHeader(part, count)
+  else warn('none of its files could be read')
 }
 
 /** How much the volume can take. It removes what an interrupted restore has unpacked. */

@@ -5,18 +5,20 @@
 import { createHash } from 'node:crypto'
 import type { Hash } from 'node:crypto'
 import type { FileHandle } from 'node:fs/promises'
-import { pipeline } from 'node:stream'
-import { buffer } from 'node:stream/consumers'
-import { createGunzip } from 'node:zlib'
-import { checkHeader, gzipProblem, membersOf } from '@nestri/homes/backup'
+import { crc32 } from 'node:zlib'
+import {
+  CHUNK_BYTES,
+  gunzipped,
+  inspectBackup,
+  isTooDeep,
+  lossWarnings,
+  membersOf,
+  partName,
+} from '@nestri/homes/backup'
 import type { Member } from '@nestri/homes/backup'
 
-const CHUNK_BYTES = 128 * 1024
 const DISK_BLOCK_BYTES = 4096
-/** Several times what an API server stores. */
-const MAX_DOCUMENT_BYTES = 16 * 1024 ** 2
-const DOCUMENT = /^(backup\.json|objects\/.*\.json|library\/people\.json|moonlight\/[^/]+)$/
-const PART = /^(homes|volumes|layers|copies)\/[^/]+/
+const CHANGED = 'the backup has changed since it was checked'
 /** Of a machine's layer, a pod can use only `files` and `folders`. */
 const UNUSED = /^layers\/[^/]+\/[^/]+\/(?!(files|folders)(\/|$))|^homes\/[^/]+\/\.nestri-lock,/
 
@@ -42,9 +44,15 @@ export class Archive implements AsyncDisposable {
   digest = ''
   /** Objects, accounts and keys, by their paths. */
   readonly documents = new Map<string, Buffer>()
+  /** The folders of the volumes that 0.2.0 has cut short. They are not among `volumes`. */
+  cut: string[] = []
+  /** A warning for each volume that cannot be restored whole. */
+  losses: string[] = []
   readonly #file: FileHandle
   readonly #signal: AbortSignal
   readonly #parts = new Map<string, Part>()
+  /** Of each chunk of the file. Reading one volume does not reach gzip's checksum. */
+  readonly #checksums: number[] = []
   /** Overlayfs's marks for deleted files. */
   readonly #devices = new Set<string>()
   /** A machine has all copies before all homes. With a cursor for each such folder, the time stays linear. */
@@ -62,13 +70,16 @@ export class Archive implements AsyncDisposable {
       throw new Error('it is not a .tar.gz. For a file of backup.sh, use examples/restore.sh')
     const archive = new Archive(file, signal)
     const hash = createHash('sha256')
-    const header = checkHeader(({ isCluster }) => (archive.isCluster = isCluster))
     let number = 0
-    try {
-      for await (const member of membersOf(header(archive.#unpacked(hash)))) await archive.#note(member, number++)
-    } catch (error) {
-      throw gzipProblem(error) ?? error
+    const inventory = await inspectBackup(archive.#chunks(hash), { visit: (member) => archive.#note(member, number++) })
+    for (const [path, content] of inventory.documents) {
+      if (content === undefined) throw new Error(`its ${path} is a link, or too large`)
+      archive.documents.set(path, content)
     }
+    archive.isCluster = inventory.isCluster
+    archive.cut = [...inventory.cut.keys()]
+    archive.losses = lossWarnings(inventory)
+    for (const part of archive.cut) archive.#parts.delete(part)
     archive.digest = hash.digest('hex')
     return archive
   }
@@ -99,20 +110,11 @@ export class Archive implements AsyncDisposable {
     for (const { members } of this.#cursors.values()) await members.return(undefined)
   }
 
-  async #note(member: Member, number: number): Promise<void> {
+  #note(member: Member, number: number): void {
     const { path, original = path, type, sizeBytes } = member
-    if ([path, original].some((one) => /^\/|(^|\/)\.\.(\/|$)/.test(one)))
-      throw new Error(`its ${path} leads out of its folder, which nestri backup never writes`)
     if (type.endsWith('Device')) this.#devices.add(path)
-    if (partName(path) !== '') return this.#noteInPart(member, number)
-    if (!DOCUMENT.test(path) || type === 'Directory') return
-    if (type !== 'File' || sizeBytes > MAX_DOCUMENT_BYTES) throw new Error(`its ${path} is a link, or too large`)
-    this.documents.set(path, (await buffer(member.body)).subarray(0, sizeBytes))
-  }
-
-  #noteInPart(member: Member, number: number): void {
-    const { path, original = path, type, sizeBytes } = member
     const name = partName(path)
+    if (name === '') return
     if ((path === name && type !== 'Directory') || this.#isUnused(member)) {
       // A stray file beside the homes does no harm.
       if (path === name && this.#parts.has(name)) throw new Error(`its ${path} is not a folder`)
@@ -128,8 +130,9 @@ export class Archive implements AsyncDisposable {
     if (partName(original) !== name) part.borrowed.add(original)
   }
 
-  #isUnused({ path, original = path }: Member): boolean {
-    return UNUSED.test(path) || this.#devices.has(original)
+  #isUnused(member: Member): boolean {
+    const { path, original = path } = member
+    return UNUSED.test(path) || isTooDeep(member) || this.#devices.has(original)
   }
 
   async *#membersIn(name: string, { first, last }: Part): AsyncGenerator<Member> {
@@ -137,36 +140,30 @@ export class Archive implements AsyncDisposable {
     let cursor = this.#cursors.get(folder)
     if (cursor === undefined || cursor.next > first) {
       await cursor?.members.return(undefined)
-      cursor = { members: membersOf(this.#unpacked()), next: 0 }
+      cursor = { members: membersOf(gunzipped(this.#chunks()), { mayBeCut: () => this.cut.length > 0 }), next: 0 }
       this.#cursors.set(folder, cursor)
     }
     while (cursor.next <= last) {
       const step = await cursor.members.next()
-      if (step.done) throw new Error('the backup has changed since it was checked')
+      if (step.done) throw new Error(CHANGED)
       if (cursor.next++ >= first && partName(step.value.path) === name) yield step.value
     }
   }
 
-  #unpacked(hash?: Hash): AsyncIterable<Buffer> {
-    // The reader of the result gets the errors.
-    return pipeline(this.#chunks(hash), createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined)
-  }
-
   /** A stream of the handle would close it for all cursors. */
-  async *#chunks(hash: Hash | undefined): AsyncGenerator<Buffer> {
-    for (let position = 0; ; ) {
+  async *#chunks(hash?: Hash): AsyncGenerator<Buffer> {
+    for (let [position, number] = [0, 0]; ; number++) {
       this.#signal.throwIfAborted()
       const { bytesRead, buffer: space } = await this.#file.read(Buffer.allocUnsafe(CHUNK_BYTES), { position })
       if (bytesRead === 0) return
       position += bytesRead
-      hash?.update(space.subarray(0, bytesRead))
-      yield space.subarray(0, bytesRead)
+      const chunk = space.subarray(0, bytesRead)
+      const checksum = crc32(chunk)
+      if ((this.#checksums[number] ??= checksum) !== checksum) throw new Error(CHANGED)
+      hash?.update(chunk)
+      yield chunk
     }
   }
-}
-
-function partName(path: string): string {
-  return PART.exec(path)?.[0] ?? ''
 }
 
 function volumeOf(part: string): string {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The objects that a backup stands for. A machine's backup has none, so they are made from its accounts and homes. Pure.
 
+import { MANIFEST_FILE } from '@nestri/homes/backup'
 import { homeName } from '@nestri/protocol/library'
 import * as v from 'valibot'
 import { LIBRARY_LABEL, PORTAL_FILES } from '../../api/game.ts'
@@ -10,9 +11,9 @@ import { resources } from '../../kube/objects.ts'
 import { homeRoom } from '../../library/home-room.ts'
 import type { Library } from '../../library/home-room.ts'
 import { newClaim } from '../../room/children/saves.ts'
-import { MANIFEST_FILE, manifestSchema, OBJECTS_FOLDER } from '../backup/format.ts'
+import { manifestSchema, OBJECTS_FOLDER, partOf } from '../backup/format.ts'
 import type { Manifest } from '../backup/format.ts'
-import { gamesIn, isMoonlightSecret, KINDS, ofType, typeOf } from '../backup/kinds.ts'
+import { CLAIMS, gamesIn, isMoonlightSecret, KINDS, ofType, typeOf } from '../backup/kinds.ts'
 import type { Saved } from '../backup/kinds.ts'
 import { portable } from '../backup/portable.ts'
 import { namesOf, sentence } from '../backup/report.ts'
@@ -34,14 +35,14 @@ export interface Backup extends Outcome {
   manifest: Manifest
 }
 
-type Source = Pick<Archive, 'isCluster' | 'documents' | 'volumes'>
+type Source = Pick<Archive, 'isCluster' | 'documents' | 'volumes' | 'cut'>
 
 /** @throws if the backup cannot be used for this namespace, whose objects are `live` */
 export function contentsOf(archive: Source, namespace: string, live: readonly Saved[]): Backup {
   return archive.isCluster ? ofCluster(archive) : ofMachine(archive, namespace, live)
 }
 
-function ofCluster({ documents }: Source): Backup {
+function ofCluster({ documents, cut }: Source): Backup {
   const read = <T>(schema: v.GenericSchema<unknown, T>, path: string): T =>
     v.parse(v.pipe(v.string(), v.parseJson(), schema), documents.get(path)?.toString(), {
       message: `its ${path} is damaged`,
@@ -52,11 +53,16 @@ function ofCluster({ documents }: Source): Backup {
     paths.map((path): Saved => read(objectSchema, path)),
     typeOf,
   )
+  const damaged = namesOf(byType.get(CLAIMS) ?? []).filter((claim) => cut.includes(partOf(claim)))
   return {
     objects: KINDS.flatMap((type) => byType.get(type) ?? []),
-    manifest,
+    // A damaged volume is treated like an unread one: its present files stay, and no empty one takes its name.
+    manifest: { ...manifest, unread: [...manifest.unread, ...damaged] },
     lines: sentence('These were in use during the backup, and may lack their newest saves', manifest.inUse),
-    warnings: sentence('The backup could not read these volumes, so they are not restored', manifest.unread),
+    warnings: [
+      ...sentence('The backup could not read these volumes, so they are not restored', manifest.unread),
+      ...sentence('These volumes are damaged in the backup, so they are not restored', damaged),
+    ],
   }
 }
 

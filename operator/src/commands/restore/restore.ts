@@ -139,7 +139,7 @@ async function keepReplaced(
   const manifest = { namespace, labels: {}, inUse: [], unread: [] }
   const write = async (output: Writable, disks: string[]) => {
     await writeArchive({ objects, manifest }, options.reserve.guard(disks), output, signal)
-    return { parts: [], warnings: [] }
+    return { warnings: [] }
   }
   await storeBackup(file, { write }, signal)
   say(`The objects that are replaced are kept in ${file}.`)

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The file of `nestri backup`, as far as one machine and a cluster share it.
 
+export * from './check.ts'
+export * from './counts.ts'
 export * from './file.ts'
 export * from './header.ts'
+export * from './inventory.ts'
 export * from './members.ts'
 export * from './reserve.ts'

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// What GNU tar has read of each home, by its own listing. A backup has these counts as comments of global pax headers,
+// which other readers ignore. Pure.
+
+import { damaged, globalHeader, shownPath } from './members.ts'
+
+/** A comment is this, then the members, the bytes and the part, separated by spaces. */
+export const COUNT_COMMENT = 'nestri count'
+/** With these, tar lists `MODE UID/GID SIZE TIME NAME` for each member that it writes. */
+export const LISTING_OPTIONS: readonly string[] = ['--verbose', '--verbose', '--numeric-owner']
+
+export interface Count {
+  /** Files, folders and links. */
+  members: number
+  /** The sum of the files' lengths. Sparse files can take it beyond the range of a number. */
+  bytes: bigint
+}
+
+/** By part, such as `homes/ada`. The empty name stands for everything outside the homes. */
+export type Counts = Map<string, Count>
+
+const PART = /^(homes|volumes|layers|copies)\/[^/]+/
+
+/** The home, volume, layers or copies that a path belongs to; empty for any other path. */
+export function partName(path: string): string {
+  return PART.exec(path)?.[0] ?? ''
+}
+
+export function addMember(counts: Counts, part: string, bytes: bigint): void {
+  const count = counts.get(part) ?? { members: 0, bytes: 0n }
+  count.members++
+  count.bytes += bytes
+  counts.set(part, count)
+}
+
+/** The header that records a part's count. */
+export function countHeader(part: string, { members, bytes }: Count): Buffer {
+  return globalHeader({ comment: `${COUNT_COMMENT} ${members} ${bytes} ${part}` })
+}
+
+/** Undefined for any other comment. */
+export function parseCount(comment: string): { part: string; count: Count } | undefined {
+  const found = new RegExp(`^${COUNT_COMMENT} (\\d{1,15}) (-?\\d{1,30}) (.*)$`, 's').exec(comment)
+  if (found === null) return undefined
+  const [, members = '', bytes = '', part = ''] = found
+  return { part, count: { members: Number(members), bytes: BigInt(bytes) } }
+}
+
+/** @throws with the part's name if the archive has more or less of it than its source has counted */
+export function requireCounts(found: Counts, counted: Counts): void {
+  const words = ({ members, bytes }: Count): string => `${members} files and folders with ${bytes} bytes`
+  for (const part of new Set([...counted.keys(), ...found.keys()])) {
+    const name = shownPath(part) || 'the data outside the homes'
+    const actual = found.get(part) ?? { members: 0, bytes: 0n }
+    const expected = counted.get(part)
+    if (expected === undefined) throw damaged(`the count of ${name} is missing`)
+    // A pod's shell adds with 64 bits.
+    if (actual.members !== expected.members || BigInt.asIntN(64, actual.bytes - expected.bytes) !== 0n)
+      throw damaged(`${name} has ${words(actual)}, but its source had ${words(expected)}`)
+  }
+}

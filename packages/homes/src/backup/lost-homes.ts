@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the homes whose saves an earlier backup has and a new one lacks, as when a disk is not mounted. Pure.
+
+import { crc32 } from 'node:zlib'
+import { partName } from './counts.ts'
+import { shownPath } from './members.ts'
+import type { Member } from './members.ts'
+
+/** Locks, records and copies at the top of a volume. The library also writes them into an empty one. */
+const OUR_OWN = '/.nestri-'
+/** A fingerprint has 32 bits for the path and 21 for time and length, so that it is exact as a number. */
+const VERSIONS = 2 ** 21
+
+/** A fingerprint of each file in the homes of one backup. It takes 8 bytes for a file. */
+export class HomeFiles {
+  readonly #byPart = new Map<string, number[]>()
+
+  add({ path, type, mtime, lengthBytes }: Member): void {
+    const part = partName(path)
+    if (part === '' || part.startsWith('copies/')) return
+    if (path === part && type === 'Directory') this.#byPart.set(part, [])
+    if (type === 'Directory' || path.startsWith(OUR_OWN, part.length)) return
+    this.#byPart.get(part)?.push(crc32(path) * VERSIONS + (crc32(`${mtime} ${lengthBytes}`) % VERSIONS))
+  }
+
+  /** The parts of this backup that `later` lacks, and those that it has without their files. */
+  lostIn(later: HomeFiles): { gone: string[]; emptied: string[] } {
+    const lost = { gone: [] as string[], emptied: [] as string[] }
+    for (const [part, files] of this.#byPart) {
+      const now = later.#byPart.get(part)
+      if (now === undefined && !part.startsWith('layers/')) lost.gone.push(shownPath(part))
+      else if (isEmptied(files, now ?? [])) lost.emptied.push(shownPath(part))
+    }
+    return lost
+  }
+}
+
+/**
+ * A game that starts in an emptied home writes new files, some under the old names. So a home counts as emptied if none
+ * of its files is as it was, and at least half are missing. Playing and uninstalling leave some file untouched.
+ */
+function isEmptied(before: readonly number[], now: readonly number[]): boolean {
+  const unchanged = new Set(now)
+  if (before.length === 0 || before.some((file) => unchanged.has(file))) return false
+  const pathOf = (file: number): number => Math.floor(file / VERSIONS)
+  const paths = new Set(now.map(pathOf))
+  return before.filter((file) => !paths.has(pathOf(file))).length >= before.length / 2
+}
