@@ -97,6 +97,11 @@ export const parts = [
     what: 'libFuzzer runs ten minutes on each native parser',
   },
   {
+    name: 'backups',
+    what: 'ten minutes of fuzzing the reader of backups, and many more random homes through both backups',
+    tests: tests([], 2),
+  },
+  {
     name: 'input',
     group: 'rooms',
     what: '10,000 clicks and taps, and a phone in the demo',

@@ -35,6 +35,18 @@ test('a download comes back whole, also repacked', async () => {
   }
 })
 
+test("paths with a slash at the end of a header's name or prefix survive a download and a repacked upload", async () => {
+  using source = await downloaded(String.raw`cd home; for bytes in {90..104} {150..158} 240; do
+      folder=$(printf "%0$bytes"d 0); mkdir $folder; head -c 1024 /dev/zero >$folder/a; echo 1 >$folder/$folder
+    done`)
+  for (const repack of ['cp file up', ...['gnu', 'posix'].map((format) => `tar -czf up -H ${format} -C My* .`)]) {
+    using target = new TestHome()
+    source.sh(repack)
+    await target.run(UPLOAD, `${source.root}/up`)
+    assert.equal(target.state(), source.state(), repack)
+  }
+})
+
 test('a layer goes to the game of the same title, and a library without that game says so', async () => {
   using source = await downloaded(`ln -s / home/root; ${ODD_SAVES}`)
   using target = new TestHome()
