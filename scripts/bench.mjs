@@ -23,6 +23,7 @@ const BUILDS = {
   portal: MEDIA,
   phones: MEDIA,
   saves: [],
+  backup: [],
   scan: MEDIA,
   collection: ['go-modules', 'api-server'],
   reconcile: ['go-modules', 'api-server'],
