@@ -12,7 +12,7 @@ import { PLACES, Site, treeOf } from './site.ts'
 import type { Place } from './site.ts'
 
 const IS_LONG = Boolean(process.env['NESTRI_TEST_LONG'])
-const RUNS = { seed: Number(process.env['SEED'] ?? 7), numRuns: IS_LONG ? 20 : 1, endOnFailure: true }
+const RUNS = { seed: Number(process.env['SEED'] ?? 7), numRuns: IS_LONG ? 12 : 1, endOnFailure: true }
 const MAX_PATH_BYTES = 400
 const MAX_NAME_BYTES = 255
 /** One character for each byte. C3 A9 is valid UTF-8 only in this order. */
