@@ -24,6 +24,7 @@ const BUILDS = {
   phones: MEDIA,
   saves: [],
   backup: [],
+  checkpoints: ['addon'],
   scan: MEDIA,
   collection: ['go-modules', 'api-server'],
   reconcile: ['go-modules', 'api-server'],

@@ -131,6 +131,18 @@ times a second. The browser joins only after the CPU time was measured.`,
     plots: [],
   },
   {
+    bench: 'checkpoints',
+    title: 'Automatic states',
+    command: 'npm run bench:checkpoints',
+    about: `RetroArch runs a game in real time without a screen, and writes an automatic state in every second half second. It answers one UDP command in each frame, so the gaps between its answers are those between its frames.`,
+    rows: {
+      delay: 'The longest gap while a state is written, minus the usual gap.',
+      jitter: 'The same in the half seconds without a state.',
+      state: 'The size of the file.',
+    },
+    plots: [],
+  },
+  {
     bench: 'scan',
     title: 'Scanning a collection',
     command: 'npm run bench:scan',
