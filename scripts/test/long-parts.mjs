@@ -154,6 +154,17 @@ export const parts = [
     commands: [program('images.mjs', 'runner-retroarch')],
   },
   {
+    name: 'power-cut',
+    group: 'library',
+    what: 'a ROM continues after every process of its library is killed, and RetroArch is killed 60 times',
+  },
+  {
+    name: 'power-cut-cluster',
+    group: 'library',
+    what: 'a ROM continues after its pod is killed, and from a backup of its pause',
+    commands: [program('images.mjs', 'runner-retroarch')],
+  },
+  {
     name: 'nas',
     group: 'library',
     what: 'the recipe of docs/nas.md, and what people read when a game cannot start',
@@ -204,6 +215,11 @@ export const parts = [
   {
     name: 'soak',
     what: "half an hour of sessions, while one of the launcher's children is killed each minute",
+    tests: { ...tests([]), timeoutMs: 38 * MINUTE_MS },
+  },
+  {
+    name: 'many-sessions',
+    what: "the launcher's memory stays level over 200 sessions",
     tests: { ...tests([]), timeoutMs: 38 * MINUTE_MS },
   },
   {

@@ -144,7 +144,7 @@ export async function stageFiles(shell: Shell, members: AsyncIterable<Buffer>): 
     yield Buffer.concat([fileMember('complete', ''), END_OF_ARCHIVE])
   }
   // If the pod stops reading, its exit tells why.
-  await Promise.allSettled([pipeline(archive, tar.stdin)])
+  await pipeline(archive, tar.stdin).catch(() => undefined)
   await succeeded(tar).catch((error: unknown) => {
     throw readError ?? error
   })
