@@ -11,8 +11,10 @@ export interface Game {
   /** Ids of games that are now part of this one, such as its discs. */
   formerIds?: readonly string[] | undefined
   title: string
-  /** Who sees it; empty = everybody. */
+  /** Who sees it, as `admits` reads it. For a found game, it narrows the groups with which it is shared. */
   groups: readonly string[]
+  /** Only hosts see it, because it may have content that they have not shared. */
+  isHeldBack?: boolean | undefined
   /** `name` selects a second home, and has at most 14 characters. */
   home: { of: 'person' | 'none' | 'host'; name?: string | undefined }
   seats: number
@@ -49,6 +51,8 @@ export interface SandboxControls {
   setNetwork: (games: readonly string[], network: Network | undefined) => Promise<void>
   /** Found games are no longer shared. */
   onHidden: (games: readonly string[]) => Promise<void>
+  /** Found games are shared, with the content that they have now. */
+  onShared: () => Promise<void>
 }
 
 /** The folders with collections that a host has added. */

@@ -3,5 +3,7 @@
 
 export type * from './backend.ts'
 export { accountsDocument, parseDocument } from './core/documents.ts'
+export { followMerges } from './core/merged-games.ts'
+export { maySee } from './core/people.ts'
 export { coverType } from './http/covers.ts'
 export * from './portal.ts'

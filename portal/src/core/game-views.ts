@@ -7,7 +7,7 @@ import type { Game } from '../backend.ts'
 import type { Accounts, Person } from './documents.ts'
 import type { Facts } from './facts.ts'
 import { isOffered, problemFor } from './games.ts'
-import { maySee } from './people.ts'
+import { audienceOf, maySee } from './people.ts'
 
 /** The games that this person may play. */
 export function gameViews(accounts: Accounts, person: Person, { games }: Facts): GameView[] {
@@ -44,7 +44,8 @@ export function sandboxViews(accounts: Accounts, { games }: Facts): SandboxedGam
 
 function foundView({ shared }: Accounts, game: Game): FoundView {
   const { id, source = '', sandbox } = game
-  return { ...gameView(game), source, isShared: id in shared, groups: shared[id] ?? [], ...(sandbox && { sandbox }) }
+  const groups = [...(audienceOf({ shared }, game) ?? shared[id] ?? [])]
+  return { ...gameView(game), source, isShared: id in shared, groups, ...(sandbox && { sandbox }) }
 }
 
 function gameView({ id, title, seats, home, cover, problem, system, needsKeyboard, isEmulated }: Game): GameView {

@@ -125,7 +125,7 @@ test('discs that become one game hand their sharing and favourites to it, and hi
   for (const id of ids(2)) await site.host.send('favourite', { game: id, isFavourite: true })
   site.world.games = [{ ...rom('rom-0', 0), formerIds: ['rom-1', 'rom-2'] }]
   await site.restart()
-  assert.deepEqual((await site.host.view('found'))[0]?.groups, ['adults', 'kids'])
+  assert.deepEqual((await site.host.view('found'))[0]?.groups, ['adults + kids'])
   assert.deepEqual((await site.host.view('state')).favourites, ['rom-0'])
   await site.host.send('share', { games: ['rom-0'], isShared: false, groups: [] })
   await site.restart()

@@ -3,7 +3,8 @@
 
 import { createHash } from 'node:crypto'
 import { NestriError } from '@nestri/protocol'
-import type { CommandBody, CommandResult } from '@nestri/protocol/library'
+import { admits, commonAudience, groupKey } from '@nestri/protocol/library'
+import type { Audience, CommandBody, CommandResult } from '@nestri/protocol/library'
 import { hashOf } from '@nestri/runtime'
 import type { Game } from '../backend.ts'
 import { revoke, revokeAtDemotion, revokeAtPromotion } from './creators.ts'
@@ -52,20 +53,28 @@ export function splitHome(home: string): { handle: string; name: string | undefi
   return { handle, name }
 }
 
-/** The form in which groups are compared: without case, and without the slash that begins Keycloak's paths. */
-export function groupKey(group: string): string {
-  return group.toLowerCase().replace(/^\//, '')
-}
+type Member = Pick<Person, 'role' | 'groups' | 'providerGroups'>
 
-export function groupsOf({ groups, providerGroups = [] }: Person): string[] {
+export function groupsOf({ groups, providerGroups = [] }: Member): string[] {
   return [...groups, ...providerGroups].map(groupKey)
 }
 
-export function maySee({ shared }: Accounts, person: Person | undefined, game: Game | undefined): boolean {
+/** Who sees a game beside hosts. A found game's parts count even before their sharing has moved to it. */
+export function audienceOf({ shared }: Pick<Accounts, 'shared'>, game: Game): Audience {
+  if (game.source === undefined) return game.groups
+  if (game.isHeldBack === true || !Object.hasOwn(shared, game.id)) return null
+  const ids = [game.id, ...(game.formerIds ?? [])]
+  return ids.reduce<Audience>((common, id) => commonAudience(common, shared[id] ?? []), game.groups)
+}
+
+export function maySee(
+  accounts: Pick<Accounts, 'shared'>,
+  person: Member | undefined,
+  game: Game | undefined,
+): boolean {
   if (person === undefined || game === undefined || person.role === 'waiting') return false
-  const groups = game.source === undefined ? game.groups : shared[game.id]
-  if (groups === undefined) return false
-  return person.role === 'host' || groups.length === 0 || groups.some((one) => groupsOf(person).includes(groupKey(one)))
+  if (person.role === 'host') return game.source === undefined || Object.hasOwn(accounts.shared, game.id)
+  return admits(audienceOf(accounts, game), groupsOf(person))
 }
 
 export function addPerson(accounts: Accounts, given: Pick<Person, 'handle' | 'name' | 'role' | 'groups'>): Person {

@@ -3,13 +3,13 @@
 
 import { NestriError } from '@nestri/protocol'
 import type { PortalSettings } from '@nestri/protocol'
-import { MAX_GROUPS } from '@nestri/protocol/library'
+import { groupKey, groupKeysIn, MAX_GROUPS } from '@nestri/protocol/library'
 import type { PersonRole } from '@nestri/protocol/library'
 import { revoke } from './creators.ts'
 import { addDevice, VOUCHED_MS } from './devices.ts'
 import type { Accounts, Person } from './documents.ts'
 import type { Facts } from './facts.ts'
-import { addPerson, findPerson, groupKey, providerHandle, setRole } from './people.ts'
+import { addPerson, findPerson, providerHandle, setRole } from './people.ts'
 
 /** Anybody may have an account at a public provider. They must not use up the places for people. */
 const MAX_WAITING = 50
@@ -85,8 +85,8 @@ function roleOf(
 
 /** A company's directory may name hundreds. Those that games ask for come first. */
 function usefulGroups(groups: string[], { shared }: Accounts, { games }: Facts): string[] {
-  const asked = [...games.values()].flatMap((game) => shared[game.id] ?? game.groups)
-  const used = new Set(asked.map(groupKey))
+  const asked = [...games.values()].flatMap((game) => [...(shared[game.id] ?? []), ...game.groups])
+  const used = new Set(asked.flatMap(groupKeysIn))
   const rank = (group: string): number => (used.has(groupKey(group)) ? 0 : 1)
   return groups
     .filter((group) => group.length <= 63)

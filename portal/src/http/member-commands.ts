@@ -225,7 +225,7 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
     share(state.accounts, { games, isShared, groups }, facts)
     return {
       target: `${nameGames(games)}: ${describe({ isShared, groups })}`,
-      after: async () => (isShared ? undefined : await backend.sandbox?.onHidden(games)),
+      after: async () => await (isShared ? backend.sandbox?.onShared() : backend.sandbox?.onHidden(games)),
     }
   },
   'search-games': (filter, { library, facts }) => ({ result: searchFound(library.state.accounts, filter, facts) }),
