@@ -75,7 +75,7 @@ spec:
                   type: array
                   maxItems: 5000
                   default: []
-                  description: Choices for single ROMs and for folders. The deepest path wins.
+                  description: Choices for single ROMs and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts.
                   items:
                     type: object
                     required: [path]

@@ -18,7 +18,7 @@ const volume = join(stack.use(await mkdtempDisposable(join(tmpdir(), 'nestri-rom
 await writeRomVolume(volume, 3)
 await putFile(volume, 'ROMs/megadrive/Hedgehog: "$(HOME)" #1.md', 'rom')
 const rig = stack.use(await CollectionRig.open({ scanIntervalSeconds: 1, groups: ['family'] }))
-const first = await rig.startOperator()
+let operator = await rig.startOperator()
 const scanner = await rig.startScanner(volume)
 
 const list = async <T>(path: string) => (await rig.send<{ items: T[] }>('GET', path)).items
@@ -57,9 +57,9 @@ test('an empty volume, its return and a new operator cause no write', async () =
   await rename(volume, `${volume}.off`)
   await mkdir(volume)
   await rig.reaches('VolumeEmpty', 4)
-  await first.stop()
+  await operator.stop()
   await rename(`${volume}.off`, volume)
-  await rig.startOperator()
+  operator = await rig.startOperator()
   await rig.reaches('Listed', 4)
   assert.equal(await rig.countWrites(), before)
   assert.equal((await list('/api/v1/pods')).length, 1)
@@ -79,6 +79,46 @@ test('a renamed folder of one group is not offered to everybody', async () => {
   await rename(join(volume, 'ROMs/nes'), join(volume, 'ROMs/famicom'))
   assert.match(JSON.stringify(await rig.reaches('OverrideLost', 2)), /restricts ROMs\/nes, which is not in the volume/)
   await rig.change({ overrides: [{ path: 'ROMs/famicom', groups: ['adults'] }] })
+  await rig.reaches('Listed', 3)
+})
+
+test('an inner collection that is deleted while no operator runs releases nothing', async () => {
+  const collections = '/apis/nestri.io/v1alpha1/namespaces/default/nestricollections'
+  await putFile(volume, 'ROMs/gba/Club.gba', 'club')
+  await rig.reaches('Listed', 4)
+  await rig.send('POST', collections, {
+    apiVersion: 'nestri.io/v1alpha1',
+    kind: 'NestriCollection',
+    metadata: { name: 'club' },
+    spec: { existingClaim: 'nas', path: 'ROMs/gba', groups: ['club'] },
+  })
+  await rig.reaches('Listed', 3)
+  await operator.stop()
+  await rig.send('DELETE', `${collections}/club`)
+  operator = await rig.startOperator()
+  const status = await rig.reaches('OverrideLost', 3)
+  assert.deepEqual(status.problems, ['ROMs/gba/Club.gba is held back: ROMs/gba belonged to the NestriCollection club'])
+
+  const [, token] =
+    /nestricollection roms -n default --overwrite nestri\.io\/release=(\w+)/.exec(JSON.stringify(status)) ?? []
+  await rig.send('PATCH', `${collections}/roms`, { metadata: { annotations: { 'nestri.io/release': token } } })
+  await rig.reaches('Listed', 4)
+  await rm(join(volume, 'ROMs/gba'), { recursive: true })
+  await rig.reaches('Listed', 3)
+})
+
+test('a damaged ledger adds no game until it is restored', async () => {
+  const [ledger] = await list<{ metadata: { name: string }; data: object }>(
+    '/api/v1/secrets?labelSelector=app.kubernetes.io/name=nestri-restrictions',
+  )
+  const path = `/api/v1/namespaces/default/secrets/${ledger?.metadata.name}`
+  await rig.send('PATCH', path, { data: { 'ledger.json.gz': btoa('damaged') } })
+  await rename(join(volume, 'ROMs/famicom/New.nes'), join(volume, 'ROMs/Moved.nes'))
+  assert.match(JSON.stringify(await rig.reaches('GamesRefused', 3)), /nestri-restrictions-\w+, .* it is damaged/)
+  await rig.send('PATCH', path, { data: ledger?.data })
+  const { problems } = await rig.reaches('OverrideLost', 2)
+  assert.match(problems?.join() ?? '', /Moved\.nes is held back: it may stem from ROMs\/famicom\/New\.nes/)
+  await rename(join(volume, 'ROMs/Moved.nes'), join(volume, 'ROMs/famicom/New.nes'))
   await rig.reaches('Listed', 3)
 })
 

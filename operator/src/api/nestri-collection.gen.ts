@@ -81,7 +81,7 @@ export interface NestriCollectionSpecInput {
   home?: CollectionHome
   /** Fields of a NestriGame's room, which replace those chosen for each ROM. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. */
   room?: Record<string, unknown>
-  /** Choices for single ROMs and for folders. The deepest path wins. Range: at most 5000 items. Default: []. */
+  /** Choices for single ROMs and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
   overrides?: CollectionOverridesItem[]
 }
 
@@ -101,7 +101,7 @@ export interface NestriCollectionSpec {
   home?: CollectionHome
   /** Fields of a NestriGame's room, which replace those chosen for each ROM. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. */
   room?: Record<string, unknown>
-  /** Choices for single ROMs and for folders. The deepest path wins. Range: at most 5000 items. Default: []. */
+  /** Choices for single ROMs and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
   overrides: CollectionOverridesItem[]
 }
 

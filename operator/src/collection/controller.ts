@@ -2,7 +2,7 @@
 // Keeps the games of each NestriCollection in step with its volume (docs/adr/0041-collections-on-a-cluster.md).
 
 import { isDeepStrictEqual } from 'node:util'
-import { printable } from '@nestri/runtime'
+import { messageOf, printable } from '@nestri/runtime'
 import { COLLECTION_LABEL, COLLECTIONS } from '../api/collection.ts'
 import type { Collection } from '../api/collection.ts'
 import { conditionOf, mergeConditions } from '../api/conditions.ts'
@@ -14,8 +14,10 @@ import { keyOf, keyText } from '../kube/objects.ts'
 import type { KubeObject, Pod } from '../kube/objects.ts'
 import { namedBy } from '../library/informers.ts'
 import type { LibraryOptions } from '../library/informers.ts'
+import { EMPTY_LEDGER, ledgerName, readLedger, writeLedger } from './ledger.ts'
 import { planGames } from './plan.ts'
-import type { Plan } from './plan.ts'
+import type { Plan, PlanInput } from './plan.ts'
+import { CollectionRules } from './rules.ts'
 import { CollectionScanner } from './scanner.ts'
 import type { Reading } from './scanner.ts'
 import { carryOut } from './writes.ts'
@@ -72,23 +74,44 @@ export function createCollectionController(options: CollectionOptions): Controll
 }
 
 async function reconcile(pass: Pass, scanner: CollectionScanner): Promise<ReconcileResult> {
-  const { collection, informers } = pass
-  const pods = informers.pods.byIndex(COLLECTION_LABEL, keyText(keyOf(collection)))
-  const reading = await scanner.read({ ...pass, pods })
-  const isHere = ({ metadata }: KubeObject): boolean => metadata.namespace === collection.metadata.namespace
-  const plan = planGames({
-    collection,
-    listing: reading.found?.listing,
-    games: [...informers.games.list()].filter(isHere),
-    rooms: [...informers.rooms.list()].filter(isHere),
-    collections: [...informers.collections.list()].filter(isHere),
-  })
+  const { collection } = pass
+  const { reading, plan } = await planPass(pass, scanner)
   const failure = await carryOut(plan, { ...pass, scanner: reading.found?.address })
   await writeStatus(pass, plan, readiness(collection, reading, plan, failure), reading.found !== undefined)
   const intervalMs = collection.spec.scanIntervalSeconds * 1_000
   if (failure === undefined && writesIn(plan) > 0) return { requeueAfterMs: CONTINUE_MS }
   if (failure !== undefined || reading.fault !== undefined) return { requeueAfterMs: Math.min(RETRY_MS, intervalMs) }
   return { requeueAfterMs: reading.found ? intervalMs : Math.min(WAIT_MS, intervalMs) }
+}
+
+/** Stores the ledger first. While that fails, the scan does not count: rules still apply, and no game is added. */
+async function planPass(pass: Pass, scanner: CollectionScanner): Promise<{ reading: Reading; plan: Plan }> {
+  const { collection, informers } = pass
+  const isHere = ({ metadata }: KubeObject): boolean => metadata.namespace === collection.metadata.namespace
+  const collections = [...informers.collections.list()].filter(isHere)
+  const rules = new CollectionRules(collection, collections)
+  const planWith = (scan: Pick<PlanInput, 'listing' | 'ledger'>): Plan =>
+    planGames({
+      ...scan,
+      collection,
+      collections,
+      games: [...informers.games.list()].filter(isHere),
+      rooms: [...informers.rooms.list()].filter(isHere),
+    })
+  const withoutLedger = (error: unknown): { reading: Reading; plan: Plan } => {
+    pass.signal.throwIfAborted()
+    const message = `no game is added, because the Secret ${ledgerName(collection)}, which records the volume's restrictions, cannot be used: ${messageOf(error)}`
+    const fault: Finding = { type: 'Ready', status: 'False', reason: 'GamesRefused', message }
+    return { reading: { fault }, plan: planWith({ listing: undefined }) }
+  }
+  const stored = await readLedger(pass).catch((error: unknown) => new Error(messageOf(error)))
+  if (stored instanceof Error) return withoutLedger(stored)
+  const ledger = stored ?? (rules.needsLedger ? EMPTY_LEDGER : undefined)
+  const pods = informers.pods.byIndex(COLLECTION_LABEL, keyText(keyOf(collection)))
+  const reading = await scanner.read({ ...pass, pods, request: rules.scanRequest(ledger) })
+  const plan = planWith({ listing: reading.found?.listing, ledger })
+  if (ledger === undefined) return { reading, plan }
+  return await writeLedger(pass, plan.ledger, stored).then(() => ({ reading, plan }), withoutLedger)
 }
 
 function writesIn({ remove, write }: Plan): number {

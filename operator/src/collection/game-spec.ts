@@ -20,9 +20,13 @@ export function gameName(collection: string, { path }: Pick<VolumeRom, 'path'>):
   return `${collection}-${hash('sha256', path).slice(0, 12)}`
 }
 
-/** The spec, without the API server's defaults. */
+/**
+ * The spec, without the API server's defaults.
+ * @throws for a hidden ROM, because no list of groups admits nobody
+ */
 export function gameSpec(spec: NestriCollectionSpec, rom: VolumeRom, overrides: Overrides): Fields {
-  const { title = rom.title, groups = spec.groups } = overrides.of(rom)
+  const { title = rom.title, audience: groups } = overrides.of(rom)
+  if (groups === null) throw new Error(`${rom.path} is hidden`)
   const { display, requests } = romRoom(rom.database, rom.core) ?? OTHER_SYSTEMS
   const defaults = {
     gpu: { mode: 'none' },

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import sharp from 'sharp'
 import { MAX_STORED_COVER_BYTES } from '../api/collection.ts'
@@ -58,4 +58,25 @@ test('a kustomization follows its volume, except an empty one, and replaces no o
   for (const name of readdirSync(volume)) rmSync(join(volume, name))
   await assert.rejects(write(), /no ROM was found/)
   assert.deepEqual(written(), files)
+})
+
+test('a list above a restricted folder is written with the groups of that folder', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'], now: 0 })
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'nestri-games-'))
+  const [volume, output] = [join(folder.path, 'nas'), join(folder.path, 'out')]
+  for (const [path, content] of Object.entries({
+    'bios/scph5501.bin': 'bios',
+    'ROMs/psx/adults/House.bin': 'track',
+    'ROMs/psx/adults/House.cue': 'FILE "House.bin" BINARY',
+    'ROMs/psx/Dark House.m3u': 'adults/House.cue',
+  })) {
+    mkdirSync(dirname(join(volume, path)), { recursive: true })
+    writeFileSync(join(volume, path), content)
+  }
+  const overrides = [{ path: 'ROMs/psx/adults', groups: ['adults'] }]
+  const spec = { ...NESTRI_COLLECTION_DEFAULT_SPEC, existingClaim: 'nas', overrides }
+  await writeKustomization({ volume, output, name: 'nas', spec, signal: t.signal })
+  const games = readdirSync(output).filter((file) => file.startsWith('nas-'))
+  assert.equal(games.length, 1)
+  assert.match(readFileSync(join(output, games.join()), 'utf8'), /title: Dark House.*groups:\s+- adults\n/s)
 })

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { Overrides, scanVolume } from '@nestri/collections'
-import type { VolumeScan } from '@nestri/collections'
+import type { VolumeRom, VolumeScan } from '@nestri/collections'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
 import { stringify } from 'yaml'
 import { COVER_ANNOTATION, coverObject } from '../api/collection.ts'
@@ -14,6 +14,7 @@ import { GAMES } from '../api/game.ts'
 import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
 import { smallCover } from './covers.ts'
 import { gameName, gameSpec } from './game-spec.ts'
+import { lostOverrideText } from './rules.ts'
 import { isEmpty, problemLines, selectRoms } from './selection.ts'
 
 const INDEX = 'kustomization.yaml'
@@ -44,9 +45,10 @@ export async function writeKustomization(
   if (!(await readFile(index, 'utf8').catch(() => head)).startsWith(head.trimEnd()))
     throw new Error(`${index} was not written for the collection ${name}; choose another --output`)
   const { listing, covers } = await soundScan(options)
-  const overrides = new Overrides(spec.overrides)
-  const { roms, problems, heldBack } = selectRoms({ stored: [], listing, overrides, otherGames: 0 })
-  if (heldBack !== undefined) throw new Error(heldBack)
+  if (listing.lostPath !== undefined) throw new Error(lostOverrideText(listing.lostPath))
+  const overrides = new Overrides(spec.overrides, spec.groups)
+  const isOffered = (rom: VolumeRom): boolean => overrides.of(rom).audience !== null
+  const { roms, problems } = selectRoms({ stored: [], listing, isOffered, otherGames: 0 })
   const files = new Set<string>()
   await mkdir(output, { recursive: true })
   for (const rom of roms.filter(({ problem }) => problem === undefined)) {
@@ -84,7 +86,7 @@ async function soundScan({ volume, spec, signal }: KustomizationOptions): Promis
     scan = await wait(SETTLE_MS, undefined, { signal }).then(async () => await scanVolume(volume, spec))
   const { listing } = scan
   const overrides = new Overrides(spec.overrides)
-  const unreadable = listing.unreadable.find((path) => overrides.of({ path, aliases: [] }).hidden !== true)
+  const unreadable = listing.unreadable.find((path) => overrides.of({ path, aliases: [] }).audience !== null)
   if (unreadable !== undefined)
     throw new Error(
       `the folder ${join(volume, unreadable)} cannot be read; make it readable, or hide it in spec.overrides`,

@@ -22,7 +22,8 @@ function plan(listing: Partial<VolumeListing> | undefined, games: Game[] = [], s
     metadata: { name: 'roms', namespace: 'games', uid },
     spec: { ...NESTRI_COLLECTION_DEFAULT_SPEC, existingClaim: 'nas', ...spec },
   }
-  const collections = [collection, { ...collection, spec: { ...collection.spec, path: 'adults/' } }]
+  const inner = { ...collection, metadata: { name: 'adults' }, spec: { ...collection.spec, path: 'adults/' } }
+  const collections = [collection, inner]
   const empty = { roms: [], hiddenCount: 0, unlistedCount: 0, unreadable: [], isSettled: true, problems: [] }
   return planGames({ collection, listing: listing && { ...empty, ...listing }, games, rooms: [], collections })
 }

@@ -3,9 +3,8 @@
 // hiding it or changing its groups needs no volume. Pure.
 
 import { hash } from 'node:crypto'
-import { posix } from 'node:path'
-import { Overrides, volumeRom } from '@nestri/collections'
-import type { VolumeListing, VolumeRom } from '@nestri/collections'
+import { unusedLine, volumeRom } from '@nestri/collections'
+import type { Overrides, VolumeListing, VolumeRom } from '@nestri/collections'
 import { sessionSpec } from '@nestri/room'
 import { parseAnnotation } from '../api/annotations.ts'
 import {
@@ -23,7 +22,12 @@ import type { Applied } from '../kube/contract.ts'
 import { isOwnedBy } from '../kube/objects.ts'
 import { savesClaim } from '../room/children/pod.ts'
 import { gameName, gameSpec } from './game-spec.ts'
-import { problemLines, selectRoms } from './selection.ts'
+import { EMPTY_LEDGER } from './ledger.ts'
+import type { Ledger } from './ledger.ts'
+import { reviewScan } from './review.ts'
+import type { Review } from './review.ts'
+import { CollectionRules } from './rules.ts'
+import { isEmpty, problemLines, selectRoms } from './selection.ts'
 import type { Selection } from './selection.ts'
 
 const ROM_ANNOTATION = 'nestri.io/rom'
@@ -31,6 +35,8 @@ const ROM_ANNOTATION = 'nestri.io/rom'
 export interface PlanInput {
   collection: Collection
   listing: VolumeListing | undefined
+  /** Undefined if the volume has none. */
+  ledger?: Ledger | undefined
   /** All of the namespace, as are rooms and collections. */
   games: readonly Game[]
   rooms: readonly Room[]
@@ -48,7 +54,7 @@ export interface GameWrite {
   hasChanged: boolean
 }
 
-export interface Plan extends Omit<Selection, 'roms'> {
+export interface Plan extends Omit<Selection, 'roms'>, Pick<Review, 'heldBack' | 'ledger'> {
   remove: Game[]
   /** Changes come before new games, because they may take a game away from somebody. */
   write: GameWrite[]
@@ -58,16 +64,17 @@ export interface Plan extends Omit<Selection, 'roms'> {
 
 /** An unchanged volume and spec give no writes. A game of the same name that is not the collection's stays as it is. */
 export function planGames(input: PlanInput): Plan {
-  const { collection, listing, games } = input
+  const { collection, listing, games, ledger = EMPTY_LEDGER } = input
   const { name } = collection.metadata
   const isOwn = ({ metadata }: Game): boolean => metadata.labels?.[COLLECTION_LABEL] === name
   const own = games.filter(isOwn)
-  const overrides = new Overrides([...innerFolders(input), ...collection.spec.overrides])
+  const rules = new CollectionRules(collection, input.collections)
   const stored = own.flatMap((game) => storedRom(game) ?? [])
-  const { roms, leftOut, heldBack, problems } = selectRoms({
+  const review = reviewScan({ rules, ledger, stored, listing: listing && !isEmpty(listing) ? listing : undefined })
+  const { roms, leftOut, problems } = selectRoms({
     stored,
     listing,
-    overrides,
+    isOffered: (rom) => !review.held.has(rom.path) && rules.audienceOf(rom) !== null,
     otherGames: games.length - own.length,
   })
   const refusal = roms.some(({ isExtraCore }) => isExtraCore) ? coresRefusal(input) : undefined
@@ -78,22 +85,16 @@ export function planGames(input: PlanInput): Plan {
     if (live !== undefined && !unwanted.delete(live)) continue
     const problem = (rom.isExtraCore ? refusal : undefined) ?? rom.problem
     if (problem !== undefined) stuck.push({ ...rom, problem })
-    write.push(...writesOf(rom, renderGame(collection, rom, problem, overrides), live, input))
+    write.push(...writesOf(rom, renderGame(collection, rom, problem, rules.overrides), live, input))
   }
   write.sort((a, b) => Number(b.hasChanged) - Number(a.hasChanged) || Number(a.isNew) - Number(b.isNew))
-  const lines = problems.toSpliced(leftOut > 0 ? 1 : 0, 0, ...problemLines(stuck))
-  return { remove: [...unwanted], write, games: own.length, leftOut, heldBack, problems: lines }
-}
-
-/** A folder with a collection of its own belongs to that one, which may have narrower groups. */
-function innerFolders({ collection, collections }: PlanInput): Collection['spec']['overrides'] {
-  const folderOf = ({ spec }: Collection): string => posix.join('/', spec.path, '/')
-  const own = folderOf(collection)
-  return collections
-    .filter(({ spec }) => spec.existingClaim === collection.spec.existingClaim)
-    .map(folderOf)
-    .filter((path) => path !== own && path.startsWith(own))
-    .map((path) => ({ path, hidden: true }))
+  // The scanner takes inner folders for overrides.
+  const ofInner = new Set(rules.inner.map(({ path }) => unusedLine(path)))
+  const lines = problems
+    .filter((line) => !ofInner.has(line))
+    .toSpliced(leftOut > 0 ? 1 : 0, 0, ...review.problems, ...problemLines(stuck))
+  const { heldBack, ledger: next } = review
+  return { remove: [...unwanted], write, games: own.length, leftOut, heldBack, ledger: next, problems: lines }
 }
 
 function writesOf(

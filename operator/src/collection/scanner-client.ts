@@ -26,12 +26,12 @@ export interface Scanned {
 /** Returns `last` itself if nothing has changed, and undefined while the scan runs. */
 export async function fetchListing(
   scanner: ScannerAddress,
-  { path, coresPath, overrides }: ScanRequest,
+  scanRequest: ScanRequest,
   last: Scanned | undefined,
   signal: AbortSignal,
 ): Promise<Scanned | undefined> {
   const options = { method: 'POST', path: '/scan', headers: { 'if-none-match': last?.etag ?? '' }, signal }
-  const response = await send(scanner, options, JSON.stringify({ path, coresPath, overrides }))
+  const response = await send(scanner, options, JSON.stringify(scanRequest))
   const body = await read(response, MAX_LISTING_BYTES)
   if (response.statusCode !== 200) return response.statusCode === 304 ? last : undefined
   const listing = v.parse(volumeListing, JSON.parse(body.toString()), { abortEarly: true })

@@ -89,7 +89,7 @@ class Scanner {
     const last = this.#last
     if (last?.request === request && performance.now() - last.atMs < FULL_SCAN_MS && !(await last.hasChanged()))
       return last
-    const { listing, ...scan } = await scanVolume(this.#volume, v.parse(scanRequest, JSON.parse(request)))
+    const { listing, ...scan } = await scanVolume(this.#volume, v.parse(scanRequest, JSON.parse(request)), last)
     const body = JSON.stringify(listing)
     return { ...scan, request, body, etag: `"${hash('sha256', body)}"`, atMs: performance.now() }
   }

@@ -27,6 +27,7 @@ function cluster(signal: AbortSignal) {
     const clock = { ...systemClock, unixMs: () => seconds * 1_000 }
     const { fault } = await scanner.read({
       collection,
+      request: collection.spec,
       pods: [],
       client,
       config: makeConfig({}, 'test').room,

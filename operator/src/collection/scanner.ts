@@ -2,7 +2,7 @@
 // Keeps one scanner pod running for a collection, asks it for the volume's ROMs, and says why that fails.
 
 import { randomUUID } from 'node:crypto'
-import type { VolumeListing } from '@nestri/collections'
+import type { ScanRequest, VolumeListing } from '@nestri/collections'
 import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
 import { COLLECTION_LABEL, DIGEST_ANNOTATION } from '../api/collection.ts'
@@ -32,6 +32,7 @@ const MAX_PODS = 3
 
 export interface ScannerPass {
   collection: Collection
+  request: ScanRequest
   /** Its scanners in the cache. */
   pods: readonly Pod[]
   client: KubeClient
@@ -70,7 +71,7 @@ export class CollectionScanner {
 
   async #ask(pass: ScannerPass, address: ScannerAddress): Promise<Reading> {
     try {
-      const scanned = await fetchListing(address, pass.collection.spec, this.#last, pass.signal)
+      const scanned = await fetchListing(address, pass.request, this.#last, pass.signal)
       if (scanned === undefined) return {}
       this.#last = scanned
       const { listing } = scanned

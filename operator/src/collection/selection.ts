@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which ROMs a collection offers, from those that it has and those that a scan found. Pure.
 
-import type { Overrides, VolumeListing, VolumeRom } from '@nestri/collections'
+import type { VolumeListing, VolumeRom } from '@nestri/collections'
 import { MAX_GAMES } from '@nestri/protocol/library'
 
 export interface SelectionInput {
@@ -9,7 +9,8 @@ export interface SelectionInput {
   stored: readonly VolumeRom[]
   /** Undefined if the volume has not been read. */
   listing: VolumeListing | undefined
-  overrides: Overrides
+  /** False for a ROM that is hidden or held back. */
+  isOffered: (rom: VolumeRom) => boolean
   /** The library's games that are not of this collection. */
   otherGames: number
 }
@@ -18,8 +19,6 @@ export interface Selection {
   roms: VolumeRom[]
   /** ROMs beyond the library's limit. */
   leftOut: number
-  /** Why new ROMs are not offered. */
-  heldBack: string | undefined
   /** Sentences for the administrator. That about the limit comes first. */
   problems: string[]
 }
@@ -31,24 +30,23 @@ export function isEmpty({ roms, hiddenCount }: VolumeListing): boolean {
   return roms.length + hiddenCount === 0
 }
 
-/** A ROM goes only if it is hidden, or if a sound scan of its folder lacks it. At the limit, playable games keep their place. */
-export function selectRoms({ stored, listing, overrides, otherGames }: SelectionInput): Selection {
+/** Whether the scan may have missed a ROM at this path. */
+export function isInDoubt({ isSettled, unreadable }: VolumeListing, path: string): boolean {
+  return !isSettled || unreadable.some((folder) => path.startsWith(`${folder}/`))
+}
+
+/** A ROM goes only if it is not offered, or if a sound scan of its folder lacks it. At the limit, playable games keep their place. */
+export function selectRoms({ stored, listing, isOffered, otherGames }: SelectionInput): Selection {
   const known = new Set(stored.map(({ path }) => path))
   const rank = ({ path, problem }: VolumeRom): number => (problem === undefined ? 0 : 2) + (known.has(path) ? 0 : 1)
-  const all = candidates(stored, listing).filter((rom) => overrides.of(rom).hidden !== true)
-  const lostPath = listing?.lostPath
-  const shown = all
-    .filter(({ path }) => lostPath === undefined || known.has(path))
+  const shown = candidates(stored, listing)
+    .filter(isOffered)
     .sort((a, b) => rank(a) - rank(b) || (a.path < b.path ? -1 : 1))
   const roms = shown.slice(0, Math.max(0, MAX_GAMES - otherGames))
   const surplus = shown.slice(roms.length)
   const leftOut = surplus.length + (listing?.unlistedCount ?? 0)
   const ofLimit = leftOut === 0 ? [] : [limitLine(leftOut, surplus)]
-  const heldBack =
-    lostPath === undefined
-      ? undefined
-      : `no game is added, because spec.overrides hides or restricts ${lostPath}, which is not in the volume and may have been renamed. Correct or remove that override; its path counts from the volume's root`
-  return { roms, leftOut, heldBack, problems: [...ofLimit, ...(listing?.problems ?? [])] }
+  return { roms, leftOut, problems: [...ofLimit, ...(listing?.problems ?? [])] }
 }
 
 /** One line for all games with the same problem, since a missing core can stop thousands. */
@@ -62,9 +60,8 @@ export function problemLines(games: readonly VolumeRom[]): string[] {
 
 function candidates(stored: readonly VolumeRom[], listing: VolumeListing | undefined): readonly VolumeRom[] {
   if (listing === undefined || isEmpty(listing)) return stored
-  const isInDoubt = ({ path }: VolumeRom): boolean =>
-    !listing.isSettled || listing.unreadable.some((folder) => path.startsWith(`${folder}/`))
-  return [...new Map([...listing.roms, ...stored.filter(isInDoubt)].map((rom) => [rom.path, rom])).values()]
+  const doubtful = stored.filter(({ path }) => isInDoubt(listing, path))
+  return [...new Map([...listing.roms, ...doubtful].map((rom) => [rom.path, rom])).values()]
 }
 
 function limitLine(leftOut: number, surplus: readonly VolumeRom[]): string {

@@ -94,7 +94,7 @@ spec:
                   maxItems: 16
                   default: []
                   items: {type: string, minLength: 1, maxLength: 63}
-                  description: Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count.
+                  description: Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count. An entry like adults + family asks for both groups.
                 home:
                   type: object
                   default: {}

@@ -37,7 +37,8 @@ export async function addParts(rom: Rom, folder: Listing, bound: Listing, disk: 
   const visit = async (file: string, beside: Listing | undefined): Promise<void> => {
     if (beside !== undefined) parts.push(...companionsOf(file, beside))
     for (const name of await namesIn(file, disk)) {
-      const { part, fault } = await locate(name, file, { bound, rom, disk })
+      const { part, fault, missing } = await locate(name, file, { bound, rom, disk })
+      if (missing !== undefined) rom.missingParts = [...(rom.missingParts ?? []), missing].slice(0, MAX_PARTS)
       if (fault !== undefined) rom.problem ??= `${basename(file)} names ${name.slice(0, 200)}, which ${fault}`
       if (part === undefined || parts.some(({ path }) => path === part.path)) continue
       if (parts.push(part) > MAX_PARTS) throw new Error(`it names more than ${MAX_PARTS} files`)
@@ -48,6 +49,16 @@ export async function addParts(rom: Rom, folder: Listing, bound: Listing, disk: 
     (error: unknown) => (rom.problem ??= `${basename(rom.key)} cannot be used: ${messageOf(error)}`),
   )
   if (parts.length > 0) rom.parts = parts
+}
+
+/** Whether a file only describes discs or tracks. */
+export function isList(file: string): boolean {
+  return NAMES.has(extensionOf(file)) || /\.(ccd|mds)$/i.test(file)
+}
+
+/** Whether a file only amends the ROM or disc of its name. */
+export function isPatch(file: string): boolean {
+  return /\.(ips|bps|ups|sbi|sub)$/i.test(file)
 }
 
 async function namesIn(file: string, disk: Disk): Promise<string[]> {
@@ -65,7 +76,7 @@ async function locate(
   name: string,
   list: string,
   { bound, rom, disk }: { bound: Listing; rom: Rom; disk: Disk },
-): Promise<{ part?: DiskFile; fault?: string }> {
+): Promise<{ part?: DiskFile; fault?: string; missing?: string }> {
   const path = resolve(dirname(list), fileOf(name).replaceAll('\\', '/'))
   const start = isWithin(bound.path, path)
     ? bound
@@ -75,7 +86,7 @@ async function locate(
   const outside = { fault: `is outside ${bound.path}` }
   if (start === undefined) return outside
   const part = await disk.find(start, relative(start.path, path))
-  if (part === undefined) return { fault: 'is missing' }
+  if (part === undefined) return { fault: 'is missing', missing: path }
   if (![bound.real, dirname(rom.real)].some((folder) => isWithin(folder, part.real))) return outside
   if (!MEDIA.test(part.real)) return { fault: 'is no disc or track' }
   // The core reads the list itself, and takes each name as it is written.

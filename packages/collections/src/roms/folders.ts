@@ -58,7 +58,7 @@ export async function readFolder(folder: SystemFolder, emulators: Emulators, sea
       }
       const rom = new Rom('ROMs', listing.entry(name), await emulators.for(system, name))
       rom.isExcluded = isExcluded || isBios(name)
-      if (needsFolder(system, name)) rom.folder = listing.path
+      if (needsFolder(system, name)) [rom.folder, rom.realFolder] = [listing.path, listing.real]
       await addParts(rom, listing, folder.listing, disk)
       roms.push(rom)
     }

@@ -109,7 +109,8 @@ export class Playlists {
     const isRomFolder = namesOf(folder.real)
       .slice(-2)
       .some((name) => /^(roms?|dos)$/i.test(name) || systems.named(name)?.isArcade)
-    if (isRomFolder && needsFolder(rom.emulator.system, rom.key)) rom.folder = folder.path
+    if (isRomFolder && needsFolder(rom.emulator.system, rom.key))
+      [rom.folder, rom.realFolder] = [folder.path, folder.real]
   }
 
   #systemOf({ path, db_name: database }: Item, list: string, core: Core | undefined): System | undefined {

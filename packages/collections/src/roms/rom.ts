@@ -32,8 +32,12 @@ export class Rom {
   players: number | undefined
   /** Further files that it needs: discs, tracks and patches. */
   parts: DiskFile[] | undefined
+  /** The paths that its lists name in vain. */
+  missingParts: string[] | undefined
   /** Its folder, if it needs files there that nothing names. */
   folder: string | undefined
+  /** `folder` without links. */
+  realFolder: string | undefined
   problem: string | undefined
   /** As in `Found`. */
   isExcluded = false

@@ -4,32 +4,44 @@
 
 import * as v from 'valibot'
 import { USUAL_SEATS } from '../roms/rom.ts'
+import type { Content } from '../roms/samples.ts'
 
 /** Twice a library's limit, so that the games which it offers can stay while others are added. */
 export const MAX_LISTED = 10_000
+/** The operator stores about 25 bytes for each of these games, in 1 MiB for a whole volume. */
+export const MAX_INVENTORY = 25_000
 export const MAX_PROBLEMS = 50
 export const MAX_PROBLEM_CHARS = 500
 /** A room takes 512 paths of 1,024 characters, with the mount point and a core. */
 const [MAX_FILES, MAX_PATH_CHARS] = [500, 1_000]
 
-/** All paths are relative to the volume's root. */
-export interface VolumeRom {
+/** What a game's rules depend on. All paths are relative to the volume's root. */
+export interface GameFiles {
   path: string
   /** Further paths of the same file, through links. */
   aliases: string[]
-  title: string
   /** Such as `Game Boy`. */
   system: string
+  /** All that the game reads: its folder if it needs that, ROM, discs, tracks, patches and BIOS files. */
+  files: string[]
+  /** By the name under which the core looks for it. */
+  bios: Record<string, string>
+  /** Further paths of its folder, discs and tracks, through links, and those that its lists name in vain. */
+  targets?: string[] | undefined
+  /** Other games that name one of its discs or tracks. */
+  lists?: string[] | undefined
+}
+
+export type InventoryGame = GameFiles & Content
+
+export interface VolumeRom extends GameFiles {
+  title: string
   /** libretro's name of the system. */
   database: string
   /** Empty if none fits. */
   core: string
   /** The core comes from `coresPath`. */
   isExtraCore: boolean
-  /** All that the game reads: ROM, discs, tracks, patches and BIOS files. */
-  files: string[]
-  /** By the name under which the core looks for it. */
-  bios: Record<string, string>
   seats: number
   needsKeyboard: boolean
   description?: string | undefined
@@ -48,6 +60,10 @@ export interface VolumeListing {
   unreadable: string[]
   /** The path of an override that hides or restricts something that is gone. It may be back under another name. */
   lostPath?: string | undefined
+  /** The paths of such overrides that are there. A scanner of 0.2.0 gives neither this nor `inventory`. */
+  confirmedPaths?: string[] | undefined
+  /** Set if the request has `watched`. `games` includes hidden ones, and `missing` is a part of `watched`. */
+  inventory?: { games: InventoryGame[]; missing: string[] } | undefined
   /** False if the volume changed during the scan, which may then have missed files. */
   isSettled: boolean
   problems: string[]
@@ -67,6 +83,8 @@ export interface ScanRequest {
   /** Empty = none. */
   coresPath: string
   overrides: Override[]
+  /** Asks for an inventory, and whether these paths still exist. */
+  watched?: string[] | undefined
 }
 
 const text = (maxChars: number): v.GenericSchema<string> => v.pipe(v.string(), v.maxLength(maxChars))
@@ -78,9 +96,25 @@ const path = v.pipe(
   v.check((one) => one.split('/').every((name) => !['', '.', '..'].includes(name)), 'it needs more than its own files'),
 )
 
+/** These are only compared, and never mounted. */
+const names = v.array(v.string())
+const inventoryGame = v.object({
+  path: v.string(),
+  aliases: names,
+  system: v.string(),
+  files: names,
+  bios: v.record(v.string(), v.string()),
+  targets: v.optional(names),
+  lists: v.optional(names),
+  samples: v.array(text(16)),
+  folderDigest: v.optional(text(16)),
+})
+
 export const volumeRom: v.GenericSchema<unknown, VolumeRom> = v.object({
   path,
   aliases: v.array(path),
+  targets: v.optional(names),
+  lists: v.optional(names),
   title: text(120),
   system: text(40),
   database: text(200),
@@ -101,6 +135,10 @@ export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({
   unlistedCount: count,
   unreadable: v.array(v.string()),
   lostPath: v.optional(v.string()),
+  confirmedPaths: v.optional(names),
+  inventory: v.optional(
+    v.object({ games: v.pipe(v.array(inventoryGame), v.maxLength(MAX_INVENTORY)), missing: names }),
+  ),
   isSettled: v.boolean(),
   problems: v.pipe(v.array(text(MAX_PROBLEM_CHARS)), v.maxLength(MAX_PROBLEMS)),
 })
@@ -111,4 +149,5 @@ export const scanRequest: v.GenericSchema<unknown, ScanRequest> = v.object({
   overrides: v.array(
     v.object({ path: v.string(), hidden: v.optional(v.boolean()), groups: v.optional(v.array(v.string())) }),
   ),
+  watched: v.optional(names),
 })

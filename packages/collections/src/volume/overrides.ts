@@ -1,43 +1,126 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies an administrator's choices for ROMs and folders. Pure.
+// Applies an administrator's choices for ROMs and folders to everything that a game mounts. Pure.
 
+import { commonAudience } from '@nestri/protocol/library'
+import type { Audience } from '@nestri/protocol/library'
 import { folded } from '../read/text.ts'
-import type { Override, VolumeRom } from './listing.ts'
+import type { GameFiles, Override } from './listing.ts'
+
+type Field = 'hidden' | 'groups'
+type Game = Pick<GameFiles, 'path' | 'aliases'> & Partial<GameFiles>
+
+export interface Choices {
+  /** Null if the game is hidden. */
+  audience: Audience
+  title: string | undefined
+}
 
 /** Paths match in any case and Unicode form, since a miss would show a game to the wrong people. */
 export class Overrides {
-  readonly #byPath: Map<string, Override[]>
+  readonly #byKey: Map<string, Override[]>
+  /** By a folder's key: the overrides below it that hide or restrict something. */
+  readonly #restrictionsBelow = new Map<string, Override[]>()
+  readonly #collection: Override
   readonly #unused: Set<Override>
 
-  constructor(overrides: readonly Override[]) {
-    this.#byPath = Map.groupBy(overrides, ({ path }) => namesOf(path).join('/'))
+  /** @param groups the collection's own, which count if no override has groups */
+  constructor(overrides: readonly Override[], groups: string[] = []) {
+    this.#byKey = Map.groupBy(overrides, ({ path }) => pathKey(path))
+    this.#collection = { path: '', hidden: false, groups }
     this.#unused = new Set(overrides)
+    for (const override of overrides.filter(isRestriction))
+      for (const folder of keysUpFrom(override.path).slice(1)) {
+        const below = this.#restrictionsBelow.get(folder) ?? []
+        below.push(override)
+        this.#restrictionsBelow.set(folder, below)
+      }
   }
 
-  /** For each field, the deepest path wins. A folder's title does not count. */
-  of({ path, aliases }: Pick<VolumeRom, 'path' | 'aliases'>): Omit<Override, 'path'> {
-    const ways = [path, ...aliases].map(namesOf)
-    const result: Omit<Override, 'path'> = {}
-    for (let depth = Math.max(...ways.map(({ length }) => length)); depth >= 0; depth--)
-      for (const names of ways.filter(({ length }) => length >= depth))
-        for (const override of this.#byPath.get(names.slice(0, depth).join('/')) ?? []) {
-          this.#unused.delete(override)
-          result.hidden ??= override.hidden
-          result.groups ??= override.groups
-          result.title ??= depth === names.length ? override.title : undefined
-        }
-    return result
+  /**
+   * For each file, the deepest override wins, and the game's audience passes the rules of all its files. An override on
+   * the game itself replaces those of the folders around it, also for its discs and tracks. A folder gives no title.
+   */
+  of(game: Game): Choices {
+    if (this.#byKey.size === 0) return { audience: this.#collection.groups ?? [], title: undefined }
+    const title = this.#on([game.path, ...game.aliases]).find((one) => one.title !== undefined)?.title
+    const isHidden = this.#rulesOf(game, 'hidden').some(({ hidden }) => hidden)
+    const rules = [...this.#rulesOf(game, 'groups'), ...this.#rulesOfBios(game)]
+    const audience = rules.reduce<Audience>((common, { groups = [] }) => commonAudience(common, groups), [])
+    return { audience: isHidden ? null : audience, title }
+  }
+
+  /** The overrides that hide or restrict something inside a folder. */
+  restrictionsIn(folder: string): readonly Override[] {
+    return this.#restrictionsBelow.get(pathKey(folder)) ?? []
   }
 
   /** Those that have matched no ROM so far. */
   get unused(): Override[] {
     return [...this.#unused]
   }
+
+  #rulesOf(game: Game, field: Field): Override[] {
+    const ways = [game.path, ...game.aliases]
+    const chosen = ways.filter((path) => this.#on([path]).some((one) => one[field] !== undefined))
+    const replaced = new Set(chosen.flatMap((path) => this.#chain(path, field).slice(1)))
+    const ofFiles = ownPaths(game).flatMap((path) => this.#chain(path, field).slice(0, 1))
+    // Hiding one of two lists of the same discs removes a duplicate, so only groups pass from list to list.
+    const ofLists = field === 'groups' && chosen.length === 0 ? this.#on(game.lists ?? []) : []
+    const ofFolders = mountedFolders(game).flatMap((folder) => [
+      ...this.#chain(folder, field).slice(0, 1),
+      ...this.restrictionsIn(folder),
+    ])
+    return [...new Set([...ofFiles.filter((rule) => !replaced.has(rule)), ...ofLists, ...ofFolders])]
+  }
+
+  /** A BIOS serves many games, so only groups that were meant for it count. To hide it means that it is no game. */
+  #rulesOfBios({ path, bios = {} }: Game): Override[] {
+    const files = Object.values(bios)
+    const aroundGame = files.length === 0 ? [] : this.#chain(path, 'groups')
+    return files.flatMap((file) => this.#chain(file, 'groups').slice(0, 1)).filter((one) => !aroundGame.includes(one))
+  }
+
+  #on(paths: readonly string[]): Override[] {
+    return paths.flatMap((path) => this.#byKey.get(pathKey(path)) ?? [])
+  }
+
+  /** The rules for a field that cover the path, with the deepest first. */
+  #chain(path: string, field: Field): Override[] {
+    const covering = keysUpFrom(path).flatMap((key) => this.#byKey.get(key) ?? [])
+    for (const override of covering) this.#unused.delete(override)
+    return [...covering.filter((one) => one[field] !== undefined), this.#collection]
+  }
 }
 
-/** The names in an override's path, in the form in which they are compared. */
-export function namesOf(path: string): string[] {
+/** Whether it takes games away from somebody. */
+export function isRestriction({ hidden, groups = [] }: Omit<Override, 'path'>): boolean {
+  return hidden === true || groups.length > 0
+}
+
+/** Every path under which a game reaches its own content. BIOS files are not among them. */
+export function ownPaths({ path, aliases, files = [], targets = [], bios = {} }: Game): string[] {
+  const biosFiles = Object.values(bios)
+  return [...new Set([path, ...aliases, ...files.filter((file) => !biosFiles.includes(file)), ...targets])]
+}
+
+/** The folder that a game mounts whole, under each of its paths. */
+export function mountedFolders({ path, files: [first] = [], targets = [] }: Game): string[] {
+  // `targets` then begins with the folder's real path.
+  return first !== undefined && path.startsWith(`${first}/`) ? [first, ...targets.slice(0, 1)] : []
+}
+
+/** A path in the form in which overrides and folders are compared. The volume's root is empty. */
+export function pathKey(path: string): string {
   return folded(path)
     .split(/[\\/]/)
     .filter((name) => name !== '' && name !== '.')
+    .join('/')
+}
+
+/** The keys of a path and of each folder above it, with the deepest first. */
+export function keysUpFrom(path: string): string[] {
+  let key = pathKey(path)
+  const keys = [key]
+  while (key !== '') keys.push((key = key.slice(0, Math.max(0, key.lastIndexOf('/')))))
+  return keys
 }

@@ -112,7 +112,7 @@ test('the deepest override wins, and a folder gives no title', () => {
     { path: 'gb/', hidden: false, title: 'No' },
     { path: 'g', groups: [] },
   ])
-  assert.deepEqual(overrides.of({ path: 'gb/a.gb', aliases: [] }), { hidden: false, groups: ['all'], title: undefined })
+  assert.deepEqual(overrides.of({ path: 'gb/a.gb', aliases: [] }), { audience: ['all'], title: undefined })
 })
 
 test('a name that no pod can mount costs only its own game', async () => {

@@ -8,7 +8,7 @@ import { isAbsolute, join, relative, resolve } from 'node:path'
 import { printable } from '@nestri/runtime'
 import * as v from 'valibot'
 import { Scan } from '../read/scan.ts'
-import { folded, titleText } from '../read/text.ts'
+import { titleText } from '../read/text.ts'
 import { byCore, coreName, coreOf, readSettings } from '../roms/cores.ts'
 import type { Core } from '../roms/cores.ts'
 import { addThumbnails } from '../roms/covers.ts'
@@ -17,15 +17,19 @@ import { Emulators } from '../roms/emulators.ts'
 import type { EmulatorSource } from '../roms/emulators.ts'
 import { readFolder } from '../roms/folders.ts'
 import { findLayouts } from '../roms/layouts.ts'
-import { romSeats, romShares } from '../roms/rom.ts'
+import { romSeats } from '../roms/rom.ts'
 import type { Rom } from '../roms/rom.ts'
+import { Sampler } from '../roms/samples.ts'
 import { Systems } from '../roms/systems.ts'
 import { tilesOf } from '../roms/tiles.ts'
 import { IMAGE_CORES } from './image-cores.ts'
-import { MAX_LISTED, MAX_PROBLEM_CHARS, MAX_PROBLEMS, volumeRom } from './listing.ts'
-import type { ScanRequest, VolumeListing, VolumeRom } from './listing.ts'
-import { namesOf, Overrides } from './overrides.ts'
+import { gameFilesIn, missingAmong, sampleGames } from './inventory.ts'
+import { MAX_INVENTORY, MAX_LISTED, MAX_PROBLEM_CHARS, MAX_PROBLEMS, volumeRom } from './listing.ts'
+import type { GameFiles, ScanRequest, VolumeListing, VolumeRom } from './listing.ts'
+import { isRestriction, mountedFolders, Overrides, pathKey } from './overrides.ts'
 import { VolumeDisk } from './volume-disk.ts'
+
+const TOO_MANY = `the collection has more than ${MAX_INVENTORY} games, so a hidden one that is moved out of its hidden folder is not recognized. Keep such games outside spec.path`
 
 export interface VolumeScan {
   listing: VolumeListing
@@ -33,10 +37,24 @@ export interface VolumeScan {
   covers: ReadonlyMap<string, string>
   /** Looks only at folders and lists, so it misses an image that is overwritten in place. */
   hasChanged: () => Promise<boolean>
+  sampler: Sampler
 }
 
-/** @throws if `volume` does not exist. Every other fault is among the listing's problems. */
-export async function scanVolume(volume: string, request: ScanRequest): Promise<VolumeScan> {
+interface Tile {
+  rom: Rom
+  files: GameFiles
+  entry: VolumeRom
+}
+
+/**
+ * @param last an earlier scan of this volume, whose samples of unchanged files are used again
+ * @throws if `volume` does not exist. Every other fault is among the listing's problems.
+ */
+export async function scanVolume(
+  volume: string,
+  request: ScanRequest,
+  last?: Pick<VolumeScan, 'sampler'>,
+): Promise<VolumeScan> {
   const root = await realpath(volume)
   const top = resolve(root, `./${request.path}`)
   const disk = new VolumeDisk(root, top)
@@ -45,42 +63,74 @@ export async function scanVolume(volume: string, request: ScanRequest): Promise<
   const isThere = (await disk.list(top)) !== undefined
   if (!isThere && disk.unreadable.size === 0) scan.problems.push(`the volume has no folder ${request.path}`)
   const overrides = new Overrides(request.overrides)
-  const all = (isThere ? await findTiles(top, cores, scan, disk) : []).map((rom) => ({
-    rom,
-    entry: entryOf(rom, root),
-  }))
-  const shown = all.filter(({ entry }) => overrides.of(entry).hidden !== true)
+  const all = describeTiles(isThere ? await findTiles(top, cores, scan, disk) : [], root)
+  const shown = all.filter(({ files }) => overrides.of(files).audience !== null)
   shown.sort((a, b) => Number(a.entry.problem !== undefined) - Number(b.entry.problem !== undefined))
-  const [roms, covers] = [[] as VolumeRom[], new Map<string, string>()]
-  for (const { rom, entry } of shown.slice(0, MAX_LISTED)) {
-    const result = v.safeParse(volumeRom, await withFileFacts(entry, rom))
-    if (result.success) roms.push(result.output)
-    else scan.problems.push(`${entry.path} is skipped: ${result.issues[0].message}`)
-    if (rom.cover !== undefined) covers.set(entry.path, rom.cover)
+  const listed = shown.slice(0, MAX_LISTED)
+  const { roms, covers } = await checkTiles(listed, scan)
+  const restricted = request.overrides.filter(isRestriction).map(({ path }) => path)
+  const lost = new Set(await missingAmong(restricted, root, disk))
+  const sampler = new Sampler(last?.sampler)
+  const inventory = request.watched && {
+    games: await sampleGames(all.length > MAX_INVENTORY ? listed : all, sampler),
+    missing: await missingAmong(request.watched, root, disk),
   }
-  const unused = all.length === 0 ? [] : overrides.unused.map(({ path }) => `the override for ${path} matches no game`)
-  const problems = [...new Set([...unused, ...disk.problems, ...scan.problems])]
+  const ofRules = [
+    ...(inventory !== undefined && all.length > MAX_INVENTORY ? [TOO_MANY] : []),
+    ...(all.length === 0 ? [] : overrides.unused.map(({ path }) => unusedLine(path))),
+    ...folderLines(all, overrides),
+  ]
+  const problems = [...new Set([...ofRules, ...disk.problems, ...scan.problems])]
   const { stamps } = disk
   const listing = {
     roms,
     hiddenCount: all.length - shown.length,
     unlistedCount: Math.max(0, shown.length - MAX_LISTED),
-    lostPath: await findLostPath(overrides, root, disk),
+    lostPath: [...lost][0],
+    confirmedPaths: restricted.filter((path) => !lost.has(path)),
+    inventory,
     unreadable: [...disk.unreadable].map((folder) => relative(root, folder)),
     isSettled: !(await hasChanged(stamps)),
     problems: problems.slice(0, MAX_PROBLEMS).map((problem) => problemText(problem, root)),
   }
-  return { listing, covers, hasChanged: hasChanged.bind(undefined, stamps) }
+  return { listing, covers, hasChanged: hasChanged.bind(undefined, stamps), sampler }
 }
 
-async function findLostPath({ unused }: Overrides, root: string, disk: VolumeDisk): Promise<string | undefined> {
-  const top = await disk.list(root)
-  for (const { path } of unused.filter(({ hidden, groups = [] }) => hidden === true || groups.length > 0)) {
-    const names = namesOf(path)
-    const { files = [], folders = [] } = (top && (await disk.below(top, names.slice(0, -1).join('/')))) ?? {}
-    if (![...files, ...folders].some((name) => folded(name) === names.at(-1))) return path
+/** The problem that a listing has for an override without effect. */
+export function unusedLine(path: string): string {
+  return `the override for ${path} matches no game`
+}
+
+function describeTiles(roms: readonly Rom[], root: string): Tile[] {
+  const filesOf = gameFilesIn(root, roms)
+  return roms.map((rom) => {
+    const files = filesOf(rom)
+    return { rom, files, entry: entryOf(rom, files, root) }
+  })
+}
+
+/** Leaves out what the operator would refuse. */
+async function checkTiles(
+  tiles: readonly Tile[],
+  scan: Scan,
+): Promise<{ roms: VolumeRom[]; covers: Map<string, string> }> {
+  const [roms, covers] = [[] as VolumeRom[], new Map<string, string>()]
+  for (const { rom, entry } of tiles) {
+    const result = v.safeParse(volumeRom, await withFileFacts(entry, rom))
+    if (result.success) roms.push(result.output)
+    else scan.problems.push(`${entry.path} is skipped: ${result.issues[0].message}`)
+    if (rom.cover !== undefined) covers.set(entry.path, rom.cover)
   }
-  return undefined
+  return { roms, covers }
+}
+
+/** An administrator who restricts one arcade game does not expect that to affect its neighbours. */
+function folderLines(tiles: readonly Tile[], overrides: Overrides): string[] {
+  return [...Map.groupBy(tiles, ({ files }) => mountedFolders(files)[0])].flatMap(([folder, games]) => {
+    const [rule] = folder === undefined ? [] : overrides.restrictionsIn(folder)
+    if (rule === undefined || games.every(({ files }) => pathKey(files.path) === pathKey(rule.path))) return []
+    return `the games in ${folder} mount that whole folder, so the override for ${rule.path} applies to them too. Move what it names out of that folder`
+  })
 }
 
 /** A core in `folder` replaces the image's core of that name. Links do not count: a game might write their targets. */
@@ -118,24 +168,18 @@ async function findTiles(top: string, cores: Map<string, Core>, scan: Scan, disk
   return tiles
 }
 
-function entryOf(rom: Rom, root: string): VolumeRom {
-  const { core, bios, system } = rom.emulator
-  const inVolume = (path: string): string => relative(root, path)
+function entryOf(rom: Rom, files: GameFiles, root: string): VolumeRom {
+  const { core, system } = rom.emulator
   const isExtraCore = isAbsolute(core)
   const hasPackedDisc = !isExtraCore && rom.parts?.some(({ path }) => /\.(chd|pbp)$/i.test(path)) === true
   const problem =
     rom.problem ?? (hasPackedDisc ? 'it needs a libretro core for .chd and .pbp discs' : rom.emulator.problem)
-  const aliases = new Set([rom.real, ...(rom.twins ?? []).map(({ key }) => key)])
   return {
-    path: inVolume(rom.key),
-    aliases: [...aliases].filter((path) => path !== rom.key).map(inVolume),
+    ...files,
     title: titleText(rom.title),
-    system: system.name,
     database: system.database,
     core: coreName(core) ?? core,
     isExtraCore,
-    files: [...new Set([...romShares(rom), ...Object.values(bios)])].map(inVolume),
-    bios: Object.fromEntries(Object.entries(bios).map(([name, path]) => [name, inVolume(path)])),
     seats: romSeats(rom),
     needsKeyboard: system.isComputer,
     description: rom.description,

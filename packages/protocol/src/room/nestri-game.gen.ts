@@ -71,7 +71,7 @@ export interface NestriGameSpecInput {
   description?: string
   /** Whether the library warns that a gamepad is not enough to play it. */
   needsKeyboard?: boolean
-  /** Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count. Range: at most 16 items. Default: []. */
+  /** Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count. An entry like adults + family asks for both groups. Range: at most 16 items. Default: []. */
   groups?: string[]
   /** Where its saved games are. */
   home?: GameHomeInput
@@ -101,7 +101,7 @@ export interface NestriGameSpec {
   description?: string
   /** Whether the library warns that a gamepad is not enough to play it. */
   needsKeyboard?: boolean
-  /** Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count. Range: at most 16 items. Default: []. */
+  /** Who sees it, beside hosts. Empty means everybody who is signed in. Case does not count. An entry like adults + family asks for both groups. Range: at most 16 items. Default: []. */
   groups: string[]
   /** Where its saved games are. */
   home: GameHome

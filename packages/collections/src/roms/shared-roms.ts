@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+// On one machine, a host shares single games. This keeps a shared game from showing its players more than the host chose.
+
+import { commonAudience, isNoWider } from '@nestri/protocol/library'
+import type { Audience } from '@nestri/protocol/library'
+import { isList } from './discs.ts'
+import { isWithin } from './disk.ts'
+import type { Rom } from './rom.ts'
+import { mediaOf, shortHash } from './samples.ts'
+import type { Content, Sampler } from './samples.ts'
+
+const RELEASE = 'so it is held back; hide it and share it again to allow that'
+
+/** What a game mounted when it was last found to be in order. */
+export interface Approval extends Content {
+  /** The real paths of its ROM, discs and tracks. */
+  files: string[]
+  /** A hash of the stricter games' content that was already missing when the host shared it. */
+  missingDigest: string
+  /** Its present content has been held back. */
+  isHeld?: boolean | undefined
+}
+
+export interface SharedRom {
+  id: string
+  rom: Rom
+  /** By each of its shared ids, with `id` first: what the host shared under it, which is the game itself or one of its discs. */
+  parts: ReadonlyMap<string, Rom>
+}
+
+export interface Restriction {
+  /** Narrows the game's own groups by those of other shared games whose files it mounts. */
+  groups: readonly string[]
+  /** For the host: why nobody else sees it. */
+  heldBack: string | undefined
+}
+
+interface SharedRomsOptions {
+  games: readonly SharedRom[]
+  /** The groups of each shared id, also of games that are missing. */
+  shared: ReadonlyMap<string, readonly string[]>
+  /** By id. `review` updates them. */
+  approvals: Map<string, Approval>
+  sampler: Sampler
+}
+
+/** For one pass over the games. */
+export class SharedRoms {
+  readonly #options: SharedRomsOptions
+  readonly #byFile: Map<string, { file: string; game: SharedRom }[]>
+  readonly #bySample: Map<string, { sample: string; id: string }[]>
+  /** By id: the content that a restricted game had, and has no longer. It may be anywhere now. */
+  readonly #missing = new Map<string, Approval>()
+  readonly #missingFor = new Map<string, { digest: string; files: Set<string> }>()
+  readonly #folderAudiences = new Map<string, Audience>()
+
+  constructor(options: SharedRomsOptions) {
+    const { games, approvals } = options
+    this.#options = options
+    const uses = games.flatMap((game) => mediaOf(game.rom).map((file) => ({ file, game })))
+    this.#byFile = Map.groupBy(uses, ({ file }) => file)
+    const known = [...approvals].flatMap(([id, { samples }]) => samples.map((sample) => ({ sample, id })))
+    this.#bySample = Map.groupBy(known, ({ sample }) => sample)
+  }
+
+  /** By id. */
+  async review(): Promise<Map<string, Restriction>> {
+    await this.#findMissing()
+    const restrictions = new Map<string, Restriction>()
+    const held: string[] = []
+    for (const game of this.#options.games) {
+      const groups = this.#audienceOfNeighbours(game)
+      const cause =
+        groups === null ? 'its files are shared with too many different groups' : await this.#check(game, groups)
+      if (cause !== undefined) held.push(game.rom.real)
+      restrictions.set(game.id, { groups: groups ?? [], heldBack: cause && `${cause}, ${RELEASE}` })
+    }
+    for (const { id, rom } of this.#options.games) {
+      const { realFolder } = rom
+      const file = realFolder && held.find((one) => isWithin(realFolder, one))
+      const restriction = restrictions.get(id)
+      if (file && restriction) restriction.heldBack ??= `it gets the folder of ${file}, which is held back`
+    }
+    return restrictions
+  }
+
+  async #findMissing(): Promise<void> {
+    const { games, approvals, shared, sampler } = this.#options
+    const byId = new Map(games.flatMap(({ rom, parts }) => [...parts.keys()].map((id) => [id, rom] as const)))
+    for (const [id, approval] of approvals) {
+      if (!shared.get(id)?.length) continue
+      const rom = byId.get(id)
+      const present = rom === undefined ? [] : (await sampler.contentOf(rom)).samples
+      const samples = approval.samples.filter((sample) => !present.includes(sample))
+      if (samples.length > 0) this.#missing.set(id, { ...approval, samples })
+    }
+  }
+
+  /** Why the game is held back. Otherwise its present content is approved. */
+  async #check(game: SharedRom, limit: Audience): Promise<string | undefined> {
+    const { approvals, shared } = this.#options
+    const audience = commonAudience(this.#audienceOf(game), limit)
+    const missing = this.#missingStricterThan(audience)
+    const last = await this.#lastApproval(game, missing.digest)
+    const now = await this.#approve(game.rom, last.missingDigest)
+    const added = now.samples.filter((sample) => !last.samples.includes(sample))
+    const newFile = now.files.find((file) => !last.files.includes(file))
+    if (added.length > 0 && newFile !== undefined) return `it would now also show ${newFile}, which was not shared`
+    const hasChanged = added.length > 0 || now.folderDigest !== last.folderDigest
+    const isStricter = ({ id }: { id: string }): boolean => !isNoWider(audience, shared.get(id) ?? [])
+    const isOtherGame = added.some((sample) => this.#bySample.get(sample)?.some(isStricter))
+    const mayBeMissingGame =
+      missing.digest !== last.missingDigest &&
+      missing.files.size > 0 &&
+      (hasChanged || now.files.some((file) => missing.files.has(file)))
+    if (isOtherGame || mayBeMissingGame || (hasChanged && last.isHeld === true)) {
+      approvals.set(game.id, { ...last, isHeld: true })
+      return 'its files may now have the content of a game for other groups'
+    }
+    // A disc that the game has lost stays on record.
+    const hasAll = now.samples.length >= last.samples.length
+    approvals.set(
+      game.id,
+      hasAll
+        ? now
+        : { ...now, files: [...new Set([...last.files, ...now.files])], samples: [...last.samples, ...added] },
+    )
+    return undefined
+  }
+
+  /** Joins the approvals of a game's ids, as the portal joins their groups. A newly shared id is approved as it is. */
+  async #lastApproval({ id, parts }: SharedRom, missingDigest: string): Promise<Approval> {
+    const { approvals } = this.#options
+    const all: Approval[] = []
+    for (const [one, part] of parts) all.push(approvals.get(one) ?? (await this.#approve(part, missingDigest)))
+    const joined = {
+      missingDigest,
+      ...all[0],
+      files: [...new Set(all.flatMap(({ files }) => files))],
+      samples: [...new Set(all.flatMap(({ samples }) => samples))],
+    }
+    approvals.set(id, joined)
+    return joined
+  }
+
+  async #approve(rom: Rom, missingDigest: string): Promise<Approval> {
+    const files = mediaOf(rom).filter((file) => !isList(file))
+    return { files, ...(await this.#options.sampler.contentOf(rom)), missingDigest }
+  }
+
+  #audienceOf({ parts }: SharedRom): Audience {
+    return commonOf([...parts.keys()].map((id) => this.#options.shared.get(id) ?? []))
+  }
+
+  /** Of the other shared games with one of its files, and of all in a folder that it gets whole. */
+  #audienceOfNeighbours(game: SharedRom): Audience {
+    const uses = mediaOf(game.rom).flatMap((file) => this.#byFile.get(file) ?? [])
+    const audiences = uses.filter((use) => use.game !== game).map((use) => this.#audienceOf(use.game))
+    const { realFolder } = game.rom
+    if (realFolder !== undefined && !this.#folderAudiences.has(realFolder)) {
+      const inside = [...this.#byFile].flatMap(([file, ofFile]) => (isWithin(realFolder, file) ? ofFile : []))
+      this.#folderAudiences.set(realFolder, commonOf(inside.map((use) => this.#audienceOf(use.game))))
+    }
+    const ofFolder = this.#folderAudiences.get(realFolder ?? '')
+    return commonOf(ofFolder === undefined ? audiences : [...audiences, ofFolder])
+  }
+
+  #missingStricterThan(audience: Audience): { digest: string; files: Set<string> } {
+    const key = JSON.stringify(audience)
+    const known = this.#missingFor.get(key)
+    if (known !== undefined) return known
+    const stricter = [...this.#missing].flatMap(([id, approval]) =>
+      isNoWider(audience, this.#options.shared.get(id) ?? []) ? [] : approval,
+    )
+    const digest = shortHash(
+      stricter
+        .flatMap(({ samples }) => samples)
+        .sort()
+        .join(),
+    )
+    const missing = { digest, files: new Set(stricter.flatMap(({ files }) => files)) }
+    this.#missingFor.set(key, missing)
+    return missing
+  }
+}
+
+function commonOf(audiences: readonly Audience[]): Audience {
+  return audiences.reduce<Audience>(commonAudience, [])
+}
