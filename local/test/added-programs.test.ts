@@ -97,6 +97,18 @@ test('a game keeps its id over a restart, a removal and another program', async 
   assert.deepEqual(host.room(id).runner.launchCommand, ['HOME/games/Kart/love', '.'])
 })
 
+test('an edited game that is removed and added again keeps its id, and so its saves', async () => {
+  using host = await scanned({ ...FILES, 'games/Kart 2/start.sh': SCRIPT })
+  const id = await add(host, 'games/Kart/start.sh')
+  await add(host, 'games/Kart 2/start.sh', '', id)
+  const second = await add(host, 'games/Kart 2/start.sh', '--easy')
+  for (const one of [id, second]) await host.catalog.programs.remove(one)
+  await host.start()
+  assert.equal(await add(host, 'games/Kart 2/start.sh'), id)
+  assert.equal(await add(host, 'games/Kart 2/start.sh', '--easy'), second)
+  assert.ok(![id, second].includes(await add(host, 'games/Kart/start.sh')))
+})
+
 test('a game does not start through a new link, or without a sandbox', async () => {
   using host = await scanned(FILES)
   const [kart, cave] = [await add(host, 'games/Kart/start.sh'), await add(host, 'games/Moon_Cave-x86_64.AppImage')]

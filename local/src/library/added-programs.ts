@@ -61,11 +61,10 @@ export class AddedPrograms {
       const record = await this.#check(program)
       if (others.some((one) => one.path === record.path && one.arguments === record.arguments))
         throw new Error(`${record.path} is already added with these arguments`)
-      let key = records.programs.find((one) => !others.includes(one))?.key ?? record.key
-      const taken = new Set(others.map((one) => one.key))
-      while (taken.has(key)) key += '\n'
+      const key = records.programs.find((one) => !others.includes(one))?.key ?? newKey(record, records)
       if (record.kind !== 'windows') await makeExecutable(record.path)
-      await records.save(records.folders, [...others, { ...record, key }])
+      const removed = records.removedPrograms.filter((one) => one.key !== key)
+      await records.save(records.folders, [...others, { ...record, key }], removed)
       return idOf(key)
     })
   }
@@ -74,7 +73,8 @@ export class AddedPrograms {
     const { records, inTurn } = this.#options
     await inTurn(async () => {
       const others = records.programs.filter(({ key }) => idOf(key) !== id)
-      await records.save(records.folders, others)
+      const removed = [...records.removedPrograms, ...records.programs.filter((one) => !others.includes(one))]
+      await records.save(records.folders, others, removed.slice(-MAX_PROGRAMS))
     })
   }
 
@@ -91,6 +91,15 @@ export class AddedPrograms {
     if (problem !== undefined) throw new Error(problem)
     return record
   }
+}
+
+/** A removed game with this program passes its key on, and so its saves. The same arguments count first. */
+function newKey(record: ProgramRecord, { programs, removedPrograms }: FoundRecords): string {
+  const taken = new Set(programs.map(({ key }) => key))
+  const earlier = removedPrograms.filter(({ path, key }) => path === record.path && !taken.has(key))
+  let { key } = earlier.findLast((one) => one.arguments === record.arguments) ?? earlier.at(-1) ?? record
+  while (taken.has(key)) key += '\n'
+  return key
 }
 
 function idOf(key: string): string {

@@ -4,7 +4,7 @@
 import { stat } from 'node:fs/promises'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { readSmall, takeBreak } from '@nestri/collections'
+import { readSmall, Sampler, takeBreak } from '@nestri/collections'
 import type { Found } from '@nestri/collections'
 import type { Arguments } from '@nestri/cli'
 import type { Game } from '@nestri/portal'
@@ -31,7 +31,7 @@ import { checkFolders } from './added-folders.ts'
 import { AddedPrograms } from './added-programs.ts'
 import { CoverChecks } from './cover-checks.ts'
 import { gameOf, romGame } from './found-game.ts'
-import { listFound } from './found-list.ts'
+import { listFound, restrictRoms } from './found-list.ts'
 import type { FoundList, ListedRom } from './found-list.ts'
 import { FoundRecords } from './found-records.ts'
 import { GameFiles } from './game-files.ts'
@@ -39,7 +39,7 @@ import type { LocalGame } from './game-files.ts'
 import { missingPart, withNamedFiles } from './game-needs.ts'
 import { gameTraits } from './game-traits.ts'
 import { markFolders, reviewLines, unsandboxedProblem } from './game-trust.ts'
-import { romProblem, RomViews } from './rom-views.ts'
+import { heldLines, romProblem, RomViews } from './rom-views.ts'
 import type { Sandboxes } from './sandboxes.ts'
 import { groupedNotes } from './notes.ts'
 
@@ -79,6 +79,7 @@ export class Catalog {
   readonly #records: FoundRecords
   #byId = new Map<string, Entry>()
   #discovery: Discovery | undefined
+  #sampler = new Sampler()
   #search: Promise<void> | undefined
   #lastTask: Promise<unknown> = Promise.resolve()
 
@@ -201,7 +202,10 @@ export class Catalog {
       discovery === undefined
         ? { games: [], roms: [], problems: [] }
         : await listFound(discovery, own.games, this.#records, places)
-    const problems = [...own.problems, ...(discovery?.problems ?? []), ...found.problems]
+    this.#sampler = new Sampler(this.#sampler)
+    const wasSharedEarlier = (id: string): boolean => this.sandboxes?.choices.wasSharedEarlier(id) === true
+    await restrictRoms(found.roms, this.#records, { sampler: this.#sampler, wasSharedEarlier })
+    const problems = [...own.problems, ...(discovery?.problems ?? []), ...found.problems, ...heldLines(found.roms)]
     const changed = own.changed.map(({ games, ...file }) => ({
       ...file,
       lines: games.flatMap((game) => reviewLines(game, places)),

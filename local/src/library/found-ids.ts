@@ -45,8 +45,11 @@ export class FoundIds {
     return this.#remember(ids, () => ({ identity, key, isSandboxed: launcher === undefined }))
   }
 
-  /** `start` is the path under which the ROM got that id, because its saves are named after it. */
-  ofRom(rom: Rom): Named & { start: Rom } {
+  /**
+   * `start` is the path under which the ROM got that id, because its saves are named after it. `discs` has
+   * those of its ids that stood for a single disc until now.
+   */
+  ofRom(rom: Rom): Named & { start: Rom; discs: Map<string, Rom> } {
     const ways = waysTo(rom)
     const usual = ways.find(({ emulator }) => emulator.problem === undefined) ?? rom
     const own = foundId('ROMs', usual.key)
@@ -57,6 +60,7 @@ export class FoundIds {
     const [id = own] = ids
     const start = this.#isKnown(id) ? this.#startOf(id, ways, usual) : usual
     const { key, real, emulator } = start
+    const discs = this.#discsOf(ids, rom)
     const named = this.#remember(ids, (last) => ({
       identity: real,
       key,
@@ -64,7 +68,16 @@ export class FoundIds {
       sample: last?.identity === real ? last.sample : sampleOf(real),
       isSandboxed: !emulator.isFlatpak,
     }))
-    return { ...named, start }
+    return { ...named, start, discs }
+  }
+
+  #discsOf(ids: readonly string[], { real, discs = [] }: Rom): Map<string, Rom> {
+    const isSingle = (id: string): boolean => this.#isKnown(id) && this.#records.games.get(id)?.identity !== real
+    const open = discs.length === 0 ? [] : ids.filter(isSingle)
+    const idsOf = (disc: Rom): string[] => waysTo(disc).flatMap((way) => this.#idsOf(way))
+    return new Map(
+      open.flatMap((id) => discs.filter((disc) => idsOf(disc).includes(id)).map((disc) => [id, disc] as const)),
+    )
   }
 
   /** Whether the game that got this id here is now another file. */

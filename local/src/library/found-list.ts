@@ -4,8 +4,8 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { fileOf, takeBreak } from '@nestri/collections'
-import type { Found, Rom } from '@nestri/collections'
+import { fileOf, SharedRoms, takeBreak } from '@nestri/collections'
+import type { Found, Restriction, Rom, Sampler } from '@nestri/collections'
 import { sessionSpec } from '@nestri/room'
 import { findProgram } from '@nestri/runtime'
 import { flatpakApp, readCommandLine } from '../discovery/command-line.ts'
@@ -20,7 +20,12 @@ import type { LocalGame } from './game-files.ts'
 
 const WINDOW_OPTION = /^--?(f|fullscreen|windowed)$/
 
-export type ListedRom = Named & { rom: Rom; start: Rom }
+export type ListedRom = Named & {
+  rom: Rom
+  start: Rom
+  discs: ReadonlyMap<string, Rom>
+  restriction?: Restriction | undefined
+}
 
 export interface FoundList {
   games: (Named & { found: Found })[]
@@ -58,12 +63,12 @@ export async function listFound(
   const playableRoms = new Set<string>()
   for (const rom of discovery.collections.roms) {
     await takeBreak()
-    const { id, formerIds, problem, start } = ids.ofRom(rom)
+    const { id, formerIds, problem, start, discs } = ids.ofRom(rom)
     const isPlayable = start.emulator.problem === undefined
     // A shortcut to another emulator is better than a ROM without a core.
     const isSpare = rom.isExcluded || (isPlayable ? seen : named).has(rom.real)
     if (!isListed(id, rom.title, [rom.real], isSpare)) continue
-    list.roms.push({ id, formerIds, problem, rom, start })
+    list.roms.push({ id, formerIds, problem, rom, start, discs })
     if (isPlayable && named.has(rom.real)) playableRoms.add(rom.real)
   }
   for (const { identity, words, ...game } of games) {
@@ -74,6 +79,25 @@ export async function listFound(
     seen.add(identity)
   }
   return list
+}
+
+/**
+ * Sets the `restriction` of each shared ROM, and brings the records' approvals up to date.
+ * @param wasSharedEarlier a release without lists of discs shared one disc to stand for its game
+ */
+export async function restrictRoms(
+  roms: readonly ListedRom[],
+  { shared, approvals }: FoundRecords,
+  { sampler, wasSharedEarlier }: { sampler: Sampler; wasSharedEarlier: (id: string) => boolean },
+): Promise<void> {
+  const offered = roms.filter(({ id }) => shared.has(id))
+  const games = offered.map(({ id, formerIds = [], start, discs }) => {
+    const partOf = (one: string): Rom => (wasSharedEarlier(one) ? start : (discs.get(one) ?? start))
+    const ids = [id, ...formerIds].filter((one) => shared.has(one))
+    return { id, rom: start, parts: new Map(ids.map((one) => [one, partOf(one)])) }
+  })
+  const restrictions = await new SharedRoms({ games, shared, approvals, sampler }).review()
+  for (const listed of offered) listed.restriction = restrictions.get(listed.id)
 }
 
 /** The game files by the title of a menu entry, by each file that they name, and by their command with any of its last words left out. */

@@ -3,6 +3,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import type { Approval } from '@nestri/collections'
 import { EXIT_CONFIG, ExitError, makeFolder, replaceFile } from '@nestri/runtime'
 import * as v from 'valibot'
 import { PROGRAM_KINDS } from '../discovery/programs.ts'
@@ -26,13 +27,22 @@ const program = v.object({
   kind: v.picklist(PROGRAM_KINDS),
   arguments: v.string(),
 })
+const approval = v.object({
+  files: v.array(v.string()),
+  samples: v.array(v.string()),
+  folderDigest: v.optional(v.string()),
+  missingDigest: v.string(),
+  isHeld: v.optional(v.boolean()),
+})
 const stored = v.object({
   version: v.literal(1),
   folders: v.array(v.string()),
   games: v.record(v.string(), record),
   programs: v.optional(v.array(program), []),
+  removedPrograms: v.optional(v.array(program), []),
+  approvals: v.optional(v.record(v.string(), approval), {}),
 })
-const accounts = v.object({ shared: v.record(v.string(), v.unknown()) })
+const accounts = v.object({ shared: v.record(v.string(), v.array(v.string())) })
 
 export type FoundRecord = v.InferOutput<typeof record>
 export type ProgramRecord = v.InferOutput<typeof program>
@@ -40,10 +50,14 @@ export type ProgramRecord = v.InferOutput<typeof program>
 export class FoundRecords {
   folders: readonly string[] = []
   programs: readonly ProgramRecord[] = []
+  /** The last is the newest. A program that is added again gets its key back. */
+  removedPrograms: readonly ProgramRecord[] = []
+  /** By the id of a shared ROM. */
+  approvals: Map<string, Approval> = new Map()
   /** By id. */
   games: Map<string, FoundRecord> = new Map()
-  /** The ids that are shared, and all that the accounts mention, such as favourites. */
-  shared: ReadonlySet<string> = new Set()
+  /** The groups of each shared id, and all ids that the accounts mention, such as favourites. */
+  shared: ReadonlyMap<string, readonly string[]> = new Map()
   mentioned: ReadonlySet<string> = new Set()
   readonly #file: string
   #stored: string | undefined
@@ -61,10 +75,15 @@ export class FoundRecords {
     const people = await readFile(join(dirname(this.#file), 'people.json'), 'utf8').catch(() => '')
     const known = v.safeParse(v.pipe(json, accounts), people)
     if (known.success) {
-      this.shared = new Set(Object.keys(known.output.shared))
+      this.shared = new Map(Object.entries(known.output.shared))
       this.mentioned = new Set(people.match(/found-[\da-f]{12}/g))
     }
-    if (this.#stored !== undefined) return
+    if (this.#stored === undefined) await this.#read()
+    // A game that is shared again is approved as it is then.
+    if (known.success) for (const id of this.approvals.keys()) if (!this.shared.has(id)) this.approvals.delete(id)
+  }
+
+  async #read(): Promise<void> {
     const read = v.safeParse(
       v.pipe(json, stored),
       (await readFile(this.#file, 'utf8').catch(unlessMissing)) ?? this.#text([]),
@@ -76,6 +95,8 @@ export class FoundRecords {
       )
     this.folders = read.output.folders
     this.programs = read.output.programs
+    this.removedPrograms = read.output.removedPrograms
+    this.approvals = new Map(Object.entries(read.output.approvals))
     this.games = new Map(Object.entries(read.output.games))
     this.#stored = this.#text(this.folders)
   }
@@ -84,22 +105,30 @@ export class FoundRecords {
   async save(
     folders: readonly string[] = this.folders,
     programs: readonly ProgramRecord[] = this.programs,
+    removedPrograms: readonly ProgramRecord[] = this.removedPrograms,
   ): Promise<void> {
-    const text = this.#text(folders, programs)
+    const text = this.#text(folders, programs, removedPrograms)
     if (text === this.#stored) return
     await makeFolder(dirname(this.#file), { mode: 0o700 })
     await replaceFile(this.#file, text)
     this.#stored = text
     this.folders = folders
     this.programs = programs
+    this.removedPrograms = removedPrograms
   }
 
-  #text(folders: readonly string[], programs: readonly ProgramRecord[] = this.programs): string {
+  #text(
+    folders: readonly string[],
+    programs: readonly ProgramRecord[] = this.programs,
+    removedPrograms: readonly ProgramRecord[] = this.removedPrograms,
+  ): string {
     return JSON.stringify({
       version: 1,
       folders,
       games: Object.fromEntries(this.games),
       ...(programs.length > 0 && { programs }),
+      ...(removedPrograms.length > 0 && { removedPrograms }),
+      ...(this.approvals.size > 0 && { approvals: Object.fromEntries(this.approvals) }),
     })
   }
 }

@@ -26,6 +26,7 @@ export function sandboxControls(catalog: Catalog, onChange: () => void): Sandbox
     confirm: async (id) => await apply(async () => await catalog.confirm(id)),
     setNetwork: async (games, network) => await apply(() => choices?.setNetwork(games, network)),
     onHidden: async (games) => await apply(() => choices?.onHidden(games)),
+    onShared: async () => await apply(() => undefined),
   }
 }
 

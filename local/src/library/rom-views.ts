@@ -14,12 +14,24 @@ import type { LocalGame } from './game-files.ts'
 import type { SandboxChoices } from './sandbox-choices.ts'
 
 /** Why a ROM cannot be played, apart from its emulator. */
-export function romProblem({ id, start, problem }: ListedRom, choices: SandboxChoices | undefined): string | undefined {
+export function romProblem(
+  { id, start, problem, restriction }: ListedRom,
+  choices: SandboxChoices | undefined,
+): string | undefined {
   const isRefused = start.isDoubtful && choices?.wasSharedEarlier(id) === false
   const text = isRefused
     ? `a playlist names ${start.real}, which may be a private file; if it is a game, add the folder ${dirname(start.real)}`
-    : (problem ?? start.problem)
+    : (restriction?.heldBack ?? problem ?? start.problem)
   return text && printable(text)
+}
+
+/** Tells the host that players have lost a game. A folder of arcade games gives one line. */
+export function heldLines(roms: readonly ListedRom[]): string[] {
+  const held = roms.filter(({ restriction }) => restriction?.heldBack !== undefined)
+  return [...Map.groupBy(held, ({ restriction }) => restriction?.heldBack)].map(
+    ([cause, [first, ...more]]) =>
+      `${first?.rom.title}${more.length > 0 ? ` (and ${more.length} more)` : ''}: ${cause}`,
+  )
 }
 
 /** For one pass over the games. */
@@ -35,7 +47,7 @@ export class RomViews {
 
   /** Reads no file of the ROM, so `cover` changes only with the cover's path. */
   async of(listed: ListedRom): Promise<Game> {
-    const { id, formerIds, rom, start } = listed
+    const { id, formerIds, rom, start, restriction } = listed
     const { groups, home, seats, system, needsKeyboard, hasFixedLayout, pauseSeconds, problem, sandbox } =
       await this.#commonOf(listed)
     // What an earlier release shared keeps the name and the seats that its players know.
@@ -44,7 +56,8 @@ export class RomViews {
       id,
       formerIds,
       title: (isOld && rom.fullTitle) || rom.title,
-      groups,
+      groups: restriction?.groups ?? groups,
+      isHeldBack: restriction?.heldBack === undefined ? undefined : true,
       home,
       source: start.source,
       seats: isOld ? seats : romSeats(rom),
