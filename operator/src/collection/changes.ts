@@ -59,8 +59,11 @@ export function findChanges(input: ChangesInput): Changes {
       const { version, samples } = entry.version === '' ? recorded : entry
       return { files, entry: { ...entry, version, samples }, recorded }
     })
-  const departed = [...earlier.values()].flat().map((entry) => withLostOverride(entry, input))
-  const paths = new Set(games.map(({ entry }) => entry.path))
+  const byPath = new Map(games.map(({ entry }) => [entry.path, entry]))
+  const departed = [...earlier.values()].flat().map((entry) => {
+    const isPart = (byPath.get(entry.path)?.samples.length ?? Infinity) < entry.samples.length
+    return { ...withLostOverride(withLatestRule(entry, rules), input), ...(isPart && { isPart }) }
+  })
   const others = [...ledger.games.filter((entry) => !isOwn(entry)), ...ofUnscannedCollections(scanned, input)]
   const missingPaths = new Set(listing.inventory?.missing)
   const missing = new Set(others.filter(({ path }) => missingPaths.has(path)))
@@ -68,7 +71,7 @@ export function findChanges(input: ChangesInput): Changes {
   return {
     games,
     departed,
-    doubtful: new Set(departed.filter(({ path }) => !paths.has(path) && isInDoubt(listing, path))),
+    doubtful: new Set(departed.filter(({ path }) => !byPath.has(path) && isInDoubt(listing, path))),
     others,
     missing,
     gone: afterEditedOverrides(games, input),
@@ -106,6 +109,12 @@ function ofUnscannedCollections(
       .filter(({ path }) => !paths.has(path) && rules.ownerOf(path) === owner)
       .map((game) => ({ ...entryOf(game, owner.metadata.name, overrides.of(game).audience), version: '' }))
   })
+}
+
+/** The rule for a game's path may have changed between its last scan and its move. */
+function withLatestRule(entry: Entry, rules: CollectionRules): Entry {
+  const { audience } = rules.overrides.of({ path: entry.path, aliases: [] })
+  return entry.collection !== rules.name || isNoWider(entry.audience, audience) ? entry : { ...entry, audience }
 }
 
 function withLostOverride(entry: Entry, { rules, listing: { confirmedPaths, lostPath } }: ChangesInput): Entry {

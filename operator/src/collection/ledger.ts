@@ -24,6 +24,8 @@ const entry = v.object({
   audience: v.nullable(v.pipe(v.array(v.string()), v.readonly())),
   /** The override whose path vanished together with this game. */
   override: v.optional(v.string()),
+  /** The game has stayed, and has lost this disc or track. */
+  isPart: v.optional(v.boolean()),
   /** The collections in which its loss no longer holds unknown content back. */
   clearedIn: v.optional(v.array(v.string())),
 })

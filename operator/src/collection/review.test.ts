@@ -154,6 +154,16 @@ test('after a restricted ROM has vanished, unknown ROMs wait for one release', a
   assert.deepEqual(await world.offers(), { Racer: EVERYBODY, New: EVERYBODY, Later: EVERYBODY })
 })
 
+test('a track that has left its cue sheet is held back when it returns zipped', async () => {
+  using world = await scanned(['roms/psx/Horror.cue'], {
+    roms: { overrides: [{ path: 'roms/psx', groups: ['adults'] }] },
+  })
+  world.remove('roms/psx/Horror.bin')
+  await world.offers()
+  world.write('roms/gb/Track.zip', 'packed')
+  assert.deepEqual(await world.offers(), { Kart: EVERYBODY, Horror: ADULTS })
+})
+
 test('removing a lost override releases its games, and correcting it releases none', async () => {
   for (const [overrides, expected] of [
     [[], { Cellar: EVERYBODY, Night: EVERYBODY }],

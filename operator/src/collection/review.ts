@@ -3,6 +3,7 @@
 // out the volume's next ledger (docs/adr/0041-collections-on-a-cluster.md). Pure.
 
 import { hash } from 'node:crypto'
+import { posix } from 'node:path'
 import { keysUpFrom, mountedFolders, pathKey } from '@nestri/collections'
 import type { VolumeListing } from '@nestri/collections'
 import { isNoWider } from '@nestri/protocol/library'
@@ -134,7 +135,10 @@ function audienceText({ audience }: Entry): string {
 function replaced(lost: readonly Entry[], { games, others, missing }: Changes): Entry[] {
   if (lost.length === 0) return []
   const withName = byMark([...games.map(({ entry }) => entry), ...others.filter((entry) => !missing.has(entry))])
-  return lost.filter((entry) => withName(nameMark(entry)).some(({ audience }) => isNoWider(audience, entry.audience)))
+  const stemOf = ({ path }: Entry): string => posix.parse(path).name
+  const succeeds = (game: Entry, entry: Entry): boolean =>
+    stemOf(game) === stemOf(entry) && game.samples.length > 0 && isNoWider(game.audience, entry.audience)
+  return lost.filter((entry) => !entry.isPart && withName(nameMark(entry)).some((game) => succeeds(game, entry)))
 }
 
 /** @param cleared the lost entries that hold nothing back in this collection from now on */
