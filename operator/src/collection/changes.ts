@@ -66,7 +66,9 @@ export function findChanges(input: ChangesInput): Changes {
   })
   const others = [...ledger.games.filter((entry) => !isOwn(entry)), ...ofUnscannedCollections(scanned, input)]
   const missingPaths = new Set(listing.inventory?.missing)
-  const missing = new Set(others.filter(({ path }) => missingPaths.has(path)))
+  const missing = new Set(
+    others.filter(({ path, parts = [] }) => [path, ...parts].some((one) => missingPaths.has(one))),
+  )
   const here = [...scanned.filter((game) => 'samples' in game), ...games.map(({ entry }) => entry)]
   return {
     games,
@@ -84,7 +86,9 @@ function entryOf(game: GameFiles | InventoryGame, collection: string, audience: 
   if (!('samples' in game)) return { collection, path, system, version: '', samples: [shortHash(path)], audience }
   const { samples, folderDigest } = game
   const version = shortHash(JSON.stringify([aliases, files, targets, lists, samples, folderDigest]))
-  return { collection, path, system, version, samples, audience }
+  const parts =
+    audience?.length === 0 ? [] : files.filter((file) => file !== path && !Object.values(game.bios).includes(file))
+  return { collection, path, system, version, samples, audience, ...(parts.length > 0 && { parts }) }
 }
 
 /** Before a collection's first record, as after an upgrade, its NestriGames say what it has offered. */

@@ -17,6 +17,8 @@ const MAX_UNPACKED_BYTES = 64 * 2 ** 20
 const entry = v.object({
   collection: v.string(),
   path: v.string(),
+  /** A restricted game's discs and tracks. The scanners of the other collections check that they are still there. */
+  parts: v.optional(v.array(v.string())),
   system: v.string(),
   /** A hash of the game's paths and content. Empty if only its path is known. */
   version: v.string(),

@@ -164,6 +164,13 @@ test('a track that has left its cue sheet is held back when it returns zipped', 
   assert.deepEqual(await world.offers(), { Kart: EVERYBODY, Horror: ADULTS })
 })
 
+test("a track that leaves an inner collection is held back before that collection's next scan", async () => {
+  using world = await scanned(['roms/psx/Horror.cue'], { roms: {}, adults: { path: 'roms/psx', groups: ['adults'] } })
+  world.remove('roms/psx/Horror.bin')
+  world.write('roms/gb/Track.zip', 'packed')
+  assert.deepEqual((await world.scan('roms')).write, [])
+})
+
 test('removing a lost override releases its games, and correcting it releases none', async () => {
   for (const [overrides, expected] of [
     [[], { Cellar: EVERYBODY, Night: EVERYBODY }],

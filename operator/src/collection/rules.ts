@@ -84,7 +84,8 @@ export class CollectionRules {
     const { path, coresPath, overrides } = this.collection.spec
     const hidden = this.inner.map((folder) => ({ path: folder.path, hidden: true }))
     const elsewhere = ledger?.games.filter((entry) => entry.audience?.length !== 0 && !this.owns(entry.path))
-    return { path, coresPath, overrides: [...hidden, ...overrides], watched: elsewhere?.map((entry) => entry.path) }
+    const watched = elsewhere?.flatMap((entry) => [entry.path, ...(entry.parts ?? [])])
+    return { path, coresPath, overrides: [...hidden, ...overrides], watched }
   }
 
   /** Why no game may be added, if an override or an inner collection has lost its path. */
