@@ -88,6 +88,11 @@ export const parts = [
     ),
   },
   {
+    name: 'restrictions',
+    what: 'many more random changes to the ROMs of restricted collections, on a cluster and on one machine',
+    tests: tests(['operator/src/collection/model.test.ts', 'local/src/library/restrictions.test.ts'], 2),
+  },
+  {
     name: 'relays',
     what: '5,000 simulated meshes, relays behind NATs, 20,000 invalid messages of each kind, and libsrtp',
     tests: tests(['relay/src/mesh/directory/simulation.test.ts', 'scripts/setup/worker-recipe.test.mjs'], 2),
