@@ -7,8 +7,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { installGamepadLibrary } from '../src/runner/game/gamepad-library.ts'
-import type { Loader } from '../src/runner/game/gamepad-library.ts'
+import { installGamepadLibrary } from '../src/system/gamepad-library.ts'
+import type { Loader } from '../src/system/gamepad-library.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'nestri-library-'))
 after(() => rmSync(folder, { recursive: true }))
@@ -42,7 +42,7 @@ test("a missing 32-bit loader is no error, but the machine's own must answer", (
 })
 
 test('the library loads from a folder that is mounted noexec', () => {
-  const module = JSON.stringify(import.meta.resolve('../src/runner/game/gamepad-library.ts'))
+  const module = JSON.stringify(import.meta.resolve('../src/system/gamepad-library.ts'))
   const install = `console.log((await import(${module})).installGamepadLibrary(process.argv[1]))`
   const script = `mount -t tmpfs -o noexec none "$0" &&
     LD_PRELOAD=$("$1" --conditions=source --input-type=module -e "$2" "$0") cat /proc/self/maps`

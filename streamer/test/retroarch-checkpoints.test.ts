@@ -11,7 +11,7 @@ import { sessionEnv } from '@nestri/homes'
 import { pause, spawnChild, waitFor } from '@nestri/runtime'
 import fc from 'fast-check'
 import { Checkpoints } from '../src/runner/game/checkpoints.ts'
-import { installGamepadLibrary } from '../src/runner/game/gamepad-library.ts'
+import { installGamepadLibrary } from '../src/system/gamepad-library.ts'
 import { prepareLaunch } from '../src/runner/launcher/launcher.ts'
 import { RetroArchConfig } from '../src/runner/launcher/retroarch-config.ts'
 

@@ -2,11 +2,6 @@
 // Asks RetroArch for checkpoints: automatic states of a game that is still running. A preloaded library writes them
 // (native/preload/states). Requests go through the game's standard input, which only the runner holds.
 
-import { dirname, join } from 'node:path'
-import { STATES_LIBRARY } from './gamepad-library.ts'
-
-type Variables = Readonly<Record<string, string>>
-
 /** Half of the two minutes that a kill may cost, so that one checkpoint may fail. */
 export const CHECKPOINT_EVERY_MS = 60_000
 /** A checkpoint also tells the next session that this one did not end cleanly, so the first one comes early. */
@@ -16,13 +11,6 @@ export const ANSWER_WITHIN_MS = 10_000
 const ANSWER = /^nestri-checkpoint: (.{1,200})$/
 /** The library answers `skipped` while no game runs, and for a core without states. */
 const NO_FAILURE = ['written', 'skipped']
-
-/** Adds the library to LD_PRELOAD. It comes first, because its `dlsym` passes calls on to the drawing library's. */
-export function withStatesLibrary(game: Variables, { LD_PRELOAD: gamepadLibrary }: Variables): Variables {
-  if (gamepadLibrary === undefined) return game
-  const library = join(dirname(gamepadLibrary), STATES_LIBRARY)
-  return { ...game, LD_PRELOAD: game['LD_PRELOAD'] ? `${library}:${game['LD_PRELOAD']}` : library }
-}
 
 /** The checkpoints of one run of the game. */
 export class Checkpoints {

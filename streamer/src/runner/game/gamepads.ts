@@ -9,7 +9,7 @@ import type { Environment, StreamSettings } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
 import type { NativeGamepads } from '../../addon/options.ts'
 import { GamepadHotplug, ROOT } from './gamepad-hotplug.ts'
-import { installGamepadLibrary } from './gamepad-library.ts'
+import { installGamepadLibrary } from '../../system/gamepad-library.ts'
 
 /** Leaves room for the names of the sockets below the folder: their paths may have 107 bytes. */
 const LONGEST_FOLDER = 95

@@ -5,7 +5,7 @@
 import { dirname, join } from 'node:path'
 import { refreshHzOf } from '../desktop/refresh-rate.ts'
 import type { Rates } from '../desktop/refresh-rate.ts'
-import { DRAWING_LIBRARY } from './gamepad-library.ts'
+import { DRAWING_LIBRARY } from '../../system/gamepad-library.ts'
 
 type Variables = Readonly<Record<string, string>>
 

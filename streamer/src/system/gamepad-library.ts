@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process'
 import { accessSync, chmodSync, constants, copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { machine } from 'node:os'
-import { join, parse } from 'node:path'
+import { dirname, join, parse } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isInDist } from '@nestri/runtime'
 
@@ -14,9 +14,11 @@ export const DRAWING_LIBRARY = 'libnestri-drawing.so'
 /** Likewise. */
 export const STATES_LIBRARY = 'libnestri-states.so'
 const BUILT = fileURLToPath(
-  new URL(`${isInDist(import.meta.url) ? '../../../..' : '../../..'}/native/build/preload/`, import.meta.url),
+  new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/preload/`, import.meta.url),
 )
 const LOADER_TIMEOUT_MS = 10_000
+
+type Variables = Readonly<Record<string, string>>
 
 /** A dynamic loader, and the build of the library for its programs. */
 export interface Loader {
@@ -53,6 +55,13 @@ export function installGamepadLibrary(folder: string, [own, ...others] = LOADERS
 /** A service whose clone was updated without the set-up lacks it. Its games still get their gamepads. */
 export function hasStatesLibrary(): boolean {
   return existsSync(join(BUILT, STATES_LIBRARY))
+}
+
+/** Adds the states library to LD_PRELOAD. It comes first, because its `dlsym` passes calls on to the drawing library's. */
+export function withStatesLibrary(game: Variables, { LD_PRELOAD: gamepadLibrary }: Variables): Variables {
+  if (gamepadLibrary === undefined) return game
+  const library = join(dirname(gamepadLibrary), STATES_LIBRARY)
+  return { ...game, LD_PRELOAD: game['LD_PRELOAD'] ? `${library}:${game['LD_PRELOAD']}` : library }
 }
 
 /** Returns the reason if it cannot. */
