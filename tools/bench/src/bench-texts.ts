@@ -4,7 +4,7 @@
 import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
 import { MOONLIGHT_TEXT } from './moonlight/texts.ts'
-import { ROOM_TEXTS } from './room-texts.ts'
+import { ROOM_TEXTS } from './support/room-texts.ts'
 import { SESSIONS_TEXT } from './sessions/texts.ts'
 
 export const HEADLINES: readonly Headline[] = [

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fixed text of the benches that compare ways to run or play one room.
 
-import type { BenchText } from './markdown.ts'
+import type { BenchText } from '../markdown.ts'
 
 const SPREAD = 'The lowest and highest pair are in brackets.'
 
