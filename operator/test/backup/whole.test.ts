@@ -69,6 +69,21 @@ for (const place of PLACES) {
     assert.equal(readFileSync(join(await site.restore('cluster', 'b0'), 'ada/save'), 'utf8'), 'level 9')
   })
 
+  test(`${place}: the zeros that tar adds after a sparse file that has shrunk do not end the backup`, async () => {
+    using site = new Site()
+    for (const home of ['ada', 'bob']) site.put(`${home}/save`)
+    site.sh('truncate -s 1M nestri/homes/ada/world; echo end >>nestri/homes/ada/world')
+    await site.backUp('machine', 'b')
+    const tar = gunzipSync(readFileSync(join(site.path, 'b')))
+    for await (const { isSparse, head, body } of membersOf(ReadableStream.from([tar]))) {
+      if (!isSparse) continue
+      const end = tar.indexOf(head) + head.length + (await buffer(body)).length
+      const padded = Buffer.concat([tar.subarray(0, end), Buffer.alloc(512), tar.subarray(end)])
+      writeFileSync(join(site.path, 'padded'), gzipSync(padded))
+    }
+    assert.deepEqual(treeOf(await site.restore(place, 'padded')), treeOf(site.homes))
+  })
+
   test(`${place}: paths beyond PATH_MAX are named by the backup, and the rest is restored`, async () => {
     using site = new Site()
     site.put('ada/save')

@@ -47,6 +47,7 @@ export interface Member {
   sizeBytes: number
   /** The file's length, with its holes. */
   lengthBytes: bigint
+  isSparse: boolean
   /** As it is stored. */
   mtime: string
   /** The archive lacks its content, and the rest of its volume. See `ReadOptions.mayBeCut`. */
@@ -130,12 +131,14 @@ export async function* membersOf(chunks: AsyncIterable<Buffer>, options: ReadOpt
   const source = chunks[Symbol.asyncIterator]()
   const reader = new ByteReader(source)
   try {
-    for (;;) {
-      const member = await readMember(reader, options)
+    for (let previous = ''; ; ) {
+      const member = await readMember(reader, previous, options)
       if (member === undefined) break
       const end = reader.position + padded(member.sizeBytes)
       yield member
       await reader.skipTo(end)
+      previous = member.path
+      if (member.isSparse && !(await skipExtraPadding(reader))) break
     }
     await readTrailer(reader, options)
   } finally {
@@ -143,8 +146,18 @@ export async function* membersOf(chunks: AsyncIterable<Buffer>, options: ReadOpt
   }
 }
 
-/** Returns undefined at the end marker. */
-async function readMember(reader: ByteReader, options: ReadOptions): Promise<Member | undefined> {
+/**
+ * GNU tar writes too many zeros after a sparse file that shrinks while it is read. Returns false if the zeros were the end
+ * marker instead.
+ */
+async function skipExtraPadding(reader: ByteReader): Promise<boolean> {
+  const start = reader.position
+  while ((await reader.peekBlock()).equals(ZERO_BLOCK)) await reader.take(TAR_BLOCK_BYTES)
+  return reader.position === start || ![undefined, 'Global'].includes(typeOf(await reader.peekBlock()))
+}
+
+/** Returns undefined at the end marker. `previous` is the path of the member before, which tells a person the home. */
+async function readMember(reader: ByteReader, previous: string, options: ReadOptions): Promise<Member | undefined> {
   let extension: Buffer[] = []
   for (;;) {
     const block = await reader.take(TAR_BLOCK_BYTES)
@@ -152,7 +165,7 @@ async function readMember(reader: ByteReader, options: ReadOptions): Promise<Mem
     const type = typeOf(block)
     if (type === undefined) throw damaged('a header is invalid')
     if (type === 'Global') await readGlobal(reader, block, options)
-    else if (type === 'Pax') extension = [block, await readRecords(reader, block)]
+    else if (type === 'Pax') extension = [block, await readRecords(reader, block, previous)]
     else {
       const member = describe(block, type, paxRecords(...extension))
       const looksLikeFolder = member.sizeBytes > 0 && block.toString('latin1', 99, 100) === '/'
@@ -183,9 +196,9 @@ async function readGlobal(reader: ByteReader, block: Buffer, { onComment }: Read
   if (comment !== undefined) onComment?.(comment)
 }
 
-async function readRecords(reader: ByteReader, block: Buffer): Promise<Buffer> {
+async function readRecords(reader: ByteReader, block: Buffer, previous = ''): Promise<Buffer> {
   const bytes = octal(block, FIELDS.size)
-  if (!(bytes <= MAX_PAX_BYTES)) throw damaged('a header is too long')
+  if (!(bytes <= MAX_PAX_BYTES)) throw damaged(`a header${previous && ` after ${shownPath(previous)}`} is too long`)
   return await reader.take(padded(bytes))
 }
 
@@ -226,7 +239,15 @@ function describe(block: Buffer, type: MemberType, pax: Map<string, string>): Om
   if (!/^\d{1,15} \d{1,19}$/.test(`${size} ${length}`) || (sizeBytes > 0 && !mayHaveContent))
     throw damaged('a size is invalid')
   const mtime = pax.get('mtime') ?? field(block, FIELDS.mtime)
-  return { path: plain(path), original, type, sizeBytes, lengthBytes: BigInt(length), mtime }
+  return {
+    path: plain(path),
+    original,
+    type,
+    sizeBytes,
+    lengthBytes: BigInt(length),
+    isSparse: pax.has('GNU.sparse.major'),
+    mtime,
+  }
 }
 
 function plain(path: string): string {
