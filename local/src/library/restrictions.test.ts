@@ -57,6 +57,7 @@ test('an arcade game takes the groups of the shared games in its folder', async 
   assert.deepEqual(await games.offers(), { maze: PLAYERS })
   await games.share({ gore: ['adults'] })
   assert.deepEqual(await games.offers(), { maze: ADULTS, gore: ADULTS })
+  assert.match(host.catalog.problems.join(), /maze: only adults can play it, because it gets the whole folder/)
 })
 
 /** The groups with which each ROM is shared. The discs in `unsorted` are not. */

@@ -27,8 +27,8 @@ export function romProblem(
 
 /** Tells the host that players have lost a game. A folder of arcade games gives one line. */
 export function heldLines(roms: readonly ListedRom[]): string[] {
-  const held = roms.filter(({ restriction }) => restriction?.heldBack !== undefined)
-  return [...Map.groupBy(held, ({ restriction }) => restriction?.heldBack)].map(
+  const causeOf = ({ restriction }: ListedRom): string | undefined => restriction?.heldBack ?? restriction?.narrowed
+  return [...Map.groupBy(roms.filter(causeOf), causeOf)].map(
     ([cause, [first, ...more]]) =>
       `${first?.rom.title}${more.length > 0 ? ` (and ${more.length} more)` : ''}: ${cause}`,
   )

@@ -85,9 +85,10 @@ function entryOf(game: GameFiles | InventoryGame, collection: string, audience: 
   const { path, system, aliases, files, targets, lists } = game
   if (!('samples' in game)) return { collection, path, system, version: '', samples: [shortHash(path)], audience }
   const { samples, folderDigest } = game
-  const version = shortHash(JSON.stringify([aliases, files, targets, lists, samples, folderDigest]))
-  const parts =
-    audience?.length === 0 ? [] : files.filter((file) => file !== path && !Object.values(game.bios).includes(file))
+  // A BIOS that is added later changes no game.
+  const own = files.filter((file) => !Object.values(game.bios).includes(file))
+  const version = shortHash(JSON.stringify([aliases, own, targets, lists, samples, folderDigest]))
+  const parts = audience?.length === 0 ? [] : own.filter((file) => file !== path)
   return { collection, path, system, version, samples, audience, ...(parts.length > 0 && { parts }) }
 }
 

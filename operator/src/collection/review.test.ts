@@ -234,3 +234,27 @@ test('a BIOS passes on its own groups, and hiding it hides no game', async () =>
   using world = await scanned(['roms/psx/Saga.cue'], { roms: { overrides } })
   assert.deepEqual(await world.offers(), { Kart: EVERYBODY, Saga: ADULTS })
 })
+
+test('hiding an arcade game hides its neighbours until they are shown by name, and hiding a BIOS hides none', async () => {
+  const hide = (name: string, hidden = true) => ({ path: `roms/arcade${name}`, hidden })
+  for (const { overrides, offered, problem } of [
+    { overrides: [hide('/gore.zip')], offered: [], problem: /add an override with hidden: false for roms\/arcade$/ },
+    { overrides: [hide('/gore.zip'), hide('', false)], offered: ['maze'], problem: /^$/ },
+    { overrides: [hide(''), hide('/maze.zip', false)], offered: ['maze'], problem: /^$/ },
+    { overrides: [hide('/neogeo.zip')], offered: ['gore', 'maze'], problem: /matches no game$/ },
+  ]) {
+    const files = ['maze', 'gore', 'neogeo'].map((name) => `roms/arcade/${name}.zip`)
+    using world = await scanned(files, { roms: { overrides } })
+    assert.deepEqual(Object.keys(await world.offers()).sort(), ['Kart', ...offered])
+    assert.match((await world.scan('roms')).problems.join(), problem)
+  }
+})
+
+test("a new BIOS or a file manager's leftover holds back no untouched game", async () => {
+  const files = ['roms/arcade/maze.zip', 'roms/gb/old/Kart.gb', 'roms/gb/old/Gone.gb']
+  using world = await scanned(files, { roms: { overrides: [{ path: 'roms/gb/old', hidden: true }] } })
+  world.remove('roms/gb/old/Gone.gb')
+  await world.offers()
+  for (const path of ['bios/gb_bios.bin', 'roms/arcade/.DS_Store']) world.write(path, 'new')
+  assert.deepEqual(await world.offers(), { 'Kart (gb)': EVERYBODY, maze: EVERYBODY })
+})

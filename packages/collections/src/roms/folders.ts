@@ -28,7 +28,7 @@ const NO_ROM =
 const PLAIN_CART = /^[^.].*(?<!\.p8)\.png$/i
 const ART_NAME =
   /-(image|thumb|marquee|fanart|boxback)\.png$|\/(box\w*|screenshots?|snaps?|marquees?|wheels?|thumb\w*|imgs?)\/[^/]*$/i
-const BIOS_NAME = /(^|[\W_])bios([\W_]|$)|^(neogeo|pgm)\.zip$/i
+export const BIOS_NAME: RegExp = /(^|[\W_])bios([\W_]|$)|^(neogeo|pgm)\.zip$/i
 const PROGRAM = /\.(exe|com|bat)$/i
 /** These load files that no list names. */
 const NEEDS_FOLDER = /\.(exe|com|bat|scummvm|pak)$/i

@@ -2,12 +2,14 @@
 // Recognizes a game's content under another path, so that its restriction can follow it.
 
 import { hash } from 'node:crypto'
-import { constants, open, readdir, stat } from 'node:fs/promises'
+import { constants, lstat, open, readdir, stat } from 'node:fs/promises'
 import { isList, isPatch } from './discs.ts'
 import type { Rom } from './rom.ts'
 
 /** Of a file's beginning and of its middle. A cartridge has its header in the first, and discs differ in the second. */
 const BLOCK_BYTES = 4_096
+/** Browsing a share leaves these behind. */
+const OF_FILE_MANAGERS = /^(\.DS_Store|\._.*|Thumbs\.db|desktop\.ini|@eaDir)$/
 
 /** What a game mounts, as short hashes. */
 export interface Content {
@@ -77,11 +79,13 @@ async function readSample(file: string, size: number): Promise<string> {
 
 /** Follows no link, as a mount does not. A folder that cannot be read shows a game nothing. */
 async function describeFolder(folder: string): Promise<string[]> {
-  // The time shows a file that was moved over another.
-  const names = [[`${folder} ${(await stat(folder).catch(() => undefined))?.mtimeMs}`]]
+  const lines: string[][] = []
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+    if (OF_FILE_MANAGERS.test(entry.name)) continue
     const path = `${folder}/${entry.name}`
-    names.push(entry.isDirectory() ? await describeFolder(path) : [path])
+    if (entry.isDirectory()) lines.push(await describeFolder(path))
+    // The change time shows a file that was moved over another.
+    else lines.push([`${path} ${(await lstat(path).catch(() => undefined))?.ctimeMs}`])
   }
-  return names.flat()
+  return lines.flat()
 }

@@ -33,6 +33,8 @@ export interface Restriction {
   groups: readonly string[]
   /** For the host: why nobody else sees it. */
   heldBack: string | undefined
+  /** For the host: why fewer people see it than it is shared with. */
+  narrowed?: string | undefined
 }
 
 interface SharedRomsOptions {
@@ -73,7 +75,8 @@ export class SharedRoms {
       const cause =
         groups === null ? 'its files are shared with too many different groups' : await this.#check(game, groups)
       if (cause !== undefined) held.push(game.rom.real)
-      restrictions.set(game.id, { groups: groups ?? [], heldBack: cause && `${cause}, ${RELEASE}` })
+      const narrowed = this.#narrowing(game, groups)
+      restrictions.set(game.id, { groups: groups ?? [], heldBack: cause && `${cause}, ${RELEASE}`, narrowed })
     }
     for (const { id, rom } of this.#options.games) {
       const { realFolder } = rom
@@ -82,6 +85,12 @@ export class SharedRoms {
       if (file && restriction) restriction.heldBack ??= `it gets the folder of ${file}, which is held back`
     }
     return restrictions
+  }
+
+  #narrowing(game: SharedRom, groups: Audience): string | undefined {
+    const { realFolder } = game.rom
+    if (realFolder === undefined || groups === null || isNoWider(this.#audienceOf(game), groups)) return undefined
+    return `only ${groups.join(' or ')} can play it, because it gets the whole folder ${realFolder}; move the games for other groups into a folder beside it`
   }
 
   async #findMissing(): Promise<void> {

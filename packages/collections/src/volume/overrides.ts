@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies an administrator's choices for ROMs and folders to everything that a game mounts. Pure.
 
+import { basename } from 'node:path'
 import { commonAudience } from '@nestri/protocol/library'
 import type { Audience } from '@nestri/protocol/library'
 import { folded } from '../read/text.ts'
+import { BIOS_NAME } from '../roms/folders.ts'
 import type { GameFiles, Override } from './listing.ts'
 
 type Field = 'hidden' | 'groups'
@@ -28,7 +30,11 @@ export class Overrides {
     this.#byKey = Map.groupBy(overrides, ({ path }) => pathKey(path))
     this.#collection = { path: '', hidden: false, groups }
     this.#unused = new Set(overrides)
-    for (const override of overrides.filter(isRestriction))
+    // To hide an arcade BIOS only means that it is no game.
+    const isBios = ({ path }: Override): boolean => BIOS_NAME.test(basename(pathKey(path)))
+    for (const override of overrides
+      .map((one) => (isBios(one) ? { ...one, hidden: false } : one))
+      .filter(isRestriction))
       for (const folder of keysUpFrom(override.path).slice(1)) {
         const below = this.#restrictionsBelow.get(folder) ?? []
         below.push(override)
@@ -66,7 +72,10 @@ export class Overrides {
     const ofFiles = ownPaths(game).flatMap((path) => this.#chain(path, field).slice(0, 1))
     // Hiding one of two lists of the same discs removes a duplicate, so only groups pass from list to list.
     const ofLists = field === 'groups' && chosen.length === 0 ? this.#on(game.lists ?? []) : []
-    const ofFolders = mountedFolders(game).flatMap((folder) => [
+    // An administrator who shows a game by name accepts that it can read the hidden ones beside it.
+    const [own] = this.#chain(game.path, field)
+    const isShown = field === 'hidden' && own !== this.#collection && own?.hidden === false
+    const ofFolders = (isShown ? [] : mountedFolders(game)).flatMap((folder) => [
       ...this.#chain(folder, field).slice(0, 1),
       ...this.restrictionsIn(folder),
     ])

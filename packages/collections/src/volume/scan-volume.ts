@@ -25,7 +25,7 @@ import { tilesOf } from '../roms/tiles.ts'
 import { IMAGE_CORES } from './image-cores.ts'
 import { gameFilesIn, missingAmong, sampleGames } from './inventory.ts'
 import { MAX_INVENTORY, MAX_LISTED, MAX_PROBLEM_CHARS, MAX_PROBLEMS, volumeRom } from './listing.ts'
-import type { GameFiles, ScanRequest, VolumeListing, VolumeRom } from './listing.ts'
+import type { GameFiles, Override, ScanRequest, VolumeListing, VolumeRom } from './listing.ts'
 import { isRestriction, mountedFolders, Overrides, pathKey } from './overrides.ts'
 import { VolumeDisk } from './volume-disk.ts'
 
@@ -127,9 +127,15 @@ async function checkTiles(
 /** An administrator who restricts one arcade game does not expect that to affect its neighbours. */
 function folderLines(tiles: readonly Tile[], overrides: Overrides): string[] {
   return [...Map.groupBy(tiles, ({ files }) => mountedFolders(files)[0])].flatMap(([folder, games]) => {
-    const [rule] = folder === undefined ? [] : overrides.restrictionsIn(folder)
-    if (rule === undefined || games.every(({ files }) => pathKey(files.path) === pathKey(rule.path))) return []
-    return `the games in ${folder} mount that whole folder, so the override for ${rule.path} applies to them too. Move what it names out of that folder`
+    const appliesToOther = (rule: Override): boolean =>
+      games.some(
+        ({ files }) =>
+          pathKey(files.path) !== pathKey(rule.path) && (rule.groups?.length || overrides.of(files).audience === null),
+      )
+    const rule = folder === undefined ? undefined : overrides.restrictionsIn(folder).find(appliesToOther)
+    if (rule === undefined) return []
+    const other = rule.groups?.length ? '' : `, or add an override with hidden: false for ${folder}`
+    return `the games in ${folder} mount that whole folder, so the override for ${rule.path} applies to them too. Move what it names out of that folder${other}`
   })
 }
 
