@@ -43,7 +43,7 @@ for (const { commit, folder } of JSON.parse(read('releases.json')) as { commit: 
     const places = volumePlaces(join(volumes, HOME_CLAIM))
     const copy = (await runHomeJob(places, { kind: 'read' }, '', signal)).copies[0]?.id ?? ''
     assert.equal(await playQuest(volumes, QUEST), 'level:mine manual:from the host score:2')
-    await runHomeJob(places, { kind: 'restore', copy, onlyGame: 'quest' }, '', signal)
+    await runHomeJob(places, { kind: 'restore-game', game: 'quest', copy }, '', signal)
     assert.equal(await playQuest(volumes, QUEST), 'manual:from the host score:1')
     assert.ok(existsSync(join(places.home, '.config/retroarch/states/gb/Count (USA).state.auto')))
   }
