@@ -4,9 +4,9 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { globSync, mkdtempDisposableSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempDisposableSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { copyHome, runHomeJob, sessionEnv, volumePlaces } from '@nestri/homes'
 import { RetroArchConfig } from '../src/runner/launcher/retroarch-config.ts'
@@ -71,3 +71,34 @@ for (const byCore of ['false', 'true']) {
     assert.equal(new RetroArchConfig({ HOME: home }).get('sort_savefiles_enable'), byCore)
   })
 }
+
+test("a ROM that goes back to before its saves were sorted, or to before another core, finds that time's save", async () => {
+  using root = mkdtempDisposableSync(join(tmpdir(), 'nestri-states-'))
+  const [home, rom] = [join(root.path, 'home'), join(root.path, 'gb/Tennis.gb')]
+  const [places, config] = [volumePlaces(home), new RetroArchConfig({ HOME: home })]
+  const saves = join(config.folder, 'saves')
+  config.set({ sort_savefiles_enable: 'true' })
+  config.filesAt(saves).write(join(saves, 'Gambatte/Tennis.srm'), 'good')
+  mkdirSync(dirname(rom))
+  writeFileSync(rom, Buffer.alloc(32_768))
+  /** Returns the save at the place where the core looks, and overwrites it. */
+  const play = async (core: string, place: string, next: string): Promise<string> => {
+    const session = { game: 'tennis', room: crypto.randomUUID(), fresh: false, copiedBy: 'runner' } as const
+    await copyHome(places, session, signal)
+    const env = { HOME: home, ...sessionEnv(session) }
+    separateSaves({ env, command: ['retroarch', '-L', core, rom], cwd: home, romFolder: '' })
+    const found = readFileSync(join(saves, place), 'utf8')
+    writeFileSync(join(saves, place), next)
+    return found
+  }
+  const goBack = async (): Promise<void> => {
+    const copy = (await runHomeJob(places, { kind: 'read' }, '', signal)).copies[0]?.id ?? ''
+    await runHomeJob(places, { kind: 'restore-game', game: 'tennis', copy }, '', signal)
+  }
+  assert.equal(await play('gambatte', 'gb/Gambatte/Tennis.srm', 'spoilt'), 'good')
+  await goBack()
+  assert.equal(await play('gambatte', 'gb/Gambatte/Tennis.srm', 'better'), 'good')
+  assert.equal(await play('mgba', 'gb/Tennis.srm', 'spoilt'), 'better')
+  await goBack()
+  assert.equal(await play('mgba', 'gb/Tennis.srm', 'best'), 'better')
+})

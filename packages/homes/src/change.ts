@@ -27,7 +27,7 @@ import { withScopeOfCopy } from './saves/scope.ts'
 import { nameList, previewOf, sentence } from './saves/summary.ts'
 import { spareBytes } from './space.ts'
 
-type Change = Extract<HomeJob, { kind: 'restore' | 'upload' | 'upload-rom-save' }>
+type Change = Extract<HomeJob, { kind: 'restore' | 'restore-game' | 'upload' | 'upload-rom-save' }>
 
 interface Wanted {
   snapshotFrom: (found: Snapshot) => Snapshot
@@ -58,7 +58,7 @@ export async function change(tree: Tree, store: Store, job: Change, file: string
     throw refusal('your saves have changed since you were asked; try again')
   // A second press must not replace the way back.
   if (steps.length > 0) {
-    const copy = await captureForUndo(tree, store, present, job.kind === 'restore' ? 'restore' : 'upload')
+    const copy = await captureForUndo(tree, store, present, 'copy' in job ? 'restore' : 'upload')
     const withUndo = withCopy(history, { ...copy, game: onlyGameOf(job) ?? '', replacedBytes }, games)
     await apply(tree, store, steps, { ...withUndo, undo: copy.id, room: undefined })
   }
@@ -72,7 +72,7 @@ async function planChange(tree: Tree, store: Store, job: Change, file: string): 
   const history = { ...loadHistory(store), owners: ownersAfter(found) }
   const listed = snapshotFrom(found)
   checkSnapshot(listed)
-  const withLinks = (copy: Snapshot): Snapshot => (job.kind === 'restore' ? withOutsideLinks(copy, found) : copy)
+  const withLinks = (copy: Snapshot): Snapshot => ('copy' in job ? withOutsideLinks(copy, found) : copy)
   const game = onlyGameOf(job)
   const scope = game ? await gameScope(tree, store, { game, history, present: found, copy: listed }) : undefined
   const sides = scope ?? { present: found, copy: withLinks(listed) }
@@ -94,7 +94,7 @@ async function planChange(tree: Tree, store: Store, job: Change, file: string): 
 }
 
 function onlyGameOf(job: Change): string | undefined {
-  return job.kind === 'restore' ? job.onlyGame : undefined
+  return job.kind === 'restore-game' ? job.game : undefined
 }
 
 async function apply(tree: Tree, store: Store, steps: readonly PlannedStep[], history: History): Promise<void> {
@@ -113,7 +113,7 @@ async function wantedBy(tree: Tree, store: Store, job: Change, file: string): Pr
     const { snapshot, notes } = await (await import('./archive/unpack.ts')).unpack(file, tree, store, job.titles)
     return { snapshotFrom: () => translated(snapshot, tree.places), games: [ANY_GAME], notes }
   }
-  if (job.kind === 'restore') {
+  if ('copy' in job) {
     const copy = loadHistory(store).copies.find(({ id }) => id === job.copy)
     const snapshot = copy && loadSnapshot(store, copy.id)
     if (copy === undefined || snapshot === undefined) throw damagedCopy()

@@ -60,7 +60,7 @@ class Home extends TestHome {
   }
 
   async goBack(game: string, copy = '', isPreview = false) {
-    return await this.run({ kind: 'restore', copy, onlyGame: game, isPreview })
+    return await this.run({ kind: 'restore-game', game, copy, isPreview })
   }
 
   /** Leaves the history as release 0.2.0 writes it. */
@@ -191,4 +191,15 @@ test("another game's save above the limits neither blocks a game nor changes", a
   assert.deepEqual([home.read(mine), home.read(doom)?.length], ['good', 500])
   assert.match((await home.goBack('doom', copy)).notes?.join() ?? '', /Not replaced: .*doom.*too large/)
   assert.equal(home.read(doom)?.length, 500)
+})
+
+test("a loose file that no session has written stays, unless it is named after the game's own", async () => {
+  using home = new Home()
+  await home.session('world', { 'home/world.db': 'good' })
+  const copy = await home.session('world', { 'home/world.db': 'spoilt' })
+  // A change ends the session's record, so that nobody is known to have written what follows.
+  await home.restore((await home.restore(copy)).undo)
+  for (const path of ['home/uploaded.sav', 'home/world.db-wal']) home.write(path, 'new')
+  await home.goBack('world', copy)
+  assert.equal(home.sh('cd home; grep -H . *'), 'uploaded.sav:new\nworld.db:good')
 })

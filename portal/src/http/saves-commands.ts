@@ -38,8 +38,10 @@ export const SAVES_HANDLERS: Handlers<OwnCommand> = {
     return { homes, hasPreviews: true, restoresOneGame: true }
   },
   'read-saves': async ({ game }, context) => await order(context, 'read-saves', game, { kind: 'read' }),
-  'restore-saves': async ({ game, isOneGame, ...fields }, context) =>
-    await order(context, 'restore-saves', game, { kind: 'restore', ...fields, ...(isOneGame && { onlyGame: game }) }),
+  'restore-saves': async ({ game, isOneGame, ...fields }, context) => {
+    const job: HomeJob = isOneGame ? { kind: 'restore-game', game, ...fields } : { kind: 'restore', ...fields }
+    return await order(context, 'restore-saves', game, job)
+  },
   'read-job': async ({ job }, { savesJobs, exchange }) => {
     const result = await savesJobs.poll(savesJobs.find(job, exchange.actor))
     return result === undefined ? {} : { result }
@@ -110,7 +112,7 @@ async function order(
     if (job.kind === 'read') return { copies: [], ...(limits !== SAVES_LIMITS && { limits }) }
     throw refusal('there are no saved games yet')
   }
-  const detail = job.kind === 'restore' ? job.copy.slice(0, LOGGED_ID_CHARS) : 'game' in job ? game : ''
+  const detail = 'copy' in job ? job.copy.slice(0, LOGGED_ID_CHARS) : 'game' in job ? game : ''
   return await orderJob(context, { action, detail, home, transfer, work })
 }
 

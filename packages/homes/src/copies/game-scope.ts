@@ -1,19 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects what a home and its copies say about where one game saves.
 
+import { Readable } from 'node:stream'
 import { filesOf } from '../files/snapshot.ts'
 import type { FileEntry, Snapshot } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
 import { changedUnits, withSession } from '../saves/owners.ts'
 import type { Owners } from '../saves/owners.ts'
-import { isInSlot, movedPath, parseRomIndex, ROM_INDEX_FILE, slotOfEntry } from '../saves/rom-files.ts'
-import type { RomEntry, RomSlot } from '../saves/rom-files.ts'
+import {
+  isInSlot,
+  movedPath,
+  parseRomIndex,
+  ROM_INDEX_FILE,
+  slotOfEntry,
+  withEarlierRecord,
+} from '../saves/rom-files.ts'
+import type { RomEntry, RomIndex, RomSlot } from '../saves/rom-files.ts'
 import { scopeOf } from '../saves/scope.ts'
 import type { Scope } from '../saves/scope.ts'
 import { loadSnapshot } from './copies.ts'
 import type { History, StoredCopy } from './history.ts'
 import type { Store } from './store.ts'
 
+const INDEX_PATH = `home/.config/retroarch/${ROM_INDEX_FILE}`
 /** A game can write any file under that name. */
 const MAX_INDEX_BYTES = 16 * 1024 * 1024
 const MAX_ROMS_OF_GAME = 16
@@ -30,20 +39,29 @@ export interface GameScopeOptions {
 export async function gameScope(tree: Tree, store: Store, options: GameScopeOptions): Promise<Scope> {
   const { game, history, present, copy } = options
   const owners = await withEarlierSessions(tree, store, history)
-  const roms = await romsIn(present, (file) => tree.read(file))
-  const rom = lastPlayed(
-    roms.filter((one) => one.game === game),
-    present,
-  )
+  const index = await indexIn(present, (file) => tree.read(file))
+  const rom = lastPlayed(index, present, (one) => one.game === game)
   if (rom === undefined) return scopeOf({ game, owners, slot: undefined, present, copy })
   const paths = [rom.path, ...(rom.formerPaths ?? [])]
-  const earlierRoms = await romsIn(copy, (file) => store.read(file))
-  const earlier = lastPlayed(
-    earlierRoms.filter((one) => one.game === game || paths.includes(one.path)),
-    copy,
-  )
+  const earlierIndex = await indexIn(copy, (file) => store.read(file))
+  const earlier = lastPlayed(earlierIndex, copy, (one) => one.game === game || paths.includes(one.path)) ?? rom
   const slot = slotOfEntry(rom)
-  return scopeOf({ game, owners, slot, present, copy: withSlotMoved(copy, slotOfEntry(earlier ?? rom), slot) })
+  const scope = scopeOf({ game, owners, slot, present, copy: withSlotMoved(copy, slotOfEntry(earlier), slot) })
+  const text = JSON.stringify(withEarlierRecord(index, rom, { index: earlierIndex, rom: earlier }))
+  const isChanging = changedUnits(scope.present, scope.copy).length > 0
+  return isChanging && text !== JSON.stringify(index) ? await withIndex(scope, present, text, store) : scope
+}
+
+async function withIndex(scope: Scope, present: Snapshot, text: string, store: Store): Promise<Scope> {
+  const before = filesOf(present.entries).filter(({ path }) => path === INDEX_PATH)
+  const content = await store.add(Readable.from([Buffer.from(text)]))
+  const after = before.map((file) => ({ ...file, ...content, mtimeMs: Date.now(), stamp: '' }))
+  return {
+    ...scope,
+    paths: new Set([...scope.paths, INDEX_PATH]),
+    present: { ...scope.present, entries: [...scope.present.entries, ...before] },
+    copy: { ...scope.copy, entries: [...scope.copy.entries, ...after] },
+  }
 }
 
 /** Earlier releases recorded no owners, but a session's copy differs from the next one by what that session has changed. */
@@ -65,19 +83,24 @@ async function withEarlierSessions(tree: Tree, store: Store, { copies, owners }:
   return sessions.reduce((all, { copy, units }) => withSession(all, copy, unclaimed(units)), certain)
 }
 
-async function romsIn(
+async function indexIn(
   { entries }: Snapshot,
   read: (file: FileEntry) => Iterable<Buffer> | AsyncIterable<Buffer>,
-): Promise<RomEntry[]> {
-  const index = filesOf(entries).find(({ path }) => path === `home/.config/retroarch/${ROM_INDEX_FILE}`)
-  if (index === undefined || index.bytes > MAX_INDEX_BYTES) return []
+): Promise<RomIndex> {
+  const index = filesOf(entries).find(({ path }) => path === INDEX_PATH)
+  if (index === undefined || index.bytes > MAX_INDEX_BYTES) return parseRomIndex('')
   const chunks: Buffer[] = []
   for await (const chunk of read(index)) chunks.push(chunk)
   return parseRomIndex(Buffer.concat(chunks).toString())
 }
 
 /** A renamed ROM's saves start as copies with the same times, so the later record wins a tie. */
-function lastPlayed(roms: readonly RomEntry[], { entries }: Snapshot): RomEntry | undefined {
+function lastPlayed(
+  index: RomIndex,
+  { entries }: Snapshot,
+  isOfGame: (rom: RomEntry) => boolean,
+): RomEntry | undefined {
+  const roms = index.roms.filter((rom) => rom.isReplaced !== true && isOfGame(rom))
   const files = filesOf(entries)
   const played = roms.slice(-MAX_ROMS_OF_GAME).map((rom) => {
     const slot = slotOfEntry(rom)

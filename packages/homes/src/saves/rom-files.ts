@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which of RetroArch's files belong to a ROM. The runner names them, and records that in the home. Pure.
 
-import { parse } from 'node:path'
+import { join, parse } from 'node:path'
 import * as v from 'valibot'
 
 /** In RetroArch's folder: the ROMs that the runner has started. */
@@ -19,26 +19,38 @@ export interface RomSlot {
   stem: string
 }
 
-/** The part of the runner's records that says whose a slot is. */
+/** The part of the runner's record of a ROM that says where its saves are. */
 export interface RomEntry {
   path: string
   folder: string
   game?: string | undefined
   formerPaths?: string[] | undefined
   isReplaced?: boolean | undefined
+  core?: string | undefined
+  isUnsorted?: boolean | undefined
 }
 
+export interface RomIndex {
+  roms: RomEntry[]
+  /** `FOLDER/STEM` of the ROMs that have their copies of the saves from before sorting. */
+  copied: string[]
+}
+
+/** It keeps all other fields, because the index may be written back. */
 const romIndex = v.pipe(
   v.string(),
   v.parseJson(),
-  v.object({
+  v.looseObject({
+    copied: v.optional(v.array(v.string()), []),
     roms: v.array(
-      v.object({
+      v.looseObject({
         path: v.string(),
         folder: v.string(),
         game: v.optional(v.string()),
         formerPaths: v.optional(v.array(v.string())),
         isReplaced: v.optional(v.boolean()),
+        core: v.optional(v.string()),
+        isUnsorted: v.optional(v.boolean()),
       }),
     ),
   }),
@@ -50,10 +62,30 @@ export function splitRomPath(path: string): { file: string; stem: string } {
   return { file, stem: parse(inner).name }
 }
 
-/** The ROMs of an index file. A damaged one has none. */
-export function parseRomIndex(text: string): RomEntry[] {
+/** A missing or damaged index has no ROMs. */
+export function parseRomIndex(text: string): RomIndex {
   const parsed = v.safeParse(romIndex, text)
-  return parsed.success ? parsed.output.roms.filter(({ isReplaced }) => isReplaced !== true) : []
+  return parsed.success ? parsed.output : { roms: [], copied: [] }
+}
+
+/**
+ * The index for a ROM whose files go back. The runner copies a save once, when it sorts saves or the core changes. It has
+ * to do that again if the copy is from before.
+ */
+export function withEarlierRecord(
+  index: RomIndex,
+  rom: RomEntry,
+  earlier: { index: RomIndex; rom: RomEntry },
+): RomIndex {
+  const keyOf = ({ folder, path }: RomEntry): string => join(folder, splitRomPath(path).stem)
+  const others = index.copied.filter((key) => key !== keyOf(rom))
+  const wasCopied = earlier.index.copied.includes(keyOf(earlier.rom))
+  const { core, isUnsorted } = earlier.rom
+  return {
+    ...index,
+    copied: wasCopied ? [...new Set([...index.copied, keyOf(rom)])] : others,
+    roms: index.roms.map((one) => (one === rom ? { ...one, core, isUnsorted } : one)),
+  }
 }
 
 /** A ROM's slot, encoded like the paths of a snapshot. */

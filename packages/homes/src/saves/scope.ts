@@ -2,7 +2,7 @@
 // Decides which paths go back when a player goes back for one game (ADR 35). Pure.
 
 import { basename } from 'node:path'
-import { partOf } from '../files/parts.ts'
+import { LOOSE_FILES, partOf } from '../files/parts.ts'
 import { UPLOADS_FOLDER } from '../files/rules.ts'
 import { checkSnapshot, gapsOf, parentsOf, withParents } from '../files/snapshot.ts'
 import type { Snapshot } from '../files/snapshot.ts'
@@ -80,10 +80,17 @@ function ofWholeSaves({ game, present, copy }: ScopeFacts, gamesOf: GamesOf): st
     // Games that have changed the same unit cannot be told apart, so all that they have in this save goes back.
     const together = new Set(owned.flatMap(({ games }) => (games.includes(game) ? games : [])))
     if (together.size === 0) return []
-    return owned
-      .filter(({ games }) => games.length === 0 || games.some((one) => together.has(one)))
-      .map(({ path }) => path)
+    const own = owned.filter(({ games }) => games.some((one) => together.has(one))).map(({ path }) => path)
+    // A loose file of no known game may be any other's, as after an upload. `world.db-wal` still belongs to `world.db`.
+    const stems = own.filter(isLoose).map((path) => path.replace(/(?<=[^/])\.[^/]*$/, ''))
+    const goesAlong = (path: string): boolean =>
+      folders.has(path) || !isLoose(path) || stems.some((stem) => path === stem || path.startsWith(`${stem}.`))
+    return [...own, ...owned.filter(({ path, games }) => games.length === 0 && goesAlong(path)).map(({ path }) => path)]
   })
+}
+
+function isLoose(path: string): boolean {
+  return partOf(path, false)?.endsWith(LOOSE_FILES) === true
 }
 
 function ofRetroArch({ game, slot, present, copy }: ScopeFacts, gamesOf: GamesOf): string[] {

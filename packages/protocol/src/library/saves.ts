@@ -109,7 +109,9 @@ const change = { limits, isPreview, confirms }
 export const homeJob = v.variant('kind', [
   v.object({ kind: v.literal('read'), limits }),
   v.object({ kind: v.literal('measure') }),
-  v.object({ kind: v.literal('restore'), copy: shortId, onlyGame: v.optional(shortId), ...change }),
+  v.object({ kind: v.literal('restore'), copy: shortId, ...change }),
+  /** A kind of its own, so that the pod of an earlier release refuses it instead of restoring the whole home. */
+  v.object({ kind: v.literal('restore-game'), game: shortId, copy: shortId, ...change }),
   v.object({ kind: v.literal('download'), titles, limits }),
   v.object({ kind: v.literal('upload'), titles, ...change }),
   v.object({ kind: v.literal('upload-rom-save'), game: v.pipe(shortId, v.regex(/^[a-z\d][a-z\d.-]*$/)), ...change }),

@@ -80,7 +80,7 @@ export function separateSaves({ env, command, cwd, romFolder, onChangedRom }: Sa
       config.home,
       patches.map((patch) => resolve(cwd, patch)),
     )
-    if (followVersion(config, rom, record, { version, saves })) onChangedRom?.()
+    if (followVersion(config, rom, record, version)) onChangedRom?.()
     switchCore(config, rom, record, saves)
   }
   storeIndex(config, indexFile, index, slotsBefore)
@@ -104,18 +104,14 @@ function recordOf(index: Index, rom: Rom, saves: RomSaves, env: SavesOptions['en
  * A state holds memory and a program counter, which mean something else in another version of the ROM. Returns whether
  * it has set such a state aside. The record keeps the time of the change, because going back can return an older state.
  */
-function followVersion(
-  config: RetroArchConfig,
-  rom: Rom,
-  record: RomRecord,
-  { version, saves }: { version: RomVersion | undefined; saves: RomSaves },
-): boolean {
+function followVersion(config: RetroArchConfig, rom: Rom, record: RomRecord, version: RomVersion | undefined): boolean {
   if (version === undefined) return false
+  const isChanged = record.version !== undefined && record.version !== version.id
   // Earlier releases recorded no version, so only its time tells whether a patch is new.
   if (record.version === undefined) record.changedAtMs ??= version.patchedAtMs
-  else if (record.version !== version.id) record.changedAtMs = Math.max(Date.now(), saves.list(rom)[0]?.modifiedMs ?? 0)
+  if (isChanged) record.changedAtMs = Date.now()
   record.version = version.id
-  return record.changedAtMs !== undefined && setStatesAside(config, rom, record.changedAtMs)
+  return setStatesAside(config, rom, isChanged ? Infinity : (record.changedAtMs ?? -Infinity))
 }
 
 function switchCore(config: RetroArchConfig, rom: StartedRom, record: RomRecord, saves: RomSaves): void {
