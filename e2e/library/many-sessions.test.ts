@@ -49,14 +49,16 @@ test(`the launcher keeps nothing of ${SESSIONS} sessions`, { timeout: 38 * 60_00
     )
     return liveMiB
   }
-  const liveMiB = new Map<number, number>()
+  const warmMiB: number[] = []
   for (let sessions = 1; sessions <= SESSIONS; sessions++) {
     const player = players[sessions % players.length] ?? ''
     await client.send(player, 'play', { game: 'diary' })
     await client.events(player, ({ state }) => state?.session?.step === 'ready')
     await client.send(player, 'end')
-    if (sessions === 1 || sessions % 25 === 0) liveMiB.set(sessions, await measure(sessions))
+    if (sessions >= WARM_SESSIONS && sessions % 25 === 0) warmMiB.push(await measure(sessions))
   }
-  const growthMiB = (liveMiB.get(SESSIONS) ?? NaN) - (liveMiB.get(WARM_SESSIONS) ?? NaN)
+  // A single reading varies by more than 1 MiB, so the medians of three are compared.
+  const middle = (three: number[]) => three.toSorted((a, b) => a - b)[1] ?? NaN
+  const growthMiB = middle(warmMiB.slice(-3)) - middle(warmMiB.slice(0, 3))
   assert.ok(growthMiB < MAX_GROWTH_MIB, `it grew by ${growthMiB.toFixed(1)} MiB`)
 })
