@@ -69,7 +69,12 @@ for (const { commit, folder } of JSON.parse(read('releases.json')) as { commit: 
     unpack(volumes.path, './nas')
     await using rig = await CollectionRig.open()
     await rig.send('DELETE', `${OBJECTS.collections}/roms`)
-    await ends(runOnVolumes(rig.api, volumes.path, 'restore', join(RELEASED, from, 'backup.tar.gz')), 0)
+    await rig.send('POST', '/apis/storage.k8s.io/v1/storageclasses', {
+      metadata: { name: 'folders', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
+      provisioner: 'example.org/folders',
+    })
+    // Status 2 stands for the warning that a collection's volume is never in a backup.
+    await ends(runOnVolumes(rig.api, volumes.path, 'restore', join(RELEASED, from, 'backup.tar.gz')), 2)
     await assertOpensWhole(rig, volumes.path)
   })
 }
