@@ -155,6 +155,16 @@ export class Catalog {
     return source === 'Desktop' ? await showableIcon(coverFile, content, this.#config.path) : content
   }
 
+  /** A shared ROM may have been replaced by a restricted one since the last scan. Call this before `roomFor`. */
+  async recheck(id: string): Promise<void> {
+    const entry = this.#byId.get(id)
+    const approved = entry && this.#records.approvals.get(entry.id)
+    if (entry === undefined || 'spec' in entry || approved === undefined) return
+    const { samples, folderDigest } = await new Sampler(this.#sampler).contentOf(entry.start)
+    if (folderDigest !== approved.folderDigest || samples.some((sample) => !approved.samples.includes(sample)))
+      await this.refresh()
+  }
+
   /** @throws if the game is gone or cannot run here */
   roomFor(wish: Wish): { room: NestriRoom; game: LocalGame } {
     const game = this.programs.games(wish.game)[0] ?? this.#game(wish.game)

@@ -3,7 +3,7 @@
 // sequences, and more of them.
 
 import assert from 'node:assert/strict'
-import { renameSync } from 'node:fs'
+import { copyFileSync, renameSync } from 'node:fs'
 import { basename, extname, relative } from 'node:path'
 import { test } from 'node:test'
 import { anyChange, ModelVolume } from '@nestri/collections/model-volume'
@@ -48,6 +48,31 @@ test('a new version keeps its sharing, and a restricted ROM under its name is he
   renameSync(`${host.home}/roms/gb/Cellar.gb`, `${host.home}/roms/gb/Kart.gb`)
   host.put({ 'roms/gb/Cellar.gb': 'another game' })
   for (const restart of [1, 2]) assert.deepEqual(await games.offers(), { Cellar: ADULTS }, `restart ${restart}`)
+})
+
+for (const [open, restricted] of [
+  ['Kart.zip', 'Cellar.gb'],
+  ['Kart.gb', 'Cellar.zip'],
+])
+  test(`${open} is held back when it changes, because it may now have the content of ${restricted}`, async () => {
+    using host = await scanned(plain(`roms/gb/${open}`, `roms/gb/${restricted}`))
+    const games = new SharedGames(host)
+    await games.share({ Kart: [], Cellar: ['adults'] })
+    host.put({ [`roms/gb/${open}`]: 'other bytes' })
+    assert.deepEqual(await games.offers(), { Cellar: ADULTS })
+    await games.share({ Kart: [] })
+    assert.deepEqual(await games.offers(), { Kart: PLAYERS, Cellar: ADULTS })
+  })
+
+test('Play refuses a ROM that a restricted one has replaced since the last scan', async () => {
+  using host = await scanned(plain('roms/gb/Kart.gb', 'roms/gb/Cellar.gb'))
+  await new SharedGames(host).share({ Kart: [], Cellar: ['adults'] })
+  const { id } = host.game('Kart')
+  await host.catalog.recheck(id)
+  assert.ok(host.room(id))
+  copyFileSync(`${host.home}/roms/gb/Cellar.gb`, `${host.home}/roms/gb/Kart.gb`)
+  await host.catalog.recheck(id)
+  assert.throws(() => host.room(id), /held back/)
 })
 
 test('an arcade game takes the groups of the shared games in its folder', async () => {

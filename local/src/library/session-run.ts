@@ -86,6 +86,7 @@ export class SessionRun {
 
   async #run(wish: Wish): Promise<void> {
     const { host, catalog, config, args, screen, scratchFolder } = this.#options
+    await catalog.recheck(wish.game)
     const { room: wished, game } = catalog.roomFor(wish)
     const room = this.#chooseGraphics(wished)
     this.#isFound = game.source !== undefined

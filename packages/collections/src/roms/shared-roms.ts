@@ -46,23 +46,32 @@ interface SharedRomsOptions {
   sampler: Sampler
 }
 
+/** Stands for all shared games with the same groups and the same kind of file. */
+interface Sharing {
+  id: string
+  isArchive: boolean
+}
+
 /** For one pass over the games. */
 export class SharedRoms {
   readonly #options: SharedRomsOptions
   readonly #byFile: Map<string, { file: string; game: SharedRom }[]>
   readonly #bySample: Map<string, { sample: string; id: string }[]>
+  readonly #sharings: Sharing[]
   /** By id: the content that a restricted game had, and has no longer. It may be anywhere now. */
   readonly #missing = new Map<string, Approval>()
   readonly #missingFor = new Map<string, { digest: string; files: Set<string> }>()
   readonly #folderAudiences = new Map<string, Audience>()
 
   constructor(options: SharedRomsOptions) {
-    const { games, approvals } = options
+    const { games, approvals, shared } = options
     this.#options = options
     const uses = games.flatMap((game) => mediaOf(game.rom).map((file) => ({ file, game })))
     this.#byFile = Map.groupBy(uses, ({ file }) => file)
     const known = [...approvals].flatMap(([id, { samples }]) => samples.map((sample) => ({ sample, id })))
     this.#bySample = Map.groupBy(known, ({ sample }) => sample)
+    const all = [...approvals].map(([id, approval]) => ({ id, isArchive: hasArchive(approval) }))
+    this.#sharings = [...new Map(all.map((one) => [JSON.stringify([shared.get(one.id), one.isArchive]), one])).values()]
   }
 
   /** By id. */
@@ -117,7 +126,10 @@ export class SharedRoms {
     if (added.length > 0 && newFile !== undefined) return `it would now also show ${newFile}, which was not shared`
     const hasChanged = added.length > 0 || now.folderDigest !== last.folderDigest
     const isStricter = ({ id }: { id: string }): boolean => !isNoWider(audience, shared.get(id) ?? [])
-    const isOtherGame = added.some((sample) => this.#bySample.get(sample)?.some(isStricter))
+    const mayBePacked = (other: Sharing): boolean => isStricter(other) && (other.isArchive || hasArchive(now))
+    const isOtherGame =
+      added.some((sample) => this.#bySample.get(sample)?.some(isStricter)) ||
+      (added.length > 0 && this.#sharings.some(mayBePacked))
     const mayBeMissingGame =
       missing.digest !== last.missingDigest &&
       missing.files.size > 0 &&
@@ -191,6 +203,11 @@ export class SharedRoms {
     this.#missingFor.set(key, missing)
     return missing
   }
+}
+
+/** Samples do not look into archives, so they cannot tell whether one has the content of another game. */
+function hasArchive({ files }: Approval): boolean {
+  return files.some((file) => /\.(zip|7z)$/i.test(file))
 }
 
 function commonOf(audiences: readonly Audience[]): Audience {
