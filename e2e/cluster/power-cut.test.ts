@@ -11,6 +11,7 @@ import { signalAll } from '@nestri/runtime'
 import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
 import { withRetroArch } from '../support/cluster/retroarch.ts'
 import { putFile } from '../support/cluster/rom-volume.ts'
+import { relayIs } from '../support/cluster/rooms.ts'
 import { openSuite, step } from '../support/cluster/suite.ts'
 import { walkingRom } from '../support/game-roms.ts'
 import { LIBRARY_NAMESPACE, openClusterSite } from '../support/library/cluster.ts'
@@ -78,12 +79,18 @@ step('a backup that is taken during a pause has the position', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'nestri-backup-'))
   const env = { HOME: folder.path, KUBECONFIG: suite.kubeconfig }
   const nestri = (...args: string[]) => startCommand([...NESTRI, ...args, '-n', LIBRARY_NAMESPACE], env)
+  const library = urlOf(page)
   await end()
   const position = await walkAndPause(scene)
   await ends(nestri('backup', 'paused.tar.gz'), 2, /In use, .*: host-home/)
   await walkAndPause(scene)
   await end()
   await ends(nestri('restore', 'paused.tar.gz', '--replace'), 0)
+  // A restore restarts both.
+  for (const part of ['deployment/nestri-portal', 'statefulset/nestri'])
+    await kubectl.run(['rollout', 'status', part, '-n', LIBRARY_NAMESPACE])
+  await relayIs(suite, LIBRARY_NAMESPACE, 'nestri', 'Available')
+  await until('the portal', async () => await page.goto(library).catch(() => undefined))
   await continuesAt(scene, position)
   await end()
 })
