@@ -11,6 +11,7 @@ import { measure, writeArchive } from './backup/archive.ts'
 import type { Contents, TarOptions } from './backup/archive.ts'
 import { partsOf } from './backup/contents.ts'
 import { countPeople } from './backup/restore.ts'
+import { unfinishedRestore } from './backup/unfinished.ts'
 import { readConfig } from './config.ts'
 import { isServiceOff, serviceUser, sudoHint } from './control/service-user.ts'
 
@@ -44,6 +45,8 @@ await runApp({ name: 'backup', logLevel: 'warn' }, async ({ signal }) => {
   // Also if a signal interrupts it.
   process.exitCode = 1
   try {
+    const unfinished = unfinishedRestore(folder)
+    if (unfinished !== undefined) throw new Error(unfinished)
     const parts = existsSync(folder) ? await partsOf(folder) : []
     if (parts.length === 0) throw new Error(`${folder} has no data`)
     // Damaged accounts must not replace a good backup with one that cannot be restored.

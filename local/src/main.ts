@@ -8,6 +8,7 @@ import type { Arguments } from '@nestri/cli'
 import { EXIT_CONFIG, ExitError, freePorts, runApp, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import type { Conditions } from './conditions.ts'
+import { unfinishedRestore } from './backup/unfinished.ts'
 import { readConfig } from './config.ts'
 import { withDemo } from './demo.ts'
 import { FriendLinks } from './friend-links.ts'
@@ -50,6 +51,8 @@ async function main(app: App): Promise<void> {
     screen.line(helpOf('start'))
     return
   }
+  const unfinished = args.check ? undefined : unfinishedRestore(config.dataFolder)
+  if (unfinished !== undefined) throw new ExitError(EXIT_CONFIG, `Nothing was started: ${unfinished}.`)
   if (args.relayFile !== undefined) args.relay = await readLineFile(resolve(config.workingFolder, args.relayFile))
   // A wrong line is told before anything is built.
   if (args.relay !== undefined) await readLine(args.relay, config.dataFolder)

@@ -28,7 +28,7 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
     // Opened before root is given up, because the service's user cannot read root's backup.
     const input = file === '-' ? process.stdin : (await open(resolve(own.workingFolder, file))).createReadStream()
     const config = asServiceUser(own)
-    const { people, homes, asides, warnings } = await restore(input, {
+    const { people, homes, asides, warnings, unread } = await restore(input, {
       ...config,
       replace: values.replace,
       reserve,
@@ -42,7 +42,7 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async ({ signal }) => {
       ...asides.map((aside) => `What was there before is in ${aside}. Delete it when you no longer need it.`),
     ]
     standardOutput.write(`${lines.join('\n')}\n`)
-    for (const warning of warnings) standardError.write(`Warning: ${printable(warning)}\n`)
+    for (const warning of [...warnings, ...unread]) standardError.write(`Warning: ${printable(warning)}\n`)
     process.exitCode = warnings.length > 0 ? EXIT_INCOMPLETE : 0
   } catch (error) {
     const outcome = error instanceof PartialRestoreError ? '' : ' Nothing was changed.'

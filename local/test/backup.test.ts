@@ -140,7 +140,45 @@ test('a file that a game has made unreadable is named, and the rest is backed up
   it.sh('echo x >old/nestri/homes/ada/hidden; chmod 0 old/nestri/homes/ada/hidden')
   const output = it.nestri('old', 'backup b', ['setpriv', '--bounding-set=-all', '--inh-caps=-all'])
   assert.match(output, /^2 Backed up.*homes\/ada\/hidden: .*Permission denied/s)
-  assert.match(it.nestri('new', 'restore b'), /^0 /)
+  assert.match(it.nestri('new', 'restore b'), /^0 .*homes\/ada is incomplete/s)
+})
+
+test('saves that have become unreadable keep the earlier backup once, and fail the check', { skip }, () => {
+  using it = open()
+  const backUp = () => it.nestri('old', 'backup b', ['setpriv', '--bounding-set=-all', '--inh-caps=-all'])
+  it.sh('cd old/nestri/homes/ada; mkdir "saves: all"; echo x >"saves: all/one"')
+  assert.match(backUp(), /^0 /)
+  it.sh('cp b good; chmod 0 old/nestri/homes/ada/saves*')
+  assert.match(backUp(), /^2 .*homes\/ada: partly unreadable since the earlier backup, which is kept/s)
+  assert.match(backUp(), /^2 /)
+  assert.equal(it.sh('cmp kept-*-b good; ls -d kept-* | wc -l'), '1\n')
+  assert.match(it.nestri('new', 'restore b --check'), /^2 b can be restored only in part.*homes\/ada is incomplete/s)
+})
+
+test('after a restore is killed between two moves, nothing starts or is backed up until it is repeated', () => {
+  using it = open()
+  it.nestri('old', 'backup b')
+  const before = it.contents('old/nestri/homes')
+  writeFileSync(
+    join(it.path, 'kill.cjs'),
+    `const fs = require('node:fs/promises')
+    const { rename } = fs
+    fs.rename = async (from, to) => {
+      await rename(from, to)
+      if (String(from).endsWith('homes/ada')) process.kill(process.pid, 'SIGKILL')
+    }`,
+  )
+  assert.match(it.nestri('old', 'restore b --replace', ['NODE_OPTIONS=--require=./kill.cjs']), /^null /)
+  assert.equal(it.sh('ls old/nestri/homes | grep -cx ada || true; cp b good; head -c 999 b >cut'), '0\n')
+  assert.match(it.nestri('old', 'restore cut --replace'), /^1 /)
+  assert.match(it.nestri('old', 'backup b'), /^1 .*is unfinished/)
+  const env = { PATH, XDG_DATA_HOME: join(it.path, 'old') }
+  const args = ['--conditions=source', `${ROOT}local/src/main.ts`]
+  const start = spawnSync(process.execPath, args, { env, encoding: 'utf8', timeout: 30_000 })
+  assert.match(start.stdout + start.stderr, /Nothing was started: a restore into .* is unfinished/)
+  assert.match(it.nestri('old', 'restore good --replace'), /^0 /)
+  assert.equal(it.contents('old/nestri/homes'), before)
+  assert.match(it.nestri('old', 'backup b'), /^0 /)
 })
 
 test('a backup that would take the reserve is refused unwritten, unless it fits compressed', { skip }, () => {

@@ -15,12 +15,14 @@ import {
   END_OF_ARCHIVE,
   headerOptions,
   LISTING_OPTIONS,
+  partName,
   TOLERANT_TAR,
+  unreadHeader,
 } from '@nestri/homes/backup'
 import type { Counts, Filter, Sizes } from '@nestri/homes/backup'
 import { EXCLUDED, EXCLUDED_AT_ANY_DEPTH, namesOf } from './contents.ts'
 import type { Part } from './contents.ts'
-import { countListed } from './listing.ts'
+import { countListed, unescaped } from './listing.ts'
 
 const XATTRS = ['--xattrs', '--xattrs-include=user.*']
 
@@ -105,6 +107,8 @@ export async function writeArchive(
     const { status, messages, counts } = await tar.ended
     if (status !== 0 && status !== 1) throw new Error(`tar has failed: ${messages[0] ?? 'it was killed'}`)
     for (const [part, count] of counts) yield countHeader(part, count)
+    const partOf = (message: string): string => unescaped(partName(message.replace(/: .*/, ''))).toString('latin1')
+    for (const [part, ofPart] of Map.groupBy(messages, partOf)) yield unreadHeader(part, ofPart)
     yield END_OF_ARCHIVE
   }
   // The fastest level, because people may be playing.

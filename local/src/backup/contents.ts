@@ -5,6 +5,8 @@ import { readdir, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 
 export const STAGING_FOLDER = 'restoring'
+/** Exists while a restore moves the data. */
+export const UNFINISHED_FILE = 'unfinished-restore'
 export const ASIDE_PREFIX = 'before-restore-'
 /** Starts the names of both on other disks. */
 export const WORK_PREFIX = '.nestri-restore'
@@ -41,7 +43,8 @@ export function isData(name: string): boolean {
 
 /** Whether backups and restores pass over this path of the data folder. */
 export function isLeftOut(path: string): boolean {
-  return LEFT_OUT.includes(path) || !isData(basename(path)) || path === STAGING_FOLDER || path.startsWith(ASIDE_PREFIX)
+  const isOfRestore = [STAGING_FOLDER, UNFINISHED_FILE].includes(path) || path.startsWith(ASIDE_PREFIX)
+  return LEFT_OUT.includes(path) || !isData(basename(path)) || isOfRestore
 }
 
 /** The parts as tar and du read them. The dot makes both follow a part that is a link. */

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { cp, mkdir, readdir, readFile, realpath, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
+import { lossWarnings, unreadWarnings } from '@nestri/homes/backup'
 import type { Reserve } from '@nestri/homes/backup'
 import { accountsDocument, parseDocument } from '@nestri/portal'
 import { lockFile, makeFolder } from '@nestri/runtime'
@@ -34,6 +35,8 @@ export interface Restored {
   asides: string[]
   /** What had to be left out. */
   warnings: string[]
+  /** What the backup itself lacks. */
+  unread: string[]
 }
 
 const ACCOUNTS = 'library/people.json'
@@ -60,7 +63,7 @@ export async function restore(input: Readable, options: RestoreOptions): Promise
     await mkdir(staging, { mode: 0o700 })
     stack.defer(async () => await removeGameFolder(staging))
   }
-  const warnings = await unpack(input, targets, options)
+  const inventory = await unpack(input, targets, options)
   await checkStaged(targets)
   const people = await countPeople(targetOf(targets, ACCOUNTS).staging)
   // A folder that a game could write since the backup must stay distrusted.
@@ -69,7 +72,8 @@ export async function restore(input: Readable, options: RestoreOptions): Promise
   signal.throwIfAborted()
   const parts = await stagedParts(targets)
   const asides = await swap(before, parts, targets, path)
-  return { people, homes: parts.filter((part) => part.path.startsWith('homes/')).length, asides, warnings }
+  const homes = parts.filter((part) => part.path.startsWith('homes/')).length
+  return { people, homes, asides, warnings: lossWarnings(inventory), unread: unreadWarnings(inventory) }
 }
 
 /** Keeps libraries, rooms with a home, and other restores out. */

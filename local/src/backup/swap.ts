@@ -12,6 +12,7 @@ import type { Part } from './contents.ts'
 import { below, makeWritable } from './game-paths.ts'
 import { targetOf } from './targets.ts'
 import type { Targets } from './targets.ts'
+import { markFinished, markUnfinished, unfinishedRestore } from './unfinished.ts'
 
 /** A restore has failed, and so has putting the earlier data back. */
 export class PartialRestoreError extends Error {}
@@ -25,8 +26,12 @@ const run = promisify(execFile)
  */
 export async function swap(before: Part[], after: Part[], targets: Targets, path: string): Promise<string[]> {
   const env = { PATH: path }
+  const dataFolder = targets[0].folder
+  const sync = async () => await run('sync', ['--file-system', ...targets.map(({ staging }) => staging)], { env })
   // A power cut must not leave empty files in place of the saves.
-  await run('sync', ['--file-system', ...targets.map(({ staging }) => staging)], { env })
+  await sync()
+  const wasUnfinished = unfinishedRestore(dataFolder) !== undefined
+  await markUnfinished(dataFolder)
   const asides: string[] = []
   const undo: Move[] = []
   const movePart = async (part: string, fromRoot: string, toRoot: string): Promise<void> => {
@@ -40,9 +45,11 @@ export async function swap(before: Part[], after: Part[], targets: Targets, path
     for (const [target, parts] of Map.groupBy(before, (part) => targetOf(targets, part.path))) {
       const aside = await mkdtemp(`${target.asidePrefix}${new Date().toISOString().slice(0, 10)}-`)
       asides.push(aside)
-      for (const part of parts) await movePart(part.path, targets[0].folder, aside)
+      for (const part of parts) await movePart(part.path, dataFolder, aside)
     }
-    for (const part of after) await movePart(part.path, targetOf(targets, part.path).staging, targets[0].folder)
+    for (const part of after) await movePart(part.path, targetOf(targets, part.path).staging, dataFolder)
+    await sync()
+    await markFinished(dataFolder)
     return asides
   } catch (error) {
     const reason = messageOf(error).trim().split('\n').at(-1)
@@ -52,6 +59,7 @@ export async function swap(before: Part[], after: Part[], targets: Targets, path
     } catch {
       throw new PartialRestoreError(`${reason}. The earlier data is now partly in ${left()}`)
     }
+    if (!wasUnfinished) await markFinished(dataFolder)
     // One stays if a failed move has left a file in it, which may be the only copy.
     for (const aside of asides) await run('find', [aside, '-type', 'd', '-empty', '-delete'], { env })
     throw left() ? new PartialRestoreError(`${reason}. Some earlier files are in ${left()}`) : new Error(reason)

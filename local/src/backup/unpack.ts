@@ -5,8 +5,8 @@ import { constants, statSync } from 'node:fs'
 import { chmod, copyFile, lstat, realpath, utimes } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
 import type { Readable } from 'node:stream'
-import { inspectBackup, lossWarnings, PATH_MAX_BYTES } from '@nestri/homes/backup'
-import type { BackupHeader, Reserve, Sizes } from '@nestri/homes/backup'
+import { inspectBackup, PATH_MAX_BYTES } from '@nestri/homes/backup'
+import type { BackupHeader, Inventory, Reserve, Sizes } from '@nestri/homes/backup'
 import { startTar } from './archive.ts'
 import type { Program, TarOptions } from './archive.ts'
 import { below, makeWritable } from './game-paths.ts'
@@ -24,14 +24,14 @@ type UnpackOptions = Pick<TarOptions, 'path' | 'signal'> & { reserve: Reserve }
 
 /**
  * Unpacks a backup into the targets' empty staging folders. It is checked on its way to tar.
- * @returns a warning for each home that is not unpacked whole
+ * @returns what the backup has
  * @throws with the reason if it is damaged, newer, too large or no backup. The folders may then hold a part of it
  */
 export async function unpack(
   input: Readable,
   targets: Targets,
   { path, signal, reserve }: UnpackOptions,
-): Promise<string[]> {
+): Promise<Inventory> {
   const tars = await Promise.all(
     targets.map(
       async (target) =>
@@ -61,7 +61,7 @@ export async function unpack(
   }
   if (problem !== undefined) throw tarError(problem)
   for (const message of messages) await copyHardLink(message, targets, reserve)
-  return lossWarnings(sent.value)
+  return sent.value
 }
 
 function tarError(message: string): Error {

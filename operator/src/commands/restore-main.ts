@@ -41,7 +41,7 @@ await runApp({ name: 'restore', logLevel: 'warn' }, async (app) => {
       const spool = { folder: env['TMPDIR'] || '/var/tmp', reserve }
       await using input = await openInput(file === '-' ? file : resolve(workingFolder, file), spool, app.signal)
       await using archive = await Archive.check(input, app.signal)
-      for (const warning of archive.losses) say(`Warning: ${warning}`)
+      for (const warning of [...archive.losses, ...archive.unread]) say(`Warning: ${warning}`)
       const { lines, warnings } = await restore(connection, archive, options)
       standardOutput.write(`${lines.map(printable).join('\n')}\n`)
       for (const warning of warnings) say(`Warning: ${warning}`)

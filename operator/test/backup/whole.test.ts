@@ -12,11 +12,12 @@ import { buffer } from 'node:stream/consumers'
 import { test } from 'node:test'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { membersOf } from '@nestri/homes/backup'
+import { packVolume } from '../../src/commands/backup/volume-files.ts'
 import { Archive } from '../../src/commands/restore/archive.ts'
 import { contentsOf } from '../../src/commands/restore/contents.ts'
 import { planStorage } from '../../src/commands/restore/storage.ts'
 import { DAMAGED_BACKUP, PLACES, PROTON_SAVE, ROOT, Site, treeOf } from './site.ts'
-import { backUpVolumes, NEVER } from './volumes.ts'
+import { backUpVolumes, NEVER, shellIn } from './volumes.ts'
 
 /** Cuts members out of an archive, so that its structure and gzip's checksum stay valid. */
 async function removeMembers(file: string, pattern: RegExp): Promise<void> {
@@ -190,4 +191,21 @@ test('restore --check judges both kinds of backup without a cluster, and writes 
     assert.equal(result.status, status)
   }
   assert.deepEqual(readdirSync(dataHome), [])
+})
+
+test("a cluster's backup records that a volume had unreadable files", async () => {
+  using site = new Site()
+  site.put('ada/saves/one')
+  const home = join(site.homes, 'ada')
+  const asPod = process.getuid?.() === 0 ? 'setpriv --bounding-set=-all --inh-caps=-all' : ''
+  const shell = async (script: string, ...args: string[]) =>
+    await shellIn(home)(
+      `script=$1; shift; chmod 0 saves; ${asPod} sh -ec "$script" sh "$@"; chmod 700 saves`,
+      script,
+      ...args,
+    )
+  await backUpVolumes(site.homes, join(site.path, 'b'), { alter: () => packVolume(shell, 'homes/ada', () => {}) })
+  await using handle = await open(join(site.path, 'b'))
+  await using archive = await Archive.check(handle, NEVER)
+  assert.deepEqual(archive.unread, ['homes/ada is incomplete. Files and folders that the backup could not read: 1.'])
 })

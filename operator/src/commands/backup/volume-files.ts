@@ -13,6 +13,7 @@ import {
   membersOf,
   parseCount,
   TOLERANT_TAR,
+  unreadHeader,
 } from '@nestri/homes/backup'
 import type { Count } from '@nestri/homes/backup'
 import type { RemoteProgram } from '../../kube/user/pod-exec.ts'
@@ -116,9 +117,10 @@ export async function* packVolume(shell: Shell, part: string, warn: (line: strin
     if (tar.stdout.readableEnded) await succeeded(tar)
     throw error
   }
-  for (const line of await succeeded(tar)) warn(line)
+  const messages = await succeeded(tar)
+  for (const line of messages) warn(line)
   if (count === undefined) throw new Error('it has not sent the count of its files')
-  if (hasRoot || count.members > 0) yield countHeader(part, count)
+  if (hasRoot || count.members > 0) yield Buffer.concat([countHeader(part, count), unreadHeader(part, messages)])
   else warn('none of its files could be read')
 }
 

@@ -12,6 +12,7 @@ import {
   inspectBackup,
   isTooDeep,
   lossWarnings,
+  unreadWarnings,
   membersOf,
   partName,
 } from '@nestri/homes/backup'
@@ -48,6 +49,8 @@ export class Archive implements AsyncDisposable {
   cut: string[] = []
   /** A warning for each volume that cannot be restored whole. */
   losses: string[] = []
+  /** A warning for each home that had unreadable files. */
+  unread: string[] = []
   readonly #file: FileHandle
   readonly #signal: AbortSignal
   readonly #parts = new Map<string, Part>()
@@ -79,6 +82,7 @@ export class Archive implements AsyncDisposable {
     archive.isCluster = inventory.isCluster
     archive.cut = [...inventory.cut.keys()]
     archive.losses = lossWarnings(inventory)
+    archive.unread = unreadWarnings(inventory)
     for (const part of archive.cut) archive.#parts.delete(part)
     archive.digest = hash.digest('hex')
     return archive

@@ -7,7 +7,7 @@ import { addAbortSignal } from 'node:stream'
 import { formatBytes } from '@nestri/protocol/library'
 import { messageOf, printable, standardError, standardOutput } from '@nestri/runtime'
 import { EXIT_INCOMPLETE } from './file.ts'
-import { CHUNK_BYTES, inspectBackup, lossWarnings } from './inventory.ts'
+import { CHUNK_BYTES, inspectBackup, lossWarnings, unreadWarnings } from './inventory.ts'
 import type { Inventory } from './inventory.ts'
 import { shownPath } from './members.ts'
 
@@ -30,7 +30,7 @@ export async function checkBackup(file: string, options: CheckOptions): Promise<
     const inventory = await inspectBackup(addAbortSignal(signal, input))
     checkDocuments(inventory, options)
     const unread = inventory.unread.map((claim) => `${claim} is not in this backup, because it could not be read.`)
-    const warnings = [...lossWarnings(inventory), ...unread]
+    const warnings = [...lossWarnings(inventory), ...unreadWarnings(inventory), ...unread]
     const verdict = warnings.length > 0 ? 'can be restored only in part' : 'is whole'
     standardOutput.write(`${[`${file} ${verdict}.`, ...describe(inventory)].map(printable).join('\n')}\n`)
     for (const warning of warnings) standardError.write(`Warning: ${printable(warning)}\n`)

@@ -6,6 +6,10 @@ import { damaged, globalHeader, shownPath } from './members.ts'
 
 /** A comment is this, then the members, the bytes and the part, separated by spaces. */
 export const COUNT_COMMENT = 'nestri count'
+/** A comment is this, then how many files and folders tar could not read, and the part. */
+const UNREAD_COMMENT = 'nestri unread'
+/** A file that was deleted meanwhile is not missing. */
+const CANNOT_READ = /: (Warning: )?(Cannot \w+|Read error[^:]*): (?!No such file)[^:]*$/
 /** With these, tar lists `MODE UID/GID SIZE TIME NAME` for each member that it writes. */
 export const LISTING_OPTIONS: readonly string[] = ['--verbose', '--verbose', '--numeric-owner']
 
@@ -46,11 +50,28 @@ export function parseCount(comment: string): { part: string; count: Count } | un
   return { part, count: { members: Number(members), bytes: BigInt(bytes) } }
 }
 
+/** The header that records how many of tar's messages about a part say that something is missing. Empty if none does. */
+export function unreadHeader(part: string, messages: readonly string[]): Buffer {
+  const unread = messages.filter((message) => CANNOT_READ.test(message)).length
+  return unread === 0 ? Buffer.alloc(0) : globalHeader({ comment: `${UNREAD_COMMENT} ${unread} ${part}` })
+}
+
+/** Undefined for any other comment. */
+export function parseUnread(comment: string): { part: string; unread: number } | undefined {
+  const [, unread, part = ''] = new RegExp(`^${UNREAD_COMMENT} (\\d{1,15}) (.*)$`, 's').exec(comment) ?? []
+  return unread === undefined ? undefined : { part, unread: Number(unread) }
+}
+
+/** A part as messages name it. */
+export function shownPart(part: string): string {
+  return shownPath(part) || 'the data outside the homes'
+}
+
 /** @throws with the part's name if the archive has more or less of it than its source has counted */
 export function requireCounts(found: Counts, counted: Counts): void {
   const words = ({ members, bytes }: Count): string => `${members} files and folders with ${bytes} bytes`
   for (const part of new Set([...counted.keys(), ...found.keys()])) {
-    const name = shownPath(part) || 'the data outside the homes'
+    const name = shownPart(part)
     const actual = found.get(part) ?? { members: 0, bytes: 0n }
     const expected = counted.get(part)
     if (expected === undefined) throw damaged(`the count of ${name} is missing`)

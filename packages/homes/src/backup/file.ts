@@ -10,8 +10,10 @@ import type { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { crc32 } from 'node:zlib'
 import { messageOf, printable, standardError } from '@nestri/runtime'
+import { shownPart } from './counts.ts'
 import { draftOf, removeAbandonedDrafts } from './drafts.ts'
 import { CHUNK_BYTES, inspectBackup, lossWarnings } from './inventory.ts'
+import type { Inventory } from './inventory.ts'
 import { HomeFiles } from './lost-homes.ts'
 import { NoGzipError } from './members.ts'
 
@@ -38,6 +40,7 @@ export interface BackupWriter {
 interface Written {
   warnings: string[]
   files: HomeFiles
+  unreadFiles: Inventory['unreadFiles']
   /** The CRC-32 of the bytes that passed the check. */
   checksum: number
 }
@@ -66,13 +69,13 @@ export async function storeBackup(
   const draft = draftOf(file)
   const output = (await open(draft, 'wx', 0o600)).createWriteStream({ flush: true, highWaterMark: QUEUE_BYTES })
   try {
-    const { warnings, files, checksum } = await writeChecked(write, output, [dirname(file)])
-    if ((await checksumOf(draft, signal)) !== checksum)
+    const written = await writeChecked(write, output, [dirname(file)])
+    if ((await checksumOf(draft, signal)) !== written.checksum)
       throw new Error(`the disk of ${dirname(file)} returns other bytes than were written to it`)
-    const kept = await keepIfNeeded(file, files, signal)
+    const kept = await keepIfNeeded(file, written, signal)
     await rename(draft, file)
     await syncFolder(dirname(file))
-    return [...kept, ...warnings]
+    return [...kept, ...written.warnings]
   } finally {
     output.destroy()
     await rm(draft, { force: true })
@@ -94,20 +97,21 @@ async function writeChecked(write: BackupWriter['write'], output: Writable, disk
     errors.push(error)
     for (const stream of [input, toStore, toCheck]) stream.destroy()
   }
-  const check = async (): Promise<string[]> => {
+  const check = async (): Promise<Inventory> => {
     try {
-      return lossWarnings(await inspectBackup(toCheck, { visit: (member) => files.add(member) }))
+      return await inspectBackup(toCheck, { visit: (member) => files.add(member) })
     } catch (cause) {
       throw new Error(`the new backup did not pass its check: ${messageOf(cause)}`, { cause })
     }
   }
-  const [written, losses] = await Promise.all([
+  const [written, inventory] = await Promise.all([
     write(input, disks).catch(stop),
     check().catch(stop),
     pipeline(toStore, output).catch(stop),
   ])
-  if (errors.length > 0) throw errors[0]
-  return { warnings: [...(losses ?? []), ...(written?.warnings ?? [])], files, checksum }
+  if (errors.length > 0 || written === undefined || inventory === undefined) throw errors[0]
+  const { unreadFiles } = inventory
+  return { warnings: [...lossWarnings(inventory), ...written.warnings], files, unreadFiles, checksum }
 }
 
 async function checksumOf(file: string, signal: AbortSignal): Promise<number> {
@@ -122,7 +126,7 @@ async function checksumOf(file: string, signal: AbortSignal): Promise<number> {
 }
 
 /** Homes go missing when their disk is not mounted, and a nightly backup would then replace their last copy. */
-async function keepIfNeeded(file: string, files: HomeFiles, signal: AbortSignal): Promise<string[]> {
+async function keepIfNeeded(file: string, { files, unreadFiles }: Written, signal: AbortSignal): Promise<string[]> {
   // Scripts make an empty file with mktemp.
   if (!existsSync(file) || (await stat(file)).size === 0) return []
   const kept = join(dirname(file), `kept-${new Date().toISOString().replaceAll(':', '')}-${basename(file)}`)
@@ -130,8 +134,12 @@ async function keepIfNeeded(file: string, files: HomeFiles, signal: AbortSignal)
   const warnings: string[] = []
   try {
     const chunks = createReadStream(file, { highWaterMark: CHUNK_BYTES, signal })
-    await inspectBackup(chunks, { visit: (member) => earlier.add(member) })
-    for (const [state, parts] of Object.entries(earlier.lostIn(files)))
+    const before = await inspectBackup(chunks, { visit: (member) => earlier.add(member) })
+    // A file that stays unreadable must not add a kept backup every night.
+    const unreadable = [...unreadFiles].flatMap(([part, unread]) =>
+      before.parts.has(part) && unread > (before.unreadFiles.get(part) ?? 0) ? shownPart(part) : [],
+    )
+    for (const [state, parts] of Object.entries({ ...earlier.lostIn(files), 'partly unreadable': unreadable }))
       if (parts.length > 0)
         warnings.push(`${parts.join(', ')}: ${state} since the earlier backup, which is kept as ${kept}`)
   } catch (error) {

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { createGunzip } from 'node:zlib'
 import * as v from 'valibot'
-import { addMember, parseCount, partName, requireCounts } from './counts.ts'
+import { addMember, parseCount, parseUnread, partName, requireCounts, shownPart } from './counts.ts'
 import type { Counts } from './counts.ts'
 import { checkHeader } from './header.ts'
 import type { BackupHeader } from './header.ts'
@@ -37,6 +37,8 @@ export interface Inventory extends BackupHeader {
   cut: Map<string, string>
   /** The parts that have files which `isTooDeep` to restore. */
   tooDeep: Set<string>
+  /** By part: how many of its files and folders the backup could not read. */
+  unreadFiles: Map<string, number>
   /** The claims that the backup could not read. */
   unread: string[]
   /** Objects, accounts and keys, by their paths. Undefined for one that is a link, or too large. */
@@ -70,6 +72,7 @@ export async function inspectBackup(chunks: AsyncIterable<Buffer>, options: Insp
     parts: new Map(),
     cut: new Map(),
     tooDeep: new Set(),
+    unreadFiles: new Map(),
     unread: [],
     documents: new Map(),
   }
@@ -83,6 +86,8 @@ export async function inspectBackup(chunks: AsyncIterable<Buffer>, options: Insp
     onComment: (comment) => {
       const found = parseCount(comment)
       if (found !== undefined) counted.set(found.part, found.count)
+      const lacking = parseUnread(comment)
+      if (lacking !== undefined) inventory.unreadFiles.set(lacking.part, lacking.unread)
     },
   })
   try {
@@ -142,4 +147,12 @@ export function lossWarnings({ cut, tooDeep }: Inventory): string[] {
       (part) => `${shownPath(part)} has paths of ${PATH_MAX_BYTES} bytes or more, which a restore leaves out.`,
     ),
   ]
+}
+
+/** A warning for each home that had unreadable files. They leave a restore's exit status as it was in 0.2.0. */
+export function unreadWarnings({ unreadFiles }: Inventory): string[] {
+  return [...unreadFiles].map(
+    ([part, unread]) =>
+      `${shownPart(part)} is incomplete. Files and folders that the backup could not read: ${unread}.`,
+  )
 }
