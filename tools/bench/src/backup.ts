@@ -19,7 +19,9 @@ const HOMES = ['ada', 'bob']
 const MIB = 1024 ** 2
 /** What a backup imports of the release. Its other packages are today's. */
 const RELEASED = ['local', 'operator', 'packages/homes']
-const PRINT_PEAK = `data:text/javascript,process.on('exit', () => console.log(process.resourceUsage().maxRSS))`
+/** Unlike VmHWM, `maxRSS` would start at the size of the bench, from which the process is forked. */
+const PRINT_PEAK = `data:text/javascript,import { readFileSync } from 'node:fs';
+  process.on('exit', () => console.log(readFileSync('/proc/self/status', 'utf8').split('VmHWM:')[1]))`
 const VOLUMES = 'operator/test/backup/volumes.ts'
 const SMALL_HEAP = '--max-semi-space-size=1'
 /** Node's arguments before the file, with the options that each release's `nestri` gives. They run in a data home. */
@@ -40,7 +42,7 @@ const share = options.quick ? 0.05 : 1
 /** Many files cost the most for each byte, and large ones test the memory. */
 const FILLERS = {
   small: (home: string): void => {
-    for (let folder = 0; folder < 1_000 * share; folder++) {
+    for (let folder = 0; folder < 400 * share; folder++) {
       const path = join(home, `.local/share/game-${folder}`)
       mkdirSync(path, { recursive: true })
       for (let file = 0; file < 25; file++) writeFileSync(join(path, `slot-${file}.sav`), halfRandom(4_096))
@@ -48,7 +50,7 @@ const FILLERS = {
   },
   large: (home: string): void => {
     mkdirSync(home, { recursive: true })
-    for (let mib = 0; mib < 384 * share; mib++) appendFileSync(join(home, 'world'), halfRandom(MIB))
+    for (let mib = 0; mib < 200 * share; mib++) appendFileSync(join(home, 'world'), halfRandom(MIB))
   },
 }
 
@@ -60,7 +62,7 @@ function backUp(root: string, command: Command, data: string, file: string): { s
   const args = ['--conditions=source', '--import', PRINT_PEAK, ...command(root), file]
   const startMs = performance.now()
   const env = { ...baseEnv(), XDG_DATA_HOME: data }
-  const peakKiB = Number(execFileSync(process.execPath, args, { cwd: data, env, stdio: 'pipe' }))
+  const peakKiB = Number.parseInt(String(execFileSync(process.execPath, args, { cwd: data, env, stdio: 'pipe' })), 10)
   return { seconds: (performance.now() - startMs) / 1_000, peakMiB: peakKiB / 1024 }
 }
 

@@ -122,7 +122,7 @@ times a second. The browser joins only after the CPU time was measured.`,
     bench: 'backup',
     title: 'Backups',
     command: 'npm run bench:backup',
-    about: `A backup of two homes whose data is half random. The \`small\` homes have 50,000 files of 4 KiB, and the \`large\` ones 768 MiB in two files. A \`nightly\` backup also lists the file that it replaces. For a cluster, folders stand for the volumes and a local shell for their pods.`,
+    about: `A backup of two homes whose data is half random. The \`small\` homes have 20,000 files of 4 KiB, and the \`large\` ones 400 MiB in two files. A \`nightly\` backup also lists the file that it replaces. For a cluster, folders stand for the volumes and a local shell for their pods.`,
     rows: {
       time: 'From the start of the process until the file is read back and in place.',
       ratio: 'To 0.2.0, which read nothing back, in the same run.',
