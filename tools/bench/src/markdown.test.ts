@@ -90,7 +90,7 @@ test('every headline row is recorded', async () => {
   )
 })
 
-test("no recorded time, rate or memory size has a target, except the budgets of the gateway and a phone's delay", async () => {
+test("no recorded time, rate or memory size has a target, except the budgets of automatic states, the gateway and a phone's delay", async () => {
   const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
   // The times of `lines` follow from the emulated line, and not from the machine.
   const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines')
@@ -99,7 +99,7 @@ test("no recorded time, rate or memory size has a target, except the budgets of 
   assert.deepEqual(
     // The sound's delay follows from buffer lengths.
     rows.filter(({ name, target }) => target !== null && !name.startsWith('sound-behind')).map(({ name }) => name),
-    ['later-than-view', 'gateway-cpu', 'added delay'],
+    ['delay game-boy', 'delay playstation', 'later-than-view', 'gateway-cpu', 'added delay'],
   )
 })
 
