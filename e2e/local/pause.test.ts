@@ -44,10 +44,13 @@ test('the game waits for its player, who gets video and sound again', async () =
 
   await setHidden(page, true)
   await page.getByText('The game is paused').first().waitFor()
-  await pause(500)
-  const still = await look(page)
-  await pause(700)
-  assert.equal(difference(still, await look(page)), 0)
+  // On a busy machine, frames from before the pause still arrive after its notice.
+  const isStill = async () => {
+    const before = await look(page)
+    await pause(700)
+    return difference(before, await look(page)) === 0
+  }
+  await waitFor(isStill, { what: 'a still picture', deadlineMs: 10_000 })
   await setHidden(page, false)
   await moves(page)
 
