@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { writeVdf } from 'steam-binary-vdf'
-import { withMissingRoms } from '../src/library/missing-roms.ts'
+import { withMissingRoms } from '../src/library/sessions/missing-roms.ts'
 import { Collection, discs, menuEntry, plain, RETROARCH, scanned } from './support/collection.ts'
 
 const PLAYLIST = `${RETROARCH}/playlists/Game Boy.lpl`

@@ -90,7 +90,7 @@ export const parts = [
   {
     name: 'restrictions',
     what: 'many more random changes to the ROMs of restricted collections, on a cluster and on one machine',
-    tests: tests(['operator/src/collection/model.test.ts', 'local/src/library/restrictions.test.ts'], 2),
+    tests: tests(['operator/src/collection/model.test.ts', 'local/src/library/catalog/restrictions.test.ts'], 2),
   },
   {
     name: 'relays',

@@ -9,7 +9,7 @@ import type { Served } from '../presence.ts'
 import { certificateNotes } from '../terminal/link-notes.ts'
 import { nameNotes, proxyNotes } from '../terminal/reach-notes.ts'
 import type { Screen } from '../terminal/screen.ts'
-import type { Catalog } from './catalog.ts'
+import type { Catalog } from './catalog/catalog.ts'
 
 export function librarySummary({ games }: Catalog, folder: string): string {
   const found = games.filter(({ source }) => source !== undefined).length

@@ -9,9 +9,9 @@ import { dirname, join } from 'node:path'
 import type { Game } from '@nestri/portal'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import { readConfig } from '../../src/config.ts'
-import { Catalog } from '../../src/library/catalog.ts'
-import { SandboxChoices } from '../../src/library/sandbox-choices.ts'
-import { Sandboxes } from '../../src/library/sandboxes.ts'
+import { Catalog } from '../../src/library/catalog/catalog.ts'
+import { SandboxChoices } from '../../src/library/sandboxes/sandbox-choices.ts'
+import { Sandboxes } from '../../src/library/sandboxes/sandboxes.ts'
 import { readArguments } from '../../src/prepare.ts'
 
 /** By path. `HOME` stands for the home, `-> PATH` makes a link, and an empty text the file's own path. */

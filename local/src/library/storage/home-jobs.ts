@@ -8,9 +8,9 @@ import type { HomeJobs } from '@nestri/portal'
 import { NestriError } from '@nestri/protocol'
 import { homeName } from '@nestri/protocol/library'
 import * as v from 'valibot'
-import type { LaunchConfig } from '../config.ts'
-import { homePlaces, openHome } from '../home.ts'
-import { removeGameFolder } from '../sandbox/remove-folder.ts'
+import type { LaunchConfig } from '../../config.ts'
+import { homePlaces, openHome } from '../../home.ts'
+import { removeGameFolder } from '../../sandbox/remove-folder.ts'
 import { unlessMissing } from './reserved-file.ts'
 
 /** Longer than a game usually gets to save. */

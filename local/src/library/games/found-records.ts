@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path'
 import type { Approval } from '@nestri/collections'
 import { EXIT_CONFIG, ExitError, makeFolder, replaceFile } from '@nestri/runtime'
 import * as v from 'valibot'
-import { PROGRAM_KINDS } from '../discovery/programs.ts'
-import { unlessMissing } from './reserved-file.ts'
+import { PROGRAM_KINDS } from '../../discovery/programs.ts'
+import { unlessMissing } from '../storage/reserved-file.ts'
 
 const json = v.pipe(v.string(), v.trim(), v.parseJson())
 const record = v.object({

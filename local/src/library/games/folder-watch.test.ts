@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtempDisposable, rmdir } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { test } from 'node:test'
-import { Conditions } from '../conditions.ts'
+import { Conditions } from '../../conditions.ts'
 import { folderState, FolderWatch } from './folder-watch.ts'
 
 test('scans when the folder comes or goes, and otherwise only while the library is in use', async (t) => {

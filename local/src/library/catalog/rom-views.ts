@@ -8,10 +8,10 @@ import { romSeats, romShares } from '@nestri/collections'
 import type { Emulator } from '@nestri/collections'
 import type { Game } from '@nestri/portal'
 import { printable } from '@nestri/runtime'
-import { emulatorGame, gameOf } from './found-game.ts'
-import type { ListedRom } from './found-list.ts'
-import type { LocalGame } from './game-files.ts'
-import type { SandboxChoices } from './sandbox-choices.ts'
+import { emulatorGame, gameOf } from '../games/found-game.ts'
+import type { ListedRom } from '../games/found-list.ts'
+import type { LocalGame } from '../games/game-files.ts'
+import type { SandboxChoices } from '../sandboxes/sandbox-choices.ts'
 
 /** Why a ROM cannot be played, apart from its emulator. */
 export function romProblem(

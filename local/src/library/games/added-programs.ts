@@ -3,9 +3,9 @@
 
 import { chmod, stat } from 'node:fs/promises'
 import type { Program, ProgramList } from '@nestri/protocol/library'
-import { findPrograms, programKind } from '../discovery/programs.ts'
-import { realOrSame } from '../sandbox/paths.ts'
-import type { Trust } from '../sandbox/trust.ts'
+import { findPrograms, programKind } from '../../discovery/programs.ts'
+import { realOrSame } from '../../sandbox/paths.ts'
+import type { Trust } from '../../sandbox/trust.ts'
 import { typedPath } from './added-folders.ts'
 import { foundId, gameOf } from './found-game.ts'
 import type { FoundRecords, ProgramRecord } from './found-records.ts'

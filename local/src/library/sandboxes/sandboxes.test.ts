@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { Network } from '@nestri/protocol/library'
-import { gameOf } from './found-game.ts'
+import { gameOf } from '../games/found-game.ts'
 import { SandboxChoices } from './sandbox-choices.ts'
 import { Sandboxes } from './sandboxes.ts'
 

@@ -3,7 +3,7 @@
 
 import { access, constants, stat } from 'node:fs/promises'
 import { fileProblem, messageOf } from '@nestri/runtime'
-import type { Conditions } from '../conditions.ts'
+import type { Conditions } from '../../conditions.ts'
 
 /** Games need the CPU. A scan is followed by a pause of this many times its length. */
 const REST_FACTOR = 100

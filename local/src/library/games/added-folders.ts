@@ -2,9 +2,9 @@
 // Checks the folders with collections that a host adds.
 
 import { isAbsolute, resolve } from 'node:path'
-import { realOrSame } from '../sandbox/paths.ts'
-import type { Places } from '../sandbox/places.ts'
-import { objection } from '../sandbox/shares.ts'
+import { realOrSame } from '../../sandbox/paths.ts'
+import type { Places } from '../../sandbox/places.ts'
+import { objection } from '../../sandbox/shares.ts'
 import { folderState } from './folder-watch.ts'
 
 /**

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { fileOf } from '@nestri/collections'
 import type { NestriRoom } from '@nestri/protocol'
 import * as v from 'valibot'
-import type { LocalGame } from './game-files.ts'
+import type { LocalGame } from '../games/game-files.ts'
 
 const INDEX_FILE = '.config/retroarch/nestri-saves.json'
 const MAX_INDEX_BYTES = 4 * 1024 ** 2

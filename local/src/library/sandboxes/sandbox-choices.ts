@@ -8,7 +8,7 @@ import { NETWORKS } from '@nestri/protocol/library'
 import type { Network } from '@nestri/protocol/library'
 import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import * as v from 'valibot'
-import { reservedFile } from './reserved-file.ts'
+import { reservedFile } from '../storage/reserved-file.ts'
 
 const json = v.pipe(v.string(), v.trim(), v.parseJson())
 const choices = v.object({

@@ -4,11 +4,11 @@
 import { resolve } from 'node:path'
 import { sessionSpec } from '@nestri/room'
 import { printable } from '@nestri/runtime'
-import type { Places } from '../sandbox/places.ts'
-import { describeShares, gamePaths, resolveShares, sharesOf } from '../sandbox/shares.ts'
-import type { Trust } from '../sandbox/trust.ts'
-import { launchCommand } from '../terminal/summary.ts'
-import type { LocalGame } from './game-files.ts'
+import type { Places } from '../../sandbox/places.ts'
+import { describeShares, gamePaths, resolveShares, sharesOf } from '../../sandbox/shares.ts'
+import type { Trust } from '../../sandbox/trust.ts'
+import { launchCommand } from '../../terminal/summary.ts'
+import type { LocalGame } from '../games/game-files.ts'
 
 /**
  * Records the folders that a game can write. It does not wait for a Play, because the game may have run in an earlier

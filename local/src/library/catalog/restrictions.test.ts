@@ -8,8 +8,8 @@ import { basename, extname, relative } from 'node:path'
 import { test } from 'node:test'
 import { anyChange, ModelVolume } from '@nestri/collections/model-volume'
 import fc from 'fast-check'
-import { Collection, discs, plain, scanned } from '../../test/support/collection.ts'
-import { PLAYERS, SharedGames } from '../../test/support/shared-games.ts'
+import { Collection, discs, plain, scanned } from '../../../test/support/collection.ts'
+import { PLAYERS, SharedGames } from '../../../test/support/shared-games.ts'
 
 const SEED = Number(process.env['MODEL_SEED'] ?? 1)
 const RUNS = Number(process.env['MODEL_RUNS'] ?? (process.env['NESTRI_TEST_LONG'] === '1' ? 400 : 5))

@@ -4,12 +4,12 @@
 import type { Arguments } from '@nestri/cli'
 import type { SandboxView, Network } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
-import { chooseNetwork, HOST_NETWORK_WARNING } from '../sandbox/network.ts'
-import type { Places } from '../sandbox/places.ts'
-import type { SandboxSupport } from '../sandbox/probe.ts'
-import type { SandboxPolicy } from '../sandbox/sandbox.ts'
-import { describeShares, sharesOf, shareWarnings } from '../sandbox/shares.ts'
-import type { LocalGame } from './game-files.ts'
+import { chooseNetwork, HOST_NETWORK_WARNING } from '../../sandbox/network.ts'
+import type { Places } from '../../sandbox/places.ts'
+import type { SandboxSupport } from '../../sandbox/probe.ts'
+import type { SandboxPolicy } from '../../sandbox/sandbox.ts'
+import { describeShares, sharesOf, shareWarnings } from '../../sandbox/shares.ts'
+import type { LocalGame } from '../games/game-files.ts'
 import type { SandboxChoices } from './sandbox-choices.ts'
 
 export interface SandboxesOptions extends Pick<Arguments, 'network'> {

@@ -9,11 +9,11 @@ import type { NestriGame, NestriGameSpec } from '@nestri/protocol'
 import { MAX_GAMES } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
 import { fileProblem, messageOf } from '@nestri/runtime'
-import { ROOT } from '../config.ts'
-import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readGames } from '../room-file/room-file.ts'
-import { readText } from '../room-file/room-text.ts'
-import { LIBRARY_DEPTH, MANIFEST } from '../sandbox/trust.ts'
-import type { Trust } from '../sandbox/trust.ts'
+import { ROOT } from '../../config.ts'
+import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readGames } from '../../room-file/room-file.ts'
+import { readText } from '../../room-file/room-text.ts'
+import { LIBRARY_DEPTH, MANIFEST } from '../../sandbox/trust.ts'
+import type { Trust } from '../../sandbox/trust.ts'
 
 /** Browsers save covers with these extensions too. Their content decides, and the host is told if it does not fit. */
 const OTHER_IMAGE = /\.(jfif|avif|gif|svg|heic|bmp)$/i

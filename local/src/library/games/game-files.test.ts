@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { sessionSpec } from '@nestri/room'
-import { Trust } from '../sandbox/trust.ts'
+import { Trust } from '../../sandbox/trust.ts'
 import { GameFiles, type Reading } from './game-files.ts'
 
 const game = (name: string, more = '', title = 'Café'): string =>

@@ -4,7 +4,7 @@ import { mkdtempDisposableSync, readFileSync, statSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { ROOT } from '../config.ts'
+import { ROOT } from '../../config.ts'
 import { CoverChecks } from './cover-checks.ts'
 
 test('judges a cover by its content and size, and again after each change', async () => {

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempDisposableSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { test } from 'node:test'
-import { readDataPlaces } from '../sandbox/data-places.ts'
+import { readDataPlaces } from '../../sandbox/data-places.ts'
 import { localHomeJobs } from './home-jobs.ts'
 
 test('the files of a deleted, linked home stay hidden from games while they exist', async () => {
