@@ -11,9 +11,9 @@ import { sessionEnv } from '@nestri/homes'
 import { pause, spawnChild, waitFor } from '@nestri/runtime'
 import fc from 'fast-check'
 import { Checkpoints } from '../src/runner/game/checkpoints.ts'
-import { installGamepadLibrary } from '../src/system/gamepad-library.ts'
 import { prepareLaunch } from '../src/runner/launcher/launcher.ts'
-import { RetroArchConfig } from '../src/runner/launcher/retroarch-config.ts'
+import { RetroArchConfig } from '../src/runner/launcher/retroarch/config-file.ts'
+import { installGamepadLibrary } from '../src/system/gamepad-library.ts'
 
 const SOON = { deadlineMs: 30_000, everyMs: 20 }
 const SAVED = 0x42

@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { copyHome, runHomeJob, sessionEnv, volumePlaces } from '@nestri/homes'
-import { RetroArchConfig } from '../src/runner/launcher/retroarch-config.ts'
-import { separateSaves } from '../src/runner/launcher/retroarch-saves.ts'
-import { dropStaleStates } from '../src/runner/launcher/retroarch-states.ts'
+import { RetroArchConfig } from '../src/runner/launcher/retroarch/config-file.ts'
+import { separateSaves } from '../src/runner/launcher/retroarch/saves.ts'
+import { dropStaleStates } from '../src/runner/launcher/retroarch/states.ts'
 
 const { signal } = new AbortController()
 

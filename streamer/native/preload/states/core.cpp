@@ -16,7 +16,7 @@ constexpr time_t kCaptureWaitSeconds = 2;
 constexpr int kLoadingFrames = 600;
 
 /// RetroArch's container is a signature and blocks, each with a name and a length. It skips the block NSTR, by which
-/// the runner tells a checkpoint from the state of a clean exit (retroarch-states.ts).
+/// the runner tells a checkpoint from the state of a clean exit (retroarch/states.ts).
 constexpr char kStateHead[] = "RASTATE\1NSTR\0\0\0\0MEM ";
 constexpr char kStateEnd[] = "END \0\0\0\0";
 constexpr size_t kHeadBytes = sizeof kStateHead - 1;

@@ -4,7 +4,8 @@ import { globSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { prepareFlatpakRetroArch, withFlatpakGamepads } from './flatpak.ts'
+import { withFlatpakGamepads } from './flatpak.ts'
+import { prepareFlatpakRetroArch } from './retroarch/flatpak.ts'
 
 test('the options go before the app of a flatpak run, and into no other command', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'nestri-flatpak-'))

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Passes the room's gamepads into a Flatpak. `flatpak run` drops LD_PRELOAD, and its sandbox lacks the room's folder.
 
-import { basename, join } from 'node:path'
-import { addProfile } from './retroarch.ts'
-import { RetroArchConfig } from './retroarch-config.ts'
+import { basename } from 'node:path'
 import { sharedFolders } from './shared-folders.ts'
 
-const RETROARCH = 'org.libretro.RetroArch'
 const PRELOAD_OPTION = '--env=LD_PRELOAD='
 
 /**
@@ -35,26 +32,8 @@ export function withFlatpakGamepads(
   ]
 }
 
-/**
- * Adds the gamepad's profile if the command runs RetroArch's Flatpak. Its settings stay as they are.
- * @throws {Error} if the folder of its profiles cannot be written
- */
-export function prepareFlatpakRetroArch(command: readonly string[], home: string): void {
-  const config = flatpakRetroArchConfig(command, home)
-  if (config === undefined) return
-  // A folder in /app is read-only, and has the profiles that the Flatpak ships.
-  if (!config.get('joypad_autoconfig_dir')?.startsWith('/app/')) addProfile(config)
-}
-
-/** The settings of RetroArch's Flatpak, if the command runs it. Throws as `RetroArchConfig` does. */
-export function flatpakRetroArchConfig(command: readonly string[], home: string): RetroArchConfig | undefined {
-  const app = appIndex(command)
-  if (app === undefined || !command[app]?.split('/').includes(RETROARCH)) return undefined
-  return new RetroArchConfig({ HOME: home, XDG_CONFIG_HOME: join(home, '.var/app', RETROARCH, 'config') })
-}
-
 /** Flatpak takes the first word without a dash for its subcommand, and the next one for the app. */
-function appIndex(command: readonly string[]): number | undefined {
+export function appIndex(command: readonly string[]): number | undefined {
   const words = [...command.entries()].filter(([, word]) => !word.startsWith('-'))
   const start = words.findIndex(([, word], at) => basename(word) === 'flatpak' && words[at + 1]?.[1] === 'run')
   return start < 0 ? undefined : words[start + 2]?.[0]

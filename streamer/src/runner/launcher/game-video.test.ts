@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { fitGameVideo } from './game-video.ts'
-import { RetroArchConfig } from './retroarch-config.ts'
-import { hasOwnLook } from './retroarch-video.ts'
+import { RetroArchConfig } from './retroarch/config-file.ts'
+import { hasOwnLook } from './retroarch/video.ts'
 
 const ON_CPU = { SDL_FRAMEBUFFER_ACCELERATION: '0' }
 const STRETCHED = { VIDEO_ASPECT_RATIO: '4:3' }

@@ -8,7 +8,7 @@ import { allowedSize } from '../../stream/video-layout.ts'
 import type { RunnerConfig } from '../config.ts'
 import { gameEnv } from '../environments.ts'
 import { fitDoom, restoreDoom } from './doom-video.ts'
-import { fitRetroArch, hasOwnLook, restoreRetroArch } from './retroarch-video.ts'
+import { fitRetroArch, hasOwnLook, restoreRetroArch } from './retroarch/video.ts'
 
 type Variables = Readonly<Record<string, string>>
 

@@ -4,7 +4,7 @@
 
 import { basename, dirname, join } from 'node:path'
 import * as v from 'valibot'
-import { RetroArchConfig } from './retroarch-config.ts'
+import { RetroArchConfig } from './config-file.ts'
 
 const biosFiles = v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.string()))
 

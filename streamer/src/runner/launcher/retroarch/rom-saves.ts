@@ -4,9 +4,9 @@
 import { lutimesSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ROM_FILE_SUFFIX } from '@nestri/homes'
-import type { RetroArchConfig } from './retroarch-config.ts'
-import { filesBelow } from './retroarch-roms.ts'
-import type { Rom } from './retroarch-roms.ts'
+import type { RetroArchConfig } from './config-file.ts'
+import { filesBelow } from './roms.ts'
+import type { Rom } from './roms.ts'
 
 /** A game can leave any number of sparse files of any size. */
 export const MAX_COPY_BYTES: { file: number; start: number } = { file: 256 * 1024 ** 2, start: 2 * 1024 ** 3 }

@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto'
 import { realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import type { Rom } from './retroarch-roms.ts'
 import { attempt, headOf, tracksOf } from './rom-identity.ts'
+import type { Rom } from './roms.ts'
 import { zippedHead } from './zipped-rom.ts'
 
 /** The largest cartridge of the Nintendo 64. Reading more would delay Play, so larger files count by their times. */

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
-import { linkBios } from './retroarch-bios.ts'
-import { adoptDiscSave } from './retroarch-discs.ts'
+import { linkBios } from './bios.ts'
+import { adoptDiscSave } from './discs.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'nestri-collection-'))
 after(() => rmSync(root, { recursive: true }))

@@ -5,9 +5,9 @@
 import { createHash } from 'node:crypto'
 import { realpathSync } from 'node:fs'
 import { basename, dirname, extname, parse, resolve } from 'node:path'
-import { UntrustedFolder } from '../home/untrusted-folder.ts'
-import { romAt } from './retroarch-roms.ts'
-import type { Rom } from './retroarch-roms.ts'
+import { UntrustedFolder } from '../../home/untrusted-folder.ts'
+import { romAt } from './roms.ts'
+import type { Rom } from './roms.ts'
 import { zippedHead } from './zipped-rom.ts'
 import type { Head } from './zipped-rom.ts'
 

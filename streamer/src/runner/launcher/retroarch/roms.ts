@@ -4,8 +4,8 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { splitRomPath } from '@nestri/homes'
-import { UntrustedFolder } from '../home/untrusted-folder.ts'
-import type { RetroArchConfig } from './retroarch-config.ts'
+import { UntrustedFolder } from '../../home/untrusted-folder.ts'
+import type { RetroArchConfig } from './config-file.ts'
 
 /** Bounds the time that a start spends in a huge or hostile tree. */
 const MAX_ENTRIES = 100_000

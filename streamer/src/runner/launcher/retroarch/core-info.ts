@@ -3,8 +3,8 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { settingIn } from './retroarch-config.ts'
-import type { RetroArchConfig } from './retroarch-config.ts'
+import { settingIn } from './config-file.ts'
+import type { RetroArchConfig } from './config-file.ts'
 
 const INFO_FOLDERS = ['/usr/share/libretro/info', '/usr/local/share/libretro/info']
 

@@ -4,10 +4,10 @@
 import { basename, join } from 'node:path'
 import { MAX_GAMEPADS } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
-import { TemporarySettings } from '../home/temporary-settings.ts'
-import type { GameDefaults } from '../home/temporary-settings.ts'
+import { TemporarySettings } from '../../home/temporary-settings.ts'
+import type { GameDefaults } from '../../home/temporary-settings.ts'
+import { RetroArchConfig } from './config-file.ts'
 import { flatpakRetroArchConfig } from './flatpak.ts'
-import { RetroArchConfig } from './retroarch-config.ts'
 
 const UNBOUND = 'nul'
 /**

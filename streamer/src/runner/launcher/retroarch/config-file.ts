@@ -2,7 +2,7 @@
 // Finds, reads and changes retroarch.cfg in the game's home.
 
 import { join } from 'node:path'
-import { UntrustedFolder } from '../home/untrusted-folder.ts'
+import { UntrustedFolder } from '../../home/untrusted-folder.ts'
 
 /** What RetroArch itself starts a new configuration from. It names the folders of cores and assets. */
 export const SKELETON = '/etc/retroarch.cfg'

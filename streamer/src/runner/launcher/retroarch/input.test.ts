@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
-import { RetroArchConfig } from './retroarch-config.ts'
-import { fitRetroArchInput } from './retroarch-input.ts'
+import { RetroArchConfig } from './config-file.ts'
+import { fitRetroArchInput } from './input.ts'
 
-const RELEASED_HOME = '../../../../e2e/released/eb24aa4/library/data/nestri/homes/ada'
+const RELEASED_HOME = '../../../../../e2e/released/eb24aa4/library/data/nestri/homes/ada'
 const RELEASED = readFileSync(join(import.meta.dirname, RELEASED_HOME, '.config/retroarch/retroarch.cfg'), 'utf8')
 
 function openHome(t: TestContext, own = {}, folder = '.config') {

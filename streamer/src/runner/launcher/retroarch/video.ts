@@ -5,12 +5,12 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { streamerEnv } from '@nestri/protocol'
-import { TemporarySettings } from '../home/temporary-settings.ts'
-import type { GameDefaults } from '../home/temporary-settings.ts'
-import { UntrustedFolder } from '../home/untrusted-folder.ts'
-import { RetroArchConfig, settingIn, SKELETON } from './retroarch-config.ts'
-import { systemCoreInfo } from './retroarch-core-info.ts'
-import { filesBelow, readCommand } from './retroarch-roms.ts'
+import { TemporarySettings } from '../../home/temporary-settings.ts'
+import type { GameDefaults } from '../../home/temporary-settings.ts'
+import { UntrustedFolder } from '../../home/untrusted-folder.ts'
+import { RetroArchConfig, settingIn, SKELETON } from './config-file.ts'
+import { systemCoreInfo } from './core-info.ts'
+import { filesBelow, readCommand } from './roms.ts'
 
 type Variables = Readonly<Record<string, string>>
 

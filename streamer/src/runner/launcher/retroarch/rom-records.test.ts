@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
 import { sessionEnv } from '@nestri/homes'
-import { romAt } from './retroarch-roms.ts'
-import { separateSaves } from './retroarch-saves.ts'
+import { romAt } from './roms.ts'
+import { separateSaves } from './saves.ts'
 
 let root: string
 let starts: number

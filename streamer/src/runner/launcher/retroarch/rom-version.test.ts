@@ -5,8 +5,8 @@ import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { romAt } from './retroarch-roms.ts'
 import { MAX_READ_BYTES, romVersion } from './rom-version.ts'
+import { romAt } from './roms.ts'
 
 const CARTRIDGE = 'truncate -s 17M a.gba'
 const DISC = `truncate -s ${MAX_READ_BYTES + 1} a.bin; touch -d yesterday a.bin; echo 'FILE "a.bin" BINARY' >a.cue`

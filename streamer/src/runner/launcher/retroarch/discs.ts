@@ -4,9 +4,9 @@
 
 import { lstatSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { UntrustedFolder } from '../home/untrusted-folder.ts'
-import { RetroArchConfig } from './retroarch-config.ts'
-import { filesBelow, readCommand, romAt } from './retroarch-roms.ts'
+import { UntrustedFolder } from '../../home/untrusted-folder.ts'
+import { RetroArchConfig } from './config-file.ts'
+import { filesBelow, readCommand, romAt } from './roms.ts'
 
 const MAX_LIST_BYTES = 64 * 1024
 

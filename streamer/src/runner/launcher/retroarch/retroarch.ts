@@ -4,10 +4,10 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { UntrustedFolder } from '../home/untrusted-folder.ts'
-import { RetroArchConfig, SKELETON, withSettings } from './retroarch-config.ts'
-import type { Settings } from './retroarch-config.ts'
-import { readCommand } from './retroarch-roms.ts'
+import { UntrustedFolder } from '../../home/untrusted-folder.ts'
+import { RetroArchConfig, SKELETON, withSettings } from './config-file.ts'
+import type { Settings } from './config-file.ts'
+import { readCommand } from './roms.ts'
 
 const GAMEPAD_NAME = 'Microsoft X-Box 360 pad'
 

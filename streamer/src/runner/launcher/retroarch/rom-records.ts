@@ -5,10 +5,10 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as v from 'valibot'
-import { romAt } from './retroarch-roms.ts'
-import type { Rom } from './retroarch-roms.ts'
 import type { Recorded, RomIdentity } from './rom-identity.ts'
 import type { RomSaves, Slot } from './rom-saves.ts'
+import { romAt } from './roms.ts'
+import type { Rom } from './roms.ts'
 
 export interface RomRecord extends Recorded {
   /** Of its saves. */
