@@ -9,7 +9,7 @@ import { MANAGED_BY } from '../api/labels.ts'
 import { nodeSelectorOf, podAccount, podMetadata } from '../api/pod-parts.ts'
 import type { Room } from '../api/room.ts'
 import type { Applied } from '../kube/contract.ts'
-import { podUser } from '../room/children/pod.ts'
+import { podUser } from '../room/children/shared-spec.ts'
 import type { RoomConfig } from '../room/state/config.ts'
 import { MOUNT_PATH } from './game-spec.ts'
 

@@ -17,7 +17,7 @@ import type { Applied, KubeClient } from '../../kube/contract.ts'
 import { isAlreadyExists } from '../../kube/errors.ts'
 import { resources } from '../../kube/objects.ts'
 import type { ObjectKey, Pod, Secret } from '../../kube/objects.ts'
-import { ownerOf } from './pod.ts'
+import { ownerOf } from './references.ts'
 import { foreign, inParallel, isManaged } from './writes.ts'
 
 const DAY_SECONDS = 24 * 3600

@@ -12,7 +12,7 @@ import type { Pod } from '../../kube/objects.ts'
 import type { RoomConfig } from '../state/config.ts'
 import { networkOf } from '../state/confinement.ts'
 import { maskedCidr } from './cidr.ts'
-import { ownerOf } from './pod.ts'
+import { ownerOf } from './references.ts'
 
 interface RoomNetwork {
   room: Room

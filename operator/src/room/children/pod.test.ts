@@ -12,8 +12,10 @@ import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import { chooseGpu, claimTemplate } from '../state/gpu.ts'
 import type { ClusterGpus } from '../state/gpu.ts'
-import { ownerOf, renderPod, specDigest, templateOf } from './pod.ts'
+import { specDigest } from './digests.ts'
+import { renderPod } from './pod.ts'
 import type { RunnerPod } from './pod.ts'
+import { ownerOf, templateOf } from './references.ts'
 
 const CLUSTER: ClusterGpus = {
   resources: new Set(['nvidia.com/gpu', 'nvidia.com/gpu.shared', 'amd.com/gpu', 'gpu.intel.com/i915']),

@@ -2,7 +2,6 @@
 // Renders the runner pod of a room. It passes Pod Security `restricted`; the one exception, for launchers that build a
 // sandbox of their own, is the administrator's to allow. Pure.
 
-import { createHash } from 'node:crypto'
 import { sessionEnv } from '@nestri/homes'
 import { NESTRI_ROOM_DEFAULT_SPEC, toStreamerEnv } from '@nestri/protocol'
 import { savesLimits } from '@nestri/protocol/library'
@@ -13,17 +12,19 @@ import { limitsOf, nodeSelectorOf, podAccount, podMetadata } from '../../api/pod
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import type { Applied } from '../../kube/contract.ts'
-import type { Pod } from '../../kube/objects.ts'
 import { quantityValue } from '../../kube/quantity.ts'
 import type { RoomConfig } from '../state/config.ts'
 import { FOLDERS_ANNOTATION, foldersDigest } from '../state/confinement.ts'
-import { claimDigest, resourceOf } from '../state/gpu.ts'
-import type { ClaimedGpu, GpuChoice } from '../state/gpu.ts'
+import { resourceOf } from '../state/gpu.ts'
+import type { GpuChoice } from '../state/gpu.ts'
 import { hasLauncher, usesSandbox } from '../state/launchers.ts'
 import { affinityOf } from './affinity.ts'
 import type { HomeNodes } from './affinity.ts'
+import { settingsDigest, specDigest } from './digests.ts'
 import { gameVariables } from './game-env.ts'
 import { gamesVolume, literal } from './games-volume.ts'
+import { imageOf, ownerOf, savesClaim, templateOf } from './references.ts'
+import { podUser, tolerations, USER } from './shared-spec.ts'
 
 /** What a runner pod is made of. */
 export interface RunnerPod {
@@ -48,7 +49,6 @@ export interface RunnerPod {
   config: RoomConfig
 }
 
-const USER = 1000
 const RUN_DIR = `/run/user/${USER}`
 const TOKEN_DIR = '/run/nestri'
 /** Of the pod's grace period, what everything but the game needs to end. */
@@ -59,25 +59,6 @@ const SHM_SIZE = '1Gi'
 const LAUNCHER_SHM_SIZE = '2Gi'
 /** Keeps a game from filling its node's disk, and is large enough for installers that unpack there. */
 const TMP_SIZE = '10Gi'
-
-/** Image of the runner; undefined where neither the room nor the operator names one. */
-export function imageOf({ spec }: Room, config: RoomConfig): string | undefined {
-  const image = spec.runner.image || config.runnerImages[spec.flavor]
-  return image === '' ? undefined : image
-}
-
-/** Reference by which the garbage collector knows that an object belongs to the room. */
-export function ownerOf({ apiVersion, kind, metadata }: Room): object {
-  return { apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true, blockOwnerDeletion: true }
-}
-
-/** Name of the claim with the game's home folder; undefined = it is not kept. */
-export function savesClaim({ spec, metadata }: Room): string | undefined {
-  const { saves, home } = spec.storage
-  if (home !== undefined) return `${home.name}-home`
-  if (!saves.enabled) return undefined
-  return saves.existingClaim === '' ? childNames.saves(metadata.name) : saves.existingClaim
-}
 
 /** The pod, for a create: a runner's pod never changes. */
 export function renderPod(pod: RunnerPod): Applied {
@@ -126,11 +107,6 @@ export function renderPod(pod: RunnerPod): Applied {
   } as Applied
 }
 
-/** ResourceClaimTemplate of the pod. */
-export function templateOf({ metadata }: Room, gpu: ClaimedGpu): string {
-  return gpu.template === '' ? childNames.gpuTemplate(metadata.name, claimDigest(gpu)) : gpu.template
-}
-
 function podLabels({ room: { metadata, spec }, gpu }: RunnerPod): Record<string, string> {
   return {
     ...roomLabels(metadata.name),
@@ -162,31 +138,6 @@ function podAnnotations({ room, epoch, relayURL, access, gpu, config }: RunnerPo
           [ANNOTATIONS.gpuResource]: resourceOf(gpu),
           ...(gpu.count > 1 && { [ANNOTATIONS.gpuCount]: String(gpu.count) }),
         }),
-  }
-}
-
-/**
- * Nodes with GPUs are often tainted, so that nothing else runs there: with the resource's name, and with that of the whole
- * GPU also where shares, slices or claims are handed out.
- */
-export function tolerations(
-  pod: Pick<RunnerPod, 'room' | 'gpu' | 'config' | 'homeNodes'>,
-): Room['spec']['scheduling']['tolerations'] {
-  const { room, gpu, config, homeNodes } = pod
-  const keys = new Set([
-    ...(gpu.kind === 'extendedResource' ? [gpu.resource] : []),
-    ...(gpu.kind === 'none' ? (homeNodes?.taints ?? []) : config.gpu[gpu.vendor].resources),
-  ])
-  const ours = [...keys].map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' }) as const)
-  return [...room.spec.scheduling.tolerations, ...ours]
-}
-
-/** The user of every pod that writes to a home. */
-export function podUser({ platformIds }: RoomConfig): object {
-  return {
-    runAsNonRoot: true,
-    ...(platformIds ? {} : { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
-    fsGroupChangePolicy: 'OnRootMismatch',
   }
 }
 
@@ -325,71 +276,4 @@ function volumes({ room, token }: RunnerPod): object[] {
           },
         ]),
   ]
-}
-
-/** Digest of the part of the spec that a runner cannot be without. */
-export function specDigest({ spec }: Room): string {
-  const { flavor, capture, runner, display, video, audio, pipeline, gpu, scheduling, resources, input, storage } = spec
-  // Bitrates are the relay's to steer, and a volume grows under the runner.
-  const { h264Profile: _profile, adaptiveResolution: _adaptive, secondRendition: _second, ...released } = video
-  const fixedVideo = { ...released, bitrateKbps: 0, maxBitrateKbps: 0, minBitrateKbps: 0 }
-  const saves = { ...storage.saves, size: '', retain: true }
-  // Fields that were added after the first release count only if they are set, so that an upgrade restarts no runner.
-  const defaults = NESTRI_ROOM_DEFAULT_SPEC
-  const { uinput, keyboardLayout, clipboard, gamepads } = input
-  const parts = {
-    flavor,
-    capture,
-    runner: unlessDefault(runner, defaults.runner, [
-      'workingDirectory',
-      'onExit',
-      'allowSandbox',
-      'acceptSteamLicense',
-    ]),
-    display: unlessDefault(display, defaults.display, ['refreshRateHz', 'followPlayer']),
-    fixedVideo,
-    audio: unlessDefault(audio, defaults.audio, ['microphone', 'frameMs']),
-    pipeline,
-    gpu,
-    scheduling,
-    resources,
-    // The order of keys is part of the digest.
-    input: unlessDefault({ uinput, keyboardLayout, clipboard, gamepads }, defaults.input, [
-      'keyboardLayout',
-      'clipboard',
-      'gamepads',
-    ]),
-    saves,
-    ...(storage.home !== undefined && { home: storage.home.name }),
-    ...(spec.sandbox?.enforce === true && { folders: storage.folders }),
-    ...(spec.pod !== undefined && { pod: spec.pod }),
-    ...(input.gamepadMapping !== undefined && { gamepadMapping: input.gamepadMapping }),
-  }
-  return createHash('sha256')
-    .update(JSON.stringify({ ...parts, library: storage.library }))
-    .digest('hex')
-    .slice(0, 16)
-}
-
-/** Digest of what a runner also gets at its start, but a pod that waits in a queue is not replaced for. */
-function settingsDigest({ spec: { video, session, disruption } }: Room): string {
-  const { bitrateKbps, maxBitrateKbps, minBitrateKbps, h264Profile, adaptiveResolution } = video
-  const ofVideo = [bitrateKbps, maxBitrateKbps, minBitrateKbps, h264Profile, adaptiveResolution]
-  // Counts only if it is set, so that pods of earlier releases keep their digest.
-  if (!video.secondRendition) ofVideo.push(false)
-  const settings: unknown[] = [ofVideo, session.terminationGracePeriodSeconds, disruption.evictionSafe]
-  if (session.pauseWithoutPlayers) settings.push('pauses')
-  return createHash('sha256').update(settings.join()).digest('hex').slice(0, 8)
-}
-
-/** Whether the room's spec has changed in anything that this pod was made with. */
-export function hasPendingChange({ metadata: { annotations = {} } }: Pod, room: Room): boolean {
-  const differs = (name: string, digest: string): boolean => (annotations[name] ?? digest) !== digest
-  return differs(ANNOTATIONS.spec, specDigest(room)) || differs(ANNOTATIONS.settings, settingsDigest(room))
-}
-
-/** `values` without those of `keys` that have their default. */
-function unlessDefault<T extends object>(values: T, defaults: T, keys: readonly (keyof T)[]): Partial<T> {
-  const isLeftOut = (key: keyof T): boolean => keys.includes(key) && values[key] === defaults[key]
-  return Object.fromEntries(Object.entries(values).filter(([key]) => !isLeftOut(key as keyof T))) as Partial<T>
 }

@@ -14,7 +14,7 @@ import type { ObjectKey, PersistentVolumeClaim } from '../../kube/objects.ts'
 import type { RoomConfig } from '../state/config.ts'
 import type { RoomInformers } from '../state/informers.ts'
 import { otherOwners } from './claim-owners.ts'
-import { ownerOf, savesClaim } from './pod.ts'
+import { ownerOf, savesClaim } from './references.ts'
 import { foreign, isManaged, refusalOf } from './writes.ts'
 
 export interface SavesOptions {

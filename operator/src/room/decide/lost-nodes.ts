@@ -5,7 +5,7 @@
 import { timeMs, timestamp } from '../../api/conditions.ts'
 import type { RoomStatus } from '../../api/room.ts'
 import type { Pod } from '../../kube/objects.ts'
-import { savesClaim } from '../children/pod.ts'
+import { savesClaim } from '../children/references.ts'
 import { runnerContainer, scheduledAtMs } from '../state/observed.ts'
 import type { Observed } from '../state/observed.ts'
 

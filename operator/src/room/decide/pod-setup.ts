@@ -2,7 +2,7 @@
 // What keeps the kubelet from setting up a runner's pod: its volumes, its network or its container. Pure.
 
 import type { Pod } from '../../kube/objects.ts'
-import { savesClaim } from '../children/pod.ts'
+import { savesClaim } from '../children/references.ts'
 import type { Observed } from '../state/observed.ts'
 import { startProblem } from './runner-end.ts'
 import type { StartProblem } from './runner-end.ts'

@@ -9,7 +9,7 @@ import { childNames } from '../../api/room.ts'
 import type { Room, RoomStatus } from '../../api/room.ts'
 import { isOwnedBy } from '../../kube/objects.ts'
 import type { Pod } from '../../kube/objects.ts'
-import { specDigest } from '../children/pod.ts'
+import { specDigest } from '../children/digests.ts'
 import type { Gpu } from '../state/gpu.ts'
 import {
   epochOf,

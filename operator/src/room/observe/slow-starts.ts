@@ -8,7 +8,7 @@ import type { KubeClient } from '../../kube/contract.ts'
 import { resources } from '../../kube/objects.ts'
 import type { PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
 import { hasReachedImage, newestWarning, podEvents } from '../../kube/pod-events.ts'
-import { savesClaim } from '../children/pod.ts'
+import { savesClaim } from '../children/references.ts'
 import { scheduledAtMs, unscheduledMessage } from '../state/observed.ts'
 import type { SlowStart } from '../state/observed.ts'
 

@@ -8,7 +8,7 @@ import { LIBRARY_LABEL } from '../../../src/api/game.ts'
 import type { Room } from '../../../src/api/room.ts'
 import { statusOf } from '../../../src/portal/room-status.ts'
 import { RoomIndex } from '../../../src/relay-pods/room-index.ts'
-import { specDigest } from '../../../src/room/children/pod.ts'
+import { specDigest } from '../../../src/room/children/digests.ts'
 import { decide, reasons, stored } from '../../support/decisions.ts'
 import { aPod, aRoom, aRoomInfo, aStatus, merged, running, terminated } from '../../support/room-fixtures.ts'
 

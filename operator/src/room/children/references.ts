@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// How a room and the objects around it refer to each other: its image, volume claim, GPU template and owner reference.
+// Pure.
+
+import { childNames } from '../../api/room.ts'
+import type { Room } from '../../api/room.ts'
+import type { RoomConfig } from '../state/config.ts'
+import { claimDigest } from '../state/gpu.ts'
+import type { ClaimedGpu } from '../state/gpu.ts'
+
+/** Image of the runner; undefined where neither the room nor the operator names one. */
+export function imageOf({ spec }: Room, config: RoomConfig): string | undefined {
+  const image = spec.runner.image || config.runnerImages[spec.flavor]
+  return image === '' ? undefined : image
+}
+
+/** Reference by which the garbage collector knows that an object belongs to the room. */
+export function ownerOf({ apiVersion, kind, metadata }: Room): object {
+  return { apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true, blockOwnerDeletion: true }
+}
+
+/** Name of the claim with the game's home folder; undefined = it is not kept. */
+export function savesClaim({ spec, metadata }: Room): string | undefined {
+  const { saves, home } = spec.storage
+  if (home !== undefined) return `${home.name}-home`
+  if (!saves.enabled) return undefined
+  return saves.existingClaim === '' ? childNames.saves(metadata.name) : saves.existingClaim
+}
+
+/** ResourceClaimTemplate of the pod. */
+export function templateOf({ metadata }: Room, gpu: ClaimedGpu): string {
+  return gpu.template === '' ? childNames.gpuTemplate(metadata.name, claimDigest(gpu)) : gpu.template
+}
