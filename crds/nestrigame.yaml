@@ -356,7 +356,7 @@ spec:
                             - h265
                             - av1
                             - vp8
-                          description: Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder.
+                          description: Video codec. Most browsers decode h264; h265 needs nestri view or a browser with a hardware decoder.
                         encoder:
                           type: object
                           default: {}

@@ -51,7 +51,8 @@ ${Object.values(resources).map(resourceSection).join('\n\n')}
 
 ## Runner
 
-Names without \`NESTRI_\` come from the projects that this one follows. Their other names work, too: \`LOKUST_STREAM_WIDTH\`
+Most names without \`NESTRI_\` come from the projects that this one follows. Ours lack the prefix if older runner images,
+which refuse unknown \`NESTRI_\` names, must ignore them. These names of those projects work, too: \`LOKUST_STREAM_WIDTH\`
 and \`LOKUST_STREAM_HEIGHT\` if \`RESOLUTION\` is not set, and \`x264\`, \`nvenc\` and \`vaapi\` in \`LOKUST_ENCODER\`.
 ${IGNORED_STREAMER_NAMES.map((name) => `\`${name}\``).join(', ')} are accepted and have no effect.
 

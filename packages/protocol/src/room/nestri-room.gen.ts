@@ -477,7 +477,7 @@ export interface RoomAudioInput {
 
 /** How the picture is encoded. */
 export interface RoomVideoInput {
-  /** Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder. Default: "h264". */
+  /** Video codec. Most browsers decode h264; h265 needs nestri view or a browser with a hardware decoder. Default: "h264". */
   codec?: 'h264' | 'h265' | 'av1' | 'vp8'
   /** Which encoder is used. */
   encoder?: RoomVideoEncoderInput
@@ -857,7 +857,7 @@ export interface RoomAudio {
 
 /** How the picture is encoded. */
 export interface RoomVideo {
-  /** Video codec. Every browser decodes h264; h265 needs nestri view or a browser with a hardware decoder. Default: "h264". */
+  /** Video codec. Most browsers decode h264; h265 needs nestri view or a browser with a hardware decoder. Default: "h264". */
   codec: 'h264' | 'h265' | 'av1' | 'vp8'
   /** Which encoder is used. */
   encoder: RoomVideoEncoder

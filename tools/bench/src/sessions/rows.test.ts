@@ -19,3 +19,8 @@ test("replaces a page's figures by ours, and keeps its text", () => {
   assert.deepEqual(page.split('\n').slice(4), ['| Doom, as `npm start` runs it | 0.35 | 200 | 35 | 3.0 |', '', 'B', ''])
   assert.equal(withCpuFigures('- 140 % of one core for Doom', rows), '- 35 % of one core for Doom')
 })
+
+test('the sizing table gives no bitrate for a game that showed a still image', () => {
+  const still = sessionRows('Pong', [{ ours: { ...ours, kbps: 11 }, released: ours }])
+  assert.match(withSizingTable('| game | cores used |\n', still), /\| 35 \| still image \|\n$/)
+})

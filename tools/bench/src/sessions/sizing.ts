@@ -14,6 +14,12 @@ function figure(rows: Rows, name: string, divisor = 1, digits = 0): string | und
   return value === undefined ? undefined : (value / divisor).toFixed(digits)
 }
 
+/** A still image is sent at almost no bitrate, which says nothing about the upload that play needs. */
+function videoCell(rows: Rows, game: string): string | undefined {
+  const mbps = figure(rows, `video ${game}`, 1_000, 1)
+  return mbps === '0.0' ? 'still image' : mbps
+}
+
 /** docs/choosing.md with its table of games replaced. */
 export function withSizingTable(page: string, rows: Rows): string {
   const games = rows.flatMap(({ name }) => (name.endsWith(RELEASE) ? [] : (/^cpu (.+)/.exec(name)?.[1] ?? [])))
@@ -24,7 +30,7 @@ export function withSizingTable(page: string, rows: Rows): string {
       figure(rows, `cpu ${game}`, 100, 2),
       figure(rows, `memory ${game}`),
       figure(rows, `frames ${game}`),
-      figure(rows, `video ${game}`, 1_000, 1),
+      videoCell(rows, game),
     ]
     return `| ${cells.join(' | ')} |\n`
   })
