@@ -4,6 +4,7 @@
 import { constants } from 'node:fs'
 import { access, lstat, open, readdir, readFile, realpath } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import { ASIDE_PREFIX, isLeftOut, STAGING_FOLDER, WORK_PREFIX } from './contents.ts'
 import type { Part } from './contents.ts'
 
@@ -22,14 +23,9 @@ export interface Target {
 /** The data folder is first, and parents come before their children. */
 export type Targets = readonly [Target, ...Target[]]
 
-/** Whether `path` is `folder` or lies in it. The empty folder contains everything. */
-export function isWithin(path: string, folder: string): boolean {
-  return folder === '' || `${path}/`.startsWith(`${folder}/`)
-}
-
 /** The target that receives a path of the data folder. */
 export function targetOf(targets: Targets, path: string): Target {
-  return targets.findLast((target) => isWithin(path, target.path)) ?? targets[0]
+  return targets.findLast((target) => isWithin(target.path, path)) ?? targets[0]
 }
 
 /** @param parts what the data folder has now */
@@ -47,12 +43,12 @@ export async function findTargets(dataFolder: string, parts: readonly Part[]): P
     if ((await lstat(folder)).isDirectory() && !(await canRename(folder, root))) add(path, folder, folder)
   }
   // The sandbox's few records are merged with the backup's, as plain folders.
-  for (const { path } of parts.filter((part) => part.isFolder && !isWithin(part.path, 'sandbox'))) {
+  for (const { path } of parts.filter((part) => part.isFolder && !isWithin('sandbox', part.path))) {
     const folder = await realpath(join(root, path))
     const isMovable = await canRename(folder, dirname(folder))
     const isPlain = isMovable && dirname(folder) === (await realpath(join(root, dirname(path))))
     // A link to a folder that holds other data of ours is replaced itself.
-    if (isPlain || targets.some((target) => isWithin(target.folder, folder))) continue
+    if (isPlain || targets.some((target) => isWithin(folder, target.folder))) continue
     // Beside a home, its games cannot reach what is set aside.
     add(path, folder, isMovable ? dirname(folder) : folder)
   }

@@ -7,11 +7,12 @@ import { addAbortSignal } from 'node:stream'
 import type { Readable } from 'node:stream'
 import { inspectBackup, PATH_MAX_BYTES } from '@nestri/homes/backup'
 import type { BackupHeader, Inventory, Reserve, Sizes } from '@nestri/homes/backup'
+import { isWithin } from '@nestri/runtime'
 import { startTar } from './archive.ts'
 import type { Program, TarOptions } from './archive.ts'
 import { below, makeWritable } from './game-paths.ts'
 import { unescaped } from './listing.ts'
-import { isWithin, targetOf } from './targets.ts'
+import { targetOf } from './targets.ts'
 import type { Target, Targets } from './targets.ts'
 
 /** With --ignore-zeros, tar reads up to the checksum. */
@@ -74,7 +75,7 @@ function isAboutDeepPath(message: string): boolean {
 }
 
 function membersOf({ path }: Target, targets: Targets): string[] {
-  const inner = targets.filter((other) => other.path !== path && isWithin(other.path, path))
+  const inner = targets.filter((other) => other.path !== path && isWithin(path, other.path))
   return [
     '--anchored',
     '--no-wildcards',

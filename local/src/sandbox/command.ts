@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { join } from 'node:path'
 import type { Environment } from '@nestri/protocol'
 import type { Network } from '@nestri/protocol/library'
+import { isWithin } from '@nestri/runtime'
 import { ROOT } from '../config.ts'
 import { restoreFolders } from './data-places.ts'
 import { homeMountPoint } from './home-paths.ts'
@@ -14,7 +15,7 @@ import { PROGRAM_FOLDER, RUNNER_FOLDER, TEMPORARY_FOLDERS } from './layout.ts'
 import type { Limits } from './limits.ts'
 import { MountPlan } from './mount-plan.ts'
 import { internetFilter, NAME_SERVER } from './network.ts'
-import { isInside, realOrSame } from './paths.ts'
+import { realOrSame } from './paths.ts'
 import { SYSTEM } from './places.ts'
 import type { ResolvedShare } from './shares.ts'
 import { accountName, gpuGroups, passwdText, systemMounts } from './system-files.ts'
@@ -76,7 +77,7 @@ export function sandboxCommand(
   addRunnerFiles(plan, contents)
   addPlayerFiles(plan, contents, system.covers)
   // Each of these is a tmpfs without a limit.
-  const sealed = ['/', '/dev', ...system.covers.filter((path) => !shares.some(({ real }) => isInside(real, path)))]
+  const sealed = ['/', '/dev', ...system.covers.filter((path) => !shares.some(({ real }) => isWithin(real, path)))]
   const internet = [tools.nft, internetFilter(publicAddresses), tools.slirp4netns, `${RUNNER_FOLDER}/resolv.conf`]
   const words = [
     ...mountCommand(tools),
@@ -184,7 +185,7 @@ function addPlayerFiles(plan: MountPlan, { shares, saved }: Contents, systemCove
   // The room names its folders through the host's links, which the sandbox must have too.
   const shown = [...SYSTEM, ...shares.map(({ real }) => real)]
   for (const { path, real } of shares.toSorted((a, b) => a.path.length - b.path.length)) {
-    if (!shown.some((folder) => isInside(folder, path))) plan.bwrap.push('--symlink', real, path)
+    if (!shown.some((folder) => isWithin(folder, path))) plan.bwrap.push('--symlink', real, path)
     shown.push(path)
   }
 }

@@ -4,9 +4,10 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import type { Dirent } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import { readMounts, viewsOf } from './mount-table.ts'
 import type { Mount } from './mount-table.ts'
-import { followLinks, isInside, realOrSame } from './paths.ts'
+import { followLinks, realOrSame } from './paths.ts'
 
 /** The folders whose links are the host's, because neither a game nor an archive can write there. */
 const SEARCHED =
@@ -47,7 +48,7 @@ export function readDataPlaces(dataFolder: string, others: readonly string[] = [
   )
   return {
     secret: views([...reals, ...restores, ...others.map(realOrSame)]),
-    saves: views([...parts.filter((part) => SAVES.some((folder) => isInside(folder, part))).map(realOf), ...restores]),
+    saves: views([...parts.filter((part) => SAVES.some((folder) => isWithin(folder, part))).map(realOf), ...restores]),
     linkFolders: views(linkFolders),
     besideHomes: views(foreignFolders(dataFolder, realOf('homes'))),
   }

@@ -4,8 +4,8 @@
 
 import { isAbsolute } from 'node:path'
 import { toGameEnv } from '@nestri/protocol'
+import { isWithin } from '@nestri/runtime'
 import { RUNNER_FOLDER, TEMPORARY_FOLDERS } from './layout.ts'
-import { isInside } from './paths.ts'
 
 /** Drivers' variables are passed on by prefix, which those of online services share: NVIDIA_API_KEY, VK_ACCESS_TOKEN. */
 const SECRET = /(KEY|TOKEN|SECRET|PASSWORD|PASSWD|_PASS|_AUTH|CREDENTIAL)S?(_|$)/
@@ -19,7 +19,7 @@ export function sandboxEnv(
   isWritable: (path: string) => boolean,
 ): Record<string, string> {
   const isSafe = (path: string): boolean =>
-    isAbsolute(path) && !TEMPORARY_FOLDERS.some((folder) => isInside(folder, path)) && !isWritable(path)
+    isAbsolute(path) && !TEMPORARY_FOLDERS.some((folder) => isWithin(folder, path)) && !isWritable(path)
   const runner: Record<string, string> = {}
   // The sandbox has no FUSE, with which an AppImage would mount itself.
   const game: Record<string, string> = { TMPDIR: '/tmp', APPIMAGE_EXTRACT_AND_RUN: '1' }

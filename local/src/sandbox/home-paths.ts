@@ -2,7 +2,8 @@
 // The paths at which a sandbox shows the player's home.
 
 import { join, relative } from 'node:path'
-import { followLinks, isInside } from './paths.ts'
+import { isWithin } from '@nestri/runtime'
+import { followLinks } from './paths.ts'
 import { SYSTEM } from './places.ts'
 import type { ResolvedShare } from './shares.ts'
 
@@ -13,10 +14,10 @@ const RESERVED = /^\/(proc\/|dev\/|run\/(?!media\/)|tmp\/\.)/
 export function homeMountPoint(home: string, shares: readonly ResolvedShare[], covered: readonly string[]): string {
   const shown = [...SYSTEM, ...shares.filter(({ access }) => access !== 'empty').map(({ real }) => real)]
   const hidden = [...covered, ...shares.filter(({ access }) => access === 'hidden').map(({ real }) => real)]
-  const outer = shares.find(({ path }) => isInside(path, home))
+  const outer = shares.find(({ path }) => isWithin(path, home))
   return followLinks(
     outer === undefined ? home : join(outer.real, relative(outer.path, home)),
-    (link) => shown.some((folder) => isInside(folder, link)) && !hidden.some((folder) => isInside(folder, link)),
+    (link) => shown.some((folder) => isWithin(folder, link)) && !hidden.some((folder) => isWithin(folder, link)),
   )
 }
 
@@ -28,7 +29,7 @@ export function homeMountPoint(home: string, shares: readonly ResolvedShare[], c
 export function homeAliases(earlierPaths: readonly string[], taken: readonly string[]): string[] {
   const aliases: string[] = []
   for (const path of earlierPaths) {
-    const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
+    const overlaps = (other: string): boolean => isWithin(other, path) || isWithin(path, other)
     // A `$` in any argument would turn the session's cgroup off.
     if (!RESERVED.test(path) && !path.includes('$') && ![...SYSTEM, ...taken, ...aliases].some(overlaps))
       aliases.push(path)

@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
-import { isInside } from './paths.ts'
+import { isWithin } from '@nestri/runtime'
 
 /** Where a game is, in real paths. */
 export interface GameLocation {
@@ -27,13 +27,13 @@ type SavedIn = (folder: string) => Promise<string[]>
 /** The parts of a layer that have to follow their game. */
 export async function findMoves(before: GameLocation, now: GameLocation, savedIn: SavedIn): Promise<Move[]> {
   const unrelated = (some: GameLocation, others: GameLocation): string[] =>
-    some.folders.filter((one) => !others.folders.some((other) => isInside(one, other) || isInside(other, one)))
+    some.folders.filter((one) => !others.folders.some((other) => isWithin(one, other) || isWithin(other, one)))
   const added = unrelated(now, before)
   const moves = unrelated(before, now).flatMap((from, at) =>
     added[at] === undefined ? [] : aligned({ from, to: added[at] }, before.program, now.program),
   )
   for (const from of before.folders) {
-    const to = now.folders.find((folder) => isInside(from, folder) || isInside(folder, from))
+    const to = now.folders.find((folder) => isWithin(from, folder) || isWithin(folder, from))
     const move = to === undefined ? undefined : await nestedMove({ from, to }, before, now, savedIn)
     if (move !== undefined && move.from !== move.to) moves.push(move)
   }
@@ -56,7 +56,7 @@ async function nestedMove(
     if (!hasSameName && isFile(old)) return undefined
   }
   if (from === to) return undefined
-  if (isInside(to, from)) return isVacated(from) ? move : undefined
+  if (isWithin(to, from)) return isVacated(from) ? move : undefined
   return (await seemsMovedDown(move, savedIn)) ? { ...move, isGuess: true } : undefined
 }
 
@@ -74,7 +74,7 @@ function programMove(move: Move, old: string, program: string): Move | undefined
 /** A game that was in the subfolder all along has saved there, or has changed files that are still outside it. */
 async function seemsMovedDown({ from, to }: Move, savedIn: SavedIn): Promise<boolean> {
   const hasStayed = (path: string): boolean => isFile(join(from, path)) && !isFile(join(to, path))
-  return !(await savedIn(from)).some((path) => isInside(to, dirname(join(from, path))) || hasStayed(path))
+  return !(await savedIn(from)).some((path) => isWithin(to, dirname(join(from, path))) || hasStayed(path))
 }
 
 /** Corrects a move by the program's place, if the game also got a wider or a narrower folder. */
@@ -87,7 +87,7 @@ function aligned({ from, to }: Move, old = '', program = ''): Move {
 }
 
 function within(folder: string, path: string | undefined): string | undefined {
-  return path !== undefined && isInside(folder, path) ? path : undefined
+  return path !== undefined && isWithin(folder, path) ? path : undefined
 }
 
 function isFile(path: string): boolean {

@@ -5,9 +5,8 @@
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { replaceFile } from '@nestri/runtime'
+import { isWithin, replaceFile } from '@nestri/runtime'
 import type { GameLocation } from './layer-moves.ts'
-import { isInside } from './paths.ts'
 
 /** Stands for a folder of the host while saves move, because a folder cannot be renamed into itself. */
 export const PARKING = '/.nestri-moving'
@@ -43,5 +42,5 @@ async function textOf(store: string): Promise<string> {
 
 /** The record may come from an upload, and `..` in it would move a folder of the host into the layer. */
 function isPlainPath(path: string): boolean {
-  return path === resolve(path) && path !== '/' && !path.includes('\0') && !isInside(PARKING, path)
+  return path === resolve(path) && path !== '/' && !path.includes('\0') && !isWithin(PARKING, path)
 }

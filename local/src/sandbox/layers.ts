@@ -8,12 +8,12 @@ import { chmod, readdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { NestriError } from '@nestri/protocol'
-import { makeFolder } from '@nestri/runtime'
+import { isWithin, makeFolder } from '@nestri/runtime'
 import { find } from './find.ts'
 import { findMoves } from './layer-moves.ts'
 import type { GameLocation, Move } from './layer-moves.ts'
 import { PARKING, readLayerRecord, writeLayerRecord } from './layer-record.ts'
-import { isInside, tracePath } from './paths.ts'
+import { tracePath } from './paths.ts'
 import { removeGameFolder } from './remove-folder.ts'
 
 export interface Layer {
@@ -78,9 +78,9 @@ async function canMove(store: string, { from, to }: Move): Promise<boolean> {
   const source = mirrorOf(store, from)
   if (!existsSync(source) || !statSync(source).isDirectory() || existsSync(mirrorOf(store, PARKING))) return false
   const names = new Set(await readdir(source))
-  const staying = isInside(from, to) ? [] : (await savedIn(store, to)).filter((path) => !isInside(from, join(to, path)))
+  const staying = isWithin(from, to) ? [] : (await savedIn(store, to)).filter((path) => !isWithin(from, join(to, path)))
   // Only a wider folder can have other files of the same installation.
-  return isInside(to, from) ? !staying.some((path) => names.has(path.split('/')[0] ?? '')) : staying.length === 0
+  return isWithin(to, from) ? !staying.some((path) => names.has(path.split('/')[0] ?? '')) : staying.length === 0
 }
 
 async function unpark(store: string, folder: string): Promise<void> {

@@ -3,8 +3,8 @@
 // outermost one from there. Pure.
 
 import { join, relative } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import type { Layer } from './layers.ts'
-import { isInside } from './paths.ts'
 
 export class MountPlan {
   /** Options of `nestri-confine mount`. */
@@ -46,7 +46,7 @@ export class MountPlan {
   }
 
   #targetOf(path: string): string {
-    const outer = this.#trees.find((tree) => isInside(tree.path, path))
+    const outer = this.#trees.find((tree) => isWithin(tree.path, path))
     if (outer !== undefined) return join(outer.target, relative(outer.path, path))
     const target = `${this.#count++}`
     this.#trees.push({ path, target })

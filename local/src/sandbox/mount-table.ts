@@ -3,7 +3,7 @@
 
 import { readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { isInside } from './paths.ts'
+import { isWithin } from '@nestri/runtime'
 
 export interface Mount {
   device: string
@@ -32,11 +32,11 @@ export function viewsOf(real: string, mounts: readonly Mount[]): string[] {
   const own = reach(real)
   if (own === undefined) return []
   const views = new Set([own.path])
-  for (const holder of mounts.filter(({ point }) => isInside(point, real))) {
+  for (const holder of mounts.filter(({ point }) => isWithin(point, real))) {
     const onDisk = join(holder.root, relative(holder.point, real))
     for (const { root, point } of mounts.filter(({ device }) => device === holder.device)) {
-      if (!isInside(root, onDisk) && !isInside(onDisk, root)) continue
-      const common = isInside(root, onDisk) ? onDisk : root
+      if (!isWithin(root, onDisk) && !isWithin(onDisk, root)) continue
+      const common = isWithin(root, onDisk) ? onDisk : root
       const here = reach(join(real, relative(onDisk, common)))
       const there = reach(join(point, relative(root, common)))
       // The table also lists mounts that others cover.

@@ -2,7 +2,8 @@
 // Resolves the host's paths without trusting what a game may have left in them.
 
 import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs'
-import { isAbsolute, join, relative } from 'node:path'
+import { isAbsolute, join } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 
 /** As many links as the kernel follows in one path. */
 const MAX_LINKS = 40
@@ -16,11 +17,6 @@ export interface Traced {
   link?: string
 }
 
-/** Whether `path` is `folder` or lies below it. Links are not resolved. */
-export function isInside(folder: string, path: string): boolean {
-  return !/^\.\.(\/|$)/.test(relative(folder, path))
-}
-
 /** Resolves all links. A missing path is returned as it is. */
 export function realOrSame(path: string): string {
   return existsSync(path) ? realpathSync(path) : path
@@ -31,8 +27,7 @@ export function realOrSame(path: string): string {
  * @param writableFolders real paths
  */
 export function tracePath(path: string, writableFolders: readonly string[]): Traced {
-  const holderOf = (one: string): string | undefined =>
-    writableFolders.find((folder) => one === folder || one.startsWith(`${folder}/`))
+  const holderOf = (one: string): string | undefined => writableFolders.find((folder) => isWithin(folder, one))
   const stop: { link?: string } = {}
   const real = followLinks(path, (link) => {
     if (holderOf(link) !== undefined) stop.link = link

@@ -3,10 +3,11 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import type { LaunchConfig } from '../config.ts'
 import { readDataPlaces } from './data-places.ts'
 import type { DataPlaces } from './data-places.ts'
-import { isInside, realOrSame } from './paths.ts'
+import { realOrSame } from './paths.ts'
 
 /** Every sandbox sees these, read-only. */
 export const SYSTEM: readonly string[] = [
@@ -46,7 +47,7 @@ export function readPlaces({ homeFolder, dataFolder, runsFolder, env, path }: La
   return {
     ...data,
     // The host may have linked their own home in the library to their home folder, where the games are.
-    secret: data.secret.filter((path) => !isInside(path, realOrSame(homeFolder))),
+    secret: data.secret.filter((path) => !isWithin(path, realOrSame(homeFolder))),
     hostHome: homeFolder,
     ours,
     personal: personal.map((folder) => realOrSame(folder.replace('$HOME', () => homeFolder))),

@@ -8,7 +8,7 @@ import { HostCopies } from '@nestri/homes'
 import type { AdoptedHome } from '@nestri/homes'
 import type { NestriRoomSpec } from '@nestri/protocol'
 import type { Network } from '@nestri/protocol/library'
-import { makeFolder } from '@nestri/runtime'
+import { isWithin, makeFolder } from '@nestri/runtime'
 import type { ChildOptions } from '@nestri/runtime'
 import { ROOT } from '../config.ts'
 import type { LaunchConfig } from '../config.ts'
@@ -21,7 +21,7 @@ import { limitsOf } from './limits.ts'
 import { readMounts } from './mount-table.ts'
 import { chooseNetwork, desktopSocket } from './network.ts'
 import { createNvidiaDevices } from './nvidia-devices.ts'
-import { isInside, tracePath } from './paths.ts'
+import { tracePath } from './paths.ts'
 import { readPlaces } from './places.ts'
 import type { Places } from './places.ts'
 import type { SandboxSupport } from './probe.ts'
@@ -107,7 +107,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
     // The desktop never gets the host's network, where other sessions would find its abstract socket.
     commands: { confine: enterCommand(limits, 'none'), confineGame: enterCommand(limits, network) },
     isWritable: (path) =>
-      tracePath(path, changeable).writable !== undefined || aliases.some((alias) => isInside(alias, path)),
+      tracePath(path, changeable).writable !== undefined || aliases.some((alias) => isWithin(alias, path)),
     wrap: (runner, publicAddresses) => wrap(runner, { ...contents, publicAddresses }, options),
     [Symbol.asyncDispose]: async () => {
       await updates?.[Symbol.asyncDispose]()
@@ -118,7 +118,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
 
 function aliasesOf(shares: Contents['shares'], { home, identity, config }: SandboxOptions): string[] {
   // The runner starts in the first, and its variables may name files in the second.
-  const isAboveOurs = (path: string): boolean => isInside(path, process.cwd()) || isInside(path, config.homeFolder)
+  const isAboveOurs = (path: string): boolean => isWithin(path, process.cwd()) || isWithin(path, config.homeFolder)
   const taken = [home, ROOT, process.execPath, ...shares.flatMap(({ path, real }) => [path, real])]
   return homeAliases(identity?.earlierPaths.filter((path) => !isAboveOurs(path)) ?? [], taken)
 }
@@ -159,7 +159,8 @@ async function withLayers(
   return shares.map((share) => {
     if (!layered.includes(share)) return share
     // An overlay would hide the file systems that are mounted below the folder.
-    const hasMounts = share.access === 'layer' && mounts.some(({ point }) => point.startsWith(`${share.real}/`))
+    const hasMounts =
+      share.access === 'layer' && mounts.some(({ point }) => point !== share.real && isWithin(share.real, point))
     if (hasMounts) onNotice(noLayerNotice(share.real))
     return hasMounts ? share : { ...share, layer: layers.get(share.real) }
   })

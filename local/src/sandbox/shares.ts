@@ -5,11 +5,11 @@ import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { NestriError } from '@nestri/protocol'
 import type { NestriRoomSpec } from '@nestri/protocol'
-import { findProgram } from '@nestri/runtime'
+import { findProgram, isWithin } from '@nestri/runtime'
 import { ROOT } from '../config.ts'
 import { readCommandLine } from '../discovery/command-line.ts'
 import { launchCommand } from '../terminal/summary.ts'
-import { isInside, realOrSame, tracePath } from './paths.ts'
+import { realOrSame, tracePath } from './paths.ts'
 import { SYSTEM } from './places.ts'
 import type { Places } from './places.ts'
 
@@ -45,7 +45,7 @@ export function sharesOf(spec: NestriRoomSpec, places: Places, keepsPersonal: bo
   )
   const { folder, program } = gamePaths(spec, places.path)
   const innermost = (path: string): Share | undefined =>
-    named.filter((share) => isInside(share.path, path)).sort((a, b) => b.path.length - a.path.length)[0]
+    named.filter((share) => isWithin(share.path, path)).sort((a, b) => b.path.length - a.path.length)[0]
   // A layer never changes the host's files, so the game's folder also gets one in a read-only folder.
   const isNew = (path: string): boolean => !isSystem(path) && innermost(path)?.access !== 'write'
   const whole = (path: string): Share => ({
@@ -53,7 +53,7 @@ export function sharesOf(spec: NestriRoomSpec, places: Places, keepsPersonal: bo
     access: keepsPersonal || !places.personal.includes(realOrSame(path)) ? 'layer' : 'empty',
   })
   const own = folder !== undefined && isNew(folder) ? [whole(folder)] : []
-  const isShown = (file: string): boolean => own.some(({ path, access }) => access === 'layer' && isInside(path, file))
+  const isShown = (file: string): boolean => own.some(({ path, access }) => access === 'layer' && isWithin(path, file))
   for (const file of new Set([...(program === undefined ? [] : [program]), ...wrappedPaths(spec, folder, places)])) {
     const parent = folderOf(file)
     if (!isNew(parent) || innermost(file)?.path === file || isShown(file)) continue
@@ -83,7 +83,7 @@ export function programIn(spec: NestriRoomSpec, places: Places, folders: readonl
   const { folder, program } = gamePaths(spec, places.path)
   return [...(program === undefined ? [] : [program]), ...wrappedPaths(spec, folder, places)]
     .map(realOrSame)
-    .find((file) => folders.some((one) => isInside(one, dirname(file))))
+    .find((file) => folders.some((one) => isWithin(one, dirname(file))))
 }
 
 /** LÖVE runs a folder, and a bundled Java has its libraries beside `bin`. */
@@ -122,7 +122,7 @@ export function resolveShares(
   )
   const resolved = shares.flatMap((share): ResolvedShare[] => {
     const { real, link } = tracePath(share.path, [...around.writableFolders, ...own])
-    if (around.home !== undefined && isInside(around.home, real)) return []
+    if (around.home !== undefined && isWithin(around.home, real)) return []
     const refuse = (reason: string): NestriError => new NestriError('ERR_SHARED_FOLDER', { folder: share.path, reason })
     if (link !== undefined) throw refuse(`${link} is a link in a folder that a game can write`)
     // A cover would miss the homes that are made during the session.
@@ -130,14 +130,14 @@ export function resolveShares(
     if (games.length > 0) return games.map((one) => ({ ...share, path: join(share.path, basename(one)), real: one }))
     const reason = existsSync(real) ? refusalOf(real, places) : 'it does not exist'
     if (reason !== undefined) throw refuse(reason)
-    const exposed = places.linkFolders.find((folder) => isInside(real, folder) && !isSecret(folder, places))
+    const exposed = places.linkFolders.find((folder) => isWithin(real, folder) && !isSecret(folder, places))
     if (share.access === 'write' && exposed !== undefined)
       throw refuse(`a game could replace the link in ${exposed} that leads to the keys or homes`)
     return [{ ...share, real }]
   })
   // The launcher runs these files at its next start.
   const program = realOrSame(ROOT)
-  if (own.some((folder) => isInside(folder, program))) resolved.push({ path: program, real: program, access: 'read' })
+  if (own.some((folder) => isWithin(folder, program))) resolved.push({ path: program, real: program, access: 'read' })
   const all = [...resolved, ...coversOf(resolved, places)]
   const pins = new Map(all.flatMap((share) => pinsOf(share, all)).map((pin) => [pin.real, pin]))
   return [...all, ...pins.values()].sort((a, b) => a.real.length - b.real.length)
@@ -146,8 +146,8 @@ export function resolveShares(
 /** The outermost secret places in each share. */
 function coversOf(shares: readonly ResolvedShare[], { secret }: Places): ResolvedShare[] {
   const covered = shares.flatMap(({ real, access }) => {
-    const inside = access === 'empty' ? [] : secret.filter((path) => isInside(real, path))
-    return inside.filter((path) => !inside.some((outer) => isInside(outer, dirname(path))))
+    const inside = access === 'empty' ? [] : secret.filter((path) => isWithin(real, path))
+    return inside.filter((path) => !inside.some((outer) => isWithin(outer, dirname(path))))
   })
   return [...new Set(covered)].map((real) => ({ path: real, real, access: 'hidden' }))
 }
@@ -179,28 +179,28 @@ export function gamePaths(
 
 /** A folder below /opt does not count: its private files are hidden unless it is shared, and games save there. */
 function isSystem(path: string): boolean {
-  return !/^(\/var)?\/opt\/./.test(path) && SYSTEM.some((folder) => isInside(folder, path))
+  return !/^(\/var)?\/opt\/./.test(path) && SYSTEM.some((folder) => isWithin(folder, path))
 }
 
 /** Why no sandbox gets this real path unless its room names it, or undefined. */
 export function objection(real: string, places: Places): string | undefined {
-  return refusalOf(real, places) ?? (places.ours.some((folder) => isInside(real, folder)) ? SHOWS_SECRETS : undefined)
+  return refusalOf(real, places) ?? (places.ours.some((folder) => isWithin(real, folder)) ? SHOWS_SECRETS : undefined)
 }
 
 function isSecret(real: string, { ours, secret, besideHomes }: Places): boolean {
-  const beside = besideHomes.find((folder) => isInside(folder, real))
+  const beside = besideHomes.find((folder) => isWithin(folder, real))
   return [...ours, ...secret.filter((path) => beside === undefined || path !== dirname(beside))].some((path) =>
-    isInside(path, real),
+    isWithin(path, real),
   )
 }
 
 /** Why no sandbox may get this real path, or undefined. */
 function refusalOf(real: string, places: Places): string | undefined {
   const hostHome = realOrSame(places.hostHome)
-  if (isInside(real, hostHome)) return 'it contains your home folder'
-  const overlaps = (folder: string): boolean => isInside(real, folder) || isInside(folder, real)
+  if (isWithin(real, hostHome)) return 'it contains your home folder'
+  const overlaps = (folder: string): boolean => isWithin(real, folder) || isWithin(folder, real)
   // Other programs keep their secrets beside ours there, so a cover is not enough.
-  const isDataHome = isInside(real, join(hostHome, '.local/share')) && places.ours.some(overlaps)
+  const isDataHome = isWithin(real, join(hostHome, '.local/share')) && places.ours.some(overlaps)
   if (isDataHome || isSecret(real, places)) return SHOWS_SECRETS
   return SESSION.map(realOrSame).some(overlaps) ? 'it leads to your desktop session or to devices' : undefined
 }

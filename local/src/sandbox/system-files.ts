@@ -3,8 +3,9 @@
 
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import { find } from './find.ts'
-import { isInside, realOrSame } from './paths.ts'
+import { realOrSame } from './paths.ts'
 import { SYSTEM } from './places.ts'
 
 /** Each hidden path is a mount, and costs about a millisecond at the start. */
@@ -24,7 +25,7 @@ export async function privateFiles(folders: readonly string[]): Promise<string[]
       .map(([path]) => path)
       .sort((a, b) => b.length - a.length)
     if (folder === undefined) break
-    paths = [folder, ...paths.filter((path) => !path.startsWith(`${folder}/`))]
+    paths = [folder, ...paths.filter((path) => !isWithin(folder, path))]
   }
   return paths
 }
@@ -43,9 +44,11 @@ export function systemMounts(hidden: readonly string[]): { options: string[]; co
     .filter((folder) => !isLinkIntoSystem(folder))
     .flatMap((folder) => {
       const source = realOrSame(folder)
-      return reals.filter((path) => path.startsWith(`${source}/`)).map((path) => join(folder, relative(source, path)))
+      return reals
+        .filter((path) => path !== source && isWithin(source, path))
+        .map((path) => join(folder, relative(source, path)))
     })
-  const secrets = inSystem.filter((path) => !inSystem.some((outer) => path.startsWith(`${outer}/`)))
+  const secrets = inSystem.filter((path) => !inSystem.some((outer) => path !== outer && isWithin(outer, path)))
   const covers = secrets.filter((path) => lstatSync(path).isDirectory())
   // systemd-resolved keeps it in /run.
   const resolver = realOrSame('/etc/resolv.conf')
@@ -54,7 +57,7 @@ export function systemMounts(hidden: readonly string[]): { options: string[]; co
       isLinkIntoSystem(path) ? ['--symlink', readlinkSync(path), path] : ['--ro-bind', path, path],
     ),
     ...secrets.flatMap((path) => (covers.includes(path) ? ['--tmpfs', path] : ['--ro-bind', '/dev/null', path])),
-    ...(isInside('/etc', resolver) ? [] : ['--ro-bind', resolver, resolver]),
+    ...(isWithin('/etc', resolver) ? [] : ['--ro-bind', resolver, resolver]),
     ...['--proc', '/proc', '--dev', '/dev'],
     ...gpuDevices().flatMap((path) => ['--dev-bind', path, path]),
   ]
@@ -85,5 +88,5 @@ function gpuDevices(): string[] {
 }
 
 function isLinkIntoSystem(path: string): boolean {
-  return lstatSync(path).isSymbolicLink() && ['/usr', '/var/opt'].some((folder) => isInside(folder, realOrSame(path)))
+  return lstatSync(path).isSymbolicLink() && ['/usr', '/var/opt'].some((folder) => isWithin(folder, realOrSame(path)))
 }

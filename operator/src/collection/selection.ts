@@ -3,6 +3,7 @@
 
 import type { VolumeListing, VolumeRom } from '@nestri/collections'
 import { MAX_GAMES } from '@nestri/protocol/library'
+import { isWithin } from '@nestri/runtime'
 
 export interface SelectionInput {
   /** The ROMs that have games now. */
@@ -32,7 +33,7 @@ export function isEmpty({ roms, hiddenCount }: VolumeListing): boolean {
 
 /** Whether the scan may have missed a ROM at this path. */
 export function isInDoubt({ isSettled, unreadable }: VolumeListing, path: string): boolean {
-  return !isSettled || unreadable.some((folder) => path.startsWith(`${folder}/`))
+  return !isSettled || unreadable.some((folder) => isWithin(folder, path))
 }
 
 /** A ROM goes only if it is not offered, or if a sound scan of its folder lacks it. At the limit, playable games keep their place. */

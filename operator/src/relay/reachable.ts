@@ -5,7 +5,7 @@
 import { isIP, isIPv6 } from 'node:net'
 import type { BlockList } from 'node:net'
 import type { ReachInfo } from '@nestri/protocol'
-import { isWithin, networkList, privateNetworkOf } from '@nestri/runtime'
+import { isInNetworks, networkList, privateNetworkOf } from '@nestri/runtime'
 import { conditionOf } from '../api/conditions.ts'
 import type { Finding } from '../api/conditions.ts'
 import { relayFinding } from '../api/relay-reasons.ts'
@@ -34,7 +34,7 @@ export function reachable(observed: Observed, { exposures }: Pick<Plan, 'exposur
   const before = heldFinding(observed, exposures)
   if (before?.status === 'True') return before
   const own = networksOf(observed, pods)
-  const reached = pods.find(({ reach }) => reach?.viewers.some((address) => !isWithin(own, address)))
+  const reached = pods.find(({ reach }) => reach?.viewers.some((address) => !isInNetworks(own, address)))
   if (reached !== undefined) return relayFinding('Reachable', 'ViewerConnected', { pod: reached.name })
   // An operator that has just started has not heard the pods yet.
   if (before !== undefined && before.reason !== 'AddressPending' && !allPodsReport(observed)) return before

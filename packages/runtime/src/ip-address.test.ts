@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isWithin, networkList, plainAddress, privateNetworkOf } from './ip-address.ts'
+import { isInNetworks, networkList, plainAddress, privateNetworkOf } from './ip-address.ts'
 
 test('private addresses are told by the network that they are in, those of the internet by none', () => {
   for (const [address, network] of [
@@ -26,12 +26,12 @@ test('private addresses are told by the network that they are in, those of the i
 test('a list has single addresses and networks of both families', () => {
   const list = networkList(['192.0.2.7', '10.0.0.0/8', '2001:db8::/32', '::1'])
   for (const address of ['192.0.2.7', '::ffff:192.0.2.7', '10.9.9.9', '2001:db8:1::1', '::1']) {
-    assert.ok(isWithin(list, address), address)
+    assert.ok(isInNetworks(list, address), address)
   }
   for (const address of ['192.0.2.8', '11.0.0.1', '2001:db9::1', '::2', '', 'localhost']) {
-    assert.ok(!isWithin(list, address), address)
+    assert.ok(!isInNetworks(list, address), address)
   }
-  assert.ok(isWithin(networkList(['0.0.0.0/0']), '203.0.113.7'))
+  assert.ok(isInNetworks(networkList(['0.0.0.0/0']), '203.0.113.7'))
 })
 
 test('what is no network is named', () => {

@@ -24,7 +24,7 @@ export function plainAddress(address: string): string {
 
 /** The private network that an address is in, e.g. `10.0.0.0/8`; undefined = none. */
 export function privateNetworkOf(address: string): string | undefined {
-  return PRIVATE_NETWORKS.find(([, addresses]) => isWithin(addresses, address))?.[0]
+  return PRIVATE_NETWORKS.find(([, addresses]) => isInNetworks(addresses, address))?.[0]
 }
 
 /**
@@ -45,7 +45,7 @@ export function networkList(texts: readonly string[]): BlockList {
 }
 
 /** Whether an address is in a list; what is no address is in none. */
-export function isWithin(list: BlockList, address: string): boolean {
+export function isInNetworks(list: BlockList, address: string): boolean {
   const plain = plainAddress(address)
   return isIP(plain) !== 0 && list.check(plain, isIPv4(plain) ? 'ipv4' : 'ipv6')
 }

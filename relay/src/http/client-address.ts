@@ -5,7 +5,7 @@
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import type { BlockList } from 'node:net'
-import { isWithin, plainAddress } from '@nestri/runtime'
+import { isInNetworks, plainAddress } from '@nestri/runtime'
 
 /**
  * IP address that a request comes from. Each proxy adds the one that it was asked from at the end, so the header is read
@@ -20,7 +20,7 @@ export function clientAddress(
 ): string {
   const said = [headers['x-forwarded-for'] ?? []].flat().join().split(',')
   let address = plainAddress(socket.remoteAddress ?? '')
-  while (isWithin(trusted, address)) {
+  while (isInNetworks(trusted, address)) {
     const before = withoutPort(said.pop() ?? '')
     if (isIP(before) === 0) break
     address = before

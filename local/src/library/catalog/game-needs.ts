@@ -7,10 +7,10 @@ import { flatpakProblem } from '@nestri/collections'
 import type { Found } from '@nestri/collections'
 import type { Environment } from '@nestri/protocol'
 import { sessionSpec } from '@nestri/room'
-import { programProblem } from '@nestri/runtime'
+import { isWithin, programProblem } from '@nestri/runtime'
 import { flatpakApp, readCommandLine } from '../../discovery/command-line.ts'
 import type { CommandLine } from '../../discovery/command-line.ts'
-import { isInside, realOrSame } from '../../sandbox/paths.ts'
+import { realOrSame } from '../../sandbox/paths.ts'
 import type { Places } from '../../sandbox/places.ts'
 import { isShareable, sharesOf } from '../../sandbox/shares.ts'
 import { gameOf } from '../games/found-game.ts'
@@ -68,7 +68,7 @@ export function withNamedFiles(found: Found, places: Places): Found {
         : [],
     )
     .filter((path) => isShareable(path, places) && !places.personal.includes(realOrSame(path)))
-    .filter((path) => !own.some((share) => isInside(share.path, path)))
+    .filter((path) => !own.some((share) => isWithin(share.path, path)))
   return { ...started, folders }
 }
 

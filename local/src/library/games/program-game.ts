@@ -6,7 +6,8 @@ import { basename, dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Found } from '@nestri/collections'
 import { sessionSpec } from '@nestri/room'
-import { isInside, realOrSame } from '../../sandbox/paths.ts'
+import { isWithin } from '@nestri/runtime'
+import { realOrSame } from '../../sandbox/paths.ts'
 import type { Places } from '../../sandbox/places.ts'
 import { objection, sharesOf } from '../../sandbox/shares.ts'
 import type { Share } from '../../sandbox/shares.ts'
@@ -28,7 +29,7 @@ export interface ProgramPlaces extends Places {
 /** Why a program must not be started from this real path, or undefined. */
 export function placeProblem(path: string, places: ProgramPlaces): string | undefined {
   if (!places.hasSandbox) return 'an added game needs the sandbox, which does not work on this machine'
-  if (!places.gameFolders.some((folder) => isInside(folder, path)))
+  if (!places.gameFolders.some((folder) => isWithin(folder, path)))
     return `${path} is not in a folder of games; move it to ${places.gameFolders[0]}, or add its folder under Folders`
   if (!existsSync(path)) return `${path} does not exist`
   // An update's archive could bring a link to any folder of the host's.
@@ -65,7 +66,7 @@ export function programGame(record: ProgramRecord, places: ProgramPlaces): Found
 /** Undefined if the game gets only its program, because other games or the host's own files lie beside it. */
 function folderOf({ path, kind }: ProgramRecord, { gameFolders, personal }: ProgramPlaces): string | undefined {
   const isCommon = (folder: string): boolean => folder === gameFolders[0] || personal.includes(folder)
-  const mayGet = (folder: string): boolean => !isCommon(folder) && gameFolders.some((one) => isInside(one, folder))
+  const mayGet = (folder: string): boolean => !isCommon(folder) && gameFolders.some((one) => isWithin(one, folder))
   let folder = dirname(path)
   if (!mayGet(folder) || (kind === 'app-image' && gameFolders.includes(folder))) return undefined
   const unpackedPackage = /^(.+)\/usr\/(bin|games)$/.exec(folder)?.[1]

@@ -3,6 +3,7 @@
 
 import { posix } from 'node:path'
 import type { NestriRoomSpec } from '@nestri/protocol'
+import { isWithin } from '@nestri/runtime'
 
 export interface VisiblePath {
   path: string
@@ -11,10 +12,6 @@ export interface VisiblePath {
 
 /** What `wine`, `sh`, `java` and the like run. Other arguments may be data, whose folder is not the game's. */
 const PROGRAM = /\.(exe|com|bat|sh|py|jar)$/i
-
-function isInside(folder: string, path: string): boolean {
-  return `${path}/`.startsWith(`${folder}/`)
-}
 
 /** Where the games volume is mounted. */
 export function volumeRoot({ storage }: NestriRoomSpec): string {
@@ -25,7 +22,7 @@ export function volumeRoot({ storage }: NestriRoomSpec): string {
 export function isOnVolume(spec: NestriRoomSpec, path: string): boolean {
   if (spec.storage.library.existingClaim === '' || !path.startsWith('/')) return false
   const [root, home, plain] = [volumeRoot(spec), posix.resolve(spec.storage.saves.mountPath), posix.resolve(path)]
-  return isInside(root, plain) && !(isInside(root, home) && isInside(home, plain))
+  return isWithin(root, plain) && !(isWithin(root, home) && isWithin(home, plain))
 }
 
 /** The working directory and the program's folder, as far as they are on the volume. */
@@ -38,7 +35,7 @@ function ownFolders(spec: NestriRoomSpec): string[] {
   const folders = [workingDirectory, posix.dirname(program ?? '')]
     .filter((path) => isOnVolume(spec, path))
     .map((path) => posix.resolve(path))
-  return folders.filter((path) => !folders.some((outer) => outer !== path && isInside(outer, path)))
+  return folders.filter((path) => !folders.some((outer) => outer !== path && isWithin(outer, path)))
 }
 
 /** As in `sh -c '/games/a/run /games/a/b.sh'`. */
@@ -61,14 +58,14 @@ export function visiblePaths(spec: NestriRoomSpec, isEnforced: boolean): Visible
   if (!isEnforced || named.length === 0) return [{ path: root, readOnly }]
   // A folder is read-only by default. That alone must not end the sharing of a writable volume.
   const isPerFolder = !readOnly && named.some((one) => !one.readOnly)
-  const own = ownFolders(spec).filter((path) => path !== root && !named.some((one) => isInside(one.path, path)))
+  const own = ownFolders(spec).filter((path) => path !== root && !named.some((one) => isWithin(one.path, path)))
   const wanted = [
     ...named.map((one) => (isPerFolder ? one : { ...one, readOnly })),
     ...own.map((path) => ({ path, readOnly })),
   ]
   const visible: VisiblePath[] = []
   for (const one of wanted.toSorted((a, b) => a.path.length - b.path.length)) {
-    const outer = visible.findLast(({ path }) => isInside(path, one.path))
+    const outer = visible.findLast(({ path }) => isWithin(path, one.path))
     if (outer?.readOnly !== one.readOnly && outer?.path !== one.path) visible.push(one)
   }
   return visible
@@ -80,6 +77,6 @@ export function mirroredFolder(spec: NestriRoomSpec, visible: readonly VisiblePa
   if (!library.readOnly || library.mirrorMiB === 0 || !['custom', 'demo'].includes(spec.flavor)) return undefined
   // A home that is mounted in the game's folder already takes its saves.
   return ownFolders(spec).find(
-    (folder) => visible.some(({ path }) => isInside(path, folder)) && !isInside(folder, posix.resolve(saves.mountPath)),
+    (folder) => visible.some(({ path }) => isWithin(path, folder)) && !isWithin(folder, posix.resolve(saves.mountPath)),
   )
 }

@@ -3,10 +3,9 @@
 // its images must lie among the art of that system or its collection.
 
 import { basename, dirname } from 'node:path'
-import { messageOf } from '@nestri/runtime'
+import { isWithin, messageOf } from '@nestri/runtime'
 import { descriptionText, folded, titleText } from '../read/text.ts'
 import { readXml } from '../read/xml.ts'
-import { isWithin } from './disk.ts'
 import type { Disk, Listing } from './disk.ts'
 import type { SystemFolder } from './layouts.ts'
 import type { Rom, RomSearch } from './rom.ts'

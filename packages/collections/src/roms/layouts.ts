@@ -2,6 +2,7 @@
 // Where EmuDeck, ES-DE, Batocera, RetroPie and RomM keep each system's ROMs, list, art and BIOS files.
 
 import { basename, dirname, join, resolve } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import { readXml } from '../read/xml.ts'
 import { readSettings } from './cores.ts'
 import type { Listing } from './disk.ts'
@@ -74,7 +75,7 @@ export async function findLayouts(search: RomSearch): Promise<{ folders: SystemF
     const listing = await disk.list(folder)
     if (listing === undefined) scan.problems.push(`The added folder ${folder} cannot be read. Is its disk connected?`)
     else if (systems.named(basename(folder)) !== undefined) await add(dirname(folder), basename(folder), false)
-    else if (!tops.some(({ path }) => path.startsWith(`${folder}/`))) tops.push(listing)
+    else if (!tops.some(({ path }) => path !== folder && isWithin(folder, path))) tops.push(listing)
   }
   for (const top of tops)
     for (const name of top.folders.filter((one) => !NO_GAMES.test(one))) await add(top.path, name, false)

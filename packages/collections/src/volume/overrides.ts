@@ -4,6 +4,7 @@
 import { basename } from 'node:path'
 import { commonAudience } from '@nestri/protocol/library'
 import type { Audience } from '@nestri/protocol/library'
+import { isWithin } from '@nestri/runtime'
 import { folded } from '../read/text.ts'
 import { BIOS_NAME } from '../roms/folders.ts'
 import type { GameFiles, Override } from './listing.ts'
@@ -115,7 +116,7 @@ export function ownPaths({ path, aliases, files = [], targets = [], bios = {} }:
 /** The folder that a game mounts whole, under each of its paths. */
 export function mountedFolders({ path, files: [first] = [], targets = [] }: Game): string[] {
   // `targets` then begins with the folder's real path.
-  return first !== undefined && path.startsWith(`${first}/`) ? [first, ...targets.slice(0, 1)] : []
+  return first !== undefined && first !== path && isWithin(first, path) ? [first, ...targets.slice(0, 1)] : []
 }
 
 /** A path in the form in which overrides and folders are compared. The volume's root is empty. */

@@ -2,7 +2,8 @@
 // Reads the folders of one volume and nothing outside it.
 
 import { basename, dirname } from 'node:path'
-import { Disk, isWithin } from '../roms/disk.ts'
+import { isWithin } from '@nestri/runtime'
+import { Disk } from '../roms/disk.ts'
 import type { Listing } from '../roms/disk.ts'
 
 /** Recycle bins and snapshots of Synology and QNAP, which hold copies of ROMs. */

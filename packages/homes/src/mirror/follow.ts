@@ -3,6 +3,7 @@
 
 import fs from 'node:fs'
 import { basename } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import type { Folder } from '../files/folder.ts'
 import { isMirrorPath, openMirrored, readDeleted, readRecord, writeDeleted, writeRecord } from './records.ts'
 
@@ -15,7 +16,7 @@ const RECORD = 'folders'
  */
 export async function followGame(store: Folder, folder: string): Promise<void> {
   const earlier = readRecord(store, RECORD).split('\n').filter(isMirrorPath)
-  const isRelated = earlier.some((one) => `${one}/`.startsWith(`${folder}/`) || folder.startsWith(`${one}/`))
+  const isRelated = earlier.some((one) => isWithin(folder, one) || isWithin(one, folder))
   const from = earlier.find((one) => basename(one) === basename(folder)) ?? earlier[0]
   if (!isRelated && from !== undefined) await move(store, from, folder)
   await writeRecord(store, RECORD, folder)

@@ -6,7 +6,7 @@ import { lstatSync, mkdirSync, readdirSync, readSync, renameSync, rmSync, symlin
 import type { Dirent } from 'node:fs'
 import { basename, dirname, relative, resolve } from 'node:path'
 import { Folder } from '@nestri/homes'
-import { replaceFileSync } from '@nestri/runtime'
+import { isWithin, replaceFileSync } from '@nestri/runtime'
 
 const MAX_TEXT_BYTES = 16 * 1024 * 1024
 
@@ -26,7 +26,7 @@ export class UntrustedFolder {
   }
 
   contains(path: string): boolean {
-    return relative(this.#root, path).split('/')[0] !== '..'
+    return isWithin(this.#root, path)
   }
 
   has(path: string): boolean {

@@ -5,6 +5,7 @@
 
 import { chmod, mkdir, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { isWithin } from '@nestri/runtime'
 import { runProgram } from './programs.ts'
 
 /** Folders that programs of a node write to without asking: containerd's shims, the kubelet, the CNI library. */
@@ -25,11 +26,10 @@ const mount = async (...args: string[]): Promise<string> => await runProgram('mo
 
 /** Those of `paths` that lie under one of the node's own folders, without those that lie in another one of them. */
 export function hiddenPaths(paths: readonly string[], own: readonly string[] = OWN): string[] {
-  const under = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`)
   const unique = [...new Set(paths)]
   return unique
-    .filter((path) => own.some((folder) => under(path, folder)))
-    .filter((path) => !unique.some((other) => other !== path && under(path, other)))
+    .filter((path) => own.some((folder) => isWithin(folder, path)))
+    .filter((path) => !unique.some((other) => other !== path && isWithin(other, path)))
 }
 
 /**

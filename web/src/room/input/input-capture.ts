@@ -156,8 +156,8 @@ export class InputCapture {
 
   #afterClick({ detail }: MouseEvent): void {
     const isByPointer = detail > 0
-    if (isWithin(document.activeElement, FIELDS)) return
-    if (this.#engaged || (isByPointer && isWithin(document.activeElement, '.bar, .top, .ask')))
+    if (isInElement(document.activeElement, FIELDS)) return
+    if (this.#engaged || (isByPointer && isInElement(document.activeElement, '.bar, .top, .ask')))
       this.#options.stage.focus({ preventScroll: true })
   }
 
@@ -178,7 +178,7 @@ export class InputCapture {
 
   #isForGamepad(event: KeyboardEvent, pressed: boolean): boolean {
     const isForBrowser = !this.#engaged && (event.ctrlKey || event.metaKey || event.altKey)
-    const isForPage = isWithin(event.target, event.code === 'Enter' ? `${FIELDS}, button, a` : FIELDS)
+    const isForPage = isInElement(event.target, event.code === 'Enter' ? `${FIELDS}, button, a` : FIELDS)
     return !(pressed && (isForBrowser || isForPage)) && this.#options.onGamepadKey(event.code, pressed)
   }
 
@@ -210,7 +210,7 @@ export class InputCapture {
   /** Controls of the page keep their keys, except while the pointer is locked and nothing else can be meant. */
   #isForControl(event: KeyboardEvent): boolean {
     if (isPointerLocked(this.#options.stage)) return false
-    return isWithin(event.target, 'input, select, button, a')
+    return isInElement(event.target, 'input, select, button, a')
   }
 
   #mouse(event: MouseEvent, pressed: boolean): void {
@@ -294,7 +294,7 @@ export class InputCapture {
   }
 }
 
-function isWithin(target: EventTarget | null, selector: string): boolean {
+function isInElement(target: EventTarget | null, selector: string): boolean {
   return target instanceof Element && target.closest(selector) !== null
 }
 

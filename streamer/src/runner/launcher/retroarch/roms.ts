@@ -4,6 +4,7 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { splitRomPath } from '@nestri/homes'
+import { isWithin } from '@nestri/runtime'
 import { UntrustedFolder } from '../../home/untrusted-folder.ts'
 import type { RetroArchConfig } from './config-file.ts'
 
@@ -82,7 +83,7 @@ export function romsOfMenu(config: RetroArchConfig, romFolder: string): { played
     played: listed(config.pathOf('content_history_path', 'content_history.lpl')),
     others: [
       ...below(config.filesAt(playlists), playlists).flatMap(listed),
-      ...inFolder.filter((file) => !file.startsWith(config.folder)).map(romAt),
+      ...inFolder.filter((file) => !isWithin(config.folder, file)).map(romAt),
     ],
   }
 }
