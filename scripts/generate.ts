@@ -64,6 +64,12 @@ async function generatedDocs(): Promise<Record<string, string>> {
   }
 }
 
+/** The lists of the RetroArch image's cores. They are loaded after the generated types too. */
+async function shippedCoreLists(): Promise<Record<string, string>> {
+  const { generateShippedCores } = await import('./generate/rom-systems.ts')
+  return generateShippedCores()
+}
+
 /** The chart's README. */
 function chartReadme(): Record<string, string> {
   const read = (file: string): string => readFileSync(new URL(`charts/nestri/${file}`, ROOT), 'utf8')
@@ -102,6 +108,7 @@ export async function generated(): Promise<Record<string, string>> {
     ...chartReadme(),
     ...monitoring(),
     ...(await generatedDocs()),
+    ...(await shippedCoreLists()),
   }
 }
 

@@ -3,9 +3,9 @@
 
 import { hash } from 'node:crypto'
 import { basename } from 'node:path'
-import { coreName, descriptionText, fileOf, romSeats, romShares, titleText, USUAL_SEATS } from '@nestri/collections'
+import { coreName, descriptionText, romSeats, romShares, titleText, USUAL_SEATS } from '@nestri/collections'
 import type { Emulator, Found, Rom } from '@nestri/collections'
-import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC, romFileOf } from '@nestri/protocol'
 import { romRoom } from '@nestri/room'
 import type { LocalGame } from './game-files.ts'
 
@@ -64,7 +64,7 @@ export function emulatorGame({ command, core, bios, isFlatpak, system, problem }
     key: '',
     title: system.name,
     system: system.name,
-    needsKeyboard: system.isComputer,
+    needsKeyboard: system.kind === 'computer',
     // The runner cannot fit the Flatpak's settings to a small desktop.
     display: isFlatpak ? undefined : romRoom(system.database, coreName(core) ?? '')?.display,
     command: [...command, '--fullscreen', '-L', core],
@@ -85,7 +85,7 @@ export function romGame(rom: Rom, start: Rom): Found {
     title: rom.title,
     cover: rom.cover,
     seats: romSeats(rom),
-    romFiles: () => rom.collection?.map(({ key }) => fileOf(key)) ?? [],
+    romFiles: () => rom.collection?.map(({ key }) => romFileOf(key)) ?? [],
     command: [...common.command, start.key],
     folders: [...(common.folders ?? []), ...romShares(start)],
   }

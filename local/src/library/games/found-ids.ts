@@ -4,8 +4,9 @@
 import { hash } from 'node:crypto'
 import { closeSync, constants, existsSync, fstatSync, openSync, readSync } from 'node:fs'
 import { basename } from 'node:path'
-import { fileOf, memberOf, Rom } from '@nestri/collections'
+import { memberOf, Rom } from '@nestri/collections'
 import type { Found } from '@nestri/collections'
+import { romFileOf } from '@nestri/protocol'
 import { foundId } from './found-game.ts'
 import type { FoundRecord, FoundRecords } from './found-records.ts'
 
@@ -95,7 +96,7 @@ export class FoundIds {
       memberOf(key) === '' || [memberOf(key), ''].includes(memberOf(other))
     const idsIn = (records: [string, FoundRecord][] = []): string[] =>
       records.filter(([, record]) => isSameMember(record.key)).map(([id]) => id)
-    const derived = [...new Set([key, fileOf(key), real])].flatMap((path) => [
+    const derived = [...new Set([key, romFileOf(key), real])].flatMap((path) => [
       foundId('ROMs', path),
       foundId('RetroArch', path),
     ])
@@ -117,10 +118,10 @@ export class FoundIds {
     const alike = ways.filter(({ emulator }) => emulator.isFlatpak !== last.isSandboxed)
     const way = alike.find(({ key }) => key === last.key) ?? alike[0] ?? usual
     const isSameArchive =
-      memberOf(last.key) !== memberOf(way.key) && basename(fileOf(last.key)) === basename(fileOf(way.key))
+      memberOf(last.key) !== memberOf(way.key) && basename(romFileOf(last.key)) === basename(romFileOf(way.key))
     if (!isSameArchive) return way
     return Object.assign(new Rom(way.source, { path: way.key, real: way.real }, way.emulator), way, {
-      key: fileOf(way.key) + memberOf(last.key),
+      key: romFileOf(way.key) + memberOf(last.key),
     })
   }
 

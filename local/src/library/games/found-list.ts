@@ -4,8 +4,9 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { fileOf, SharedRoms, takeBreak } from '@nestri/collections'
+import { SharedRoms, takeBreak } from '@nestri/collections'
 import type { Found, Restriction, Rom, Sampler } from '@nestri/collections'
+import { romFileOf } from '@nestri/protocol'
 import { sessionSpec } from '@nestri/room'
 import { findProgram } from '@nestri/runtime'
 import { flatpakApp, readCommandLine } from '../../discovery/command-line.ts'
@@ -129,7 +130,7 @@ function whatRuns(
     .slice(app === undefined ? 0 : line.args.indexOf(app) + 1)
     .filter((word) => !WINDOW_OPTION.test(word))
   const real = (word: string): string => {
-    const file = resolve(line.folder ?? '/', fileOf(word))
+    const file = resolve(line.folder ?? '/', romFileOf(word))
     return existsSync(file) ? realOrSame(file) : word
   }
   // These tell apart the games of one engine, of one Flatpak, or of scripts that end alike.

@@ -5,8 +5,8 @@
 import { constants, existsSync } from 'node:fs'
 import { open, readlink, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileOf } from '@nestri/collections'
 import type { NestriRoom } from '@nestri/protocol'
+import { romFileOf } from '@nestri/protocol'
 import * as v from 'valibot'
 import type { LocalGame } from '../games/game-files.ts'
 
@@ -23,7 +23,7 @@ export async function withMissingRoms(room: NestriRoom, { romFiles }: LocalGame,
   if (played === undefined) return room
   const found = new Set(romFiles())
   // A game can write the index, and must not learn which other files the host has.
-  const value = JSON.stringify(played.filter((path) => !(found.has(fileOf(path)) && existsSync(fileOf(path)))))
+  const value = JSON.stringify(played.filter((path) => !(found.has(romFileOf(path)) && existsSync(romFileOf(path)))))
   if (Buffer.byteLength(value) > MAX_VALUE_BYTES) return room
   const { runner } = room.spec
   const env = [...runner.env, { name: 'RETROARCH_MISSING_ROMS', value }]

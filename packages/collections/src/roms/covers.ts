@@ -2,11 +2,12 @@
 // Finds the art that scrapers and RetroArch name after a ROM.
 
 import { basename, dirname, join, relative } from 'node:path'
+import { romFileOf } from '@nestri/protocol'
 import { takeBreak } from '../read/breaks.ts'
 import { folded } from '../read/text.ts'
 import type { Disk, Listing } from './disk.ts'
 import type { SystemFolder } from './layouts.ts'
-import { fileOf, stemOf } from './rom.ts'
+import { stemOf } from './rom.ts'
 import type { Rom } from './rom.ts'
 
 /** Boxes come before screenshots. */
@@ -67,7 +68,7 @@ export async function thumbnailFolders(
 /** By label, by file name, or by the name before its first bracket. */
 export function thumbnailOf({ title, key }: Rom, folders: readonly Listing[]): string | undefined {
   if (folders.length === 0) return undefined
-  const stem = stemOf(fileOf(key))
+  const stem = stemOf(romFileOf(key))
   return firstImage(
     folders,
     [title, stem, (title || stem).replace(/ \(.*/, '')].map((name) => name.replaceAll(/[&*/:`"<>?\\|]/g, '_')),

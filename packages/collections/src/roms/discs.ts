@@ -3,11 +3,11 @@
 // their own collection.
 
 import { basename, dirname, relative, resolve } from 'node:path'
-import { messageOf } from '@nestri/runtime'
+import { romFileOf } from '@nestri/protocol'
+import { isWithin, messageOf } from '@nestri/runtime'
 import { readList } from '../read/files.ts'
-import { isWithin } from './disk.ts'
 import type { Disk, DiskFile, Listing } from './disk.ts'
-import { fileOf, stemOf } from './rom.ts'
+import { stemOf } from './rom.ts'
 import type { Rom } from './rom.ts'
 import { extensionOf } from './systems.ts'
 
@@ -45,7 +45,7 @@ export async function addParts(rom: Rom, folder: Listing, bound: Listing, disk: 
       if (extensionOf(file) === 'm3u') await visit(part.path, await disk.list(dirname(part.path)))
     }
   }
-  await visit(fileOf(rom.key), folder).catch(
+  await visit(romFileOf(rom.key), folder).catch(
     (error: unknown) => (rom.problem ??= `${basename(rom.key)} cannot be used: ${messageOf(error)}`),
   )
   if (parts.length > 0) rom.parts = parts
@@ -77,7 +77,7 @@ async function locate(
   list: string,
   { bound, rom, disk }: { bound: Listing; rom: Rom; disk: Disk },
 ): Promise<{ part?: DiskFile; fault?: string; missing?: string }> {
-  const path = resolve(dirname(list), fileOf(name).replaceAll('\\', '/'))
+  const path = resolve(dirname(list), romFileOf(name).replaceAll('\\', '/'))
   const start = isWithin(bound.path, path)
     ? bound
     : isWithin(bound.real, path)

@@ -139,11 +139,6 @@ export async function hasChanged(stamps: Stamps): Promise<boolean> {
   return false
 }
 
-/** Whether `path` is `folder` or lies below it. Both must be normalized. */
-export function isWithin(folder: string, path: string): boolean {
-  return folder === '/' || path === folder || path.startsWith(`${folder}/`)
-}
-
 async function stampOf(path: string): Promise<string> {
   const stats = await stat(path).catch(() => undefined)
   if (stats === undefined) return ''

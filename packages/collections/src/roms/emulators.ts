@@ -58,7 +58,7 @@ export class Emulators {
     const known = this.#known.get(key)
     if (known !== undefined) return known
     const cores = chosen === undefined ? this.coresOf(system).filter((core) => opens(core, extension)) : [chosen]
-    const media = system.database.endsWith('Disk System') ? 'fds' : extension
+    const media = system.media ?? extension
     const { command, isFlatpak, problem } = this.#retroArch
     const choice = await this.#choose(cores, media, region)
     const emulator = { ...choice, command, isFlatpak, system, problem: problem ?? choice.problem }

@@ -2,10 +2,11 @@
 // Finds the ROMs in one system's folder and its subfolders.
 
 import { basename, dirname } from 'node:path'
+import { ROM_ARCHIVE_EXTENSIONS } from '@nestri/protocol'
+import { isWithin } from '@nestri/runtime'
 import { takeBreak } from '../read/breaks.ts'
 import { addScrapedCovers } from './covers.ts'
 import { addParts } from './discs.ts'
-import { isWithin } from './disk.ts'
 import type { Listing } from './disk.ts'
 import type { Emulators } from './emulators.ts'
 import { applyGamelists, unusedLines } from './gamelist.ts'
@@ -48,7 +49,7 @@ export async function readFolder(folder: SystemFolder, emulators: Emulators, sea
     named === undefined ? MAX_UNKNOWN_DEPTH : MAX_DEPTH,
     search,
   )) {
-    const hasCarts = named?.database === 'PICO8' && !isExcluded
+    const hasCarts = named?.hasImageCarts === true && !isExcluded
     for (const name of listing.files.filter((one) => !NO_ROM.test(one) || (hasCarts && PLAIN_CART.test(one)))) {
       await takeBreak()
       const system = systemOf(name)
@@ -72,8 +73,8 @@ export async function readFolder(folder: SystemFolder, emulators: Emulators, sea
 }
 
 /** Whether a game needs the other files of its folder, such as an arcade game's parent set. */
-export function needsFolder({ isArcade }: System, name: string): boolean {
-  return isArcade || NEEDS_FOLDER.test(name)
+export function needsFolder({ kind }: System, name: string): boolean {
+  return kind === 'arcade' || NEEDS_FOLDER.test(name)
 }
 
 async function described(folder: SystemFolder, roms: Rom[], search: RomSearch): Promise<Rom[]> {
@@ -100,9 +101,9 @@ function withoutArt(roms: Rom[]): Rom[] {
 }
 
 function romTest(system: System, emulators: Emulators): (extension: string) => boolean {
-  const all = system.isArcade ? [] : emulators.coresOf(system)
+  const all = system.kind === 'arcade' ? [] : emulators.coresOf(system)
   const installed = all.filter(({ file }) => file !== undefined)
-  const known = new Map([...system.extensions, 'zip', '7z'].map((extension) => [extension, true]))
+  const known = new Map([...system.extensions, ...ROM_ARCHIVE_EXTENSIONS].map((extension) => [extension, true]))
   return (extension) => {
     if (!known.has(extension))
       known.set(

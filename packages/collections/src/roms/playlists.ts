@@ -2,6 +2,8 @@
 // Reads RetroArch's playlists. People download them and copy them between machines, so their paths are not trusted.
 
 import { basename, dirname, isAbsolute, normalize } from 'node:path'
+import { romFileOf } from '@nestri/protocol'
+import { isWithin } from '@nestri/runtime'
 import * as v from 'valibot'
 import { takeBreak } from '../read/breaks.ts'
 import { readList } from '../read/files.ts'
@@ -10,11 +12,10 @@ import { coreName, coreOf } from './cores.ts'
 import type { Core, RetroArch } from './cores.ts'
 import { thumbnailFolders, thumbnailOf } from './covers.ts'
 import { addParts } from './discs.ts'
-import { isWithin } from './disk.ts'
 import type { DiskFile, Listing } from './disk.ts'
 import type { Emulators } from './emulators.ts'
 import { needsFolder } from './folders.ts'
-import { fileOf, memberOf, Rom, stemOf } from './rom.ts'
+import { memberOf, Rom, stemOf } from './rom.ts'
 import type { RomSearch } from './rom.ts'
 import { extensionOf, opens, systemOf } from './systems.ts'
 import type { System } from './systems.ts'
@@ -79,9 +80,9 @@ export class Playlists {
     const path = this.#expand(entry.path)
     const core = (await this.#installed(entry.core_path)) ?? (await this.#installed(usualCore))
     const system = this.#systemOf(entry, list, core)
-    const file = await this.#locate(fileOf(path), system)
+    const file = await this.#locate(romFileOf(path), system)
     const folder = file && (await disk.list(dirname(normalize(file.path))))
-    if (file === undefined || folder === undefined) return `${fileOf(path)} does not exist`
+    if (file === undefined || folder === undefined) return `${romFileOf(path)} does not exist`
     if (system === undefined) return `${basename(path)} has no core; set the playlist's default core in RetroArch`
     const rom = new Rom('RetroArch', file, await emulators.for(system, basename(path), core))
     rom.key += memberOf(path)
@@ -108,7 +109,7 @@ export class Playlists {
     rom.isDoubtful = systems.ofExtension(extension) === undefined && !(opensFile && isAmongGames())
     const isRomFolder = namesOf(folder.real)
       .slice(-2)
-      .some((name) => /^(roms?|dos)$/i.test(name) || systems.named(name)?.isArcade)
+      .some((name) => /^(roms?|dos)$/i.test(name) || systems.named(name)?.kind === 'arcade')
     if (isRomFolder && needsFolder(rom.emulator.system, rom.key))
       [rom.folder, rom.realFolder] = [folder.path, folder.real]
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A found ROM. A library may hold 50,000, so what they have in common is in their `Emulator`.
 
+import { romFileOf } from '@nestri/protocol'
 import type { Scan } from '../read/scan.ts'
 import type { Disk, DiskFile } from './disk.ts'
 import type { Emulator } from './emulators.ts'
@@ -58,14 +59,9 @@ export class Rom {
   }
 }
 
-/** The file on the disk that a ROM's `key` names. */
-export function fileOf(key: string): string {
-  return key.replace(/(\.(?:zip|7z))#.*/i, '$1')
-}
-
 /** `#FILE` if the key names a file in an archive, and otherwise empty. */
 export function memberOf(key: string): string {
-  return key.slice(fileOf(key).length)
+  return key.slice(romFileOf(key).length)
 }
 
 /** A file's name without its folder and extension. */
@@ -76,10 +72,10 @@ export function stemOf(path: string): string {
 
 /** The ROM's own files, which its sandbox reads. */
 export function romShares({ key, folder, parts = [] }: Rom): string[] {
-  return [...(folder === undefined ? [] : [folder]), fileOf(key), ...parts.map(({ path }) => path)]
+  return [...(folder === undefined ? [] : [folder]), romFileOf(key), ...parts.map(({ path }) => path)]
 }
 
 /** A handheld's further players would each need a device of their own. */
 export function romSeats({ emulator, players = USUAL_SEATS }: Rom): number {
-  return emulator.system.isHandheld ? 1 : Math.min(players, USUAL_SEATS)
+  return emulator.system.kind === 'handheld' ? 1 : Math.min(players, USUAL_SEATS)
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // On one machine, a host shares single games. This keeps a shared game from showing its players more than the host chose.
 
+import { isRomArchive } from '@nestri/protocol'
 import { commonAudience, isNoWider } from '@nestri/protocol/library'
 import type { Audience } from '@nestri/protocol/library'
+import { isWithin } from '@nestri/runtime'
 import { isList } from './discs.ts'
-import { isWithin } from './disk.ts'
 import type { Rom } from './rom.ts'
 import { mediaOf, shortHash } from './samples.ts'
 import type { Content, Sampler } from './samples.ts'
@@ -207,7 +208,7 @@ export class SharedRoms {
 
 /** Samples do not look into archives, so they cannot tell whether one has the content of another game. */
 function hasArchive({ files }: Approval): boolean {
-  return files.some((file) => /\.(zip|7z)$/i.test(file))
+  return files.some(isRomArchive)
 }
 
 function commonOf(audiences: readonly Audience[]): Audience {

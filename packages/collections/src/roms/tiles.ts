@@ -2,9 +2,10 @@
 // Makes one tile of each game, however many links, playlists and discs lead to it, and gives it a title of its own.
 
 import { basename, dirname } from 'node:path'
+import { romFileOf } from '@nestri/protocol'
 import { takeBreak } from '../read/breaks.ts'
 import { titleText } from '../read/text.ts'
-import { fileOf, memberOf, stemOf } from './rom.ts'
+import { memberOf, stemOf } from './rom.ts'
 import type { Rom } from './rom.ts'
 
 /** Regions, languages, revisions and dump codes. Other brackets, such as `(Disc 2)` or `(Demo)`, matter to a player. */
@@ -85,7 +86,7 @@ async function giveTitles(roms: readonly Rom[]): Promise<void> {
     if (rom.title !== name) rom.fullTitle = name
   }
   const additions = [
-    ({ key, title }: Rom) => (stemOf(fileOf(key)).match(TAG) ?? []).filter((tag) => !title.includes(tag)).join(' '),
+    ({ key, title }: Rom) => (stemOf(romFileOf(key)).match(TAG) ?? []).filter((tag) => !title.includes(tag)).join(' '),
     ({ key }: Rom) => `(${basename(key)})`,
     ({ key }: Rom) => `(${basename(dirname(key))})`,
   ]

@@ -2,8 +2,9 @@
 // Collects what a volume's restrictions depend on: the files of each game, their content, and which paths are gone.
 
 import { dirname, relative } from 'node:path'
+import { romFileOf } from '@nestri/protocol'
 import { folded } from '../read/text.ts'
-import { fileOf, romShares } from '../roms/rom.ts'
+import { romShares } from '../roms/rom.ts'
 import type { Rom } from '../roms/rom.ts'
 import { mediaOf } from '../roms/samples.ts'
 import type { Sampler } from '../roms/samples.ts'
@@ -45,7 +46,7 @@ export function gameFilesIn(root: string, tiles: readonly Rom[]): (rom: Rom) => 
 }
 
 function pathsTo({ key, real, twins = [] }: Rom): string[] {
-  return [...new Set([fileOf(key), real, ...twins.map((twin) => twin.key)])]
+  return [...new Set([romFileOf(key), real, ...twins.map((twin) => twin.key)])]
 }
 
 /** Adds each game's content. */

@@ -5,14 +5,14 @@
 import { hash } from 'node:crypto'
 import { access, constants, realpath, stat } from 'node:fs/promises'
 import { isAbsolute, join, relative, resolve } from 'node:path'
-import { printable } from '@nestri/runtime'
+import { isWithin, printable } from '@nestri/runtime'
 import * as v from 'valibot'
 import { Scan } from '../read/scan.ts'
 import { titleText } from '../read/text.ts'
 import { byCore, coreName, coreOf, readSettings } from '../roms/cores.ts'
 import type { Core } from '../roms/cores.ts'
 import { addThumbnails } from '../roms/covers.ts'
-import { hasChanged, isWithin } from '../roms/disk.ts'
+import { hasChanged } from '../roms/disk.ts'
 import { Emulators } from '../roms/emulators.ts'
 import type { EmulatorSource } from '../roms/emulators.ts'
 import { readFolder } from '../roms/folders.ts'
@@ -187,7 +187,7 @@ function entryOf(rom: Rom, files: GameFiles, root: string): VolumeRom {
     core: coreName(core) ?? core,
     isExtraCore,
     seats: romSeats(rom),
-    needsKeyboard: system.isComputer,
+    needsKeyboard: system.kind === 'computer',
     description: rom.description,
     problem: problem && problemText(problem, root),
   }

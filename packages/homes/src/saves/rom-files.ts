@@ -2,6 +2,7 @@
 // Which of RetroArch's files belong to a ROM. The runner names them, and records that in the home. Pure.
 
 import { join, parse } from 'node:path'
+import { romFileOf } from '@nestri/protocol'
 import * as v from 'valibot'
 
 /** In RetroArch's folder: the ROMs that the runner has started. */
@@ -58,8 +59,8 @@ const romIndex = v.pipe(
 
 /** Splits `ARCHIVE#MEMBER` into the file on the disk, and the stem after which RetroArch names saves. */
 export function splitRomPath(path: string): { file: string; stem: string } {
-  const [, file = path, inner = path] = /^(.*?\.(?:zip|7z))#(.*)$/i.exec(path) ?? []
-  return { file, stem: parse(inner).name }
+  const file = romFileOf(path)
+  return { file, stem: parse(file === path ? path : path.slice(file.length + 1)).name }
 }
 
 /** A missing or damaged index has no ROMs. */

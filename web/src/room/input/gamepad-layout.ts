@@ -2,7 +2,7 @@
 // Maps a browser gamepad (W3C Gamepad) to the standard layout. For non-standard gamepads, browsers list buttons and
 // axes in the order of their Linux codes, which is enough to recognise the common models. Pure.
 
-import { GAMEPAD_BUTTONS, type GamepadButtonName, type GamepadState } from '@nestri/protocol'
+import { GAMEPAD_BUTTONS, type GamepadControl, type GamepadState } from '@nestri/protocol'
 
 /** The part of a `Gamepad` that counts. */
 export interface GamepadReading {
@@ -11,7 +11,7 @@ export interface GamepadReading {
   readonly buttons: readonly { readonly pressed: boolean; readonly value: number }[]
 }
 
-export type Control = GamepadButtonName | 'leftTrigger' | 'rightTrigger'
+export type Control = GamepadControl
 
 interface Layout {
   buttons: readonly (Control | undefined)[]

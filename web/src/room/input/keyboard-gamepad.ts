@@ -2,7 +2,7 @@
 // Lets a keyboard play a gamepad, and decides when it does. No DOM.
 
 import type { Control } from './gamepad-layout.ts'
-import { gamepadOf } from './system-gamepads.ts'
+import { mayBeComputer } from './system-gamepads.ts'
 import type { VirtualGamepad } from './virtual-gamepad.ts'
 
 /** Key positions (KeyboardEvent.code) by control. */
@@ -46,7 +46,7 @@ export function keyboardUse(
   choice: boolean | undefined,
 ): KeyboardUse {
   const wouldMoveOther = system !== undefined && (seat.player ?? 0) !== 0
-  if (!seat.hasKeys || (wouldMoveOther && !gamepadOf(system).isComputer)) return { isGamepad: true, canSwitch: false }
+  if (!seat.hasKeys || (wouldMoveOther && !mayBeComputer(system))) return { isGamepad: true, canSwitch: false }
   return { isGamepad: choice ?? wouldMoveOther, canSwitch: true }
 }
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says which key, button or gesture does what, for this device and this game. Pure.
 
+import type { GamepadLabels } from '@nestri/protocol'
 import type { Control } from '../input/gamepad-layout.ts'
 import { GAMEPAD_KEYS, type KeyboardUse, RETROARCH_KEYS, STICK_KEYS } from '../input/keyboard-gamepad.ts'
-import { gamepadOf, labelled, type Labels } from '../input/system-gamepads.ts'
+import { gamepadOf, labelled, rightDpadLabels } from '../input/system-gamepads.ts'
 
 export interface ControlsInput {
   system: string | undefined
@@ -40,7 +41,14 @@ const SHORTCUTS: readonly ControlRow[] = [
   ['Statistics', 'S'],
 ]
 /** Makers disagree about the letters. */
-const PLACES: Labels = { south: 'Bottom button', east: 'Right button', west: 'Left button', north: 'Top button' }
+const PLACES: GamepadLabels = {
+  south: 'Bottom button',
+  east: 'Right button',
+  west: 'Left button',
+  north: 'Top button',
+  leftStick: 'Left stick click',
+  rightStick: 'Right stick click',
+}
 
 /** The keys of the game's gamepad. Empty if the game reads the keyboard itself. */
 export function keyRows({ system, keyboard, labelOf }: ControlsInput): ControlRow[] {
@@ -97,7 +105,7 @@ function gamepadSection({
   return { title, rows, ...(system === undefined && { note: 'The game sees an Xbox gamepad.' }) }
 }
 
-function buttonsOf(system: string | undefined): Labels {
-  const { face, leftTop, rightTop, middle } = gamepadOf(system)
-  return { ...face, ...leftTop, ...rightTop, ...middle }
+function buttonsOf(system: string | undefined): GamepadLabels {
+  const gamepad = gamepadOf(system)
+  return { ...gamepad.face, ...gamepad.leftTop, ...gamepad.rightTop, ...rightDpadLabels(gamepad), ...gamepad.middle }
 }

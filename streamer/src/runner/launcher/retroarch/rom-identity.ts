@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto'
 import { realpathSync } from 'node:fs'
 import { basename, dirname, extname, parse, resolve } from 'node:path'
+import { isRomArchive } from '@nestri/protocol'
 import { UntrustedFolder } from '../../home/untrusted-folder.ts'
 import { romAt } from './roms.ts'
 import type { Rom } from './roms.ts'
@@ -25,7 +26,6 @@ const SHEETS: Record<string, RegExp> = {
   '.gdi': /^ *(?:\d+ +){4}"?([^"\r\n]+?)"? \d+ *$/gm,
   '.m3u': /^([^#|\r\n]+)/gm,
 }
-const ARCHIVE = /\.(zip|7z)$/i
 /** The formats of each group are converted into each other. */
 const FORMATS = [
   /\.(cue|bin|img|ccd|toc|gdi|cdi|iso|chd|pbp|cso|zso|ciso|gcm|gcz|rvz|wbfs|m3u)$/i,
@@ -71,7 +71,7 @@ export class RomIdentity {
     if (content && this.content) return content === this.content
     if (digest === this.digest) return digest !== ''
     const { file, stem } = romAt(path)
-    const head = ARCHIVE.test(file) ? this.#file : (this.#unzipped ?? this.#file)
+    const head = isRomArchive(file) ? this.#file : (this.#unzipped ?? this.#file)
     if (head === undefined || this.content === '' || this.#hashedBytes > MAX_HASHED_BYTES) return false
     // One archive can hold several games, and the sheets of different games can be equal.
     if (path !== file && this.#rom.path !== this.#rom.file) return false
@@ -86,14 +86,14 @@ export class RomIdentity {
     const isNamesake = old.stem === own.stem || parse(old.file).name === parse(own.file).name
     if (!isNamesake || systemFolderOf(old) !== systemFolderOf(own) || extname(old.file) === extname(own.file))
       return false
-    if (this.content.startsWith(PACKED) || (ARCHIVE.test(old.file) && content.startsWith(PACKED))) return true
+    if (this.content.startsWith(PACKED) || (isRomArchive(old.file) && content.startsWith(PACKED))) return true
     return FORMATS.some((group) => group.test(old.file) && group.test(own.file))
   }
 
   #contentOf(head: Head, home: string): string {
     const { path, file } = this.#rom
     if (this.#unzipped !== undefined) return digestOf('', this.#unzipped)
-    if (ARCHIVE.test(file)) return PACKED + digestOf(path.slice(file.length), head)
+    if (isRomArchive(file)) return PACKED + digestOf(path.slice(file.length), head)
     if (sheetOf(file) !== undefined) return tracksDigest(file, home)
     return head.size < STARTER.belowBytes || STARTER.name.test(file) ? '' : digestOf('', head)
   }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { gamepadOf, SYSTEM_GAMEPADS } from '../system-gamepads.ts'
-import { arrange, buttonsAt, coversAny, directionsAt, type Part, place, type Size } from './geometry.ts'
+import { ROM_SYSTEMS } from '@nestri/protocol'
+import { gamepadOf } from '../system-gamepads.ts'
+import { arrange, buttonsAt, controlsAt, coversAny, directionsAt, type Part, place, type Size } from './geometry.ts'
 
 /** What the page leaves to the gamepad, and whether the video is behind it. */
 const AREAS = [
@@ -24,7 +25,7 @@ function assertTidy(parts: Part[], area: Size, what: string): void {
 
 test('every gamepad fits every area, wherever its parts were moved, and each button can be hit alone', () => {
   let step = 0
-  for (const system of [undefined, 'Vectrex', ...SYSTEM_GAMEPADS.keys()])
+  for (const system of [undefined, 'Vectrex', ...ROM_SYSTEMS.map(({ name }) => name)])
     for (const [width, height, sparesVideo] of AREAS)
       for (const size of ['small', 'middle', 'large'] as const) {
         const what = `${system}, ${size} in ${width}x${height}`
@@ -60,4 +61,21 @@ test('a thumb between B and A presses both, and one far from them presses none',
   assert.ok(face)
   assert.deepEqual(buttonsAt(face, { x: face.x + 1.5, y: face.y + 1.5 }), ['south', 'east'])
   assert.deepEqual(buttonsAt(face, face), [])
+})
+
+test("Virtual Boy's right D-pad presses the buttons that its core reads, also diagonally", () => {
+  const gamepad = gamepadOf('Virtual Boy')
+  const { parts } = place(gamepad, { width: 375, height: 400 }, 'middle', false)
+  const dpad = parts.find(({ name }) => name === 'right-directions') ?? assert.fail()
+  const pressedAt = (x: number, y: number) =>
+    controlsAt(dpad, { x: dpad.x + dpad.width / 2 + x, y: dpad.y + dpad.height / 2 + y }, gamepad)
+  assert.deepEqual(
+    { up: pressedAt(0, -1), left: pressedAt(-1, 0), downRight: pressedAt(1, 1), centre: pressedAt(0, 0) },
+    { up: ['leftTrigger'], left: ['rightTrigger'], downRight: ['leftStick', 'rightStick'], centre: [] },
+  )
+  const labels = parts.filter(({ name }) => !name.endsWith('directions')).flatMap(({ buttons }) => buttons)
+  assert.deepEqual(
+    labels.map(({ label }) => label),
+    ['L', 'R', 'B', 'A', 'Select', 'Start'],
+  )
 })

@@ -2,8 +2,9 @@
 // Places the parts of the touch gamepad in an area of any size, and finds the buttons under a finger. Lengths are in
 // units of one button's diameter, unless their name says otherwise. Pure.
 
+import type { GamepadLabels, SystemGamepad } from '@nestri/protocol'
 import type { Control } from '../gamepad-layout.ts'
-import { labelled, type Labels, type SystemGamepad } from '../system-gamepads.ts'
+import { labelled, rightDpadLabels } from '../system-gamepads.ts'
 
 export interface Point {
   x: number
@@ -16,7 +17,15 @@ export interface Size {
 export interface Box extends Point, Size {}
 
 /** Stored positions have these names. */
-export type PartName = 'left-top' | 'right-top' | 'middle' | 'directions' | 'face' | 'left-stick' | 'right-stick'
+export type PartName =
+  | 'left-top'
+  | 'right-top'
+  | 'middle'
+  | 'directions'
+  | 'right-directions'
+  | 'face'
+  | 'left-stick'
+  | 'right-stick'
 
 export interface Part extends Box {
   name: PartName
@@ -61,12 +70,12 @@ const FACES: Readonly<Record<number, { size: number; x: number[]; y: number[] }>
   6: { size: 0.94, x: [0, 1.03, 2.06, 0, 1.03, 2.06], y: [0.7, 0.4, 0.2, 1.85, 1.55, 1.35] },
 }
 
-/** The default places. With `sparesVideo`, a gamepad without sticks leaves the whole centre free. */
+/** The default places. With `sparesVideo`, a gamepad without sticks or a second D-pad leaves the whole centre free. */
 export function place(gamepad: SystemGamepad, areaPx: Size, size: SizeName, sparesVideo: boolean): Placement {
-  const hasSticks = gamepad.sticks > 0
+  const hasSecondRow = gamepad.sticks > 0 || gamepad.rightDpad !== undefined
   const topRow = labelled(gamepad.leftTop).length > 0 ? PILL.height + GAP : 0
-  const lowRow = hasSticks ? SECOND : PILL.height
-  const needed = { width: hasSticks ? 8.8 : 6.8, height: topRow + MAIN + lowRow + 3 * GAP }
+  const lowRow = hasSecondRow ? SECOND : PILL.height
+  const needed = { width: hasSecondRow ? 8.8 : 6.8, height: topRow + MAIN + lowRow + 3 * GAP }
   const fitPx = Math.min(areaPx.width / (sparesVideo ? WIDTH_WITH_VIDEO : needed.width), areaPx.height / needed.height)
   const unitPx = Math.min(SIZES[size].maxPx, fitPx * SIZES[size].share)
   const area = { width: areaPx.width / unitPx, height: areaPx.height / unitPx }
@@ -78,7 +87,7 @@ export function place(gamepad: SystemGamepad, areaPx: Size, size: SizeName, spar
   const left = (part: Part, x: number, y: number): Part => ({ ...part, x, y })
   const right = (part: Part, x: number, y: number): Part => ({ ...part, x: area.width - x - part.width, y })
   const middle = row('middle', gamepad.middle, PILL.middle)
-  const middleX = sparesVideo && !hasSticks ? GAP + (MAIN - middle.width) / 2 : (area.width - middle.width) / 2
+  const middleX = sparesVideo && !hasSecondRow ? GAP + (MAIN - middle.width) / 2 : (area.width - middle.width) / 2
   const parts = [
     left(row('left-top', gamepad.leftTop, PILL.shoulder), GAP, topY),
     right(row('right-top', gamepad.rightTop, PILL.shoulder), GAP, topY),
@@ -89,6 +98,7 @@ export function place(gamepad: SystemGamepad, areaPx: Size, size: SizeName, spar
       left(gamepad.prefersStick ? directions(SECOND) : square('left-stick', SECOND), inset, lowY),
       right(square('right-stick', SECOND), inset, lowY),
     ].slice(0, gamepad.sticks),
+    ...(gamepad.rightDpad === undefined ? [] : [right(rightDirections(gamepad), inset, lowY)]),
   ]
   return { unitPx, area, parts: parts.filter(({ width }) => width > 0), side: MAIN + 2 * GAP }
 }
@@ -121,12 +131,18 @@ export function coversAny(a: Part, parts: readonly Part[]): boolean {
 }
 
 /** One of eight directions, also if the finger has slipped off the D-pad. */
-export function directionsAt(dpad: Box, point: Point): Control[] {
+export function directionsAt(dpad: Box, point: Point): ('up' | 'down' | 'left' | 'right')[] {
   const [x, y] = [point.x - dpad.x - dpad.width / 2, point.y - dpad.y - dpad.height / 2]
   const length = Math.hypot(x, y)
   if (length < DEAD_ZONE) return []
   const along = { up: -y, down: y, left: -x, right: x }
   return (['up', 'down', 'left', 'right'] as const).filter((way) => along[way] > DIRECTION_SHARE * length)
+}
+
+/** What a finger presses on a part that is no stick. */
+export function controlsAt(part: Part, point: Point, { rightDpad }: SystemGamepad): Control[] {
+  if (part.name === 'right-directions') return directionsAt(part, point).flatMap((way) => rightDpad?.[way] ?? [])
+  return part.name === 'directions' ? directionsAt(part, point) : buttonsAt(part, point)
 }
 
 /** The part's button under a finger, or two face buttons if it is between them. */
@@ -146,7 +162,7 @@ function square(name: PartName, size: number, buttons: Part['buttons'] = []): Pa
   return { name, x: 0, y: 0, width: size, height: size, buttons }
 }
 
-function row(name: PartName, labels: Labels, width: number): Part {
+function row(name: PartName, labels: GamepadLabels, width: number): Part {
   const { height } = PILL
   const buttons = labelled(labels).map(([control, label], i) => ({
     control,
@@ -159,7 +175,7 @@ function row(name: PartName, labels: Labels, width: number): Part {
   return { name, x: 0, y: 0, width: buttons.length * (width + GAP) - GAP, height, buttons }
 }
 
-function face(labels: Labels): Part {
+function face(labels: GamepadLabels): Part {
   return square('face', MAIN, cluster(labels, 1))
 }
 
@@ -167,7 +183,11 @@ function directions(size: number): Part {
   return square('directions', size, cluster({ up: 'Up', left: 'Left', right: 'Right', down: 'Down' }, size / MAIN))
 }
 
-function cluster(labels: Labels, scale: number): Part['buttons'] {
+function rightDirections(gamepad: SystemGamepad): Part {
+  return square('right-directions', SECOND, cluster(rightDpadLabels(gamepad), SECOND / MAIN))
+}
+
+function cluster(labels: GamepadLabels, scale: number): Part['buttons'] {
   const buttons = labelled(labels)
   const { size = 1, x = [], y = [] } = FACES[buttons.length] ?? {}
   return buttons.map(([control, label], i) => ({

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The gamepad on a touch screen: draws the parts that geometry.ts has placed, and follows each finger on them.
 
+import type { SystemGamepad } from '@nestri/protocol'
 import { button, el } from '../../../shared/dom.ts'
 import type { Control } from '../gamepad-layout.ts'
-import type { SystemGamepad } from '../system-gamepads.ts'
 import type { VirtualGamepad } from '../virtual-gamepad.ts'
 import { resetArrangement, storedOffsets, storedSize, storeNextSize, storeOffset } from './arrangement.ts'
-import { arrange, buttonsAt, coversAny, directionsAt, place, shift } from './geometry.ts'
+import { arrange, controlsAt, coversAny, place, shift } from './geometry.ts'
 import type { Box, Part, PartName, Placement, Point } from './geometry.ts'
 
 /** A touch of a stick that is shorter and stiller than this was meant for what the stick covers. */
@@ -101,14 +101,15 @@ export class TouchGamepad {
 
   #draw({ name, buttons }: Part): HTMLElement {
     const stick = STICKS[name]
+    const isDpad = name === 'directions' || name === 'right-directions'
     const element =
       stick === undefined
-        ? el('div', { class: `pad-part pad-${name}` })
+        ? el('div', { class: `pad-part pad-${isDpad ? 'directions' : name}` })
         : el('div', { class: 'pad-part pad-stick', attributes: { role: 'group', 'aria-label': stick.label } })
     for (const { control, label, ...box } of buttons) {
       const child = el('button', {
         class: label.length > 2 ? 'pad-button pad-word' : 'pad-button',
-        text: name === 'directions' ? '' : label,
+        text: isDpad ? '' : label,
         attributes: { type: 'button', tabindex: '-1', 'aria-label': label },
       })
       position(child, box)
@@ -159,9 +160,8 @@ export class TouchGamepad {
     const stick = STICKS[part.name]
     if (stick !== undefined) return this.#tilt(stick.index, element, down)
     // A finger stays with its part, so that a slip from A does not press Start.
-    const controlsAt = part.name === 'directions' ? directionsAt : buttonsAt
     return {
-      move: (point) => this.#press(down.pointerId, controlsAt(part, point)),
+      move: (point) => this.#press(down.pointerId, controlsAt(part, point, this.#options.system)),
       end: () => this.#press(down.pointerId, []),
     }
   }
