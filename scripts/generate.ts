@@ -64,10 +64,10 @@ async function generatedDocs(): Promise<Record<string, string>> {
   }
 }
 
-/** The lists of the RetroArch image's cores. They are loaded after the generated types too. */
-async function shippedCoreLists(): Promise<Record<string, string>> {
-  const { generateShippedCores } = await import('./generate/rom-systems.ts')
-  return generateShippedCores()
+/** What follows from the records of ROM systems. They are loaded after the generated types too. */
+async function romSystemFiles(): Promise<Record<string, string>> {
+  const { generateRomSystems } = await import('./generate/rom-systems.ts')
+  return generateRomSystems()
 }
 
 /** The chart's README. */
@@ -108,7 +108,7 @@ export async function generated(): Promise<Record<string, string>> {
     ...chartReadme(),
     ...monitoring(),
     ...(await generatedDocs()),
-    ...(await shippedCoreLists()),
+    ...(await romSystemFiles()),
   }
 }
 

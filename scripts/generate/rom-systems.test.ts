@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { RETROPAD, ROM_SYSTEMS, type RomSystem } from '@nestri/protocol'
-import { withCorePackages, withShippedSystems } from './rom-systems.ts'
+import { pageGamepads, withCorePackages, withShippedSystems } from './rom-systems.ts'
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
 const TOASTER: RomSystem = {
@@ -25,6 +25,12 @@ test("a new record adds its core to the image's packages from Debian 13", () => 
 test('a new record is named in the manual, before the cores from Debian 12', () => {
   const text = withShippedSystems('The image has cores for NES. The last two are old.', [...ROM_SYSTEMS, TOASTER])
   assert.match(text, /^The image has cores for NES, .*, Toaster, PC Engine and PlayStation\. The last two are old\.$/)
+})
+
+test('a new record gives the page its gamepad, and nothing of its core', () => {
+  const table = pageGamepads([...ROM_SYSTEMS, TOASTER])
+  assert.ok(table.includes(`{ names: ["Toaster"], isComputer: false, gamepad: ${JSON.stringify(RETROPAD)} }`))
+  assert.doesNotMatch(table, /libretro-toast/)
 })
 
 test("the manual's table of desktops agrees with the records", () => {

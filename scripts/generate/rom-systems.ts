@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the shipped cores of the ROM systems' records into the RetroArch image and into the manual.
+// Writes what follows from the ROM systems' records: the RetroArch image's cores, their list in the manual, and the
+// page's gamepads.
 
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -35,12 +36,33 @@ export function withShippedSystems(document: string, records: readonly RomSystem
   return document.replace(SYSTEM_LIST, (written) => (written.replaceAll(/\s+/g, ' ') === list ? written : list))
 }
 
-/** Every file that lists the image's cores, with the text that it should have. */
-export function generateShippedCores(): Record<string, string> {
+/** The page gets only this part of the records, which keeps cores, folders and BIOS files out of its bundle. */
+export function pageGamepads(records: readonly RomSystem[]): string {
+  const groups = Map.groupBy(
+    records,
+    ({ kind, gamepad }) => `isComputer: ${kind === 'computer'}, gamepad: ${JSON.stringify(gamepad)}`,
+  )
+  const rows = [...groups].map(
+    ([fields, systems]) => `  { names: ${JSON.stringify([...new Set(systems.map(({ name }) => name))])}, ${fields} },`,
+  )
+  return `// SPDX-License-Identifier: Apache-2.0
+// Generated from packages/protocol/src/roms by \`npm run generate\`. Do not edit.
+
+import type { SystemGamepad } from '@nestri/protocol'
+
+export const SYSTEM_GAMEPADS: readonly { names: string[]; isComputer: boolean; gamepad: SystemGamepad }[] = [
+${rows.join('\n')}
+]
+`
+}
+
+/** Every file that follows from the records, with the text that it should have. */
+export function generateRomSystems(): Record<string, string> {
   const read = (path: string): string => readFileSync(`${ROOT}${path}`, 'utf8')
   const documents = globSync('docs/*.md', { cwd: ROOT }).filter((path) => SYSTEM_LIST.test(read(path)))
   if (documents.length === 0) throw new Error('no page in docs/ has the sentence "The image has cores for …"')
   return {
+    'web/src/room/input/system-gamepads.gen.ts': pageGamepads(ROM_SYSTEMS),
     [CONTAINERFILE]: withCorePackages(read(CONTAINERFILE), ROM_SYSTEMS),
     ...Object.fromEntries(documents.map((path) => [path, withShippedSystems(read(path), ROM_SYSTEMS)])),
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // One record for each ROM system. The scanner, the room's size, the page's gamepad and the image runner-retroarch follow
-// from it. After changing a record's `shippedCores`, run `npm run generate`.
+// from it. After changing a record, run `npm run generate`.
 
 import { NINTENDO } from './nintendo.ts'
 import { OTHER_MAKERS } from './other-makers.ts'

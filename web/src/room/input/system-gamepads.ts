@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // The gamepad of each emulated system, by the name that the portal sends. Pure.
 
-import { RETROPAD, ROM_SYSTEMS, XBOX_PAD } from '@nestri/protocol'
-import type { GamepadLabels, RomSystem, SystemGamepad } from '@nestri/protocol'
+import { RETROPAD, XBOX_PAD } from '@nestri/protocol'
+import type { GamepadLabels, SystemGamepad } from '@nestri/protocol'
 import type { Control } from './gamepad-layout.ts'
+import { SYSTEM_GAMEPADS } from './system-gamepads.gen.ts'
 
 /** An Xbox gamepad without a system. An unknown system gets the whole RetroPad. */
 export function gamepadOf(system: string | undefined): SystemGamepad {
-  return system === undefined ? XBOX_PAD : (recordOf(system)?.gamepad ?? RETROPAD)
+  return system === undefined ? XBOX_PAD : (entryOf(system)?.gamepad ?? RETROPAD)
 }
 
 /** Whether the system has a keyboard of its own, or is unknown. */
 export function mayBeComputer(system: string): boolean {
-  return (recordOf(system)?.kind ?? 'computer') === 'computer'
+  return entryOf(system)?.isComputer ?? true
 }
 
 export function labelled(labels: GamepadLabels): [control: Control, label: string][] {
@@ -30,6 +31,6 @@ export function rightDpadLabels({ rightDpad: dpad }: SystemGamepad): GamepadLabe
   }
 }
 
-function recordOf(system: string): RomSystem | undefined {
-  return ROM_SYSTEMS.find(({ name }) => name === system)
+function entryOf(system: string): (typeof SYSTEM_GAMEPADS)[number] | undefined {
+  return SYSTEM_GAMEPADS.find(({ names }) => names.includes(system))
 }
