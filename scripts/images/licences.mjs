@@ -14,7 +14,7 @@ import { root } from '../setup/paths.mjs'
 /** Where images and Debian packages have the notices. */
 export const LICENCES_FOLDER = '/usr/share/doc/nestri/licences'
 /** Debian's packages that are linked statically into the worker. */
-export const LINKED = ['libabsl-dev', 'libflatbuffers-dev', 'libsrtp2-dev', 'libuv1-dev']
+export const LINKED = ['libflatbuffers-dev', 'libsrtp2-dev', 'libuv1-dev']
 
 const OURS = { nestri: join(root, 'LICENSE') }
 const MEDIASOUP = join(root, 'node_modules/mediasoup')

@@ -17,7 +17,7 @@ const POLL_MS = 100
 /** For each part of an image: words that its licence notices must contain. */
 const NOTICES = {
   node: ['Apache License', 'Copyright Node.js contributors'],
-  worker: ['Baz Castillo', 'The WebRTC project authors', 'Upstream-Name: Abseil', 'Cisco Systems'],
+  worker: ['Baz Castillo', 'The WebRTC project authors', 'Cisco Systems'],
   native: ['linked with x264'],
 }
 

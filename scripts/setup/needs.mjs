@@ -85,7 +85,6 @@ const WORKER = [
   ['program', 'patch', 'patch'],
   ['program', 'flatc', 'flatbuffers-compiler, flatbuffers-compiler, flatbuffers, flatbuffers-devel'],
   ['module', 'flatbuffers', 'libflatbuffers-dev, flatbuffers-devel, flatbuffers, flatbuffers-devel'],
-  ['module', 'absl_strings', 'libabsl-dev, abseil-cpp-devel, abseil-cpp, abseil-cpp-devel'],
   ['module', 'libsrtp2', 'libsrtp2-dev, libsrtp-devel, libsrtp, libsrtp2-devel'],
   ['module', 'libuv', 'libuv1-dev, libuv-devel, libuv, libuv-devel'],
 ]

@@ -10,9 +10,21 @@ const DEBIAN_RELEASES = ['bookworm', 'trixie']
 /** By a word of ID or ID_LIKE. */
 const MANAGERS = { fedora: 'dnf', rhel: 'dnf', arch: 'pacman', suse: 'zypper', opensuse: 'zypper' }
 
+/** Ends the process on other systems, which would otherwise fail at the first Linux tool with misleading advice. */
+export function requireLinux() {
+  if (process.platform === 'linux') return
+  process.stderr.write(`Nestri builds and runs only on Linux, not on ${process.platform}: use a Linux machine or VM.\n`)
+  process.exit(1)
+}
+
 /** Whether this system is Debian or one of its kin. */
 export function hasApt() {
   return existsSync('/etc/debian_version')
+}
+
+/** The memory that programs can get without swapping. */
+export function availableMib() {
+  return Number(/^MemAvailable:\s+(\d+) kB/m.exec(readFileSync('/proc/meminfo', 'utf8'))?.[1] ?? 0) / 1024
 }
 
 export function hasProgram(name) {

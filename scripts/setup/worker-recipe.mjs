@@ -3,13 +3,14 @@
 // relay/worker/README.md says what the build changes and why. What is done is marked, so that a build that was interrupted
 // goes on where it ended.
 
-import { cp, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { cp, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { availableParallelism, cpus } from 'node:os'
 import { basename, join } from 'node:path'
 import { fetchSource } from './apt.mjs'
 import { run, withRetries } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { readIfThere, root } from './paths.mjs'
+import { availableMib } from './system.mjs'
 import { compileInUnits } from './worker-units.mjs'
 
 /** Our own part of the build: subprojects that stand for downloads, and patches. */
@@ -21,15 +22,17 @@ export const sharedHeader = join(root, 'packages', 'native', 'rtp', 'link_meter.
 const upstreamFolder = join(root, 'node_modules', 'mediasoup', 'worker')
 /** Without these patches upstream's source is not built with the distribution's libraries. */
 export const neededPatches = ['02-meson-version.patch', '03-precompiled-header.patch']
-/** Two cores need two to three minutes. */
 const BUILD_WITHIN_MS = 30 * 60_000
 const MIB = 1024 * 1024
 
-/** Compilers that run at once: one per core, but no more than memory allows (the largest unit takes 850 MiB). */
-async function jobs() {
-  const memory = /^MemAvailable:\s+(\d+) kB/m.exec(await readFile('/proc/meminfo', 'utf8'))?.[1]
+/** What the compiler takes for the larger unit, and for the largest single file. */
+const UNIT_MIB = 1400
+const FILE_MIB = 850
+
+/** Compilers that run at once: one per core, but no more than memory allows. */
+function jobs(eachMib = FILE_MIB) {
   const cores = availableParallelism ? availableParallelism() : cpus().length
-  return Math.max(1, Math.min(cores, Math.floor(Number(memory ?? 0) / 1024 / 850)))
+  return Math.max(1, Math.min(cores, Math.floor(availableMib() / eachMib)))
 }
 
 /** Does a part of the build in its folder, unless an earlier build has done it to its end. */
@@ -84,13 +87,16 @@ async function buildSrtp(folder, progress) {
   progress.update('building libsrtp')
   const options = { cwd: source, log: 'worker', timeoutMs: 5 * 60_000, nice: true }
   await run('./configure', ['--enable-openssl', 'CFLAGS=-O2 -fPIC'], options)
-  await run('make', ['libsrtp2.a', `-j${await jobs()}`], options)
+  await run('make', ['libsrtp2.a', `-j${jobs()}`], options)
   // Its own `make install` cannot do with a space in a path.
   const headers = join(folder, 'include', 'srtp2')
   for (const from of ['include', join('crypto', 'include')]) await cp(join(source, from), headers, { recursive: true })
   await mkdir(join(folder, 'lib'))
   await cp(join(source, 'libsrtp2.a'), join(folder, 'lib', 'libsrtp2.a'))
 }
+
+/** Nobody reads them, and finding them takes time. */
+const NO_WARNINGS = '-Dwarning_level=0'
 
 /** One of the headers that a single run of the generator makes together. */
 const GENERATED_HEADER = 'fbs/FBS/transport.h'
@@ -115,8 +121,9 @@ export async function buildWorker(folder, progress, { onlyFast = false, asUpstre
       return 'nss'
     },
   )
-  const binary = await compile(folder, progress, { srtp, asUpstream, inUnits: true }).catch((error) => {
-    if (!(error instanceof SetupError)) throw error
+  const inUnits = availableMib() >= UNIT_MIB
+  const binary = await compile(folder, progress, { srtp, asUpstream, inUnits }).catch((error) => {
+    if (!(error instanceof SetupError) || !inUnits) throw error
     progress.note(`${error.message}; each file of the worker is compiled alone now, which takes longer`)
     return compile(folder, progress, { srtp, asUpstream, inUnits: false })
   })
@@ -136,15 +143,16 @@ async function compile(folder, progress, { srtp, asUpstream, inUnits }) {
   })
   const options = { cwd: folder, log: 'worker', timeoutMs: BUILD_WITHIN_MS, nice: true }
   const output = join(folder, `output-${srtp}${suffix}`)
-  const settings = ['--wrap-mode=nodownload', '--buildtype=release', '-Db_ndebug=true']
+  const settings = ['--wrap-mode=nodownload', '--buildtype=release', '-Db_ndebug=true', NO_WARNINGS]
   if (srtp === 'openssl') settings.push(`-Dlibsrtp3:srtp2-prefix=${join(folder, 'srtp')}`)
   await once(output, () => run('meson', ['setup', output, source, ...settings], options))
   const onLine = (line) => {
     const count = /^\[(\d+\/\d+)\]/.exec(line)?.[1]
     if (count) progress.update(`compiling ${count}`)
   }
+  const eachMib = inUnits ? UNIT_MIB : FILE_MIB
   // The precompiled header includes generated ones, which must exist before the compiler starts.
   await run('ninja', [GENERATED_HEADER, '-C', output], options)
-  await run('ninja', ['mediasoup-worker', '-C', output, `-j${await jobs()}`], { ...options, onLine })
+  await run('ninja', ['mediasoup-worker', '-C', output, `-j${jobs(eachMib)}`], { ...options, onLine })
   return join(output, 'mediasoup-worker')
 }

@@ -1,78 +1,98 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets the worker's sources be compiled many files at a time. Each file alone costs the compiler the same templates of the
-// standard library, flatbuffers and Abseil again, which is two thirds of its time.
+// @ts-check
+// Compiles the worker's sources as two units: the files that each media packet passes, and the rest with less
+// optimization. Every further unit would cost the compiler the same templates of its libraries again.
 
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
-import { dirname, join, relative } from 'node:path'
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { SetupError } from './errors.mjs'
 
-/** Larger ones save little time and leave processors idle at the end. */
-const UNIT_BYTES = 200 * 1024
-/** What a file defines outside of functions and classes for itself alone. */
-const OWN_NAMES = [
-  /^\t{0,3}(?:(?:alignas\(\d+\)|static|inline|constexpr|thread_local|const)\s+)+[\w:<>,*& ]*?\b(\w+)\s*(?=[[({=;])/gm,
-  /^#define (\w+)/gm,
-]
-/** Each file names itself so for its log lines; the next one replaces it. */
-const REPLACED = 'MS_CLASS'
+/** @typedef {{path: string, text: string}} Source */
 
-/** Names that keep a file from being compiled together with one that has them too. */
-function ownNamesOf(text) {
-  const names = OWN_NAMES.flatMap((pattern) => [...text.matchAll(pattern)].map(([, name]) => name))
-  return new Set(names.filter((name) => name !== REPLACED))
+/** The path of a media packet from one socket to another. `npm run bench:fanout` shows if a file is missing here. */
+const HOT = [
+  /^src\/(DepLibUV|Shared|handles\/(Udp|TcpConnection)\w*)\.cpp$/,
+  /^src\/RTC\/(Transport|TransportTuple|WebRtcTransport|WebRtcServer|UdpSocket|TcpConnection|SrtpSession)\.cpp$/,
+  /^src\/RTC\/(Router|Producer|Consumer|(Simple|Simulcast|Pipe)?ProducerStreamManager|RtpListener)\.cpp$/,
+  /^src\/RTC\/(FanOut|Parity|ViewerLink|SeqManager|RateCalculator|Serializable|RTP\/\w+)\.cpp$/,
+]
+/** Upstream's next RTCP implementation, which nothing calls yet. */
+const UNUSED = /^src\/RTC\/NEW_RTCP\//
+const STATIC = /^(\t*)(?:(?:alignas\(\d+\)|inline|thread_local)\s+)*static\s[\w:<>,*& ]*?\b(\w+)\s*(?=[[({=;])/gm
+
+const SOURCE_LIST = /^common_sources = \[[^\]]*\]/m
+/** Two units gain nothing from a precompiled header, so the cold one takes its place among the program's arguments. */
+const PRECOMPILED_HEADER = /^ {2}cpp_pch: .*$/m
+/** It is linked after the hot unit. Of an inline function that both have, the linker keeps the first copy. */
+const COLD_LIBRARY = `  link_whole: static_library(
+    'cold',
+    'cold.cpp',
+    dependencies: dependencies,
+    include_directories: include_directories('include'),
+    cpp_args: cpp_args + ['-DMS_EXECUTABLE'],
+    pic: false,
+    override_options: ['optimization=1'],
+  ),
+  override_options: ['optimization=2'],`
+
+/**
+ * The static names outside of a file's functions. Upstream indents each namespace by one tab.
+ * @param {string} text
+ * @returns {string[]}
+ */
+function staticNames(text) {
+  const depth = text.match(/^\t*namespace \w/gm)?.length ?? 0
+  return [...text.matchAll(STATIC)].flatMap(([, indent = '', name = '']) => (indent.length <= depth ? name : []))
 }
 
 /**
- * Puts sources together, neighbours first, so that no two of a unit define the same name for themselves.
- * @param {{path: string, text: string}[]} sources
- * @param {number} [unitBytes]
- * @returns {string[][]} paths
+ * Renames each static name that an earlier file has too, so that the files can share a unit.
+ * @param {readonly Source[]} sources
+ * @returns {Source[]}
  */
-export function unitsOf(sources, unitBytes = UNIT_BYTES) {
-  const units = []
-  for (const { path, text } of sources) {
-    const names = ownNamesOf(text)
-    const isOwnOf = (unit) => [...names].some((name) => unit.names.has(name))
-    let unit = units.find((one) => one.bytes + text.length <= unitBytes && !isOwnOf(one))
-    if (unit === undefined) {
-      unit = { paths: [], bytes: 0, names: new Set() }
-      units.push(unit)
-    }
-    unit.paths.push(path)
-    unit.bytes += text.length
-    for (const name of names) unit.names.add(name)
-  }
-  return units.map(({ paths }) => paths)
+export function withDistinctNames(sources) {
+  /** @type {Set<string>} */
+  const taken = new Set()
+  return sources.map(({ path, text }, index) => {
+    const names = staticNames(text)
+    const clashing = names.filter((name) => taken.has(name))
+    for (const name of names) taken.add(name)
+    if (clashing.length === 0) return { path, text }
+    return { path, text: text.replace(new RegExp(`\\b(${clashing.join('|')})\\b`, 'g'), `$1_${index}`) }
+  })
 }
 
-/** Replaces a list of sources by units that include them. */
-async function replaceList(folder, list) {
+/**
+ * @param {string} folder
+ * @param {string} name
+ * @param {readonly string[]} paths
+ */
+async function writeUnit(folder, name, paths) {
+  const read = async (/** @type {string} */ path) => ({ path, text: await readFile(join(folder, path), 'utf8') })
+  const sources = withDistinctNames(await Promise.all(paths.map(read)))
+  // Each file defines MS_CLASS for its log lines.
+  const parts = sources.map(({ path, text }) => `#undef MS_CLASS\n#line 1 "${path}"\n${text}\n`)
+  await writeFile(join(folder, name), parts.join(''))
+}
+
+/**
+ * Changes a patched copy of the worker's source so that it is compiled as hot.cpp and cold.cpp.
+ * @param {string} folder
+ * @throws {SetupError} if its meson.build has another form than expected
+ */
+export async function compileInUnits(folder) {
   const build = join(folder, 'meson.build')
   const text = await readFile(build, 'utf8')
-  const found = new RegExp(`^${list} = \\[([^\\]]*)\\]`, 'm').exec(text)
-  if (found === null) throw new SetupError(`${build} has no list ${list}`)
-  const paths = [...found[1].matchAll(/'([^']+)'/g)].map(([, path]) => path)
-  const sources = await Promise.all(
-    paths.map(async (path) => ({ path, text: await readFile(join(folder, path), 'utf8') })),
-  )
-  const names = []
-  for (const [index, unit] of unitsOf(sources).entries()) {
-    const name = join('units', `${index + 1}.cpp`)
-    const lines = unit.map((path) => `#undef ${REPLACED}\n#include "${relative('units', path)}"\n`)
-    await mkdir(dirname(join(folder, name)), { recursive: true })
-    await writeFile(join(folder, name), lines.join(''))
-    names.push(`  '${name}',\n`)
+  const [list] = SOURCE_LIST.exec(text) ?? []
+  if (list === undefined || !PRECOMPILED_HEADER.test(text)) {
+    throw new SetupError(`${build} lacks common_sources or cpp_pch`)
   }
-  await writeFile(
-    build,
-    text.replace(found[0], () => `${list} = [\n${names.join('')}]`),
-  )
-}
-
-/**
- * Changes a copy of the worker's source so that it is compiled in units.
- * @param {string} source
- */
-export async function compileInUnits(source) {
-  await replaceList(source, 'common_sources')
+  // In alphabetical order, RTCP/Feedback.cpp specializes its templates before RTCP/Packet.cpp uses them.
+  const paths = [...list.matchAll(/'([^']+)'/g)].flatMap(([, path = '']) => (UNUSED.test(path) ? [] : path)).sort()
+  const hot = paths.filter((path) => HOT.some((pattern) => pattern.test(path)))
+  const cold = paths.filter((path) => !hot.includes(path))
+  await writeUnit(folder, 'hot.cpp', hot)
+  await writeUnit(folder, 'cold.cpp', [...cold, 'src/main.cpp'])
+  const changed = text.replace(list, "common_sources = ['hot.cpp']").replace(" + ['src/main.cpp']", '')
+  await writeFile(build, changed.replace(PRECOMPILED_HEADER, COLD_LIBRARY))
 }

@@ -1,48 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
+// @ts-check
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { compileInUnits, unitsOf } from './worker-units.mjs'
+import { compileInUnits, withDistinctNames } from './worker-units.mjs'
 
-const sourcesOf = (texts) => Object.entries(texts).map(([path, text]) => ({ path, text }))
+/** @param {string[]} texts */
+const renamed = (...texts) => withDistinctNames(texts.map((text) => ({ path: '', text }))).map(({ text }) => text)
 
-test('files are compiled together unless both define a name for themselves', () => {
-  const sources = sourcesOf({
-    'a.cpp': '#define MS_CLASS "A"\n\tstatic constexpr size_t MaxDropout{ 3000 };\n',
-    'b.cpp': '#define MS_CLASS "B"\n\tstatic constexpr size_t MaxMisorder{ 1500 };\n',
-    'c.cpp': '\tstatic constexpr uint16_t MaxDropout{ 3000 };\n',
-    'd.cpp': '\talignas(4) static uint8_t Buffer[65536];\n',
-    'e.cpp': '\talignas(8) static uint8_t Buffer[1];\n',
-    'g.cpp': '#define LIMIT 1\n',
-    'h.cpp': '#define LIMIT 2\n',
-    'i.cpp': 'inline static void onAlloc(uv_handle_t* handle)\n',
-    'j.cpp': 'inline static void onAlloc(uv_handle_t* handle)\n',
-  })
-  assert.deepEqual(unitsOf(sources), [
-    ['a.cpp', 'b.cpp', 'd.cpp', 'g.cpp', 'i.cpp'],
-    ['c.cpp', 'e.cpp', 'h.cpp', 'j.cpp'],
-  ])
+test('a static name that two files define is renamed in the later one, with its uses', () => {
+  for (const declaration of [
+    'static constexpr size_t Name{ 3000 };',
+    'alignas(4) static thread_local uint8_t Name[65536];',
+    'inline static void Name(uv_handle_t* handle)',
+    'static std::mutex Name;',
+    'namespace RTC\n{\n\tnamespace BWE\n\t{\n\t\tstatic constexpr int Name{ 1 };',
+  ]) {
+    const text = `${declaration}\nuse(Name, LongerName);\n`
+    assert.deepEqual(renamed(text, text), [text, text.replace(/\bName\b/g, 'Name_1')])
+  }
 })
 
-test('a unit is full at its size', () => {
-  const sources = sourcesOf({ 'a.cpp': 'x'.repeat(60), 'b.cpp': 'x'.repeat(60), 'c.cpp': 'x'.repeat(40) })
-  assert.deepEqual(unitsOf(sources, 100), [['a.cpp', 'c.cpp'], ['b.cpp']])
+test('a static variable inside a function keeps its name', () => {
+  const text = 'namespace RTC\n{\n\tvoid Send()\n\t{\n\t\tstatic uint8_t buffer[4];\n\t\tthis->buffer = buffer;\n'
+  assert.deepEqual(renamed(text, text), [text, text])
 })
 
-test('lists of sources name units that include each file once', async (t) => {
+test('files on the path of a packet go into the hot unit, and the other used files into the cold one', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-units-'))
   t.after(async () => await rm(folder, { recursive: true }))
-  await mkdir(join(folder, 'src'), { recursive: true })
-  await writeFile(join(folder, 'meson.build'), "common_sources = [\n  'src/a.cpp',\n  'src/b.cpp',\n]\nrest\n")
-  for (const path of [join('src', 'a.cpp'), join('src', 'b.cpp')]) {
-    await writeFile(join(folder, path), 'int x;\n')
+  const listed = ['src/Worker.cpp', 'src/RTC/RTP/Packet.cpp', 'src/RTC/Consumer.cpp', 'src/RTC/NEW_RTCP/Packet.cpp']
+  for (const path of [...listed, 'src/main.cpp']) {
+    await mkdir(dirname(join(folder, path)), { recursive: true })
+    await writeFile(join(folder, path), `// text of ${path}`)
   }
+  const build = join(folder, 'meson.build')
+  await writeFile(build, `common_sources = [\n${listed.map((path) => `  '${path}',\n`).join('')}]\n`)
+  await assert.rejects(compileInUnits(folder), /lacks common_sources or cpp_pch/)
+
+  await writeFile(build, `${await readFile(build, 'utf8')}  cpp_pch: 'pch/worker.hpp',\n`)
   await compileInUnits(folder)
-  assert.equal(await readFile(join(folder, 'meson.build'), 'utf8'), "common_sources = [\n  'units/1.cpp',\n]\nrest\n")
-  assert.equal(
-    await readFile(join(folder, 'units', '1.cpp'), 'utf8'),
-    '#undef MS_CLASS\n#include "../src/a.cpp"\n#undef MS_CLASS\n#include "../src/b.cpp"\n',
-  )
+  const filesIn = async (unit = '') => (await readFile(join(folder, unit), 'utf8')).match(/(?<=text of ).*/g)
+  assert.deepEqual(await filesIn('hot.cpp'), ['src/RTC/Consumer.cpp', 'src/RTC/RTP/Packet.cpp'])
+  assert.deepEqual(await filesIn('cold.cpp'), ['src/Worker.cpp', 'src/main.cpp'])
+  assert.match(await readFile(build, 'utf8'), /^common_sources = \['hot.cpp'\]\n {2}link_whole: .*'cold.cpp'/s)
 })

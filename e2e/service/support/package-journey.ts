@@ -49,7 +49,7 @@ export function packageJourney(deb: string, release: string): void {
 
     await t.test('carries the licence notices of Node, the worker and the page', async () => {
       const names = (await system.run('dpkg --listfiles nestri')).split('\n')
-      for (const name of ['licences/node', 'licences/mediasoup', 'licences/libabsl-dev', 'web/dist/licences.txt']) {
+      for (const name of ['licences/node', 'licences/mediasoup', 'licences/libuv1-dev', 'web/dist/licences.txt']) {
         assert.ok(
           names.some((path) => path.includes(name)),
           name,
