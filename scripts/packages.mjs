@@ -13,7 +13,6 @@ export const workerPackages = {
   'ca-certificates': 'lets npm check the registry',
   // Libraries of the mediasoup worker.
   'flatbuffers-compiler': 'generates the messages between Node and the worker',
-  'libabsl-dev': 'hash maps',
   'libflatbuffers-dev': 'messages between Node and the worker',
   'libsrtp2-dev': 'SRTP where libsrtp cannot be built with OpenSSL; says which version to build',
   'libssl-dev': 'DTLS and the ciphers of SRTP; the addon needs these too',
@@ -21,7 +20,7 @@ export const workerPackages = {
 }
 
 /** What the native parts are built with. */
-const buildPackages = {
+export const buildPackages = {
   ...workerPackages,
   'libgstreamer1.0-dev': 'pipelines',
   'libgstreamer-plugins-base1.0-dev': 'RTP, SDP and video helpers of GStreamer',
@@ -139,7 +138,7 @@ export function smallPackagesFor(arch) {
   return arch === 'x64' ? Object.keys(smallPackages) : []
 }
 
-/** For `npm test`, in addition. */
+/** For tests, in addition. Each phase in scripts/test/phases.mjs names those that it needs. */
 export const testPackages = {
   chromium: 'the browser that joins rooms',
   'firefox-esr': 'the other one: it has rules of its own for addresses, sound and the mouse',

@@ -10,9 +10,11 @@ import { earlierVersionNote, removeReplacedCopies } from './setup/copies.mjs'
 import { SetupError } from './setup/errors.mjs'
 import { lockSetup } from './setup/lock.mjs'
 import { requireWritable } from './setup/ownership.mjs'
+import { onlyPackages } from './setup/package-steps.mjs'
 import { cacheRoot, logFolder, root } from './setup/paths.mjs'
 import { Progress } from './setup/progress.mjs'
 import { steps, stepsOf } from './setup/steps.mjs'
+import { availableMib, requireLinux } from './setup/system.mjs'
 
 const USAGE = `Usage: node scripts/setup.mjs [--for start|moonlight|view|test|cluster]
 
@@ -25,6 +27,9 @@ KUBEBUILDER_ASSETS      folder with your own etcd and kube-apiserver
 NESTRI_SKIP_PACKAGES=1  install no packages, and miss none
 NESTRI_SKIP_SETUP=1     set up nothing
 `
+
+/** The compilers of the worker and of the addon together. */
+const SIDE_BY_SIDE_MIB = 5_000
 
 async function isDone(step, goal) {
   try {
@@ -49,37 +54,63 @@ export async function planSteps(wanted, goal) {
 }
 
 /**
+ * Starts a step in the background. Its progress and its failure are shown when its turn has come.
+ * @returns {(progress: Progress) => Promise<void>} waits for it
+ */
+function startEarly(step, goal, ended) {
+  let shownIn
+  const progress = { update: (detail) => shownIn?.update(detail), note: (text) => shownIn?.note(text) }
+  const work = ended(step.startsAfter).then(async () => {
+    if (await isDone(step, goal)) return false
+    await step.run(goal, progress, ended)
+    return true
+  })
+  work.catch(() => undefined)
+  return async (shown) => {
+    shownIn = shown
+    // An earlier step may have undone what looked done.
+    if (!(await work) && !(await isDone(step, goal))) await step.run(goal, shown, ended)
+  }
+}
+
+/**
  * Does the planned steps in order, numbered so that the last one is the last number.
  * @param {import('./setup/steps.mjs').Step[]} planned
  * @param {import('./setup/steps.mjs').Goal} goal
  * @param {Progress} progress
  * @param {(step: import('./setup/steps.mjs').Step, settle: () => Promise<void>) => unknown} [before] called before each step
  *   that has something to do; awaits `settle` if it ends the process while packages are being installed
+ * @param {number} [memoryMib] what is available
  */
-export async function runSteps(planned, goal, progress, before = () => undefined) {
+export async function runSteps(planned, goal, progress, before = () => undefined, memoryMib = availableMib()) {
   for (const step of planned) await step.prepare?.(goal)
+  const markEnded = new Map()
+  const ends = new Map(planned.map(({ name }) => [name, new Promise((resolve) => markEnded.set(name, resolve))]))
+  const ended = async (name) => await ends.get(name)
+  const early = planned.filter(({ startsAfter }) => startsAfter !== undefined && memoryMib >= SIDE_BY_SIDE_MIB)
+  const waits = new Map(early.map((step) => [step, startEarly(step, goal, ended)]))
   // The last one that goes on in the background waits for those before it.
   const settle = async () => await planned.findLast((step) => step.settle)?.settle(progress)
   try {
     for (const [index, step] of planned.entries()) {
       const title = `[${index + 1}/${planned.length}] ${step.title}`
       // Those before it left it as it was, or another set-up did it meanwhile.
-      if (await isDone(step, goal)) {
-        progress.skip(title)
-        continue
+      if (!waits.has(step) && (await isDone(step, goal))) progress.skip(title)
+      else {
+        await before(step, settle)
+        await runStep(step, title, progress, waits.get(step) ?? (() => step.run(goal, progress, ended)))
       }
-      await before(step, settle)
-      await runStep(step, title, goal, progress)
+      markEnded.get(step.name)()
     }
   } finally {
     await settle()
   }
 }
 
-async function runStep(step, title, goal, progress) {
+async function runStep(step, title, progress, work) {
   progress.start(title)
   try {
-    await step.run(goal, progress)
+    await work(progress)
   } catch (error) {
     progress.end('failed')
     throw Object.assign(error, { step })
@@ -90,12 +121,14 @@ async function runStep(step, title, goal, progress) {
 /**
  * Does what is missing for a goal.
  * @param {import('./setup/steps.mjs').Goal} goal
- * @param {{only?: readonly string[], before?: Parameters<typeof runSteps>[3]}} [options] `only`: names of
- *   those of its steps that are wanted
+ * @param {{only?: readonly string[], packages?: string[], before?: Parameters<typeof runSteps>[3]}} [options] `only`:
+ *   names of those of its steps that are wanted; `packages`: replace those of the goal
  * @throws {SetupError} with `step` set to the step that failed
  */
-export async function setup(goal, { only = stepsOf[goal], before } = {}) {
-  const wanted = steps.filter(({ name }) => stepsOf[goal].includes(name) && only.includes(name))
+export async function setup(goal, { only = stepsOf[goal], packages, before } = {}) {
+  const wanted = steps
+    .filter(({ name }) => stepsOf[goal].includes(name) && only.includes(name))
+    .map((step) => (step.name === 'packages' && packages !== undefined ? onlyPackages(packages) : step))
   const planned = await planSteps(wanted, goal)
   if (planned.length === 0) return
   await requireWritable([root, join(root, 'node_modules'), logFolder])
@@ -147,6 +180,7 @@ export async function orExplain(work, what = 'set-up') {
  */
 export async function setupOrExit(goal, options) {
   if (process.env.NESTRI_SKIP_SETUP) return
+  requireLinux()
   // Node 18 calls its fetch experimental on every run; nothing else warns here.
   process.removeAllListeners('warning')
   await orExplain(() =>

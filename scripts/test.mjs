@@ -8,6 +8,7 @@ import { setupOrExit } from './setup.mjs'
 import { root } from './setup/paths.mjs'
 import { affectedBy, changedOrExit, omissions } from './test/changed.mjs'
 import { phases, SHORT_RUN, SMOKE, stepsFor } from './test/phases.mjs'
+import { planPhases } from './test/requirements.mjs'
 import { runInOrder } from './test/run-in-order.mjs'
 import { narrow } from './test/select.mjs'
 import { runsInCi } from './test/slow.mjs'
@@ -16,7 +17,7 @@ import { recordTimes, TIMES_LOG } from './test/times.mjs'
 const isShort = ({ name }) => SHORT_RUN.includes(name)
 const list = (some) => some.map(({ name, what }) => `  ${name.padEnd(11)}${what}`).join('\n')
 
-const USAGE = `Usage: npm test -- [--all | --changed [REV] [--slow] | --ci] [--only PHASE[,PHASE]] [--long] [FILE...]
+const USAGE = `Usage: npm test -- [--all | --changed [REV] [--slow] | --ci] [--only PHASE[,PHASE]] [--long] [FILE|FOLDER...]
        npm test -- --record-times [LOG]
 
 Without options it runs these phases, in a few minutes:
@@ -31,10 +32,13 @@ ${list(phases.filter((phase) => !isShort(phase)))}
 --changed [REV]  run the tests that changes since REV can affect, including those of npm run e2e (default: origin/main)
 --slow           with --changed: also run the slow tests, which CI leaves out
 --ci             run what CI runs after the short run: the other phases, without their slow tests
---only PHASE     run only these phases; FILEs replace the phase's own list of test files
+--only PHASE     run only these phases; FILEs replace the phase's own test files, and a FOLDER selects among them
 --long           like --all, and also run the long tests, with longer deadlines
 --record-times   copy the times of earlier runs from LOG (default: build/test-times.txt) to scripts/test/table.txt
 --help           this text
+
+Root installs the packages that the phases need. For other users, a phase that lacks one does not run, and the last
+lines say how to get it. That is a failure with --only, with --ci, and if the variable CI is set.
 `
 const E2E_WITHIN_MS = 120 * 60_000
 
@@ -103,11 +107,11 @@ function leftOut(chosen, { ci, changed, only }) {
   ]
 }
 
-async function prepare(chosen) {
-  const steps = stepsFor(chosen)
-  if (!chosen.every(isShort)) return await setupOrExit('test', { only: steps })
-  // The short run takes the media worker that `npm start` has: compiling our own takes ten minutes.
-  await setupOrExit('test', { only: steps.filter((name) => name !== 'worker') })
+async function prepare({ phases: planned, packages }) {
+  const steps = stepsFor(planned.filter(({ obstacle }) => obstacle === undefined))
+  if (!planned.every(isShort)) return await setupOrExit('test', { only: steps, packages })
+  // The short run takes the media worker that `npm start` has, which is upstream's if ours cannot be compiled.
+  await setupOrExit('test', { only: steps.filter((name) => name !== 'worker'), packages })
   if (steps.includes('worker')) await setupOrExit('start', { only: ['worker'] })
 }
 
@@ -126,12 +130,14 @@ async function main(options) {
   const changed = options.changed ? changedOrExit(options.revision, wrong) : undefined
   if (changed) chosen = affected(chosen, changed, options)
   if (options.ci) chosen = narrow(chosen, (file) => runsInCi(file) && !SMOKE.includes(file))
-  await prepare(chosen)
+  const plan = planPhases(chosen)
+  await prepare(plan)
   const again = (name) =>
     name === 'e2e' ? 'npm run e2e -- --changed' : `npm test -- --only ${name}${options.long ? ' --long' : ''}`
-  const notes = [...leftOut(chosen, options), ...(changed ? omissions(changed, options) : [])]
+  const notes = [...leftOut(chosen, options), ...(changed ? omissions(changed, options) : []), ...plan.notes]
   const ci = options.changed ? !options.slow : options.ci
-  process.exit(await runInOrder(chosen, { ...options, ci }, { startedMs, again, notes }))
+  const mustRun = options.ci || options.only.length > 0 || Boolean(process.env.CI)
+  process.exit(await runInOrder(plan.phases, { ...options, ci, mustRun }, { startedMs, again, notes }))
 }
 
 await main(parseArguments(process.argv.slice(2)))

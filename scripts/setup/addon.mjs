@@ -14,7 +14,7 @@ const BUILD_WITHIN_MS = 15 * 60_000
  * The work of a step that builds a project of meson.
  * @returns {Pick<import('./steps.mjs').Step, 'isDone' | 'run'>}
  */
-function building({ folder, log, targets: always, forTests, packages }) {
+function building({ folder, log, targets: always, forTests, withoutNpm, packages }) {
   const source = join(root, folder)
   const build = join(source, 'build')
   const targetsFor = (goal) => [...always, ...(goal === 'test' ? forTests : [])]
@@ -25,7 +25,7 @@ function building({ folder, log, targets: always, forTests, packages }) {
       if (await isFinishedBuild(build, now)) return true
       return (await isConfigured(build, now)) && workFor(build, targetsFor(goal)) === 'nothing'
     },
-    async run(goal, progress) {
+    async run(goal, progress, ended) {
       const options = { cwd: source, log, timeoutMs: BUILD_WITHIN_MS, nice: true }
       const targets = targetsFor(goal)
       progress.update('configuring')
@@ -35,17 +35,23 @@ function building({ folder, log, targets: always, forTests, packages }) {
         const count = /^\[(\d+\/\d+)\]/.exec(line)?.[1]
         if (count) progress.update(`compiling ${count}`)
       }
+      if (withoutNpm !== undefined) await run('ninja', [...withoutNpm, '-C', build], { ...options, onLine })
+      await ended('npm')
       await run('ninja', [...targets, '-C', build], { ...options, onLine })
       await markFinishedBuild(build, now)
     },
   }
 }
 
+/** What includes no header of Node. */
+const STREAMER_PARTS = ['libnestri_core.a', 'gamepads', 'gamepad/nestri-gamepads', 'encoders', 'nestri-confine']
+
 /** The addon's own tests are built with sanitizers elsewhere. */
 export const streamerAddon = building({
   folder: 'streamer/native',
   log: 'addon',
-  targets: ['nestri_streamer.node', 'gamepads', 'gamepad/nestri-gamepads', 'encoders', 'nestri-confine'],
+  targets: ['nestri_streamer.node', ...STREAMER_PARTS],
+  withoutNpm: STREAMER_PARTS,
   forTests: ['nestri-x11-clock', 'nestri-x11-window'],
 })
 

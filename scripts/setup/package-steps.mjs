@@ -85,9 +85,10 @@ async function lacksOnlyGpuPackages(goal, missing) {
 /**
  * The work of a step that installs some of a goal's packages.
  * @param {(name: string, goal: import('./steps.mjs').Goal) => boolean} isOwn
+ * @param {typeof packagesFor} [listOf]
  */
-function installing(isOwn) {
-  const missingOwn = async (goal) => missingPackages(await packagesFor(goal)).filter((name) => isOwn(name, goal))
+function installing(isOwn, listOf = packagesFor) {
+  const missingOwn = async (goal) => missingPackages(await listOf(goal)).filter((name) => isOwn(name, goal))
   /** Waits for what was begun; undefined = nothing goes on. */
   let wait
   return {
@@ -101,7 +102,7 @@ function installing(isOwn) {
       }
       // dpkg calls packages installed before it has ended.
       if (wait !== undefined) return false
-      const missing = missingPackages(await packagesFor(goal))
+      const missing = missingPackages(await listOf(goal))
       if (missing.length === 0 || process.getuid() === 0) return !missing.some((name) => isOwn(name, goal))
       if (await lacksOnlyGpuPackages(goal, missing)) return true
       await refuseRemovals(missing)
@@ -142,6 +143,16 @@ export const systemPackages = {
   title: 'system packages',
   why: 'compilers, libraries and what tests and a node need come from the system',
   ...installing((name, goal) => !comesLater(name, goal)),
+}
+
+/**
+ * That step, with these packages instead of the goal's.
+ * @param {string[]} names
+ * @returns {import('./steps.mjs').Step}
+ */
+export function onlyPackages(names) {
+  const listOf = async () => names
+  return { ...systemPackages, ...installing(() => true, listOf) }
 }
 
 /** @type {import('./steps.mjs').Step} */

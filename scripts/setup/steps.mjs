@@ -26,7 +26,9 @@ import { provideWorker, workerIsReady } from './worker.mjs'
  * @property {(goal: Goal) => Promise<boolean>} isDone fast
  * @property {(goal: Goal) => Promise<void>} [prepare] what can go on in the background while the steps before it are done
  * @property {(progress: import('./progress.mjs').Progress) => Promise<void>} [settle] waits for that, where the set-up ends early
- * @property {(goal: Goal, progress: import('./progress.mjs').Progress) => Promise<void>} run
+ * @property {string} [startsAfter] with enough memory it runs beside the steps before it, once the named one has ended
+ * @property {(goal: Goal, progress: import('./progress.mjs').Progress, ended: (name: string) => Promise<void>) => Promise<void>} run
+ *   `ended` waits for an earlier step
  */
 
 const NODE_MAJOR = 24
@@ -97,6 +99,8 @@ const addon = {
   name: 'addon',
   title: 'streamer addon',
   undoneBy: ['packages', 'npm'],
+  // It uses the CPU time that downloads and the worker's two compilers leave.
+  startsAfter: 'packages',
   why: 'it captures, encodes and publishes',
   whatToDo: "The log has the compiler's output. npm start -- --check lists what this machine lacks.",
   ...streamerAddon,
@@ -201,7 +205,7 @@ const apiServer = {
 }
 
 /**
- * npm's packages come first: with them a program of ours can refuse what it was told before anything is built.
+ * npm's packages come first: with them a program of ours can refuse what it was told before it waits for a build.
  * @type {Step[]}
  */
 export const steps = [

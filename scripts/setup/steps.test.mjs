@@ -2,6 +2,9 @@
 // Which steps the set-up takes for whom, and how it counts them.
 
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import test from 'node:test'
 import { setImmediate } from 'node:timers/promises'
@@ -9,6 +12,7 @@ import { planSteps, runSteps } from '../setup.mjs'
 import { phases, stepsFor } from '../test/phases.mjs'
 import { followingApt } from './apt.mjs'
 import { packagesFor } from './package-steps.mjs'
+import { root } from './paths.mjs'
 import { Progress } from './progress.mjs'
 import { steps, stepsOf } from './steps.mjs'
 
@@ -57,6 +61,43 @@ test('a step that fails is told only when what went on beside it has ended', asy
   assert.deepEqual(events, ['begun', 'ended'])
 })
 
+/** Runs steps a, b and c, of which c starts after a and waits for b halfway. */
+async function eventsWithEarlyStep(memoryMib, finish = async () => undefined) {
+  const events = []
+  const [a, b, c] = fakeSteps(new Set(['a', 'b', 'c']), events)
+  b.run = async () => void events.push(await setImmediate('b'))
+  c.startsAfter = 'a'
+  c.run = async (_goal, _progress, ended) => {
+    events.push('c begins')
+    await finish()
+    await ended('b')
+    events.push('c ends')
+  }
+  const ran = runSteps([a, b, c], 'start', new Progress(new PassThrough()), undefined, memoryMib)
+  await ran.catch(({ step, message }) => events.push(`${step.name}: ${message}`))
+  return events
+}
+
+test('a step runs beside earlier ones only with enough memory', async () => {
+  assert.deepEqual(await eventsWithEarlyStep(8_000), ['a', 'c begins', 'b', 'c ends'])
+  assert.deepEqual(await eventsWithEarlyStep(2_000), ['a', 'b', 'c begins', 'c ends'])
+})
+
+test('the failure of a step that began early is reported in its turn', async () => {
+  const events = await eventsWithEarlyStep(8_000, () => Promise.reject(new Error('no compiler')))
+  assert.deepEqual(events, ['a', 'c begins', 'b', 'c: no compiler'])
+})
+
+test('another system than Linux gets one sentence', () => {
+  const darwin = "data:text/javascript,Object.defineProperty(process, 'platform', { value: 'darwin' })"
+  for (const script of ['start', 'test']) {
+    const args = ['--import', darwin, join(root, 'scripts', `${script}.mjs`)]
+    const { status, stderr } = spawnSync(process.execPath, args, { env: { HOME: tmpdir() }, encoding: 'utf8' })
+    assert.equal(stderr, 'Nestri builds and runs only on Linux, not on darwin: use a Linux machine or VM.\n')
+    assert.equal(status, 1)
+  }
+})
+
 test("apt's lines say how many packages are left", () => {
   const told = []
   const lines = [
@@ -75,7 +116,7 @@ test("apt's lines say how many packages are left", () => {
 test('a phase gets what it uses: unit tests build neither Kubernetes nor what streams', () => {
   const of = (...names) => stepsFor(phases.filter(({ name }) => names.includes(name)))
   assert.deepEqual(of('unit'), ['packages', 'npm', 'node'])
-  assert.deepEqual(of('unit', 'api-server'), ['packages', 'npm', 'node', 'go-modules', 'api-server'])
+  assert.deepEqual(of('unit', 'api-server'), ['packages', 'npm', 'node', 'go-modules', 'worker', 'api-server'])
   assert.ok(!of('process').includes('api-server'))
   assert.deepEqual([...stepsFor(phases)].sort(), [...stepsOf.test].sort(), 'all phases need everything')
 })

@@ -3,7 +3,7 @@
 // run as a pod does: user 1000 on a read-only root. Arguments: test files, then the file that gets the counts.
 
 import { spawnSync } from 'node:child_process'
-import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -37,11 +37,6 @@ function runTests(disk, files, folder) {
 
 const files = process.argv.slice(2, -1)
 const summary = process.argv.at(-1)
-if (process.getuid() !== 0) {
-  process.stdout.write('left out: only root can mount the system of the image\n')
-  writeFileSync(summary, JSON.stringify({ passed: 0, failed: 0, skipped: files.length, failures: [] }))
-  process.exit(0)
-}
 await orExplain(async () => {
   const disk = await ensureMachineDisk()
   // That system has no compiler.

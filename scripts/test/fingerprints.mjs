@@ -17,10 +17,14 @@ const RECORDS = /^(CHANGELOG\.md$|docs\/|scripts\/test\/table\.txt$|tools\/bench
  * @template {{tests?: {files: string[]}, covers?: string[]}} Part
  * @param {readonly Part[]} parts
  * @param {(file: string) => string | Buffer} [read]
+ * @param {TestInputs} [inputs] tracing them takes seconds, so several calls may share them
  * @returns {(Part & {fingerprint: string})[]}
  */
-export function withFingerprints(parts, read = (file) => readFileSync(join(root, file))) {
-  const inputs = new TestInputs({ withOptional: true })
+export function withFingerprints(
+  parts,
+  read = (file) => readFileSync(join(root, file)),
+  inputs = new TestInputs({ withOptional: true }),
+) {
   const hashes = inputs.files.map((file) => ({ file, hash: hashOf(read(file)) }))
   return parts.map((part) => {
     const tests = part.tests?.files ?? part.covers ?? []

@@ -3,14 +3,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { withFingerprints } from './fingerprints.mjs'
+import { TestInputs } from './inputs.mjs'
 import { parts } from './long-parts.mjs'
 
 const SOME = parts.filter(({ name }) => ['relays', 'video', 'saves', 'chart', 'debian12'].includes(name))
-const before = withFingerprints(SOME, () => '')
+const inputs = new TestInputs({ withOptional: true })
+const before = withFingerprints(SOME, () => '', inputs)
 
 /** @param {string[]} edited */
 function expiredBy(...edited) {
-  const after = withFingerprints(SOME, (file) => (edited.includes(file) ? 'edited' : ''))
+  const after = withFingerprints(SOME, (file) => (edited.includes(file) ? 'edited' : ''), inputs)
   return after.filter(({ fingerprint }, index) => fingerprint !== before[index]?.fingerprint).map(({ name }) => name)
 }
 

@@ -2,6 +2,7 @@
 // The phases of `npm test` in order. Each is one or more commands with a deadline for all of them together.
 
 import { join } from 'node:path'
+import { buildPackages, gamePackages, gatewayPackages, roomPackages, testPackages, viewPackages } from '../packages.mjs'
 import { node24, root } from '../setup/paths.mjs'
 import { filesOfTier, ROWS } from './table.mjs'
 
@@ -15,6 +16,10 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
  * @property {string} what said in `--help`
  * @property {number} deadlineMs for the whole phase
  * @property {string[]} [builds] names of steps of the set-up whose results it uses, beside packages
+ * @property {string[]} [packages] Debian packages that it needs, beside those of its builds
+ * @property {string[]} [optionalPackages] without one of these, some of its tests or commands skip themselves
+ * @property {boolean} [needsRoot]
+ * @property {string} [obstacle] why it cannot run on this machine
  * @property {string[][]} [commands] run one after the other; each counts as one check
  * @property {string[]} [program] a command that counts its tests itself, and gets the file for the counts as argument
  * @property {Tests} [tests]
@@ -28,7 +33,8 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
  * @typedef {object} Tests node:test files; each test counts
  * @property {string[]} files globs
  * @property {number} timeoutMs for each test
- * @property {number} [fileDeadlineMs] with it the files run one after the other, each within it
+ * @property {number} [fileDeadlineMs] with it the files run one after the other, each within it; without it they run in batches
+ * @property {string[]} [nodeFlags]
  * @property {number} [atOnce] so many of them at the same time
  * @property {string[]} [alone] files that run one by one, after the others
  * @property {string[]} [beside] files that mostly wait, and run beside the others
@@ -38,6 +44,12 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
 const BASIC = ['packages', 'npm', 'node']
 /** Those whose results a room streams with. */
 export const MEDIA = ['worker', 'addon', 'viewer']
+
+/** What a room runs with. `pulseaudio` stands for the machine's sound server. */
+const ROOM = [...Object.keys(roomPackages).filter((name) => !(name in gamePackages)), 'pulseaudio']
+const GAMES = Object.keys(gamePackages)
+const GPU_DRIVERS = ['libva-dev', 'libffmpeg-nvenc-dev', 'libx265-dev']
+const CPP_ONLY = ['doctest-dev', 'clang-format', 'clang-tidy-19']
 
 /** The real journeys of the short run. */
 export const SMOKE = ['e2e/local/input.test.ts', 'relay/test/admission.test.ts']
@@ -58,6 +70,8 @@ export const phases = [
   {
     name: 'format',
     what: 'formatting of every file',
+    packages: ['git'],
+    optionalPackages: ['clang-format'],
     deadlineMs: MINUTE_MS,
     commands: [
       [bin('biome'), 'format', '.'],
@@ -68,6 +82,7 @@ export const phases = [
   {
     name: 'lint',
     what: 'linter, licence lines, lock file, unused files and packages',
+    packages: ['git'],
     deadlineMs: 3 * MINUTE_MS,
     commands: [
       [bin('oxlint'), '--type-aware', '--deny-warnings', '.'],
@@ -90,7 +105,8 @@ export const phases = [
   },
   {
     name: 'unit',
-    what: 'tests without other processes',
+    what: 'tests that need no build',
+    packages: ['git'],
     deadlineMs: 10 * MINUTE_MS,
     tests: {
       files: [
@@ -101,6 +117,8 @@ export const phases = [
         'scripts/**/*.test.{ts,mjs}',
       ],
       timeoutMs: MINUTE_MS,
+      // The property tests make much short-lived garbage.
+      nodeFlags: ['--min-semi-space-size=32'],
     },
   },
   {
@@ -108,13 +126,15 @@ export const phases = [
     what: 'a room plays in Chromium with input, and the relay admits only who has a token',
     deadlineMs: 10 * MINUTE_MS,
     builds: MEDIA,
-    tests: { files: SMOKE, timeoutMs: 3 * MINUTE_MS, fileDeadlineMs: 4 * MINUTE_MS },
+    packages: [...ROOM, 'chromium'],
+    tests: { files: SMOKE, beside: SMOKE.slice(1), timeoutMs: 3 * MINUTE_MS, fileDeadlineMs: 4 * MINUTE_MS },
   },
   {
     name: 'api-server',
     what: 'tests of the operator with a real etcd and kube-apiserver',
     deadlineMs: 20 * MINUTE_MS,
-    builds: ['go-modules', 'api-server'],
+    // One test starts the real relay.
+    builds: ['go-modules', 'worker', 'api-server'],
     tests: {
       files: filesOfTier('api-server'),
       timeoutMs: 3 * MINUTE_MS,
@@ -128,12 +148,17 @@ export const phases = [
     what: 'clang-tidy on the C++ files that are not exempt',
     deadlineMs: 20 * MINUTE_MS,
     builds: ['addon', 'window', 'gateway'],
+    packages: ['git', 'clang-tidy-19', 'doctest-dev'],
     commands: [script('check-native-tidy.mjs')],
   },
   {
     name: 'native',
     what: "tests of the addon's C++ with address and undefined-behaviour sanitizers",
     deadlineMs: 20 * MINUTE_MS,
+    packages: [
+      ...Object.keys({ ...buildPackages, ...viewPackages, ...gatewayPackages }),
+      ...[...ROOM, 'ccache', 'doctest-dev', 'libxext-dev'],
+    ],
     program: script('test/native.mjs'),
     covers: filesOfTier('native'),
   },
@@ -142,6 +167,11 @@ export const phases = [
     what: 'tests of the real relay, `npm start` and `npm run up` that do not depend on timing',
     deadlineMs: 20 * MINUTE_MS,
     builds: MEDIA,
+    packages: [
+      ...[...ROOM, ...GAMES, ...GPU_DRIVERS, 'chromium', 'retroarch', 'libretro-gambatte', 'libretro-nestopia'],
+      ...['attr', 'dbus-bin', 'dbus-daemon', 'git', 'iproute2', 'openssl', 'prometheus', 'python3-venv'],
+      ...['x11-utils', 'xdotool'],
+    ],
     tests: {
       files: filesOfTier('sockets'),
       timeoutMs: 3 * MINUTE_MS,
@@ -154,6 +184,12 @@ export const phases = [
     what: 'tests with real GStreamer, mediasoup and Chromium',
     deadlineMs: 55 * MINUTE_MS,
     builds: [...MEDIA, 'window', 'gateway'],
+    packages: [
+      ...ROOM,
+      ...GAMES,
+      'gcc-multilib',
+      ...Object.keys(testPackages).filter((name) => !CPP_ONLY.includes(name)),
+    ],
     tests: {
       files: filesOfTier('process'),
       atOnce: 2,
@@ -168,6 +204,8 @@ export const phases = [
     what: "desktops, gamepads and hardware encoders in the system of the runner's image, with its labwc, SDL 3 and GStreamer",
     deadlineMs: 20 * MINUTE_MS,
     builds: ['addon'],
+    packages: [...ROOM, ...GPU_DRIVERS, 'gcc-multilib'],
+    needsRoot: true,
     program: script('test/debian13.mjs', ...DESKTOP_TESTS, ENCODER_TEST),
     covers: [...DESKTOP_TESTS, ENCODER_TEST],
   },

@@ -4,15 +4,15 @@
 import { duration } from '../setup/progress.mjs'
 import { endCurrent, runPhase } from './run-phase.mjs'
 
+const verdictOf = ({ failed, isNotRun }) => (failed > 0 ? 'FAILED' : isNotRun ? 'not run' : 'ok')
+
 function printTable(rows) {
   const width = Math.max(9, ...rows.map(({ name }) => name.length)) + 2
   const line = (cells) =>
     `  ${cells[0].padEnd(width)}${cells[1].padEnd(8)}${cells[2].padStart(6)}${cells[3].padStart(9)}${cells[4].padStart(9)}\n`
   process.stdout.write(`\n${line(['phase', 'result', 'time', 'passed', 'skipped'])}`)
   for (const { name, ms, result } of rows) {
-    process.stdout.write(
-      line([name, result.failed > 0 ? 'FAILED' : 'ok', duration(ms), String(result.passed), String(result.skipped)]),
-    )
+    process.stdout.write(line([name, verdictOf(result), duration(ms), String(result.passed), String(result.skipped)]))
   }
 }
 
@@ -71,7 +71,7 @@ export async function runInOrder(chosen, options, { startedMs, again, notes = []
     const ms = Date.now() - phaseStartedMs
     rows.push({ name: phase.name, ms, result })
     onResult?.(rows.at(-1))
-    process.stdout.write(`== ${phase.name} ${result.failed > 0 ? 'FAILED' : 'ok'} in ${duration(ms)}\n`)
+    process.stdout.write(`== ${phase.name} ${verdictOf(result)} in ${duration(ms)}\n`)
     for (const { name, ms: testMs } of result.slowest ?? []) {
       if (testMs >= 5_000) process.stdout.write(`   ${(testMs / 1000).toFixed(1)} s ${name}\n`)
     }

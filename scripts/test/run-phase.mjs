@@ -2,14 +2,15 @@
 // Runs one phase of `npm test`: its commands or its tests, within its deadline, with nothing left running.
 
 import { spawn } from 'node:child_process'
-import { mkdir, readFile, rm } from 'node:fs/promises'
-import { availableParallelism } from 'node:os'
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
+import { availableParallelism, tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { passOnIdleness } from '../setup/idleness.mjs'
 import { compileCache, logFolder, node24, root } from '../setup/paths.mjs'
-import { expand } from './select.mjs'
-import { skipOptions } from './slow.mjs'
+import { batchesOf, writeBatches } from './batches.mjs'
+import { filesToRun } from './select.mjs'
+import { emptyRunProblem, skipOptions } from './slow.mjs'
 import { mayRetry } from './timed.mjs'
 import { logTime, longestFirst } from './times.mjs'
 
@@ -94,9 +95,10 @@ async function runCounting(name, makeCommand, options, deadlineAtMs, output) {
 }
 
 /** The command that runs a phase's node:test files. */
-function testCommand({ tests: { timeoutMs } }, files, options, summary) {
+function testCommand({ tests: { timeoutMs, nodeFlags = [] } }, files, options, summary) {
   return [
     node24,
+    ...nodeFlags,
     '--conditions=source',
     '--disable-warning=ExperimentalWarning',
     '--test',
@@ -126,7 +128,9 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
     const makeCommand = (summary) => testCommand(phase, [file], options, summary)
     const name = `test-${file.replaceAll('/', '-')}`
     const startedMs = Date.now()
-    const result = await runCounting(name, makeCommand, options, deadlineAtMs, output)
+    const counted = await runCounting(name, makeCommand, options, deadlineAtMs, output)
+    const problem = emptyRunProblem(file, counted)
+    const result = problem === undefined ? counted : { ...counted, failed: 1, why: [problem] }
     if (result.failed === 0) logTime(file, Date.now() - startedMs, options)
     if (output !== undefined) process.stdout.write(Buffer.concat([Buffer.from(`-- ${title}\n`), ...output]))
     const why = result.late ? ['its process had not ended; does it leave something open?'] : []
@@ -160,6 +164,17 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
   return { ...counts, why: list('why'), unsteady, skips: list('skips'), slowest: list('slowest') }
 }
 
+async function runInBatches(phase, files, options, deadlineAtMs) {
+  const folder = await mkdtemp(join(tmpdir(), 'nestri-unit-'))
+  try {
+    const batches = writeBatches(batchesOf(files, availableParallelism()), folder)
+    const makeCommand = (summary) => testCommand(phase, batches, options, summary)
+    return await runCounting(`test-${phase.name}`, makeCommand, options, deadlineAtMs)
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}
+
 async function runCommands(phase, options, deadlineAtMs) {
   const result = { passed: 0, failed: 0, skipped: 0, why: [] }
   const startedMs = Date.now()
@@ -179,20 +194,22 @@ async function runCommands(phase, options, deadlineAtMs) {
 /**
  * Runs a phase.
  * @param {import('./phases.mjs').Phase} phase
- * @param {{long: boolean, ci?: boolean, files: string[], deadlineMs?: number}} options `ci`: without the slow tests;
- *   `deadlineMs`: replaces the phase's
+ * @param {{long: boolean, ci?: boolean, mustRun?: boolean, files: string[], deadlineMs?: number}} options `ci`: without the
+ *   slow tests; `mustRun`: a phase with an obstacle fails; `deadlineMs`: replaces the phase's
  * @returns {Promise<{passed: number, failed: number, skipped: number, why: string[], unsteady?: string[], skips?: string[], slowest?: {name: string, ms: number}[]}>}
  */
 export function runPhase(phase, options) {
   const deadlineAtMs = Date.now() + (options.deadlineMs ?? (options.long ? phase.deadlineMs * 6 : phase.deadlineMs))
+  if (phase.obstacle !== undefined) {
+    const why = [`it did not run, because ${phase.obstacle}`]
+    return Promise.resolve({ passed: 0, failed: options.mustRun ? 1 : 0, skipped: 0, why, isNotRun: true })
+  }
   if (phase.commands) return runCommands(phase, options, deadlineAtMs)
-  // Files that are named run whichever phase they belong to.
-  const files = options.files.length > 0 ? expand(options.files) : phase.tests && expand(phase.tests.files)
+  const files = phase.tests && filesToRun(phase.tests.files, options.files)
   if (files?.length === 0) {
     return Promise.resolve({ passed: 0, failed: 1, skipped: 0, why: [`no file matches ${options.files.join(' ')}`] })
   }
   if (phase.tests?.fileDeadlineMs) return runEachFile(phase, files, options, deadlineAtMs)
-  const makeCommand = (summary) =>
-    phase.program ? [...phase.program, summary] : testCommand(phase, files, options, summary)
-  return runCounting(`test-${phase.name}`, makeCommand, options, deadlineAtMs)
+  if (phase.tests) return runInBatches(phase, files, options, deadlineAtMs)
+  return runCounting(`test-${phase.name}`, (summary) => [...phase.program, summary], options, deadlineAtMs)
 }

@@ -2,6 +2,8 @@
 // Narrows phases down to some of their test files.
 
 import { spawnSync } from 'node:child_process'
+import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { node24, root } from '../setup/paths.mjs'
 
 /**
@@ -14,6 +16,23 @@ export function expand(globs) {
     "console.log([...new Set(process.argv.slice(1).flatMap((glob) => require('node:fs').globSync(glob).sort()))].join('\\n'))"
   const { stdout } = spawnSync(node24, ['-e', program, ...globs], { cwd: root, encoding: 'utf8' })
   return stdout.split('\n').filter((file) => file !== '')
+}
+
+/**
+ * A phase's files, or those that the user has named. A folder selects among the phase's own. A named file runs
+ * whichever phase it belongs to.
+ * @param {readonly string[]} own globs
+ * @param {readonly string[]} named globs and folders
+ * @returns {string[]}
+ */
+export function filesToRun(own, named) {
+  const all = expand(own)
+  if (named.length === 0) return all
+  const filesOf = (path) => {
+    const whole = resolve(root, path)
+    return statSync(whole).isFile() ? path : all.filter((file) => resolve(root, file).startsWith(`${whole}/`))
+  }
+  return [...new Set(expand(named).flatMap(filesOf))]
 }
 
 /**

@@ -9,8 +9,8 @@ import { projectFiles } from '../project-files.mjs'
 import { root } from '../setup/paths.mjs'
 import { parts } from './long-parts.mjs'
 import { phases, SHORT_RUN, stepsFor } from './phases.mjs'
-import { expand, narrow } from './select.mjs'
-import { runsInCi, SLOW } from './slow.mjs'
+import { expand, filesToRun, narrow } from './select.mjs'
+import { emptyRunProblem, runsInCi, SLOW } from './slow.mjs'
 import { ROWS } from './table.mjs'
 
 const E2E_TIERS = ['simulated', 'images', 'release', 'gpu-machine', 'nodes', 'cluster']
@@ -95,4 +95,19 @@ test('narrowing keeps checks, and drops phases without a selected file', () => {
     ['format', 'lint', 'typecheck', 'generate', 'tidy', 'sockets'],
   )
   assert.deepEqual(kept.at(-1).tests.files, ['relay/test/whip.test.ts'])
+})
+
+test("a folder selects among the phase's files, and a named file runs in any phase", () => {
+  const own = ['{relay,view}/src/**/*.test.ts']
+  for (const folder of ['view', 'view/', './view'])
+    assert.deepEqual(filesToRun(own, [folder]), expand(['view/src/**/*.test.ts']))
+  assert.deepEqual(filesToRun(own, ['docs', 'relay/test/whip.test.ts']), ['relay/test/whip.test.ts'])
+})
+
+test('a file of CI that skips all its tests is a failure', () => {
+  const nothing = { passed: 0, failed: 0 }
+  assert.match(emptyRunProblem('relay/test/whip.test.ts', nothing, true), /ran no test/)
+  assert.equal(emptyRunProblem('relay/test/whip.test.ts', { passed: 1, failed: 0 }, true), undefined)
+  assert.equal(emptyRunProblem('relay/test/whip.test.ts', nothing, false), undefined)
+  assert.equal(emptyRunProblem('e2e/local/fuzz.test.ts', nothing, true), undefined)
 })

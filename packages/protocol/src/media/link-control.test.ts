@@ -16,7 +16,8 @@ function run(
   options: Partial<Parameters<typeof simulate>[0]> = {},
   clean = {},
 ) {
-  const line = (ms: number) => ({ ...CLEAN, ...clean, ...(ms >= 10_000 && ms < 30_000 ? impaired(ms - 10_000) : {}) })
+  const usual = { ...CLEAN, ...clean }
+  const line = (ms: number) => (ms >= 10_000 && ms < 30_000 ? { ...usual, ...impaired(ms - 10_000) } : usual)
   const result = simulate({ line, durationMs: 42_000, seed: 1, ...options })
   const before = result.targetAt(9_999)
   return {
