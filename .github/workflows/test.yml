@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs `npm test` and the API server, chart and C++ tiers side by side: for pull requests, and for the release workflow.
+# Runs `npm test` and four other tiers side by side: for pull requests, and for the release workflow.
 name: test
 
 on:
@@ -32,6 +32,7 @@ jobs:
       matrix:
         include:
           - { tier: API server, command: npm test -- --ci --only api-server }
+          - { tier: saves and sockets, command: npm test -- --ci --only sockets }
           - { tier: chart, command: npm run e2e -- --ci --only chart }
           - { tier: C++, command: "npm test -- --ci --only tidy,native" }
     runs-on: ubuntu-24.04

@@ -3,8 +3,12 @@
 // goes with the room where that was asked for.
 
 import assert from 'node:assert/strict'
+import { mkdtempDisposable } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { after, before, describe } from 'node:test'
 import '@nestri/testing/end-process'
+import { ends, NESTRI, startCommand } from '../support/cluster/command.ts'
 import {
   inRunner,
   relayIs,
@@ -55,6 +59,23 @@ describe('saved games', () => {
   step('are there after the room was deleted and made again', async () => {
     await end('hero')
     assert.ok(await suite.kubectl.get(NAMESPACE, ['pvc', 'hero-saves']), 'the volume is kept')
+    await start('hero', {})
+    assert.equal(await inRunner(suite, NAMESPACE, 'hero', `cat ${FILE}`), '42')
+    await end('hero')
+  })
+
+  step('come back from a backup after the namespace and its volumes were deleted', async () => {
+    await using home = await mkdtempDisposable(join(tmpdir(), 'nestri-backup-'))
+    const env = { HOME: home.path, KUBECONFIG: suite.kubeconfig }
+    const nestri = async (...args: string[]) => await ends(startCommand([...NESTRI, ...args, '-n', NAMESPACE], env), 0)
+    assert.match(await nestri('backup', 'all.tar.gz'), /Volumes with saved games: 1\./)
+    const volume = async () =>
+      await suite.kubectl.run(['get', 'pvc/hero-saves', '-n', NAMESPACE, '-o', 'jsonpath={.spec.volumeName}'])
+    const deleted = await volume()
+    await suite.kubectl.run(['delete', 'namespace', NAMESPACE], { timeoutMs: 120_000 })
+    await nestri('restore', 'all.tar.gz')
+    await relayIs(suite, NAMESPACE, 'nestri')
+    assert.notEqual(await volume(), deleted)
     await start('hero', {})
     assert.equal(await inRunner(suite, NAMESPACE, 'hero', `cat ${FILE}`), '42')
     await end('hero')

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { parse } from 'yaml'
 import { root } from '../setup/paths.mjs'
+import { ROWS } from '../test/table.mjs'
 import { readArguments } from './options.mjs'
 
 const { permissions, jobs } = parse(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8'))
@@ -32,6 +33,17 @@ test('pull requests run npm test, and every job of a release waits for it', () =
   assert.equal(tests.jobs.test.steps.at(-1).run, 'npm test')
   const firstOf = (job) => (job.needs === undefined ? job : firstOf(jobs[job.needs]))
   for (const job of Object.values(jobs)) assert.equal(firstOf(job).uses, './.github/workflows/test.yml')
+})
+
+test('pull requests run every test of saves in packages/homes', () => {
+  const commands = tests.jobs.tiers.strategy.matrix.include.map(({ command }) => command)
+  const tiers = commands.flatMap((command) => /^npm test -- --ci --only (\S+)$/.exec(command)?.[1].split(',') ?? [])
+  const rows = ROWS.filter(({ file }) => file.startsWith('packages/homes/'))
+  assert.ok(rows.length > 0)
+  assert.deepEqual(
+    rows.filter(({ tier, when }) => when !== 'ci' || !tiers.includes(tier)),
+    [],
+  )
 })
 
 test('a failure on arm64 or at npm stops nothing else', () => {
