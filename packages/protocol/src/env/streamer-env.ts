@@ -198,8 +198,7 @@ export const streamerEnv = {
   ...layoutVariables,
   videoCodec: enumVariable({
     name: 'VIDEO_CODEC',
-    description:
-      'Video codec. Most browsers decode h264; h265 needs nestri view or a browser with a hardware decoder.',
+    description: 'Video codec. Most browsers decode h264; h265 needs nestri view or a browser with a hardware decoder.',
     values: ['h264', 'h265', 'av1', 'vp8'],
     synonyms: { avc: 'h264', hevc: 'h265', hev1: 'h265', 'h.264': 'h264', 'h.265': 'h265' },
     default: video.codec,

@@ -21,6 +21,6 @@ test("replaces a page's figures by ours, and keeps its text", () => {
 })
 
 test('the sizing table gives no bitrate for a game that showed a still image', () => {
-  const still = sessionRows('Pong', [{ ours: { ...ours, kbps: 11 }, released: ours }])
+  const still = sessionRows('doom', [{ ours: { ...ours, kbps: 11 }, released: ours }])
   assert.match(withSizingTable('| game | cores used |\n', still), /\| 35 \| still image \|\n$/)
 })
