@@ -8,7 +8,9 @@ import { isFinishedBuild, markFinishedBuild } from './finished-build.mjs'
 import { isConfigured, prepareBuild, surroundings, workFor } from './meson.mjs'
 import { root } from './paths.mjs'
 
-const BUILD_WITHIN_MS = 15 * 60_000
+const BUILD_WITHIN_MS = 30 * 60_000
+/** Behind npm and the media worker, which cannot use every core and would otherwise end last. */
+const NICENESS = 12
 
 /**
  * The work of a step that builds a project of meson.
@@ -26,7 +28,7 @@ function building({ folder, log, targets: always, forTests, withoutNpm, packages
       return (await isConfigured(build, now)) && workFor(build, targetsFor(goal)) === 'nothing'
     },
     async run(goal, progress, ended) {
-      const options = { cwd: source, log, timeoutMs: BUILD_WITHIN_MS, nice: true }
+      const options = { cwd: source, log, timeoutMs: BUILD_WITHIN_MS, nice: NICENESS }
       const targets = targetsFor(goal)
       progress.update('configuring')
       const now = await surroundings(source, packages)

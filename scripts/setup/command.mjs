@@ -8,7 +8,7 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { SetupError } from './errors.mjs'
-import { GIVING_WAY, passOnIdleness } from './idleness.mjs'
+import { givingWay, passOnIdleness } from './idleness.mjs'
 import { cacheRoot, logFolder, root } from './paths.mjs'
 
 const TAIL_LINES = 25
@@ -73,7 +73,7 @@ const compilerCache = {
 
 /** Starts a program whose end the set-up sees to. */
 function start(line, { cwd, env, finish, nice }) {
-  if (nice) line.unshift(...GIVING_WAY)
+  if (nice) line.unshift(...givingWay(nice === true ? 5 : nice))
   // Told to end when the set-up is killed, unless it must finish.
   if (!finish) line.unshift('setpriv', '--pdeathsig', 'TERM')
   // In a process group of its own, so that Ctrl-C ends programs in our order and not in the terminal's.
@@ -91,8 +91,9 @@ function start(line, { cwd, env, finish, nice }) {
  * @param {string} command
  * @param {string[]} args
  * @param {{cwd?: string, env?: Record<string, string>, log?: string, onLine?: (line: string) => void,
- *   timeoutMs?: number, finish?: boolean, nice?: boolean, title?: string}} [options] `log` names the log file without its
- *   ending; `finish`: see endProgramsOnSignals; `nice`: give way to other programs; `title`: what a failure calls it
+ *   timeoutMs?: number, finish?: boolean, nice?: boolean | number, title?: string}} [options] `log` names the log file without its
+ *   ending; `finish`: see endProgramsOnSignals; `nice`: give way to other programs, by 5 or this much;
+ *   `title`: what a failure calls it
  * @returns {Promise<string>}
  * @throws {SetupError} when it cannot be started, fails, or takes longer than `timeoutMs`
  */

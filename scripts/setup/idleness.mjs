@@ -4,8 +4,13 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 
-/** Put before a command, it has that give way to the programs of all sessions. */
-export const GIVING_WAY = ['sh', '-c', '{ echo 5 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 5 "$@"', 'sh']
+/**
+ * Put before a command, it has that give way to the programs of all sessions.
+ * @param {number} niceness
+ */
+export function givingWay(niceness) {
+  return ['sh', '-c', `{ echo ${niceness} >/proc/self/autogroup; } 2>/dev/null; exec nice -n ${niceness} "$@"`, 'sh']
+}
 
 const SCHED_IDLE = '5'
 const LAST = '19'

@@ -35,7 +35,7 @@ test('a file that changes its process runs alone', () => {
     ['mock', '.timers.enable()'],
   ]
   for (const parts of changes) {
-    const read = (file) => (file === changing ? parts.join('') : "const isLong = process.env['LONG'] === '1'")
+    const read = (file = '') => (file === changing ? parts.join('') : "const isLong = process.env['LONG'] === '1'")
     assert.deepEqual(batchesOf([changing, ...others], 1, read), [others, [changing]], parts.join(''))
   }
 })

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The phases of `npm test` in order. Each is one or more commands with a deadline for all of them together.
 
+import { freemem } from 'node:os'
 import { join } from 'node:path'
 import { buildPackages, gamePackages, gatewayPackages, roomPackages, testPackages, viewPackages } from '../packages.mjs'
 import { node24, root } from '../setup/paths.mjs'
@@ -8,6 +9,8 @@ import { filesOfTier, ROWS } from './table.mjs'
 
 const MINUTE_MS = 60_000
 const bin = (name) => join(root, 'node_modules', '.bin', name)
+/** The type checker and the type-aware linter are Go programs. With fewer garbage collections they take a sixth less time. */
+const GO_PROGRAM = ['env', 'GOGC=400', `GOMEMLIMIT=${Math.max(1_500, Math.round(freemem() / 2 ** 21))}MiB`]
 const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
 
 /**
@@ -85,7 +88,7 @@ export const phases = [
     packages: ['git'],
     deadlineMs: 3 * MINUTE_MS,
     commands: [
-      [bin('oxlint'), '--type-aware', '--deny-warnings', '.'],
+      [...GO_PROGRAM, bin('oxlint'), '--type-aware', '--deny-warnings', '.'],
       script('check-sources.mjs'),
       script('check-lock.mjs'),
       [bin('knip'), '--no-progress'],
@@ -95,7 +98,7 @@ export const phases = [
     name: 'typecheck',
     what: 'types of all packages',
     deadlineMs: 3 * MINUTE_MS,
-    commands: [[bin('tsc'), '--build']],
+    commands: [[...GO_PROGRAM, bin('tsc'), '--build']],
   },
   {
     name: 'generate',

@@ -7,6 +7,7 @@ import { phases, SHORT_RUN } from './phases.mjs'
 import { planPhases } from './requirements.mjs'
 import { runPhase } from './run-phase.mjs'
 
+/** @param {string[]} names */
 const named = (...names) => phases.filter(({ name }) => names.includes(name))
 
 /** @param {string[]} absent */
@@ -51,8 +52,11 @@ test('an ordinary user runs what can run, and reads one command for the rest', (
   )
   assert.deepEqual(plan.packages, [])
   assert.equal(plan.notes[0], 'not run: debian13. As root, run: npm test -- --only debian13')
-  assert.match(plan.notes[1], /missing: a part of format, smoke\. .*--no-install-recommends clang-format chromium\b/s)
-  assert.doesNotMatch(plan.notes[1], /nginx/)
+  assert.match(
+    plan.notes.join(),
+    /missing: a part of format, smoke\. .*--no-install-recommends clang-format chromium\b/s,
+  )
+  assert.doesNotMatch(plan.notes.join(), /nginx/)
 })
 
 test('a phase that cannot run fails only if it must run, as in CI', async () => {

@@ -102,8 +102,8 @@ function testCommand({ tests: { timeoutMs, nodeFlags = [] } }, files, options, s
     '--conditions=source',
     '--disable-warning=ExperimentalWarning',
     '--test',
-    // Node's own default leaves one core unused.
-    `--test-concurrency=${availableParallelism()}`,
+    // One more than the cores, because some tests wait for timers and child processes.
+    `--test-concurrency=${availableParallelism() + 1}`,
     `--test-timeout=${options.long ? timeoutMs * 4 : timeoutMs}`,
     '--test-reporter=spec',
     '--test-reporter-destination=stdout',

@@ -42,6 +42,8 @@ add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
 # Most of a file's time goes into its headers, so the core is compiled in two halves. No two files of one target may
 # give the same name to something of their own.
 in_units = ['unity=on', 'unity_size=34']
+# For programs that spend their time in system calls.
+less_optimized = get_option('optimization') == '3' ? ['optimization=1'] : []
 
 # Sources that the window's addon shares. Their headers are included as "native/...".
 shared = '../../packages/native'
@@ -137,7 +139,7 @@ executable(
   'nestri-confine',
   files('sandbox/enter.cpp', 'sandbox/isolate.cpp', 'sandbox/main.cpp', 'sandbox/mount.cpp', 'sandbox/system.cpp'),
   dependencies: dependency('libseccomp', version: '>=2.5'),
-  override_options: in_units,
+  override_options: in_units + less_optimized,
 )
 
 node_modules = meson.project_source_root() / '../../node_modules'

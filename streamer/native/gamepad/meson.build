@@ -7,9 +7,9 @@ gamepad_devices = declare_dependency(
     'gamepad_nodes.cpp',
     'kernel_gamepads.cpp',
     include_directories: includes,
-    override_options: in_units,
+    override_options: in_units + less_optimized,
   ),
   include_directories: includes,
   dependencies: dependency('threads'),
 )
-executable('nestri-gamepads', 'gamepad_server.cpp', dependencies: gamepad_devices)
+executable('nestri-gamepads', 'gamepad_server.cpp', dependencies: gamepad_devices, override_options: less_optimized)
