@@ -130,13 +130,14 @@ async function main(options) {
   const changed = options.changed ? changedOrExit(options.revision, wrong) : undefined
   if (changed) chosen = affected(chosen, changed, options)
   if (options.ci) chosen = narrow(chosen, (file) => runsInCi(file) && !SMOKE.includes(file))
-  const plan = planPhases(chosen)
+  const isCi = options.ci || Boolean(process.env.CI)
+  const plan = planPhases(chosen, { isCi })
   await prepare(plan)
   const again = (name) =>
     name === 'e2e' ? 'npm run e2e -- --changed' : `npm test -- --only ${name}${options.long ? ' --long' : ''}`
   const notes = [...leftOut(chosen, options), ...(changed ? omissions(changed, options) : []), ...plan.notes]
   const ci = options.changed ? !options.slow : options.ci
-  const mustRun = options.ci || options.only.length > 0 || Boolean(process.env.CI)
+  const mustRun = isCi || options.only.length > 0
   process.exit(await runInOrder(plan.phases, { ...options, ci, mustRun }, { startedMs, again, notes }))
 }
 

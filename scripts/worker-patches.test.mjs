@@ -5,12 +5,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { root } from './setup/paths.mjs'
+import { hasProgram } from './setup/system.mjs'
 import { comparePatches } from './worker-patches.mjs'
 
 const installed = join(root, 'node_modules', 'mediasoup', 'worker')
 const PATCHED = 'src/handles/UdpSocketHandle.cpp'
+const skip = !hasProgram('patch') && 'needs patch'
 
-test('patches fit the installed worker, and a file that upstream changed is named', async (t) => {
+test('patches fit the installed worker, and a file that upstream changed is named', { skip }, async (t) => {
   const same = await comparePatches(installed, installed)
   assert.ok(same.length > 0)
   for (const { name, changed, fits } of same) assert.deepEqual([changed, fits], [[], true], name)

@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { unitText } from '../../local/src/service/unit.mjs'
 import { root } from './paths.mjs'
+import { hasProgram } from './system.mjs'
 
 const ADDON = 'streamer/native/build/nestri_streamer.node'
 
@@ -70,7 +71,9 @@ test('the working version stays until the new one is set up, and no unit needs i
   assert.equal(staysAfter('start'), false)
 })
 
-test('an installed build outlasts new versions of its libraries, but not their loss', (t) => {
+const skip = !hasProgram('cc') && 'needs cc'
+
+test('an installed build outlasts new versions of its libraries, but not their loss', { skip }, (t) => {
   const { home, inCopy } = upgrade(t)
   const compile = `mkdir build; echo 'int f(){return 0;}' | cc -shared -xc - -o libf.so
     echo 'int f(); int main(){return f();}' | cc -xc - -o build/program -L. -lf -Wl,-rpath,${home}`

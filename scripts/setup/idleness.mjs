@@ -4,12 +4,16 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 
+const GROUP = '/proc/self/autogroup'
+
 /**
  * Put before a command, it has that give way to the programs of all sessions.
  * @param {number} niceness
  */
 export function givingWay(niceness) {
-  return ['sh', '-c', `{ echo ${niceness} >/proc/self/autogroup; } 2>/dev/null; exec nice -n ${niceness} "$@"`, 'sh']
+  // Without root, the whole machine may write that file only once in 100 ms.
+  const write = `for try in 1 2 3 4 5; do test -w ${GROUP} || break; echo ${niceness} >${GROUP} && break; sleep 0.11; done`
+  return ['sh', '-c', `{ ${write}; } 2>/dev/null; exec nice -n ${niceness} "$@"`, 'sh']
 }
 
 const SCHED_IDLE = '5'

@@ -71,8 +71,9 @@ async function webrtcHeaders(how) {
   const names = ['gstreamer-webrtc-1.0', 'gstreamer-sctp-1.0', 'nice']
   if (spawnSync('pkg-config', ['--exists', ...names], { env: plainEnvironment() }).status === 0) return []
   // meson says what is missing.
-  if (!hasApt()) return []
-  const versions = await run('dpkg-query', ['-W', '-f=${Version}-', 'libgstreamer-plugins-bad1.0-0', 'libnice10'], how)
+  const libraries = ['libgstreamer-plugins-bad1.0-0', 'libnice10']
+  if (!hasApt() || missingPackages(libraries).length > 0) return []
+  const versions = await run('dpkg-query', ['-W', '-f=${Version}-', ...libraries], how)
   // A colon would end the folder's name for pkg-config.
   const folder = join(cacheRoot(), 'gstreamer-headers', `${versions.trim().replaceAll(':', '-')}${arch()}`)
   if (!existsSync(folder)) {

@@ -8,14 +8,18 @@ import { join } from 'node:path'
 import test from 'node:test'
 import { plainEnvironment, run } from './command.mjs'
 import { prepareBuild, surroundings, workFor } from './meson.mjs'
+import { hasProgram } from './system.mjs'
 
+const skip = !['cc', 'meson', 'ninja', 'pkg-config'].every(hasProgram) && 'needs cc, meson, ninja and pkg-config'
 const PROJECT = `project('late', 'c')
 if dependency('nestri-late', required: false).found()
   executable('clock', 'main.c', build_by_default: false)
 endif
 `
 
-test('a program whose library came after the first build is built, and not an unknown target for good', async (t) => {
+test('a program whose library came after the first build is built, and not an unknown target for good', {
+  skip,
+}, async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-meson-'))
   t.after(() => rm(folder, { recursive: true, force: true }))
   const [source, build, libraries] = ['source', 'build', 'libraries'].map((name) => join(folder, name))
@@ -38,7 +42,7 @@ test('a program whose library came after the first build is built, and not an un
   assert.equal(workFor(build, ['clock']), 'unknown', 'so is a machine that has changed, whatever is asked for')
 })
 
-test('new packages, ccache among them, are found without compiling the old targets again', async (t) => {
+test('new packages, ccache among them, are found without compiling the old targets again', { skip }, async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'nestri-meson-'))
   t.after(() => rm(folder, { recursive: true, force: true }))
   const [source, build] = ['source', 'build'].map((name) => join(folder, name))

@@ -16,10 +16,10 @@ test('Fedora and Arch are told the packages for their Radeon, and none without a
   writeFileSync(join(drm, 'renderD128/device/vendor'), '0x1002\n')
   assert.match(
     gpuAdvice(gpuNeeds(drm), { ...thisSystem(), manager: 'dnf' }),
-    /RPM Fusion.*dnf install labwc xorg-x11-server-Xwayland gstreamer1-plugins-bad-free mesa-va-drivers-freeworld\n/s,
+    /RPM Fusion.*dnf install labwc xorg-x11-server-Xwayland gstreamer1-plugins-bad-free mesa-va-drivers-freeworld'?\n/s,
   )
   assert.match(
     gpuAdvice(gpuNeeds(drm), { ...thisSystem(), manager: 'pacman' }),
-    /--needed labwc xorg-xwayland gst-plugin-va mesa\n/,
+    /--needed labwc xorg-xwayland gst-plugin-va mesa'?\n/,
   )
 })

@@ -110,6 +110,10 @@ export const phases = [
     name: 'unit',
     what: 'tests that need no build',
     packages: ['git'],
+    optionalPackages: [
+      ...['attr', 'dbus-bin', 'dbus-daemon', 'fish', 'zsh'],
+      ...['ccache', 'clang-tidy-19', 'dpkg-dev', 'g++', 'meson', 'ninja-build', 'pkg-config'],
+    ],
     deadlineMs: 10 * MINUTE_MS,
     tests: {
       files: [

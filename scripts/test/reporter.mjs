@@ -4,10 +4,13 @@
 
 const SLOWEST = 5
 const LONGEST_REASON = 300
+const IS_TEST_FILE = /^\S+\.test\.(ts|mjs)$/
 
 /** Whether an event is about a test; a file or a suite is reported like one, and counts only when it fails by itself. */
 function isTest({ type, data }) {
   if (type !== 'test:pass' && type !== 'test:fail') return false
+  // A unit test file is a suite in a batch, and its failed tests have been counted.
+  if (IS_TEST_FILE.test(data.name) && data.details?.error?.failureType === 'subtestsFailed') return false
   const holdsTests = data.details?.type === 'suite' || (data.nesting === 0 && data.name === data.file)
   // The tests of a skipped suite are never reported, so it counts in their place.
   return type === 'test:fail' || !holdsTests || data.skip !== undefined

@@ -62,16 +62,19 @@ function missingHere(names) {
 /**
  * Decides which phases can run. Root installs what is missing.
  * @param {readonly Phase[]} chosen
- * @param {{isRoot?: boolean, missingOf?: (names: string[]) => string[]}} [machine]
+ * @param {{isCi?: boolean, isRoot?: boolean, missingOf?: (names: string[]) => string[]}} [machine] `isCi`: no phase
+ *   runs in part
  * @returns {Plan}
  */
-export function planPhases(chosen, { isRoot = process.getuid?.() === 0, missingOf = missingHere } = {}) {
+export function planPhases(chosen, { isCi = false, isRoot = process.getuid?.() === 0, missingOf = missingHere } = {}) {
   const required = (/** @type {Phase} */ phase) => packagesOf(phase, (name) => missingOf([name]).length === 0)
   const wanted = (/** @type {Phase} */ phase) => [...required(phase), ...(phase.optionalPackages ?? [])]
   if (isRoot) return { phases: [...chosen], packages: [...new Set(chosen.flatMap(wanted))], notes: [] }
   const phases = chosen.map((phase) => {
     if (phase.needsRoot) return { ...phase, obstacle: 'it needs root' }
-    return missingOf(required(phase)).length > 0 ? { ...phase, obstacle: 'packages are missing' } : phase
+    return missingOf((isCi ? wanted : required)(phase)).length > 0
+      ? { ...phase, obstacle: 'packages are missing' }
+      : phase
   })
   const lacking = phases.filter((phase) => !phase.needsRoot && missingOf(wanted(phase)).length > 0)
   const names = lacking.map(({ name, obstacle }) => (obstacle === undefined ? `a part of ${name}` : name))

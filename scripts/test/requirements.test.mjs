@@ -32,7 +32,7 @@ test('after npm start, npm test installs few packages', async () => {
   const started = [...(await packagesFor('start', MACHINE)), 'pulseaudio']
   assert.deepEqual(
     packages.filter((name) => !started.includes(name)),
-    ['git', 'clang-format', 'libxext-dev', 'chromium'],
+    'git clang-format attr dbus-bin dbus-daemon fish zsh ccache clang-tidy-19 libxext-dev chromium'.split(' '),
   )
 })
 
@@ -57,6 +57,11 @@ test('an ordinary user runs what can run, and reads one command for the rest', (
     /missing: a part of format, smoke\. .*--no-install-recommends clang-format chromium\b/s,
   )
   assert.doesNotMatch(plan.notes.join(), /nginx/)
+})
+
+test('in CI, a phase does not run in part', () => {
+  const [format] = planPhases(named('format'), { isCi: true, isRoot: false, missingOf: lacking('clang-format') }).phases
+  assert.equal(format?.obstacle, 'packages are missing')
 })
 
 test('a phase that cannot run fails only if it must run, as in CI', async () => {

@@ -2,7 +2,7 @@
 // The completion scripts, run by the real shells.
 
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,6 +18,8 @@ const SCRIPTS = {
   fish: (line: string) => `${completionFor('fish')}\ncomplete -C '${line}'`,
 }
 
+const needs = (shell: string) => ({ skip: spawnSync(shell, ['--version']).error !== undefined && `needs ${shell}` })
+
 function scratch() {
   const folder = mkdtempDisposableSync(join(tmpdir(), 'nestri-completion-'))
   writeFileSync(join(folder.path, 'my room.yaml'), '')
@@ -26,7 +28,7 @@ function scratch() {
 }
 
 for (const [shell, script] of Object.entries(SCRIPTS)) {
-  test(`${shell} completes commands, each command's own options, values and files`, () => {
+  test(`${shell} completes commands, each command's own options, values and files`, needs(shell), () => {
     using folder = scratch()
     const complete = (line: string) =>
       folder
@@ -48,7 +50,7 @@ for (const [shell, script] of Object.entries(SCRIPTS)) {
   })
 }
 
-test('zsh completes a command, an option, a value and a file at the Tab key', () => {
+test('zsh completes a command, an option, a value and a file at the Tab key', needs('zsh'), () => {
   using folder = scratch()
   const setUp = `autoload -U compinit; compinit -u; nestri() { print -r "got $#: $* end" }`
   writeFileSync(join(folder.path, '.zshrc'), `${setUp}\n${completionFor('zsh')}\nPS1=prompt\n`)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
 import { NEVER, TestHome } from '../../test/test-home.ts'
 import { HostCopies } from './host-copies.ts'
@@ -48,8 +49,13 @@ const CASES: [title: string, steps: Parameters<typeof copyAfter>[0], expected: s
   ["stays if the host's folder is now a link", { during: 'mv host/sub .; ln -s ../sub host' }, KEPT],
   ['gets nothing from a covered folder', { game: 'chmod 755 file', covered: 'sub' }, 'v1 755'],
 ]
-for (const [title, steps, expected] of CASES)
-  test(`a layer's copy of the host's file ${title}`, async () => assert.equal(await copyAfter(steps), expected))
+const withoutSetfattr = spawnSync('setfattr', ['--version']).error !== undefined && 'needs setfattr'
+for (const [title, steps, expected] of CASES) {
+  const skip = steps.game?.includes('setfattr') === true && withoutSetfattr
+  test(`a layer's copy of the host's file ${title}`, { skip }, async () =>
+    assert.equal(await copyAfter(steps), expected),
+  )
+}
 
 test('the deadline interrupts the reading of a huge file', { timeout: 60_000 }, async () => {
   using home = new TestHome('mkdir -p host layers/files$PWD/host; truncate -s 1T {.,layers/files$PWD}/host/data')

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
@@ -57,7 +57,7 @@ test('a lock file that cannot be made is named, with what to do', async () => {
 
 test('a lock on a file outlasts the death of every child of its holder', async () => {
   await using _lock = await lockFile(file, { env, hint })
-  const children = spawnSync('pgrep', ['--parent', String(process.pid)], { encoding: 'utf8' }).stdout
+  const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8')
   for (const pid of children.match(/\d+/g) ?? []) process.kill(-Number(pid), 'SIGKILL')
   assert.equal(spawnSync('flock', ['--timeout', '0.3', file, 'true']).status, 1)
 })

@@ -84,7 +84,9 @@ test('the sandbox also gets the folder that a linked preload library is really i
   assert.equal(launch.env({})['PRESSURE_VESSEL_FILESYSTEMS_RO'], realpathSync(join(room.folder, 'built')))
 })
 
-test('a launcher has a bus that comes back after a crash and ends with the room', async (t) => {
+const skip = !['dbus-daemon', 'dbus-send'].every((name) => existsSync(`/usr/bin/${name}`)) && 'needs D-Bus'
+
+test('a launcher has a bus that comes back after a crash and ends with the room', { skip }, async (t) => {
   const room = aRoom(t, {})
   const launch = await prepareLaunch(room)
   t.after(async () => await launch[Symbol.asyncDispose]())
