@@ -33,3 +33,20 @@ test("does not write Doom's settings through a link that the game has left", (t)
   prepareDoom(['chocolate-doom'], { HOME })
   assert.equal(readFileSync(outside, 'utf8'), 'mine')
 })
+
+test("Doom's settings name the gamepad as the system's SDL does, also in a home from another system", (t) => {
+  const data = mkdtempSync(join(tmpdir(), 'nestri-doom-'))
+  t.after(() => rmSync(data, { recursive: true }))
+  const file = join(data, 'chocolate-doom', 'chocolate-doom.cfg')
+  const guidWith = (library: string): string | undefined => {
+    writeFileSync(join(data, library), '')
+    prepareDoom(['chocolate-doom'], { XDG_DATA_HOME: data }, join(data, library))
+    return /^joystick_guid +"(\w+)"$/m.exec(readFileSync(file, 'utf8'))?.[1]
+  }
+  const [debian12, debian13] = ['libSDL2-2.0.so.0.2600.5', 'libSDL2-2.0.so.0.3200.4']
+  assert.equal(guidWith(debian12), '030003f05e0400008e02000010010000')
+  assert.equal(guidWith(debian13), '030081b85e0400008e02000010010000')
+  assert.equal(guidWith(debian12), '030003f05e0400008e02000010010000')
+  writeFileSync(file, 'joystick_guid "0300abcd"\n')
+  assert.equal(guidWith(debian13), '0300abcd')
+})

@@ -2,11 +2,17 @@
 // chocolate-doom, the demo game, uses a gamepad only if its settings name one. This writes default settings for our
 // virtual gamepad and keeps existing ones.
 
+import { globSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
 
 /** The pad as SDL numbers it: bus, a checksum of its name, maker, product, version. */
-const GAMEPAD_GUID = '030003f05e0400008e02000010010000'
+const GAMEPAD_GUID = '030081b85e0400008e02000010010000'
+/** Before 2.30, SDL took the checksum of its own name for the pad, and not of the device's. */
+const OLD_SDL_GUID = '030003f05e0400008e02000010010000'
+const FIRST_NEW_SDL_MINOR = 30
+/** SDL 2.26.5 is libSDL2-2.0.so.0.2600.5. */
+const SDL_FILES = '/usr/{lib,lib64,lib/*-linux-gnu}/libSDL2-2.0.so.0.*'
 
 /** Doom's own settings, and those that chocolate-doom adds. The left stick walks, the right one turns. */
 const SETTINGS = {
@@ -27,8 +33,15 @@ const SETTINGS = {
   },
 } as const
 
-/** Writes the settings that the home lacks, where `command` is chocolate-doom. */
-export function prepareDoom(command: readonly string[], env: Readonly<Record<string, string>>): void {
+/**
+ * Writes the settings that the home lacks, where `command` is chocolate-doom.
+ * @param sdlFiles a glob that finds the system's SDL 2
+ */
+export function prepareDoom(
+  command: readonly string[],
+  env: Readonly<Record<string, string>>,
+  sdlFiles: string = SDL_FILES,
+): void {
   if (basename(command[0] ?? '') !== 'chocolate-doom') return
   const data = env['XDG_DATA_HOME'] ?? join(env['HOME'] ?? '', '.local', 'share')
   const folder = join(data, 'chocolate-doom')
@@ -36,6 +49,7 @@ export function prepareDoom(command: readonly string[], env: Readonly<Record<str
   try {
     if (!Object.keys(SETTINGS).some((name) => files.has(join(folder, name)))) writeSettings(files, folder)
     skipExitScreen(files, join(folder, 'chocolate-doom.cfg'))
+    updateGuid(files, join(folder, 'chocolate-doom.cfg'), globSync(sdlFiles))
   } catch {
     // A home that cannot be written is the game's to complain of; it plays with keys.
   }
@@ -53,4 +67,12 @@ function skipExitScreen(files: UntrustedFolder, file: string): void {
   const text = files.read(file)?.toString('latin1')
   if (text !== undefined && !/^show_endoom\s/m.test(text))
     files.write(file, Buffer.from(`${text}\nshow_endoom 0\n`, 'latin1'))
+}
+
+/** Doom ignores a pad with another GUID, and a home may come from a system with another SDL. */
+function updateGuid(files: UntrustedFolder, file: string, libraries: readonly string[]): void {
+  const isOld = libraries.some((path) => Number(/\.so\.0\.(\d+)/.exec(path)?.[1]) < FIRST_NEW_SDL_MINOR * 100)
+  const [right, wrong] = isOld ? [OLD_SDL_GUID, GAMEPAD_GUID] : [GAMEPAD_GUID, OLD_SDL_GUID]
+  const text = files.read(file)?.toString('latin1')
+  if (text?.includes(wrong) === true) files.write(file, Buffer.from(text.replaceAll(wrong, right), 'latin1'))
 }
