@@ -48,7 +48,7 @@ export async function provideImagePackages(progress) {
 
 /**
  * The local base image of a Debian release, made where it is not there yet.
- * @param {import('./engine.mjs').Engine} engine buildah
+ * @param {import('./engine.mjs').Engine} engine
  * @param {string} release
  * @param {import('../setup/progress.mjs').Progress} progress
  * @returns {Promise<string>} its reference

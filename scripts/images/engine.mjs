@@ -12,6 +12,7 @@ const BUILD_WITHIN_MS = 30 * 60_000
 const MOVE_WITHIN_MS = 10 * 60_000
 /** How many builds of one image are kept. */
 const KEPT_BUILDS = 2
+const BASE_PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
 /** Names that `--engine` takes, in the order in which they are looked for. */
 export const engineNames = ['docker', 'podman', 'buildah']
@@ -109,6 +110,18 @@ export async function buildImage(engine, { context, tags, args, log, onLine, fre
   }
 }
 
+/**
+ * What a line of a builder's output says about its progress, if anything.
+ * @param {string} line of buildah, podman, Docker's BuildKit or its older builder
+ * @returns {string | undefined}
+ */
+export function buildStatus(line) {
+  const step = /^(?:(?:\[\d+\/\d+\] )?STEP |Step |#\d+ \[(?:\S+ +)? *)(\d+\/\d+)(?: ?:|\]) (.*)/.exec(line)
+  if (step) return `step ${step[1]}: ${step[2].slice(0, 60)}`
+  const unpacked = /^(?:#\d+ [\d.]+ )?(Unpacking|Setting up) (\S+)/.exec(line)
+  return unpacked ? `${unpacked[1].toLowerCase()} ${unpacked[2]}` : undefined
+}
+
 function tagArgs(tags) {
   return tags.flatMap((tag) => ['--tag', tag])
 }
@@ -119,18 +132,23 @@ async function stagesOf(context) {
   return [...text.matchAll(/^FROM \S+ AS (\S+)$/gm)].map(([, name]) => name)
 }
 
-/** Makes an image of a root file system; buildah alone. */
+/** Makes an image of a root file system. Docker and podman need an archive of it, which is put beside it for a moment. */
 export async function importTree(engine, tree, ref, log) {
   const options = { log, timeoutMs: MOVE_WITHIN_MS }
+  if (engine.name !== 'buildah') {
+    const archive = `${tree}.tar`
+    try {
+      await run('tar', ['--create', '--numeric-owner', '--file', archive, '--directory', tree, '.'], options)
+      await engine.call(['import', '--change', `ENV ${BASE_PATH}`, archive, ref], options)
+    } finally {
+      await rm(archive, { force: true })
+    }
+    return
+  }
   const container = (await engine.call(['from', '--quiet', 'scratch'], options)).trim()
   try {
     await engine.call(['add', '--quiet', container, tree, '/'], options)
-    await engine.call([
-      'config',
-      '--env',
-      'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-      container,
-    ])
+    await engine.call(['config', '--env', BASE_PATH, container])
     await engine.call(['commit', '--quiet', '--format', 'docker', container, ref], options)
   } finally {
     await engine.call(['rm', container], options)

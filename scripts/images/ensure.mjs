@@ -13,7 +13,16 @@ import { hostRelease, localBase, provideImagePackages, registryBase } from './ba
 import { imageNamed, lineage } from './catalog.mjs'
 import { compile } from './compile.mjs'
 import { contextHash, makeContext } from './context.mjs'
-import { buildImage, hasImage, loadImage, openEngine, removeOldBuilds, saveImage, tagImage } from './engine.mjs'
+import {
+  buildImage,
+  buildStatus,
+  hasImage,
+  loadImage,
+  openEngine,
+  removeOldBuilds,
+  saveImage,
+  tagImage,
+} from './engine.mjs'
 import { workerPackages } from './worker-packages.mjs'
 
 /** Archives of one image that are kept: clones of different states may share the cache. */
@@ -159,7 +168,10 @@ export async function ensureImage(workshop, image) {
       args: { ...prepared.args, ...(from === undefined ? {} : { BASE: from }) },
       log,
       fresh: workshop.fresh === true,
-      onLine: (line) => reportStep(line, progress),
+      onLine: (line) => {
+        const status = buildStatus(line)
+        if (status !== undefined) progress.update(status)
+      },
     })
   } catch (error) {
     progress.end('failed')
@@ -186,14 +198,6 @@ export async function debianBase(workshop, release) {
   return await localBase(workshop.engine, release, workshop.progress)
 }
 
-/** Says which step of the Containerfile is at work. */
-function reportStep(line, progress) {
-  const step = /^(?:\[\d+\/\d+\] )?STEP (\d+\/\d+): (.*)/.exec(line)
-  if (step) progress.update(`step ${step[1]}: ${step[2].slice(0, 60)}`)
-  const unpacked = /^(Unpacking|Setting up) (\S+)/.exec(line)
-  if (unpacked) progress.update(`${unpacked[1].toLowerCase()} ${unpacked[2]}`)
-}
-
 async function ensureArchive(workshop, image) {
   const startedMs = Date.now()
   const prepared = await prepare(workshop, image)
@@ -204,6 +208,8 @@ async function ensureArchive(workshop, image) {
   if (isCached) {
     // The newest ones are kept.
     await utimes(archive, new Date(), new Date())
+    // People run the image by its name, which the engine may have lost or given to another build.
+    if (workshop.engine.name !== 'buildah') await ensureImage(workshop, image)
   } else {
     await ensureImage(workshop, image)
     workshop.progress.start(`archive of ${image.name}`)

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { root } from '../setup/paths.mjs'
 import { images, lineage, usualNames } from './catalog.mjs'
+import { buildStatus } from './engine.mjs'
 import { closureOf, isUsed } from './packages.mjs'
 
 function runCommand(...args) {
@@ -82,4 +83,19 @@ test('every image starts under tini, so that a SIGTERM during start-up ends it',
   const files = globSync('images/*/Containerfile', { cwd: root }).map((file) => readFileSync(join(root, file), 'utf8'))
   const programs = files.flatMap((text) => /^ENTRYPOINT \["(.*?)"/m.exec(text)?.[1] ?? [])
   assert.deepEqual([...new Set(programs)], ['/usr/bin/tini'])
+})
+
+test('the progress of a build is read from the output of every builder', () => {
+  const cases = [
+    { line: 'STEP 2/9: COPY root/ /', status: 'step 2/9: COPY root/ /' },
+    { line: '[2/2] STEP 2/9: COPY root/ /', status: 'step 2/9: COPY root/ /' },
+    { line: 'Step 2/9 : COPY root/ /', status: 'step 2/9: COPY root/ /' },
+    { line: '#7 [3/4] COPY root/ /', status: 'step 3/4: COPY root/ /' },
+    { line: '#9 [stage-1  3/10] COPY root/ /', status: 'step 3/10: COPY root/ /' },
+    { line: 'Setting up tini (0.19.0-1) ...', status: 'setting up tini' },
+    { line: '#6 6.289 Unpacking tini (0.19.0-1) ...', status: 'unpacking tini' },
+    { line: '#12 31.07 [4/52] Compiling C++ object', status: undefined },
+    { line: '#1 [internal] load build definition from Containerfile', status: undefined },
+  ]
+  for (const { line, status } of cases) assert.equal(buildStatus(line), status, line)
 })
