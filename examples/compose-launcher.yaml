@@ -15,7 +15,7 @@ services:
       - ${NESTRI_ADDRESS:-127.0.0.1}:8089:8089/udp
       - ${NESTRI_ADDRESS:-127.0.0.1}:8089:8089/tcp
     read_only: true
-    tmpfs: [/tmp, /var/lib/nestri]
+    tmpfs: [/tmp, "/var/lib/nestri:mode=0777"]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     restart: unless-stopped
