@@ -212,6 +212,11 @@ export const parts = [
     what: 'builds the image nestri, and plays it',
     commands: [program('images.mjs', '--test', 'nestri')],
   },
+  {
+    name: 'docker',
+    group: 'systems',
+    what: "the commands of docs/docker.md with Debian 13's Docker: builds, a push, docker run and compose up",
+  },
   asService('debian12', 'the package on Debian 12, also with the data of 80b9206'),
   asService('debian13', 'the package on Debian 13'),
   asService('upgrade', "apt upgrades the latest release's package"),
