@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+// @ts-check
 // Unpacks Debian 13's Docker, Buildx and Compose with their libraries into the folder that is its argument. Debian 12 has
 // neither Buildx nor Compose 2.
 

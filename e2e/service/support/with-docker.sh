@@ -25,6 +25,13 @@ clean() {
   rm -rf "$run"
 }
 
+finish() {
+  # The death of a parent with threads sends SIGTERM several times.
+  trap '' TERM INT HUP PIPE EXIT
+  kill -KILL $children 2>/dev/null || true
+  clean
+}
+
 prepare() {
   mkdir -p "$run/bin" "$run/tmp" "$run/archives" "$run/contexts"
   TMPDIR=$run/tmp setpriv --pdeathsig KILL "$node" "$here/unpack-docker.mjs" "$run/tree"
@@ -47,8 +54,8 @@ outside() {
   # This script itself may have been killed last time.
   clean
   children=
-  trap 'kill -KILL $children 2>/dev/null || true; clean' EXIT
-  trap 'exit 1' TERM INT HUP PIPE
+  trap finish EXIT
+  trap 'finish; exit 1' TERM INT HUP PIPE
   prepare
   NESTRI_TEST_DOCKER=$run setpriv --pdeathsig KILL unshare --net --mount --pid --fork --mount-proc --kill-child \
     "$run/tree/usr/bin/tini-static" -- "$0" "$cache" "$node" "$@" &
