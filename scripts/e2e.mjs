@@ -87,7 +87,7 @@ function parseArguments(args) {
       process.stdout.write(USAGE)
       process.exit(0)
     } else if (['--long', '--keep', '--build', '--slow', '--beyond-ci'].includes(arg)) options[arg.slice(2)] = true
-    else if (arg === '--ci') Object.assign(options, { ci: true, selects: runsInCi })
+    else if (arg === '--ci') Object.assign(options, { ci: true, isCi: !process.env.KUBECONFIG, selects: runsInCi })
     else if (arg === '--changed')
       options.changed = changedOrExit(args[index + 1]?.startsWith('-') ? undefined : args[++index], wrong)
     else if (arg === '--only') add(args[++index])

@@ -138,7 +138,7 @@ async function main(options) {
   const notes = [...leftOut(chosen, options), ...(changed ? omissions(changed, options) : []), ...plan.notes]
   const ci = options.changed ? !options.slow : options.ci
   const mustRun = isCi || options.only.length > 0
-  process.exit(await runInOrder(plan.phases, { ...options, ci, mustRun }, { startedMs, again, notes }))
+  process.exit(await runInOrder(plan.phases, { ...options, ci, isCi, mustRun }, { startedMs, again, notes }))
 }
 
 await main(parseArguments(process.argv.slice(2)))

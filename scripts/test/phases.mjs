@@ -155,7 +155,7 @@ export const phases = [
     what: 'clang-tidy on the C++ files that are not exempt',
     deadlineMs: 20 * MINUTE_MS,
     builds: ['addon', 'window', 'gateway'],
-    packages: ['git', 'clang-tidy-19', 'doctest-dev'],
+    packages: [...GPU_DRIVERS, 'git', 'clang-tidy-19', 'doctest-dev'],
     commands: [script('check-native-tidy.mjs')],
   },
   {

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 
 /**
  * Points apt and dpkg of this process at a new folder, in which nothing is installed, until the test ends.
- * @param {import('node:test').TestContext} t
+ * @param {{after: (remove: () => void) => unknown}} t
  * @param {(folder: string) => string} sources makes the text of sources.list
  * @returns {string} the folder; `dpkg/status` in it lists what is installed
  */

@@ -129,7 +129,8 @@ async function runEachFile(phase, files, options, phaseDeadlineAtMs) {
     const name = `test-${file.replaceAll('/', '-')}`
     const startedMs = Date.now()
     const counted = await runCounting(name, makeCommand, options, deadlineAtMs, output)
-    const problem = emptyRunProblem(file, counted)
+    // On another machine than CI's, a whole file may have to skip.
+    const problem = options.isCi ? emptyRunProblem(file, counted) : undefined
     const result = problem === undefined ? counted : { ...counted, failed: 1, why: [problem] }
     if (result.failed === 0) logTime(file, Date.now() - startedMs, options)
     if (output !== undefined) process.stdout.write(Buffer.concat([Buffer.from(`-- ${title}\n`), ...output]))
@@ -194,8 +195,8 @@ async function runCommands(phase, options, deadlineAtMs) {
 /**
  * Runs a phase.
  * @param {import('./phases.mjs').Phase} phase
- * @param {{long: boolean, ci?: boolean, mustRun?: boolean, files: string[], deadlineMs?: number}} options `ci`: without the
- *   slow tests; `mustRun`: a phase with an obstacle fails; `deadlineMs`: replaces the phase's
+ * @param {{long: boolean, ci?: boolean, isCi?: boolean, mustRun?: boolean, files: string[], deadlineMs?: number}} options `ci`: without the
+ *   slow tests; `isCi`: a file of CI must run a test; `mustRun`: a phase with an obstacle fails; `deadlineMs`: replaces the phase's
  * @returns {Promise<{passed: number, failed: number, skipped: number, why: string[], unsteady?: string[], skips?: string[], slowest?: {name: string, ms: number}[]}>}
  */
 export function runPhase(phase, options) {

@@ -106,8 +106,7 @@ test("a folder selects among the phase's files, and a named file runs in any pha
 
 test('a file of CI that skips all its tests is a failure', () => {
   const nothing = { passed: 0, failed: 0 }
-  assert.match(emptyRunProblem('relay/test/whip.test.ts', nothing, true), /ran no test/)
-  assert.equal(emptyRunProblem('relay/test/whip.test.ts', { passed: 1, failed: 0 }, true), undefined)
-  assert.equal(emptyRunProblem('relay/test/whip.test.ts', nothing, false), undefined)
-  assert.equal(emptyRunProblem('e2e/local/fuzz.test.ts', nothing, true), undefined)
+  assert.match(emptyRunProblem('relay/test/whip.test.ts', nothing), /ran no test/)
+  assert.equal(emptyRunProblem('relay/test/whip.test.ts', { passed: 1, failed: 0 }), undefined)
+  assert.equal(emptyRunProblem('e2e/local/fuzz.test.ts', nothing), undefined)
 })

@@ -7,8 +7,6 @@ import { rowOf, ROWS } from './table.mjs'
 /** Leaves out the whole file. */
 const ALL = 'all'
 
-const IS_LIKE_CI = !process.env['KUBECONFIG'] && (Boolean(process.env['CI']) || process.getuid?.() === 0)
-
 /**
  * By file: `ALL`, or parts of the titles of its slow tests.
  * @type {Readonly<Record<string, 'all' | readonly string[]>>}
@@ -30,15 +28,13 @@ export function runsInCi(file) {
 
 /**
  * Why a run of a file contradicts its row: the table says that CI runs it, and all its tests have skipped themselves.
- * Outside CI, a user who is not root, or who brings a cluster, may have to skip whole files.
  * @param {string} file
  * @param {{passed: number, failed: number}} counts
- * @param {boolean} [isLikeCi]
  * @returns {string | undefined}
  */
-export function emptyRunProblem(file, { passed, failed }, isLikeCi = IS_LIKE_CI) {
-  if (!isLikeCi || passed + failed > 0 || rowOf(file)?.when !== 'ci') return undefined
-  return 'it ran no test, but scripts/test/table.txt says ci: let a test run, or write slow there'
+export function emptyRunProblem(file, { passed, failed }) {
+  if (passed + failed > 0 || rowOf(file)?.when !== 'ci') return undefined
+  return 'it ran no test, but scripts/test/table.txt says ci: give this machine what it skips for, or write slow there'
 }
 
 /**

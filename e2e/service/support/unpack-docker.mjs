@@ -11,6 +11,7 @@ import { usePrivateApt } from '../../../scripts/test/private-apt.mjs'
 
 const PACKAGES = ['docker.io', 'docker-cli', 'docker-buildx', 'docker-compose']
 const [tree] = process.argv.slice(2)
+if (tree === undefined) throw new Error('name the folder to unpack into')
 const sources = await sourcesFor('trixie')
 const apt = usePrivateApt({ after: (remove) => process.on('exit', remove) }, () => sources)
 execFileSync('apt-get', ['-qq', 'update'])

@@ -74,6 +74,8 @@ start_engine() {
     mkdir /run/upper /run/work
     mount -t overlay -o lowerdir=/opt,upperdir=/run/upper,workdir=/run/work none /opt
     echo {} >/run/daemon.json
+    # Once loaded, br_netfilter would pass the bridges of the machine through its firewall.
+    mkdir /run/bin; ln -s /bin/true /run/bin/modprobe; PATH=/run/bin:$PATH
     exec dockerd --config-file /run/daemon.json "$@"' dockerd \
     --host "$DOCKER_HOST" --data-root "$folder/data" --dns 10.0.2.3 \
     --exec-opt native.cgroupdriver=cgroupfs --cgroup-parent $cgroup >build/log/dockerd.log 2>&1 &
