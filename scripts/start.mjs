@@ -36,7 +36,9 @@ function refuseWrongRoom() {
   return async ({ name }, settle) => {
     if (isChecked || ['packages', 'npm', 'node'].includes(name)) return
     isChecked = true
-    const { status, stderr } = spawnSync(launcher[0], [...launcher.slice(1), '--check', ...args], { encoding: 'utf8' })
+    // The launcher then finds its sources compiled.
+    const options = { encoding: 'utf8', env: { NODE_COMPILE_CACHE: compileCache, ...process.env } }
+    const { status, stderr } = spawnSync(launcher[0], [...launcher.slice(1), '--check', ...args], options)
     if (status === 0) return
     process.stderr.write(stderr)
     await settle()
