@@ -144,7 +144,7 @@ one CPU, publisher and receivers on the other.`,
       'segmented-gcm-limit': 'The same with one `sendmsg` for all packets of a frame to one viewer (UDP_SEGMENT).',
       'relay-cpu-over-limit': '`relay-cpu-per-packet` divided by `sendto-gcm-limit`.',
       'relay-cpu-over-release':
-        "`relay-cpu-per-packet` divided by that of eb24aa4d's relay, measured in turns. Only with the part `release`.",
+        "`relay-cpu-per-packet` divided by that of 8462e147's relay, measured in turns. Only with the part `release`.",
       'relay-cpu-over-segmented-limit': '`relay-cpu-per-packet` divided by `segmented-gcm-limit`.',
       delivered: 'Packets that arrived.',
       'player-forward-latency':

@@ -38,7 +38,7 @@ const options = readOptions(
 )
 
 /** Only if it is named, because its first set-up compiles that release's media worker. */
-const release = options.only.includes('release') ? setUpRelease('eb24aa4d', 'relay') : undefined
+const release = options.only.includes('release') ? setUpRelease('8462e147', 'relay') : undefined
 
 interface Pair {
   cpuUs?: number
