@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// unordered_dense's map, set and hash on the standard containers. A packet needs only a few lookups, so faster tables
-// save no measurable CPU time, and the worker's hundred kinds of them take long to compile.
+// unordered_dense's map, set and hash on the standard containers. A packet needs only a few lookups, and flat tables
+// take longer to compile for each of the worker's many key and value types.
 #pragma once
 
 #include <functional>
