@@ -83,7 +83,11 @@ export const parts = [
     name: 'models',
     what: 'many more random sequences against access control, the decision about a room, the portal, and saves',
     tests: tests(
-      ['relay/src/auth/access-model.test.ts', 'operator/src/room/model.test.ts', 'portal/src/state/model.test.ts'],
+      [
+        'relay/src/auth/access-model.test.ts',
+        'operator/src/room/model.test.ts',
+        ...['model', 'access-model', 'group-model'].map((name) => `portal/src/state/${name}.test.ts`),
+      ],
       2,
     ),
   },

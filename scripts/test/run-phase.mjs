@@ -195,8 +195,9 @@ async function runCommands(phase, options, deadlineAtMs) {
 /**
  * Runs a phase.
  * @param {import('./phases.mjs').Phase} phase
- * @param {{long: boolean, ci?: boolean, isCi?: boolean, mustRun?: boolean, files: string[], deadlineMs?: number}} options `ci`: without the
- *   slow tests; `isCi`: a file of CI must run a test; `mustRun`: a phase with an obstacle fails; `deadlineMs`: replaces the phase's
+ * @param {{long: boolean, ci?: boolean, isCi?: boolean, mustRun?: boolean, files: string[], deadlineMs?: number}} options
+ *   `ci`: without the slow tests; `isCi`: a file of CI must run a test; `mustRun`: a phase with an obstacle fails;
+ *   `deadlineMs`: replaces the phase's
  * @returns {Promise<{passed: number, failed: number, skipped: number, why: string[], unsteady?: string[], skips?: string[], slowest?: {name: string, ms: number}[]}>}
  */
 export function runPhase(phase, options) {

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random presses, limits, failed writes, crashes and restarts. The model knows only what an outsider could see: the stored
-// documents, the rooms and the clock. A second model does the same for invites, devices, guest links and removals,
-// and a third for a group that changes its game.
+// documents, the rooms and the clock.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NestriError } from '@nestri/protocol'
 import fc from 'fast-check'
-import { ACCESS_ACTIONS, AccessModel, type AccessStep } from '../../test/access-model.ts'
-import { GROUP_ACTIONS, GroupModel, type GroupStep } from '../../test/group-model.ts'
-import { Site } from '../../test/site.ts'
 import { GAMES, World } from '../../test/world.ts'
 import type { Accounts, Play } from '../core/documents.ts'
 import { addPlayer, editPerson, removePerson } from '../core/people.ts'
@@ -190,59 +186,4 @@ test('nobody has two sessions, no limit is exceeded, no room is left over, and n
     assert.deepEqual([...world.rooms, ...sessions, ...queue, ...closing], [])
   })
   await fc.assert(property, { seed: 1, numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 10_000 : 300 })
-})
-
-test('nothing that a removed person or device created admits anybody as them or as a host, and a session can always be ended', async () => {
-  const steps = fc.array(fc.noBias(fc.tuple(fc.constantFrom(...ACCESS_ACTIONS), fc.nat(59), fc.nat(59))), {
-    maxLength: 80,
-    size: 'max',
-  })
-  const property = fc.asyncProperty(steps, async (sequence) => {
-    await using site = await Site.open()
-    const model = new AccessModel(site)
-    for (const action of ['invite', 'accept'] as const) await model.run([action, 0, 0])
-    for (const action of ['promote', 'play'] as const) await model.run([action, 0, 1])
-    for (const step of sequence) await model.run(step)
-    await model.run(['restart', 0, 0])
-  })
-  // A removed host's guest adds a device, and is promoted.
-  const promotion: AccessStep[] = [
-    ['invite', 0, 0],
-    ['accept', 0, 0],
-    ['removePerson', 0, 1],
-    ['code', 0, 0],
-    ['promote', 0, 1],
-  ]
-  await fc.assert(property, {
-    seed: 1,
-    examples: [[promotion]],
-    numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 1_000 : 60,
-  })
-})
-
-test('a group follows in its order and only if asked, without links, former members, or guests outside the sandbox', async () => {
-  const steps = fc.array(fc.noBias(fc.tuple(fc.constantFrom(...GROUP_ACTIONS), fc.nat(59))), {
-    maxLength: 35,
-    size: 'max',
-  })
-  const property = fc.asyncProperty(steps, async (sequence) => {
-    await using site = await Site.open()
-    const model = await GroupModel.open(site)
-    for (const step of sequence) await model.run(step)
-  })
-  // The next game loses its sandbox while the group waits in the queue, and gets it back.
-  const inQueue: GroupStep[] = [
-    ['scan', 0],
-    ['own', 0],
-    ['change', 1],
-    ['restart', 0],
-    ['sandbox', 1],
-    ['sandbox', 1],
-    ['settle', 0],
-  ]
-  await fc.assert(property, {
-    seed: 1,
-    examples: [[inQueue]],
-    numRuns: process.env['NESTRI_TEST_LONG'] === '1' ? 1_000 : 40,
-  })
 })
