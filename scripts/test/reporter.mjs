@@ -2,6 +2,8 @@
 // A reporter for node:test that writes what the table at the end of `npm test` needs: how many tests passed, failed and
 // were skipped, which failed, and which took longest. One JSON text at the end.
 
+import { resolve } from 'node:path'
+
 const SLOWEST = 5
 const LONGEST_REASON = 300
 const IS_TEST_FILE = /^\S+\.test\.(ts|mjs)$/
@@ -11,7 +13,7 @@ function isTest({ type, data }) {
   if (type !== 'test:pass' && type !== 'test:fail') return false
   // A unit test file is a suite in a batch, and its failed tests have been counted.
   if (IS_TEST_FILE.test(data.name) && data.details?.error?.failureType === 'subtestsFailed') return false
-  const holdsTests = data.details?.type === 'suite' || (data.nesting === 0 && data.name === data.file)
+  const holdsTests = data.details?.type === 'suite' || (data.nesting === 0 && resolve(data.name) === data.file)
   // The tests of a skipped suite are never reported, so it counts in their place.
   return type === 'test:fail' || !holdsTests || data.skip !== undefined
 }
