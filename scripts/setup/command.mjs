@@ -72,10 +72,10 @@ const compilerCache = {
 }
 
 /** Starts a program whose end the set-up sees to. */
-function start(line, { cwd, env, finish, nice }) {
+function start(line, { cwd, env, finish, nice, deathSignal = 'TERM' }) {
   if (nice) line.unshift(...givingWay(nice === true ? 5 : nice))
   // Told to end when the set-up is killed, unless it must finish.
-  if (!finish) line.unshift('setpriv', '--pdeathsig', 'TERM')
+  if (!finish) line.unshift('setpriv', '--pdeathsig', deathSignal)
   // In a process group of its own, so that Ctrl-C ends programs in our order and not in the terminal's.
   const options = { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] }
   const child = spawn(line[0], line.slice(1), options)
@@ -91,9 +91,9 @@ function start(line, { cwd, env, finish, nice }) {
  * @param {string} command
  * @param {string[]} args
  * @param {{cwd?: string, env?: Record<string, string>, log?: string, onLine?: (line: string) => void,
- *   timeoutMs?: number, finish?: boolean, nice?: boolean | number, title?: string}} [options] `log` names the log file without its
- *   ending; `finish`: see endProgramsOnSignals; `nice`: give way to other programs, by 5 or this much;
- *   `title`: what a failure calls it
+ *   timeoutMs?: number, finish?: boolean, nice?: boolean | number, deathSignal?: string, title?: string}} [options] `log`
+ *   names the log file without its ending; `finish`: see endProgramsOnSignals; `nice`: give way to other programs, by 5 or
+ *   this much; `deathSignal`: what it gets if the set-up is killed; `title`: what a failure calls it
  * @returns {Promise<string>}
  * @throws {SetupError} when it cannot be started, fails, or takes longer than `timeoutMs`
  */
@@ -104,7 +104,13 @@ export async function run(command, args, options = {}) {
   const logFile = log && join(logFolder, `setup-${log}.log`)
   const logStream = logFile && createWriteStream(logFile, { flags: 'a' })
   logStream?.write(`\n$ ${[command, ...args].join(' ')}\n`)
-  const child = start([command, ...args], { cwd, env: env ?? plainEnvironment(), finish, nice })
+  const child = start([command, ...args], {
+    cwd,
+    env: env ?? plainEnvironment(),
+    finish,
+    nice,
+    deathSignal: options.deathSignal,
+  })
   let stdout = ''
   let timedOut = false
   const tail = []

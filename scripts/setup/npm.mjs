@@ -101,6 +101,8 @@ export async function installLocked(folder, { npm, node }) {
     timeoutMs: INSTALL_WITHIN_MS,
     title: 'npm ci',
     nice: true,
+    // After SIGTERM npm goes on for many seconds, in the folder that the next set-up fills.
+    deathSignal: 'KILL',
   })
 }
 

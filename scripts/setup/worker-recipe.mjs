@@ -150,6 +150,8 @@ async function compile(folder, progress, { srtp, asUpstream, inUnits }) {
     const count = /^\[(\d+\/\d+)\]/.exec(line)?.[1]
     if (count) progress.update(`compiling ${count}`)
   }
+  // ninja reports a unit only when it is done.
+  progress.update('compiling')
   const eachMib = inUnits ? UNIT_MIB : FILE_MIB
   // The precompiled header includes generated ones, which must exist before the compiler starts.
   await run('ninja', [GENERATED_HEADER, '-C', output], options)
