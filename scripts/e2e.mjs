@@ -253,6 +253,10 @@ async function main(options) {
     process.stdout.write(['the change selects no test of npm run e2e', ...options.notes, ''].join('\n'))
     return
   }
+  if (parts.length === 0 && process.getuid() !== 0 && !process.env.KUBECONFIG) {
+    process.stderr.write('the journeys start a cluster, which needs root; or set KUBECONFIG to use your own\n')
+    process.exit(1)
+  }
   await setupOrExit('test')
   await setupOrExit('cluster')
   const chosen = needsCluster ? [...parts, phases.prepare, ...onCluster] : parts

@@ -134,7 +134,9 @@ async function main(options) {
   const plan = planPhases(chosen, { isCi })
   await prepare(plan)
   const again = (name) =>
-    name === 'e2e' ? 'npm run e2e -- --changed' : `npm test -- --only ${name}${options.long ? ' --long' : ''}`
+    name === 'e2e'
+      ? 'npm run e2e -- --changed'
+      : ['npm test -- --only', name, ...(options.long ? ['--long'] : []), ...options.files].join(' ')
   const notes = [...leftOut(chosen, options), ...(changed ? omissions(changed, options) : []), ...plan.notes]
   const ci = options.changed ? !options.slow : options.ci
   const mustRun = isCi || options.only.length > 0

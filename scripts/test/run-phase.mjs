@@ -87,7 +87,8 @@ async function runCounting(name, makeCommand, options, deadlineAtMs, output) {
     return { passed: 0, failed: 1, skipped: 0, why: [how || 'no result was written'], late: how === LATE }
   const result = JSON.parse(found)
   const why = result.failures.map(({ name, file, line, reason }) => {
-    const place = `${file?.replace(`${root}/`, '')}:${line}`
+    // A unit test file that does not load fails under its own name, in a temporary batch.
+    const place = /\/batch-\d+\.mjs$/.test(file) ? 'it does not load' : `${file?.replace(`${root}/`, '')}:${line}`
     return `${name} (${place})${reason === '' ? '' : `: ${reason}`}`
   })
   if (how !== '' && result.failed === 0) return { ...result, failed: 1, why: [how], late: how === LATE }
@@ -209,7 +210,14 @@ export function runPhase(phase, options) {
   if (phase.commands) return runCommands(phase, options, deadlineAtMs)
   const files = phase.tests && filesToRun(phase.tests.files, options.files)
   if (files?.length === 0) {
-    return Promise.resolve({ passed: 0, failed: 1, skipped: 0, why: [`no file matches ${options.files.join(' ')}`] })
+    return Promise.resolve({
+      passed: 0,
+      failed: 1,
+      skipped: 0,
+      why: [
+        `no test file of this phase matches ${options.files.join(' ')}; scripts/test/table.txt has the other phases' files`,
+      ],
+    })
   }
   if (phase.tests?.fileDeadlineMs) return runEachFile(phase, files, options, deadlineAtMs)
   if (phase.tests) return runInBatches(phase, files, options, deadlineAtMs)
