@@ -62,6 +62,8 @@ export const roomPackages = {
   nftables: 'keeps that network from the LAN',
 }
 
+export const roomPackagesWithoutGames = Object.keys(roomPackages).filter((name) => !(name in gamePackages))
+
 /** The sound servers that a room can start for itself. It needs one of them: see `soundPackagesFor`. */
 export const soundPackages = {
   pulseaudio: "a sound server of the room's own",
@@ -246,8 +248,4 @@ export const servicePackages = {
 }
 
 /** What our Debian package depends on, besides libraries and a sound server. */
-export const dependencyPackages = [
-  'adduser',
-  'ca-certificates',
-  ...Object.keys(roomPackages).filter((name) => !(name in gamePackages)),
-]
+export const dependencyPackages = ['adduser', 'ca-certificates', ...roomPackagesWithoutGames]

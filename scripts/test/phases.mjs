@@ -3,7 +3,14 @@
 
 import { freemem } from 'node:os'
 import { join } from 'node:path'
-import { buildPackages, gamePackages, gatewayPackages, roomPackages, testPackages, viewPackages } from '../packages.mjs'
+import {
+  buildPackages,
+  gamePackages,
+  gatewayPackages,
+  roomPackagesWithoutGames,
+  testPackages,
+  viewPackages,
+} from '../packages.mjs'
 import { node24, root } from '../setup/paths.mjs'
 import { filesOfTier, ROWS } from './table.mjs'
 
@@ -49,7 +56,7 @@ const BASIC = ['packages', 'npm', 'node']
 export const MEDIA = ['worker', 'addon', 'viewer']
 
 /** What a room runs with. `pulseaudio` stands for the machine's sound server. */
-const ROOM = [...Object.keys(roomPackages).filter((name) => !(name in gamePackages)), 'pulseaudio']
+const ROOM = [...roomPackagesWithoutGames, 'pulseaudio']
 const GAMES = Object.keys(gamePackages)
 const GPU_DRIVERS = ['libva-dev', 'libffmpeg-nvenc-dev', 'libx265-dev']
 const CPP_ONLY = ['doctest-dev', 'clang-format', 'clang-tidy-19']

@@ -32,10 +32,10 @@ const BUILT_WITH = {
 /**
  * The packages without which a phase cannot run.
  * @param {Phase} phase
- * @param {(name: string) => boolean} [has]
+ * @param {(name: string) => boolean} has whether a package is installed
  * @returns {string[]}
  */
-export function packagesOf({ packages = [], builds = [] }, has = (name) => missingHere([name]).length === 0) {
+function packagesOf({ packages = [], builds = [] }, has) {
   const onThisMachine = (/** @type {string} */ name) => {
     if (name === 'pulseaudio') return soundPackagesFor(has)
     return name === 'gcc-multilib' ? smallPackagesFor(arch()) : name
