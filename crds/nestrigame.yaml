@@ -170,8 +170,9 @@ spec:
                         - heroic
                         - lutris
                         - retroarch
+                        - windows
                       default: demo
-                      description: What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand.
+                      description: What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand; windows runs it with a Wine prefix for that game alone, and with DXVK.
                     capture:
                       type: string
                       enum:

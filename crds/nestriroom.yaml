@@ -161,9 +161,9 @@ spec:
                   description: True ends the runner and keeps the saved games; false starts it again.
                 flavor:
                   type: string
-                  enum: [demo, custom, steam, heroic, lutris, retroarch]
+                  enum: [demo, custom, steam, heroic, lutris, retroarch, windows]
                   default: demo
-                  description: What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand.
+                  description: What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand; windows runs it with a Wine prefix for that game alone, and with DXVK.
                 capture:
                   type: string
                   enum: [auto, test, x11, wayland, pipewire]

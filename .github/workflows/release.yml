@@ -128,7 +128,7 @@ jobs:
       id-token: write
     container: { image: "debian:13" }
     env:
-      NAMES: nestri operator relay gateway runner-base runner-demo runner-common runner-retroarch runner-launcher runner-lutris charts/nestri
+      NAMES: nestri operator relay gateway runner-base runner-demo runner-common runner-retroarch runner-launcher runner-lutris runner-windows charts/nestri
     steps:
       - run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates cosign git skopeo
       - *login

@@ -24,6 +24,7 @@ images:
     heroic: ""
     lutris: ""
     retroarch: ""
+    windows: ""
     custom: ""
 
 crds:

@@ -72,6 +72,7 @@ export const images = [
     onDemand: true,
   },
   { name: 'runner-lutris', what: 'Lutris', parent: 'runner-launcher', onDemand: true },
+  { name: 'runner-windows', what: 'Wine and DXVK for 32 and 64 bits', parent: 'runner-launcher', onDemand: true },
   {
     name: 'gpu-machine',
     what: 'runner-common with a kernel and test programs: the disk of the machine with a GPU in which tests run',

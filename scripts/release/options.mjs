@@ -20,6 +20,7 @@ const RELEASED = [
   'runner-retroarch',
   'runner-launcher',
   'runner-lutris',
+  'runner-windows',
 ]
 
 export const USAGE = `usage: npm run release -- [--registry HOST[/PATH]] [OPTION ...]

@@ -10,7 +10,7 @@ const wishes = (line) => {
 
 test('without words everything is made and nothing published', () => {
   const images = ['operator', 'relay', 'runner-base', 'runner-demo', 'runner-common']
-  images.push('gateway', 'nestri', 'runner-retroarch', 'runner-launcher', 'runner-lutris')
+  images.push('gateway', 'nestri', 'runner-retroarch', 'runner-launcher', 'runner-lutris', 'runner-windows')
   assert.deepEqual(wishes(''), { registry: undefined, worker: true, files: true, images })
 })
 

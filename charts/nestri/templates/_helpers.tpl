@@ -58,7 +58,7 @@ Empty if the cluster lacks a kind of the Prometheus operator: (list $ "PodMonito
 {{- define "nestri.runnerImages" -}}
 {{- $pairs := list }}
 {{- /* Not the keys of images.runners: values that are reused from an older chart lack the newer flavors. */}}
-{{- range $flavor := list "custom" "demo" "heroic" "lutris" "retroarch" "steam" }}
+{{- range $flavor := list "custom" "demo" "heroic" "lutris" "retroarch" "steam" "windows" }}
 {{- $name := eq $flavor "custom" | ternary "runner-common" (printf "runner-%s" $flavor) }}
 {{- $override := get ($.Values.images.runners | default dict) $flavor }}
 {{- $pairs = append $pairs (printf "%s=%s" $flavor (include "nestri.image" (dict "root" $ "name" $name "override" $override))) }}

@@ -74,7 +74,7 @@ export function visiblePaths(spec: NestriRoomSpec, isEnforced: boolean): Visible
 /** The folder in which the game can save for each home, if any. RetroArch and game launchers save in the home anyway. */
 export function mirroredFolder(spec: NestriRoomSpec, visible: readonly VisiblePath[]): string | undefined {
   const { library, saves } = spec.storage
-  if (!library.readOnly || library.mirrorMiB === 0 || !['custom', 'demo'].includes(spec.flavor)) return undefined
+  if (!library.readOnly || library.mirrorMiB === 0 || !['custom', 'demo', 'windows'].includes(spec.flavor)) return undefined
   // A home that is mounted in the game's folder already takes its saves.
   return ownFolders(spec).find(
     (folder) => visible.some(({ path }) => isWithin(path, folder)) && !isWithin(folder, posix.resolve(saves.mountPath)),

@@ -67,6 +67,7 @@ export const operatorEnv = {
       'demo=localhost/nestri/runner-demo:0.3.0',
       'lutris=localhost/nestri/runner-lutris:0.3.0',
       'retroarch=localhost/nestri/runner-retroarch:0.3.0',
+      'windows=localhost/nestri/runner-windows:0.3.0',
     ],
     pattern: IMAGE_OF_FLAVOR,
     expected: 'FLAVOR=IMAGE, separated by commas',

@@ -102,7 +102,7 @@ export const streamerEnv = {
   flavor: enumVariable({
     name: 'NESTRI_FLAVOR',
     description: 'What the room runs if NESTRI_LAUNCH_CMD is not set.',
-    values: ['demo', 'custom', 'steam', 'heroic', 'lutris', 'retroarch'],
+    values: ['demo', 'custom', 'steam', 'heroic', 'lutris', 'retroarch', 'windows'],
     default: flavor,
   }),
   launchCommand: launchCommandVariable,

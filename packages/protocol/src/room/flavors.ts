@@ -30,6 +30,8 @@ export function flavorCommand(flavor: Flavor, { widthPx, heightPx }: { widthPx: 
       return ['lutris']
     case 'retroarch':
       return ['retroarch', '--fullscreen']
+    case 'windows':
+      return ['wine', 'winemine']
     case 'custom':
       return []
   }

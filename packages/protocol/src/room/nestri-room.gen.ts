@@ -218,8 +218,8 @@ export interface NestriRoomSpecInput {
   replicas?: 1
   /** True ends the runner and keeps the saved games; false starts it again. Default: false. */
   suspend?: boolean
-  /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand. Default: "demo". */
-  flavor?: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch'
+  /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand; windows runs it with a Wine prefix for that game alone, and with DXVK. Default: "demo". */
+  flavor?: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch' | 'windows'
   /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
   capture?: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire'
   /** The program and its container. */
@@ -561,8 +561,8 @@ export interface NestriRoomSpec {
   replicas: 1
   /** True ends the runner and keeps the saved games; false starts it again. Default: false. */
   suspend: boolean
-  /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand. Default: "demo". */
-  flavor: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch'
+  /** What the room runs. demo is a free game that needs neither GPU nor account; custom runs runner.launchCommand; windows runs it with a Wine prefix for that game alone, and with DXVK. Default: "demo". */
+  flavor: 'demo' | 'custom' | 'steam' | 'heroic' | 'lutris' | 'retroarch' | 'windows'
   /** Where the video comes from. auto uses the best that the runner has; test is a moving test pattern without a game; pipewire means wayland. Default: "auto". */
   capture: 'auto' | 'test' | 'x11' | 'wayland' | 'pipewire'
   /** The program and its container. */
