@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds ROMs with their titles, covers, discs and BIOS files, on one machine and in a cluster's volume.
+// Finds ROMs and PC games with their titles and covers, on one machine and in a cluster's volume.
 
+export { findPcGames, havePcGamesChanged } from './pc/find-pc-games.ts'
+export type { PcFindings } from './pc/find-pc-games.ts'
+export { readIcon } from './pc/icon.ts'
+export { GAME_FILE } from './pc/manifests.ts'
+export { listPcPrograms, readPcGame } from './pc/pc-game.ts'
+export type { PcGame, PcLaunch } from './pc/pc-game.ts'
+export { pcRoom } from './pc/pc-room.ts'
+export type { PcChoice, PcRoom } from './pc/pc-room.ts'
+export { installerKind, PROGRAM_KINDS, readProgram } from './pc/program.ts'
+export type { InstallerKind, ProgramFacts, ProgramKind } from './pc/program.ts'
 export { takeBreak } from './read/breaks.ts'
 export { existing, filesIn, firstExisting, imagesAmong, readList, readSmall } from './read/files.ts'
 export { flatpakProblem, Scan } from './read/scan.ts'
@@ -8,6 +18,7 @@ export type { Found, Places } from './read/scan.ts'
 export { descriptionText, titleText } from './read/text.ts'
 export { readXml } from './read/xml.ts'
 export { coreName } from './roms/cores.ts'
+export { hasChanged } from './roms/disk.ts'
 export type { Emulator } from './roms/emulators.ts'
 export { findRoms } from './roms/find-roms.ts'
 export type { RomFindings } from './roms/find-roms.ts'

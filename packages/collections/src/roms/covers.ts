@@ -18,8 +18,8 @@ const images = new WeakMap<Listing, Map<string, string>>()
 
 /** Gives a cover to each ROM that has none yet. Art may mirror the subfolders of the ROMs. */
 export async function addScrapedCovers(
-  { listing, art }: SystemFolder,
-  roms: readonly Rom[],
+  { listing, art }: Pick<SystemFolder, 'listing' | 'art'>,
+  roms: readonly Pick<Rom, 'key' | 'cover'>[],
   disk: Disk,
 ): Promise<void> {
   const bare = roms.filter(({ cover }) => cover === undefined)

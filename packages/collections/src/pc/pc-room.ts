@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns a PC game and the host's choices into the fields of its room, on one machine and on a cluster. Pure.
+
+import { posix } from 'node:path'
+import { isWithin } from '@nestri/runtime'
+import type { Launch } from './manifests.ts'
+import type { PcLaunch } from './pc-game.ts'
+
+/** The limits of `runner.launchCommand`. */
+const [MAX_WORDS, MAX_WORD_CHARS] = [32, 1_024]
+/** A sandbox shows the folder of such an argument, because it takes it for the game's program. */
+const SCRIPT = /\.(exe|com|bat|sh|py|jar)$/i
+/** Makes the files before `--` executable in the player's own layer or mirror, and runs the rest. */
+const START_SCRIPT = 'while [ "$1" != -- ]; do [ -x "$1" ] || chmod +x "$1"; shift; done; shift; exec "$@"'
+
+/** What the host can set for a game. `readPcGame` applies program, arguments and start folder. */
+export interface PcChoice extends Launch {
+  env?: readonly { name: string; value: string }[] | undefined
+  /** True by default. */
+  pauseWithoutPlayers?: boolean | undefined
+  /** The absolute path of another Wine's top folder, which has `bin/wine`. */
+  wine?: string | undefined
+  /** The absolute path of a Proton's top folder, for `umu-run`. It wins over `wine`. */
+  proton?: string | undefined
+  /** The absolute path of `umu-run`, if that is not on the room's PATH. */
+  umuRun?: string | undefined
+}
+
+export interface PcRoom {
+  flavor: 'windows' | 'custom'
+  launchCommand: string[]
+  workingDirectory: string
+  env: { name: string; value: string }[]
+  allowSandbox: boolean
+  /** What the room reads besides the game's folder. */
+  folders: string[]
+  pauseWithoutPlayers: boolean
+}
+
+/**
+ * Every path in the command is absolute, so none can be read as an option.
+ * @param launch from `readPcGame` with the same choice
+ * @param folder the absolute path at which the room sees the game's folder
+ */
+export function pcRoom(launch: PcLaunch, folder: string, choice: PcChoice = {}): PcRoom | { problem: string } {
+  const isWindows = launch.kind === 'windows'
+  const start = posix.resolve(folder, launch.startFolder)
+  const enter = start === posix.resolve(folder) ? [] : ['env', '-C', start]
+  const { command, env, folders } = isWindows ? windowsStart(choice) : linuxStart(launch, folder, enter.length > 0)
+  const launchCommand = [...enter, ...command, posix.join(folder, launch.program), ...launch.arguments]
+  const outside = isWindows ? undefined : outsideArgument(launch, folder, choice)
+  if (outside !== undefined) return { problem: `the argument ${outside} names a file outside the game's folder` }
+  if (enter.length > 0 && command[0]?.includes('='))
+    return { problem: `the path ${command[0]} must not contain an equals sign; rename that folder` }
+  if (
+    launchCommand.length > MAX_WORDS ||
+    launchCommand.some((word) => word.length > MAX_WORD_CHARS || word.includes('\0'))
+  )
+    return { problem: `its command must have at most ${MAX_WORDS} words of ${MAX_WORD_CHARS} characters, and no NUL` }
+  return {
+    flavor: isWindows ? 'windows' : 'custom',
+    launchCommand,
+    workingDirectory: folder,
+    env: [...new Map([...env, ...(choice.env ?? [])].map((one) => [one.name, one])).values()],
+    allowSandbox: isWindows && Boolean(choice.proton),
+    folders,
+    pauseWithoutPlayers: choice.pauseWithoutPlayers ?? true,
+  }
+}
+
+/** What comes before the program. */
+type Start = Pick<PcRoom, 'env' | 'folders'> & { command: string[] }
+
+function windowsStart({ wine, proton, umuRun }: PcChoice): Start {
+  if (!proton) return { command: [wine ? posix.join(wine, 'bin/wine') : 'wine'], env: [], folders: wine ? [wine] : [] }
+  return {
+    command: [umuRun || 'umu-run'],
+    env: [{ name: 'PROTONPATH', value: proton }],
+    folders: umuRun && !isWithin(proton, umuRun) ? [proton, umuRun] : [proton],
+  }
+}
+
+function linuxStart({ program, kind, unexecutable }: PcLaunch, folder: string, isAfterEnv: boolean): Start {
+  // `env` takes a path with an equals sign for a variable.
+  const needsShell = unexecutable.length > 0 || (isAfterEnv && posix.join(folder, program).includes('='))
+  return {
+    command: needsShell
+      ? ['sh', '-c', START_SCRIPT, 'sh', ...unexecutable.map((path) => posix.join(folder, path)), '--']
+      : [],
+    // Neither a sandbox nor a pod has FUSE.
+    env: kind === 'app-image' ? [{ name: 'APPIMAGE_EXTRACT_AND_RUN', value: '1' }] : [],
+    folders: [],
+  }
+}
+
+/** The game's own files may name nothing outside, and the host nothing that would be mounted. */
+function outsideArgument(launch: PcLaunch, folder: string, choice: PcChoice): string | undefined {
+  const leaves = (word: string): boolean =>
+    ['', launch.startFolder].some((from) => !isWithin(folder, posix.resolve(folder, from, word)))
+  return launch.arguments.find((word) => (choice.arguments === undefined || SCRIPT.test(word)) && leaves(word))
+}
