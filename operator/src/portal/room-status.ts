@@ -59,12 +59,18 @@ export function statusOf({ status: { conditions, queue, gameStarted, gameOutput,
   return waitOf(conditions, queue?.position)
 }
 
-function graphicsOf({ name, type, renderer, cpuReason }: NonNullable<Room['status']>['encoder'] = {}): {
+function graphicsOf({ name, type, renderer, direct3d, cpuReason }: NonNullable<Room['status']>['encoder'] = {}): {
   graphics?: GraphicsView
 } {
   if (name === undefined || type === undefined) return {}
   return {
-    graphics: { encoder: name, encoderType: type, ...(renderer && { renderer }), ...(cpuReason && { cpuReason }) },
+    graphics: {
+      encoder: name,
+      encoderType: type,
+      ...(renderer && { renderer }),
+      ...(direct3d && { direct3d }),
+      ...(cpuReason && { cpuReason }),
+    },
   }
 }
 

@@ -9,7 +9,7 @@ import type { GraphicsView } from '@nestri/protocol/library'
  * @param withoutGpu why the room has no GPU at all. It replaces the runner's list of what it has tried
  */
 export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu?: string): GraphicsView {
-  const { name, type, renderer } = info
+  const { name, type, renderer, direct3d } = info
   const whole = withoutGpu ?? (spec.gpu.mode === 'none' ? 'The room has gpu.mode: none' : undefined)
   const reasons =
     whole !== undefined && type === 'software' ? [whole] : [drawingReason(spec, info), encodingReason(info)]
@@ -18,6 +18,7 @@ export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu
     encoder: name,
     encoderType: type,
     ...(renderer !== undefined && { renderer }),
+    ...(direct3d !== undefined && { direct3d }),
     ...(cpuReason !== '' && { cpuReason }),
   }
 }

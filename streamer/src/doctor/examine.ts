@@ -18,6 +18,7 @@ import { videoOf, preferenceOf } from '../stream/session-request.ts'
 import { has32BitDriver, readLimits } from './launcher-limits.ts'
 import { CHECKED_NAMES } from './machine-info.ts'
 import type { DesktopTrial, GpuInfo, MachineInfo } from './machine-info.ts'
+import { readWindowsSupport } from './windows-packages.ts'
 
 const LIBRARIES = ['/usr/lib/x86_64-linux-gnu', '/usr/lib/aarch64-linux-gnu', '/usr/lib64', '/usr/local/nvidia/lib64']
 const VULKAN_MS = 20_000
@@ -50,6 +51,7 @@ export async function examine(config: StreamerConfig, onStep: (what: string) => 
     vulkan: [...vulkan.matchAll(/deviceName\s*=\s*(.+)/g)].map(([, name = '']) => name.trim()),
     ...(await encoderInfo(config, room?.renderNode ?? '')),
     limits: readLimits(homedir()),
+    windows: readWindowsSupport(path),
     sandbox: await probeSandbox(env),
   }
 }

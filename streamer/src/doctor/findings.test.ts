@@ -261,3 +261,23 @@ test('limits that game launchers run into are listed apart, with the remedy for 
   const enough = { openFiles: 524_288, mapCount: 1_048_576, shmBytes: 2 ** 31, freeHomeBytes: undefined }
   assert.equal(launchers({ limits: enough }), '  nothing to do\n')
 })
+
+test('the report names the packages that Windows games lack, and says that Debian 12 has no DXVK', () => {
+  const all = { hasWine: true, hasWine32: true, hasDxvk: true, hasDxvk32: true, hasUnpackers: true }
+  const advice = (windows: Partial<typeof all>, system = 'Debian GNU/Linux 13 (trixie)'): string => {
+    const info = {
+      system,
+      windows: { ...all, ...windows },
+      found: ['vulkaninfo', '32-bit OpenGL'],
+      vulkan: ['llvmpipe'],
+    }
+    return /For Windows games\n(.*?)\n\n/s.exec(reportOf(machine(info)))?.[1] ?? ''
+  }
+  assert.equal(advice({}), '  nothing to do')
+  assert.match(advice({ hasWine32: false }), /^ {2}1\. 32-bit games.*\n.*add-architecture i386.* wine32:i386$/)
+  assert.match(advice({ hasDxvk: false, hasDxvk32: false }), /dxvk-wine64 vulkan-tools.*dxvk-wine32:i386/s)
+  assert.match(
+    advice({ hasDxvk: false, hasDxvk32: false }, 'Debian GNU/Linux 12 (bookworm)'),
+    /no package of DXVK[^\n]*$/,
+  )
+})

@@ -40,6 +40,15 @@ export interface LauncherLimits {
   freeHomeBytes?: number | undefined
 }
 
+export interface WindowsSupport {
+  hasWine: boolean
+  hasWine32: boolean
+  hasDxvk: boolean
+  hasDxvk32: boolean
+  /** The programs that unpack zips and Inno Setup files. */
+  hasUnpackers: boolean
+}
+
 export interface MachineInfo {
   /** `Debian GNU/Linux 13 (trixie)`. */
   system: string
@@ -65,6 +74,7 @@ export interface MachineInfo {
   gstreamer: string
   encoders: readonly ProbedEncoder[]
   limits?: LauncherLimits
+  windows?: WindowsSupport | undefined
   /** Why game launchers cannot create their sandbox; undefined if they can. */
   sandbox?: SandboxProblem | undefined
 }

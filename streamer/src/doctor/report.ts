@@ -5,6 +5,7 @@ import { formatGpu } from '../gpu/choose-gpu.ts'
 import { findingsOf, lacksNvidiaDrm } from './findings.ts'
 import { limitFindings } from './launcher-limits.ts'
 import type { DesktopTrial, MachineInfo } from './machine-info.ts'
+import { windowsFindings } from './windows-packages.ts'
 
 /** The whole report. */
 export function reportOf(info: MachineInfo): string {
@@ -22,6 +23,7 @@ export function reportOf(info: MachineInfo): string {
       'What to do',
       findings.length === 0 ? ['nothing: the GPU draws and encodes games'] : findings.flatMap(findingLines),
     ),
+    ...(info.windows === undefined ? [] : [section('For Windows games', linesOf(windowsFindings(info)))]),
     section('For Steam, Heroic and Lutris', launcherLines(info)),
   ]
   return `${sections.join('\n\n')}\n`
@@ -38,6 +40,10 @@ function launcherLines({ sandbox, limits = {}, isContainer }: MachineInfo): stri
       : [{ problem: `their sandbox is refused: ${sandbox.detail}`, remedy: `${sandbox.remedy}.` }]),
     ...limitFindings(limits, isContainer),
   ]
+  return linesOf(findings)
+}
+
+function linesOf(findings: ReturnType<typeof findingsOf>): string[] {
   return findings.length === 0 ? ['nothing to do'] : findings.flatMap(findingLines)
 }
 

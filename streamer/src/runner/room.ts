@@ -4,6 +4,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
+import { sessionIn } from '@nestri/homes'
 import { gamepadBindings, IGNORED_STREAMER_NAMES, otherSoundServer, takeSoundServer } from '@nestri/protocol'
 import type { Environment, SoundServer, StreamSettings } from '@nestri/protocol'
 import { findProgram, untilAborted } from '@nestri/runtime'
@@ -31,6 +32,7 @@ import { gameGraceMs, gameStep } from './game/game.ts'
 import type { GameOptions } from './game/game.ts'
 import { withDrawingLibrary, withSoftwareDrawing } from './game/software-drawing.ts'
 import { takeHome } from './home/room-home.ts'
+import { gameStart } from './home/working-directory.ts'
 import { prepareLaunch } from './launcher/launcher.ts'
 import type { Launch } from './launcher/launcher.ts'
 import { roomRules } from './steps/plan.ts'
@@ -44,7 +46,9 @@ import type { Offers, Step } from './steps/step.ts'
 import { streamStep } from './stream-step.ts'
 import type { Stream } from './stream-step.ts'
 import { Supervisor } from './steps/supervisor.ts'
-import { requireFreePrefix } from './game/wine-prefix.ts'
+import { prepareWindows } from './windows/launch.ts'
+import type { WindowsLaunch } from './windows/launch.ts'
+import { requireFreePrefix } from './windows/wine-prefix.ts'
 
 export interface RoomOptions extends RunnerConfig {
   /** Makes what streams a desktop. */
@@ -81,10 +85,11 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const gamepads = stack.use(openGamepads(folder.path))
   const launch = parts.game ? stack.use(await launchOf({ ...options, gamepads, chosen }, mark, log)) : undefined
   const made = { ...options, env: { ...env, ...home.env }, onChange, chosen, gamepads, launch, homeLost: home.lost }
-  const steps = makeSteps(made, reporter, mark, log).filter(({ id }) => id === 'streamer' || parts[id])
+  const windows = stack.use(await windowsOf(made, mark, signal))
+  const steps = makeSteps({ ...made, windows }, reporter, mark, log).filter(({ id }) => id === 'streamer' || parts[id])
   requirePrograms(steps)
   if (parts.desktop) requireSockets()
-  await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
+  if (windows === undefined) await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
   stack.use(startReaper(mark.runId, folder.path, path))
   stack.defer(async () => await killMarked(mark.runId, path))
   stack.use(await serveGamepads(gamepads, options, mark, log))
@@ -140,6 +145,19 @@ async function launchOf(
   })
 }
 
+async function windowsOf(
+  { settings, env, chosen, homeLost }: Omit<StepOptions, 'windows'>,
+  mark: Mark,
+  signal: AbortSignal,
+): Promise<WindowsLaunch | undefined> {
+  const { flavor, launchCommand: command, workingDirectory } = settings
+  if (flavor !== 'windows' || !partsOf(settings).game) return undefined
+  const own = gameEnv(env, mark, {})
+  const gameFolder = workingDirectory && (gameStart('', workingDirectory, own['HOME'] ?? '').cwd ?? '')
+  const game = sessionIn(env)?.game
+  return await prepareWindows({ command, gameFolder, game, env: own, gpu: chosen.gpu, signal, homeLost })
+}
+
 /** Tells that a step is ready once: the streamer says so itself, each time that its relay is back. */
 function onceReady(onChange: RoomOptions['onChange']): RoomOptions['onChange'] {
   const reported = new Map<StepId, StepStatus>()
@@ -184,30 +202,32 @@ function ofDesktop(screen: SharedScreen, drawing?: Drawing, gpu?: DrawingGpu): P
   return { ...(drawing === undefined ? {} : { ...drawing, screen }), ...(gpu === undefined ? {} : { gpu }) }
 }
 
-function ofGame({ settings, env }: RunnerConfig, mark: Mark, drawing?: Drawing): Partial<StreamerConfig> {
+function ofGame({ settings, env, windows }: StepOptions, mark: Mark, drawing?: Drawing): Partial<StreamerConfig> {
   if (!partsOf(settings).game) return {}
   const load = new GameLoad(gameEnv(env, mark, {})['NESTRI_RUN_ID'] ?? 'none', drawing?.renderer !== 'software')
-  return { withGameLoad: (stats) => load.addTo(stats) }
+  return { withGameLoad: (stats) => load.addTo(stats), ...(windows && { direct3d: windows.direct3d }) }
 }
 
 interface StepOptions extends RoomOptions {
   chosen: ChosenDesktop
   gamepads: Gamepads
   launch: Launch | undefined
+  windows: WindowsLaunch | undefined
   homeLost: AbortSignal
 }
 
-function completeGameEnv(own: Offers, { settings, gamepads, launch }: StepOptions, drawing?: Drawing): Offers {
-  const game = withGamepads(own, gamepads)
+function completeGameEnv(own: Offers, { settings, gamepads, launch, windows }: StepOptions, drawing?: Drawing): Offers {
+  const game = withGamepads(windows?.env(own) ?? own, gamepads)
   return launch?.env(drawing?.renderer === 'software' ? withSoftwareDrawing(game, gamepads.env, settings) : game) ?? {}
 }
 
 function gameOptions(
-  { settings, launch, homeLost, onChange }: StepOptions,
+  { settings, launch, windows, homeLost, onChange }: StepOptions,
   reporter: GameReporter,
 ): Omit<GameOptions, 'env' | 'log'> {
   return {
     command: launch?.command ?? [],
+    wrapper: windows?.wrapper,
     beforeStart: () => reporter.onResume(launch?.beforeStart()),
     hasCheckpoints: launch?.hasCheckpoints === true,
     workingDirectory: partsOf(settings).game ? settings.workingDirectory : '',

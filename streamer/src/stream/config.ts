@@ -19,6 +19,7 @@ export interface StreamerConfig {
   /** What draws the desktop, where the room has one of its own; see EncoderInfo. */
   renderer?: string
   rendererReason?: string
+  direct3d?: string
   /** The GPU that was chosen for the room: it encodes, too. */
   gpu?: DrawingGpu
   /** Where players' gamepads are plugged in, for the room's own game. */

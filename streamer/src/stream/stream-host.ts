@@ -270,7 +270,7 @@ export class StreamHost implements AsyncDisposable {
     const start = async (): Promise<void> => {
       const capabilities = await encoder.hello()
       log.info({ capabilities, pid: encoder.pid }, 'encoder process started')
-      const { settings, machine, gpu, renderer, rendererReason, gamepads } = config
+      const { settings, machine, gpu, renderer, rendererReason, direct3d, gamepads } = config
       const isOwnDesktop = renderer !== undefined
       const change = {
         bitrateKbps,
@@ -288,6 +288,7 @@ export class StreamHost implements AsyncDisposable {
         layout: layoutOf(settings),
         ...(renderer === undefined ? {} : { renderer }),
         ...(rendererReason && { rendererReason }),
+        ...(direct3d && { direct3d }),
       }
       this.#dispatch({ type: 'encoder-started', started: { ...started, encoder: info } })
       this.#sendFraming()

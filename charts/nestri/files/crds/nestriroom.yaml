@@ -980,6 +980,7 @@ spec:
                       description: "Stages in which the CPU copies every frame."
                     capture: {type: string, maxLength: 16, description: "Where the video comes from."}
                     renderer: {type: string, maxLength: 500, description: "What draws the desktop: a GPU in the words of its driver, or software."}
+                    direct3d: {type: string, maxLength: 500, description: "For the flavor windows: whether DXVK, WineD3D or Proton draws Direct3D, and on what or why."}
                     rendererReason: {type: string, maxLength: 500, description: "Why the CPU draws although the room may use a GPU."}
                     type: {type: string, enum: [hardware, software], description: "Whether a GPU or the CPU encodes."}
                     cpuReason: {type: string, maxLength: 1024, description: "Why the CPU draws or encodes, also if that is intended; absent if the GPU does both."}

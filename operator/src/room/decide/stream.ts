@@ -174,7 +174,7 @@ function encoderOf(
   { room: { spec }, pod }: Observed,
   encoder: NonNullable<RoomInfo['encoder']>,
 ): NonNullable<Stream['encoder']> {
-  const { name, codec, type, fallbackReason, copies, capture, renderer, rendererReason } = encoder
+  const { name, codec, type, fallbackReason, copies, capture, renderer, rendererReason, direct3d } = encoder
   const foundNoGpu = spec.gpu.mode === 'auto' && pod?.metadata.annotations?.[ANNOTATIONS.gpuResource] === undefined
   const { cpuReason } = graphicsView(
     spec,
@@ -191,6 +191,7 @@ function encoderOf(
     ...(capture === undefined ? {} : { capture }),
     ...(renderer === undefined ? {} : { renderer: renderer.slice(0, 500) }),
     ...(rendererReason && { rendererReason: rendererReason.slice(0, 500) }),
+    ...(direct3d && { direct3d: direct3d.slice(0, 500) }),
     ...(cpuReason && { cpuReason: cpuReason.slice(0, 1_024) }),
     fallbackReason: fallbackReason.slice(0, 500),
   }

@@ -12,6 +12,11 @@ export const gameErrors = {
     hint: 'Its last output is above. A game that misses its files may need spec.runner.workingDirectory.',
     retry: true,
   },
+  ERR_GAME_NEEDS: {
+    message: 'the game cannot run: {cause}',
+    hint: '{remedy}.',
+    retry: false,
+  },
   ERR_WORKING_DIRECTORY: {
     message: 'the working directory {folder} {problem}',
     hint: 'Set spec.runner.workingDirectory (NESTRI_WORKING_DIRECTORY) to the folder of the game, as the room sees it.',

@@ -23,14 +23,16 @@ export interface GraphicsView {
   encoderType: 'hardware' | 'software'
   /** A GPU as its driver names it, or `software`. Missing if the room has no desktop of its own. */
   renderer?: string
+  /** As in `EncoderInfo`. */
+  direct3d?: string
   /** Why the CPU draws or encodes, in sentences. Missing if the GPU does both. */
   cpuReason?: string
 }
 
 /** `encoded by vah264enc (hardware), drawn by AMD Radeon RX 7600`. */
-export function graphicsText({ encoder, encoderType, renderer }: GraphicsView): string {
+export function graphicsText({ encoder, encoderType, renderer, direct3d }: GraphicsView): string {
   const encoded = `encoded by ${encoder} (${encoderType})`
-  if (renderer === undefined) return encoded
   // Mesa appends the versions of driver and kernel in brackets.
-  return `${encoded}, drawn by ${renderer === 'software' ? 'the CPU' : renderer.replace(/ \([^()]*\)$/, '')}`
+  const drawn = renderer && `drawn by ${renderer === 'software' ? 'the CPU' : renderer.replace(/ \([^()]*\)$/, '')}`
+  return [encoded, drawn, direct3d && `Direct3D through ${direct3d}`].filter(Boolean).join(', ')
 }

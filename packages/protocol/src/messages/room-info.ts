@@ -26,6 +26,8 @@ export const encoderInfo = v.object({
   renderer: v.exactOptional(text),
   /** Why the CPU draws although the room may use a GPU, with the remedy, in one sentence. */
   rendererReason: v.exactOptional(text),
+  /** For the flavor `windows`: what draws Direct3D, such as `DXVK on AMD Radeon RX 7600` or `WineD3D, because ...`. */
+  direct3d: v.exactOptional(text),
   /** Stages in which the processor copies every frame: `capture`, `conversion`, `upload`, `encoder`. Empty = none. */
   copies: v.exactOptional(v.pipe(v.array(shortText), v.maxLength(8))),
   layout: v.exactOptional(videoLayout),

@@ -10,6 +10,9 @@ export type Flavor = NestriRoomSpec['flavor']
 /** Programs that install games and start them in a sandbox of their own. Each has a flavor of the same name. */
 export const GAME_LAUNCHERS: readonly string[] = ['steam', 'heroic', 'lutris'] satisfies Flavor[]
 
+/** The reason of a game that is `starting` while Wine's template is built, which can take minutes. */
+export const PREPARING_WINDOWS = 'Preparing Windows. This happens only once.'
+
 /**
  * Program and arguments of a flavor; empty = the user must give one.
  * @param resolution size of the desktop, for programs that must be told

@@ -151,6 +151,8 @@ export interface RoomStatusEncoder {
   capture?: string
   /** What draws the desktop: a GPU in the words of its driver, or software. Range: at most 500 characters. */
   renderer?: string
+  /** For the flavor windows: whether DXVK, WineD3D or Proton draws Direct3D, and on what or why. Range: at most 500 characters. */
+  direct3d?: string
   /** Why the CPU draws although the room may use a GPU. Range: at most 500 characters. */
   rendererReason?: string
   /** Whether a GPU or the CPU encodes. */

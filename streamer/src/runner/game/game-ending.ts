@@ -8,7 +8,7 @@ import { isDesktopBusy } from '../desktop/screen.ts'
 import { isHelper } from './game-tree.ts'
 import type { GameTree } from './game-tree.ts'
 import type { GameWindows } from './game-windows.ts'
-import { sharedWineServices } from './wine-prefix.ts'
+import { sharedWineServices } from '../windows/wine-prefix.ts'
 
 const POLL_MS = 50
 /** Time for helpers to exit after SIGTERM, and for the kernel to remove what was killed. */

@@ -11,7 +11,7 @@ import { openGameWindows } from './game-windows.ts'
 import type { GameDesktop, GameWindows } from './game-windows.ts'
 import type { Descendants } from '../steps/process-step.ts'
 import { isOnScreen } from '../desktop/screen.ts'
-import { foreignPrefixError } from './wine-prefix.ts'
+import { foreignPrefixError } from '../windows/wine-prefix.ts'
 
 /** What is left may be loading, without a connection to the display, for so long. */
 const HIDDEN_MS = 30_000

@@ -2,8 +2,8 @@
 // The step that runs the game, which can be any program with a window.
 
 import { basename } from 'node:path'
-import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
-import { pause, printable } from '@nestri/runtime'
+import { NESTRI_ROOM_DEFAULT_SPEC, PREPARING_WINDOWS } from '@nestri/protocol'
+import { pause } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
 import { CONFINE, SYSTEM_PATH } from '../../system/confined.ts'
 import { isDesktopBusy, openScreen } from '../desktop/screen.ts'
@@ -17,6 +17,7 @@ import type { Offers, RunningStep, Step, StepEnd } from '../steps/step.ts'
 import type { StepChange } from '../steps/step-change.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { prepareDoom } from './doom-gamepad.ts'
+import { GameOutput } from './game-output.ts'
 import type { GamePauser, Pausable } from './game-pauser.ts'
 import { GameProcesses } from './game-processes.ts'
 import { killMarked } from './reaper.ts'
@@ -26,6 +27,8 @@ type Variables = Readonly<Record<string, string>>
 
 export interface GameOptions {
   command: readonly string[]
+  /** A helper that prepares the game, and then becomes it. */
+  wrapper?: readonly string[] | undefined
   beforeStart: () => void
   /** Whether the game is RetroArch with the library that writes checkpoints. */
   hasCheckpoints?: boolean
@@ -50,9 +53,6 @@ export interface GameOptions {
 /** A program that shows no window for so long is taken as ready anyway: it may be loading. */
 const WINDOW_MS = 30_000
 const POLL_MS = 200
-/** How much of a failed game's output is shown. */
-const LAST_LINES = 6
-const MAX_LINE_CHARS = 300
 
 /** Time that a game has to end, in ms. */
 export function gameGraceMs(graceSeconds: number | undefined): number {
@@ -73,20 +73,20 @@ export function gameStep(options: GameOptions): Step {
 }
 
 function startGame(options: GameOptions, start: GameStart, env: Variables): RunningStep {
-  const { command, log } = options
+  const { command, wrapper, onChange, log } = options
   const { NESTRI_RUN_ID: mark = 'none' } = env
   options.beforeStart()
   prepareDoom(command, env)
   const restoreVideo = fitGameVideo(command, env, (message) => log.warn(message))
   const restoreInput = fitRetroArchInput(command, env, (message) => log.warn(message))
-  makeWineFolder(env)
-  const refilled = refillWineFolder(env)
-  if (refilled !== undefined)
-    log.info({ folder: refilled }, 'the first start of Wine was interrupted; initializing its prefix again')
+  if (wrapper === undefined) prepareWineFolder(env, log)
   const processes = new GameProcesses({ ...options, ...endingReports(options), mark, screen: env })
   let isWithoutDesktop = false
   let wineProblem: Error | undefined
-  let lastLines: string[] = []
+  let wasReady = false
+  const output = new GameOutput(wrapper !== undefined, () =>
+    onChange({ step: 'game', state: 'starting', reason: PREPARING_WINDOWS }),
+  )
   // Named, so that the terminal shows its warnings.
   const checkpoints = options.hasCheckpoints
     ? new Checkpoints((text) => log.child({ name: 'retroarch' }).warn(text))
@@ -94,11 +94,12 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   const onLine = (line: string): void => {
     if (checkpoints?.takeAnswer(line) === true) return
     log.debug({ line }, 'game says')
-    if (line.trim() !== '') lastLines = [...lastLines, line.slice(0, MAX_LINE_CHARS)].slice(-LAST_LINES)
+    output.onLine(line)
   }
   const running = startProcesses({
-    programs: [{ ...programOptions(command, start, env, onLine), ...(checkpoints && { stdin: 'pipe' }) }],
+    programs: [{ ...programOptions(options, start, env, onLine), ...(checkpoints && { stdin: 'pipe' }) }],
     ready: async (children, signal) => {
+      await output.started(signal)
       using screen = await openScreen(env).catch((error: unknown) => {
         if (isDesktopBusy(error)) return undefined
         isWithoutDesktop = true
@@ -108,6 +109,7 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
       wineProblem = processes.wineProblem()
       if (wineProblem !== undefined) throw wineProblem
       processes.adopt(children)
+      wasReady = true
       checkpoints?.start((line) => children[0]?.writeLine(line) === true, signal)
       options.pauser?.setGame(checkpoints ? withCheckpoints(processes, checkpoints) : processes, signal)
       return {}
@@ -124,9 +126,16 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   const ended = running.ended.then(async (end): Promise<StepEnd> => {
     // The desktop's socket may be gone while it lives. A game that died with its desktop must not end the room.
     const lacksDesktop = isWithoutDesktop || (options.endsRoom && (await isDesktopGone(env)))
-    return { ...end, output: lastLines.map(printable), ...(lacksDesktop && { lacks: 'desktop' }) }
+    return { ...output.explain(end, wasReady), ...(lacksDesktop && { lacks: 'desktop' }) }
   })
   return { ...running, ended }
+}
+
+function prepareWineFolder(env: Variables, log: Logger): void {
+  makeWineFolder(env)
+  const refilled = refillWineFolder(env)
+  if (refilled !== undefined)
+    log.info({ folder: refilled }, 'the first start of Wine was interrupted; initializing its prefix again')
 }
 
 function withCheckpoints(game: Pausable, checkpoints: Checkpoints): Pausable {
@@ -149,14 +158,15 @@ async function isDesktopGone(env: Variables): Promise<boolean> {
 }
 
 function programOptions(
-  [name = '', ...args]: readonly string[],
+  { command: [name = '', ...rest], wrapper = [] }: GameOptions,
   { program, cwd }: GameStart,
   env: Variables,
   onLine: (line: string) => void,
 ): ChildOptions {
   // Shells and some engines trust PWD more than the kernel.
   const place = cwd === undefined ? { env } : { env: { ...env, PWD: cwd }, cwd }
-  return { name, command: program, args, ...place, stdin: 'ignore', onStdout: onLine, onStderr: onLine }
+  const [command = '', ...args] = [...wrapper, program, ...rest]
+  return { name, command, args, ...place, stdin: 'ignore', onStdout: onLine, onStderr: onLine }
 }
 
 function endingReports({ command, graceMs, onChange, log }: GameOptions): {

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { findProgram } from '@nestri/runtime'
-import { winePrefixOf } from './wine-prefix.ts'
+import { winePrefixOf } from '../windows/wine-prefix.ts'
 
 /** What Wine writes down last when it fills a folder, whether or not all files came: whose Windows this is. */
 const LAST_ENTRY = 'ProfileImagePath'

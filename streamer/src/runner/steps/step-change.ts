@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // State changes of a room's steps, as a status line for the runner's parent and as game state for viewers. Pure.
 
+import { PREPARING_WINDOWS } from '@nestri/protocol'
 import type { GameInfo } from '@nestri/protocol'
 import type { StepId } from './plan.ts'
 
@@ -34,6 +35,7 @@ export function statusLine({ step, state, reason, againInMs, output, endsRoom }:
 export function gameInfoOf({ step, state, reason, againInMs = 0 }: StepChange): GameInfo | undefined {
   if (step !== 'game' || state === 'stopping' || state === 'killed') return undefined
   if (state === 'ended' || state === 'failed') return { state, reason, againInMs }
+  if (reason === PREPARING_WINDOWS) return { state: 'starting', reason, againInMs: 0 }
   // Stopped, because desktop or sound are replaced: it starts again after them.
   return { state: state === 'ready' ? 'playing' : 'starting', reason: '', againInMs: 0 }
 }

@@ -26,6 +26,8 @@ export interface StepEnd {
   inOrder: boolean
   /** The last lines that it printed, on either output. */
   output?: readonly string[]
+  /** What is thrown if it is given up, where its output has named the cause. */
+  cause?: Error
   /** What is thrown where starting it again is of no use. */
   fatal?: Error
   /** A step that it found gone, although that one's processes live. */

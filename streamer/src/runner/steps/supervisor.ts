@@ -101,13 +101,13 @@ export class Supervisor implements AsyncDisposable {
   }
 
   #giveUp(step: StepId): void {
-    const { reason = 'unknown', fatal, output } = this.#ends.get(step) ?? {}
+    const { reason = 'unknown', fatal, cause, output } = this.#ends.get(step) ?? {}
     this.#options.onChange({ step, state: 'failed', reason, ...(output && { output }) })
     const program = this.#step(step)?.programs[0] ?? step
     // A room's condition on a cluster shows only this sentence.
     const last = reason.includes(': ') ? undefined : output?.at(-1)
     const status = `${reason.replace(/^ended (with|by) /, '')}${last === undefined ? '' : `: ${last}`}`
-    this.#end.reject(fatal ?? new NestriError('ERR_PROGRAM_EXIT', { program, status }))
+    this.#end.reject(fatal ?? cause ?? new NestriError('ERR_PROGRAM_EXIT', { program, status }))
   }
 
   #start(id: StepId): void {

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+// Puts Windows and the installed game around a player's saves on drive C:, as links, and takes them out again (ADR 48).
+// It runs with the game's own rights, so it need not distrust the home.
+
+import fs from 'node:fs'
+import { join } from 'node:path'
+
+/** Larger files of an installer are data, not settings. */
+const MAX_COPY_BYTES = 2 ** 20
+/** Saves go there, so these folders are always the player's own. */
+const OWN_FOLDERS = ['users', 'programdata']
+const TEMPORARY = /^(windows|users\/[^/]+(\/appdata\/local)?)\/temp$/
+/** Copies keep times only to this precision. */
+const SAME_TIME_MS = 2
+
+/** Each is a `drive_c`. */
+export interface DriveSources {
+  template: string
+  /** What the game's installers have written. It lies in the game's folder, whose changes each player keeps. */
+  setup: string | undefined
+  /** Wine cannot overwrite a link's read-only target, so an installer gets copies of Windows' files. */
+  isInstalling: boolean
+}
+
+interface Source {
+  name: string
+  path: string
+  isFolder: boolean
+  isSetup: boolean
+}
+
+/** Adds what `drive` lacks. It replaces only Windows' own programs, and follows no link in `drive`. */
+export function fillDrive(drive: string, sources: DriveSources): void {
+  fs.mkdirSync(drive, { recursive: true })
+  fillFolder(drive, '', topsOf(sources), sources.isInstalling)
+}
+
+/** Leaves only what the game has written. It can be interrupted, and the sources may have changed since `fillDrive`. */
+export function clearDrive(drive: string, sources: DriveSources): void {
+  clearFolder(drive, '', topsOf(sources))
+}
+
+function topsOf({ template, setup }: DriveSources): Source[] {
+  const top = (path: string, isSetup: boolean): Source => ({ name: '', path, isFolder: true, isSetup })
+  return [...(setup === undefined ? [] : [top(setup, true)]), top(template, false)]
+}
+
+/** @param place the folder's path on the drive, in lower case and with a final slash */
+function fillFolder(folder: string, place: string, parents: readonly Source[], isInstalling: boolean): void {
+  const own = new Map(list(folder).map((entry) => [entry.name.toLowerCase(), entry]))
+  for (const [id, sources] of childrenOf(parents)) {
+    const [first] = sources
+    if (first === undefined) continue
+    const [present, path] = [own.get(id), place + id]
+    const target = join(folder, present?.name ?? first.name)
+    if (!first.isFolder) {
+      // An earlier Wine or Proton may have left its own version.
+      const isOutdated = present?.isFile() === true && isWindowsProgram(path)
+      if (isOutdated) fs.unlinkSync(target)
+      if (present === undefined || isOutdated) addFile(first, target, path, isInstalling)
+    } else if (present === undefined && isWholeFolder(sources, path)) fs.symlinkSync(first.path, target)
+    else if (present?.isDirectory() !== false) {
+      if (present === undefined) fs.mkdirSync(target)
+      fillFolder(target, `${path}/`, sources, isInstalling)
+    }
+  }
+}
+
+/** One link stands for a game of any size. */
+function isWholeFolder(sources: readonly Source[], path: string): boolean {
+  return sources.every(({ isSetup }) => isSetup) && !isOwn(path)
+}
+
+function addFile(source: Source, target: string, path: string, isInstalling: boolean): void {
+  const isSettings = (isOwn(path) || path.endsWith('.ini')) && fs.statSync(source.path).size <= MAX_COPY_BYTES
+  if (!isSettings && !(isInstalling && !source.isSetup)) return fs.symlinkSync(source.path, target)
+  // A torn copy would count as the player's.
+  const draft = join(target, '..', '.nestri-draft')
+  fs.rmSync(draft, { force: true })
+  fs.copyFileSync(source.path, draft, fs.constants.COPYFILE_FICLONE)
+  fs.chmodSync(draft, 0o644)
+  const { atimeMs, mtimeMs } = fs.statSync(source.path)
+  fs.utimesSync(draft, atimeMs / 1_000, mtimeMs / 1_000)
+  fs.renameSync(draft, target)
+}
+
+function clearFolder(folder: string, place: string, parents: readonly Source[]): void {
+  const children = childrenOf(parents)
+  for (const entry of list(folder)) {
+    const id = entry.name.toLowerCase()
+    const [target, path, sources = []] = [join(folder, entry.name), place + id, children.get(id)]
+    try {
+      if (TEMPORARY.test(path)) fs.rmSync(target, { recursive: true })
+      else if (entry.isDirectory()) {
+        clearFolder(target, `${path}/`, sources)
+        if (sources.length > 0) fs.rmdirSync(target)
+      } else if (isOurs(entry, target, path, sources[0])) fs.unlinkSync(target)
+    } catch {
+      // It holds saves, or the game has made it unreadable.
+    }
+  }
+}
+
+/** Windows programs make no links. Proton's own are relative. */
+function isOurs(entry: fs.Dirent, target: string, path: string, source: Source | undefined): boolean {
+  if (entry.isSymbolicLink()) return fs.readlinkSync(target).startsWith('/')
+  if (entry.name === '.nestri-draft') return true
+  if (!entry.isFile() || source?.isFolder !== false) return false
+  const [own, original] = [fs.statSync(target), fs.statSync(source.path)]
+  if (own.size !== original.size || Math.abs(own.mtimeMs - original.mtimeMs) > SAME_TIME_MS) return false
+  return isWindowsProgram(path) || fs.readFileSync(target).equals(fs.readFileSync(source.path))
+}
+
+function isOwn(path: string): boolean {
+  return OWN_FOLDERS.includes(path.split('/')[0] ?? '')
+}
+
+function isWindowsProgram(path: string): boolean {
+  return /^windows\/.*\.(dll|exe|sys|drv|acm|ocx|cpl|tlb)$/.test(path)
+}
+
+/** By the name in lower case, as Windows compares names. An installer's entry comes first, and hides one of another type. */
+function childrenOf(parents: readonly Source[]): Map<string, Source[]> {
+  const children = new Map<string, Source[]>()
+  for (const { path: folder, isSetup } of parents.filter(({ isFolder }) => isFolder)) {
+    for (const entry of list(folder)) {
+      const [id, path] = [entry.name.toLowerCase(), join(folder, entry.name)]
+      // A pod's mirror has links to folders too. Names that are not UTF-8 cannot be found again.
+      const stats = isSetup ? fs.statSync(path, { throwIfNoEntry: false }) : entry
+      if (stats === undefined) continue
+      children.set(id, [
+        ...(children.get(id) ?? []),
+        { name: entry.name, path, isFolder: stats.isDirectory(), isSetup },
+      ])
+    }
+  }
+  return children
+}
+
+function list(folder: string): fs.Dirent[] {
+  try {
+    return fs.readdirSync(folder, { withFileTypes: true })
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return []
+    throw error
+  }
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the runner and its helper for Wine prefixes (main.ts) tell each other.
+
+import type { PrefixPlaces } from './wine-command.ts'
+
+export interface PrefixJob extends PrefixPlaces {
+  /** An absolute path. */
+  wine: string
+  /** The id of a library's game. */
+  game: string | undefined
+  /** Further links in `drive_c`, by their paths there. */
+  files: Record<string, string>
+}
+
+/** The helper's lines. It prints the first only if it has to build a template. */
+export const PREPARING_LINE = 'nestri: preparing Windows'
+export const STARTING_LINE = 'nestri: starting the game'

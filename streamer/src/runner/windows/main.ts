@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// The helper for Wine prefixes. The runner starts it as it starts the game, with the same rights and variables.
+//   start JOB COMMAND...   opens the prefix, and becomes the game
+//   finish JOB             closes the prefix
+//   template FOLDER        builds the template of the `wine` on the PATH, for an image or a whole machine
+
+import { hash } from 'node:crypto'
+import { existsSync, rmSync, symlinkSync, writeSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { INSTALLING_VARIABLE, TEMPLATE_VARIABLE } from '@nestri/homes/windows'
+import { fileProblem, findProgram, messageOf } from '@nestri/runtime'
+import { helperEnv } from './config.ts'
+import { PREPARING_LINE, STARTING_LINE } from './job.ts'
+import type { PrefixJob } from './job.ts'
+import { closePrefix, followGame, openPrefix } from './prefix.ts'
+import type { PrefixOptions } from './prefix.ts'
+import { buildTemplate, isTemplate, templateName } from './template.ts'
+import { onDriveC } from './wine-command.ts'
+
+const env = helperEnv()
+const [action = '', subject = '', ...command] = process.argv.slice(2)
+
+try {
+  if (action === 'template') await ensureTemplate(join(subject, templateName(pathOf('wine'), env)), pathOf('wine'))
+  else if (action === 'start') await start(JSON.parse(subject) as PrefixJob)
+  else closePrefix(optionsOf(JSON.parse(subject) as PrefixJob))
+} catch (error) {
+  writeSync(2, `Windows could not be prepared: ${fileProblem(error) ?? messageOf(error)}\n`)
+  process.exitCode = 1
+}
+
+async function start(job: PrefixJob): Promise<void> {
+  const options = optionsOf(job)
+  await ensureTemplate(options.template, job.wine)
+  if (job.game !== undefined) followGame(job.prefix, job.game)
+  openPrefix(options)
+  for (const [path, file] of Object.entries(options.isInstalling ? {} : job.files)) {
+    const link = join(job.prefix, 'drive_c', path)
+    rmSync(link, { force: true })
+    if (existsSync(dirname(link))) symlinkSync(file, link)
+  }
+  const mapped = onDriveC(command, process.cwd(), job)
+  writeSync(1, `${STARTING_LINE}\n`)
+  process.execve?.(pathOf(command[0] ?? ''), mapped.command, { ...env, PWD: mapped.startFolder })
+}
+
+/** Any other Wine than the machine's own gets a template in the player's cache. */
+function optionsOf(job: PrefixJob): PrefixOptions {
+  const name = templateName(job.wine, env)
+  const shared = join(env[TEMPLATE_VARIABLE] ?? '/nonexistent', name)
+  const variant = hash('sha256', `${job.wine}\n${env['PROTONPATH']}`).slice(0, 12)
+  const template = isTemplate(shared) ? shared : join(env['HOME'] ?? '', '.cache/nestri-wine', variant, name)
+  return { ...job, template, isInstalling: env[INSTALLING_VARIABLE] === '1' }
+}
+
+async function ensureTemplate(template: string, wine: string): Promise<void> {
+  if (isTemplate(template)) return
+  writeSync(1, `${PREPARING_LINE}\n`)
+  await buildTemplate(dirname(template), wine, env)
+}
+
+function pathOf(program: string): string {
+  const path = findProgram(program, env['PATH'] ?? '')
+  if (path === undefined) throw new Error(`${program} is not installed`)
+  return path
+}
