@@ -11,7 +11,7 @@ import { ROOT } from '../config.ts'
 import { restoreFolders } from './data-places.ts'
 import { homeMountPoint } from './home-paths.ts'
 import type { Layer } from './layers.ts'
-import { PROGRAM_FOLDER, RUNNER_FOLDER, TEMPORARY_FOLDERS } from './layout.ts'
+import { PROGRAM_FOLDER, RUNNER_FOLDER, TEMPORARY_FOLDERS, WINE_FOLDER } from './layout.ts'
 import type { Limits } from './limits.ts'
 import { MountPlan } from './mount-plan.ts'
 import { internetFilter, NAME_SERVER } from './network.ts'
@@ -57,6 +57,7 @@ export interface Contents {
   /** Addresses outside this machine that lead back to it. */
   publicAddresses: readonly string[]
   certificateFile?: string | undefined
+  wineTemplate?: string | undefined
 }
 
 /** Whether the launcher must switch to another user. Root of a namespace with one ordinary user has no privileges. */
@@ -131,6 +132,8 @@ function pathInside(path: string): string {
 function addTemporaryFolders(plan: MountPlan, { limits: { tmpfsBytes }, network }: Contents): void {
   for (const path of TEMPORARY_FOLDERS) plan.add('--tmpfs', `${tmpfsBytes === Infinity ? 0 : tmpfsBytes}`, path)
   plan.bwrap.push('--perms', '1777', '--dir', X11)
+  // Debian 13's Wine crashes if TMPDIR is set and this folder is missing.
+  plan.bwrap.push('--perms', '0700', '--dir', `/run/user/${gameUser().uid}`)
   if (network !== 'host') return
   // Placeholders, so that the room's X server takes no number of the host's. The game would try the host's first.
   const taken = [
@@ -140,12 +143,13 @@ function addTemporaryFolders(plan: MountPlan, { limits: { tmpfsBytes }, network 
   plan.bwrap.push(...taken.flatMap((name) => ['--dir', join(X11, name)]))
 }
 
-function addRunnerFiles(plan: MountPlan, { network, saved, certificateFile }: Contents): void {
+function addRunnerFiles(plan: MountPlan, { network, saved, certificateFile, wineTemplate }: Contents): void {
   for (const path of [...PROGRAM, process.execPath].filter((one) => existsSync(one))) {
     for (const place of new Set([path, pathInside(path)])) plan.add('--read-only', realpathSync(path), place)
   }
   plan.add('--tmpfs', `${RUNNER_TMPFS_BYTES}`, `${RUNNER_FOLDER}/tmp`)
   if (saved !== undefined) plan.add('--own', realpathSync(saved.cache), `${RUNNER_FOLDER}/.cache`)
+  if (wineTemplate !== undefined) plan.add('--read-only', realpathSync(wineTemplate), WINE_FOLDER)
   if (network === 'internet') {
     plan.add('--file', `nameserver ${NAME_SERVER}\n`, `${RUNNER_FOLDER}/resolv.conf`)
     plan.bwrap.push('--dev-bind', '/dev/net/tun', '/dev/net/tun')
