@@ -9,3 +9,6 @@ export function ensureSystem(kind: SystemKind, release: string): Promise<void>
 
 /** Mounts a writable copy of a system that `ensureSystem` has built. */
 export function mountSystem(kind: SystemKind, release: string): Promise<{ tree: string; remove: () => Promise<void> }>
+
+/** Mounts a copy of one of our images, for tests that need only its packages. A change to our code does not rebuild it. */
+export function mountPackagesOf(name: string): Promise<{ tree: string; remove: () => Promise<void> }>

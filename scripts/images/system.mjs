@@ -6,10 +6,11 @@
 import { join } from 'node:path'
 import { dependencyPackages, servicePackages } from '../packages.mjs'
 import { installPackages, missingPackages } from '../setup/apt.mjs'
-import { root } from '../setup/paths.mjs'
+import { hashOf, root } from '../setup/paths.mjs'
 import { Progress } from '../setup/progress.mjs'
-import { buildImage, openEngine } from './engine.mjs'
-import { debianBase, openWorkshop } from './ensure.mjs'
+import { imageNamed, lineage } from './catalog.mjs'
+import { buildImage, hasImage, openEngine, removeOldBuilds, tagImage } from './engine.mjs'
+import { debianBase, ensureImage, openWorkshop } from './ensure.mjs'
 
 /** What is installed ahead, because the systems have no way out. */
 const KINDS = {
@@ -50,8 +51,37 @@ export async function ensureSystem(kind, release) {
  * @param {string} release
  */
 export async function mountSystem(kind, release) {
-  const engine = await openEngine('buildah')
-  const image = `localhost/nestri/system-${kind}:${release}`
+  return await mountCopy(await openEngine('buildah'), `localhost/nestri/system-${kind}:${release}`)
+}
+
+/**
+ * Mounts a copy of one of our images, for tests that need only its packages. A change to our code does not rebuild it.
+ * @param {string} name
+ */
+export async function mountPackagesOf(name) {
+  const folders = lineage(name).map((image) => join(root, 'images', image.name))
+  const [repository, hash] = [
+    `localhost/nestri/packages-of-${name}`,
+    (await hashOf(folders, ['smoke.mjs'])).slice(0, 12),
+  ]
+  const image = `${repository}:${hash}`
+  const known = await openEngine('buildah').catch(() => undefined)
+  if (known !== undefined && (await hasImage(known, image))) return await mountCopy(known, image)
+  const workshop = await openWorkshop([name], { engine: 'buildah' })
+  try {
+    await tagImage(workshop.engine, (await ensureImage(workshop, imageNamed(name))).exact, image)
+    await removeOldBuilds(workshop.engine, repository, hash)
+    return await mountCopy(workshop.engine, image)
+  } finally {
+    await workshop.close()
+  }
+}
+
+/**
+ * @param {import('./engine.mjs').Engine} engine
+ * @param {string} image
+ */
+async function mountCopy(engine, image) {
   const container = (await engine.call(['from', '--quiet', '--pull-never', image])).trim()
   const tree = (await engine.call(['mount', container])).trim()
   return { tree, remove: async () => void (await engine.call(['rm', container])) }

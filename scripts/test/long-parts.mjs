@@ -249,6 +249,15 @@ export const parts = [
     what: 'what sandboxed games reach and save, their limits, and a labwc room',
   },
   {
+    name: 'windows',
+    what: 'PC games are found, installed, patched and played on Debian 12 and 13, with 32 and 64 bits',
+  },
+  {
+    name: 'windows-pods',
+    what: 'an installed Windows game and its saves move to a cluster, and play in restricted pods',
+    commands: [program('images.mjs', '--test', 'runner-windows')],
+  },
+  {
     name: 'games',
     what: 'fifteen emulators and games are played through the page',
   },
