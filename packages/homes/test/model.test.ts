@@ -20,6 +20,9 @@ const ROAMING = 'home/.wine/drive_c/users/nestri/AppData/Roaming'
 const GAMES = [
   ['home/world.db', 'home/world.db-wal', 'home/index', 'home/level.dat'],
   ['home/.config/mine/a', 'home/.local/share/mine/a', 'home/.local/share/mine/b/c', 'home/.local/share/mine/b/d/e'],
+  ['user.changes.reg', 'drive_c/users/steamuser/Documents/a', 'drive_c/ProgramData/a', 'drive_c/ProgramData/b'].map(
+    (name) => `home/.windows-games/Saga/${name}`,
+  ),
   ...['home/.kart', `${ROAMING}/One`, `${ROAMING}/Two`, 'layers/doom/files/doom'].map((folder) =>
     ['a', 'b', 'c/d', 'c/e'].map((name) => `${folder}/${name}`),
   ),

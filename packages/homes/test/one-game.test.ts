@@ -20,12 +20,20 @@ function romFiles(stem: string, folder = 'gb'): Four {
   return [`${saves}.srm`, `${saves}.1.mcr`, `${states}.state.auto`, `${states}.state2`]
 }
 
+function prefixFiles(name: string): Four {
+  const [prefix, beside] = [`home/.windows-games/${name}`, `layers/${name}/files/${name}/nestri-windows`]
+  const onC = [`${prefix}/drive_c/users/steamuser/AppData/Roaming/a`, `${prefix}/drive_c/Program Files/a`] as const
+  return [...onC, `${prefix}/user.changes.reg`, `${beside}/drive_c/Program Files/b`]
+}
+
 /** Where each game keeps its files. */
 const FILES = {
   world: ['home/world.db', 'home/world.db-wal', 'home/world/region', 'home/level.dat'],
   scores: ['home/.scores', 'home/scores.txt', 'home/.config/scores.ini', 'home/Documents/scores'],
   mine: ['home/.config/mine/a', 'home/.local/share/mine/a', 'home/.local/share/mine/b/c', 'home/.mine/d'],
   doom: [`${LAYER}/a`, `${LAYER}/b`, `${LAYER}/c/d`, `${LAYER}/c/e`],
+  saga: prefixFiles('saga'),
+  hunt: prefixFiles('hunt'),
   tennis: romFiles('Ténnis'),
   sequel: romFiles('Ténnis 2'),
   namesake: romFiles('Ténnis', 'nes'),

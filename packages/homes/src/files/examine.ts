@@ -5,7 +5,7 @@ import { accessSync, constants, readlinkSync } from 'node:fs'
 import type { Stats } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Folder } from './folder.ts'
-import { ruleFor } from './rules.ts'
+import { isInThinPrefix, ruleFor } from './rules.ts'
 import { isAllowed, isSavedPath } from './snapshot.ts'
 import type { Entry, Omitted } from './snapshot.ts'
 
@@ -27,9 +27,10 @@ export function examine(
   if (stats === undefined) return undefined
   const isFolder = stats.isDirectory()
   if (!isSavedPath(path)) return { path, reason: 'limit', isFolder, stamp: isFolder ? '' : stampOf(stats) }
-  const entry = stats.isSymbolicLink()
-    ? linkOf(path, readlinkSync(folder.place(name), 'latin1'), homePaths)
-    : entryOf(path, stats)
+  const target = stats.isSymbolicLink() ? readlinkSync(folder.place(name), 'latin1') : undefined
+  // A killed runner has left this link to the template or the game. The next one makes its own.
+  if (target?.startsWith('/') === true && isInThinPrefix(path)) return undefined
+  const entry = target === undefined ? entryOf(path, stats) : linkOf(path, target, homePaths)
   if (entry === undefined || !isAllowed(entry))
     return { path, reason: 'special', ...(entry?.type === 'link' && { leadsTo: entry.target }) }
   return isReadable(folder, name, stats) ? entry : { path, reason: 'unreadable', isFolder, stamp: stampOf(stats) }

@@ -17,7 +17,7 @@ const SHARED_IN_HOME = [
   `[.]steam(/debian-installation${STEAM})?`,
   `[.]wine[^/]*(/drive_c(/ProgramData|/Games|/users(/[^/]+(/(${WINDOWS_USER}))?)?)?)?`,
   'Games(/Heroic(/Prefixes(/default)?)?)?',
-  '[.]var(/app)?|[.]renpy|snap|[.]saved-beside',
+  '[.]var(/app)?|[.]renpy|snap|[.]saved-beside|[.]windows-games',
 ]
 const SHARED = new RegExp(`^(layers|home(/(${SHARED_IN_HOME.join('|')}))?)$`, 'i')
 

@@ -21,6 +21,13 @@ const DRAFT = '/.nestri-draft'
 const OURS =
   /^(home|layers)\/(lost\+found|\.nestri-(copies|staging|restore[^/]*|lock,[^/]*))$|^layers\/[^/]+\/(?!(files|folders)$)[^/]+$/
 
+/** A thin Wine prefix holds only what its game has written, also in `Program Files`. So it has rules of its own. */
+const THIN_PREFIX = /^home\/\.windows-games\/[^/]+\//
+const OF_THIN_PREFIX = {
+  cache: /^(shadercache|gstreamer-1\.0)$|\/(AppData\/Local|steamuser)\/Temp$|\.(dxvk-cache|vkd3d-proton\.cache)$/,
+  installed: /^(drive_c\/windows|dosdevices|\.update-timestamp|pfx)$/,
+}
+
 const CACHES = [
   /^home\/(\.cache|\.nv|\.var\/app\/[^/]+\/cache|\.local\/share\/Trash)$/,
   /^home\/.*\/(Cache|Code Cache|GPUCache|ShaderCache|shadercache|htmlcache|images-cache|AppData\/Local\/Temp)$/,
@@ -46,10 +53,17 @@ export function asLayerPath(path: string): string {
   return path.startsWith(top) ? `layers/${path.slice(top.length)}` : path
 }
 
+/** Whether a path is below the Wine prefix of one game of the flavor `windows`. */
+export function isInThinPrefix(path: string): boolean {
+  return THIN_PREFIX.test(path)
+}
+
 /** Why a path is left out, provided that its parents are not. Nobody is told about `ours`. */
 export function ruleFor(savedPath: string): LeftOut['reason'] | 'ours' | undefined {
   const path = asLayerPath(savedPath)
   if (OURS.test(path) || path.endsWith(DRAFT)) return 'ours'
+  if (isInThinPrefix(path))
+    return (['cache', 'installed'] as const).find((one) => OF_THIN_PREFIX[one].test(path.replace(THIN_PREFIX, '')))
   if (CACHES.some((rule) => rule.test(path))) return 'cache'
   return INSTALLED.some((rule) => rule.test(path)) ? 'installed' : undefined
 }

@@ -8,10 +8,10 @@ import { isUserName } from './record.ts'
 const DEADLINE_SECONDS = 5
 const MAX_OUTPUT_BYTES = 16 * 2 ** 20
 const MAX_PROFILES = 200
-/** Large trees without saves. */
+/** Large trees without saves, and thin Wine prefixes, whose user and links the runner sets at every start. */
 const SKIPPED = [
-  '-mindepth 1 ( -path ./.cache -o -name .nestri-* -o -path */steamapps/common -o -path */drive_c/windows )',
-  '-prune -o',
+  '-mindepth 1 ( -path ./.cache -o -name .nestri-* -o -path */steamapps/common -o -path */drive_c/windows',
+  '-o -path ./.windows-games -o -path */nestri-windows/drive_c ) -prune -o',
 ].join(' ')
 /** These are the same for every user. */
 const FIXED_PROFILES = ['Public', 'steamuser', 'crossover']
