@@ -3,6 +3,7 @@
 // keeps overlayfs's markers, and follows no link that a running game swaps in for a folder.
 
 import { spawn } from 'node:child_process'
+import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
@@ -22,6 +23,7 @@ import {
 import type { Counts, Filter, Sizes } from '@nestri/homes/backup'
 import { EXCLUDED, EXCLUDED_AT_ANY_DEPTH, namesOf } from './contents.ts'
 import type { Part } from './contents.ts'
+import { hostCopyPatterns, namelessFile } from './host-copies.ts'
 import { countListed, unescaped } from './listing.ts'
 
 const XATTRS = ['--xattrs', '--xattrs-include=user.*']
@@ -33,6 +35,8 @@ export interface TarOptions {
   signal: AbortSignal
   /** Whose rights tar has; by default, ours. */
   user?: { uid: number; gid: number } | undefined
+  /** What the program finds in /dev/fd/3. */
+  excluded?: Buffer
 }
 
 export interface Program {
@@ -44,6 +48,7 @@ export interface Program {
 export interface Contents {
   parts: readonly Part[]
   sizes: Sizes
+  excluded: Buffer
 }
 
 /** Starts tar on its standard input or output. */
@@ -51,12 +56,14 @@ export async function startTar(args: string[], options: TarOptions): Promise<Pro
   return await start('tar', ['--file=-', ...XATTRS, ...args], options)
 }
 
-async function start(program: string, args: string[], { folder, path, user }: TarOptions): Promise<Program> {
+async function start(program: string, args: string[], { folder, path, user, excluded }: TarOptions): Promise<Program> {
+  using list = excluded?.length ? namelessFile(excluded) : undefined
   const child = spawn(program, args, {
     cwd: folder,
     env: { PATH: path, LC_ALL: 'C.UTF-8' },
+    stdio: ['pipe', 'pipe', 'pipe', list?.descriptor ?? 'ignore'],
     ...user,
-  })
+  }) as ChildProcessWithoutNullStreams
   await once(child, 'spawn')
   const messages: string[] = []
   const counts: Counts = new Map()
@@ -73,15 +80,22 @@ async function start(program: string, args: string[], { folder, path, user }: Ta
 }
 
 const exclude = (pattern: string): string => `--exclude=${pattern}`
+const excludeAll = (patterns: Buffer): string[] => (patterns.length === 0 ? [] : ['--exclude-from=/dev/fd/3'])
 
 /** Adds to the parts how much space their backup takes when it is unpacked. */
 export async function measure(parts: readonly Part[], options: TarOptions): Promise<Contents> {
-  const excluded = [...EXCLUDED, ...EXCLUDED_AT_ANY_DEPTH].map(exclude)
-  const du = await start('du', ['--summarize', '--block-size=1', '--null', '--files0-from=-', ...excluded], options)
+  const excluded = await hostCopyPatterns(options.folder, parts, options.signal)
+  const choice = [...[...EXCLUDED, ...EXCLUDED_AT_ANY_DEPTH].map(exclude), ...excludeAll(excluded)]
+  const args = ['--summarize', '--block-size=1', '--null', '--files0-from=-', ...choice]
+  const du = await start('du', args, { ...options, excluded })
   // What du cannot read, tar reports.
   const [listed] = await Promise.all([text(du.stdout), pipeline(namesOf(parts), du.stdin), du.ended])
   const rows = listed.split('\0').slice(0, -1)
-  return { parts, sizes: new Map(rows.map((row) => [row.replaceAll(/^\d+\t|\/\.$/g, ''), Number.parseInt(row, 10)])) }
+  return {
+    parts,
+    excluded,
+    sizes: new Map(rows.map((row) => [row.replaceAll(/^\d+\t|\/\.$/g, ''), Number.parseInt(row, 10)])),
+  }
 }
 
 /**
@@ -89,7 +103,7 @@ export async function measure(parts: readonly Part[], options: TarOptions): Prom
  * @returns a line for each file that could not be read, or changed meanwhile
  */
 export async function writeArchive(
-  { parts, sizes }: Contents,
+  { parts, sizes, excluded }: Contents,
   guard: Filter,
   output: Writable,
   options: TarOptions,
@@ -100,8 +114,10 @@ export async function writeArchive(
     ...EXCLUDED_AT_ANY_DEPTH.map(exclude),
     '--no-wildcards-match-slash',
     ...EXCLUDED.map(exclude),
+    ...excludeAll(excluded),
   ]
-  const tar = await startTar(['--create', ...format, ...TOLERANT_TAR, ...choice, '--null', '--files-from=-'], options)
+  const args = ['--create', ...format, ...TOLERANT_TAR, ...choice, '--null', '--files-from=-']
+  const tar = await startTar(args, { ...options, excluded })
   const withCounts = async function* (chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     yield* chunks
     const { status, messages, counts } = await tar.ended

@@ -20,6 +20,7 @@ import { UPLOADS_FOLDER } from './files/rules.ts'
 import { checkSnapshot, shown, totalBytes, withOutsideLinks, withParents } from './files/snapshot.ts'
 import type { FileEntry, Snapshot } from './files/snapshot.ts'
 import type { Tree } from './files/tree.ts'
+import { withoutHostCopies } from './layers/unsettled.ts'
 import { translated } from './mirror/translate.ts'
 import { forCopy, forUndo } from './saves/budget.ts'
 import { decide, hasChanges, movable } from './saves/decide.ts'
@@ -119,7 +120,7 @@ async function wantedBy(tree: Tree, store: Store, job: Change, file: string): Pr
     if (copy === undefined || snapshot === undefined) throw damagedCopy()
     // A volume has a machine's copies after its backup was restored there.
     const own = tree.places.layers === undefined ? translated(snapshot, tree.places) : snapshot
-    return { snapshotFrom: () => own, games: copy.affects, notes: [] }
+    return { snapshotFrom: (found) => withoutHostCopies(own, found, tree.places), games: copy.affects, notes: [] }
   }
   const path = `${UPLOADS}/${job.game}`
   const content = await store.add(createReadStream(file))

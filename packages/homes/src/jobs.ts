@@ -18,6 +18,7 @@ import { codeOf, describeCode, refusal } from './files/problems.ts'
 import type { Snapshot } from './files/snapshot.ts'
 import { Tree } from './files/tree.ts'
 import type { HomePlaces } from './files/tree.ts'
+import { settleLayers } from './layers/unsettled.ts'
 import { clearMirrors } from './mirror/clear.ts'
 import { forCopy, forDownload } from './saves/budget.ts'
 import { sentence, summarize } from './saves/summary.ts'
@@ -89,7 +90,10 @@ export async function runHomeJob(
   signal: AbortSignal,
 ): Promise<HomeJobResult> {
   try {
-    if (!onlyLooks(job)) await recoverHome(places, signal)
+    if (!onlyLooks(job)) {
+      await recoverHome(places, signal)
+      await settleLayers(places, signal)
+    }
     const tree = new Tree(places, signal, job.kind === 'measure' ? undefined : job.limits)
     const result = await perform(tree, job, file)
     using store = Store.find(tree)

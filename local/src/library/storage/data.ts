@@ -7,6 +7,7 @@ import type { DocumentStore, HomeJobs } from '@nestri/portal'
 import type { AuditEntry } from '@nestri/protocol/library'
 import { ExitError, lockFile, makeFolder } from '@nestri/runtime'
 import type { LaunchConfig } from '../../config.ts'
+import { keepLayersClean } from '../../sandbox/layer-cleanup.ts'
 import { removeGameFolder } from '../../sandbox/remove-folder.ts'
 import { localHomeJobs } from './home-jobs.ts'
 import { reservedFile } from './reserved-file.ts'
@@ -37,13 +38,17 @@ export async function openData({ dataFolder, path }: LaunchConfig, freeDisk: num
   })
   await removeGameFolder(scratchFolder)
   const homeJobs = localHomeJobs({ dataFolder, path }, join(scratchFolder, 'transfers'), freeDisk)
+  const cleanup = keepLayersClean({ dataFolder, path })
   return {
     people: reservedFile(name),
     homes: homeJobs.list,
     homeJobs,
     scratchFolder,
     audit: (entry) => appendEntry(log, entry),
-    [Symbol.asyncDispose]: async () => await lock[Symbol.asyncDispose](),
+    [Symbol.asyncDispose]: async () => {
+      await using _held = lock
+      await cleanup[Symbol.asyncDispose]()
+    },
   }
 }
 

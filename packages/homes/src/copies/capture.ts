@@ -8,6 +8,7 @@ import { scan } from '../files/scan.ts'
 import { filesOf, idOf, totalBytes } from '../files/snapshot.ts'
 import type { FileEntry, Snapshot } from '../files/snapshot.ts'
 import type { Tree } from '../files/tree.ts'
+import { findHostCopies } from '../layers/unsettled.ts'
 import { forCopy, withinBudget } from '../saves/budget.ts'
 import { joinedBySession } from '../saves/joined.ts'
 import { changedUnits, withSession } from '../saves/owners.ts'
@@ -20,6 +21,8 @@ import type { Store } from './store.ts'
 
 /** What an entry takes in a copy's list, besides its path. */
 const LIST_ENTRY_BYTES = 220
+/** `chmod -R` copies thousands of the host's files into a layer. A list names only the largest. */
+const MAX_NAMED_HOST_COPIES = 10
 
 export interface SessionCopy {
   copy: SavesCopy
@@ -46,7 +49,7 @@ export async function survey(tree: Tree, store: Store | undefined): Promise<Surv
     owners,
   } = loadHistory(store)
   const earlier = store && last && loadSnapshot(store, last.id)
-  const found = await scan(tree)
+  const found = await scanSaves(tree)
   const isAfterOneSession = last?.before === 'session' && last.affects.length === 1 && room !== undefined
   const learnt = earlier && isAfterOneSession ? joinedBySession(earlier, found) : []
   return {
@@ -55,6 +58,16 @@ export async function survey(tree: Tree, store: Store | undefined): Promise<Surv
     ownersAfter: (after) =>
       earlier && isAfterOneSession ? withSession(owners, last, changedUnits(earlier, after)) : owners,
   }
+}
+
+async function scanSaves(tree: Tree): Promise<Snapshot> {
+  const copies = await findHostCopies(tree.places, tree.signal)
+  const { entries, leftOut } = await scan(
+    tree,
+    copies.map(({ path }) => path),
+  )
+  const named = copies.filter(({ reason }, at) => reason !== 'installed' || at < MAX_NAMED_HOST_COPIES)
+  return { entries, leftOut: [...leftOut, ...named] }
 }
 
 /** Reads only the files that have changed since the last copy. */

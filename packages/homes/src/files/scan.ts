@@ -31,10 +31,13 @@ interface Reader extends Disposable {
   list: (path: string, most: number) => Promise<Item[] | undefined>
 }
 
-/** Returns the entries in a fixed order, without hashes. It applies the limit of files to each part, and none of size. */
-export async function scan(tree: Tree): Promise<Snapshot> {
+/**
+ * Returns the entries in a fixed order, without hashes. It applies the limit of files to each part, and none of size.
+ * @param ignored files that are neither listed nor counted
+ */
+export async function scan(tree: Tree, ignored: readonly string[] = []): Promise<Snapshot> {
   const { files } = tree.limits
-  using reader = openReader(tree)
+  using reader = openReader(tree, ignored)
   const { lists, walks } = await listShared(tree, reader)
   for (let quota = QUOTA.first, isLast = false; !isLast; quota *= QUOTA.growth) {
     isLast = quota >= files
@@ -84,11 +87,12 @@ function tooMany(path: string): Omitted {
   return { path, reason: 'limit', isFolder: true }
 }
 
-function openReader(tree: Tree): Reader {
+function openReader(tree: Tree, ignored: readonly string[]): Reader {
   const { home } = tree.places
   const homePaths = [home, unlessAbsent(() => realpathSync(home)) ?? home].map((one) =>
     Buffer.from(one).toString('latin1'),
   )
+  const ignoredIn = Map.groupBy(ignored, (path) => dirname(path))
   const opener = siblingOpener(tree)
   let work = WORK_FACTOR * Math.max(tree.limits.files, SAVES_LIMITS.files)
   const list: Reader['list'] = async (path, most) => {
@@ -96,7 +100,8 @@ function openReader(tree: Tree): Reader {
     const room = Math.max(0, Math.min(most, Math.floor(work / 2)))
     using folder = unlessAbsent(() => opener.open(path))
     if (folder === undefined) return []
-    const names = folder.list(room + 1)
+    const skipped = new Set(ignoredIn.get(path)?.map((one) => basename(one)))
+    const names = folder.list(room + 1 + skipped.size).filter((name) => !skipped.has(name))
     work -= names.length
     await tree.pause()
     if (names.length > room) return undefined

@@ -44,6 +44,8 @@ export interface Omitted extends LeftOut {
   leadsTo?: string | undefined
   /** An upload lists it, but does not have it. */
   isMissing?: boolean
+  /** It is a layer's copy of the host's file: for certain if it is `installed`, and otherwise by its size and time. */
+  isHostCopy?: boolean | undefined
 }
 
 export interface Snapshot {
@@ -81,6 +83,7 @@ export const snapshotSchema: v.GenericSchema<unknown, Snapshot> = v.object({
       leadsTo: v.optional(v.string()),
       stamp: v.optional(v.string()),
       isFolder: v.optional(v.boolean()),
+      isHostCopy: v.optional(v.boolean()),
     }),
   ),
 })

@@ -31,13 +31,13 @@ export function volumePlaces(home: string): HomePlaces {
 export class Tree {
   readonly limits: SavesLimits
   readonly places: HomePlaces
-  readonly #signal: AbortSignal
+  readonly signal: AbortSignal
   #turnEndsMs = 0
 
   constructor(places: HomePlaces, signal: AbortSignal, limits: SavesLimits = SAVES_LIMITS) {
     this.limits = limits
     this.places = places
-    this.#signal = signal
+    this.signal = signal
   }
 
   /** Those of `home` and `layers` that exist. */
@@ -73,6 +73,6 @@ export class Tree {
       await setImmediate()
       this.#turnEndsMs = performance.now() + TURN_MS
     }
-    this.#signal.throwIfAborted()
+    this.signal.throwIfAborted()
   }
 }

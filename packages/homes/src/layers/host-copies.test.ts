@@ -23,9 +23,9 @@ async function copyAfter({ game = '', during = '', after = UPDATE, covered = 'no
     })
   await open().record(NEVER)
   home.sh(during)
-  await open().dropEqual(NEVER)
+  await open().settle(NEVER)
   home.sh(after)
-  await open().followUpdates(NEVER)
+  await open().prepare(NEVER)
   return home.sh('[ -e own/file ] && echo $(cat own/file; stat -c %a own/file) || echo dropped')
 }
 
@@ -60,7 +60,6 @@ for (const [title, steps, expected] of CASES) {
 test('the deadline interrupts the reading of a huge file', { timeout: 60_000 }, async () => {
   using home = new TestHome('mkdir -p host layers/files$PWD/host; truncate -s 1T {.,layers/files$PWD}/host/data')
   const copies = new HostCopies({ store: `${home.root}/layers`, folders: [`${home.root}/host`], covered: [] })
-  await copies.record(AbortSignal.timeout(100))
-  await copies.dropEqual(NEVER)
+  await assert.rejects(copies.settle(AbortSignal.timeout(100)), { name: 'TimeoutError' })
   assert.equal(home.sh('ls layers/files$PWD/host'), 'data')
 })

@@ -1,161 +1,207 @@
 // SPDX-License-Identifier: Apache-2.0
 // Overlayfs copies a file of the host into the layer as soon as a game runs chmod on it, or opens it for writing. Such a
-// copy would hide the host's updates. So the original's hash is recorded, and a copy that still has it gives way.
+// copy would fill the home, count as a save, and hide the host's updates. So it is compared by its hash, and gives way.
 
-import { createHash } from 'node:crypto'
 import fs from 'node:fs'
-import { writeFile } from 'node:fs/promises'
+import { rm, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
-import { logFailure, replaceFileSync } from '@nestri/runtime'
-import * as v from 'valibot'
+import { setTimeout } from 'node:timers/promises'
+import { logFailure } from '@nestri/runtime'
+import { hashOf, isLibrary, startsProgram } from '../files/content.ts'
 import { stampOf } from '../files/examine.ts'
+import { OWNER_ALL } from '../files/folder.ts'
 import type { Folder } from '../files/folder.ts'
-import { isLog } from '../files/rules.ts'
+import { parentsOf } from '../files/snapshot.ts'
 import { spareBytes } from '../space.ts'
-import { filePairs, showsHost } from './file-pairs.ts'
-import type { FilePair, LayerPlaces } from './file-pairs.ts'
+import { attempt, forEachFile, hiddenFolders, listPairs } from './file-pairs.ts'
+import type { FilePair, FolderPair, LayerPlaces } from './file-pairs.ts'
+import { markSettled, markUnsettled, readOriginals, writeOriginals } from './originals.ts'
+import type { KnownFile, Originals } from './originals.ts'
+import { judge, seemsCopied, verdictsOf } from './verdicts.ts'
+import type { Judged } from './verdicts.ts'
 
-/** In the store. Neither a game nor an upload can write it. */
-const RECORD = 'originals.json'
 const DRAFT = 'original.part'
-/** Going back can return the copy of an earlier version. */
-const VERSIONS_KEPT = 4
+/** Going back can return the copy of an earlier version, also of a file that the layer no longer has. */
+const KEPT = { versions: 4, absentFiles: 1_000 }
 /** Smaller files come first, so that one huge file does not use up a short session. */
 const LARGE_BYTES = 32 * 2 ** 20
-/** Backups keep whole seconds. */
-const SAME_TIME_MS = 1_000
-const EXECUTABLE = 0o111
+/** A second write within one tick of the kernel's clock leaves a file's stamp as it is. */
+const TICK_MS = 20
 const PERMISSIONS = 0o777
-const MAX_NAME_BYTES = 255
+const FAILED = "a layer may keep a copy of the game's file"
 
-const originalSchema = v.object({ stamp: v.string(), bytes: v.number(), mode: v.number(), hash: v.string() })
-const recordSchema = v.pipe(v.string(), v.parseJson(), v.array(v.tuple([v.string(), v.array(originalSchema)])))
-type Original = v.InferOutput<typeof originalSchema>
-
-/** The unchanged copies in one game's layers. Each method stops early when its signal aborts, and keeps a file if in doubt. */
+/**
+ * The unchanged copies in one game's layers. The caller holds the home's lock. Each method keeps a file if in doubt, can be
+ * interrupted at any point, and then throws its signal's reason.
+ */
 export class HostCopies {
   readonly #places: LayerPlaces
-  /** By the key of the pair, newest first. */
-  readonly #originals: Map<string, Original[]>
+  readonly #originals: Originals
+  #isSaved = true
 
   constructor(places: LayerPlaces) {
     this.#places = places
-    const file = join(places.store, RECORD)
-    const stored = v.safeParse(recordSchema, fs.existsSync(file) && fs.readFileSync(file, 'utf8'))
-    this.#originals = new Map(stored.success ? stored.output : [])
+    this.#originals = readOriginals(places.store)
   }
 
-  /** Hashes the host's files of which the layer seems to have a copy. The game may be running. */
+  /** Lets the host's updates through, and copies the programs that need another mode. Call it before mounting the layers. */
+  async prepare(signal: AbortSignal): Promise<void> {
+    attempt(() => markUnsettled(this.#places))
+    if (this.#originals.size === 0) return
+    const pairs = await listPairs(this.#places, signal)
+    const updated = pairs.filter((pair) => this.#hasEarlierVersion(pair))
+    await this.#compare(updated, signal)
+    await this.#drop(pairs, ({ state }) => state === 'outdated', signal)
+    const missing = [...this.#originals].flatMap(([key, { mode }]) => (mode === undefined ? [] : { key, mode }))
+    await forEachFile(this.#places, missing, signal, async ({ mode }, folder, name) => {
+      await logFailure(
+        this.#copyAgain(folder, name, mode, signal),
+        'a program lacks the mode that its game set',
+        signal,
+      )
+    })
+  }
+
+  /** Compares the files that seem to be copies. The game may be running. */
   async record(signal: AbortSignal): Promise<void> {
-    const before = JSON.stringify([...this.#originals])
-    await this.#forEach(signal, async (pair) => {
-      const { key, name, lower, host } = pair
-      const known = this.#originals.get(key) ?? []
-      if (!seemsCopied(pair) || known[0]?.stamp === stampOf(host)) return
+    await this.#compare(await listPairs(this.#places, signal), signal)
+  }
+
+  /** Removes all copies, first those that are known. It needs no free space. The layers must not be mounted. */
+  async settle(signal: AbortSignal): Promise<void> {
+    const found = await listPairs(this.#places, signal)
+    const rest = await this.#drop(found, ({ state }) => state === 'equal', signal)
+    await this.#compare(rest, signal)
+    this.#forgetAllBut(await this.#drop(rest, () => true, signal))
+    await rm(join(this.#places.store, DRAFT), { force: true })
+    markSettled(this.#places.store)
+  }
+
+  #hasEarlierVersion({ key, own, host }: FilePair): boolean {
+    const versions = this.#originals.get(key)?.versions ?? []
+    return versions.some(({ bytes, stamp }) => bytes === own.size && stamp !== stampOf(host))
+  }
+
+  async #compare(pairs: readonly FilePair[], signal: AbortSignal): Promise<void> {
+    const due = pairs.filter((pair) => {
+      const versions = this.#originals.get(pair.key)?.versions ?? []
+      const isKnown = versions.some(({ equal, different }) => [equal, different].includes(stampOf(pair.own)))
+      return !isKnown && !pair.isPinned && (seemsCopied(pair) || this.#hasEarlierVersion(pair))
+    })
+    using _progress = { [Symbol.dispose]: () => void this.#save() }
+    for (const isLarge of [false, true]) {
+      const some = due.filter(({ own }) => isLarge === own.size > LARGE_BYTES)
+      // A file that is unreadable, or changes meanwhile, stays as it is.
+      await forEachFile(this.#places, some, signal, async (pair, folder, name) => {
+        await logFailure(this.#compareOne(pair, folder, name, signal), FAILED, signal)
+      })
+    }
+    signal.throwIfAborted()
+  }
+
+  async #compareOne(pair: FilePair, { upper, lower }: FolderPair, name: string, signal: AbortSignal): Promise<void> {
+    const { key, own, host } = pair
+    const known: KnownFile = this.#originals.get(key) ?? { versions: [] }
+    if (seemsCopied(pair) && known.versions[0]?.stamp !== stampOf(host)) {
       const hash = await hashOf(lower.read(name, host.size), signal)
       const original = { stamp: stampOf(host), bytes: host.size, mode: host.mode, hash }
-      this.#originals.set(key, [original, ...known.filter((one) => one.hash !== hash)].slice(0, VERSIONS_KEPT))
-    })
-    const after = JSON.stringify([...this.#originals])
-    if (after !== before) replaceFileSync(join(this.#places.store, RECORD), after)
+      known.versions = [original, ...known.versions.filter((one) => one.hash !== hash)].slice(0, KEPT.versions)
+      this.#set(key, known)
+    }
+    if (Date.now() - own.ctimeMs < TICK_MS) await setTimeout(TICK_MS, undefined, { signal })
+    const hash = await hashOf(upper.read(name, own.size), signal)
+    const [head = Buffer.alloc(0)] =
+      (own.mode & ~host.mode & fs.constants.S_IXUSR) === 0 ? [] : upper.read(name, own.size)
+    const original = known.versions.find((one) => one.hash === hash)
+    const [newest] = known.versions
+    if (!isStill(upper, name, own) || newest === undefined) return
+    if (original === undefined) newest.different = stampOf(own)
+    else original.equal = stampOf(own)
+    const needsMode = startsProgram(head) && !isLibrary(name) && judge(pair, this.#originals).addedMode !== 0
+    if (original !== undefined) known.mode = needsMode ? own.mode : undefined
+    this.#set(key, known)
   }
 
-  /** Removes the copies that equal the host's present files in content and mode. The layers must not be mounted. */
-  async dropEqual(signal: AbortSignal): Promise<void> {
-    await this.#giveWay(
-      signal,
-      ({ stamp }, pair) => stamp === stampOf(pair.host) && pair.own.mode === pair.host.mode && seemsCopied(pair),
+  /** Returns the pairs that stay. */
+  async #drop(pairs: readonly FilePair[], isDue: (copy: Judged) => boolean, signal: AbortSignal): Promise<FilePair[]> {
+    const { copies, renewed } = verdictsOf(pairs, this.#originals)
+    for (const { key, own } of renewed) this.#set(key, { versions: [], ...this.#originals.get(key), mode: own.mode })
+    const isSaved = this.#save()
+    const due = copies.filter((one) => isDue(one) && (isSaved || this.#originals.get(one.key)?.mode === undefined))
+    await forEachFile(this.#places, due, signal, async ({ own }, { upper }, name) => {
+      // After a kill, the game may outlive the launcher's lock for a moment.
+      if (!isStill(upper, name, own)) return
+      upper.allowWriting()
+      // Freeing gigabytes takes a while.
+      if (own.size > LARGE_BYTES) await unlink(upper.place(name))
+      else fs.unlinkSync(upper.place(name))
+    })
+    await this.#removeEmptyFolders(due, signal)
+    const dropped = new Set(due.map(({ key }) => key))
+    return pairs.filter(({ key }) => !dropped.has(key))
+  }
+
+  /** Overlayfs has also copied the folders above each file. Those of a program stay, for its next copy. */
+  async #removeEmptyFolders(dropped: readonly FilePair[], signal: AbortSignal): Promise<void> {
+    const needed = new Set(
+      [...this.#originals].flatMap(([key, { mode }]) => (mode === undefined ? [] : parentsOf(key))),
     )
-  }
-
-  /**
-   * Lets the host's updates through. A copy whose mode the game has changed gets the new content with that mode, because
-   * a script may run chmod only once. The layers must not be mounted.
-   */
-  async followUpdates(signal: AbortSignal): Promise<void> {
-    await this.#giveWay(signal, ({ stamp }, { host }) => stamp !== stampOf(host))
-  }
-
-  async #giveWay(signal: AbortSignal, isDue: (original: Original, pair: FilePair) => boolean): Promise<void> {
-    if (this.#originals.size === 0) return
-    const withSaves = await this.#foldersWithSaves(signal)
-    const shown = new Map<Folder, boolean>()
-    await this.#forEach(signal, async (pair) => {
-      const { key, name, upper, own, host } = pair
-      const due = this.#originals.get(key)?.filter((one) => one.bytes === own.size && isDue(one, pair)) ?? []
-      if (due.length === 0 || isPartOfSave(pair, withSaves)) return
-      const hash = await hashOf(upper.read(name, own.size), signal)
-      const original = due.find((one) => one.hash === hash)
-      if (original === undefined) return
-      if (!shown.has(upper)) shown.set(upper, await showsHost(this.#places.store, pair))
-      if (shown.get(upper) !== true) return
-      if (own.mode === host.mode || own.mode === original.mode) fs.unlinkSync(upper.place(name))
-      else await this.#copyAgain(pair, signal)
+    const keys = [...new Set(dropped.flatMap(({ key }) => parentsOf(key).slice(0, -1)))]
+    const folders = keys.filter((key) => !needed.has(key)).map((key) => ({ key }))
+    folders.sort((a, b) => dirname(b.key).length - dirname(a.key).length)
+    await forEachFile(this.#places, folders, signal, async (_, { upper, lower }, name) => {
+      const addedMode = (upper.stat(name)?.mode ?? 0) & ~(lower.stat(name)?.mode ?? 0) & OWNER_ALL
+      if (addedMode === 0) attempt(() => fs.rmdirSync(upper.place(name)))
     })
   }
 
-  /** The keys of the folders in which the game has changed a file of the host's. */
-  async #foldersWithSaves(signal: AbortSignal): Promise<Set<string>> {
-    const changed = new Set<string>()
-    await this.#forEach(signal, async ({ key, name, upper, own, host }) => {
-      if (isLog(key) || (own.size === host.size && Math.abs(own.mtimeMs - host.mtimeMs) < SAME_TIME_MS)) return
-      changed.add(key)
-      const hashes = this.#originals.get(key)?.flatMap(({ bytes, hash }) => (bytes === own.size ? hash : [])) ?? []
-      if (hashes.length > 0 && hashes.includes(await hashOf(upper.read(name, own.size), signal))) changed.delete(key)
-    })
-    return new Set([...changed].map((key) => dirname(key)))
-  }
-
-  async #copyAgain({ name, upper, lower, own, host }: FilePair, signal: AbortSignal): Promise<void> {
-    if (host.size > spareBytes(this.#places.store, this.#places.freeDisk)) return
-    const draft = join(this.#places.store, DRAFT)
+  async #copyAgain({ upper, lower, path }: FolderPair, name: string, mode: number, signal: AbortSignal): Promise<void> {
+    const { store, freeDisk, covered } = this.#places
+    const host = lower.stat(name)
+    if (host?.isFile() !== true || upper.stat(name) !== undefined || (mode & ~host.mode & OWNER_ALL) === 0) return
+    const isCovered = covered.includes(Buffer.from(`${path}/${name}`, 'latin1').toString())
+    if (isCovered || (await hiddenFolders(store, [path])).size > 0) return
+    if (host.size > spareBytes(store, freeDisk)) throw new Error('the disk is too full for a copy of it')
+    const draft = join(store, DRAFT)
     try {
       await writeFile(draft, lower.read(name, host.size), { signal, flush: true })
-      fs.chmodSync(draft, own.mode & PERMISSIONS)
+      fs.chmodSync(draft, mode & PERMISSIONS)
       fs.utimesSync(draft, host.atime, host.mtime)
+      upper.allowWriting()
       fs.renameSync(draft, upper.place(name))
     } finally {
       fs.rmSync(draft, { force: true })
     }
   }
 
-  async #forEach(signal: AbortSignal, use: (pair: FilePair) => Promise<void>): Promise<void> {
-    for (const isLarge of [false, true]) {
-      for await (const pair of filePairs(this.#places, signal)) {
-        // A file that is unreadable, or changes meanwhile, stays as it is.
-        if (isLarge === pair.own.size > LARGE_BYTES)
-          await logFailure(use(pair), "a file in a layer may hide the game's update", signal)
-      }
-    }
+  /** Keeps the record small after `chmod -R`. */
+  #forgetAllBut(pairs: readonly FilePair[]): void {
+    const present = new Set(pairs.map(({ key }) => key))
+    const absent = [...this.#originals]
+      .filter(([key, { mode, versions }]) => !present.has(key) && mode === undefined && !versions[0]?.different)
+      .sort(([, a], [, b]) => (b.versions[0]?.bytes ?? 0) - (a.versions[0]?.bytes ?? 0))
+    for (const [key] of absent.slice(KEPT.absentFiles)) this.#originals.delete(key)
+    this.#isSaved &&= absent.length <= KEPT.absentFiles
+    this.#save()
+  }
+
+  #set(key: string, known: KnownFile): void {
+    this.#originals.set(key, known)
+    this.#isSaved = false
+  }
+
+  /** Returns false on a full disk. */
+  #save(): boolean {
+    if (this.#isSaved) return true
+    attempt(() => {
+      writeOriginals(this.#places.store, this.#originals)
+      this.#isSaved = true
+    })
+    return this.#isSaved
   }
 }
 
-/** Overlayfs keeps the time. Data with another time was written by the game, and is a save even if the host has the same. */
-function seemsCopied({ own, host }: FilePair): boolean {
-  return (
-    own.size === host.size && (Math.abs(own.mtimeMs - host.mtimeMs) < SAME_TIME_MS || (own.mode & EXECUTABLE) !== 0)
-  )
-}
-
-/** Unchanged data may belong to a changed file beside it, or to a journal, which fits no other version. */
-function isPartOfSave({ key, name, upper, own }: FilePair, withSaves: ReadonlySet<string>): boolean {
-  if ((own.mode & EXECUTABLE) === 0 && withSaves.has(dirname(key))) return true
-  return own.nlink > 1 || hasJournal(upper, name)
-}
-
-/** Whether a database has changes in a file beside it. */
-export function hasJournal(folder: Folder, name: string): boolean {
-  const journals = [`${name}-wal`, `${name}-journal`].filter(({ length }) => length <= MAX_NAME_BYTES)
-  return journals.some((journal) => (folder.stat(journal)?.size ?? 0) > 0)
-}
-
-/** The SHA-256 of a content. Other work runs between its chunks. */
-export async function hashOf(chunks: Iterable<Buffer>, signal: AbortSignal): Promise<string> {
-  const hash = createHash('sha256')
-  for (const chunk of chunks) {
-    hash.update(chunk)
-    await setImmediate(undefined, { signal })
-  }
-  return hash.digest('hex')
+function isStill(folder: Folder, name: string, before: fs.Stats): boolean {
+  const now = folder.stat(name)
+  return now !== undefined && stampOf(now) === stampOf(before)
 }

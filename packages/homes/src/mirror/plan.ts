@@ -5,6 +5,7 @@
 import fs from 'node:fs'
 import { access, lstat, open, readdir, readlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { isLibrary, startsProgram } from '../files/content.ts'
 import type { Folder } from '../files/folder.ts'
 import { codeOf } from '../files/problems.ts'
 import { ORIGINALS_FOLDER } from '../files/rules.ts'
@@ -153,14 +154,9 @@ async function chooseCopies(walk: Walk, budget: { copyBytes: number; spareBytes:
 
 /** By content, because every file of an SMB share is executable. Libraries keep the path by which they were loaded. */
 async function isProgram(file: Buffer): Promise<boolean> {
-  if (/\.so(\.\d+)*$/.test(String(file))) return false
+  if (isLibrary(String(file))) return false
   await using handle = await open(file)
   return /\.(exe|jar)$/i.test(String(file)) || startsProgram((await handle.read(Buffer.alloc(4))).buffer)
-}
-
-/** Whether these are the first bytes of a file that Linux can run. */
-export function startsProgram(bytes: Buffer): boolean {
-  return ['\x7fELF', '#!'].some((magic) => bytes.toString('latin1', 0, magic.length) === magic)
 }
 
 /** The host may keep private files in the folder, or change it meanwhile. */

@@ -60,7 +60,9 @@ export function withSession(
   units: readonly string[],
 ): Owners {
   const { sinceUnixMs = atUnixMs, games = [] } = owners ?? {}
-  const own = { game, units: [...new Set([...units, ...unitsOf(owners, game)])].slice(0, MAX.unitsOfGame) }
+  // Another game's layer may lose its copies of the host's files at any time.
+  const reachable = units.filter((unit) => !unit.startsWith('layers/') || unit === `layers/${game}`)
+  const own = { game, units: [...new Set([...reachable, ...unitsOf(owners, game)])].slice(0, MAX.unitsOfGame) }
   return { sinceUnixMs, games: [own, ...games.filter((one) => one.game !== game)].slice(0, MAX.games) }
 }
 

@@ -21,7 +21,8 @@ const SHOWN_FIRST: readonly LeftOut['reason'][] = ['limit', 'unreadable', 'insta
 
 /** The size of a snapshot, and what it leaves out. */
 export function summarize(snapshot: Snapshot): SavesContents & { incomplete: NameList } {
-  const { leftOut } = snapshot
+  // Nearly every file that is still being compared turns out to be the host's.
+  const leftOut = snapshot.leftOut.map((one) => (one.isHostCopy ? { ...one, reason: 'installed' as const } : one))
   const entries = snapshot.entries.filter(({ path }) => !isRecord(path))
   const first = leftOut
     .toSorted((a, b) => SHOWN_FIRST.indexOf(a.reason) - SHOWN_FIRST.indexOf(b.reason))
@@ -31,7 +32,7 @@ export function summarize(snapshot: Snapshot): SavesContents & { incomplete: Nam
     files: filesOf(entries).length,
     leftOut: first.map(({ path, reason }) => ({ path: shown(path), reason })),
     leftOutCount: leftOut.length,
-    incomplete: nameList(incompleteSaves(snapshot).map(nameOf), MAX_SHOWN.incomplete),
+    incomplete: nameList(incompleteSaves({ ...snapshot, leftOut }).map(nameOf), MAX_SHOWN.incomplete),
   }
 }
 
