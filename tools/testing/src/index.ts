@@ -3,6 +3,7 @@
 
 export * from './config.ts'
 export * from './keys.ts'
+export * from './large-game.ts'
 export * from './programs.ts'
 export * from './relay.ts'
 export * from './release.ts'
