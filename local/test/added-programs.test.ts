@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { chmodSync, statSync } from 'node:fs'
 import { test } from 'node:test'
+import { windowsProgram } from '@nestri/collections/pc-files'
 import { plain, scanned } from './support/collection.ts'
 import type { Collection } from './support/collection.ts'
 
@@ -119,4 +120,70 @@ test('a game does not start through a new link, or without a sandbox', async () 
   await host.start()
   assert.throws(() => host.room(cave), /needs the sandbox/)
   await assert.rejects(add(host, 'games/Süd & West/bin/x64/GAME.EXE'), /needs the sandbox/)
+})
+
+test('a new game gets its top folder, which the host can change', async () => {
+  using host = await scanned({
+    ...FILES,
+    'games/Old Saga/System/saga.exe': EXE,
+    'games/pc/Hunt/bin/x64_dx12/hunt.exe': EXE,
+    'Kart/bin/kart.exe': EXE,
+  })
+  const { programs } = host.catalog
+  await host.catalog.setFolders(['~/Kart'])
+  for (const [path, folder] of [
+    ['games/Old Saga/System/saga.exe', 'games/Old Saga'],
+    ['games/pc/Hunt/bin/x64_dx12/hunt.exe', 'games/pc/Hunt'],
+    ['Kart/bin/kart.exe', 'Kart'],
+  ])
+    assert.equal((await programs.examine(`~/${path}`)).folder, `${host.home}/${folder}`)
+  const program = { path: '~/games/Old Saga/System/saga.exe', arguments: '' }
+  const id = await programs.set(program)
+  assert.deepEqual([host.room(id).flavor, host.room(id).runner.workingDirectory], ['windows', 'HOME/games/Old Saga'])
+  for (const folder of ['~/games', '~/games/Kart', '~'])
+    await assert.rejects(programs.set({ ...program, folder }, id), /cannot be the game's folder/)
+  await programs.set({ ...program, folder: '~/games/Old Saga/System' }, id)
+  await programs.set({ ...program, arguments: 'fast' }, id)
+  await host.start()
+  assert.equal(host.room(id).runner.workingDirectory, 'HOME/games/Old Saga/System')
+})
+
+test('an installer is not listed, and is sent to Install', async () => {
+  using host = await scanned({
+    ...FILES,
+    'games/setup.exe': windowsProgram({ overlay: '\xef\xbe\xad\xdeNullsoftInst' }),
+    'games/gog.sh': '#!/bin/sh\n# This script was generated using Makeself 2.2.0\n',
+  })
+  for (const name of ['setup.exe', 'gog.sh']) {
+    assert.ok(!(await host.catalog.programs.search()).paths.some((path) => path.endsWith(name)))
+    assert.equal((await host.catalog.programs.examine(`~/games/${name}`)).isInstaller, true)
+    await assert.rejects(add(host, `games/${name}`), /choose Install/)
+  }
+})
+
+test('an .exe that release 0.2.0 has added keeps its folder and ~/.wine, also after an edit and a removal', async () => {
+  const path = 'HOME/games/Old Saga/System/saga.exe'
+  using host = await scanned({
+    ...FILES,
+    'games/Old Saga/System/saga.exe': EXE,
+    'data/library/found.json': {
+      version: 1,
+      folders: [],
+      games: {},
+      programs: [{ key: path, path, kind: 'windows', arguments: '' }],
+    },
+  })
+  const { programs } = host.catalog
+  const id = host.releasedId('Added', path)
+  const start = (): unknown[] => {
+    const { flavor, runner, session } = host.room(id)
+    return [flavor, runner.workingDirectory, runner.launchCommand, session.pauseWithoutPlayers]
+  }
+  const released = ['custom', 'HOME/games/Old Saga/System', ['wine', path], false]
+  assert.deepEqual(start(), released)
+  await programs.set({ ...(programs.get(id) ?? assert.fail()), variables: 'A=1' }, id)
+  assert.deepEqual(start(), released)
+  await programs.remove(id)
+  assert.equal(await add(host, 'games/Old Saga/System/saga.exe'), id)
+  assert.deepEqual(start(), released)
 })

@@ -2,7 +2,8 @@
 // What the portal needs from its surroundings. The launcher provides it on one machine, and operator/src/portal on a cluster.
 
 import type { ChangedFile, EndReason, Network, SandboxView, Step, Wish } from '@nestri/protocol/library'
-import type { GraphicsView, HomeJob, HomeJobResult, Program, ProgramList } from '@nestri/protocol/library'
+import type { GameDetails, GraphicsView, HomeJob, HomeJobResult, Program, ProgramList } from '@nestri/protocol/library'
+import type { InstallerList, InstallRequest, InstallView, ProgramFacts } from '@nestri/protocol/library'
 import type { RelayClientOptions, Sign } from '@nestri/room'
 
 export interface Game {
@@ -15,6 +16,8 @@ export interface Game {
   groups: readonly string[]
   /** Only hosts see it, because it may have content that they have not shared. */
   isHeldBack?: boolean | undefined
+  /** An installer: only the host with this handle can start or watch it, and no list of games has it. */
+  onlyFor?: string | undefined
   /** `name` selects a second home, and has at most 14 characters. */
   home: { of: 'person' | 'none' | 'host'; name?: string | undefined }
   seats: number
@@ -62,13 +65,24 @@ export interface FolderControls {
   set: (paths: readonly string[]) => Promise<void>
 }
 
-/** The downloaded games that a host has added. A change resolves when `Backend.games` shows it, or rejects with the reason. */
+/** What added games and PC games run. A change resolves when `Backend.games` shows it, or rejects with the reason. */
 export interface ProgramControls {
-  search: () => Promise<ProgramList>
-  get: (game: string) => Program | undefined
+  search: (game?: string) => Promise<ProgramList>
+  examine: (path: string, game?: string) => Promise<ProgramFacts>
+  get: (game: string) => GameDetails['program']
   /** Without `game` it adds one. Returns the game's id. */
   set: (program: Program, game?: string) => Promise<string>
   remove: (game: string) => Promise<void>
+}
+
+/** Installs games from the host's downloads, one at a time. */
+export interface InstallControls {
+  search: () => Promise<InstallerList>
+  view: () => InstallView | undefined
+  /** Resolves with its id when it has begun, or rejects with the reason. */
+  start: (request: InstallRequest, person: string) => Promise<string>
+  /** Resolves when nothing of an unfinished one is left. */
+  end: (id: string) => Promise<void>
 }
 
 /** The covers that a host has uploaded, by game. */
@@ -154,6 +168,7 @@ export interface Backend {
   sandbox?: SandboxControls
   folders?: FolderControls
   programs?: ProgramControls
+  installs?: InstallControls
   uploadedCovers?: CoverStore
   people: DocumentStore
   /** A `wishList` with further fields. Writing it starts and ends rooms. */

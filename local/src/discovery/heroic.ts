@@ -2,11 +2,12 @@
 // Installed games of Heroic's stores, from its caches.
 
 import { createHash } from 'node:crypto'
-import { basename, join } from 'node:path'
+import { basename, isAbsolute, join } from 'node:path'
 import { unescape } from 'node:querystring'
 import { firstExisting, readList } from '@nestri/collections'
-import type { Scan } from '@nestri/collections'
+import type { Found, Scan } from '@nestri/collections'
 import * as v from 'valibot'
+import type { Installed } from './pc-games.ts'
 
 /** By Heroic's name for a store: the list of owned games, and that of installed ones. */
 const STORES = {
@@ -42,13 +43,19 @@ const installedIds = v.union([
     v.transform((games) => Object.keys(games)),
   ),
 ])
+const gogFolders = v.fallback(
+  v.object({ installed: v.array(v.object({ appName: v.string(), install_path: v.fallback(v.string(), '') })) }),
+  { installed: [] },
+)
 /** Epic's games that another store installs, each with its platform. */
 const thirdPartyGames = v.array(v.tuple([v.string()]))
 const settings = v.object({
   games: v.optional(v.object({ hidden: v.optional(v.array(v.object({ appName: v.string() }))) })),
 })
 
-export async function heroic(scan: Scan): Promise<void> {
+/** Adds the games as Heroic starts them, and returns the folders of those from GOG, which need no store. */
+export async function heroic(scan: Scan): Promise<Installed[]> {
+  const ofGog: Installed[] = []
   const read = async <T>(file: string, schema: v.GenericSchema<unknown, T>): Promise<T | undefined> =>
     await scan.attempt(file, async () => v.parse(schema, JSON.parse(await readList(file))))
   for (const { config, command, problem } of scan.installations('heroic', 'com.heroicgameslauncher.hgl')) {
@@ -59,12 +66,13 @@ export async function heroic(scan: Scan): Promise<void> {
     for (const [store, [ownedFile, installedFile]] of Object.entries(STORES)) {
       const file = join(folder, ownedFile)
       const installed = await read(join(folder, installedFile), installedIds)
+      const folders = store === 'gog' && installed ? await read(join(folder, installedFile), gogFolders) : undefined
       const add = (entry: unknown): void => {
         const { app_name: app, title, art_square: art, description, is_installed, install } = v.parse(game, entry)
         const isInstalled = thirdParty.includes(app) || (installed?.includes(app) ?? is_installed)
         if (!isInstalled || install?.is_dlc === true || app === 'gog-redist') return
         const key = `${store}/${encodeURIComponent(app)}`
-        scan.games.push({
+        const found: Found = {
           source: 'Heroic',
           key,
           title,
@@ -75,12 +83,16 @@ export async function heroic(scan: Scan): Promise<void> {
           cover: coverOf(folder, app, art),
           // Heroic then shows no store, and ends with the game.
           command: [...command, '--no-gui', `heroic://launch/${key}`],
-        })
+        }
+        scan.games.push(found)
+        const path = folders?.installed.find(({ appName }) => appName === app)?.install_path ?? ''
+        if (isAbsolute(path)) ofGog.push({ found, path })
       }
       const owned = Object.values((await read(file, library)) ?? {}).flat()
       for (const [i, entry] of owned.entries()) await scan.attempt(file, () => add(entry), `entry ${i + 1}`)
     }
   }
+  return ofGog
 }
 
 function coverOf(folder: string, app: string, art: string): string | undefined {

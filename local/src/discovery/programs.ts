@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the files that may start a downloaded game. It only reads, and follows no links below its folders.
 
-import { constants, open, readdir } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { readProgram } from '@nestri/collections'
 import type { ProgramList } from '@nestri/protocol/library'
-
-export const PROGRAM_KINDS = ['linux', 'app-image', 'windows'] as const
-export type ProgramKind = (typeof PROGRAM_KINDS)[number]
 
 const DEPTH = 4
 /** Folders and files together, so that a large disk answers within seconds. */
@@ -16,25 +14,30 @@ const MAX_LISTED = 500
 const PROGRAM_NAME = /^[^.]+$|\.(exe|appimage|sh|x86(_64)?|x64|amd64|arm64|aarch64|elf|bin\.?\w+)$|\d\.\d[^.]*$/i
 const NO_GAME = /\.so(\.|$)|^unins|crash.?(handler|report|pad)|redist|^dx(web)?setup|^chrome.sandbox$/i
 
-/**
- * Undefined if the file is no program.
- * @throws if it cannot be read
- */
-export async function programKind(path: string): Promise<ProgramKind | undefined> {
-  // Opening a pipe would block.
-  await using file = await open(path, constants.O_NONBLOCK)
-  if (!(await file.stat()).isFile()) return undefined
-  const start = (await file.read(Buffer.alloc(10))).buffer.toString('latin1')
-  if (start.startsWith('\x7fELF')) return start.endsWith('AI') || /\.appimage$/i.test(path) ? 'app-image' : 'linux'
-  if (start.startsWith('MZ') && /\.exe$/i.test(path)) return 'windows'
-  return start.startsWith('#!') ? 'linux' : undefined
+/** Which files a search lists. */
+export interface Wanted {
+  hasName: (name: string) => boolean
+  /** It may reject if the file cannot be read. */
+  hasContent: (path: string) => Promise<boolean>
+}
+
+const PROGRAMS: Wanted = {
+  hasName: (name) => PROGRAM_NAME.test(name),
+  hasContent: async (path) => {
+    const facts = await readProgram(path)
+    return facts !== undefined && facts.installer === undefined
+  },
 }
 
 /**
- * Lists the outermost programs first. Files and folders that cannot be read are left out.
+ * Lists the outermost files first. Files and folders that cannot be read are left out.
  * @param isSkipped whether a folder is left out
  */
-export async function findPrograms(folders: string[], isSkipped: (folder: string) => boolean): Promise<ProgramList> {
+export async function findPrograms(
+  folders: string[],
+  isSkipped: (folder: string) => boolean,
+  wanted: Wanted = PROGRAMS,
+): Promise<ProgramList> {
   const paths: string[] = []
   // Iteration also visits what is added meanwhile. A file has no depth.
   const depths = new Map<string, number | undefined>(folders.map((folder) => [folder, 0]))
@@ -42,17 +45,17 @@ export async function findPrograms(folders: string[], isSkipped: (folder: string
   for (const [path, depth] of depths) {
     if (++reads > MAX_READS || paths.length >= MAX_LISTED) return { folders, paths, isComplete: false }
     if (depth !== undefined) {
-      const children = isSkipped(path) ? [] : await childrenOf(path, depth)
+      const children = isSkipped(path) ? [] : await childrenOf(path, depth, wanted)
       for (const child of children) depths.set(...child)
-    } else if (await programKind(path).catch(() => undefined)) paths.push(path)
+    } else if (await wanted.hasContent(path).catch(() => false)) paths.push(path)
   }
   return { folders, paths, isComplete: true }
 }
 
-async function childrenOf(folder: string, depth: number): Promise<[string, number | undefined][]> {
+async function childrenOf(folder: string, depth: number, wanted: Wanted): Promise<[string, number | undefined][]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => [])
   return entries
-    .filter(({ name }) => !name.startsWith('.') && !NO_GAME.test(name))
-    .filter((entry) => (entry.isDirectory() ? depth < DEPTH : entry.isFile() && PROGRAM_NAME.test(entry.name)))
+    .filter(({ name }) => !name.startsWith('.') && (wanted !== PROGRAMS || !NO_GAME.test(name)))
+    .filter((entry) => (entry.isDirectory() ? depth < DEPTH : entry.isFile() && wanted.hasName(entry.name)))
     .map((entry) => [join(folder, entry.name), entry.isDirectory() ? depth + 1 : undefined])
 }

@@ -40,6 +40,8 @@ import type { Screen } from '../terminal/screen.ts'
 import { Catalog } from './catalog/catalog.ts'
 import { folderControls, programControls, sandboxControls } from './catalog/host-controls.ts'
 import { folderState, FolderWatch } from './games/folder-watch.ts'
+import { Installs } from './install/installs.ts'
+import { Workspace } from './install/workspace.ts'
 import { SandboxChoices } from './sandboxes/sandbox-choices.ts'
 import { Sandboxes } from './sandboxes/sandboxes.ts'
 import { Sessions } from './sessions/sessions.ts'
@@ -126,6 +128,7 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
   const data = stack.use(await openData(config, args.limits['free-disk']))
   const presence = await options.openPresence()
   const { conditions } = presence
+  await Workspace.recover(config.dataFolder)
   const scanned = await folderState(folder)
   const catalog = await openCatalog(options, await data.people.read(), given.url)
   const { host, internet } = await options.openHost(conditions)
@@ -134,19 +137,21 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
   await Promise.race([(internet ?? host).start(signal), untilAborted(signal)])
   if (signal.aborted) return
   let onChange = (): void => undefined
-  const sessions = stack.use(
-    new Sessions({ ...options, host, catalog, scratchFolder: data.scratchFolder, onChange: () => onChange() }),
-  )
+  const parts = { ...options, host, catalog, scratchFolder: data.scratchFolder, onChange: () => onChange() }
+  const scan = scanner(catalog, options, parts.onChange)
+  const installs = stack.use(new Installs({ ...parts, scan }))
+  const sessions = stack.use(new Sessions({ ...parts, installs }))
   options.onKill(() => {
     sessions.kill()
     host.kill()
   })
-  const scan = scanner(catalog, options, () => onChange())
   const backend: Backend = {
     ...backendOf(host, internet, catalog, conditions),
     sandbox: sandboxControls(catalog, () => onChange()),
     folders: folderControls(catalog, scan),
     programs: programControls(catalog, () => onChange()),
+    installs,
+    games: () => installs.games,
     gatewayAddress: () => moonlight?.address,
     people: data.people,
     homes: data.homes,
@@ -214,10 +219,9 @@ function backendOf(
   internet: Internet | undefined,
   catalog: Catalog,
   conditions: Conditions,
-): Omit<Backend, 'people' | 'homes' | 'sessions' | 'rooms' | 'onChange'> {
+): Omit<Backend, 'games' | 'people' | 'homes' | 'sessions' | 'rooms' | 'onChange'> {
   const { remote, lan } = host.input
   return {
-    games: () => catalog.games,
     problems: () => [...conditions.all.filter(({ ok }) => !ok).map(({ message }) => message), ...catalog.problems],
     cover: async (game) => await catalog.cover(game),
     capacity: () => CAPACITY,

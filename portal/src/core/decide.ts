@@ -70,7 +70,8 @@ function follow(state: State, owner: Person, session: Session, facts: Facts): vo
   if (status !== undefined) session.hasRoom = true
   if (status?.step === 'ready' && session.readyAt === undefined) {
     session.readyAt = nowMs
-    owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT)
+    if (facts.games.get(session.game)?.onlyFor === undefined)
+      owner.recent = [...new Set([session.game, ...owner.recent])].slice(0, MAX_RECENT)
   }
   const { readyAt = nowMs, pausedAt } = session
   // All sessions are counted at the full minute, in one write.

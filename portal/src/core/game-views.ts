@@ -12,7 +12,7 @@ import { audienceOf, maySee } from './people.ts'
 /** The games that this person may play. */
 export function gameViews(accounts: Accounts, person: Person, { games }: Facts): GameView[] {
   return [...games.values()]
-    .filter((game) => maySee(accounts, person, game))
+    .filter((game) => game.onlyFor === undefined && maySee(accounts, person, game))
     .map((game) => gameView({ ...game, problem: problemFor(person, game) }))
 }
 

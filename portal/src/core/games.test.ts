@@ -140,3 +140,24 @@ test('only a host reads which of their files a found game lacks', async () => {
   assert.match((await ada.view('games'))[0]?.problem ?? '', /^it needs the host/)
   await assert.rejects(ada.send('play', { game: 'rom-0' }), /it needs the host/)
 })
+
+test('only its own host can start or watch an installer, and no list has it', async () => {
+  await using site = await Site.open()
+  const [ada, bo] = [await site.invite('Ada'), await site.invite('Bo')]
+  await site.host.send('edit-person', { person: 'ada', role: 'host' })
+  site.world.games = [game('kart'), game('install-1', { onlyFor: 'ada', home: { of: 'none' } })]
+  await ada.send('play', { game: 'install-1' })
+  await site.world.settle()
+  await ada.send('open', { isOpen: true })
+  for (const other of [site.host, bo]) {
+    assert.equal(await other.attempt('play', { game: 'install-1' }), 'ERR_NO_GAME')
+    assert.equal(await other.attempt('pass', { owner: 'ada' }), 'ERR_NO_SESSION')
+    assert.equal((await other.request('GET', 'game?id=install-1')).outcome, 'ERR_NO_GAME')
+    assert.deepEqual((await other.view('state')).friends, [])
+  }
+  for (const client of [site.host, ada, bo]) assert.equal((await client.view('games')).length, 1)
+  assert.equal(await ada.attempt('pass', {}), 'ok')
+  await site.host.send('edit-person', { person: 'ada', role: 'player' })
+  const { session, recent } = await ada.view('state')
+  assert.deepEqual([session, recent], [undefined, []])
+})

@@ -53,7 +53,7 @@ export function splitHome(home: string): { handle: string; name: string | undefi
   return { handle, name }
 }
 
-type Member = Pick<Person, 'role' | 'groups' | 'providerGroups'>
+type Member = Pick<Person, 'role' | 'groups' | 'providerGroups'> & { handle?: string }
 
 export function groupsOf({ groups, providerGroups = [] }: Member): string[] {
   return [...groups, ...providerGroups].map(groupKey)
@@ -73,6 +73,7 @@ export function maySee(
   game: Game | undefined,
 ): boolean {
   if (person === undefined || game === undefined || person.role === 'waiting') return false
+  if (game.onlyFor !== undefined) return person.role === 'host' && person.handle === game.onlyFor
   if (person.role === 'host') return game.source === undefined || Object.hasOwn(accounts.shared, game.id)
   return admits(audienceOf(accounts, game), groupsOf(person))
 }

@@ -16,7 +16,8 @@ export function readableGame(context: Context, id: string): Game {
   const { library } = context
   const caller = currentCaller(context)
   const game = library.facts().games.get(id)
-  if (game === undefined || !(isHost(caller) || maySee(library.state.accounts, caller.person, game)))
+  const isForHost = isHost(caller) && game?.onlyFor === undefined
+  if (game === undefined || !(isForHost || maySee(library.state.accounts, caller.person, game)))
     throw new NestriError('ERR_NO_GAME')
   return game
 }

@@ -1,20 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-// The commands by which a host adds, changes and removes downloaded games.
+// The commands by which a host adds, installs, changes and removes downloaded games.
 
 import { NestriError } from '@nestri/protocol'
 import type { CommandBody, CommandResult } from '@nestri/protocol/library'
 import { fileProblem, messageOf } from '@nestri/runtime'
-import type { ProgramControls } from '../backend.ts'
+import type { InstallControls, ProgramControls } from '../backend.ts'
 import { refusal } from '../core/facts.ts'
 import { applyChange, authorize } from './context.ts'
 import type { Context } from './context.ts'
 
-export type ProgramCommand = 'list-programs' | 'set-program' | 'remove-program'
+export type ProgramCommand =
+  | 'list-programs'
+  | 'read-program'
+  | 'set-program'
+  | 'remove-program'
+  | 'list-installers'
+  | 'install'
+  | 'end-install'
 
 type Handlers = { [C in ProgramCommand]: (body: CommandBody<C>, context: Context) => Promise<CommandResult<C>> }
 
 export const PROGRAM_HANDLERS: Handlers = {
-  'list-programs': async (_, context) => await controlsOf(context).search(),
+  'list-programs': async ({ game }, context) => await controlsOf(context, game).search(game),
+  'read-program': async ({ game, path }, context) => await controlsOf(context, game).examine(path, game).catch(refuse),
   'set-program': async ({ game, ...program }, context) => {
     // Not the arguments, which may have a server's password.
     context.exchange.target = program.path
@@ -22,12 +30,32 @@ export const PROGRAM_HANDLERS: Handlers = {
   },
   'remove-program': async ({ game }, context) => {
     const programs = controlsOf(context, game)
+    if (programs.get(game)?.isAdded !== true) throw refusal('this game was not added; hide it, or delete its folder')
     context.exchange.target = programs.get(game)?.path
     // The same program gets this id again, with its saves. It must be hidden then.
     await applyChange(context, ({ accounts }) => void delete accounts.shared[game])
     await programs.remove(game).catch(refuse)
     return {}
   },
+  'list-installers': async (_, context) => await installsOf(context).search(),
+  install: async (request, context) => {
+    context.exchange.target = `${request.path}: ${request.title ?? request.game ?? ''}`
+    return { id: await installsOf(context).start(request, authorize(context).person.handle).catch(refuse) }
+  },
+  'end-install': async ({ id }, context) => {
+    const installs = installsOf(context)
+    context.exchange.target = installs.view()?.path
+    await installs.end(id)
+    return {}
+  },
+}
+
+function installsOf(context: Context): InstallControls {
+  authorize(context)
+  const { installs } = context.backend
+  if (installs === undefined)
+    throw refusal("only a library on one machine installs games; copy the game's folder from there")
+  return installs
 }
 
 function controlsOf(context: Context, game?: string): ProgramControls {

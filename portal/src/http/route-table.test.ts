@@ -114,6 +114,10 @@ const CASES: Record<RoutePath, [refusals: Refusals, body: object, outcome: strin
   'list-programs': [HOSTS, {}, 'ERR_LIBRARY_STATE'],
   'set-program': [HOSTS, { path: '/game', arguments: '' }, 'ERR_LIBRARY_STATE'],
   'remove-program': [HOSTS, { game: 'game' }, 'ERR_LIBRARY_STATE'],
+  'read-program': [HOSTS, { path: '/game' }, 'ERR_LIBRARY_STATE'],
+  'list-installers': [HOSTS, {}, 'ERR_LIBRARY_STATE'],
+  install: [HOSTS, { path: '/game.zip', title: 'Game' }, 'ERR_LIBRARY_STATE'],
+  'end-install': [HOSTS, { id: 'unknown' }, 'ERR_LIBRARY_STATE'],
   'set-network': [HOSTS, { games: [], network: 'none' }, 'ok'],
   'confirm-file': [HOSTS, { file: 'unknown' }, 'ERR_LIBRARY_STATE'],
 }

@@ -137,8 +137,12 @@ export const ROUTES: Readonly<Record<RoutePath, Route>> = {
   'set-cover': post('host', 'unlimited', { maxBodyChars: MAX_COVER_CHARS + BODY_CHARS }),
   'set-folders': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'list-programs': post('host', 'unlimited'),
-  'set-program': post('host', 'unlimited'),
+  'read-program': post('host', 'unlimited', { isQuiet: true }),
+  'set-program': post('host', 'unlimited', { maxBodyChars: 4 * BODY_CHARS }),
   'remove-program': post('host', 'unlimited'),
+  'list-installers': post('host', 'unlimited'),
+  install: post('host', 'unlimited'),
+  'end-install': post('host', 'unlimited'),
   'set-network': post('host', 'unlimited', { maxBodyChars: GAME_LIST_CHARS }),
   'confirm-file': post('host', 'unlimited'),
 }

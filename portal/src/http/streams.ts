@@ -158,6 +158,7 @@ export class Streams implements Disposable {
       audit,
       settings,
     } = this.#services
+    const install = backend.installs?.view()
     const surplus = backend.games().length - facts.games.size
     const tooMany = surplus > 0 ? [`A library holds at most ${MAX_GAMES} games, so ${surplus} are left out.`] : []
     return {
@@ -180,6 +181,7 @@ export class Streams implements Disposable {
       ...(isGroupsHeaderUntrusted(settings, state.accounts) && { untrustedGroupsHeader: settings.proxyGroupsHeader }),
       ...(backend.sandbox && { changedFiles: backend.sandbox.changedFiles() }),
       ...(backend.folders && { folders: backend.folders.list() }),
+      ...(install && { install }),
       systems: (this.#catalog.systems ??= countSystems(foundGames(facts))),
       audit: audit.entries,
     }

@@ -5,7 +5,7 @@ import { stat } from 'node:fs/promises'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Arguments } from '@nestri/cli'
-import { readSmall, Sampler, takeBreak } from '@nestri/collections'
+import { readIcon, readSmall, Sampler, takeBreak } from '@nestri/collections'
 import type { Found } from '@nestri/collections'
 import type { Game } from '@nestri/portal'
 import { NESTRI_ROOM_API_VERSION } from '@nestri/protocol'
@@ -19,13 +19,13 @@ import { withDemo } from '../../demo.ts'
 import { discover } from '../../discovery/discover.ts'
 import type { Discovery } from '../../discovery/discover.ts'
 import { showableIcon } from '../../discovery/icons.ts'
+import { isPcFound } from '../../discovery/pc-games.ts'
 import { programsPath, withPrograms } from '../../prepare.ts'
 import type { RoomToRun } from '../../prepare.ts'
 import { localCheck } from '../../room-file/local-checks.ts'
 import { desktopSocket } from '../../sandbox/network.ts'
 import { realOrSame } from '../../sandbox/paths.ts'
 import { readPlaces } from '../../sandbox/places.ts'
-import type { Places } from '../../sandbox/places.ts'
 import { Trust } from '../../sandbox/trust.ts'
 import { checkFolders } from '../games/added-folders.ts'
 import { AddedPrograms } from '../games/added-programs.ts'
@@ -35,6 +35,8 @@ import type { FoundList, ListedRom } from '../games/found-list.ts'
 import { FoundRecords } from '../games/found-records.ts'
 import { GameFiles } from '../games/game-files.ts'
 import type { LocalGame } from '../games/game-files.ts'
+import { PcPrograms } from '../games/pc-programs.ts'
+import type { ProgramPlaces } from '../games/program-settings.ts'
 import { markFolders, reviewLines, unsandboxedProblem } from '../sandboxes/game-trust.ts'
 import type { Sandboxes } from '../sandboxes/sandboxes.ts'
 import { CoverChecks } from './cover-checks.ts'
@@ -51,7 +53,7 @@ type Entry = LocalGame | ListedRom
 /** What one scan works with, and what it collects. */
 interface Findings {
   own: readonly LocalGame[]
-  places: Places
+  places: ProgramPlaces
   desktop: string | undefined
   problems: string[]
   notes: { title: string; text: string }[]
@@ -70,6 +72,7 @@ export class Catalog {
   readonly sandboxes: Sandboxes | undefined
   /** A change shows after the next `refresh`. */
   readonly programs: AddedPrograms
+  readonly pcPrograms: PcPrograms
   readonly #folder: string
   readonly #trust: Trust
   readonly #files: GameFiles
@@ -91,16 +94,21 @@ export class Catalog {
     this.#records = new FoundRecords(config.dataFolder)
     this.#args = args
     this.#config = config
-    this.programs = new AddedPrograms({
-      records: this.#records,
+    const inTurn = async <T>(task: () => Promise<T>): Promise<T> => await this.#inTurn(task)
+    const options = { records: this.#records, places: () => this.places(), inTurn }
+    this.programs = new AddedPrograms(options)
+    this.pcPrograms = new PcPrograms(options)
+  }
+
+  /** As they are now. */
+  places(): ProgramPlaces {
+    this.#trust.refresh()
+    return {
+      ...readPlaces(this.#config),
+      gameFolders: [this.#folder, ...this.folders].map(realOrSame),
+      hasSandbox: this.sandboxes !== undefined,
       trust: this.#trust,
-      places: () => ({
-        ...readPlaces(config),
-        gameFolders: [folder, ...this.folders].map(realOrSame),
-        hasSandbox: sandboxes !== undefined,
-      }),
-      inTurn: async (task) => await this.#inTurn(task),
-    })
+    }
   }
 
   /** The folders with collections that the host has added. */
@@ -133,7 +141,7 @@ export class Catalog {
    */
   async setFolders(paths: readonly string[]): Promise<void> {
     const folders = await checkFolders(paths, this.folders, readPlaces(this.#config))
-    await this.#inTurn(async () => await this.#records.save(folders))
+    await this.#inTurn(async () => await this.#records.save({ folders }))
   }
 
   /** Scans, and returns the problems and notes that are new. Never rejects. */
@@ -149,7 +157,8 @@ export class Catalog {
   }
 
   async cover(id: string): Promise<Uint8Array | undefined> {
-    const { coverFile = '', source } = this.#game(id) ?? {}
+    const { coverFile = '', source, hasIcon } = this.#game(id) ?? {}
+    if (hasIcon) return await readIcon(coverFile).catch(() => undefined)
     const { content, unconfirmedId } = await this.#readCover(coverFile)
     if (content === undefined || unconfirmedId !== undefined) return undefined
     return source === 'Desktop' ? await showableIcon(coverFile, content, this.#config.path) : content
@@ -157,6 +166,7 @@ export class Catalog {
 
   /** A shared ROM may have been replaced by a restricted one since the last scan. Call this before `roomFor`. */
   async recheck(id: string): Promise<void> {
+    await this.pcPrograms.recheck(id)
     const entry = this.#byId.get(id)
     const approved = entry && this.#records.approvals.get(entry.id)
     if (entry === undefined || 'spec' in entry || approved === undefined) return
@@ -165,9 +175,13 @@ export class Catalog {
       await this.refresh()
   }
 
-  /** @throws if the game is gone or cannot run here */
-  roomFor(wish: Wish): { room: NestriRoom; game: LocalGame } {
-    const game = this.programs.games(wish.game)[0] ?? this.#game(wish.game)
+  /**
+   * @param installer takes the place of a listed game
+   * @throws if the game is gone or cannot run here
+   */
+  roomFor(wish: Wish, installer?: LocalGame): { room: NestriRoom; game: LocalGame } {
+    const id = wish.game
+    const game = installer ?? this.programs.games(id)[0] ?? this.pcPrograms.game(id) ?? this.#game(id)
     if (game === undefined) throw new Error('the game is no longer in the library')
     return { room: this.#roomOf(game, wish).room, game }
   }
@@ -195,18 +209,20 @@ export class Catalog {
     const added = this.folders
     this.#trust.refresh()
     const isWritable = (file: string): boolean => this.#trust.trace(file).writable !== undefined
+    const knownRoms = [...this.#records.games.values()].flatMap(({ identity }) =>
+      /\/pc\//i.test(identity) ? identity : [],
+    )
     this.#discovery = await discover(
-      { home, env, path: programsPath(this.#config), library: this.#folder, added, isWritable },
+      { home, env, path: programsPath(this.#config), library: this.#folder, added, isWritable, knownRoms },
       this.#discovery,
     )
     if (added !== this.folders) await this.#discover()
   }
 
   async #list(): Promise<string[]> {
-    this.#trust.refresh()
-    const places = readPlaces(this.#config)
-    const own = await this.#files.read()
     await this.#records.load()
+    const places = this.places()
+    const own = await this.#files.read()
     const discovery = this.#discovery
     const found =
       discovery === undefined
@@ -255,8 +271,12 @@ export class Catalog {
     }
     for (const game of [...findings.own, ...this.programs.games()])
       await add(game, await this.#describe(game, findings))
+    await this.pcPrograms.update(
+      found.games.flatMap(({ id, found: one }) => (isPcFound(one) ? { id, found: one } : [])),
+    )
     for (const { id, formerIds, problem, found: one } of found.games) {
-      const game = { ...this.#gameOf(withNamedFiles(one, findings.places), id), problem: problem ?? one.problem }
+      const own = this.pcPrograms.game(id, findings.places) ?? this.#gameOf(withNamedFiles(one, findings.places), id)
+      const game = { ...own, problem: problem ?? own.problem }
       await add(game, { ...(await this.#describe(game, findings)), formerIds })
     }
     const views = new RomViews(async (game) => await this.#describe(game, findings), this.sandboxes?.choices)

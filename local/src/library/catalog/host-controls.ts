@@ -31,16 +31,22 @@ export function sandboxControls(catalog: Catalog, onChange: () => void): Sandbox
 }
 
 export function programControls(catalog: Catalog, onChange: () => void): ProgramControls {
-  const { programs } = catalog
+  const { programs, pcPrograms } = catalog
+  const isPcGame = (game: string | undefined): game is string => pcPrograms.get(game ?? '') !== undefined
   const shown = async <T>(result: T): Promise<T> => {
     await catalog.refresh()
     onChange()
     return result
   }
   return {
-    search: async () => await programs.search(),
-    get: (game) => programs.get(game),
-    set: async (program, game) => await programs.set(program, game).then(shown),
+    search: async (game) => await (isPcGame(game) ? pcPrograms.search(game) : programs.search()),
+    examine: async (path, game) => await programs.examine(path, game),
+    get: (game) => {
+      const added = programs.get(game)
+      return added === undefined ? pcPrograms.get(game) : { ...added, isAdded: true }
+    },
+    set: async (program, game) =>
+      await (isPcGame(game) ? pcPrograms.set(program, game) : programs.set(program, game)).then(shown),
     remove: async (game) => await programs.remove(game).then(shown),
   }
 }

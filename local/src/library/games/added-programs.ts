@@ -2,22 +2,23 @@
 // The downloaded games that the host adds, changes and removes on the page.
 
 import { chmod, stat } from 'node:fs/promises'
-import type { Program, ProgramList } from '@nestri/protocol/library'
-import { findPrograms, programKind } from '../../discovery/programs.ts'
+import { installerKind, readProgram } from '@nestri/collections'
+import type { Program, ProgramFacts, ProgramList } from '@nestri/protocol/library'
+import { isWithin } from '@nestri/runtime'
+import { findPrograms } from '../../discovery/programs.ts'
 import { realOrSame } from '../../sandbox/paths.ts'
-import type { Trust } from '../../sandbox/trust.ts'
 import { typedPath } from './added-folders.ts'
-import { foundId, gameOf } from './found-game.ts'
+import { foundId } from './found-game.ts'
 import type { FoundRecords, ProgramRecord } from './found-records.ts'
 import type { LocalGame } from './game-files.ts'
-import { ADDED_SOURCE, placeProblem, programGame } from './program-game.ts'
-import type { ProgramPlaces } from './program-game.ts'
+import { ADDED_SOURCE, nearestFolder, placeProblem, programGame, proposedFolder } from './program-game.ts'
+import { changedSettings } from './program-settings.ts'
+import type { ProgramPlaces } from './program-settings.ts'
 
 const MAX_PROGRAMS = 500
 
 export interface AddedProgramsOptions {
   records: FoundRecords
-  trust: Trust
   places: () => ProgramPlaces
   /** Runs a task while nothing else uses the records. */
   inTurn: <T>(task: () => Promise<T>) => Promise<T>
@@ -35,18 +36,33 @@ export class AddedPrograms {
     const records = this.#options.records.programs.filter(({ key }) => id === undefined || idOf(key) === id)
     if (records.length === 0) return []
     const places = this.#options.places()
-    return records.map((record) => gameOf(programGame(record, places)))
+    return records.map((record) => programGame(record, places))
   }
 
   get(id: string): Program | undefined {
-    const record = this.#options.records.programs.find(({ key }) => idOf(key) === id)
-    return record && { path: record.path, arguments: record.arguments }
+    const record = this.#recordOf(id)
+    if (record === undefined) return undefined
+    const { path, startFolder = '', variables = '', wine = '', pauses = false } = record
+    const folder = record.folder ?? nearestFolder(record, this.#options.places()) ?? ''
+    return { path, arguments: record.arguments, folder, startFolder, variables, wine, pauses }
   }
 
   /** Leaves out what a game may have written. */
   async search(): Promise<ProgramList> {
-    const { places, trust } = this.#options
-    return await findPrograms(places().gameFolders, (folder) => trust.trace(folder).writable !== undefined)
+    const { gameFolders, trust } = this.#options.places()
+    return await findPrograms(gameFolders, (folder) => trust.trace(folder).writable !== undefined)
+  }
+
+  /**
+   * What a new game, or the one with this id, would get with this program.
+   * @throws with a sentence for the host
+   */
+  async examine(typed: string, id?: string): Promise<ProgramFacts> {
+    const places = this.#options.places()
+    const path = realOrSame(typedPath(typed, places))
+    if (await isInstaller(path, this.#recordOf(id))) return { folder: '', isInstaller: true }
+    const record = await this.#check({ path, arguments: '', folder: '' }, this.#recordOf(id))
+    return { folder: record.folder ?? nearestFolder(record, places) ?? '', isInstaller: false }
   }
 
   /**
@@ -58,13 +74,17 @@ export class AddedPrograms {
     return await inTurn(async () => {
       const others = records.programs.filter(({ key }) => idOf(key) !== id)
       if (others.length >= MAX_PROGRAMS) throw new Error(`at most ${MAX_PROGRAMS} games can be added; remove one first`)
-      const record = await this.#check(program)
+      const earlier = this.#recordOf(id) ?? removedRecord(program, records, this.#options.places())
+      const record = await this.#check(program, earlier)
+      const { problem } = programGame(record, this.#options.places())
+      if (problem !== undefined) throw new Error(problem)
       if (others.some((one) => one.path === record.path && one.arguments === record.arguments))
         throw new Error(`${record.path} is already added with these arguments`)
-      const key = records.programs.find((one) => !others.includes(one))?.key ?? newKey(record, records)
+      let { key } = earlier ?? record
+      while (others.some((one) => one.key === key)) key += '\n'
       if (record.kind !== 'windows') await makeExecutable(record.path)
       const removed = records.removedPrograms.filter((one) => one.key !== key)
-      await records.save(records.folders, [...others, { ...record, key }], removed)
+      await records.save({ programs: [...others, { ...record, key }], removedPrograms: removed })
       return idOf(key)
     })
   }
@@ -74,32 +94,63 @@ export class AddedPrograms {
     await inTurn(async () => {
       const others = records.programs.filter(({ key }) => idOf(key) !== id)
       const removed = [...records.removedPrograms, ...records.programs.filter((one) => !others.includes(one))]
-      await records.save(records.folders, others, removed.slice(-MAX_PROGRAMS))
+      await records.save({ programs: others, removedPrograms: removed.slice(-MAX_PROGRAMS) })
     })
   }
 
-  async #check(program: Program): Promise<ProgramRecord> {
+  #recordOf(id: string | undefined): ProgramRecord | undefined {
+    return this.#options.records.programs.find(({ key }) => idOf(key) === id)
+  }
+
+  /** @param earlier its prefix and its folder stay, because the players' saves are there */
+  async #check(program: Program, earlier: ProgramRecord | undefined): Promise<ProgramRecord> {
     const places = this.#options.places()
     const path = realOrSame(typedPath(program.path, places))
     const misplaced = placeProblem(path, places)
     if (misplaced !== undefined) throw new Error(misplaced)
-    const kind = await programKind(path)
+    if (await isInstaller(path, earlier))
+      throw new Error(`${path} is an archive or an installer; choose Install for it`)
+    const kind = (await stat(path)).isFile() ? (await readProgram(path))?.kind : undefined
     if (kind === undefined)
       throw new Error(`${path} is not a Linux program, script, AppImage or .exe; if it is an archive, unpack it first`)
-    const record = { key: path, path, kind, arguments: program.arguments }
-    const { problem } = programGame(record, places)
-    if (problem !== undefined) throw new Error(problem)
-    return record
+    const folder = folderOf({ path, kind }, { typed: program.folder, earlier }, places)
+    const hasOwnPrefix = earlier?.kind === 'windows' ? earlier.hasOwnPrefix : kind === 'windows' || undefined
+    return {
+      key: path,
+      path,
+      kind,
+      arguments: program.arguments,
+      ...(folder !== undefined && { folder }),
+      ...(hasOwnPrefix && { hasOwnPrefix }),
+      ...changedSettings(earlier ?? {}, program, false),
+    }
   }
 }
 
+/** Undefined stores none, so that the game gets its `nearestFolder`. */
+function folderOf(
+  program: Pick<ProgramRecord, 'path' | 'kind'>,
+  { typed, earlier }: { typed: string | undefined; earlier: ProgramRecord | undefined },
+  places: ProgramPlaces,
+): string | undefined {
+  const chosen = typed ? realOrSame(typedPath(typed, places)) : undefined
+  if (earlier !== undefined && earlier.folder === undefined)
+    return chosen === nearestFolder(program, places) ? undefined : chosen
+  const kept = typed === undefined && earlier?.folder && isWithin(earlier.folder, program.path) && earlier.folder
+  return chosen ?? (kept || proposedFolder(program, places))
+}
+
+/** A game that an earlier release has accepted stays one. */
+async function isInstaller(path: string, earlier: ProgramRecord | undefined): Promise<boolean> {
+  return earlier?.path !== path && (await installerKind(path).catch(() => undefined)) !== undefined
+}
+
 /** A removed game with this program passes its key on, and so its saves. The same arguments count first. */
-function newKey(record: ProgramRecord, { programs, removedPrograms }: FoundRecords): string {
-  const taken = new Set(programs.map(({ key }) => key))
-  const earlier = removedPrograms.filter(({ path, key }) => path === record.path && !taken.has(key))
-  let { key } = earlier.findLast((one) => one.arguments === record.arguments) ?? earlier.at(-1) ?? record
-  while (taken.has(key)) key += '\n'
-  return key
+function removedRecord(program: Program, records: FoundRecords, places: ProgramPlaces): ProgramRecord | undefined {
+  const real = realOrSame(typedPath(program.path, places))
+  const taken = new Set(records.programs.map(({ key }) => key))
+  const earlier = records.removedPrograms.filter(({ path, key }) => path === real && !taken.has(key))
+  return earlier.findLast((one) => one.arguments === program.arguments) ?? earlier.at(-1)
 }
 
 function idOf(key: string): string {

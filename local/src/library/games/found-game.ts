@@ -4,8 +4,9 @@
 import { hash } from 'node:crypto'
 import { basename } from 'node:path'
 import { coreName, descriptionText, romSeats, romShares, titleText, USUAL_SEATS } from '@nestri/collections'
-import type { Emulator, Found, Rom } from '@nestri/collections'
+import type { Emulator, Found, PcRoom, Rom } from '@nestri/collections'
 import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC, romFileOf } from '@nestri/protocol'
+import type { NestriRoomSpec } from '@nestri/protocol'
 import { romRoom } from '@nestri/room'
 import type { LocalGame } from './game-files.ts'
 
@@ -54,6 +55,22 @@ export function gameOf(found: Found, id: string = foundId(found.source, found.ke
       home: { ...NESTRI_GAME_DEFAULT_SPEC.home, of: launcher ? 'host' : 'person' },
     },
   }
+}
+
+/** The game with the command, variables and folders of a PC game's room. */
+export function withRoom(game: LocalGame, room: PcRoom): LocalGame {
+  const { flavor, launchCommand, workingDirectory, env, allowSandbox, pauseWithoutPlayers } = room
+  const { runner, storage, session } = { ...NESTRI_ROOM_DEFAULT_SPEC, ...game.spec.room } as NestriRoomSpec
+  // A program that is not named itself would get a layer over its whole folder.
+  const wines = launchCommand.filter((word) => room.folders.some((folder) => word === `${folder}/bin/wine`))
+  const folders = [...room.folders, ...wines].map((path) => ({ path, readOnly: true }))
+  const own = {
+    flavor: flavor === 'custom' && basename(launchCommand[0] ?? '') === 'retroarch' ? 'retroarch' : flavor,
+    runner: { ...runner, launchCommand, workingDirectory, env, allowSandbox },
+    storage: { ...storage, folders },
+    session: { ...session, pauseWithoutPlayers },
+  }
+  return { ...game, spec: { ...game.spec, room: { ...game.spec.room, ...own } } }
 }
 
 /** What all ROMs of an emulator have in common. */

@@ -3,7 +3,7 @@
 // ROM. A shared game is never taken from its players.
 
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { SharedRoms, takeBreak } from '@nestri/collections'
 import type { Found, Restriction, Rom, Sampler } from '@nestri/collections'
 import { romFileOf } from '@nestri/protocol'
@@ -11,6 +11,7 @@ import { sessionSpec } from '@nestri/room'
 import { findProgram } from '@nestri/runtime'
 import { flatpakApp, readCommandLine } from '../../discovery/command-line.ts'
 import type { Discovery } from '../../discovery/discover.ts'
+import { isPcFound } from '../../discovery/pc-games.ts'
 import { realOrSame } from '../../sandbox/paths.ts'
 import type { Places } from '../../sandbox/places.ts'
 import { launchCommand } from '../../terminal/summary.ts'
@@ -39,7 +40,7 @@ export async function listFound(
   discovery: Discovery,
   own: readonly LocalGame[],
   records: FoundRecords,
-  places: Places,
+  places: Places & { hasSandbox: boolean },
 ): Promise<FoundList> {
   const ids = new FoundIds(records, discovery.games)
   const ofFiles = await whatFilesRun(own, places)
@@ -56,7 +57,9 @@ export async function listFound(
     await takeBreak()
     const { words, variables } = whatRuns(found.target ?? found.command, found.workingDirectory, places)
     const identity = [...words, ...variables].join('\n')
-    games.push({ ...ids.ofGame(found, identity), found, words, identity })
+    // A folder keeps its id when it moves to another disk.
+    const lasting = isPcFound(found) ? `${basename(found.pc.folder)}/${found.pc.launch?.program ?? ''}` : identity
+    games.push({ ...ids.ofGame(found, lasting), found, words, identity })
   }
   const shared = games.filter(({ id }) => records.shared.has(id))
   const seen = new Set(shared.flatMap(({ identity, words }) => [identity, ...words.slice(1)]))
@@ -72,9 +75,13 @@ export async function listFound(
     list.roms.push({ id, formerIds, problem, rom, start, discs })
     if (isPlayable && named.has(rom.real)) playableRoms.add(rom.real)
   }
+  const replaced = new Set(places.hasSandbox ? discovery.pc.games.map(({ launcherKey }) => launcherKey) : [])
   for (const { identity, words, ...game } of games) {
-    const { title, source, isExcluded } = game.found
-    const isSpare = isExcluded === true || seen.has(identity) || words.some((word) => playableRoms.has(word))
+    const { title, source, key, isExcluded } = game.found
+    // Heroic keeps starting a game that the host has ever shared that way.
+    const isReplaced = source === 'Heroic' && replaced.has(key) && !records.games.has(game.id)
+    const isSpare =
+      isExcluded === true || isReplaced || seen.has(identity) || words.some((word) => playableRoms.has(word))
     if (!isListed(game.id, title, [words.join('\n'), `${source} ${title}`], isSpare)) continue
     list.games.push(game)
     seen.add(identity)

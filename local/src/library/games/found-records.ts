@@ -3,10 +3,10 @@
 
 import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { PROGRAM_KINDS } from '@nestri/collections'
 import type { Approval } from '@nestri/collections'
 import { EXIT_CONFIG, ExitError, makeFolder, replaceFile } from '@nestri/runtime'
 import * as v from 'valibot'
-import { PROGRAM_KINDS } from '../../discovery/programs.ts'
 import { unlessMissing } from '../storage/reserved-file.ts'
 
 const json = v.pipe(v.string(), v.trim(), v.parseJson())
@@ -20,7 +20,25 @@ const record = v.object({
   sample: v.optional(v.string()),
   isSandboxed: v.boolean(),
 })
+/** As the host has typed them. */
+const settings = v.object({
+  startFolder: v.exactOptional(v.string()),
+  variables: v.exactOptional(v.string()),
+  pauses: v.exactOptional(v.boolean()),
+  wine: v.exactOptional(v.string()),
+})
+const pcGame = v.object({
+  ...settings.entries,
+  /** Relative to the game's folder. */
+  program: v.exactOptional(v.string()),
+  arguments: v.exactOptional(v.string()),
+})
 const program = v.object({
+  ...settings.entries,
+  /** A real path. Without it, the game gets the folder that release 0.2.0 gave it. */
+  folder: v.exactOptional(v.string()),
+  /** Without it, a Windows game has its saves in `~/.wine`, as in release 0.2.0. */
+  hasOwnPrefix: v.exactOptional(v.literal(true)),
   /** The path under which it was added. The game's id, and so its saves, depend on it. */
   key: v.string(),
   path: v.string(),
@@ -40,18 +58,25 @@ const stored = v.object({
   games: v.record(v.string(), record),
   programs: v.optional(v.array(program), []),
   removedPrograms: v.optional(v.array(program), []),
+  pcGames: v.optional(v.record(v.string(), pcGame), {}),
   approvals: v.optional(v.record(v.string(), approval), {}),
 })
 const accounts = v.object({ shared: v.record(v.string(), v.array(v.string())) })
 
 export type FoundRecord = v.InferOutput<typeof record>
 export type ProgramRecord = v.InferOutput<typeof program>
+export type PcRecord = v.InferOutput<typeof pcGame>
+export type ProgramSettings = v.InferOutput<typeof settings>
+/** What the host has chosen. */
+type Choices = Pick<FoundRecords, 'folders' | 'programs' | 'removedPrograms' | 'pcGames'>
 
 export class FoundRecords {
   folders: readonly string[] = []
   programs: readonly ProgramRecord[] = []
   /** The last is the newest. A program that is added again gets its key back. */
   removedPrograms: readonly ProgramRecord[] = []
+  /** By id. */
+  pcGames: Readonly<Record<string, PcRecord>> = {}
   /** By the id of a shared ROM. */
   approvals: Map<string, Approval> = new Map()
   /** By id. */
@@ -86,7 +111,7 @@ export class FoundRecords {
   async #read(): Promise<void> {
     const read = v.safeParse(
       v.pipe(json, stored),
-      (await readFile(this.#file, 'utf8').catch(unlessMissing)) ?? this.#text([]),
+      (await readFile(this.#file, 'utf8').catch(unlessMissing)) ?? this.#text({ folders: [] }),
     )
     if (!read.success)
       throw new ExitError(
@@ -96,38 +121,35 @@ export class FoundRecords {
     this.folders = read.output.folders
     this.programs = read.output.programs
     this.removedPrograms = read.output.removedPrograms
+    this.pcGames = read.output.pcGames
     this.approvals = new Map(Object.entries(read.output.approvals))
     this.games = new Map(Object.entries(read.output.games))
-    this.#stored = this.#text(this.folders)
+    this.#stored = this.#text({})
   }
 
-  /** Writes the file if it is out of date. New folders and programs count only once they are stored. Calls must not overlap. */
-  async save(
-    folders: readonly string[] = this.folders,
-    programs: readonly ProgramRecord[] = this.programs,
-    removedPrograms: readonly ProgramRecord[] = this.removedPrograms,
-  ): Promise<void> {
-    const text = this.#text(folders, programs, removedPrograms)
+  /** Writes the file if it is out of date. New choices count only once they are stored. Calls must not overlap. */
+  async save(changes: Partial<Choices> = {}): Promise<void> {
+    const text = this.#text(changes)
     if (text === this.#stored) return
     await makeFolder(dirname(this.#file), { mode: 0o700 })
     await replaceFile(this.#file, text)
     this.#stored = text
-    this.folders = folders
-    this.programs = programs
-    this.removedPrograms = removedPrograms
+    Object.assign(this, changes)
   }
 
-  #text(
-    folders: readonly string[],
-    programs: readonly ProgramRecord[] = this.programs,
-    removedPrograms: readonly ProgramRecord[] = this.removedPrograms,
-  ): string {
+  #text({
+    folders = this.folders,
+    programs = this.programs,
+    removedPrograms = this.removedPrograms,
+    pcGames = this.pcGames,
+  }: Partial<Choices>): string {
     return JSON.stringify({
       version: 1,
       folders,
       games: Object.fromEntries(this.games),
       ...(programs.length > 0 && { programs }),
       ...(removedPrograms.length > 0 && { removedPrograms }),
+      ...(Object.keys(pcGames).length > 0 && { pcGames }),
       ...(this.approvals.size > 0 && { approvals: Object.fromEntries(this.approvals) }),
     })
   }

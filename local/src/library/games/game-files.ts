@@ -3,12 +3,12 @@
 
 import { readFileSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
-import { dirname, join, relative, resolve } from 'node:path'
-import { filesIn, imagesAmong, readSmall } from '@nestri/collections'
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import { filesIn, GAME_FILE, imagesAmong, readSmall } from '@nestri/collections'
 import type { NestriGame, NestriGameSpec } from '@nestri/protocol'
 import { MAX_GAMES } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
-import { fileProblem, messageOf } from '@nestri/runtime'
+import { fileProblem, isWithin, messageOf } from '@nestri/runtime'
 import { ROOT } from '../../config.ts'
 import { crdSchemaOf, formatRoomProblems, MAX_ROOM_FILE_CHARS, readGames } from '../../room-file/room-file.ts'
 import { readText } from '../../room-file/room-text.ts'
@@ -28,6 +28,10 @@ export interface LocalGame {
   /** Where it is described, unless it was discovered. */
   file?: string
   isRom?: boolean
+  /** It was found in a folder of its own. */
+  isPcGame?: boolean
+  /** Its `coverFile` is for `readIcon`. */
+  hasIcon?: boolean
   /** As in `Found`. */
   romFiles?: (() => string[]) | undefined
   /** What its discovery found to be missing. */
@@ -62,7 +66,7 @@ export class GameFiles {
 
   /** Parses only the files that have changed. */
   async read(): Promise<Reading> {
-    const files = await filesIn(this.#folder, LIBRARY_DEPTH)
+    const files = withoutPcGames(await filesIn(this.#folder, LIBRARY_DEPTH), this.#folder)
     const present = new Set(files)
     for (const file of this.#cache.keys()) if (!present.has(file)) this.#cache.delete(file)
     const lookups = [imagesAmong(files), imagesAmong(files, OTHER_IMAGE)]
@@ -131,6 +135,12 @@ export class GameFiles {
     this.#cache.set(file, reading)
     return reading
   }
+}
+
+/** A download must not bring a NestriGame, which could ask for any folder and would be offered at once. */
+function withoutPcGames(files: readonly string[], library: string): string[] {
+  const folders = files.filter((file) => basename(file) === GAME_FILE).map((file) => dirname(file))
+  return files.filter((file) => !folders.some((folder) => relative(library, folder) !== '' && isWithin(folder, file)))
 }
 
 /** Relative paths count from the game's file, so that a library can be moved and started from anywhere. */

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns a program that the host has added into a game, and decides what its sandbox sees.
 
-import { existsSync } from 'node:fs'
-import { basename, dirname } from 'node:path'
+import { existsSync, statSync } from 'node:fs'
+import { basename, dirname, join, relative, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Found } from '@nestri/collections'
+import { pcRoom } from '@nestri/collections'
+import type { PcRoom } from '@nestri/collections'
 import { sessionSpec } from '@nestri/room'
-import { isWithin } from '@nestri/runtime'
+import { isWithin, messageOf } from '@nestri/runtime'
 import { realOrSame } from '../../sandbox/paths.ts'
-import type { Places } from '../../sandbox/places.ts'
 import { objection, sharesOf } from '../../sandbox/shares.ts'
 import type { Share } from '../../sandbox/shares.ts'
-import { gameOf } from './found-game.ts'
+import { gameOf, withRoom } from './found-game.ts'
 import type { ProgramRecord } from './found-records.ts'
+import type { LocalGame } from './game-files.ts'
+import { choiceOf, splitWords } from './program-settings.ts'
+import type { ProgramPlaces } from './program-settings.ts'
 
 export const ADDED_SOURCE = 'Added'
 
 /** A program in such a folder has its data further up. */
 const BINARY_FOLDER = /^(bin(32|64|aries)?|x64|x86(_64)?|amd64|(win|linux)(32|64))$/i
-const WORD = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g
+/** The start of a path whose next folder is one game of several. */
+const OF_MANY_GAMES = /^(?:(?:roms|pc|games|gog games|heroic|itch|.*\bsteamapps\/common)\/)*[^/]+/i
 
-export interface ProgramPlaces extends Places {
-  /** The real paths of the library's folder, and then of the added ones. */
-  gameFolders: string[]
-  hasSandbox: boolean
-}
+type Placed = Pick<ProgramRecord, 'path' | 'kind'>
 
 /** Why a program must not be started from this real path, or undefined. */
 export function placeProblem(path: string, places: ProgramPlaces): string | undefined {
@@ -39,40 +39,76 @@ export function placeProblem(path: string, places: ProgramPlaces): string | unde
 }
 
 /** Checks the disk as it is now. The game has a `problem` unless it can run in a sandbox with only its own files. */
-export function programGame(record: ProgramRecord, places: ProgramPlaces): Found {
-  const { key, path, kind } = record
-  const folder = folderOf(record, places)
-  const start = kind === 'windows' ? ['wine', path] : [path]
-  const bare: Found = {
-    source: ADDED_SOURCE,
-    key,
-    title: titleOf(path, folder),
-    command: folder === undefined || folder === dirname(path) ? start : ['env', '-C', dirname(path), ...start],
-    workingDirectory: folder,
-    folders: folder === undefined ? [path] : [],
-  }
-  // Backslashes stay, for the paths of Windows.
-  const words = (record.arguments.match(WORD) ?? []).map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'))
-  const found = { ...bare, command: [...bare.command, ...words] }
-  const shares = (one: Found): Share[] => sharesOf(sessionSpec(gameOf(one).spec), places, false)
-  const problem =
-    placeProblem(path, places) ??
-    (record.arguments.replaceAll(WORD, '').trim() === '' ? undefined : 'the arguments have an unclosed quote') ??
+export function programGame(record: ProgramRecord, places: ProgramPlaces): LocalGame {
+  const { key, path } = record
+  const folder = record.folder ?? nearestFolder(record, places)
+  const found = gameOf({ source: ADDED_SOURCE, key, title: titleOf(path, folder), command: [] })
+  const shares = ({ spec }: LocalGame): Share[] => sharesOf(sessionSpec(spec), places, false)
+  let bare = found
+  try {
+    if (record.folder !== undefined && !(isWithin(record.folder, path) && mayGet(record.folder, places)))
+      throw new Error(
+        placeProblem(path, places) ??
+          `${record.folder} cannot be the game's folder: it must hold the program, and lie inside a folder of games`,
+      )
+    const room = roomOf(record, folder, places)
+    bare = withRoom(found, room)
+    const problem = placeProblem(path, places)
+    if (problem !== undefined) throw new Error(problem)
+    const launchCommand = [...room.launchCommand, ...splitWords(record.arguments, 'arguments')]
+    const game = withRoom(found, { ...room, launchCommand })
     // A program that is named like an interpreter would get the folder of any script.
-    (isDeepStrictEqual(shares(bare), shares(found)) ? undefined : "the arguments name a file outside the game's folder")
-  return problem === undefined ? found : { ...bare, problem }
+    if (isDeepStrictEqual(shares(bare), shares(game))) return game
+    throw new Error("the arguments name a file outside the game's folder")
+  } catch (error) {
+    return { ...bare, problem: messageOf(error) }
+  }
 }
 
-/** Undefined if the game gets only its program, because other games or the host's own files lie beside it. */
-function folderOf({ path, kind }: ProgramRecord, { gameFolders, personal }: ProgramPlaces): string | undefined {
-  const isCommon = (folder: string): boolean => folder === gameFolders[0] || personal.includes(folder)
-  const mayGet = (folder: string): boolean => !isCommon(folder) && gameFolders.some((one) => isWithin(one, folder))
+/** The program's top folder below its folder of games. Undefined as for `nearestFolder`. */
+export function proposedFolder(program: Placed, places: ProgramPlaces): string | undefined {
+  const nearest = nearestFolder(program, places)
+  const [holder] = places.gameFolders.filter((one) => isWithin(one, program.path)).sort((a, b) => b.length - a.length)
+  if (nearest === undefined || holder === undefined || program.kind === 'app-image') return nearest
+  const top = join(holder, OF_MANY_GAMES.exec(relative(holder, nearest))?.[0] ?? '')
+  return isWithin(top, nearest) && mayGet(top, places) ? top : nearest
+}
+
+/**
+ * The folder of a game for which none is stored. Undefined if it gets only its program, because other games or the host's
+ * own files lie beside it.
+ */
+export function nearestFolder({ path, kind }: Placed, places: ProgramPlaces): string | undefined {
   let folder = dirname(path)
-  if (!mayGet(folder) || (kind === 'app-image' && gameFolders.includes(folder))) return undefined
+  if (!mayGet(folder, places) || (kind === 'app-image' && places.gameFolders.includes(folder))) return undefined
   const unpackedPackage = /^(.+)\/usr\/(bin|games)$/.exec(folder)?.[1]
-  if (unpackedPackage !== undefined && mayGet(unpackedPackage)) return unpackedPackage
-  while (BINARY_FOLDER.test(basename(folder)) && mayGet(dirname(folder))) folder = dirname(folder)
+  if (unpackedPackage !== undefined && mayGet(unpackedPackage, places)) return unpackedPackage
+  while (BINARY_FOLDER.test(basename(folder)) && mayGet(dirname(folder), places)) folder = dirname(folder)
   return folder
+}
+
+function mayGet(folder: string, { gameFolders, personal }: ProgramPlaces): boolean {
+  return folder !== gameFolders[0] && !personal.includes(folder) && gameFolders.some((one) => isWithin(one, folder))
+}
+
+/** Without the arguments. */
+function roomOf(record: ProgramRecord, folder: string | undefined, places: ProgramPlaces): PcRoom {
+  const { path, kind, startFolder } = record
+  const start = startFolder === undefined ? dirname(path) : resolve(folder ?? '/', startFolder.replaceAll('\\', '/'))
+  const isInside = folder !== undefined && isWithin(folder, realOrSame(start))
+  if (startFolder !== undefined && !(isInside && statSync(start, { throwIfNoEntry: false })?.isDirectory()))
+    throw new Error(`the start folder ${startFolder} is not in the game's folder`)
+  const top = folder ?? dirname(path)
+  const launch = { program: relative(top, path), kind, arguments: [], startFolder: relative(top, start) }
+  const choice = { ...choiceOf(record, places), pauseWithoutPlayers: record.pauses ?? false }
+  const room = pcRoom({ ...launch, unexecutable: [] }, top, choice)
+  if ('problem' in room) throw new Error(room.problem)
+  return {
+    ...room,
+    flavor: kind === 'windows' && record.hasOwnPrefix === true ? 'windows' : 'custom',
+    workingDirectory: folder ?? '',
+    folders: [...room.folders, ...(folder === undefined ? [path] : [])],
+  }
 }
 
 /** Programs in folders are often called `start.sh` or `game.exe`. */

@@ -30,15 +30,19 @@ export class Sandboxes {
     this.#options = options
   }
 
+  get support(): SandboxSupport {
+    return this.#options.support
+  }
+
   /** Whether the game gets the defaults under which it ran in earlier releases. */
-  keepsOldDefaults({ id, source }: Pick<LocalGame, 'id' | 'source'>): boolean {
-    return source === undefined || this.choices.wasSharedEarlier(id)
+  keepsOldDefaults({ id, source, isPcGame }: Pick<LocalGame, 'id' | 'source' | 'isPcGame'>): boolean {
+    return isPcGame !== true && (source === undefined || this.choices.wasSharedEarlier(id))
   }
 
   /** The network is that of the page, else of the game's file, else of `--network`, else the default for its kind. */
   policyOf(game: LocalGame): SandboxPolicy {
     const isOld = this.keepsOldDefaults(game)
-    const usual: Network = isOld ? 'host' : game.isRom ? 'none' : 'internet'
+    const usual: Network = isOld ? 'host' : game.isRom || game.isPcGame ? 'none' : 'internet'
     const network =
       this.choices.networkOf(game.id) ?? sessionSpec(game.spec).sandbox?.network ?? this.#options.network ?? usual
     return { support: this.#options.support, network, keepsPersonal: isOld, files: [] }

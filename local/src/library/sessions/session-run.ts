@@ -16,9 +16,12 @@ import { machineHasGpu } from '../../graphics/devices.ts'
 import { GraphicsReport } from '../../graphics/report.ts'
 import { homePlaces } from '../../home.ts'
 import type { Host } from '../../host.ts'
+import { realOrSame } from '../../sandbox/paths.ts'
 import type { Screen } from '../../terminal/screen.ts'
 import { launchCommand } from '../../terminal/summary.ts'
 import type { Catalog } from '../catalog/catalog.ts'
+import type { InstallerSession } from '../install/installer-session.ts'
+import type { Installs } from '../install/installs.ts'
 import { requireSpace } from '../storage/disk-space.ts'
 import { withMissingRoms } from './missing-roms.ts'
 import { sessionFailure } from './session-failure.ts'
@@ -26,6 +29,7 @@ import { sessionFailure } from './session-failure.ts'
 export interface SessionOptions {
   host: Host
   catalog: Catalog
+  installs: Installs
   config: LaunchConfig
   args: Arguments
   screen: Screen
@@ -46,19 +50,15 @@ export class SessionRun {
   /** The last lines of a game that has failed. */
   #output: string[] | undefined
   #isFound = false
+  #installer: InstallerSession | undefined
 
   constructor(wish: Wish, options: SessionOptions) {
     this.#options = options
     this.#wish = wish
-    this.done = this.#run(wish).catch((error: unknown) => {
-      if (this.#end.signal.aborted) return
-      const failure = sessionFailure(error, { isFound: this.#isFound, output: this.#output })
-      for (const line of failure.output ?? []) options.screen.status(`${wish.game}: ${line}`)
-      options.screen.status(
-        `the session of ${wish.person} failed: ${failure.detail.replace(/\.$/, '')}. ${failure.hint}`,
-      )
-      this.#set({ step: 'ended', reason: 'failed', ...failure })
-    })
+    this.done = this.#run(wish).then(
+      () => this.#installer?.end(),
+      (error: unknown) => this.#fail(error),
+    )
   }
 
   get status(): RoomStatus {
@@ -85,11 +85,15 @@ export class SessionRun {
   }
 
   async #run(wish: Wish): Promise<void> {
-    const { host, catalog, config, args, screen, scratchFolder } = this.#options
+    const { host, catalog, installs, config, args, screen, scratchFolder } = this.#options
     await catalog.recheck(wish.game)
-    const { room: wished, game } = catalog.roomFor(wish)
+    const installer = installs.installerOf(wish.game)
+    installer?.begin(wish.person, () => this.end())
+    this.#installer = installer
+    const { room: wished, game } = catalog.roomFor(wish, installer?.game)
+    using _folder = installs.folders.use(realOrSame(wished.spec.runner.workingDirectory || '/'))
     const room = this.#chooseGraphics(wished)
-    this.#isFound = game.source !== undefined
+    this.#isFound = game.source !== undefined || installer !== undefined
     const ownHome = wish.home === '' ? { scratchFolder: join(scratchFolder, wish.room) } : { name: wish.home }
     const home = game.spec.home.of === 'host' ? undefined : ownHome
     const running = home === undefined ? await runningLauncher(launchCommand(room.spec, undefined)) : undefined
@@ -119,7 +123,25 @@ export class SessionRun {
     if (run.sandbox !== undefined) screen.status(run.sandbox.summary)
     this.#set({ step: 'game' })
     await run.play(host, { uid: wish.room, runId: `${host.input.runId}-${wish.room}` })
+    const hasFinished = !this.#end.signal.aborted
     this.#set({ step: 'ended', reason: 'quit' })
+    if (installer === undefined || !hasFinished || run.home === undefined) return
+    await run.stop()
+    await installer.collect(run.home)
+  }
+
+  #fail(error: unknown): void {
+    const { screen } = this.#options
+    const { game, person } = this.#wish
+    if (this.#end.signal.aborted) {
+      this.#installer?.end()
+      return this.#set({ step: 'ended', reason: 'quit' })
+    }
+    const failure = sessionFailure(error, { isFound: this.#isFound, output: this.#output })
+    for (const line of failure.output ?? []) screen.status(`${game}: ${line}`)
+    screen.status(`the session of ${person} failed: ${failure.detail.replace(/\.$/, '')}. ${failure.hint}`)
+    this.#installer?.end(error)
+    this.#set({ step: 'ended', reason: 'failed', ...failure })
   }
 
   #chooseGraphics(wished: NestriRoom): NestriRoom {

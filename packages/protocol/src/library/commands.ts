@@ -10,8 +10,8 @@ import { graphicsChoice } from './graphics.ts'
 import type { GuestView } from './guests.ts'
 import { accountPairingCommands } from './pairing.ts'
 import type { gatewayCommands, PairingResults } from './pairing.ts'
-import { program } from './programs.ts'
-import type { ProgramList } from './programs.ts'
+import { installRequest, program } from './programs.ts'
+import type { InstallerList, ProgramFacts, ProgramList } from './programs.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
 import type { SavesResults } from './saves.ts'
@@ -232,11 +232,19 @@ export const hostCommands = {
       v.maxLength(MAX_FOLDERS, `at most ${MAX_FOLDERS} folders are allowed`),
     ),
   }),
-  'list-programs': v.object({}),
-  /** Adds a hidden game, or changes what an added `game` runs. */
+  /** With a `game` that was found in a folder, only its own programs. */
+  'list-programs': v.object({ game: v.exactOptional(gameId) }),
+  /** What `set-program` would make of a path. */
+  'read-program': v.object({ game: v.exactOptional(gameId), path: program.entries.path }),
+  /** Adds a hidden game, or changes what an added `game` or a PC game runs. */
   'set-program': v.object({ game: v.exactOptional(gameId), ...program.entries }),
   /** Its files and saves stay. */
   'remove-program': v.object({ game: gameId }),
+  'list-installers': nothing,
+  /** Starts an installation, which `HostView.install` then shows. */
+  install: installRequest,
+  /** Cancels the installation with this id, or clears one that has ended. */
+  'end-install': v.object({ id: gameId }),
   'set-network': v.object({ games: gameIds, network: v.picklist([...NETWORKS, 'default']) }),
   /** `file` is the id of a `ChangedFile`. */
   'confirm-file': v.object({ file: v.pipe(v.string(), v.maxLength(64)) }),
@@ -280,7 +288,10 @@ interface Results extends SavesResults, PairingResults {
   /** `games` has the first `MAX_GAMES` of them. */
   'search-games': { count: number; games: FoundView[] }
   'list-programs': ProgramList
+  'read-program': ProgramFacts
   'set-program': { game: string }
+  'list-installers': InstallerList
+  install: { id: string }
   'read-handle': { handle: string; hasHome: boolean }
   'read-device-removal': Removal
   'read-person-removal': Removal

@@ -8,7 +8,7 @@ import type { SystemCounts } from './game-filter.ts'
 import type { FoundView, GameView } from './game-views.ts'
 import type { GraphicsChoice, GraphicsView } from './graphics.ts'
 import type { Ending } from './guests.ts'
-import type { Program } from './programs.ts'
+import type { InstallView, Program } from './programs.ts'
 import type { ChangedFile, SandboxedGame } from './sandbox.ts'
 import type { SavesLimits } from './saves.ts'
 import type { VideoRules } from './video.ts'
@@ -39,8 +39,8 @@ export interface GameDetails {
   isUnsandboxed?: true
   /** For hosts. `own` has the values without the edit. */
   host?: { isFound: boolean; own: Required<Omit<GameEdit, 'gamepadPreset'>>; edit: GameEdit; hasUploadedCover: boolean }
-  /** For hosts, if one of them has added the game with `set-program`. */
-  program?: Program
+  /** For hosts, if `set-program` can change the game. Its `path` is empty while the host has to choose one. */
+  program?: Program & { isAdded?: true }
 }
 
 /** What a session waits for, in this order. */
@@ -182,6 +182,7 @@ export interface HostView {
   systems?: SystemCounts
   /** Added with `set-folders`. Missing on a cluster. */
   folders?: readonly string[]
+  install?: InstallView
   /** A header that waits for `trust-groups-header`. */
   untrustedGroupsHeader?: string
   /** Missing on a cluster. */

@@ -11,7 +11,7 @@ import { ProgramFields } from '../parts/program-fields.tsx'
 import { Share } from './share-dialog.tsx'
 
 /** Offers to share the new game as soon as it is among the `known` ones. */
-export function AddGameButton({ known }: { known: FoundView[] }): VNode {
+export function AddGameButton({ known, onInstall }: { known: FoundView[]; onInstall: (path: string) => void }): VNode {
   const [addedId, setAddedId] = useState('')
   const added = known.find(({ id }) => id === addedId)
   const [program, setProgram] = useState<Program | undefined>(undefined)
@@ -19,6 +19,10 @@ export function AddGameButton({ known }: { known: FoundView[] }): VNode {
   const onStored = ({ game }: { game: string }): void => {
     close()
     setAddedId(game)
+  }
+  const install = (path: string): void => {
+    close()
+    onInstall(path)
   }
   return (
     <>
@@ -30,7 +34,7 @@ export function AddGameButton({ known }: { known: FoundView[] }): VNode {
             Linux program, AppImage or .exe. It always runs in the sandbox.
           </p>
           <Form onSubmit={() => act('set-program', program, onStored)}>
-            <ProgramFields value={program} onChange={setProgram} />
+            <ProgramFields isAdded value={program} onChange={setProgram} onInstall={install} />
             <div class="actions">
               <Button kind="primary">Add</Button>
               <Button onClick={close}>Cancel</Button>

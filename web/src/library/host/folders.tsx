@@ -16,7 +16,7 @@ export function FoldersButton({ folders }: { folders: readonly string[] }): VNod
   const remove = (folder: string): void => act('set-folders', { folders: folders.filter((one) => one !== folder) })
   const onAdded = (): void => {
     setPath('')
-    notify('The folder is added. Its ROMs appear in a moment.')
+    notify('The folder is added. Its games appear in a moment.')
   }
   return (
     <>
@@ -25,7 +25,8 @@ export function FoldersButton({ folders }: { folders: readonly string[] }): VNod
         <Dialog title="Folders with games" onClose={() => setOpen(false)}>
           <p>
             The usual places of EmuDeck, ES-DE, RetroPie and RetroArch are always searched. Add a folder of the
-            library's machine that has a subfolder for each system's ROMs, or downloaded games for <b>Add a game</b>.
+            library's machine that has a subfolder for each system's ROMs, PC games in <code>pc</code>, or downloaded
+            games for <b>Add a game</b>.
           </p>
           <ul class="rows">
             {folders.map((folder) => (

@@ -15,6 +15,8 @@ import { SystemPicker } from '../parts/picker.tsx'
 import { EditButton } from '../screens/edit-game.tsx'
 import { AddGameButton } from './add-game.tsx'
 import { FoldersButton } from './folders.tsx'
+import { InstallDialog } from './install-dialog.tsx'
+import { InstallStatus } from './install-status.tsx'
 import { Share } from './share-dialog.tsx'
 
 type Matches = CommandResult<'search-games'>
@@ -45,7 +47,7 @@ function hide(games: FoundView[]): void {
 }
 
 export function FoundGames({ games: known, host }: { games: FoundView[]; host: HostView }): VNode {
-  const { systems = [], folders } = host
+  const { systems = [], folders, install } = host
   const [filter, setFilter] = useState<FoundFilter>({ text: '', system: '', state: 'all' })
   const [chosen, setChosen] = useState<FoundView[]>([])
   const total = systems.reduce((sum, [, count]) => sum + count, 0)
@@ -59,19 +61,15 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
     <>
       <p role="status">{counted(count, 'game')}</p>
       <Search label="Search titles and sources" value={filter.text} onChange={(text) => change({ text })} />
-      {folders && <FoldersButton folders={folders} />}
-      {folders && <AddGameButton known={known} />}
+      {folders && <NewGames folders={folders} known={known} />}
     </>
   )
-  if (folders === undefined && known.length === 0)
-    return (
-      <p class="panel">
-        On a cluster, a NestriCollection lists the ROMs of a volume, and can hide or retitle them. A NestriGame adds any
-        other game. Apply them with kubectl. To change a game's controls, choose Edit on its page in the library.
-      </p>
-    )
+  if (folders === undefined && known.length === 0) return <ClusterNote />
   return (
     <Section title="Found on this machine" tools={tools}>
+      {install && (
+        <InstallStatus install={install} game={known.find(({ id }) => id === install.game)} onShare={setChosen} />
+      )}
       <div class="filters" role="group" aria-label="Filters">
         <SystemPicker systems={systems} value={filter.system} onChange={(system) => change({ system })} />
         {FOUND_STATES.map((state) => (
@@ -86,7 +84,7 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
       <div class="heading">
         <p>
           {known.length === 0
-            ? "No installed games were found. Add a downloaded game, a folder with ROMs, or a NestriGame file in the library's folder."
+            ? "No installed games were found. Install a download, or add a folder with games, or a NestriGame file in the library's folder."
             : 'A game stays hidden until you share it.'}
           {count > games.length &&
             ` The first ${games.length} are listed; search or choose a system to reach the rest.`}
@@ -101,6 +99,28 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
       </ul>
       {chosen.length > 0 && <Share games={chosen} onClose={() => setChosen([])} />}
     </Section>
+  )
+}
+
+function ClusterNote(): VNode {
+  return (
+    <p class="panel">
+      On a cluster, a NestriCollection lists the ROMs and PC games of a volume, and can hide or retitle them. A
+      NestriGame adds any other game. Apply them with kubectl. To change a game's controls, choose Edit on its page in
+      the library.
+    </p>
+  )
+}
+
+function NewGames({ folders, known }: { folders: readonly string[]; known: FoundView[] }): VNode {
+  const [download, setDownload] = useState<string>()
+  return (
+    <>
+      <FoldersButton folders={folders} />
+      <AddGameButton known={known} onInstall={setDownload} />
+      <Button onClick={() => setDownload('')}>Install</Button>
+      {download !== undefined && <InstallDialog path={download} known={known} onClose={() => setDownload(undefined)} />}
+    </>
   )
 }
 

@@ -141,7 +141,7 @@ function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
           ]}
           note={hint ?? graphics?.cpuReason}
         >
-          {progress.step === 'ready' && handle !== store.state?.me.handle && (
+          {progress.step === 'ready' && store.state?.friends.some((friend) => friend.handle === handle) && (
             <Link class="button" href={`?watch=${handle}`}>
               Watch
             </Link>

@@ -1,72 +1,66 @@
 // SPDX-License-Identifier: Apache-2.0
-// Chooses the program and the arguments of a downloaded game.
+// Chooses the program of a downloaded game, and how it is started.
 
-import type { Program, ProgramList } from '@nestri/protocol/library'
+import type { Program, ProgramFacts } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
 import { send } from '../data/portal.ts'
-import { Field } from './controls.tsx'
+import { Button, Field, Switch } from './controls.tsx'
 import { useAnswer } from './hooks.ts'
+import { PathField } from './path-field.tsx'
 
-const MAX_SUGGESTIONS = 6
+type TextField = 'arguments' | 'folder' | 'startFolder' | 'variables' | 'wine'
 
-/** The field for the path also searches the programs that the library has found. */
-export function ProgramFields({ value, onChange }: { value: Program; onChange: (value: Program) => void }): VNode {
-  const { value: list, problem } = useAnswer(async () => await send('list-programs', {}), 0)
-  const setPath = (path: string): void => onChange({ ...value, path })
-  return (
-    <>
-      <Field
-        required
-        isLiteral
-        label="Program"
-        placeholder="Search, or type its path"
-        value={value.path}
-        onChange={setPath}
-      />
-      {list === undefined ? (
-        <p role="status">{problem ?? 'Searching…'}</p>
-      ) : (
-        <Suggestions list={list} text={value.path} onChoose={setPath} />
-      )}
-      <Field
-        isLiteral
-        label="Arguments"
-        placeholder="None"
-        value={value.arguments}
-        onChange={(text) => onChange({ ...value, arguments: text })}
-      />
-    </>
-  )
+interface ProgramFieldsProps {
+  /** Missing for a new game. */
+  game?: string
+  /** False for a PC game, whose folder is fixed. */
+  isAdded: boolean
+  value: Program
+  onChange: (value: Program) => void
+  /** Takes over a path that turns out to be an installer. */
+  onInstall?: (path: string) => void
 }
 
-function Suggestions({
-  list,
-  text,
-  onChoose,
-}: {
-  list: ProgramList
-  text: string
-  onChoose: (path: string) => void
-}): VNode | null {
-  const matches = list.paths.filter((path) => path.toLowerCase().includes(text.trim().toLowerCase()))
-  if (matches.length === 0)
-    return text.includes('/') ? null : (
-      <p role="status">
-        No {text && 'such '}program was found in {list.folders.join(', ')}.
-      </p>
-    )
+export function ProgramFields({ game, isAdded, value, onChange, onInstall }: ProgramFieldsProps): VNode {
+  const { path, folder = '', startFolder, variables, wine, pauses = false } = value
+  const ofGame = game === undefined ? {} : { game }
+  const found = useAnswer(async () => await send('list-programs', ofGame), game)
+  const examine = async (): Promise<ProgramFacts | undefined> =>
+    isAdded && /^["']?[/~]/.test(path) ? await send('read-program', { ...ofGame, path }) : undefined
+  const { value: facts } = useAnswer(examine, path)
+  const [showsAll, setShowsAll] = useState(Boolean(startFolder || variables || wine))
+  const setPath = (next: string): void =>
+    onChange({ ...value, path: next, ...(isAdded && !next.startsWith(`${folder}/`) && { folder: '' }) })
+  const field = (name: TextField, label: string, placeholder: string): VNode => (
+    <Field
+      isLiteral
+      label={label}
+      placeholder={placeholder}
+      value={value[name] ?? ''}
+      onChange={(text) => onChange({ ...value, [name]: text })}
+    />
+  )
   return (
     <>
-      <div class="options programs" role="group" aria-label="Found programs">
-        {matches.slice(0, MAX_SUGGESTIONS).map((path) => (
-          <button key={path} type="button" class="tab" aria-pressed={path === text} onClick={() => onChoose(path)}>
-            <bdi>{path.slice(path.lastIndexOf('/') + 1)}</bdi>
-            <small>{path.slice(0, path.lastIndexOf('/'))}</small>
-          </button>
-        ))}
-      </div>
-      {(matches.length > MAX_SUGGESTIONS || !list.isComplete) && (
-        <p>There may be more. Type a name, or the whole path.</p>
+      <PathField label="Program" thing="program" found={found} keepsOthers={!isAdded} value={path} onChange={setPath} />
+      {facts?.isInstaller && (
+        <div class="callout heading">
+          <span>This is an archive or an installer, and not yet a game.</span>
+          {onInstall && <Button onClick={() => onInstall(path)}>Install it</Button>}
+        </div>
+      )}
+      {field('arguments', 'Arguments', 'None')}
+      {isAdded && facts?.folder && field('folder', 'Folder that the game sees', facts.folder)}
+      {showsAll ? (
+        <>
+          {field('startFolder', 'Start folder', "The program's, or a path in the game's folder")}
+          {field('variables', 'Variables', 'NAME=VALUE OTHER="a b"')}
+          {/\.exe["']?$/i.test(path.trim()) && field('wine', 'Folder of your own Wine or Proton', "The system's Wine")}
+          <Switch label="Pause without players" value={pauses} onChange={(on) => onChange({ ...value, pauses: on })} />
+        </>
+      ) : (
+        <Button onClick={() => setShowsAll(true)}>More settings</Button>
       )}
     </>
   )

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dialog in which a host changes a game's title, cover, seats and controls, and the program of an added game.
+// The dialog in which a host changes a game's title, cover, seats and controls, and the program of a PC game.
 
 import { MAX_SEATS } from '@nestri/protocol'
 import { GAMEPAD_PRESETS, MAX_TITLE_CHARS } from '@nestri/protocol/library'
@@ -15,7 +15,7 @@ import { Picker } from '../parts/picker.tsx'
 import { ProgramFields } from '../parts/program-fields.tsx'
 import { coverImage } from './cover-image.ts'
 
-type Stored = NonNullable<GameDetails['host']> & { program: Program | undefined }
+type Stored = NonNullable<GameDetails['host']> & { program: GameDetails['program'] }
 type Preset = GameEdit['gamepadPreset']
 
 const PRESETS = [
@@ -51,11 +51,12 @@ export function EditButton({ game }: { game: GameView }): VNode {
 
 function EditGame({ game, stored, onClose }: { game: GameView; stored: Stored; onClose: () => void }): VNode {
   const { own, edit, isFound } = stored
+  const isAdded = stored.program?.isAdded === true
   const [title, setTitle] = useState(edit.title ?? own.title)
   const [seats, setSeats] = useState(edit.seats ?? own.seats)
   const [needsKeyboard, setNeedsKeyboard] = useState(edit.needsKeyboard ?? own.needsKeyboard)
   const [gamepadPreset, setPreset] = useState<Preset>(edit.gamepadPreset)
-  const [program, setProgram] = useState(stored.program)
+  const [program, setProgram] = useState<Program | undefined>(stored.program)
   // Only differences are stored, so that the rest follows a later scrape.
   const changed = {
     ...(!['', own.title].includes(title.trim()) && { title }),
@@ -69,40 +70,53 @@ function EditGame({ game, stored, onClose }: { game: GameView; stored: Stored; o
   }
   return (
     <Dialog title={`Edit ${game.title}`} onClose={onClose}>
-      <Form onSubmit={() => void save(game, changed, program).then(onClose, showError)}>
+      <Form
+        onSubmit={() =>
+          void save(game, changed, isAdded || program !== stored.program ? program : undefined).then(onClose, showError)
+        }
+      >
         {isFound ? (
           <>
             <CoverChoice game={game} wasUploaded={stored.hasUploadedCover} />
-            <Field
-              label="Title"
-              placeholder={own.title}
-              maxLength={MAX_TITLE_CHARS}
-              value={title}
-              onChange={setTitle}
-            />
-            <Stepper
-              label="Seats"
-              step={1}
-              max={MAX_SEATS}
-              zero={`${own.seats}, as found`}
-              value={seats}
-              onChange={setSeats}
-            />
+            <OwnFields own={own} title={title} seats={seats} onTitle={setTitle} onSeats={setSeats} />
           </>
         ) : (
           <p>Its title, cover and seats are set in its NestriGame.</p>
         )}
-        {program && <ProgramFields value={program} onChange={setProgram} />}
+        {program && <ProgramFields game={game.id} isAdded={isAdded} value={program} onChange={setProgram} />}
         <Picker label="Gamepad" options={PRESETS} value={gamepadPreset} onChange={choosePreset} />
         <Switch label="Needs a keyboard" value={needsKeyboard} onChange={setNeedsKeyboard} />
         <p>Changes apply from the next session on.</p>
         <div class="actions">
           <Button kind="primary">Save</Button>
           <Button onClick={onClose}>Cancel</Button>
-          {program && <RemoveButton game={game} />}
+          {isAdded && <RemoveButton game={game} />}
         </div>
       </Form>
     </Dialog>
+  )
+}
+
+interface OwnFieldsProps extends Pick<Stored, 'own'> {
+  title: string
+  seats: number
+  onTitle: (title: string) => void
+  onSeats: (seats: number) => void
+}
+
+function OwnFields({ own, title, seats, onTitle, onSeats }: OwnFieldsProps): VNode {
+  return (
+    <>
+      <Field label="Title" placeholder={own.title} maxLength={MAX_TITLE_CHARS} value={title} onChange={onTitle} />
+      <Stepper
+        label="Seats"
+        step={1}
+        max={MAX_SEATS}
+        zero={`${own.seats}, as found`}
+        value={seats}
+        onChange={onSeats}
+      />
+    </>
   )
 }
 

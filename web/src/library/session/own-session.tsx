@@ -3,6 +3,7 @@
 
 import {
   endingText,
+  INSTALL_PREFIX,
   isJoinable,
   STEPS,
   stepText,
@@ -34,13 +35,16 @@ import { requestOf } from './visitor-rows.tsx'
 /** How long the state may lag behind the answer to `play`. */
 const PENDING_MS = 3_000
 
-/** Leads back to the library when there is no session. */
+/** Leads back to the library when there is no session, or after an installer to the host's games. */
 export function OwnSession({ session }: { session: SessionView | undefined }): VNode {
   if (session?.game === pending.game?.id) delete pending.game
   const current = pending.game === undefined ? session : undefined
+  const lastGame = useRef('')
+  lastGame.current = (pending.game?.id ?? session?.game) || lastGame.current
   useEffect(() => {
     if (current !== undefined) return undefined
-    const timer = setTimeout(() => go('./', 'replaceState'), pending.game === undefined ? 0 : PENDING_MS)
+    const next = lastGame.current.startsWith(INSTALL_PREFIX) ? '?host=games' : './'
+    const timer = setTimeout(() => go(next, 'replaceState'), pending.game === undefined ? 0 : PENDING_MS)
     return () => {
       clearTimeout(timer)
       delete pending.game

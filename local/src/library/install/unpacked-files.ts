@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which part of an unpacked download is the game, and where in the game's folder a patch belongs.
+
+import { posix } from 'node:path'
+import { Folder, SETUP_FOLDER } from '@nestri/homes'
+import type { PcGame } from '@nestri/collections'
+import type { Download } from './downloads.ts'
+import { foldedName, makeFolders, MAX_FILES, mergeTree, nameOf, openBelow } from './merge-tree.ts'
+import type { MergeOptions } from './merge-tree.ts'
+
+const CLUTTER = /(^|\/)(__MACOSX|\.DS_Store)$/
+const MAX_WRAPPERS = 4
+
+export interface UnpackedOptions extends Pick<MergeOptions, 'freeDisk' | 'signal'> {
+  kind: Download['kind']
+  /** The game that it patches. */
+  game: PcGame | undefined
+}
+
+/**
+ * Moves the game's files from `unpacked` to their places in `changes`, and returns their number.
+ * @throws as `mergeTree`
+ */
+export async function takeUnpacked(unpacked: string, changes: string, options: UnpackedOptions): Promise<number> {
+  const { kind, game } = options
+  using root = Folder.at(unpacked)
+  // GOG's newer Inno Setup files have the game at the top, and a few more files in app.
+  const sources = kind === 'gog' ? [['data', 'noarch']] : kind === 'inno' ? [[], ['app']] : wrappersOf(root)
+  const isOneOfMany = kind === 'archive'
+  const place = game && patchPlace(root, isOneOfMany ? sources : sources.toReversed(), game)
+  using top = Folder.at(changes)
+  using target = makeFolders(top, place?.at ?? [])
+  let count = 0
+  for (const path of isOneOfMany ? [place?.source ?? sources.at(-1) ?? []] : sources) {
+    using source = openBelow(root, path)
+    const isSkipped = (one: string): boolean =>
+      CLUTTER.test(one) || (kind === 'inno' && path.length === 0 && ['app', 'tmp'].includes(one))
+    if (source !== undefined) count += await mergeTree(source, target, { ...options, isSkipped, findsPrograms: true })
+  }
+  return count
+}
+
+/** The top of an archive, and each folder that is alone in the one before. */
+function wrappersOf(root: Folder): string[][] {
+  const paths: string[][] = [[]]
+  for (let path: string[] = []; path.length < MAX_WRAPPERS; paths.push(path)) {
+    const [only = '', ...others] = namesIn(root, path)
+    using inner = only === '' || only === SETUP_FOLDER ? undefined : openBelow(root, [...path, only])
+    if (inner === undefined || others.length > 0) break
+    path = [...path, only]
+  }
+  return paths
+}
+
+/** The pair of folders that has the most names in common. Without any, the archive's top goes to the game's. */
+function patchPlace(root: Folder, sources: string[][], game: PcGame): { source: string[]; at: string[] } {
+  const names = game.launch === undefined ? [] : nameOf(posix.dirname(game.launch.program)).split('/')
+  const folders = names[0] === '.' ? [[]] : [[], ...names.map((_, at) => names.slice(0, at + 1))]
+  // An installer has put such a game below Program Files.
+  const places = names[0] === SETUP_FOLDER ? folders.toReversed() : folders
+  using own = Folder.at(game.folder)
+  const pairs = sources.flatMap((source) =>
+    places.map((at) => {
+      const present = new Set(namesIn(own, at).map(foldedName))
+      return { source, at, common: namesIn(root, source).filter((name) => present.has(foldedName(name))).length }
+    }),
+  )
+  return pairs.reduce((best, pair) => (pair.common > best.common ? pair : best))
+}
+
+function namesIn(root: Folder, path: readonly string[]): string[] {
+  using folder = openBelow(root, path)
+  return folder?.list(MAX_FILES).filter((name) => !CLUTTER.test(name)) ?? []
+}
