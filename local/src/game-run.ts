@@ -5,8 +5,9 @@
 import { EventEmitter } from 'node:events'
 import { join } from 'node:path'
 import type { Arguments } from '@nestri/cli'
-import { adoptHome, copyHome, recoverHome, sessionEnv } from '@nestri/homes'
+import { adoptHome, copyHome, recoverHome, sessionEnv, TEMPLATE_VARIABLE } from '@nestri/homes'
 import type { AdoptedHome } from '@nestri/homes'
+import { PREPARING_WINDOWS, toGameEnv } from '@nestri/protocol'
 import type { JoinResult, NestriRoom, RoomInfo } from '@nestri/protocol'
 import type { Wish } from '@nestri/protocol/library'
 import { untilAborted } from '@nestri/runtime'
@@ -19,6 +20,7 @@ import { withStartTimeout } from './process/programs.ts'
 import { startRunner } from './runner.ts'
 import type { Runner } from './runner.ts'
 import { gameAccount } from './sandbox/command.ts'
+import { WINE_FOLDER } from './sandbox/layout.ts'
 import { openSandbox } from './sandbox/sandbox.ts'
 import type { Sandbox, SandboxPolicy } from './sandbox/sandbox.ts'
 import { watchSandbox } from './sandbox/watchdog.ts'
@@ -26,6 +28,7 @@ import type { Breach } from './sandbox/watchdog.ts'
 import type { StepChange } from './terminal/child-output.ts'
 import type { Screen } from './terminal/screen.ts'
 import { launchCommand } from './terminal/summary.ts'
+import { ensureWineTemplate, usesTemplate } from './wine-template.ts'
 
 export interface GameRunOptions {
   room: NestriRoom
@@ -66,6 +69,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   #identity: AdoptedHome | undefined
   #wasLive = false
   #savesEnv: Record<string, string> = {}
+  #wineEnv: Record<string, string> = {}
 
   constructor(options: GameRunOptions) {
     super()
@@ -78,6 +82,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
    */
   async prepare(): Promise<void> {
     const { room, game, home, sandbox, args, config, signal } = this.#options
+    const wineTemplate = usesTemplate(room.spec) ? await this.#prepareWine() : undefined
     if (home === undefined) return
     const onWait = (message: string): void => void this.emit('wait', message)
     this.home = this.#stack.use(
@@ -94,6 +99,8 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         home: this.home.folder,
         identity: this.#identity,
         layerFolder: join(this.home.layerFolder, game),
+        isInLibrary: this.#options.wish !== undefined,
+        wineTemplate,
         limits: args.limits,
         config,
         signal,
@@ -128,7 +135,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         uid,
         runId,
         home: this.home?.folder,
-        savesEnv: { ...this.#identity?.env, ...this.#savesEnv },
+        savesEnv: { ...this.#identity?.env, ...this.#savesEnv, ...this.#wineEnv },
         sandbox,
         args,
         screen,
@@ -163,6 +170,16 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await using _held = this.#stack
     await this.stop()
+  }
+
+  async #prepareWine(): Promise<string | undefined> {
+    const { home, sandbox, config, screen, signal } = this.#options
+    const folder = await ensureWineTemplate(config, signal, () => {
+      screen.status(PREPARING_WINDOWS)
+      this.emit('step', { step: 'game', state: 'starting', detail: PREPARING_WINDOWS })
+    })
+    if (folder !== undefined) this.#wineEnv = toGameEnv({ [TEMPLATE_VARIABLE]: home && sandbox ? WINE_FOLDER : folder })
+    return folder
   }
 
   async #prepareSaves(name: string): Promise<void> {

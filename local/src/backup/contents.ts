@@ -26,7 +26,15 @@ export const EXCLUDED_AT_ANY_DEPTH: readonly string[] = [
   'homes/*/./*vkd3d-proton.cache',
 ]
 
-const LEFT_OUT = ['programs', 'control', 'view-tokens', 'trusted-relays', 'library/scratch', 'sandbox/cache']
+const LEFT_OUT = [
+  'programs',
+  'control',
+  'view-tokens',
+  'trusted-relays',
+  'library/scratch',
+  'sandbox/cache',
+  'sandbox/wine',
+]
 /** Locks, reserves, half-written files, and other backups. */
 const LEFT_OUT_FILE = /([/.]lock|\.reserve-\d|\.swap|\.part|\.tar\.gz|\.tgz)$/
 

@@ -48,6 +48,10 @@ export interface SandboxOptions extends SandboxPolicy {
   identity: AdoptedHome | undefined
   /** Holds the layers of this game for this home. It is outside the home, where the game could tamper with them. */
   layerFolder: string
+  /** As for `followHostUpdates`. */
+  isInLibrary?: boolean
+  /** The folder with the template of Wine prefixes, if the game needs it. */
+  wineTemplate?: string | undefined
   limits: Arguments['limits']
   config: LaunchConfig
   signal: AbortSignal
@@ -96,7 +100,7 @@ export async function openSandbox(options: SandboxOptions): Promise<Sandbox> {
   const contents = { network, limits, shares, hidden, saved: { home, cache, account, aliases } }
   const changeable = [...trust.writableFolders, ...shares.filter(({ layer }) => layer).map(({ real }) => real)]
   const copies = hostCopiesOf(shares, options)
-  const updates = copies && (await followHostUpdates(copies, options.signal))
+  const updates = copies && (await followHostUpdates(copies, options))
   return {
     summary: `sandbox: network ${network}; the game sees ${['the system', 'its home', ...describeShares(wanted)].join(', ')}`,
     network,
@@ -131,10 +135,14 @@ function hostCopiesOf(shares: Contents['shares'], { limits }: SandboxOptions): H
   return new HostCopies({ store, folders, covered, freeDisk: limits['free-disk'] })
 }
 
-function wrap(runner: ChildOptions, contents: Contents, { support, onNotice }: SandboxOptions): ChildOptions {
+function wrap(
+  runner: ChildOptions,
+  contents: Contents,
+  { support, wineTemplate, onNotice }: SandboxOptions,
+): ChildOptions {
   const certificateFile = runner.env['NODE_EXTRA_CA_CERTS']
   const program = [runner.command, ...(runner.args ?? [])]
-  const { words, layers } = sandboxCommand(support, { ...contents, certificateFile }, program)
+  const { words, layers } = sandboxCommand(support, { ...contents, certificateFile, wineTemplate }, program)
   const [command = '', ...args] = words
   const onStdout = (line: string): void => {
     const folder = layers.get(/^no-layer (.*)/.exec(line)?.[1] ?? '')

@@ -22,7 +22,7 @@ export function sessionFailure(
 ): { detail: string; hint: string; output?: string[] } {
   const { code = '', hint = '' } = isExpectedError(error) ? error : {}
   const message = fileProblem(error) ?? messageOf(error)
-  if (code === 'ERR_GAME_NEEDS') return { detail: message, hint, ...(output && { output }) }
+  if (code === 'ERR_GAME_FAILED') return { detail: message, hint, ...(output && { output }) }
   if (code === 'ERR_PROGRAM_EXIT' && output !== undefined)
     return { detail: 'The game stopped unexpectedly.', hint: `${message}. ${isFound ? FOUND_HINT : FILE_HINT}`, output }
   return { detail: message, hint: isFound && hint.includes('spec.runner.') ? FOUND_HINT : hint }

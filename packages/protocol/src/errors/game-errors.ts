@@ -12,8 +12,8 @@ export const gameErrors = {
     hint: 'Its last output is above. A game that misses its files may need spec.runner.workingDirectory.',
     retry: true,
   },
-  ERR_GAME_NEEDS: {
-    message: 'the game cannot run: {cause}',
+  ERR_GAME_FAILED: {
+    message: '{cause}',
     hint: '{remedy}.',
     retry: false,
   },

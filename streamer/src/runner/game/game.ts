@@ -2,6 +2,7 @@
 // The step that runs the game, which can be any program with a window.
 
 import { basename } from 'node:path'
+import { INSTALLING_VARIABLE } from '@nestri/homes'
 import { NESTRI_ROOM_DEFAULT_SPEC, PREPARING_WINDOWS } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
 import type { ChildOptions, Logger } from '@nestri/runtime'
@@ -15,6 +16,7 @@ import { fitRetroArchInput } from '../launcher/retroarch/input.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, RunningStep, Step, StepEnd } from '../steps/step.ts'
 import type { StepChange } from '../steps/step-change.ts'
+import { installerEnd } from '../windows/installer-end.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { prepareDoom } from './doom-gamepad.ts'
 import { GameOutput } from './game-output.ts'
@@ -126,7 +128,8 @@ function startGame(options: GameOptions, start: GameStart, env: Variables): Runn
   const ended = running.ended.then(async (end): Promise<StepEnd> => {
     // The desktop's socket may be gone while it lives. A game that died with its desktop must not end the room.
     const lacksDesktop = isWithoutDesktop || (options.endsRoom && (await isDesktopGone(env)))
-    return { ...output.explain(end, wasReady), ...(lacksDesktop && { lacks: 'desktop' }) }
+    const explained: StepEnd = { ...output.explain(end, wasReady), ...(lacksDesktop && { lacks: 'desktop' }) }
+    return wrapper && env[INSTALLING_VARIABLE] === '1' ? installerEnd(explained) : explained
   })
   return { ...running, ended }
 }

@@ -74,6 +74,8 @@ export interface EndInfo {
   fatal: boolean
   /** It ended by itself with status 0. */
   inOrder: boolean
+  /** It has done its work, as an installer does, however soon. The room ends with it. */
+  isDone?: boolean | undefined
   /** A step that it found gone, although that one's processes live. */
   lacks?: StepId | undefined
 }
@@ -149,7 +151,7 @@ function becameReady(state: RoomState, id: StepId, nowMs: number): RoomState {
 
 function ended(
   state: RoomState,
-  { step: id, fatal, inOrder, lacks }: { step: StepId } & EndInfo,
+  { step: id, fatal, inOrder, isDone, lacks }: { step: StepId } & EndInfo,
   nowMs: number,
   random: number,
 ): Transition {
@@ -160,6 +162,7 @@ function ended(
   if (step.kind === 'stopping') {
     return { state: withStep(state, id, { kind: 'waiting', failures: step.failures }), effects: [] }
   }
+  if (isDone === true) return endRoom(state, 'finish', id)
   const ranMs = step.kind === 'ready' ? nowMs - step.sinceMs : 0
   const wasQuit = id === 'game' && inOrder && ranMs >= PLAYED_MS
   if (lacks === undefined && endsRoom(state, id)) return endRoom(state, wasQuit ? 'finish' : 'give-up', id)

@@ -24,6 +24,8 @@ export interface StepEnd {
   reason: string
   /** Whether it ended by itself with status 0. */
   inOrder: boolean
+  /** As in `EndInfo`. */
+  isDone?: boolean
   /** The last lines that it printed, on either output. */
   output?: readonly string[]
   /** What is thrown if it is given up, where its output has named the cause. */

@@ -141,7 +141,8 @@ export class Supervisor implements AsyncDisposable {
     this.#offers.delete(id)
     this.#ends.set(id, end)
     if (wasAsked) this.#options.onChange({ step: id, state: 'stopped', reason: '' })
-    this.#dispatch({ type: 'ended', step: id, fatal: end.fatal !== undefined, inOrder: end.inOrder, lacks: end.lacks })
+    const { inOrder, isDone, lacks } = end
+    this.#dispatch({ type: 'ended', step: id, fatal: end.fatal !== undefined, inOrder, isDone, lacks })
   }
 
   #step(id: StepId): Step | undefined {
