@@ -56,7 +56,8 @@ export class ModelVolume {
 
   /** The scanner's answer as the operator reads it. An old scanner lacks the fields that came after 0.2.0. */
   async scan(request: ScanRequest, isOldScanner: boolean): Promise<VolumeListing> {
-    const sent = JSON.stringify((await scanVolume(this.#root, request)).listing, (key, value: unknown) =>
+    const known = isOldScanner ? { ...request, programsPath: undefined, innerProgramsPaths: undefined } : request
+    const sent = JSON.stringify((await scanVolume(this.#root, known)).listing, (key, value: unknown) =>
       isOldScanner && ['inventory', 'confirmedPaths', 'targets', 'lists'].includes(key) ? undefined : value,
     )
     return v.parse(volumeListing, JSON.parse(sent))

@@ -3,7 +3,7 @@
 
 import { takeBreak } from '../read/breaks.ts'
 import { addScrapedCovers } from '../roms/covers.ts'
-import { Disk, hasChanged } from '../roms/disk.ts'
+import { Disk, hasChanged, Listing } from '../roms/disk.ts'
 import type { Stamps } from '../roms/disk.ts'
 import type { Launch } from './manifests.ts'
 import { readPcGame } from './pc-game.ts'
@@ -22,8 +22,13 @@ export interface PcFindings {
   problems: string[]
   /** Of the folder itself and its art. Each game has its own. */
   stamps: Stamps
-  /** By name: the choice with which each game was read, and the game without the art beside it. */
-  readings: ReadonlyMap<string, { choice: string; game: PcGame }>
+  readings: ReadonlyMap<string, Reading>
+}
+
+/** A game without the art beside it, and the choice with which it was read. */
+interface Reading {
+  choice: string
+  game: PcGame
 }
 
 export interface PcSearch {
@@ -37,34 +42,38 @@ export interface PcSearch {
 
 /** A missing folder has no games. A link is no game, since it could give a game any folder. */
 export async function findPcGames(folder: string, search: PcSearch = {}): Promise<PcFindings> {
-  const { choiceOf, last, disk = new Disk() } = search
-  const listing = await disk.list(folder)
-  const readings = new Map<string, { choice: string; game: PcGame }>()
+  const { disk = new Disk() } = search
+  const listing = (await disk.list(folder)) ?? new Listing(folder, folder)
+  const readings = new Map<string, Reading>()
   const problems: string[] = []
-  for (const name of listing?.folders.filter((one) => !NO_GAME.test(one)) ?? []) {
+  for (const name of listing.folders.filter((one) => !NO_GAME.test(one))) {
     await takeBreak()
-    if (listing?.links.has(name)) {
+    if (listing.links.has(name)) {
       problems.push(`${folder}/${name} is skipped: a game's folder must not be a link`)
       continue
     }
-    const { program, arguments: words, startFolder } = choiceOf?.(name) ?? {}
-    const launch = { program, arguments: words, startFolder }
-    const [choice, known] = [JSON.stringify(launch), last?.readings.get(name)]
-    const isCurrent = known?.choice === choice && !(await hasChanged(known.game.stamps))
-    const game = isCurrent ? known.game : await readPcGame(`${folder}/${name}`, launch).catch(() => undefined)
+    const reading = await readAgain(folder, name, search).catch(() => undefined)
     // The folder may have been removed, or replaced by a link, since it was listed.
-    if (game !== undefined && game.folder === listing?.entry(name).real) readings.set(name, { choice, game })
+    if (reading?.game.folder === listing.entry(name).real) readings.set(name, reading)
   }
   // Art is named after a file without its extension, and a folder's name may have dots.
   const art = [...readings].map(([name, { game }]) => ({ name, game, key: `${folder}/${name}.pc`, cover: game.cover }))
-  if (listing !== undefined) await addScrapedCovers({ listing, art: [] }, art, disk)
+  await addScrapedCovers({ listing, art: [] }, art, disk)
   return {
     games: new Map(art.map(({ name, game, cover }) => [name, cover ? { ...game, cover, icon: undefined } : game])),
-    looseFiles: listing?.files.filter((name) => DOWNLOAD.test(name)) ?? [],
+    looseFiles: listing.files.filter((name) => DOWNLOAD.test(name)),
     problems: [...disk.problems, ...problems],
     stamps: disk.stamps,
     readings,
   }
+}
+
+async function readAgain(folder: string, name: string, { choiceOf, last }: PcSearch): Promise<Reading> {
+  const { program, arguments: words, startFolder } = choiceOf?.(name) ?? {}
+  const launch = { program, arguments: words, startFolder }
+  const [choice, known] = [JSON.stringify(launch), last?.readings.get(name)]
+  if (known?.choice === choice && !(await hasChanged(known.game.stamps))) return known
+  return { choice, game: await readPcGame(`${folder}/${name}`, launch) }
 }
 
 /** Whether another search with the same choices could give another result. It lists no folder, and opens no file. */

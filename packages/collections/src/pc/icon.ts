@@ -84,6 +84,10 @@ function bitmapAsPng(bitmap: Buffer): Buffer | undefined {
   if (bitmap.length < BITMAP_HEADER_BYTES || bitmap.readUInt32LE(16) !== 0) return undefined
   const [width, height, depth] = [bitmap.readInt32LE(4), bitmap.readInt32LE(8) / 2, bitmap.readUInt16LE(14)]
   if (!isSide(width) || !isSide(height) || ![1, 4, 8, 24, 32].includes(depth)) return undefined
+  return decodeBitmap(bitmap, width, height, depth)
+}
+
+function decodeBitmap(bitmap: Buffer, width: number, height: number, depth: number): Buffer | undefined {
   const strideOf = (bits: number): number => Math.ceil((width * bits) / 32) * 4
   const palette = bitmap.readUInt32LE(0)
   const colours = palette + (depth > 8 ? 0 : 4 * (bitmap.readUInt32LE(32) || 2 ** depth))

@@ -143,7 +143,7 @@ function itchActions(toml: string): Map<string, string[]>[] {
   let action: Map<string, string[]> | undefined
   for (const [item, key, value = ''] of toml.matchAll(TOML_ITEM))
     if (key !== undefined) action?.set(key, (value.match(TOML_STRING) ?? []).map(tomlString))
-    else if (/^\s*\[\[\s*actions\s*\]\]/.test(item)) actions.push((action = new Map()))
+    else if (/^\s*\[\[\s*actions\s*\]\]/.test(item)) actions.push((action = new Map<string, string[]>()))
     else if (!item.startsWith('#')) action = undefined
   return actions
 }

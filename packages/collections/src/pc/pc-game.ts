@@ -125,6 +125,11 @@ async function chooseLaunch(
   if (program === undefined) throw new Error(missingProgram(reading))
   const isForProgram = !written.program || (await folder.find(written.program, 'files')) === program.path
   const sources = [choice, isForProgram ? written : {}, found?.program.path === program.path ? found : {}]
+  return await launchOf(program, sources, folder)
+}
+
+/** The first source that has a field decides it. */
+async function launchOf(program: Program, sources: Omit<Launch, 'program'>[], folder: GameFolder): Promise<PcLaunch> {
   const start = sources.find((one) => one.startFolder !== undefined)?.startFolder ?? posix.dirname(program.path)
   const startFolder = await folder.find(start, 'folders')
   if (startFolder === undefined) throw new Error(`the start folder ${start} is not in the game's folder`)

@@ -43,6 +43,8 @@ export interface Places {
   library: string
   /** The folders with collections that the host has added. */
   added?: readonly string[]
+  /** The real paths of PC games' folders, which hold no ROMs. */
+  skippedFolders?: readonly string[]
   /** Whether a game could have written a file. Such a list of games is not read. */
   isWritable?: (file: string) => boolean
 }

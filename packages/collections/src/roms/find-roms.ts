@@ -29,7 +29,7 @@ export interface RomFindings {
 export async function findRoms(places: Places, last?: RomFindings): Promise<RomFindings> {
   const [scan, disk] = [new Scan(places), new Disk()]
   const [native, flatpak] = scan.installations('retroarch', FLATPAK)
-  const inputs = JSON.stringify([native, flatpak, places.added])
+  const inputs = JSON.stringify([native, flatpak, places.added, places.skippedFolders])
   if (last?.inputs === inputs && !(await hasChanged(last.stamps))) return last
   const both = [await readRetroArch(native, scan, disk), await readRetroArch(flatpak, scan, disk)] as const
   const systems = new Systems(both.flatMap(({ cores }) => [...cores.values()]))

@@ -133,6 +133,7 @@ async function walk(
     if (depth >= (isExcluded ? 1 : maxDepth)) continue
     for (const name of parent.folders.filter((one) => !one.startsWith('.'))) {
       const { path, real } = parent.entry(name)
+      if (scan.places.skippedFolders?.includes(real)) continue
       const count = (visits.get(real) ?? 0) + 1
       visits.set(real, count)
       if (count > MAX_VISITS || isWithin(real, parent.real) || isWithin(real, scan.places.home)) continue

@@ -9,7 +9,7 @@ import type { Rom } from './rom.ts'
 /** Of a file's beginning and of its middle. A cartridge has its header in the first, and discs differ in the second. */
 const BLOCK_BYTES = 4_096
 /** Browsing a share leaves these behind. */
-const OF_FILE_MANAGERS = /^(\.DS_Store|\._.*|Thumbs\.db|desktop\.ini|@eaDir)$/
+export const OF_FILE_MANAGERS: RegExp = /^(\.DS_Store|\._.*|Thumbs\.db|desktop\.ini|@eaDir)$/
 
 /** What a game mounts, as short hashes. */
 export interface Content {
@@ -17,6 +17,8 @@ export interface Content {
   samples: string[]
   /** Changes when a file enters or leaves the folder that it mounts whole. */
   folderDigest?: string | undefined
+  /** Of a PC game's folder. It stays when the folder is moved within its file system. */
+  inode?: string | undefined
 }
 
 /** The real paths of a game's ROM, discs and tracks, without patches. */
@@ -44,14 +46,15 @@ export class Sampler {
   /** A file that has gone since the scan has no sample. */
   async contentOf(rom: Rom): Promise<Content> {
     const media = mediaOf(rom).filter((file) => !isList(file))
-    const samples = await Promise.all(media.map(async (file) => await this.#sample(file)))
+    const samples = await Promise.all(media.map(async (file) => await this.sampleOf(file)))
     return {
       samples: samples.filter((sample) => sample !== undefined),
       folderDigest: rom.folder === undefined ? undefined : await this.#digest(rom.folder),
     }
   }
 
-  async #sample(file: string): Promise<string | undefined> {
+  /** Undefined if the file has gone. */
+  async sampleOf(file: string): Promise<string | undefined> {
     const stats = await stat(file).catch(() => undefined)
     if (stats === undefined) return undefined
     const stamp = [stats.ino, stats.size, stats.mtimeMs, stats.ctimeMs].join()

@@ -7,8 +7,8 @@ import { folded } from '../read/text.ts'
 import { romShares } from '../roms/rom.ts'
 import type { Rom } from '../roms/rom.ts'
 import { mediaOf } from '../roms/samples.ts'
-import type { Sampler } from '../roms/samples.ts'
-import type { GameFiles, InventoryGame } from './listing.ts'
+import type { Content, Sampler } from '../roms/samples.ts'
+import type { GameFiles, InventoryGame, VolumeRom } from './listing.ts'
 import { pathKey } from './overrides.ts'
 import type { VolumeDisk } from './volume-disk.ts'
 
@@ -16,6 +16,17 @@ import type { VolumeDisk } from './volume-disk.ts'
 const SAMPLED_AT_ONCE = 16
 /** Bounds the answer if a folder has thousands of lists for one disc. */
 const MAX_LISTS_PER_FILE = 32
+
+/** A ROM or a PC game that a scan has found. */
+export interface Tile {
+  files: GameFiles
+  entry: VolumeRom
+  /** What its pod must be able to read. */
+  file: string
+  /** An image, or a file with an icon. */
+  cover: string | undefined
+  contentOf: (sampler: Sampler) => Promise<Content>
+}
 
 /** Returns a function that gives the paths of one of these games, relative to `root`. */
 export function gameFilesIn(root: string, tiles: readonly Rom[]): (rom: Rom) => GameFiles {
@@ -50,15 +61,12 @@ function pathsTo({ key, real, twins = [] }: Rom): string[] {
 }
 
 /** Adds each game's content. */
-export async function sampleGames(
-  games: readonly { rom: Rom; files: GameFiles }[],
-  sampler: Sampler,
-): Promise<InventoryGame[]> {
+export async function sampleGames(games: readonly Tile[], sampler: Sampler): Promise<InventoryGame[]> {
   const sampled: InventoryGame[] = []
   for (let at = 0; at < games.length; at += SAMPLED_AT_ONCE) {
     const batch = games.slice(at, at + SAMPLED_AT_ONCE)
     sampled.push(
-      ...(await Promise.all(batch.map(async ({ rom, files }) => ({ ...files, ...(await sampler.contentOf(rom)) })))),
+      ...(await Promise.all(batch.map(async ({ contentOf, files }) => ({ ...files, ...(await contentOf(sampler)) })))),
     )
   }
   return sampled

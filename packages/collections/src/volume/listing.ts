@@ -3,6 +3,9 @@
 // answer holds only text, names of cores and paths inside the volume.
 
 import * as v from 'valibot'
+import type { PcLaunch } from '../pc/pc-game.ts'
+import type { PcChoice } from '../pc/pc-room.ts'
+import { PROGRAM_KINDS } from '../pc/program.ts'
 import { USUAL_SEATS } from '../roms/rom.ts'
 import type { Content } from '../roms/samples.ts'
 
@@ -10,6 +13,8 @@ import type { Content } from '../roms/samples.ts'
 export const MAX_LISTED = 10_000
 /** The operator stores about 25 bytes for each of these games, in 1 MiB for a whole volume. */
 export const MAX_INVENTORY = 25_000
+/** The system of a PC game, whose path is its folder. */
+export const PC_SYSTEM = 'PC'
 export const MAX_PROBLEMS = 50
 export const MAX_PROBLEM_CHARS = 500
 /** A room takes 512 paths of 1,024 characters, with the mount point and a core. */
@@ -48,6 +53,8 @@ export interface VolumeRom extends GameFiles {
   problem?: string | undefined
   /** Changes with the cover's file. */
   coverVersion?: string | undefined
+  /** Set for a PC game. Without `launch` it cannot start, and `candidate` may be a program to choose. */
+  pc?: { launch?: PcLaunch | undefined; candidate?: string | undefined } | undefined
 }
 
 export interface VolumeListing {
@@ -64,13 +71,18 @@ export interface VolumeListing {
   confirmedPaths?: string[] | undefined
   /** Set if the request has `watched`. `games` includes hidden ones, and `missing` is a part of `watched`. */
   inventory?: { games: InventoryGame[]; missing: string[] } | undefined
+  /**
+   * Set if the request has `programsPath`, and the scanner knows PC games: the paths that must not be mounted, because
+   * they lead through a link.
+   */
+  linked?: string[] | undefined
   /** False if the volume changed during the scan, which may then have missed files. */
   isSettled: boolean
   problems: string[]
 }
 
-/** An administrator's choice for a ROM or a folder. */
-export interface Override {
+/** An administrator's choice for a game or a folder. `wine` and `proton` count from the volume's root. */
+export interface Override extends Omit<PcChoice, 'umuRun'> {
   path: string
   hidden?: boolean | undefined
   title?: string | undefined
@@ -82,6 +94,10 @@ export interface ScanRequest {
   path: string
   /** Empty = none. */
   coresPath: string
+  /** The folder of PC games, inside `path`. Empty = none. */
+  programsPath?: string | undefined
+  /** The folders of PC games of the collections inside this one. */
+  innerProgramsPaths?: string[] | undefined
   overrides: Override[]
   /** Asks for an inventory, and whether these paths still exist. */
   watched?: string[] | undefined
@@ -108,6 +124,16 @@ const inventoryGame = v.object({
   lists: v.optional(names),
   samples: v.array(text(16)),
   folderDigest: v.optional(text(16)),
+  inode: v.optional(text(16)),
+})
+
+const pcLaunch = v.object({
+  program: path,
+  kind: v.picklist(PROGRAM_KINDS),
+  bits: v.optional(v.picklist([32, 64])),
+  arguments: v.pipe(v.array(text(1_024)), v.maxLength(32)),
+  startFolder: v.union([v.literal(''), path]),
+  unexecutable: v.pipe(v.array(path), v.maxLength(32)),
 })
 
 export const volumeRom: v.GenericSchema<unknown, VolumeRom> = v.object({
@@ -127,6 +153,7 @@ export const volumeRom: v.GenericSchema<unknown, VolumeRom> = v.object({
   description: v.optional(text(400)),
   problem: v.optional(text(MAX_PROBLEM_CHARS)),
   coverVersion: v.optional(text(16)),
+  pc: v.optional(v.object({ launch: v.optional(pcLaunch), candidate: v.optional(path) })),
 })
 
 export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({
@@ -139,15 +166,29 @@ export const volumeListing: v.GenericSchema<unknown, VolumeListing> = v.object({
   inventory: v.optional(
     v.object({ games: v.pipe(v.array(inventoryGame), v.maxLength(MAX_INVENTORY)), missing: names }),
   ),
+  linked: v.optional(names),
   isSettled: v.boolean(),
   problems: v.pipe(v.array(text(MAX_PROBLEM_CHARS)), v.maxLength(MAX_PROBLEMS)),
 })
 
+const optionalText = v.optional(v.string())
+
 export const scanRequest: v.GenericSchema<unknown, ScanRequest> = v.object({
   path: v.string(),
   coresPath: v.string(),
+  programsPath: optionalText,
+  innerProgramsPaths: v.optional(names),
   overrides: v.array(
-    v.object({ path: v.string(), hidden: v.optional(v.boolean()), groups: v.optional(v.array(v.string())) }),
+    v.object({
+      path: v.string(),
+      hidden: v.optional(v.boolean()),
+      groups: v.optional(names),
+      program: optionalText,
+      startFolder: optionalText,
+      arguments: v.optional(names),
+      wine: optionalText,
+      proton: optionalText,
+    }),
   ),
   watched: v.optional(names),
 })

@@ -7,6 +7,7 @@ import type { Audience } from '@nestri/protocol/library'
 import { isWithin } from '@nestri/runtime'
 import { folded } from '../read/text.ts'
 import { BIOS_NAME } from '../roms/folders.ts'
+import { PC_SYSTEM } from './listing.ts'
 import type { GameFiles, Override } from './listing.ts'
 
 type Field = 'hidden' | 'groups'
@@ -56,6 +57,25 @@ export class Overrides {
     return { audience: isHidden ? null : audience, title }
   }
 
+  /** How a PC game starts. Variables, pausing, and Wine or Proton also come from the folders around it. */
+  startOf(path: string): Omit<Override, 'path' | 'hidden' | 'title' | 'groups'> {
+    const own = this.#on([path])
+    const around = keysUpFrom(path).flatMap((key) => this.#byKey.get(key) ?? [])
+    const first = <Name extends keyof Override>(among: Override[], name: Name): Override[Name] | undefined =>
+      among.find((one) => one[name] !== undefined)?.[name]
+    const runtime = around.find(({ wine, proton }) => wine !== undefined || proton !== undefined)
+    return {
+      program: first(own, 'program'),
+      startFolder: first(own, 'startFolder'),
+      arguments: first(own, 'arguments'),
+      // Later variables replace earlier ones.
+      env: around.toReversed().flatMap(({ env = [] }) => env),
+      pauseWithoutPlayers: first(around, 'pauseWithoutPlayers'),
+      wine: runtime?.wine,
+      proton: runtime?.proton,
+    }
+  }
+
   /** The overrides that hide or restrict something inside a folder. */
   restrictionsIn(folder: string): readonly Override[] {
     return this.#restrictionsBelow.get(pathKey(folder)) ?? []
@@ -73,9 +93,10 @@ export class Overrides {
     const ofFiles = ownPaths(game).flatMap((path) => this.#chain(path, field).slice(0, 1))
     // Hiding one of two lists of the same discs removes a duplicate, so only groups pass from list to list.
     const ofLists = field === 'groups' && chosen.length === 0 ? this.#on(game.lists ?? []) : []
-    // An administrator who shows a game by name accepts that it can read the hidden ones beside it.
+    // An administrator who shows a game by name accepts that it can read the hidden ones beside it. A PC game has
+    // none beside it, so what is hidden in its folder was put there.
     const [own] = this.#chain(game.path, field)
-    const isShown = field === 'hidden' && own !== this.#collection && own?.hidden === false
+    const isShown = field === 'hidden' && game.system !== PC_SYSTEM && own !== this.#collection && own?.hidden === false
     const ofFolders = (isShown ? [] : mountedFolders(game)).flatMap((folder) => [
       ...this.#chain(folder, field).slice(0, 1),
       ...this.restrictionsIn(folder),
@@ -114,7 +135,8 @@ export function ownPaths({ path, aliases, files = [], targets = [], bios = {} }:
 }
 
 /** The folder that a game mounts whole, under each of its paths. */
-export function mountedFolders({ path, files: [first] = [], targets = [] }: Game): string[] {
+export function mountedFolders({ path, system, files: [first] = [], targets = [] }: Game): string[] {
+  if (system === PC_SYSTEM) return [path]
   // `targets` then begins with the folder's real path.
   return first !== undefined && first !== path && isWithin(first, path) ? [first, ...targets.slice(0, 1)] : []
 }

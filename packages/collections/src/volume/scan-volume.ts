@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the ROMs in a volume, for the cores of the RetroArch image. It reads neither playlists nor RetroArch's settings,
-// because those choose cores.
+// Finds the PC games in a volume, and its ROMs for the cores of the RetroArch image. It reads neither playlists nor
+// RetroArch's settings, because those choose cores.
 
 import { hash } from 'node:crypto'
 import { access, constants, realpath, stat } from 'node:fs/promises'
 import { isAbsolute, join, relative, resolve } from 'node:path'
 import { isWithin, printable } from '@nestri/runtime'
 import * as v from 'valibot'
+import type { PcFindings } from '../pc/find-pc-games.ts'
 import { Scan } from '../read/scan.ts'
 import { titleText } from '../read/text.ts'
 import { byCore, coreName, coreOf, readSettings } from '../roms/cores.ts'
 import type { Core } from '../roms/cores.ts'
 import { addThumbnails } from '../roms/covers.ts'
 import { hasChanged } from '../roms/disk.ts'
+import type { Stamps } from '../roms/disk.ts'
 import { Emulators } from '../roms/emulators.ts'
 import type { EmulatorSource } from '../roms/emulators.ts'
 import { readFolder } from '../roms/folders.ts'
@@ -24,26 +26,24 @@ import { Systems } from '../roms/systems.ts'
 import { tilesOf } from '../roms/tiles.ts'
 import { IMAGE_CORES } from './image-cores.ts'
 import { gameFilesIn, missingAmong, sampleGames } from './inventory.ts'
+import type { Tile } from './inventory.ts'
 import { MAX_INVENTORY, MAX_LISTED, MAX_PROBLEM_CHARS, MAX_PROBLEMS, volumeRom } from './listing.ts'
 import type { GameFiles, Override, ScanRequest, VolumeListing, VolumeRom } from './listing.ts'
 import { isRestriction, mountedFolders, Overrides, pathKey } from './overrides.ts'
+import { findPcTiles } from './pc-tiles.ts'
+import type { PcTiles } from './pc-tiles.ts'
 import { VolumeDisk } from './volume-disk.ts'
 
 const TOO_MANY = `the collection has more than ${MAX_INVENTORY} games, so a hidden one that is moved out of its hidden folder is not recognized. Keep such games outside spec.path`
 
 export interface VolumeScan {
   listing: VolumeListing
-  /** The image's file, by the path of its ROM. */
+  /** By the path of its game: an image, or an `.exe` or `.ico` file for `readIcon`. */
   covers: ReadonlyMap<string, string>
   /** Looks only at folders and lists, so it misses an image that is overwritten in place. */
   hasChanged: () => Promise<boolean>
   sampler: Sampler
-}
-
-interface Tile {
-  rom: Rom
-  files: GameFiles
-  entry: VolumeRom
+  pcGames: PcFindings | undefined
 }
 
 /**
@@ -53,21 +53,15 @@ interface Tile {
 export async function scanVolume(
   volume: string,
   request: ScanRequest,
-  last?: Pick<VolumeScan, 'sampler'>,
+  last?: Pick<VolumeScan, 'sampler' | 'pcGames'>,
 ): Promise<VolumeScan> {
   const root = await realpath(volume)
-  const top = resolve(root, `./${request.path}`)
-  const disk = new VolumeDisk(root, top)
-  const scan = new Scan({ home: top, library: top, added: [top], env: {}, path: '' })
-  const cores = await readCores(request.coresPath && resolve(root, `./${request.coresPath}`), scan, disk)
-  const isThere = (await disk.list(top)) !== undefined
-  if (!isThere && disk.unreadable.size === 0) scan.problems.push(`the volume has no folder ${request.path}`)
+  const { tiles: all, disk, scan, ...found } = await findGames(root, request, last?.pcGames)
   const overrides = new Overrides(request.overrides)
-  const all = describeTiles(isThere ? await findTiles(top, cores, scan, disk) : [], root)
   const shown = all.filter(({ files }) => overrides.of(files).audience !== null)
   shown.sort((a, b) => Number(a.entry.problem !== undefined) - Number(b.entry.problem !== undefined))
   const listed = shown.slice(0, MAX_LISTED)
-  const { roms, covers } = await checkTiles(listed, scan)
+  const { roms, covers } = await checkTiles(listed, scan, root)
   const restricted = request.overrides.filter(isRestriction).map(({ path }) => path)
   const lost = new Set(await missingAmong(restricted, root, disk))
   const sampler = new Sampler(last?.sampler)
@@ -80,8 +74,8 @@ export async function scanVolume(
     ...(all.length === 0 ? [] : overrides.unused.map(({ path }) => unusedLine(path))),
     ...folderLines(all, overrides),
   ]
-  const problems = [...new Set([...ofRules, ...disk.problems, ...scan.problems])]
-  const { stamps } = disk
+  const problems = [...new Set([...ofRules, ...found.problems, ...disk.problems, ...scan.problems])]
+  const isStale = staleTest(found.stamps)
   const listing = {
     roms,
     hiddenCount: all.length - shown.length,
@@ -89,11 +83,52 @@ export async function scanVolume(
     lostPath: [...lost][0],
     confirmedPaths: restricted.filter((path) => !lost.has(path)),
     inventory,
-    unreadable: [...disk.unreadable].map((folder) => relative(root, folder)),
-    isSettled: !(await hasChanged(stamps)),
+    linked: found.linked,
+    unreadable: [...new Set([...found.unreadable, ...disk.unreadable])].map((folder) => relative(root, folder)),
+    isSettled: !(await isStale()),
     problems: problems.slice(0, MAX_PROBLEMS).map((problem) => problemText(problem, root)),
   }
-  return { listing, covers, hasChanged: hasChanged.bind(undefined, stamps), sampler }
+  return { listing, covers, hasChanged: isStale, sampler, pcGames: found.findings }
+}
+
+interface Games extends Omit<PcTiles, 'folders' | 'linked'>, Pick<VolumeListing, 'linked'> {
+  /** It also sees the folders of PC games, and has problems and unreadable folders of its own. */
+  disk: VolumeDisk
+  scan: Scan
+  unreadable: Iterable<string>
+}
+
+async function findGames(root: string, request: ScanRequest, last: PcFindings | undefined): Promise<Games> {
+  const inVolume = (path: string): string => resolve(root, `./${path}`)
+  const top = inVolume(request.path)
+  const disk = new VolumeDisk(root, top)
+  const scan = new Scan({ home: top, library: top, added: [top], env: {}, path: '' })
+  const cores = await readCores(request.coresPath && inVolume(request.coresPath), scan, disk)
+  const isThere = (await disk.list(top)) !== undefined
+  if (!isThere && disk.unreadable.size === 0) scan.problems.push(`the volume has no folder ${request.path}`)
+  const pc = await findPcTiles({ root, request, disk, last })
+  const { tiles, folders, problems, stamps } = pc ?? { tiles: [], folders: [], problems: [], stamps: [] as Stamps[] }
+  const noRoms = [...folders, ...(request.innerProgramsPaths ?? []).map(inVolume)]
+  const romDisk = noRoms.length === 0 ? disk : new VolumeDisk(root, top, noRoms)
+  const roms = isThere && !noRoms.includes(top) ? await findTiles(top, cores, scan, romDisk) : []
+  stamps.push(...new Set([disk.stamps, romDisk.stamps]))
+  return {
+    ...pc,
+    tiles: [...describeTiles(roms, root), ...tiles],
+    problems: [...problems, ...romDisk.problems],
+    stamps,
+    disk,
+    scan,
+    unreadable: romDisk.unreadable,
+  }
+}
+
+/** A function of its own, so that the result keeps nothing else of a scan in memory. */
+function staleTest(all: readonly Stamps[]): () => Promise<boolean> {
+  return async () => {
+    for (const stamps of all) if (await hasChanged(stamps)) return true
+    return false
+  }
 }
 
 /** The problem that a listing has for an override without effect. */
@@ -105,7 +140,8 @@ function describeTiles(roms: readonly Rom[], root: string): Tile[] {
   const filesOf = gameFilesIn(root, roms)
   return roms.map((rom) => {
     const files = filesOf(rom)
-    return { rom, files, entry: entryOf(rom, files, root) }
+    const contentOf: Tile['contentOf'] = async (sampler) => await sampler.contentOf(rom)
+    return { files, entry: entryOf(rom, files), file: rom.key, cover: rom.cover, contentOf }
   })
 }
 
@@ -113,20 +149,23 @@ function describeTiles(roms: readonly Rom[], root: string): Tile[] {
 async function checkTiles(
   tiles: readonly Tile[],
   scan: Scan,
+  root: string,
 ): Promise<{ roms: VolumeRom[]; covers: Map<string, string> }> {
   const [roms, covers] = [[] as VolumeRom[], new Map<string, string>()]
-  for (const { rom, entry } of tiles) {
-    const result = v.safeParse(volumeRom, await withFileFacts(entry, rom))
+  for (const tile of tiles) {
+    const { entry, cover } = tile
+    const result = v.safeParse(volumeRom, await withFileFacts(tile, root))
     if (result.success) roms.push(result.output)
     else scan.problems.push(`${entry.path} is skipped: ${result.issues[0].message}`)
-    if (rom.cover !== undefined) covers.set(entry.path, rom.cover)
+    if (cover !== undefined) covers.set(entry.path, cover)
   }
   return { roms, covers }
 }
 
 /** An administrator who restricts one arcade game does not expect that to affect its neighbours. */
 function folderLines(tiles: readonly Tile[], overrides: Overrides): string[] {
-  return [...Map.groupBy(tiles, ({ files }) => mountedFolders(files)[0])].flatMap(([folder, games]) => {
+  const roms = tiles.filter(({ entry }) => entry.pc === undefined)
+  return [...Map.groupBy(roms, ({ files }) => mountedFolders(files)[0])].flatMap(([folder, games]) => {
     const appliesToOther = (rule: Override): boolean =>
       games.some(
         ({ files }) =>
@@ -174,7 +213,7 @@ async function findTiles(top: string, cores: Map<string, Core>, scan: Scan, disk
   return tiles
 }
 
-function entryOf(rom: Rom, files: GameFiles, root: string): VolumeRom {
+function entryOf(rom: Rom, files: GameFiles): VolumeRom {
   const { core, system } = rom.emulator
   const isExtraCore = isAbsolute(core)
   const hasPackedDisc = !isExtraCore && rom.parts?.some(({ path }) => /\.(chd|pbp)$/i.test(path)) === true
@@ -189,14 +228,14 @@ function entryOf(rom: Rom, files: GameFiles, root: string): VolumeRom {
     seats: romSeats(rom),
     needsKeyboard: system.kind === 'computer',
     description: rom.description,
-    problem: problem && problemText(problem, root),
+    problem,
   }
 }
 
 /** The scanner's pod has the user of a game's pod, so it sees the same permissions. */
-async function withFileFacts(entry: VolumeRom, { key, cover }: Rom): Promise<VolumeRom> {
+async function withFileFacts({ entry, file, cover }: Tile, root: string): Promise<VolumeRom> {
   const [isDenied, image] = await Promise.all([
-    access(key, constants.R_OK).then(
+    access(file, constants.R_OK).then(
       () => false,
       (error: NodeJS.ErrnoException) => error.code === 'EACCES',
     ),
@@ -204,7 +243,10 @@ async function withFileFacts(entry: VolumeRom, { key, cover }: Rom): Promise<Vol
   ])
   return {
     ...entry,
-    ...(isDenied && { problem: `its file is not readable for the user ${process.getuid?.()}` }),
+    problem: entry.problem && problemText(entry.problem, root),
+    ...(isDenied && {
+      problem: `its ${entry.pc ? 'folder' : 'file'} is not readable for the user ${process.getuid?.()}`,
+    }),
     coverVersion: image && hash('sha256', [cover, image.size, image.mtimeMs, image.mode].join()).slice(0, 12),
   }
 }

@@ -14,13 +14,18 @@ export class VolumeDisk extends Disk {
   readonly unreadable: Set<string> = new Set()
   readonly #root: string
   readonly #collection: string
+  readonly #skipped: readonly string[]
   readonly #checked = new Map<Listing, Set<string>>()
 
-  /** Links are followed only into `collection`. Neither path has links itself. */
-  constructor(root: string, collection: string) {
+  /**
+   * Links are followed only into `collection`. None of the paths has links itself.
+   * @param skipped folders that count as missing
+   */
+  constructor(root: string, collection: string, skipped: readonly string[] = []) {
     super()
     this.#root = root
     this.#collection = collection
+    this.#skipped = skipped
   }
 
   override async watch(path: string): Promise<boolean> {
@@ -49,6 +54,7 @@ export class VolumeDisk extends Disk {
         this.problems.push(`${listing.path}/${name} is skipped: it links out of the collection`)
     for (const names of [listing.files, listing.folders])
       for (const name of names.splice(0)) if (!outside.has(name) && !NAS_FOLDER.test(name)) names.push(name)
-    this.#checked.set(listing, new Set(listing.folders))
+    const isSkipped = (name: string): boolean => this.#skipped.some((one) => isWithin(one, listing.entry(name).real))
+    this.#checked.set(listing, new Set(listing.folders.filter((name) => !isSkipped(name))))
   }
 }
