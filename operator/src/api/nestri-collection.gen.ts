@@ -19,7 +19,7 @@ export interface NestriCollectionMetadata {
   finalizers?: string[]
 }
 
-/** A volume with ROMs. The operator makes a NestriGame with a cover for each ROM, and follows the volume's changes. */
+/** A volume with ROMs or PC games. The operator makes a NestriGame with a cover for each, and follows the volume's changes. */
 export interface NestriCollection {
   apiVersion: typeof NESTRI_COLLECTION_API_VERSION
   kind: 'NestriCollection'
@@ -73,15 +73,17 @@ export interface NestriCollectionSpecInput {
   path?: string
   /** A folder in the volume with further cores, as NAME_libretro.so and NAME_libretro.info. They are refused while a game or room can write the volume. Range: at most 512 characters. Default: "". */
   coresPath?: string
+  /** A folder inside path, from the volume's root, in which each subfolder is a PC game. Without it, no program is offered. They are refused while a game or room can write the volume. Range: at most 512 characters. */
+  programsPath?: string
   /** How often the volume's folders are checked for changes. Unit: s. Range: 1 to 86400. Default: 15. */
   scanIntervalSeconds?: number
   /** Who sees the games, beside hosts. Empty means everybody who is signed in. Range: at most 16 items. Default: []. */
   groups?: string[]
   /** The volume that a player's first game creates. */
   home?: CollectionHome
-  /** Fields of a NestriGame's room, which replace those chosen for each ROM. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. */
+  /** Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. runner and sandbox apply to PC games only if programsPath equals path. */
   room?: Record<string, unknown>
-  /** Choices for single ROMs and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
+  /** Choices for single games and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
   overrides?: CollectionOverridesItem[]
 }
 
@@ -93,27 +95,50 @@ export interface NestriCollectionSpec {
   path: string
   /** A folder in the volume with further cores, as NAME_libretro.so and NAME_libretro.info. They are refused while a game or room can write the volume. Range: at most 512 characters. Default: "". */
   coresPath: string
+  /** A folder inside path, from the volume's root, in which each subfolder is a PC game. Without it, no program is offered. They are refused while a game or room can write the volume. Range: at most 512 characters. */
+  programsPath?: string
   /** How often the volume's folders are checked for changes. Unit: s. Range: 1 to 86400. Default: 15. */
   scanIntervalSeconds: number
   /** Who sees the games, beside hosts. Empty means everybody who is signed in. Range: at most 16 items. Default: []. */
   groups: string[]
   /** The volume that a player's first game creates. */
   home?: CollectionHome
-  /** Fields of a NestriGame's room, which replace those chosen for each ROM. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. */
+  /** Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. runner and sandbox apply to PC games only if programsPath equals path. */
   room?: Record<string, unknown>
-  /** Choices for single ROMs and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
+  /** Choices for single games and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
   overrides: CollectionOverridesItem[]
 }
 
 export interface CollectionOverridesItem {
-  /** A ROM or a folder, from the volume's root. Range: at most 1024 characters. */
+  /** A ROM, a PC game's folder or another folder, from the volume's root. Range: at most 1024 characters. */
   path: string
   /** Whether it is left out of the library. */
   hidden?: boolean
-  /** Replaces a ROM's title. Range: at most 120 characters. */
+  /** Replaces a game's title. Range: at most 120 characters. */
   title?: string
   /** Replaces the collection's groups. Range: at most 16 items. */
   groups?: string[]
+  /** A PC game's program, from the game's folder. Range: at most 1000 characters. */
+  program?: string
+  /** The folder in which a PC game starts, from the game's folder. By default it is that of the program. Range: at most 1000 characters. */
+  startFolder?: string
+  /** Replaces the arguments of a PC game's program. Range: at most 24 items. */
+  arguments?: string[]
+  /** Variables of a PC game, or of all in a folder. Range: at most 32 items. */
+  env?: CollectionOverridesItemEnvItem[]
+  /** Whether a PC game, or each in a folder, is stopped while no player is in a seat. By default it is. */
+  pauseWithoutPlayers?: boolean
+  /** A folder with bin/wine, from the volume's root, which replaces the image's Wine for a Windows game or for all in a folder. Empty is the image's. Range: at most 512 characters. */
+  wine?: string
+  /** Like wine, for a folder with Proton and umu-run. It wins over wine. Such a pod does not pass Pod Security restricted. Range: at most 512 characters. */
+  proton?: string
+}
+
+export interface CollectionOverridesItemEnvItem {
+  /** Name of the variable. Range: at most 128 characters. */
+  name: string
+  /** Its value. Range: at most 4096 characters. */
+  value: string
 }
 
 /** The volume that a player's first game creates. */

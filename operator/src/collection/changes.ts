@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares a collection's scan with the volume's ledger. Pure.
 
-import { isRestriction, Overrides, shortHash } from '@nestri/collections'
+import { isRestriction, Overrides, PC_SYSTEM, shortHash } from '@nestri/collections'
 import type { GameFiles, InventoryGame, VolumeListing } from '@nestri/collections'
 import { isNoWider } from '@nestri/protocol/library'
 import type { Entry, Ledger } from './ledger.ts'
@@ -24,6 +24,8 @@ export interface ScannedGame {
   entry: Entry
   /** Set if it has not changed since it was recorded. */
   recorded: Entry | undefined
+  /** It is a recorded PC game in which files were only overwritten. */
+  isPatched?: boolean
 }
 
 export interface Changes {
@@ -54,15 +56,22 @@ export function findChanges(input: ChangesInput): Changes {
       const entry = entryOf(files, rules.name, rules.audienceOf(files))
       const isSame = ({ version }: Entry): boolean => [version, ''].includes(entry.version) || version === ''
       const recorded = earlier.get(files.path)?.find(isSame)
-      if (recorded === undefined) return { files, entry, recorded }
+      const isPatched = earlier.get(files.path)?.some((old) => hasSameLayout(old, entry)) === true
+      if (recorded === undefined) return { files, entry, recorded, isPatched }
       earlier.delete(files.path)
       const { version, samples } = entry.version === '' ? recorded : entry
       return { files, entry: { ...entry, version, samples }, recorded }
     })
   const byPath = new Map(games.map(({ entry }) => [entry.path, entry]))
   const departed = [...earlier.values()].flat().map((entry) => {
-    const isPart = (byPath.get(entry.path)?.samples.length ?? Infinity) < entry.samples.length
-    return { ...withLostOverride(withLatestRule(entry, rules), input), ...(isPart && { isPart }) }
+    const isPart =
+      entry.system !== PC_SYSTEM && (byPath.get(entry.path)?.samples.length ?? Infinity) < entry.samples.length
+    const isPatched = hasSameLayout(entry, byPath.get(entry.path))
+    return {
+      ...withLostOverride(withLatestRule(entry, rules), input),
+      ...(isPart && { isPart }),
+      ...(isPatched && { isPatched }),
+    }
   })
   const others = [...ledger.games.filter((entry) => !isOwn(entry)), ...ofUnscannedCollections(scanned, input)]
   const missingPaths = new Set(listing.inventory?.missing)
@@ -81,15 +90,20 @@ export function findChanges(input: ChangesInput): Changes {
   }
 }
 
+function hasSameLayout({ layout }: Entry, other: Entry | undefined): boolean {
+  return layout !== undefined && layout === other?.layout
+}
+
 function entryOf(game: GameFiles | InventoryGame, collection: string, audience: Entry['audience']): Entry {
   const { path, system, aliases, files, targets, lists } = game
   if (!('samples' in game)) return { collection, path, system, version: '', samples: [shortHash(path)], audience }
-  const { samples, folderDigest } = game
+  const { samples, folderDigest, inode } = game
   // A BIOS that is added later changes no game.
   const own = files.filter((file) => !Object.values(game.bios).includes(file))
   const version = shortHash(JSON.stringify([aliases, own, targets, lists, samples, folderDigest]))
   const parts = audience?.length === 0 ? [] : own.filter((file) => file !== path)
-  return { collection, path, system, version, samples, audience, ...(parts.length > 0 && { parts }) }
+  const layout = system === PC_SYSTEM && { layout: folderDigest, inode }
+  return { collection, path, system, version, samples, ...layout, audience, ...(parts.length > 0 && { parts }) }
 }
 
 /** Before a collection's first record, as after an upgrade, its NestriGames say what it has offered. */

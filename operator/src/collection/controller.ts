@@ -61,12 +61,13 @@ export function createCollectionController(options: CollectionOptions): Controll
     [...collections.list()].map(keyOf).filter(({ namespace }) => namespace === metadata.namespace),
   )
   controller.watch(pods, namedBy(COLLECTION_LABEL))
-  // A new writer of the volume must stop its cores at once, however seldom the volume is scanned.
+  // A new writer of the volume must stop its cores and programs at once, however seldom the volume is scanned.
   const checkCores = (before: KubeObject | undefined, now: KubeObject | undefined): void => {
     const { namespace, labels } = (now ?? before)?.metadata ?? {}
     if (before?.metadata.generation === now?.metadata.generation || labels?.[COLLECTION_LABEL]) return
     for (const one of collections.list())
-      if (one.metadata.namespace === namespace && one.spec.coresPath !== '') controller.enqueue(keyOf(one))
+      if (one.metadata.namespace === namespace && (one.spec.coresPath || one.spec.programsPath))
+        controller.enqueue(keyOf(one))
   }
   games.onChange(checkCores)
   rooms.onChange(checkCores)
@@ -144,7 +145,7 @@ function readiness(
 
 function completeness({ leftOut, problems: [first, ...more] }: Plan): Finding {
   const type = 'Complete'
-  if (first === undefined) return { type, status: 'True', reason: type, message: 'every ROM is listed with its core' }
+  if (first === undefined) return { type, status: 'True', reason: type, message: 'every game is listed and can start' }
   const message = more.length === 0 ? first : `${first}. status.problems has more`
   return { type, status: 'False', reason: leftOut > 0 ? 'LimitReached' : 'Problems', message }
 }

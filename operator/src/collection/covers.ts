@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shrinks a scraped image to a cover that etcd can hold 5,000 times.
+// Shrinks a scraped image or a program's icon to a cover that etcd can hold 5,000 times.
 
-import { readSmall } from '@nestri/collections'
+import { readIcon, readSmall } from '@nestri/collections'
 import sharp from 'sharp'
 import { MAX_STORED_COVER_BYTES } from '../api/collection.ts'
 
@@ -28,7 +28,8 @@ sharp.unblock({ operation: ['Jpeg', 'Png', 'Webp'].map((format) => `VipsForeignL
  */
 export async function smallCover(file: string): Promise<Buffer | undefined> {
   try {
-    return await shrink(await readSmall(file, MAX_IMAGE_BYTES))
+    const image = /\.(exe|ico)$/i.test(file) ? await readIcon(file) : await readSmall(file, MAX_IMAGE_BYTES)
+    return image && (await shrink(image))
   } catch (error) {
     const { syscall, code } = error as NodeJS.ErrnoException
     if (syscall !== undefined && code !== 'EACCES') throw error

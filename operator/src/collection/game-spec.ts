@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes a NestriGame's name and spec from a ROM. Only the collection chooses image and Secrets; a ROM fills in paths. Pure.
+// Makes a NestriGame's name and spec from a ROM or a PC game. Only the collection chooses image, network and Secrets;
+// the volume fills in paths. Pure.
 
 import { hash } from 'node:crypto'
 import { posix } from 'node:path'
-import type { Overrides, VolumeRom } from '@nestri/collections'
+import { MOUNT_PATH, volumePath, volumeRoom } from '@nestri/collections'
+import type { Overrides, PcRoom, VolumeRom } from '@nestri/collections'
 import { romRoom } from '@nestri/room'
 import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
 
-/** Where games and the scanner have the volume. */
-export const MOUNT_PATH = '/games'
 /** For the systems that `romRoom` does not know, which draw 3D on the CPU. An estimate. */
 const OTHER_SYSTEMS = { display: { widthPixels: 960, heightPixels: 720 }, requests: { cpu: '1500m', memory: '1Gi' } }
+/** An estimate for a small game with Wine, desktop and encoder. Its memory may grow to a room's usual limit. */
+const PC_REQUESTS = { cpu: '1500m', memory: '2Gi' }
+/** A NestriGame needs a command even if its problem refuses Play. */
+const CANNOT_START: Omit<PcRoom, 'workingDirectory' | 'pauseWithoutPlayers'> = {
+  flavor: 'custom',
+  launchCommand: ['false'],
+  env: [],
+  allowSandbox: false,
+  folders: [],
+}
 const BIOS_VARIABLE = 'RETROARCH_BIOS_FILES'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -27,6 +37,18 @@ export function gameName(collection: string, { path }: Pick<VolumeRom, 'path'>):
 export function gameSpec(spec: NestriCollectionSpec, rom: VolumeRom, overrides: Overrides): Fields {
   const { title = rom.title, audience: groups } = overrides.of(rom)
   if (groups === null) throw new Error(`${rom.path} is hidden`)
+  return {
+    title,
+    system: rom.system,
+    description: rom.description,
+    needsKeyboard: rom.needsKeyboard,
+    groups,
+    home: spec.home,
+    room: rom.pc === undefined ? roomOfRom(spec, rom) : roomOfPcGame(spec, rom, overrides),
+  }
+}
+
+function roomOfRom(spec: NestriCollectionSpec, rom: VolumeRom): Fields {
   const { display, requests } = romRoom(rom.database, rom.core) ?? OTHER_SYSTEMS
   const defaults = {
     gpu: { mode: 'none' },
@@ -35,14 +57,51 @@ export function gameSpec(spec: NestriCollectionSpec, rom: VolumeRom, overrides: 
     session: { seats: rom.seats, pauseWithoutPlayers: true },
     sandbox: { network: 'none' },
   }
+  return merged(merged(defaults, spec.room ?? {}), fixedFields(spec, rom))
+}
+
+function roomOfPcGame(spec: NestriCollectionSpec, { path, seats, pc }: VolumeRom, overrides: Overrides): Fields {
+  const start = pc?.launch && volumeRoom(path, pc.launch, overrides)
+  const { flavor, launchCommand, env, allowSandbox, folders } = start && !('problem' in start) ? start : CANNOT_START
+  const { pauseWithoutPlayers } = overrides.startOf(path)
+  const workingDirectory = posix.join(MOUNT_PATH, path)
+  const defaults = {
+    gpu: { mode: 'auto' },
+    resources: { requests: PC_REQUESTS },
+    session: { seats, pauseWithoutPlayers: true },
+    sandbox: { network: 'none' },
+  }
+  // Beside ROMs, the image, the Secrets and the network were chosen for RetroArch.
+  const hasRoms = volumePath(spec.path) !== volumePath(spec.programsPath ?? '')
+  const room = Object.fromEntries(
+    Object.entries(spec.room ?? {}).filter(([name]) => !hasRoms || !['runner', 'sandbox'].includes(name)),
+  )
+  const isReplaced = (variable: unknown): boolean =>
+    isFields(variable) && env.some(({ name }) => name === variable['name'])
+  return merged(merged(defaults, room), {
+    flavor,
+    runner: {
+      launchCommand,
+      workingDirectory,
+      env: [...envOf(room).filter((variable) => !isReplaced(variable)), ...env],
+      ...(allowSandbox && { allowSandbox }),
+    },
+    ...(pauseWithoutPlayers !== undefined && { session: { pauseWithoutPlayers } }),
+    ...confinement(spec.existingClaim, [...new Set([workingDirectory, ...folders])]),
+  })
+}
+
+function envOf(room: Fields | undefined): unknown[] {
+  return isFields(room?.['runner']) ? [room['runner']['env'] ?? []].flat() : []
+}
+
+function confinement(existingClaim: string, paths: readonly string[]): Fields {
   return {
-    title,
-    system: rom.system,
-    description: rom.description,
-    needsKeyboard: rom.needsKeyboard,
-    groups,
-    home: spec.home,
-    room: merged(merged(defaults, spec.room ?? {}), fixedFields(spec, rom)),
+    storage: {
+      library: { existingClaim, readOnly: true, mountPath: MOUNT_PATH },
+      folders: paths.map((path) => ({ path })),
+    },
+    sandbox: { enforce: true },
   }
 }
 
@@ -51,19 +110,14 @@ function fixedFields({ existingClaim, coresPath, room }: NestriCollectionSpec, r
   const mounted = (path: string): string => posix.join(MOUNT_PATH, path)
   const coreFile = rom.isExtraCore && coresPath !== '' ? [mounted(`${coresPath}/${rom.core}_libretro.so`)] : []
   const bios = Object.entries(rom.bios).map(([name, path]) => [name, mounted(path)])
-  const ownEnv = isFields(room?.['runner']) ? [room['runner']['env'] ?? []].flat() : []
   const biosEnv = bios.length === 0 ? [] : [{ name: BIOS_VARIABLE, value: JSON.stringify(Object.fromEntries(bios)) }]
   return {
     flavor: 'retroarch',
     runner: {
       launchCommand: ['retroarch', '--fullscreen', '-L', coreFile[0] ?? rom.core, mounted(rom.path)],
-      env: [...ownEnv, ...biosEnv],
+      env: [...envOf(room), ...biosEnv],
     },
-    storage: {
-      library: { existingClaim, readOnly: true, mountPath: MOUNT_PATH },
-      folders: [...rom.files.map(mounted), ...coreFile].map((path) => ({ path })),
-    },
-    sandbox: { enforce: true },
+    ...confinement(existingClaim, [...rom.files.map(mounted), ...coreFile]),
   }
 }
 

@@ -15,7 +15,7 @@ import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
 import { smallCover } from './covers.ts'
 import { gameName, gameSpec } from './game-spec.ts'
 import { lostOverrideText } from './rules.ts'
-import { isEmpty, problemLines, selectRoms } from './selection.ts'
+import { isEmpty, problemLines, selectRoms, soughtText } from './selection.ts'
 
 const INDEX = 'kustomization.yaml'
 /** The scanner trusts a folder once it is 2 s old. */
@@ -92,7 +92,7 @@ async function soundScan({ volume, spec, signal }: KustomizationOptions): Promis
       `the folder ${join(volume, unreadable)} cannot be read; make it readable, or hide it in spec.overrides`,
     )
   if (isEmpty(listing))
-    throw new Error(`no ROM was found in ${volume}: ${listing.problems[0] ?? 'is the share mounted?'}`)
+    throw new Error(`no ${soughtText(spec)} was found in ${volume}: ${listing.problems[0] ?? 'is the share mounted?'}`)
   if (!listing.isSettled) throw new Error(`${volume} keeps changing; try again when its files are copied`)
   return scan
 }

@@ -23,11 +23,17 @@ const entry = v.object({
   /** A hash of the game's paths and content. Empty if only its path is known. */
   version: v.string(),
   samples: v.array(v.string()),
+  /** Of a PC game: stays the same while files in its folder are only overwritten. */
+  layout: v.optional(v.string()),
+  /** Of a PC game's folder. */
+  inode: v.optional(v.string()),
   audience: v.nullable(v.pipe(v.array(v.string()), v.readonly())),
   /** The override whose path vanished together with this game. */
   override: v.optional(v.string()),
   /** The game has stayed, and has lost this disc or track. */
   isPart: v.optional(v.boolean()),
+  /** The PC game has stayed, and this was its content before a patch. */
+  isPatched: v.optional(v.boolean()),
   /** The collections in which its loss no longer holds unknown content back. */
   clearedIn: v.optional(v.array(v.string())),
 })

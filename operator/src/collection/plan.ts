@@ -24,6 +24,7 @@ import { savesClaim } from '../room/children/references.ts'
 import { gameName, gameSpec } from './game-spec.ts'
 import { EMPTY_LEDGER } from './ledger.ts'
 import type { Ledger } from './ledger.ts'
+import { mayMount, withProgramsInDoubt } from './programs.ts'
 import { reviewScan } from './review.ts'
 import type { Review } from './review.ts'
 import { CollectionRules } from './rules.ts'
@@ -64,7 +65,8 @@ export interface Plan extends Omit<Selection, 'roms'>, Pick<Review, 'heldBack' |
 
 /** An unchanged volume and spec give no writes. A game of the same name that is not the collection's stays as it is. */
 export function planGames(input: PlanInput): Plan {
-  const { collection, listing, games, ledger = EMPTY_LEDGER } = input
+  const { collection, games, ledger = EMPTY_LEDGER } = input
+  const listing = input.listing && withProgramsInDoubt(input.listing, collection.spec)
   const { name } = collection.metadata
   const isOwn = ({ metadata }: Game): boolean => metadata.labels?.[COLLECTION_LABEL] === name
   const own = games.filter(isOwn)
@@ -74,17 +76,17 @@ export function planGames(input: PlanInput): Plan {
   const { roms, leftOut, problems } = selectRoms({
     stored,
     listing,
-    isOffered: (rom) => !review.held.has(rom.path) && rules.audienceOf(rom) !== null,
+    isOffered: (rom) => !review.held.has(rom.path) && rules.audienceOf(rom) !== null && mayMount(rom, rules, listing),
     otherGames: games.length - own.length,
   })
-  const refusal = roms.some(({ isExtraCore }) => isExtraCore) ? coresRefusal(input) : undefined
+  const writer = roms.some(({ isExtraCore, pc }) => isExtraCore || pc) ? writerOf(input) : undefined
   const byName = new Map(games.map((game) => [game.metadata.name, game]))
   const [unwanted, write, stuck] = [new Set(own), [] as GameWrite[], [] as VolumeRom[]]
   for (const rom of roms) {
     const live = byName.get(gameName(name, rom))
     if (live !== undefined && !unwanted.delete(live)) continue
-    const problem = (rom.isExtraCore ? refusal : undefined) ?? rom.problem
-    if (problem !== undefined) stuck.push({ ...rom, problem })
+    const problem = refusalOf(rom, collection, writer) ?? rom.problem
+    if (problem !== undefined) stuck.push({ ...rom, problem, ...(problem !== rom.problem && { pc: undefined }) })
     write.push(...writesOf(rom, renderGame(collection, rom, problem, rules.overrides), live, input))
   }
   write.sort((a, b) => Number(b.hasChanged) - Number(a.hasChanged) || Number(a.isNew) - Number(b.isNew))
@@ -136,9 +138,19 @@ function storedRom({ metadata: { annotations = {} }, spec }: Game): VolumeRom | 
   return rom && { ...rom, description: spec.description, coverVersion: annotations[COVER_ANNOTATION] || undefined }
 }
 
-/** A core is a program that runs with each player's home, so no game may be able to replace it. */
-function coresRefusal({ collection: { spec }, games, rooms }: PlanInput): string | undefined {
-  if (spec.coresPath === '') return 'its core came from spec.coresPath, which is no longer set'
+/** A core or a PC game is a program that runs with each player's home, so no game may be able to replace it. */
+function refusalOf(
+  { isExtraCore, pc }: VolumeRom,
+  { spec }: Collection,
+  writer: string | undefined,
+): string | undefined {
+  if (isExtraCore && spec.coresPath === '') return 'its core came from spec.coresPath, which is no longer set'
+  if (writer === undefined || (!isExtraCore && pc === undefined)) return undefined
+  return `its ${pc ? 'program' : 'core'} is refused, because ${writer} can write the volume ${spec.existingClaim}`
+}
+
+/** The name of a game or room that mounts the collection's claim writable. */
+function writerOf({ collection: { spec }, games, rooms }: PlanInput): string | undefined {
   const ofGames = games.map(
     ({ apiVersion, metadata, spec: game }): Room => ({
       apiVersion,
@@ -151,5 +163,5 @@ function coresRefusal({ collection: { spec }, games, rooms }: PlanInput): string
     const { existingClaim, readOnly } = room.spec.storage.library
     return savesClaim(room) === spec.existingClaim || (existingClaim === spec.existingClaim && !readOnly)
   })
-  return writer && `its core is refused, because ${writer.metadata.name} can write the volume ${spec.existingClaim}`
+  return writer?.metadata.name
 }

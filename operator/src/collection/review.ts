@@ -88,7 +88,11 @@ function lostEntries(changes: Changes, input: ChangesInput): Entry[] {
     .filter(({ collection, path }) => !isLive(collection) && !changes.games.some(({ entry }) => isIn(path, entry.path)))
     .map((folder) => ({ ...folder, system: '', version: '', samples: [], audience: null }))
   const games = departedEntries(changes, input).filter(
-    (entry) => isRestricted(entry) && !isCleared(entry) && entry.samples.some((one) => !changes.samples.has(one)),
+    (entry) =>
+      isRestricted(entry) &&
+      !entry.isPatched &&
+      !isCleared(entry) &&
+      entry.samples.some((one) => !changes.samples.has(one)),
   )
   return [...games, ...folders]
 }
@@ -107,9 +111,10 @@ function findHolds(changes: Changes, lost: readonly Entry[], input: ChangesInput
   const shown = changes.games.filter(({ entry }) => entry.audience !== null)
   const holds: Holds = new Map()
   for (const game of shown) {
-    const { files, entry, recorded } = game
+    const { files, entry, recorded, isPatched = false } = game
     const orphan = orphans.find(({ path }) => touches(files, path))
-    const origin = recorded ? undefined : origins.stricterThan(entry, mountedFolders(files).length > 0)
+    const mountsFolder = mountedFolders(files).length > 0
+    const origin = recorded ? undefined : origins.stricterThan(entry, { mountsFolder, isPatched })
     if (orphan) holds.set(game, `${orphan.path} belonged to the NestriCollection ${orphan.collection}`)
     else if (origin) holds.set(game, `it may stem from ${origin.path}, which ${audienceText(origin)}`)
   }
@@ -169,7 +174,8 @@ function nextLedger(
     games: [...own, ...[...changes.others, ...changes.doubtful].map(marked)].sort((a, b) =>
       order(a) < order(b) ? -1 : 1,
     ),
-    gone: gone.length > MAX_GONE ? gone.filter(({ clearedIn }) => clearedIn === undefined) : gone,
+    gone:
+      gone.length > MAX_GONE ? gone.filter(({ clearedIn, isPatched }) => clearedIn === undefined && !isPatched) : gone,
   }
 }
 

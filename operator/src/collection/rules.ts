@@ -81,11 +81,14 @@ export class CollectionRules {
    * @param ledger undefined if none is kept
    */
   scanRequest(ledger: Ledger | undefined): ScanRequest {
-    const { path, coresPath, overrides } = this.collection.spec
+    const { path, coresPath, programsPath, overrides } = this.collection.spec
     const hidden = this.inner.map((folder) => ({ path: folder.path, hidden: true }))
     const elsewhere = ledger?.games.filter((entry) => entry.audience?.length !== 0 && !this.owns(entry.path))
     const watched = elsewhere?.flatMap((entry) => [entry.path, ...(entry.parts ?? [])])
-    return { path, coresPath, overrides: [...hidden, ...overrides], watched }
+    const innerProgramsPaths = this.ofClaim
+      .filter(({ metadata }) => this.inner.some(({ collection }) => collection === metadata.name))
+      .flatMap(({ spec }) => spec.programsPath || [])
+    return { path, coresPath, programsPath, innerProgramsPaths, overrides: [...hidden, ...overrides], watched }
   }
 
   /** Why no game may be added, if an override or an inner collection has lost its path. */

@@ -2,6 +2,7 @@
 // The pod that reads a collection's volume. It passes Pod Security `restricted`, and has no API token. Pure.
 
 import { hash } from 'node:crypto'
+import { MOUNT_PATH } from '@nestri/collections'
 import { hashOf } from '@nestri/runtime'
 import { childMetadata, DIGEST_ANNOTATION, SCANNER_PORT } from '../api/collection.ts'
 import type { Collection } from '../api/collection.ts'
@@ -11,7 +12,6 @@ import type { Room } from '../api/room.ts'
 import type { Applied } from '../kube/contract.ts'
 import { podUser } from '../room/children/shared-spec.ts'
 import type { RoomConfig } from '../room/state/config.ts'
-import { MOUNT_PATH } from './game-spec.ts'
 
 /** The token admits to titles and covers only. It is in the pod, so that the next operator has it too. */
 export const TOKEN_ANNOTATION = 'nestri.io/scanner-token'

@@ -2,6 +2,7 @@
 // Keeps one scanner pod running for a collection, asks it for the volume's ROMs, and says why that fails.
 
 import { randomUUID } from 'node:crypto'
+import { join } from 'node:path'
 import type { ScanRequest, VolumeListing } from '@nestri/collections'
 import { messageOf } from '@nestri/runtime'
 import type { Clock } from '@nestri/runtime'
@@ -16,10 +17,11 @@ import type { Pod } from '../kube/objects.ts'
 import { podWarning } from '../kube/pod-events.ts'
 import type { RoomConfig } from '../room/state/config.ts'
 import { isTerminal } from '../room/state/observed.ts'
+import { withProgramsInDoubt } from './programs.ts'
 import { fetchListing } from './scanner-client.ts'
 import type { Scanned, ScannerAddress } from './scanner-client.ts'
 import { renderScannerPod, scannerDigest, TOKEN_ANNOTATION } from './scanner-pod.ts'
-import { isEmpty } from './selection.ts'
+import { isEmpty, soughtText } from './selection.ts'
 
 /** A mount or a read that hangs reports no error. It counts as a fault after this time. */
 const HANGS_AFTER_MS = 60_000
@@ -76,10 +78,12 @@ export class CollectionScanner {
       this.#last = scanned
       const { listing } = scanned
       if (!isEmpty(listing)) return { found: { listing, address } }
-      const [cause = 'check that the share is mounted, and has folders like roms/gb'] = listing.problems
+      const { problems, unreadable } = withProgramsInDoubt(listing, pass.request)
+      const example = pass.request.programsPath ? join(pass.request.programsPath, 'GAME') : 'roms/gb'
+      const [cause = `check that the share is mounted, and has folders like ${example}`] = problems
       return fault(
-        listing.unreadable.length > 0 ? 'VolumeUnavailable' : 'VolumeEmpty',
-        `no ROM was found in ${volumeOf(pass)}: ${cause}`,
+        unreadable.length > 0 ? 'VolumeUnavailable' : 'VolumeEmpty',
+        `no ${soughtText(pass.request)} was found in ${volumeOf(pass)}: ${cause}`,
       )
     } catch (error) {
       pass.signal.throwIfAborted()

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which ROMs a collection offers, from those that it has and those that a scan found. Pure.
 
-import type { VolumeListing, VolumeRom } from '@nestri/collections'
+import type { ScanRequest, VolumeListing, VolumeRom } from '@nestri/collections'
 import { MAX_GAMES } from '@nestri/protocol/library'
 import { isWithin } from '@nestri/runtime'
 
@@ -31,6 +31,11 @@ export function isEmpty({ roms, hiddenCount }: VolumeListing): boolean {
   return roms.length + hiddenCount === 0
 }
 
+/** What a scan has looked for in vain, as in "no ROM was found". */
+export function soughtText({ programsPath }: Pick<ScanRequest, 'programsPath'>): string {
+  return programsPath ? 'game' : 'ROM'
+}
+
 /** Whether the scan may have missed a ROM at this path. */
 export function isInDoubt({ isSettled, unreadable }: VolumeListing, path: string): boolean {
   return !isSettled || unreadable.some((folder) => isWithin(folder, path))
@@ -53,10 +58,15 @@ export function selectRoms({ stored, listing, isOffered, otherGames }: Selection
 /** One line for all games with the same problem, since a missing core can stop thousands. */
 export function problemLines(games: readonly VolumeRom[]): string[] {
   const stuck = games.filter(({ problem }) => problem !== undefined)
-  return [...Map.groupBy(stuck, ({ problem }) => problem)].map(
+  return [...Map.groupBy(stuck, (game) => `${game.problem}${choiceAdvice(game)}`)].map(
     ([problem, [first, ...more]]) =>
       `${first?.title}${more.length > 0 ? ` (and ${more.length} more)` : ''}: ${problem}`,
   )
+}
+
+function choiceAdvice({ path, pc }: VolumeRom): string {
+  if (pc?.candidate === undefined) return ''
+  return `. Add to spec.overrides, for example: {path: ${JSON.stringify(path)}, program: ${JSON.stringify(pc.candidate)}}`
 }
 
 function candidates(stored: readonly VolumeRom[], listing: VolumeListing | undefined): readonly VolumeRom[] {

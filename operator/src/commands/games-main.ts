@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `nestri games`: writes the ROMs of a mounted volume as a kustomization. It needs no cluster.
+// `nestri games`: writes the games of a mounted volume as a kustomization. It needs no cluster.
 
 import { resolve } from 'node:path'
 import { parseCommand, UsageError } from '@nestri/cli'
@@ -14,6 +14,20 @@ import { readCommandConfig } from './config.ts'
 
 const text = v.exactOptional(v.string())
 const groups = v.exactOptional(v.array(v.string()))
+const flag = v.exactOptional(v.boolean())
+const override = v.strictObject({
+  path: v.string(),
+  hidden: flag,
+  title: text,
+  groups,
+  program: text,
+  startFolder: text,
+  arguments: v.exactOptional(v.array(v.string())),
+  env: v.exactOptional(v.array(v.strictObject({ name: v.string(), value: v.string() }))),
+  pauseWithoutPlayers: flag,
+  wine: text,
+  proton: text,
+})
 /** Strict, because a mistyped `groups` or `hidden` would show games to everybody. The API server checks the rest. */
 const collectionFile = v.object({
   metadata: v.object({
@@ -26,13 +40,12 @@ const collectionFile = v.object({
     existingClaim: v.string(),
     path: text,
     coresPath: text,
+    programsPath: text,
     scanIntervalSeconds: v.exactOptional(v.number()),
     groups,
     home: v.exactOptional(v.strictObject({ size: text, storageClassName: text })),
     room: v.exactOptional(v.record(v.string(), v.unknown())),
-    overrides: v.exactOptional(
-      v.array(v.strictObject({ path: v.string(), hidden: v.exactOptional(v.boolean()), title: text, groups })),
-    ),
+    overrides: v.exactOptional(v.array(override)),
   }),
 })
 

@@ -9,15 +9,18 @@ import { dirname, join } from 'node:path'
 import { ModelVolume } from '@nestri/collections/model-volume'
 import { maySee } from '@nestri/portal'
 import { NESTRI_GAME_DEFAULT_SPEC, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import type { NestriRoomSpec } from '@nestri/protocol'
 import { COLLECTION_LABEL, PROBLEM_ANNOTATION } from '../../src/api/collection.ts'
 import type { Collection } from '../../src/api/collection.ts'
 import type { Game } from '../../src/api/game.ts'
+import type { Room } from '../../src/api/room.ts'
 import { NESTRI_COLLECTION_DEFAULT_SPEC } from '../../src/api/nestri-collection.gen.ts'
 import { EMPTY_LEDGER } from '../../src/collection/ledger.ts'
 import type { Ledger } from '../../src/collection/ledger.ts'
 import { planGames } from '../../src/collection/plan.ts'
 import type { Plan } from '../../src/collection/plan.ts'
 import { CollectionRules } from '../../src/collection/rules.ts'
+import { visiblePaths } from '../../src/room/state/game-files.ts'
 
 type Spec = Partial<Collection['spec']>
 
@@ -34,6 +37,7 @@ export class CollectionWorld implements Disposable {
   readonly volume: ModelVolume = new ModelVolume(this.root)
   readonly collections: Map<string, Collection> = new Map()
   readonly games: Map<string, Game> = new Map()
+  readonly rooms: Room[] = []
   ledger: Ledger = EMPTY_LEDGER
   hasOldScanner = false
 
@@ -45,7 +49,7 @@ export class CollectionWorld implements Disposable {
     for (const [name, spec] of Object.entries(specs)) this.apply(name, spec)
   }
 
-  write(path: string, content: string): void {
+  write(path: string, content: string | Buffer): void {
     mkdirSync(dirname(join(this.root, path)), { recursive: true })
     writeFileSync(join(this.root, path), content)
   }
@@ -89,7 +93,7 @@ export class CollectionWorld implements Disposable {
     const request = new CollectionRules(collection, collections).scanRequest(this.ledger)
     const listing = await this.volume.scan(request, this.hasOldScanner)
     const games = [...this.games.values()]
-    const plan = planGames({ collection, collections, listing, ledger: this.ledger, games, rooms: [] })
+    const plan = planGames({ collection, collections, listing, ledger: this.ledger, games, rooms: this.rooms })
     this.ledger = JSON.parse(JSON.stringify(plan.ledger)) as Ledger
     for (const { metadata } of plan.remove) this.games.delete(metadata.name)
     for (const { game } of plan.write) this.games.set(game.metadata.name, withDefaults(game as unknown as Game))
@@ -105,9 +109,9 @@ export class CollectionWorld implements Disposable {
   /** What each game of a collection mounts, and who sees it. */
   shown(name: string): { tokens: string[]; viewers: string[]; isPlayable: boolean }[] {
     return this.#gamesOf(name).map((game) => {
-      const { folders } = game.spec.room['storage'] as { folders: { path: string }[] }
+      const folders = visiblePaths(roomOf(game), true)
       return {
-        tokens: this.volume.tokensIn(folders.map(({ path }) => path.replace('/games/', ''))),
+        tokens: this.volume.tokensIn(folders.map(({ path }) => path.replace(/^\/games\/?/, ''))),
         viewers: viewersOf(game),
         isPlayable: game.metadata.annotations?.[PROBLEM_ANNOTATION] === undefined,
       }
@@ -125,6 +129,12 @@ export class CollectionWorld implements Disposable {
   #gamesOf(name: string): Game[] {
     return [...this.games.values()].filter(({ metadata }) => metadata.labels?.[COLLECTION_LABEL] === name)
   }
+}
+
+/** With the defaults that decide what its pod mounts. */
+export function roomOf({ spec: { room } }: Game): NestriRoomSpec {
+  const runner = { ...NESTRI_ROOM_DEFAULT_SPEC.runner, ...(room['runner'] as object) }
+  return { ...NESTRI_ROOM_DEFAULT_SPEC, ...room, runner }
 }
 
 function withDefaults(game: Game): Game {

@@ -48,8 +48,8 @@ export async function grantChartRights(server: ApiServer, more: readonly object[
 }
 
 /** Runs the operator until it is disposed of. */
-export async function runWholeOperator(server: ApiServer): Promise<AsyncDisposable> {
-  const env = { NESTRI_LEADER_ELECTION: 'false', METRICS_PORT: '0', NESTRI_PROBE_PORT: '0' }
+export async function runWholeOperator(server: ApiServer, more: Record<string, string> = {}): Promise<AsyncDisposable> {
+  const env = { NESTRI_LEADER_ELECTION: 'false', METRICS_PORT: '0', NESTRI_PROBE_PORT: '0', ...more }
   const config = makeConfig(env, 'test')
   const access = await fromKubeConfigFiles([await server.kubeconfigFor(USER)])
   const log = createLogger('operator', process.env['NESTRI_TEST_LOG'] === '1' ? 'debug' : 'silent')
