@@ -2,6 +2,7 @@
 // What layers and mirrors need to know about the content of a game's file.
 
 import { createHash } from 'node:crypto'
+import type { Hash } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 
 /** The SHA-256 of a content. Other work runs between its chunks. */
@@ -12,6 +13,24 @@ export async function hashOf(chunks: Iterable<Buffer>, signal: AbortSignal): Pro
     await setImmediate(undefined, { signal })
   }
   return hash.digest('hex')
+}
+
+/** Whether two contents have the same chunks. `digest` gets all of the first. Other work runs in between. */
+export async function areEqual(
+  one: Iterable<Buffer>,
+  other: Generator<Buffer>,
+  digest: Hash | undefined,
+  signal: AbortSignal,
+): Promise<boolean> {
+  using _closing = { [Symbol.dispose]: () => void other.return(undefined) }
+  let isEqual = true
+  for (const chunk of one) {
+    digest?.update(chunk)
+    const next: IteratorResult<Buffer> | undefined = isEqual ? other.next() : undefined
+    isEqual = next?.done === false && next.value.equals(chunk)
+    await setImmediate(undefined, { signal })
+  }
+  return isEqual && other.next().done === true
 }
 
 /** Whether these are the first bytes of a file that Linux can run. */

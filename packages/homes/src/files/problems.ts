@@ -34,3 +34,12 @@ export function unlessAbsent<T>(use: () => T): T | undefined {
     throw error
   }
 }
+
+/** Returns undefined if `use` throws. A running game can remove a folder, or its permissions, at any moment. */
+export function attempt<T>(use: () => T): T | undefined {
+  try {
+    return use()
+  } catch {
+    return undefined
+  }
+}

@@ -9,6 +9,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Environment } from '@nestri/protocol'
 import { replaceFileSync } from '@nestri/runtime'
 import { Folder } from '../files/folder.ts'
+import { attempt } from '../files/problems.ts'
 import type { HomePlaces } from '../files/tree.ts'
 import { HOME_PATH, isHomePath, MAX_PATHS, RECORD_FILE, readRecord } from './record.ts'
 import type { UserNames } from './record.ts'
@@ -40,14 +41,14 @@ export async function adoptHome(
   const { profiles, links } = await findTraces(home)
   if (layers !== undefined && existsSync(layers)) profiles.push(...(await findTraces(layers)).profiles)
   const names = recorded ?? (await inferNames(profiles, present))
-  const linked = links.flatMap((link) => unlessFailing(() => repairLink(home, join(home, link))) ?? [])
+  const linked = links.flatMap((link) => attempt(() => repairLink(home, join(home, link))) ?? [])
   const known = [home, ...linked, ...(recorded?.paths ?? (await findNamedPaths(home)))]
   const identity = { ...names, paths: [...new Set(known)].filter(isHomePath).slice(0, MAX_PATHS) }
   if (!isDeepStrictEqual(identity, recorded))
-    unlessFailing(() => replaceFileSync(join(home, RECORD_FILE), `${JSON.stringify(identity)}\n`))
+    attempt(() => replaceFileSync(join(home, RECORD_FILE), `${JSON.stringify(identity)}\n`))
   for (const ofPrefix of Map.groupBy(profiles, ({ root, users }) => join(root, users)).values()) {
     const other = await foreignProfile(ofPrefix, names.user)
-    if (other !== undefined) unlessFailing(() => linkProfile(other, names.user))
+    if (other !== undefined) attempt(() => linkProfile(other, names.user))
   }
   return {
     env: names.user === present.user && names.account === account ? {} : { USER: names.user, LOGNAME: names.user },
@@ -91,14 +92,5 @@ function repairLink(home: string, link: string): string | undefined {
 
 /** A pod may run as a user that its image does not list. Wine then uses its own name. */
 function ownAccount(): string {
-  return unlessFailing(() => userInfo().username) ?? 'wine'
-}
-
-/** A full disk or a read-only folder must not stop the game. */
-function unlessFailing<T>(use: () => T): T | undefined {
-  try {
-    return use()
-  } catch {
-    return undefined
-  }
+  return attempt(() => userInfo().username) ?? 'wine'
 }

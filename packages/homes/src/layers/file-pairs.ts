@@ -7,6 +7,7 @@ import type { Stats } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { Folder } from '../files/folder.ts'
 import { readOpaque } from '../files/opaque.ts'
+import { attempt } from '../files/problems.ts'
 import { parentsOf } from '../files/snapshot.ts'
 import { Tree, volumePlaces } from '../files/tree.ts'
 
@@ -132,13 +133,4 @@ export function hasJournal(folder: Folder, name: string): boolean {
 
 function encode(path: string): string {
   return Buffer.from(path).toString('latin1')
-}
-
-/** A running game can remove a folder, or its permissions, at any moment. */
-export function attempt<T>(use: () => T): T | undefined {
-  try {
-    return use()
-  } catch {
-    return undefined
-  }
 }

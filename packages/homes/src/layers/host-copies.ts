@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // Overlayfs copies a file of the host into the layer as soon as a game runs chmod on it, or opens it for writing. Such a
-// copy would fill the home, count as a save, and hide the host's updates. So it is compared by its hash, and gives way.
+// copy would fill the home, count as a save, and hide the host's updates. So it is compared with its original, and gives way.
 
+import { createHash } from 'node:crypto'
 import fs from 'node:fs'
 import { rm, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { logFailure } from '@nestri/runtime'
-import { hashOf, isLibrary, startsProgram } from '../files/content.ts'
+import { areEqual, hashOf, isLibrary, startsProgram } from '../files/content.ts'
 import { stampOf } from '../files/examine.ts'
 import { OWNER_ALL } from '../files/folder.ts'
 import type { Folder } from '../files/folder.ts'
+import { attempt } from '../files/problems.ts'
 import { parentsOf } from '../files/snapshot.ts'
 import { spareBytes } from '../space.ts'
-import { attempt, forEachFile, hiddenFolders, listPairs } from './file-pairs.ts'
+import { forEachFile, hiddenFolders, listPairs } from './file-pairs.ts'
 import type { FilePair, FolderPair, LayerPlaces } from './file-pairs.ts'
 import { markSettled, markUnsettled, readOriginals, writeOriginals } from './originals.ts'
-import type { KnownFile, Originals } from './originals.ts'
-import { judge, seemsCopied, verdictsOf } from './verdicts.ts'
+import type { KnownFile, Original, Originals } from './originals.ts'
+import { seemsCopied, verdictsOf } from './verdicts.ts'
 import type { Judged } from './verdicts.ts'
 
 const DRAFT = 'original.part'
@@ -99,27 +101,44 @@ export class HostCopies {
     signal.throwIfAborted()
   }
 
-  async #compareOne(pair: FilePair, { upper, lower }: FolderPair, name: string, signal: AbortSignal): Promise<void> {
+  async #compareOne(pair: FilePair, folder: FolderPair, name: string, signal: AbortSignal): Promise<void> {
+    const { key, own, host } = pair
+    if (Date.now() - own.ctimeMs < TICK_MS) await setTimeout(TICK_MS, undefined, { signal })
+    const original = await this.#findOriginal(pair, folder, name, signal)
+    const known = this.#originals.get(key)
+    if (known?.versions[0] === undefined || !isStill(folder.upper, name, own)) return
+    if (original === undefined) known.versions[0].different = stampOf(own)
+    else {
+      original.equal = stampOf(own)
+      const isNeeded = (own.mode & ~host.mode & ~original.mode & fs.constants.S_IXUSR) !== 0 && !isLibrary(name)
+      const [head = Buffer.alloc(0)] = isNeeded ? folder.upper.read(name, own.size) : []
+      known.mode = startsProgram(head) ? own.mode : undefined
+    }
+    this.#set(key, known)
+  }
+
+  /** Records the host's version, and returns the one that the layer's file equals. Hashing is slower than comparing. */
+  async #findOriginal(
+    pair: FilePair,
+    { upper, lower }: FolderPair,
+    name: string,
+    signal: AbortSignal,
+  ): Promise<Original | undefined> {
     const { key, own, host } = pair
     const known: KnownFile = this.#originals.get(key) ?? { versions: [] }
-    if (seemsCopied(pair) && known.versions[0]?.stamp !== stampOf(host)) {
-      const hash = await hashOf(lower.read(name, host.size), signal)
-      const original = { stamp: stampOf(host), bytes: host.size, mode: host.mode, hash }
-      known.versions = [original, ...known.versions.filter((one) => one.hash !== hash)].slice(0, KEPT.versions)
-      this.#set(key, known)
+    if (seemsCopied(pair)) {
+      const digest = known.versions[0]?.stamp === stampOf(host) ? undefined : createHash('sha256')
+      const isEqual = await areEqual(lower.read(name, host.size), upper.read(name, own.size), digest, signal)
+      if (!isStill(lower, name, host)) throw new Error('the original changed while it was read')
+      if (digest !== undefined) {
+        const newest = { stamp: stampOf(host), bytes: host.size, mode: host.mode, hash: digest.digest('hex') }
+        known.versions = [newest, ...known.versions.filter(({ hash }) => hash !== newest.hash)].slice(0, KEPT.versions)
+        this.#set(key, known)
+      }
+      if (isEqual) return known.versions[0]
     }
-    if (Date.now() - own.ctimeMs < TICK_MS) await setTimeout(TICK_MS, undefined, { signal })
     const hash = await hashOf(upper.read(name, own.size), signal)
-    const [head = Buffer.alloc(0)] =
-      (own.mode & ~host.mode & fs.constants.S_IXUSR) === 0 ? [] : upper.read(name, own.size)
-    const original = known.versions.find((one) => one.hash === hash)
-    const [newest] = known.versions
-    if (!isStill(upper, name, own) || newest === undefined) return
-    if (original === undefined) newest.different = stampOf(own)
-    else original.equal = stampOf(own)
-    const needsMode = startsProgram(head) && !isLibrary(name) && judge(pair, this.#originals).addedMode !== 0
-    if (original !== undefined) known.mode = needsMode ? own.mode : undefined
-    this.#set(key, known)
+    return known.versions.find((one) => one.hash === hash)
   }
 
   /** Returns the pairs that stay. */

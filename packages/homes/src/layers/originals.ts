@@ -5,7 +5,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { replaceFileSync } from '@nestri/runtime'
 import * as v from 'valibot'
-import { attempt } from './file-pairs.ts'
+import { attempt } from '../files/problems.ts'
 import type { LayerPlaces } from './file-pairs.ts'
 
 const ORIGINALS = 'originals.json'

@@ -6,9 +6,11 @@ import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { logFailure } from '@nestri/runtime'
 import { stampOf } from '../files/examine.ts'
+import { Folder } from '../files/folder.ts'
+import { attempt } from '../files/problems.ts'
 import type { Omitted, Snapshot } from '../files/snapshot.ts'
 import type { HomePlaces } from '../files/tree.ts'
-import { attempt, listPairs } from './file-pairs.ts'
+import { listPairs } from './file-pairs.ts'
 import type { LayerPlaces } from './file-pairs.ts'
 import { HostCopies } from './host-copies.ts'
 import { readOriginals, readUnsettled } from './originals.ts'
@@ -29,8 +31,14 @@ export function isUnsettled(places: Places): boolean {
 
 /** Removes the copies from all layers of a home, whose lock the caller holds. It throws only the signal's reason. */
 export async function settleLayers(places: Places, signal: AbortSignal): Promise<void> {
+  const settle = async (layer: LayerPlaces): Promise<void> => {
+    using store = Folder.at(layer.store)
+    // After a crash, overlayfs may have left half a copy there.
+    await store.remove('work')
+    await new HostCopies(layer).settle(signal)
+  }
   for (const layer of unsettledLayers(places)) {
-    await logFailure(new HostCopies(layer).settle(signal), "a layer keeps unchanged copies of the game's files", signal)
+    await logFailure(settle(layer), "a layer keeps unchanged copies of the game's files", signal)
     signal.throwIfAborted()
   }
 }

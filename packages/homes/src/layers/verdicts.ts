@@ -39,7 +39,7 @@ export function seemsCopied({ own, host }: FilePair): boolean {
 }
 
 /** What the record says about a pair as it is now. */
-export function judge(pair: FilePair, originals: Originals): Judged {
+function judge(pair: FilePair, originals: Originals): Judged {
   const versions = originals.get(pair.key)?.versions ?? []
   const stamp = stampOf(pair.own)
   const original = versions.find(({ equal }) => equal === stamp)
