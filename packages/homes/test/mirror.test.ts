@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { MirrorSettings } from '../src/index.ts'
 import { clearMirrors, fillMirror, mirrorPath, recoverHome, volumePlaces } from '../src/index.ts'
 import { NEVER, TestHome } from './test-home.ts'
 
@@ -10,7 +11,8 @@ const GAME = 'mkdir -p data saves; echo v1 | tee config data/map saves/slot old;
 const CONTENTS = 'grep -RI . | LC_ALL=C sort | xargs'
 
 class Volume extends TestHome {
-  settings = { game: 'quest', folder: '/games/qué st', copyBytes: 2 ** 20 }
+  settings: MirrorSettings = { game: 'quest', folder: '/games/qué st', copyBytes: 2 ** 20 }
+  programs: string[] = []
 
   constructor(game = GAME) {
     super(`mkdir nas; cd nas; ${game}`)
@@ -24,7 +26,11 @@ class Volume extends TestHome {
 
   async fill(signal = NEVER): Promise<string[]> {
     this.inGame('')
-    return await fillMirror({ home: this.places.home, originals: `${this.root}/nas` }, this.settings, signal)
+    return await fillMirror(
+      { home: this.places.home, originals: `${this.root}/nas`, programs: this.programs },
+      this.settings,
+      signal,
+    )
   }
 
   /** Runs a script as the game, and returns its output. */
@@ -75,6 +81,31 @@ test('large files and huge folders are linked, while a large program finds the m
   assert.equal(home.inGame(script), 'saved v1 odd')
   await recoverHome(home.places, NEVER)
   assert.equal(home.inGame('ls -A'), 'save')
+})
+
+test('an automatic mirror lets a small game open its large data for writing', async () => {
+  using home = new Volume(`${GAME}; truncate -s 100M data.pak`)
+  home.settings.isAutomatic = true
+  assert.equal(await home.session(': <>data.pak; chmod +x *; echo mine >slot; find . -type l'), '')
+  assert.equal(home.inGame('ls -A'), 'slot')
+})
+
+test('a large game saves at its top, beside its program and in small folders, whatever crowds them', async () => {
+  const bin = 'nestri-windows/drive_c/Program Files/X'
+  using home =
+    new Volume(`mkdir -p '${bin}'/{saves,cfg} assets/{1..120} Game/Data/Mine Game/SaveGames; truncate -s 1G big
+    truncate -s 400k assets/{1..120}/{1..30} '${bin}'/{1..3100} Game/SaveGames/{1..40}; echo v1 >'${bin}/game.ini'`)
+  home.settings.isAutomatic = true
+  home.programs = [`${home.settings.folder}/${bin}/game.exe`]
+  const saves = [
+    'Game/Data/Mine/a',
+    'Game/SaveGames/a',
+    'a',
+    ...['a', 'cfg/a', 'game.ini', 'saves/a'].map((name) => `${bin}/${name}`),
+  ]
+  await home.session(`echo mine | tee '${saves.join("' '")}'`)
+  assert.deepEqual(home.inGame("find . ! -type d -printf '%P\\n' | LC_ALL=C sort").split('\n'), saves)
+  assert.equal(home.sh('find nas -type f -size 1 -exec cat {} +'), 'v1')
 })
 
 test('planted links and records reach nothing outside the mirror', async () => {

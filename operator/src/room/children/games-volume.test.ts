@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { mirrorIn } from '@nestri/homes'
 import { aRoom, CONFIG } from '../../../test/support/room-fixtures.ts'
 import { gamesVolume } from './games-volume.ts'
 
@@ -36,6 +37,28 @@ test("the game's folder is also found by its program", () => {
     { launchCommand: ['../run'], workingDirectory: '/games/quest/bin' },
   ])
     assert.equal(mountsOf({ runner })[1], MIRROR)
+})
+
+test("a Windows game's top folder is its mirror, whose size is automatic unless the room sets one", () => {
+  const program = '/games/quest/nestri-windows/drive_c/Program Files/Quest/bin/quest.exe'
+  const flavor = 'windows'
+  for (const start of [
+    ['wine'],
+    ['env', '-C', '/games/quest/bin', 'wine'],
+    ['/games/wines/9/bin/wine'],
+    ['/games/umu-run'],
+  ]) {
+    const runner = { ...QUEST, launchCommand: [...start, program, '/games/other/mod.exe'] }
+    const storage = { folders: folders('/games/wines/9', '/games/quest') }
+    assert.equal(mountsOf({ flavor, runner })[1], MIRROR)
+    assert.deepEqual(mountsOf({ flavor, runner, storage, ...ENFORCED }).slice(0, 2), [
+      '/games/wines/9 library:wines/9 ro',
+      MIRROR,
+    ])
+  }
+  const specs: Spec[] = [{ flavor }, { flavor, storage: { library: { mirrorMiB: 256 } } }, {}]
+  const automatic = specs.map((spec) => mirrorIn(volumeOf({ ...spec, runner: QUEST }).env)?.isAutomatic)
+  assert.deepEqual(automatic, [true, undefined, undefined])
 })
 
 test('rooms that need no mirror keep their one mount, and get no init container', () => {

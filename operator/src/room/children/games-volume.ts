@@ -54,6 +54,8 @@ export function gamesVolume({ room, config }: { room: Room; config: RoomConfig }
     game: metadata.labels?.[GAME_LABEL] || metadata.name,
     folder,
     copyBytes: (spec.storage.library.mirrorMiB ?? DEFAULT_MIRROR_MIB) * 2 ** 20,
+    // Rooms of other flavors may rely on the fixed size of earlier releases.
+    ...(spec.flavor === 'windows' && spec.storage.library.mirrorMiB === undefined && { isAutomatic: true }),
   }
   return {
     mounts: [

@@ -28,8 +28,12 @@ export function isOnVolume(spec: NestriRoomSpec, path: string): boolean {
 /** The working directory and the program's folder, as far as they are on the volume. */
 function ownFolders(spec: NestriRoomSpec): string[] {
   const { workingDirectory, launchCommand } = spec.runner
+  // A Windows game's command begins with Wine, which may be on the volume too.
+  const mayBeFirst = spec.flavor !== 'windows'
   const program = launchCommand
-    .filter((word, at) => (at === 0 ? word.includes('/') : PROGRAM.test(word) && !isShellText(launchCommand, at)))
+    .filter((word, at) =>
+      at === 0 && mayBeFirst ? word.includes('/') : PROGRAM.test(word) && !isShellText(launchCommand, at),
+    )
     .map((word) => (word.startsWith('/') ? word : posix.join(workingDirectory, word)))
     .find((path) => isOnVolume(spec, path))
   const folders = [workingDirectory, posix.dirname(program ?? '')]
@@ -74,7 +78,8 @@ export function visiblePaths(spec: NestriRoomSpec, isEnforced: boolean): Visible
 /** The folder in which the game can save for each home, if any. RetroArch and game launchers save in the home anyway. */
 export function mirroredFolder(spec: NestriRoomSpec, visible: readonly VisiblePath[]): string | undefined {
   const { library, saves } = spec.storage
-  if (!library.readOnly || library.mirrorMiB === 0 || !['custom', 'demo', 'windows'].includes(spec.flavor)) return undefined
+  if (!library.readOnly || library.mirrorMiB === 0 || !['custom', 'demo', 'windows'].includes(spec.flavor))
+    return undefined
   // A home that is mounted in the game's folder already takes its saves.
   return ownFolders(spec).find(
     (folder) => visible.some(({ path }) => isWithin(path, folder)) && !isWithin(folder, posix.resolve(saves.mountPath)),

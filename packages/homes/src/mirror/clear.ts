@@ -8,7 +8,7 @@ import { logFailure } from '@nestri/runtime'
 import { hashOf } from '../files/content.ts'
 import { stampOf } from '../files/examine.ts'
 import { Folder } from '../files/folder.ts'
-import { codeOf, unlessAbsent } from '../files/problems.ts'
+import { attempt, codeOf, unlessAbsent } from '../files/problems.ts'
 import { BESIDE_FOLDER } from '../files/rules.ts'
 import { Tree, volumePlaces } from '../files/tree.ts'
 import { hasJournal } from '../layers/file-pairs.ts'
@@ -16,6 +16,8 @@ import { MANIFEST, openMirrored, readDeleted, readManifest, writeDeleted } from 
 import type { Manifest, Mirrored } from './records.ts'
 
 const MAX_GAMES = 20_000
+/** One listing is much faster than a look at each name. A game can make any number of them. */
+const MAX_LISTED = 200_000
 
 /**
  * Clears every mirror of a home, whose lock the caller holds. It needs no free space and can be interrupted at any point.
@@ -40,14 +42,14 @@ export async function clearMirrors(home: string, signal: AbortSignal): Promise<v
 /** Clears the mirror in one game's store, in whatever state it was left. */
 export async function clearMirror(store: Folder, signal: AbortSignal): Promise<void> {
   store.allowWriting()
-  await removeListed(store, MANIFEST.filling, signal)
-  await removeListed(store, MANIFEST.clearing, signal)
+  for (const name of [MANIFEST.filling, MANIFEST.clearing])
+    await removeListed(store, name, readManifest(store, name), signal)
   const filled = readManifest(store, MANIFEST.filled)
   if (filled === undefined) return await store.remove(MANIFEST.filled)
   const deleted = [...readDeleted(store), ...(await findDeleted(store, filled, signal))]
   const [noted] = await Promise.allSettled([writeDeleted(store, deleted)])
   fs.renameSync(store.place(MANIFEST.filled), store.place(MANIFEST.clearing))
-  await removeListed(store, MANIFEST.clearing, signal)
+  await removeListed(store, MANIFEST.clearing, filled, signal)
   // A full disk has space now.
   if (noted.status === 'rejected')
     await logFailure(writeDeleted(store, deleted), 'the files that a game has deleted will come back')
@@ -56,33 +58,40 @@ export async function clearMirror(store: Folder, signal: AbortSignal): Promise<v
 async function findDeleted(store: Folder, { inode, entries }: Manifest, signal: AbortSignal): Promise<string[]> {
   if (inode !== store.stat('.')?.ino) return []
   const deleted: string[] = []
+  let listed: { parent: Folder | undefined; names: Set<string> } | undefined
   await forEach(store, entries, signal, async (parent, { path }) => {
-    if (parent?.stat(basename(path)) === undefined) deleted.push(path)
+    if (listed === undefined || listed.parent !== parent) listed = { parent, names: new Set(parent?.list(MAX_LISTED)) }
+    if (!listed.names.has(basename(path)) && parent?.stat(basename(path)) === undefined) deleted.push(path)
   })
   return deleted
 }
 
-async function removeListed(store: Folder, manifest: string, signal: AbortSignal): Promise<void> {
-  const entries = readManifest(store, manifest)?.entries ?? []
-  await forEach(store, entries, signal, async (parent, entry) => {
+async function removeListed(
+  store: Folder,
+  name: string,
+  manifest: Manifest | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  let writable: Folder | undefined
+  await forEach(store, manifest?.entries ?? [], signal, async (parent, entry) => {
     if (parent === undefined || !(await isUnchanged(parent, entry, signal))) return
-    parent.allowWriting()
+    if (parent !== writable) parent.allowWriting()
+    writable = parent
     const place = parent.place(basename(entry.path))
     if (entry.type === 'folder') fs.rmdirSync(place)
     else fs.unlinkSync(place)
   })
-  await store.remove(manifest)
+  await store.remove(name)
 }
 
 async function isUnchanged(parent: Folder, entry: Mirrored, signal: AbortSignal): Promise<boolean> {
   const name = basename(entry.path)
-  const stats = parent.stat(name)
   if (entry.type === 'folder') {
     using folder = unlessAbsent(() => parent.open(name))
     return folder?.list(1).length === 0
   }
-  if (entry.type === 'link')
-    return stats?.isSymbolicLink() === true && fs.readlinkSync(parent.place(name), 'latin1') === entry.target
+  if (entry.type === 'link') return attempt(() => fs.readlinkSync(parent.place(name), 'latin1')) === entry.target
+  const stats = parent.stat(name)
   if (stats?.isFile() !== true) return false
   // The game never started, and the copy may be torn.
   if (entry.hash === '') return true

@@ -9,6 +9,7 @@ import { startsProgram } from '../files/content.ts'
 import { stampOf } from '../files/examine.ts'
 import { Folder } from '../files/folder.ts'
 import { BESIDE_FOLDER } from '../files/rules.ts'
+import { Tree, volumePlaces } from '../files/tree.ts'
 import { spareBytes } from '../space.ts'
 import { clearMirror } from './clear.ts'
 import { followGame } from './follow.ts'
@@ -21,28 +22,31 @@ import type { MirrorSettings } from './settings.ts'
 const CHUNK_BYTES = 1024 * 1024
 /** Hides the latency of a NAS, and leaves one of libuv's four threads to the home's lock. */
 const WORKERS = 3
+/** A local disk makes a link in less time than it takes to hand the call to a thread. A NAS does not. */
+const FAST_CALL_MS = 0.2
 
 /**
  * Fills a mirror whose folder exists. The caller holds the home's lock, and calls `clearMirrors` after the game has ended
  * or this has failed. It never replaces a file, and follows no link in the home.
  * @param originals where the host's version of the game's folder can be read
+ * @param programs absolute paths as the game sees them. It can save beside those that are in its folder
  * @returns the paths that stay read-only
  */
 export async function fillMirror(
-  { home, originals }: { home: string; originals: string },
+  { home, originals, programs = [] }: { home: string; originals: string; programs?: readonly string[] },
   settings: MirrorSettings,
   signal: AbortSignal,
 ): Promise<string[]> {
   using root = Folder.at(home)
   using store = root.open(BESIDE_FOLDER, settings.game)
-  const folder = Buffer.from(settings.folder).toString('latin1')
-  const originalOf = (path: string): Buffer =>
-    Buffer.concat([Buffer.from(originals), Buffer.from(path.slice(folder.length), 'latin1')])
-  const source = { folder, originalOf, signal }
+  const encode = (path: string): string => Buffer.from(path).toString('latin1')
+  const [folder, original] = [encode(settings.folder), encode(originals)]
+  const originalOf = (path: string): Buffer => Buffer.from(original + path.slice(folder.length), 'latin1')
+  const source = { folder, programs: programs.map(encode), originalOf, signal }
   await clearMirror(store, signal)
   await followGame(store, folder)
   // The other half is for the game's saves.
-  const budget = { copyBytes: settings.copyBytes, spareBytes: spareBytes(home) / 2 }
+  const budget = { ...settings, spareBytes: spareBytes(home) / 2 }
   const { entries, linked } = await planMirror(store, source, budget)
   if (entries.length === 0) return []
   const manifest: Manifest = { inode: store.stat('.')?.ino ?? 0, entries }
@@ -60,7 +64,7 @@ export async function fillMirror(
 
 /** Waits for every worker, so that none uses the folder after it is closed. */
 async function createAll(parent: Folder, entries: readonly Mirrored[], source: MirrorSource): Promise<void> {
-  const pending = entries.values()
+  const pending = (await linkWhileFast(parent, entries, source.signal)).values()
   const work = async (): Promise<void> => {
     for (const entry of pending) {
       source.signal.throwIfAborted()
@@ -72,6 +76,25 @@ async function createAll(parent: Folder, entries: readonly Mirrored[], source: M
   }
   for (const result of await Promise.allSettled(Array.from({ length: WORKERS }, work)))
     if (result.status === 'rejected') throw result.reason as Error
+}
+
+/** Returns the entries that are left. */
+async function linkWhileFast(parent: Folder, entries: readonly Mirrored[], signal: AbortSignal): Promise<Mirrored[]> {
+  const tree = new Tree(volumePlaces(parent.path), signal)
+  const left: Mirrored[] = []
+  let [fast, slow] = [0, 0]
+  for (const entry of entries) {
+    if (entry.type !== 'link' || slow > fast + WORKERS) {
+      left.push(entry)
+      continue
+    }
+    await tree.pause()
+    const startMs = performance.now()
+    fs.symlinkSync(Buffer.from(entry.target, 'latin1'), parent.place(basename(entry.path)))
+    if (performance.now() - startMs < FAST_CALL_MS) fast++
+    else slow++
+  }
+  return left
 }
 
 /** Completes `file` with what was really copied. */

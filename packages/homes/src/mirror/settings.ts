@@ -15,12 +15,14 @@ export interface MirrorSettings {
   folder: string
   /** How much is copied, besides programs. Other files are linked, and so stay read-only. */
   copyBytes: number
+  /** Whether the mirror chooses its size by the game's, in place of `copyBytes`. */
+  isAutomatic?: boolean | undefined
 }
 
 const schema = v.pipe(
   v.string(),
   v.parseJson(),
-  v.object({ game: v.string(), folder: v.string(), copyBytes: v.number() }),
+  v.object({ game: v.string(), folder: v.string(), copyBytes: v.number(), isAutomatic: v.optional(v.boolean()) }),
 )
 
 /** The runner's variables for a mirror. */

@@ -3,39 +3,58 @@
 // image can do that, so its path must not change.
 
 import { realpath, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { clearMirrors, fillMirror, mirrorPath, ORIGINALS_FOLDER } from '@nestri/homes'
 import type { MirrorSettings } from '@nestri/homes'
 import { NestriError } from '@nestri/protocol'
 import { logFailure, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 
-/** Fits into the end of a pod's grace period. The lock's next holder does the rest. */
+/** Fits between the end of the game's time to save and the end of the pod. The lock's next holder does the rest. */
 const CLEAR_MS = 3_000
 const MAX_NAMED = 5
 
+export interface MirrorOptions {
+  /** The game can save beside the programs that it names. */
+  command: readonly string[]
+  /** The game's time to save, from when `signal` aborts. What it leaves of that is used for clearing. */
+  graceMs: number
+  signal: AbortSignal
+  /** Aborts if the home's lock is lost. */
+  lost: AbortSignal
+  log: Logger
+}
+
 /**
  * Fills the game's folder. Dispose of the result after the game has ended, and before the home is unlocked.
- * @param lost aborts if the home's lock is lost
  * @throws {NestriError} ERR_HOME_FULL
  */
 export async function openMirror(
   home: string,
   settings: MirrorSettings,
-  { signal, lost, log }: { signal: AbortSignal; lost: AbortSignal; log: Logger },
+  options: MirrorOptions,
 ): Promise<AsyncDisposable> {
+  const { command, graceMs, signal, lost, log } = options
   const { folder } = settings
   await using stack = new AsyncDisposableStack()
+  let stoppedAtMs: number | undefined
+  signal.addEventListener('abort', () => (stoppedAtMs = performance.now()), { once: true })
   stack.defer(async () => {
     if (lost.aborted) return
-    const cleared = clearMirrors(home, AbortSignal.any([lost, AbortSignal.timeout(CLEAR_MS)]))
+    const leftMs = graceMs - (stoppedAtMs === undefined ? 0 : performance.now() - stoppedAtMs)
+    const overdue = new AbortController()
+    using _deadline = setTimeout(() => overdue.abort(), Math.max(CLEAR_MS, leftMs))
+    const cleared = clearMirrors(home, AbortSignal.any([lost, overdue.signal]))
     await logFailure(cleared, "the mirror of the game's folder is cleared at the next start", lost)
   })
   try {
     // It was mounted before we had the lock. A new pod mounts the right one.
     if ((await stat(folder)).ino !== (await stat(join(home, mirrorPath(settings)))).ino)
       throw new Error('its saves were replaced while the pod started')
-    const linked = await fillMirror({ home, originals: ORIGINALS_FOLDER + (await realpath(folder)) }, settings, signal)
+    const originals = ORIGINALS_FOLDER + (await realpath(folder))
+    // The dot makes a start folder count too, as in `env -C FOLDER`.
+    const programs = command.map((word) => `${resolve(folder, word)}/.`)
+    const linked = await fillMirror({ home, originals, programs }, settings, signal)
     if (linked.length > 0) {
       const names = linked.slice(0, MAX_NAMED).join(', ')
       log.info(`the game cannot change ${linked.length} large files or folders, such as ${names} (docs/storage.md)`)

@@ -66,7 +66,10 @@ export async function takeHome(options: RoomHomeOptions): Promise<HomeLock & Pic
     requireSpaceToSave(await statfs(folder))
   }
   const mirror = mirrorIn(env)
-  if (mirror !== undefined) stack.use(await openMirror(folder, mirror, { signal: held, lost: lock.lost, log }))
+  // Rooms of other flavors keep the mirror that earlier releases gave them.
+  const command = settings.flavor === 'windows' ? settings.launchCommand : []
+  const ofMirror = { command, graceMs: (settings.graceSeconds ?? 0) * 1_000, signal: held, lost: lock.lost, log }
+  if (mirror !== undefined) stack.use(await openMirror(folder, mirror, ofMirror))
   const taken = stack.move()
   return { env: adopted.env, lost: lock.lost, [Symbol.asyncDispose]: async () => await taken.disposeAsync() }
 }
