@@ -37,7 +37,7 @@ export async function discover(
   }
   // A core for DOS calls its system pc too. A ROM that the host has shared from such a folder stays.
   const skippedFolders = pc.games
-    .filter(({ isExcluded, source }) => source === PC_SOURCE && isExcluded !== true)
+    .filter(({ source, pc: game }) => source === PC_SOURCE && (game.launch !== undefined || game.candidates.length > 0))
     .map((game) => game.pc.folder)
     .filter((folder) => !places.knownRoms?.some((rom) => isWithin(folder, rom)))
   const ofRomSearch = { ...places, skippedFolders }

@@ -57,9 +57,7 @@ export async function listFound(
     await takeBreak()
     const { words, variables } = whatRuns(found.target ?? found.command, found.workingDirectory, places)
     const identity = [...words, ...variables].join('\n')
-    // A folder keeps its id when it moves to another disk.
-    const lasting = isPcFound(found) ? `${basename(found.pc.folder)}/${found.pc.launch?.program ?? ''}` : identity
-    games.push({ ...ids.ofGame(found, lasting), found, words, identity })
+    games.push({ ...ids.ofGame(found, lastingIdentity(found) ?? identity), found, words, identity })
   }
   const shared = games.filter(({ id }) => records.shared.has(id))
   const seen = new Set(shared.flatMap(({ identity, words }) => [identity, ...words.slice(1)]))
@@ -75,18 +73,31 @@ export async function listFound(
     list.roms.push({ id, formerIds, problem, rom, start, discs })
     if (isPlayable && named.has(rom.real)) playableRoms.add(rom.real)
   }
-  const replaced = new Set(places.hasSandbox ? discovery.pc.games.map(({ launcherKey }) => launcherKey) : [])
+  const isUnwanted = unwantedTest(discovery, records, places.hasSandbox)
   for (const { identity, words, ...game } of games) {
-    const { title, source, key, isExcluded } = game.found
-    // Heroic keeps starting a game that the host has ever shared that way.
-    const isReplaced = source === 'Heroic' && replaced.has(key) && !records.games.has(game.id)
-    const isSpare =
-      isExcluded === true || isReplaced || seen.has(identity) || words.some((word) => playableRoms.has(word))
+    const { title, source } = game.found
+    const isSpare = isUnwanted(game) || seen.has(identity) || words.some((word) => playableRoms.has(word))
     if (!isListed(game.id, title, [words.join('\n'), `${source} ${title}`], isSpare)) continue
     list.games.push(game)
     seen.add(identity)
   }
   return list
+}
+
+/** A PC game keeps its id when its folder moves to another disk. */
+function lastingIdentity(found: Found): string | undefined {
+  return isPcFound(found) ? `${basename(found.pc.folder)}/${found.pc.launch?.program ?? ''}` : undefined
+}
+
+/** A game's own folder replaces its start through Heroic, unless the host has ever shared that. */
+function unwantedTest(
+  { pc }: Discovery,
+  records: FoundRecords,
+  hasSandbox: boolean,
+): (game: { id: string; found: Found }) => boolean {
+  const replaced = new Set(hasSandbox ? pc.games.map(({ launcherKey }) => launcherKey) : [])
+  return ({ id, found }) =>
+    found.isExcluded === true || (found.source === 'Heroic' && replaced.has(found.key) && !records.games.has(id))
 }
 
 /**

@@ -16,7 +16,7 @@ import type { Download } from './downloads.ts'
 import type { FolderUse } from './folder-use.ts'
 import { describeGame } from './game-description.ts'
 import type { Target } from './game-target.ts'
-import { takeInstalled } from './installed-files.ts'
+import { hasChanges, takeInstalled } from './installed-files.ts'
 import type { Installed } from './installed-files.ts'
 import { InstallerSession } from './installer-session.ts'
 import { unpack, UnpackError } from './unpack.ts'
@@ -81,6 +81,7 @@ export class Installation {
     const description = { title: request.title, launch: game?.launch, registry: installed?.registry ?? [] }
     await workspace.commit({
       ...this.#limits,
+      path: config.path,
       isPatch: game !== undefined,
       foldsCase: installed !== undefined || game?.launch?.kind === 'windows',
       removed: installed?.removed ?? [],
@@ -158,7 +159,7 @@ export class Installation {
 }
 
 /** An installer that was cancelled may still leave its log and some keys. */
-async function isEmpty({ files, removed, registry }: Installed, changes: string, { game }: Target): Promise<boolean> {
-  if (game !== undefined) return files === 0 && removed.length === 0 && registry.every((text) => text.trim() === '')
+async function isEmpty(installed: Installed, changes: string, { game }: Target): Promise<boolean> {
+  if (game !== undefined) return !hasChanges(installed)
   return (await find([changes, '-type', 'f', '-iname', '*.exe', '-print0', '-quit'])).length === 0
 }

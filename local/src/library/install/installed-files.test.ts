@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,7 +8,7 @@ import { test } from 'node:test'
 import { windowsProgram, writeFiles } from '@nestri/collections/pc-files'
 import { describeGame } from './game-description.ts'
 import { folderName } from './game-target.ts'
-import { takeInstalled } from './installed-files.ts'
+import { hasChanges, takeInstalled } from './installed-files.ts'
 import { readShortcut, windowsWords } from './shortcuts.ts'
 
 const PREFIX = 'home/.windows-games/Süd'
@@ -57,6 +58,14 @@ test("an installer's files and registry are taken, without its temporary files a
     assert.ok(fs.existsSync(join(root.path, 'changes', path)), path)
 })
 
+test('what Wine writes by itself is no change', async () => {
+  const driver = '\n[System\\\\CurrentControlSet\\\\Services\\\\xinput]\n"Start"=dword:00000003\n'
+  using root = folderWith({ [`${PREFIX}/system.changes.reg`]: driver, [`${PREFIX}/drive_c/windows/inf/input.pnf`]: '' })
+  assert.equal(hasChanges(await take(root.path)), false)
+  writeFiles(root.path, { [`${PREFIX}/user.changes.reg`]: '\n[Software\\\\Kart]\n' })
+  assert.equal(hasChanges(await take(root.path)), true)
+})
+
 test('nothing is taken from an installer that was killed, or whose prefix is a link', async () => {
   using root = folderWith({ [`${PREFIX}/system.reg`]: '', 'private/drive_c/key.txt': '' })
   await assert.rejects(take(root.path), /stopped before/)
@@ -98,4 +107,20 @@ test('arguments are split as on Windows', () => {
 test('every title gets a plain name for its folder', () => {
   const titles = ['Saga: Part 2', '../../etc', '.hidden.', 'Media', '???', 'ü'.repeat(80)]
   assert.deepEqual(titles.map(folderName), ['Saga Part 2', 'etc', 'hidden', 'Media game', 'game', 'ü'.repeat(60)])
+})
+
+test('what a patch has deleted in the layer is listed, also in a folder that it has made again', async (context) => {
+  using root = folderWith({
+    [`${PREFIX}/user.changes.reg`]: '',
+    'game/bin/old.dll': '',
+    'game/maps/a': '',
+    'game/kept': '',
+  })
+  for (const name of ['layer', 'work', 'merged']) fs.mkdirSync(join(root.path, name))
+  const mount = 'mount -t overlay -o userxattr,lowerdir=game,upperdir=layer,workdir=work overlay merged'
+  const script = `${mount} && cd merged && rm -r bin/old.dll maps && mkdir maps && touch maps/b && chmod 700 ../work/work`
+  const { status } = spawnSync('unshare', ['--map-root-user', '--mount', 'sh', '-c', script], { cwd: root.path })
+  if (status !== 0) return context.skip('this user cannot mount an overlay here')
+  const { files, removed } = await take(root.path)
+  assert.deepEqual([files, removed], [1, [['bin', 'old.dll'], ['maps']]])
 })

@@ -13,6 +13,8 @@ const LOCAL = 'users/[^/]+/(appdata/local|local settings(/application data)?)'
 const DISPOSABLE = new RegExp(
   `^(${[
     'windows/(temp|installer|logs|downloaded installations)',
+    // Wine compiles these for the session's devices.
+    'windows/inf/.*\\.pnf',
     'config\\.msi',
     'te?mp',
     'programdata/package cache',
@@ -69,6 +71,11 @@ export async function takeInstalled(changes: string, options: InstalledOptions):
   using target = makeFolders(top, [SETUP_FOLDER, 'drive_c'])
   installed.files += await mergeTree(drive, target, { ...options, isSkipped, foldsCase: true })
   return installed
+}
+
+/** Wine itself registers drivers for the session's devices, so such keys do not count. */
+export function hasChanges({ files, removed, registry }: Installed): boolean {
+  return files > 0 || removed.length > 0 || registry.some((text) => /^\[(?!System\\\\CurrentControlSet\\)/im.test(text))
 }
 
 /** Latin-1, and empty unless it is a regular file. */

@@ -22,6 +22,7 @@ const RESERVE_POLL_MS = 20
 const PROGRESS_MS = 1_000
 /** Standard input ends when the launcher dies, and nothing would guard the disk then. */
 const UNTIL_INPUT_ENDS = 'exec 3<&0; { read -r _ <&3; kill -KILL -1; } >/dev/null 2>&1 &'
+const BOILERPLATE = /^WARNING|Error exit delayed|^Done with|^If you are sure|filing a bug|^Stream error/
 
 interface Tool {
   program: string
@@ -136,6 +137,11 @@ async function runTool(options: UnpackOptions, tool: string[], onStdout?: (line:
     await child.stop({ graceMs: 0 })
   }
   if (child.status.code === 0) return
-  const lines = child.stderrTail().filter((line) => !/^WARNING|Error exit delayed|^Done with/.test(line))
-  throw new UnpackError(`it cannot be unpacked: ${printable(lines.slice(-2).join(' ')).replace(/\.$/, '')}`)
+  const lines = child.stderrTail().filter((line) => line.trim() !== '' && !BOILERPLATE.test(line))
+  const cause = lines
+    .slice(-2)
+    .map((line) =>
+      line.replace(/^.*error reason: /, '').replace(/(: (Success|iostream error|Unknown error -?\d+)|[.!])$/, ''),
+    )
+  throw new UnpackError(`it cannot be unpacked: ${printable(cause.join('; '))}`)
 }

@@ -13,7 +13,7 @@ import { mergeTree } from './merge-tree.ts'
 import { Workspace } from './workspace.ts'
 
 const RUNS = { seed: Number(process.env['SEED'] ?? 77), numRuns: process.env['NESTRI_TEST_LONG'] ? 400 : 30 }
-const OPTIONS = { freeDisk: Infinity, signal: new AbortController().signal }
+const OPTIONS = { path: '/usr/bin:/bin', freeDisk: Infinity, signal: new AbortController().signal }
 const LINKS = ['a', 'b/a', '../a', '../../../secret', '/etc/passwd', 'a/../../secret', '..', '.']
 
 const path = fc.array(fc.constantFrom('a', 'b', 'c d'), { minLength: 1, maxLength: 3 }).map((names) => names.join('/'))
@@ -61,6 +61,15 @@ function listing(folder: string): string[][] {
 function contents(folder: string): Record<string, string> {
   const files = listing(folder).filter(([type]) => type === 'f')
   return Object.fromEntries(files.map(([, , name = '']) => [name, fs.readFileSync(join(folder, name), 'utf8')]))
+}
+
+function assertSafe(target: string, isOld: (name: string) => boolean): void {
+  for (const [type = '', mode = '', name = ''] of listing(target)) {
+    assert.match(type, /[fdl]/)
+    const real = type === 'l' && execFileSync('realpath', ['-m', join(target, name)], { encoding: 'utf8' }).trim()
+    if (real !== false) assert.ok(`${real}/`.startsWith(`${target}/`), real)
+    else if (!isOld(name)) assert.match(mode, type === 'd' ? /^755$/ : /^(644|755)$/)
+  }
 }
 
 test('a game changes whole or not at all, and gets nothing that is unsafe', async () => {
@@ -113,15 +122,7 @@ test('a game changes whole or not at all, and gets nothing that is unsafe', asyn
         ...files.map((name) => [name, 'new']),
       ]
       assert.deepEqual(contents(target), Object.fromEntries(expected))
-      for (const [type = '', mode = '', name = ''] of now) {
-        assert.match(type, /[fdl]/)
-        const isOld = old.some((one) => `${one}/`.startsWith(`${name}/`)) && !files.includes(name)
-        if (type !== 'l' && !isOld) assert.match(mode, type === 'd' ? /^755$/ : /^(644|755)$/)
-      }
-      for (const link of links) {
-        const real = execFileSync('realpath', ['-m', join(target, link)], { encoding: 'utf8' }).trim()
-        assert.ok(`${real}/`.startsWith(`${target}/`), real)
-      }
+      assertSafe(target, (name) => old.some((one) => `${one}/`.startsWith(`${name}/`)) && !files.includes(name))
     }),
     RUNS,
   )

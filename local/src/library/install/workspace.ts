@@ -29,6 +29,8 @@ const record = v.object({
 type WorkRecord = v.InferOutput<typeof record>
 
 export interface CommitOptions extends Pick<MergeOptions, 'freeDisk' | 'signal' | 'foldsCase'> {
+  /** Where programs are found. */
+  path: string
   /** False for a new game, which never replaces a folder. */
   isPatch: boolean
   /** Paths of the game that go before the changes are added. */
@@ -142,10 +144,14 @@ function makeReadableFolder(folder: string): void {
 }
 
 /** Hard links take neither time nor space. Some file systems have none, and a user cannot link the files of another. */
-async function copyGame(from: string, to: string, { freeDisk, signal }: CommitOptions): Promise<void> {
+async function copyGame(from: string, to: string, { freeDisk, signal, path }: CommitOptions): Promise<void> {
   const copy = async (option: string): Promise<string | undefined> => {
-    const env = { PATH: process.env['PATH'] ?? '' }
-    await using child = spawnChild({ name: 'cp', command: 'cp', args: ['-aT', option, '--', from, to], env })
+    await using child = spawnChild({
+      name: 'cp',
+      command: 'cp',
+      args: ['-aT', option, '--', from, to],
+      env: { PATH: path },
+    })
     const stop = (): void => child.signal('SIGKILL')
     signal.addEventListener('abort', stop)
     const { code } = await child.exited.finally(() => signal.removeEventListener('abort', stop))

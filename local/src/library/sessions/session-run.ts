@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Arguments } from '@nestri/cli'
 import type { RoomStatus } from '@nestri/portal'
+import { PREPARING_WINDOWS } from '@nestri/protocol'
 import type { EncoderInfo, NestriRoom } from '@nestri/protocol'
 import { graphicsText } from '@nestri/protocol/library'
 import type { Wish } from '@nestri/protocol/library'
@@ -123,11 +124,16 @@ export class SessionRun {
     if (run.sandbox !== undefined) screen.status(run.sandbox.summary)
     this.#set({ step: 'game' })
     await run.play(host, { uid: wish.room, runId: `${host.input.runId}-${wish.room}` })
+    await this.#finish(run)
+  }
+
+  /** An installer counts only if it has ended by itself. */
+  async #finish(run: GameRun): Promise<void> {
     const hasFinished = !this.#end.signal.aborted
     this.#set({ step: 'ended', reason: 'quit' })
-    if (installer === undefined || !hasFinished || run.home === undefined) return
+    if (this.#installer === undefined || !hasFinished || run.home === undefined) return
     await run.stop()
-    await installer.collect(run.home)
+    await this.#installer.collect(run.home)
   }
 
   #fail(error: unknown): void {
@@ -163,8 +169,9 @@ export class SessionRun {
       if (awaited.delete(what) && awaited.size === 0) this.#set({ step: 'ready' })
     }
     run.on('live', () => onArrival('video'))
-    run.on('step', ({ step, state, output }) => {
+    run.on('step', ({ step, state, output, detail }) => {
       if (step !== 'game') return
+      if (detail === PREPARING_WINDOWS && awaited.size > 0) this.#set({ step: 'game', detail })
       this.#output = output
       if (state === 'ready') onArrival('window')
     })

@@ -84,7 +84,7 @@ export function FoundGames({ games: known, host }: { games: FoundView[]; host: H
       <div class="heading">
         <p>
           {known.length === 0
-            ? "No installed games were found. Install a download, or add a folder with games, or a NestriGame file in the library's folder."
+            ? "No installed games were found. Install a download, add a folder with games, or put a NestriGame file into the library's folder."
             : 'A game stays hidden until you share it.'}
           {count > games.length &&
             ` The first ${games.length} are listed; search or choose a system to reach the rest.`}

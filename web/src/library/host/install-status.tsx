@@ -45,12 +45,7 @@ export function InstallStatus({ install, game, onShare }: InstallStatusProps): V
       {step === 'unpacking' && <progress aria-label="Unpacked" max={100} {...(percent ? { value: percent } : {})} />}
       {sandbox && isMine && <Warning {...sandbox} />}
       <div class="actions">
-        {step === 'ready' && isMine && <StartButton install={install} />}
-        {step === 'running' && isMine && (
-          <Link class="button primary" href="?play">
-            Show the installer
-          </Link>
-        )}
+        {isMine && <InstallerButton install={install} />}
         {game?.isShared === false && (
           <Button kind="primary" onClick={() => share(game)}>
             Share it
@@ -81,7 +76,7 @@ function Warning({ folders, hasInternet }: NonNullable<InstallView['sandbox']>):
         with all its players.
       </p>
       <div>
-        <p>You see it as you see a game. Keep the folder that it proposes, and close it at the end. It can reach:</p>
+        <p>It opens on this page. Keep the folder that it proposes, and close it at the end. It can reach:</p>
         <Facts
           label="What the installer can reach"
           texts={[NETWORK_TEXTS[hasInternet ? 'internet' : 'none'], ...folders]}
@@ -91,7 +86,14 @@ function Warning({ folders, hasInternet }: NonNullable<InstallView['sandbox']>):
   )
 }
 
-function StartButton({ install: { id, title } }: { install: InstallView }): VNode {
+function InstallerButton({ install: { id, title, step } }: { install: InstallView }): VNode | null {
+  if (step === 'running')
+    return (
+      <Link class="button primary" href="?play">
+        Show the installer
+      </Link>
+    )
+  if (step !== 'ready') return null
   const session = store.state?.session
   const start = (): void => play({ id, title, seats: 1, home: 'none' }, { replace: true })
   if (session !== undefined && session.game !== id)

@@ -54,7 +54,7 @@ export function ProgramFields({ game, isAdded, value, onChange, onInstall }: Pro
       {isAdded && facts?.folder && field('folder', 'Folder that the game sees', facts.folder)}
       {showsAll ? (
         <>
-          {field('startFolder', 'Start folder', "The program's, or a path in the game's folder")}
+          {field('startFolder', 'Start folder', "The program's folder")}
           {field('variables', 'Variables', 'NAME=VALUE OTHER="a b"')}
           {/\.exe["']?$/i.test(path.trim()) && field('wine', 'Folder of your own Wine or Proton', "The system's Wine")}
           <Switch label="Pause without players" value={pauses} onChange={(on) => onChange({ ...value, pauses: on })} />

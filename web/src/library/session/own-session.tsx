@@ -39,11 +39,9 @@ const PENDING_MS = 3_000
 export function OwnSession({ session }: { session: SessionView | undefined }): VNode {
   if (session?.game === pending.game?.id) delete pending.game
   const current = pending.game === undefined ? session : undefined
-  const lastGame = useRef('')
-  lastGame.current = (pending.game?.id ?? session?.game) || lastGame.current
+  const next = useScreenAfter(session)
   useEffect(() => {
     if (current !== undefined) return undefined
-    const next = lastGame.current.startsWith(INSTALL_PREFIX) ? '?host=games' : './'
     const timer = setTimeout(() => go(next, 'replaceState'), pending.game === undefined ? 0 : PENDING_MS)
     return () => {
       clearTimeout(timer)
@@ -58,6 +56,12 @@ export function OwnSession({ session }: { session: SessionView | undefined }): V
   ) : (
     <Running key={current.id} session={current} />
   )
+}
+
+function useScreenAfter(session: SessionView | undefined): string {
+  const lastGame = useRef('')
+  lastGame.current = pending.game?.id ?? session?.game ?? lastGame.current
+  return lastGame.current.startsWith(INSTALL_PREFIX) ? '?host=games' : './'
 }
 
 function Running({ session }: { session: SessionView }): VNode {
