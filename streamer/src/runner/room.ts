@@ -20,6 +20,7 @@ import { killMarked, noteDisplay, startReaper } from './game/reaper.ts'
 import type { RunnerConfig } from './config.ts'
 import { desktopStep } from './desktop/desktop.ts'
 import { requireSockets } from './desktop/display-files.ts'
+import { wineModeReader } from './desktop/wine-modes.ts'
 import { gameEnv, hostEnv, serviceEnv } from './environments.ts'
 import type { Mark } from './environments.ts'
 import { GameLoad } from './game/game-load.ts'
@@ -290,6 +291,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
     gameStep({
       ...gameOptions(options, reporter),
       env: (offers) => completeGameEnv(gameEnv(env, mark, offers), options, drawing),
+      takeStderr: options.windows && wineModeReader((size) => screen.onGameMode?.(size)),
       pauser,
       log,
     }),

@@ -75,7 +75,11 @@ export async function takeInstalled(changes: string, options: InstalledOptions):
 
 /** Wine itself registers drivers for the session's devices, so such keys do not count. */
 export function hasChanges({ files, removed, registry }: Installed): boolean {
-  return files > 0 || removed.length > 0 || registry.some((text) => /^\[(?!System\\\\CurrentControlSet\\)/im.test(text))
+  return (
+    files > 0 ||
+    removed.length > 0 ||
+    registry.some((text) => /^\[(?!System\\\\(CurrentControlSet|ControlSet\d+)\\)/im.test(text))
+  )
 }
 
 /** Latin-1, and empty unless it is a regular file. */

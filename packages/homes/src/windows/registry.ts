@@ -9,7 +9,7 @@ const KEY_NAME = /^(?:[^\\\]\n]|\\.)*(?=\])/
 const LINE_NAME = /^(#\w+|@|"(?:[^\\"]|\\.)*")/
 /** Wine describes the machine's devices and fonts anew at each start. */
 const OF_MACHINE = [
-  /^system\\\\(currentcontrolset|controlset\d+)\\\\(enum|control\\\\(class|deviceclasses|video|graphicsdrivers))(\\|$)/,
+  /^system\\\\(currentcontrolset|controlset\d+)\\\\(enum|services\\\\xinput|control\\\\(class|deviceclasses|video|graphicsdrivers))(\\|$)/,
   /^(hardware|system\\\\mounteddevices|software\\\\wine\\\\(fonts\\\\external fonts|drivers\\\\wine\w+\.drv))(\\|$)/,
   /^software\\\\(wow6432node\\\\)?microsoft\\\\windows( nt)?\\\\currentversion\\\\(mmdevices|networkcards)(\\|$)/,
 ]

@@ -25,6 +25,8 @@ export interface ChildOptions {
   onStdout?: (line: string) => void
   /** Gets each line of standard error. The last lines are kept anyway. */
   onStderr?: (line: string) => void
+  /** Gets each line of stderr first. One that it takes reaches neither `onStderr` nor the tail. */
+  takeStderr?: ((line: string) => boolean) | undefined
   /** 'pipe' (default) keeps standard input open as a sign of life that ends when we die; 'ignore' gives it none. */
   stdin?: 'pipe' | 'ignore'
   /** Whether the kernel kills the child when this process dies (default true). It does not reach grandchildren. */
@@ -65,6 +67,7 @@ export class Child implements AsyncDisposable {
     })
     readLines(process.stdout, (line) => options.onStdout?.(line))
     readLines(process.stderr, (line) => {
+      if (options.takeStderr?.(line) === true) return
       this.#remember(line)
       options.onStderr?.(line)
     })

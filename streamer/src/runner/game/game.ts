@@ -31,6 +31,7 @@ export interface GameOptions {
   command: readonly string[]
   /** A helper that prepares the game, and then becomes it. */
   wrapper?: readonly string[] | undefined
+  takeStderr?: ChildOptions['takeStderr']
   beforeStart: () => void
   /** Whether the game is RetroArch with the library that writes checkpoints. */
   hasCheckpoints?: boolean
@@ -161,7 +162,7 @@ async function isDesktopGone(env: Variables): Promise<boolean> {
 }
 
 function programOptions(
-  { command: [name = '', ...rest], wrapper = [] }: GameOptions,
+  { command: [name = '', ...rest], wrapper = [], takeStderr }: GameOptions,
   { program, cwd }: GameStart,
   env: Variables,
   onLine: (line: string) => void,
@@ -169,7 +170,7 @@ function programOptions(
   // Shells and some engines trust PWD more than the kernel.
   const place = cwd === undefined ? { env } : { env: { ...env, PWD: cwd }, cwd }
   const [command = '', ...args] = [...wrapper, program, ...rest]
-  return { name, command, args, ...place, stdin: 'ignore', onStdout: onLine, onStderr: onLine }
+  return { name, command, args, ...place, stdin: 'ignore', onStdout: onLine, onStderr: onLine, takeStderr }
 }
 
 function endingReports({ command, graceMs, onChange, log }: GameOptions): {

@@ -12,6 +12,7 @@ import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
 import { confined } from '../../system/confined.ts'
 import { outputOf } from '../../system/output-of.ts'
 import { dxvkFiles } from '../../system/wine-files.ts'
+import { wineModeEnv } from '../desktop/wine-modes.ts'
 import { chooseDirect3d } from './direct3d.ts'
 import type { Direct3d } from './direct3d.ts'
 import type { PrefixJob } from './job.ts'
@@ -110,6 +111,7 @@ function wineEnv(own: Variables, prefix: string, { overrides }: Direct3d): Varia
     ...own,
     // In the C locale, Wine cannot open files whose names are not ASCII.
     ...(['C', 'POSIX'].includes(locale) && { LC_ALL: 'C.UTF-8' }),
+    ...wineModeEnv(own),
     WINEPREFIX: prefix,
     USER: WINDOWS_USER,
     // The last entry for a library wins.

@@ -30,6 +30,8 @@ const DISPOSABLE = /^(dosdevices|wineserver|\.update-timestamp|userdef\.reg|reg\
 export interface PrefixOptions extends PrefixPlaces {
   template: string
   isInstalling: boolean
+  /** Changes to user.reg for this session's desktop. They are not stored. */
+  settings?: string
 }
 
 /** Makes the prefix ready for Wine. No Wine may be using it. */
@@ -95,9 +97,9 @@ function storeChanges(hive: string, present: string, options: PrefixOptions): vo
   if (changes !== readText(file) || !fs.existsSync(file)) replaceFileSync(file, Buffer.from(changes, 'latin1'))
 }
 
-function baseOf(hive: string, { template, gameFolder }: PrefixOptions): string {
+function baseOf(hive: string, { template, gameFolder, settings = '' }: PrefixOptions): string {
   const installed = gameFolder === '' ? '' : readText(join(gameFolder, SETUP_FOLDER, `${hive}.changes.reg`))
-  return withRegistryChanges(readText(join(template, `${hive}.reg`)), installed)
+  return withRegistryChanges(readText(join(template, `${hive}.reg`)), hive === 'user' ? settings : '', installed)
 }
 
 function storedBase(file: string): string | undefined {

@@ -18,9 +18,16 @@ const RECIPE = 1
 const BUILD_MS = 20 * 60_000
 const SERVER_EXIT_MS = 60_000
 const POLL_MS = 100
-/** Wine's dialog would keep a crashed game's session alive. */
-const SETTINGS = String.raw`[Software\\Wine\\WineDbg]
-"ShowCrashDialog"=dword:00000000`
+const SETTINGS = {
+  // Wine's dialog would keep a crashed game's session alive.
+  'user.reg': String.raw`[Software\\Wine\\WineDbg]
+"ShowCrashDialog"=dword:00000000`,
+  // It would write menu entries into the home. Games have it disabled, which Wine would report at each start.
+  'system.reg': String.raw`[Software\\Microsoft\\Windows\\CurrentVersion\\RunServices]
+"winemenubuilder"=-
+[Software\\Wow6432Node\\Microsoft\\Windows\\CurrentVersion\\RunServices]
+"winemenubuilder"=-`,
+}
 
 type Variables = Readonly<Record<string, string>>
 
@@ -53,8 +60,12 @@ export async function buildTemplate(parent: string, wine: string, env: Variables
   try {
     await boot(draft, wine, env)
     linkLibraries(join(draft, 'drive_c'), wine)
-    const file = join(draft, 'user.reg')
-    fs.writeFileSync(file, withRegistryChanges(fs.readFileSync(file, 'latin1'), SETTINGS), 'latin1')
+    for (const [name, changes] of Object.entries(SETTINGS))
+      fs.writeFileSync(
+        join(draft, name),
+        withRegistryChanges(fs.readFileSync(join(draft, name), 'latin1'), changes),
+        'latin1',
+      )
     // The game may run as another user. A power cut must not leave a template with empty files.
     spawnSync('sh', ['-c', 'chmod -R a+rX "$0"; sync -f "$0"', draft])
     fs.renameSync(draft, join(parent, templateName(wine, env)))
