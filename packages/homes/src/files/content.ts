@@ -28,6 +28,7 @@ export async function areEqual(
     digest?.update(chunk)
     const next: IteratorResult<Buffer> | undefined = isEqual ? other.next() : undefined
     isEqual = next?.done === false && next.value.equals(chunk)
+    if (!isEqual && digest === undefined) return false
     await setImmediate(undefined, { signal })
   }
   return isEqual && other.next().done === true

@@ -28,12 +28,16 @@ export function examine(
   const isFolder = stats.isDirectory()
   if (!isSavedPath(path)) return { path, reason: 'limit', isFolder, stamp: isFolder ? '' : stampOf(stats) }
   const target = stats.isSymbolicLink() ? readlinkSync(folder.place(name), 'latin1') : undefined
-  // A killed runner has left this link to the template or the game. The next one makes its own.
-  if (target?.startsWith('/') === true && isInThinPrefix(path)) return undefined
+  if (isRunnersLink(path, target)) return undefined
   const entry = target === undefined ? entryOf(path, stats) : linkOf(path, target, homePaths)
   if (entry === undefined || !isAllowed(entry))
     return { path, reason: 'special', ...(entry?.type === 'link' && { leadsTo: entry.target }) }
   return isReadable(folder, name, stats) ? entry : { path, reason: 'unreadable', isFolder, stamp: stampOf(stats) }
+}
+
+/** A killed runner leaves its links to the template and the game in a thin prefix. The next one makes its own. */
+function isRunnersLink(path: string, target = ''): boolean {
+  return target.startsWith('/') && isInThinPrefix(path)
 }
 
 /** The mode of our own files says it, which saves a system call for nearly every file. */

@@ -74,13 +74,16 @@ export class Folder implements Disposable {
     }
   }
 
-  /** Yields exactly `bytes`, and throws unless `name` is a regular file of that size. */
-  *read(name: string, bytes: number): Generator<Buffer> {
+  /**
+   * Yields exactly `bytes`, and throws unless `name` is a regular file of that size.
+   * @param reused takes every chunk, which is then valid only until the next one
+   */
+  *read(name: string, bytes: number, reused?: Buffer): Generator<Buffer> {
     using file = this.openFile(name)
     const { descriptor, stats } = file
     if (!stats.isFile() || stats.size !== bytes) throw changed()
     for (let left = bytes; left > 0; ) {
-      const chunk = Buffer.allocUnsafe(Math.min(left, CHUNK_BYTES))
+      const chunk = reused?.subarray(0, left) ?? Buffer.allocUnsafe(Math.min(left, CHUNK_BYTES))
       const count = fs.readSync(descriptor, chunk)
       if (count === 0) throw changed()
       left -= count

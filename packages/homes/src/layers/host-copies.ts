@@ -29,8 +29,16 @@ const KEPT = { versions: 4, absentFiles: 1_000 }
 const LARGE_BYTES = 32 * 2 ** 20
 /** A second write within one tick of the kernel's clock leaves a file's stamp as it is. */
 const TICK_MS = 20
+/** What a crash costs of a long comparison. */
+const SAVE_EVERY_MS = 30_000
+const CHUNK_BYTES = 256 * 1024
 const PERMISSIONS = 0o777
 const FAILED = "a layer may keep a copy of the game's file"
+
+interface Comparison extends FilePair {
+  name: string
+  needsHash: boolean
+}
 
 /**
  * The unchanged copies in one game's layers. The caller holds the home's lock. Each method keeps a file if in doubt, can be
@@ -39,6 +47,8 @@ const FAILED = "a layer may keep a copy of the game's file"
 export class HostCopies {
   readonly #places: LayerPlaces
   readonly #originals: Originals
+  /** New buffers for gigabytes would keep the garbage collector busy. */
+  readonly #chunks = { host: Buffer.allocUnsafe(CHUNK_BYTES), own: Buffer.allocUnsafe(CHUNK_BYTES) }
   #isSaved = true
 
   constructor(places: LayerPlaces) {
@@ -51,8 +61,7 @@ export class HostCopies {
     attempt(() => markUnsettled(this.#places))
     if (this.#originals.size === 0) return
     const pairs = await listPairs(this.#places, signal)
-    const updated = pairs.filter((pair) => this.#hasEarlierVersion(pair))
-    await this.#compare(updated, signal)
+    await this.#compare(pairs, signal, (pair) => this.#hasEarlierVersion(pair))
     await this.#drop(pairs, ({ state }) => state === 'outdated', signal)
     const missing = [...this.#originals].flatMap(([key, { mode }]) => (mode === undefined ? [] : { key, mode }))
     await forEachFile(this.#places, missing, signal, async ({ mode }, folder, name) => {
@@ -84,27 +93,39 @@ export class HostCopies {
     return versions.some(({ bytes, stamp }) => bytes === own.size && stamp !== stampOf(host))
   }
 
-  async #compare(pairs: readonly FilePair[], signal: AbortSignal): Promise<void> {
-    const due = pairs.filter((pair) => {
+  async #compare(
+    pairs: readonly FilePair[],
+    signal: AbortSignal,
+    isDue = (_pair: FilePair): boolean => true,
+  ): Promise<void> {
+    const due = pairs.filter(isDue).filter((pair) => {
       const versions = this.#originals.get(pair.key)?.versions ?? []
       const isKnown = versions.some(({ equal, different }) => [equal, different].includes(stampOf(pair.own)))
       return !isKnown && !pair.isPinned && (seemsCopied(pair) || this.#hasEarlierVersion(pair))
     })
+    if (due.length === 0) return
+    // Hashing is several times slower than comparing. Only a file that going back can return needs its hash.
+    const unsaved = new Set(verdictsOf(pairs, this.#originals).unchecked.map(({ key }) => key))
+    using _timer = setInterval(() => this.#save(), SAVE_EVERY_MS)
     using _progress = { [Symbol.dispose]: () => void this.#save() }
     for (const isLarge of [false, true]) {
       const some = due.filter(({ own }) => isLarge === own.size > LARGE_BYTES)
       // A file that is unreadable, or changes meanwhile, stays as it is.
       await forEachFile(this.#places, some, signal, async (pair, folder, name) => {
-        await logFailure(this.#compareOne(pair, folder, name, signal), FAILED, signal)
+        await logFailure(
+          this.#compareOne({ ...pair, name, needsHash: !unsaved.has(pair.key) }, folder, signal),
+          FAILED,
+          signal,
+        )
       })
     }
     signal.throwIfAborted()
   }
 
-  async #compareOne(pair: FilePair, folder: FolderPair, name: string, signal: AbortSignal): Promise<void> {
-    const { key, own, host } = pair
+  async #compareOne(pair: Comparison, folder: FolderPair, signal: AbortSignal): Promise<void> {
+    const { key, name, own, host } = pair
     if (Date.now() - own.ctimeMs < TICK_MS) await setTimeout(TICK_MS, undefined, { signal })
-    const original = await this.#findOriginal(pair, folder, name, signal)
+    const original = await this.#findOriginal(pair, folder, signal)
     const known = this.#originals.get(key)
     if (known?.versions[0] === undefined || !isStill(folder.upper, name, own)) return
     if (original === undefined) known.versions[0].different = stampOf(own)
@@ -117,27 +138,29 @@ export class HostCopies {
     this.#set(key, known)
   }
 
-  /** Records the host's version, and returns the one that the layer's file equals. Hashing is slower than comparing. */
+  /** Records the host's version, and returns the one that the layer's file equals. */
   async #findOriginal(
-    pair: FilePair,
+    pair: Comparison,
     { upper, lower }: FolderPair,
-    name: string,
     signal: AbortSignal,
   ): Promise<Original | undefined> {
-    const { key, own, host } = pair
+    const { key, name, own, host, needsHash } = pair
     const known: KnownFile = this.#originals.get(key) ?? { versions: [] }
+    const readOwn = (): Generator<Buffer> => upper.read(name, own.size, this.#chunks.own)
     if (seemsCopied(pair)) {
-      const digest = known.versions[0]?.stamp === stampOf(host) ? undefined : createHash('sha256')
-      const isEqual = await areEqual(lower.read(name, host.size), upper.read(name, own.size), digest, signal)
+      const present = known.versions.find(({ stamp }) => stamp === stampOf(host))
+      const digest = needsHash && !present?.hash ? createHash('sha256') : undefined
+      const isEqual = await areEqual(lower.read(name, host.size, this.#chunks.host), readOwn(), digest, signal)
       if (!isStill(lower, name, host)) throw new Error('the original changed while it was read')
-      if (digest !== undefined) {
-        const newest = { stamp: stampOf(host), bytes: host.size, mode: host.mode, hash: digest.digest('hex') }
-        known.versions = [newest, ...known.versions.filter(({ hash }) => hash !== newest.hash)].slice(0, KEPT.versions)
-        this.#set(key, known)
-      }
-      if (isEqual) return known.versions[0]
+      const hash = digest?.digest('hex') ?? present?.hash ?? ''
+      const earlier = known.versions.filter((one) => one !== present && one.hash !== '' && one.hash !== hash)
+      const newest = { ...present, stamp: stampOf(host), bytes: host.size, mode: host.mode, hash }
+      known.versions = [newest, ...earlier].slice(0, KEPT.versions)
+      this.#set(key, known)
+      if (isEqual) return newest
     }
-    const hash = await hashOf(upper.read(name, own.size), signal)
+    if (!known.versions.some(({ bytes, hash }) => bytes === own.size && hash !== '')) return undefined
+    const hash = await hashOf(readOwn(), signal)
     return known.versions.find((one) => one.hash === hash)
   }
 

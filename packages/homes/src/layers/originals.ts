@@ -17,6 +17,7 @@ export interface Original {
   stamp: string
   bytes: number
   mode: number
+  /** Empty if no copy of the saves can have the file. */
   hash: string
   /** The stamp with which the layer's file last had this content. */
   equal?: string | undefined
