@@ -9,6 +9,8 @@ import type { Framing } from '../addon/options.ts'
 export class SharedScreen {
   readonly #listeners = new Set<() => void>()
   #framing: Framing
+  /** Set by a desktop on which a game cannot change the display mode itself. Undefined = the present size. */
+  onGameMode: ((size: Resolution | undefined) => void) | undefined
 
   constructor(size: Resolution) {
     this.#framing = { size, viewport: null }

@@ -17,6 +17,7 @@ import { startProcesses } from '../steps/process-step.ts'
 import type { Step } from '../steps/step.ts'
 import { openWayland } from './wayland-client.ts'
 import { WindowFitter } from './window-fitter.ts'
+import { serveWineModes } from './wine-modes.ts'
 import { X11Connection } from './x11-connection.ts'
 import { probeDisplay } from './x11-probe.ts'
 import type { X11Probe } from './x11-probe.ts'
@@ -67,7 +68,9 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
           if (isAccelerated) onRenderer(gpu.renderer)
           else onRenderer('software', gpu && `Xwayland has no DRI3 on ${gpu.renderer}; ${ASK_DOCTOR}`)
           const x11 = open.use(await X11Connection.open(display))
-          open.use(new WindowFitter({ x11, wayland, resize, largest: LARGEST, screen: options.screen, log }))
+          const { screen } = options
+          const fitter = open.use(new WindowFitter({ x11, wayland, resize, largest: LARGEST, screen, log }))
+          if (options.flavor === 'windows') open.use(await serveWineModes(x11, screen, fitter))
           return { WAYLAND_DISPLAY: path, DISPLAY: display, ...(gpu === undefined ? {} : gpuEnv(gpu)) }
         },
         cleanUp: async () => {

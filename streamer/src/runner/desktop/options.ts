@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // What every kind of desktop is started with.
 
-import type { Resolution } from '@nestri/protocol'
+import type { Resolution, StreamSettings } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { SharedScreen } from '../../stream/shared-screen.ts'
 
 export interface DesktopOptions {
   /** The desktop takes its size from it, and reports its viewport there. */
   screen: SharedScreen
+  /** Decides which display modes games are offered. */
+  flavor?: StreamSettings['flavor']
   resolution: Resolution
   framerateFps: number
   /** 0 = chosen from the frame rate. */

@@ -4,7 +4,7 @@
 import type { StreamSettings } from '@nestri/protocol'
 
 /** Games that time themselves by the refresh rate would slow down at the rate of a slower stream. */
-const USUAL_HZ = 60
+export const USUAL_HZ = 60
 /** wlroots counts in whole milliseconds: above this rate a frame would have none. */
 const MOST_LABWC_HZ = 500
 

@@ -8,6 +8,7 @@ import { messageOf, pause } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Viewport } from '../../addon/options.ts'
 import type { SharedScreen } from '../../stream/shared-screen.ts'
+import { GameMode } from './display-modes.ts'
 import { LostWindows } from './lost-windows.ts'
 import { StubbornWindows } from './stubborn-windows.ts'
 import type { WaylandDesktop, WaylandWindow } from './wayland-client.ts'
@@ -62,16 +63,28 @@ export class WindowFitter implements Disposable {
   #changed: PromiseWithResolvers<void> = Promise.withResolvers()
   #isStale = true
   #oversized: Oversized = new Map()
-  /** The size that was set last. A game may have chosen another mode since, and keeps that while it has a window. */
+  readonly #gameMode: GameMode
+  /** The size that was refused last, which is not asked for again. */
+  #refused: Resolution | undefined
+  /** The size that was set last. */
   #size: Resolution
+  /** A game's mode that is still to be set. */
+  #wanted: Resolution | undefined
   #windowCount = 0
 
   constructor(options: WindowFitterOptions) {
     this.#options = options
     this.#size = options.screen.framing.size
+    this.#gameMode = new GameMode(options.screen.framing.size)
     this.#unwatch = options.screen.watch(() => this.#onChange())
     if (options.wayland !== undefined) options.wayland.onWindowChange = () => this.#onChange()
     void this.#run()
+  }
+
+  /** Sets a mode for a game that cannot do so itself. It lasts as long as one that the game had set. */
+  setGameMode(size: Resolution): void {
+    this.#wanted = size
+    this.#onChange()
   }
 
   [Symbol.dispose](): void {
@@ -117,9 +130,8 @@ export class WindowFitter implements Disposable {
     const desktop = { widthPx: root.widthPx, heightPx: root.heightPx }
     const windows = this.#stubborn.asFixed(found, screen.framing.size)
     const managed = windows.filter(({ role }) => role !== 'popup')
-    const isAbandoned = this.#windowCount > 0 && withoutHelpers(windows).length === 0
     this.#windowCount = withoutHelpers(windows).length
-    if (await this.#resize(windows, desktop, isAbandoned)) return
+    if (await this.#resize(windows, desktop)) return
     const actions = fitWindows(windows, desktop).filter((action) => this.#isDue(action, desktop))
     const minimized = listed === undefined ? lastMinimized(withoutHelpers(managed)) : undefined
     if (minimized !== undefined) actions.push({ kind: 'restore', window: minimized.id })
@@ -146,8 +158,8 @@ export class WindowFitter implements Disposable {
   }
 
   /** Gives the desktop the size that stream and windows need. Returns whether that has changed it. */
-  async #resize(windows: readonly DesktopWindow[], desktop: Resolution, isAbandoned: boolean): Promise<boolean> {
-    const { screen, largest, resize, log } = this.#options
+  async #resize(windows: readonly DesktopWindow[], desktop: Resolution): Promise<boolean> {
+    const { screen, wayland, largest, log } = this.#options
     const before = this.#oversized
     this.#oversized = findOversized(windows, screen.framing.size, before)
     for (const [id, need] of this.#oversized) {
@@ -155,14 +167,35 @@ export class WindowFitter implements Disposable {
       const sizes = `a window of ${need.widthPx}x${need.heightPx} is cut off at ${largest.widthPx}x${largest.heightPx}`
       log.warn(`${sizes}; raise display.widthPixels and display.heightPixels, or lower the game's resolution`)
     }
+    const wanted = this.#wanted
+    this.#wanted = undefined
+    if (wanted !== undefined) {
+      await this.#setSize(wanted)
+      return true
+    }
+    // Xwayland learns of a new size only after a while.
+    const present = wayland === undefined ? desktop : this.#size
+    const isKept = this.#gameMode.isKept(windows, present, screen.framing.size, performance.now())
+    if (this.#gameMode.isWaiting) this.#readAgainLater()
     const size = desktopSize(screen.framing.size, this.#oversized, largest)
-    const isNew = isAbandoned || !isDeepStrictEqual(size, this.#size)
-    this.#size = size
-    if (!isNew || isDeepStrictEqual(size, desktop)) return false
-    screen.update({ viewport: null })
-    await resize(size).catch((error: unknown) => log.warn(`the desktop keeps its size: ${messageOf(error)}`))
-    this.#onChange()
+    if (isKept || isDeepStrictEqual(size, present) || isDeepStrictEqual(size, this.#refused)) return false
+    await this.#setSize(size)
+    this.#gameMode.onResized(this.#size)
     return true
+  }
+
+  async #setSize(size: Resolution): Promise<void> {
+    const { screen, resize, log } = this.#options
+    screen.update({ viewport: null })
+    try {
+      await resize(size)
+      this.#size = size
+      this.#refused = undefined
+    } catch (error) {
+      this.#refused = size
+      log.warn(`the desktop keeps its size: ${messageOf(error)}`)
+    }
+    this.#onChange()
   }
 
   /** The compositor tells neither sizes nor size limits, so each Wayland window without a parent is maximized. */

@@ -13,7 +13,7 @@ const MIN_VIEWPORT_PX = 160
 /** A smaller zoom is not worth the CPU time and the blur of scaling. */
 const MIN_ZOOM = 1.05
 /** A popup at the origin and at least this large is the full-screen window of an old game. */
-const SMALLEST_MODE: Resolution = { widthPx: 320, heightPx: 200 }
+export const SMALLEST_MODE: Resolution = { widthPx: 320, heightPx: 200 }
 
 export interface Rect extends Resolution {
   x: number

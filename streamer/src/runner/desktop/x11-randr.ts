@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Resizes Xvfb's screen and gives it a refresh rate, by adding modes to its one output (RandR 1.2).
+// Adds modes to an X server's one output (RandR 1.2): for games to choose, and to give Xvfb a size and a refresh rate.
 
 import type { Resolution } from '@nestri/protocol'
+import { USUAL_HZ } from './refresh-rate.ts'
 import { OPCODE, padded, shorts, words } from './x11-connection.ts'
 import type { X11Connection } from './x11-connection.ts'
 
@@ -31,24 +32,68 @@ interface Output {
   randr: number
   crtc: number
   id: number
+  /** Its MODEINFO. */
+  firstMode: Buffer
 }
 
-/** @throws {Error} if the server has no RandR output */
-export async function openRandr(x11: X11Connection, refreshHz: number): Promise<Resize> {
+async function findOutput(x11: X11Connection): Promise<Output> {
   const randr = await x11.extension('RANDR')
   if (randr === undefined) throw new Error('the X server lacks the RANDR extension')
   await x11.request([randr, RANDR.queryVersion], words(1, 2))
   const resources = await x11.request([randr, RANDR.getScreenResources], words(x11.root))
   if (resources === undefined || resources.readUInt16LE(18) === 0) throw new Error('the X server has no RandR output')
   const crtcs = resources.readUInt16LE(16)
-  const output = { x11, randr, crtc: resources.readUInt32LE(32), id: resources.readUInt32LE(32 + 4 * crtcs) }
+  const firstMode = resources.subarray(32 + 4 * (crtcs + resources.readUInt16LE(18)))
+  return { x11, randr, crtc: resources.readUInt32LE(32), id: resources.readUInt32LE(32 + 4 * crtcs), firstMode }
+}
+
+/**
+ * Lists the sizes `offered` on Xwayland, and keeps its present mode listed at any later size, for games to return to.
+ * Returns a function that makes programs read the list again.
+ * @throws {Error} if the server has no RandR output
+ */
+export async function offerModes(x11: X11Connection, offered: readonly Resolution[]): Promise<() => void> {
+  const output = await findOutput(x11)
+  const { firstMode } = output
+  const size = { widthPx: firstMode.readUInt16LE(4), heightPx: firstMode.readUInt16LE(6) }
+  // Xwayland misses the output's rate a little, and Wine insists on the rate that it has seen.
+  const refreshHz = Math.round(firstMode.readUInt32LE(8) / (firstMode.readUInt16LE(16) * firstMode.readUInt16LE(24)))
+  const listed = await listModes(output, offered)
+  const mode = listed.get(nameOf(size, refreshHz)) ?? (await addMode(output, size, refreshHz))
+  return () => {
+    for (const request of [RANDR.deleteOutputMode, RANDR.addOutputMode])
+      x11.send([output.randr, request], words(output.id, mode))
+  }
+}
+
+/** Adds these sizes at 60 Hz, and returns the modes by name. */
+async function listModes(output: Output, sizes: readonly Resolution[]): Promise<Map<string, number>> {
+  const add = async (size: Resolution): Promise<[string, number]> => [
+    nameOf(size, USUAL_HZ),
+    await addMode(output, size, USUAL_HZ),
+  ]
+  return new Map(await Promise.all(sizes.map(add)))
+}
+
+/**
+ * Lists the sizes `offered` for good, and returns what resizes Xvfb.
+ * @throws {Error} if the server has no RandR output
+ */
+export async function openRandr(
+  x11: X11Connection,
+  refreshHz: number,
+  offered: readonly Resolution[],
+): Promise<Resize> {
+  const output = await findOutput(x11)
+  const { randr } = output
+  const listed = await listModes(output, offered)
   /** By name, the most recently used last. */
   const modes = new Map<string, number>()
   return async (size) => {
-    const name = `${size.widthPx}x${size.heightPx}_${refreshHz}`
-    const mode = modes.get(name) ?? (await addMode(output, name, size, refreshHz))
+    const name = nameOf(size, refreshHz)
+    const mode = listed.get(name) ?? modes.get(name) ?? (await addMode(output, size, refreshHz))
     modes.delete(name)
-    modes.set(name, mode)
+    if (!listed.has(name)) modes.set(name, mode)
     if (!(await setMode(output, mode, size))) throw new Error(`the X server refuses the mode ${name}`)
     for (const [oldName, old] of [...modes].slice(0, -KEPT_MODES)) {
       x11.send([randr, RANDR.deleteOutputMode], words(output.id, old))
@@ -58,7 +103,12 @@ export async function openRandr(x11: X11Connection, refreshHz: number): Promise<
   }
 }
 
-async function addMode({ x11, randr, id }: Output, name: string, size: Resolution, refreshHz: number): Promise<number> {
+function nameOf({ widthPx, heightPx }: Resolution, refreshHz: number): string {
+  return `${widthPx}x${heightPx}_${refreshHz}`
+}
+
+async function addMode({ x11, randr, id }: Output, size: Resolution, refreshHz: number): Promise<number> {
+  const name = nameOf(size, refreshHz)
   const info = [
     words(0),
     shorts(size.widthPx, size.heightPx),

@@ -17,6 +17,7 @@ import {
   removeDisplay,
   removeScreenFolder,
 } from './display-files.ts'
+import { LARGEST_MODE, USUAL_MODES } from './display-modes.ts'
 import { refreshHzOf } from './refresh-rate.ts'
 import { startProcesses } from '../steps/process-step.ts'
 import type { Offers, Step } from '../steps/step.ts'
@@ -121,20 +122,23 @@ async function untilManaged({ ready }: WindowManager, { log }: DesktopOptions): 
   )
 }
 
-/** Xvfb cannot grow beyond the size that it was started with. */
-function framebufferSize({ resolution, followPlayer }: DesktopOptions): Resolution {
+/** Xvfb cannot grow beyond the size that it was started with. It lists that as a mode, and many Windows games take the largest. */
+function framebufferSize({ flavor, resolution, followPlayer }: DesktopOptions): Resolution {
   const { widthPx, heightPx } = followPlayer ? largestSides(resolution) : resolution
-  return { widthPx: Math.max(widthPx, RESERVE.widthPx), heightPx: Math.max(heightPx, RESERVE.heightPx) }
+  const reserve = flavor === 'windows' ? LARGEST_MODE : RESERVE
+  return { widthPx: Math.max(widthPx, reserve.widthPx), heightPx: Math.max(heightPx, reserve.heightPx) }
 }
 
 /** Takes a new server from the size of its framebuffer to the room's, and returns what resizes it later. */
 async function shrinkScreen(
   x11: X11Connection,
-  { refreshRateHz, framerateFps, screen, env }: DesktopOptions,
+  { flavor, followPlayer, refreshRateHz, framerateFps, screen, env }: DesktopOptions,
   screenFolder: string | undefined,
 ): Promise<Resize> {
   const refreshHz = refreshHzOf('xvfb', { refreshRateHz, framerateFps })
-  const resize = await openRandr(x11, refreshHz)
+  // An emulator, or a game that is to follow its player, is better off with the desktop's own size.
+  const offersModes = flavor === 'windows' || (flavor !== 'retroarch' && !followPlayer)
+  const resize = await openRandr(x11, refreshHz, offersModes ? USUAL_MODES : [])
   const { size } = screen.framing
   await resize(size)
   warpPointer(x11, size.widthPx / 2, size.heightPx / 2)
