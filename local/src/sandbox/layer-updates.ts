@@ -7,7 +7,7 @@ import { logFailure, pause } from '@nestri/runtime'
 /** Start scripts make most copies at once, so the pauses double. */
 const FIRST_PAUSE_MS = 1_000
 const MAX_PAUSE_MS = 300_000
-/** A library does the rest in the background (layer-cleanup.ts). A single room's launcher ends with its game. */
+/** A library does the rest in the background. A single room's launcher ends with its game. */
 const END_DEADLINE_MS = { library: 1_000, room: 3_000 }
 
 /**

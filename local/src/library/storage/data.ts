@@ -7,9 +7,9 @@ import type { DocumentStore, HomeJobs } from '@nestri/portal'
 import type { AuditEntry } from '@nestri/protocol/library'
 import { ExitError, lockFile, makeFolder } from '@nestri/runtime'
 import type { LaunchConfig } from '../../config.ts'
-import { keepLayersClean } from '../../sandbox/layer-cleanup.ts'
 import { removeGameFolder } from '../../sandbox/remove-folder.ts'
 import { localHomeJobs } from './home-jobs.ts'
+import { keepLayersClean } from './layer-cleanup.ts'
 import { reservedFile } from './reserved-file.ts'
 
 /** A larger log replaces the one before. */

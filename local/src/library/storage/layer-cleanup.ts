@@ -6,8 +6,8 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isUnsettled, settleLayers } from '@nestri/homes'
 import { logFailure, pause } from '@nestri/runtime'
-import type { LaunchConfig } from '../config.ts'
-import { borrowHome, homePlaces } from '../home.ts'
+import type { LaunchConfig } from '../../config.ts'
+import { borrowHome, homePlaces } from '../../home.ts'
 
 const POLL_MS = 5_000
 /** After a failure, so that a damaged layer is not read again and again. */
