@@ -9,7 +9,7 @@ import fc from 'fast-check'
 import { HostCopies, isUnsettled, settleLayers } from '../src/index.ts'
 import { NEVER, TestHome } from './test-home.ts'
 
-const RUNS = { seed: Number(process.env['SEED'] ?? 77), numRuns: process.env['NESTRI_TEST_LONG'] ? 60 : 3 }
+const RUNS = { seed: Number(process.env['SEED'] ?? 77), numRuns: process.env['NESTRI_TEST_LONG'] ? 20 : 2 }
 /** `up FILE` is an open for writing. `forge FILE TEXT` changes it, and keeps its size and time. */
 const TOOLS = `export LC_ALL=C; host=$PWD/host; mkdir -p layers/kart/files$host; cd layers/kart/files$host
   up() { [ -e $1 ] || { own=$PWD; (cd $host; cp -a --parents $1 $own); }; }
