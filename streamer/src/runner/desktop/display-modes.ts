@@ -65,10 +65,15 @@ export class GameMode {
     this.#isSet = false
   }
 
+  /** Whether the game has changed the mode since the last call of `isKept`. */
+  isNew(desktop: Resolution): boolean {
+    return !isDeepStrictEqual(desktop, this.#desktop)
+  }
+
   /** Call it with each reading of the desktop. */
   isKept(windows: readonly DesktopWindow[], desktop: Resolution, stream: Resolution, nowMs: number): boolean {
     const hasWindow = withoutHelpers(windows).length > 0
-    const isNewMode = !isDeepStrictEqual(desktop, this.#desktop)
+    const isNewMode = this.isNew(desktop)
     if (isNewMode) this.#isSet = true
     // A game that is loading has had no window yet, and gets all the time that it needs.
     if (hasWindow) this.#endsAtMs = Number.POSITIVE_INFINITY

@@ -30,7 +30,7 @@ const LARGEST: Resolution = { widthPx: 7680, heightPx: 4320 }
 
 /** labwc; offers WAYLAND_DISPLAY and DISPLAY. */
 export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined): Pick<Step, 'start'> {
-  const { folder, env, onDisplay, onRenderer, log } = options
+  const { folder, env, screen, onDisplay, onRenderer, log } = options
   return {
     start: () => {
       const configuration = join(folder, 'labwc')
@@ -60,7 +60,7 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
           const wayland = open.use(await openWayland(path, READY_MS))
           const refreshHz = refreshHzOf('labwc', options)
           const resize = async (size: Resolution): Promise<void> => await wayland.setMode({ ...size, refreshHz })
-          await resize(options.screen.framing.size)
+          await resize(screen.framing.size)
           // Xwayland answers: games may start.
           using probe = await untilAnswers(display, signal)
           // Without DRI3 its programs are drawn by the processor, whatever the compositor has.
@@ -68,9 +68,11 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
           if (isAccelerated) onRenderer(gpu.renderer)
           else onRenderer('software', gpu && `Xwayland has no DRI3 on ${gpu.renderer}; ${ASK_DOCTOR}`)
           const x11 = open.use(await X11Connection.open(display))
-          const { screen } = options
-          const fitter = open.use(new WindowFitter({ x11, wayland, resize, largest: LARGEST, screen, log }))
-          if (options.flavor === 'windows') open.use(await serveWineModes(x11, screen, fitter))
+          const expectsModes = options.flavor === 'windows'
+          const fitter = open.use(
+            new WindowFitter({ x11, wayland, resize, largest: LARGEST, expectsModes, screen, log }),
+          )
+          if (expectsModes) open.use(await serveWineModes(x11, screen, fitter))
           return { WAYLAND_DISPLAY: path, DISPLAY: display, ...(gpu === undefined ? {} : gpuEnv(gpu)) }
         },
         cleanUp: async () => {

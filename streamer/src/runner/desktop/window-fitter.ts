@@ -38,6 +38,8 @@ import {
 const STEP_MS = 50
 /** A request that has had no lasting effect is repeated after this time. */
 const REPEAT_MS = 1_000
+/** A game changes its mode and its window one after the other. What is done in between would undo one of them. */
+const SETTLE_MS = 2_000
 
 export interface WindowFitterOptions {
   x11: X11Connection
@@ -46,6 +48,8 @@ export interface WindowFitterOptions {
   resize: Resize
   /** The size beyond which the desktop cannot grow. */
   largest: Resolution
+  /** Whether a window that is too large is usually followed by a mode of its size. */
+  expectsModes: boolean
   screen: SharedScreen
   log: Logger
 }
@@ -70,6 +74,7 @@ export class WindowFitter implements Disposable {
   #size: Resolution
   /** A game's mode that is still to be set. */
   #wanted: Resolution | undefined
+  #settledAtMs = 0
   #windowCount = 0
 
   constructor(options: WindowFitterOptions) {
@@ -157,9 +162,9 @@ export class WindowFitter implements Disposable {
     if (this.#lost.isWaiting) this.#readAgainLater()
   }
 
-  /** Gives the desktop the size that stream and windows need. Returns whether that has changed it. */
+  /** Gives the desktop the size that stream and windows need. Returns whether it is changing, and the windows must wait. */
   async #resize(windows: readonly DesktopWindow[], desktop: Resolution): Promise<boolean> {
-    const { screen, wayland, largest, log } = this.#options
+    const { screen, wayland, largest, expectsModes, log } = this.#options
     const before = this.#oversized
     this.#oversized = findOversized(windows, screen.framing.size, before)
     for (const [id, need] of this.#oversized) {
@@ -175,8 +180,15 @@ export class WindowFitter implements Disposable {
     }
     // Xwayland learns of a new size only after a while.
     const present = wayland === undefined ? desktop : this.#size
-    const isKept = this.#gameMode.isKept(windows, present, screen.framing.size, performance.now())
-    if (this.#gameMode.isWaiting) this.#readAgainLater()
+    const nowMs = performance.now()
+    const isOversizedNow = expectsModes && before.size === 0 && this.#oversized.size > 0
+    if (isOversizedNow || this.#gameMode.isNew(present)) this.#settledAtMs = nowMs + SETTLE_MS
+    const isKept = this.#gameMode.isKept(windows, present, screen.framing.size, nowMs)
+    if (this.#gameMode.isWaiting || nowMs < this.#settledAtMs) this.#readAgainLater()
+    if (nowMs < this.#settledAtMs) {
+      screen.update({ viewport: null })
+      return true
+    }
     const size = desktopSize(screen.framing.size, this.#oversized, largest)
     if (isKept || isDeepStrictEqual(size, present) || isDeepStrictEqual(size, this.#refused)) return false
     await this.#setSize(size)

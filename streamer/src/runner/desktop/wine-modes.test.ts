@@ -26,8 +26,9 @@ test('a game that goes back before its mode is real ends at the size that it had
   assert.deepEqual(modesIn(change('800x600'), TRAY, change('1280x720'), TRAY), ['800x600', '1280x720'])
 })
 
-test('a change to the present size is reported as such', () => {
-  assert.deepEqual(modesIn(TRAY), ['same'])
+test('a change to the present size is reported as such, but the start of Wine is not', () => {
+  assert.deepEqual(modesIn(TRAY), [])
+  assert.deepEqual(modesIn(TRAY, change('1280x720'), TRAY, TRAY), ['same', 'same'])
 })
 
 test("the game's own lines and Wine's errors stay in its output", () => {

@@ -22,7 +22,7 @@ const CHANNELS = 'explorer.exe:trace+win,explorer.exe:trace+system'
 const TRACE = /^[\da-f]{4,}:trace:(win|system):/
 const REAL_MODE = /:add_modes current (\d+)x(\d+)/
 const NEW_MODE = /:desktop_window_proc desktop \S+ change from \S+ to \(0,0\)-\((\d+),(\d+)\)/
-/** explorer.exe hides its tray after each change that a game makes, also one to the same size. */
+/** explorer.exe hides its tray at its start, and after each change that a game makes, also one to the same size. */
 const ANY_MODE = /:show_window hwnd=\S+ cmd=0,/
 /** Reading the list undoes a mode that is not real yet, so it waits until the game has settled. */
 const RELIST_MS = 1_000
@@ -42,6 +42,7 @@ export function wineModeEnv(env: Variables): Variables {
 export function wineModeReader(onMode: (size: Resolution | undefined) => void): (line: string) => boolean {
   let real: Resolution | undefined
   let isPending = false
+  let hasChanged = false
   return (line) => {
     if (!TRACE.test(line)) return false
     const [found, size] = [sizeIn(line, REAL_MODE), sizeIn(line, NEW_MODE)]
@@ -51,7 +52,8 @@ export function wineModeReader(onMode: (size: Resolution | undefined) => void): 
       isPending = true
       onMode(size)
     }
-    if (!isPending && ANY_MODE.test(line)) onMode(undefined)
+    hasChanged ||= size !== undefined
+    if (hasChanged && !isPending && ANY_MODE.test(line)) onMode(undefined)
     return true
   }
 }

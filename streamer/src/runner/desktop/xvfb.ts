@@ -76,7 +76,8 @@ export function xvfbStep(options: DesktopOptions, mayOffload = false): Pick<Step
             manager = startWindowManager({ folder, env: { ...env, ...offers }, log })
             await untilManaged(manager, options)
           }
-          open.use(new WindowFitter({ x11, resize, largest, screen: options.screen, log }))
+          const expectsModes = options.flavor === 'windows'
+          open.use(new WindowFitter({ x11, resize, largest, expectsModes, screen: options.screen, log }))
           return { ...offers, ...drawing }
         },
         cleanUp: async () => {
