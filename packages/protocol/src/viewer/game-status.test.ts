@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { GameInfo } from '../messages/room-info.ts'
+import { PREPARING_WINDOWS } from '../room/flavors.ts'
 import { nextGameStatus, gameMessage } from './game-status.ts'
 
 const info = (state: GameInfo['state'], againInMs = 0, reason = ''): GameInfo => ({ state, reason, againInMs })
@@ -35,4 +36,10 @@ test('it is said what happens next, and why a game failed', () => {
   })
   assert.equal(gameMessage(failed, 6_000).text, 'It starts again in a moment.')
   assert.equal(gameMessage({ state: 'starting', reason: '', restartAtMs: undefined }, 0).title, 'The game is starting')
+})
+
+test('a start that prepares Windows says so, and no other words of a start are shown', () => {
+  const textOf = (reason: string): string =>
+    gameMessage(nextGameStatus(undefined, info('starting', 0, reason), 0) ?? assert.fail(), 0).text
+  assert.deepEqual([PREPARING_WINDOWS, 'step 3'].map(textOf), [PREPARING_WINDOWS, ''])
 })

@@ -2,11 +2,12 @@
 // What the page says of the room's program while it does not play: a desktop without a game is a black picture. Pure.
 
 import type { GameInfo, GameResume } from '../messages/room-info.ts'
+import { PREPARING_WINDOWS } from '../room/flavors.ts'
 
 /** A game that does not play. */
 export interface GameStatus {
   state: Exclude<GameInfo['state'], 'playing'> | 'paused'
-  /** How it failed, in the runner's words; empty where it did not. */
+  /** How it failed, in the runner's words, or why its start takes long. Otherwise empty. */
   reason: string
   /** When it is started again, in monotonic ms; undefined = that is not known. */
   restartAtMs: number | undefined
@@ -32,7 +33,7 @@ export function nextGameStatus(
   if (info?.paused === true) return { state: 'paused', reason: '', restartAtMs: undefined }
   if (info === undefined || info.state === 'playing') return undefined
   const { state, againInMs } = info
-  const reason = state === 'failed' ? info.reason : ''
+  const reason = state === 'failed' || info.reason === PREPARING_WINDOWS ? info.reason : ''
   const isSame = known?.state === state && known.reason === reason
   const reportedMs = againInMs > 0 ? nowMs + againInMs : undefined
   const earlierMs = isSame ? known.restartAtMs : undefined
@@ -43,7 +44,7 @@ export function nextGameStatus(
 
 /** The sentences for it. */
 export function gameMessage({ state, reason, restartAtMs }: GameStatus, nowMs: number): GameMessage {
-  if (state === 'starting') return { title: 'The game is starting', text: '', hint: '', busy: true }
+  if (state === 'starting') return { title: 'The game is starting', text: reason, hint: '', busy: true }
   if (state === 'paused')
     return { title: 'The game is paused', text: 'It continues when a player is back.', hint: '', busy: false }
   const title = state === 'ended' ? 'The game has ended' : 'The game has stopped'

@@ -10,6 +10,9 @@ const MAX_COPY_BYTES = 2 ** 20
 /** Saves go there, so these folders are always the player's own. */
 const OWN_FOLDERS = ['users', 'programdata']
 const TEMPORARY = /^(windows|users\/[^/]+(\/appdata\/local)?)\/temp$/
+/** The libraries of Windows that Visual C++, DirectX, OpenAL and the like replace. Copying all would take 1.4 GiB. */
+const OF_RUNTIMES =
+  /^windows\/sys(tem32|wow64)\/(msv|vc|ucrtbase|concrt|atl|mfc|d3dx|d3dcompiler|x3daudio|xact|xapo|xaudio|xinput|openal|msxml|ole(aut|pro)|stdole|asycfilt|comcat|gdiplus|riched|mscoree|fusion)[^/]*$/
 /** Copies keep times only to this precision. */
 const SAME_TIME_MS = 2
 
@@ -18,7 +21,7 @@ export interface DriveSources {
   template: string
   /** What the game's installers have written. It lies in the game's folder, whose changes each player keeps. */
   setup: string | undefined
-  /** Wine cannot overwrite a link's read-only target, so an installer gets copies of Windows' files. */
+  /** Wine cannot overwrite a link's read-only target, so an installer gets copies of `OF_RUNTIMES`. */
   isInstalling: boolean
 }
 
@@ -73,7 +76,8 @@ function isWholeFolder(sources: readonly Source[], path: string): boolean {
 
 function addFile(source: Source, target: string, path: string, isInstalling: boolean): void {
   const isSettings = (isOwn(path) || path.endsWith('.ini')) && fs.statSync(source.path).size <= MAX_COPY_BYTES
-  if (!isSettings && !(isInstalling && !source.isSetup)) return fs.symlinkSync(source.path, target)
+  if (!isSettings && !(isInstalling && !source.isSetup && OF_RUNTIMES.test(path)))
+    return fs.symlinkSync(source.path, target)
   // A torn copy would count as the player's.
   const draft = join(target, '..', '.nestri-draft')
   fs.rmSync(draft, { force: true })

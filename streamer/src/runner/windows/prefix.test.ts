@@ -11,7 +11,7 @@ import { closePrefix, followGame, openPrefix } from './prefix.ts'
 import type { PrefixOptions } from './prefix.ts'
 
 const HEAD = 'WINE REGISTRY Version 2\n'
-const DLL = 'drive_c/windows/system32/kernel32.dll'
+const DLL = 'drive_c/windows/system32/msvcp140.dll'
 const SETTINGS = 'drive_c/users/steamuser/Documents/Saga/settings.cfg'
 const SAVES = [
   SETTINGS,
