@@ -22,6 +22,7 @@ const BUILDS = {
   moonlight: [...MEDIA, 'window', 'gateway'],
   portal: MEDIA,
   phones: MEDIA,
+  windows: MEDIA,
   saves: [],
   backup: [],
   checkpoints: ['addon'],

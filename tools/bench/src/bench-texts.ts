@@ -5,7 +5,7 @@ import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
 import { MOONLIGHT_TEXT } from './moonlight/texts.ts'
 import { ROOM_TEXTS } from './support/room-texts.ts'
-import { SESSIONS_TEXT } from './sessions/texts.ts'
+import { SESSIONS_TEXT, WINDOWS_TEXT } from './sessions/texts.ts'
 
 export const HEADLINES: readonly Headline[] = [
   { bench: 'latency', row: 'glass-to-glass 720p60', label: 'A drawn frame appears in the player’s page' },
@@ -129,6 +129,7 @@ are pressed in the page come back as cells in the frame.`,
   ...LINES_TEXTS,
   MOONLIGHT_TEXT,
   SESSIONS_TEXT,
+  WINDOWS_TEXT,
   ...ROOM_TEXTS,
   {
     bench: 'fanout',

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run bench:portal`: what the library adds to a start and a join, and how it copes with 2,000 games and 500 people.
 
-import { execFile } from 'node:child_process'
-import { mkdtempDisposable, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { baseEnv, NODE, openRelay, ROOT, runnerClaims, startOurs } from '@nestri/e2e'
+import { baseEnv, openRelay, runnerClaims, startOurs } from '@nestri/e2e'
 import {
   LIBRARY_NAMESPACE,
   linksOf,
   openClusterSite,
   openMachineSite,
-  openSuite,
   signIn,
   type Suite,
   type TestGame,
@@ -24,7 +20,8 @@ import { readOptions, wants } from './options.ts'
 import { COVER, measureSizes } from './portal/crowd.ts'
 import { DEMO, DEMO_ROOM, measureStarts, toFirstFrame } from './portal/timings.ts'
 import { type Row, valueRow } from './report.ts'
-import { progress, runBench } from './support/run-bench.ts'
+import { runBench } from './support/run-bench.ts'
+import { withCluster } from './support/with-cluster.ts'
 
 const options = readOptions(
   'portal',
@@ -123,33 +120,8 @@ async function onCluster(suite: Suite): Promise<Row[]> {
   ]
 }
 
-async function withCluster(): Promise<Row[]> {
-  if (process.getuid?.() !== 0) {
-    progress('the part cluster is left out, because it needs root')
-    return []
-  }
-  await using stack = new AsyncDisposableStack()
-  const file = join(stack.use(await mkdtempDisposable(join(tmpdir(), 'nestri-bench-'))).path, 'suite.json')
-  // Without KUBECONFIG: thousands of objects belong in a cluster of our own.
-  const prepare = async (command: string): Promise<void> =>
-    void (await promisify(execFile)('env', [
-      '-u',
-      'KUBECONFIG',
-      NODE,
-      '--conditions=source',
-      `${ROOT}e2e/support/cluster/prepare-main.ts`,
-      command,
-      'bench',
-      file,
-    ]))
-  progress('starting a cluster')
-  stack.defer(async () => await prepare('down'))
-  await prepare('up')
-  return await onCluster(await openSuite(file))
-}
-
 await runBench('portal', options, async (save) => {
   const rows = wants(options, 'machine') ? await onMachine() : []
   await save(rows)
-  return wants(options, 'cluster') ? [...rows, ...(await withCluster())] : rows
+  return wants(options, 'cluster') ? [...rows, ...(await withCluster(onCluster))] : rows
 })

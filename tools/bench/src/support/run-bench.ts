@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { ROOT } from '@nestri/e2e'
-import { describeCommit, describeMachine } from '../machine.ts'
+import { describeCommit, describeMachine } from './machine.ts'
 import type { BenchOptions } from '../options.ts'
 import { formatTable, type Report, type Row, valueRow, writeReport } from '../report.ts'
 import { RestartWatch } from './restarts.ts'

@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 import { promisify } from 'node:util'
-import type { Machine } from './report.ts'
+import type { Machine } from '../report.ts'
 
 const run = promisify(execFile)
 
