@@ -169,6 +169,8 @@ export const testPackages = {
   'mesa-utils': 'OpenGL programs that name their renderer',
   'gstreamer1.0-x': 'replays a recorded game for bench:sessions',
   xterm: 'one without any toolkit',
+  'gcc-mingw-w64-x86-64-win32': 'compiles one for Windows',
+  'libarchive-tools': 'unpacks downloaded games',
   xdotool: 'presses keys and moves the mouse in the window of `nestri view`',
   weston: 'shows that window by Wayland',
   'gstreamer1.0-tools': 'plays its recordings',

@@ -201,6 +201,7 @@ for (const program of HELMS) {
         'lutris=example.org/n/runner-lutris:v7',
         'retroarch=example.org/n/runner-retroarch:v7',
         'steam=a/b@sha256:01',
+        'windows=example.org/n/runner-windows:v7',
       ])
     })
 

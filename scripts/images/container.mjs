@@ -19,6 +19,7 @@ const LAST_LINES = 30
  * @property {string[]} lines what it wrote, the newest last
  * @property {(test: (line: string) => boolean) => boolean} wrote whether some line passes
  * @property {Promise<{code: number | null, signal: string | null}>} ended
+ * @property {() => string} lastLines
  * @property {() => boolean} isRunning
  * @property {(graceMs?: number) => Promise<number | null>} stop tells it to end, and returns its exit status
  */

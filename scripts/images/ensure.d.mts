@@ -49,3 +49,6 @@ export function openWorkshop(names: readonly string[], options: Options): Promis
 
 /** The base image of a Debian release, from a registry or made here. */
 export function debianBase(workshop: Workshop, release: string): Promise<string>
+
+/** Makes the engine have an image of the catalogue. `exact` names this very build. */
+export function ensureImage(workshop: Workshop, image: { name: string }): Promise<{ exact: string }>

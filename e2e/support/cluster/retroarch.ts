@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The RetroArch image, which only some journeys need.
+// The RetroArch image, and others that only some journeys need.
 
 import assert from 'node:assert/strict'
 import type { Cluster } from '@nestri/cluster'
@@ -7,11 +7,16 @@ import { buildImages, loadBuilt } from '@nestri/deploy'
 import { ROOT } from '../config.ts'
 import type { Suite } from './suite.ts'
 
-/** Adds it to the suite's images unless it is there. Returns the cluster, which must be one of our own. */
-export async function withRetroArch({ cluster, images }: Suite): Promise<Cluster> {
+/** As `withImages`. */
+export async function withRetroArch(suite: Suite): Promise<Cluster> {
+  return await withImages(suite, ['runner-retroarch'])
+}
+
+/** Adds them to the suite's images unless they are there. Returns the cluster, which must be one of our own. */
+export async function withImages({ cluster, images }: Suite, names: readonly string[]): Promise<Cluster> {
   assert.ok(cluster, 'this journey loads an image, so it needs a cluster of its own')
-  if (images['runner-retroarch'] !== undefined) return cluster
-  const built = await buildImages(`${ROOT}scripts/images.mjs`, ['runner-retroarch'], console.log)
+  if (names.every((name) => images[name] !== undefined)) return cluster
+  const built = await buildImages(`${ROOT}scripts/images.mjs`, names, console.log)
   Object.assign(images, await loadBuilt({ cluster, loadImages: async (all) => await cluster.loadImages(all) }, built))
   return cluster
 }

