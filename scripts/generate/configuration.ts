@@ -37,7 +37,7 @@ export function generateConfiguration(resources: Record<'room' | 'relay' | 'game
 | [\`npm start FILE\`](local.md) | a NestriRoom | [NestriRoom](#nestriroom) |
 | a cluster | NestriRooms and NestriRelays | [NestriRoom](#nestriroom), [NestriRelay](#nestrirelay) |
 | [a library](library.md) | NestriGames | [NestriGame](#nestrigame), [Portal](#portal) |
-| [ROMs on a cluster](cluster-collections.md) | a NestriCollection | [NestriCollection](#nestricollection) |
+| [ROMs and PC games on a cluster](cluster-collections.md) | a NestriCollection | [NestriCollection](#nestricollection) |
 | containers, \`nestri relay\`, \`nestri runner\` | environment variables | [Runner](#runner), [Relay](#relay) |
 | the operator without its chart | environment variables | [Operator](#operator) |
 | \`nestri view\` | options and environment variables | [nestri view](#nestri-view) |

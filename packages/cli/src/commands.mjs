@@ -121,7 +121,7 @@ export const COMMANDS = {
     clusterProgram: 'operator/src/commands/restore-main',
   },
   games: {
-    summary: "writes a volume's ROMs as a kustomization, for GitOps",
+    summary: "writes a volume's games as a kustomization, for GitOps",
     usage: ['FOLDER --claim NAME', 'FOLDER --collection FILE'],
     operands: { FOLDER: "where this machine has the volume's root (docs/cluster-collections.md)" },
     options: {

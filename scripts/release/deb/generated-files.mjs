@@ -80,7 +80,7 @@ Package: nestri
 Architecture: any
 Depends: \${shlibs:Depends}, \${misc:Depends}, ${depends.join(', ')}
 Recommends: ${['polkitd', ...Object.keys(gamePackages), ...forGpus].join(', ')}
-Suggests: retroarch, wine
+Suggests: retroarch, wine, dxvk-wine64, vulkan-tools, innoextract, libarchive-tools
 Description: self-hosted cloud gaming
  Runs a library of games on this machine. Friends sign in with a link and play
  in their browsers, each in a sandbox with their own saved games.
