@@ -790,7 +790,7 @@ spec:
                               format: int32
                               minimum: 0
                               maximum: 65536
-                              description: How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256. With 0, the game cannot save beside its files.
+                              description: How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256; with the flavor windows, up to 512 by the game's size. With 0, the game cannot save beside its files.
                             readOnly:
                               type: boolean
                               default: true

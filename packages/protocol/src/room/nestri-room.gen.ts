@@ -326,7 +326,7 @@ export interface RoomStorageInput {
 export interface RoomStorageLibraryInput {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim?: string
-  /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
+  /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256; with the flavor windows, up to 512 by the game's size. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
   mirrorMiB?: number
   /** Whether the game can only read it. Default: true. */
   readOnly?: boolean
@@ -706,7 +706,7 @@ export interface RoomStorage {
 export interface RoomStorageLibrary {
   /** PersistentVolumeClaim with the files. Empty mounts none. Range: at most 253 characters. Default: "". */
   existingClaim: string
-  /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
+  /** How much of the game's folder is copied into the home for a session, so that the game can change those files. If it is not set, 256; with the flavor windows, up to 512 by the game's size. With 0, the game cannot save beside its files. Unit: MiB. Range: 0 to 65536. */
   mirrorMiB?: number
   /** Whether the game can only read it. Default: true. */
   readOnly: boolean
