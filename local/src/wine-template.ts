@@ -32,7 +32,7 @@ export async function ensureWineTemplate(
     await makeFolder(folder)
     const hint = `Make ${dataFolder} writable.`
     await using _lock = await lockFile(`${folder}.lock`, { env: { PATH: path }, hint, signal, onWait })
-    const [command = '', ...args] = [...NODE, ownProgram(HELPER, import.meta.url), 'template', folder]
+    const [command, ...args] = [...NODE, ownProgram(HELPER, import.meta.url), 'template', folder]
     const env = { PATH: path, HOME: folder, LANG: 'C.UTF-8' }
     const child = spawnChild({ name: 'wine', command, args, env, stdin: 'ignore', onStdout: onWait })
     if ((await child.exited).code !== 0) throw new Error(child.stderrTail().at(-1) ?? 'Windows could not be prepared')

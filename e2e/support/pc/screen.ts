@@ -41,7 +41,7 @@ export async function readProbe(page: Page): Promise<ProbeScreen | undefined> {
     const corners = [0.01, 0.99].flatMap((x) => [0.02, 0.98].map((y) => inGame(x, y)))
     if (background === undefined || corners.some((colour) => colour !== '111')) return undefined
     const lamps = [1, 2, 3, 4, 5, 6, 7].map((lamp) => ['000', '100', '110'].indexOf(inGame(lamp / 8, 0.25)))
-    const [isInstalled = false, isPatched = false, isDxvk = false] = lamps.slice(4).map((lamp) => lamp === 1)
+    const [isInstalled, isPatched, isDxvk] = [lamps[4] === 1, lamps[5] === 1, lamps[6] === 1]
     const aspect = Math.round((10 * (right - left)) / (bottom - top)) / 10
     return { background, saves: lamps.slice(0, 4), isInstalled, isPatched, isDxvk, aspect }
   })

@@ -57,16 +57,20 @@ function fillFolder(folder: string, place: string, parents: readonly Source[], i
     const [present, path] = [own.get(id), place + id]
     const target = join(folder, present?.name ?? first.name)
     if (!first.isFolder) {
-      // An earlier Wine or Proton may have left its own version.
-      const isOutdated = present?.isFile() === true && isWindowsProgram(path)
-      if (isOutdated) fs.unlinkSync(target)
-      if (present === undefined || isOutdated) addFile(first, target, path, isInstalling)
+      if (makeRoom(present, target, path)) addFile(first, target, path, isInstalling)
     } else if (present === undefined && isWholeFolder(sources, path)) fs.symlinkSync(first.path, target)
     else if (present?.isDirectory() !== false) {
       if (present === undefined) fs.mkdirSync(target)
       fillFolder(target, `${path}/`, sources, isInstalling)
     }
   }
+}
+
+/** Returns whether the name is free. An earlier Wine or Proton may have left its own version of a library. */
+function makeRoom(present: fs.Dirent | undefined, target: string, path: string): boolean {
+  const isOutdated = present?.isFile() === true && isWindowsProgram(path)
+  if (isOutdated) fs.unlinkSync(target)
+  return present === undefined || isOutdated
 }
 
 /** One link stands for a game of any size. */

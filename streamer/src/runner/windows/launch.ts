@@ -68,7 +68,7 @@ export async function prepareWindows(options: WindowsOptions): Promise<WindowsLa
   const finish = async (): Promise<void> => {
     await requireFree(homeLost)
     if (homeLost.aborted) return
-    const [node = '', ...args] = [...HELPER, 'finish', job]
+    const [node, ...args] = [...HELPER, 'finish', job]
     const child = spawnChild(confined({ name: 'prefix', command: node, args, env, stdin: 'ignore' }))
     homeLost.addEventListener('abort', () => child.signal('SIGKILL'))
     if ((await child.exited).code !== 0) throw new Error(child.stderrTail().at(-1))
