@@ -141,6 +141,22 @@ for (const kind of await desktopKinds()) {
   })
 
   if (kind.kind === 'xvfb') {
+    test(`${name}: a game sets modes above and below the stream's size, and the desktop returns after its end`, async () => {
+      await using desktop = await openDesktop(kind)
+      const game = await openWindow(desktop, 'resizable', 300, 200)
+      for (const [widthPx, heightPx] of [
+        [1920, 1080],
+        [640, 480],
+      ] as const) {
+        desktop.start(['xrandr', '--output', 'screen', '--mode', `${widthPx}x${heightPx}_60`])
+        await game.says(new RegExp(`^size ${widthPx}x${heightPx}$`))
+        await captures(desktop, widthPx, heightPx)
+        await hits(game, [widthPx / 2, heightPx / 2], () => desktop.click(WIDTH / 2 - 0.5, HEIGHT / 2 - 0.5))
+      }
+      await game.child.stop({ graceMs: 200 })
+      await captures(desktop, WIDTH, HEIGHT)
+    })
+
     test(`${name}: the part of the framebuffer that is kept for large windows uses no memory`, async () => {
       await using desktop = await openDesktop(kind)
       await openWindow(desktop, 'fixed', WIDTH, HEIGHT)

@@ -164,14 +164,8 @@ export class WindowFitter implements Disposable {
 
   /** Gives the desktop the size that stream and windows need. Returns whether it is changing, and the windows must wait. */
   async #resize(windows: readonly DesktopWindow[], desktop: Resolution): Promise<boolean> {
-    const { screen, wayland, largest, expectsModes, log } = this.#options
-    const before = this.#oversized
-    this.#oversized = findOversized(windows, screen.framing.size, before)
-    for (const [id, need] of this.#oversized) {
-      if (fitsInto(need, largest) || isDeepStrictEqual(need, before.get(id))) continue
-      const sizes = `a window of ${need.widthPx}x${need.heightPx} is cut off at ${largest.widthPx}x${largest.heightPx}`
-      log.warn(`${sizes}; raise display.widthPixels and display.heightPixels, or lower the game's resolution`)
-    }
+    const { screen, wayland, largest, expectsModes } = this.#options
+    const hasFirstOversized = this.#noteOversized(windows)
     const wanted = this.#wanted
     this.#wanted = undefined
     if (wanted !== undefined) {
@@ -181,8 +175,7 @@ export class WindowFitter implements Disposable {
     // Xwayland learns of a new size only after a while.
     const present = wayland === undefined ? desktop : this.#size
     const nowMs = performance.now()
-    const isOversizedNow = expectsModes && before.size === 0 && this.#oversized.size > 0
-    if (isOversizedNow || this.#gameMode.isNew(present)) this.#settledAtMs = nowMs + SETTLE_MS
+    if ((expectsModes && hasFirstOversized) || this.#gameMode.isNew(present)) this.#settledAtMs = nowMs + SETTLE_MS
     const isKept = this.#gameMode.isKept(windows, present, screen.framing.size, nowMs)
     if (this.#gameMode.isWaiting || nowMs < this.#settledAtMs) this.#readAgainLater()
     if (nowMs < this.#settledAtMs) {
@@ -194,6 +187,19 @@ export class WindowFitter implements Disposable {
     await this.#setSize(size)
     this.#gameMode.onResized(this.#size)
     return true
+  }
+
+  /** Returns whether a window is too large now, and none was before. */
+  #noteOversized(windows: readonly DesktopWindow[]): boolean {
+    const { screen, largest, log } = this.#options
+    const before = this.#oversized
+    this.#oversized = findOversized(windows, screen.framing.size, before)
+    for (const [id, need] of this.#oversized) {
+      if (fitsInto(need, largest) || isDeepStrictEqual(need, before.get(id))) continue
+      const sizes = `a window of ${need.widthPx}x${need.heightPx} is cut off at ${largest.widthPx}x${largest.heightPx}`
+      log.warn(`${sizes}; raise display.widthPixels and display.heightPixels, or lower the game's resolution`)
+    }
+    return before.size === 0 && this.#oversized.size > 0
   }
 
   async #setSize(size: Resolution): Promise<void> {

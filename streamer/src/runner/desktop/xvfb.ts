@@ -39,7 +39,7 @@ const RESERVE: Resolution = { widthPx: 2560, heightPx: 1600 }
 
 /** Xvfb; offers DISPLAY and XAUTHORITY, and with `mayOffload` the variables that let an NVIDIA card draw on it. */
 export function xvfbStep(options: DesktopOptions, mayOffload = false): Pick<Step, 'start'> {
-  const { folder, env, onDisplay, log } = options
+  const { flavor, folder, env, screen, onDisplay, log } = options
   const largest = framebufferSize(options)
   return {
     start: () => {
@@ -76,8 +76,7 @@ export function xvfbStep(options: DesktopOptions, mayOffload = false): Pick<Step
             manager = startWindowManager({ folder, env: { ...env, ...offers }, log })
             await untilManaged(manager, options)
           }
-          const expectsModes = options.flavor === 'windows'
-          open.use(new WindowFitter({ x11, resize, largest, expectsModes, screen: options.screen, log }))
+          open.use(new WindowFitter({ x11, resize, largest, expectsModes: flavor === 'windows', screen, log }))
           return { ...offers, ...drawing }
         },
         cleanUp: async () => {
