@@ -61,7 +61,7 @@ test('a friend plays what a 32-bit installer made, through a patch, a vandal and
   await start(host, 'Probe')
   await probeShows(host, { isInstalled: true, isPatched: true })
   await holdUntilShown(host, 'x', { isInstalled: false })
-  assert.equal(await site.inHome('host', 'cat .windows-games/*/drive_c/windows/system32/d3dx9_43.dll'), 'broken')
+  assert.equal(await site.inHome('host', 'find ../../layers/host -name engine.dll -exec cat {} +'), 'broken')
   await end(site, host)
   assert.equal(digestOf(...shared), before)
 

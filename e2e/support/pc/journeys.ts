@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import type { Page } from 'playwright-core'
 import { inboundStats } from '../browser.ts'
-import { look, reacts } from '../game-picture.ts'
+import { difference, look } from '../game-picture.ts'
 import { openMachineSite } from '../library/machine.ts'
 import type { MachineSite } from '../library/machine.ts'
 import { click, command, control, drawsGame, sees, showsGame, signIn, until, urlOf } from '../library/pages.ts'
@@ -112,7 +112,11 @@ export async function playOthers(site: Site, [first, second]: [Page, Page]): Pro
   await showsGame(second)
   // Its cells are green, and a click opens at least one.
   await until('the minefield', async () => (await look(second)).some((green, at) => at % 4 === 1 && green > 150))
-  await reacts(second, { press: { click: [0.5, 0.6] }, back: 'never', times: 1, share: 0.002 }, 30_000)
+  const closed = await look(second)
+  await until('an open cell', async () => {
+    await second.locator('video').click()
+    return difference(closed, await look(second)) > 0
+  })
   await end(site, second)
 
   for (const [page, title] of [

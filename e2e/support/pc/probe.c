@@ -2,7 +2,7 @@
 // A Direct3D game for tests. It plays a tone, and is blue, or green while A is held. Each corner has a white square.
 // A row of seven lamps shows its saves in Documents, AppData, the registry and beside its program, then its installer's
 // key, its patch's key, and whether DXVK draws. A lamp is black for 0, red for 1 and yellow for more. B adds one to each
-// save. X overwrites a library of Windows and deletes the installer's key. Y crashes.
+// save. X overwrites its own library and one of Windows, and deletes the installer's key. Y crashes.
 // Arguments: full=WxH (Direct3D 11) or d3d9=WxH for exclusive full screen, need=FILE, rw=FILE (opens it for writing, and
 // writes nothing), and key (needs the installer's key).
 
@@ -59,12 +59,16 @@ static void save(void) {
   RegSetKeyValueA(HKEY_CURRENT_USER, "Software\\Probe", "Level", REG_DWORD, &level, sizeof level);
 }
 
-static void vandalize(void) {
-  const char* library = "C:\\windows\\system32\\d3dx9_43.dll";
-  SetFileAttributesA(library, FILE_ATTRIBUTE_NORMAL);
-  FILE* file = fopen(library, "wb");
-  if (!file && (DeleteFileA(library) || MoveFileA(library, "C:\\windows\\old.dll"))) file = fopen(library, "wb");
+static void overwrite(const char* path) {
+  SetFileAttributesA(path, FILE_ATTRIBUTE_NORMAL);
+  FILE* file = fopen(path, "wb");
+  if (!file && (DeleteFileA(path) || MoveFileA(path, "C:\\old.dll"))) file = fopen(path, "wb");
   if (file) fputs("broken", file), fclose(file);
+}
+
+static void vandalize(void) {
+  overwrite("C:\\windows\\system32\\d3dx9_43.dll");
+  overwrite("engine.dll");
   RegDeleteTreeA(HKEY_LOCAL_MACHINE, "Software\\Probe");
 }
 

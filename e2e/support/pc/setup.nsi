@@ -13,6 +13,7 @@ Section
 !ifdef PATCH
   WriteRegStr HKLM "Software\Probe" "Patch" "1.1"
 !else
+  File /oname=engine.dll probe.exe
   WriteRegStr HKLM "Software\Probe" "Path" $INSTDIR
   CreateShortcut "$DESKTOP\Probe.lnk" "$INSTDIR\probe.exe" "key"
 !endif
