@@ -110,13 +110,11 @@ export async function playOthers(site: Site, [first, second]: [Page, Page]): Pro
 
   await start(second, 'Mines')
   await showsGame(second)
-  // Its cells are green, and a click opens at least one.
   await until('the minefield', async () => (await look(second)).some((green, at) => at % 4 === 1 && green > 150))
   const closed = await look(second)
-  await until('an open cell', async () => {
-    await second.locator('video').click()
-    return difference(closed, await look(second)) > 0
-  })
+  await second.locator('video').click()
+  await second.keyboard.press('Alt+g', { delay: 200 })
+  await until('its menu', async () => difference(closed, await look(second)) > 0.02)
   await end(site, second)
 
   for (const [page, title] of [
