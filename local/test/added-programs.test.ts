@@ -138,7 +138,7 @@ test('a new game gets its top folder, which the host can change', async () => {
   ])
     assert.equal((await programs.examine(`~/${path}`)).folder, `${host.home}/${folder}`)
   const program = { path: '~/games/Old Saga/System/saga.exe', arguments: '' }
-  const id = await programs.set(program)
+  const id = await programs.set({ ...program, folder: '' })
   assert.deepEqual([host.room(id).flavor, host.room(id).runner.workingDirectory], ['windows', 'HOME/games/Old Saga'])
   for (const folder of ['~/games', '~/games/Kart', '~'])
     await assert.rejects(programs.set({ ...program, folder }, id), /cannot be the game's folder/)
@@ -186,4 +186,17 @@ test('an .exe that release 0.2.0 has added keeps its folder and ~/.wine, also af
   await programs.remove(id)
   assert.equal(await add(host, 'games/Old Saga/System/saga.exe'), id)
   assert.deepEqual(start(), released)
+})
+
+test('a client of release 0.2.0, which names no folder, gives a game none of its neighbours', async () => {
+  using host = await scanned({ ...FILES, 'games/Ours/Kids/kids.exe': EXE, 'games/Ours/Adults/adults.exe': EXE })
+  assert.equal(host.room(await add(host, 'games/Ours/Kids/kids.exe')).runner.workingDirectory, 'HOME/games/Ours/Kids')
+})
+
+test('an .exe that was removed under release 0.2.0 finds its saves in ~/.wine again', async () => {
+  using host = await scanned({ ...FILES, 'games/Old/old.exe': EXE })
+  const id = host.releasedId('Added', 'HOME/games/Old/old.exe')
+  host.put({ [`data/layers/ada/${id}/folders`]: '' })
+  assert.equal(await add(host, 'games/Old/old.exe'), id)
+  assert.equal(host.room(id).flavor, 'custom')
 })

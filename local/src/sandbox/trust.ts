@@ -18,6 +18,7 @@ export const MANIFEST: RegExp = /\.(ya?ml|json)(\.txt)?$/i
 const COVER = /\.(png|jpe?g|webp|jfif)$/i
 /** A library reads this many levels of subfolders. */
 export const LIBRARY_DEPTH = 2
+const DOWNLOADS_ACCEPTED = 'downloads'
 
 export class Trust {
   /** Real paths, as of the last `refresh`. */
@@ -68,6 +69,21 @@ export class Trust {
     if (writable === undefined) return undefined
     const id = digest(real, content)
     return this.isConfirmed(id) ? undefined : id
+  }
+
+  /** The id by which the host confirms a file in a folder that holds downloads. */
+  downloadId(file: string, content: Uint8Array): string {
+    return digest(this.trace(file).real, content)
+  }
+
+  /** Whether a `downloadId` is trusted. Before `acceptDownloads`, all are. */
+  isAccepted(id: string): boolean {
+    return this.isConfirmed(id) || !this.isConfirmed(DOWNLOADS_ACCEPTED)
+  }
+
+  /** Confirms the files that were there before such folders needed that. Only the first call counts. */
+  async acceptDownloads(ids: readonly string[]): Promise<void> {
+    if (!this.isConfirmed(DOWNLOADS_ACCEPTED)) for (const id of [...ids, DOWNLOADS_ACCEPTED]) await this.confirm(id)
   }
 
   isConfirmed(id: string): boolean {

@@ -33,3 +33,4 @@ export { isRestriction, keysUpFrom, mountedFolders, Overrides, ownPaths, pathKey
 export { scanVolume, unusedLine } from './volume/scan-volume.ts'
 export type { VolumeScan } from './volume/scan-volume.ts'
 export { MOUNT_PATH, runtimeOf, volumePath, volumeRoom } from './volume/volume-room.ts'
+export { fingerprint } from './pc/fingerprint.ts'

@@ -2,6 +2,7 @@
 // The games of a library on one machine: those of its folder and those that are installed.
 
 import { stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Arguments } from '@nestri/cli'
@@ -13,7 +14,7 @@ import type { NestriRoom } from '@nestri/protocol'
 import { HIGHEST_VIDEO, MAX_COVER_BYTES } from '@nestri/protocol/library'
 import type { ChangedFile, Wish } from '@nestri/protocol/library'
 import { sessionSpec } from '@nestri/room'
-import { fileProblem, messageOf, printable } from '@nestri/runtime'
+import { fileProblem, logFailure, messageOf, printable } from '@nestri/runtime'
 import type { LaunchConfig } from '../../config.ts'
 import { withDemo } from '../../demo.ts'
 import { discover } from '../../discovery/discover.ts'
@@ -33,7 +34,7 @@ import { gameOf, romGame } from '../games/found-game.ts'
 import { listFound, restrictRoms } from '../games/found-list.ts'
 import type { FoundList, ListedRom } from '../games/found-list.ts'
 import { FoundRecords } from '../games/found-records.ts'
-import { GameFiles } from '../games/game-files.ts'
+import { GameFiles, IN_PC_GAME } from '../games/game-files.ts'
 import type { LocalGame } from '../games/game-files.ts'
 import { PcPrograms } from '../games/pc-programs.ts'
 import type { ProgramPlaces } from '../games/program-settings.ts'
@@ -96,7 +97,7 @@ export class Catalog {
     this.#config = config
     const inTurn = async <T>(task: () => Promise<T>): Promise<T> => await this.#inTurn(task)
     const options = { records: this.#records, places: () => this.places(), inTurn }
-    this.programs = new AddedPrograms(options)
+    this.programs = new AddedPrograms({ ...options, layersFolder: join(config.dataFolder, 'layers') })
     this.pcPrograms = new PcPrograms(options)
   }
 
@@ -209,9 +210,7 @@ export class Catalog {
     const added = this.folders
     this.#trust.refresh()
     const isWritable = (file: string): boolean => this.#trust.trace(file).writable !== undefined
-    const knownRoms = [...this.#records.games.values()].flatMap(({ identity }) =>
-      /\/pc\//i.test(identity) ? identity : [],
-    )
+    const knownRoms = [...this.#records.games.values()].flatMap(({ identity, system }) => (system ? identity : []))
     this.#discovery = await discover(
       { home, env, path: programsPath(this.#config), library: this.#folder, added, isWritable, knownRoms },
       this.#discovery,
@@ -223,6 +222,8 @@ export class Catalog {
     await this.#records.load()
     const places = this.places()
     const own = await this.#files.read()
+    if (!this.#args.check)
+      await logFailure(this.#trust.acceptDownloads(own.downloads), 'game files in pc need no confirmation yet')
     const discovery = this.#discovery
     const found =
       discovery === undefined
@@ -249,7 +250,9 @@ export class Catalog {
       problems.push(`The choices under Host → Sandbox are not stored yet: ${fileProblem(error) ?? messageOf(error)}`)
     })
     for (const { path } of changed)
-      problems.push(`${path} has changed in a folder that a game can write. Confirm it under Host → Sandbox`)
+      problems.push(
+        `${path} ${IN_PC_GAME.test(path) ? 'is a game file that a download may have brought' : 'has changed in a folder that a game can write'}. Confirm it under Host → Sandbox`,
+      )
     this.#byId = byId
     if (games.length !== this.games.length || games.some((game, at) => game !== this.games[at])) this.games = games
     this.isComplete = discovery !== undefined

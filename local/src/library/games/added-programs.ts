@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The downloaded games that the host adds, changes and removes on the page.
 
-import { chmod, stat } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { chmod, readdir, stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import { installerKind, readProgram } from '@nestri/collections'
 import type { Program, ProgramFacts, ProgramList } from '@nestri/protocol/library'
 import { isWithin } from '@nestri/runtime'
@@ -24,10 +26,13 @@ export interface AddedProgramsOptions {
   inTurn: <T>(task: () => Promise<T>) => Promise<T>
 }
 
-export class AddedPrograms {
-  readonly #options: AddedProgramsOptions
+/** `layersFolder` has a folder for each home. */
+type OwnOptions = AddedProgramsOptions & { layersFolder: string }
 
-  constructor(options: AddedProgramsOptions) {
+export class AddedPrograms {
+  readonly #options: OwnOptions
+
+  constructor(options: OwnOptions) {
     this.#options = options
   }
 
@@ -74,7 +79,10 @@ export class AddedPrograms {
     return await inTurn(async () => {
       const others = records.programs.filter(({ key }) => idOf(key) !== id)
       if (others.length >= MAX_PROGRAMS) throw new Error(`at most ${MAX_PROGRAMS} games can be added; remove one first`)
-      const earlier = this.#recordOf(id) ?? removedRecord(program, records, this.#options.places())
+      const earlier =
+        this.#recordOf(id) ??
+        removedRecord(program, records, this.#options.places()) ??
+        (await this.#forgotten(program))
       const record = await this.#check(program, earlier)
       const { problem } = programGame(record, this.#options.places())
       if (problem !== undefined) throw new Error(problem)
@@ -96,6 +104,16 @@ export class AddedPrograms {
       const removed = [...records.removedPrograms, ...records.programs.filter((one) => !others.includes(one))]
       await records.save({ programs: others, removedPrograms: removed.slice(-MAX_PROGRAMS) })
     })
+  }
+
+  /** Release 0.2.0 kept no record of a removed game. Its layers show that people have saves, which are in `~/.wine`. */
+  async #forgotten(program: Program): Promise<ProgramRecord | undefined> {
+    const { records, places, layersFolder } = this.#options
+    const path = realOrSame(typedPath(program.path, places()))
+    if ([...records.programs, ...records.removedPrograms].some(({ key }) => key === path)) return undefined
+    const homes = await readdir(layersFolder).catch(() => [])
+    const wasPlayed = /\.exe$/i.test(path) && homes.some((home) => existsSync(join(layersFolder, home, idOf(path))))
+    return wasPlayed ? { key: path, path, kind: 'windows', arguments: program.arguments } : undefined
   }
 
   #recordOf(id: string | undefined): ProgramRecord | undefined {
@@ -136,8 +154,9 @@ function folderOf(
   const chosen = typed ? realOrSame(typedPath(typed, places)) : undefined
   if (earlier !== undefined && earlier.folder === undefined)
     return chosen === nearestFolder(program, places) ? undefined : chosen
-  const kept = typed === undefined && earlier?.folder && isWithin(earlier.folder, program.path) && earlier.folder
-  return chosen ?? (kept || proposedFolder(program, places))
+  if (typed !== undefined) return chosen ?? proposedFolder(program, places)
+  // A client that names no folder has not shown the wider one to the host.
+  return earlier?.folder && isWithin(earlier.folder, program.path) ? earlier.folder : undefined
 }
 
 /** A game that an earlier release has accepted stays one. */

@@ -4,8 +4,8 @@
 
 import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
-import { SharedRoms, takeBreak } from '@nestri/collections'
-import type { Found, Restriction, Rom, Sampler } from '@nestri/collections'
+import { fingerprint, Sampler, SharedRoms, takeBreak } from '@nestri/collections'
+import type { Found, PcGame, Restriction, Rom } from '@nestri/collections'
 import { romFileOf } from '@nestri/protocol'
 import { sessionSpec } from '@nestri/room'
 import { findProgram } from '@nestri/runtime'
@@ -20,6 +20,8 @@ import type { Named } from './found-ids.ts'
 import type { FoundRecords } from './found-records.ts'
 import type { LocalGame } from './game-files.ts'
 
+/** A game that has not changed keeps its object from scan to scan. */
+const identities = new WeakMap<PcGame, string>()
 const WINDOW_OPTION = /^--?(f|fullscreen|windowed)$/
 
 export type ListedRom = Named & {
@@ -57,7 +59,12 @@ export async function listFound(
     await takeBreak()
     const { words, variables } = whatRuns(found.target ?? found.command, found.workingDirectory, places)
     const identity = [...words, ...variables].join('\n')
-    games.push({ ...ids.ofGame(found, lastingIdentity(found) ?? identity), found, words, identity })
+    games.push({
+      ...ids.ofGame(found, isPcFound(found) ? await lastingIdentity(found.pc) : identity),
+      found,
+      words,
+      identity,
+    })
   }
   const shared = games.filter(({ id }) => records.shared.has(id))
   const seen = new Set(shared.flatMap(({ identity, words }) => [identity, ...words.slice(1)]))
@@ -84,9 +91,13 @@ export async function listFound(
   return list
 }
 
-/** A PC game keeps its id when its folder moves to another disk. */
-function lastingIdentity(found: Found): string | undefined {
-  return isPcFound(found) ? `${basename(found.pc.folder)}/${found.pc.launch?.program ?? ''}` : undefined
+/** A PC game keeps its id when its folder moves to another disk. Names alone would give it to a namesake, with its sharing. */
+async function lastingIdentity(game: PcGame): Promise<string> {
+  const read = async (): Promise<string | undefined> =>
+    (await fingerprint(game.folder, new Sampler())).content.samples[0]
+  const identity = identities.get(game) ?? `${basename(game.folder)} ${await read().catch(() => game.folder)}`
+  identities.set(game, identity)
+  return identity
 }
 
 /** A game's own folder replaces its start through Heroic, unless the host has ever shared that. */

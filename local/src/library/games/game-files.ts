@@ -18,6 +18,9 @@ import type { Trust } from '../../sandbox/trust.ts'
 /** Browsers save covers with these extensions too. Their content decides, and the host is told if it does not fit. */
 const OTHER_IMAGE = /\.(jfif|avif|gif|svg|heic|bmp)$/i
 
+/** Hosts unpack downloads there, and a game file can ask for any folder. */
+export const IN_PC_GAME: RegExp = /\/pc\/[^/]+\/[^/]+$/i
+
 /** A game can write any number of files, and the host has to read each before confirming it. */
 const MAX_CHANGED_FILES = 20
 const MAX_GAMES_TO_CONFIRM = 40
@@ -44,11 +47,16 @@ export interface LocalGame {
 export interface Reading {
   games: LocalGame[]
   problems: string[]
-  /** Files that a game may have written. Their games are left out until the host confirms the `id`. */
+  /** The `downloadId` of each game file in a folder of `pc`. */
+  downloads: string[]
+  /** Files that a game or a download may have brought. Their games are left out until the host confirms the `id`. */
   changed: { id: string; path: string; games: LocalGame[] }[]
 }
 
-type FileReading = Omit<Reading, 'changed'> & { unconfirmedId?: string | undefined }
+type FileReading = Pick<Reading, 'games' | 'problems'> & {
+  unconfirmedId?: string | undefined
+  downloadId?: string | undefined
+}
 
 export class GameFiles {
   readonly #folder: string
@@ -71,7 +79,7 @@ export class GameFiles {
     for (const file of this.#cache.keys()) if (!present.has(file)) this.#cache.delete(file)
     const lookups = [imagesAmong(files), imagesAmong(files, OTHER_IMAGE)]
     const places = new Map<string, string>()
-    const all: Reading = { games: [], problems: [], changed: [] }
+    const all: Reading = { games: [], problems: [], downloads: [], changed: [] }
     for (const file of files.filter((name) => MANIFEST.test(name))) {
       const name = relative(this.#folder, file)
       const shown = join(this.#shown, name)
@@ -79,18 +87,20 @@ export class GameFiles {
         all.problems.push(`A library holds at most ${MAX_GAMES} games, so ${shown} and the files after it are left out`)
         break
       }
-      const {
-        games,
-        problems,
-        unconfirmedId: id,
-      } = await this.#readFile(file, shown, name.includes('/')).catch(
+      const { games, problems, unconfirmedId, downloadId } = await this.#readFile(
+        file,
+        shown,
+        name.includes('/'),
+      ).catch(
         (error: unknown): FileReading => ({
           games: [],
           problems: [fileProblem(error) ?? `${shown}: ${messageOf(error)}`],
         }),
       )
       all.problems.push(...problems)
-      if (id !== undefined && !this.#trust.isConfirmed(id)) {
+      if (downloadId !== undefined) all.downloads.push(downloadId)
+      const id = this.#toConfirm(unconfirmedId, downloadId)
+      if (id !== undefined) {
         if (games.length > MAX_GAMES_TO_CONFIRM)
           all.problems.push(`${shown} has too many games for a folder that a game can write; move it`)
         else if (games.length > 0 && all.changed.length < MAX_CHANGED_FILES)
@@ -107,6 +117,11 @@ export class GameFiles {
       }
     }
     return all
+  }
+
+  #toConfirm(unconfirmedId: string | undefined, downloadId: string | undefined): string | undefined {
+    if (unconfirmedId !== undefined && !this.#trust.isConfirmed(unconfirmedId)) return unconfirmedId
+    return downloadId === undefined || this.#trust.isAccepted(downloadId) ? undefined : downloadId
   }
 
   async #readFile(file: string, shown: string, isBelow: boolean): Promise<FileReading> {
@@ -126,9 +141,11 @@ export class GameFiles {
         : { problems: [read.problem] }
     // Another launcher may have made the folder writable since the scan began.
     this.#trust.refresh()
+    const isDownload = games.length > 0 && IN_PC_GAME.test(`/${relative(this.#folder, file)}`)
     const reading = {
       stamp,
       unconfirmedId: content && this.#trust.unconfirmedId(file, content),
+      downloadId: content && isDownload ? this.#trust.downloadId(file, content) : undefined,
       games: games.map((game) => withPathsFrom(dirname(file), game)),
       problems: problems.length === 0 ? [] : formatRoomProblems(shown, problems).split('\n'),
     }

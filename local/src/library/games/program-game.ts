@@ -22,7 +22,7 @@ export const ADDED_SOURCE = 'Added'
 /** A program in such a folder has its data further up. */
 const BINARY_FOLDER = /^(bin(32|64|aries)?|x64|x86(_64)?|amd64|(win|linux)(32|64))$/i
 /** The start of a path whose next folder is one game of several. */
-const OF_MANY_GAMES = /^(?:(?:roms|pc|games|gog games|heroic|itch|.*\bsteamapps\/common)\/)*[^/]+/i
+const OF_MANY_GAMES = /^(?:(?:roms|pc|games|windows|linux|gog|gog games|heroic|itch|.*\bsteamapps\/common)\/)*[^/]+/i
 
 type Placed = Pick<ProgramRecord, 'path' | 'kind'>
 

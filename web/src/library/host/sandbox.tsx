@@ -114,7 +114,7 @@ function ChangedFiles({ files }: { files: readonly ChangedFile[] }): VNode {
           <Row
             key={file.id}
             title={file.path}
-            text={['Not used until you confirm it, because a game can write its folder']}
+            text={['Not used until you confirm it, because a game or a download may have written it']}
           >
             <Button label={`Review ${file.path}`} onClick={() => setReviewed(file)}>
               Review
