@@ -23,7 +23,7 @@ import {
 import type { Counts, Filter, Sizes } from '@nestri/homes/backup'
 import { EXCLUDED, EXCLUDED_AT_ANY_DEPTH, namesOf } from './contents.ts'
 import type { Part } from './contents.ts'
-import { hostCopyPatterns, namelessFile } from './host-copies.ts'
+import { changedHostCopies, hostCopyPatterns, namelessFile } from './host-copies.ts'
 import { countListed, unescaped } from './listing.ts'
 
 const XATTRS = ['--xattrs', '--xattrs-include=user.*']
@@ -133,5 +133,5 @@ export async function writeArchive(
     pipeline(namesOf(parts), tar.stdin),
     pipeline(tar.stdout, withCounts, gzip, guard, output, { signal: options.signal }),
   ])
-  return (await tar.ended).messages
+  return [...(await tar.ended).messages, ...(await changedHostCopies(excluded, parts, options))]
 }

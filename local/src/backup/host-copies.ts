@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tells tar and du which files of the layers are known to be unchanged copies of a game's own files.
 
-import { chmodSync, closeSync, mkdtempDisposableSync, openSync, writeFileSync } from 'node:fs'
+import { chmodSync, closeSync, existsSync, mkdtempDisposableSync, openSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { findHostCopies } from '@nestri/homes'
@@ -20,6 +20,24 @@ export async function hostCopyPatterns(folder: string, parts: readonly Part[], s
     }
   }
   return Buffer.from(lines.join(''), 'latin1')
+}
+
+/** A warning for each file of `earlier` patterns that a game has changed since. */
+export async function changedHostCopies(
+  earlier: Buffer,
+  parts: readonly Part[],
+  { folder, signal }: { folder: string; signal: AbortSignal },
+): Promise<string[]> {
+  if (earlier.length === 0) return []
+  const still = new Set((await hostCopyPatterns(folder, parts, signal)).toString('latin1').split('\n'))
+  const changed = earlier
+    .toString('latin1')
+    .split('\n')
+    .filter((line) => !still.has(line))
+  return changed
+    .map((line) => Buffer.from(line.replaceAll(/\\(.)/g, '$1').replace('/./', '/'), 'latin1'))
+    .filter((name) => existsSync(Buffer.concat([Buffer.from(`${folder}/`), name])))
+    .map((name) => `${name.toString()}: a game changed it during the backup, which lacks it`)
 }
 
 /** An open file without a name. A child can open it again through /dev/fd, also as another user. */
