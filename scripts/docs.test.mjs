@@ -149,7 +149,7 @@ test('fields of resources that documents name are in a definition', () => {
     'crds/nestricollection.yaml',
   ].map((file) => parse(read(file)).spec.versions[0].schema.openAPIV3Schema)
   const problems = [...documents].flatMap(([file, text]) =>
-    [...text.matchAll(/`((?:spec|status)(?:\.[A-Za-z]+)+)/g)].flatMap(([, path]) =>
+    [...text.matchAll(/`((?:spec|status)(?:\.[A-Za-z]\w*)+)/g)].flatMap(([, path]) =>
       FOREIGN.has(path) || schemas.some((schema) => hasField(schema, path.split('.')))
         ? []
         : `${file}: no resource has ${path}`,
