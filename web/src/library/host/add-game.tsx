@@ -26,7 +26,7 @@ export function AddGameButton({ known, onInstall }: { known: FoundView[]; onInst
   }
   return (
     <>
-      <Button onClick={() => setProgram({ path: '', arguments: '' })}>Add a game</Button>
+      <Button onClick={() => setProgram({ path: '', arguments: '', folder: '' })}>Add a game</Button>
       {program && (
         <Dialog title="Add a downloaded game" onClose={close}>
           <p>

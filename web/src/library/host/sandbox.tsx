@@ -124,7 +124,9 @@ function ChangedFiles({ files }: { files: readonly ChangedFile[] }): VNode {
       </ul>
       {reviewed && (
         <Dialog title="Did you change this file?" onClose={close}>
-          <p class="callout">If you did not, a player may have written it to reach your files. Delete it then.</p>
+          <p class="callout">
+            If you did not, a player or a download may have brought it to reach your files. Delete it then.
+          </p>
           <Facts label="Content" texts={[reviewed.path, ...reviewed.lines]} />
           <div class="actions">
             <Button onClick={close}>Cancel</Button>
