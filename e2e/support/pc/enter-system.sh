@@ -7,17 +7,17 @@ shift 2
 worker=$(realpath "${MEDIASOUP_WORKER_BIN:-$clone/node_modules/mediasoup/worker/out/Release/mediasoup-worker}")
 chown -R 1000:1000 "$HOME"
 mount --make-rprivate /
-mount -t tmpfs -o mode=755 none /mnt
-mkdir /mnt/system /mnt/root
-if [ -f "$system" ]; then mount -o loop,ro "$system" /mnt/system; else mount -o bind,ro "$system" /mnt/system; fi
-mount -t tmpfs -o mode=755 none /mnt/root
-cd /mnt/root
-for path in /mnt/system/*; do if [ -L "$path" ]; then cp -P "$path" .; fi; done
-mkdir -m 1777 tmp
-mkdir usr etc var run dev proc sys old
+# No clone or home lies there.
+mount -t tmpfs -o mode=755 none /boot
+mkdir /boot/system /boot/root
+if [ -f "$system" ]; then mount -o loop,ro "$system" /boot/system; else mount -o bind,ro "$system" /boot/system; fi
+mount -t tmpfs -o mode=755 none /boot/root
+cd /boot/root
+for path in /boot/system/*; do if [ -L "$path" ]; then cp -P "$path" .; fi; done
+mkdir -p usr etc var/cache run dev proc sys old
+mkdir -m 1777 tmp var/tmp
 mkdir -p ".$HOME" ".$clone"
-for name in usr etc var; do mount --bind "/mnt/system/$name" "$name"; done
-mount -t tmpfs -o mode=1777 none var/tmp
+for name in usr etc var/cache; do mount --bind "/boot/system/$name" "$name"; done
 for path in /dev /proc /sys "$HOME" "$clone"; do mount --rbind "$path" ".$path"; done
 cp "$worker" run/mediasoup-worker
 pivot_root . old
