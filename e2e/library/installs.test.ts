@@ -106,6 +106,9 @@ test("a friend plays what the host has installed in the stream, and a patch keep
   await playInstalled(friend, 'Probe')
   await probeShows(friend, { isInstalled: true, isPatched: false, saves: [0, 0, 0, 0] })
   await holdUntilShown(friend, 'b', { saves: [1, 1, 1, 1] })
+  await host.goto(urlOf(host, '?host'))
+  await sees(host, fs.existsSync('/usr/lib/dxvk') ? 'through DXVK' : 'through WineD3D, because DXVK is not installed')
+  await inspect(host, 'host-direct3d')
 
   await beginInstall(host, 'patch_probe', { patches: 'Probe' })
   await command(host, 'set-limits', { sessions: 2, minutesPerSession: 0, minutesPerDay: 0, timeZone: 'UTC' })
