@@ -96,6 +96,7 @@ test("a friend plays what the host has installed in the stream, and a patch keep
   assert.equal(fs.readdirSync(pc).length, 1)
   await site.restart()
   assert.equal(fs.existsSync(pc), false)
+  assert.match(site.launcher().lines.join('\n'), /an installation into .*pc\/Probe was interrupted/)
 
   await installInStream(host, 'setup_probe', { title: 'Probe' })
   assert.deepEqual(JSON.parse(fs.readFileSync(join(pc, 'Probe/nestri-game.json'), 'utf8')), {

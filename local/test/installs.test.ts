@@ -113,6 +113,17 @@ test('a patch waits for the sessions of its game, finds its place, and keeps the
   assert.equal(host.room(game).runner.launchCommand.at(-1), 'HOME/games/pc/Hunt/bin/hunt.exe')
 })
 
+test("a DLC's folder stays a folder, and replaces no file of the same name", { skip }, async () => {
+  await using host = await Host.open()
+  host.put({ 'games/pc/Hunt/hunt.exe': EXE, 'games/pc/Hunt/game.py': 'game' })
+  await host.catalog.scan()
+  const path = host.zip('dlc.zip', { 'DLC/game.py': 'dlc', 'DLC/level.txt': '' })
+  await host.install({ path, game: host.game('Hunt').id })
+  await host.reaches('done')
+  const read = (name: string): string => fs.readFileSync(`${host.home}/games/pc/Hunt/${name}`, 'utf8')
+  assert.deepEqual([read('game.py'), read('DLC/game.py')], ['game', 'dlc'])
+})
+
 test('a damaged, empty, oversized or cancelled download leaves nothing', { skip }, async () => {
   await using host = await Host.open()
   const path = host.zip('kart.zip', { 'kart.exe': EXE, 'a.dat': Buffer.alloc(2 ** 20) })

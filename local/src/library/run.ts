@@ -128,7 +128,8 @@ async function serve(given: PortalSettings, options: LibraryRunOptions, { stack,
   const data = stack.use(await openData(config, args.limits['free-disk']))
   const presence = await options.openPresence()
   const { conditions } = presence
-  await Workspace.recover(config.dataFolder)
+  for (const game of await Workspace.recover(config.dataFolder))
+    screen.status(`Warning: an installation into ${game} was interrupted. Start it again under Host → Games → Install.`)
   const scanned = await folderState(folder)
   const catalog = await openCatalog(options, await data.people.read(), given.url)
   const { host, internet } = await options.openHost(conditions)

@@ -124,6 +124,11 @@ export class GameFiles {
     return downloadId === undefined || this.#trust.isAccepted(downloadId) ? undefined : downloadId
   }
 
+  #downloadId(file: string, content: Uint8Array, gameCount: number): string | undefined {
+    const isDownload = gameCount > 0 && IN_PC_GAME.test(`/${relative(this.#folder, file)}`)
+    return isDownload ? this.#trust.downloadId(file, content) : undefined
+  }
+
   async #readFile(file: string, shown: string, isBelow: boolean): Promise<FileReading> {
     const { size, ctimeMs } = await stat(file)
     const stamp = `${size} ${ctimeMs}`
@@ -141,11 +146,10 @@ export class GameFiles {
         : { problems: [read.problem] }
     // Another launcher may have made the folder writable since the scan began.
     this.#trust.refresh()
-    const isDownload = games.length > 0 && IN_PC_GAME.test(`/${relative(this.#folder, file)}`)
     const reading = {
       stamp,
       unconfirmedId: content && this.#trust.unconfirmedId(file, content),
-      downloadId: content && isDownload ? this.#trust.downloadId(file, content) : undefined,
+      downloadId: content && this.#downloadId(file, content, games.length),
       games: games.map((game) => withPathsFrom(dirname(file), game)),
       problems: problems.length === 0 ? [] : formatRoomProblems(shown, problems).split('\n'),
     }

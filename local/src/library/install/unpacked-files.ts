@@ -10,6 +10,8 @@ import type { MergeOptions } from './merge-tree.ts'
 
 const CLUTTER = /(^|\/)(__MACOSX|\.DS_Store)$/
 const MAX_WRAPPERS = 4
+/** With a word or a version number, so not a game's own `patches` or `update`. */
+const PATCH_NAME = /(patch|update|fix).*\d|\d.*(patch|update|fix)|.[ _-](patch|update|(hot)?fix)$|\d\.\d/
 
 export interface UnpackedOptions extends Pick<MergeOptions, 'freeDisk' | 'signal'> {
   kind: Download['kind']
@@ -27,7 +29,7 @@ export async function takeUnpacked(unpacked: string, changes: string, options: U
   // GOG's newer Inno Setup files have the game at the top, and a few more files in app.
   const sources = kind === 'gog' ? [['data', 'noarch']] : kind === 'inno' ? [[], ['app']] : wrappersOf(root)
   const isOneOfMany = kind === 'archive'
-  const place = game && patchPlace(root, isOneOfMany ? sources : sources.toReversed(), game)
+  const place = game && patchPlace(root, isOneOfMany ? patchWrappers(root, sources, game) : sources.toReversed(), game)
   using top = Folder.at(changes)
   using target = makeFolders(top, place?.at ?? [])
   let count = 0
@@ -50,6 +52,16 @@ function wrappersOf(root: Folder): string[][] {
     path = [...path, only]
   }
   return paths
+}
+
+/** Leaves out a folder such as `DLC` or `Mods`, whose files would replace the game's own of the same names. */
+function patchWrappers(root: Folder, sources: string[][], { folder, launch }: PcGame): string[][] {
+  const [title = '', program] = [folder, launch?.program ?? ''].map((path) => foldedName(nameOf(posix.basename(path))))
+  return sources.filter((source) => {
+    const names = source.map(foldedName)
+    if (names.length === 0 || namesIn(root, source).some((name) => foldedName(name) === program)) return true
+    return names.every((name) => name === title || PATCH_NAME.test(name))
+  })
 }
 
 /** The pair of folders that has the most names in common. Without any, the archive's top goes to the game's. */

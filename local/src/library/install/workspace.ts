@@ -66,17 +66,21 @@ export class Workspace implements AsyncDisposable {
     return workspace
   }
 
-  /** Undoes the installations that a killed library has left. Never rejects. */
-  static async recover(dataFolder: string): Promise<void> {
+  /** Undoes the installations that a killed library has left, and returns their games' folders. Never rejects. */
+  static async recover(dataFolder: string): Promise<string[]> {
+    const targets: string[] = []
     const undo = async (file: string): Promise<void> => {
       const read = v.safeParse(v.pipe(v.string(), v.parseJson(), record), await readFile(file, 'utf8'))
       if (!read.success) await rm(file)
       // An unplugged disk is cleaned up at a later start.
-      else if (read.output.isParentNew || fs.existsSync(dirname(read.output.target)))
+      else if (read.output.isParentNew || fs.existsSync(dirname(read.output.target))) {
         await new Workspace(read.output, dataFolder)[Symbol.asyncDispose]()
+        targets.push(read.output.target)
+      }
     }
     for (const name of await readdir(recordsOf(dataFolder)).catch(() => []))
       await logFailure(undo(join(recordsOf(dataFolder), name)), 'an unfinished installation was not removed')
+    return targets
   }
 
   private constructor(made: WorkRecord, dataFolder: string) {

@@ -46,7 +46,7 @@ export function InstallStatus({ install, game, onShare }: InstallStatusProps): V
       {sandbox && isMine && <Warning {...sandbox} />}
       <div class="actions">
         {isMine && <InstallerButton install={install} />}
-        {game?.isShared === false && (
+        {game?.isShared === false && game.problem === undefined && (
           <Button kind="primary" onClick={() => share(game)}>
             Share it
           </Button>
