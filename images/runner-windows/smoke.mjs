@@ -8,8 +8,8 @@ import assert from 'node:assert/strict'
 const PREFIX = '/home/nestri/prefix'
 const JOB = JSON.stringify({ wine: '/usr/bin/wine', prefix: PREFIX, gameFolder: '', files: {} })
 const START = `export WINEPREFIX=${PREFIX} USER=steamuser; ls /usr/lib/dxvk/wine*/d3d11.dll.so
-exec node /opt/nestri/streamer/dist/src/runner/windows/main.js start "$0" sh -c 'for folder in sysnative syswow64; do
-  wine "C:/windows/$folder/cmd.exe" /c echo %PROCESSOR_ARCHITECTURE%; done'`
+exec node /opt/nestri/streamer/dist/src/runner/windows/main.js start "$0" sh -c 'for loader in wine64 wine; do
+  /usr/lib/wine/$loader cmd /c echo %PROCESSOR_ARCHITECTURE%; done'`
 
 /** @param {import('../../scripts/images/smoke.mjs').Bench} bench */
 export async function smoke({ start, say }) {

@@ -97,8 +97,10 @@ test("no recorded time, rate or memory size has a target, except the budgets of 
   const rows = reports.flatMap((one) => one.rows).filter(({ unit }) => absolute.has(unit))
   assert.ok(rows.length > 100)
   assert.deepEqual(
-    // The sound's delay follows from buffer lengths.
-    rows.filter(({ name, target }) => target !== null && !name.startsWith('sound-behind')).map(({ name }) => name),
+    // The sound's delay follows from buffer lengths, and a home's size from its files.
+    rows
+      .filter(({ name, target }) => target !== null && !/^(sound-behind|home) /.test(`${name} `))
+      .map(({ name }) => name),
     ['delay game-boy', 'delay playstation', 'later-than-view', 'gateway-cpu', 'added delay'],
   )
 })
