@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds ROMs and PC games with their titles and covers, on one machine and in a cluster's volume.
 
-export { findPcGames, havePcGamesChanged } from './pc/find-pc-games.ts'
+export { findPcGames } from './pc/find-pc-games.ts'
 export type { PcFindings } from './pc/find-pc-games.ts'
 export { readIcon } from './pc/icon.ts'
 export { GAME_FILE } from './pc/manifests.ts'

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { windowsProgram, writeFiles } from '../../test/pc-files.ts'
-import { findPcGames, havePcGamesChanged } from './find-pc-games.ts'
+import { hasChanged } from '../roms/disk.ts'
+import { findPcGames } from './find-pc-games.ts'
 
 const EXE = windowsProgram()
 
@@ -39,9 +40,10 @@ test('notices a change, and reads only the games whose files or choice have chan
   const { path } = temporary
   writeFiles(path, { 'A/a.exe': EXE, 'B/bin/b.exe': EXE, 'C/c.exe': EXE, 'C/d.exe': EXE })
   const last = await findPcGames(path)
-  assert.equal(await havePcGamesChanged(last), false)
+  const changes = () => Promise.all([last, ...last.games.values()].map(({ stamps }) => hasChanged(stamps)))
+  assert.deepEqual(await changes(), [false, false, false, false])
   rmSync(join(path, 'B/bin/b.exe'))
-  assert.equal(await havePcGamesChanged(last), true)
+  assert.deepEqual(await changes(), [false, false, true, false])
   const { games } = await findPcGames(path, { last, choiceOf: (name) => (name === 'C' ? { program: 'd.exe' } : {}) })
   assert.equal(games.get('A'), last.games.get('A'))
   assert.deepEqual(

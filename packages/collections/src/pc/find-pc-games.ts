@@ -75,9 +75,3 @@ async function readAgain(folder: string, name: string, { choiceOf, last }: PcSea
   if (known?.choice === choice && !(await hasChanged(known.game.stamps))) return known
   return { choice, game: await readPcGame(`${folder}/${name}`, launch) }
 }
-
-/** Whether another search with the same choices could give another result. It lists no folder, and opens no file. */
-export async function havePcGamesChanged({ stamps, games }: PcFindings): Promise<boolean> {
-  for (const one of [{ stamps }, ...games.values()]) if (await hasChanged(one.stamps)) return true
-  return false
-}
