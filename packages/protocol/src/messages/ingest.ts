@@ -3,6 +3,7 @@
 // runner offers (webrtcbin) and the relay answers. The socket carries parameters and figures, never media or input.
 
 import * as v from 'valibot'
+import { formatChoices, videoFormat } from '../media/video-formats.ts'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { seatTraits } from './players.ts'
@@ -31,6 +32,8 @@ const announce = v.object({
   roams: v.exactOptional(v.boolean()),
   /** Whether it follows `watched`. */
   rests: v.exactOptional(v.boolean()),
+  /** What it can encode, best first. Only a runner that lists them follows `format`. */
+  formats: v.exactOptional(formatChoices),
   /** What a runner token would say; regarded only where the relay runs with NESTRI_AUTH=open and no token was sent. */
   wishes: v.optional(
     v.object({
@@ -43,7 +46,8 @@ const announce = v.object({
 /** A replaced token file (same room and epoch, e.g. a raised access generation). */
 const renew = v.object({ type: v.literal('renew'), token })
 const offer = v.object({ type: v.literal('offer'), negotiation: counter, sdp })
-const encoder = v.object({ type: v.literal('encoder'), encoder: encoderInfo })
+/** `formats` replaces the list of `announce`. */
+const encoder = v.object({ type: v.literal('encoder'), encoder: encoderInfo, formats: v.exactOptional(formatChoices) })
 const stats = v.object({ type: v.literal('stats'), stats: streamStats })
 const heartbeat = v.object({ type: v.literal('heartbeat') })
 /** Why there is no picture at the moment (encoder restarting, desktop gone); shown to viewers. */
@@ -123,6 +127,8 @@ const relays = v.object({ type: v.literal('relays'), urls: v.pipe(v.array(origin
 const migrate = v.object({ type: v.literal('migrate'), url: origin })
 /** Whether anybody looks at the room: without, no media is needed. Until it is told somebody does. */
 const watched = v.object({ type: v.literal('watched'), watched: v.boolean() })
+/** One of the runner's `formats`. It changes to it, says `encoder` and offers again, or takes it off its list. */
+const format = v.object({ type: v.literal('format'), format: videoFormat })
 const relayHeartbeat = v.object({ type: v.literal('heartbeat') })
 /** The room is closed for good: end the runner. */
 const close = v.object({ type: v.literal('close'), reason: text })
@@ -139,6 +145,7 @@ export const relayToRunner = v.variant('type', [
   relays,
   migrate,
   watched,
+  format,
   relayHeartbeat,
   close,
   error,

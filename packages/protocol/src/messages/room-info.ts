@@ -20,6 +20,10 @@ export const encoderInfo = v.object({
   fallbackReason: text,
   rejected: v.pipe(v.array(v.object({ name: shortText, reason: text })), v.maxLength(32)),
   // The following are missing from runners that do not know them.
+  /** Present if H.264 is encoded in the High profile. */
+  h264Profile: v.exactOptional(v.literal('high')),
+  /** Why the CPU copies the frames although the room asks for zero copy, in one sentence. */
+  copyReason: v.exactOptional(text),
   /** Where the pictures come from. */
   capture: v.exactOptional(v.picklist(['test', 'x11', 'wayland'])),
   /** What draws the desktop: a GPU in the words of its driver, or `software`. */
