@@ -356,6 +356,23 @@ spec:
                       enum: [baseline, high]
                       default: baseline
                       description: Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner.
+                    matchDevice:
+                      type: boolean
+                      description: Sends AV1, H.265 or H.264 High instead of codec if the GPU passes a trial of it and the players' devices decode it in hardware. In a NestriGame, it also sets each session's hardwareMode from the player's screen. Does nothing without a hardware encoder.
+                    hardwareMode:
+                      type: object
+                      required: [widthPixels, heightPixels, framerate, bitrateKbps, maxBitrateKbps]
+                      description: Replaces the size and frame rate of display, and the bitrates, if a hardware encoder passes its trial.
+                      x-kubernetes-validations:
+                        - rule: self.maxBitrateKbps >= self.bitrateKbps
+                          message: video.hardwareMode.maxBitrateKbps must be at least bitrateKbps
+                          fieldPath: .maxBitrateKbps
+                      properties:
+                        widthPixels: {type: integer, format: int32, minimum: 320, maximum: 7680, multipleOf: 2, description: "Width of the desktop and of the video."}
+                        heightPixels: {type: integer, format: int32, minimum: 240, maximum: 4320, multipleOf: 2, description: "Height of the desktop and of the video."}
+                        framerate: {type: integer, format: int32, minimum: 5, maximum: 240, description: "Frames per second."}
+                        bitrateKbps: {type: integer, format: int32, minimum: 100, maximum: 200000, description: "Bitrate at which the encoder starts."}
+                        maxBitrateKbps: {type: integer, format: int32, minimum: 100, maximum: 200000, description: "Highest bitrate."}
                     adaptiveResolution:
                       type: boolean
                       default: true
@@ -461,6 +478,9 @@ spec:
                       type: boolean
                       default: false
                       description: Hands frames from the GPU's renderer to its encoder without a copy. Needs a hardware encoder.
+                    autoZeroCopy:
+                      type: boolean
+                      description: Uses zero copy if the GPU passes a trial of it, and copies frames otherwise. Does nothing without a hardware encoder, or with zeroCopy.
                     softwareRender:
                       type: boolean
                       default: false
@@ -972,7 +992,9 @@ spec:
                   properties:
                     name: {type: string, maxLength: 64, description: "GStreamer element."}
                     codec: {type: string, maxLength: 16, description: "Codec."}
+                    h264Profile: {type: string, maxLength: 16, description: "For H.264: baseline or high."}
                     zeroCopy: {type: boolean, description: "Whether no frame was copied by the CPU on its way."}
+                    copyReason: {type: string, maxLength: 500, description: "Why frames are copied although the room asks for zero copy."}
                     copies:
                       type: array
                       maxItems: 8

@@ -9,6 +9,7 @@ import { booleanVariable, choiceVariable, enumVariable, integerVariable, textVar
 import type { EnvValues, Variable } from './env.ts'
 import { audioVariables } from './streamer-audio-env.ts'
 import { gameVariables } from './streamer-game-env.ts'
+import { hardwareVariables } from './streamer-hardware-env.ts'
 import { layoutVariables } from './streamer-layout-env.ts'
 import { lifecycleVariables } from './streamer-lifecycle-env.ts'
 import { STUN_PORT, STUN_SERVER } from './stun.ts'
@@ -308,6 +309,7 @@ export const streamerEnv = {
     description: "Hands frames from the GPU's renderer to its encoder without a copy.",
     default: pipeline.zeroCopy,
   }),
+  ...hardwareVariables,
   softwareRender: booleanVariable({
     name: 'SOFTWARE_RENDER',
     description: 'Renders the desktop on the CPU even if there is a GPU.',

@@ -94,6 +94,7 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
     audioFrameMs: a.frameMs,
     zeroCopy: spec.pipeline.zeroCopy,
     softwareRender: spec.pipeline.softwareRender,
+    ...hardwareSettings(spec),
     ...gpuSettings(spec),
     ...inputSettings(spec),
     microphone: a.microphone,
@@ -107,6 +108,21 @@ export function streamSettings(spec: NestriRoomSpec, extras: StreamerExtras = {}
 function layoutSettings({ display, video }: NestriRoomSpec): Partial<StreamSettings> {
   const { followPlayer, pixelArt = false, aspectRatio = '' } = display
   return { followPlayer, pixelArt, aspectRatio: followPlayer ? '' : aspectRatio, videoMaxSize: video.maxSize ?? '' }
+}
+
+function hardwareSettings({ video, pipeline }: NestriRoomSpec): Partial<StreamSettings> {
+  const { matchDevice = false, hardwareMode: mode } = video
+  return {
+    autoZeroCopy: pipeline.autoZeroCopy ?? false,
+    videoMatchDevice: matchDevice,
+    videoHardwareMode: mode && {
+      widthPx: mode.widthPixels,
+      heightPx: mode.heightPixels,
+      framerateFps: mode.framerate,
+      bitrateKbps: mode.bitrateKbps,
+      maxBitrateKbps: mode.maxBitrateKbps,
+    },
+  }
 }
 
 function inputSettings({ input }: NestriRoomSpec): Partial<StreamSettings> {

@@ -143,8 +143,12 @@ export interface RoomStatusEncoder {
   name?: string
   /** Codec. Range: at most 16 characters. */
   codec?: string
+  /** For H.264: baseline or high. Range: at most 16 characters. */
+  h264Profile?: string
   /** Whether no frame was copied by the CPU on its way. */
   zeroCopy?: boolean
+  /** Why frames are copied although the room asks for zero copy. Range: at most 500 characters. */
+  copyReason?: string
   /** Stages in which the CPU copies every frame. Range: at most 8 items. */
   copies?: string[]
   /** Where the video comes from. Range: at most 16 characters. */
@@ -453,6 +457,8 @@ export interface RoomGpuInput {
 export interface RoomPipelineInput {
   /** Hands frames from the GPU's renderer to its encoder without a copy. Needs a hardware encoder. Default: false. */
   zeroCopy?: boolean
+  /** Uses zero copy if the GPU passes a trial of it, and copies frames otherwise. Does nothing without a hardware encoder, or with zeroCopy. */
+  autoZeroCopy?: boolean
   /** Renders the desktop on the CPU even if there is a GPU. Default: false. */
   softwareRender?: boolean
 }
@@ -491,6 +497,10 @@ export interface RoomVideoInput {
   bitDepth?: 8 | 10
   /** Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner. Default: "baseline". */
   h264Profile?: 'baseline' | 'high'
+  /** Sends AV1, H.265 or H.264 High instead of codec if the GPU passes a trial of it and the players' devices decode it in hardware. In a NestriGame, it also sets each session's hardwareMode from the player's screen. Does nothing without a hardware encoder. */
+  matchDevice?: boolean
+  /** Replaces the size and frame rate of display, and the bitrates, if a hardware encoder passes its trial. */
+  hardwareMode?: RoomVideoHardwareMode
   /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution?: boolean
   /** Largest video that a Moonlight app can ask for, e.g. 1920x1080. Only the number of pixels counts. By default it is the desktop's size. Range: at most 9 characters. */
@@ -833,6 +843,8 @@ export interface RoomGpu {
 export interface RoomPipeline {
   /** Hands frames from the GPU's renderer to its encoder without a copy. Needs a hardware encoder. Default: false. */
   zeroCopy: boolean
+  /** Uses zero copy if the GPU passes a trial of it, and copies frames otherwise. Does nothing without a hardware encoder, or with zeroCopy. */
+  autoZeroCopy?: boolean
   /** Renders the desktop on the CPU even if there is a GPU. Default: false. */
   softwareRender: boolean
 }
@@ -871,6 +883,10 @@ export interface RoomVideo {
   bitDepth: 8 | 10
   /** Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner. Default: "baseline". */
   h264Profile: 'baseline' | 'high'
+  /** Sends AV1, H.265 or H.264 High instead of codec if the GPU passes a trial of it and the players' devices decode it in hardware. In a NestriGame, it also sets each session's hardwareMode from the player's screen. Does nothing without a hardware encoder. */
+  matchDevice?: boolean
+  /** Replaces the size and frame rate of display, and the bitrates, if a hardware encoder passes its trial. */
+  hardwareMode?: RoomVideoHardwareMode
   /** Scales the video down while the line is too slow for its size. The desktop keeps its size. A change applies from the next runner. Default: true. */
   adaptiveResolution: boolean
   /** Largest video that a Moonlight app can ask for, e.g. 1920x1080. Only the number of pixels counts. By default it is the desktop's size. Range: at most 9 characters. */
@@ -887,6 +903,20 @@ export interface RoomVideo {
   latencyControl: 'lowest-latency' | 'highest-quality'
   /** Time between periodic key frames. 0 makes them only on demand, when a viewer joins or loses a frame. Unit: s. Range: 0 to 60. Default: 0. */
   keyframeIntervalSeconds: number
+}
+
+/** Replaces the size and frame rate of display, and the bitrates, if a hardware encoder passes its trial. */
+export interface RoomVideoHardwareMode {
+  /** Width of the desktop and of the video. Unit: px. Range: 320 to 7680, a multiple of 2. */
+  widthPixels: number
+  /** Height of the desktop and of the video. Unit: px. Range: 240 to 4320, a multiple of 2. */
+  heightPixels: number
+  /** Frames per second. Unit: frames/s. Range: 5 to 240. */
+  framerate: number
+  /** Bitrate at which the encoder starts. Unit: kbit/s. Range: 100 to 200000. */
+  bitrateKbps: number
+  /** Highest bitrate. Unit: kbit/s. Range: 100 to 200000. */
+  maxBitrateKbps: number
 }
 
 /** Which encoder is used. */
