@@ -23,6 +23,13 @@ test('a codec that the device lacks becomes H.264, or else VP8', () => {
     assert.deepEqual(specOf(deep, wish).video, deep.video)
 })
 
+test("a session that starts in another codec can return to the game's format", () => {
+  const high = { video: { ...video, h264Profile: 'high' } }
+  assert.equal(specOf({}, { codecs: ['vp8'] }).video.preferredFormat, 'h264')
+  assert.equal(specOf(high, { codecs: ['vp8'] }).video.preferredFormat, 'h264-high')
+  assert.equal(specOf({}, { codecs: ['vp8', 'h264'] }).video.preferredFormat, undefined)
+})
+
 test('a game that insists on its encoder keeps its codec', () => {
   for (const change of [{ name: 'x264enc' }, { fallback: 'deny' }]) {
     const room = { video: { ...video, encoder: { ...video.encoder, ...change } } }

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fits a session's codec and keyboard layout to the device that starts it. Pure.
 
-import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import { formatOfCodec, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
 import type { KeyboardLayout } from '@nestri/protocol/library'
 
 /** H.264 comes first: GPUs encode it, and a Moonlight app can continue the session. */
 const FALLBACK_CODECS = ['h264', 'vp8'] as const
 
-/** The spec with a codec that is in `decodable`. It stays as it is if its encoder's settings allow none. */
+/**
+ * The spec with a codec that is in `decodable`. It stays as it is if its encoder's settings allow none. The room can
+ * return to its own format later, unless its runner or relay is of a release that never changes the codec.
+ */
 export function withDecodableCodec(spec: NestriRoomSpec, decodable: readonly string[] = []): NestriRoomSpec {
   const { video, pipeline } = spec
   const { name, type, fallback } = video.encoder
@@ -16,7 +19,8 @@ export function withDecodableCodec(spec: NestriRoomSpec, decodable: readonly str
   if (codec === undefined || decodable.includes(video.codec) || name !== '') return spec
   const needsGpu = pipeline.zeroCopy || (type === 'hardware' && fallback === 'deny')
   if (codec === 'vp8' && needsGpu) return spec
-  return { ...spec, video: { ...video, codec, bitDepth: 8, h264Profile: 'baseline' } }
+  const preferredFormat = video.preferredFormat ?? formatOfCodec(video.codec, video.h264Profile)
+  return { ...spec, video: { ...video, codec, bitDepth: 8, h264Profile: 'baseline', preferredFormat } }
 }
 
 /** Whether the game's file sets a layout, or has bindings to the keys of a US keyboard, which another layout would move. */

@@ -9,16 +9,17 @@ const EXTRAS = { relayUrl: 'ws://relay:8088', room: 'demo', token: 'a.b.c' }
 
 test('passes the hardware fields to the runner, in variables that only such a room has', () => {
   const hardwareMode = { widthPixels: 2560, heightPixels: 1440, framerate: 120, bitrateKbps: 900, maxBitrateKbps: 1200 }
-  const video = { ...PLAIN.video, matchDevice: true, hardwareMode }
+  const video = { ...PLAIN.video, matchDevice: true, hardwareMode, preferredFormat: 'h264-high' as const }
   const env = toStreamerEnv({ ...PLAIN, video, pipeline: { ...PLAIN.pipeline, autoZeroCopy: true } }, EXTRAS)
   const plainEnv = toStreamerEnv(PLAIN, EXTRAS)
   assert.deepEqual(
     Object.keys(env).filter((name) => !(name in plainEnv)),
-    ['AUTO_ZERO_COPY', 'VIDEO_MATCH_DEVICE', 'VIDEO_HARDWARE_MODE'],
+    ['AUTO_ZERO_COPY', 'VIDEO_MATCH_DEVICE', 'VIDEO_HARDWARE_MODE', 'VIDEO_PREFERRED_FORMAT'],
   )
   assert.partialDeepStrictEqual(fromStreamerEnv(env).settings, {
     autoZeroCopy: true,
     videoMatchDevice: true,
+    videoPreferredFormat: 'h264-high',
     videoHardwareMode: { widthPx: 2560, heightPx: 1440, framerateFps: 120, bitrateKbps: 900, maxBitrateKbps: 1200 },
   })
 })

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The runner's variables that apply once a hardware encoder has passed its trial. Their names lack NESTRI_, so that
+// The runner's variables that let a room get the best out of its encoders. Their names lack NESTRI_, so that
 // images of earlier releases ignore them and still start.
 
-import { booleanVariable } from './env.ts'
+import { parseVerdicts } from '../media/gpu-verdict.ts'
+import type { GpuVerdict } from '../media/gpu-verdict.ts'
+import { VIDEO_FORMATS } from '../media/video-formats.ts'
+import { booleanVariable, enumVariable } from './env.ts'
 import type { Variable } from './env.ts'
 
 /** What replaces the room's size, frame rate and bitrates. Each has the range of the variable that it replaces. */
@@ -44,6 +47,16 @@ const hardwareModeVariable: Variable<HardwareMode | undefined> = {
     mode ? `${mode.widthPx}x${mode.heightPx}@${mode.framerateFps}:${mode.bitrateKbps}-${mode.maxBitrateKbps}` : '',
 }
 
+const verdictsVariable: Variable<readonly GpuVerdict[]> = {
+  name: 'GPU_VERDICTS',
+  since: '0.3.0',
+  description: 'Results of earlier trials, which launcher and operator remember. A card without one is tried again.',
+  default: [],
+  expected: 'a JSON list of verdicts, as a runner prints them',
+  parse: parseVerdicts,
+  format: (verdicts) => (verdicts.length === 0 ? '' : JSON.stringify(verdicts)),
+}
+
 export const hardwareVariables = {
   autoZeroCopy: booleanVariable({
     name: 'AUTO_ZERO_COPY',
@@ -59,4 +72,12 @@ export const hardwareVariables = {
     default: false,
   }),
   videoHardwareMode: hardwareModeVariable,
+  gpuVerdicts: verdictsVariable,
+  videoPreferredFormat: enumVariable({
+    name: 'VIDEO_PREFERRED_FORMAT',
+    since: '0.3.0',
+    description: 'The room starts with VIDEO_CODEC, and moves to this format when its players can decode it.',
+    values: VIDEO_FORMATS,
+    default: undefined,
+  }),
 }

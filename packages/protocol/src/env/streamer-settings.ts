@@ -31,6 +31,7 @@ export type StreamerExtras = Partial<
     | 'homeLock'
     | 'confine'
     | 'confineGame'
+    | 'gpuVerdicts'
     | 'terminationLog'
     | 'parentStdin'
     | 'verbose'
@@ -115,6 +116,7 @@ function hardwareSettings({ video, pipeline }: NestriRoomSpec): Partial<StreamSe
   return {
     autoZeroCopy: pipeline.autoZeroCopy ?? false,
     videoMatchDevice: matchDevice,
+    videoPreferredFormat: video.preferredFormat,
     videoHardwareMode: mode && {
       widthPx: mode.widthPixels,
       heightPx: mode.heightPixels,
@@ -130,7 +132,7 @@ function inputSettings({ input }: NestriRoomSpec): Partial<StreamSettings> {
   return { gamepads, keyboardLayout, clipboard, gamepadMapping: seats.length === 0 ? '' : JSON.stringify(seats) }
 }
 
-function gpuSettings({ gpu: g }: NestriRoomSpec): Pick<StreamSettings, Key & `gpu${string}`> {
+function gpuSettings({ gpu: g }: NestriRoomSpec): Partial<StreamSettings> {
   return {
     // Runners know no `auto`. With `exclusive` they use a GPU if they find one.
     gpuMode: g.mode === 'auto' ? 'exclusive' : g.mode,
@@ -147,6 +149,13 @@ export function toStreamerEnv(spec: NestriRoomSpec, extras: StreamerExtras = {})
   const isNeeded = ([key, value]: [Key, unknown]): boolean =>
     streamerEnv[key].since === undefined || value !== streamerEnv[key].default
   return formatEnv(streamerEnv, Object.fromEntries(entries.filter(isNeeded)))
+}
+
+/** Whether a room asks for anything that depends on the trial of its card. */
+export function needsVerdict(settings: StreamSettings): boolean {
+  const { autoZeroCopy, videoMatchDevice, videoHardwareMode, gpuMode, videoEncoderType } = settings
+  const isAsked = autoZeroCopy || videoMatchDevice || videoHardwareMode !== undefined
+  return isAsked && gpuMode !== 'none' && videoEncoderType === 'hardware'
 }
 
 /** What a runner without a token asks of an open relay; a token says it where there is one. */
