@@ -41,7 +41,7 @@ add_project_arguments('-DGST_USE_UNSTABLE_API', language: 'cpp')
 
 # Most of a file's time goes into its headers, so the core is compiled in two halves. No two files of one target may
 # give the same name to something of their own.
-in_units = ['unity=on', 'unity_size=34']
+in_units = ['unity=on', 'unity_size=38']
 # For programs that spend their time in system calls.
 less_optimized = get_option('optimization') == '3' ? ['optimization=1'] : []
 
@@ -99,6 +99,9 @@ core_sources = files(
   'loopback/clip_decoder.cpp',
   'loopback/frame_compare.cpp',
   'loopback/loopback.cpp',
+  'loopback/pattern_capture.cpp',
+  'loopback/pattern_window.cpp',
+  'loopback/tile_pattern.cpp',
   'publish/publisher.cpp',
   'publish/video_sender.cpp',
   'publish/video_uplink.cpp',

@@ -66,19 +66,24 @@ Napi::Value openSession(const Napi::CallbackInfo& info) {
   return addonData(info.Env()).sessionClass.New({info[0], info[1]});
 }
 
-Napi::Value openLoopback(const Napi::CallbackInfo& info) {
-  const auto loopback = std::make_shared<std::optional<Loopback>>(
-      std::in_place, toSessionOptions(info[0].As<Napi::Object>()), info[1].ToString().Utf8Value());
-  const auto run = [loopback](const Napi::CallbackInfo& call) {
-    const auto result = *loopback ? (*loopback)->run(toLoopbackStep(call[0].As<Napi::Object>()))
+template <auto kRun, auto kToStep>
+auto stepOf(std::shared_ptr<std::optional<Loopback>> loopback) {
+  return [loopback = std::move(loopback)](const Napi::CallbackInfo& call) {
+    const auto result = *loopback ? ((**loopback).*kRun)(kToStep(call[0].As<Napi::Object>()))
                                   : fail("ERR_CLOSED", "the loopback is closed");
     if (result)
       return toJs(call.Env(), *result);
     Napi::Error::New(call.Env(), result.error().message).ThrowAsJavaScriptException();
     return call.Env().Undefined();
   };
+}
+
+Napi::Value openLoopback(const Napi::CallbackInfo& info) {
+  const auto loopback = std::make_shared<std::optional<Loopback>>(
+      std::in_place, toSessionOptions(info[0].As<Napi::Object>()), info[1].ToString().Utf8Value());
   Napi::Object handle = Napi::Object::New(info.Env());
-  handle.Set("run", Napi::Function::New(info.Env(), run));
+  handle.Set("run", Napi::Function::New(info.Env(), stepOf<&Loopback::run, toLoopbackStep>(loopback)));
+  handle.Set("runPattern", Napi::Function::New(info.Env(), stepOf<&Loopback::runPattern, toPatternStep>(loopback)));
   handle.Set("close", Napi::Function::New(info.Env(), [loopback](const Napi::CallbackInfo&) { loopback->reset(); }));
   return handle;
 }

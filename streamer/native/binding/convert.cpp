@@ -222,6 +222,28 @@ Napi::Value toJs(Napi::Env env, const LoopbackResult& result) {
                     {"encodeMsP99", js(env, result.encodeMs.p99)}});
 }
 
+PatternStep toPatternStep(const Napi::Object& from) {
+  const Napi::Object framing = object(from, "framing");
+  return {.stream = toFrameSize(object(framing, "size")),
+          .viewport = toViewport(framing.Get("viewport")),
+          .frames = number(from, "frames"),
+          .frameTimeout = std::chrono::milliseconds(number(from, "frameTimeoutMs"))};
+}
+
+Napi::Value toJs(Napi::Env env, const PatternResult& result) {
+  Napi::Array frames = Napi::Array::New(env);
+  for (const PatternFrame& frame : result.frames) {
+    frames.Set(frames.Length(), make(env, {{"widthPx", js(env, frame.decoded.widthPx)},
+                                           {"heightPx", js(env, frame.decoded.heightPx)},
+                                           {"psnrDb", js(env, frame.difference.psnrDb)},
+                                           {"medianError", js(env, frame.difference.medianError)},
+                                           {"brightest", js(env, frame.difference.brightest)},
+                                           {"earlierPsnrDb", js(env, frame.earlierPsnrDb)},
+                                           {"frameMs", js(env, frame.frameMs)}}));
+  }
+  return make(env, {{"frames", frames}, {"colorimetry", js(env, result.colorimetry)}});
+}
+
 ProbeOptions toProbeOptions(const Napi::Object& from) {
   return {.format = text(from, "format"),
           .gpu = text(from, "gpu"),

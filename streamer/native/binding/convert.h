@@ -22,12 +22,14 @@ FrameSize toFrameSize(const Napi::Object& from);
 std::optional<Viewport> toViewport(const Napi::Value& from);
 std::vector<SeatedPlayer> toSeatedPlayers(const Napi::Value& from);
 LoopbackStep toLoopbackStep(const Napi::Object& from);
+PatternStep toPatternStep(const Napi::Object& from);
 ProbeOptions toProbeOptions(const Napi::Object& from);
 
 Napi::Value toJs(Napi::Env env, const std::map<std::string, FrameSize>& screens);
 Napi::Value toJs(Napi::Env env, const ElementInfo& info);
 Napi::Value toJs(Napi::Env env, const ProbeResult& result);
 Napi::Value toJs(Napi::Env env, const LoopbackResult& result);
+Napi::Value toJs(Napi::Env env, const PatternResult& result);
 Napi::Value toJs(Napi::Env env, const Event& event);
 Napi::Value toJs(Napi::Env env, const Stats& stats, uint64_t eventsDropped);
 

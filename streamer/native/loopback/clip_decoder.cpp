@@ -7,7 +7,7 @@
 
 namespace nestri {
 
-Result<DecodedClip> decodeClip(const std::string& launch, std::span<const BufferPtr> frames) {
+Result<DecodedClip> decodeClip(const std::string& launch, std::span<const BufferPtr> frames, size_t kept) {
   constexpr GstClockTime kFrameTimeout = 5 * GST_SECOND;
   const std::string text = "appsrc name=in format=time caps=" + launch +
                            " ! videoconvert ! video/x-raw,format=I420 ! appsink name=out sync=false";
@@ -27,14 +27,20 @@ Result<DecodedClip> decodeClip(const std::string& launch, std::span<const Buffer
   gst_app_src_end_of_stream(GST_APP_SRC(source.get()));
 
   DecodedClip clip;
-  while (GstSample* sample = gst_app_sink_try_pull_sample(GST_APP_SINK(sink.get()), kFrameTimeout))
-    clip.lastFrame.reset(sample);
+  while (GstSample* sample = gst_app_sink_try_pull_sample(GST_APP_SINK(sink.get()), kFrameTimeout)) {
+    // A copy, because a decoder may have few buffers.
+    const SamplePtr decoded(sample);
+    const BufferPtr pixels(gst_buffer_copy_deep(gst_sample_get_buffer(sample)));
+    clip.frames.emplace_back(gst_sample_new(pixels.get(), gst_sample_get_caps(sample), nullptr, nullptr));
+    if (clip.frames.size() > kept)
+      clip.frames.pop_front();
+  }
   if (const CapsPtr caps{gst_pad_get_current_caps(staticPad(named("parser").get(), "src").get())}) {
     if (const char* name = gst_structure_get_string(gst_caps_get_structure(caps.get(), 0), "colorimetry"))
       clip.colorimetry = name;
   }
   gst_element_set_state(parsed, GST_STATE_NULL);
-  if (!clip.lastFrame)
+  if (clip.frames.size() < kept)
     return fail("ERR_PIPELINE", "the stream cannot be decoded from its last key frame. " + watch.firstError());
   return clip;
 }

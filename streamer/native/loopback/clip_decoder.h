@@ -5,18 +5,20 @@
 #include "native/base/error.h"
 #include "native/base/gst_ptr.h"
 
+#include <deque>
 #include <span>
 
 namespace nestri {
 
 struct DecodedClip {
-  /// In I420.
-  SamplePtr lastFrame;
+  /// The last ones, in I420.
+  std::deque<SamplePtr> frames;
   /// What the stream's headers say, by GStreamer's name; empty if they say nothing.
   std::string colorimetry;
 };
 
-/// `launch` is gst-launch text from caps to raw video, with an element named `parser`. Fails if no frame is decoded.
-Result<DecodedClip> decodeClip(const std::string& launch, std::span<const BufferPtr> frames);
+/// `launch` is gst-launch text from caps to raw video, with an element named `parser`. Fails if fewer than `kept` frames are
+/// decoded.
+Result<DecodedClip> decodeClip(const std::string& launch, std::span<const BufferPtr> frames, size_t kept);
 
 }  // namespace nestri

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
+#include <vector>
 
 namespace nestri {
 namespace {
@@ -27,12 +29,12 @@ class MappedFrame {
 
   [[nodiscard]] double blockMean(int plane, int left, int top) const {
     const auto* pixels = static_cast<const uint8_t*>(frame.data[plane]);
-    double sum = 0;
+    int sum = 0;
     for (int y = top; y < top + kComparedBlockPx; ++y) {
       for (int x = left; x < left + kComparedBlockPx; ++x)
         sum += pixels[y * frame.info.stride[plane] + x];
     }
-    return sum / (kComparedBlockPx * kComparedBlockPx);
+    return static_cast<double>(sum) / (kComparedBlockPx * kComparedBlockPx);
   }
 
   GstVideoFrame frame{};
@@ -56,32 +58,46 @@ void scaleToFit(const GstVideoFrame& source, GstVideoFrame& target) {
   gst_video_converter_frame(scaler.get(), &source, &target);
 }
 
-double meanSquaredError(const MappedFrame& a, const MappedFrame& b, int plane) {
-  const int columns = GST_VIDEO_FRAME_COMP_WIDTH(&a.frame, plane) / kComparedBlockPx;
-  const int rows = GST_VIDEO_FRAME_COMP_HEIGHT(&a.frame, plane) / kComparedBlockPx;
-  double sum = 0;
+std::vector<double> blockMeans(const MappedFrame& mapped, int plane) {
+  const int columns = GST_VIDEO_FRAME_COMP_WIDTH(&mapped.frame, plane) / kComparedBlockPx;
+  const int rows = GST_VIDEO_FRAME_COMP_HEIGHT(&mapped.frame, plane) / kComparedBlockPx;
+  std::vector<double> means;
   for (int y = 0; y < rows * kComparedBlockPx; y += kComparedBlockPx) {
     for (int x = 0; x < columns * kComparedBlockPx; x += kComparedBlockPx)
-      sum += std::pow(a.blockMean(plane, x, y) - b.blockMean(plane, x, y), 2);
+      means.push_back(mapped.blockMean(plane, x, y));
   }
-  return sum / std::max(1, columns * rows);
+  return means;
 }
 
 }  // namespace
 
-double blockPsnr(GstSample* source, GstSample* decoded) {
+FrameDifference compareFrames(GstSample* source, GstSample* decoded) {
   const BufferPtr canvas(gst_buffer_copy_deep(gst_sample_get_buffer(decoded)));
   const MappedFrame original(source, gst_sample_get_buffer(source), GST_MAP_READ);
   const MappedFrame actual(decoded, gst_sample_get_buffer(decoded), GST_MAP_READ);
   MappedFrame expected(decoded, canvas.get(), GST_MAP_WRITE);
   if (!original.isMapped || !actual.isMapped || !expected.isMapped)
-    return 0;
+    return {};
   scaleToFit(original.frame, expected.frame);
+  FrameDifference difference;
   // Keeps the result of equal frames finite.
-  double worst = 0.01;
-  for (int plane = 0; plane < 3; ++plane)
-    worst = std::max(worst, meanSquaredError(expected, actual, plane));
-  return 10 * std::log10(255 * 255 / worst);
+  double worstSquare = 0.01;
+  for (int plane = 0; plane < 3; ++plane) {
+    const std::vector<double> means = blockMeans(actual, plane);
+    if (means.empty())
+      continue;
+    if (plane == 0)
+      difference.brightest = std::ranges::max(means);
+    std::vector<double> errors = blockMeans(expected, plane);
+    std::ranges::transform(errors, means, errors.begin(), [](double a, double b) { return std::abs(a - b); });
+    const double squares = std::inner_product(errors.begin(), errors.end(), errors.begin(), 0.0);
+    worstSquare = std::max(worstSquare, squares / static_cast<double>(errors.size()));
+    const auto middle = errors.begin() + std::ssize(errors) / 2;
+    std::ranges::nth_element(errors, middle);
+    difference.medianError = std::max(difference.medianError, *middle);
+  }
+  difference.psnrDb = 10 * std::log10(255 * 255 / worstSquare);
+  return difference;
 }
 
 }  // namespace nestri

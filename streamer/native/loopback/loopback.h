@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// A room's VideoEncoder between the test pattern and a decoder, for the encoder test of the doctor. The types mirror
-// streamer/src/addon/loopback.ts, which documents each field.
+// A room's VideoEncoder between a pattern and a decoder, for the doctor's encoder test and a card's trial. The types
+// mirror streamer/src/addon/loopback.ts, which documents each field.
 #pragma once
 
 #include "capture/painter.h"
 #include "capture/pixel_converter.h"
 #include "encode/video_encoder.h"
+#include "frame_compare.h"
+#include "pattern_capture.h"
 
 #include <condition_variable>
 #include <vector>
@@ -32,9 +34,28 @@ struct LoopbackResult {
   Percentiles encodeMs;
 };
 
+struct PatternStep {
+  FrameSize stream;
+  std::optional<Viewport> viewport;
+  int frames = 0;
+  std::chrono::milliseconds frameTimeout{};
+};
+
+struct PatternFrame {
+  FrameSize decoded;
+  FrameDifference difference;
+  double earlierPsnrDb = 0;
+  double frameMs = 0;
+};
+
+struct PatternResult {
+  std::vector<PatternFrame> frames;
+  std::string colorimetry;
+};
+
 class Loopback final : private VideoEncoder::Owner {
  public:
-  /// Uses the size, frame rate and encoder of `options`. `decoder` is the launch text of decodeClip().
+  /// Uses source, size, frame rate and encoder of `options`. `decoder` is the launch text of decodeClip().
   Loopback(SessionOptions options, std::string decoder);
   ~Loopback() override;
   Loopback(const Loopback&) = delete;
@@ -42,6 +63,8 @@ class Loopback final : private VideoEncoder::Owner {
 
   /// Encodes the step's frames back to back, and blocks meanwhile. The first call starts the encoder.
   Result<LoopbackResult> run(const LoopbackStep& step);
+  /// The same with the trial's pattern. It compares every frame.
+  Result<PatternResult> runPattern(const PatternStep& step);
 
  private:
   struct EncodedFrame {
@@ -53,7 +76,9 @@ class Loopback final : private VideoEncoder::Owner {
   bool send(const VideoUplink::Part& part) override;
 
   Result<void> prepareStep(const LoopbackStep& step);
-  Result<EncodedFrame> encodeFrame(bool isStill);
+  Result<void> start();
+  Result<EncodedFrame> encodePainted(bool isStill);
+  Result<EncodedFrame> encode(RawFrame frame, std::chrono::milliseconds timeout);
   Result<LoopbackResult> withDecoded(LoopbackResult result) const;
 
   const SessionOptions options_;
@@ -72,6 +97,7 @@ class Loopback final : private VideoEncoder::Owner {
   std::unique_ptr<Painter> painter_;
   std::unique_ptr<PixelConverter> converter_;
   SamplePtr source_;
+  std::unique_ptr<PatternCapture> pattern_;
   int64_t capturedAt_ = 0;
   std::vector<BufferPtr> sinceKeyFrame_;
 

@@ -30,6 +30,7 @@ class WaylandConnection {
   bool dispatch(std::chrono::nanoseconds timeout, int wakeUp = -1);
   /// Sends what is waiting; a compositor that does not read is waited for a second. False = it is gone.
   bool flush();
+  [[nodiscard]] wl_display* display() const { return display_; }
   [[nodiscard]] bool isAlive() const { return wl_display_get_error(display_) == 0; }
 
  private:

@@ -246,7 +246,7 @@ export interface NativeAddon {
   openSession: (options: SessionOptions, onEvent: (event: NativeEvent) => void) => NativeSession
   /** `decoder` is gst-launch text from caps to raw video, with an element named `parser`. */
   openLoopback: (
-    options: Pick<SessionOptions, 'widthPx' | 'heightPx' | 'framerateFps' | 'encoder'>,
+    options: Pick<SessionOptions, 'source' | 'widthPx' | 'heightPx' | 'framerateFps' | 'encoder'>,
     decoder: string,
   ) => NativeLoopback
 }

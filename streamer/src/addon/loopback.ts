@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The addon's loopback: a room's encoder between the test pattern and a decoder.
+// The addon's loopback: a room's encoder between a pattern and a decoder.
 
 import { count, name } from '@nestri/native'
 import * as v from 'valibot'
-import { frameSize } from './options.ts'
+import { frameSize, framing } from './options.ts'
 
 export const loopbackStep = v.object({
   capture: frameSize,
@@ -35,9 +35,34 @@ export const loopbackResult = v.object({
 })
 export type LoopbackResult = v.InferOutput<typeof loopbackResult>
 
-/** Both methods block, so they are only for a process without a session. */
+/** Frames of the trial's pattern, each unlike the others. They are captured from the loopback's source. */
+export const patternStep = v.object({ framing, frames: v.pipe(count, v.minValue(1)), frameTimeoutMs: count })
+export type PatternStep = v.InferOutput<typeof patternStep>
+
+/** A decoded frame. The figures are over the means of 8x8 blocks. */
+const patternFrame = v.object({
+  ...frameSize.entries,
+  /** Against its source. */
+  psnrDb: v.number(),
+  /** Against its source, in 8-bit levels. */
+  medianError: v.number(),
+  /** The highest luma. */
+  brightest: v.number(),
+  /** Against the step's earlier source that is most like it; 0 if it resembles its own. */
+  earlierPsnrDb: v.number(),
+  /** From its capture until it was encoded. */
+  frameMs: v.number(),
+})
+export type PatternFrame = v.InferOutput<typeof patternFrame>
+
+export const patternResult = v.object({ frames: v.array(patternFrame), colorimetry: name })
+export type PatternResult = v.InferOutput<typeof patternResult>
+
+/** All methods block, so they are only for a process without a session. */
 export interface NativeLoopback {
   /** @throws {Error} with the words of the element that failed */
   run: (step: LoopbackStep) => LoopbackResult
+  /** Not on a loopback that has used `run`. It throws in the same way. */
+  runPattern: (step: PatternStep) => PatternResult
   close: () => void
 }

@@ -5,7 +5,7 @@
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
 import { encoderInfo, linkReport, MAX_INPUT_BYTES, streamStats } from '@nestri/protocol'
 import * as v from 'valibot'
-import { loopbackStep } from '../addon/loopback.ts'
+import { loopbackStep, patternStep } from '../addon/loopback.ts'
 import { captureSource, directOptions, frameSize, framing, seatedPlayer } from '../addon/options.ts'
 import {
   audioSettings,
@@ -61,6 +61,19 @@ const command = v.variant('type', [
   }),
   /** Chooses the encoder for `loopback`, as `start` would. Result: its name, or empty if none is registered. */
   v.object({ type: v.literal('choose-loopback'), id, video: videoSettings, preference: encoderPreference }),
+  /** The encoders that `start` would probe, in that order. Result: ListedEncoder[]. */
+  v.object({ type: v.literal('list-loopbacks'), id, preference: encoderPreference }),
+  /** Takes one of them for the loopbacks, without a probe. `compositor` is the socket to capture from, or empty. */
+  v.object({
+    type: v.literal('take-loopback'),
+    id,
+    video: videoSettings,
+    preference: encoderPreference,
+    name,
+    compositor: longText,
+  }),
+  /** One step of a card's trial, on the first rendition. Blocks the process. Result: PatternResult. */
+  v.object({ type: v.literal('loopback-pattern'), id, step: patternStep }),
   /** One step of the encoder test; null closes the rendition's encoder. Blocks the process. Result: LoopbackResult. */
   v.object({
     type: v.literal('loopback'),
@@ -155,6 +168,11 @@ const probedEncoder = v.object({
 })
 export type ProbedEncoder = v.InferOutput<typeof probedEncoder>
 export const probedResult = v.array(probedEncoder)
+
+/** One encoder with one memory path. */
+const listedEncoder = v.object({ name, element: name, isZeroCopy: v.boolean() })
+export type ListedEncoder = v.InferOutput<typeof listedEncoder>
+export const listedResult = v.array(listedEncoder)
 
 const event = v.variant('type', [
   /** `ready` = both pipelines play, `streaming` = the relay gets media, `stopped` = the last event of a process. */

@@ -16,6 +16,12 @@ export async function runCommand(backend: EncoderBackend, command: Command): Pro
       return await backend.probe(command)
     case 'choose-loopback':
       return await backend.loopbacks().choose(command)
+    case 'list-loopbacks':
+      return backend.loopbacks().list(command.preference)
+    case 'take-loopback':
+      return backend.loopbacks().take(command)
+    case 'loopback-pattern':
+      return backend.loopbacks().runPattern(command.step)
     case 'loopback':
       return backend.loopbacks().run(command.rendition, command.step)
     case 'answer':

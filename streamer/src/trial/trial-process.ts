@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// The encoder process in which the trials of one path run. It is replaced after a crash, and given up after a hang.
+
+import { CommandError } from '@nestri/native'
+import { type Logger, messageOf } from '@nestri/runtime'
+import type { CommandBody } from '../encoder/contract.ts'
+import { EncoderProcess } from '../encoder/encoder-process.ts'
+import { withoutDebugText } from '../pipeline/fallback-reason.ts'
+
+/** The first use of a driver wakes the card and compiles kernels. */
+const MIN_FRAME_TIMEOUT_MS = 6_000
+/** A slow or busy machine gets this many times what its process took to start. */
+const STARTS_PER_FRAME_TIMEOUT = 4
+const MAX_FRAME_TIMEOUT_MS = 20_000
+/** How the addon's message for a missing frame begins. */
+const NO_FRAME = 'the encoder returned no frame within'
+
+/** After `error`, the process can try another encoder. */
+export class TrialFailure extends Error {
+  override readonly name = 'TrialFailure'
+  readonly kind: 'error' | 'crash' | 'hang' | 'picture'
+
+  constructor(kind: TrialFailure['kind'], message: string) {
+    super(message)
+    this.kind = kind
+  }
+}
+
+export interface TrialProcessOptions {
+  env: Readonly<Record<string, string>>
+  log: Logger
+  /** Kills the process. */
+  signal: AbortSignal
+}
+
+export class TrialProcess implements AsyncDisposable {
+  readonly #options: TrialProcessOptions
+  readonly #kill = (): void => this.#current?.child.kill()
+  #current: { child: EncoderProcess; greeted: Promise<void> } | undefined
+  #frameTimeoutMs = MIN_FRAME_TIMEOUT_MS
+
+  constructor(options: TrialProcessOptions) {
+    this.#options = options
+    options.signal.addEventListener('abort', this.#kill)
+  }
+
+  /** How long one frame may take on this machine. Known after the first request. */
+  get frameTimeoutMs(): number {
+    return this.#frameTimeoutMs
+  }
+
+  /** Starts the process ahead of its first request. */
+  start(): { child: EncoderProcess; greeted: Promise<void> } {
+    if (this.#current !== undefined) return this.#current
+    const { env, log } = this.#options
+    const startedAtMs = performance.now()
+    const child = new EncoderProcess({ env, log, onEvent: () => undefined, onEnded: () => undefined })
+    const greeted = child.hello().then(() => {
+      const scaledMs = STARTS_PER_FRAME_TIMEOUT * (performance.now() - startedAtMs)
+      this.#frameTimeoutMs = Math.round(Math.min(MAX_FRAME_TIMEOUT_MS, Math.max(MIN_FRAME_TIMEOUT_MS, scaledMs)))
+    })
+    // The first request reports it.
+    greeted.catch(() => undefined)
+    this.#current = { child, greeted }
+    return this.#current
+  }
+
+  /** @throws {TrialFailure} */
+  async request(command: CommandBody): Promise<unknown> {
+    try {
+      this.#options.signal.throwIfAborted()
+      const { child, greeted } = this.start()
+      await greeted
+      // The addon times each frame. This deadline is for calls that block in the driver.
+      return await child.request(command, 2 * this.#frameTimeoutMs)
+    } catch (error) {
+      const failure = failureOf(error)
+      if (failure.kind !== 'error') await this.end()
+      throw failure
+    }
+  }
+
+  /** Kills the process; it has nothing to save. The next request starts another. */
+  async end(): Promise<void> {
+    const child = this.#current?.child
+    this.#current = undefined
+    child?.kill()
+    await child?.[Symbol.asyncDispose]()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#options.signal.removeEventListener('abort', this.#kill)
+    await this.end()
+  }
+}
+
+function failureOf(error: unknown): TrialFailure {
+  const message = withoutDebugText(messageOf(error))
+  const code = error instanceof CommandError ? error.code : ''
+  if (code === 'gone') return new TrialFailure('crash', `the driver crashed: ${message}`)
+  if (code === 'timeout') return new TrialFailure('hang', 'the driver hangs: the encoder process does not answer')
+  if (message.startsWith(NO_FRAME)) return new TrialFailure('hang', `the driver hangs: ${message}`)
+  return new TrialFailure('error', message)
+}
