@@ -11,7 +11,7 @@ import type { CommandLine, StreamerConfig } from './stream/config.ts'
 import { EncoderProcess } from './encoder/encoder-process.ts'
 import { sessionRequest, videoOf, preferenceOf } from './stream/session-request.ts'
 import { StreamHost } from './stream/stream-host.ts'
-import type { SessionEnd } from './stream/session.ts'
+import type { SessionEnd } from './stream/session-types.ts'
 
 /** Closing ends the encoder process, which may take its whole grace. */
 const CLOSE_DEADLINE_MS = 4_000

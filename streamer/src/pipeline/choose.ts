@@ -79,7 +79,10 @@ function candidatesOf({ record, registry, preference, version, rejected }: Listi
     rejected.push({ name: record.element, reason: reason ?? `${element} is not registered` })
     return []
   }
-  const paths = record.paths.filter(({ from }) => from === 'system' || preference.frameMemory === from)
+  const { frameMemory, zeroCopyEncoder = record.element } = preference
+  const paths = record.paths.filter(
+    ({ from }) => from === 'system' || (from === frameMemory && zeroCopyEncoder === record.element),
+  )
   const isOnAmd = record.onAmd !== undefined && isAmdCard(preference, registry, renamed)
   const keyFrameByBitrate = record.idrOnRequestSince !== undefined && isBefore(version, record.idrOnRequestSince)
   return paths.flatMap((path) => {
@@ -234,6 +237,7 @@ function infoOf(candidate: Candidate, fallback: string, reasons: readonly Reject
     codec: candidate.record.codec,
     type: candidate.record.type,
     memory: candidate.path.memory,
+    ...(candidate.variant === 'high' && { h264Profile: 'high' }),
     fallbackReason: fallback.slice(0, MAX_REASON_CHARS),
     rejected,
   }

@@ -52,6 +52,8 @@ export const encoderPreference = v.object({
   }),
   /** `DMABuf`: the capture can leave its frames on the GPU, and does so for an encoder that takes them there. */
   frameMemory: v.picklist(['system', 'DMABuf']),
+  /** The only element that may get frames on the GPU, because it has passed the trial. Missing = any. */
+  zeroCopyEncoder: v.exactOptional(name),
   /** Candidates that must not be tried again, e.g. because they crashed the process. */
   excluded: v.pipe(v.array(rejection), v.readonly()),
 })

@@ -4,7 +4,7 @@
 import { ERRORS, exitStatusOf } from '@nestri/protocol'
 import type { ErrorCode, GameInfo } from '@nestri/protocol'
 import { isExpectedError, messageOf } from '@nestri/runtime'
-import type { SessionEnd } from '../stream/session.ts'
+import type { SessionEnd } from '../stream/session-types.ts'
 import type { StreamStatus } from '../stream/stream-host.ts'
 import type { Offers, Step, StepEnd } from './steps/step.ts'
 

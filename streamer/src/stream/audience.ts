@@ -2,7 +2,7 @@
 // Who is in a room, as far as its relay has said. Pure.
 
 import type { SeatInfo } from '@nestri/protocol'
-import type { SessionEvent } from './session.ts'
+import type { SessionEvent } from './session-types.ts'
 
 export interface Audience {
   /** The seats that are taken. */

@@ -4,12 +4,14 @@
 
 import { availableParallelism } from 'node:os'
 import { formatEnvProblems, fromStreamerEnv, nearestName, relayEnv, streamerEnv, variableNames } from '@nestri/protocol'
-import type { Environment, StreamSettings, StreamStats } from '@nestri/protocol'
+import type { Environment, GpuVerdict, StreamSettings, StreamStats } from '@nestri/protocol'
 import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import type { LogLevel } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import type { NativeGamepads } from '../addon/options.ts'
+import type { EncoderProcess, EncoderProcessOptions } from '../encoder/encoder-process.ts'
 import type { Audience } from './audience.ts'
+import type { SoftwareMode } from './hardware-mode.ts'
 import type { SharedScreen } from './shared-screen.ts'
 
 export interface StreamerConfig {
@@ -22,6 +24,12 @@ export interface StreamerConfig {
   direct3d?: string
   /** The GPU that was chosen for the room: it encodes, too. */
   gpu?: DrawingGpu
+  /** What its encoders did in their trial, if the room asks for anything that needs one. */
+  verdict?: GpuVerdict | undefined
+  /** Present if `settings` are those of the room's hardware mode. */
+  softwareMode?: SoftwareMode | undefined
+  /** Used in place of `new EncoderProcess`, so that a process may be started before the stream. */
+  spawnEncoder?: ((options: EncoderProcessOptions) => EncoderProcess) | undefined
   /** Where players' gamepads are plugged in, for the room's own game. */
   gamepads?: NativeGamepads
   /** Size and viewport of the room's own desktop. */

@@ -8,6 +8,20 @@ import type { Rejection } from '../pipeline/settings.ts'
 /** A single crash during play may have any cause. From this one on, the GPU's driver gets the blame. */
 const BLAMED_FROM_CRASH = 2
 
+/** What has failed in a session. */
+export interface Failures {
+  excluded: readonly Rejection[]
+  /** How zero copy failed; empty if it did not. The session then copies in every format. */
+  zeroCopyFailure: string
+}
+
+export const NO_FAILURES: Failures = { excluded: [], zeroCopyFailure: '' }
+
+/** Whether the compositor's frames reach the encoder's pipeline on the GPU. */
+export function isZeroCopy({ capture, copies }: EncoderInfo): boolean {
+  return capture === 'wayland' && copies?.includes('capture') === false
+}
+
 type Phase = { probing: string } | { info: EncoderInfo }
 
 /** Whether a hardware encoder is being probed or used. Its failure is reported once, as the reason of the fallback. */

@@ -29,18 +29,16 @@ export function sessionRequest(
     excluded?: readonly Rejection[]
     gpu?: DrawingGpu
     isOwnDesktop?: boolean
-    scalesOnCpu?: boolean
     gamepads?: NativeGamepads
   } = {},
 ): SessionRequest {
   const source = sourceOf(settings)
-  const zeroCopy = settings.zeroCopy && change.scalesOnCpu !== true
   return {
     source,
     video: videoOf(settings, machine, change.bitrateKbps ?? settings.videoBitrateKbps),
     preference: {
       ...preferenceOf(settings, change.excluded ?? [], change.gpu),
-      frameMemory: zeroCopy && source.kind === 'wayland' && change.gpu !== undefined ? 'DMABuf' : 'system',
+      frameMemory: settings.zeroCopy && source.kind === 'wayland' && change.gpu !== undefined ? 'DMABuf' : 'system',
     },
     audio: audioOf(settings, machine),
     input: inputOf(source, settings, change.isOwnDesktop ?? false),

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RelayToRunner } from '@nestri/protocol'
 import { MAX_FAILED_STARTS, next, startSession } from './session.ts'
-import type { Effect, SessionEvent, SessionState } from './session.ts'
+import type { Effect, SessionEvent, SessionState } from './session-types.ts'
 
 const FACTS = {
   name: 'x264enc',
@@ -301,4 +301,30 @@ test('the encoder hears whether anybody looks, also one that starts later, and a
   ])
   const { effects } = run(...STREAMING, unwatched, { type: 'relay-lost', reason: 'gone' }, ADMITTED)
   assert.deepEqual(effects[0], { kind: 'command', body: { type: 'watched', watched: true } })
+})
+
+test('zero copy gets no second chance after a crash or a stall, and its encoder is not blamed', () => {
+  const onCard = (copies: string[]): SessionEvent => ({
+    type: 'encoder-started',
+    started: {
+      encoder: { ...FACTS, name: 'vah264enc', type: 'hardware', rejected: [], capture: 'wayland', copies },
+      missing: [],
+      liveBitrate: 'key-frame',
+    },
+  })
+  const crash: SessionEvent = { type: 'encoder-ended', reason: 'SIGSEGV', crashed: true }
+  const stall: SessionEvent = {
+    type: 'encoder-event',
+    event: { type: 'video-stall', stage: 'encoder', stalledMs: 5_000, attempt: 2 },
+  }
+  const startAfter = (...events: SessionEvent[]) => run(...events).effects.find(({ kind }) => kind === 'start-encoder')
+  const copying = { kind: 'start-encoder', failures: 0, excluded: [] }
+  assert.deepEqual(startAfter(onCard([]), crash), { ...copying, zeroCopyFailure: 'SIGSEGV' })
+  assert.deepEqual(startAfter(onCard([]), stall), { ...copying, zeroCopyFailure: 'no picture for 5 s (encoder)' })
+  assert.equal(startAfter(onCard(['capture']), stall), undefined)
+  assert.deepEqual(startAfter(onCard([]), crash, onCard(['capture']), crash), {
+    ...copying,
+    failures: 1,
+    zeroCopyFailure: 'SIGSEGV',
+  })
 })

@@ -6,95 +6,13 @@
 // replaced, while capture and game keep running. If the encoder process dies, the relay keeps the room.
 
 import { ERRORS } from '@nestri/protocol'
-import type { EncoderInfo, RelayToRunner, RunnerMessage } from '@nestri/protocol'
+import type { RelayToRunner } from '@nestri/protocol'
 import type { CommandBody, EncoderEvent, Started } from '../encoder/contract.ts'
-import type { Rejection } from '../pipeline/settings.ts'
-import type { LiveBitrate } from '../pipeline/encoder-record.ts'
+import { withoutDebugText } from '../pipeline/fallback-reason.ts'
 import { commandsFor, NO_OVERRIDES, withSeat } from './encoder-overrides.ts'
 import type { EncoderOverrides } from './encoder-overrides.ts'
-import { crashedEncoders, failedInUse, isOnGpu } from './failed-encoders.ts'
-
-/** The encoder process. */
-export type EncoderPhase =
-  /** Also while the next start waits for its time. `probing` names what is being tried. */
-  | { kind: 'starting'; probing: string }
-  | { kind: 'up'; info: EncoderInfo; liveBitrate: LiveBitrate; restarting: boolean }
-
-/** The media connection. */
-export type MediaPhase =
-  | { kind: 'none' }
-  /** An offer that was not sent yet. */
-  | { kind: 'offer'; sdp: string }
-  | { kind: 'offered' }
-  | { kind: 'answered' }
-  | { kind: 'connected' }
-
-export interface RunningState {
-  kind: 'running'
-  encoder: EncoderPhase
-  /** Whether the relay has admitted us. */
-  admitted: boolean
-  media: MediaPhase
-  /** Number of the last negotiation. */
-  negotiation: number
-  /** Starts of the encoder process that failed one after another. */
-  failedStarts: number
-  /** Of the encoder process, in the whole session. */
-  crashes: number
-  /** Media connections that failed one after another. */
-  failedConnections: number
-  /** Whether media ever flowed: from then on nothing but a refusal is given up. */
-  everStreamed: boolean
-  /** Who holds which seat. */
-  holders: Readonly<Record<number, string>>
-  overrides: EncoderOverrides
-  excluded: readonly Rejection[]
-}
-
-export type SessionState = RunningState | { kind: 'stopped' }
-
-/** Why a session ends. */
-export interface SessionEnd {
-  /** 0 = it was asked to. */
-  exitCode: 0 | 1
-  /** One sentence. */
-  reason: string
-  /** Code of the error catalogue, where it ends by one. */
-  code?: string
-}
-
-export type SessionEvent =
-  | { type: 'encoder-started'; started: Started }
-  /** The start was refused with a code of the catalogue. */
-  | { type: 'encoder-refused'; code: string; message: string }
-  /** The process is gone, with its last words; `crashed` = by a fault of its own, not because somebody ended it. */
-  | { type: 'encoder-ended'; reason: string; crashed: boolean }
-  | { type: 'encoder-event'; event: EncoderEvent }
-  | { type: 'restarted'; ok: boolean }
-  | { type: 'answer-failed'; reason: string }
-  | { type: 'media-timeout'; negotiation: number }
-  | { type: 'admitted' }
-  | { type: 'relay-lost'; reason: string }
-  | { type: 'relay-message'; message: RelayToRunner }
-  | { type: 'stop'; reason: string }
-
-export type Effect =
-  /** Start the encoder process; `failures` in a row set the wait before it. */
-  | { kind: 'start-encoder'; failures: number; excluded: readonly Rejection[] }
-  /** Ask the encoder for a new offer; `failures` in a row set the wait before it. `overlap`: the old connection goes on. */
-  | { kind: 'restart-encoder'; failures: number; overlap: boolean }
-  | { kind: 'command'; body: CommandBody }
-  | ({ kind: 'target' } & Omit<Extract<RelayToRunner, { type: 'target-bitrate' }>, 'type' | 'halved'>)
-  | { kind: 'send'; message: RunnerMessage }
-  /** Report `media-timeout` unless the negotiation has led to a connection by then. */
-  | { kind: 'await-media'; negotiation: number }
-  | { kind: 'status'; state: 'starting' | 'connecting' | 'streaming' | 'stopped'; reason: string }
-  | { kind: 'end'; end: SessionEnd }
-
-export interface Step {
-  state: SessionState
-  effects: readonly Effect[]
-}
+import { crashedEncoders, failedInUse, isOnGpu, isZeroCopy, NO_FAILURES } from './failed-encoders.ts'
+import type { Effect, RunningState, SessionEnd, SessionEvent, SessionState, Step } from './session-types.ts'
 
 /** Failed starts in a row after which a session that never streamed is given up. */
 export const MAX_FAILED_STARTS = 5
@@ -117,11 +35,11 @@ export function startSession(): Step {
       everStreamed: false,
       holders: {},
       overrides: NO_OVERRIDES,
-      excluded: [],
+      ...NO_FAILURES,
     },
     effects: [
       { kind: 'status', state: 'starting', reason: '' },
-      { kind: 'start-encoder', failures: 0, excluded: [] },
+      { kind: 'start-encoder', failures: 0, ...NO_FAILURES },
     ],
   }
 }
@@ -132,6 +50,8 @@ export function next(state: SessionState, event: SessionEvent): Step {
   switch (event.type) {
     case 'encoder-started':
       return onStarted(state, event.started)
+    case 'formats-changed':
+      return { state, effects: state.admitted ? encoderMessage(state) : [] }
     case 'encoder-refused':
       return PERMANENT_ERRORS.has(event.code)
         ? ended({ exitCode: 1, reason: event.message, code: event.code })
@@ -185,10 +105,13 @@ function onEncoderGone(
   state: RunningState,
   { reason, crashed, code }: { reason: string; crashed: boolean; code: string },
 ): Step {
-  const crashes = state.crashes + Number(crashed)
-  const blamed = crashed ? crashedEncoders(state.encoder, crashes, reason) : []
+  // Drivers fail on this path above all, so it gets no second chance, and its encoder keeps its own.
+  const blamesPath = usesZeroCopy(state)
+  const zeroCopyFailure = blamesPath ? withoutDebugText(reason) : state.zeroCopyFailure
+  const crashes = state.crashes + Number(crashed && !blamesPath)
+  const blamed = crashed && !blamesPath ? crashedEncoders(state.encoder, crashes, reason) : []
   const excluded = [...state.excluded, ...blamed]
-  const failures = blamed.length > 0 ? 0 : state.failedStarts + 1
+  const failures = blamesPath || blamed.length > 0 ? 0 : state.failedStarts + 1
   if (!state.everStreamed && failures >= MAX_FAILED_STARTS) return ended({ exitCode: 1, reason, code })
   const shown = isOnGpu(state.encoder) ? 'the encoder is restarting' : reason.slice(0, 500)
   return {
@@ -199,13 +122,22 @@ function onEncoderGone(
       failedStarts: failures,
       crashes,
       excluded,
+      zeroCopyFailure,
     },
     effects: [
       { kind: 'status', state: 'starting', reason },
       { kind: 'send', message: { type: 'interrupted', reason: shown } },
-      { kind: 'start-encoder', failures, excluded },
+      { kind: 'start-encoder', failures, excluded, zeroCopyFailure },
     ],
   }
+}
+
+function usesZeroCopy({ encoder }: RunningState): boolean {
+  return encoder.kind === 'up' && isZeroCopy(encoder.info)
+}
+
+function encoderMessage({ encoder }: RunningState): Effect[] {
+  return encoder.kind === 'up' ? [{ kind: 'send', message: { type: 'encoder', encoder: encoder.info } }] : []
 }
 
 function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
@@ -223,6 +155,8 @@ function onEncoderEvent(state: RunningState, event: EncoderEvent): Step {
     case 'video-stall': {
       if (event.attempt !== 2) return same(state)
       const reason = `no picture for ${Math.round(event.stalledMs / 1000)} s (${event.stage})`
+      if (usesZeroCopy(state) && event.stage !== 'packets')
+        return onEncoderGone(state, { reason, crashed: false, code: 'ERR_VIDEO_STALL' })
       return { state, effects: [{ kind: 'send', message: { type: 'interrupted', reason, stalled: true } }] }
     }
     case 'error':
@@ -295,16 +229,14 @@ function onConnection(state: RunningState, connection: Extract<EncoderEvent, { t
 }
 
 function onAdmitted(state: RunningState): Step {
-  const { encoder, media } = state
+  const { media } = state
   // A relay that never says whether anybody looks is taken to have viewers.
   const { state: awake, effects: wakes } = applyOverrides(state, { watched: true })
   const admitted: RunningState = { ...awake, admitted: true, holders: {} }
-  const info: Effect[] =
-    encoder.kind === 'up' ? [{ kind: 'send', message: { type: 'encoder', encoder: encoder.info } }] : []
   // Admitted without having lost a relay: another one has taken the room over, and the old one still shows it.
   const overlap = state.admitted && media.kind === 'connected'
   const step = media.kind === 'none' || media.kind === 'offer' ? useOffer(admitted) : renegotiate(admitted, overlap)
-  return { state: step.state, effects: [...wakes, ...info, ...step.effects] }
+  return { state: step.state, effects: [...wakes, ...encoderMessage(state), ...step.effects] }
 }
 
 function onRelayLost(state: RunningState, reason: string): Step {

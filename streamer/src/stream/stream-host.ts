@@ -2,18 +2,19 @@
 // Executes the effects of session.ts. Owns the encoder process, the relay socket and the timers. One instance runs one
 // room.
 
-import { isDeepStrictEqual } from 'node:util'
 import { CommandError } from '@nestri/native'
-import { TERMINATED_MESSAGE, CONNECT_TIMEOUT_MS, INGEST_VERSION, NestriError, roomPreferences } from '@nestri/protocol'
-import type { GameInfo, RelayToRunner, RunnerMessage, StreamStats } from '@nestri/protocol'
+import { TERMINATED_MESSAGE, CONNECT_TIMEOUT_MS, INGEST_VERSION, roomPreferences } from '@nestri/protocol'
+import type { GameInfo, RelayToRunner, Resolution, RunnerMessage, StreamStats } from '@nestri/protocol'
 import { backoffMs, messageOf, socketBufferWarning } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { Framing } from '../addon/options.ts'
 import { nextAudience, NOBODY } from './audience.ts'
 import type { StreamerConfig } from './config.ts'
 import type { CommandBody, EncoderEvent } from '../encoder/contract.ts'
-import { EncoderProcess } from '../encoder/encoder-process.ts'
+import type { EncoderProcess } from '../encoder/encoder-process.ts'
+import { EncoderKeeper } from './encoder-keeper.ts'
 import { isOnGpu } from './failed-encoders.ts'
+import { withinPixels } from './hardware-mode.ts'
 import { gameAt } from './known-game.ts'
 import type { KnownGame } from './known-game.ts'
 import { leadingSeat } from './encoder-overrides.ts'
@@ -22,10 +23,8 @@ import { RateGovernor } from './rate-governor.ts'
 import { RelayLink } from './relay-link.ts'
 import { openRunnerToken } from './runner-token.ts'
 import type { RunnerToken } from './runner-token.ts'
-import { sessionRequest } from './session-request.ts'
 import { next, startSession } from './session.ts'
-import type { Effect, SessionEnd, SessionEvent, SessionState, Step } from './session.ts'
-import { layoutOf } from './video-layout.ts'
+import type { Effect, SessionEnd, SessionEvent, SessionState, Step } from './session-types.ts'
 
 /** Waits before the encoder process, or its webrtcbin, is started again. */
 const START_BACKOFF = { baseMs: 250, maxMs: 5_000 }
@@ -50,14 +49,13 @@ export class StreamHost implements AsyncDisposable {
   readonly #options: StreamHostOptions
   readonly #link: RelayLink
   readonly #governor: RateGovernor
+  readonly #encoders: EncoderKeeper
   readonly #token: RunnerToken
   readonly #timers = new Set<NodeJS.Timeout>()
   readonly #ended: PromiseWithResolvers<SessionEnd> = Promise.withResolvers()
   readonly #follower: PlayerFollower | undefined
   readonly #unwatchScreen: (() => void) | undefined
   #state: SessionState
-  #encoder: EncoderProcess | undefined
-  #closing: Promise<void> = Promise.resolve()
   #game: KnownGame | undefined
   #stats: StreamStats | undefined
   #audience = NOBODY
@@ -66,6 +64,13 @@ export class StreamHost implements AsyncDisposable {
   constructor(options: StreamHostOptions) {
     const { settings, screen } = options.config
     this.#options = options
+    this.#encoders = new EncoderKeeper({
+      config: options.config,
+      log: options.log,
+      args: options.encoderArgs ?? [],
+      bitrateKbps: () => this.#governor.bitrateKbps,
+      onEvent: (event) => this.#onKeeperEvent(event),
+    })
     this.#governor = new RateGovernor({
       settings,
       log: options.log,
@@ -74,7 +79,7 @@ export class StreamHost implements AsyncDisposable {
           ? this.#state.encoder.liveBitrate
           : undefined,
       command: (body) => this.#command(body),
-      screenSize: () => this.#framing().size,
+      screenSize: () => this.#fullSize(),
       onResized: () => this.#sendFraming(),
       send: (message) => void this.#link.send(message),
     })
@@ -129,8 +134,7 @@ export class StreamHost implements AsyncDisposable {
     this.#follower?.[Symbol.dispose]()
     this.#token[Symbol.dispose]()
     this.#link.close()
-    this.#leaveEncoder()
-    await this.#closing
+    await this.#encoders[Symbol.asyncDispose]()
   }
 
   async #checkBuffers(): Promise<void> {
@@ -157,11 +161,13 @@ export class StreamHost implements AsyncDisposable {
       encoder: encoder?.kind === 'up' ? encoder.info : null,
       roams: true,
       rests: true,
+      formats: this.#encoders.formats(),
     }
   }
 
   #onRelayMessage(message: RelayToRunner): void {
-    if (message.type !== 'second-rendition') this.#dispatch({ type: 'relay-message', message })
+    if (message.type === 'format') this.#encoders.setFormat(message.format)
+    else if (message.type !== 'second-rendition') this.#dispatch({ type: 'relay-message', message })
     else if (this.#hasMedia()) this.#governor.second.onRequest(message)
   }
 
@@ -185,8 +191,9 @@ export class StreamHost implements AsyncDisposable {
   #carryOut(effect: Effect): void {
     switch (effect.kind) {
       case 'start-encoder':
-        this.#leaveEncoder()
-        return this.#later(waitOf(effect.failures), () => this.#startEncoder(effect.excluded))
+        this.#encoders.leave()
+        this.#stats = undefined
+        return this.#later(waitOf(effect.failures), () => this.#encoders.start(effect))
       case 'restart-encoder':
         return this.#later(waitOf(effect.failures), () => this.#restartEncoder(effect.overlap))
       case 'command':
@@ -194,10 +201,7 @@ export class StreamHost implements AsyncDisposable {
       case 'target':
         return this.#governor.onRelayTarget(effect)
       case 'send':
-        if (effect.message.type === 'stats')
-          this.#sendStats(this.#options.config.withGameLoad?.(effect.message.stats) ?? effect.message.stats)
-        else this.#link.send(effect.message)
-        return
+        return this.#send(effect.message)
       case 'await-media':
         return this.#later(CONNECT_TIMEOUT_MS, () =>
           this.#dispatch({ type: 'media-timeout', negotiation: effect.negotiation }),
@@ -212,6 +216,11 @@ export class StreamHost implements AsyncDisposable {
     }
   }
 
+  #send(message: RunnerMessage): void {
+    if (message.type === 'stats') this.#sendStats(this.#options.config.withGameLoad?.(message.stats) ?? message.stats)
+    else this.#link.send(message.type === 'encoder' ? { ...message, formats: this.#encoders.formats() } : message)
+  }
+
   #sendStats(stats: StreamStats): void {
     this.#stats = stats
     const game = this.#game === undefined ? {} : { game: gameAt(this.#game, performance.now()) }
@@ -221,18 +230,14 @@ export class StreamHost implements AsyncDisposable {
 
   #sendFraming(): void {
     if (this.#state.kind !== 'running' || this.#state.encoder.kind !== 'up') return
-    const { capture, copies } = this.#state.encoder.info
-    if (this.#scalesOnCpu() && capture === 'wayland' && copies?.includes('capture') === false)
-      return this.#dispatch({ type: 'encoder-ended', reason: 'a player needs another size', crashed: false })
     const { viewport } = this.#framing()
     this.#command({ type: 'framing', framing: { size: this.#governor.size, viewport } })
     this.#governor.second.sendTarget()
   }
 
-  /** Frames that stay on a GPU get no exact size: NVIDIA's path does not scale, and Mesa does not clear the bars. */
-  #scalesOnCpu(): boolean {
-    const { exactSize } = this.#governor
-    return exactSize !== undefined && !isDeepStrictEqual(exactSize, this.#framing().size)
+  #fullSize(): Resolution {
+    const { size } = this.#framing()
+    return withinPixels(size, this.#encoders.softwareMode?.resolution ?? size)
   }
 
   #framing(): Framing {
@@ -248,79 +253,18 @@ export class StreamHost implements AsyncDisposable {
     this.#timers.add(timer)
   }
 
-  #startEncoder(excluded: Extract<Effect, { kind: 'start-encoder' }>['excluded']): void {
-    const { config, log, encoderArgs = [] } = this.#options
-    const isCurrent = (): boolean => this.#encoder === encoder
-    const encoder: EncoderProcess = new EncoderProcess({
-      env: config.encoderEnv,
-      args: encoderArgs,
-      log,
-      onEvent: (event) => {
-        if (isCurrent()) this.#onEncoderEvent(event)
-      },
-      onEnded: ({ reason, crashed }) => {
-        if (!isCurrent()) return
-        const level = this.#state.kind === 'running' && isOnGpu(this.#state.encoder) ? 'info' : 'error'
-        log[level]({ reason, crashed }, 'encoder process ended')
-        this.#dispatch({ type: 'encoder-ended', reason, crashed })
-      },
-    })
-    this.#encoder = encoder
-    const { bitrateKbps } = this.#governor
-    const start = async (): Promise<void> => {
-      const capabilities = await encoder.hello()
-      log.info({ capabilities, pid: encoder.pid }, 'encoder process started')
-      const { settings, machine, gpu, renderer, rendererReason, direct3d, gamepads } = config
-      const isOwnDesktop = renderer !== undefined
-      const change = {
-        bitrateKbps,
-        excluded,
-        isOwnDesktop,
-        scalesOnCpu: this.#scalesOnCpu(),
-        ...(gamepads === undefined ? {} : { gamepads }),
-        ...(gpu === undefined ? {} : { gpu }),
-      }
-      const started = await encoder.start(sessionRequest(settings, machine, change))
-      if (!isCurrent()) return
-      log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
-      const info = {
-        ...started.encoder,
-        layout: layoutOf(settings),
-        ...(renderer === undefined ? {} : { renderer }),
-        ...(rendererReason && { rendererReason }),
-        ...(direct3d && { direct3d }),
-      }
-      this.#dispatch({ type: 'encoder-started', started: { ...started, encoder: info } })
-      this.#sendFraming()
-    }
-    start().catch((error: unknown) => {
-      // An ended process is told by onEnded.
-      if (!isCurrent() || (error instanceof CommandError && error.code === 'gone')) return
-      log.error({ err: error }, 'encoder could not be started')
-      const code = error instanceof CommandError || error instanceof NestriError ? error.code : 'failed'
-      this.#dispatch({ type: 'encoder-refused', code, message: messageOf(error) })
-    })
-  }
-
-  /** Lets go of the current process, if any; what it still says no longer matters. */
-  #leaveEncoder(): void {
-    const encoder = this.#encoder
-    this.#encoder = undefined
-    this.#stats = undefined
-    if (encoder === undefined) return
-    this.#closing = Promise.all([this.#closing, encoder[Symbol.asyncDispose]()]).then(() => undefined)
-  }
-
   #restartEncoder(overlap: boolean): void {
-    const encoder = this.#encoder
+    const encoder = this.#encoders.process
     encoder?.request({ type: 'restart-encoder', overlap }).then(
       () => this.#dispatch({ type: 'restarted', ok: true }),
       (error: unknown) => this.#onCommandFailed(encoder, 'restart-encoder', error),
     )
   }
 
-  #command(body: CommandBody): void {
-    const encoder = this.#encoder
+  #command(given: CommandBody): void {
+    const maxKbps = this.#encoders.softwareMode?.videoMaxBitrateKbps ?? Infinity
+    const body = given.type === 'bitrate' ? { ...given, bitrateKbps: Math.min(given.bitrateKbps, maxKbps) } : given
+    const encoder = this.#encoders.process
     const send = (): void =>
       void encoder?.request(body).catch((error: unknown) => this.#onCommandFailed(encoder, body.type, error))
     const { setDesktopLayout } = this.#options.config
@@ -329,11 +273,21 @@ export class StreamHost implements AsyncDisposable {
   }
 
   #onCommandFailed(encoder: EncoderProcess, type: CommandBody['type'], error: unknown): void {
-    if (this.#encoder !== encoder || (error instanceof CommandError && error.code === 'gone')) return
+    if (this.#encoders.process !== encoder || (error instanceof CommandError && error.code === 'gone')) return
     this.#options.log.warn({ err: error, type }, 'encoder command failed')
     if (error instanceof CommandError && error.code === 'timeout') encoder.kill()
     else if (type === 'answer') this.#dispatch({ type: 'answer-failed', reason: messageOf(error) })
     else if (type === 'restart-encoder') this.#dispatch({ type: 'restarted', ok: false })
+  }
+
+  #onKeeperEvent(event: SessionEvent): void {
+    if (event.type === 'encoder-event') this.#onEncoderEvent(event.event)
+    if (event.type === 'encoder-ended') {
+      const level = this.#state.kind === 'running' && isOnGpu(this.#state.encoder) ? 'info' : 'error'
+      this.#options.log[level]({ reason: event.reason, crashed: event.crashed }, 'encoder process ended')
+    }
+    this.#dispatch(event)
+    if (event.type === 'encoder-started') this.#sendFraming()
   }
 
   #onEncoderEvent(event: EncoderEvent): void {
@@ -354,6 +308,7 @@ export class StreamHost implements AsyncDisposable {
       case 'connection':
         log.debug({ connection: event.state }, 'media connection')
         if (event.state === 'connected') this.#governor.onConnected()
+        if (event.state === 'connected' || event.state === 'failed') this.#encoders.leavePredecessor()
         break
       case 'uplink':
         this.#governor.onUplink(event.report)
@@ -377,7 +332,6 @@ export class StreamHost implements AsyncDisposable {
       case 'offer':
         break
     }
-    this.#dispatch({ type: 'encoder-event', event })
   }
 }
 

@@ -9,7 +9,7 @@ export const VIDEO_FORMATS = ['av1', 'h265', 'h264-high', 'h264', 'vp8'] as cons
 export const videoFormat = v.picklist(VIDEO_FORMATS)
 export type VideoFormat = v.InferOutput<typeof videoFormat>
 
-/** A format that a runner can encode. A runner lists them best first. */
+/** A format that a runner can encode. A runner lists them best first, and may list an upgrade again as a fallback. */
 export const formatChoice = v.object({
   format: videoFormat,
   /** The kind of encoder that it would take. */
@@ -18,7 +18,7 @@ export const formatChoice = v.object({
   isUpgrade: v.exactOptional(v.boolean()),
 })
 export type FormatChoice = v.InferOutput<typeof formatChoice>
-export const formatChoices = v.pipe(v.array(formatChoice), v.maxLength(VIDEO_FORMATS.length))
+export const formatChoices = v.pipe(v.array(formatChoice), v.maxLength(2 * VIDEO_FORMATS.length))
 
 /** The values of `video.codec` and `video.h264Profile` that give a format. */
 export function codecOfFormat(format: VideoFormat): { codec: VideoCodec; h264Profile: 'baseline' | 'high' } {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { nextAudience, NOBODY } from '../../stream/audience.ts'
-import type { SessionEvent } from '../../stream/session.ts'
+import type { SessionEvent } from '../../stream/session-types.ts'
 import { GamePauser, LOADING_MS, PAUSE_AFTER_MS } from './game-pauser.ts'
 
 const WATCHED: SessionEvent = { type: 'relay-message', message: { type: 'watched', watched: true } }

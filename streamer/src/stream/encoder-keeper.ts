@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: Apache-2.0
+// Owns a room's encoder process. For another format it starts a successor while the current process still sends, so
+// that the video pauses only for the new connection, and a successor that fails costs nothing.
+
+import { CommandError } from '@nestri/native'
+import { NestriError } from '@nestri/protocol'
+import type { EncoderInfo, FormatChoice, VideoFormat } from '@nestri/protocol'
+import { messageOf } from '@nestri/runtime'
+import type { Logger } from '@nestri/runtime'
+import type { EncoderEvent, SessionRequest, Started } from '../encoder/contract.ts'
+import { EncoderProcess } from '../encoder/encoder-process.ts'
+import type { EncoderProcessOptions } from '../encoder/encoder-process.ts'
+import { withoutDebugText } from '../pipeline/fallback-reason.ts'
+import type { StreamerConfig } from './config.ts'
+import { isZeroCopy, NO_FAILURES } from './failed-encoders.ts'
+import type { Failures } from './failed-encoders.ts'
+import { formatOf, Formats } from './formats.ts'
+import { inSoftwareMode } from './hardware-mode.ts'
+import type { SoftwareMode } from './hardware-mode.ts'
+import { sessionRequest } from './session-request.ts'
+import type { SessionEvent } from './session-types.ts'
+import { layoutOf } from './video-layout.ts'
+
+/** The limit of `EncoderInfo.copyReason`. */
+const MAX_REASON_CHARS = 500
+/** How long a successor may take from its start to its first frame, which brings the offer. */
+const OFFER_MS = 10_000
+
+export interface KeeperOptions {
+  config: StreamerConfig
+  log: Logger
+  /** Arguments of the encoder process, for tests. */
+  args: readonly string[]
+  /** The bitrate at which an encoder starts now. */
+  bitrateKbps: () => number
+  /** Of the current process only. */
+  onEvent: (event: SessionEvent) => void
+}
+
+/** What an encoder is started for. */
+interface Plan {
+  format: VideoFormat
+  /** Whether the relay has chosen it. Otherwise the room's settings apply as they are. */
+  isChosen: boolean
+  softwareMode: SoftwareMode | undefined
+}
+
+interface Run {
+  process: EncoderProcess
+  plan?: Plan
+  bitrateKbps?: number
+  started?: Started
+  /** A successor's events, until it takes over. */
+  held: EncoderEvent[]
+}
+
+export class EncoderKeeper implements AsyncDisposable {
+  readonly #options: KeeperOptions
+  readonly #formats: Formats
+  #current: Run | undefined
+  #successor: Run | undefined
+  /** Keeps its connection until the successor has one. */
+  #predecessor: Run | undefined
+  #wanted: VideoFormat | undefined
+  #failures = NO_FAILURES
+  #closing: Promise<unknown> = Promise.resolve()
+
+  constructor(options: KeeperOptions) {
+    const { settings, verdict, gpu } = options.config
+    this.#options = options
+    this.#formats = new Formats(settings, { verdict, hasGpu: gpu !== undefined })
+  }
+
+  get process(): EncoderProcess | undefined {
+    return this.#current?.process
+  }
+
+  /** What the running encoder is held to, if the CPU encodes in a room that is in its hardware mode. */
+  get softwareMode(): SoftwareMode | undefined {
+    return this.#current?.started?.encoder.type === 'software' ? this.#options.config.softwareMode : undefined
+  }
+
+  formats(): FormatChoice[] {
+    return this.#formats.list()
+  }
+
+  /** Starts a process, when there is none. Its result is an event. */
+  start(failures: Failures): void {
+    this.#failures = failures
+    const run = this.#spawn()
+    this.#current = run
+    this.#begin(run).then(
+      (started) => {
+        if (run !== this.#current) return
+        this.#options.onEvent({ type: 'encoder-started', started })
+        this.#follow()
+      },
+      (error: unknown) => this.#onRefused(run, error),
+    )
+  }
+
+  /** Moves to a format of the list, now or with the next start. */
+  setFormat(format: VideoFormat): void {
+    if (this.#formats.typeOf(format) === undefined) return this.#options.onEvent({ type: 'formats-changed' })
+    this.#wanted = format
+    this.#follow()
+  }
+
+  leavePredecessor(): void {
+    this.#close(this.#predecessor)
+    this.#predecessor = undefined
+  }
+
+  /** Lets go of all processes; what they still say no longer matters. */
+  leave(): void {
+    this.leavePredecessor()
+    this.#close(this.#successor)
+    this.#close(this.#current)
+    this.#successor = undefined
+    this.#current = undefined
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.leave()
+    await this.#closing
+  }
+
+  #close(run: Run | undefined): void {
+    if (run !== undefined) this.#closing = Promise.all([this.#closing, run.process[Symbol.asyncDispose]()])
+  }
+
+  #spawn(): Run {
+    const { config, log, args, onEvent } = this.#options
+    const options: EncoderProcessOptions = {
+      env: config.encoderEnv,
+      args,
+      log,
+      onEvent: (event) => {
+        if (run === this.#current) onEvent({ type: 'encoder-event', event })
+        if (run !== this.#successor) return
+        run.held.push(event)
+        this.#takeOver(run)
+      },
+      onEnded: (end) => {
+        if (run === this.#current) onEvent({ type: 'encoder-ended', ...end })
+        else this.#onSuccessorFailed(run, end.reason)
+      },
+    }
+    const run: Run = { process: config.spawnEncoder?.(options) ?? new EncoderProcess(options), held: [] }
+    return run
+  }
+
+  async #begin(run: Run): Promise<Started> {
+    const { log } = this.#options
+    const capabilities = await run.process.hello()
+    log.info({ capabilities, pid: run.process.pid }, 'encoder process started')
+    // As late as possible: the relay names its format while the process loads.
+    const plan = this.#plan()
+    run.plan = plan
+    const request = this.#request(plan)
+    run.bitrateKbps = request.video.bitrateKbps
+    const started = await run.process.start(request)
+    log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
+    this.#formats.onStarted(plan.format, started.encoder)
+    run.started = { ...started, encoder: this.#completeInfo(started.encoder, request) }
+    return run.started
+  }
+
+  #plan(): Plan {
+    const formats = this.#formats
+    const running = this.#current?.started?.encoder
+    const listed = this.#wanted !== undefined && formats.typeOf(this.#wanted) !== undefined ? this.#wanted : undefined
+    const format = listed ?? (running === undefined ? formats.own : formatOf(running))
+    return {
+      format,
+      isChosen: running !== undefined || format !== formats.own,
+      softwareMode: formats.typeOf(format) === 'hardware' ? undefined : this.#options.config.softwareMode,
+    }
+  }
+
+  #request({ format, isChosen, softwareMode }: Plan): SessionRequest {
+    const { config } = this.#options
+    const { machine, gpu, gamepads, renderer } = config
+    const settings = softwareMode === undefined ? config.settings : inSoftwareMode(config.settings, softwareMode)
+    const trial = this.#formats.zeroCopyTrial(format)
+    const proven = !settings.zeroCopy && trial?.problem === '' ? trial.encoder : undefined
+    const zeroCopy = (settings.zeroCopy || proven !== undefined) && this.#failures.zeroCopyFailure === ''
+    const request = sessionRequest({ ...settings, zeroCopy }, machine, {
+      bitrateKbps: this.#bitrateKbps(softwareMode),
+      excluded: this.#failures.excluded,
+      isOwnDesktop: renderer !== undefined,
+      ...(gamepads && { gamepads }),
+      ...(gpu && { gpu }),
+    })
+    const chosen = isChosen ? this.#formats.preferenceFor(format) : {}
+    return { ...request, preference: { ...request.preference, ...chosen, ...(proven && { zeroCopyEncoder: proven }) } }
+  }
+
+  #completeInfo(info: EncoderInfo, request: SessionRequest): EncoderInfo {
+    const { settings, renderer, rendererReason, direct3d } = this.#options.config
+    const copyReason = isZeroCopy(info) ? '' : this.#copyReason(info, request)
+    return {
+      ...info,
+      layout: layoutOf(settings),
+      ...(renderer === undefined ? {} : { renderer }),
+      ...(rendererReason && { rendererReason }),
+      ...(direct3d && { direct3d }),
+      ...(copyReason && { copyReason: copyReason.slice(0, MAX_REASON_CHARS) }),
+    }
+  }
+
+  /** Empty if zero copy was never in reach: `fallbackReason` and `rendererReason` explain that. */
+  #copyReason(info: EncoderInfo, { preference }: SessionRequest): string {
+    if (this.#failures.zeroCopyFailure !== '') return `zero copy failed during play: ${this.#failures.zeroCopyFailure}`
+    if (info.type === 'software') return ''
+    const problem = this.#formats.zeroCopyTrial(formatOf(info))?.problem
+    if (preference.frameMemory === 'system') return problem ? `zero copy failed its trial: ${problem}` : ''
+    const rejection = info.rejected.find(({ name }) => name.startsWith(`${info.name} (`))
+    return `zero copy does not start${rejection === undefined ? '' : `: ${withoutDebugText(rejection.reason)}`}`
+  }
+
+  #onRefused(run: Run, error: unknown): void {
+    // The end of a process is an event of its own.
+    if (run !== this.#current || (error instanceof CommandError && error.code === 'gone')) return
+    const code = error instanceof CommandError || error instanceof NestriError ? error.code : 'failed'
+    if (run.plan?.isChosen === true && code === 'ERR_ENCODER_UNAVAILABLE') {
+      this.#dropFormat(run.plan.format, messageOf(error))
+      this.leave()
+      return this.start(this.#failures)
+    }
+    this.#options.log.error({ err: error }, 'encoder could not be started')
+    this.#options.onEvent({ type: 'encoder-refused', code, message: messageOf(error) })
+  }
+
+  #dropFormat(format: VideoFormat, reason: string): void {
+    this.#options.log.warn({ format, reason }, 'the room cannot change to this format')
+    this.#formats.onFailed(format)
+    // The relay chooses again, because it may not want a software encoder.
+    if (this.#wanted === format) this.#wanted = undefined
+  }
+
+  /** Whether a started process is what a new one would be. */
+  #fits({ plan, started }: Run): boolean {
+    const { format, softwareMode } = this.#plan()
+    return started !== undefined && formatOf(started.encoder) === format && plan?.softwareMode === softwareMode
+  }
+
+  #follow(): void {
+    const current = this.#current
+    if (current?.started === undefined || this.#successor !== undefined || this.#fits(current)) return
+    const run = this.#spawn()
+    this.#successor = run
+    this.#begin(run).then(
+      () => {
+        setTimeout(() => this.#onSuccessorFailed(run, 'its encoder returns no frame'), OFFER_MS).unref()
+        this.#takeOver(run)
+      },
+      (error: unknown) => this.#onSuccessorFailed(run, messageOf(error)),
+    )
+  }
+
+  #takeOver(run: Run): void {
+    const { started, held } = run
+    if (run !== this.#successor || started === undefined || !held.some(({ type }) => type === 'offer')) return
+    this.#successor = undefined
+    if (this.#fits(run) && this.#current !== undefined && !this.#fits(this.#current)) {
+      this.leavePredecessor()
+      this.#predecessor = this.#current
+      this.#current = run
+      this.#options.onEvent({ type: 'encoder-started', started })
+      this.#catchUp(run)
+      for (const event of held.splice(0)) this.#options.onEvent({ type: 'encoder-event', event })
+    } else {
+      this.#close(run)
+      this.#options.onEvent({ type: 'formats-changed' })
+    }
+    this.#follow()
+  }
+
+  /** The bitrate may have changed while the successor started. */
+  #catchUp({ process, bitrateKbps: atStart }: Run): void {
+    const bitrateKbps = this.#bitrateKbps(this.softwareMode)
+    if (bitrateKbps !== atStart) process.request({ type: 'bitrate', bitrateKbps }).catch(() => undefined)
+  }
+
+  #bitrateKbps(softwareMode: SoftwareMode | undefined): number {
+    return Math.min(this.#options.bitrateKbps(), softwareMode?.videoMaxBitrateKbps ?? Infinity)
+  }
+
+  #onSuccessorFailed(run: Run, reason: string): void {
+    if (run !== this.#successor) return
+    this.#successor = undefined
+    this.#close(run)
+    const { format } = run.plan ?? this.#plan()
+    const running = this.#current?.started?.encoder
+    // Only the mode was to change, so the running encoder is the best that there is.
+    if (running === undefined || formatOf(running) === format) return this.#options.log.warn({ reason }, 'encoder kept')
+    this.#dropFormat(format, reason)
+    this.#options.onEvent({ type: 'formats-changed' })
+    this.#follow()
+  }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// The formats that a runner offers its relay, and how it asks for the encoder of each. The list begins as a guess, and
+// every start of an encoder corrects it. Pure.
+
+import { codecOfFormat, formatOfCodec } from '@nestri/protocol'
+import type { EncoderInfo, FormatChoice, GpuVerdict, PathTrial, StreamSettings, VideoFormat } from '@nestri/protocol'
+import type { EncoderPreference } from '../pipeline/settings.ts'
+
+/** Best first. */
+const UPGRADES: readonly VideoFormat[] = ['av1', 'h265', 'h264-high']
+/** A CPU encodes these beside a game, and every browser decodes one of them. */
+const SOFTWARE_FALLBACKS: readonly VideoFormat[] = ['h264', 'vp8']
+
+type EncoderType = FormatChoice['type']
+
+export class Formats {
+  /** What the room's settings ask for. */
+  readonly own: VideoFormat
+  readonly #settings: StreamSettings
+  readonly #verdict: GpuVerdict | undefined
+  readonly #hasGpu: boolean
+  /** What starts have shown. */
+  readonly #known = new Map<VideoFormat, EncoderType | 'none'>()
+
+  constructor(settings: StreamSettings, { verdict, hasGpu }: { verdict: GpuVerdict | undefined; hasGpu: boolean }) {
+    this.own = formatOfCodec(settings.videoCodec, settings.videoH264Profile)
+    this.#settings = settings
+    this.#verdict = verdict
+    this.#hasGpu = hasGpu
+  }
+
+  /** Best first. An upgrade comes a second time, as a fallback for players who decode it in software. */
+  list(): FormatChoice[] {
+    const { videoEncoder, videoMatchDevice, videoBitDepth, videoPreferredFormat: preferred = this.own } = this.#settings
+    if (videoEncoder !== '') return this.#choices([this.own])
+    const mayUpgrade = videoMatchDevice && preferred === 'h264' && videoBitDepth === 8
+    const proven = this.#choices(UPGRADES).filter(
+      ({ format, type }) => type === 'hardware' && format !== preferred && this.#hasPassed(format, false),
+    )
+    const plain = this.#choices(
+      [...new Set([...SOFTWARE_FALLBACKS, this.own])].filter((format) => format !== preferred),
+    )
+    return [
+      ...(mayUpgrade ? proven.map((choice) => ({ ...choice, isUpgrade: true })) : []),
+      ...this.#choices([preferred]),
+      ...plain.filter(({ type }) => type === 'hardware'),
+      ...proven,
+      ...plain.filter(({ type }) => type === 'software' && !this.#requiresHardware()),
+    ]
+  }
+
+  /** The type of encoder that a format would get; undefined if it is not on the list. */
+  typeOf(format: VideoFormat): EncoderType | undefined {
+    return this.list().find((choice) => choice.format === format)?.type
+  }
+
+  /**
+   * What to change of the room's preference to get a format of the list. The relay has chosen it for its type, so a
+   * hardware encoder has no fallback.
+   */
+  preferenceFor(format: VideoFormat): Partial<EncoderPreference> {
+    const isHardware = this.typeOf(format) === 'hardware'
+    if (format === this.own) return isHardware ? { fallback: 'deny' } : {}
+    const element = isHardware && UPGRADES.includes(format) ? this.#trialOf(format, false)?.encoder : undefined
+    return {
+      ...codecOfFormat(format),
+      bitDepth: 8,
+      ...(isHardware && { fallback: 'deny' }),
+      ...(element && { element }),
+    }
+  }
+
+  /** The trial of zero copy in a format, if it counts for this room. */
+  zeroCopyTrial(format: VideoFormat): PathTrial | undefined {
+    const { autoZeroCopy, videoBitDepth } = this.#settings
+    // The trial encodes 8 bits.
+    return autoZeroCopy && (format !== this.own || videoBitDepth === 8) ? this.#trialOf(format, true) : undefined
+  }
+
+  /** An encoder that was asked for `format` runs. */
+  onStarted(format: VideoFormat, info: EncoderInfo): void {
+    // Software encoders have no High profile.
+    this.#known.set(format, 'none')
+    this.#known.set(formatOf(info), info.type)
+  }
+
+  /** No encoder that `preferenceFor` allows has started. */
+  onFailed(format: VideoFormat): void {
+    const mayUseCpu = this.typeOf(format) === 'hardware' && !this.#requiresHardware() && format !== 'h264-high'
+    this.#known.set(format, mayUseCpu ? 'software' : 'none')
+  }
+
+  #choices(formats: readonly VideoFormat[]): FormatChoice[] {
+    return formats.flatMap((format) => {
+      const type = this.#known.get(format) ?? this.#guess(format)
+      return type === 'none' ? [] : { format, type }
+    })
+  }
+
+  #guess(format: VideoFormat): EncoderType {
+    const { videoEncoderType, gpuMode } = this.#settings
+    if (videoEncoderType === 'software' || gpuMode === 'none' || format === 'vp8') return 'software'
+    if (this.#verdict !== undefined) return this.#hasPassed(format, false) ? 'hardware' : 'software'
+    const own = this.own === 'vp8' ? undefined : this.#known.get(this.own)
+    // NVENC also works without a render node, so a running encoder says more than the list of GPUs.
+    return (own === undefined ? this.#hasGpu : own === 'hardware') ? 'hardware' : 'software'
+  }
+
+  #requiresHardware(): boolean {
+    const { zeroCopy, videoEncoderType, encoderFallback } = this.#settings
+    return zeroCopy || (videoEncoderType === 'hardware' && encoderFallback === 'deny')
+  }
+
+  #hasPassed(format: VideoFormat, zeroCopy: boolean): boolean {
+    return this.#trialOf(format, zeroCopy)?.problem === ''
+  }
+
+  #trialOf(format: VideoFormat, zeroCopy: boolean): PathTrial | undefined {
+    return this.#verdict?.trials.find((trial) => trial.format === format && trial.zeroCopy === zeroCopy)
+  }
+}
+
+/** What an encoder really sends. */
+export function formatOf({ codec, h264Profile }: EncoderInfo): VideoFormat {
+  return formatOfCodec(codec, h264Profile)
+}
