@@ -137,6 +137,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         home: this.home?.folder,
         savesEnv: { ...this.#identity?.env, ...this.#savesEnv, ...this.#wineEnv },
         sandbox,
+        dataFolder: this.#options.config.dataFolder,
         args,
         screen,
         gameGraceMs,

@@ -3,10 +3,12 @@
 
 import { lookup } from 'node:dns/promises'
 import type { Arguments } from '@nestri/cli'
+import { streamerEnv } from '@nestri/protocol'
 import type { NestriRoom } from '@nestri/protocol'
 import { runnerClaims } from '@nestri/room'
 import { messageOf } from '@nestri/runtime'
 import type { SupervisedProcess } from '@nestri/runtime'
+import { readVerdicts, storeVerdict, verdictReader } from './graphics/verdicts.ts'
 import type { Host } from './host.ts'
 import { markOf, nameAtRelay } from './plan/plan-input.ts'
 import { endMarkedProcesses } from './process/marked-processes.ts'
@@ -32,6 +34,7 @@ export interface RunnerOptions {
   /** The home's user name, and what `sessionEnv` gives for a library's session. */
   savesEnv: Record<string, string>
   sandbox: Sandbox | undefined
+  dataFolder: string
   args: Pick<Arguments, 'display' | 'verbose'>
   screen: Screen
   gameGraceMs: number
@@ -46,16 +49,15 @@ export function startRunner(host: Host, options: RunnerOptions): Runner {
   const { plan, input, sign, client } = host
   const { room, uid, runId, home, sandbox, args, screen } = options
   const subject = { name: nameAtRelay(input, room), session: room.spec.session }
-  const onStdout = (line: string): void => {
-    const change = parseStepChange(line)
-    if (change !== undefined) options.onStep(change)
-  }
   const runner = superviseProgram({
     name: 'the runner',
     start: async (epoch) => {
       const token = await sign(runnerClaims(subject, { uid, epoch }))
       const place = { room, runId, display: args.display, home, sandbox }
-      const env = { ...plan.runnerEnv(place, { epoch, token }), ...options.savesEnv }
+      const { gpuVerdicts } = streamerEnv
+      const verdicts = { [gpuVerdicts.name]: gpuVerdicts.format(await readVerdicts(options.dataFolder)) }
+      const env = { ...plan.runnerEnv(place, { epoch, token }), ...options.savesEnv, ...verdicts }
+      const onStdout = outputReader(options)
       const command = programCommand('runner', { env, screen, verbose: args.verbose, onStdout })
       return sandbox?.wrap(command, sandbox.network === 'internet' ? await publicAddresses(host) : []) ?? command
     },
@@ -76,6 +78,20 @@ export function startRunner(host: Host, options: RunnerOptions): Runner {
         if (args.verbose) screen.line(`the runner's token is not revoked: ${messageOf(error)}`)
       })
     },
+  }
+}
+
+/** Reads the standard output of one attempt. */
+function outputReader({ dataFolder, screen, onStep }: RunnerOptions): (line: string) => void {
+  const readVerdict = verdictReader((verdict) => {
+    storeVerdict(dataFolder, verdict).catch((error: unknown) =>
+      screen.line(`the result of the GPU's trial is not stored, so each start repeats it: ${messageOf(error)}`),
+    )
+  })
+  return (line) => {
+    readVerdict(line)
+    const change = parseStepChange(line)
+    if (change !== undefined) onStep(change)
   }
 }
 

@@ -29,6 +29,7 @@ export const EXCLUDED_AT_ANY_DEPTH: readonly string[] = [
 const LEFT_OUT = [
   'programs',
   'control',
+  'gpu-verdicts.json',
   'view-tokens',
   'trusted-relays',
   'library/scratch',

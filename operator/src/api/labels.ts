@@ -43,6 +43,8 @@ export const ANNOTATIONS = {
   /** Absent for one GPU. */
   gpuCount: 'nestri.io/gpu-count',
   gpuAllocation: 'nestri.io/gpu-allocation',
+  /** Pods with the same value share the verdicts on their cards. */
+  gpuTrial: 'nestri.io/gpu-trial',
 } as const
 
 /** Annotation of rooms: another value than the one before starts a suspended or failed room again. */

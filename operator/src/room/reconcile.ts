@@ -25,6 +25,7 @@ import type { ObjectKey, Pod } from '../kube/objects.ts'
 import type { RoomsAtRelays } from '../relay-pods/contract.ts'
 import { accessDigest, RoomAccess } from './children/access.ts'
 import type { RelaySigners } from './children/access.ts'
+import { trialScope } from './children/gpu-trial.ts'
 import { renderPod } from './children/pod.ts'
 import { ownerOf, templateOf } from './children/references.ts'
 import { adoptChildren, nextRestoreCheckMs } from './children/restored.ts'
@@ -40,6 +41,7 @@ import { Orphans } from './orphans.ts'
 import type { RoomConfig } from './state/config.ts'
 import { networkOf } from './state/confinement.ts'
 import { claimTemplate } from './state/gpu.ts'
+import { GpuVerdicts } from './state/gpu-verdicts.ts'
 import { CLAIM_TEMPLATES } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
 import type { PodRefusal } from './state/observed.ts'
@@ -84,6 +86,7 @@ export class RoomReconciler {
   readonly #rooms: Expectations<Room>
   readonly #saves: Saves
   readonly #policies: ChildStore
+  readonly #verdicts: GpuVerdicts
   /** By uid of the room. */
   readonly #remembered = new Map<string, Remembered>()
 
@@ -97,6 +100,8 @@ export class RoomReconciler {
     this.#rooms = new Expectations(informers.rooms, clock)
     this.#saves = new Saves(options)
     this.#policies = new ChildStore(client, [informers.networkPolicies], clock)
+    this.#verdicts = new GpuVerdicts(clock)
+    informers.pods.onChange((_before, now) => now && this.#verdicts.onPod(now))
     informers.rooms.onChange((before, now) => {
       const uid = before?.metadata.uid ?? ''
       if (before === undefined || now?.metadata.uid === uid) return
@@ -296,9 +301,13 @@ export class RoomReconciler {
       }
     }
     const access = plan.access === undefined ? '' : accessDigest(room, plan.access)
+    const scope = trialScope(room, pod.gpu, config)
+    const gpuTrial = scope === undefined ? undefined : this.#verdicts.forPod(namespace, scope)
     try {
       // Created, not applied: a pod that is there already must stay as it is.
-      this.#pods.wrote(await client.create<Pod>(resources.pods, renderPod({ ...pod, room, access, config }), signal))
+      this.#pods.wrote(
+        await client.create<Pod>(resources.pods, renderPod({ ...pod, room, access, config, gpuTrial }), signal),
+      )
     } catch (error) {
       if (!isAlreadyExists(error)) throw error
       const found = await client.get(resources.pods, { namespace, name: childNames.pod(name) }, signal)

@@ -32,6 +32,8 @@ import { startGamepadServer } from './game/gamepad-server.ts'
 import { gameGraceMs, gameStep } from './game/game.ts'
 import type { GameOptions } from './game/game.ts'
 import { withDrawingLibrary, withSoftwareDrawing } from './game/software-drawing.ts'
+import { examineCard } from './gpu-verdict.ts'
+import type { Examined } from './gpu-verdict.ts'
 import { takeHome } from './home/room-home.ts'
 import { gameStart } from './home/working-directory.ts'
 import { prepareLaunch } from './launcher/launcher.ts'
@@ -84,8 +86,9 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
   const gamepads = stack.use(openGamepads(folder.path))
-  const launch = parts.game ? stack.use(await launchOf({ ...options, gamepads, chosen }, mark, log)) : undefined
-  const made = { ...options, env: { ...env, ...home.env }, onChange, chosen, gamepads, launch, homeLost: home.lost }
+  const room = { ...options, ...(await examineCard(options, { gpu: chosen.gpu, mark, onChange, signal, log: gpuLog })) }
+  const launch = parts.game ? stack.use(await launchOf({ ...room, gamepads, chosen }, mark, log)) : undefined
+  const made = { ...room, env: { ...room.env, ...home.env }, onChange, chosen, gamepads, launch, homeLost: home.lost }
   const windows = stack.use(await windowsOf(made, mark, signal))
   const steps = makeSteps({ ...made, windows }, reporter, mark, log).filter(({ id }) => id === 'streamer' || parts[id])
   requirePrograms(steps)
@@ -209,7 +212,7 @@ function ofGame({ settings, env, windows }: StepOptions, mark: Mark, drawing?: D
   return { withGameLoad: (stats) => load.addTo(stats), ...(windows && { direct3d: windows.direct3d }) }
 }
 
-interface StepOptions extends RoomOptions {
+interface StepOptions extends RoomOptions, Examined {
   chosen: ChosenDesktop
   gamepads: Gamepads
   launch: Launch | undefined
@@ -278,7 +281,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
         }
         config.setDesktopLayout = ownLayoutSwitcher(settings, { ...serviceEnv(env, mark, 'desktop'), ...offers }, log)
         const ofRoom = { ...ofDesktop(screen, drawing, chosen.gpu), ...ofGame(options, mark, drawing) }
-        return openStream({ ...config, ...gamepads.ofStream, ...ofRoom }, onStatus)
+        return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...ofRoom }, onStatus)
       },
       onState: (state, reason) => {
         if (state === 'connecting') {

@@ -229,3 +229,31 @@ test("a game cannot fill its node's disk through /tmp, unless its room asks for 
   assert.equal(limitOf({ requests: { 'ephemeral-storage': '40Gi' } }), '40Gi')
   assert.equal(limitOf({ requests: { 'ephemeral-storage': '1Gi' } }), '10Gi')
 })
+
+test("the card's trial has the GPU and nothing of the game, and the runner can only read its verdict", () => {
+  const room = aRoom({
+    gpu: { mode: 'exclusive', vendor: 'nvidia', allocation: 'extendedResource' },
+    pipeline: { autoZeroCopy: true },
+    runner: { env: [{ name: 'LD_PRELOAD', value: '/home/nestri/game.so' }] },
+  })
+  const known = [{ key: 'l4', card: 'L4', atUnixMs: 1, trials: [] }]
+  interface Container {
+    env: { name: string; value: string }[]
+    resources: { limits: Record<string, string> }
+    volumeMounts: { name: string; readOnly?: boolean }[]
+  }
+  const specOf = (isDue: boolean) =>
+    renderPod(aRunnerPod(room, { gpuTrial: { known, isDue } }))['spec'] as Record<string, Container[] | undefined>
+  const [[trial] = [], [runner] = []] = [specOf(true)['initContainers'], specOf(true)['containers']]
+  assert.ok(trial && runner)
+  assert.equal(trial.resources.limits['nvidia.com/gpu'], '1')
+  assert.deepEqual(
+    trial.volumeMounts.map(({ name }) => name),
+    ['tmp', 'gpu-verdict'],
+  )
+  assert.doesNotMatch(JSON.stringify(trial.env), /game\.so/)
+  assert.equal(runner.volumeMounts.find(({ name }) => name === 'gpu-verdict')?.readOnly, true)
+  const env = Object.fromEntries(runner.env.map(({ name, value }) => [name, value]))
+  assert.deepEqual(fromStreamerEnv(env).settings.gpuVerdicts, known)
+  assert.equal(specOf(false)['initContainers'], undefined)
+})

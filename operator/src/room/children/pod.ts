@@ -17,12 +17,14 @@ import type { RoomConfig } from '../state/config.ts'
 import { FOLDERS_ANNOTATION, foldersDigest } from '../state/confinement.ts'
 import { resourceOf } from '../state/gpu.ts'
 import type { GpuChoice } from '../state/gpu.ts'
+import type { GpuTrial } from '../state/gpu-verdicts.ts'
 import { hasLauncher, usesSandbox } from '../state/launchers.ts'
 import { affinityOf } from './affinity.ts'
 import type { HomeNodes } from './affinity.ts'
 import { settingsDigest, specDigest } from './digests.ts'
 import { gameVariables } from './game-env.ts'
 import { gamesVolume, literal } from './games-volume.ts'
+import { RUNNER_VERDICT_MOUNT, TRIAL_PARTS, trialScope, VERDICT_VOLUME } from './gpu-trial.ts'
 import { imageOf, ownerOf, savesClaim, templateOf } from './references.ts'
 import { podUser, tolerations, USER } from './shared-spec.ts'
 
@@ -42,6 +44,7 @@ export interface RunnerPod {
   /** What was signed, for a later operator. */
   access: string
   gpu: Exclude<GpuChoice, { kind: 'missing' }>
+  gpuTrial?: GpuTrial | undefined
   /** Whether the cluster offers the input device. */
   inputDevice: boolean
   /** Whether it runs in a user namespace of its own; one with a sandbox always does. */
@@ -65,12 +68,9 @@ export function renderPod(pod: RunnerPod): Applied {
   const { room, gpu, config } = pod
   const { scheduling, session } = room.spec
   const name = childNames.pod(room.metadata.name)
-  const { prepare } = gamesVolume(pod)
+  const initContainers = initContainersOf(pod)
   const optional = {
-    // With the runner's resources, it changes neither the pod's quota nor its class of service.
-    ...(prepare && {
-      initContainers: [{ ...container({ ...pod, gpu: { kind: 'none' }, inputDevice: false }), ...prepare }],
-    }),
+    ...(initContainers.length > 0 && { initContainers }),
     ...(scheduling.priorityClassName === '' ? {} : { priorityClassName: scheduling.priorityClassName }),
     ...(scheduling.schedulerName === '' ? {} : { schedulerName: scheduling.schedulerName }),
     ...(gpu.kind === 'none' || gpu.runtimeClass === '' ? {} : { runtimeClassName: gpu.runtimeClass }),
@@ -107,6 +107,20 @@ export function renderPod(pod: RunnerPod): Applied {
   } as Applied
 }
 
+/** With the runner's resources, they change neither the pod's quota nor its class of service. */
+function initContainersOf(pod: RunnerPod): object[] {
+  const { prepare } = gamesVolume(pod)
+  const containers = prepare
+    ? [{ ...container({ ...pod, gpu: { kind: 'none' }, inputDevice: false }), ...prepare }]
+    : []
+  if (pod.gpuTrial?.isDue !== true) return containers
+  const env = Object.entries({ ...runnerVariables(pod), HOME: '/tmp' }).map(([name, value]) => ({
+    name,
+    value: literal(value),
+  }))
+  return [...containers, { ...container({ ...pod, inputDevice: false }), ...TRIAL_PARTS, env }]
+}
+
 function podLabels({ room: { metadata, spec }, gpu }: RunnerPod): Record<string, string> {
   return {
     ...roomLabels(metadata.name),
@@ -118,6 +132,7 @@ function podLabels({ room: { metadata, spec }, gpu }: RunnerPod): Record<string,
 
 function podAnnotations({ room, epoch, relayURL, access, gpu, config }: RunnerPod): Record<string, string> {
   const folders = foldersDigest(room.spec, config)
+  const scope = trialScope(room, gpu, config)
   const mayGoAnyTime = room.spec.disruption.evictionSafe === 'Always'
   return {
     [ANNOTATIONS.epoch]: String(epoch),
@@ -125,6 +140,7 @@ function podAnnotations({ room, epoch, relayURL, access, gpu, config }: RunnerPo
     [ANNOTATIONS.access]: access,
     [ANNOTATIONS.spec]: specDigest(room),
     [ANNOTATIONS.settings]: settingsDigest(room),
+    ...(scope !== undefined && { [ANNOTATIONS.gpuTrial]: scope }),
     ...(folders !== undefined && { [FOLDERS_ANNOTATION]: folders }),
     ...(room.spec.session.restartPolicy === 'Never' && { [ANNOTATIONS.restartPolicy]: 'Never' }),
     // One for the cluster autoscaler, one for Karpenter, which moves pods also to save money.
@@ -178,8 +194,15 @@ function pullPolicyOf({ spec: { runner } }: Room, { imagePullPolicy }: RoomConfi
   return runner.image === '' && runner.imagePullPolicy === 'IfNotPresent' ? imagePullPolicy : runner.imagePullPolicy
 }
 
-/** The game's variables first: none of them can replace one of the runner's. */
-function environment({ room, epoch, relayURL, relayFallback, token, gpu, config }: RunnerPod): object[] {
+function runnerVariables({
+  room,
+  epoch,
+  relayURL,
+  relayFallback,
+  token,
+  gpu,
+  gpuTrial,
+}: RunnerPod): Record<string, string> {
   const { metadata, spec } = room
   // A pod sees its node's cards in sysfs, and would report that it cannot open them.
   const mode = spec.gpu.mode === 'auto' && gpu.kind === 'none' ? 'none' : spec.gpu.mode
@@ -194,12 +217,19 @@ function environment({ room, epoch, relayURL, relayFallback, token, gpu, config 
       graceSeconds: Math.max(0, spec.session.terminationGracePeriodSeconds - REST_SECONDS),
       auth: token === undefined ? 'open' : 'token',
       ...(token === undefined ? {} : { tokenFile: `${TOKEN_DIR}/token` }),
+      ...(gpuTrial && { gpuVerdicts: gpuTrial.known }),
     },
   )
+  return { ...(gpu.kind === 'none' ? {} : gpu.env), ...streamer }
+}
+
+/** The game's variables first: none of them can replace one of the runner's. */
+function environment(pod: RunnerPod): object[] {
+  const { room, config } = pod
+  const { spec } = room
   const own = {
     HOME: spec.storage.saves.mountPath,
-    ...(gpu.kind === 'none' ? {} : gpu.env),
-    ...streamer,
+    ...runnerVariables(pod),
     ...savesEnv(room),
     ...gamesVolume({ room, config }).env,
   }
@@ -231,7 +261,7 @@ function resourcesOf({ room, gpu, inputDevice, config }: RunnerPod): object {
   }
 }
 
-function mounts({ room, token, config }: RunnerPod): object[] {
+function mounts({ room, token, config, gpuTrial }: RunnerPod): object[] {
   const { saves } = room.spec.storage
   return [
     { name: 'home', mountPath: saves.mountPath },
@@ -239,6 +269,7 @@ function mounts({ room, token, config }: RunnerPod): object[] {
     { name: 'run', mountPath: RUN_DIR },
     { name: 'shm', mountPath: '/dev/shm' },
     ...(token === undefined ? [] : [{ name: 'token', mountPath: TOKEN_DIR, readOnly: true }]),
+    ...(gpuTrial?.isDue === true ? [RUNNER_VERDICT_MOUNT] : []),
     ...gamesVolume({ room, config }).mounts,
   ]
 }
@@ -250,7 +281,7 @@ function tmpSize({ spec: { resources } }: Room): string {
   return (quantityValue(request) ?? 0n) > (quantityValue(TMP_SIZE) ?? 0n) ? request : TMP_SIZE
 }
 
-function volumes({ room, token }: RunnerPod): object[] {
+function volumes({ room, token, gpuTrial }: RunnerPod): object[] {
   const { library } = room.spec.storage
   const saves = savesClaim(room)
   return [
@@ -267,6 +298,7 @@ function volumes({ room, token }: RunnerPod): object[] {
             secret: { secretName: token.secret, items: [{ key: token.key, path: 'token' }], defaultMode: 0o440 },
           },
         ]),
+    ...(gpuTrial?.isDue === true ? [VERDICT_VOLUME] : []),
     ...(library.existingClaim === ''
       ? []
       : [

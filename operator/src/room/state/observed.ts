@@ -172,13 +172,18 @@ export type ContainerStatus = NonNullable<NonNullable<Pod['status']>['containerS
 /** The init container of a pod that mounts parts of a volume. */
 export const PREPARE_CONTAINER = 'prepare'
 
+/** The init container that tries the pod's card. */
+export const TRIAL_CONTAINER = 'gpu-trial'
+
 /** The runner's container, or its init container if that cannot start or has failed. */
 export function runnerContainer({ status }: Pod): ContainerStatus | undefined {
   const runner = status?.containerStatuses?.find(({ name }) => name === 'runner')
-  const prepare = status?.initContainerStatuses?.find(({ name }) => name === PREPARE_CONTAINER)
-  const { waiting, terminated } = prepare?.state ?? {}
-  const isInTheWay = waiting !== undefined || (terminated?.exitCode ?? 0) !== 0
-  return isInTheWay && runner?.containerID === undefined ? prepare : runner
+  const inTheWay = status?.initContainerStatuses?.find(
+    ({ name, state: { waiting, terminated } = {} }) =>
+      [PREPARE_CONTAINER, TRIAL_CONTAINER].includes(name) &&
+      (waiting !== undefined || (terminated?.exitCode ?? 0) !== 0),
+  )
+  return runner?.containerID === undefined ? (inTheWay ?? runner) : runner
 }
 
 /** Whether the runner's container runs. */

@@ -28,3 +28,22 @@ export const gpuVerdict = v.object({
   trials: v.pipe(v.array(pathTrial), v.maxLength(2 * VIDEO_FORMATS.length)),
 })
 export type GpuVerdict = v.InferOutput<typeof gpuVerdict>
+
+/** Enough for the kinds of cards and drivers of a cluster. */
+const MAX_VERDICTS = 8
+const verdictList = v.pipe(v.array(gpuVerdict), v.maxLength(MAX_VERDICTS))
+
+/** Where a pod's init container leaves the verdict of its card for the runner. */
+export const POD_VERDICT_FILE = '/run/nestri-gpu/verdicts.json'
+
+/** Reads a JSON list of verdicts; undefined if the text is anything else. */
+export function parseVerdicts(json: string): GpuVerdict[] | undefined {
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), verdictList), json)
+  return parsed.success ? parsed.output : undefined
+}
+
+/** The newest verdict of each key, newest first. The oldest are dropped. */
+export function mergeVerdicts(...lists: readonly (readonly GpuVerdict[])[]): GpuVerdict[] {
+  const all = lists.flat().toSorted((a, b) => b.atUnixMs - a.atUnixMs)
+  return all.filter(({ key }, at) => all.findIndex((other) => other.key === key) === at).slice(0, MAX_VERDICTS)
+}

@@ -6,8 +6,9 @@ import type { GameInfo } from '@nestri/protocol'
 import type { StepId } from './plan.ts'
 
 /**
- * `ended`: by itself and in order, as a game does that is quit from its menu; `failed`: by an error or a signal. Only the game
- * is ever `waiting` (for its home), `stopping` (it may be saving) or `killed` (its grace period ran out).
+ * `ended`: by itself and in order, as a game does that is quit from its menu; `failed`: by an error or a signal. The game may be
+ * `waiting` for its home, and the streamer for the trial of its card. Only the game is ever `stopping` (it may be saving)
+ * or `killed` (its grace period ran out).
  */
 export type StepStatus = 'waiting' | 'starting' | 'ready' | 'ended' | 'failed' | 'stopping' | 'killed' | 'stopped'
 

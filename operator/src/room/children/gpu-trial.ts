@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Renders what a runner pod has for the trial of its card: the init container, and the volume for its verdict. Pure.
+
+import { createHash } from 'node:crypto'
+import { posix } from 'node:path'
+import { needsVerdict, POD_VERDICT_FILE, streamSettings } from '@nestri/protocol'
+import type { Room } from '../../api/room.ts'
+import type { RoomConfig } from '../state/config.ts'
+import type { GpuChoice } from '../state/gpu.ts'
+import { TRIAL_CONTAINER } from '../state/observed.ts'
+import { imageOf } from './references.ts'
+
+/** Images of earlier releases lack it. */
+const TRIAL_MODULE = '/opt/nestri/streamer/dist/src/runner/pod-trial.js'
+/** If it fails, the runner makes the trial itself. */
+const TRIAL_SCRIPT = `[ ! -e ${TRIAL_MODULE} ] || node ${TRIAL_MODULE}; exit 0`
+const VERDICT_MOUNT = { name: 'gpu-verdict', mountPath: posix.dirname(POD_VERDICT_FILE) }
+
+export const VERDICT_VOLUME = { name: VERDICT_MOUNT.name, emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } } as const
+export const RUNNER_VERDICT_MOUNT: object = { ...VERDICT_MOUNT, readOnly: true }
+
+/** What the init container has instead of the runner's. It sees no home, no game and no token. */
+export const TRIAL_PARTS: object = {
+  name: TRIAL_CONTAINER,
+  command: ['/bin/sh', '-c', TRIAL_SCRIPT],
+  terminationMessagePolicy: 'File',
+  volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }, VERDICT_MOUNT],
+}
+
+/** Names the pods that share verdicts. Undefined if this one needs none. */
+export function trialScope(
+  room: Room,
+  gpu: Exclude<GpuChoice, { kind: 'missing' }>,
+  config: RoomConfig,
+): string | undefined {
+  if (gpu.kind === 'none') return undefined
+  const settings = streamSettings(room.spec)
+  if (!needsVerdict(settings)) return undefined
+  // A verdict's key has these settings too.
+  const { videoEncoder, videoRateControl, videoLatencyControl, softwareRender, capture } = settings
+  const parts = [
+    imageOf(room, config),
+    gpu.vendor,
+    videoEncoder,
+    videoRateControl,
+    videoLatencyControl,
+    softwareRender,
+    capture,
+  ]
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16)
+}
