@@ -23,7 +23,7 @@ test("a found game gets the host's card and codec, and the host sees what encode
   const { host, site } = scene
   const small = { widthPixels: 640, heightPixels: 360, framerate: 30, maxKbps: 1_000 }
   await command(host, 'set-video', { usual: small, most: small })
-  await click(host, 'Host', 'Games', /^Share /, 'Share', 'Limits', 'GPU: Automatic', 'AMD', 'Codec: H.264', /^VP8/)
+  await click(host, 'Host', 'Games', /^Share /, 'Share', 'Limits', 'GPU: Automatic', 'AMD', 'Codec: Automatic', /^VP8/)
   await host.getByLabel("Part of the GPU's name").fill('Radeon™')
   await click(host, 'Save GPU and codec')
   await sees(host, 'ASCII characters')
@@ -37,7 +37,7 @@ test("a found game gets the host's card and codec, and the host sees what encode
   const env = readFileSync(`/proc/${runner}/environ`, 'utf8').split('\0')
   assert.ok(env.includes('GPU_VENDOR=amd') && env.includes('GPU_NAME=<b>No such card'))
 
-  const summary = 'encoded by vp8enc (software), drawn by the CPU'
+  const summary = 'encoded by vp8enc (software), drawn by the CPU, VP8'
   await host.goto(`${urlOf(host)}?host`)
   await sees(host, summary)
   await sees(host, 'Encoding: ')

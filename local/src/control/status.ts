@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `nestri status` reports of one launcher, and its text for people.
 
-import { graphicsText } from '@nestri/protocol/library'
+import { graphicsNote, graphicsText } from '@nestri/protocol/library'
 import type { GraphicsView } from '@nestri/protocol/library'
 import { printable } from '@nestri/runtime'
 import type { Condition } from '../conditions.ts'
@@ -43,8 +43,10 @@ export function statusLines(status: Status): string[] {
   const { kind, state, ok, startedAt, addresses, conditions, disks, sessions } = status
   const row = (title: string, text: string, isOk = true): string =>
     `${isOk ? ' ' : '!'} ${title.padEnd(12)} ${printable(text.replaceAll(/\s+/g, ' '))}`
-  const graphicsRows = (title: string, view: GraphicsView | undefined): string[] =>
-    view ? [row(title, graphicsText(view)), ...(view.cpuReason ? [row('', view.cpuReason)] : [])] : []
+  const graphicsRows = (title: string, view: GraphicsView | undefined): string[] => {
+    const note = view && graphicsNote(view)
+    return view ? [row(title, graphicsText(view)), ...(note ? [row('', note)] : [])] : []
+  }
   const gib = (bytes: number): string => (bytes / GIB).toFixed(1)
   const isRunning = state === 'running'
   return [

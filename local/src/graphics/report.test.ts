@@ -32,7 +32,7 @@ test('a card that fails during play and comes back gets a line each time, even i
   const report = new GraphicsReport(SPEC, { withoutGpu: false, expectsGpu: false })
   assert.deepEqual(
     [ON_GPU, FAILED, ON_GPU].flatMap((info) => report.update(info)),
-    [TAKEOVER, 'now encoded by vah264enc (hardware), drawn by AMD Radeon RX 7600'],
+    [TAKEOVER, 'now encoded by vah264enc (hardware), drawn by AMD Radeon RX 7600, H.264 from copied frames'],
   )
   assert.equal(report.view?.cpuReason, undefined)
 })

@@ -33,10 +33,11 @@ export class GraphicsReport {
   }
 }
 
-function problemsOf({ name, type, fallbackReason, rendererReason }: EncoderInfo): string[] {
+function problemsOf({ name, type, fallbackReason, rendererReason, copyReason }: EncoderInfo): string[] {
   const successor = `${name} takes over${type === 'software' ? ' on the CPU' : ''}`
   return [
     ...(rendererReason ? [`renderer: ${rendererReason}`] : []),
     ...(fallbackReason ? [`encoder: ${fallbackReason.replace(/[.:\s]+$/, '')}; ${successor}`] : []),
+    ...(copyReason && type === 'hardware' ? [`no zero copy: ${copyReason}`] : []),
   ]
 }

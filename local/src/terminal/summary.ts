@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // The one-line description of a room that is printed at the start. Pure.
 
-import { streamSettings } from '@nestri/protocol'
-import type { NestriRoom } from '@nestri/protocol'
+import { formatSize, streamSettings } from '@nestri/protocol'
+import type { NestriRoom, VideoSize } from '@nestri/protocol'
 
 /** `room demo: chocolate-doom, 1280x720 at 60 frames/s, h264 at 6000 kbit/s, sound from pulseaudio`. */
 export function summary({ metadata, spec }: NestriRoom, display: string | undefined): string {
-  const { widthPixels, heightPixels, framerate } = spec.display
+  const { codec, bitrateKbps, hardwareMode } = spec.video
   return [
     `room ${metadata.name}: ${programOf(spec, display)}`,
-    `${widthPixels}x${heightPixels} at ${framerate} frames/s`,
-    `${spec.video.codec} at ${spec.video.bitrateKbps} kbit/s`,
+    modeOf(spec.display) + (hardwareMode ? ` (${modeOf(hardwareMode)} with a hardware encoder)` : ''),
+    `${codec} at ${bitrateKbps} kbit/s`,
     soundOf(spec, display),
   ].join(', ')
+}
+
+function modeOf({ framerate, ...size }: VideoSize & { framerate: number }): string {
+  return `${formatSize(size)} at ${framerate} frames/s`
 }
 
 function soundOf(spec: NestriRoom['spec'], display: string | undefined): string {

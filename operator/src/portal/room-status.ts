@@ -2,6 +2,7 @@
 // What a session's NestriRoom waits for, in words for its player and for the host. Pure.
 
 import type { RoomStatus } from '@nestri/portal'
+import { VIDEO_FORMATS } from '@nestri/protocol'
 import type { EndReason, GraphicsView, Step } from '@nestri/protocol/library'
 import { causeText } from '@nestri/protocol/viewer'
 import { conditionOf } from '../api/conditions.ts'
@@ -59,14 +60,17 @@ export function statusOf({ status: { conditions, queue, gameStarted, gameOutput,
   return waitOf(conditions, queue?.position)
 }
 
-function graphicsOf({ name, type, renderer, direct3d, cpuReason }: NonNullable<Room['status']>['encoder'] = {}): {
-  graphics?: GraphicsView
-} {
+function graphicsOf(encoder: NonNullable<Room['status']>['encoder'] = {}): { graphics?: GraphicsView } {
+  const { name, type, codec, h264Profile, zeroCopy = false, copyReason, renderer, direct3d, cpuReason } = encoder
   if (name === undefined || type === undefined) return {}
+  const format = VIDEO_FORMATS.find((one) => one === (h264Profile === 'high' ? 'h264-high' : codec))
   return {
     graphics: {
       encoder: name,
       encoderType: type,
+      ...(format && { format }),
+      ...(type === 'hardware' && { zeroCopy }),
+      ...(copyReason && { copyReason }),
       ...(renderer && { renderer }),
       ...(direct3d && { direct3d }),
       ...(cpuReason && { cpuReason }),

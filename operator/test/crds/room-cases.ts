@@ -33,6 +33,13 @@ const STARTED_WITH: readonly [field: string, patch: object][] = [
 ]
 
 /** Enough for a change to bitDepth 10 to break no other rule. */
+const HARDWARE_MODE = {
+  widthPixels: 1920,
+  heightPixels: 1080,
+  framerate: 60,
+  bitrateKbps: 9_000,
+  maxBitrateKbps: 12_000,
+}
 const TEN_BITS = { video: { codec: 'av1' }, pipeline: { zeroCopy: true } }
 
 function beforeOf(field: string): object {
@@ -201,6 +208,22 @@ const combinations: Case[] = [
     spec: { pipeline: { zeroCopy: true, softwareRender: true } },
     refused: [
       'spec.pipeline.zeroCopy: Invalid value: pipeline.zeroCopy needs video.encoder.type hardware and no pipeline.softwareRender',
+    ],
+  },
+  {
+    title: 'the fields for a hardware encoder are valid without one',
+    spec: {
+      gpu: { mode: 'none' },
+      pipeline: { autoZeroCopy: true, softwareRender: true },
+      video: { encoder: { type: 'software' }, matchDevice: true, hardwareMode: HARDWARE_MODE, preferredFormat: 'av1' },
+    },
+    refused: [],
+  },
+  {
+    title: 'a hardware mode does not start above its highest bitrate',
+    spec: { video: { hardwareMode: { ...HARDWARE_MODE, maxBitrateKbps: 8_000 } } },
+    refused: [
+      'spec.video.hardwareMode.maxBitrateKbps: Invalid value: video.hardwareMode.maxBitrateKbps must be at least bitrateKbps',
     ],
   },
   {

@@ -3,8 +3,10 @@
 
 import { NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
-import { DEFAULT_GRAPHICS } from '@nestri/protocol/library'
+import { codecChoice, DEFAULT_GRAPHICS } from '@nestri/protocol/library'
 import type { GraphicsChoice } from '@nestri/protocol/library'
+
+type Video = NestriRoomSpec['video']
 
 export type CardChoice = Partial<Pick<NestriRoomSpec['gpu'], 'vendor' | 'name' | 'index' | 'cardPath'>>
 
@@ -30,14 +32,20 @@ export function withCard(spec: NestriRoomSpec, card: CardChoice): NestriRoomSpec
 }
 
 /** A game's room with every default, and with the library's choice for what the game leaves open. */
-export function gameRoomSpec(
-  { room }: NestriGameSpec,
-  { codec, ...card }: GraphicsChoice = DEFAULT_GRAPHICS,
-): NestriRoomSpec {
-  const spec: NestriRoomSpec = { ...NESTRI_ROOM_DEFAULT_SPEC, ...room }
-  const { video } = spec
-  // A game's codec has no default in its CRD.
-  const own = (room['video'] as Partial<typeof video> | undefined)?.codec
-  const impliesH264 = video.encoder.name !== '' || video.h264Profile === 'high'
-  return withCard({ ...spec, video: { ...video, codec: own ?? (impliesH264 ? 'h264' : codec) } }, card)
+export function gameRoomSpec(game: NestriGameSpec, choice: GraphicsChoice = DEFAULT_GRAPHICS): NestriRoomSpec {
+  const spec: NestriRoomSpec = { ...NESTRI_ROOM_DEFAULT_SPEC, ...game.room }
+  const { codec, vendor, name } = choice
+  const video = { ...NESTRI_ROOM_DEFAULT_SPEC.video, ...spec.video, codec: ownCodec(game) ?? codec }
+  return withCard({ ...spec, video }, { vendor, name })
+}
+
+/** Whether the game or the host has chosen the codec. */
+export function hasChosenCodec(game: NestriGameSpec, choice: GraphicsChoice = DEFAULT_GRAPHICS): boolean {
+  return ownCodec(game) !== undefined || codecChoice(choice) !== 'auto'
+}
+
+/** A game's codec has no default in its CRD. */
+function ownCodec({ room }: NestriGameSpec): Video['codec'] | undefined {
+  const { codec, encoder, h264Profile } = (room['video'] ?? {}) as Partial<Video>
+  return codec ?? (encoder?.name || h264Profile === 'high' ? 'h264' : undefined)
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns a runner's report of its encoder into what the host is shown. Pure.
 
+import { formatOfCodec } from '@nestri/protocol'
 import type { EncoderInfo, NestriRoomSpec } from '@nestri/protocol'
 import type { GraphicsView } from '@nestri/protocol/library'
 
@@ -9,7 +10,7 @@ import type { GraphicsView } from '@nestri/protocol/library'
  * @param withoutGpu why the room has no GPU at all. It replaces the runner's list of what it has tried
  */
 export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu?: string): GraphicsView {
-  const { name, type, renderer, direct3d } = info
+  const { name, type, codec, h264Profile, copies, copyReason, renderer, direct3d } = info
   const whole = withoutGpu ?? (spec.gpu.mode === 'none' ? 'The room has gpu.mode: none' : undefined)
   const reasons =
     whole !== undefined && type === 'software' ? [whole] : [drawingReason(spec, info), encodingReason(info)]
@@ -17,6 +18,8 @@ export function graphicsView(spec: NestriRoomSpec, info: EncoderInfo, withoutGpu
   return {
     encoder: name,
     encoderType: type,
+    format: formatOfCodec(codec, h264Profile),
+    ...(type === 'hardware' && { zeroCopy: copies?.length === 0, ...(copyReason && { copyReason }) }),
     ...(renderer !== undefined && { renderer }),
     ...(direct3d !== undefined && { direct3d }),
     ...(cpuReason !== '' && { cpuReason }),

@@ -4,7 +4,8 @@
 import { NESTRI_ROOM_DEFAULT_SPEC, SURROUND_OPUS } from '@nestri/protocol'
 import type { NestriGameSpec, NestriRoomSpec } from '@nestri/protocol'
 import type { GamepadPreset, VideoMode, Wish } from '@nestri/protocol/library'
-import { gameRoomSpec } from './graphics-choice.ts'
+import { gameRoomSpec, hasChosenCodec } from './graphics-choice.ts'
+import { withHardwareMode } from './hardware-mode.ts'
 import { sessionLayout, withDecodableCodec } from './session-device.ts'
 import { sessionVideo } from './session-video.ts'
 
@@ -41,7 +42,7 @@ export function sessionSpec(
   )
   return {
     ...spec,
-    ...sessionVideo(spec, wish, mostVideo),
+    ...matchedVideo(game, spec, wish, mostVideo),
     input: { ...input, keyboardLayout: sessionLayout(game, { ...spec, input }, wish.keyboardLayout) },
     audio: {
       ...spec.audio,
@@ -61,6 +62,20 @@ export function sessionSpec(
       ...(of === 'person' && { home: { ...volume, name: wish.home } }),
     },
   }
+}
+
+function matchedVideo(
+  game: NestriGameSpec,
+  spec: NestriRoomSpec,
+  wish: Partial<Wish>,
+  mostVideo: VideoMode | undefined,
+): Pick<NestriRoomSpec, 'display' | 'video'> {
+  const session = sessionVideo(spec, wish, mostVideo)
+  // Other emulators than RetroArch are known only by their game's system.
+  const isEmulated = spec.flavor === 'retroarch' || (game.system ?? 'PC') !== 'PC'
+  const { matchDevice, ...video } = withHardwareMode({ game: spec, session, wish, isEmulated })
+  const mayUpgrade = matchDevice === true && !hasChosenCodec(game, wish.graphics)
+  return { display: session.display, video: { ...video, ...(mayUpgrade && { matchDevice }) } }
 }
 
 /** How long the portal keeps a paused session, from the result of `sessionSpec`. Undefined = the game never pauses. */

@@ -2,8 +2,6 @@
 // Moves sessions along: ends what must end, counts minutes, and starts what has a place. It runs after every change and
 // once a second, and depends only on the documents and the facts, so it continues after any crash.
 
-import { formatSize } from '@nestri/protocol'
-import { boundVideo, DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import type { Person, Session, State } from './documents.ts'
 import { MINUTE_MS } from './facts.ts'
 import type { End, Facts } from './facts.ts'
@@ -14,6 +12,7 @@ import { count, countedUntilMs, leftMs } from './minutes.ts'
 import { followPause, pauseLimitMs } from './pauses.ts'
 import { findPerson, homeOf, maySee } from './people.ts'
 import { followPlayingAlong } from './playing-along.ts'
+import { applyVideoRules } from './session-video.ts'
 import { endSession, maxSessions } from './sessions.ts'
 import { dropStaleVisitors } from './visitors.ts'
 
@@ -104,7 +103,7 @@ function startQueued(state: State, facts: Facts): void {
     if (isBlocked) continue
     free--
     play.queue = play.queue.filter(({ room }) => room !== session.room)
-    if (game.source !== undefined) boundFoundGame(state, session)
+    applyVideoRules(session, accounts.video, game.source !== undefined)
     applyEdit(state, session)
     play.sessions.push({
       ...session,
@@ -116,17 +115,6 @@ function startQueued(state: State, facts: Facts): void {
     })
     facts.report({ type: 'start', person: session.person, game: game.id, waitedMs: facts.nowMs - session.askedAt })
   }
-}
-
-/** A found game has no spec that could bound the player's request, so the host's rules do. */
-function boundFoundGame({ accounts }: State, session: Session): void {
-  const { video: request = {} } = session
-  const rules = accounts.video ?? DEFAULT_VIDEO_RULES
-  const hasPlayerChosen = request.hasBars !== true && (request.widthPixels ?? request.heightPixels) !== undefined
-  const hasHostChosen = formatSize(rules.usual) !== formatSize(DEFAULT_VIDEO_RULES.usual)
-  if (!hasPlayerChosen && !hasHostChosen) session.isDefaultSize = true
-  session.maxSize = { widthPixels: rules.most.widthPixels, heightPixels: rules.most.heightPixels }
-  session.video = { ...request, ...boundVideo(request, rules) }
 }
 
 function applyEdit({ accounts }: State, session: Session): void {

@@ -9,6 +9,7 @@ import {
   graphicsChoice,
   handle,
   libraryLimits,
+  playerScreen,
   savesLimits,
   ownLimits,
   personRole,
@@ -76,7 +77,7 @@ export const accountsDocument = v.object({
     libraryLimits,
     v.check(({ timeZone }) => timeZone === '' || isTimeZone(timeZone), 'the time zone is unknown'),
   ),
-  /** For found games. Missing until a host sets it. */
+  /** Missing until a host sets it. */
   video: v.exactOptional(videoRules),
   /** Missing until a host sets it. */
   graphics: v.exactOptional(graphicsChoice),
@@ -116,6 +117,8 @@ const visitor = v.object({
 
 const session = v.object({
   ...wish.entries,
+  /** Of the device that shows the game. */
+  playerScreen: v.exactOptional(playerScreen),
   title: v.string(),
   usesHostHome: v.boolean(),
   /** In the owner's passes. */

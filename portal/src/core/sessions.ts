@@ -2,7 +2,7 @@
 // Asking for a session and ending it. decide.ts moves it along in between.
 
 import { NestriError } from '@nestri/protocol'
-import type { CommandBody } from '@nestri/protocol/library'
+import type { CommandBody, PlayerScreen } from '@nestri/protocol/library'
 import type { Person, Play, Session, State } from './documents.ts'
 import { MINUTE_MS, newPassId, refusal } from './facts.ts'
 import type { End, Facts } from './facts.ts'
@@ -14,7 +14,10 @@ import { findPerson, maySee } from './people.ts'
 const MAX_ENDED = 100
 const MAX_DETAIL_CHARS = 400
 
-type PlayRequest = CommandBody<'play'> & { hasGateway?: boolean }
+export type PlayRequest = Omit<CommandBody<'play'>, 'screen'> & {
+  screen?: PlayerScreen | undefined
+  hasGateway?: boolean
+}
 
 /** Running or in the queue. */
 export function sessionOf({ sessions, queue }: Play, handle: string): Session | undefined {
@@ -26,7 +29,7 @@ export function maxSessions({ accounts }: State, { capacity }: Facts): number {
 }
 
 /** Whether `play` asks for the session that the person already has. */
-export function isRepeated(session: Session | undefined, { game, restart }: CommandBody<'play'>): boolean {
+export function isRepeated(session: Session | undefined, { game, restart }: PlayRequest): boolean {
   return session?.game === game && session.room !== restart
 }
 
@@ -62,9 +65,11 @@ export function play(state: State, person: Person, request: PlayRequest, facts: 
   state.play.queue.push(session)
 }
 
-function wishesOf({ video, fresh, surround, hasGateway, codecs, keyboardLayout }: PlayRequest): Partial<Session> {
+function wishesOf(request: PlayRequest): Partial<Session> {
+  const { video, screen, fresh, surround, hasGateway, codecs, keyboardLayout } = request
   return {
     ...(video && { video }),
+    ...(screen && { playerScreen: screen }),
     ...(fresh === true && { fresh }),
     ...(surround === true && { surround }),
     ...(hasGateway === true && { hasGateway }),

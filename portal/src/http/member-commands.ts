@@ -2,7 +2,7 @@
 // The commands of signed-in people. Each runs within one change of the state, where the caller's rights are checked.
 
 import { NestriError } from '@nestri/protocol'
-import { exceededVideoLimit } from '@nestri/protocol/library'
+import { codecChoice, exceededVideoLimit } from '@nestri/protocol/library'
 import type { Command, CommandBody, PairingCommand, publicCommands, SavesCommand } from '@nestri/protocol/library'
 import { messageOf } from '@nestri/runtime'
 import { admitMember } from '../core/admissions.ts'
@@ -20,6 +20,7 @@ import { isOwnPhone, joinOwnPhone, newPhoneCode } from '../core/phones.ts'
 import { removePin, setPin } from '../core/pins.ts'
 import { hasMinutes } from '../core/playing-along.ts'
 import { dismiss, endSession, isRepeated, play, sessionOf } from '../core/sessions.ts'
+import type { PlayRequest } from '../core/sessions.ts'
 import { addGuestLink, answer, ask, removeVisitor, setOpen, visibleSession } from '../core/visitors.ts'
 import { applyChange, authorize, guess, signPass } from './context.ts'
 import type { Context } from './context.ts'
@@ -56,9 +57,10 @@ function ownOrQueuedSession(change: Change): Session {
 }
 
 /** If the owner's phone chooses the next game, that game still has to suit the screen. */
-function screenTraits(before: Session | undefined, { device }: Caller): Pick<Session, 'codecs' | 'keyboardLayout'> {
+function screenTraits(before: Session | undefined, { device }: Caller): Partial<PlayRequest> {
   if (!before?.visitors.some((visitor) => isOwnPhone(visitor, device))) return {}
-  return { codecs: [...(before.codecs ?? [])], keyboardLayout: before.keyboardLayout ?? 'us' }
+  const { codecs = [], keyboardLayout = 'us', playerScreen } = before
+  return { codecs: [...codecs], keyboardLayout, screen: playerScreen && { ...playerScreen } }
 }
 
 /** One of the caller's own devices, or anybody's for a host. */
@@ -219,7 +221,7 @@ const HANDLERS: { [C in MemberCommand]: (body: CommandBody<C>, change: Change) =
   },
   'set-graphics': (choice, { state }) => {
     state.accounts.graphics = choice
-    return { target: [choice.vendor, choice.name, choice.codec].filter(Boolean).join(', ') }
+    return { target: [choice.vendor, choice.name, codecChoice(choice)].filter(Boolean).join(', ') }
   },
   share: ({ games, isShared, groups }, { state, facts, backend }) => {
     share(state.accounts, { games, isShared, groups }, facts)

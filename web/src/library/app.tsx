@@ -10,6 +10,7 @@ import { render, type VNode } from 'preact'
 import { browserProblem } from '../shared/browser-needs.ts'
 import { joinIfAccepted } from './data/play.ts'
 import { connect, followScreen, followVisibility } from './data/portal.ts'
+import { watchRefreshRate } from './data/screen.ts'
 import { fragment, go, onUpdate, query, store } from './data/store.ts'
 import { HostPage } from './host/host-page.tsx'
 import { startNavigation } from './input/navigation.ts'
@@ -44,6 +45,7 @@ export function openLibrary(root: HTMLElement): void {
   // An effect may change the store in the middle of a render.
   onUpdate(() => queueMicrotask(show))
   document.addEventListener('visibilitychange', followVisibility)
+  watchRefreshRate()
   startNavigation(() =>
     location.search === '' ? document.querySelector<HTMLElement>('.masthead a')?.focus() : go('./'),
   )

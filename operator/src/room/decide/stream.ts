@@ -176,7 +176,7 @@ function encoderOf(
 ): NonNullable<Stream['encoder']> {
   const { name, codec, type, fallbackReason, copies, capture, renderer, rendererReason, direct3d } = encoder
   const foundNoGpu = spec.gpu.mode === 'auto' && pod?.metadata.annotations?.[ANNOTATIONS.gpuResource] === undefined
-  const { cpuReason } = graphicsView(
+  const { cpuReason, copyReason } = graphicsView(
     spec,
     encoder,
     foundNoGpu ? 'No GPU was available when the room started' : undefined,
@@ -184,9 +184,11 @@ function encoderOf(
   return {
     name: name.slice(0, 64),
     codec,
+    ...(codec === 'h264' && { h264Profile: encoder.h264Profile ?? 'baseline' }),
     type,
     // Runners of earlier releases do not tell; each of them copies.
     zeroCopy: copies?.length === 0,
+    ...(copyReason && { copyReason: copyReason.slice(0, 500) }),
     ...(copies === undefined ? {} : { copies: copies.slice(0, 8).map((stage) => stage.slice(0, 64)) }),
     ...(capture === undefined ? {} : { capture }),
     ...(renderer === undefined ? {} : { renderer: renderer.slice(0, 500) }),

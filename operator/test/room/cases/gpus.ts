@@ -74,10 +74,33 @@ test("the runner's reason for drawing on the CPU reaches the condition and the l
     graphics: {
       encoder: 'nvh264enc',
       encoderType: 'hardware',
+      format: 'h264',
+      zeroCopy: false,
       renderer: 'software',
       cpuReason: 'Drawing: nvidia-drm is not loaded.',
     },
   })
+})
+
+test("the format and the path of the frames reach the status and the library's host", () => {
+  const copyReason = 'the trial gave black frames'
+  for (const [info, encoder, graphics] of [
+    [
+      { h264Profile: 'high', copies: [] },
+      { h264Profile: 'high', zeroCopy: true },
+      { format: 'h264-high', zeroCopy: true },
+    ],
+    [
+      { codec: 'av1', copies: ['upload'], copyReason },
+      { codec: 'av1', zeroCopy: false, copyReason },
+      { format: 'av1', zeroCopy: false, copyReason },
+    ],
+  ] satisfies [Encoder, object, object][]) {
+    const what = playing({ ...ON_GPU, ...info })
+    const plan = decide(what)
+    assert.partialDeepStrictEqual(plan.status.encoder, encoder)
+    assert.partialDeepStrictEqual(statusOf(stored(plan, what.room)), { graphics })
+  }
 })
 
 test('mode auto on the CPU says why, and is no fault', () => {

@@ -74,6 +74,7 @@ test('the columns tell the way from a place to a picture in order', () => {
   assert.deepEqual(live.status.encoder, {
     name: 'x264enc',
     codec: 'h264',
+    h264Profile: 'baseline',
     type: 'software',
     zeroCopy: false,
     fallbackReason: 'no GPU',

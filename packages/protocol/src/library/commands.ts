@@ -15,7 +15,7 @@ import type { InstallerList, ProgramFacts, ProgramList } from './programs.ts'
 import { NETWORKS } from './sandbox.ts'
 import { accountSavesCommands, hostSavesCommands, playerSavesCommands, savesLimits } from './saves.ts'
 import type { SavesResults } from './saves.ts'
-import { videoRequest, videoRules } from './video.ts'
+import { playerScreen, videoRequest, videoRules } from './video.ts'
 import type { FoundView } from './game-views.ts'
 import { MAX_SEATS } from '../messages/limits.ts'
 import { chosenName, shortText } from '../messages/message.ts'
@@ -140,6 +140,8 @@ export const playerCommands = {
     codecs: v.exactOptional(codecList),
     keyboardLayout: v.exactOptional(keyboardLayout),
     video: v.exactOptional(videoRequest),
+    /** With a hardware encoder, it gives the size and frame rate that neither `video` nor the host sets. */
+    screen: v.exactOptional(playerScreen),
     /** An emulated game starts without its automatic state. */
     fresh: v.exactOptional(v.boolean()),
     /** A found game gets 5.1 sound. Other games have what their spec says. */
@@ -213,7 +215,7 @@ export const hostCommands = {
   'remove-person': v.object({ person: handle }),
   'end-session': v.object({ person: handle }),
   'set-limits': libraryLimits,
-  /** For the next sessions of found games. */
+  /** For the next sessions of found games. The limit also holds for games that follow the player's screen. */
   'set-video': videoRules,
   'set-graphics': graphicsChoice,
   'set-saves-limits': savesLimits,

@@ -2,6 +2,7 @@
 // The GPU and codec that the host chooses for a library, and what a session really got.
 
 import * as v from 'valibot'
+import type { VideoFormat } from '../media/video-formats.ts'
 
 /** As `gpu.vendor`, `gpu.name` and `video.codec` of a room. A game's own choice wins. */
 export const graphicsChoice = v.object({
@@ -11,16 +12,28 @@ export const graphicsChoice = v.object({
     v.regex(/^([!-~]([ -~]{0,126}[!-~])?)?$/, 'must be at most 128 ASCII characters without spaces at either end'),
   ),
   codec: v.picklist(['h264', 'h265', 'av1', 'vp8']),
+  /** With `h264`: the host has chosen no codec. It is a field of its own, so that earlier releases still read `codec`. */
+  isCodecAutomatic: v.exactOptional(v.literal(true)),
 })
 export type GraphicsChoice = v.InferOutput<typeof graphicsChoice>
 
-export const DEFAULT_GRAPHICS: GraphicsChoice = { vendor: 'auto', name: '', codec: 'h264' }
+export const DEFAULT_GRAPHICS: GraphicsChoice = { vendor: 'auto', name: '', codec: 'h264', isCodecAutomatic: true }
+
+/** The host's codec, or `auto`. A page of 0.2.0 sends `isCodecAutomatic` back with whichever codec it sets. */
+export function codecChoice({ codec, isCodecAutomatic }: GraphicsChoice): GraphicsChoice['codec'] | 'auto' {
+  return isCodecAutomatic && codec === 'h264' ? 'auto' : codec
+}
 
 /** What draws and encodes a running room. */
 export interface GraphicsView {
   /** GStreamer element. */
   encoder: string
   encoderType: 'hardware' | 'software'
+  format?: VideoFormat
+  /** Whether frames reach a hardware encoder without a copy. Missing for a software encoder. */
+  zeroCopy?: boolean
+  /** Why they are copied although the room asks for zero copy. */
+  copyReason?: string
   /** A GPU as its driver names it, or `software`. Missing if the room has no desktop of its own. */
   renderer?: string
   /** As in `EncoderInfo`. */
@@ -29,10 +42,27 @@ export interface GraphicsView {
   cpuReason?: string
 }
 
-/** `encoded by vah264enc (hardware), drawn by AMD Radeon RX 7600`. */
-export function graphicsText({ encoder, encoderType, renderer, direct3d }: GraphicsView): string {
+const FORMAT_TITLES: Readonly<Record<VideoFormat, string>> = {
+  av1: 'AV1',
+  h265: 'H.265',
+  'h264-high': 'H.264 High',
+  h264: 'H.264',
+  vp8: 'VP8',
+}
+
+/** `encoded by vah264enc (hardware), drawn by AMD Radeon RX 7600, H.264 High with zero copy`. */
+export function graphicsText({ encoder, encoderType, format, zeroCopy, renderer, direct3d }: GraphicsView): string {
   const encoded = `encoded by ${encoder} (${encoderType})`
+  const path = zeroCopy === undefined ? '' : zeroCopy ? ' with zero copy' : ' from copied frames'
+  const sent = format && FORMAT_TITLES[format] + path
   // Mesa appends the versions of driver and kernel in brackets.
   const drawn = renderer && `drawn by ${renderer === 'software' ? 'the CPU' : renderer.replace(/ \([^()]*\)$/, '')}`
-  return [encoded, drawn, direct3d && `Direct3D through ${direct3d}`].filter(Boolean).join(', ')
+  return [encoded, drawn, sent, direct3d && `Direct3D through ${direct3d}`].filter(Boolean).join(', ')
+}
+
+/** Why the CPU draws, encodes or copies, in sentences. Undefined if there is nothing to explain. */
+export function graphicsNote({ cpuReason, copyReason }: GraphicsView): string | undefined {
+  return (
+    [cpuReason, copyReason && `Copying: ${copyReason.replace(/[.:\s]*$/, '.')}`].filter(Boolean).join(' ') || undefined
+  )
 }

@@ -20,7 +20,8 @@ const BITRATE_EXPONENT = 0.75
 /** Every Moonlight app offers these. Any other size has to be typed in. */
 const APP_HEIGHTS = [720, 1_080, 1_440, 2_160]
 
-const asked = v.exactOptional(v.pipe(v.number(), v.minValue(1), v.maxValue(2 ** 32)))
+const positive = v.pipe(v.number(), v.minValue(1), v.maxValue(2 ** 32))
+const asked = v.exactOptional(positive)
 /** What is missing is the game's default. With one side alone, the video keeps its shape. */
 export const videoRequest = v.object({
   widthPixels: asked,
@@ -33,6 +34,10 @@ export const videoRequest = v.object({
   hasBars: v.exactOptional(v.boolean()),
 })
 export type VideoRequest = v.InferOutput<typeof videoRequest>
+
+/** A device's screen in its own pixels, the way round that it shows games, and its refresh rate. */
+export const playerScreen = v.object({ widthPixels: positive, heightPixels: positive, framerate: asked })
+export type PlayerScreen = v.InferOutput<typeof playerScreen>
 
 function inRange(key: keyof VideoMode): v.GenericSchema<number> {
   return v.pipe(v.number(), v.integer(), v.minValue(LOWEST_VIDEO[key]), v.maxValue(HIGHEST_VIDEO[key]))
@@ -47,7 +52,10 @@ const videoMode = v.object({
 export const videoRules = v.object({ usual: videoMode, most: videoMode })
 export type VideoRules = v.InferOutput<typeof videoRules>
 
-/** For found games, until a host sets others. */
+/** What a session should get with a hardware encoder, and the host's limit for that. */
+export const hardwareVideo = v.object({ wanted: videoRequest, most: videoMode })
+
+/** Until a host sets others. Higher bitrates than `most` need larger socket buffers than Linux allows by default. */
 export const DEFAULT_VIDEO_RULES: VideoRules = {
   usual: { widthPixels: 1_280, heightPixels: 720, framerate: 60, maxKbps: 8_000 },
   most: { widthPixels: 1_920, heightPixels: 1_080, framerate: 60, maxKbps: 20_000 },

@@ -10,7 +10,7 @@ import { codecList, keyboardLayout } from './device.ts'
 import { gamepadPreset } from './gamepad-presets.ts'
 import { graphicsChoice } from './graphics.ts'
 import { savesLimits } from './saves.ts'
-import { videoRequest } from './video.ts'
+import { hardwareVideo, videoRequest } from './video.ts'
 
 /** A session's room. The digits keep it apart from a room that somebody has called `portal-2`. */
 export const SESSION_ROOM = /^portal-[a-f\d]{12}$/
@@ -25,6 +25,8 @@ export const wish = v.object({
   seconds: counter,
   /** The player's own quality. Whoever starts the room bounds it by the game's spec. */
   video: v.exactOptional(videoRequest),
+  /** Only a game with `video.matchDevice` follows it. */
+  hardwareVideo: v.exactOptional(hardwareVideo),
   /** What the player and the friends who follow can all decode. */
   codecs: v.exactOptional(codecList),
   /** Of the player's device. A layout in the game's file wins. */

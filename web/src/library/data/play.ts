@@ -5,6 +5,7 @@ import type { CommandBody, GameView, SessionView } from '@nestri/protocol/librar
 import { videoChoice } from '../../shared/video-choice.ts'
 import { deviceTraits } from './device.ts'
 import { act } from './portal.ts'
+import { playerScreen } from './screen.ts'
 import { go, query, store } from './store.ts'
 
 /** The answer to `play` may arrive before the state that has the session. */
@@ -57,7 +58,8 @@ function start(game: string, how: How, then?: () => void): void {
   // Bitrate and pin go to the relay instead, so that they can change during the session.
   const { heightPixels, framerate } = videoChoice()
   const video = { ...(heightPixels > 0 && { heightPixels }), ...(framerate > 0 && { framerate }) }
-  void deviceTraits().then((traits) => act('play', { game, ...how, ...traits, video }, then))
+  const screen = playerScreen()
+  void deviceTraits().then((traits) => act('play', { game, ...how, ...traits, video, ...(screen && { screen }) }, then))
 }
 
 export function findGame(id: string | null | undefined): GameView | undefined {

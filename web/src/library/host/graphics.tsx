@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The GPU and codec of the whole library.
 
-import type { GraphicsChoice } from '@nestri/protocol/library'
+import { codecChoice, type GraphicsChoice } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { act } from '../data/portal.ts'
@@ -18,6 +18,7 @@ const VENDORS = [
 ] as const
 
 const CODECS = [
+  { value: 'auto', title: 'Automatic', note: 'The best that GPU and device share' },
   { value: 'h264', title: 'H.264', note: 'Plays everywhere' },
   { value: 'h265', title: 'H.265', note: 'Not in every browser' },
   { value: 'av1', title: 'AV1', note: 'Slow or missing without a recent GPU' },
@@ -27,12 +28,16 @@ const CODECS = [
 export function GraphicsForm({ stored }: { stored: GraphicsChoice }): VNode {
   const [choice, setChoice] = useState(stored)
   const change = (part: Partial<GraphicsChoice>): void => setChoice((before) => ({ ...before, ...part }))
+  const setCodec = (codec: ReturnType<typeof codecChoice>): void =>
+    setChoice(({ vendor, name }) =>
+      codec === 'auto' ? { vendor, name, codec: 'h264', isCodecAutomatic: true } : { vendor, name, codec },
+    )
   return (
     <Section title="GPU and codec">
       <Form onSubmit={() => act('set-graphics', { ...choice, name: choice.name.trim() }, () => notify('Saved.'))}>
         <div class="actions">
           <Picker label="GPU" options={VENDORS} value={choice.vendor} onChange={(vendor) => change({ vendor })} />
-          <Picker label="Codec" options={CODECS} value={choice.codec} onChange={(codec) => change({ codec })} />
+          <Picker label="Codec" options={CODECS} value={codecChoice(choice)} onChange={setCodec} />
         </div>
         <Field
           label="Part of the GPU's name, such as 4070"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The host's page: its tabs, who plays, and the audit log.
 
-import { graphicsText, stepText } from '@nestri/protocol/library'
+import { graphicsNote, graphicsText, stepText } from '@nestri/protocol/library'
 import type { AuditEntry, HostView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { act } from '../data/portal.ts'
@@ -139,7 +139,7 @@ function Sessions({ sessions }: Pick<HostView, 'sessions'>): VNode {
             hint === undefined && progress.detail,
             graphics && graphicsText(graphics),
           ]}
-          note={hint ?? graphics?.cpuReason}
+          note={hint ?? (graphics && graphicsNote(graphics))}
         >
           {progress.step === 'ready' && store.state?.friends.some((friend) => friend.handle === handle) && (
             <Link class="button" href={`?watch=${handle}`}>

@@ -42,7 +42,7 @@ export function Limits({ host, hasFoundGames }: { host: HostView; hasFoundGames:
           <Button kind="primary">Save limits</Button>
         </Form>
       </Section>
-      {hasFoundGames && video && <VideoRulesForm stored={video} />}
+      {video && <VideoRulesForm stored={video} hasFoundGames={hasFoundGames} />}
       {graphics && <GraphicsForm stored={graphics} />}
       {savesLimits && <SavesLimitsForm stored={savesLimits} />}
     </div>

@@ -42,7 +42,8 @@ function QualityDialog({ onClose }: { onClose: () => void }): VNode {
         onChange={(pinned) => change({ pinned })}
       />
       <p>
-        Size and frame rate apply to the next game that you start. You get at most what the host allows for that game.
+        Size and frame rate apply to the next game that you start. With a GPU, Automatic follows this screen. You get at
+        most what the host allows for that game.
       </p>
       <Button kind="primary" onClick={close}>
         Done

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// The size, frame rate and bitrates that a session gets if its runner has a hardware encoder. Pure.
+
+import { formatSize, NESTRI_ROOM_DEFAULT_SPEC } from '@nestri/protocol'
+import type { NestriRoomSpec, VideoSize } from '@nestri/protocol'
+import { boundVideo, LOWEST_VIDEO } from '@nestri/protocol/library'
+import type { VideoMode, VideoRequest, Wish } from '@nestri/protocol/library'
+
+type Video = NestriRoomSpec['video']
+type RoomVideo = Pick<NestriRoomSpec, 'display' | 'video'>
+
+const DEFAULTS = NESTRI_ROOM_DEFAULT_SPEC
+
+export interface HardwareModeInput {
+  /** The game's room, before the wish. */
+  game: RoomVideo
+  /** What the session gets without a hardware encoder. */
+  session: RoomVideo
+  wish: Pick<Wish, 'video' | 'hardwareVideo'>
+  /** An emulated game runs at the rate of its system. */
+  isEmulated: boolean
+}
+
+/** The session's `video`, with the `hardwareMode` that suits its player, or without one if that would change nothing. */
+export function withHardwareMode(input: HardwareModeInput): Video {
+  const { game, session, wish } = input
+  const { hardwareMode: own, ...video } = session.video
+  // An app names its exact size, and the session's own mode follows that.
+  if (wish.video?.hasBars) return video
+  if (own !== undefined) {
+    const usual = { ...own, maxKbps: own.maxBitrateKbps }
+    return { ...video, hardwareMode: toHardwareMode(boundVideo(wish.video ?? {}, { usual, most: usual }), own) }
+  }
+  if (!game.video.matchDevice || wish.hardwareVideo === undefined) return video
+  const usual = { ...session.display, maxKbps: video.maxBitrateKbps }
+  const mode = matchedMode(input, usual, wish.hardwareVideo)
+  const isSame = (Object.keys(mode) as (keyof VideoMode)[]).every((key) => mode[key] === usual[key])
+  return isSame ? video : { ...video, hardwareMode: toHardwareMode(mode, video) }
+}
+
+/** Values that the game sets itself are kept, also above the host's limit. Its own size may only grow. */
+function matchedMode(
+  { game, session: { display }, isEmulated }: HardwareModeInput,
+  usual: VideoMode,
+  { wanted, most }: NonNullable<Wish['hardwareVideo']>,
+): VideoMode {
+  const hasOwnSize = formatSize(game.display) !== formatSize(DEFAULTS.display)
+  const keepsSize = display.pixelArt === true || (hasOwnSize && pixelsOf(usual) >= pixelsOf(most))
+  const keepsRate = isEmulated || display.refreshRateHz > 0 || game.display.framerate !== DEFAULTS.display.framerate
+  const keepsBitrate = game.video.maxBitrateKbps !== DEFAULTS.video.maxBitrateKbps
+  // A browser that saves power reports 30 Hz, which must not slow the game down.
+  const framerate = keepsRate
+    ? usual.framerate
+    : Math.min(most.framerate, Math.max(usual.framerate, wanted.framerate ?? 0))
+  const size = keepsSize ? {} : hasOwnSize ? enlarged(usual, wanted) : wanted
+  const limit = { ...(keepsSize ? usual : most), framerate, maxKbps: keepsBitrate ? usual.maxKbps : most.maxKbps }
+  return boundVideo({ ...size, framerate, ...(keepsBitrate && { maxKbps: usual.maxKbps }) }, { usual, most: limit })
+}
+
+/** The largest size of the same shape that fits into `wanted`, but not a smaller one. */
+function enlarged(size: VideoSize, { widthPixels = Infinity, heightPixels = 0 }: VideoRequest): VideoRequest {
+  const scale = Math.min(widthPixels / size.widthPixels, heightPixels / size.heightPixels)
+  return { heightPixels: size.heightPixels * Math.max(1, scale) }
+}
+
+/** The encoder starts at the same share of the highest bitrate as in `base`. */
+function toHardwareMode(
+  { maxKbps, ...mode }: VideoMode,
+  base: Pick<Video, 'bitrateKbps' | 'maxBitrateKbps'>,
+): NonNullable<Video['hardwareMode']> {
+  const bitrateKbps = Math.max(LOWEST_VIDEO.maxKbps, Math.round((maxKbps * base.bitrateKbps) / base.maxBitrateKbps))
+  return { ...mode, bitrateKbps, maxBitrateKbps: maxKbps }
+}
+
+function pixelsOf({ widthPixels, heightPixels }: VideoSize): number {
+  return widthPixels * heightPixels
+}
