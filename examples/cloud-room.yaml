@@ -8,6 +8,10 @@ spec:
   flavor: custom
   runner:
     launchCommand: [etr]
+  video:
+    matchDevice: true
+  pipeline:
+    autoZeroCopy: true
   gpu:
     mode: exclusive
     vendor: nvidia

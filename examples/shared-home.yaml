@@ -6,6 +6,10 @@ metadata:
   name: doom-of-ada
 spec:
   flavor: demo
+  video:
+    matchDevice: true
+  pipeline:
+    autoZeroCopy: true
   gpu:
     mode: auto
   storage:

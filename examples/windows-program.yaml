@@ -9,6 +9,10 @@ spec:
   flavor: windows
   runner:
     launchCommand: [wine, winemine]
+  video:
+    matchDevice: true
+  pipeline:
+    autoZeroCopy: true
   gpu:
     mode: auto
   sandbox:

@@ -28,7 +28,8 @@ spec:
           bindings:
             - {control: south, to: [ArrowUp]}
             - {control: back, to: []}
-    video: {maxSize: 1920x1080} # for Moonlight apps
+    video: {matchDevice: true, maxSize: 1920x1080} # maxSize is for Moonlight apps
+    pipeline: {autoZeroCopy: true}
     gpu: {mode: auto}
     sandbox: {network: none}
     resources:

@@ -10,7 +10,8 @@ spec:
   room:
     flavor: demo # on a cluster, its image has this game
     display: {widthPixels: 640, heightPixels: 400, pixelArt: true, aspectRatio: "4:3"}
-    video: {maxSize: 1920x1080} # for Moonlight apps
+    video: {matchDevice: true, maxSize: 1920x1080} # maxSize is for Moonlight apps
+    pipeline: {autoZeroCopy: true}
     gpu: {mode: auto}
     session: {pauseWithoutPlayers: true}
     sandbox: {network: none}

@@ -19,7 +19,8 @@ spec:
           bindings:
             - {control: south, to: [ControlLeft]}
     display: {widthPixels: 960, heightPixels: 720}
-    video: {maxSize: 1920x1080} # for Moonlight apps
+    video: {matchDevice: true, maxSize: 1920x1080} # maxSize is for Moonlight apps
+    pipeline: {autoZeroCopy: true}
     gpu: {mode: auto}
     session: {pauseWithoutPlayers: true}
     sandbox: {network: none}

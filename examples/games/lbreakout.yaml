@@ -28,7 +28,8 @@ spec:
             - {control: west, to: [KeyN]}
             - {control: start, to: [KeyP]}
     display: {widthPixels: 856, heightPixels: 480}
-    video: {maxSize: 1920x1080} # for Moonlight apps
+    video: {matchDevice: true, maxSize: 1920x1080} # maxSize is for Moonlight apps
+    pipeline: {autoZeroCopy: true}
     gpu: {mode: auto}
     session: {pauseWithoutPlayers: true}
     sandbox: {network: none}

@@ -22,6 +22,16 @@ const CANNOT_START: Omit<PcRoom, 'workingDirectory' | 'pauseWithoutPlayers'> = {
   folders: [],
 }
 const BIOS_VARIABLE = 'RETROARCH_BIOS_FILES'
+/** The fields that `video.matchDevice` would replace. */
+const VIDEO_CHOICES = [
+  'video.codec',
+  'video.h264Profile',
+  'video.bitrateKbps',
+  'video.maxBitrateKbps',
+  'display.widthPixels',
+  'display.heightPixels',
+  'display.framerate',
+]
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -51,6 +61,7 @@ export function gameSpec(spec: NestriCollectionSpec, rom: VolumeRom, overrides: 
 function roomOfRom(spec: NestriCollectionSpec, rom: VolumeRom): Fields {
   const { display, requests } = romRoom(rom.database, rom.core) ?? OTHER_SYSTEMS
   const defaults = {
+    ...hardwareDefaults(spec.room),
     gpu: { mode: 'none' },
     display,
     resources: { requests },
@@ -66,6 +77,7 @@ function roomOfPcGame(spec: NestriCollectionSpec, { path, seats, pc }: VolumeRom
   const { pauseWithoutPlayers } = overrides.startOf(path)
   const workingDirectory = posix.join(MOUNT_PATH, path)
   const defaults = {
+    ...hardwareDefaults(spec.room),
     gpu: { mode: 'auto' },
     resources: { requests: PC_REQUESTS },
     session: { seats, pauseWithoutPlayers: true },
@@ -89,6 +101,19 @@ function roomOfPcGame(spec: NestriCollectionSpec, { path, seats, pc }: VolumeRom
     ...(pauseWithoutPlayers !== undefined && { session: { pauseWithoutPlayers } }),
     ...confinement(spec.existingClaim, [...new Set([workingDirectory, ...folders])]),
   })
+}
+
+/** A game cannot tell an explicit value from its default, so any choice of the collection switches these off. */
+function hardwareDefaults(room: Fields = {}): Fields {
+  const choosesVideo = VIDEO_CHOICES.some((path) => valueAt(room, path) !== undefined)
+  return {
+    ...(!choosesVideo && !valueAt(room, 'video.encoder.name') && { video: { matchDevice: true } }),
+    ...(valueAt(room, 'pipeline.zeroCopy') === undefined && { pipeline: { autoZeroCopy: true } }),
+  }
+}
+
+function valueAt(room: Fields, path: string): unknown {
+  return path.split('.').reduce<unknown>((part, name) => (isFields(part) ? part[name] : undefined), room)
 }
 
 function envOf(room: Fields | undefined): unknown[] {

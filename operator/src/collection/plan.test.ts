@@ -42,6 +42,25 @@ test("a ROM's name follows from its path", () => {
   assert.equal(stored[0]?.metadata.name, 'roms-aa14a683ec18')
 })
 
+test("a collection's games use the best of a GPU, except where spec.room has a value of its own", () => {
+  for (const [room, matchDevice, autoZeroCopy] of [
+    [{ video: { keyframeIntervalSeconds: 2 }, display: { followPlayer: true } }, true, true],
+    [{ video: { codec: 'h264' } }, undefined, true],
+    [{ video: { h264Profile: 'baseline' } }, undefined, true],
+    [{ video: { maxBitrateKbps: 8_000 } }, undefined, true],
+    [{ video: { encoder: { name: 'vah264enc' } } }, undefined, true],
+    [{ display: { widthPixels: 1280, heightPixels: 720 } }, undefined, true],
+    [{ display: { framerate: 60 } }, undefined, true],
+    [{ display: { framerate: 30 }, video: { matchDevice: true } }, true, true],
+    [{ pipeline: { zeroCopy: false } }, true, undefined],
+    [{ video: { matchDevice: false }, pipeline: { autoZeroCopy: false } }, false, false],
+  ] as const) {
+    const [game] = gamesOf(plan({ roms: [rom('a.gb')] }, [], { room }))
+    const { video, pipeline } = game?.spec.room as Partial<NestriRoomSpec>
+    assert.deepEqual([video?.matchDevice, pipeline?.autoZeroCopy], [matchDevice, autoZeroCopy], JSON.stringify(room))
+  }
+})
+
 test("spec.room changes a ROM's defaults, but neither its command nor its confinement", () => {
   const room = {
     resources: { requests: { cpu: '1' } },

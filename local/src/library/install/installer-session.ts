@@ -88,6 +88,8 @@ function installerGame({ id, title, download, gameFolder, hasInternet }: Install
     folders: download.files.filter((path) => !isWithin(gameFolder, path)),
     pauseWithoutPlayers: false,
   })
-  const room = { ...spec.room, display: DISPLAY, sandbox: { network: hasInternet ? 'internet' : 'none' } }
+  // A wizard gains nothing from a larger desktop or a trial of the GPU.
+  const { video: _video, pipeline: _pipeline, ...plain } = spec.room
+  const room = { ...plain, display: DISPLAY, sandbox: { network: hasInternet ? 'internet' : 'none' } }
   return { id, isPcGame: true, spec: { ...spec, room, home: { ...spec.home, of: 'none' } } }
 }
