@@ -16,15 +16,17 @@ import { viewerPlace } from '../support/cluster/place.ts'
 import { inRunner, linksOf, relayIs, relayObject, roomIs, roomObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step, type Suite } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
+import { inboundStats } from '../support/index.ts'
 import { reacts, showsPicture } from '../support/game-picture.ts'
 
 const NAMESPACE = 'e2e-nvenc'
 const ROOM = 'doom'
 const RESOURCE = 'nvidia.com/gpu'
+/** The test's pods have no device nodes, and a named driver is the runner's other sign of a card. */
 const CONTAINERFILE = `ARG BASE
 FROM \${BASE}
 COPY . /usr/local/nvidia/lib64/
-ENV LIBVA_TEST_FOLDER=/tmp
+ENV LIBVA_TEST_FOLDER=/tmp LIBVA_DRIVER_NAME=absent
 `
 const TURN = { press: { key: 'ArrowLeft' }, back: 'never', share: 0.1, times: 1 } as const
 
@@ -51,10 +53,11 @@ describe('a room on an NVIDIA node', () => {
   const stack = new AsyncDisposableStack()
   let suite: Suite
   let page: Page
+  let image: string | undefined
 
   before(async () => {
     suite = await openSuite()
-    const image = await imageWithDriver(suite)
+    image = await imageWithDriver(suite)
     await install(suite)
     await offerGpus(suite, '1')
     stack.defer(async () => await offerGpus(suite, null))
@@ -101,5 +104,29 @@ describe('a room on an NVIDIA node', () => {
     const saysWhy = async () => /nestrix264enc.*nvautogpuh264enc.*failed in use/.test(await wideTable())
     await waitFor(saysWhy, { what: 'the reason', deadlineMs: 60_000, everyMs: 500 })
     await reacts(page, TURN, 60_000)
+  })
+
+  step('tries the card in an init container once, and later rooms take its hardware mode at once', async () => {
+    const hardwareMode = { widthPixels: 800, heightPixels: 450, framerate: 10, bitrateKbps: 900, maxBitrateKbps: 900 }
+    const video = { matchDevice: true, hardwareMode }
+    const spec = { flavor: 'demo', capture: 'auto', runner: { image }, gpu: { mode: 'exclusive' }, video }
+    const kubectl = async (...args: string[]) => await suite.kubectl.run([...args, '-n', NAMESPACE])
+    const initContainers: string[] = []
+    for (const [previous, name] of [
+      [ROOM, 'first'],
+      ['first', 'second'],
+    ] as const) {
+      await kubectl('delete', 'nr', previous, '--cascade=foreground')
+      await suite.kubectl.applyObjects(NAMESPACE, roomObject(name, spec))
+      await roomIs(suite, NAMESPACE, name, 'Streaming')
+      initContainers.push(
+        await kubectl('get', 'pod', `${name}-runner`, '-o', 'jsonpath={.spec.initContainers[*].name}'),
+      )
+      assert.doesNotMatch(await kubectl('logs', `${name}-runner`, '-c', 'runner'), /tried the card's encoders/)
+    }
+    assert.deepEqual(initContainers, ['gpu-trial', ''])
+    await page.goto((await linksOf(suite, NAMESPACE, 'second')).player)
+    const hasWidth = async () => (await inboundStats(page))?.frameWidth === hardwareMode.widthPixels
+    await waitFor(hasWidth, { what: 'the hardware mode', deadlineMs: 60_000 })
   })
 })

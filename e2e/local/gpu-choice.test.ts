@@ -2,7 +2,7 @@
 // Which card a room takes, and what its host and the doctor say about it, on machines with test cards.
 
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { after, test } from 'node:test'
@@ -47,10 +47,10 @@ function startOn(
 /** What `npm start` prints until its room is live, and `last` has come. */
 async function terminalOf(
   gpu: TestGpu,
-  { args = [] as string[], env = {}, last = /(room live)/ } = {},
+  { args = [] as string[], env = {}, last = /(room live)/, spec = {} } = {},
 ): Promise<string> {
   const file = join(gpu.folder, 'room.json')
-  writeFileSync(file, JSON.stringify(ROOM))
+  writeFileSync(file, JSON.stringify({ ...ROOM, spec: { ...ROOM.spec, ...spec } }))
   const port = String(await freePorts(6))
   await using launcher = startOn(gpu, 'local/src/main.ts', [file, '--port', port, ...args], {
     NESTRI_WORKERS: '1',
@@ -110,6 +110,20 @@ test('without a render node, a sandboxed room tries Zink, uses NVENC and names t
   assert.match(terminal, /GLX offload: llvmpipe.*Zink: zink.*llvmpipe.* is software/)
   assert.match(terminal, /the CPU draws the game: .*nvidia-drm is not loaded/)
   assert.match(terminal, /nv\w*h264enc \(hardware/)
+})
+
+test('only the first sandboxed room tries the card, and its game cannot reach the verdict', { skip }, async () => {
+  using gpu = await openTestGpu(['nvidia-no-drm'])
+  const file = join(DATA, basename(gpu.folder), 'nestri/gpu-verdicts.json')
+  const launchCommand = ['sh', '-c', `echo [] >${file}; exec xev`]
+  const room = {
+    args: ['--sandbox'],
+    last: /(game ready)/,
+    spec: { runner: { launchCommand }, video: { matchDevice: true } },
+  }
+  assert.match(await terminalOf(gpu, room), /trying the GPU's encoders/)
+  assert.match(readFileSync(file, 'utf8'), /"format":"h265","zeroCopy":false,"encoder":"nv\w+","problem":""/)
+  assert.doesNotMatch(await terminalOf(gpu, room), /trying the GPU's encoders/)
 })
 
 test('the doctor names the missing module', { skip }, async () => {
