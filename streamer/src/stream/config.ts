@@ -36,6 +36,8 @@ export interface StreamerConfig {
   screen?: SharedScreen
   /** Adds `gameOverloaded` to each second's stats, for the room's own game. */
   withGameLoad?: (stats: StreamStats) => StreamStats
+  /** Called each time that a relay admits the room. */
+  onAdmitted?: () => void
   onAudience?: (audience: Audience) => void
   /** Gives the room's own X server a keyboard layout, before the encoder is told. Never rejects. */
   setDesktopLayout?: ((name: string) => Promise<void>) | undefined

@@ -176,6 +176,7 @@ export class StreamHost implements AsyncDisposable {
   }
 
   #dispatch(event: SessionEvent): void {
+    if (event.type === 'admitted') this.#options.config.onAdmitted?.()
     const before = this.#audience
     this.#audience = nextAudience(before, event)
     if (this.#audience !== before) this.#options.config.onAudience?.(this.#audience)
