@@ -12,7 +12,7 @@ all: build/nvidia/libcuda.so.1 build/nvidia/libnvidia-encode.so.1 build/va/test_
 build/%.o: %.cpp $(wildcard *.h) Makefile
 	mkdir -p build && $(CXX) $(CXXFLAGS) -c $< -o $@
 
-build/nvidia/libcuda.so.1: build/cuda.o
+build/nvidia/libcuda.so.1: build/cuda.o build/cuda_gl.o
 	$(LINK)
 build/nvidia/libnvidia-encode.so.1: build/nvenc.o build/chip.o
 	$(LINK) -lx264 -lx265

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// libcuda.so.1: one device whose memory is the heap. It runs no kernels and has no OpenGL interop.
+// libcuda.so.1: one device whose memory is the heap. It runs no kernels.
 #include "test_folder.h"
 
 #include <ffnvcodec/dynlink_cuda.h>
@@ -81,6 +81,8 @@ int cuMemFree_v2(void* memory) {
 int cuMemcpy2D_v2(const CUDA_MEMCPY2D* copy) {
   const char* from = addressOf(copy->srcMemoryType, copy->srcHost, copy->srcDevice) + copy->srcXInBytes;
   char* to = addressOf(copy->dstMemoryType, copy->dstHost, copy->dstDevice) + copy->dstXInBytes;
+  if (copy->srcMemoryType == CU_MEMORYTYPE_HOST || copy->dstMemoryType == CU_MEMORYTYPE_HOST)
+    recordCpuAccess(copy->WidthInBytes * copy->Height);
   for (size_t y = 0; y < copy->Height; ++y)
     std::memcpy(to + (copy->dstY + y) * copy->dstPitch, from + (copy->srcY + y) * copy->srcPitch, copy->WidthInBytes);
   return CUDA_SUCCESS;
@@ -114,6 +116,7 @@ ALIAS(cuCtxPushCurrent_v2, succeed);
 ALIAS(cuCtxPopCurrent_v2, succeed);
 ALIAS(cuCtxSynchronize, succeed);
 ALIAS(cuDeviceGetUuid, succeed);
+ALIAS(cuGraphicsResourceSetMapFlags_v2, succeed);
 ALIAS(cuStreamDestroy, succeed);
 ALIAS(cuStreamDestroy_v2, succeed);
 ALIAS(cuStreamSynchronize, succeed);
@@ -128,15 +131,8 @@ ALIAS(cuCtxDisablePeerAccess, refuse);
 ALIAS(cuCtxEnablePeerAccess, refuse);
 ALIAS(cuCtxGetLimit, refuse);
 ALIAS(cuCtxSetLimit, refuse);
-ALIAS(cuGLGetDevices_v2, refuse);
-ALIAS(cuGraphicsGLRegisterBuffer, refuse);
 ALIAS(cuGraphicsGLRegisterImage, refuse);
-ALIAS(cuGraphicsMapResources, refuse);
-ALIAS(cuGraphicsResourceGetMappedPointer_v2, refuse);
-ALIAS(cuGraphicsResourceSetMapFlags_v2, refuse);
 ALIAS(cuGraphicsSubResourceGetMappedArray, refuse);
-ALIAS(cuGraphicsUnmapResources, refuse);
-ALIAS(cuGraphicsUnregisterResource, refuse);
 ALIAS(cuIpcCloseMemHandle, refuse);
 ALIAS(cuIpcGetEventHandle, refuse);
 ALIAS(cuIpcGetMemHandle, refuse);

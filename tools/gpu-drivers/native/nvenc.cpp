@@ -241,6 +241,7 @@ void addBuffers(NV_ENCODE_API_FUNCTION_LIST& api) {
   };
   api.nvEncLockInputBuffer = [](void*, NV_ENC_LOCK_INPUT_BUFFER* request) {
     const auto& input = *static_cast<Input*>(request->inputBuffer);
+    recordCpuAccess(size_t{input.pitchBytes} * input.rows);
     request->bufferDataPtr = input.pixels;
     request->pitch = input.pitchBytes;
     return NV_ENC_SUCCESS;

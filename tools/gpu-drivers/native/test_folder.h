@@ -44,15 +44,20 @@ inline bool isOn(const std::string& name) {
   return setting(name) == "true";
 }
 
-/// Hangs or crashes if the test asks for it. Returns true if this frame must fail with an error.
-inline bool injectFault() {
+/// Hangs or crashes if the setting of this name asks for it. Returns its value.
+inline std::string hangOrCrash(const std::string& name) {
   constexpr useconds_t kPollUs = 100'000;
   std::string fault;
-  while ((fault = setting("fault")) == "hang")
+  while ((fault = setting(name)) == "hang")
     usleep(kPollUs);
   if (fault == "crash")
     std::abort();
-  return fault == "error";
+  return fault;
+}
+
+/// Hangs or crashes if the test asks for it. Returns true if this frame must fail with an error.
+inline bool injectFault() {
+  return hangOrCrash("fault") == "error";
 }
 
 /// Appends one DriverCall as a line of JSON. In a sandbox the folder is read-only, and nothing is recorded.
@@ -66,4 +71,14 @@ inline void record(const std::string& call, std::initializer_list<std::pair<cons
   line += "}\n";
   [[maybe_unused]] const ssize_t written = write(file, line.data(), line.size());
   close(file);
+}
+
+/// The driver has read a frame straight from the GPU.
+inline void recordImport(size_t bytes) {
+  record("import", {{"pid", getpid()}, {"bytes", bytes}});
+}
+
+/// The client has mapped, uploaded or downloaded pixels.
+inline void recordCpuAccess(size_t bytes) {
+  record("cpuAccess", {{"pid", getpid()}, {"bytes", bytes}});
 }

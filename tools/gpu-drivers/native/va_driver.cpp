@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// A VA-API driver that scales, and encodes H.264 and H.265. By the name in its render node it acts as Intel's, with the
-// low-power entry point, or as Mesa's for AMD, which pads frames to a constant bitrate.
+// A VA-API driver that imports, scales, and encodes H.264 and H.265. By the name of its card it acts as Intel's, with
+// the low-power entry point, or as Mesa's for AMD, which pads frames to a constant bitrate.
 #include "va_encoder.h"
+#include "va_prime.h"
+#include "va_process.h"
 
+#include <sys/stat.h>
 #include <va/va_backend.h>
 #include <va/va_backend_vpp.h>
 #include <va/va_drmcommon.h>
@@ -17,8 +20,15 @@ using Driver = VADriverContextP;
 
 constexpr const char* kIntelVendor = "Intel iHD driver for tests";
 constexpr const char* kMesaVendor = "Mesa Gallium driver 25.0.7 for tests";
-constexpr VAImageFormat kNv12{VA_FOURCC_NV12, VA_LSB_FIRST, 12};
-constexpr VAImageFormat kI420{VA_FOURCC_I420, VA_LSB_FIRST, 12};
+/// Encoders take only the first.
+constexpr std::array<VAImageFormat, 6> kFormats{{
+    {VA_FOURCC_NV12, VA_LSB_FIRST, 12},
+    {VA_FOURCC_I420, VA_LSB_FIRST, 12},
+    {VA_FOURCC_BGRA, VA_LSB_FIRST, 32, 32, 0xFF0000, 0xFF00, 0xFF, 0xFF000000},
+    {VA_FOURCC_RGBA, VA_LSB_FIRST, 32, 32, 0xFF, 0xFF00, 0xFF0000, 0xFF000000},
+    {VA_FOURCC_BGRX, VA_LSB_FIRST, 32, 24, 0xFF0000, 0xFF00, 0xFF},
+    {VA_FOURCC_RGBX, VA_LSB_FIRST, 32, 24, 0xFF, 0xFF00, 0xFF0000},
+}};
 
 struct Config {
   VAProfile profile;
@@ -77,6 +87,16 @@ bool isIntel(Driver driver) {
   return driver->str_vendor == kIntelVendor;
 }
 
+int nodeOf(Driver driver) {
+  return static_cast<drm_state*>(driver->drm_state)->fd;
+}
+
+/// False for a plain file that stands for a render node.
+bool hasRealNode(Driver driver) {
+  struct stat node {};
+  return fstat(nodeOf(driver), &node) == 0 && S_ISCHR(node.st_mode);
+}
+
 template <typename T, typename Count>
 VAStatus listOf(const std::vector<T>& items, T* list, Count* count) {
   *count = static_cast<Count>(items.size());
@@ -104,16 +124,17 @@ uint32_t attributeOf(Driver driver, VAConfigAttribType type) {
   }
 }
 
-VAStatus querySurfaceAttributes(Driver /*driver*/, VAConfigID config, VASurfaceAttrib* list, unsigned* count) {
+VAStatus querySurfaceAttributes(Driver driver, VAConfigID config, VASurfaceAttrib* list, unsigned* count) {
   std::vector<VASurfaceAttrib> all;
   const auto add = [&all](VASurfaceAttribType type, int value) {
     all.push_back(
         {type, VA_SURFACE_ATTRIB_GETTABLE | VA_SURFACE_ATTRIB_SETTABLE, {VAGenericValueTypeInteger, {value}}});
   };
-  add(VASurfaceAttribPixelFormat, VA_FOURCC_NV12);
-  if (Table<Config>::at(config).entrypoint == VAEntrypointVideoProc)
-    add(VASurfaceAttribPixelFormat, VA_FOURCC_I420);
-  add(VASurfaceAttribMemoryType, VA_SURFACE_ATTRIB_MEM_TYPE_VA);
+  const bool isScaler = Table<Config>::at(config).entrypoint == VAEntrypointVideoProc;
+  for (const VAImageFormat& format : std::span(kFormats.data(), isScaler ? kFormats.size() : 1))
+    add(VASurfaceAttribPixelFormat, static_cast<int>(format.fourcc));
+  add(VASurfaceAttribMemoryType,
+      VA_SURFACE_ATTRIB_MEM_TYPE_VA | (hasRealNode(driver) ? VA_SURFACE_ATTRIB_MEM_TYPE_DRM_PRIME_2 : 0));
   add(VASurfaceAttribMinWidth, 64);
   add(VASurfaceAttribMinHeight, 64);
   add(VASurfaceAttribMaxWidth, 4096);
@@ -153,17 +174,27 @@ void addConfigs(VADriverVTable& api) {
   api.vaDestroyConfig = Table<Config>::remove;
 }
 
-void addSurfaces(VADriverVTable& api) {
-  api.vaCreateSurfaces2 = [](Driver, unsigned, unsigned width, unsigned height, VASurfaceID* ids, unsigned count,
-                             VASurfaceAttrib* attributes, unsigned attributeCount) {
-    uint32_t fourcc = VA_FOURCC_NV12;
-    for (const VASurfaceAttrib& attribute : std::span(attributes, attributeCount)) {
-      if (attribute.type == VASurfaceAttribPixelFormat)
-        fourcc = attribute.value.value.i;
+VAStatus createSurfaces(Driver driver, unsigned /*chroma*/, unsigned width, unsigned height, VASurfaceID* ids,
+                        unsigned count, VASurfaceAttrib* attributes, unsigned attributeCount) {
+  uint32_t fourcc = VA_FOURCC_NV12;
+  for (const VASurfaceAttrib& attribute : std::span(attributes, attributeCount)) {
+    if (attribute.type == VASurfaceAttribPixelFormat)
+      fourcc = attribute.value.value.i;
+    if (attribute.type == VASurfaceAttribExternalBufferDescriptor) {
+      const auto surface =
+          importSurface(nodeOf(driver), *static_cast<VADRMPRIMESurfaceDescriptor*>(attribute.value.value.p));
+      return surface ? Table<Surface>::add(*surface, ids) : VA_STATUS_ERROR_ALLOCATION_FAILED;
     }
-    for (VASurfaceID& id : std::span(ids, count))
-      Table<Surface>::add({static_cast<int>(width), static_cast<int>(height), fourcc}, &id);
-    return VA_STATUS_SUCCESS;
+  }
+  for (VASurfaceID& id : std::span(ids, count))
+    Table<Surface>::add({static_cast<int>(width), static_cast<int>(height), fourcc}, &id);
+  return VA_STATUS_SUCCESS;
+}
+
+void addSurfaces(VADriverVTable& api) {
+  api.vaCreateSurfaces2 = createSurfaces;
+  api.vaExportSurfaceHandle = [](Driver, VASurfaceID id, uint32_t, uint32_t, void* prime) {
+    return exportSurface(Table<Surface>::at(id), *static_cast<VADRMPRIMESurfaceDescriptor*>(prime));
   };
   api.vaDestroySurfaces = [](Driver driver, VASurfaceID* ids, int count) {
     for (const VASurfaceID id : std::span(ids, count))
@@ -181,11 +212,11 @@ void addSurfaces(VADriverVTable& api) {
 }
 
 VAStatus createImage(const Surface& surface, VAImage* image) {
-  *image = {.format = surface.isPlanar ? kI420 : kNv12,
+  *image = {.format = *std::ranges::find(kFormats, surface.fourcc, &VAImageFormat::fourcc),
             .width = surface.whole().width,
             .height = surface.whole().height,
-            .data_size = 2 * surface.lumaBytes,
-            .num_planes = surface.isPlanar ? 3U : 2U,
+            .data_size = static_cast<uint32_t>(surface.pixels->size()),
+            .num_planes = surface.planes(),
             .pitches = {surface.pitchBytes, surface.pitchBytes, surface.pitchBytes},
             .offsets = {0, surface.offsetOf(1), surface.offsetOf(2)}};
   Table<Buffer>::add({VAImageBufferType, surface.pixels}, &image->buf);
@@ -193,12 +224,15 @@ VAStatus createImage(const Surface& surface, VAImage* image) {
 }
 
 VAStatus copy(const Surface& source, const Surface& target) {
+  recordCpuAccess(source.pixels->size());
   scale(source, source.whole(), target, target.whole());
   return VA_STATUS_SUCCESS;
 }
 
 void addImages(VADriverVTable& api) {
-  api.vaQueryImageFormats = [](Driver, VAImageFormat* list, int* count) { return listOf({kNv12, kI420}, list, count); };
+  api.vaQueryImageFormats = [](Driver, VAImageFormat* list, int* count) {
+    return listOf(std::vector(kFormats.begin(), kFormats.end()), list, count);
+  };
   api.vaCreateImage = [](Driver, VAImageFormat* format, int width, int height, VAImage* image) {
     return createImage({width, height, format->fourcc}, image);
   };
@@ -224,6 +258,8 @@ void addBuffers(VADriverVTable& api) {
   };
   api.vaMapBuffer = [](Driver, VABufferID id, void** data) {
     Buffer& buffer = Table<Buffer>::at(id);
+    if (buffer.type == VAImageBufferType)
+      recordCpuAccess(buffer.data->size());
     buffer.segment = {.size = static_cast<uint32_t>(buffer.data->size()), .buf = buffer.data->data()};
     *data = buffer.type == VAEncCodedBufferType ? &buffer.segment : buffer.segment.buf;
     return VA_STATUS_SUCCESS;
@@ -232,7 +268,16 @@ void addBuffers(VADriverVTable& api) {
   api.vaDestroyBuffer = Table<Buffer>::remove;
 }
 
-VAStatus renderPicture(Driver /*driver*/, VAContextID id, VABufferID* buffers, int count) {
+VAStatus runJob(Driver driver, VAContextID id, const VAProcPipelineParameterBuffer& job) {
+  const Surface& source = Table<Surface>::at(job.surface);
+  if (source.imported && !readImported(source, id))
+    return VA_STATUS_ERROR_OPERATION_FAILED;
+  if (job.surface_region->width != job.output_region->width)
+    record("scale", {{"widthPx", job.output_region->width}, {"heightPx", job.output_region->height}});
+  return process(source, Table<Surface>::at(Table<Context>::at(id).target), job, isIntel(driver));
+}
+
+VAStatus renderPicture(Driver driver, VAContextID id, VABufferID* buffers, int count) {
   const Context& context = Table<Context>::at(id);
   for (const VABufferID bufferId : std::span(buffers, count)) {
     const Buffer& buffer = Table<Buffer>::at(bufferId);
@@ -240,11 +285,9 @@ VAStatus renderPicture(Driver /*driver*/, VAContextID id, VABufferID* buffers, i
     if (context.encoder) {
       context.encoder->read(buffer.type, data);
     } else if (buffer.type == VAProcPipelineParameterBufferType) {
-      const auto& job = *static_cast<const VAProcPipelineParameterBuffer*>(data);
-      scale(Table<Surface>::at(job.surface), *job.surface_region, Table<Surface>::at(context.target),
-            *job.output_region);
-      if (job.surface_region->width != job.output_region->width)
-        record("scale", {{"widthPx", job.output_region->width}, {"heightPx", job.output_region->height}});
+      const VAStatus status = runJob(driver, id, *static_cast<const VAProcPipelineParameterBuffer*>(data));
+      if (status != VA_STATUS_SUCCESS)
+        return status;
     }
   }
   return VA_STATUS_SUCCESS;
@@ -306,7 +349,8 @@ void addUnused(VADriverVTable& api) {
 
 // NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): libva looks for this name.
 extern "C" VAStatus __vaDriverInit_1_0(Driver driver) {
-  const std::string card = readText(static_cast<drm_state*>(driver->drm_state)->fd);
+  const char* named = std::getenv("LIBVA_TEST_CARD");
+  const std::string card = named == nullptr ? readText(nodeOf(driver)) : named;
   if (card.contains("NVIDIA") || setting("fault") == "init")
     return VA_STATUS_ERROR_UNKNOWN;
   // GStreamer chooses its workarounds by the start of this text.

@@ -31,6 +31,11 @@ const CARDS: Record<CardName, Card> = {
 }
 const FIRST_RENDER_NODE = 128
 
+/** The name by which the drivers tell the cards apart. */
+export function rendererOf(card: CardName): string {
+  return CARDS[card].renderer ?? ''
+}
+
 /** Writes `dev` and `sys` below `root`. Render nodes are numbered in the order of `cards`. */
 export function writeCards(root: string, cards: readonly CardName[]): void {
   const prepare = (path: string): string => {

@@ -5,11 +5,16 @@ import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rm
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildDrivers } from './build.ts'
-import { type CardName, writeCards } from './cards.ts'
+import { type CardName, rendererOf, writeCards } from './cards.ts'
 
 export interface DriverSettings {
   /** `init`: the driver does not load. The others hit every frame. */
   fault?: 'init' | 'error' | 'hang' | 'crash'
+  /**
+   * Hits only frames that are imported from the GPU. `error` refuses new imports. `second-session` crashes when a second
+   * element of one process imports.
+   */
+  importFault?: 'black' | 'scrambled' | 'frozen' | 'error' | 'hang' | 'crash' | 'second-session'
   /** NVENC sessions that one process may open. */
   sessions?: number
   /** As NVIDIA's drivers from 590 on. */
@@ -41,6 +46,18 @@ export type DriverCall =
   | { call: 'frame'; session: number; bytes: number }
   | ({ call: 'scale' } & Size)
   | { call: 'close'; session: number }
+  /** The driver read one frame straight from the GPU. */
+  | { call: 'import'; pid: number; bytes: number }
+  /** The client mapped, uploaded or downloaded pixels. */
+  | { call: 'cpuAccess'; pid: number; bytes: number }
+
+export interface TestGpuOptions {
+  /**
+   * Puts the driver of one card on the virtual GPU's render node, where it imports DMA-BUFs and OpenGL buffers. Use `env`:
+   * the virtual GPU keeps its name and draws.
+   */
+  onRenderNode?: boolean
+}
 
 export interface TestGpu extends Disposable {
   /** `lib` has the drivers, and `root` the cards' files in /dev and /sys. */
@@ -60,12 +77,34 @@ export interface TestGpu extends Disposable {
 /** A folder that every Debian has, that no room needs, and that the sandbox shows. */
 const MOUNTED_AT = '/usr/src'
 
+/** The content of the file `settings`. */
+export function formatSettings(settings: DriverSettings): string {
+  return Object.entries(settings)
+    .map(([name, value]) => `${name}=${value}\n`)
+    .join('')
+}
+
+/** The calls of one kind in the content of `calls.jsonl`. */
+export function parseCalls<Call extends DriverCall['call']>(
+  text: string,
+  call: Call,
+): Extract<DriverCall, { call: Call }>[] {
+  return text
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line) as DriverCall)
+    .filter((one): one is Extract<DriverCall, { call: Call }> => one.call === call)
+}
+
 /** Builds the drivers if needed, and sets them up for these cards. */
-export async function openTestGpu(cards: readonly CardName[], settings: DriverSettings = {}): Promise<TestGpu> {
+export async function openTestGpu(
+  cards: readonly CardName[],
+  settings: DriverSettings = {},
+  { onRenderNode = false }: TestGpuOptions = {},
+): Promise<TestGpu> {
   const folder = createFolder(await buildDrivers(), cards)
   const set = (values: DriverSettings): void => {
-    const lines = Object.entries(values).map(([name, value]) => `${name}=${value}\n`)
-    writeFileSync(join(folder, 'settings.new'), lines.join(''))
+    writeFileSync(join(folder, 'settings.new'), formatSettings(values))
     renameSync(join(folder, 'settings.new'), join(folder, 'settings'))
   }
   set(settings)
@@ -74,19 +113,14 @@ export async function openTestGpu(cards: readonly CardName[], settings: DriverSe
   const variables = Object.entries(mountedEnv).map(([name, value]) => `${name}=${value}`)
   return {
     folder,
-    env: driverEnv(folder, join(folder, 'root/dev/dri')),
+    env: { ...driverEnv(folder, join(folder, 'root/dev/dri')), ...(onRenderNode && useRenderNode(folder, cards)) },
     withCards: ['unshare', '--mount', 'sh', script, folder, MOUNTED_AT, 'env', ...variables],
     set,
     reset: () => {
       set({})
       writeFileSync(join(folder, 'calls.jsonl'), '')
     },
-    calls: <Call extends DriverCall['call']>(call: Call) =>
-      readFileSync(join(folder, 'calls.jsonl'), 'utf8')
-        .split('\n')
-        .slice(0, -1)
-        .map((line) => JSON.parse(line) as DriverCall)
-        .filter((one): one is Extract<DriverCall, { call: Call }> => one.call === call),
+    calls: (call) => parseCalls(readFileSync(join(folder, 'calls.jsonl'), 'utf8'), call),
     [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
   }
 }
@@ -105,6 +139,16 @@ function createFolder(build: string, cards: readonly CardName[]): string {
   chmodSync(join(folder, 'cache'), 0o1777)
   chmodSync(join(folder, 'calls.jsonl'), 0o666)
   return folder
+}
+
+/** Changes the folder for a real render node, and returns the variables to add. */
+function useRenderNode(folder: string, [card, ...others]: readonly CardName[]): Record<string, string> {
+  if (card === undefined || others.length > 0) throw new Error('a render node takes exactly one test card')
+  for (const standIn of ['libgudev-1.0.so.0', 'libdrm.so.2']) rmSync(join(folder, 'lib', standIn), { force: true })
+  // A scan of all plugins takes minutes in the virtual machine.
+  const registry = process.env['GST_REGISTRY_1_0']
+  if (registry !== undefined) cpSync(registry, join(folder, 'cache/registry.bin'))
+  return { LIBVA_TEST_CARD: rendererOf(card) }
 }
 
 function driverEnv(folder: string, nodes: string): Record<string, string> {
