@@ -2,6 +2,7 @@
 // For each CEL rule of the room's CRD that applies on creation, a spec that breaks it and one that just satisfies it.
 
 const SECRET = 'valueFrom: {secretKeyRef: {name: s, key: k}}'
+const MODE = 'widthPixels: 1920, heightPixels: 1080, framerate: 60, bitrateKbps: 5000'
 
 /** Fields of `spec`, in YAML's flow style. */
 export const RULE_CASES: readonly [invalid: string, valid: string][] = [
@@ -14,6 +15,7 @@ export const RULE_CASES: readonly [invalid: string, valid: string][] = [
   ['video: {bitDepth: 10}', 'video: {bitDepth: 10, codec: h265}'],
   ['video: {bitrateKbps: 5000, maxBitrateKbps: 4999}', 'video: {bitrateKbps: 5000, maxBitrateKbps: 5000}'],
   ['video: {bitrateKbps: 5000, minBitrateKbps: 5001}', 'video: {bitrateKbps: 5000, minBitrateKbps: 5000}'],
+  [`video: {hardwareMode: {${MODE}, maxBitrateKbps: 4999}}`, `video: {hardwareMode: {${MODE}, maxBitrateKbps: 5000}}`],
   ['audio: {bitrateKbps: 64, maxBitrateKbps: 63}', 'audio: {bitrateKbps: 64, maxBitrateKbps: 64}'],
   ['gpu: {cardPath: /dev/dri/card0, index: 0}', 'gpu: {cardPath: /dev/dri/card0, index: -1}'],
   ['gpu: {resourceClaimTemplateName: a, allocation: extendedResource}', 'gpu: {resourceClaimTemplateName: a}'],

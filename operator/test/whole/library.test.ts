@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { applyCrds, startApiServer } from '@nestri/cluster'
+import { DEFAULT_VIDEO_RULES } from '@nestri/protocol/library'
 import { createLogger, hashOf, waitFor } from '@nestri/runtime'
 import { conditionOf } from '../../src/api/conditions.ts'
 import { GAMES } from '../../src/api/game.ts'
@@ -112,6 +113,28 @@ test("sessions get the library's card and codec, and a game's own h264 wins unti
   assert.deepEqual(chosen, ['nvidia,L4,av1', 'amd,,h264'])
   const patched = await client.mergePatch(GAMES, key('picky'), { spec: { room: { video: { codec: null } } } })
   assert.doesNotMatch(JSON.stringify(patched.spec.room['video']), /codec/)
+  await ask()
+  await roomsAre()
+})
+
+test("a game with matchDevice gets the player's screen for a hardware encoder, and another game does not", async () => {
+  await create(GAMES, 'sharp', {
+    title: 'Sharp',
+    room: { video: { matchDevice: true }, pipeline: { autoZeroCopy: true } },
+  })
+  await says('sharp', 'Listed')
+  const wanted = { widthPixels: 2560, heightPixels: 1440, framerate: 144 }
+  const ofDevice = { hardwareVideo: { wanted, most: DEFAULT_VIDEO_RULES.most }, codecs: ['vp8'] }
+  await ask(wish(5, { ...ofDevice, game: 'sharp' }), wish(6, ofDevice))
+  await roomsAre(5, 6)
+  const [sharp, plain] = (await client.list(ROOMS)).map(({ spec }) => spec)
+  const hardwareMode = { widthPixels: 1920, heightPixels: 1080, framerate: 60 }
+  assert.partialDeepStrictEqual(sharp, {
+    display: { heightPixels: 720 },
+    video: { codec: 'vp8', preferredFormat: 'h264', matchDevice: true, hardwareMode },
+    pipeline: { autoZeroCopy: true },
+  })
+  assert.deepEqual([plain?.video.matchDevice, plain?.video.hardwareMode], [undefined, undefined])
   await ask()
   await roomsAre()
 })
