@@ -3,6 +3,7 @@
 // on them, never on the sentence. docs/errors.md is generated from this table and compared by a test.
 
 import { accessErrors } from './access-errors.ts'
+import { formatErrors } from './format-errors.ts'
 import { gameErrors } from './game-errors.ts'
 import { hostErrors } from './host-errors.ts'
 import { libraryErrors } from './library-errors.ts'
@@ -140,6 +141,7 @@ const catalogue = {
     status: 406,
     retry: false,
   },
+  ...formatErrors,
   ERR_CONNECT_TIMEOUT: {
     message: 'no media connection was established within {seconds} s',
     hint: "Check that UDP (or TCP) to the relay's media ports is open between this device and the relay.",

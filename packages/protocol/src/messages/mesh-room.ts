@@ -3,6 +3,7 @@
 // One stream for each room and pair; media and input take a way of their own, from worker to worker.
 
 import * as v from 'valibot'
+import { decoders } from '../media/decoders.ts'
 import { linkReport } from '../media/link-control.ts'
 import { ERRORS, NestriError } from '../errors/errors.ts'
 import type { ErrorCode } from '../errors/errors.ts'
@@ -105,10 +106,13 @@ export const edgeMessage = v.variant('type', [
     takesSeat: v.exactOptional(v.boolean()),
     name: v.exactOptional(chosenName),
     quality: v.exactOptional(quality),
+    decoders: v.exactOptional(decoders),
     /** For how long it has been connected to the edge: of two connections of one viewer the younger one counts. */
     ageMs: counter,
   }),
   v.object({ type: v.literal('leave'), viewer: shortText }),
+  /** Only if the origin has sent a `room-state` with `format`: relays of earlier releases do not know this message. */
+  v.object({ type: v.literal('decoders'), viewer: shortText, decoders }),
   v.object({ type: v.literal('seat-action'), viewer: shortText, action: seatAction }),
   /** A player wants the room to be woken. Only where the origin has told that it is asleep: others do not know this message. */
   v.object({ type: v.literal('wake'), viewer: shortText }),

@@ -2,6 +2,7 @@
 // Facts about a running room that several messages carry: what encodes it, how it is doing, who sits where.
 
 import * as v from 'valibot'
+import { formatChoices } from '../media/video-formats.ts'
 import { linkId, removedLinks } from './access.ts'
 import { MAX_GAMEPADS } from './gamepad.ts'
 import { chosenName, counter, measure, roomName, shortText, text } from './message.ts'
@@ -230,6 +231,8 @@ export const roomInfo = v.object({
   spectators: counter,
   seats: v.array(seatInfo),
   encoder: v.nullable(encoderInfo),
+  /** What its runner can change to. Missing if it cannot, and for rooms of other relays. */
+  formats: v.exactOptional(v.fallback(formatChoices, [])),
   stats: v.nullable(streamStats),
 })
 export type RoomInfo = v.InferOutput<typeof roomInfo>

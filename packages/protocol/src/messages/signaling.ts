@@ -3,6 +3,7 @@
 // round trip). The first message of a viewer is `hello`; every request is answered, refusals with a code of errors.ts.
 
 import * as v from 'valibot'
+import { decoderName, decoderNames, decoders } from '../media/decoders.ts'
 import { MAX_OTHER_RELAYS, MAX_SEATS } from './limits.ts'
 import { chosenName, counter, measure, origin, roomName, sdp, shortText, text, token } from './message.ts'
 import { playerNumber } from './players.ts'
@@ -54,7 +55,11 @@ const hello = v.object({
   renditions: v.exactOptional(v.boolean()),
   /** A relay that does not carry the room itself refuses with ERR_ROOM_MOVED. */
   originOnly: v.exactOptional(v.boolean()),
+  /** What the device decodes. Without it, the viewer is taken to decode the room's own format. */
+  decoders: v.exactOptional(decoders),
 })
+/** Replaces the `decoders` of the hello. Only while `room-state` has `format`. */
+const newDecoders = v.object({ type: v.literal('decoders'), decoders })
 const answer = v.object({ type: v.literal('answer'), negotiation: counter, sdp })
 /** A player asks for a seat. A free one is given at once, else its holder is asked. */
 const seatAsk = v.object({ type: v.literal('seat-ask'), seat: counter })
@@ -104,6 +109,7 @@ const ping = v.object({ type: v.literal('ping'), at: v.pipe(v.number(), v.finite
 
 export const viewerMessage = v.variant('type', [
   hello,
+  newDecoders,
   answer,
   seatAsk,
   seatGrant,
@@ -167,6 +173,10 @@ const roomState = v.object({
   outlook: v.exactOptional(viewerWaitStatus),
   /** Missing before the runner's encoder has started, and with runners or relays of earlier releases. */
   layout: v.optional(videoLayout),
+  /** What the room sends or is changing to. Missing if its runner, or a relay on the way, cannot change formats. */
+  format: v.exactOptional(decoderName),
+  /** With `format`: all that the runner can encode, best first. */
+  formats: v.exactOptional(decoderNames),
 })
 const offer = v.object({
   type: v.literal('offer'),

@@ -2,6 +2,7 @@
 // What the page and `nestri view` have in common: how they stay in a room, and what they say about it.
 
 export * from './connection.ts'
+export * from './decoder-report.ts'
 export * from './game-status.ts'
 export * from './gamepad-notice.ts'
 export * from './game-rate.ts'

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a viewer's hello says about the person and the device. Pure.
 
+import type { Decoders } from '../media/decoders.ts'
 import type { Quality, ViewerMessage } from '../messages/signaling.ts'
 
 /** What the page says of the person in front of it. */
@@ -17,6 +18,8 @@ export interface Person {
   inputOnly?: boolean
   /** The owner's device is only the screen. */
   screenOnly?: boolean
+  /** Undefined if the device does not say. */
+  decoders?: Decoders | undefined
 }
 
 /** The person's fields of a hello, without those that have their default. */
@@ -30,5 +33,6 @@ export function helloFields(person: Person): Partial<Extract<ViewerMessage, { ty
     ...(pinned && { pinned }),
     ...(inputOnly && { inputOnly }),
     ...(screenOnly && { screenOnly }),
+    ...(person.decoders !== undefined && { decoders: person.decoders }),
   }
 }
