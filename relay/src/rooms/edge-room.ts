@@ -3,7 +3,15 @@
 // the link to the origin is lost, viewers stay connected and are notified.
 
 import { MESH_PROTOCOLS, NestriError, unpackFailure } from '@nestri/protocol'
-import type { BitrateCap, Moderation, RelayToViewer, Renditions, SeatAction, SeatInfo } from '@nestri/protocol'
+import type {
+  BitrateCap,
+  Decoders,
+  Moderation,
+  RelayToViewer,
+  Renditions,
+  SeatAction,
+  SeatInfo,
+} from '@nestri/protocol'
 import { backoffMs, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { TokenSeat } from '../auth/admission.ts'
@@ -71,6 +79,8 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   #idle: NodeJS.Timeout | undefined
   /** The origin's last `seats` message. */
   #seats: { seats: SeatInfo[]; canRemove?: boolean } = { seats: [] }
+  /** Whether the origin has named a format on this link, and so understands `decoders`. */
+  #takesDecoders = false
 
   constructor(options: EdgeRoomOptions) {
     this.#options = options
@@ -145,6 +155,12 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     this.#lines.cap(viewer, cap)
   }
 
+  setDecoders(viewer: RoomViewer, decoders: Decoders): void {
+    if (this.#members.get(viewer.id)?.viewer !== viewer) return
+    viewer.decoders = decoders
+    if (this.#takesDecoders) this.#link?.send({ type: 'decoders', viewer: viewer.id, decoders })
+  }
+
   addMedia(viewer: RoomViewer, media: ViewerMedia): void {
     const member = this.#members.get(viewer.id)
     if (member === undefined) return
@@ -217,6 +233,7 @@ export class EdgeRoom implements ViewerRoom, Disposable {
     const wasOpen = this.#open
     this.#open = false
     this.#link = undefined
+    this.#takesDecoders = false
     for (const member of this.#members.values()) member.stopReport?.()
     if (this.#closing.signal.aborted || this.#departed) return
     this.media.use(undefined)
@@ -241,10 +258,10 @@ export class EdgeRoom implements ViewerRoom, Disposable {
       case 'renditions':
         return this.#onRenditions(update.renditions)
       case 'all':
-        if (update.message.type === 'seats') this.#seats = update.message
+        this.#note(update.message)
         return this.#all(update.message)
       case 'one':
-        if (update.message.type === 'seats') this.#seats = update.message
+        this.#note(update.message)
         return this.#members.get(update.viewer)?.viewer.send(update.message)
       case 'seat':
         return this.#onSeat(update.viewer, update.seat ?? undefined)
@@ -260,6 +277,11 @@ export class EdgeRoom implements ViewerRoom, Disposable {
         }
         this.#log.info({ code: update.failure.code }, 'the relay no longer accepts viewers from this one')
     }
+  }
+
+  #note(message: RelayToViewer): void {
+    if (message.type === 'seats') this.#seats = message
+    if (message.type === 'room-state' && message.format !== undefined) this.#takesDecoders = true
   }
 
   #onRenditions(renditions: Renditions): void {
@@ -281,11 +303,11 @@ export class EdgeRoom implements ViewerRoom, Disposable {
   }
 
   #sendJoin({ viewer, seat, claim }: Member): void {
-    const { id, role, generation, link, takesSeat, name, quality, traits = {} } = viewer
+    const { id, role, generation, link, takesSeat, name, quality, traits = {}, decoders } = viewer
     // A seat that was held here is held still, whatever the origin has forgotten.
     const held = seat === undefined ? claim : { seat, issuedAt: 0, player: viewer.player?.() }
     const ageMs = Math.round(performance.now() - viewer.sinceMs)
-    const person = { takesSeat, quality, traits, ...(name !== undefined && { name }) }
+    const person = { takesSeat, quality, traits, ...(name !== undefined && { name }), ...(decoders && { decoders }) }
     this.#link?.send({ type: 'join', viewer: id, role, generation, link: [...link], claim: held, ageMs, ...person })
   }
 

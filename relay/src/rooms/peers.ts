@@ -3,11 +3,13 @@
 
 import type {
   BitrateCap,
+  Decoders,
   Moderation,
   NestriError,
   RelayToRunner,
   RelayToViewer,
   Role,
+  RunnerMessage,
   SeatAction,
   SeatTraits,
 } from '@nestri/protocol'
@@ -28,6 +30,8 @@ export interface RoomViewer extends Credentials, LineViewer {
   readonly traits?: SeatTraits
   /** What it calls itself. */
   readonly name: string | undefined
+  /** What its device decodes; undefined if it has not said. Changed by `ViewerRoom.setDecoders`. */
+  decoders?: Decoders | undefined
   /** The relay that it is connected to, where that is another one. */
   readonly edge?: RoomEdge
   /** The player number that it was last told. */
@@ -41,6 +45,11 @@ export interface RoomViewer extends Credentials, LineViewer {
   moved: (room: ViewerRoom) => void
   /** Ends the connection for good. */
   end: (error: NestriError) => void
+}
+
+export function countByRole(viewers: readonly RoomViewer[]): { players: number; spectators: number } {
+  const players = viewers.filter(({ role }) => role === 'player').length
+  return { players, spectators: viewers.length - players }
 }
 
 /** Another relay with viewers of a room that is carried here: it passes on what all of them are told. */
@@ -81,9 +90,13 @@ export interface ViewerRoom {
   /** A viewer's transport is open: its line is measured, and a player's input may go to the runner. */
   addMedia: (viewer: RoomViewer, media: ViewerMedia) => void
   capBitrate: (viewer: RoomViewer, cap: BitrateCap) => void
+  setDecoders: (viewer: RoomViewer, decoders: Decoders) => void
   /** A viewer's connection ended. Its seat is free where it was closed, and kept for a while where it was lost. */
   leave: (viewer: RoomViewer, end: End) => void
 }
+
+/** What a runner says about itself when it is admitted. */
+export type RunnerTraits = Pick<Extract<RunnerMessage, { type: 'announce' }>, 'bitrate' | 'encoder' | 'formats'>
 
 /** A runner's control connection. `id` is new for each connection. */
 export interface RoomRunner {

@@ -3,15 +3,7 @@
 // is carried here or by another relay (room-locations.ts). Watchers are notified of changes.
 
 import { NestriError } from '@nestri/protocol'
-import type {
-  JoinResult,
-  ReachInfo,
-  RoomInfo,
-  RoomList,
-  RoomWaitStatus,
-  RunnerClaims,
-  RunnerMessage,
-} from '@nestri/protocol'
+import type { JoinResult, ReachInfo, RoomInfo, RoomList, RoomWaitStatus, RunnerClaims } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import { ulid } from 'ulid'
 import type { AccessList } from '../auth/access-list.ts'
@@ -20,15 +12,14 @@ import { isOfHome, isSession, isSessionOf } from '../auth/tokens.ts'
 import type { MediaWorkers } from '../sfu/media-workers.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
 import { EdgeRoom } from './edge-room.ts'
-import type { RoomRunner, RoomViewer, ViewerRoom } from './peers.ts'
+import { countByRole } from './peers.ts'
+import type { RoomRunner, RoomViewer, RunnerTraits, ViewerRoom } from './peers.ts'
 import { RoomLocations } from './room-locations.ts'
 import type { Mesh } from './room-locations.ts'
 import { Refusals } from './refusals.ts'
 import { codeOf } from './room-state.ts'
 import type { Room } from './room.ts'
 import { checkRunner } from './runner-access.ts'
-
-type Announce = Extract<RunnerMessage, { type: 'announce' }>
 
 /** Watchers hear of them within 100 ms, so few are enough. */
 const MAX_JOINS = 32
@@ -92,9 +83,7 @@ export class RoomRegistry implements Disposable {
 
   /** Viewers that are connected to this relay, by role. */
   get viewers(): { players: number; spectators: number } {
-    const all = this.#locations.all.flatMap(({ localViewers }) => localViewers)
-    const players = all.filter(({ role }) => role === 'player').length
-    return { players, spectators: all.length - players }
+    return countByRole(this.#locations.all.flatMap(({ localViewers }) => localViewers))
   }
 
   /** Whether nobody new is taken in: rooms that were here go on, their runners and viewers may come back. */
@@ -173,11 +162,7 @@ export class RoomRegistry implements Disposable {
    * Gives a runner its room.
    * @throws {NestriError} ERR_RELAY_FULL, ERR_DRAINING, ERR_ROOM_TAKEN, ERR_ROOM_CLOSED or ERR_TOKEN_GENERATION
    */
-  announce(
-    runner: RoomRunner,
-    claims: RunnerClaims,
-    { bitrate, encoder }: Pick<Announce, 'bitrate' | 'encoder'>,
-  ): Room {
+  announce(runner: RoomRunner, claims: RunnerClaims, traits: RunnerTraits): Room {
     // A room that only viewers wait for has never been on this relay: its runner may go elsewhere.
     if (this.#draining && !this.rooms.some(({ name, life }) => name === claims.room && life.epoch >= 0)) {
       throw new NestriError('ERR_DRAINING')
@@ -189,7 +174,7 @@ export class RoomRegistry implements Disposable {
     }
     this.access.assertAdmitsRunner(claims)
     const room = this.#locations.take(claims)
-    room.announce(runner, claims, { bitrate, encoder })
+    room.announce(runner, claims, traits)
     this.#locations.claim(room, claims)
     this.#refusals.clear(claims.room)
     return room

@@ -97,6 +97,11 @@ export function codeOf({ phase }: RoomLife): RoomCode {
   return phase.state === 'live' ? 'live' : 'closed'
 }
 
+/** Whether viewers and the room list would be told the same about both. */
+export function isSameState(a: RoomLife, b: RoomLife): boolean {
+  return a.phase.state === b.phase.state && stateOf(a).reason === stateOf(b).reason && codeOf(a) === codeOf(b)
+}
+
 /** What the room list shows of a life. */
 export function statusOf(life: RoomLife): Pick<RoomInfo, 'room' | 'epoch' | 'state' | 'reason' | 'code' | 'public'> {
   return { room: life.room, epoch: Math.max(0, life.epoch), ...stateOf(life), code: codeOf(life), public: life.public }

@@ -2,9 +2,10 @@
 // A room that this relay carries: its state, seats, viewers, runner and media. It applies the decisions of
 // room-state.ts and seats.ts. Viewers connected through other relays are treated like local ones.
 
-import { CONNECT_TIMEOUT_MS, NestriError, unreadGamepads } from '@nestri/protocol'
+import { NestriError } from '@nestri/protocol'
 import type {
   BitrateCap,
+  Decoders,
   EncoderInfo,
   Moderation,
   RelayToViewer,
@@ -17,22 +18,25 @@ import type {
 import type { Logger } from '@nestri/runtime'
 import { ulid } from 'ulid'
 import type { AccessList } from '../auth/access-list.ts'
-import { writeIngestAnswer } from '../sdp/runner-answer.ts'
+import { RoomFormats } from '../formats/room-formats.ts'
 import { readIngestOffer } from '../sdp/runner-offer.ts'
 import type { Ingest } from '../sfu/ingest.ts'
 import type { PlayerMedia } from '../sfu/player-media.ts'
 import type { RoomMedia } from '../sfu/room-media.ts'
+import { gameChange } from './game-change.ts'
 import { IdleNotifier } from './idle-notifier.ts'
 import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
 import type { BitrateRange } from '../lines/bitrate-control.ts'
 import { BitrateLoop } from '../lines/bitrate-loop.ts'
 import { InputLinks } from './input-links.ts'
+import { countByRole } from './peers.ts'
 import { WaitStatus } from './wait-status.ts'
-import type { Departed, End, RoomEdge, RoomRunner, RoomViewer, ViewerRoom } from './peers.ts'
+import type { Departed, End, RoomEdge, RoomRunner, RoomViewer, RunnerTraits, ViewerRoom } from './peers.ts'
 import { moderate } from './removal.ts'
-import { assertAdmits, codeOf, statusOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
+import { assertAdmits, codeOf, isSameState, statusOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
 import type { RoomEvent, RoomLife } from './room-state.ts'
 import { RoomSeats } from './room-seats.ts'
+import { answerRunner } from './runner-answer.ts'
 import type { SeatClaim } from './seats.ts'
 
 /** How long a runner whose media ended may take to offer again before its control connection is ended too, in ms. */
@@ -60,6 +64,7 @@ export class Room implements ViewerRoom, Disposable {
   readonly createdUnixMs: number = Date.now()
   /** What the room waits for while it has no runner. */
   readonly waitStatus: WaitStatus = new WaitStatus(() => this.#broadcastState())
+  readonly formats: RoomFormats
   range: BitrateRange = DEFAULT_RANGE
   stats: StreamStats | null = null
   readonly #options: RoomOptions
@@ -95,6 +100,7 @@ export class Room implements ViewerRoom, Disposable {
     this.access = options.access
     this.#links = new InputLinks(this.#log)
     this.bitrate = new BitrateLoop({ log: this.#log, seats: this.#seats, send: (target) => this.#runner?.send(target) })
+    this.formats = new RoomFormats(this, this.#log, () => this.#broadcastState())
   }
 
   get life(): RoomLife {
@@ -146,19 +152,20 @@ export class Room implements ViewerRoom, Disposable {
 
   /**
    * Takes a viewer in. Of two connections with the same id the younger one stays.
-   * @throws {NestriError} ERR_ROOM_CLOSED or ERR_ROOM_FULL
+   * @throws {NestriError} ERR_ROOM_CLOSED, ERR_ROOM_FULL or ERR_FORMAT_*
    */
   join(viewer: RoomViewer, claim: SeatClaim | undefined): void {
     const previous = this.#viewers.get(viewer.id)
     // Who is here already needs no place.
     assertAdmits(this.#life, previous === undefined ? this.#viewers.size : 0)
-    const isOld = previous !== undefined && previous.sinceMs > viewer.sinceMs
-    if (isOld) return viewer.end(new NestriError('ERR_SUPERSEDED'))
+    if (previous !== undefined && previous.sinceMs > viewer.sinceMs)
+      return viewer.end(new NestriError('ERR_SUPERSEDED'))
+    if (previous !== undefined) this.formats.assertReplaces(previous, viewer)
     this.#viewers.set(viewer.id, viewer)
     previous?.end(new NestriError('ERR_SUPERSEDED'))
     this.#log.info({ viewer: viewer.id, role: viewer.role, viewers: this.#viewers.size }, 'viewer joined')
     this.#idleNotifier.check()
-    viewer.send(this.#state)
+    this.formats.update(() => viewer.send(this.#state))
     if (viewer.role === 'player') this.#seats.join(viewer, claim)
     viewer.send(this.#seats.message)
     this.#options.onChange()
@@ -170,12 +177,17 @@ export class Room implements ViewerRoom, Disposable {
     this.#emptySinceMs = performance.now()
     this.#idleNotifier.check()
     this.#seats.leave(viewer.id, end)
+    this.formats.onLeave(viewer, end)
     this.#log.info({ viewer: viewer.id, viewers: this.#viewers.size, end }, 'viewer left')
     this.#options.onChange()
   }
 
   capBitrate(viewer: RoomViewer, cap: BitrateCap): void {
     this.bitrate.lines.cap(viewer, cap)
+  }
+
+  setDecoders(viewer: RoomViewer, decoders: Decoders): void {
+    if (this.#viewers.get(viewer.id) === viewer) this.formats.setDecoders(viewer, decoders)
   }
 
   addMedia(viewer: RoomViewer, media: PlayerMedia): void {
@@ -212,11 +224,7 @@ export class Room implements ViewerRoom, Disposable {
    * Admits a runner. The one that had the room is superseded; viewers stay.
    * @throws {NestriError} ERR_ROOM_TAKEN or ERR_ROOM_CLOSED
    */
-  announce(
-    runner: RoomRunner,
-    claims: RunnerClaims,
-    { bitrate, encoder }: { bitrate: BitrateRange; encoder: EncoderInfo | null },
-  ): void {
+  announce(runner: RoomRunner, claims: RunnerClaims, { bitrate, encoder, formats }: RunnerTraits): void {
     const previous = this.#runner
     this.#transition({ type: 'announced', runner: runner.id, claims })
     this.#runner = runner
@@ -228,6 +236,7 @@ export class Room implements ViewerRoom, Disposable {
     previous?.end(new NestriError('ERR_SUPERSEDED'), { final: true })
     this.#log.info({ epoch: claims.epoch, runner: runner.id }, 'runner admitted')
     runner.send({ type: 'admitted', room: this.name, id: this.id })
+    this.formats.useRunner(formats, encoder)
     this.access.addRunner(claims)
     this.#idleNotifier.use(runner)
     this.#seats.resize(this.#life.seats)
@@ -249,23 +258,15 @@ export class Room implements ViewerRoom, Disposable {
   async offer(runner: RoomRunner, negotiation: number, sdp: string): Promise<Ingest | undefined> {
     const offer = readIngestOffer(sdp)
     const ingest = await this.media.openIngest(offer, runner.isOutside === true ? 'viewer' : 'runner')
-    if (ownerOf(this.#life) !== runner.id) {
-      ingest.close()
-      return undefined
-    }
+    if (ownerOf(this.#life) !== runner.id) return void ingest.close()
     clearTimeout(this.#reofferTimer)
     this.media.expect(ingest)
-    runner.send({ type: 'answer', negotiation, sdp: writeIngestAnswer(offer, ingest.description, String(Date.now())) })
-    const timer = setTimeout(() => {
-      ingest.close()
-      runner.end(new NestriError('ERR_CONNECT_TIMEOUT', { seconds: CONNECT_TIMEOUT_MS / 1_000 }), { final: false })
-    }, CONNECT_TIMEOUT_MS)
-    ingest.transport.observer.once('close', () => clearTimeout(timer))
+    answerRunner(runner, negotiation, offer, ingest)
     ingest.onEnd((reason) => this.#onIngestEnd(runner, ingest, reason))
     ingest.onConnected(() => {
-      clearTimeout(timer)
       if (ownerOf(this.#life) !== runner.id || ingest.closed) return
       this.media.use(ingest)
+      this.formats.setSource(ingest)
       this.#links.use({ ingest, runner })
       this.bitrate.start(this.range, ingest.second !== undefined)
       this.#transition({ type: 'flowing', runner: runner.id })
@@ -283,13 +284,11 @@ export class Room implements ViewerRoom, Disposable {
 
   /** The runner's figures of the last second. Frames on the media that is still there end an interruption. */
   report(runner: RoomRunner, stats: StreamStats): void {
-    const { state, paused } = this.stats?.game ?? {}
-    const isNewGameState = this.stats === null || state !== stats.game?.state || paused !== stats.game?.paused
-    const hasChanged = isNewGameState || unreadGamepads(this.stats).length !== unreadGamepads(stats).length
+    const change = gameChange(this.stats, stats)
     this.stats = stats
     this.#seats.setGamepads(stats.gamepadPlayers)
-    if (hasChanged) this.broadcastStats()
-    if (isNewGameState) this.#options.onChange()
+    if (change !== undefined) this.broadcastStats()
+    if (change === 'state') this.#options.onChange()
     if (stats.framesPerSecond < 1 || this.media.source?.connected !== true) return
     this.#transition({ type: 'flowing', runner: runner.id })
   }
@@ -302,6 +301,7 @@ export class Room implements ViewerRoom, Disposable {
     this.#dropMedia()
     this.#log.info({ runner: runner.id, reason }, 'runner gone')
     this.#transition({ type: 'runner-gone', runner: runner.id, reason, code })
+    this.formats.useRunner()
   }
 
   /** Ends the room for good. */
@@ -337,20 +337,20 @@ export class Room implements ViewerRoom, Disposable {
     return departed
   }
 
-  /** Viewers by role. */
   counts(): { players: number; spectators: number } {
-    const players = this.viewers.filter(({ role }) => role === 'player').length
-    return { players, spectators: this.#viewers.size - players }
+    return countByRole(this.viewers)
   }
 
   status(): RoomInfo {
-    const { id, seats, encoder, stats } = this
-    return { id, ...statusOf(this.#life), sinceUnixMs: this.#sinceUnixMs, ...this.counts(), seats, encoder, stats }
+    const { id, life, seats, encoder, stats } = this
+    const video = { encoder, ...this.formats.forStatus, stats }
+    return { id, ...statusOf(life), sinceUnixMs: this.#sinceUnixMs, ...this.counts(), seats, ...video }
   }
 
   [Symbol.dispose](): void {
     this.#seats[Symbol.dispose]()
     this.waitStatus[Symbol.dispose]()
+    this.formats[Symbol.dispose]()
     clearTimeout(this.#reofferTimer)
     this.#idleNotifier[Symbol.dispose]()
     this.bitrate[Symbol.dispose]()
@@ -358,19 +358,18 @@ export class Room implements ViewerRoom, Disposable {
   }
 
   #transition(event: RoomEvent): void {
-    const before = { ...stateOf(this.#life), code: codeOf(this.#life) }
-    this.#life = nextRoom(this.#life, event)
+    const before = this.#life
+    this.#life = nextRoom(before, event)
     if (event.type === 'announced' || event.type === 'closed') this.waitStatus.clear()
-    const state = stateOf(this.#life)
-    const code = codeOf(this.#life)
-    if (before.state === state.state && before.reason === state.reason && before.code === code) return
+    if (isSameState(before, this.#life)) return
     this.#sinceUnixMs = Date.now()
-    this.#log.info({ ...state, code }, 'room state')
+    this.#log.info({ ...stateOf(this.#life), code: codeOf(this.#life) }, 'room state')
     this.#broadcastState()
   }
 
   get #state(): RelayToViewer {
-    return { type: 'room-state', ...stateOf(this.#life), ...this.waitStatus.forViewers, layout: this.#encoder?.layout }
+    const video = { layout: this.#encoder?.layout, ...this.formats.forViewers }
+    return { type: 'room-state', ...stateOf(this.#life), ...this.waitStatus.forViewers, ...video }
   }
 
   #broadcastState(): void {
@@ -384,6 +383,7 @@ export class Room implements ViewerRoom, Disposable {
     this.bitrate.stop()
     if (this.media.source === undefined) return
     this.media.use(undefined)
+    this.formats.setSource(undefined)
     for (const edge of this.#edges) edge.mediaChanged()
   }
 

@@ -77,6 +77,8 @@ export class EdgeSession {
         return this.#join(message)
       case 'leave':
         return this.#leave(message.viewer)
+      case 'decoders':
+        return this.#act(message.viewer, (room, viewer) => room.setDecoders(viewer, message.decoders))
       case 'seat-action':
         return this.#act(message.viewer, (room, viewer) => room.seatAction(viewer, message.action))
       case 'wake':
@@ -145,17 +147,7 @@ export class EdgeSession {
   }
 
   #join(join: Join): void {
-    const {
-      viewer: id,
-      role,
-      generation,
-      link = [],
-      claim,
-      ageMs,
-      takesSeat = true,
-      name,
-      quality = 'automatic',
-    } = join
+    const { viewer: id, role, generation, link = [], claim, ageMs, takesSeat = true, name } = join
     const room = this.#room
     if (room === undefined) return
     if (this.#viewers.size >= MAX_EDGE_VIEWERS) throw new NestriError('ERR_RELAY_FULL')
@@ -168,8 +160,9 @@ export class EdgeSession {
       sinceMs: performance.now() - ageMs,
       takesSeat,
       name,
-      quality,
+      quality: join.quality ?? 'automatic',
       traits: join.traits ?? {},
+      decoders: join.decoders,
       edge: this.#edge,
       send: (message) => this.#send({ type: 'one', viewer: id, message }),
       mediaChanged: () => undefined,

@@ -116,6 +116,7 @@ export class RunnerSession {
         return
       case 'encoder':
         room.encoder = message.encoder
+        if (message.formats !== undefined && room.runner === this.#runner) room.formats.setChoices(message.formats)
         return
       case 'stats':
         this.#deps.onStats(`${room.name}/${room.life.uid}/${room.life.epoch}`, message.stats)

@@ -8,7 +8,17 @@ import type { RoomViewer } from '../rooms/peers.ts'
 
 type Profile = Pick<
   RoomViewer,
-  'id' | 'role' | 'generation' | 'link' | 'takesSeat' | 'name' | 'quality' | 'maxKbps' | 'pinned' | 'traits'
+  | 'id'
+  | 'role'
+  | 'generation'
+  | 'link'
+  | 'takesSeat'
+  | 'name'
+  | 'quality'
+  | 'maxKbps'
+  | 'pinned'
+  | 'traits'
+  | 'decoders'
 >
 
 /**
@@ -17,7 +27,7 @@ type Profile = Pick<
  */
 export function profileOf(grant: ViewerGrant, hello: Extract<ViewerMessage, { type: 'hello' }>): Profile {
   const { viewer: id, role, generation, link, pass } = grant
-  const { takesSeat = true, quality = 'automatic', maxKbps, pinned } = hello
+  const { takesSeat = true, quality = 'automatic', maxKbps, pinned, decoders } = hello
   const { name = hello.name, ...ofPass } = pass ?? {}
   const inputOnly = pass?.inputOnly === true || hello.inputOnly === true
   if (inputOnly && role !== 'player') throw new NestriError('ERR_ROLE', { role })
@@ -28,5 +38,5 @@ export function profileOf(grant: ViewerGrant, hello: Extract<ViewerMessage, { ty
     ...(inputOnly && { inputOnly }),
     ...(screenOnly && { screenOnly }),
   }
-  return { id, role, generation, link, takesSeat, name, quality, maxKbps, pinned, traits }
+  return { id, role, generation, link, takesSeat, name, quality, maxKbps, pinned, traits, decoders }
 }

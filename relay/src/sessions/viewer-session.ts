@@ -23,6 +23,7 @@ import { CLOSE, MessageSocket } from './message-socket.ts'
 import type { IceServers } from '../exposure/ice-servers.ts'
 import { filterCandidates } from '../exposure/candidate-filter.ts'
 import { SerialQueue } from '../flow/serial-queue.ts'
+import { OfferGate } from '../formats/offer-gate.ts'
 import type { End, RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
@@ -32,7 +33,8 @@ import type { ViewerSection } from '../sdp/viewer-offer.ts'
 import { ViewerPass } from './viewer-pass.ts'
 import { profileOf } from './viewer-profile.ts'
 import { nextSections } from './viewer-sections.ts'
-import { attach, isShowing } from './viewer-source.ts'
+import { attach, isOtherFormat, isShowing } from './viewer-source.ts'
+import { welcomeOf } from './viewer-welcome.ts'
 
 /** When a resume token is replaced while the viewer is connected. */
 const RESUME_RENEW_MS = 240_000
@@ -86,6 +88,7 @@ export class ViewerSession {
   /** The room's media changed while an answer was awaited. */
   #stale = false
   readonly #move = new QuietMove()
+  readonly #gate = new OfferGate()
   #timers: Partial<Record<'answer' | 'resume' | 'end', NodeJS.Timeout>> = {}
 
   constructor(socket: WebSocket, deps: ViewerSessionDeps) {
@@ -132,6 +135,8 @@ export class ViewerSession {
       case 'new-links':
         this.#joined?.pass.onLinkGiven()
         return await this.#renewResume()
+      case 'decoders':
+        return this.#joined?.room.setDecoders(this.#joined.viewer, message.decoders)
       case 'cap-bitrate':
         return this.#joined?.room.capBitrate(this.#joined.viewer, message)
       default:
@@ -156,6 +161,7 @@ export class ViewerSession {
       ...viewer,
       send: (message) => {
         if (message.type === 'seats') this.#onSeats(message.seats.find(({ holder }) => holder === viewer.id)?.player)
+        if (this.#gate.onMessage(message)) viewer.mediaChanged()
         if (welcomed) viewer.send(message)
         else early.push(message)
       },
@@ -166,20 +172,7 @@ export class ViewerSession {
     const tokens = await this.#joined.pass.tokens(room.seatOf(viewer.id), this.#player)
     const iceServers = await this.#deps.ice.for(viewer.id)
     if (this.#socket.closed) return
-    const { room: name, role } = grant
-    const stunServers = iceServers.flatMap(({ urls }) => urls.filter((url) => url.startsWith('stun:')))
-    const version = SIGNALING_VERSION
-    this.#socket.send({
-      type: 'welcome',
-      version,
-      room: name,
-      viewer: viewer.id,
-      role,
-      ...tokens,
-      stunServers,
-      iceServers,
-      canCapBitrate: true,
-    })
+    this.#socket.send(welcomeOf(grant, tokens, iceServers))
     welcomed = true
     for (const message of early) this.#socket.send(message)
     this.#timers.resume = setInterval(() => this.#queue.add(() => this.#renewResume()), RESUME_RENEW_MS)
@@ -268,7 +261,9 @@ export class ViewerSession {
     const joined = this.#joined
     if (joined === undefined || this.#socket.closed) return
     const { source } = joined.room.media
-    if (source === undefined || source.closed) return
+    if (source === undefined || source.closed || !this.#gate.admits(source, joined.viewer)) return
+    // A page never answers an offer that it cannot decode.
+    if (this.#awaiting !== undefined && isOtherFormat(this.#media, source)) this.#dropMedia(false)
     const open = this.#media?.closed === false ? this.#media : undefined
     if (this.#awaiting !== undefined && open !== undefined) {
       this.#stale = true
@@ -361,8 +356,8 @@ export class ViewerSession {
   }
 
   /** Closes the newest connection. An older one goes on for its time: it may be all that the viewer sees. */
-  #dropMedia(): void {
-    if (this.#media !== undefined)
+  #dropMedia(hasFailed = true): void {
+    if (this.#media !== undefined && hasFailed)
       this.#joined?.pass.onMedia(this.#awaiting === undefined ? 'unreachable' : 'unanswered')
     clearTimeout(this.#timers.answer)
     this.#media?.close()

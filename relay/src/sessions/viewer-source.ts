@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects a viewer's media to what its room sends.
 
+import { decoderOfSource } from '../formats/source-decoder.ts'
 import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
 
 export function isShowing({ connected, attached }: ViewerMedia): boolean {
   return connected && attached?.closed === false
+}
+
+/** Whether `source` needs another decoder than the video that `media` was given. */
+export function isOtherFormat(media: ViewerMedia | undefined, source: MediaSource): boolean {
+  return media?.inputOnly === false && decoderOfSource(media.attached) !== decoderOfSource(source)
 }
 
 /** Consumes `source`. False = it ended meanwhile; the room has said so already, and that step waits in the queue. */

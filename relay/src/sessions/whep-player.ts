@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // A WHEP session, which the room treats as a spectator. It has no signalling socket, so room messages are dropped and
-// media cannot be renegotiated.
+// media cannot be renegotiated. It waits for the room's own format, because on an upgrade it would lock others out.
 
-import { CONNECT_TIMEOUT_MS, NestriError } from '@nestri/protocol'
+import { CONNECT_TIMEOUT_MS, DECODER_NAMES, NestriError } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import type { ViewerGrant } from '../auth/admission.ts'
 import type { RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
 import { SerialQueue } from '../flow/serial-queue.ts'
+import { CHANGE_TIMEOUT_MS } from '../formats/format-plan.ts'
+import { OfferGate } from '../formats/offer-gate.ts'
 import { restartIce } from '../sfu/ice-restart.ts'
 import type { MediaSource } from '../sfu/media-source.ts'
 import type { TransportDescription } from '../sfu/media-types.ts'
@@ -42,6 +44,7 @@ export class Player implements HttpSession {
   readonly #options: PlayerOptions
   readonly #viewer: RoomViewer
   readonly #queue: SerialQueue
+  readonly #gate = new OfferGate()
   readonly #openedAtMs: number = performance.now()
   #room: ViewerRoom | undefined
   #media: ViewerMedia | undefined
@@ -64,7 +67,7 @@ export class Player implements HttpSession {
       takesSeat: false,
       name: undefined,
       quality: 'automatic',
-      send: () => undefined,
+      send: (message) => void this.#gate.onMessage(message),
       seatChanged: () => undefined,
       mediaChanged: () => void this.#queue.add(() => this.#follow()),
       moved: (room) => {
@@ -111,6 +114,7 @@ export class Player implements HttpSession {
     if (media === undefined || this.type !== 'offer') throw new NestriError('ERR_MESSAGE_ORDER', { type: 'answer' })
     const remote = readViewerAnswer(sdp, this.#sections)
     this.#expect(CONNECT_TIMEOUT_MS)
+    this.#pinFormat()
     await media.accept(remote)
   }
 
@@ -142,8 +146,14 @@ export class Player implements HttpSession {
     const named = this.#options.isPage ? [] : media.sent
     this.sdp = writePlayAnswer(offer, { dialect, video, transport, sessionId: String(Date.now()), named })
     this.#expect(CONNECT_TIMEOUT_MS)
+    this.#pinFormat()
     await media.accept(offer.remote)
     return true
+  }
+
+  /** It has agreed to the room's format, whichever that is, and can follow no other. */
+  #pinFormat(): void {
+    this.#room?.setDecoders(this.#viewer, { formats: [...DECODER_NAMES], hardware: [], isFixed: true })
   }
 
   async #use(media: ViewerMedia, source: MediaSource): Promise<void> {
@@ -180,8 +190,13 @@ export class Player implements HttpSession {
       const source = this.#room?.media.source
       return source?.closed === false ? source : undefined
     }
+    const settled = (): MediaSource | undefined => {
+      const source = find()
+      return source !== undefined && this.#gate.admits(source, this.#viewer) ? source : undefined
+    }
     try {
-      return await waitFor(find, { what: 'a picture', deadlineMs: VIDEO_TIMEOUT_MS, everyMs: 20 })
+      await waitFor(find, { what: 'a picture', deadlineMs: VIDEO_TIMEOUT_MS, everyMs: 20 })
+      return await waitFor(settled, { what: 'a change of format', deadlineMs: CHANGE_TIMEOUT_MS, everyMs: 20 })
     } catch (error) {
       if (error instanceof NestriError) throw error
       throw new NestriError('ERR_ROOM_WAITING', { room: this.#options.grant.room })
