@@ -74,8 +74,9 @@ export class RoomPage {
     this.#menu = this.#makeMenu()
     this.#view = this.#makeView(root)
     const device = { inputOnly: this.#isGamepad, screenOnly: visit?.mode === 'screen' }
+    const takesSeat = (): boolean => !!visit || !this.#control.isTouchDevice
     const handlers: SignalHandlers = {
-      person: () => ({ ...this.#menu.person, ...device, takesSeat: !!visit || !this.#control.isTouchDevice }),
+      person: () => ({ ...this.#menu.person, ...device, ...this.#media.forHello(), takesSeat: takesSeat() }),
       onMessage: (message) => this.#onMessage(message),
       onConnection: (connection) => this.#onConnection(connection),
       onNotice: (refusal) => this.#onNotice(refusal),
@@ -84,6 +85,7 @@ export class RoomPage {
     this.#signal.start()
     if (this.#isGamepad) keepAwake(signal)
     else this.#stats.start(signal)
+    if (!this.#isGamepad) this.#media.findDecoders()
     addEventListener('resize', () => this.#render(), { signal })
     const timer = setInterval(() => this.#tick(), TICK_MS)
     visit?.signal.addEventListener('abort', () => {
@@ -139,20 +141,18 @@ export class RoomPage {
   #onMessage(message: RelayToViewer): void {
     this.#menu.onMessage(message)
     this.#player.onMessage(message)
+    this.#media.onMessage(message)
     switch (message.type) {
       case 'welcome':
         this.#room = this.#visit?.title ?? message.room
         this.#iceServers = iceServersOf(message)
         this.#seats.welcome(message.viewer, message.role)
-        this.#media.rejoined()
         break
       case 'room-state':
         this.#roomState = message
         if (message.state === 'ended') this.#end()
         break
       case 'offer':
-        this.#media.handleOffer(message)
-        break
       case 'rendition':
         break
       case 'seats':
@@ -184,7 +184,7 @@ export class RoomPage {
   #onNotice(refusal: Refusal): void {
     if (refusal.code === 'ERR_CODEC') this.#media.undecodable(codecOf(refusal))
     else if (refusal.code === 'ERR_CONNECT_TIMEOUT') this.#media.fail(refusal.message)
-    else this.#view.toast.show(noticeText(refusal))
+    else if (!this.#media.decoders.onNotice(refusal)) this.#view.toast.show(noticeText(refusal))
   }
 
   #onAction(action: ScreenAction): void {
@@ -264,6 +264,7 @@ export class RoomPage {
     const waiting = live && this.#media.state.kind === 'connected' && !this.#player.paused && !this.#isGamepad
     const nowMs = performance.now()
     const silenceMs = this.#freezes.silenceMs(nowMs)
+    void this.#media.checkDecoder(silenceMs)
     if (this.#freezes.shouldRestart(nowMs, waiting && this.#player.rendition !== 'none'))
       this.#media.restart(`no picture for ${Math.round(silenceMs / 1000)} s`)
     this.#render()
@@ -273,6 +274,7 @@ export class RoomPage {
     if (this.#closed.signal.aborted) return
     const nowMs = performance.now()
     const gamepad = { isOpen: this.#media.inputConnection !== undefined, hasSeat: this.#seats.offer.mine !== undefined }
+    const wasUndecodable = this.#shown?.kind === 'undecodable'
     this.#shown = screenOf({
       ...(this.#isGamepad && { gamepad }),
       isInLibrary: this.#visit !== undefined,
@@ -281,6 +283,7 @@ export class RoomPage {
       roomState: this.#roomState,
       role: this.#seats.role,
       media: this.#media.state,
+      formatRefusal: this.#media.decoders.refusal,
       video: this.#freezes.state(nowMs),
       paused: this.#player.paused,
       soundOnly: this.#player.rendition === 'none',
@@ -290,6 +293,7 @@ export class RoomPage {
       firefox: navigator.userAgent.includes('Firefox/'),
       nowMs,
     })
+    if (this.#shown.kind === 'undecodable' && !wasUndecodable) this.#visit?.onUndecodable?.()
     this.#view.show(this.#shown, {
       room: this.#room,
       live: this.#roomState?.state === 'live' && this.#signal.connection.kind === 'joined',

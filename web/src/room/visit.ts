@@ -14,6 +14,8 @@ export interface Visit {
   signal: AbortSignal
   /** The first frame is shown or, in the mode `gamepad`, input can be sent. */
   onVideo?: () => void
+  /** The page begins to say that this browser cannot decode the room's video. */
+  onUndecodable?: () => void
   onInput?: (event: InputEvent) => void
   onMenu: () => void
   onLeave: () => void

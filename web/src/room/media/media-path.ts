@@ -2,7 +2,12 @@
 // Manages the page's media connections. Applies offers in order, switches to a new connection only after its first
 // frame (make before break), and requests a new one from the relay when the connection is lost.
 
-import type { FrameEcho, GamepadRumble, IceServer, ViewerMessage } from '@nestri/protocol'
+import { decoderOfOffer } from '@nestri/protocol'
+import type { DecoderName, FrameEcho, GamepadRumble, IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
+import { DecoderReport, type Person } from '@nestri/protocol/viewer'
+import { knownDecoders, probeDecoders } from '../../shared/decoders.ts'
+import { readReport, type StatsEntry } from '../stats/sample.ts'
+import { DecoderWatch } from './decoder-watch.ts'
 import { MediaConnection, type Offer } from './media.ts'
 import { loadSoundWorker } from './sound-transform.ts'
 
@@ -26,6 +31,8 @@ const DISCONNECTED_GRACE_MS = 2_000
 const RESTART_PAUSES_MS: readonly number[] = [0, 2_000, 5_000, 10_000, 15_000]
 /** From this many failures in a row on, the page says that there is no path; from the first on where there never was one. */
 const NO_PATH_FAILURES = 2
+/** A still picture is sent twice a second. After a longer silence, the decoder's counters are read. */
+const SUSPECT_AFTER_MS = 1_000
 
 export interface MediaPathHandlers {
   /** Tracks of a connection; the caller shows them and calls `promote` with it at their first picture. */
@@ -49,7 +56,14 @@ export interface MediaPathOptions {
 
 /** The page's media connections: one in use, and at times a newer one that takes over. */
 export class MediaPath {
+  readonly decoders: DecoderReport
   readonly #options: MediaPathOptions
+  readonly #watch = new DecoderWatch()
+  /** What the newest offer needs. */
+  #decoder: DecoderName | undefined
+  /** The codec of the newest offer, if the browser has turned it down. */
+  #refusedCodec: string | undefined
+  #isReading = false
   /** Its picture is shown. */
   #current: MediaConnection | undefined
   /** Newer, and without a picture yet. */
@@ -63,6 +77,7 @@ export class MediaPath {
 
   constructor(options: MediaPathOptions) {
     this.#options = options
+    this.decoders = new DecoderReport(options.send)
     // It loads while the page connects to the relay.
     void loadSoundWorker()
   }
@@ -81,16 +96,45 @@ export class MediaPath {
     return [this.#next, this.#current].find((connection) => connection?.inputOpen === true)
   }
 
-  /** Takes an offer; offers are applied one after the other. */
-  handleOffer(offer: Offer): void {
-    this.#queue = this.#queue.then(() => this.#apply(offer))
+  /** Asks the browser for its decoders. Call it while the socket opens, because the first call takes a moment. */
+  findDecoders(): void {
+    const claim = (): void => this.decoders.claim(knownDecoders())
+    claim()
+    probeDecoders(claim)
   }
 
-  /** The relay welcomed us (again) and will offer a new connection if there is something to see. */
-  rejoined(): void {
+  forHello(): Pick<Person, 'decoders'> {
+    return { decoders: this.decoders.forHello() }
+  }
+
+  /** Follows what the relay says. Offers are applied one after the other. */
+  onMessage(message: RelayToViewer): void {
+    this.decoders.onMessage(message)
+    if (message.type === 'offer') this.#queue = this.#queue.then(() => this.#apply(message))
+    if (message.type === 'room-state') this.#awaitOtherCodec()
+    if (message.type !== 'welcome') return
+    // The relay will offer a new connection if there is something to see.
+    this.#refusedCodec = undefined
     clearTimeout(this.#deadline)
     clearTimeout(this.#restart)
     this.#failures = 0
+  }
+
+  /** Reports a decoder that makes no frames of what arrives. `silenceMs` = how long frames have been due in vain. */
+  async checkDecoder(silenceMs: number): Promise<void> {
+    const connection = this.#next ?? this.#current
+    const trackId = connection?.videoTrack?.id
+    // Phones take the decoder away from a hidden page.
+    const isSuspect = silenceMs > SUSPECT_AFTER_MS && this.decoders.expectsChange && !document.hidden
+    if (!isSuspect || connection === undefined || trackId === undefined) return void this.#watch.add(undefined)
+    if (this.#isReading) return
+    this.#isReading = true
+    const decoder = this.#decoder
+    const entries: StatsEntry[] = []
+    const report = await connection.pc.getStats().catch(() => undefined)
+    report?.forEach((entry: StatsEntry) => entries.push(entry))
+    this.#isReading = false
+    if (this.#watch.add(readReport(entries, { trackId, atMs: performance.now() }))) this.decoders.fail(decoder)
   }
 
   /** The first picture of `connection` is shown: it takes over, an older one is closed. */
@@ -122,6 +166,7 @@ export class MediaPath {
   /** The relay gave up on the path, or the browser did. */
   fail(reason: string): void {
     clearTimeout(this.#deadline)
+    if (this.#refusedCodec !== undefined) this.undecodable(this.#refusedCodec)
     if (this.#state.kind === 'undecodable' || this.#state.kind === 'unsupported') return
     this.#failures = Math.max(this.#failures + 1, this.#everConnected ? 0 : NO_PATH_FAILURES)
     const pauseMs = RESTART_PAUSES_MS[Math.min(this.#failures, RESTART_PAUSES_MS.length) - 1] ?? 0
@@ -141,17 +186,33 @@ export class MediaPath {
     const newest = this.#next ?? this.#current
     const fresh = offer.fresh || newest === undefined
     let connection: MediaConnection | undefined
+    this.#refusedCodec = undefined
+    this.#decoder = decoderOfOffer(offer.sdp)
+    this.#watch.add(undefined)
     try {
       connection = fresh ? this.#begin() : newest
       const answered = await connection.answer(offer)
       // Left without an answer the relay lets the offer lapse, and offers again when the room's codec has changed.
-      if ('refusedCodec' in answered) this.undecodable(answered.refusedCodec)
+      if ('refusedCodec' in answered) this.#onRefused(answered.refusedCodec)
       else this.#options.send({ type: 'answer', negotiation: offer.negotiation, sdp: answered.sdp })
     } catch (error) {
       console.warn('offer not applied', error)
       if (connection === undefined) this.#setState({ kind: 'unsupported', reason: String(error) })
       else if (this.#isNewest(connection)) this.fail(`the offer could not be applied: ${String(error)}`)
     }
+  }
+
+  #onRefused(codec: string): void {
+    this.#refusedCodec = codec
+    this.decoders.fail(this.#decoder)
+    this.#awaitOtherCodec()
+  }
+
+  #awaitOtherCodec(): void {
+    if (this.#refusedCodec === undefined) return
+    if (!this.decoders.expectsChange) return this.undecodable(this.#refusedCodec)
+    clearTimeout(this.#deadline)
+    this.#setState({ kind: 'connecting' })
   }
 
   #begin(): MediaConnection {

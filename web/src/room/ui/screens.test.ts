@@ -133,7 +133,7 @@ test('an ended room offers the list, whichever way its end was told', () => {
 
 test('every code that the relay can refuse with is explained, with its code only in the details', () => {
   for (const code of Object.keys(ERRORS)) {
-    if (code === 'ERR_CODEC' || code === 'ERR_SUPERSEDED') continue
+    if (code === 'ERR_CODEC' || code.startsWith('ERR_FORMAT_') || code === 'ERR_SUPERSEDED') continue
     const screen = refused(code)
     assert.equal(screen.kind, 'refused', code)
     assert.ok(screen.title.length > 0 && screen.text.length > 0, code)

@@ -9,6 +9,7 @@ import {
   type Refusal,
   type GameStatus,
   gameMessage,
+  isFormatRefusal,
   formatWaitStatus,
   SOUND_ONLY,
 } from '@nestri/protocol/viewer'
@@ -25,6 +26,8 @@ export interface ScreenInput {
   /** undefined before the first welcome. */
   role: Role | undefined
   media: MediaState
+  /** Why the room keeps a format that this browser cannot decode. */
+  formatRefusal?: Refusal | undefined
   /** `none` = no frame yet, `frozen` = an old frame stands still, `moving` = frames come. */
   video: 'none' | 'frozen' | 'moving'
   /** The browser refuses to play before a click. */
@@ -105,10 +108,11 @@ export function screenOf(input: ScreenInput): Screen {
 }
 
 function joinedScreen(input: ScreenInput): Screen {
-  const { roomState, media } = input
+  const { roomState, media, formatRefusal } = input
   if (roomState?.state === 'ended') return endedScreen(input)
   if (roomState?.state === 'waiting') return withoutRunner(input, roomState.outlook)
   if (media.kind === 'unsupported') return unsupportedScreen(media.reason)
+  if (formatRefusal !== undefined && input.video !== 'moving') return formatScreen(input, formatRefusal)
   if (media.kind === 'undecodable') return undecodableScreen(input, media.codec)
   if (media.kind === 'no-path' && input.video !== 'moving') return noPathScreen(input, media.untilMs)
   return input.gamepad === undefined ? mediaScreen(input) : gamepadScreen(input, input.gamepad)
@@ -317,6 +321,19 @@ function undecodableScreen({ firefox, isInLibrary }: ScreenInput, codec: string)
   })
 }
 
+/** The room could change its format, and says why it does not. */
+function formatScreen(input: ScreenInput, refusal: Refusal): Screen {
+  const codec = codecOf(refusal).replace('.', '')
+  const plugin = input.firefox && codec === 'H264' ? 'Firefox needs OpenH264, under Plugins in about:addons. ' : ''
+  return {
+    ...undecodableScreen(input, codec),
+    text: sentence(refusal.message),
+    hint: `${plugin}${refusal.hint}`,
+    code: refusal.code,
+    details: refusal.code,
+  }
+}
+
 function unsupportedScreen(details: string): Screen {
   return screen('unsupported', {
     tone: 'bad',
@@ -330,6 +347,7 @@ function unsupportedScreen(details: string): Screen {
 
 function refusedScreen(input: ScreenInput, refusal: Refusal): Screen {
   if (refusal.code === 'ERR_CODEC') return undecodableScreen(input, codecOf(refusal))
+  if (isFormatRefusal(refusal)) return formatScreen(input, refusal)
   const superseded = refusal.code === 'ERR_SUPERSEDED'
   const again = { action: 'retry', label: superseded ? 'Use this tab' : 'Try again' } as const
   const reload = { action: 'reload', label: 'Reload the page' } as const
