@@ -22,30 +22,39 @@ export const CODECS = {
  */
 const LAYOUTS = { surround: '642014235', stereo: '622230000' }
 
+export type Codec = keyof typeof CODECS
+
 /** What the room sends. */
 export interface Source {
-  codec: keyof typeof CODECS
+  codec: Codec
+  /** What the room can change to if the app prefers it. */
+  others?: readonly Codec[]
   isSurround: boolean
   /** As the app has asked at its launch. */
   channels: number
 }
 
 export interface Announcement extends StreamFormat {
+  codec: Codec
   framerate: number
   /** The user's setting, which includes parity and sound. */
   bitrateKbps: number
 }
 
-export function describe({ codec, isSurround }: Source): string {
+export function describe({ codec, others = [], isSurround }: Source): string {
   return [
     'a=x-ss-general.featureFlags:0',
     `a=x-ss-general.encryptionSupported:${ALL_ENCRYPTED}`,
     `a=x-ss-general.encryptionRequested:${ALL_ENCRYPTED}`,
-    ...CODECS[codec].offer,
+    ...[...new Set([codec, ...others])].flatMap((one) => CODECS[one].offer),
     // Only apps with 5.1 read this.
     `a=fmtp:97 surround-params=${isSurround ? LAYOUTS.surround : LAYOUTS.stereo}`,
     '',
   ].join('\r\n')
+}
+
+export function wrongCodec(sent: Codec): string {
+  return `This game is sent as ${CODECS[sent].name}. Choose that codec in the app's settings, or play in a browser.`
 }
 
 /** @throws {Refusal} if the app wants what cannot be sent */
@@ -56,16 +65,17 @@ export function readAnnouncement(text: string, source: Source): Announcement {
     if (Number.isInteger(value) && value >= min && value <= max) return value
     throw new Refusal(`The app's setting ${name} must be from ${min} to ${max}.`)
   }
-  const { name, format } = CODECS[source.codec]
+  const format = values.get('x-nv-vqos[0].bitStreamFormat')
+  const codec = [source.codec, ...(source.others ?? [])].find((one) => CODECS[one].format === format)
   if (values.get('x-ss-general.encryptionEnabled') !== ALL_ENCRYPTED)
     throw new Refusal('The app does not encrypt all its streams. Update it.')
-  if (values.get('x-nv-vqos[0].bitStreamFormat') !== format)
-    throw new Refusal(`This game is sent as ${name}. Choose that codec in the app's settings, or play in a browser.`)
+  if (codec === undefined) throw new Refusal(wrongCodec(source.codec))
   if (values.get('x-nv-audio.surround.numChannels') !== source.channels)
     throw new Refusal('The app changed its audio channels during the launch.')
   const audioPacketMs = values.get('x-nv-aqos.packetDuration')
   if (audioPacketMs !== 5 && audioPacketMs !== 10) throw new Refusal('The app must take audio packets of 5 or 10 ms.')
   return {
+    codec,
     audioPacketMs,
     ...(source.channels > 2 && !source.isSurround && { addsSilentStream: true }),
     packetBytes: integer('x-nv-video[0].packetSize', PACKET_BYTES.min, PACKET_BYTES.max),

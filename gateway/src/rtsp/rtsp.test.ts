@@ -71,7 +71,15 @@ test('a stream is announced once, and its dialog ends with PLAY', async () => {
   assert.match(await ask('PLAY /'), /^RTSP\/1.0 200/)
   assert.equal(await ask('OPTIONS *'), 'no answer')
   assert.deepEqual(announced, [
-    { audioPacketMs: 5, packetBytes: 1360, widthPixels: 1280, heightPixels: 720, framerate: 60, bitrateKbps: 10_000 },
+    {
+      codec: 'H264',
+      audioPacketMs: 5,
+      packetBytes: 1360,
+      widthPixels: 1280,
+      heightPixels: 720,
+      framerate: 60,
+      bitrateKbps: 10_000,
+    },
   ])
 })
 

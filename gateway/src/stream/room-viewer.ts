@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // An app's place in its room: signals to the relay, and passes offers and the seat on to the media process.
 
-import { isDeepStrictEqual } from 'node:util'
 import { readOffer } from '@nestri/native'
 import type { NativeOffer } from '@nestri/native'
 import type { RelayToViewer, ViewerMessage } from '@nestri/protocol'
@@ -13,6 +12,7 @@ import type { InputRights, MediaStream } from '../media/media.ts'
 import { Refusal } from '../refusal.ts'
 import { CODECS } from '../rtsp/description.ts'
 import type { Source } from '../rtsp/description.ts'
+import { AppCodec } from './app-codec.ts'
 import { SURROUND_CHANNELS } from './launch-request.ts'
 
 type Message<Type> = Extract<RelayToViewer, { type: Type }>
@@ -29,7 +29,7 @@ export interface RoomViewerOptions {
   device: Pick<Device, 'pass' | 'sockets'>
   media: Pick<MediaStream, 'connect' | 'setInput'>
   channels: number
-  /** Called after each answer, always with the same source. */
+  /** Called after each answer. Only the codec may differ, until the app has chosen one. */
   onSource: (source: Source) => void
   onMessage: (message: RelayToViewer) => void
   /** Without `isNormal`, the stream has failed. */
@@ -40,6 +40,7 @@ export class RoomViewer implements Disposable {
   welcome: Message<'welcome'> | undefined
   /** Undefined if runner or relay are too old to give an app its size. */
   layout: Message<'room-state'>['layout']
+  readonly codec: AppCodec = new AppCodec((message) => this.send(message))
   readonly #options: RoomViewerOptions
   #link: SignalLink | undefined
   #offer: Message<'offer'> | undefined
@@ -77,11 +78,12 @@ export class RoomViewer implements Disposable {
     this.#link = new SignalLink(
       pass,
       {
-        person: () => PERSON,
+        person: () => ({ ...PERSON, decoders: this.codec.forHello() }),
         onMessage: (message) => this.#onMessage(message),
         onConnection: (connection) => this.#onConnection(connection),
-        onNotice: ({ code, message }) => {
-          if (code === 'ERR_CONNECT_TIMEOUT') this.restart(message)
+        onNotice: (refusal) => {
+          if (refusal.code === 'ERR_CONNECT_TIMEOUT') this.restart(refusal.message)
+          this.codec.onNotice(refusal)
         },
       },
       device.sockets,
@@ -104,6 +106,7 @@ export class RoomViewer implements Disposable {
   }
 
   #onMessage(message: RelayToViewer): void {
+    this.codec.onMessage(message)
     if (message.type === 'welcome') this.welcome = message
     if (message.type === 'room-state') this.layout = message.layout
     if (message.type === 'offer') this.#answer(message).catch(this.#options.onEnd)
@@ -130,19 +133,21 @@ export class RoomViewer implements Disposable {
     if (!offer.fresh) return this.restart('the stream has changed')
     // The relay is near, so STUN and TURN would only delay the connection.
     const native = readOffer({ ...offer, iceServers: [] }, () => channels === SURROUND_CHANNELS)
-    const source = sourceOf(native, channels)
+    const source = sourceOf(native, channels, this.codec)
     this.#source ??= source
-    if (!isDeepStrictEqual(source, this.#source)) throw new Refusal('The game has changed its codec or channels.')
+    if (source.isSurround !== this.#source.isSurround || !this.codec.accepts(source.codec))
+      throw new Refusal('The game has changed its codec or channels.')
     const sdp = await media.connect(native)
     if (this.#offer === offer) this.send({ type: 'answer', negotiation: offer.negotiation, sdp })
+    this.codec.onConnected(source.codec)
     onSource(source)
   }
 }
 
-function sourceOf({ codec, isSurround }: NativeOffer, channels: number): Source {
+function sourceOf({ codec, isSurround }: NativeOffer, channels: number, { others, reason }: AppCodec): Source {
   if (!Object.hasOwn(CODECS, codec))
     throw new Refusal(
-      `This game is sent as ${codec}, which Moonlight cannot decode. Play it in a browser. If a browser has started it, you can also quit it and start it here.`,
+      `This game is sent as ${codec}, which Moonlight cannot decode. ${reason || 'If a browser has started it, quit it and start it here.'} You can play it in a browser.`,
     )
-  return { codec: codec as Source['codec'], isSurround, channels }
+  return { codec: codec as Source['codec'], others, isSurround, channels }
 }

@@ -114,7 +114,9 @@ export class Stream {
 
   async #play(announcement: Announcement, media: MediaStream): Promise<void> {
     const { log } = this.#options
-    const { bitrateKbps: appKbps, framerate, ...format } = announcement
+    const { bitrateKbps: appKbps, framerate, codec, ...format } = announcement
+    await this.#viewer?.codec.fix(codec)
+    if (this.#stack.disposed) return
     const { packetBytes, widthPixels, heightPixels } = format
     const size = { widthPixels, heightPixels }
     const maxSize = this.#viewer?.layout?.maxSize
