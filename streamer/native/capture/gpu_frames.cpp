@@ -63,27 +63,48 @@ std::optional<uint64_t> layoutIn(const GValue* formats, const std::string& name)
 
 }  // namespace
 
+GpuFrame GpuFrame::of(GstBuffer* buffer, const GstCaps* caps) {
+  const GstVideoMeta* meta = gst_buffer_get_video_meta(buffer);
+  const char* format = gst_structure_get_string(gst_caps_get_structure(caps, 0), "drm-format");
+  const Fourcc fourcc = GST_STR_FOURCC(format);
+  return {.fourcc = fourcc,
+          .widthPx = meta->width,
+          .heightPx = meta->height,
+          .strideBytes = static_cast<uint32_t>(meta->stride[0]),
+          .offsetBytes = static_cast<uint32_t>(meta->offset[0]),
+          .modifier = layoutIn(format, nameOf(fourcc)).value_or(kLinearModifier),
+          .memory = MemoryPtr(gst_buffer_get_memory(buffer, 0))};
+}
+
 int GpuFrame::file() const {
   return gst_dmabuf_memory_get_fd(memory.get());
 }
 
-BufferPtr GpuFrame::wrap() const {
+BufferPtr GpuFrame::wrap(const std::optional<Viewport>& viewport) const {
   BufferPtr buffer(gst_buffer_new());
   gst_buffer_append_memory(buffer.get(), gst_memory_ref(memory.get()));
   gsize offsets[GST_VIDEO_MAX_PLANES] = {offsetBytes};
   gint strides[GST_VIDEO_MAX_PLANES] = {static_cast<gint>(strideBytes)};
   gst_buffer_add_video_meta_full(buffer.get(), GST_VIDEO_FRAME_FLAG_NONE, gst_video_format_from_string("DMA_DRM"),
                                  widthPx, heightPx, 1, offsets, strides);
+  if (viewport) {
+    GstVideoCropMeta* crop = gst_buffer_add_video_crop_meta(buffer.get());
+    crop->x = viewport->x;
+    crop->y = viewport->y;
+    crop->width = viewport->size.widthPx;
+    crop->height = viewport->size.heightPx;
+  }
   return buffer;
 }
 
-CapsPtr GpuFrame::caps(int framerateFps) const {
+CapsPtr GpuFrame::caps(int framerateFps, const std::optional<Viewport>& viewport) const {
+  const FrameSize shown = viewport ? viewport->size : size();
   std::string format = nameOf(fourcc);
   if (modifier != kLinearModifier)
     format.append(":").append(textOf(modifier));
   CapsPtr caps(gst_caps_new_simple("video/x-raw", "format", G_TYPE_STRING, "DMA_DRM", "drm-format", G_TYPE_STRING,
-                                   format.c_str(), "width", G_TYPE_INT, static_cast<gint>(widthPx), "height",
-                                   G_TYPE_INT, static_cast<gint>(heightPx), "framerate", GST_TYPE_FRACTION,
+                                   format.c_str(), "width", G_TYPE_INT, shown.widthPx, "height",
+                                   G_TYPE_INT, shown.heightPx, "framerate", GST_TYPE_FRACTION,
                                    framerateFps, 1, "interlace-mode", G_TYPE_STRING, "progressive",
                                    "pixel-aspect-ratio", GST_TYPE_FRACTION, 1, 1, nullptr));
   gst_caps_set_features_simple(caps.get(), gst_caps_features_new(GST_CAPS_FEATURE_MEMORY_DMABUF, nullptr));
@@ -179,14 +200,30 @@ Result<GpuFrame> GpuAllocator::make(Fourcc fourcc, uint32_t widthPx, uint32_t he
   return frame;
 }
 
+void shareGlDisplay(GstElement* bin) {
+  if (!elementMadeBy(bin, "glupload"))
+    return;
+  // Never freed, like the EGLDisplay behind it.
+  static GstContext* const display = [] {
+    const ObjectPtr<GstElement> opener = makeElement("glupload");
+    gst_element_set_state(opener.get(), GST_STATE_READY);
+    GstContext* opened = gst_element_get_context(opener.get(), "gst.gl.GLDisplay");
+    gst_element_set_state(opener.get(), GST_STATE_NULL);
+    return opened;
+  }();
+  if (display != nullptr)
+    gst_element_set_context(bin, display);
+}
+
 Result<std::optional<uint64_t>> layoutFor(const std::string& launch, Fourcc fourcc) {
   const std::string first = launch.substr(0, launch.find(" ! "));
   GError* raw = nullptr;
-  GstElement* parsed = gst_parse_launch(first.c_str(), &raw);
+  GstElement* parsed = gst_parse_bin_from_description_full(first.c_str(), TRUE, nullptr, GST_PARSE_FLAG_FATAL_ERRORS, &raw);
   const ErrorPtr error(raw);
   if (parsed == nullptr)
     return fail("ERR_GPU", error ? error->message : first + " cannot be made");
   const ObjectPtr<GstElement> element(GST_ELEMENT(gst_object_ref_sink(parsed)));
+  shareGlDisplay(element.get());
   // Only a driver that is open can tell.
   if (gst_element_set_state(element.get(), GST_STATE_READY) == GST_STATE_CHANGE_FAILURE)
     return fail("ERR_GPU", first + " cannot open the GPU");

@@ -14,9 +14,9 @@ struct CloseLibrary {
 };
 using LoadedLibrary = std::unique_ptr<void, CloseLibrary>;
 
-/// Null where it is not installed.
+/// Null if it is not installed. It is never unloaded, because drivers leave threads and thread-local data behind.
 [[nodiscard]] inline LoadedLibrary loadLibrary(const char* name) {
-  return LoadedLibrary(dlopen(name, RTLD_NOW | RTLD_LOCAL));
+  return LoadedLibrary(dlopen(name, RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE));
 }
 
 template <typename Function>

@@ -54,12 +54,6 @@ void interleave(const ColourRows& from, int count, int shift, uint8_t* to) {
   }
 }
 
-bool contains(const ScreenPixels& screen, const Viewport& viewport) {
-  const auto& [x, y, size, desktop] = viewport;
-  return x >= 0 && y >= 0 && size.widthPx > 0 && size.heightPx > 0 && size.widthPx <= screen.widthPx - x &&
-         size.heightPx <= screen.heightPx - y;
-}
-
 }  // namespace
 
 const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay, int y,
@@ -79,7 +73,7 @@ const uint8_t* ScreenConverter::rowOf(const ScreenPixels& screen, const std::opt
 }
 
 BufferPtr ScreenConverter::convert(const ScreenPixels& screen, const std::optional<ScreenOverlay>& overlay) {
-  if (!viewport_ || !contains(screen, *viewport_))
+  if (!viewport_ || !viewport_->liesIn({screen.widthPx, screen.heightPx}))
     return convertAll(screen, overlay);
   const auto& [x, y, size, desktop] = *viewport_;
   const int pixelBytes = GST_VIDEO_FORMAT_INFO_PSTRIDE(gst_video_format_get_info(screen.format), 0);

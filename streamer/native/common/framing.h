@@ -21,6 +21,12 @@ struct Viewport {
   FrameSize size;
   FrameSize desktop;
   bool operator==(const Viewport&) const = default;
+
+  /// Whether a frame of this size contains it. The desktop may have shrunk since it was set.
+  [[nodiscard]] bool liesIn(FrameSize frame) const {
+    return x >= 0 && y >= 0 && size.widthPx > 0 && size.heightPx > 0 && size.widthPx <= frame.widthPx - x &&
+           size.heightPx <= frame.heightPx - y;
+  }
 };
 
 class Framing {

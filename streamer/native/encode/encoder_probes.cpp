@@ -74,25 +74,22 @@ bool VideoEncoder::applyStreamSize(FrameSize captured) {
   return std::exchange(streamSize_, size) != size;
 }
 
-/// A stream of the desktop's size is stretched by its viewers. For any other size, the scaler does that.
 void VideoEncoder::applySourceCaps(CapsPtr caps) {
   const SessionOptions& options = context_.options;
-  const CapsPtr offered = withFramerate(caps.get(), options.framerateFps);
-  const FrameSize captured = sizeOf(caps.get());
-  FrameSize shown = captured;
-  if (options.shapeWidth > 0 && streamSize_ != FrameSize{options.widthPx, options.heightPx}) {
-    const int pixelWidth = options.shapeWidth * options.heightPx;
-    const int pixelHeight = options.shapeHeight * options.widthPx;
-    gst_caps_set_simple(offered.get(), "pixel-aspect-ratio", GST_TYPE_FRACTION, pixelWidth, pixelHeight, nullptr);
-    shown.widthPx = static_cast<int32_t>(gst_util_uint64_scale_int_round(captured.widthPx, pixelWidth, pixelHeight));
-  }
-  if (options.isPixelArt && cpuScaler_) {
-    const bool enlarges = streamSize_.widthPx >= shown.widthPx && streamSize_.heightPx >= shown.heightPx;
-    gst_util_set_object_arg(G_OBJECT(cpuScaler_.get()), "method", enlarges ? "nearest-neighbour" : "bilinear");
+  placement_ = placementOf(options, sizeOf(caps.get()), streamSize_);
+  CapsPtr offered = withFramerate(caps.get(), options.framerateFps);
+  if (gpuScaler_) {
+    offered = withSize(offered.get(), streamSize_);
+  } else {
+    gst_caps_set_simple(offered.get(), "pixel-aspect-ratio", GST_TYPE_FRACTION, placement_.pixelWidth,
+                        placement_.pixelHeight, nullptr);
+    if (options.isPixelArt)
+      gst_util_set_object_arg(G_OBJECT(cpuScaler_.get()), "method",
+                              placement_.isSharp ? "nearest-neighbour" : "bilinear");
   }
   gst_app_src_set_caps(videoSource_.get(), offered.get());
   sourceCaps_ = std::move(caps);
-  owner_.onCapturedSize(shown);
+  owner_.onCapturedSize(placement_.shown);
 }
 
 /// NVENC takes up to five frames before it blocks, which would be five frames of delay when it is too slow.
@@ -117,7 +114,15 @@ void VideoEncoder::onNeedData() {
   applyBitrate(*frame, isResized || !sourceCaps_);
   if (isResized || sourceCaps_.get() != frame->caps.get())
     applySourceCaps(std::move(frame->caps));
-  gst_app_src_push_buffer(videoSource_.get(), frame->buffer.release());
+  push(std::move(frame->buffer));
+}
+
+void VideoEncoder::push(BufferPtr frame) {
+  auto fitted = gpuScaler_ ? gpuScaler_->fit(std::move(frame), sourceCaps_.get(), placement_) : std::move(frame);
+  if (fitted)
+    gst_app_src_push_buffer(videoSource_.get(), fitted->release());
+  else
+    GST_ELEMENT_ERROR(videoSource_.get(), RESOURCE, FAILED, ("%s", fitted.error().message.c_str()), (nullptr));
 }
 
 GstPadProbeReturn VideoEncoder::encoderInputProbe(GstPad* pad, GstPadProbeInfo* info, gpointer self) {
@@ -128,7 +133,6 @@ GstPadProbeReturn VideoEncoder::encoderInputProbe(GstPad* pad, GstPadProbeInfo* 
   return GST_PAD_PROBE_OK;
 }
 
-/// Frames come as large as the stream, or as the desktop if a GPU keeps them.
 void VideoEncoder::noteSize(GstPad* encoderInput) {
   CapsPtr caps(gst_pad_get_current_caps(encoderInput));
   if (!caps || caps.get() == frameCaps_.get())

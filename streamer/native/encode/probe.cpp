@@ -94,6 +94,7 @@ class ProbePipeline {
     if (parsed == nullptr)
       return error ? error->message : "the pipeline cannot be built";
     pipeline_.reset(GST_ELEMENT(gst_object_ref_sink(parsed)));
+    shareGlDisplay(pipeline_.get());
     watch_.emplace(pipeline_.get(), [](const BusReport&) {});
     GstBin* bin = GST_BIN(pipeline_.get());
     source_.reset(GST_APP_SRC(gst_bin_get_by_name(bin, "nestriprobein")));

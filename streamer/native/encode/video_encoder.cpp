@@ -66,6 +66,7 @@ Result<void> VideoEncoder::addTo(GstElement* pipeline) {
   if (!bin)
     return std::unexpected(bin.error());
   encoderBin_ = std::move(*bin);
+  shareGlDisplay(encoderBin_.get());
   encoder_.reset(gst_bin_get_by_name(GST_BIN(encoderBin_.get()), "encoder"));
   if (!encoder_)
     return fail("ERR_PIPELINE", "no element is named encoder");
@@ -99,7 +100,7 @@ Result<void> VideoEncoder::linkOutlet() {
   return {};
 }
 
-/// Frames get the stream's size on the way: on a GPU by what the encoder's text begins with.
+/// Frames get the stream's size on the way.
 Result<void> VideoEncoder::linkSource(GstElement* source) {
   bool isLinked = false;
   gpuSizeFilter_ = sizeFilterIn(encoderBin_.get());
@@ -120,6 +121,7 @@ Result<void> VideoEncoder::linkSource(GstElement* source) {
     cpuScaler_ = share(scale.get());
     cpuSizeFilter_ = share(size.get());
   } else {
+    gpuScaler_.emplace(context_.options.source.gpu);
     isLinked = gst_element_link(source, encoderBin_.get()) == TRUE;
   }
   return isLinked ? Result<void>() : fail("ERR_PIPELINE", "the encoder does not take raw video");

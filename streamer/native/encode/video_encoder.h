@@ -10,6 +10,7 @@
 #include "common/media_types.h"
 #include "common/timeline.h"
 #include "frame_tracker.h"
+#include "gpu_scaler.h"
 #include "key_frames.h"
 #include "native/base/error.h"
 #include "publish/video_uplink.h"
@@ -77,6 +78,7 @@ class VideoEncoder {
   /// Returns whether the stream's size has changed.
   bool applyStreamSize(FrameSize captured);
   void applySourceCaps(CapsPtr caps);
+  void push(BufferPtr frame);
   [[nodiscard]] BufferPtr clean(BufferPtr frame) const;
   void awaitEncoder();
   void onNeedData();
@@ -101,8 +103,10 @@ class VideoEncoder {
   ObjectPtr<GstElement> cpuScaler_;
   /// The capsfilter behind videoscale; null if frames stay on a GPU.
   ObjectPtr<GstElement> cpuSizeFilter_;
-  /// The capsfilter behind the GPU's scaler; null if there is none.
+  /// The capsfilter behind a GPU's scaler for uploaded frames; null if there is none.
   ObjectPtr<GstElement> gpuSizeFilter_;
+  /// Takes the place of videoscale if frames stay on a GPU.
+  std::optional<GpuScaler> gpuScaler_;
   FrameSlot::Taker taker_;
   std::atomic<bool> firstFrameReported_{false};
 
@@ -116,6 +120,7 @@ class VideoEncoder {
   /// The bitrate for which the rate-control buffer is sized.
   double bufferKbps_;
   FrameSize streamSize_;
+  Placement placement_;
   CapsPtr sourceCaps_;
   CapsPtr frameCaps_;
   int64_t pushedCapturedAt_ = -1;

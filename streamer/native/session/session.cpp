@@ -253,8 +253,7 @@ void Session::setHalved(bool halved) {
 }
 
 void Session::setFraming(FrameSize stream, std::optional<Viewport> viewport) {
-  // Frames that stay on a GPU are not cropped.
-  framing_->set(stream, options_.source.gpu.empty() ? viewport : std::nullopt);
+  framing_->set(stream, viewport);
 }
 
 void Session::requestKeyFrame(KeyFrameReason reason) {

@@ -42,6 +42,7 @@ if doctest.found() and check.found() and x11.found() and xext.found()
     'media/main.cpp',
     'media/pace_test.cpp',
     'media/peer.cpp',
+    'media/placement_test.cpp',
     'media/probe_test.cpp',
     'media/rtp_test.cpp',
     'media/second_rendition_test.cpp',

@@ -87,8 +87,7 @@ WaylandCanvas::~WaylandCanvas() {
 }
 
 bool WaylandCanvas::isFree() const {
-  // Each buffer of a pipeline holds a reference, and nobody but us can make another one.
-  return buffer_ != nullptr && (!onGpu_ || GST_MINI_OBJECT_REFCOUNT_VALUE(onGpu_->memory.get()) == 1);
+  return buffer_ != nullptr && (!onGpu_ || onGpu_->isFree());
 }
 
 ScreenPixels WaylandCanvas::pixels() const {

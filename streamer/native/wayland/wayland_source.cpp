@@ -165,7 +165,7 @@ bool WaylandSource::wantsCopy() const {
   return sparingFrames_ == 0 || (waiting_ == nullptr && now >= pace_.lastChanceAt());
 }
 
-/// The converter crops, not the compositor: a region that is pending while the output shrinks would lie outside of it.
+/// We crop, not the compositor: a region that is pending while the output shrinks would lie outside of it.
 void WaylandSource::followViewport() {
   const auto viewport = context_.framing.viewport();
   if (viewport == converter_.viewport())
@@ -272,7 +272,9 @@ void WaylandSource::giveWhenDue() {
 bool WaylandSource::give(const WaylandCanvas& canvas, int64_t drawnAt) {
   if (const GpuFrame* frame = canvas.onGpu()) {
     frame->awaitDrawing();
-    feed_.give(frame->wrap(), frame->caps(context_.options.framerateFps).get(), drawnAt);
+    const auto& wanted = converter_.viewport();
+    const auto viewport = wanted && wanted->liesIn(frame->size()) ? wanted : std::nullopt;
+    feed_.give(frame->wrap(viewport), frame->caps(context_.options.framerateFps, viewport).get(), drawnAt);
     return true;
   }
   const ScreenPixels pixels = canvas.pixels();

@@ -12,7 +12,7 @@ import type {
   Registry,
   Setting,
 } from './encoder-record.ts'
-import { AV1_CAPS, converted, H265_CAPS, OPENGL, VBV_FRAMES } from './software-encoders.ts'
+import { AV1_CAPS, converted, GPU_COLOURS, H265_CAPS, OPENGL, VBV_FRAMES } from './software-encoders.ts'
 
 const NO_REORDERING = 'a reordered frame waits for the next one'
 const NO_LOOKAHEAD = 'each frame looked ahead is a frame of latency'
@@ -52,11 +52,14 @@ const VA_PATH: MemoryPath = {
  */
 const VA_SYSTEM_PATH: MemoryPath = { ...SYSTEM_PATH, format: 'I420' }
 
+/** The addon has given the frames the stream's size. */
 const VA_ZERO_COPY: MemoryPath = {
-  ...VA_PATH,
   memory: 'DMABuf',
   from: 'DMABuf',
-  launch: 'vapostproc add-borders=true ! video/x-raw(memory:VAMemory),format=NV12',
+  format: 'NV12',
+  features: VA_PATH.features,
+  needs: VA_PATH.needs,
+  launch: `vapostproc ! video/x-raw(memory:VAMemory),${GPU_COLOURS}`,
 }
 
 const H264_CAPS = 'video/x-h264,profile=constrained-baseline,stream-format=byte-stream,alignment=au'

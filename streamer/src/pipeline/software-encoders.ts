@@ -35,6 +35,12 @@ export function converted(format: MemoryPath['format']): MemoryPath {
   }
 }
 
+/**
+ * What a GPU converts to, as the CPU does. Without it, GStreamer assumes BT.601 up to 576 rows, which Mesa's VA-API driver
+ * ignores: the video would name another matrix than it has.
+ */
+export const GPU_COLOURS = 'format=NV12,colorimetry=bt709,chroma-site=jpeg'
+
 /** No element takes a buffer of the desktop but OpenGL's, which converts it on the GPU. */
 export const OPENGL: MemoryPath = {
   memory: 'GLMemory',
@@ -42,7 +48,7 @@ export const OPENGL: MemoryPath = {
   format: 'NV12',
   features: [],
   needs: ['glupload', 'glcolorconvert'],
-  launch: 'glupload ! glcolorconvert ! video/x-raw(memory:GLMemory),format=NV12',
+  launch: `glupload ! glcolorconvert ! video/x-raw(memory:GLMemory),${GPU_COLOURS}`,
 }
 
 /** For GPUs that draw and do not encode: less than half as much is copied, and the processor converts nothing. */
