@@ -12,7 +12,7 @@ const [name, ...args] = process.argv.slice(2)
 function choose() {
   if (name === 'runner') {
     return {
-      nodeArgs: ['--max-semi-space-size=1', '--no-opt', '--no-maglev'],
+      nodeArgs: ['--max-semi-space-size=1'],
       goal: 'start',
       only: ['npm', 'node', 'packages', 'addon', 'programs'],
     }

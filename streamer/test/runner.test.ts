@@ -94,6 +94,15 @@ test('a room starts step by step, its game sees picture and sound and no token, 
   await assertNothingLeft(runner, traces)
 })
 
+test('the game does not wait for the video, unless its room requires an encoder', async () => {
+  await using quick = await aReadyRoom({ FAKE_STREAM: 'slow' }, ['game'])
+  assert.equal(quick.latest('streamer'), 'starting')
+
+  await using strict = new TestRunner({ env: { FAKE_STREAM: 'slow', NESTRI_ENCODER_FALLBACK: 'deny' } })
+  await strict.until('the admission', () => strict.statuses.some(({ detail }) => detail === 'connecting'))
+  assert.equal(strict.latest('game'), undefined)
+})
+
 test('a stream that fails comes back under the same game', async () => {
   await using runner = await aReadyRoom()
   const [game, desktop] = [runner.pidOf('game'), runner.pidOf('desktop')]

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { registryEnv } from './encoder-registry.ts'
+import { registryEnv, withoutRescan } from './encoder-registry.ts'
 
 test("each of NVIDIA's drivers has what GStreamer found with it, unless its owner says where", () => {
   const home = { HOME: '/home/player' }
@@ -13,4 +13,15 @@ test("each of NVIDIA's drivers has what GStreamer found with it, unless its owne
   assert.deepEqual(registryEnv({ ...home, GST_REGISTRY_1_0: '/opt/registry.bin' }, '590.1'), {})
   assert.deepEqual(registryEnv(home, ''), {})
   assert.deepEqual(registryEnv({}, '590.1'), {})
+})
+
+test('only a read-only registry that has all plugins is taken as it is', () => {
+  const image = { GST_REGISTRY_1_0: '/opt/registry.bin' }
+  const updateOf = (env: Record<string, string>, isFixed: boolean): string | undefined =>
+    withoutRescan(env, () => isFixed)['GST_REGISTRY_UPDATE']
+  assert.equal(updateOf(image, true), 'no')
+  assert.equal(updateOf(image, false), undefined)
+  assert.equal(updateOf({}, true), undefined)
+  assert.equal(updateOf({ ...image, GST_PLUGIN_PATH: '/mine' }, true), undefined)
+  assert.equal(updateOf({ ...image, GST_REGISTRY_UPDATE: 'yes' }, true), 'yes')
 })

@@ -2,7 +2,7 @@
 // Chooses the file for GStreamer's plugin registry. NVENC elements exist only with a driver, and GStreamer does not
 // rescan when one is installed later. So each driver version gets its own registry file.
 
-import { readFileSync } from 'node:fs'
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 const NVIDIA_VERSION = '/sys/module/nvidia/version'
@@ -16,6 +16,28 @@ export function registryEnv(
   const isSet = ['GST_REGISTRY_1_0', 'GST_REGISTRY'].some((name) => env[name] !== undefined)
   if (isSet || cache === undefined || nvidiaVersion === '') return {}
   return { GST_REGISTRY_1_0: join(cache, 'nestri', `gstreamer-nvidia-${nvidiaVersion}.bin`) }
+}
+
+/**
+ * For a room without a GPU. An image's registry is read-only, and makes GStreamer scan the plugins for GPUs again at
+ * each start (images/runner-base/root/opt/nestri/bin/scan-plugins). The result turns that off.
+ */
+export function withoutRescan(
+  env: Readonly<Record<string, string>>,
+  isFixed: (file: string) => boolean = isReadOnly,
+): Readonly<Record<string, string>> {
+  const file = env['GST_REGISTRY_1_0']
+  const hasOwnPlugins = Object.keys(env).some((name) => name.startsWith('GST_PLUGIN_'))
+  return file === undefined || hasOwnPlugins || !isFixed(file) ? env : { GST_REGISTRY_UPDATE: 'no', ...env }
+}
+
+function isReadOnly(file: string): boolean {
+  try {
+    accessSync(file, constants.W_OK)
+    return false
+  } catch {
+    return existsSync(file)
+  }
 }
 
 function versionOf(file: string): string {

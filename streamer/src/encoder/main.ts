@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The encoder process: the only program that loads the addon, so that a crash of native code ends nothing else. Driven
 // over standard input and output by the contract of contract.ts; standard error is for words. It takes no environment
-// of its own: `--addon=PATH` names another addon and `--backend=stub` loads none. With a `--try-...` option it only
-// prints the result of that trial (gpu/render-trial.ts), and ends.
+// of its own: `--addon=PATH` names another addon and `--backend=stub` loads none. `--preload` loads a session's plugins
+// at once. With a `--try-...` option it only prints the result of that trial (gpu/render-trial.ts), and ends.
 
 import { parseArgs } from 'node:util'
 import { serve, writeEvent } from '@nestri/native'
-import { messageOf } from '@nestri/runtime'
+import { messageOf, stopOptimizing } from '@nestri/runtime'
 import { ADDON_PATH, loadAddon } from '../addon/addon.ts'
+import type { NativeAddon } from '../addon/addon.ts'
 import { ENCODER_CONTRACT_VERSION, parseCommandLine } from './contract.ts'
 import type { EncoderEvent } from './contract.ts'
 import type { BackendEvents, EncoderBackend } from './backend.ts'
@@ -16,10 +17,15 @@ import { GstreamerBackend } from './gstreamer-backend.ts'
 import { runCommand } from './run-command.ts'
 import { openStubBackend } from './stub-backend.ts'
 
+/** What every session needs. A process that starts beside the desktop has time to load them before its first command. */
+const SESSION_PLUGINS = 'coreelements app webrtc nice dtls srtp sctp rtp rtpmanager pulseaudio opus'.split(' ')
+
+stopOptimizing()
 const { values } = parseArgs({
   options: {
     addon: { type: 'string', default: ADDON_PATH },
     backend: { type: 'string', default: 'gstreamer' },
+    preload: { type: 'boolean', default: false },
     'try-render-node': { type: 'string' },
     'try-display': { type: 'string' },
     'try-va-driver': { type: 'string' },
@@ -38,10 +44,18 @@ function endTrial(result: unknown): never {
   process.exit(0)
 }
 
+function preload(addon: NativeAddon): void {
+  for (const plugin of SESSION_PLUGINS) addon.loadPlugin(plugin)
+  // The first such element generates the process's RSA key, which would delay the offer by about 100 ms.
+  addon.inspectElement('dtlsdec')
+}
+
 function openBackend(events: BackendEvents): EncoderBackend {
   if (values.backend === 'stub') return openStubBackend('')
   try {
-    return new GstreamerBackend(loadAddon(values.addon), events)
+    const addon = loadAddon(values.addon)
+    if (values.preload) preload(addon)
+    return new GstreamerBackend(addon, events)
   } catch (error) {
     return openStubBackend(messageOf(error))
   }

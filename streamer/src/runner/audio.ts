@@ -2,7 +2,7 @@
 // The room's own sound server with one sink that nobody hears: programs play into it, the streamer records its monitor.
 // Its socket lies in the run's private folder.
 
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { SOUND_PROGRAMS, SURROUND_OPUS } from '@nestri/protocol'
 import type { SoundServer } from '@nestri/protocol'
@@ -42,7 +42,8 @@ export function audioStep(options: AudioOptions): Step {
     start: () => {
       const own = { ...env, HOME: folder, XDG_RUNTIME_DIR: folder, XDG_CONFIG_HOME: folder, XDG_STATE_HOME: folder }
       const programs = method === 'pulseaudio' ? pulseAudio(options) : pipeWire(options)
-      const server = `unix:${join(folder, method === 'pulseaudio' ? 'pulse.socket' : 'pulse/native')}`
+      const socket = join(folder, method === 'pulseaudio' ? 'pulse.socket' : 'pulse/native')
+      const server = `unix:${socket}`
       const offers: Offers = { PULSE_SERVER: server, PIPEWIRE_RUNTIME_DIR: folder }
       return startProcesses({
         programs: programs.map(({ command, args }) => ({
@@ -59,7 +60,10 @@ export function audioStep(options: AudioOptions): Step {
             const name = await outputOf('pactl', ['get-default-sink'], { ...own, PULSE_SERVER: server })
             return name?.trim() === SINK
           }
-          await waitFor(sinkAnswers, { what: "the sound server's sink", deadlineMs: READY_MS, everyMs: 60, signal })
+          const within = { deadlineMs: READY_MS, signal }
+          // Each pactl takes CPU time from the server that it waits for.
+          await waitFor(() => existsSync(socket), { ...within, what: "the sound server's socket", everyMs: 10 })
+          await waitFor(sinkAnswers, { ...within, what: "the sound server's sink", everyMs: 40 })
           return offers
         },
       })

@@ -9,6 +9,7 @@ import { gamepadBindings, IGNORED_STREAMER_NAMES, otherSoundServer, takeSoundSer
 import type { Environment, SoundServer, StreamSettings } from '@nestri/protocol'
 import { findProgram, untilAborted } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
+import { withoutRescan } from '../encoder/encoder-registry.ts'
 import { makeConfig } from '../stream/config.ts'
 import type { StreamerConfig } from '../stream/config.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
@@ -16,11 +17,12 @@ import { hasMicrophone, sessionRequest } from '../stream/session-request.ts'
 import { SharedScreen } from '../stream/shared-screen.ts'
 import type { StreamStatus } from '../stream/stream-host.ts'
 import { audioStep } from './audio.ts'
-import { killMarked, noteDisplay, startReaper } from './game/reaper.ts'
+import { killLeftovers, killMarked, noteDisplay, startReaper } from './game/reaper.ts'
 import type { RunnerConfig } from './config.ts'
-import { desktopStep } from './desktop/desktop.ts'
+import { desktopStep, expectedOffers } from './desktop/desktop.ts'
 import { requireSockets } from './desktop/display-files.ts'
 import { wineModeReader } from './desktop/wine-modes.ts'
+import type { EarlyEncoder } from './early-encoder.ts'
 import { gameEnv, hostEnv, serviceEnv } from './environments.ts'
 import type { Mark } from './environments.ts'
 import { GameLoad } from './game/game-load.ts'
@@ -29,6 +31,7 @@ import { GameReporter } from './game/game-reporter.ts'
 import { openGamepads, wantsKernelGamepads, withGamepads } from './game/gamepads.ts'
 import type { Gamepads } from './game/gamepads.ts'
 import { startGamepadServer } from './game/gamepad-server.ts'
+import type { GamepadServer } from './game/gamepad-server.ts'
 import { gameGraceMs, gameStep } from './game/game.ts'
 import type { GameOptions } from './game/game.ts'
 import { withDrawingLibrary, withSoftwareDrawing } from './game/software-drawing.ts'
@@ -56,6 +59,8 @@ import { requireFreePrefix } from './windows/wine-prefix.ts'
 export interface RoomOptions extends RunnerConfig {
   /** Makes what streams a desktop. */
   openStream: OpenStream
+  /** For a stream that has an encoder process. */
+  encoder?: EarlyEncoder | undefined
   onChange: (change: StepChange) => void
 }
 
@@ -76,7 +81,7 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const path = serviceEnv(env, { runId: '', folder: '' }, '')['PATH'] ?? ''
   const runId = settings.runId === '' ? 'nestri-room' : settings.runId.slice(0, 40)
   // Earlier incarnations of this very run; a run without a name cannot know its own.
-  if (settings.runId !== '') await killMarked(`${runId}-`, path)
+  if (settings.runId !== '') await killLeftovers(`${runId}-`, path)
   const markId = `${runId}-${randomBytes(6).toString('hex')}`
   // Taken first, so that it is released last.
   const home = stack.use(await takeHome({ settings, env, mark: markId, path, signal, onChange, log }))
@@ -90,27 +95,38 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const launch = parts.game ? stack.use(await launchOf({ ...room, gamepads, chosen }, mark, log)) : undefined
   const made = { ...room, env: { ...room.env, ...home.env }, onChange, chosen, gamepads, launch, homeLost: home.lost }
   const windows = stack.use(await windowsOf(made, mark, signal))
-  const steps = makeSteps({ ...made, windows }, reporter, mark, log).filter(({ id }) => id === 'streamer' || parts[id])
+  const startGame = (): void => supervisor.open('admission')
+  const all = makeSteps({ ...made, windows, startGame }, reporter, mark, log)
+  const steps = all.filter(({ id }) => id === 'streamer' || parts[id])
   requirePrograms(steps)
   if (parts.desktop) requireSockets()
   if (windows === undefined) await requireFreePrefix(settings.launchCommand, gameEnv(env, mark, {}), signal)
   stack.use(startReaper(mark.runId, folder.path, path))
   stack.defer(async () => await killMarked(mark.runId, path))
-  stack.use(await serveGamepads(gamepads, options, mark, log))
-  const supervisor = stack.use(
+  const gamepadServer = stack.use(serveGamepads(gamepads, options, mark, log))
+  const encoder = stack.use(options.encoder)
+  const supervisor: Supervisor = stack.use(
     new Supervisor({ rules: roomRules(parts, settings.onExit), steps, given, onChange, log }),
   )
   supervisor.start()
+  void Promise.resolve(gamepadServer?.started).then(() => supervisor.open('gamepads'))
+  const { encoderEnv } = streamConfig(made.env, mark, { ...given, ...expectedOffers(chosen.kinds, mark.folder) })
+  encoder?.start({ env: encoderEnv, log: log.child({ name: 'streamer', room: settings.room, epoch: settings.epoch }) })
   await Promise.race([supervisor.ended, untilAborted(signal), untilAborted(home.lost)])
   home.lost.throwIfAborted()
 }
 
-async function serveGamepads(
+function streamConfig(env: Environment, mark: Mark, offers: Offers): StreamerConfig {
+  const config = makeConfig(hostEnv(env, mark, offers), availableParallelism())
+  return config.settings.gpuMode === 'none' ? { ...config, encoderEnv: withoutRescan(config.encoderEnv) } : config
+}
+
+function serveGamepads(
   { ofStream, folder, reason }: Gamepads,
   { settings, env }: RunnerConfig,
   mark: Mark,
   runnerLog: App['log'],
-): Promise<AsyncDisposable | undefined> {
+): GamepadServer | undefined {
   // Under a name of its own, because the launcher leaves the runner's warnings out.
   const log = runnerLog.child({ name: 'gamepads' })
   if (reason !== '') log.warn(`players cannot use gamepads: ${reason}`)
@@ -119,7 +135,7 @@ async function serveGamepads(
   // Programs that we did not start see only the kernel's gamepads.
   if (ofStream.gamepads === undefined || !(game || byKernel)) return undefined
   const hasUnmappedSeat = gamepadBindings(settings.gamepadMapping).some((bindings) => bindings.length === 0)
-  return await startGamepadServer({
+  return startGamepadServer({
     ...ofStream.gamepads,
     folder,
     atStart: game && hasUnmappedSeat ? settings.gamepads : 0,
@@ -150,7 +166,7 @@ async function launchOf(
 }
 
 async function windowsOf(
-  { settings, env, chosen, homeLost }: Omit<StepOptions, 'windows'>,
+  { settings, env, chosen, homeLost }: Pick<StepOptions, 'settings' | 'env' | 'chosen' | 'homeLost'>,
   mark: Mark,
   signal: AbortSignal,
 ): Promise<WindowsLaunch | undefined> {
@@ -218,6 +234,8 @@ interface StepOptions extends RoomOptions, Examined {
   launch: Launch | undefined
   windows: WindowsLaunch | undefined
   homeLost: AbortSignal
+  /** Lets the game start as soon as its desktop and sound are there. */
+  startGame: () => void
 }
 
 function completeGameEnv(own: Offers, { settings, gamepads, launch, windows }: StepOptions, drawing?: Drawing): Offers {
@@ -243,11 +261,53 @@ function gameOptions(
   }
 }
 
+/** What the stream shares with the other steps. */
+interface Shared {
+  reporter: GameReporter
+  pauser: GamePauser | undefined
+  screen: SharedScreen
+  /** Known when the desktop is ready. */
+  drawing: () => Drawing | undefined
+}
+
+function roomStreamStep(options: StepOptions, shared: Shared, mark: Mark, log: App['log']): Step {
+  const { settings, env, openStream, encoder, chosen, gamepads, onChange } = options
+  const { reporter, pauser, screen, drawing } = shared
+  return streamStep({
+    open: (offers, onStatus) => {
+      const config = streamConfig(env, mark, offers)
+      // What cannot be asked for is told before anything is started.
+      sessionRequest(config.settings, config.machine)
+      config.onAudience = (audience) => {
+        pauser?.setAudience(audience)
+        reporter.onAudience(audience)
+      }
+      config.spawnEncoder = encoder && ((wanted) => encoder.take(wanted))
+      // A room that requires its encoder may well end for the lack of it, so its game waits for the video.
+      if (settings.encoderFallback === 'allow') config.onAdmitted = options.startGame
+      config.setDesktopLayout = ownLayoutSwitcher(settings, { ...serviceEnv(env, mark, 'desktop'), ...offers }, log)
+      const ofRoom = { ...ofDesktop(screen, drawing(), chosen.gpu), ...ofGame(options, mark, drawing()) }
+      return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...ofRoom }, onStatus)
+    },
+    onState: (state, reason) => {
+      if (state === 'connecting') {
+        onChange({ step: 'streamer', state: 'starting', reason: reason === '' ? state : `${state}: ${reason}` })
+      }
+      if (state !== 'streaming') return
+      onChange({ step: 'streamer', state: 'ready', reason: state })
+      pauser?.setHeld(false)
+      options.startGame()
+    },
+    onStarted: (stream) => reporter.onStream((info) => stream.reportGame(info)),
+  })
+}
+
 function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log: App['log']): Step[] {
-  const { settings, env, openStream, chosen, gamepads, onChange } = options
+  const { settings, env, chosen } = options
   let drawing: Drawing | undefined
   const screen = new SharedScreen(settings.resolution)
   const pauser = settings.pauseWithoutPlayers ? new GamePauser((isPaused) => reporter.onPaused(isPaused)) : undefined
+  pauser?.setHeld(true)
   return [
     desktopStep(chosen.kinds, {
       ...settings,
@@ -270,27 +330,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
       env: serviceEnv(env, mark, 'audio'),
       log,
     }),
-    streamStep({
-      open: (offers, onStatus) => {
-        const config = makeConfig(hostEnv(env, mark, offers), availableParallelism())
-        // What cannot be asked for is told before anything is started.
-        sessionRequest(config.settings, config.machine)
-        config.onAudience = (audience) => {
-          pauser?.setAudience(audience)
-          reporter.onAudience(audience)
-        }
-        config.setDesktopLayout = ownLayoutSwitcher(settings, { ...serviceEnv(env, mark, 'desktop'), ...offers }, log)
-        const ofRoom = { ...ofDesktop(screen, drawing, chosen.gpu), ...ofGame(options, mark, drawing) }
-        return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...ofRoom }, onStatus)
-      },
-      onState: (state, reason) => {
-        if (state === 'connecting') {
-          onChange({ step: 'streamer', state: 'starting', reason: reason === '' ? state : `${state}: ${reason}` })
-        }
-        if (state === 'streaming') onChange({ step: 'streamer', state: 'ready', reason: state })
-      },
-      onStarted: (stream) => reporter.onStream((info) => stream.reportGame(info)),
-    }),
+    roomStreamStep(options, { reporter, pauser, screen, drawing: () => drawing }, mark, log),
     gameStep({
       ...gameOptions(options, reporter),
       env: (offers) => completeGameEnv(gameEnv(env, mark, offers), options, drawing),

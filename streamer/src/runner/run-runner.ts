@@ -6,6 +6,7 @@ import { messageOf, runApp, formatExitMessage, standardOutput } from '@nestri/ru
 import type { Logger } from '@nestri/runtime'
 import { readConfig, terminationLog } from './config.ts'
 import type { RunnerConfig } from './config.ts'
+import type { EarlyEncoder } from './early-encoder.ts'
 import { gameGraceMs } from './game/game.ts'
 import { withGameLayout } from './launcher/game-video.ts'
 import { runRoom } from './room.ts'
@@ -17,7 +18,7 @@ import { withExitStatus, withGameOutput, writeTerminationLog } from './terminati
 const CLOSE_MS = 3_000
 
 /** Runs until it is told to end or the room cannot be; sets the exit status and ends the process. */
-export async function runRunner(makeOpener: (log: Logger) => OpenStream): Promise<void> {
+export async function runRunner(makeOpener: (log: Logger) => OpenStream, encoder?: EarlyEncoder): Promise<void> {
   let config: RunnerConfig | undefined
   let problem: unknown
   try {
@@ -47,7 +48,7 @@ export async function runRunner(makeOpener: (log: Logger) => OpenStream): Promis
     async (app) => {
       try {
         if (config === undefined) throw problem
-        await runRoom({ ...withGameLayout(config), openStream: makeOpener(app.log), onChange }, app)
+        await runRoom({ ...withGameLayout(config), openStream: makeOpener(app.log), encoder, onChange }, app)
       } catch (error) {
         if (!app.signal.aborted)
           writeTerminationLog(terminationLog(), withGameOutput(formatExitMessage(error), gameOutput))

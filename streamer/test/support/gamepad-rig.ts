@@ -18,7 +18,7 @@ export async function openGamepadRig(options: Partial<GamepadServerOptions> = {}
   const { gamepads: link } = gamepads.ofStream
   assert.ok(link, gamepads.reason)
   const warnings: string[] = []
-  const server = await startGamepadServer({
+  const server = startGamepadServer({
     ...link,
     folder: gamepads.folder,
     atStart: 1,
@@ -27,6 +27,7 @@ export async function openGamepadRig(options: Partial<GamepadServerOptions> = {}
     log: { warn: (line: unknown) => void warnings.push(String(line)) },
     ...options,
   })
+  await server.started
   const { session } = await startSession(loadAddon(), { ...sessionOptions(), gamepads: link })
   return {
     folder,

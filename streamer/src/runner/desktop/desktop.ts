@@ -3,12 +3,13 @@
 // keeps failing, the next one is used.
 
 import { findProgram } from '@nestri/runtime'
+import { gpuEnv } from '../../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
 import { ASK_DOCTOR } from '../../gpu/unused-gpu.ts'
 import { labwcStep } from './labwc.ts'
 import type { DesktopOptions } from './options.ts'
-import type { Step } from '../steps/step.ts'
-import { xvfbStep } from './xvfb.ts'
+import type { Offers, Step } from '../steps/step.ts'
+import { authorityIn, xvfbStep } from './xvfb.ts'
 
 export type DesktopKind =
   /** With `mayOffload`, an NVIDIA card draws its games if a trial shows that it can. */
@@ -45,6 +46,12 @@ export function desktopKinds(
   const missing = PROGRAMS.labwc.filter((program) => !isThere(program)).join(' and ')
   const note = `the GPU's desktop needs ${missing}; install the packages labwc and xwayland, or on Debian 12 use our image`
   return { kinds: [{ kind: 'xvfb' }], note }
+}
+
+/** What the first of `kinds` will offer, as far as that is known before it starts. */
+export function expectedOffers([first]: readonly DesktopKind[], folder: string): Offers {
+  if (first?.kind === 'xvfb') return { XAUTHORITY: authorityIn(folder) }
+  return first?.gpu === undefined ? {} : gpuEnv(first.gpu)
 }
 
 /** The first of `kinds` that works. Offers DISPLAY, and what else its programs need. */

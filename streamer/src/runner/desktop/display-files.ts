@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Files of X servers: the leftovers of a killed server, and Xvfb's framebuffer file, which the capture reads without a
+// Files of X servers: their sockets, and Xvfb's framebuffer file, which the capture reads without a
 // copy.
 
 import {
@@ -19,6 +19,7 @@ import { NestriError } from '@nestri/protocol'
 import type { Resolution } from '@nestri/protocol'
 import { fileProblem, messageOf } from '@nestri/runtime'
 import { outputOf } from '../../system/output-of.ts'
+import { SOCKETS } from '../../system/remove-display.ts'
 
 /** In the run's private folder: leads to the folder of the screen. The reaper knows it too. */
 export const SCREEN_LINK = 'screen'
@@ -27,8 +28,6 @@ const TMPFS = 0x0102_1994
 const BYTES_PER_PIXEL = 4
 /** The first page of the framebuffer file has its header. */
 const HEADER_BYTES = 4096
-/** Where X servers keep their sockets. They make it where it is missing. */
-const SOCKETS = '/tmp/.X11-unix'
 
 /**
  * Looks whether an X server can be started at all: it says so at length, and names no folder.
@@ -72,15 +71,6 @@ export function unusedDisplayNumber(
 export function displayNumber(display: string): string {
   if (!/^:\d+$/.test(display)) throw new Error('the desktop has announced no X display')
   return display.slice(1)
-}
-
-/** Removes socket and lock of a display whose server is gone, unless another server has taken its number since. */
-export async function removeDisplay(number: string): Promise<void> {
-  const path = `${SOCKETS}/X${number}`
-  const listening = readFileSync('/proc/net/unix', 'latin1').split('\n')
-  if (listening.some((line) => line.endsWith(` ${path}`))) return
-  await rm(path, { force: true })
-  await rm(`/tmp/.X${number}-lock`, { force: true })
 }
 
 /**

@@ -6,11 +6,13 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Resolution } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
-import { displayNumber, removeDisplay } from './display-files.ts'
+import { displayNumber } from './display-files.ts'
 import type { DesktopOptions } from './options.ts'
 import { gpuEnv } from '../../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
+import { headlessLabwcEnv } from '../../gpu/labwc-env.ts'
 import { ASK_DOCTOR } from '../../gpu/unused-gpu.ts'
+import { removeDisplay } from '../../system/remove-display.ts'
 import { layoutParts } from './keyboard-layout.ts'
 import { refreshHzOf } from './refresh-rate.ts'
 import { startProcesses } from '../steps/process-step.ts'
@@ -104,21 +106,7 @@ export function labwcEnv(
   gpu: DrawingGpu | undefined,
 ): Record<string, string> {
   const { layout, variant } = layoutParts(keyboardLayout)
-  return {
-    XDG_RUNTIME_DIR: folder,
-    HOME: folder,
-    WLR_BACKENDS: 'headless',
-    WLR_LIBINPUT_NO_DEVICES: '1',
-    XKB_DEFAULT_LAYOUT: layout,
-    XKB_DEFAULT_VARIANT: variant,
-    ...(gpu === undefined
-      ? { WLR_RENDERER: 'pixman' }
-      : {
-          // NVIDIA's driver puts no fences on what OpenGL draws; with Vulkan wlroots does.
-          WLR_RENDERER: gpu.vendor === 'nvidia' ? 'vulkan' : 'gles2',
-          WLR_RENDER_DRM_DEVICE: gpu.renderNode,
-        }),
-  }
+  return { ...headlessLabwcEnv(folder, gpu), XKB_DEFAULT_LAYOUT: layout, XKB_DEFAULT_VARIANT: variant }
 }
 
 /**

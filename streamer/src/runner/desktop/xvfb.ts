@@ -8,13 +8,13 @@ import type { Resolution } from '@nestri/protocol'
 import { findProgram, messageOf, withDeadline } from '@nestri/runtime'
 import { chooseOffload } from '../../gpu/offload.ts'
 import { DISPLAY_TRIAL_MS, tryDisplay } from '../../gpu/render-trial.ts'
+import { removeDisplay } from '../../system/remove-display.ts'
 import type { DesktopOptions } from './options.ts'
 import {
   displayNumber,
   makeScreenFolder,
   unusedDisplayNumber,
   releaseScreenMemory,
-  removeDisplay,
   removeScreenFolder,
 } from './display-files.ts'
 import { LARGEST_MODE, USUAL_MODES } from './display-modes.ts'
@@ -43,7 +43,7 @@ export function xvfbStep(options: DesktopOptions, mayOffload = false): Pick<Step
   const largest = framebufferSize(options)
   return {
     start: () => {
-      const authority = join(folder, 'Xauthority')
+      const authority = authorityIn(folder)
       writeFileSync(authority, authorityFile(randomBytes(16)), { mode: 0o600 })
       const number = Promise.withResolvers<string>()
       let chosen: string | undefined
@@ -97,6 +97,11 @@ export function xvfbStep(options: DesktopOptions, mayOffload = false): Pick<Step
       }
     },
   }
+}
+
+/** XAUTHORITY of the Xvfb of a run's private folder. */
+export function authorityIn(folder: string): string {
+  return join(folder, 'Xauthority')
 }
 
 /** Reports what draws on the display of `env`, and returns the variables that games need for that. */

@@ -24,7 +24,7 @@ function open(t: TestContext) {
     t.mock.timers.tick(ms)
     return isPaused
   }
-  return { isPausedAfter, ended, reports }
+  return { isPausedAfter, ended, reports, pauser }
 }
 
 test('pauses when the last player has gone in any way, although spectators stay', (t) => {
@@ -48,6 +48,14 @@ test('before its first player, a game loads, pauses, and runs for a spectator', 
   const { isPausedAfter } = open(t)
   assert.deepEqual([isPausedAfter(LOADING_MS - 1), isPausedAfter(1)], [false, true])
   assert.equal(isPausedAfter(LOADING_MS, WATCHED), false)
+})
+
+test('a game whose first video is late waits for it, although its player is there', (t) => {
+  const { isPausedAfter, pauser } = open(t)
+  pauser.setHeld(true)
+  assert.deepEqual([isPausedAfter(PAUSE_AFTER_MS - 1, seat(0)), isPausedAfter(1)], [false, true])
+  pauser.setHeld(false)
+  assert.deepEqual([isPausedAfter(0), isPausedAfter(LOADING_MS)], [false, false])
 })
 
 test('a game that has ended is not reported as paused', (t) => {

@@ -21,6 +21,7 @@ export class GamePauser {
   #audience = NOBODY
   #game: Pausable | undefined
   #wasPlayed = false
+  #isHeld = false
   #isPaused = false
   #timer: NodeJS.Timeout | undefined
 
@@ -30,6 +31,14 @@ export class GamePauser {
 
   setAudience(audience: Audience): void {
     this.#audience = audience
+    this.#follow()
+  }
+
+  /** While held, the game pauses even for a player: the first video is late, and the game must not play on unseen. */
+  setHeld(isHeld: boolean): void {
+    if (isHeld === this.#isHeld) return
+    this.#isHeld = isHeld
+    this.#resume()
     this.#follow()
   }
 
@@ -48,13 +57,15 @@ export class GamePauser {
   #follow(): void {
     const isPlayed = hasPlayer(this.#audience)
     this.#wasPlayed ||= isPlayed
-    if (this.#game === undefined || isPlayed || (this.#audience.isWatched && !this.#wasPlayed)) {
-      clearTimeout(this.#timer)
-      this.#timer = undefined
-      this.#set(false)
-    } else {
-      this.#timer ??= setTimeout(() => void this.#pause(), this.#wasPlayed ? PAUSE_AFTER_MS : LOADING_MS)
-    }
+    const isWanted = isPlayed || (this.#audience.isWatched && !this.#wasPlayed)
+    if (this.#game === undefined || (isWanted && !this.#isHeld)) return this.#resume()
+    this.#timer ??= setTimeout(() => void this.#pause(), this.#wasPlayed || this.#isHeld ? PAUSE_AFTER_MS : LOADING_MS)
+  }
+
+  #resume(): void {
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    this.#set(false)
   }
 
   async #pause(): Promise<void> {

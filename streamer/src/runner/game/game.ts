@@ -55,7 +55,7 @@ export interface GameOptions {
 
 /** A program that shows no window for so long is taken as ready anyway: it may be loading. */
 const WINDOW_MS = 30_000
-const POLL_MS = 200
+const POLL_MS = 50
 
 /** Time that a game has to end, in ms. */
 export function gameGraceMs(graceSeconds: number | undefined): number {

@@ -28,8 +28,13 @@ export interface GamepadServerOptions {
   log: Pick<Logger, 'warn'>
 }
 
-/** Resolves when the first gamepads are plugged in, or the server has failed once. It is restarted until it is disposed of. */
-export async function startGamepadServer(options: GamepadServerOptions): Promise<AsyncDisposable> {
+export interface GamepadServer extends AsyncDisposable {
+  /** Resolves when the first gamepads are plugged in, or the server has failed once. */
+  started: Promise<void>
+}
+
+/** The server is restarted until it is disposed of. */
+export function startGamepadServer(options: GamepadServerOptions): GamepadServer {
   const { socket, folder, atStart, byKernel, env, log } = options
   const started = Promise.withResolvers<void>()
   const server = new SupervisedProcess({
@@ -48,6 +53,5 @@ export async function startGamepadServer(options: GamepadServerOptions): Promise
     },
     graceMs: 200,
   })
-  await started.promise
-  return server
+  return { started: started.promise, [Symbol.asyncDispose]: async () => await server[Symbol.asyncDispose]() }
 }

@@ -5,7 +5,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { WINE_SERVICES } from '@nestri/protocol'
-import { spawnChild, startGuard } from '@nestri/runtime'
+import { scanMarkedProcesses, spawnChild, startGuard } from '@nestri/runtime'
 import { SCREEN_LINK } from '../desktop/display-files.ts'
 
 /** Numbers of X displays whose sockets are removed with the run, one a line. */
@@ -52,6 +52,12 @@ export async function killMarked(mark: string, path: string): Promise<void> {
     env: { PATH: path },
     stdin: 'ignore',
   }).exited
+}
+
+/** As `killMarked`, for processes that are rarely there: its second look would cost each start 50 ms. */
+export async function killLeftovers(mark: string, path: string): Promise<void> {
+  const { pids, isAnyLoading } = scanMarkedProcesses(mark)
+  if (pids.length > 0 || isAnyLoading()) await killMarked(mark, path)
 }
 
 /** Starts a process that clears up after this one. Disposing it ends it without clearing up. */

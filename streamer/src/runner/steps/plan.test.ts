@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { initialState, MAX_EARLY_FAILURES, next, nextTickMs, PLAYED_MS, roomRules, STEP_RESTARTS } from './plan.ts'
-import type { EndInfo, RoomEffect, RoomEvent, RoomParts, RoomState, StepId } from './plan.ts'
+import type { EndInfo, Gate, RoomEffect, RoomEvent, RoomParts, RoomState, StepId } from './plan.ts'
 
 const EVERYTHING: RoomParts = { desktop: true, audio: true, game: true }
 
@@ -20,6 +20,10 @@ class Room {
     const { state, effects } = next(this.state, event, this.nowMs, 0.999999)
     this.state = state
     return effects.map(formatEffect)
+  }
+
+  open(...gates: Gate[]): string[] {
+    return gates.flatMap((gate) => this.dispatch({ type: 'open', gate }))
   }
 
   ready(step: StepId): string[] {
@@ -49,30 +53,38 @@ function formatEffect(effect: RoomEffect): string {
 function aRunningRoom(parts: RoomParts = EVERYTHING, onExit?: 'end'): Room {
   const room = new Room(parts, onExit)
   room.dispatch({ type: 'begin' })
+  room.open('gamepads', 'admission')
   for (const { id } of room.state.rules) room.ready(id)
   return room
 }
 
-test('each step starts when the one before is ready', () => {
+test('desktop and sound start together, and the game does not wait for the encoder', () => {
   const room = new Room()
-  assert.deepEqual(room.dispatch({ type: 'begin' }), ['start desktop'])
-  assert.deepEqual(room.ready('desktop'), ['start audio'])
-  assert.deepEqual(room.ready('audio'), ['start streamer'])
-  assert.deepEqual(room.ready('streamer'), ['start game'])
-  assert.deepEqual(room.ready('game'), [])
+  assert.deepEqual(room.dispatch({ type: 'begin' }), ['start desktop', 'start audio'])
+  assert.deepEqual([room.open('gamepads'), room.ready('audio')], [[], []])
+  assert.deepEqual(room.ready('desktop'), ['start streamer'])
+  assert.deepEqual(room.open('admission'), ['start game'])
+  assert.deepEqual([room.ready('game'), room.ready('streamer'), room.open('admission')], [[], [], []])
 })
 
 test('a test picture needs neither a desktop nor a game', () => {
   const room = new Room({ desktop: false, audio: false, game: false })
-  assert.deepEqual(room.dispatch({ type: 'begin' }), ['start streamer'])
+  assert.deepEqual(room.open('gamepads'), ['start streamer'])
   assert.deepEqual(room.ready('streamer'), [])
 })
 
-test('a game without sound waits for desktop and streamer alone', () => {
+test('neither stream nor game starts before the gamepads exist', () => {
   const room = new Room({ desktop: true, audio: false, game: true })
   assert.deepEqual(room.dispatch({ type: 'begin' }), ['start desktop'])
-  assert.deepEqual(room.ready('desktop'), ['start streamer'])
-  assert.deepEqual(room.ready('streamer'), ['start game'])
+  assert.deepEqual([room.ready('desktop'), room.open('admission')], [[], []])
+  assert.deepEqual(room.open('gamepads'), ['start streamer', 'start game'])
+})
+
+test('a runner that the relay refuses never starts its game', () => {
+  const room = new Room({ desktop: false, audio: false, game: true })
+  assert.deepEqual(room.open('gamepads'), ['start streamer'])
+  assert.deepEqual(room.ended('streamer', { fatal: true }), ['give-up streamer', 'done'])
+  assert.deepEqual(room.open('admission'), ['done'])
 })
 
 test('a streamer that ends is started again and the game goes on', () => {
@@ -186,7 +198,7 @@ test('a step that never worked is given up after a few failures, one that has wo
     assert.match(room.ended('desktop').join(), /^retry desktop/)
     room.tick()
   }
-  assert.deepEqual(room.ended('desktop'), ['give-up desktop', 'done'])
+  assert.deepEqual(room.ended('desktop'), ['give-up desktop', 'stop audio'])
 
   const running = aRunningRoom()
   for (let i = 0; i < 20; i++) {
@@ -254,6 +266,7 @@ test('with onExit end the room finishes when its game is quit, and fails when it
 test('with onExit end, a game that never shows a window is given up after 1.5 s of waiting', () => {
   const room = new Room(EVERYTHING, 'end')
   room.dispatch({ type: 'begin' })
+  room.open('gamepads', 'admission')
   for (const id of ['desktop', 'audio', 'streamer'] as const) room.ready(id)
   for (const expected of ['retry game 500', 'retry game 1000', 'give-up game']) {
     assert.equal(room.ended('game')[0], expected)

@@ -6,12 +6,19 @@ import { restartAfter } from '@nestri/runtime'
 
 export type StepId = 'desktop' | 'audio' | 'streamer' | 'game'
 
+/**
+ * What a step may wait for, apart from other steps. A gate stays open once it is.
+ * - `gamepads`: their server listens, and has plugged in the first ones.
+ * - `admission`: the relay has taken this runner, so it is neither refused nor superseded.
+ */
+export type Gate = 'gamepads' | 'admission'
+
 export interface StepRule {
   id: StepId
   /** Steps that must be ready while this one runs: when one of them is replaced, this one is replaced too. */
   needs: readonly StepId[]
-  /** Steps that must have been ready once before this one starts for the first time. */
-  after: readonly StepId[]
+  /** Gates that must be open before it starts. */
+  after: readonly Gate[]
   /** Once it has been ready, the room ends with it. */
   endsRoom: boolean
 }
@@ -23,14 +30,14 @@ export interface RoomParts {
   game: boolean
 }
 
-/** The steps of a room, in their order. */
+/** The steps of a room. Each starts as soon as it can, and they end in the opposite order. */
 export function roomRules(parts: RoomParts, onExit: 'restart' | 'end' = 'restart'): StepRule[] {
   const all: Omit<StepRule, 'endsRoom'>[] = [
     { id: 'desktop', needs: [], after: [] },
-    { id: 'audio', needs: [], after: ['desktop'] },
-    { id: 'streamer', needs: ['desktop', 'audio'], after: [] },
+    { id: 'audio', needs: [], after: [] },
+    { id: 'streamer', needs: ['desktop', 'audio'], after: ['gamepads'] },
     // The encoder may come and go under a running game.
-    { id: 'game', needs: ['desktop', 'audio'], after: ['streamer'] },
+    { id: 'game', needs: ['desktop', 'audio'], after: ['gamepads', 'admission'] },
   ]
   const exists = (id: StepId): boolean => id === 'streamer' || parts[id]
   return all
@@ -38,7 +45,7 @@ export function roomRules(parts: RoomParts, onExit: 'restart' | 'end' = 'restart
     .map(({ id, needs, after }) => ({
       id,
       needs: needs.filter(exists),
-      after: after.filter(exists),
+      after,
       endsRoom: id === 'game' && onExit === 'end',
     }))
 }
@@ -57,12 +64,14 @@ export interface RoomState {
   steps: Readonly<Partial<Record<StepId, StepState>>>
   /** Steps that have been ready at least once. */
   everReady: readonly StepId[]
+  openGates: readonly Gate[]
   ending: boolean
 }
 
 export type RoomEvent =
   | { type: 'begin' }
   | { type: 'ready'; step: StepId }
+  | { type: 'open'; gate: Gate }
   /** The step's process is gone and cleaned up after. */
   | ({ type: 'ended'; step: StepId } & EndInfo)
   /** Time has passed. */
@@ -108,7 +117,7 @@ const MAX_FAILED_GAME_STARTS = 3
 
 export function initialState(rules: readonly StepRule[]): RoomState {
   const steps = Object.fromEntries(rules.map(({ id }) => [id, { kind: 'waiting', failures: 0 }]))
-  return { rules, steps, everReady: [], ending: false }
+  return { rules, steps, everReady: [], openGates: [], ending: false }
 }
 
 /**
@@ -135,6 +144,8 @@ function apply(state: RoomState, event: RoomEvent, nowMs: number, random: number
       return { state, effects: [] }
     case 'end':
       return { state: { ...state, ending: true }, effects: [] }
+    case 'open':
+      return { state: { ...state, openGates: [...new Set([...state.openGates, event.gate])] }, effects: [] }
     case 'ready':
       return { state: becameReady(state, event.step, nowMs), effects: [] }
     case 'ended':
@@ -226,13 +237,13 @@ function startWaiting(state: RoomState, nowMs: number): Transition {
   return { state: result, effects }
 }
 
-/** What it needs is there, what comes before it has come, and nothing that fell with it is still running. */
+/** What it needs is there, its gates are open, and nothing that fell with it is still running. */
 function isFree(state: RoomState, rule: StepRule): boolean {
   const isRunning = (id: StepId): boolean =>
     ['starting', 'ready', 'stopping'].includes(state.steps[id]?.kind ?? 'stopped')
   return (
     rule.needs.every((id) => state.steps[id]?.kind === 'ready') &&
-    rule.after.every((id) => state.everReady.includes(id)) &&
+    rule.after.every((gate) => state.openGates.includes(gate)) &&
     !state.rules.some((other) => other.needs.includes(rule.id) && isRunning(other.id))
   )
 }

@@ -6,7 +6,7 @@ import { NestriError } from '@nestri/protocol'
 import { messageOf, systemClock } from '@nestri/runtime'
 import type { Clock, Logger } from '@nestri/runtime'
 import { initialState, next, nextTickMs } from './plan.ts'
-import type { RoomEffect, RoomEvent, RoomState, StepId, StepRule } from './plan.ts'
+import type { Gate, RoomEffect, RoomEvent, RoomState, StepId, StepRule } from './plan.ts'
 import type { StepChange } from './step-change.ts'
 import type { Offers, RunningStep, Step, StepEnd } from './step.ts'
 
@@ -45,9 +45,13 @@ export class Supervisor implements AsyncDisposable {
     this.#finish = done.resolve
   }
 
-  /** Starts the first step; the others follow. */
+  /** Starts the steps that need nothing; the others follow. */
   start(): void {
     this.#dispatch({ type: 'begin' })
+  }
+
+  open(gate: Gate): void {
+    this.#dispatch({ type: 'open', gate })
   }
 
   /** Ends all steps, the last one first. */

@@ -9,8 +9,8 @@ import { installerEnd } from './installer-end.ts'
 function effectOf(code: number): string | undefined {
   const { fatal, inOrder, isDone } = installerEnd({ reason: `ended with exit code ${code}`, inOrder: code === 0 })
   const rules = roomRules({ desktop: false, audio: false, game: true }, 'end')
-  const begun = next(initialState(rules), { type: 'begin' }, 0, 0).state
-  const started = next(begun, { type: 'ready', step: 'streamer' }, 0, 0).state
+  const begun = next(initialState(rules), { type: 'open', gate: 'gamepads' }, 0, 0).state
+  const started = next(begun, { type: 'open', gate: 'admission' }, 0, 0).state
   return next(started, { type: 'ended', step: 'game', fatal: fatal !== undefined, inOrder, isDone }, 1, 0).effects[0]
     ?.type
 }
