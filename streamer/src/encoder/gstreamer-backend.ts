@@ -35,6 +35,8 @@ const STATS_MS = 1_000
 const OVERLAP_MS = 1_000
 /** A driver that hangs blocks the restart for good, and the stall watchdog rests while there is no connection. */
 const RESTART_MS = 8_000
+/** A player waits for the probe. Software has no driver that could fail after a key frame and one more. */
+const SHORT_PROBE = { frames: 2 }
 
 export class GstreamerBackend implements EncoderBackend {
   readonly #addon: NativeAddon
@@ -84,7 +86,8 @@ export class GstreamerBackend implements EncoderBackend {
     const { candidate, info } = await chooseEncoder(
       this.#registry,
       preference,
-      async (one) => await this.#probe(one, video, gpuOf(one)),
+      async (one) =>
+        await this.#probe(one, video, one.record.type === 'software' ? { ...gpuOf(one), ...SHORT_PROBE } : gpuOf(one)),
       this.#addon.gstreamerVersion(),
     )
     this.#events.emit({ type: 'probing', name: '' })
@@ -127,12 +130,12 @@ export class GstreamerBackend implements EncoderBackend {
   async #probe(
     candidate: Candidate,
     video: VideoSettings,
-    frames: Pick<ProbeOptions, 'gpu'>,
+    changes: Partial<Pick<ProbeOptions, 'gpu' | 'frames'>>,
   ): ReturnType<NativeAddon['probeEncoder']> {
     this.#events.emit({ type: 'probing', name: candidate.name })
     const { unfit } = describeEncoder(candidate, video)
     if (unfit !== '') return { ok: false, reason: unfit, framesOut: 0, encodeMsP50: 0, caps: '', bytes: 0 }
-    return await this.#addon.probeEncoder(describeProbe(candidate, video, frames))
+    return await this.#addon.probeEncoder({ ...describeProbe(candidate, video, changes), ...changes })
   }
 
   async probe(command: CommandOf<'probe'>): Promise<ProbedEncoder[]> {

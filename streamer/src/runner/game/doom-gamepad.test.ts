@@ -40,7 +40,7 @@ test("Doom's settings name the gamepad as the system's SDL does, also in a home 
   const file = join(data, 'chocolate-doom', 'chocolate-doom.cfg')
   const guidWith = (library: string): string | undefined => {
     writeFileSync(join(data, library), '')
-    prepareDoom(['chocolate-doom'], { XDG_DATA_HOME: data }, join(data, library))
+    prepareDoom(['chocolate-doom'], { XDG_DATA_HOME: data }, [join(data, library)])
     return /^joystick_guid +"(\w+)"$/m.exec(readFileSync(file, 'utf8'))?.[1]
   }
   const [debian12, debian13] = ['libSDL2-2.0.so.0.2600.5', 'libSDL2-2.0.so.0.3200.4']

@@ -2,7 +2,8 @@
 // chocolate-doom, the demo game, uses a gamepad only if its settings name one. This writes default settings for our
 // virtual gamepad and keeps existing ones.
 
-import { globSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
+import { machine } from 'node:os'
 import { basename, join } from 'node:path'
 import { UntrustedFolder } from '../home/untrusted-folder.ts'
 
@@ -11,8 +12,8 @@ const GAMEPAD_GUID = '030081b85e0400008e02000010010000'
 /** Before 2.30, SDL took the checksum of its own name for the pad, and not of the device's. */
 const OLD_SDL_GUID = '030003f05e0400008e02000010010000'
 const FIRST_NEW_SDL_MINOR = 30
-/** SDL 2.26.5 is libSDL2-2.0.so.0.2600.5. */
-const SDL_FILES = '/usr/{lib,lib64,lib/*-linux-gnu}/libSDL2-2.0.so.0.*'
+/** With SDL 2.26.5, one of them leads to libSDL2-2.0.so.0.2600.5. */
+const SDL_LINKS = ['lib', 'lib64', `lib/${machine()}-linux-gnu`].map((folder) => `/usr/${folder}/libSDL2-2.0.so.0`)
 
 /** Doom's own settings, and those that chocolate-doom adds. The left stick walks, the right one turns. */
 const SETTINGS = {
@@ -35,12 +36,12 @@ const SETTINGS = {
 
 /**
  * Writes the settings that the home lacks, where `command` is chocolate-doom.
- * @param sdlFiles a glob that finds the system's SDL 2
+ * @param sdlLinks where the system may have SDL 2
  */
 export function prepareDoom(
   command: readonly string[],
   env: Readonly<Record<string, string>>,
-  sdlFiles: string = SDL_FILES,
+  sdlLinks: readonly string[] = SDL_LINKS,
 ): void {
   if (basename(command[0] ?? '') !== 'chocolate-doom') return
   const data = env['XDG_DATA_HOME'] ?? join(env['HOME'] ?? '', '.local', 'share')
@@ -49,7 +50,8 @@ export function prepareDoom(
   try {
     if (!Object.keys(SETTINGS).some((name) => files.has(join(folder, name)))) writeSettings(files, folder)
     skipExitScreen(files, join(folder, 'chocolate-doom.cfg'))
-    updateGuid(files, join(folder, 'chocolate-doom.cfg'), globSync(sdlFiles))
+    const libraries = sdlLinks.flatMap((link) => (existsSync(link) ? realpathSync(link) : []))
+    updateGuid(files, join(folder, 'chocolate-doom.cfg'), libraries)
   } catch {
     // A home that cannot be written is the game's to complain of; it plays with keys.
   }

@@ -33,6 +33,7 @@ const DEFAULTS: GameDefaults = {
   video_allow_rotate: ['true'],
   vrr_runloop_enable: ['false'],
   video_font_size: ['32.000000'],
+  suspend_screensaver_enable: ['true'],
 }
 /** Only this menu works without OpenGL, and can be read on a small desktop. */
 const SIMPLE_MENU = 'rgui'
@@ -70,6 +71,8 @@ export function fitRetroArch(env: Variables, command: readonly string[]): void {
     !mayRotate(core, config) &&
     !playerUsesOpenGl(config, settings)
   settings.apply({
+    // Otherwise RetroArch waits for the script xdg-screensaver before its first frame.
+    ...(drawsOnCpu && { suspend_screensaver_enable: 'false' }),
     ...(avoidsOpenGl && WITHOUT_OPENGL),
     ...(streamerEnv.pixelArt.name in env && ON_SMALL_DESKTOP),
     ...(streamerEnv.aspectRatio.name in env && fillingSettings(env)),
