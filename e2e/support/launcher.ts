@@ -25,9 +25,9 @@ export interface Launcher extends AsyncDisposable {
 export const PROCESS: Readonly<Record<'relay' | 'runner' | 'host' | 'encoder' | 'desktop' | 'sound' | 'game', RegExp>> =
   {
     relay: /relay\/src\/main/,
-    runner: /streamer\/src\/runner\/main/,
+    runner: /streamer\/(src|build)\/runner\/main/,
     host: /streamer\/src\/main/,
-    encoder: /streamer\/src\/encoder\/main/,
+    encoder: /streamer\/(src|build)\/encoder\/main/,
     desktop: /^Xvfb /,
     sound: /^(\/usr\/bin\/)?(pulseaudio|pipewire) /,
     game: /nestri-x11-clock/,

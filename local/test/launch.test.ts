@@ -48,7 +48,7 @@ function runId({ runs }: Launcher): string {
 function pidOf(launcher: Launcher, program: 'relay' | 'runner', attempt = 1): number {
   const [pid] = markedProcesses(`${runId(launcher)}-${attempt}-${program}`).filter((candidate) =>
     readFileSync(`/proc/${candidate}/cmdline`, 'utf8').includes(
-      program === 'relay' ? 'relay/src/main.ts' : 'runner/main.ts',
+      program === 'relay' ? 'relay/src/main.ts' : 'runner/main.',
     ),
   )
   return pid ?? assert.fail(`no ${program}`)

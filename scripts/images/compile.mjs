@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { makeBundles } from '../setup/bundles.mjs'
 import { run } from '../setup/command.mjs'
 import { node24, root } from '../setup/paths.mjs'
 import { closureOf } from './packages.mjs'
@@ -46,5 +47,6 @@ export async function compile(workspaces) {
     await rm(output, { recursive: true, force: true })
     const args = [tsc, '--project', join(root, workspace), ...options, '--outDir', output]
     await run(node24, args, { cwd: root, log: 'image-compile', timeoutMs: COMPILE_WITHIN_MS })
+    if (workspace === 'streamer') await makeBundles(compiledSources(workspace))
   }
 }

@@ -7,6 +7,7 @@ import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { arch } from 'node:os'
 import { join } from 'node:path'
 import { gatewayAddon, streamerAddon, windowAddon } from './addon.mjs'
+import { bundlesAreFresh, makeBundles } from './bundles.mjs'
 import { run } from './command.mjs'
 import { SetupError } from './errors.mjs'
 import { installNpmPackages, npmRecordMatches } from './npm.mjs'
@@ -40,13 +41,25 @@ const KUBERNETES_WITHIN_MS = 45 * 60_000
 export const stepsOf = {
   /** The npm packages and Node 24, for whoever only asks something: nothing is installed on the system. */
   node: ['npm', 'node'],
-  start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'programs'],
+  start: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'bundles', 'programs'],
   /** `npm start` with `--moonlight`. */
-  moonlight: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'gateway', 'programs'],
+  moonlight: ['npm', 'node', 'packages', 'worker', 'addon', 'viewer', 'bundles', 'gateway', 'programs'],
   relay: ['npm', 'node', 'packages', 'worker', 'viewer'],
   view: ['npm', 'node', 'packages', 'window'],
   images: ['npm', 'node', 'packages', 'worker', 'viewer'],
-  test: ['npm', 'node', 'packages', 'go-modules', 'worker', 'addon', 'viewer', 'window', 'gateway', 'api-server'],
+  test: [
+    'npm',
+    'node',
+    'packages',
+    'go-modules',
+    'worker',
+    'addon',
+    'viewer',
+    'bundles',
+    'window',
+    'gateway',
+    'api-server',
+  ],
   /** What streams comes in images. */
   cluster: ['npm', 'node', 'packages'],
 }
@@ -165,6 +178,17 @@ const viewer = {
   },
 }
 
+/** @type {Step} */
+const bundles = {
+  name: 'bundles',
+  title: "runner's bundles",
+  undoneBy: ['npm'],
+  why: 'games start sooner with them',
+  whatToDo: "The log has the bundler's output.",
+  isDone: async () => bundlesAreFresh(),
+  run: () => makeBundles(),
+}
+
 const toolsProgram = ['--disable-warning=ExperimentalWarning', ...ownProgram('tools/cluster/src/tools/main')]
 const controlPlane = ['etcd', 'kube-apiserver']
 
@@ -216,6 +240,7 @@ export const steps = [
   worker,
   addon,
   viewer,
+  bundles,
   window,
   gateway,
   apiServer,

@@ -53,7 +53,7 @@ const script = (name, ...args) => [node24, join(root, 'scripts', name), ...args]
 /** Steps of the set-up that every phase wants. */
 const BASIC = ['packages', 'npm', 'node']
 /** Those whose results a room streams with. */
-export const MEDIA = ['worker', 'addon', 'viewer']
+export const MEDIA = ['worker', 'addon', 'viewer', 'bundles']
 
 /** What a room runs with. `pulseaudio` stands for the machine's sound server. */
 const ROOM = [...roomPackagesWithoutGames, 'pulseaudio']

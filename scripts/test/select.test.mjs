@@ -40,7 +40,7 @@ test('each row is in a phase of its tier, or runs by name in a part of verify:lo
 
 test('the short run needs no Go build', () => {
   const steps = stepsFor(phases.filter(({ name }) => SHORT_RUN.includes(name)))
-  assert.deepEqual(steps, ['packages', 'npm', 'node', 'worker', 'addon', 'viewer'])
+  assert.deepEqual(steps, ['packages', 'npm', 'node', 'worker', 'addon', 'viewer', 'bundles'])
 })
 
 test('verify:long runs every test that CI leaves out, and no file twice', () => {
