@@ -8,6 +8,7 @@ import { type DriverCall, openTestGpu, type TestGpu } from '@nestri/gpu-drivers'
 import { waitFor } from '@nestri/runtime'
 import { runScenario, type ScenarioReport } from '../src/scenario/run-scenario.ts'
 import { makeConfig } from '../src/stream/config.ts'
+import { withEditedLaunch } from './support/encoder.ts'
 import { aRequest } from './support/requests.ts'
 import { streamerEnvironment } from './support/streamer.ts'
 
@@ -124,8 +125,8 @@ describe('VA-API on AMD', async () => {
   })
 
   test('the test finds a picture that stays cropped after a resize', async () => {
-    const NODE_OPTIONS = `--import=${import.meta.resolve('./support/without-crop-fix.ts')}`
-    const problems = unpassed(await run({ env: { ...gpu.env, NODE_OPTIONS } })).join('\n')
+    const withoutFix = withEditedLaunch('drop-allocation=true', 'drop-allocation=false')
+    const problems = unpassed(await run({ env: { ...gpu.env, ...withoutFix } })).join('\n')
     assert.match(problems, /fail whole desktop again: the decoded picture differs from the source/)
   })
 

@@ -53,6 +53,10 @@ void scaleToFit(const GstVideoFrame& source, GstVideoFrame& target) {
   // The samples are compared as they are. The stream's colour description is checked on its own.
   target.info.colorimetry = source.info.colorimetry;
   target.info.chroma_site = source.info.chroma_site;
+  // The converter refuses frames that differ in these.
+  target.info.fps_n = source.info.fps_n;
+  target.info.fps_d = source.info.fps_d;
+  target.info.interlace_mode = source.info.interlace_mode;
   const CPtr<GstVideoConverter, &gst_video_converter_free> scaler(
       gst_video_converter_new(&source.info, &target.info, options));
   gst_video_converter_frame(scaler.get(), &source, &target);
@@ -73,6 +77,8 @@ std::vector<double> blockMeans(const MappedFrame& mapped, int plane) {
 
 FrameDifference compareFrames(GstSample* source, GstSample* decoded) {
   const BufferPtr canvas(gst_buffer_copy_deep(gst_sample_get_buffer(decoded)));
+  // Otherwise a scaler that fails would make every frame right.
+  gst_buffer_memset(canvas.get(), 0, 0, gst_buffer_get_size(canvas.get()));
   const MappedFrame original(source, gst_sample_get_buffer(source), GST_MAP_READ);
   const MappedFrame actual(decoded, gst_sample_get_buffer(decoded), GST_MAP_READ);
   MappedFrame expected(decoded, canvas.get(), GST_MAP_WRITE);

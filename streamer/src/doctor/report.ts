@@ -53,7 +53,10 @@ function gpuLines(info: MachineInfo): string[] {
   return lines.length === 0 ? ['none'] : lines
 }
 
-function roomLines({ renderNode, desktop, failure, renderer }: DesktopTrial, { gpus, nvidia }: MachineInfo): string[] {
+function roomLines(
+  { renderNode, desktop, failure, renderer }: DesktopTrial,
+  { gpus, nvidia, encoders }: MachineInfo,
+): string[] {
   const gpu = gpus.find((one) => one.renderNode === renderNode)
   const other = nvidia?.hasDevice === true ? 'the NVIDIA card, without a render node' : 'no GPU for drawing'
   return [
@@ -61,6 +64,9 @@ function roomLines({ renderNode, desktop, failure, renderer }: DesktopTrial, { g
     failure === ''
       ? `are drawn by ${renderer === 'software' ? 'the CPU' : renderer}, on ${desktop}`
       : `cannot start ${desktop}: ${failure}`,
+    ...(encoders.some(({ type, works }) => type === 'hardware' && works)
+      ? ['use zero copy and better formats if the card passes a trial; --test-encoders shows it']
+      : []),
   ]
 }
 

@@ -16,10 +16,10 @@ export async function runDoctor(args: readonly string[]): Promise<void> {
     process.stdout.write(`${helpOf('doctor')}\n`)
     return
   }
-  await runApp({ name: 'doctor', logLevel: 'error' }, async () => {
+  await runApp({ name: 'doctor', logLevel: 'error' }, async (app) => {
     const onStep = (what: string): void => void (process.stderr.isTTY && process.stderr.write(`looking at ${what}\n`))
     if (args.includes('--test-encoders')) {
-      const report = await testEncoders(capabilitiesConfig(), onStep)
+      const report = await testEncoders(capabilitiesConfig(), onStep, app)
       process.stdout.write(args.includes('--json') ? `${JSON.stringify(report, null, 2)}\n` : formatEncoderTest(report))
       const failure = failureOf(report)
       if (failure !== undefined) throw new ExitError(1, failure)

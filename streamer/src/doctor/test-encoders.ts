@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// `--test-encoders`: runs the encoder test on the card that rooms take, with the encoder that they take for each codec.
+// `--test-encoders`: runs the encoder test on the card that rooms take, with the encoder that they take for each codec,
+// and then the card's trial.
 
 import { release } from 'node:os'
-import { EXIT_CONFIG, ExitError } from '@nestri/runtime'
+import { type App, EXIT_CONFIG, ExitError } from '@nestri/runtime'
 import { chooseGpu, formatGpu } from '../gpu/choose-gpu.ts'
 import { canOpenDevice, listGpus } from '../gpu/inventory.ts'
 import { tryRenderNode } from '../gpu/render-trial.ts'
@@ -12,6 +13,8 @@ import type { EncoderTestReport } from '../scenario/report.ts'
 import { runScenario, type ScenarioReport } from '../scenario/run-scenario.ts'
 import type { StreamerConfig } from '../stream/config.ts'
 import { preferenceOf, videoOf } from '../stream/session-request.ts'
+import { drawsOnCard, runTrial } from '../trial/run-trial.ts'
+import { TrialFailure } from '../trial/trial-process.ts'
 
 /** The same everywhere, also in the pod of a room with other settings, so that reports can be compared. */
 const VIDEO = {
@@ -29,6 +32,7 @@ const CODECS = ['h264', 'h265', 'av1'] as const
 export async function testEncoders(
   { settings, machine, encoderEnv: env }: StreamerConfig,
   onStep: (what: string) => void,
+  { log, signal }: Pick<App, 'log' | 'signal'>,
 ): Promise<EncoderTestReport> {
   const { gpu, notes } = await chooseGpu(
     listGpus(),
@@ -47,5 +51,14 @@ export async function testEncoders(
     encoders.push(await runScenario({ video, preference: { ...preference, codec } }, env))
   }
   const card = gpu === undefined ? notes : [`${formatGpu(gpu)}: ${gpu.renderer}`]
-  return { machine: [`Linux ${release()}`, ...card], video, encoders }
+  const report = { machine: [`Linux ${release()}`, ...card], video, encoders }
+  if (named?.type === 'software') return report
+  onStep('copying and zero copy')
+  const options = { settings, gpu, env, log, signal, isTimed: true }
+  const trials = await runTrial(options).catch((error: unknown) => {
+    // The steps have reported a driver that breaks the start of the process.
+    if (error instanceof TrialFailure) return []
+    throw error
+  })
+  return { ...report, paths: { trials, drawsOnCard: drawsOnCard(options) } }
 }

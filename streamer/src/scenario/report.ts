@@ -2,6 +2,7 @@
 // The report of the encoder test, for a person. Pure.
 
 import type { VideoSettings } from '../pipeline/settings.ts'
+import { type PathsReport, pathsLines } from './paths-report.ts'
 import type { ScenarioReport, StepReport } from './run-scenario.ts'
 
 export interface EncoderTestReport {
@@ -9,19 +10,28 @@ export interface EncoderTestReport {
   machine: readonly string[]
   video: VideoSettings
   encoders: readonly ScenarioReport[]
+  /** The card's trial, as rooms run it. Absent if a software encoder is named. */
+  paths?: PathsReport
 }
 
-export function formatEncoderTest({ machine, video, encoders }: EncoderTestReport): string {
+export function formatEncoderTest({ machine, video, encoders, paths }: EncoderTestReport): string {
   const { widthPx, heightPx, framerateFps, bitrateKbps } = video
   const head = [
     `Encoder test at ${widthPx}x${heightPx}, ${framerateFps} frames/s and ${bitrateKbps} kbit/s`,
     ...machine,
     ...new Set(encoders.map(({ gstreamer }) => gstreamer).filter((version) => version !== '')),
   ]
-  return `${[head, ...encoders.map(encoderLines)].map((lines) => lines.join('\n  ')).join('\n\n')}\n`
+  const sections = [head, paths === undefined ? [] : pathsLines(paths), ...encoders.map(encoderLines)]
+  return `${sections
+    .filter(({ length }) => length > 0)
+    .map((lines) => lines.join('\n  '))
+    .join('\n\n')}\n`
 }
 
-/** Why the test has not passed; undefined if it has. A codec that the card lacks is no failure. */
+/**
+ * Why the test has not passed; undefined if it has. A codec that the card lacks is no failure, nor is a path that fails
+ * its trial, because rooms then take another.
+ */
 export function failureOf({ encoders }: EncoderTestReport): string | undefined {
   const steps = encoders.flatMap((encoder) => encoder.steps)
   if (steps.length === 0)

@@ -8,9 +8,10 @@ import { describeExit, spawnChild, untilAborted, withDeadline } from '@nestri/ru
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { headlessLabwcEnv } from '../gpu/labwc-env.ts'
 import { removeDisplay } from '../system/remove-display.ts'
+import { KILL_MS } from './deadlines.ts'
 
-/** Drivers compile their shaders at the first start. */
-const READY_MS = 30_000
+/** As for a room's desktop. The trial's own deadline is usually shorter. */
+const READY_MS = 90_000
 const STOP_GRACE_MS = 1_000
 /** Variables of the user's own desktop, which a room's labwc does not get either. */
 const OF_A_DESKTOP = /^(DISPLAY$|(WAYLAND|WLR|LABWC|XDG|XKB|XCURSOR|DBUS)_)/
@@ -56,8 +57,9 @@ export async function startCompositor(
     [Symbol.asyncDispose]: async () => {
       // A labwc that is ended before it handles signals leaves the files of a display that it has not named yet.
       await withDeadline(Promise.race([announced.promise, labwc.exited]), STOP_GRACE_MS, 'labwc').catch(() => undefined)
-      const { code } = await labwc.stop({ graceMs: STOP_GRACE_MS })
-      if (code !== 0 && displayNumber !== undefined) await removeDisplay(displayNumber).catch(() => undefined)
+      await withDeadline(labwc.stop({ graceMs: STOP_GRACE_MS }), KILL_MS, 'labwc').catch(() => undefined)
+      if (labwc.status?.code !== 0 && displayNumber !== undefined)
+        await removeDisplay(displayNumber).catch(() => undefined)
       await rm(folder, { recursive: true, force: true, maxRetries: 3 })
     },
   }

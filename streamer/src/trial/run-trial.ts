@@ -10,17 +10,14 @@ import { type ListedEncoder, listedResult } from '../encoder/contract.ts'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import type { EncoderPreference, VideoSettings } from '../pipeline/settings.ts'
 import { preferenceOf, videoOf } from '../stream/session-request.ts'
-import { type Compositor, startCompositor } from './compositor.ts'
+import { startCompositor } from './compositor.ts'
 import { DESKTOP, FIRST_FRAMES, trialSteps } from './pictures.ts'
 import { TrialFailure, TrialProcess } from './trial-process.ts'
 import { type PathOutcome, tryPath } from './try-path.ts'
 
 /** The most needed first, in case the time runs out. */
 const FORMATS = ['h264', 'h264-high', 'h265', 'av1'] as const
-/** The launcher waits 90 s for a whole start. */
-const LIMIT_MS = 60_000
-/** Nobody waits for a game meanwhile. */
-const TIMED = { frames: 16, limitMs: 300_000 } as const
+const TIMED_FRAMES = 16
 /** Far more than the pattern needs, so that rate control blurs nothing. */
 const BITRATE_KBPS = 20_000
 /** The limit of `PathTrial.problem`. */
@@ -52,20 +49,25 @@ export function drawsOnCard({ settings, gpu, env }: Pick<TrialOptions, 'settings
  */
 export async function runTrial(options: TrialOptions): Promise<PathTrial[]> {
   const { gpu, env, log, isTimed = false } = options
-  const limitMs = isTimed ? TIMED.limitMs : LIMIT_MS
-  const signal = AbortSignal.any([options.signal, AbortSignal.timeout(limitMs)])
+  const startedAtMs = performance.now()
+  const late = new AbortController()
+  const signal = AbortSignal.any([options.signal, late.signal])
   await using stack = new AsyncDisposableStack()
   const copying = stack.use(new TrialProcess({ env, log, signal }))
   const formats = await listFormats(copying, options).finally(() => options.signal.throwIfAborted())
+  const { totalMs } = copying.deadlines
+  const onLate = (): void => late.abort(new Error(`the trial did not end within ${Math.round(totalMs / 1000)} s`))
+  // No game waits for a timed trial.
+  if (!isTimed) stack.adopt(setTimeout(onLate, startedAtMs + totalMs - performance.now()), clearTimeout)
   const hasZeroCopy = formats.some(({ encoders }) => encoders.some(({ isZeroCopy }) => isZeroCopy))
   const compositor = hasZeroCopy && gpu !== undefined ? startCompositor(gpu, env, signal) : undefined
-  const socket = compositor?.then(async (started: Compositor) => await started.socket)
+  const socket = compositor?.then(async (started) => await started.socket)
   socket?.catch(() => undefined)
   stack.defer(async () => await (await compositor?.catch(() => undefined))?.[Symbol.asyncDispose]())
   const importing = stack.use(new TrialProcess({ env, log, signal }))
   if (hasZeroCopy) importing.start()
 
-  const context = { ...options, signal, limitMs, socket }
+  const context = { ...options, signal, socket }
   const [byCopying, byZeroCopy] = [new Path(copying, false, context), new Path(importing, true, context)]
   const trials: Promise<PathTrial | undefined>[] = []
   for (const { format, encoders } of formats) {
@@ -113,7 +115,6 @@ function trialVideo(settings: StreamSettings): VideoSettings {
 }
 
 interface PathContext extends TrialOptions {
-  limitMs: number
   /** The compositor's, if there is one. */
   socket: Promise<string> | undefined
 }
@@ -157,7 +158,7 @@ class Path {
     encoders: [ListedEncoder, ...ListedEncoder[]],
     obstacle: string | undefined,
   ): Promise<PathOutcome> {
-    const { settings, signal, limitMs, socket, isTimed = false } = this.#context
+    const { settings, signal, socket, isTimed = false } = this.#context
     const reason = obstacle ?? (this.#hungWith && `the driver hangs with ${this.#hungWith}`)
     if (reason !== undefined) return failed(encoders[0], `not tried, because ${reason}`)
     // A room whose compositor does not start still copies, from Xvfb.
@@ -167,10 +168,10 @@ class Path {
       preference: trialPreference(format, this.#context),
       compositor: compositor ?? '',
       encoders,
-      steps: trialSteps(isTimed ? TIMED.frames : FIRST_FRAMES),
+      steps: trialSteps(isTimed ? TIMED_FRAMES : FIRST_FRAMES),
     })
     if (outcome.failure === undefined) return outcome
-    if (signal.aborted) return failed(encoders[0], `the trial did not end within ${limitMs / 1000} s`)
+    if (signal.aborted) return failed(encoders[0], messageOf(signal.reason))
     if (outcome.failure.kind === 'hang') this.#hungWith = format
     return outcome
   }

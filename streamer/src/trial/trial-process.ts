@@ -2,16 +2,12 @@
 // The encoder process in which the trials of one path run. It is replaced after a crash, and given up after a hang.
 
 import { CommandError } from '@nestri/native'
-import { type Logger, messageOf } from '@nestri/runtime'
+import { type Logger, messageOf, withDeadline } from '@nestri/runtime'
 import type { CommandBody } from '../encoder/contract.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
 import { withoutDebugText } from '../pipeline/fallback-reason.ts'
+import { type Deadlines, deadlinesFor, KILL_MS } from './deadlines.ts'
 
-/** The first use of a driver wakes the card and compiles kernels. */
-const MIN_FRAME_TIMEOUT_MS = 6_000
-/** A slow or busy machine gets this many times what its process took to start. */
-const STARTS_PER_FRAME_TIMEOUT = 4
-const MAX_FRAME_TIMEOUT_MS = 20_000
 /** How the addon's message for a missing frame begins. */
 const NO_FRAME = 'the encoder returned no frame within'
 
@@ -37,16 +33,16 @@ export class TrialProcess implements AsyncDisposable {
   readonly #options: TrialProcessOptions
   readonly #kill = (): void => this.#current?.child.kill()
   #current: { child: EncoderProcess; greeted: Promise<void> } | undefined
-  #frameTimeoutMs = MIN_FRAME_TIMEOUT_MS
+  #deadlines = deadlinesFor(0)
 
   constructor(options: TrialProcessOptions) {
     this.#options = options
     options.signal.addEventListener('abort', this.#kill)
   }
 
-  /** How long one frame may take on this machine. Known after the first request. */
-  get frameTimeoutMs(): number {
-    return this.#frameTimeoutMs
+  /** They suit this machine once a request has been answered. */
+  get deadlines(): Deadlines {
+    return this.#deadlines
   }
 
   /** Starts the process ahead of its first request. */
@@ -56,8 +52,7 @@ export class TrialProcess implements AsyncDisposable {
     const startedAtMs = performance.now()
     const child = new EncoderProcess({ env, log, onEvent: () => undefined, onEnded: () => undefined })
     const greeted = child.hello().then(() => {
-      const scaledMs = STARTS_PER_FRAME_TIMEOUT * (performance.now() - startedAtMs)
-      this.#frameTimeoutMs = Math.round(Math.min(MAX_FRAME_TIMEOUT_MS, Math.max(MIN_FRAME_TIMEOUT_MS, scaledMs)))
+      this.#deadlines = deadlinesFor(performance.now() - startedAtMs)
     })
     // The first request reports it.
     greeted.catch(() => undefined)
@@ -72,7 +67,7 @@ export class TrialProcess implements AsyncDisposable {
       const { child, greeted } = this.start()
       await greeted
       // The addon times each frame. This deadline is for calls that block in the driver.
-      return await child.request(command, 2 * this.#frameTimeoutMs)
+      return await child.request(command, 2 * this.#deadlines.frameMs)
     } catch (error) {
       const failure = failureOf(error)
       if (failure.kind !== 'error') await this.end()
@@ -84,8 +79,9 @@ export class TrialProcess implements AsyncDisposable {
   async end(): Promise<void> {
     const child = this.#current?.child
     this.#current = undefined
-    child?.kill()
-    await child?.[Symbol.asyncDispose]()
+    if (child === undefined) return
+    child.kill()
+    await withDeadline(child[Symbol.asyncDispose](), KILL_MS, 'its end').catch(() => undefined)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

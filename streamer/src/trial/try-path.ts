@@ -45,7 +45,7 @@ async function tryEncoder(
     await process.request({ type: 'take-loopback', ...request, name })
     for (current of steps) {
       const { framing, frames } = current
-      const step = { framing, frames, frameTimeoutMs: process.frameTimeoutMs }
+      const step = { framing, frames, frameTimeoutMs: process.deadlines.frameMs }
       const result = v.parse(patternResult, await process.request({ type: 'loopback-pattern', step }))
       const problem = pictureProblem(result, framing.size, request.preference.codec)
       if (problem !== undefined) throw new TrialFailure('picture', problem)

@@ -46,3 +46,9 @@ export function startEncoder(args: readonly string[] = [], env: Record<string, s
     [Symbol.asyncDispose]: async () => await encoder[Symbol.asyncDispose](),
   }
 }
+
+/** Variables that make an encoder process replace the pattern `from` in the launch text of its loopbacks. */
+export function withEditedLaunch(from: string, to: string): { NODE_OPTIONS: string } {
+  const edit = new URLSearchParams({ from, to }).toString()
+  return { NODE_OPTIONS: `--import=${import.meta.resolve('./edit-launch.ts')}?${edit}` }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// A card's trial with zero copy: labwc draws on the virtual GPU, and the test drivers import its frames.
+
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import '@nestri/testing/end-process'
+import { PROJECT } from '../../scripts/images/inside.mjs'
+import type { PrintedTrial } from '../../streamer/test/support/print-trial.ts'
+import { startGpuMachine } from '../support/gpu-machine.ts'
+
+const H264_ENCODERS = { amd: 'vah264enc', nvidia: 'nvautogpuh264enc' } as const
+const PROGRAM = 'node --liftoff-only --conditions=source streamer/test/support/print-trial.ts'
+
+const machine = await startGpuMachine()
+after(async () => await machine[Symbol.asyncDispose]())
+
+/** With a fault it tries only H.264, because x265 is slow in the machine. */
+async function trialOn(card: keyof typeof H264_ENCODERS, fault = ''): Promise<PrintedTrial> {
+  const env = fault === '' ? {} : { VIDEO_ENCODER: H264_ENCODERS[card] }
+  const output = await machine.run(`${PROGRAM} ${card} ${fault}`, { cwd: PROJECT, env, withinMs: 330_000 })
+  const printed = JSON.parse(output.trim().split('\n').at(-1) ?? '') as PrintedTrial
+  assert.deepEqual(printed.left, [], 'no process or file is left')
+  return printed
+}
+
+for (const card of ['amd', 'nvidia'] as const) {
+  test(`${card} passes by both paths in each of its formats`, async (t) => {
+    const { trials, imports, tookMs } = await trialOn(card)
+    t.diagnostic(`the trial took ${tookMs} ms`)
+    assert.deepEqual(
+      trials.map(({ format, zeroCopy, problem }) => [format, zeroCopy, problem]),
+      ['h265', 'h264-high', 'h264'].flatMap((format) => [false, true].map((zeroCopy) => [format, zeroCopy, ''])),
+    )
+    assert.ok(imports >= 3 * 8, `the driver imported ${imports} frames`)
+  })
+}
+
+for (const [card, fault, problem] of [
+  ['nvidia', 'black', /^the video is black/],
+  ['amd', 'scrambled', /^the video is scrambled/],
+  ['amd', 'frozen', /^the video freezes/],
+  ['amd', 'crash', /^the driver crashed: .* signal SIG/],
+  ['nvidia', 'second-session', /^when the encoder is opened a second time, the driver crashed/],
+  ['amd', 'hang', /^the driver hangs/],
+] as const) {
+  test(`the import fault ${fault} of ${card} fails zero copy, and copying passes`, async () => {
+    const { trials } = await trialOn(card, fault)
+    const problems = (path: boolean) => trials.filter(({ zeroCopy }) => zeroCopy === path).map((one) => one.problem)
+    assert.deepEqual(problems(false), ['', ''])
+    const [high = '', baseline = ''] = problems(true)
+    assert.match(baseline, problem)
+    assert.match(high, fault === 'hang' ? /^not tried, because the driver hangs with h264$/ : /the (video|driver) /)
+  })
+}

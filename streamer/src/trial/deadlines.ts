@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// How long a trial waits. The time that an encoder process took to start tells how slow or busy the machine is. Pure.
+
+/** A process that hangs inside a kernel driver cannot be killed, and must not keep the room from starting. */
+export const KILL_MS = 5_000
+
+export interface Deadlines {
+  /** For each frame. The first one wakes the card and compiles kernels. */
+  frameMs: number
+  /** For the whole trial. */
+  totalMs: number
+}
+
+/**
+ * The usual total fits into the 90 s that the launcher waits for a room, and the longest into the operator's 300 s.
+ * @param startMs from the spawn of an encoder process to its greeting; usually 500
+ */
+export function deadlinesFor(startMs: number): Deadlines {
+  return { frameMs: clamp(4 * startMs, 6_000, 30_000), totalMs: clamp(15 * startMs, 60_000, 240_000) }
+}
+
+function clamp(ms: number, leastMs: number, mostMs: number): number {
+  return Math.round(Math.min(mostMs, Math.max(leastMs, ms)))
+}

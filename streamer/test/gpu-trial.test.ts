@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// A card's trial by copying, on the test drivers. e2e/gpu-machine/trial.test.ts has zero copy.
+
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { after, afterEach, describe, test } from 'node:test'
+import { openTestGpu, type TestGpu } from '@nestri/gpu-drivers'
+import { type GpuVerdict, gpuVerdict } from '@nestri/protocol'
+import { createLogger, waitFor } from '@nestri/runtime'
+import * as v from 'valibot'
+import { makeConfig } from '../src/stream/config.ts'
+import { findVerdict, type VerdictOptions } from '../src/trial/verdict.ts'
+import { withEditedLaunch } from './support/encoder.ts'
+import { streamerEnvironment } from './support/streamer.ts'
+
+async function verdictOn(gpu: TestGpu, env: Record<string, string> = {}, options: Partial<VerdictOptions> = {}) {
+  const { settings, encoderEnv } = makeConfig(
+    { ...streamerEnvironment('ws://none'), ...gpu.env, VIDEO_ENCODER_TYPE: 'hardware', GPU_MODE: 'shared', ...env },
+    2,
+  )
+  const [log, signal] = [createLogger('test', 'silent'), new AbortController().signal]
+  const verdict = await findVerdict({ settings, gpu: undefined, env: encoderEnv, known: [], log, signal, ...options })
+  return v.parse(gpuVerdict, verdict)
+}
+
+const linesOf = ({ trials }: GpuVerdict) =>
+  trials.map(({ format, encoder, problem }) => `${format} ${encoder}: ${problem || 'passes'}`)
+
+const children = () => readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8')
+
+/** Variables with which GStreamer has only those plugins that a trial needs on any machine, and `more`. */
+function onlyPlugins({ folder }: TestGpu, ...more: string[]): Record<string, string> {
+  const system = dirname(/Filename\s+(\S+)/.exec(execFileSync('gst-inspect-1.0', ['app']).toString())?.[1] ?? '')
+  const wanted = ['coreelements', 'app', 'videoconvertscale', 'videoparsersbad', ...more]
+  const own = join(folder, `plugins-${more.join('-')}`)
+  mkdirSync(own)
+  for (const name of readdirSync(system).filter((file) => wanted.includes(file.slice('libgst'.length, -'.so'.length))))
+    symlinkSync(join(system, name), join(own, name))
+  return { GST_PLUGIN_SYSTEM_PATH_1_0: own, GST_REGISTRY_1_0: `${own}.bin` }
+}
+
+describe('NVENC without a render node', async () => {
+  const gpu = await openTestGpu(['nvidia-no-drm'])
+  const H264 = { VIDEO_ENCODER: 'nvautogpuh264enc' }
+  afterEach(() => {
+    gpu.reset()
+    assert.equal(children(), '', 'no process is left')
+  })
+  after(() => gpu[Symbol.dispose]())
+
+  test('passes in each of its formats, and the verdict saves the next trial', async () => {
+    let trials = 0
+    const onTrial = () => void trials++
+    const verdict = await verdictOn(gpu, {}, { onTrial })
+    assert.deepEqual(linesOf(verdict), [
+      'h265 nvautogpuh265enc: passes',
+      'h264-high nvautogpuh264enc: passes',
+      'h264 nvautogpuh264enc: passes',
+    ])
+    assert.ok(verdict.trials.every(({ frameMs, zeroCopy }) => frameMs > 0 && !zeroCopy))
+    assert.deepEqual(await verdictOn(gpu, {}, { onTrial, known: [verdict] }), verdict)
+    assert.equal(trials, 1)
+  })
+
+  test('a crash fails each format in a new process', async () => {
+    gpu.set({ fault: 'crash' })
+    const lines = linesOf(await verdictOn(gpu, H264))
+    assert.equal(lines.filter((line) => /the driver crashed: .* signal SIG/.test(line)).length, 2, lines.join('\n'))
+  })
+
+  test('a hang is waited for once', async () => {
+    gpu.set({ fault: 'hang' })
+    assert.match(
+      linesOf(await verdictOn(gpu)).join('\n'),
+      /^(.*: not tried, because the driver hangs with h264\n){2}h264 \w+: the driver hangs: /,
+    )
+  })
+
+  test('an abort ends a trial whose driver hangs', async () => {
+    gpu.set({ fault: 'hang' })
+    const stop = new AbortController()
+    const verdict = verdictOn(gpu, H264, { signal: stop.signal })
+    await waitFor(() => gpu.calls('configure').length > 0, { what: 'a session', deadlineMs: 30_000 })
+    stop.abort(new Error('the room ends'))
+    await assert.rejects(verdict, /the room ends/)
+  })
+
+  const AS_BT601 =
+    'videoconvert ! video/x-raw,format=Y444,colorimetry=bt601 ! capssetter caps=video/x-raw,colorimetry=bt709'
+  for (const [what, elements, problem] of [
+    ['black frames', 'videobalance contrast=0 brightness=-1', /the video is black/],
+    ['mirrored frames', 'videoflip video-direction=horiz', /the video is scrambled/],
+    ['the matrix of BT.601', AS_BT601, /the video has wrong colours/],
+    ['the full range', 'videobalance contrast=1.164 brightness=-0.063 saturation=1.138', /the video has wrong colours/],
+  ] as const) {
+    test(`it catches ${what}`, async () => {
+      const { trials } = await verdictOn(gpu, { ...H264, ...withEditedLaunch('^', `${elements} ! `) })
+      assert.match(trials.at(-1)?.problem ?? '', problem)
+    })
+  }
+})
+
+describe('VA-API', () => {
+  test('passes with the decoders of gstreamer1.0-plugins-bad, and names the package of a missing one', async () => {
+    using gpu = await openTestGpu(['amd'])
+    assert.deepEqual(linesOf(await verdictOn(gpu, onlyPlugins(gpu, 'va', 'openh264', 'de265'))), [
+      'h265 vah265enc: passes',
+      'h264-high vah264enc: passes',
+      'h264 vah264enc: passes',
+    ])
+    const [h265] = linesOf(await verdictOn(gpu, onlyPlugins(gpu, 'va')))
+    assert.match(h265 ?? '', /needs GStreamer's decoder avdec_h265 .*package gstreamer1\.0-libav/)
+  })
+})
