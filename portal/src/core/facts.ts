@@ -25,7 +25,7 @@ export interface Facts {
   isPaused: (room: string) => boolean | undefined
   /** The player number of a pass in a room, from 0. Undefined = it has no seat, or is only the screen. */
   playerOf: (room: string, id: string) => number | undefined
-  codecOf: (room: string) => string | undefined
+  videoOf: (room: string) => Pick<RoomReport, 'codec' | 'otherCodecs'>
   /** Whether the store may still list a session, so that its room could yet be created. */
   isWishStored: (room: string) => boolean
   /** Whether a change that ends this session is being stored. Its room may end before that change counts. */
@@ -38,7 +38,9 @@ export interface Facts {
 export interface RoomReport {
   /** By viewer. */
   players: ReadonlyMap<string, number | undefined>
-  codec?: string | undefined
+  codec?: string
+  /** Those to which the room can change. */
+  otherCodecs?: string[]
 }
 
 export interface End {

@@ -118,6 +118,18 @@ test('a phone that has left and was replaced goes behind those that are there', 
   assert.deepEqual(await changeGame(world), [undefined, undefined, 0, 1])
 })
 
+test('a friend lacks the codec only if the room cannot change it, or has not changed it for her', async () => {
+  const world = await withGroup([{ ...FRIEND, codecs: ['vp8', 'av1'] }])
+  const lacks = (codec: string, otherCodecs: string[], isHere: boolean): boolean => {
+    world.library.passes.set(isHere ? [FRIEND.id] : [])
+    world.library.reports = new Map([[current(world).room, { players: new Map(), codec, otherCodecs }]])
+    return sessionView(world.library.state, current(world), world.library.facts()).visitors[0]?.lacksCodec === true
+  }
+  assert.deepEqual([lacks('h264', [], false), lacks('h264', ['h265'], false)], [true, true])
+  assert.deepEqual([lacks('h264', ['vp8'], false), lacks('h264', ['vp8'], true)], [false, true])
+  assert.equal(lacks('vp8', ['h264'], true), false)
+})
+
 test('the next game gets a codec that the friends decode too', async () => {
   const world = await withGroup([{ ...FRIEND, codecs: ['vp8', 'av1'] }])
   await changeGame(world)

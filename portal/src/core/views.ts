@@ -75,7 +75,7 @@ export function personViews({ accounts, play }: State, facts: Facts): PersonView
 
 export function sessionView(state: State, session: Session, facts: Facts): SessionView {
   const { room, game, title, isOpen, phoneCode, screen } = session
-  const codec = facts.codecOf(room)
+  const { codec, otherCodecs = [] } = facts.videoOf(room)
   const shownOn = showingDevice(session, findPerson(state.accounts, session.person), facts)
   const endsUnixMs = endMs(state, session, facts)
   const { pauseSeconds } = facts.games.get(game) ?? {}
@@ -89,6 +89,7 @@ export function sessionView(state: State, session: Session, facts: Facts): Sessi
     ...(pauseSeconds !== undefined && { pauseSeconds }),
     ...endingOf(state, session, facts),
     ...(codec && { codec }),
+    ...(otherCodecs.length > 0 && { otherCodecs }),
     ...(phoneCode && { phoneCode: phoneCode.id }),
     ...(shownOn && { shownOn }),
     ...(screen && { screen }),
@@ -161,18 +162,22 @@ function endingOf(state: State, session: Session, facts: Facts): { ending?: Endi
 function visitorView(accounts: Accounts, session: Session, visitor: Visitor, facts: Facts): VisitorView {
   const { id, person, role, request, phone, device, codecs } = visitor
   const player = facts.playerOf(session.room, id)
-  const codec = facts.codecOf(session.room)
+  const isHere = facts.isPassConnected(id)
+  const { codec, otherCodecs = [] } = facts.videoOf(session.room)
+  // The room changes its codec when they arrive. If they are here and it has not, the relay has refused.
+  const offered = isHere ? [codec] : [codec, ...otherCodecs]
+  const lacksCodec = codec !== undefined && codecs?.some((one) => offered.includes(one)) === false
   return {
     id,
     role,
-    isHere: facts.isPassConnected(id),
+    isHere,
     asks: request === 'asked',
     ...(person === undefined
       ? { guestName: guestName(accounts, session, visitor) }
       : { name: named(accounts, person).name }),
     ...(phone && { phone: phone.isOwn && device !== undefined ? { ownDevice: device } : {} }),
     ...(player !== undefined && { player }),
-    ...(codec !== undefined && codecs?.includes(codec) === false && { lacksCodec: true }),
+    ...(lacksCodec && { lacksCodec }),
   }
 }
 

@@ -3,6 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { Http2Server } from 'node:http2'
+import { codecOfFormat } from '@nestri/protocol'
 import type { EncoderInfo, RoomInfo, StreamStats } from '@nestri/protocol'
 import { RelayClient } from '@nestri/room'
 import { backoffMs, messageOf, pause, systemClock } from '@nestri/runtime'
@@ -69,13 +70,17 @@ export class Relays extends EventEmitter<{ rooms: []; open: []; failed: [error: 
       .flatMap(({ room, encoder }) => (encoder === null ? [] : { room: room.slice(roomPrefix.length), encoder }))
   }
 
-  /** The players and the codec of each room that has a runner. */
+  /** The players and the codecs of each room that has a runner. */
   get reports(): Map<string, RoomReport> {
     const reports = new Map<string, RoomReport>()
-    for (const { room, seats, encoder } of [...this.#connections.values()].flatMap(({ rooms }) => rooms)) {
+    for (const { room, seats, encoder, formats } of [...this.#connections.values()].flatMap(({ rooms }) => rooms)) {
       if (encoder === null || seats.length === 0) continue
       const players = new Map(seats.map(({ holder, player }) => [holder ?? '', player]))
-      reports.set(room.slice(this.#backend.roomPrefix.length), { players, codec: encoder.codec })
+      const name = room.slice(this.#backend.roomPrefix.length)
+      // In a mesh, only the room's own relay lists its formats.
+      const codecs = formats?.map(({ format }) => codecOfFormat(format).codec) ?? reports.get(name)?.otherCodecs
+      const otherCodecs = [...new Set(codecs)].filter((codec) => codec !== encoder.codec)
+      reports.set(name, { players, codec: encoder.codec, otherCodecs })
     }
     return reports
   }

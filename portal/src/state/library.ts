@@ -114,7 +114,7 @@ export class Library extends EventEmitter<Events> {
       lastInputMs: (room) => this.inputs.lastMs(room),
       isPaused: (room) => this.pauses.get(room),
       playerOf: (room, id) => this.reports.get(room)?.players.get(id),
-      codecOf: (room) => this.reports.get(room)?.codec,
+      videoOf: (room) => this.reports.get(room) ?? {},
       isWithdrawing: (room) => this.#withdrawing.some((closing) => closing.room === room),
       isWishStored: (room) =>
         this.#documents.play.possibleValues.some((play) => (play as Play).sessions.some((wish) => wish.room === room)),

@@ -8,6 +8,7 @@ import '../styles/library-browse.css'
 import type { GameView, LibraryState } from '@nestri/protocol/library'
 import { render, type VNode } from 'preact'
 import { browserProblem } from '../shared/browser-needs.ts'
+import { probeDecoders } from '../shared/decoders.ts'
 import { joinIfAccepted } from './data/play.ts'
 import { connect, followScreen, followVisibility } from './data/portal.ts'
 import { watchRefreshRate } from './data/screen.ts'
@@ -46,6 +47,7 @@ export function openLibrary(root: HTMLElement): void {
   onUpdate(() => queueMicrotask(show))
   document.addEventListener('visibilitychange', followVisibility)
   watchRefreshRate()
+  probeDecoders()
   startNavigation(() =>
     location.search === '' ? document.querySelector<HTMLElement>('.masthead a')?.focus() : go('./'),
   )

@@ -61,7 +61,7 @@ export interface VisitorView {
   phone?: { ownDevice?: string }
   /** From 0, while they have a seat. */
   player?: number
-  /** Their browser cannot decode this session's video. */
+  /** Their browser cannot decode this session's video. It is also set for a moment while the room changes its codec. */
   lacksCodec?: true
   role: Role
   isHere: boolean
@@ -94,6 +94,8 @@ export interface SessionView {
   ending?: Ending
   /** Of the video, once it flows. */
   codec?: string
+  /** Those to which the room can change for a player. */
+  otherCodecs?: string[]
   /** The id of the valid code for phones. */
   phoneCode?: string
   /** The owner's device that is in the room. */

@@ -12,7 +12,7 @@ import {
   UNTOUCHED_MS,
   waitText,
 } from '@nestri/protocol/library'
-import type { SessionView } from '@nestri/protocol/library'
+import type { SessionView, VisitorView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { RoomPage } from '../../room/room-page.ts'
@@ -28,12 +28,14 @@ import { Dialog } from '../parts/dialog.tsx'
 import { useNowMs } from '../parts/hooks.ts'
 import { Gate } from '../parts/page.tsx'
 import { PhonesDialog } from './phones-dialog.tsx'
-import { RestartButton, SessionMenu } from './session-menu.tsx'
+import { RestartButton, restartQuestion, SessionMenu } from './session-menu.tsx'
 import { Stream } from './stream.tsx'
 import { requestOf } from './visitor-rows.tsx'
 
 /** How long the state may lag behind the answer to `play`. */
 const PENDING_MS = 3_000
+/** A change of codec takes about a second, and several on a busy machine. */
+const CODEC_CHANGE_MS = 6_000
 
 /** Leads back to the library when there is no session, or after an installer to the host's games. */
 export function OwnSession({ session }: { session: SessionView | undefined }): VNode {
@@ -49,7 +51,8 @@ export function OwnSession({ session }: { session: SessionView | undefined }): V
     }
   }, [current?.id])
   const codecs = useMemo(decodableCodecs, [])
-  if (current?.codec !== undefined && codecs?.includes(current.codec) === false)
+  const offered = [current?.codec, ...(current?.otherCodecs ?? [])]
+  if (current?.codec !== undefined && codecs?.some((one) => offered.includes(one)) === false)
     return <Undecodable session={current} />
   return current === undefined ? (
     <Gate title={pending.game?.title ?? 'The session has ended'} art={pending.game} />
@@ -70,13 +73,19 @@ function Running({ session }: { session: SessionView }): VNode {
   const page = useRef<RoomPage>(null)
   const isScreen = useRef(false)
   isScreen.current = isScreenOnly(session, store.state?.me.device) ?? isScreen.current
-  const isStarting = !hasVideo && session.step !== 'ready'
+  const [isRefused, setRefused] = useState(false)
+  const isStarting = !hasVideo && !isRefused && session.step !== 'ready'
+  const blind = useBlindPlayer(session)
   // This page does not see the others' input. The portal does, and announces the end.
   const hasCompany = session.visitors.some(({ role, isHere }) => role === 'player' && isHere)
   const { activity, isAsked, stay } = useUntouched(session.isPaused === true || hasCompany)
   const nowMs = useNowMs()
-  useNotices(session, nowMs)
+  useNotices(session, blind, nowMs)
   const close = (): void => setDialog(undefined)
+  const onVideo = (): void => {
+    setHasVideo(true)
+    setRefused(false)
+  }
   const open = (next: RoomDialog | 'phones'): void => {
     if (next === 'phones') return setDialog(next)
     close()
@@ -89,16 +98,19 @@ function Running({ session }: { session: SessionView }): VNode {
           getPass={async () => await send('pass', await deviceTraits())}
           page={page}
           mode={isScreen.current ? 'screen' : undefined}
-          question={dialog === 'menu' ? undefined : questionOf(session, nowMs)}
+          question={dialog === 'menu' ? undefined : questionOf(session, isRefused, nowMs)}
           isPaused={dialog !== undefined || isAsked}
           isCovered={isStarting}
           onMenu={() => setDialog('menu')}
-          onVideo={() => setHasVideo(true)}
+          onVideo={onVideo}
+          onUndecodable={() => setRefused(true)}
           onInput={(event) => activity.take(event, Date.now())}
         />
       )}
       {isStarting && <Starting session={session} nowMs={nowMs} />}
-      {dialog === 'menu' && <SessionMenu session={session} onOpen={open} onClose={close} />}
+      {dialog === 'menu' && (
+        <SessionMenu session={session} offersRestart={isRefused || blind !== undefined} onOpen={open} onClose={close} />
+      )}
       {dialog === 'phones' && <PhonesDialog session={session} isPlayedHere={activity.hasPlayed} onClose={close} />}
       {isAsked && (
         <Dialog title="Are you still there?" onClose={stay}>
@@ -112,7 +124,7 @@ function Running({ session }: { session: SessionView }): VNode {
   )
 }
 
-/** It does not connect, so the device that shows the game keeps it. */
+/** For a room that cannot change to any codec of this browser. It does not connect, so the device that shows the game keeps it. */
 function Undecodable({ session }: { session: SessionView }): VNode {
   return (
     <Gate title="This browser cannot show the game" art={findGame(session.game)}>
@@ -125,22 +137,36 @@ function Undecodable({ session }: { session: SessionView }): VNode {
   )
 }
 
-function questionOf({ visitors, ending }: SessionView, nowMs: number): Question | undefined {
+function questionOf(session: SessionView, isRefused: boolean, nowMs: number): Question | undefined {
+  const { visitors, ending } = session
   if (ending?.reason === 'untouched') return { ...endingText(ending, nowMs), answers: [] }
+  if (isRefused) return restartQuestion(session)
   const asker = visitors.find(({ asks }) => asks)
   return asker && requestOf(asker)
 }
 
-function useNotices(session: SessionView, nowMs: number): void {
+function useNotices(session: SessionView, blind: VisitorView | undefined, nowMs: number): void {
   useNotice(session.step === 'ready' ? session.isWanted && 'Somebody is waiting for a free place.' : undefined)
   useNotice(timeWarning(session, nowMs))
   useNotice(
     store.state?.isDiskFull && "The host's disk is full. Do not overwrite a saved game until there is space again.",
   )
   const here = session.visitors.filter(({ isHere }) => isHere).map(nameOf)
-  const blind = groupOf(session).find(({ isHere, lacksCodec }) => isHere && lacksCodec)
-  const advice = blind === undefined ? '' : ` ${nameOf(blind)} gets no video until you restart the game under Session.`
+  const advice = blind?.isHere ? ` ${nameOf(blind)} gets no video until you restart the game under Session.` : ''
   useNotice(here.length === 0 ? undefined : `Here with you: ${here.join(', ')}.${advice}`)
+}
+
+/** A player who gets no video. In a room that can change its codec, they count only once it has had time to. */
+function useBlindPlayer(session: SessionView): VisitorView | undefined {
+  const players = groupOf(session).filter(({ lacksCodec }) => lacksCodec)
+  const blind = players.find(({ isHere }) => isHere) ?? players[0]
+  const [overdueId, setOverdueId] = useState<string>()
+  useEffect(() => {
+    setOverdueId(undefined)
+    const timer = setTimeout(() => setOverdueId(blind?.id), CODEC_CHANGE_MS)
+    return () => clearTimeout(timer)
+  }, [blind?.id])
+  return session.otherCodecs === undefined || blind?.id === overdueId ? blind : undefined
 }
 
 function useNotice(text: string | undefined): void {

@@ -5,8 +5,7 @@ import type { Role } from '@nestri/protocol'
 import type { SessionView } from '@nestri/protocol/library'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import type { RoomDialog } from '../../room/visit.ts'
-import { groupOf } from '../data/group.ts'
+import type { Question, RoomDialog } from '../../room/visit.ts'
 import { restart } from '../data/play.ts'
 import { act } from '../data/portal.ts'
 import { linkTo, store } from '../data/store.ts'
@@ -20,12 +19,14 @@ import { VisitorRows } from './visitor-rows.tsx'
 
 interface MenuProps {
   session: SessionView
+  /** Somebody who plays gets no video, and the room does not change its codec for them. */
+  offersRestart: boolean
   /** Replaces the menu by another dialog. */
   onOpen: (dialog: RoomDialog | 'phones') => void
   onClose: () => void
 }
 
-export function SessionMenu({ session, onOpen, onClose }: MenuProps): VNode {
+export function SessionMenu({ session, offersRestart, onOpen, onClose }: MenuProps): VNode {
   const [guest, setGuest] = useState<{ role: Role; secret: string } | undefined>(undefined)
   const invite = (role: Role): void => act('guest-link', { role }, ({ secret }) => setGuest({ role, secret }))
   return (
@@ -51,7 +52,7 @@ export function SessionMenu({ session, onOpen, onClose }: MenuProps): VNode {
       </p>
       <Switch label="Friends can watch" value={session.isOpen} onChange={(isOpen) => act('open', { isOpen })} />
       <VisitorRows visitors={session.visitors.filter(({ asks }) => !asks)} />
-      {groupOf(session).some(({ lacksCodec }) => lacksCodec) && <RestartButton session={session} />}
+      {offersRestart && <RestartButton session={session} />}
       {store.state?.me.playsOnly === false && (
         <div class="actions even">
           <Button onClick={() => invite('spectator')}>Guest link to watch</Button>
@@ -68,15 +69,23 @@ export function SessionMenu({ session, onOpen, onClose }: MenuProps): VNode {
   )
 }
 
-/** A running room cannot change its codec. */
+/** For a room that cannot change its codec. */
 export function RestartButton({ session }: { session: SessionView }): VNode {
   return (
     <Confirm text="Restart the game" question={`Restart ${session.title}?`} onConfirm={() => restart(session)}>
-      It starts with video that every player's browser can show, if the game's settings allow that. Phones and friends
-      who play come along. Progress that the game does not save on quitting is lost.
-      {session.isWanted && LOSES_PLACE}
+      {restartText(session)}
     </Confirm>
   )
+}
+
+/** The same offer, beside a room page that has no video. */
+export function restartQuestion(session: SessionView): Question {
+  const answers = [{ label: 'Restart the game', onChoose: () => restart(session) }]
+  return { title: `Restart ${session.title}?`, text: restartText(session), answers }
+}
+
+function restartText({ isWanted }: SessionView): string {
+  return `It starts with video that every player's browser can show, if the game's settings allow that. Phones and friends who play come along. Progress that the game does not save on quitting is lost.${isWanted ? LOSES_PLACE : ''}`
 }
 
 function leavingText({ isWanted, pauseSeconds }: SessionView): string {
