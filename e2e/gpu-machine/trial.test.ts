@@ -3,13 +3,20 @@
 
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
+import type { PathTrial } from '@nestri/protocol'
 import '@nestri/testing/end-process'
 import { PROJECT } from '../../scripts/images/inside.mjs'
-import type { PrintedTrial } from '../../streamer/test/support/print-trial.ts'
 import { startGpuMachine } from '../support/gpu-machine.ts'
 
 const H264_ENCODERS = { amd: 'vah264enc', nvidia: 'nvautogpuh264enc' } as const
 const PROGRAM = 'node --liftoff-only --conditions=source streamer/test/support/print-trial.ts'
+
+interface PrintedTrial {
+  trials: PathTrial[]
+  tookMs: number
+  imports: number
+  left: string[]
+}
 
 const machine = await startGpuMachine()
 after(async () => await machine[Symbol.asyncDispose]())

@@ -193,7 +193,7 @@ export interface NativeSession {
   setHalved: (halved: boolean) => void
   /** Skips frames for so long from now on. */
   pause: (ms: number) => void
-  /** Takes effect at the next frame, on the same connection. Frames that stay on a GPU are not cropped. */
+  /** Takes effect at the next frame, on the same connection. */
   setFraming: (framing: Framing) => void
   /** The last window size of each player who has reported one since the previous call. */
   takePlayerScreens: () => { viewer: string; screen: Resolution }[]

@@ -15,7 +15,7 @@ export const captureSource = v.variant('kind', [
 ])
 
 /**
- * With a render node in `gpu`, Wayland frames stay on that GPU and the encoder's launch text scales them. Otherwise they
+ * With a render node in `gpu`, Wayland frames stay on that GPU, where the addon crops and scales them. Otherwise they
  * arrive in system memory.
  */
 export type NativeSource = v.InferOutput<typeof captureSource> & { gpu?: string }

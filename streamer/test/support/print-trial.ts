@@ -1,24 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A program for the virtual GPU machine: `print-trial.ts CARD [IMPORT_FAULT]` runs a card's trial on a test driver, and
-// prints a PrintedTrial as its last line. Rooms' variables, such as VIDEO_ENCODER, apply.
+// prints JSON as its last line. Rooms' variables, such as VIDEO_ENCODER, apply.
 
 import { mkdtempSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CardName, type DriverSettings, openTestGpu } from '@nestri/gpu-drivers'
-import type { PathTrial } from '@nestri/protocol'
 import { createLogger, markedProcesses } from '@nestri/runtime'
 import { listGpus } from '../../src/gpu/inventory.ts'
 import { capabilitiesConfig } from '../../src/stream/config.ts'
 import { findVerdict } from '../../src/trial/verdict.ts'
-
-export interface PrintedTrial {
-  trials: PathTrial[]
-  tookMs: number
-  /** Frames that the driver read straight from the GPU. */
-  imports: number
-  /** Processes and files that remain afterwards. */
-  left: string[]
-}
 
 const [card, importFault] = process.argv.slice(2) as [CardName, DriverSettings['importFault']]
 const [virtual] = listGpus()
@@ -38,10 +28,12 @@ const verdict = await findVerdict({
   log: createLogger('trial', 'warn'),
   signal: new AbortController().signal,
 })
-const printed: PrintedTrial = {
+const printed = {
   trials: verdict?.trials ?? [],
   tookMs: Math.round(performance.now() - startedAtMs),
+  // Frames that the driver read straight from the GPU.
   imports: driver.calls('import').length,
+  // Processes and files that remain.
   left: [
     ...markedProcesses(NESTRI_RUN_ID).map(String),
     ...readdirSync(TMPDIR),
