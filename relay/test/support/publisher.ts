@@ -3,6 +3,7 @@
 // bitrate that the relay asks for, and receives input on the negotiated channels that the relay names.
 
 import {
+  codecOfFormat,
   ECHO_STREAM_ID,
   HEADER_EXTENSIONS,
   INGEST_VERSION,
@@ -10,7 +11,7 @@ import {
   relayToRunner,
   VIDEO_CODECS,
 } from '@nestri/protocol'
-import type { RelayToRunner, RunnerMessage, StreamStats } from '@nestri/protocol'
+import type { FormatChoice, RelayToRunner, RunnerMessage, StreamStats, VideoCodec, VideoFormat } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { buildRtp, countKeyFrameRequests, vp8Payload } from '@nestri/testing'
 import '@nestri/testing/end-process'
@@ -21,6 +22,7 @@ import { WebSocket } from 'ws'
 const SSRC = 0x1234_5678
 const AUDIO_SSRC = 0x2345_6789
 const MTU = 1_100
+const ENCODER = { name: 'test', type: 'software', memory: 'system', fallbackReason: '', rejected: [] as [] } as const
 
 /** Figures of a second, for tests that send some. */
 export const STATS: StreamStats = {
@@ -55,6 +57,8 @@ export interface PublisherOptions {
   audio?: boolean
   /** An offer that is made first and never connected, as by an encoder that has to start twice. */
   abandoned?: string
+  /** With these it follows `format`, in VP8, H.264 and H.265. */
+  formats?: readonly FormatChoice[]
 }
 
 export interface ReceivedInput {
@@ -74,6 +78,8 @@ export interface Publisher extends Disposable {
   keyFramesSent: number
   /** PLI and FIR received. */
   keyFrameRequests: number
+  /** It takes this one off its list when it is asked for it. */
+  failingFormat: VideoFormat | undefined
   send: (message: RunnerMessage) => void
   message: <T extends RelayToRunner['type']>(
     type: T,
@@ -104,6 +110,10 @@ class TestPublisher implements Publisher {
   framesSent = 0
   keyFramesSent = 0
   keyFrameRequests = 0
+  failingFormat: VideoFormat | undefined
+  #format: VideoFormat = 'vp8'
+  /** Connections of earlier formats. The relay closes them. */
+  readonly #replaced: PeerConnection[] = []
   readonly #options: PublisherOptions
   #peer: PeerConnection | undefined
   #video: Track | undefined
@@ -160,7 +170,7 @@ class TestPublisher implements Publisher {
     this.#closePeer()
     const peer = new PeerConnection('publisher', { iceServers: [], disableAutoNegotiation: true })
     this.#peer = peer
-    this.#video = peer.addTrack(videoSection())
+    this.#video = peer.addTrack(videoSection(codecOfFormat(this.#format).codec))
     this.#video.onMessage((bytes) => {
       const requests = countKeyFrameRequests(bytes)
       this.keyFrameRequests += requests
@@ -184,6 +194,7 @@ class TestPublisher implements Publisher {
   [Symbol.dispose](): void {
     clearInterval(this.#heartbeat)
     this.#closePeer()
+    for (const peer of this.#replaced) peer.close()
     this.socket.terminate()
   }
 
@@ -194,6 +205,7 @@ class TestPublisher implements Publisher {
       epoch = 1,
       rests,
       roams,
+      formats,
       bitrate = { minKbps: 500, startKbps: 2_000, maxKbps: 2_000 },
     } = this.#options
     const announce = {
@@ -205,13 +217,15 @@ class TestPublisher implements Publisher {
       encoder: null,
       ...(rests === true ? { rests } : {}),
       ...(roams === true ? { roams } : {}),
+      ...(formats === undefined ? {} : { formats: [...formats] }),
     } as const
     this.send(token === undefined ? announce : { ...announce, token })
   }
 
   #onMessage(message: RelayToRunner): void {
     this.messages.push(message)
-    if (message.type === 'admitted') {
+    if (message.type === 'format') this.#changeTo(message.format)
+    if (message.type === 'admitted' && this.#options.formats === undefined) {
       const { abandoned: sdp } = this.#options
       if (sdp !== undefined) this.send({ type: 'offer', negotiation: ++this.#negotiation, sdp })
       this.offer()
@@ -224,6 +238,18 @@ class TestPublisher implements Publisher {
       this.#channels.get(message.streamId)?.close()
       this.#channels.delete(message.streamId)
     }
+  }
+
+  #changeTo(format: VideoFormat): void {
+    if (format === this.failingFormat) {
+      const formats = this.#options.formats?.filter((choice) => choice.format !== format) ?? []
+      return this.send({ type: 'encoder', encoder: { ...ENCODER, codec: codecOfFormat(this.#format).codec }, formats })
+    }
+    if (format === this.#format && this.#peer !== undefined) return
+    this.#format = format
+    if (this.#peer !== undefined) this.#replaced.push(this.#peer)
+    this.#peer = undefined
+    this.offer()
   }
 
   #openChannel({ viewer, channel, streamId }: Extract<RelayToRunner, { type: 'input-stream' }>): void {
@@ -255,13 +281,14 @@ class TestPublisher implements Publisher {
     const timestamp = Math.round((this.framesSent * 90_000) / fps)
     const bytes = Math.max(100, this.#owedBytes)
     const packets = Math.ceil(bytes / MTU)
+    const { codec } = codecOfFormat(this.#format)
     for (let i = 0; i < packets; i++) {
-      const payload = vp8Payload({ first: i === 0, key, bytes: bytes / packets })
+      const payload = videoPayload(codec, { first: i === 0, key, bytes: bytes / packets })
       this.#owedBytes -= payload.length
       sendPacket(
         this.#video,
         buildRtp({
-          payloadType: VIDEO_CODECS.vp8.payloadType,
+          payloadType: VIDEO_CODECS[codec].payloadType,
           sequence: this.#sequence++,
           timestamp,
           ssrc: SSRC,
@@ -305,10 +332,21 @@ export function sendPacket(track: Track, packet: Buffer): void {
   }
 }
 
-function videoSection(): InstanceType<typeof Video> {
-  const { payloadType, rtxPayloadType } = VIDEO_CODECS.vp8
+/** In H.264 and H.265, a key frame begins with a parameter set. */
+function videoPayload(codec: VideoCodec, part: Parameters<typeof vp8Payload>[0]): Uint8Array {
+  const payload = vp8Payload(part)
+  const beginsKey = part.first && part.key
+  if (codec === 'h264') payload.set([beginsKey ? 0x67 : 0x41])
+  if (codec === 'h265') payload.set([beginsKey ? 0x40 : 0x02, 1])
+  return payload
+}
+
+function videoSection(codec: VideoCodec): InstanceType<typeof Video> {
+  const { payloadType, rtxPayloadType } = VIDEO_CODECS[codec]
   const video = new Video('video0', 'SendOnly')
-  video.addVP8Codec(payloadType)
+  if (codec === 'h264') video.addH264Codec(payloadType)
+  else if (codec === 'h265') video.addH265Codec(payloadType)
+  else video.addVP8Codec(payloadType)
   video.addRTXCodec(rtxPayloadType, payloadType, 90_000)
   video.addSSRC(SSRC, 'publisher', 'publisher', 'video')
   for (const { id, uri } of [HEADER_EXTENSIONS.playoutDelay, HEADER_EXTENSIONS.absCaptureTime]) {

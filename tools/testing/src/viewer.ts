@@ -10,7 +10,7 @@ import {
   relayToViewer,
   SIGNALING_VERSION,
 } from '@nestri/protocol'
-import type { RelayToViewer, ViewerMessage } from '@nestri/protocol'
+import type { Decoders, RelayToViewer, ViewerMessage } from '@nestri/protocol'
 import { waitFor } from '@nestri/runtime'
 import { PeerConnection, RtcpReceivingSession } from 'node-datachannel'
 import type { DataChannel, Track } from 'node-datachannel'
@@ -25,6 +25,7 @@ export interface ViewerOptions {
   resume?: string
   role?: 'player' | 'spectator'
   maxKbps?: number
+  decoders?: Decoders
   /**
    * Default true; `requestKeyFrame` needs it. libdatachannel's receiver reports sometimes claim thousands of lost packets
    * on a clean connection, and the relay then lowers the bitrate.
@@ -45,6 +46,8 @@ export class TestViewer implements Disposable {
   readonly socket: WebSocket
   readonly closed: Promise<number>
   videoPackets = 0
+  /** What the newest offer calls the payload type of the newest video packet, such as `H264`. */
+  receivedCodec: string | undefined
   audioPackets = 0
   keyFrames = 0
   withPlayoutDelay = 0
@@ -68,7 +71,7 @@ export class TestViewer implements Disposable {
     this.closed = new Promise((resolve) => this.socket.once('close', (code) => resolve(code)))
     this.socket.on('error', () => undefined)
     this.socket.on('open', () => {
-      const { room, token, resume, role, maxKbps } = options
+      const { room, token, resume, role, maxKbps, decoders } = options
       const hello = { type: 'hello', version: SIGNALING_VERSION, room } as const
       this.send({
         ...hello,
@@ -76,6 +79,7 @@ export class TestViewer implements Disposable {
         ...(resume === undefined ? {} : { resume }),
         ...(role === undefined ? {} : { role }),
         ...(maxKbps === undefined ? {} : { maxKbps }),
+        ...(decoders === undefined ? {} : { decoders }),
       })
     })
     this.socket.on('message', (data: Buffer) => {
@@ -184,6 +188,7 @@ export class TestViewer implements Disposable {
     if (kind === 'video') this.#video = track
     const playoutDelay = this.#extension('playout-delay')
     const captureTime = this.#extension('abs-capture-time')
+    let payloadType: number | undefined
     track.onMessage((bytes) => {
       const packet = parseRtp(bytes)
       if (packet === undefined) return
@@ -195,11 +200,17 @@ export class TestViewer implements Disposable {
         return
       }
       this.videoPackets++
+      if (packet.payloadType !== payloadType) this.receivedCodec = this.#codecOf(packet.payloadType)
+      payloadType = packet.payloadType
       if (packet.extensions.has(playoutDelay)) this.withPlayoutDelay++
       if (packet.extensions.has(captureTime)) this.withCaptureTime++
       if (beginsKeyFrame('vp8', packet.payload)) this.keyFrames++
       this.#options.onVideo?.(packet)
     })
+  }
+
+  #codecOf(payloadType: number): string | undefined {
+    return new RegExp(`a=rtpmap:${payloadType} (\\w+)`).exec(this.#offer)?.[1]
   }
 
   #extension(name: string): number {
