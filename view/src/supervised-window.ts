@@ -3,6 +3,7 @@
 
 import { EventEmitter } from 'node:events'
 import { CommandError } from '@nestri/native'
+import type { Decoders } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { CommandBody, WindowEvent } from './window/contract.ts'
 import { DECODERS } from './window/decoders.ts'
@@ -19,6 +20,10 @@ type Setting = Extract<CommandBody, { type: 'surface' | 'input' | 'expect' }>
 export class SupervisedWindow extends EventEmitter<{ event: [WindowEvent]; reopened: []; failed: [unknown] }> {
   /** What draws it. */
   output = ''
+  /** Those that have not failed. */
+  decoders: Decoders | undefined
+  /** The mode of the window's display, such as `1920x1080@60`. */
+  display = ''
   readonly #config: ViewConfig
   readonly #log: Logger
   readonly #settings = new Map<string, Setting>()
@@ -39,6 +44,8 @@ export class SupervisedWindow extends EventEmitter<{ event: [WindowEvent]; reope
       onEvent: (event) => {
         this.#log.debug(event, 'window')
         if (event.type === 'probing') this.#decoder = event.name
+        if (event.type === 'decoders') this.decoders = event.decoders
+        if (event.type === 'notification' && event.what === 'display') this.display = event.text
         if (event.type === 'error') this.emit('failed', failure(event))
         else this.emit('event', event)
       },

@@ -2,9 +2,12 @@
 // One session in a room: passes the relay's offers to the window, manages the seat and updates the overlay.
 
 import { join } from 'node:path'
+import { CommandError } from '@nestri/native'
+import { decoderOfOffer } from '@nestri/protocol'
 import type { IceServer, RelayToViewer, StreamStats } from '@nestri/protocol'
 import {
   type Connection,
+  DecoderReport,
   type Person,
   type Refusal,
   seatOffer,
@@ -39,6 +42,9 @@ export interface ViewerSessionOptions {
 export class ViewerSession implements Disposable {
   readonly #options: ViewerSessionOptions
   readonly #signal: SignalLink
+  readonly #decoders = new DecoderReport((message) => this.#signal.send(message))
+  /** Why the room's video cannot be shown. It ends the session unless the room changes its format. */
+  #undecodable: { code: string; message: string } | undefined
   readonly #statistics = new Statistics()
   readonly #end = Promise.withResolvers<void>()
   #seats: SeatView = { viewer: undefined, role: undefined, seats: [], asks: [] }
@@ -59,13 +65,14 @@ export class ViewerSession implements Disposable {
     this.#signal = new SignalLink(
       link,
       {
-        person: () => person,
+        person: () => ({ ...person, decoders: this.#decoders.forHello() }),
         onMessage: (message) => this.#onMessage(message),
         onConnection: (connection) => this.#onConnection(connection),
         onNotice: (refusal) => this.#onNotice(refusal),
       },
       sockets,
     )
+    this.#decoders.claim(window.decoders)
     const onEvent = (event: WindowEvent): void => this.#onWindow(event)
     const onReopened = (): void => {
       overlay.note('The window had ended unexpectedly, and is open again.')
@@ -109,13 +116,16 @@ export class ViewerSession implements Disposable {
     return this.#show()
   }
 
-  #onNotice({ code, message }: Refusal): void {
-    if (code === 'ERR_CONNECT_TIMEOUT') this.#reconnect(message)
+  #onNotice(refusal: Refusal): void {
+    const { code, message } = refusal
+    if (this.#decoders.onNotice(refusal)) this.#awaitOtherFormat()
+    else if (code === 'ERR_CONNECT_TIMEOUT') this.#reconnect(message)
     else if (code !== 'ERR_DRAINING') this.#options.overlay.note(message)
     else this.#isPackingUp = this.#hasFrame && this.#state?.state === 'waiting' && this.#state.outlook === undefined
   }
 
   #onMessage(message: RelayToViewer): void {
+    this.#decoders.onMessage(message)
     switch (message.type) {
       case 'welcome':
         this.#seats = { ...this.#seats, viewer: message.viewer, role: message.role }
@@ -131,6 +141,7 @@ export class ViewerSession implements Disposable {
         )
           this.#signal.send({ type: 'wake' })
         this.#state = message
+        if (message.state === 'live') this.#awaitOtherFormat()
         break
       case 'seats':
         this.#onSeats(message)
@@ -144,7 +155,7 @@ export class ViewerSession implements Disposable {
         break
       case 'offer':
         this.#statistics.rendition = 'first'
-        this.#answer(message).catch(this.#end.reject)
+        this.#answer(message).catch((error: unknown) => this.#onOfferFailed(message, error))
         break
       default:
     }
@@ -160,6 +171,7 @@ export class ViewerSession implements Disposable {
 
   async #answer(offer: RelayMessage<'offer'>): Promise<void> {
     this.#offer = offer
+    this.#undecodable = undefined
     const { fresh, negotiation, echoStreamId } = offer
     // One way for every change: a new connection costs a few round trips, after a runner that took seconds.
     if (!fresh) return this.#reconnect('the stream has changed')
@@ -173,6 +185,26 @@ export class ViewerSession implements Disposable {
     return undefined
   }
 
+  #onOfferFailed(offer: RelayMessage<'offer'>, error: unknown): void {
+    if (!(error instanceof CommandError) || error.code !== 'ERR_DECODER') this.#end.reject(error)
+    else if (this.#offer === offer) this.#onUndecodable(error)
+  }
+
+  #onUndecodable({ code, message }: { code: string; message: string }): void {
+    const decoder = decoderOfOffer(this.#offer?.sdp ?? '')
+    if (decoder === undefined) return this.#end.reject(failure({ code, message }))
+    this.#undecodable = { code, message }
+    this.#decoders.fail(decoder)
+    return this.#awaitOtherFormat()
+  }
+
+  #awaitOtherFormat(): void {
+    if (this.#undecodable === undefined || this.#decoders.expectsChange) return
+    const { code, message } = this.#undecodable
+    const reason = this.#decoders.refusal?.message
+    this.#end.reject(failure({ code, message: reason === undefined ? message : `${message}; ${printable(reason)}` }))
+  }
+
   #reconnect(reason: string): void {
     this.#signal.send({ type: 'restart', reason: reason.slice(0, 500) })
   }
@@ -180,6 +212,7 @@ export class ViewerSession implements Disposable {
   #onWindow(event: WindowEvent): void {
     const { overlay } = this.#options
     this.#statistics.take(event, this.#signal.rttMs)
+    if (event.type === 'decoders') this.#decoders.claim(event.decoders)
     if (event.type === 'notification' && event.what === 'shortcut') this.#onShortcut(event.text)
     if (event.type === 'status' && event.state === 'streaming') {
       if (this.#isStalled) overlay.note('The picture is back.')
@@ -189,8 +222,10 @@ export class ViewerSession implements Disposable {
     if (event.type === 'video-stall') {
       const message = formatStall(event)
       this.#isStalled = true
-      if (event.action === 'give-up') this.#end.reject(failure({ code: STALL_CODES[event.stage], message }))
-      else overlay.note(`${message}.`)
+      const code = STALL_CODES[event.stage]
+      if (event.action !== 'give-up') overlay.note(`${message}.`)
+      else if (event.stage === 'decoder') this.#onUndecodable({ code, message })
+      else this.#end.reject(failure({ code, message }))
       if (event.action === 'connection') this.#reconnect(message)
     }
     this.#show()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A plugin that imitates hardware decoders with broken drivers. `nvh264dec` starts but never outputs a frame.
 // `vah264dec` works until the file named by DECODER_FAULT contains `stall`, `error` or `crash`.
+// `vah265dec` does the same, and exists only if DECODER_H265 is set when the plugin is registered.
 #include <gst/gst.h>
 
 #include <cstdlib>
@@ -32,8 +33,8 @@ static GstPadProbeReturn onDecodedFrame(GstPad*, GstPadProbeInfo*, gpointer self
   return fault.empty() && G_OBJECT_TYPE(self) != blind_decoder_get_type() ? GST_PAD_PROBE_OK : GST_PAD_PROBE_DROP;
 }
 
-static void faulty_decoder_init(FaultyDecoder* self) {
-  GstElement* real = gst_element_factory_make_full("avdec_h264", "max-threads", 1, nullptr);
+static void wrapDecoder(void* self, const char* element) {
+  GstElement* real = gst_element_factory_make_full(element, "max-threads", 1, nullptr);
   gst_bin_add(GST_BIN(self), real);
   for (const char* name : {"sink", "src"}) {
     GstPad* pad = gst_element_get_static_pad(real, name);
@@ -44,11 +45,30 @@ static void faulty_decoder_init(FaultyDecoder* self) {
   }
 }
 
+static void faulty_decoder_init(FaultyDecoder* self) {
+  wrapDecoder(self, "avdec_h264");
+}
+
 static void faulty_decoder_class_init(FaultyDecoderClass* klass) {
   gst_element_class_set_static_metadata(GST_ELEMENT_CLASS(klass), "Faulty decoder", "Testing", "Fails", "Nestri");
 }
 
+struct H265Decoder : FaultyDecoder {};
+struct H265DecoderClass : FaultyDecoderClass {};
+G_DEFINE_TYPE(H265Decoder, h265_decoder, GST_TYPE_BIN)
+
+static void h265_decoder_init(H265Decoder* self) {
+  wrapDecoder(self, "avdec_h265");
+}
+
+static void h265_decoder_class_init(H265DecoderClass* klass) {
+  faulty_decoder_class_init(klass);
+}
+
 static gboolean registerDecoders(GstPlugin* plugin) {
+  gst_plugin_add_dependency_simple(plugin, "DECODER_H265", nullptr, nullptr, GST_PLUGIN_DEPENDENCY_FLAG_NONE);
+  if (std::getenv("DECODER_H265") != nullptr)
+    gst_element_register(plugin, "vah265dec", GST_RANK_NONE, h265_decoder_get_type());
   return gst_element_register(plugin, "nvh264dec", GST_RANK_NONE, blind_decoder_get_type()) &&
          gst_element_register(plugin, "vah264dec", GST_RANK_NONE, faulty_decoder_get_type());
 }

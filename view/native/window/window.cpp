@@ -46,6 +46,8 @@ Result<std::string> Window::open(ScreenOptions options, int maxFps) {
     const auto output = SDL_Init(SDL_INIT_VIDEO) == 0 ? screen_->open(options) : fail("ERR_WINDOW", SDL_GetError());
     if (output) {
       alarm_.listenTo(screen_->window());
+      if (SDL_DisplayMode mode; SDL_GetDesktopDisplayMode(SDL_GetWindowDisplayIndex(screen_->window()), &mode) == 0)
+        events_("display", std::to_string(mode.w) + "x" + std::to_string(mode.h) + "@" + std::to_string(mode.refresh_rate));
       // An input method would keep keys for itself.
       SDL_StopTextInput();
       SDL_InitSubSystem(SDL_INIT_GAMECONTROLLER);

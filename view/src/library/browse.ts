@@ -12,7 +12,7 @@ import {
   UNTOUCHED_MS,
   waitText,
 } from '@nestri/protocol/library'
-import type { Pass, PortalEvents, VideoRequest } from '@nestri/protocol/library'
+import type { CommandBody, Pass, PortalEvents, VideoRequest } from '@nestri/protocol/library'
 import { cleanName } from '@nestri/protocol/viewer'
 import { isExpectedError, pause } from '@nestri/runtime'
 import { encode } from 'uqr'
@@ -90,7 +90,12 @@ export class LibraryBrowser {
       try {
         const before = this.#seen.state
         if (entry.do === 'end') await client.send('end', {})
-        if (entry.do === 'play') await client.send('play', { game: entry.game, video: this.#options.video })
+        if (entry.do === 'play')
+          await client.send('play', {
+            game: entry.game,
+            video: this.#options.video,
+            ...screenOf(this.#options.window.display),
+          })
         // The answer may come before the state that shows it.
         while (entry.do !== 'continue' && this.#seen.state === before) if ((await this.#next()) === 'leave') return
         if (entry.do !== 'end' && (await this.#untilJoinable())) while (await this.#play()) await pause(POLL_MS)
@@ -179,4 +184,12 @@ export class LibraryBrowser {
     if (this.#keys.length === 0) await once(this.#changes, 'change')
     return this.#keys.shift() ?? ''
   }
+}
+
+/** The `screen` of `play`, from a mode such as `1920x1080@60`. SDL gives an unknown rate as 0. */
+function screenOf(display: string): Pick<CommandBody<'play'>, 'screen'> {
+  const [widthPixels, heightPixels, framerate] = display.split(/[x@]/).map(Number)
+  return widthPixels && heightPixels
+    ? { screen: { widthPixels, heightPixels, ...(framerate ? { framerate } : {}) } }
+    : {}
 }

@@ -3,7 +3,7 @@
 // types are inferred from the schemas. Media and input do not pass here: the window has its own WebRTC connection.
 
 import { commandParser, count, longText, name, outputParser, sdp, type WithoutId } from '@nestri/native'
-import { iceServer, videoLayout } from '@nestri/protocol'
+import { decoders, iceServer, videoLayout } from '@nestri/protocol'
 import * as v from 'valibot'
 import { RECOVERY_ACTIONS, STAGES } from './watchdog.ts'
 
@@ -111,6 +111,7 @@ const notification = v.picklist([
   'recording',
   'record-error',
   'input-ready',
+  'display',
 ])
 export type Notification = v.InferOutput<typeof notification>
 
@@ -122,6 +123,8 @@ const event = v.variant('type', [
   v.object({ type: v.literal('candidate'), line: longText }),
   /** Sent before a decoder is tested, so that the parent knows which one crashed the process. */
   v.object({ type: v.literal('probing'), name }),
+  /** Before the result of `start`, and whenever a decoder has failed. */
+  v.object({ type: v.literal('decoders'), decoders }),
   v.object({ type: v.literal('stats'), stats }),
   /** `reason`: GStreamer's error, if any. The parent carries out the action `connection`. */
   v.object({

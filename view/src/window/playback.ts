@@ -7,6 +7,7 @@ import { messageOf } from '@nestri/runtime'
 import type { NativeEvent, WindowAddon } from './addon.ts'
 import { type Codec, CODECS } from './codecs.ts'
 import type { Offer, WindowEvent, WindowRequest } from './contract.ts'
+import { listDecoders } from './decoder-list.ts'
 import { type Decoder, decodersFor, tryDecoder } from './decoders.ts'
 import { statsOf } from './stats.ts'
 import { freeName } from './free-name.ts'
@@ -21,7 +22,7 @@ export class Playback {
   readonly #addon: WindowAddon
   readonly #request: WindowRequest
   readonly #emit: (event: WindowEvent) => void
-  readonly #watchdog = new Watchdog()
+  #watchdog = new Watchdog()
   readonly #copied = new CopiedText()
   /** Why, by element. */
   readonly #refused: Map<string, string>
@@ -50,6 +51,7 @@ export class Playback {
         throw new CommandError('ERR_WINDOW', `no window can be opened: ${messageOf(error)}`)
       })
     this.#setLossTimeout()
+    this.#reportDecoders()
     let before = { counts: this.#addon.counts(), atMs: performance.now() }
     setInterval(() => {
       const now = { counts: this.#addon.counts(), atMs: performance.now() }
@@ -65,6 +67,11 @@ export class Playback {
     const { codec, hasSound, isSurround } = offer
     if (codec !== this.#decoder?.codec || hasSound !== this.#sound.hasSound || isSurround !== this.#sound.isSurround) {
       this.#sound = { hasSound, isSurround }
+      // What the last decoder did says nothing about the next, and there may be none.
+      this.#watchdog = new Watchdog()
+      this.#decoder = undefined
+      this.#isAnswered = false
+      this.#isStreaming = false
       await this.#addon.disconnect()
       this.#transition('codec', codec)
       await this.#use(await this.#choose(codec))
@@ -93,6 +100,7 @@ export class Playback {
       const reason = this.#refused.get(decoder.element) ?? (await tryDecoder(this.#addon, decoder))
       if (reason === '') return decoder
       this.#refused.set(decoder.element, reason)
+      this.#reportDecoders()
       reasons.push(`${decoder.element}: ${reason}`)
     }
     const who = preference === 'auto' ? 'no decoder can show' : `the decoder ${preference} cannot show`
@@ -100,6 +108,11 @@ export class Playback {
       'ERR_DECODER',
       `${who} the room's ${codec} (${reasons.join('; ') || 'it is for another codec'})`,
     )
+  }
+
+  #reportDecoders(): void {
+    const isUsable = (element: string): boolean => !this.#refused.has(element) && this.#addon.hasElement(element)
+    this.#emit({ type: 'decoders', decoders: listDecoders(this.#request.decoder, isUsable) })
   }
 
   async #use(decoder: Decoder | undefined): Promise<void> {
