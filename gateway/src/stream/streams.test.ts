@@ -8,7 +8,7 @@ import { createLogger } from '@nestri/runtime'
 import { announce } from '../../test/announce.ts'
 import type { Media, StreamEvent } from '../media/media.ts'
 import { GatewayMetrics } from '../metrics.ts'
-import { seal } from '../rtsp/envelope.ts'
+import { seal, unseal } from '../rtsp/envelope.ts'
 import { CONNECT_MS, JOIN_MS } from './stream.ts'
 import { AUTOMATIC_QUIT_MS, Streams } from './streams.ts'
 
@@ -20,6 +20,7 @@ function scene(t: TestContext) {
   const sockets: SignalSocket[] = []
   const open = new Set<(event: StreamEvent) => void>()
   const failures: boolean[] = []
+  const sent: { type: string }[] = []
   const media: Media = {
     open: async (_, onEvent) => {
       open.add(onEvent)
@@ -32,7 +33,14 @@ function scene(t: TestContext) {
     },
   }
   const dial = () => {
-    const socket = { readyState: 1, onopen: null, onmessage: null, onclose: null, send: nothing, close: nothing }
+    const socket = {
+      readyState: 1,
+      onopen: null,
+      onmessage: null,
+      onclose: null,
+      send: (text: string) => void sent.push(JSON.parse(text)),
+      close: nothing,
+    }
     sockets.push(socket)
     return socket
   }
@@ -52,16 +60,19 @@ function scene(t: TestContext) {
     const sdp = `m=video 9 RTP\r\na=rtpmap:96 ${codec}/90000\r\nm=audio 9 RTP\r\n`
     await relay({ type: 'offer', negotiation: 1, fresh: true, sdp, echoStreamId: null })
   }
-  const launch = async (codec: string | null = 'H264') => {
+  const changeTo = async (format: string) =>
+    await relay({ type: 'room-state', state: 'live', reason: '', format, formats: ['av1', 'h265', 'h264', 'vp8'] })
+  const launch = async (codec: string | null = 'H264', format?: string) => {
     const request = { key: KEY.toString('hex'), keyId: 0, channels: 2, video: {} }
     const outcome = streams.open({ device, session: 's', request, port: 1 }).then(() => 'ok', String)
     await setImmediate()
     await relay({ type: 'welcome', version: 1, room: 'room', viewer: 'v', role: 'player', resume: 'resume' })
+    if (format !== undefined) await changeTo(format)
     if (codec === null) t.mock.timers.tick(JOIN_MS)
     else await offer(codec)
     return await outcome
   }
-  return { streams, failures, sockets, open, launch, relay, offer }
+  return { streams, failures, sockets, open, launch, relay, offer, changeTo, sent }
 }
 
 test('a room that the app cannot play refuses the launch, and leaves no stream', async (t) => {
@@ -77,6 +88,32 @@ test('the next launch explains a refused ANNOUNCE, once', async (t) => {
   await streams.dialogs()[0]?.take(seal(KEY, 'CR', 1, announce()))
   assert.match(await launch('H265'), /last attempt failed: This game is sent as H\.265/)
   assert.equal(await launch('H265'), 'ok')
+})
+
+test("the room changes to the app's codec before ANNOUNCE is answered, and then keeps it", async (t) => {
+  const { launch, streams, sent, changeTo, offer, open } = scene(t)
+  await launch('AV1', 'av1')
+  const ask = async (counter: number, text: string) =>
+    unseal(KEY, 'HR', (await streams.dialogs()[0]?.take(seal(KEY, 'CR', counter, text))) ?? Buffer.of())?.text ?? ''
+  assert.match(await ask(1, 'DESCRIBE rtsp://host RTSP/1.0'), /AV1\/90000\r\nsprop-parameter-sets/)
+  const answer = ask(2, announce({ 'x-nv-vqos[0].bitStreamFormat': 1 }))
+  assert.equal(await Promise.race([answer, setImmediate('waiting')]), 'waiting')
+  const formats = ['h265', 'h265-main10']
+  assert.deepEqual(sent.at(-1), { type: 'decoders', decoders: { formats, hardware: formats, isFixed: true } })
+  await changeTo('h265')
+  await offer('H265')
+  assert.match(await answer, /200 OK/)
+  await offer('H264')
+  assert.equal(open.size, 0)
+})
+
+test("the next launch explains why the room did not change to the app's codec", async (t) => {
+  const { launch, streams, relay } = scene(t)
+  await launch('H265', 'h265')
+  const answer = streams.dialogs()[0]?.take(seal(KEY, 'CR', 1, announce()))
+  await relay({ type: 'error', code: 'ERR_FORMAT_IN_USE', message: 'somebody needs it', hint: '', final: false })
+  await answer
+  assert.match(await launch('H265'), /sent as H\.265.* Somebody needs it\./)
 })
 
 test("an older runner's sound ends the stream, and the next launch explains it", async (t) => {

@@ -233,6 +233,16 @@ function refusalOf(codec: string): { code: string; message: string; hint: string
   return { code: 'ERR_CODEC', message, hint }
 }
 
+test("the relay's reason for keeping its format is shown, unless the video plays anyway", () => {
+  const { code, message, hint } = new NestriError('ERR_FORMAT_IN_USE', { format: 'H.264' })
+  const formatRefusal = { code, message, hint }
+  const screen = screenOf(input({ formatRefusal, video: 'none', firefox: true }))
+  assert.deepEqual([screen.kind, screen.title], ['undecodable', 'This browser cannot decode H264'])
+  assert.match(`${screen.text} ${screen.hint}`, /could not follow a change.*OpenH264.*starts by itself/)
+  assert.equal(screenOf(input({ connection: { kind: 'refused', refusal: formatRefusal } })).text, screen.text)
+  assert.notEqual(screenOf(input({ formatRefusal, video: 'moving' })).kind, 'undecodable')
+})
+
 test('a picture that stands still is said without hiding it', () => {
   const screen = screenOf(input({ video: 'frozen' }))
   assert.equal(screen.kind, 'stalled')
