@@ -2,104 +2,33 @@
 // A room on a GPU, played from outside: the runner of our image in the machine with a GPU, relay and browser on this one.
 
 import assert from 'node:assert/strict'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { waitFor } from '@nestri/runtime'
 import '@nestri/testing/end-process'
-import type { Browser, Page } from 'playwright-core'
-import { PROJECT } from '../../scripts/images/inside.mjs'
+import type { Page } from 'playwright-core'
 import { ROOT } from '../support/config.ts'
-import { type GpuMachine, type Job, OUTSIDE, startGpuMachine, testInside } from '../support/gpu-machine.ts'
-import {
-  inboundStats,
-  openBrowser,
-  openPage,
-  openRelay,
-  receivedInput,
-  type Relay,
-  runnerEnv,
-} from '../support/index.ts'
+import { testInside } from '../support/gpu-machine.ts'
+import { inboundStats, receivedInput } from '../support/index.ts'
+import { CLOCK, type MachineRooms, startMachineRooms } from './machine-rooms.ts'
 
 const PICTURES = join(ROOT, 'build', 'pictures')
-const LOGS = join(ROOT, 'build', 'log')
-const RUNNER = ['/usr/local/bin/node', '/opt/nestri/streamer/dist/src/runner/main.js']
-/** The X11 test program, which draws what reaches it. */
-const CLOCK = `${PROJECT}/streamer/native/build/nestri-x11-clock`
-/** Everything in the machine takes ten times as long, and thirty on a slow host. */
-const LIVE_MS = 240_000
 
 describe('a machine with a GPU', () => {
-  let machine: GpuMachine
-  let relay: Relay
-  let browser: Browser
+  let rooms: MachineRooms
 
   before(async () => {
-    const started = startGpuMachine()
-    relay = await openRelay({ WEBRTC_NAT_IPS: `127.0.0.1,${OUTSIDE}` })
-    browser = await openBrowser()
-    machine = await started
+    rooms = await startMachineRooms()
   })
-  after(async () => {
-    await machine?.[Symbol.asyncDispose]()
-    await browser?.close()
-    await relay?.[Symbol.asyncDispose]()
-  })
+  after(async () => await rooms?.[Symbol.asyncDispose]())
 
-  /** Starts a room in the machine and waits until it is live. */
-  async function openRoom(room: string, game: string): Promise<Job & AsyncDisposable> {
-    const job = machine.start(RUNNER, {
-      cwd: '/home/nestri',
-      env: await runnerEnv(relay, {
-        room,
-        env: {
-          RELAY_URL: `ws://${OUTSIDE}:${relay.port}`,
-          NESTRI_CAPTURE: 'auto',
-          NESTRI_LAUNCH_CMD: game,
-          RESOLUTION: '800x480',
-          FRAMERATE: '10',
-          ZERO_COPY: 'true',
-          // To end in order takes its time here, too.
-          NESTRI_GRACE: '30',
-        },
-      }),
-    })
-    let ended = false
-    void job.ended.then(() => {
-      ended = true
-    })
-    // A room that is left running takes the time of the next one.
-    const end = async (): Promise<void> => {
-      job.signal('SIGTERM')
-      await job.ended
-      await mkdir(LOGS, { recursive: true })
-      await writeFile(join(LOGS, `gpu-machine-${room}.log`), job.output())
-    }
-    await waitFor(
-      async () => {
-        if (ended) throw new Error('the runner has ended')
-        return (await relay.room(room))?.state === 'live'
-      },
-      { what: `live room ${room}`, deadlineMs: LIVE_MS, everyMs: 500 },
-    ).catch(async (error: unknown) => {
-      await end()
-      throw new Error(`${String(error)}\n${job.output().slice(-8_000)}`)
-    })
-    return { ...job, [Symbol.asyncDispose]: end }
-  }
-
-  async function watch(room: string): Promise<Page> {
-    const page = await openPage(browser, await relay.link(room, 'player'))
-    await waitFor(async () => ((await inboundStats(page))?.framesDecoded ?? 0) > 5, {
-      what: 'a picture',
-      deadlineMs: 60_000,
-    })
-    return page
-  }
+  const openRoom = async (room: string, game: string) =>
+    await rooms.open(room, { NESTRI_LAUNCH_CMD: game, ZERO_COPY: 'true' })
 
   test('keys, mouse, picture and size of a program that draws on it', async () => {
     await using job = await openRoom('clock', `${CLOCK} --fps 10`)
-    await using page = await watch('clock')
+    await using page = await rooms.watch('clock')
     await page.getByRole('button', { name: 'Play with sound' }).click()
     await waitFor(async () => (await receivedInput(page)) !== undefined, {
       what: 'a readable picture',
@@ -118,7 +47,7 @@ describe('a machine with a GPU', () => {
       throw new Error(`${String(error)}; the video shows ${shown}\n${job.output().slice(-4_000)}`)
     })
     await page.keyboard.up('KeyW')
-    const { renderer = '', capture, memory, copies } = (await relay.room('clock'))?.encoder ?? {}
+    const { renderer = '', capture, memory, copies } = (await rooms.relay.room('clock'))?.encoder ?? {}
     assert.match(
       renderer,
       /^virgl/,
@@ -130,7 +59,7 @@ describe('a machine with a GPU', () => {
     // The GPU draws, captures and converts; it has no encoder, so that one copy remains.
     assert.deepEqual([capture, memory, copies], ['wayland', 'GLMemory', ['encoder']])
     const mode = '--output HEADLESS-1 --custom-mode 640x360'
-    await machine.run(`WAYLAND_DISPLAY=$(echo /tmp/nestri-room-*/wayland-0) wlr-randr ${mode}`)
+    await rooms.machine.run(`WAYLAND_DISPLAY=$(echo /tmp/nestri-room-*/wayland-0) wlr-randr ${mode}`)
     await waitFor(async () => (await inboundStats(page))?.frameWidth === 640, {
       what: 'the new resolution in the browser',
       deadlineMs: 30_000,
@@ -141,19 +70,21 @@ describe('a machine with a GPU', () => {
 
   test('a game in three dimensions is drawn by it and seen outside', async (t) => {
     await using _job = await openRoom('racer', 'etr')
-    await using page = await watch('racer')
+    await using page = await rooms.watch('racer')
     // A black or grey picture has few colours.
     await waitFor(async () => (await coloursOf(page)) > 200, { what: 'a picture of the game', deadlineMs: 90_000 })
     await mkdir(PICTURES, { recursive: true })
     await page.screenshot({ path: join(PICTURES, 'racer.png') })
     t.diagnostic(`looked at: ${join(PICTURES, 'racer.png')}`)
-    const inside = await machine.run('DISPLAY=:0 xdpyinfo | grep DRI3; DISPLAY=:0 glxinfo -B', { withinMs: 60_000 })
+    const inside = await rooms.machine.run('DISPLAY=:0 xdpyinfo | grep DRI3; DISPLAY=:0 glxinfo -B', {
+      withinMs: 60_000,
+    })
     assert.match(inside, /DRI3[\s\S]*OpenGL renderer string: virgl/)
   })
 
   test('what games and players may count on', async (t) => {
     // The others are run in the same system without the machine, where they take seconds.
-    await testInside(t, machine, {
+    await testInside(t, rooms.machine, {
       files: ['streamer/test/desktop.test.ts'],
       named: /virgl.*(German keyboard|frames go on)/,
     })
@@ -161,7 +92,11 @@ describe('a machine with a GPU', () => {
 
   test('its kernel makes the same pads as the room does', async (t) => {
     // Nobody else may open new devices there: it has no udev.
-    await testInside(t, machine, { files: ['streamer/test/gamepads.test.ts'], named: /the kernel makes/, asRoot: true })
+    await testInside(t, rooms.machine, {
+      files: ['streamer/test/gamepads.test.ts'],
+      named: /the kernel makes/,
+      asRoot: true,
+    })
   })
 })
 

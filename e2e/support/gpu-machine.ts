@@ -84,7 +84,10 @@ export async function startGpuMachine(): Promise<GpuMachine> {
     stack.defer(() => {
       socket.destroy()
     })
-    return machineOf(socket, stack)
+    const machine = machineOf(socket, stack)
+    // The disk's font cache is out of date. Every labwc would spend ten seconds on its own one.
+    await machine.run('fc-cache --system-only', { asRoot: true, withinMs: BOOT_MS })
+    return machine
   } catch (error) {
     await stack.disposeAsync()
     throw error
