@@ -56,7 +56,7 @@ test("a collection's games use the best of a GPU, except where spec.room has a v
     [{ video: { matchDevice: false }, pipeline: { autoZeroCopy: false } }, false, false],
   ] as const) {
     const [game] = gamesOf(plan({ roms: [rom('a.gb')] }, [], { room }))
-    const { video, pipeline } = game?.spec.room as Partial<NestriRoomSpec>
+    const { video, pipeline } = (game ?? assert.fail()).spec.room as Partial<NestriRoomSpec>
     assert.deepEqual([video?.matchDevice, pipeline?.autoZeroCopy], [matchDevice, autoZeroCopy], JSON.stringify(room))
   }
 })

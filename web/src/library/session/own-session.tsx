@@ -51,14 +51,16 @@ export function OwnSession({ session }: { session: SessionView | undefined }): V
     }
   }, [current?.id])
   const codecs = useMemo(decodableCodecs, [])
-  const offered = [current?.codec, ...(current?.otherCodecs ?? [])]
-  if (current?.codec !== undefined && codecs?.some((one) => offered.includes(one)) === false)
-    return <Undecodable session={current} />
+  if (current !== undefined && isUndecodable(current, codecs)) return <Undecodable session={current} />
   return current === undefined ? (
     <Gate title={pending.game?.title ?? 'The session has ended'} art={pending.game} />
   ) : (
     <Running key={current.id} session={current} />
   )
+}
+
+function isUndecodable({ codec, otherCodecs = [] }: SessionView, decodable: string[] | undefined): boolean {
+  return codec !== undefined && decodable?.some((one) => one === codec || otherCodecs.includes(one)) === false
 }
 
 function useScreenAfter(session: SessionView | undefined): string {
@@ -68,13 +70,13 @@ function useScreenAfter(session: SessionView | undefined): string {
 }
 
 function Running({ session }: { session: SessionView }): VNode {
-  const [hasVideo, setHasVideo] = useState(false)
+  const [video, setVideo] = useState<'awaited' | 'shown' | 'refused'>('awaited')
+  const [hasAnswer, isRefused] = [video !== 'awaited', video === 'refused']
   const [dialog, setDialog] = useState<'menu' | 'phones'>()
   const page = useRef<RoomPage>(null)
   const isScreen = useRef(false)
   isScreen.current = isScreenOnly(session, store.state?.me.device) ?? isScreen.current
-  const [isRefused, setRefused] = useState(false)
-  const isStarting = !hasVideo && !isRefused && session.step !== 'ready'
+  const isStarting = !hasAnswer && session.step !== 'ready'
   const blind = useBlindPlayer(session)
   // This page does not see the others' input. The portal does, and announces the end.
   const hasCompany = session.visitors.some(({ role, isHere }) => role === 'player' && isHere)
@@ -82,10 +84,6 @@ function Running({ session }: { session: SessionView }): VNode {
   const nowMs = useNowMs()
   useNotices(session, blind, nowMs)
   const close = (): void => setDialog(undefined)
-  const onVideo = (): void => {
-    setHasVideo(true)
-    setRefused(false)
-  }
   const open = (next: RoomDialog | 'phones'): void => {
     if (next === 'phones') return setDialog(next)
     close()
@@ -93,7 +91,7 @@ function Running({ session }: { session: SessionView }): VNode {
   }
   return (
     <>
-      {(hasVideo || isJoinable(session)) && (
+      {(hasAnswer || isJoinable(session)) && (
         <Stream
           getPass={async () => await send('pass', await deviceTraits())}
           page={page}
@@ -102,8 +100,8 @@ function Running({ session }: { session: SessionView }): VNode {
           isPaused={dialog !== undefined || isAsked}
           isCovered={isStarting}
           onMenu={() => setDialog('menu')}
-          onVideo={onVideo}
-          onUndecodable={() => setRefused(true)}
+          onVideo={() => setVideo('shown')}
+          onUndecodable={() => setVideo('refused')}
           onInput={(event) => activity.take(event, Date.now())}
         />
       )}
