@@ -102,11 +102,10 @@ CapsPtr GpuFrame::caps(int framerateFps, const std::optional<Viewport>& viewport
   std::string format = nameOf(fourcc);
   if (modifier != kLinearModifier)
     format.append(":").append(textOf(modifier));
-  CapsPtr caps(gst_caps_new_simple("video/x-raw", "format", G_TYPE_STRING, "DMA_DRM", "drm-format", G_TYPE_STRING,
-                                   format.c_str(), "width", G_TYPE_INT, shown.widthPx, "height",
-                                   G_TYPE_INT, shown.heightPx, "framerate", GST_TYPE_FRACTION,
-                                   framerateFps, 1, "interlace-mode", G_TYPE_STRING, "progressive",
-                                   "pixel-aspect-ratio", GST_TYPE_FRACTION, 1, 1, nullptr));
+  CapsPtr caps(gst_caps_new_simple(
+      "video/x-raw", "format", G_TYPE_STRING, "DMA_DRM", "drm-format", G_TYPE_STRING, format.c_str(), "width",
+      G_TYPE_INT, shown.widthPx, "height", G_TYPE_INT, shown.heightPx, "framerate", GST_TYPE_FRACTION, framerateFps, 1,
+      "interlace-mode", G_TYPE_STRING, "progressive", "pixel-aspect-ratio", GST_TYPE_FRACTION, 1, 1, nullptr));
   gst_caps_set_features_simple(caps.get(), gst_caps_features_new(GST_CAPS_FEATURE_MEMORY_DMABUF, nullptr));
   return caps;
 }
@@ -218,7 +217,8 @@ void shareGlDisplay(GstElement* bin) {
 Result<std::optional<uint64_t>> layoutFor(const std::string& launch, Fourcc fourcc) {
   const std::string first = launch.substr(0, launch.find(" ! "));
   GError* raw = nullptr;
-  GstElement* parsed = gst_parse_bin_from_description_full(first.c_str(), TRUE, nullptr, GST_PARSE_FLAG_FATAL_ERRORS, &raw);
+  GstElement* parsed =
+      gst_parse_bin_from_description_full(first.c_str(), TRUE, nullptr, GST_PARSE_FLAG_FATAL_ERRORS, &raw);
   const ErrorPtr error(raw);
   if (parsed == nullptr)
     return fail("ERR_GPU", error ? error->message : first + " cannot be made");

@@ -25,8 +25,8 @@ void main() {
   gl_Position = vec4(gl_VertexID == 1 ? 3.0 : -1.0, gl_VertexID == 2 ? 3.0 : -1.0, 0.0, 1.0);
 })";
 
-/// `from` and `to` are rectangles in pixels. The clamp keeps the desktop around a window out of its edge. The bias makes
-/// a position on the border between two pixels choose the same one on every GPU.
+/// `from` and `to` are rectangles in pixels. The clamp keeps the desktop around a window out of its edge. The bias
+/// makes a position on the border between two pixels choose the same one on every GPU.
 constexpr const char* kFragmentShader = R"(#version 300 es
 precision highp float;
 uniform highp sampler2D frame;
