@@ -201,6 +201,16 @@ export const parts = [
     what: 'browsers and Moonlight play on the test drivers of NVENC and VA-API, which also hang and crash',
   },
   {
+    name: 'codecs',
+    group: 'gpu',
+    what: "rooms change their format for nestri view, Chromium, Firefox and released pages, and follow a player's screen",
+  },
+  {
+    name: 'zero-copy',
+    group: 'gpu',
+    what: "labwc's frames reach NVENC and VA-API without a copy on the virtual GPU, and the trial catches failing drivers",
+  },
+  {
     name: 'gpu-pod',
     group: 'gpu',
     what: "a room with nvidia.com/gpu plays through NVENC's test driver, and the doctor tests it in the pod",
