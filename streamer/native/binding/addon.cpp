@@ -16,7 +16,7 @@
 namespace nestri::binding {
 namespace {
 
-constexpr int kInterfaceVersion = 12;
+constexpr int kInterfaceVersion = 13;
 
 Napi::Value gstreamerVersion(const Napi::CallbackInfo& info) {
   return Napi::String::New(info.Env(), nestri::gstreamerVersion());

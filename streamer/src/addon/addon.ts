@@ -251,7 +251,7 @@ export interface NativeAddon {
   ) => NativeLoopback
 }
 
-export const NATIVE_INTERFACE_VERSION = 12
+export const NATIVE_INTERFACE_VERSION = 13
 
 export const ADDON_PATH: string = fileURLToPath(
   new URL(`${isInDist(import.meta.url) ? '../../..' : '../..'}/native/build/nestri_streamer.node`, import.meta.url),
