@@ -36,18 +36,18 @@ export async function tryPath(process: TrialProcess, plan: PathPlan): Promise<Pa
 
 async function tryEncoder(
   process: TrialProcess,
-  { steps, encoders: _, ...request }: PathPlan,
+  { steps, video, preference, compositor }: PathPlan,
   { name, element }: ListedEncoder,
 ): Promise<PathOutcome & { isTaken: boolean }> {
   let current: TrialStep | undefined
   let frameMs: number | undefined
   try {
-    await process.request({ type: 'take-loopback', ...request, name })
+    await process.request({ type: 'take-loopback', video, preference, compositor, name })
     for (current of steps) {
       const { framing, frames } = current
       const step = { framing, frames, frameTimeoutMs: process.deadlines.frameMs }
       const result = v.parse(patternResult, await process.request({ type: 'loopback-pattern', step }))
-      const problem = pictureProblem(result, framing.size, request.preference.codec)
+      const problem = pictureProblem(result, framing.size, preference.codec)
       if (problem !== undefined) throw new TrialFailure('picture', problem)
       frameMs ??= frameMsOf(result)
       if (current.closes) await process.request({ type: 'loopback', rendition: 'first', step: null })
