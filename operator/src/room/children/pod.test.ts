@@ -243,7 +243,8 @@ test("the card's trial has the GPU and nothing of the game, and the runner can o
     volumeMounts: { name: string; readOnly?: boolean }[]
   }
   const specOf = (isDue: boolean) =>
-    renderPod(aRunnerPod(room, { gpuTrial: { known, isDue } }))['spec'] as Record<string, Container[] | undefined>
+    (renderPod(aRunnerPod(room, { gpuTrial: { known, isDue } })) as unknown as { spec: Record<string, Container[]> })
+      .spec
   const [[trial] = [], [runner] = []] = [specOf(true)['initContainers'], specOf(true)['containers']]
   assert.ok(trial && runner)
   assert.equal(trial.resources.limits['nvidia.com/gpu'], '1')

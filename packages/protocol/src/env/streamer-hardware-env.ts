@@ -2,8 +2,8 @@
 // The runner's variables that let a room get the best out of its encoders. Their names lack NESTRI_, so that
 // images of earlier releases ignore them and still start.
 
-import { parseVerdicts } from '../media/gpu-verdict.ts'
-import type { GpuVerdict } from '../media/gpu-verdict.ts'
+import { parseVerdicts } from '../messages/gpu-verdict.ts'
+import type { GpuVerdict } from '../messages/gpu-verdict.ts'
 import { VIDEO_FORMATS } from '../media/video-formats.ts'
 import { booleanVariable, enumVariable } from './env.ts'
 import type { Variable } from './env.ts'

@@ -2,8 +2,8 @@
 // What a card's hardware encoders did in their trial. Launcher and operator remember it, out of every game's reach.
 
 import * as v from 'valibot'
-import { counter, measure, shortText, text } from '../messages/message.ts'
-import { VIDEO_FORMATS, videoFormat } from './video-formats.ts'
+import { counter, measure, shortText, text } from './message.ts'
+import { VIDEO_FORMATS, videoFormat } from '../media/video-formats.ts'
 
 /** One format, by one path from the desktop to the encoder. */
 const pathTrial = v.object({
