@@ -116,7 +116,8 @@ export function ownLayoutSwitcher(
   settings: StreamSettings,
   env: Readonly<Record<string, string>>,
   log: Logger,
+  isNewDesktop: boolean,
 ): ((name: string) => Promise<void>) | undefined {
   const isOwnX11 = existingDesktop(settings) === undefined && 'DISPLAY' in env && !('WAYLAND_DISPLAY' in env)
-  return isOwnX11 ? layoutSwitcher(env, log) : undefined
+  return isOwnX11 ? layoutSwitcher(env, log, isNewDesktop ? settings.keyboardLayout : undefined) : undefined
 }

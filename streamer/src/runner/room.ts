@@ -90,8 +90,15 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   const chosen = parts.desktop ? await chooseDesktop(settings, env, gpuLog) : { kinds: [], reason: '' }
   const folder = stack.use(await makePrivateFolder(settings.runDir, temporary))
   const mark: Mark = { runId: markId, folder: folder.path }
-  const gamepads = stack.use(openGamepads(folder.path))
   const room = { ...options, ...(await examineCard(options, { gpu: chosen.gpu, mark, onChange, signal, log: gpuLog })) }
+  const { encoderEnv } = streamConfig({ ...room.env, ...home.env }, mark, {
+    ...given,
+    ...expectedOffers(chosen.kinds, mark.folder),
+  })
+  stack
+    .use(options.encoder)
+    ?.start({ env: encoderEnv, log: log.child({ name: 'streamer', room: settings.room, epoch: settings.epoch }) })
+  const gamepads = stack.use(openGamepads(folder.path))
   const launch = parts.game ? stack.use(await launchOf({ ...room, gamepads, chosen }, mark, log)) : undefined
   const made = { ...room, env: { ...room.env, ...home.env }, onChange, chosen, gamepads, launch, homeLost: home.lost }
   const windows = stack.use(await windowsOf(made, mark, signal))
@@ -104,14 +111,11 @@ export async function runRoom(options: RoomOptions, { signal, stack, log }: App)
   stack.use(startReaper(mark.runId, folder.path, path))
   stack.defer(async () => await killMarked(mark.runId, path))
   const gamepadServer = stack.use(serveGamepads(gamepads, options, mark, log))
-  const encoder = stack.use(options.encoder)
   const supervisor: Supervisor = stack.use(
     new Supervisor({ rules: roomRules(parts, settings.onExit), steps, given, onChange, log }),
   )
   supervisor.start()
   void Promise.resolve(gamepadServer?.started).then(() => supervisor.open('gamepads'))
-  const { encoderEnv } = streamConfig(made.env, mark, { ...given, ...expectedOffers(chosen.kinds, mark.folder) })
-  encoder?.start({ env: encoderEnv, log: log.child({ name: 'streamer', room: settings.room, epoch: settings.epoch }) })
   await Promise.race([supervisor.ended, untilAborted(signal), untilAborted(home.lost)])
   home.lost.throwIfAborted()
 }
@@ -273,6 +277,7 @@ interface Shared {
 function roomStreamStep(options: StepOptions, shared: Shared, mark: Mark, log: App['log']): Step {
   const { settings, env, openStream, encoder, chosen, gamepads, onChange } = options
   const { reporter, pauser, screen, drawing } = shared
+  let isFirst = true
   return streamStep({
     open: (offers, onStatus) => {
       const config = streamConfig(env, mark, offers)
@@ -285,7 +290,13 @@ function roomStreamStep(options: StepOptions, shared: Shared, mark: Mark, log: A
       config.spawnEncoder = encoder && ((wanted) => encoder.take(wanted))
       // A room that requires its encoder may well end for the lack of it, so its game waits for the video.
       if (settings.encoderFallback === 'allow') config.onAdmitted = options.startGame
-      config.setDesktopLayout = ownLayoutSwitcher(settings, { ...serviceEnv(env, mark, 'desktop'), ...offers }, log)
+      config.setDesktopLayout = ownLayoutSwitcher(
+        settings,
+        { ...serviceEnv(env, mark, 'desktop'), ...offers },
+        log,
+        isFirst,
+      )
+      isFirst = false
       const ofRoom = { ...ofDesktop(screen, drawing(), chosen.gpu), ...ofGame(options, mark, drawing()) }
       return openStream({ ...config, ...gamepads.ofStream, ...options.ofCard, ...ofRoom }, onStatus)
     },

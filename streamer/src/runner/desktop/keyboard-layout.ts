@@ -29,10 +29,20 @@ export async function setX11Layout(name: string, env: Readonly<Record<string, st
   )
 }
 
-/** Returns a function that sets layouts in the order of its calls. It logs a failure, and never rejects. */
-export function layoutSwitcher(env: Readonly<Record<string, string>>, log: Logger): (name: string) => Promise<void> {
+/**
+ * Returns a function that sets layouts in the order of its calls. It logs a failure, and never rejects.
+ * @param present the display's layout, if that is known. Setting it again would take CPU time from a starting game.
+ */
+export function layoutSwitcher(
+  env: Readonly<Record<string, string>>,
+  log: Logger,
+  present?: string,
+): (name: string) => Promise<void> {
   let last = Promise.resolve()
+  let untouched = present
   return async (name) => {
+    if (name === untouched) return
+    untouched = undefined
     last = last.then(async () => {
       if (!(await setX11Layout(name, env).catch(() => false))) log.warn(`setxkbmap could not set the layout ${name}`)
     })

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import type { Resolution } from '@nestri/protocol'
 import { pause } from '@nestri/runtime'
 import { displayNumber } from './display-files.ts'
+import { fewFontsEnv } from './few-fonts.ts'
 import type { DesktopOptions } from './options.ts'
 import { gpuEnv } from '../../gpu/choose-gpu.ts'
 import type { DrawingGpu } from '../../gpu/choose-gpu.ts'
@@ -48,7 +49,7 @@ export function labwcStep(options: DesktopOptions, gpu: DrawingGpu | undefined):
             command: 'labwc',
             // Its first program tells where it can be reached.
             args: ['-C', configuration, '-s', `sh -c 'echo "$WAYLAND_DISPLAY $DISPLAY"'`],
-            env: { ...env, ...labwcEnv(options, gpu) },
+            env: { ...env, ...fewFontsEnv(folder), ...labwcEnv(options, gpu) },
             onStdout: names.resolve,
             onStderr: (line) => log.debug({ line }, 'desktop says'),
           },

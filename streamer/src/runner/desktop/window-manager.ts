@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { describeExit, SupervisedProcess } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import { confined } from '../../system/confined.ts'
+import { fewFontsEnv } from './few-fonts.ts'
 
 export interface WindowManagerOptions {
   /** The run's private folder. */
@@ -24,6 +25,7 @@ export interface WindowManager extends AsyncDisposable {
 export function startWindowManager({ folder, env, log }: WindowManagerOptions): WindowManager {
   const configuration = join(folder, 'openbox.xml')
   writeFileSync(configuration, OPENBOX)
+  const fonts = fewFontsEnv(folder)
   const ready = Promise.withResolvers<void>()
   let hasStarted = false
   let lastLine = ''
@@ -42,7 +44,7 @@ export function startWindowManager({ folder, env, log }: WindowManagerOptions): 
         command: 'openbox',
         // It runs the command when it is ready; by its properties on the screen it is so too early.
         args: ['--config-file', configuration, '--sm-disable', '--startup', 'echo ready'],
-        env,
+        env: { ...env, ...fonts },
         stdin: 'ignore',
         onStdout: onLine,
         onStderr: onLine,
