@@ -13,6 +13,9 @@ import { openRoomList } from './rooms/room-list.ts'
 import { RoomPage } from './room/room-page.ts'
 import { browserProblem } from './shared/browser-needs.ts'
 
+/** A link that has no video by then shows what it waits for. */
+const OPENING_MS = 700
+
 const root = document.getElementById('app') ?? document.body
 const url = new URL(location.href)
 const link = readLink(url)
@@ -32,6 +35,8 @@ function openPage(): void {
     publishDiagnostics(NO_ROOM)
     void openFrontPage()
   } else {
+    root.classList.add('opening')
+    setTimeout(() => root.classList.remove('opening'), OPENING_MS)
     publishDiagnostics(new RoomPage(root, { ...link, room: link.room }).diagnostics())
   }
 }
