@@ -3,6 +3,7 @@
 // `npm run bench:latency` and so on: one bench with options of its own. Runs on Node 18 or newer.
 
 import { spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setupOrExit } from './setup.mjs'
 import { compileCache, node24, root } from './setup/paths.mjs'
@@ -12,6 +13,8 @@ import { MEDIA, stepsFor } from './test/phases.mjs'
 const BUILDS = {
   latency: [...MEDIA, 'window'],
   sessions: MEDIA,
+  starts: MEDIA,
+  codecs: MEDIA,
   encoders: ['addon'],
   renditions: MEDIA,
   desktops: MEDIA,
@@ -37,10 +40,11 @@ const USAGE = `usage: npm run bench            run ${BENCHES.join(', ')}, write 
        npm run bench:NAME -- [--json FILE] [--help] ...
 `
 
-/** Runs a program of tools/bench/src to its end; resolves with its exit code. */
-function runProgram(file, args) {
+/** Runs NAME.ts or NAME/main.ts of tools/bench/src to its end; resolves with its exit code. */
+function runProgram(name, args) {
+  const path = join(root, 'tools', 'bench', 'src', name)
   const env = { NODE_COMPILE_CACHE: compileCache, ...process.env }
-  const command = ['--conditions=source', join(root, 'tools', 'bench', 'src', file), ...args]
+  const command = ['--conditions=source', existsSync(`${path}.ts`) ? `${path}.ts` : join(path, 'main.ts'), ...args]
   const child = spawn(node24, command, { stdio: 'inherit', env })
   // The terminal's Ctrl-C reaches the bench too, which ends its programs; we only wait for it.
   process.on('SIGINT', () => undefined)
@@ -48,8 +52,8 @@ function runProgram(file, args) {
   return new Promise((resolve) => child.on('close', (code, signal) => resolve(signal === null ? code : 1)))
 }
 
-async function runOrExit(file, args) {
-  const code = await runProgram(file, args)
+async function runOrExit(name, args) {
+  const code = await runProgram(name, args)
   if (code !== 0) process.exit(code)
 }
 
@@ -63,13 +67,13 @@ async function main([name, ...args]) {
   // Whoever only asks needs nothing built.
   if (options.includes('--help')) await setupOrExit('node')
   else await setupOrExit('test', { only: stepsFor((all ? BENCHES : [name]).map((one) => ({ builds: BUILDS[one] }))) })
-  if (!all) return runOrExit(`${name}.ts`, options)
+  if (!all) return runOrExit(name, options)
   const quick = options.includes('--quick')
   for (const bench of BENCHES) {
     const json = join(root, 'tools', 'bench', 'results', `${bench}.json`)
-    await runOrExit(`${bench}.ts`, quick ? options : [...options, '--json', json])
+    await runOrExit(bench, quick ? options : [...options, '--json', json])
   }
-  if (!quick) await runOrExit('render.ts', [])
+  if (!quick) await runOrExit('render', [])
 }
 
 await main(process.argv.slice(2))

@@ -7,13 +7,14 @@ import { basename, join } from 'node:path'
 import { runInCommit } from './release/build-of-commit.mjs'
 import { cacheRoot } from './setup/paths.mjs'
 
-const COMMIT = process.argv.slice(2).find((arg) => !arg.startsWith('-')) ?? '7869ea6'
-const folder = join(cacheRoot(), `images-of-${COMMIT}`)
+// Further arguments name images beside the usual ones.
+const [COMMIT = '7869ea6', ...more] = process.argv.slice(2).filter((arg) => !arg.startsWith('-'))
+const folder = join(cacheRoot(), ['images-of', COMMIT, ...more].join('-'))
 const list = join(folder, 'images.json')
 
 function build() {
   const work = join(folder, 'work')
-  const args = ['scripts/images.mjs', 'operator', 'relay', 'runner-demo', '--archive', folder, '--json']
+  const args = ['scripts/images.mjs', 'operator', 'relay', 'runner-demo', ...more, '--archive', folder, '--json']
   const made = runInCommit(COMMIT, work, args)
   const images = JSON.parse(made).map((image) => ({ ...image, archive: join(folder, basename(image.archive)) }))
   writeFileSync(list, JSON.stringify(images))

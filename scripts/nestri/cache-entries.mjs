@@ -8,7 +8,7 @@ export const SHARED_FOLDER = /^(debian|fresh-debian|go|gstreamer-headers|images|
 /** Names with a version or a hash, as only we form them. */
 const DISTINCT = [
   /^(setup|fresh-debian)\.lock$/,
-  /^images-of-[\da-f]{7,40}$/,
+  /^images-of-[\da-f]{7,40}(-runner-[a-z]+)*$/,
   /^debian\/[\w.+-]+-[\da-f]{12}$/,
   /^fresh-debian\/(cache|archives-\w+|machine-\w{6})$/,
   /^go\/toolchain-[\w.]+-(x64|arm64)(\.lock|-making-\w{6})?$/,

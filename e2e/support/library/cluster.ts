@@ -9,6 +9,12 @@ import { GAMES, type Site, type TestGame } from './site.ts'
 export const LIBRARY_NAMESPACE = 'e2e-library'
 const VALUES = ['portal.enabled=true', `portal.namespace=${LIBRARY_NAMESPACE}`, 'prepull.flavors={demo}']
 
+/** A room counts until its pod is gone too. */
+export async function countRooms({ kubectl }: Suite, namespace: string): Promise<number> {
+  const pods = await kubectl.list<PodObject>(namespace, ['pods', '-l', 'nestri.io/room'])
+  return Math.max(pods.length, (await kubectl.list(namespace, ['nr'])).length)
+}
+
 export async function openClusterSite(
   suite: Suite,
   games: readonly TestGame[] = GAMES,
@@ -30,10 +36,7 @@ export async function openClusterSite(
     browser: viewers.browser,
     hostLink,
     parts: ['portal', 'operator', 'relay'],
-    countRooms: async () => {
-      const pods = await kubectl.list<PodObject>(namespace, ['pods', '-l', 'nestri.io/room'])
-      return Math.max(pods.length, (await kubectl.list(namespace, ['nr'])).length)
-    },
+    countRooms: async () => await countRooms(suite, namespace),
     inHome: async (handle, line) => {
       const [room] = await kubectl.list(namespace, ['nr', '-l', `nestri.io/person=${handle}`])
       return (await inRunner(suite, namespace, room?.metadata.name ?? '', `cd; ${line}`)).trim()

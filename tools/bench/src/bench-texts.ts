@@ -4,6 +4,7 @@
 import { LINES_TEXTS } from './lines/texts.ts'
 import type { BenchText, Headline } from './markdown.ts'
 import { MOONLIGHT_TEXT } from './moonlight/texts.ts'
+import { STARTS_TEXTS } from './starts/texts.ts'
 import { ROOM_TEXTS } from './support/room-texts.ts'
 import { SESSIONS_TEXT, WINDOWS_TEXT } from './sessions/texts.ts'
 
@@ -130,6 +131,15 @@ are pressed in the page come back as cells in the frame.`,
   MOONLIGHT_TEXT,
   SESSIONS_TEXT,
   WINDOWS_TEXT,
+  ...STARTS_TEXTS,
+  {
+    bench: 'codecs',
+    title: 'A change of codec',
+    command: 'npm run bench:codecs',
+    about: `Chromium plays 720p30 from software encoders. A player who decodes only VP8 joins and leaves.`,
+    rows: { 'pause at change': 'The longest time without a new frame.' },
+    plots: [],
+  },
   ...ROOM_TEXTS,
   {
     bench: 'fanout',

@@ -7,19 +7,23 @@ import { waitFor } from '@nestri/runtime'
 /** Time to spare between two joins: the origin makes at most two key frames a second. */
 const BETWEEN_MS = 700
 
-interface JoinTimes {
-  socketMs?: number
-  frameMs?: number
+/** Times since the page was opened. */
+export interface Join {
+  socketMs: number
+  frameMs: number
 }
 
 /** Joins `count` times, one after the other, each in a browser session of its own; milliseconds of each. */
 export async function measureJoins(browser: Browser, link: string, count: number): Promise<number[]> {
   const times: number[] = []
-  for (let i = 0; i < count; i++) times.push(await joinOnce(browser, link))
+  for (let i = 0; i < count; i++) {
+    const { socketMs, frameMs } = await joinOnce(browser, link)
+    times.push(frameMs - socketMs)
+  }
   return times
 }
 
-async function joinOnce(browser: Browser, link: string): Promise<number> {
+export async function joinOnce(browser: Browser, link: string): Promise<Join> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 720 } })
   try {
     const page = await context.newPage()
@@ -28,8 +32,8 @@ async function joinOnce(browser: Browser, link: string): Promise<number> {
     const took = await waitFor(
       async () =>
         await page.evaluate(() => {
-          const { socketMs, frameMs } = (window as unknown as { join: JoinTimes }).join
-          return socketMs === undefined || frameMs === undefined ? undefined : frameMs - socketMs
+          const { socketMs, frameMs } = (window as unknown as { join: Partial<Join> }).join
+          return socketMs === undefined || frameMs === undefined ? undefined : { socketMs, frameMs }
         }),
       { what: 'the first frame of a join', deadlineMs: 20_000 },
     )
@@ -42,7 +46,7 @@ async function joinOnce(browser: Browser, link: string): Promise<number> {
 
 /** Runs in the page before its own script: notes when the socket is made and when a video presents its first frame. */
 function watchJoin(): void {
-  const join: JoinTimes = {}
+  const join: Partial<Join> = {}
   Object.assign(window, { join })
   window.WebSocket = class extends WebSocket {
     constructor(url: string | URL, protocols?: string | string[]) {

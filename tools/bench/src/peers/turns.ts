@@ -91,7 +91,7 @@ export const playDoom: Turn = async (open, browser, times) => {
   return { 'input-to-photon doom': delaysMs.filter(Number.isFinite), 'cpu doom': cpu }
 }
 
-async function openPlayer(browser: Browser, { link }: Room, { warmUpSeconds }: RoomTimes): Promise<Page> {
+export async function openPlayer(browser: Browser, { link }: Room, { warmUpSeconds }: RoomTimes): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: SIZE.widthPx, height: SIZE.heightPx } })
   await page.goto(link)
   const hasFrame = async (): Promise<boolean> =>

@@ -26,10 +26,10 @@ export interface Session extends Played {
 }
 
 const ROM_TITLE = 'Scroll'
-const ROM_FILE = `games/roms/gb/${ROM_TITLE}.gb`
+export const ROM_FILE: string = `games/roms/gb/${ROM_TITLE}.gb`
 
 /** A command that runs the launcher of `root` in place of ours. */
-function launcherOf(root: string): string[] {
+export function launcherOf(root: string): string[] {
   return ['bash', '-c', 'to=$1; shift; exec "${@/#"$0"/"$to"}"', `${ROOT}local/`, `${root}local/`]
 }
 
