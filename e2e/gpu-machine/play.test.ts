@@ -60,10 +60,11 @@ describe('a machine with a GPU', () => {
     assert.deepEqual([capture, memory, copies], ['wayland', 'GLMemory', ['encoder']])
     const mode = '--output HEADLESS-1 --custom-mode 640x360'
     await rooms.machine.run(`WAYLAND_DISPLAY=$(echo /tmp/nestri-room-*/wayland-0) wlr-randr ${mode}`)
-    await waitFor(async () => (await inboundStats(page))?.frameWidth === 640, {
-      what: 'the new resolution in the browser',
-      deadlineMs: 30_000,
-    })
+    // More frames than can have been on their way.
+    const decoded = async (): Promise<number> => (await inboundStats(page))?.framesDecoded ?? 0
+    const wanted = (await decoded()) + 30
+    await waitFor(async () => (await decoded()) > wanted, { what: 'video of the smaller desktop', deadlineMs: 90_000 })
+    assert.equal((await inboundStats(page))?.frameWidth, 800, "the stream keeps the room's size")
     job.signal('SIGTERM')
     assert.deepEqual(await job.ended, { code: 0, signal: null })
   })

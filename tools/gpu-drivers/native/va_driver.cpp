@@ -146,9 +146,10 @@ void addConfigs(VADriverVTable& api) {
   api.vaQueryConfigProfiles = [](Driver, VAProfile* list, int* count) {
     if (isOn("lacksCodecs"))
       return listOf({VAProfileNone}, list, count);
-    return listOf(
-        {VAProfileNone, VAProfileH264ConstrainedBaseline, VAProfileH264Main, VAProfileH264High, VAProfileHEVCMain},
-        list, count);
+    std::vector profiles{VAProfileNone, VAProfileH264ConstrainedBaseline, VAProfileH264Main, VAProfileH264High};
+    if (!isOn("lacksH265"))
+      profiles.push_back(VAProfileHEVCMain);
+    return listOf(profiles, list, count);
   };
   api.vaQueryConfigEntrypoints = [](Driver driver, VAProfile profile, VAEntrypoint* list, int* count) {
     const VAEntrypoint encoder = isIntel(driver) ? VAEntrypointEncSliceLP : VAEntrypointEncSlice;

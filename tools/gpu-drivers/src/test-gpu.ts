@@ -19,6 +19,8 @@ export interface DriverSettings {
   sessions?: number
   /** As NVIDIA's drivers from 590 on. */
   refusesOldPresets?: boolean
+  /** As older cards. x265 takes seconds for a frame in the virtual machine. */
+  lacksH265?: boolean
   /** VA-API only scales, as Fedora's Mesa. */
   lacksCodecs?: boolean
   /** VA-API has only a constant quantizer, as Intel's chips without the HuC firmware. */
