@@ -20,7 +20,7 @@ function scene(t: TestContext) {
   const sockets: SignalSocket[] = []
   const open = new Set<(event: StreamEvent) => void>()
   const failures: boolean[] = []
-  const sent: { type: string }[] = []
+  const sent: unknown[] = []
   const media: Media = {
     open: async (_, onEvent) => {
       open.add(onEvent)

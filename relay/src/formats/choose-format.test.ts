@@ -103,18 +103,25 @@ function check(input: FormatInput): void {
     const cheaper = choices.filter((one) => !one.isUpgrade && (one.type === 'hardware' || one.format === own))
     assert.ok(!cheaper.some((one) => players.every((it) => can(it, one.format))), 'only players cause software')
   }
-  const harmless = choices.filter((one) => viewers.every((it) => can(it, one.format) && !isLost(it, one.format)))
-  const forAll = harmless.find(
-    (one) => one.format === own || (one.isUpgrade && players.length > 0 && allInHardware(one.format)),
-  )
-  if (harmless.some((one) => one.format === own))
-    assert.deepEqual(
-      refused.filter((id) => viewers.some((it) => it.id === id && plays(it))),
-      [],
-      'no player is refused needlessly',
+  checkBest()
+
+  function checkBest(): void {
+    const harmless = choices.filter((one) => viewers.every((it) => can(it, one.format) && !isLost(it, one.format)))
+    const forAll = harmless.find(
+      (one) => one.format === own || (one.isUpgrade && players.length > 0 && allInHardware(one.format)),
     )
-  if (forAll !== undefined && held.length === 0 && refused.length === 0 && players.length > 0)
-    assert.ok(choices.findIndex((one) => one.format === format) <= choices.indexOf(forAll), 'nothing better suits all')
+    if (harmless.some((one) => one.format === own))
+      assert.deepEqual(
+        refused.filter((id) => viewers.some((it) => it.id === id && plays(it))),
+        [],
+        'no player is refused needlessly',
+      )
+    if (forAll !== undefined && held.length === 0 && refused.length === 0 && players.length > 0)
+      assert.ok(
+        choices.findIndex((one) => one.format === format) <= choices.indexOf(forAll),
+        'nothing better suits all',
+      )
+  }
 }
 
 test('every decision in 20,000 random rooms keeps the rules, and the room comes to rest', () => {

@@ -77,8 +77,7 @@ export class FormatPlan {
     const isKnownPlayer = isPlayer && decoders !== undefined
     if (!isKnownPlayer && decoders?.formats.includes(this.#own) === false) return
     for (const { format, isUpgrade = false } of this.#choices) {
-      const usable = isKnownPlayer && isUpgrade ? decoders.hardware : decoders?.formats
-      if (usable?.includes(format) === true && decoders?.isFixed !== true) continue
+      if (follows(decoders, format, isKnownPlayer && isUpgrade)) continue
       if (isKnownPlayer) extend(this.#playerHolds, format, nowMs + RETURN_MS[end])
       else if (isUpgrade) extend(this.#spectatorHolds, format, nowMs + SPECTATOR_RETURN_MS)
     }
@@ -176,6 +175,11 @@ export class FormatPlan {
     for (const { format, isUpgrade } of this.#choices.slice(0, rank(next)))
       if (isUpgrade === true) this.#spectatorHolds.set(format, Number.POSITIVE_INFINITY)
   }
+}
+
+function follows(decoders: Decoders | undefined, format: VideoFormat, inHardware: boolean): boolean {
+  if (decoders === undefined || decoders.isFixed === true) return false
+  return (inHardware ? decoders.hardware : decoders.formats).includes(format)
 }
 
 function extend(holds: Map<VideoFormat, number>, format: VideoFormat, untilMs: number): void {

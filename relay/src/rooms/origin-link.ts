@@ -61,7 +61,7 @@ export class OriginLink {
     })
     this.#unwatchReceivers = media.onReceiver(() => this.send({ type: 'flow', flowing: true }))
     stream.onClosed((reason) => this.#onClosed(reason))
-    this.send({ type: 'open', room, renditions: true })
+    this.send({ type: 'open', room, renditions: true, formats: true })
     // The pipe starts with a key frame. A viewer that is still connecting would miss it and wait for the next one.
     if (!media.hasReceivers) this.send({ type: 'flow', flowing: false })
   }

@@ -29,9 +29,9 @@ import { DEFAULT_RANGE } from '../lines/bitrate-control.ts'
 import type { BitrateRange } from '../lines/bitrate-control.ts'
 import { BitrateLoop } from '../lines/bitrate-loop.ts'
 import { InputLinks } from './input-links.ts'
-import { countByRole } from './peers.ts'
 import { WaitStatus } from './wait-status.ts'
 import type { Departed, End, RoomEdge, RoomRunner, RoomViewer, RunnerTraits, ViewerRoom } from './peers.ts'
+import { countByRole } from './peers.ts'
 import { moderate } from './removal.ts'
 import { assertAdmits, codeOf, isSameState, statusOf, newRoom, nextRoom, ownerOf, stateOf } from './room-state.ts'
 import type { RoomEvent, RoomLife } from './room-state.ts'
@@ -121,7 +121,6 @@ export class Room implements ViewerRoom, Disposable {
     return this.#seats.status
   }
 
-  /** Whether a viewer with this id is here. */
   has(viewer: string): boolean {
     return this.#viewers.has(viewer)
   }
@@ -156,8 +155,7 @@ export class Room implements ViewerRoom, Disposable {
    */
   join(viewer: RoomViewer, claim: SeatClaim | undefined): void {
     const previous = this.#viewers.get(viewer.id)
-    // Who is here already needs no place.
-    assertAdmits(this.#life, previous === undefined ? this.#viewers.size : 0)
+    assertAdmits(this.#life, previous === undefined ? this.#viewers.size : 0) // Who is here already needs no place.
     if (previous !== undefined && previous.sinceMs > viewer.sinceMs)
       return viewer.end(new NestriError('ERR_SUPERSEDED'))
     if (previous !== undefined) this.formats.assertReplaces(previous, viewer)
@@ -258,7 +256,10 @@ export class Room implements ViewerRoom, Disposable {
   async offer(runner: RoomRunner, negotiation: number, sdp: string): Promise<Ingest | undefined> {
     const offer = readIngestOffer(sdp)
     const ingest = await this.media.openIngest(offer, runner.isOutside === true ? 'viewer' : 'runner')
-    if (ownerOf(this.#life) !== runner.id) return void ingest.close()
+    if (ownerOf(this.#life) !== runner.id) {
+      ingest.close()
+      return undefined
+    }
     clearTimeout(this.#reofferTimer)
     this.media.expect(ingest)
     answerRunner(runner, negotiation, offer, ingest)
@@ -278,8 +279,7 @@ export class Room implements ViewerRoom, Disposable {
   /** The runner says why there is no picture; its media stays, it may go on or be replaced. */
   interrupted(runner: RoomRunner, reason: string, stalled: boolean): void {
     clearTimeout(this.#reofferTimer)
-    const code = stalled ? 'stalled' : 'interrupted'
-    this.#transition({ type: 'interrupted', runner: runner.id, reason, code })
+    this.#transition({ type: 'interrupted', runner: runner.id, reason, code: stalled ? 'stalled' : 'interrupted' })
   }
 
   /** The runner's figures of the last second. Frames on the media that is still there end an interruption. */

@@ -8,6 +8,7 @@ import type { Logger } from '@nestri/runtime'
 import { SerialQueue } from '../flow/serial-queue.ts'
 import type { EdgeDemand } from '../lines/bitrate-loop.ts'
 import type { MeshStream } from '../mesh/contract.ts'
+import type { MediaSource } from '../sfu/media-source.ts'
 import { RelayPipe } from '../sfu/relay-pipe.ts'
 import { Heartbeat } from '../rooms/heartbeat.ts'
 import type { End, RoomEdge, RoomViewer } from '../rooms/peers.ts'
@@ -36,7 +37,10 @@ export class EdgeSession {
   readonly #unwatch = new Map<string, () => void>()
   readonly #players = new Map<string, RemotePlayer>()
   readonly #edge: RoomEdge = {
-    send: (message) => this.#send({ type: 'all', message }),
+    send: (message) => {
+      this.#send({ type: 'all', message })
+      if (message.type === 'room-state') this.#sendWithheld()
+    },
     mediaChanged: () => void this.#queue.add(() => this.#sendMedia()),
     gone: (reason) => this.#onGone(reason),
   }
@@ -45,6 +49,9 @@ export class EdgeSession {
   #pipe: RelayPipe | undefined
   /** Undefined for an edge of an earlier release. */
   #demand: EdgeDemand | undefined
+  #followsFormats = false
+  /** The room's media is an upgrade that this edge must not have yet. */
+  #isWithheld = false
   #connected = false
   #isGone = false
   #closed = false
@@ -70,11 +77,13 @@ export class EdgeSession {
     }
     switch (message.type) {
       case 'open':
+        this.#followsFormats = message.formats === true
         return await this.#open(message.room, message.renditions === true)
       case 'pipe':
         return await this.#connect(message.end)
       case 'join':
-        return this.#join(message)
+        this.#join(message)
+        return this.#sendWithheld()
       case 'leave':
         return this.#leave(message.viewer)
       case 'decoders':
@@ -134,9 +143,9 @@ export class EdgeSession {
   }
 
   async #sendMedia(): Promise<void> {
-    const source = this.#room?.media.source
-    if (!this.#connected || this.#room === undefined || this.#pipe === undefined || this.#pipe.source === source) return
-    if (source?.isOrigin === false) return
+    if (!this.#connected || this.#room === undefined || this.#pipe === undefined) return
+    const source = this.#sourceOf(this.#room)
+    if (this.#pipe.source === source || source?.isOrigin === false) return
     this.#send({ type: 'range', maxKbps: this.#room.range.maxKbps, takesReports: true })
     try {
       this.#send({ type: 'media', streams: await this.#pipe.send(source, this.#demand !== undefined) })
@@ -144,6 +153,15 @@ export class EdgeSession {
       // It ended meanwhile; the room has said so already, and that step waits in the queue.
       if (source?.closed !== true) throw error
     }
+  }
+
+  #sourceOf({ media: { source }, formats }: Room): MediaSource | undefined {
+    this.#isWithheld = !this.#followsFormats && !formats.suitsReleasedEdge(source, this.#viewers.size > 0)
+    return this.#isWithheld ? undefined : source
+  }
+
+  #sendWithheld(): void {
+    if (this.#isWithheld) this.#edge.mediaChanged()
   }
 
   #join(join: Join): void {

@@ -26,6 +26,7 @@ import { SerialQueue } from '../flow/serial-queue.ts'
 import { OfferGate } from '../formats/offer-gate.ts'
 import type { End, RoomViewer, ViewerRoom } from '../rooms/peers.ts'
 import type { RoomRegistry } from '../rooms/registry.ts'
+import type { MediaSource } from '../sfu/media-source.ts'
 import type { ViewerMedia } from '../sfu/viewer-media.ts'
 import { acceptsParity } from '../sdp/parity.ts'
 import { readViewerAnswer, writeViewerOffer } from '../sdp/viewer-offer.ts'
@@ -264,6 +265,10 @@ export class ViewerSession {
     if (source === undefined || source.closed || !this.#gate.admits(source, joined.viewer)) return
     // A page never answers an offer that it cannot decode.
     if (this.#awaiting !== undefined && isOtherFormat(this.#media, source)) this.#dropMedia(false)
+    await this.#offerSource(joined, source)
+  }
+
+  async #offerSource(joined: Joined, source: MediaSource): Promise<void> {
     const open = this.#media?.closed === false ? this.#media : undefined
     if (this.#awaiting !== undefined && open !== undefined) {
       this.#stale = true

@@ -89,8 +89,14 @@ const renditions = v.object({
 export type Renditions = v.InferOutput<typeof renditions>
 
 export const edgeMessage = v.variant('type', [
-  /** The first message: which room, and whether the edge understands `renditions` messages. */
-  v.object({ type: v.literal('open'), room: roomName, renditions: v.exactOptional(v.boolean()) }),
+  /** The first message: which room, and what the edge understands. */
+  v.object({
+    type: v.literal('open'),
+    room: roomName,
+    renditions: v.exactOptional(v.boolean()),
+    /** It holds its viewers' offers back during a change of format. */
+    formats: v.exactOptional(v.boolean()),
+  }),
   v.object({ type: v.literal('pipe'), end: pipeEnd }),
   v.object({
     type: v.literal('join'),
