@@ -241,14 +241,14 @@ describe('the links of a plain npm start', () => {
   })
 })
 
-test('a Firefox that has not downloaded its H.264 yet says so, and how to go on', async () => {
+test('a Firefox that has not downloaded its H.264 yet cannot watch, and is told how to go on', async () => {
   await using relay = await openRelay()
   await using streamer = await openStreamer(relay, { room: 'h264', env: { RESOLUTION: '640x360', FRAMERATE: '30' } })
   const browser = await openFirefox()
   try {
-    const page = await openPage(browser, await relay.link('h264', 'player'))
-    await page.getByRole('heading', { name: 'This browser cannot decode H264' }).waitFor()
-    assert.match(await page.locator('.screen').innerText(), /OpenH264[^]*about:addons[^]*vp8/)
+    const page = await openPage(browser, await relay.link('h264', 'spectator'))
+    await page.getByRole('heading', { name: 'This browser cannot decode H.264' }).waitFor()
+    assert.match(await page.locator('.screen').innerText(), /OpenH264[^]*about:addons[^]*player's link/)
     assert.equal(streamer.child.status, undefined)
   } finally {
     await browser.close()

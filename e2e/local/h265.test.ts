@@ -15,6 +15,8 @@ import {
   openScreen,
   openStreamer,
   runnerEnv,
+  showsNewFrames,
+  SMALL_WINDOW,
   startOurs,
   startView,
 } from '../support/index.ts'
@@ -47,13 +49,15 @@ for (const [bits, format] of [
   })
 }
 
-test('a browser without H.265 is told what to use', async () => {
+test('a browser without H.265 is told why it cannot watch, and plays in H.264', async () => {
   await using relay = await openRelay()
   await using _streamer = await openStreamer(relay, { room: 'hevc', env: H265 })
   await using browser = await openBrowser()
-  const page = await openPage(browser, await relay.link('hevc', 'player'))
-  await page.getByRole('heading', { name: 'This browser cannot decode H265' }).waitFor()
-  await page.getByText(/^Use nestri view, .* choose the codec h264\.$/).waitFor()
+  const spectator = await openPage(browser, await relay.link('hevc', 'spectator'), SMALL_WINDOW)
+  await spectator.getByRole('heading', { name: 'This browser cannot decode H.265' }).waitFor()
+  await spectator.getByText(/changes to another format only for players/).waitFor()
+  const player = await openPage(browser, await relay.link('hevc', 'player'), SMALL_WINDOW)
+  for (const page of [player, spectator]) await showsNewFrames(page, 'video in H.264', 30_000)
 })
 
 const worker = await upstreamWorker({ mayBuild: LONG })

@@ -237,7 +237,7 @@ test("the relay's reason for keeping its format is shown, unless the video plays
   const { code, message, hint } = new NestriError('ERR_FORMAT_IN_USE', { format: 'H.264' })
   const formatRefusal = { code, message, hint }
   const screen = screenOf(input({ formatRefusal, video: 'none', firefox: true }))
-  assert.deepEqual([screen.kind, screen.title], ['undecodable', 'This browser cannot decode H264'])
+  assert.deepEqual([screen.kind, screen.title], ['undecodable', 'This browser cannot decode H.264'])
   assert.match(`${screen.text} ${screen.hint}`, /could not follow a change.*OpenH264.*starts by itself/)
   assert.equal(screenOf(input({ connection: { kind: 'refused', refusal: formatRefusal } })).text, screen.text)
   assert.notEqual(screenOf(input({ formatRefusal, video: 'moving' })).kind, 'undecodable')

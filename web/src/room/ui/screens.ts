@@ -323,8 +323,8 @@ function undecodableScreen({ firefox, isInLibrary }: ScreenInput, codec: string)
 
 /** The room could change its format, and says why it does not. */
 function formatScreen(input: ScreenInput, refusal: Refusal): Screen {
-  const codec = codecOf(refusal).replace('.', '')
-  const plugin = input.firefox && codec === 'H264' ? 'Firefox needs OpenH264, under Plugins in about:addons. ' : ''
+  const codec = codecOf(refusal)
+  const plugin = input.firefox && codec === 'H.264' ? 'Firefox needs OpenH264, under Plugins in about:addons. ' : ''
   return {
     ...undecodableScreen(input, codec),
     text: sentence(refusal.message),
