@@ -149,6 +149,11 @@ describe("an app's media and input", { skip: !LONG && 'it runs in npm run verify
     await until('as few as with the first stream', async () => (await used()) < first + ROUNDS)
   })
 
+  test('a game in H.265 changes to H.264 for an app that decodes nothing else', async () => {
+    await app.launch(await appId(app, 'h265'), { ...SMALL, codecs: ['h264'] })
+    assert.equal((await plays(app)).video.codec, 'h264')
+  })
+
   for (const codec of CODECS) {
     const skip = codec === 'av1' && !HAS_AV1 && 'rooms need GStreamer 1.24 for AV1'
     test(`${codec} decodes beside stereo of 10 ms, and a key frame comes on request`, { skip }, async () => {

@@ -44,12 +44,12 @@ async function forward(from: number, to: number, edit: (datagram: Buffer) => voi
 const port = await freePorts(9)
 
 describe('a library with a gateway', { skip: !LONG && 'it runs in npm run verify:long' }, () => {
-  const pattern = (codec: string) =>
-    gameObject(codec, codec, { room: { ...SMALL_ROOM, capture: 'test', video: { codec } } })
+  const pattern = (codec: string, name: string) =>
+    gameObject(codec, codec, { room: { ...SMALL_ROOM, capture: 'test', video: { codec, encoder: { name } } } })
   const scene = sceneOf(
     async () =>
       await openMachineSite({
-        games: [...GAMES, pattern('vp8'), pattern('h265')],
+        games: [...GAMES, pattern('vp8', 'vp8enc'), pattern('h265', 'x265enc')],
         port: port + 3,
         args: ['--moonlight', '--moonlight-port', String(port)],
         env: { NESTRI_GATEWAY_METRICS_PORT: String(port + 1) },
