@@ -40,6 +40,7 @@ struct Output {
 std::atomic<int> lastNumber;
 std::atomic<int> openSessions;
 
+const std::vector<GUID> kCodecs{NV_ENC_CODEC_H264_GUID, NV_ENC_CODEC_HEVC_GUID};
 const std::vector<GUID> kPresets{NV_ENC_PRESET_P1_GUID, NV_ENC_PRESET_P2_GUID, NV_ENC_PRESET_P3_GUID,
                                  NV_ENC_PRESET_P4_GUID, NV_ENC_PRESET_P5_GUID, NV_ENC_PRESET_P6_GUID,
                                  NV_ENC_PRESET_P7_GUID};
@@ -49,16 +50,10 @@ bool isSame(const GUID& a, const GUID& b) {
   return std::memcmp(&a, &b, sizeof a) == 0;
 }
 
-std::vector<GUID> codecs() {
-  if (isOn("lacksH265"))
-    return {NV_ENC_CODEC_H264_GUID};
-  return {NV_ENC_CODEC_H264_GUID, NV_ENC_CODEC_HEVC_GUID};
-}
-
 std::vector<GUID> profilesOf(const GUID& codec) {
   if (isSame(codec, NV_ENC_CODEC_H264_GUID))
     return {NV_ENC_H264_PROFILE_BASELINE_GUID, NV_ENC_H264_PROFILE_MAIN_GUID, NV_ENC_H264_PROFILE_HIGH_GUID};
-  if (isSame(codec, NV_ENC_CODEC_HEVC_GUID))
+  if (isSame(codec, NV_ENC_CODEC_HEVC_GUID) && !isOn("lacksH265"))
     return {NV_ENC_HEVC_PROFILE_MAIN_GUID};
   return {};
 }
@@ -209,8 +204,8 @@ NVENCSTATUS destroy(void* /*session*/, void* buffer) {
 constexpr auto succeed = [](auto...) { return NV_ENC_SUCCESS; };
 
 void addQueries(NV_ENCODE_API_FUNCTION_LIST& api) {
-  api.nvEncGetEncodeGUIDCount = [](void*, uint32_t* count) { return listOf(codecs(), count); };
-  api.nvEncGetEncodeGUIDs = [](void*, GUID* list, uint32_t, uint32_t* count) { return listOf(codecs(), count, list); };
+  api.nvEncGetEncodeGUIDCount = [](void*, uint32_t* count) { return listOf(kCodecs, count); };
+  api.nvEncGetEncodeGUIDs = [](void*, GUID* list, uint32_t, uint32_t* count) { return listOf(kCodecs, count, list); };
   api.nvEncGetEncodeProfileGUIDCount = [](void*, GUID codec, uint32_t* count) {
     return listOf(profilesOf(codec), count);
   };

@@ -148,6 +148,7 @@ function useRenderNode(folder: string, [card, ...others]: readonly CardName[]): 
   if (card === undefined || others.length > 0) throw new Error('a render node takes exactly one test card')
   for (const standIn of ['libgudev-1.0.so.0', 'libdrm.so.2']) rmSync(join(folder, 'lib', standIn), { force: true })
   // A scan of all plugins takes minutes in the virtual machine.
+  // oxlint-disable-next-line node/no-process-env -- the machine's image names its registry
   const registry = process.env['GST_REGISTRY_1_0']
   if (registry !== undefined) cpSync(registry, join(folder, 'cache/registry.bin'))
   return { LIBVA_TEST_CARD: rendererOf(card) }
