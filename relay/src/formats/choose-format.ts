@@ -99,7 +99,7 @@ function mayMove(viewer: Known, choice: FormatChoice, input: FormatInput): boole
 function suits(choice: FormatChoice, players: readonly Known[], input: FormatInput): boolean {
   if (choice.isUpgrade === true) {
     if (players.length === 0) return choice.format === input.current
-    return players.every(({ hardware }) => hardware.includes(choice.format))
+    return choice.isPreferred === true || players.every(({ hardware }) => hardware.includes(choice.format))
   }
   const isSoftwareFallback = (one: FormatChoice): boolean => isFallback(one, input) && one.type === 'software'
   const isEnough = (other: FormatChoice): boolean =>

@@ -138,3 +138,30 @@ test('after a restart of the relay, the format waits for its viewers to come bac
   room.wait(RETRY_MS)
   assert.deepEqual(room.changes, [])
 })
+
+test("a spectator's change is taken back if only the CPU could make it", () => {
+  const room = openRoom()
+  room.join(player('laptop'))
+  room.follows = false
+  room.join(spectator('chromium'))
+  room.plan.setChoices(
+    WITHOUT_AV1.map((choice) => (choice.format === 'h264' ? { ...choice, type: 'software' } : choice)),
+    0,
+  )
+  room.decide()
+  assert.deepEqual(room.changes, ['h265', 'h264', 'h265'])
+})
+
+test('a room that started in VP8 for a released page keeps it, and takes its preferred format after that page', () => {
+  const room = openRoom([
+    { format: 'h264', type: 'hardware', isUpgrade: true, isPreferred: true },
+    { format: 'vp8', type: 'software' },
+  ])
+  const released = room.join({ ...spectator('unknown'), isPlayer: true })
+  room.join(player('chromium'))
+  room.wait(2 * SPECTATOR_RETURN_MS)
+  assert.deepEqual(room.changes, [])
+  room.leave(released)
+  room.wait(SPECTATOR_RETURN_MS)
+  assert.deepEqual(room.changes, ['h264'])
+})

@@ -61,8 +61,11 @@ export class FormatPlan {
 
   /** The runner has a new list, which is not empty. */
   setChoices(choices: readonly FormatChoice[], nowMs: number): void {
+    const [before, now] = [this.#choices, choices].map((list) => list.find(({ format }) => format === this.#current))
     this.#choices = choices
-    if (!choices.some(({ format }) => format === this.#current)) this.#giveUp(nowMs)
+    if (now === undefined) this.#giveUp(nowMs)
+    // The change was decided for a hardware encoder, and only players may move the room to the CPU.
+    else if (this.#isChanging && before?.type !== now.type) this.#current = this.#offered(this.#sent)
   }
 
   /** The runner's media has been replaced, or has ended. */
@@ -76,8 +79,8 @@ export class FormatPlan {
     const { isPlayer, decoders } = this.#translate(viewer)
     const isKnownPlayer = isPlayer && decoders !== undefined
     if (!isKnownPlayer && decoders?.formats.includes(this.#own) === false) return
-    for (const { format, isUpgrade = false } of this.#choices) {
-      if (follows(decoders, format, isKnownPlayer && isUpgrade)) continue
+    for (const { format, isUpgrade = false, isPreferred = false } of this.#choices) {
+      if (follows(decoders, format, isKnownPlayer && isUpgrade && !isPreferred)) continue
       if (isKnownPlayer) extend(this.#playerHolds, format, nowMs + RETURN_MS[end])
       else if (isUpgrade) extend(this.#spectatorHolds, format, nowMs + SPECTATOR_RETURN_MS)
     }

@@ -60,7 +60,8 @@ test('a required encoder is never given up', () => {
 test('a room that starts in VP8 for its first device can return to the card', () => {
   const formats = open({ ...MATCH, VIDEO_CODEC: 'vp8', VIDEO_PREFERRED_FORMAT: 'h264' }, CARD)
   formats.onStarted('vp8', started('vp8', 'software'))
-  assert.equal(listed(formats), '+h265, +h264-high, h264, h265, h264-high, vp8 (CPU)')
+  assert.equal(listed(formats), '+h265, +h264-high, +h264, vp8 (CPU), h264, h265, h264-high')
+  assert.equal(formats.list()[2]?.isPreferred, true)
 })
 
 test('a format that was listed for hardware never starts in software', () => {
@@ -70,9 +71,16 @@ test('a format that was listed for hardware never starts in software', () => {
     codec: 'h265',
     h264Profile: 'baseline',
     bitDepth: 8,
+    type: 'hardware',
     fallback: 'deny',
     element: 'vah265enc',
   })
+})
+
+test('a format whose hardware encoder has failed is not tried on the card again', () => {
+  const formats = open(MATCH, CARD)
+  formats.onFailed('h264')
+  assert.deepEqual(formats.preferenceFor('h264'), { type: 'software', fallback: 'deny' })
 })
 
 test('starts correct the list', () => {

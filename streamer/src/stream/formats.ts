@@ -32,17 +32,18 @@ export class Formats {
   /** Best first. An upgrade comes a second time, as a fallback for players who decode it in software. */
   list(): FormatChoice[] {
     const { videoEncoder, videoMatchDevice, videoBitDepth, videoPreferredFormat: preferred = this.own } = this.#settings
-    if (videoEncoder !== '') return this.#choices([this.own])
+    const own = this.#choices([this.own])
+    if (videoEncoder !== '') return own
     const mayUpgrade = videoMatchDevice && preferred === 'h264' && videoBitDepth === 8
     const proven = this.#choices(UPGRADES).filter(
-      ({ format, type }) => type === 'hardware' && format !== preferred && this.#hasPassed(format, false),
+      ({ format, type }) => type === 'hardware' && format !== this.own && this.#hasPassed(format, false),
     )
-    const plain = this.#choices(
-      [...new Set([...SOFTWARE_FALLBACKS, this.own])].filter((format) => format !== preferred),
-    )
+    const home = preferred === this.own ? [] : this.#choices([preferred])
+    const plain = this.#choices(SOFTWARE_FALLBACKS.filter((format) => format !== this.own))
     return [
       ...(mayUpgrade ? proven.map((choice) => ({ ...choice, isUpgrade: true })) : []),
-      ...this.#choices([preferred]),
+      ...home.filter(({ type }) => type === 'hardware').map((one) => ({ ...one, isUpgrade: true, isPreferred: true })),
+      ...own,
       ...plain.filter(({ type }) => type === 'hardware'),
       ...proven,
       ...plain.filter(({ type }) => type === 'software' && !this.#requiresHardware()),
@@ -54,20 +55,15 @@ export class Formats {
     return this.list().find((choice) => choice.format === format)?.type
   }
 
-  /**
-   * What to change of the room's preference to get a format of the list. The relay has chosen it for its type, so a
-   * hardware encoder has no fallback.
-   */
+  /** What to change of the room's preference to get a format of the list, with the type for which it was chosen. */
   preferenceFor(format: VideoFormat): Partial<EncoderPreference> {
     const isHardware = this.typeOf(format) === 'hardware'
-    if (format === this.own) return isHardware ? { fallback: 'deny' } : {}
-    const element = isHardware && UPGRADES.includes(format) ? this.#trialOf(format, false)?.encoder : undefined
-    return {
-      ...codecOfFormat(format),
-      bitDepth: 8,
-      ...(isHardware && { fallback: 'deny' }),
-      ...(element && { element }),
-    }
+    // A format that is only guessed to need software may still find a hardware encoder.
+    const type = isHardware ? 'hardware' : this.#known.has(format) && 'software'
+    const ofType = type && ({ type, fallback: 'deny' } as const)
+    if (format === this.own) return { ...ofType }
+    const element = isHardware && UPGRADES.includes(format) && this.#trialOf(format, false)?.encoder
+    return { ...codecOfFormat(format), bitDepth: 8, ...ofType, ...(element && { element }) }
   }
 
   /** The trial of zero copy in a format, if it counts for this room. */

@@ -359,7 +359,7 @@ spec:
                     preferredFormat:
                       type: string
                       enum: [h264, h264-high, h265, av1, vp8]
-                      description: The room starts with codec, and moves to this format when its players can decode it. A library sets it if the device that starts a session lacks the game's codec.
+                      description: The room starts with codec, and moves to this format when its players can decode it and the GPU encodes it. A library sets it if the device that starts a session lacks the game's codec.
                     matchDevice:
                       type: boolean
                       description: Sends AV1, H.265 or H.264 High instead of codec if the GPU passes a trial of it and the players' devices decode it in hardware. In a NestriGame, it also sets each session's hardwareMode from the player's screen. Does nothing without a hardware encoder.

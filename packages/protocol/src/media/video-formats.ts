@@ -16,6 +16,8 @@ export const formatChoice = v.object({
   type: v.picklist(['hardware', 'software']),
   /** It is better than the room's own format, and only for players who decode it in hardware. */
   isUpgrade: v.exactOptional(v.boolean()),
+  /** An upgrade for which any decoder will do: the room would have had it, but for the device that started it. */
+  isPreferred: v.exactOptional(v.boolean()),
 })
 export type FormatChoice = v.InferOutput<typeof formatChoice>
 export const formatChoices = v.pipe(v.array(formatChoice), v.maxLength(2 * VIDEO_FORMATS.length))

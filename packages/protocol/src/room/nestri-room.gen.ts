@@ -497,7 +497,7 @@ export interface RoomVideoInput {
   bitDepth?: 8 | 10
   /** Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner. Default: "baseline". */
   h264Profile?: 'baseline' | 'high'
-  /** The room starts with codec, and moves to this format when its players can decode it. A library sets it if the device that starts a session lacks the game's codec. */
+  /** The room starts with codec, and moves to this format when its players can decode it and the GPU encodes it. A library sets it if the device that starts a session lacks the game's codec. */
   preferredFormat?: 'h264' | 'h264-high' | 'h265' | 'av1' | 'vp8'
   /** Sends AV1, H.265 or H.264 High instead of codec if the GPU passes a trial of it and the players' devices decode it in hardware. In a NestriGame, it also sets each session's hardwareMode from the player's screen. Does nothing without a hardware encoder. */
   matchDevice?: boolean
@@ -885,7 +885,7 @@ export interface RoomVideo {
   bitDepth: 8 | 10
   /** Profile of a GPU's H.264. high is sharper at the same bitrate, but Firefox and Safari refuse it. A change applies from the next runner. Default: "baseline". */
   h264Profile: 'baseline' | 'high'
-  /** The room starts with codec, and moves to this format when its players can decode it. A library sets it if the device that starts a session lacks the game's codec. */
+  /** The room starts with codec, and moves to this format when its players can decode it and the GPU encodes it. A library sets it if the device that starts a session lacks the game's codec. */
   preferredFormat?: 'h264' | 'h264-high' | 'h265' | 'av1' | 'vp8'
   /** Sends AV1, H.265 or H.264 High instead of codec if the GPU passes a trial of it and the players' devices decode it in hardware. In a NestriGame, it also sets each session's hardwareMode from the player's screen. Does nothing without a hardware encoder. */
   matchDevice?: boolean
