@@ -23,8 +23,8 @@ import { layoutOf } from './video-layout.ts'
 
 /** The limit of `EncoderInfo.copyReason`. */
 const MAX_REASON_CHARS = 500
-/** How long a successor may take from its start to its first frame, which brings the offer. */
-const OFFER_MS = 10_000
+/** How long a successor may take from its start to its first frame, which brings the offer. The relay waits 10 s in all. */
+const OFFER_MS = 5_000
 
 export interface KeeperOptions {
   config: StreamerConfig
@@ -48,7 +48,7 @@ interface Plan {
 interface Run {
   process: EncoderProcess
   plan?: Plan
-  bitrateKbps?: number
+  request?: SessionRequest
   started?: Started
   /** A successor's events, until it takes over. */
   held: EncoderEvent[]
@@ -86,7 +86,7 @@ export class EncoderKeeper implements AsyncDisposable {
 
   /** Starts a process, when there is none. Its result is an event. */
   start(failures: Failures): void {
-    this.#failures = failures
+    this.#failures = { ...failures, zeroCopyFailure: failures.zeroCopyFailure || this.#failures.zeroCopyFailure }
     const run = this.#spawn()
     this.#current = run
     this.#begin(run).then(
@@ -158,7 +158,7 @@ export class EncoderKeeper implements AsyncDisposable {
     const plan = this.#plan()
     run.plan = plan
     const request = this.#request(plan)
-    run.bitrateKbps = request.video.bitrateKbps
+    run.request = request
     const started = await run.process.start(request)
     log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
     this.#formats.onStarted(plan.format, started.encoder)
@@ -278,9 +278,10 @@ export class EncoderKeeper implements AsyncDisposable {
   }
 
   /** The bitrate may have changed while the successor started. */
-  #catchUp({ process, bitrateKbps: atStart }: Run): void {
+  #catchUp({ process, request }: Run): void {
     const bitrateKbps = this.#bitrateKbps(this.softwareMode)
-    if (bitrateKbps !== atStart) process.request({ type: 'bitrate', bitrateKbps }).catch(() => undefined)
+    if (bitrateKbps !== request?.video.bitrateKbps)
+      process.request({ type: 'bitrate', bitrateKbps }).catch(() => undefined)
   }
 
   #bitrateKbps(softwareMode: SoftwareMode | undefined): number {
@@ -291,6 +292,10 @@ export class EncoderKeeper implements AsyncDisposable {
     if (run !== this.#successor) return
     this.#successor = undefined
     this.#close(run)
+    if (run.request?.preference.frameMemory === 'DMABuf') {
+      this.#failures = { ...this.#failures, zeroCopyFailure: withoutDebugText(reason) }
+      return this.#follow()
+    }
     const { format } = run.plan ?? this.#plan()
     const running = this.#current?.started?.encoder
     // Only the mode was to change, so the running encoder is the best that there is.
