@@ -26,7 +26,6 @@ export class AppCodec {
 
   constructor(send: (message: ViewerMessage) => boolean) {
     this.#report = new DecoderReport(send)
-    // Apps choose only among the codecs that their hardware decodes, so until then the room may take its best.
     this.#report.claim(decodersOf(ALL))
   }
 
@@ -89,7 +88,7 @@ function needs(format: string | undefined, codec: Codec): boolean {
   return NAMES[codec].some((name) => name === format)
 }
 
+/** It claims no hardware, so the room takes no upgrade: the app would keep that, and lock out friends in browsers. */
 function decodersOf(codecs: readonly Codec[]): Decoders {
-  const formats = codecs.flatMap((codec) => NAMES[codec])
-  return { formats, hardware: formats }
+  return { formats: codecs.flatMap((codec) => NAMES[codec]), hardware: [] }
 }

@@ -99,7 +99,7 @@ test("the room changes to the app's codec before ANNOUNCE is answered, and then 
   const answer = ask(2, announce({ 'x-nv-vqos[0].bitStreamFormat': 1 }))
   assert.equal(await Promise.race([answer, setImmediate('waiting')]), 'waiting')
   const formats = ['h265', 'h265-main10']
-  assert.deepEqual(sent.at(-1), { type: 'decoders', decoders: { formats, hardware: formats, isFixed: true } })
+  assert.deepEqual(sent.at(-1), { type: 'decoders', decoders: { formats, hardware: [], isFixed: true } })
   await changeTo('h265')
   await offer('H265')
   assert.match(await answer, /200 OK/)
