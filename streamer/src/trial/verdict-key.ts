@@ -8,7 +8,7 @@ import { release } from 'node:os'
 import { dirname, join } from 'node:path'
 import { findProgram } from '@nestri/runtime'
 import { ADDON_PATH, NATIVE_INTERFACE_VERSION } from '../addon/addon.ts'
-import { findNvidiaDriver, listGpus } from '../gpu/inventory.ts'
+import { findNvidiaDriver, type Gpu, listGpus } from '../gpu/inventory.ts'
 import { preferenceOf } from '../stream/session-request.ts'
 import { drawsOnCard, type TrialOptions } from './run-trial.ts'
 
@@ -35,17 +35,23 @@ const KEY_CHARS = 32
 export function verdictKey(options: Pick<TrialOptions, 'settings' | 'gpu' | 'env'>, root = '/'): string {
   const { settings, gpu, env } = options
   const { element, gpu: device } = preferenceOf(settings, [], gpu)
+  const choice = gpu === undefined ? [device.vendor, device.index, device.cardPath] : []
   const facts = [
-    gpu ?? [listGpus(root), findNvidiaDriver(root)?.names],
+    // Cards of one model share a verdict, wherever they are plugged in.
+    gpu === undefined ? [listGpus(root).map(modelOf), findNvidiaDriver(root)?.names] : [modelOf(gpu), gpu.renderer],
     [release(), textOf(join(root, 'sys/module/nvidia/version'))],
     libraryFiles(env, root).map(identityOf),
     identityOf(findProgram('labwc', env['PATH'] ?? '') ?? ''),
     DRIVER_VARIABLES.map((name) => env[name]),
     [ownVersion(), NATIVE_INTERFACE_VERSION],
-    [element, device.vendor, device.index, device.cardPath, drawsOnCard(options)],
+    [element, choice, drawsOnCard(options)],
     [settings.videoRateControl, settings.videoLatencyControl],
   ]
   return createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, KEY_CHARS)
+}
+
+function modelOf({ vendor, name, driver, dedicatedBytes }: Gpu): unknown {
+  return [vendor, name, driver, dedicatedBytes]
 }
 
 function libraryFiles(env: TrialOptions['env'], root: string): string[] {

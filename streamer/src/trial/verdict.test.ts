@@ -9,7 +9,8 @@ import { fromStreamerEnv, type GpuVerdict, type StreamSettings } from '@nestri/p
 import { createLogger } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { deadlinesFor } from './deadlines.ts'
-import { findVerdict, stillHolds, type VerdictOptions } from './verdict.ts'
+import { stillHolds } from '@nestri/protocol'
+import { findVerdict, type VerdictOptions } from './verdict.ts'
 import { verdictKey } from './verdict-key.ts'
 
 const HOUR_MS = 3_600_000

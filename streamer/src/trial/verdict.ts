@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the verdict on a room's card: a remembered one, or else that of a new trial.
 
+import { stillHolds } from '@nestri/protocol'
 import type { GpuVerdict, PathTrial } from '@nestri/protocol'
 import { messageOf } from '@nestri/runtime'
 import { canOpenDevice, findNvidiaDriver, listGpus } from '../gpu/inventory.ts'
@@ -8,8 +9,6 @@ import { encoderRecord } from '../pipeline/encoders.ts'
 import { runTrial, type TrialOptions } from './run-trial.ts'
 import { verdictKey } from './verdict-key.ts'
 
-/** Used-up encoder sessions and a busy machine also fail a trial. */
-const FAILURE_HOLDS_MS = 24 * 3_600_000
 /** The limit of `GpuVerdict.card`. */
 const MAX_CARD_CHARS = 500
 
@@ -40,12 +39,6 @@ export async function findVerdict(options: VerdictOptions): Promise<GpuVerdict |
   log.info({ trials, tookMs: Math.round(performance.now() - startedAtMs) }, "tried the card's encoders")
   const card = gpu?.renderer ?? findNvidiaDriver()?.names.join(', ') ?? ''
   return { key, card: card.slice(0, MAX_CARD_CHARS), atUnixMs: Date.now(), trials }
-}
-
-/** A verdict without any encoder counts as a failure, because the driver may have been down. */
-export function stillHolds({ trials, atUnixMs }: GpuVerdict, nowUnixMs: number): boolean {
-  const hasPassed = trials.length > 0 && trials.every(({ problem }) => problem === '')
-  return hasPassed || Math.abs(nowUnixMs - atUnixMs) < FAILURE_HOLDS_MS
 }
 
 /** A card may encode although it cannot draw. NVENC needs no render node, nor does a VA-API driver that is named. */

@@ -60,3 +60,9 @@ test('an image that has no trial gets the init container once a day', () => {
   verdicts.onPod(aPod('one', { message: '' }))
   assert.deepEqual(verdicts.forPod('play', 'scope'), { known: [], isDue: false })
 })
+
+test('a node is checked again when its failed verdict expires', () => {
+  const verdicts = new GpuVerdicts({ unixMs: () => 25 * HOUR_MS })
+  verdicts.onPod(aPod('one', said('without encoders', 23 * HOUR_MS)))
+  assert.equal(verdicts.forPod('play', 'scope').isDue, true)
+})

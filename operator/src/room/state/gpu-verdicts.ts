@@ -3,14 +3,14 @@
 // only from the init container `gpu-trial`, which has ended before the game starts. They count for one namespace and
 // image. A new operator learns them again from the pods that exist, or else by one more trial.
 
-import { mergeVerdicts, parseVerdicts } from '@nestri/protocol'
+import { mergeVerdicts, parseVerdicts, stillHolds } from '@nestri/protocol'
 import type { GpuVerdict } from '@nestri/protocol'
 import type { Clock } from '@nestri/runtime'
 import { ANNOTATIONS } from '../../api/labels.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { TRIAL_CONTAINER } from './observed.ts'
 
-/** After this time, a node may have another driver, and a runner no longer believes a failed trial. */
+/** After this time, a node may have another driver. */
 const NODE_CHECK_MS = 24 * 3_600_000
 
 /** What a new pod gets. */
@@ -53,11 +53,18 @@ export class GpuVerdicts {
     const key = `${metadata.namespace ?? ''}/${scope}`
     const memory: Memory = this.#memories.get(key) ?? { verdicts: [], nodes: new Map() }
     this.#memories.set(key, memory)
-    memory.verdicts = mergeVerdicts(memory.verdicts, parseVerdicts(end?.message ?? '') ?? [])
+    const said = parseVerdicts(end?.message ?? '') ?? []
+    memory.verdicts = mergeVerdicts(memory.verdicts, said)
+    // The node's check ends with a verdict that expires.
+    const failed = said.filter((verdict) => !stillHolds(verdict, Number.POSITIVE_INFINITY))
     const before = memory.nodes.get(node)
     const atUnixMs = Date.parse(end?.finishedAt ?? '') || this.#clock.unixMs()
     const isNews = end !== undefined && (before?.isChecked !== true || before.atUnixMs < atUnixMs)
-    if (before === undefined || isNews) memory.nodes.set(node, { atUnixMs, isChecked: end !== undefined })
+    if (before === undefined || isNews)
+      memory.nodes.set(node, {
+        atUnixMs: Math.min(atUnixMs, ...failed.map((one) => one.atUnixMs)),
+        isChecked: end !== undefined,
+      })
   }
 
   #expire(): void {

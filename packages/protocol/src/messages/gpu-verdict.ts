@@ -47,3 +47,12 @@ export function mergeVerdicts(...lists: readonly (readonly GpuVerdict[])[]): Gpu
   const all = lists.flat().toSorted((a, b) => b.atUnixMs - a.atUnixMs)
   return all.filter(({ key }, at) => all.findIndex((other) => other.key === key) === at).slice(0, MAX_VERDICTS)
 }
+
+/** Used-up encoder sessions and a busy machine also fail a trial. */
+const FAILURE_HOLDS_MS = 24 * 3_600_000
+
+/** A verdict without any encoder counts as a failure, because the driver may have been down. */
+export function stillHolds({ trials, atUnixMs }: GpuVerdict, nowUnixMs: number): boolean {
+  const hasPassed = trials.length > 0 && trials.every(({ problem }) => problem === '')
+  return hasPassed || Math.abs(nowUnixMs - atUnixMs) < FAILURE_HOLDS_MS
+}
