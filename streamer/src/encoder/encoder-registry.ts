@@ -2,10 +2,11 @@
 // Chooses the file for GStreamer's plugin registry. NVENC elements exist only with a driver, and GStreamer does not
 // rescan when one is installed later. So each driver version gets its own registry file.
 
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
+import { accessSync, constants, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
 const NVIDIA_VERSION = '/sys/module/nvidia/version'
+const PLUGIN_FOLDERS = ['x86_64', 'aarch64'].map((arch) => `/usr/lib/${arch}-linux-gnu/gstreamer-1.0`)
 
 /** The variable that says so, where nobody has set it; nothing on a machine without NVIDIA's driver. */
 export function registryEnv(
@@ -24,11 +25,18 @@ export function registryEnv(
  */
 export function withoutRescan(
   env: Readonly<Record<string, string>>,
-  isFixed: (file: string) => boolean = isReadOnly,
+  isFixed: (file: string) => boolean = isFixedAndCurrent,
 ): Readonly<Record<string, string>> {
   const file = env['GST_REGISTRY_1_0']
   const hasOwnPlugins = Object.keys(env).some((name) => name.startsWith('GST_PLUGIN_'))
   return file === undefined || hasOwnPlugins || !isFixed(file) ? env : { GST_REGISTRY_UPDATE: 'no', ...env }
+}
+
+/** An image that is derived from ours may have added plugins since the scan. */
+function isFixedAndCurrent(file: string): boolean {
+  const timeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -1
+  const scannedMs = timeOf(file)
+  return scannedMs >= 0 && isReadOnly(file) && PLUGIN_FOLDERS.every((folder) => timeOf(folder) <= scannedMs)
 }
 
 function isReadOnly(file: string): boolean {
@@ -36,7 +44,7 @@ function isReadOnly(file: string): boolean {
     accessSync(file, constants.W_OK)
     return false
   } catch {
-    return existsSync(file)
+    return true
   }
 }
 
