@@ -44,27 +44,23 @@ export class GpuVerdicts {
   }
 
   /** To be called with each version of each runner pod. */
-  onPod({ metadata, spec, status }: Pod): void {
-    const scope = metadata.annotations?.[ANNOTATIONS.gpuTrial]
-    const node = spec?.nodeName
-    if (scope === undefined || node === undefined) return
-    const end = status?.initContainerStatuses?.find(({ name }) => name === TRIAL_CONTAINER)?.state?.terminated
-    if (end === undefined && spec?.initContainers?.some(({ name }) => name === TRIAL_CONTAINER) === true) return
-    const key = `${metadata.namespace ?? ''}/${scope}`
-    const memory: Memory = this.#memories.get(key) ?? { verdicts: [], nodes: new Map() }
-    this.#memories.set(key, memory)
-    const said = parseVerdicts(end?.message ?? '') ?? []
-    memory.verdicts = mergeVerdicts(memory.verdicts, said)
-    // The node's check ends with a verdict that expires.
-    const failed = said.filter((verdict) => !stillHolds(verdict, Number.POSITIVE_INFINITY))
-    const before = memory.nodes.get(node)
-    const atUnixMs = Date.parse(end?.finishedAt ?? '') || this.#clock.unixMs()
-    const isNews = end !== undefined && (before?.isChecked !== true || before.atUnixMs < atUnixMs)
-    if (before === undefined || isNews)
-      memory.nodes.set(node, {
-        atUnixMs: Math.min(atUnixMs, ...failed.map((one) => one.atUnixMs)),
-        isChecked: end !== undefined,
-      })
+  onPod(pod: Pod): void {
+    const { annotations = {}, namespace = '' } = pod.metadata
+    const { nodeName, initContainers = [] } = pod.spec ?? {}
+    const scope = annotations[ANNOTATIONS.gpuTrial]
+    if (scope === undefined || nodeName === undefined) return
+    const check = checkOf(pod)
+    if (check === undefined && initContainers.some(({ name }) => name === TRIAL_CONTAINER)) return
+    const memory: Memory = this.#memories.get(`${namespace}/${scope}`) ?? { verdicts: [], nodes: new Map() }
+    this.#memories.set(`${namespace}/${scope}`, memory)
+    const before = memory.nodes.get(nodeName)
+    if (check === undefined) {
+      memory.nodes.set(nodeName, before ?? { atUnixMs: this.#clock.unixMs(), isChecked: false })
+      return
+    }
+    memory.verdicts = mergeVerdicts(memory.verdicts, check.verdicts)
+    const atUnixMs = Math.max(check.atUnixMs, before?.isChecked === true ? before.atUnixMs : 0)
+    memory.nodes.set(nodeName, { atUnixMs, isChecked: true })
   }
 
   #expire(): void {
@@ -74,4 +70,13 @@ export class GpuVerdicts {
       if (nodes.size === 0 && verdicts.length === 0) this.#memories.delete(key)
     }
   }
+}
+
+/** What a pod's init container has said, once it has ended. A check is as old as a verdict in it that expires. */
+function checkOf({ status }: Pod): { verdicts: GpuVerdict[]; atUnixMs: number } | undefined {
+  const end = status?.initContainerStatuses?.find(({ name }) => name === TRIAL_CONTAINER)?.state?.terminated
+  if (end === undefined) return undefined
+  const verdicts = parseVerdicts(end.message ?? '') ?? []
+  const expiring = verdicts.filter((verdict) => !stillHolds(verdict, Number.POSITIVE_INFINITY))
+  return { verdicts, atUnixMs: Math.min(Date.parse(end.finishedAt ?? '') || 0, ...expiring.map((one) => one.atUnixMs)) }
 }
