@@ -17,8 +17,8 @@ struct DecodedClip {
   std::string colorimetry;
 };
 
-/// `launch` is gst-launch text from caps to raw video, with an element named `parser`. Fails if fewer than `kept` frames are
-/// decoded.
+/// `launch` is gst-launch text from caps to raw video, with an element named `parser`. Fails if fewer than `kept`
+/// frames are decoded.
 Result<DecodedClip> decodeClip(const std::string& launch, std::span<const BufferPtr> frames, size_t kept);
 
 }  // namespace nestri

@@ -27,7 +27,8 @@ const std::array<wl_message, 7> kSurfaceRequests{{
     {"ack_configure", "u", untyped.data()},
 }};
 const std::array<wl_message, 2> kSurfaceEvents{{{"configure", "uuu", untyped.data()}, {"closed", "", untyped.data()}}};
-const wl_interface kSurface{"zwlr_layer_surface_v1", 1, kSurfaceRequests.size(), kSurfaceRequests.data(),
+const wl_interface kSurface{"zwlr_layer_surface_v1", 1,
+                            kSurfaceRequests.size(), kSurfaceRequests.data(),
                             kSurfaceEvents.size(),   kSurfaceEvents.data()};
 const wl_message kShellRequest{"get_layer_surface", "no?ous", untyped.data()};
 const wl_interface kShell{"zwlr_layer_shell_v1", 1, 1, &kShellRequest, 0, nullptr};

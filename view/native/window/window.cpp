@@ -47,7 +47,8 @@ Result<std::string> Window::open(ScreenOptions options, int maxFps) {
     if (output) {
       alarm_.listenTo(screen_->window());
       if (SDL_DisplayMode mode; SDL_GetDesktopDisplayMode(SDL_GetWindowDisplayIndex(screen_->window()), &mode) == 0)
-        events_("display", std::to_string(mode.w) + "x" + std::to_string(mode.h) + "@" + std::to_string(mode.refresh_rate));
+        events_("display",
+                std::to_string(mode.w) + "x" + std::to_string(mode.h) + "@" + std::to_string(mode.refresh_rate));
       // An input method would keep keys for itself.
       SDL_StopTextInput();
       SDL_InitSubSystem(SDL_INIT_GAMECONTROLLER);
