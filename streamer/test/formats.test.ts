@@ -20,7 +20,8 @@ test('it changes its format without an interruption, and stays as it is if the c
   assert.match((await relay.next('offer')).sdp, /H265/)
 
   relay.send({ type: 'format', format: 'vp8' })
-  assert.equal((await relay.next('encoder', 1, 1)).encoder.name, 'vp8enc')
+  const { name, fallbackReason } = (await relay.next('encoder', 1, 1)).encoder
+  assert.match(`${name}: ${fallbackReason}`, /^vp8enc: a player's device needs vp8/)
   assert.match((await relay.next('offer', 1, 1)).sdp, /VP8/)
 
   gpu.set({ fault: 'error' })

@@ -4,6 +4,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { fromStreamerEnv, mergeVerdicts, needsVerdict, parseVerdicts, POD_VERDICT_FILE } from '@nestri/protocol'
+import type { GpuVerdict } from '@nestri/protocol'
 import { standardOutput } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
@@ -39,10 +40,16 @@ export async function examineCard(
   const onTrial = (): void =>
     onChange({ step: 'streamer', state: 'waiting', reason: "trying the GPU's encoders, once for this driver" })
   const verdict = await findVerdict({ ...examination, settings, env: encoderEnv, known, onTrial })
-  if (verdict !== undefined && !known.includes(verdict))
-    standardOutput.write(`${JSON.stringify({ type: 'gpu-verdict', verdict })}\n`)
+  if (verdict !== undefined && !known.includes(verdict)) report(verdict, examination.log)
   const mode = hardwareModeEnv(settings, verdict)
   if (mode === undefined) return { settings, env, ofCard: { verdict } }
   const inMode = { ...env, ...mode }
   return { settings: fromStreamerEnv(inMode).settings, env: inMode, ofCard: { verdict, softwareMode: settings } }
+}
+
+function report(verdict: GpuVerdict, log: App['log']): void {
+  standardOutput.write(`${JSON.stringify({ type: 'gpu-verdict', verdict })}\n`)
+  for (const { format, zeroCopy, problem } of verdict.trials) {
+    if (problem !== '') log.warn(`${format}${zeroCopy ? ' with zero copy' : ''} failed its trial: ${problem}`)
+  }
 }

@@ -21,7 +21,7 @@ import { sessionRequest } from './session-request.ts'
 import type { SessionEvent } from './session-types.ts'
 import { layoutOf } from './video-layout.ts'
 
-/** The limit of `EncoderInfo.copyReason`. */
+/** The limit of the reasons in `EncoderInfo`. */
 const MAX_REASON_CHARS = 500
 /** How long a successor may take from its start to its first frame, which brings the offer. The relay waits 10 s in all. */
 const OFFER_MS = 5_000
@@ -63,6 +63,8 @@ export class EncoderKeeper implements AsyncDisposable {
   #predecessor: Run | undefined
   #wanted: VideoFormat | undefined
   #failures = NO_FAILURES
+  /** Why the room's own format has left the card. A later process does not try the card, and so cannot tell. */
+  #ownFallbackReason = ''
   #closing: Promise<unknown> = Promise.resolve()
 
   constructor(options: KeeperOptions) {
@@ -162,7 +164,8 @@ export class EncoderKeeper implements AsyncDisposable {
     const started = await run.process.start(request)
     log.info({ encoder: started.encoder, missing: started.missing }, 'encoder chosen')
     this.#formats.onStarted(plan.format, started.encoder)
-    run.started = { ...started, encoder: this.#completeInfo(started.encoder, request) }
+    const encoder = { ...started.encoder, fallbackReason: this.#fallbackReason(started.encoder, plan) }
+    run.started = { ...started, encoder: this.#completeInfo(encoder, request) }
     return run.started
   }
 
@@ -209,6 +212,14 @@ export class EncoderKeeper implements AsyncDisposable {
     }
   }
 
+  #fallbackReason({ type, fallbackReason }: EncoderInfo, { format, isChosen }: Plan): string {
+    if (!isChosen) this.#ownFallbackReason = fallbackReason
+    if (!isChosen || type === 'hardware' || this.#options.config.settings.videoEncoderType === 'software')
+      return fallbackReason
+    if (format === this.#formats.own) return fallbackReason || this.#ownFallbackReason
+    return `a player's device needs ${format}, which no hardware encoder here makes`
+  }
+
   /** Empty if zero copy was never in reach: `fallbackReason` and `rendererReason` explain that. */
   #copyReason(info: EncoderInfo, { preference }: SessionRequest): string {
     if (this.#failures.zeroCopyFailure !== '') return `zero copy failed during play: ${this.#failures.zeroCopyFailure}`
@@ -235,6 +246,7 @@ export class EncoderKeeper implements AsyncDisposable {
   #dropFormat(format: VideoFormat, reason: string): void {
     this.#options.log.warn({ format, reason }, 'the room cannot change to this format')
     this.#formats.onFailed(format)
+    if (format === this.#formats.own) this.#ownFallbackReason = withoutDebugText(reason).slice(0, MAX_REASON_CHARS)
     // The relay chooses again, because it may not want a software encoder.
     if (this.#wanted === format) this.#wanted = undefined
   }
