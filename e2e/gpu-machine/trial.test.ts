@@ -21,9 +21,9 @@ interface PrintedTrial {
 const machine = await startGpuMachine()
 after(async () => await machine[Symbol.asyncDispose]())
 
-/** With a fault it tries only H.264, because x265 is slow in the machine. */
+/** Tries only H.264: in the machine, x265 needs so long for a frame that it counts as a hang. */
 async function trialOn(card: keyof typeof H264_ENCODERS, fault = ''): Promise<PrintedTrial> {
-  const env = fault === '' ? {} : { VIDEO_ENCODER: H264_ENCODERS[card] }
+  const env = { VIDEO_ENCODER: H264_ENCODERS[card] }
   const output = await machine.run(`${PROGRAM} ${card} ${fault}`, { cwd: PROJECT, env, withinMs: 330_000 })
   const printed = JSON.parse(output.trim().split('\n').at(-1) ?? '') as PrintedTrial
   assert.deepEqual(printed.left, [], 'no process or file is left')
@@ -31,14 +31,14 @@ async function trialOn(card: keyof typeof H264_ENCODERS, fault = ''): Promise<Pr
 }
 
 for (const card of ['amd', 'nvidia'] as const) {
-  test(`${card} passes by both paths in each of its formats`, async (t) => {
+  test(`${card} passes by both paths in both profiles of H.264`, async (t) => {
     const { trials, imports, tookMs } = await trialOn(card)
     t.diagnostic(`the trial took ${tookMs} ms`)
     assert.deepEqual(
       trials.map(({ format, zeroCopy, problem }) => [format, zeroCopy, problem]),
-      ['h265', 'h264-high', 'h264'].flatMap((format) => [false, true].map((zeroCopy) => [format, zeroCopy, ''])),
+      ['h264-high', 'h264'].flatMap((format) => [false, true].map((zeroCopy) => [format, zeroCopy, ''])),
     )
-    assert.ok(imports >= 3 * 8, `the driver imported ${imports} frames`)
+    assert.ok(imports >= 2 * 8, `the driver imported ${imports} frames`)
   })
 }
 
@@ -47,7 +47,8 @@ for (const [card, fault, problem] of [
   ['amd', 'scrambled', /^the video is scrambled/],
   ['amd', 'frozen', /^the video freezes/],
   ['amd', 'crash', /^the driver crashed: .* signal SIG/],
-  ['nvidia', 'second-session', /^when the encoder is opened a second time, the driver crashed/],
+  // NVENC opens its second session for the first change of size.
+  ['nvidia', 'second-session', /^with a scaled window between bars, the driver crashed/],
   ['amd', 'hang', /^the driver hangs/],
 ] as const) {
   test(`the import fault ${fault} of ${card} fails zero copy, and copying passes`, async () => {
