@@ -5,7 +5,7 @@
 import { CommandError } from '@nestri/native'
 import { NestriError } from '@nestri/protocol'
 import type { EncoderInfo, FormatChoice, VideoFormat } from '@nestri/protocol'
-import { messageOf } from '@nestri/runtime'
+import { logFailure, messageOf } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { EncoderEvent, SessionRequest, Started } from '../encoder/contract.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
@@ -293,7 +293,7 @@ export class EncoderKeeper implements AsyncDisposable {
   #catchUp({ process, request }: Run): void {
     const bitrateKbps = this.#bitrateKbps(this.softwareMode)
     if (bitrateKbps !== request?.video.bitrateKbps)
-      process.request({ type: 'bitrate', bitrateKbps }).catch(() => undefined)
+      void logFailure(process.request({ type: 'bitrate', bitrateKbps }), 'the new encoder keeps an older bitrate')
   }
 
   #bitrateKbps(softwareMode: SoftwareMode | undefined): number {

@@ -4,7 +4,7 @@
 
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { describeExit, spawnChild, untilAborted, withDeadline } from '@nestri/runtime'
+import { describeExit, logFailure, spawnChild, untilAborted, withDeadline } from '@nestri/runtime'
 import type { DrawingGpu } from '../gpu/choose-gpu.ts'
 import { headlessLabwcEnv } from '../gpu/labwc-env.ts'
 import { removeDisplay } from '../system/remove-display.ts'
@@ -57,9 +57,12 @@ export async function startCompositor(
     [Symbol.asyncDispose]: async () => {
       // A labwc that is ended before it handles signals leaves the files of a display that it has not named yet.
       await withDeadline(Promise.race([announced.promise, labwc.exited]), STOP_GRACE_MS, 'labwc').catch(() => undefined)
-      await withDeadline(labwc.stop({ graceMs: STOP_GRACE_MS }), KILL_MS, 'labwc').catch(() => undefined)
+      await logFailure(
+        withDeadline(labwc.stop({ graceMs: STOP_GRACE_MS }), KILL_MS, 'labwc'),
+        "the trial's labwc still runs",
+      )
       if (labwc.status?.code !== 0 && displayNumber !== undefined)
-        await removeDisplay(displayNumber).catch(() => undefined)
+        await logFailure(removeDisplay(displayNumber), "the files of the trial's display remain")
       await rm(folder, { recursive: true, force: true, maxRetries: 3 })
     },
   }
