@@ -14,7 +14,7 @@ import type {
 } from '@nestri/protocol'
 import type { Logger } from '@nestri/runtime'
 import type { MediaSource } from '../sfu/media-source.ts'
-import type { FormatViewer } from './choose-format.ts'
+import type { FormatCause, FormatViewer } from './choose-format.ts'
 import { FormatPlan } from './format-plan.ts'
 import type { PlannedFormat } from './format-plan.ts'
 import { decoderOfSource } from './source-decoder.ts'
@@ -181,6 +181,6 @@ function formatViewerOf({ id, role, decoders }: DecodingViewer): FormatViewer {
   return { id, isPlayer: role === 'player', decoders }
 }
 
-function refusalOf(cause: 'IN_USE' | 'ENCODER' | 'SPECTATOR' | 'CHANGE', { decoder }: PlannedFormat): NestriError {
+function refusalOf(cause: FormatCause | 'CHANGE', { decoder }: PlannedFormat): NestriError {
   return new NestriError(`ERR_FORMAT_${cause}`, { format: DECODER_TITLES[decoder] })
 }

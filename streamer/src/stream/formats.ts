@@ -2,12 +2,10 @@
 // The formats that a runner offers its relay, and how it asks for the encoder of each. The list begins as a guess, and
 // every start of an encoder corrects it. Pure.
 
-import { codecOfFormat, formatOfCodec } from '@nestri/protocol'
+import { codecOfFormat, formatOfCodec, UPGRADE_FORMATS } from '@nestri/protocol'
 import type { EncoderInfo, FormatChoice, GpuVerdict, PathTrial, StreamSettings, VideoFormat } from '@nestri/protocol'
 import type { EncoderPreference } from '../pipeline/settings.ts'
 
-/** Best first. */
-const UPGRADES: readonly VideoFormat[] = ['av1', 'h265', 'h264-high']
 /** A CPU encodes these beside a game, and every browser decodes one of them. */
 const SOFTWARE_FALLBACKS: readonly VideoFormat[] = ['h264', 'vp8']
 
@@ -35,8 +33,8 @@ export class Formats {
     const own = this.#choices([this.own])
     if (videoEncoder !== '') return own
     const mayUpgrade = videoMatchDevice && preferred === 'h264' && videoBitDepth === 8
-    const proven = this.#choices(UPGRADES).filter(
-      ({ format, type }) => type === 'hardware' && format !== this.own && this.#hasPassed(format, false),
+    const proven = this.#choices(UPGRADE_FORMATS).filter(
+      ({ format, type }) => type === 'hardware' && format !== this.own && this.#passedByCopying(format),
     )
     const home = preferred === this.own ? [] : this.#choices([preferred])
     const plain = this.#choices(SOFTWARE_FALLBACKS.filter((format) => format !== this.own))
@@ -62,7 +60,7 @@ export class Formats {
     const type = isHardware ? 'hardware' : this.#known.has(format) && 'software'
     const ofType = type && ({ type, fallback: 'deny' } as const)
     if (format === this.own) return { ...ofType }
-    const element = isHardware && UPGRADES.includes(format) && this.#trialOf(format, false)?.encoder
+    const element = isHardware && UPGRADE_FORMATS.includes(format) && this.#trialOf(format, false)?.encoder
     return { ...codecOfFormat(format), bitDepth: 8, ...ofType, ...(element && { element }) }
   }
 
@@ -96,7 +94,7 @@ export class Formats {
   #guess(format: VideoFormat): EncoderType {
     const { videoEncoderType, gpuMode } = this.#settings
     if (videoEncoderType === 'software' || gpuMode === 'none' || format === 'vp8') return 'software'
-    if (this.#verdict !== undefined) return this.#hasPassed(format, false) ? 'hardware' : 'software'
+    if (this.#verdict !== undefined) return this.#passedByCopying(format) ? 'hardware' : 'software'
     const own = this.own === 'vp8' ? undefined : this.#known.get(this.own)
     // NVENC also works without a render node, so a running encoder says more than the list of GPUs.
     return (own === undefined ? this.#hasGpu : own === 'hardware') ? 'hardware' : 'software'
@@ -107,8 +105,8 @@ export class Formats {
     return zeroCopy || (videoEncoderType === 'hardware' && encoderFallback === 'deny')
   }
 
-  #hasPassed(format: VideoFormat, zeroCopy: boolean): boolean {
-    return this.#trialOf(format, zeroCopy)?.problem === ''
+  #passedByCopying(format: VideoFormat): boolean {
+    return this.#trialOf(format, false)?.problem === ''
   }
 
   #trialOf(format: VideoFormat, zeroCopy: boolean): PathTrial | undefined {

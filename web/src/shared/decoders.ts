@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which video formats this browser decodes, and which of them in hardware.
 
-import { type DecoderName, decoderOfCodec, type Decoders } from '@nestri/protocol'
+import { type DecoderName, decoderOfCodec, type Decoders, UPGRADE_FORMATS } from '@nestri/protocol'
 import { remember, remembered } from './storage.ts'
 
 /** The browser needs a moment to answer, and a join does not wait for it. So its last answer is kept. */
 const HARDWARE_KEY = 'nestri:hardware-decoders'
-const UPGRADES: readonly DecoderName[] = ['av1', 'h265', 'h264-high']
 const TYPICAL_VIDEO = { width: 1_920, height: 1_080, framerate: 60, bitrate: 20_000_000 }
 
 /** What is known now; undefined if the browser does not say. */
@@ -19,7 +18,7 @@ export function knownDecoders(): Decoders | undefined {
 
 /** Asks the browser about its hardware, and calls `onKnown` when `knownDecoders` has the answer. */
 export function probeDecoders(onKnown?: () => void): void {
-  const upgrades = [...contentTypes()].filter(([name]) => UPGRADES.includes(name))
+  const upgrades = [...contentTypes()].filter(([name]) => UPGRADE_FORMATS.some((format) => format === name))
   const answers = upgrades.map(async ([name, contentType]) => ((await isInHardware(contentType)) ? [name] : []))
   void Promise.all(answers).then((names) => {
     remember(HARDWARE_KEY, names.flat().join(','))

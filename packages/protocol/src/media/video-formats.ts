@@ -9,6 +9,9 @@ export const VIDEO_FORMATS = ['av1', 'h265', 'h264-high', 'h264', 'vp8'] as cons
 export const videoFormat = v.picklist(VIDEO_FORMATS)
 export type VideoFormat = v.InferOutput<typeof videoFormat>
 
+/** The formats that are better than `h264`, best first. */
+export const UPGRADE_FORMATS: readonly VideoFormat[] = ['av1', 'h265', 'h264-high']
+
 /** A format that a runner can encode. A runner lists them best first, and may list an upgrade again as a fallback. */
 export const formatChoice = v.object({
   format: videoFormat,
