@@ -44,6 +44,7 @@ for (const card of ['amd', 'nvidia'] as const) {
 
 for (const [card, fault, problem] of [
   ['nvidia', 'black', /^the video is black/],
+  ['nvidia', 'error', /^CUDA refuses OpenGL's buffers/],
   ['amd', 'scrambled', /^the video is scrambled/],
   ['amd', 'frozen', /^the video freezes/],
   ['amd', 'crash', /^the driver crashed: .* signal SIG/],
@@ -57,6 +58,9 @@ for (const [card, fault, problem] of [
     assert.deepEqual(problems(false), ['', ''])
     const [high = '', baseline = ''] = problems(true)
     assert.match(baseline, problem)
-    assert.match(high, fault === 'hang' ? /^not tried, because the driver hangs with h264$/ : /the (video|driver) /)
+    assert.match(
+      high,
+      fault === 'hang' ? /^not tried, because the driver hangs with h264$/ : /the (video|driver) |^CUDA /,
+    )
   })
 }

@@ -27,6 +27,8 @@ export interface NativeProcessOptions<Event> {
   args: readonly string[]
   log: Logger
   onEvent: (event: Event) => void
+  /** Gets each line that its libraries print. */
+  onStderr?: (line: string) => void
   /** The process is gone, with its last words; `crashed` = by a fault of its own. Called once. */
   onEnded: (end: { reason: string; crashed: boolean }) => void
 }
@@ -56,7 +58,10 @@ export class NativeProcess<CommandBody extends { type: string }, Event extends {
       args: options.args,
       env: options.env,
       onStdout: (line) => this.#onLine(line),
-      onStderr: (line) => options.log.debug({ line }, `${options.name} stderr`),
+      onStderr: (line) => {
+        options.log.debug({ line }, `${options.name} stderr`)
+        options.onStderr?.(line)
+      },
     })
     void this.#child.exited.then((status) => this.#onExit(status))
   }

@@ -10,6 +10,9 @@ import { type Deadlines, deadlinesFor, KILL_MS } from './deadlines.ts'
 
 /** How the addon's message for a missing frame begins. */
 const NO_FRAME = 'the encoder returned no frame within'
+/** If CUDA refuses an OpenGL buffer, NVENC's element copies it through the CPU. Only this warning in its log tells. */
+const SILENT_COPY = 'GL interop failed'
+const NVENC_WARNINGS = 'nvencoder:2'
 
 /** After `error`, the process can try another encoder. */
 export class TrialFailure extends Error {
@@ -34,6 +37,7 @@ export class TrialProcess implements AsyncDisposable {
   readonly #kill = (): void => this.#current?.child.kill()
   #current: { child: EncoderProcess; greeted: Promise<void> } | undefined
   #deadlines = deadlinesFor(0)
+  #hasCopiedSilently = false
 
   constructor(options: TrialProcessOptions) {
     this.#options = options
@@ -50,7 +54,15 @@ export class TrialProcess implements AsyncDisposable {
     if (this.#current !== undefined) return this.#current
     const { env, log } = this.#options
     const startedAtMs = performance.now()
-    const child = new EncoderProcess({ env, log, onEvent: () => undefined, onEnded: () => undefined })
+    const child = new EncoderProcess({
+      env: { ...env, GST_DEBUG: NVENC_WARNINGS, GST_DEBUG_FILE: '', GST_DEBUG_NO_COLOR: '1' },
+      log,
+      onEvent: () => undefined,
+      onEnded: () => undefined,
+      onStderr: (line) => {
+        this.#hasCopiedSilently ||= line.includes(SILENT_COPY)
+      },
+    })
     const greeted = child.hello().then(() => {
       this.#deadlines = deadlinesFor(performance.now() - startedAtMs)
     })
@@ -67,8 +79,11 @@ export class TrialProcess implements AsyncDisposable {
       const { child, greeted } = this.start()
       await greeted
       // The addon times each frame. This deadline is for calls that block in the driver.
-      return await child.request(command, 2 * this.#deadlines.frameMs)
+      const result = await child.request(command, 2 * this.#deadlines.frameMs)
+      if (!this.#hasCopiedSilently) return result
+      throw new Error("CUDA refuses OpenGL's buffers; check that OpenGL runs on the NVIDIA card that encodes")
     } catch (error) {
+      this.#hasCopiedSilently = false
       const failure = failureOf(error)
       if (failure.kind !== 'error') await this.end()
       throw failure
