@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { Arguments } from '@nestri/cli'
 import { adoptHome, copyHome, recoverHome, sessionEnv, TEMPLATE_VARIABLE } from '@nestri/homes'
 import type { AdoptedHome } from '@nestri/homes'
-import { PREPARING_WINDOWS, toGameEnv } from '@nestri/protocol'
+import { MAX_TRIAL_MS, PREPARING_WINDOWS, toGameEnv, TRYING_GPU } from '@nestri/protocol'
 import type { JoinResult, NestriRoom, RoomInfo } from '@nestri/protocol'
 import type { Wish } from '@nestri/protocol/library'
 import { untilAborted } from '@nestri/runtime'
@@ -124,6 +124,8 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     // The watchdog goes on while the game saves.
     const { signal: stopped } = this.#playing.adopt(new AbortController(), (aborter) => aborter.abort())
     const end = Promise.withResolvers<void>()
+    // A trial that is cut short leaves no verdict, so the next start would fail in the same way.
+    let trialMs = 0
     const onBreach = ({ error, isUrgent }: Breach): void => {
       end.reject(error)
       if (isUrgent) this.kill()
@@ -144,6 +146,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
         wasLive: () => this.#wasLive,
         onStep: (change) => {
           this.emit('step', change)
+          if (change.detail === TRYING_GPU) trialMs = MAX_TRIAL_MS
           if (change.endsRoom === true) end.resolve()
         },
       }),
@@ -151,7 +154,7 @@ export class GameRun extends EventEmitter<Events> implements AsyncDisposable {
     const ended = Promise.race([end.promise, this.#runner.failed, untilAborted(signal)])
     const watch = new AbortController()
     try {
-      await withStartTimeout(Promise.race([ended, this.#untilLive(host, watch)]), 'the room is not live')
+      await withStartTimeout(Promise.race([ended, this.#untilLive(host, watch)]), 'the room is not live', () => trialMs)
       await ended
     } finally {
       watch.abort()

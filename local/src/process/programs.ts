@@ -64,13 +64,14 @@ export function programCommand(
 /**
  * Waits for a step of the start.
  * @param what the state that the error reports, e.g. `the relay is not ready`
+ * @param extraMs asked when the usual time is over: how much longer this step may take
  * @throws {NestriError} ERR_START_TIMEOUT
  */
-export async function withStartTimeout<T>(work: Promise<T>, what: string): Promise<T> {
+export async function withStartTimeout<T>(work: Promise<T>, what: string, extraMs = (): number => 0): Promise<T> {
   try {
-    return await withDeadline(work, START_MS, what)
+    return await withDeadline(work, START_MS, what).catch(async () => await withDeadline(work, extraMs(), what))
   } catch (error) {
     if (!(error instanceof DeadlineError)) throw error
-    throw new NestriError('ERR_START_TIMEOUT', { what, seconds: START_MS / 1000 }, { cause: error })
+    throw new NestriError('ERR_START_TIMEOUT', { what, seconds: (START_MS + extraMs()) / 1000 }, { cause: error })
   }
 }

@@ -3,7 +3,14 @@
 // may trust what it prints now.
 
 import { readFile } from 'node:fs/promises'
-import { fromStreamerEnv, mergeVerdicts, needsVerdict, parseVerdicts, POD_VERDICT_FILE } from '@nestri/protocol'
+import {
+  fromStreamerEnv,
+  mergeVerdicts,
+  needsVerdict,
+  parseVerdicts,
+  POD_VERDICT_FILE,
+  TRYING_GPU,
+} from '@nestri/protocol'
 import type { GpuVerdict } from '@nestri/protocol'
 import { standardOutput } from '@nestri/runtime'
 import type { App } from '@nestri/runtime'
@@ -37,8 +44,7 @@ export async function examineCard(
   const ofPod = parseVerdicts(await readFile(POD_VERDICT_FILE, 'utf8').catch(() => '')) ?? []
   const known = mergeVerdicts(ofPod, settings.gpuVerdicts)
   const { encoderEnv } = makeConfig(hostEnv(env, mark, {}), 1)
-  const onTrial = (): void =>
-    onChange({ step: 'streamer', state: 'waiting', reason: "trying the GPU's encoders, once for this driver" })
+  const onTrial = (): void => onChange({ step: 'streamer', state: 'waiting', reason: TRYING_GPU })
   const verdict = await findVerdict({ ...examination, settings, env: encoderEnv, known, onTrial })
   if (verdict !== undefined && !known.includes(verdict)) report(verdict, examination.log)
   const mode = hardwareModeEnv(settings, verdict)

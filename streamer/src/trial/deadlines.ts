@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // How long a trial waits. The time that an encoder process took to start tells how slow or busy the machine is. Pure.
 
+import { MAX_TRIAL_MS } from '@nestri/protocol'
+
 /** A process that hangs inside a kernel driver cannot be killed, and must not keep the room from starting. */
 export const KILL_MS = 5_000
 
@@ -11,12 +13,9 @@ export interface Deadlines {
   totalMs: number
 }
 
-/**
- * The usual total fits into the 90 s that the launcher waits for a room, and the longest into the operator's 300 s.
- * @param startMs from the spawn of an encoder process to its greeting; usually 500
- */
+/** @param startMs from the spawn of an encoder process to its greeting; usually 500 */
 export function deadlinesFor(startMs: number): Deadlines {
-  return { frameMs: clamp(4 * startMs, 6_000, 30_000), totalMs: clamp(15 * startMs, 60_000, 240_000) }
+  return { frameMs: clamp(4 * startMs, 6_000, 30_000), totalMs: clamp(15 * startMs, 60_000, MAX_TRIAL_MS) }
 }
 
 function clamp(ms: number, leastMs: number, mostMs: number): number {

@@ -33,6 +33,11 @@ export type GpuVerdict = v.InferOutput<typeof gpuVerdict>
 const MAX_VERDICTS = 8
 const verdictList = v.pipe(v.array(gpuVerdict), v.maxLength(MAX_VERDICTS))
 
+/** The reason of a streamer that is `waiting` for a trial. */
+export const TRYING_GPU = "trying the GPU's encoders, once for this driver"
+/** The longest that a trial takes, on a very slow machine. It fits into the 300 s that the operator waits for a room. */
+export const MAX_TRIAL_MS = 240_000
+
 /** Where a pod's init container leaves the verdict of its card for the runner. */
 export const POD_VERDICT_FILE = '/run/nestri-gpu/verdicts.json'
 
