@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What `nestri relay` and `nestri runner` hand to their programs.
+// What `nestri relay`, `nestri runner` and the doctor hand to their programs.
 
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
@@ -18,5 +18,12 @@ test("a runner does not take the set-up's variables for slips of its own", () =>
   const { status, stderr } = spawnSync(node24, [join(root, 'scripts/serve.mjs'), 'runner'], { env, encoding: 'utf8' })
   assert.equal(status, 78, stderr)
   assert.match(stderr, /RELAY_URL= is not valid/)
+  assert.doesNotMatch(stderr, /NESTRI_CACHE|NESTRI_SKIP/)
+})
+
+test("the doctor accepts the set-up's variables", () => {
+  const env = { PATH: process.env.PATH, NESTRI_CACHE: cacheRoot(), NESTRI_SKIP_SETUP: '1', FRAMERATE: 'fast' }
+  const { stderr } = spawnSync(node24, [join(root, 'scripts/doctor.mjs')], { env, encoding: 'utf8' })
+  assert.match(stderr, /FRAMERATE=fast is not valid/)
   assert.doesNotMatch(stderr, /NESTRI_CACHE|NESTRI_SKIP/)
 })
