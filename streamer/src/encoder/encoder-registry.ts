@@ -25,18 +25,18 @@ export function registryEnv(
  */
 export function withoutRescan(
   env: Readonly<Record<string, string>>,
-  isFixed: (file: string) => boolean = isFixedAndCurrent,
+  isFixed: (file: string) => boolean = (file) => isReadOnly(file) && isCurrent(file),
 ): Readonly<Record<string, string>> {
   const file = env['GST_REGISTRY_1_0']
   const hasOwnPlugins = Object.keys(env).some((name) => name.startsWith('GST_PLUGIN_'))
   return file === undefined || hasOwnPlugins || !isFixed(file) ? env : { GST_REGISTRY_UPDATE: 'no', ...env }
 }
 
-/** An image that is derived from ours may have added plugins since the scan. */
-function isFixedAndCurrent(file: string): boolean {
+/** Whether a registry is as new as the plugins. An image that is derived from ours may have added some since the scan. */
+export function isCurrent(file: string, folders: readonly string[] = PLUGIN_FOLDERS): boolean {
   const timeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -1
   const scannedMs = timeOf(file)
-  return scannedMs >= 0 && isReadOnly(file) && PLUGIN_FOLDERS.every((folder) => timeOf(folder) <= scannedMs)
+  return scannedMs >= 0 && folders.every((folder) => timeOf(folder) <= scannedMs)
 }
 
 function isReadOnly(file: string): boolean {

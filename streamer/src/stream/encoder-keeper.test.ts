@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
+import type { EncoderInfo } from '@nestri/protocol'
+import { createLogger } from '@nestri/runtime'
+import type { SessionRequest } from '../encoder/contract.ts'
+import type { EncoderProcess, EncoderProcessOptions } from '../encoder/encoder-process.ts'
+import { makeConfig } from './config.ts'
+import { EncoderKeeper } from './encoder-keeper.ts'
+import { NO_FAILURES } from './failed-encoders.ts'
+
+const ENV = {
+  RELAY_URL: 'ws://relay',
+  NESTRI_ROOM: 'demo',
+  NESTRI_AUTH: 'open',
+  NESTRI_CAPTURE: 'wayland',
+  WAYLAND_DISPLAY: '/run/wayland-0',
+  AUTO_ZERO_COPY: 'true',
+  VIDEO_MATCH_DEVICE: 'true',
+}
+const trials = (['h264', 'h265'] as const).flatMap((format) =>
+  [false, true].map((zeroCopy) => ({ format, zeroCopy, encoder: `va${format}enc`, problem: '', frameMs: 1 })),
+)
+const gpu = { vendor: 'amd', renderNode: '/dev/dri/renderD128', indexOfMaker: 0, hasOthers: false } as never
+
+/** Each process takes one turn of the event loop. */
+async function settle() {
+  for (let turn = 0; turn < 4; turn++) await setImmediate()
+}
+
+/** A running room on a card that passed its trial. Its processes crash at the first frame of the paths in `crashing`. */
+async function openRoom(crashing: readonly string[]) {
+  const tried: string[] = []
+  const announced: EncoderInfo[] = []
+  const spawnEncoder = ({ onEvent, onEnded }: EncoderProcessOptions) => {
+    const start = async ({ preference: { codec, frameMemory } }: SessionRequest) => {
+      const path = `${codec} ${frameMemory}`
+      tried.push(path)
+      if (crashing.includes(path)) void setImmediate().then(() => onEnded({ reason: 'SIGSEGV', crashed: true }))
+      else onEvent({ type: 'offer', sdp: '' })
+      const copies = frameMemory === 'system' ? ['capture'] : []
+      return { encoder: { name: `va${codec}enc`, codec, type: 'hardware', capture: 'wayland', copies, rejected: [] } }
+    }
+    return { hello: async () => ({}), start, [Symbol.asyncDispose]: async () => {} } as unknown as EncoderProcess
+  }
+  const keeper = new EncoderKeeper({
+    config: { ...makeConfig(ENV, 2), gpu, verdict: { key: 'k', card: 'card', atUnixMs: 1, trials }, spawnEncoder },
+    log: createLogger('test', 'silent'),
+    args: [],
+    bitrateKbps: () => 4_000,
+    onEvent: (event) => event.type === 'encoder-started' && announced.push(event.started.encoder),
+  })
+  keeper.start(NO_FAILURES)
+  await settle()
+  return { keeper, tried, announced }
+}
+
+test('a successor that crashes with zero copy gets its format by copying, and so do later encoders', async () => {
+  const { keeper, tried, announced } = await openRoom(['h265 DMABuf'])
+  keeper.setFormat('h265')
+  await settle()
+  assert.deepEqual(
+    announced.map(({ name, copyReason }) => [name, copyReason]),
+    [
+      ['vah264enc', undefined],
+      ['vah265enc', 'zero copy failed during play: SIGSEGV'],
+    ],
+  )
+  keeper.leave()
+  keeper.start(NO_FAILURES)
+  await settle()
+  assert.deepEqual(tried, ['h264 DMABuf', 'h265 DMABuf', 'h265 system', 'h265 system'])
+})
+
+test('a format that crashes on both paths is withdrawn, and the running encoder stays', async () => {
+  const { keeper, tried } = await openRoom(['h265 DMABuf', 'h265 system'])
+  const running = keeper.process
+  keeper.setFormat('h265')
+  await settle()
+  assert.deepEqual(tried, ['h264 DMABuf', 'h265 DMABuf', 'h265 system'])
+  assert.equal(keeper.process, running)
+  assert.deepEqual(
+    keeper.formats().map(({ format }) => format),
+    ['h264', 'vp8'],
+  )
+})
