@@ -174,6 +174,29 @@ test('a game that writes its battery memory in every frame never boots or goes b
   await fc.assert(fc.asyncProperty(run, killAndContinue), { seed: 47, numRuns, endOnFailure: true })
 })
 
+test('a game that is closed while its state loads never boots or goes back', async () => {
+  using player = new Player(EACH_FRAME.storesPosition, { savestate_file_compression: 'false' })
+  // Without its thread, RetroArch reads a part of the state in each frame, as if the disk were slow.
+  const loadSlowly = (isSlow: boolean) =>
+    new RetroArchConfig({ HOME: player.home }).set({ threaded_data_runloop_enable: String(!isSlow) })
+  await player.playBriefly()
+  const closeAndContinue = async (frames: number) => {
+    const stored = player.save.position
+    // The last session was a minute ago.
+    for (const name of ['*.srm', '*.state.auto']) execFileSync('touch', ['--date=-1 minute', player.find(name)])
+    loadSlowly(true)
+    await using game = await player.start({ options: [`--max-frames=${frames}`] })
+    assert.equal((await game.exited).code, 0)
+    loadSlowly(false)
+    const { cause, boots, position } = await player.playBriefly()
+    assert.deepEqual({ cause, boots }, { cause: undefined, boots: 1 })
+    assert.ok(position > stored, `it went back from ${stored} to ${position}`)
+  }
+  const numRuns = process.env['NESTRI_TEST_LONG'] === '1' ? 30 : 3
+  const property = fc.asyncProperty(fc.integer({ min: 1, max: 12 }), closeAndContinue)
+  await fc.assert(property, { seed: 78, numRuns, examples: [[2]], endOnFailure: true })
+})
+
 test('a state that cannot be written whole leaves the earlier one, and is reported', async () => {
   using player = new Player(EACH_FRAME.nothing, { savestate_file_compression: 'false', config_save_on_exit: 'false' })
   await using game = await player.start()

@@ -89,6 +89,9 @@ void serveRunner() {
 }
 
 int commitBatterySave(const char* path, Bytes content) {
+  // As the newer file, it would make the next start set the state aside.
+  if (isLoadingState())
+    return 0;
   pthread_mutex_lock(&writing);
   const bool hasCheckpoint = writeCheckpoint() == kWritten;
   int error = replaceFile(path, content, hasCheckpoint ? useCheckpointTime : keepTime);
@@ -100,6 +103,8 @@ int commitBatterySave(const char* path, Bytes content) {
 
 int commitExitState(const char* path, Bytes content) {
   suspendCaptures();
+  if (isLoadingState())
+    return 0;
   pthread_mutex_lock(&writing);
   const int error = replaceFile(path, content, keepTime);
   // The battery save of this exit follows. A slow sync must not make it look like that of a later run.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes a game's automatic state and its battery save, in an order that keeps the state from being the older one.
+// Both files stay as they are until the state has loaded.
 #pragma once
 
 #include "files.h"

@@ -33,6 +33,7 @@ struct {
   bool (*serialize)(void*, size_t);
   bool isInitialized;
   bool isBusy;
+  bool hasRun;
   /// Until this is 0, a capture would replace the player's progress with a game that has just booted.
   int loadingFrames;
   char statePath[PATH_MAX];
@@ -43,7 +44,15 @@ thread_local bool isEmulatorThread = false;
 pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 pthread_cond_t served = PTHREAD_COND_INITIALIZER;
 bool canCapture = false;
+/// Only a frame clears it: a closing RetroArch may finish the load after it has taken what it saves.
+bool isLoading = false;
 Capture* wanted = nullptr;
+
+void setLoading(bool value) {
+  pthread_mutex_lock(&mutex);
+  isLoading = value;
+  pthread_mutex_unlock(&mutex);
+}
 
 void serializeInto(Capture& capture) {
   const size_t size = core.serializeSize();
@@ -68,6 +77,8 @@ void serializeInto(Capture& capture) {
 void init() {
   isEmulatorThread = true;
   core.isInitialized = true;
+  core.hasRun = false;
+  setLoading(false);
   core.init();
 }
 
@@ -82,10 +93,12 @@ void run() {
   core.isBusy = true;
   core.run();
   core.isBusy = false;
+  core.hasRun = true;
   if (core.loadingFrames > 0)
     --core.loadingFrames;
   pthread_mutex_lock(&mutex);
   canCapture = core.statePath[0] != '\0' && core.loadingFrames == 0;
+  isLoading = isLoading && !canCapture;
   pthread_mutex_unlock(&mutex);
   serveCapture();
 }
@@ -135,6 +148,15 @@ void setStatePath(const char* path, bool exists) {
     return;
   snprintf(core.statePath, sizeof core.statePath, "%s", path);
   core.loadingFrames = exists ? kLoadingFrames : 0;
+  // A later look at the file is no load, and must not cost the saves of a game that was played.
+  setLoading(exists && !core.hasRun);
+}
+
+bool isLoadingState() {
+  pthread_mutex_lock(&mutex);
+  const bool result = isLoading;
+  pthread_mutex_unlock(&mutex);
+  return result;
 }
 
 void serveCapture() {

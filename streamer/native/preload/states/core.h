@@ -19,6 +19,9 @@ void* lookUpInCore(Dlsym lookUp, void* library, const char* name);
 /// Notes where RetroArch has looked for the game's automatic state. It does so once, before the first frame.
 void setStatePath(const char* path, bool exists);
 
+/// Whether the core still holds a game that has just booted, while the player's progress is in the automatic state.
+bool isLoadingState();
+
 /// Serves a waiting capture unless the core is busy. RetroArch's menu runs no frames, but it still polls for input.
 void serveCapture();
 
