@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
+import { CommandError } from '@nestri/native'
 import type { EncoderInfo } from '@nestri/protocol'
 import { createLogger } from '@nestri/runtime'
 import type { SessionRequest } from '../encoder/contract.ts'
@@ -33,16 +34,23 @@ async function settle() {
 async function openRoom(crashing: readonly string[]) {
   const tried: string[] = []
   const announced: EncoderInfo[] = []
+  const card = { sessions: new Set<unknown>(), limit: 8 }
   const spawnEncoder = ({ onEvent, onEnded }: EncoderProcessOptions) => {
     const start = async ({ preference: { codec, frameMemory } }: SessionRequest) => {
       const path = `${codec} ${frameMemory}`
       tried.push(path)
+      if (card.sessions.size >= card.limit) throw new CommandError('ERR_ENCODER_UNAVAILABLE', 'no session')
+      card.sessions.add(start)
       if (crashing.includes(path)) void setImmediate().then(() => onEnded({ reason: 'SIGSEGV', crashed: true }))
       else onEvent({ type: 'offer', sdp: '' })
       const copies = frameMemory === 'system' ? ['capture'] : []
       return { encoder: { name: `va${codec}enc`, codec, type: 'hardware', capture: 'wayland', copies, rejected: [] } }
     }
-    return { hello: async () => ({}), start, [Symbol.asyncDispose]: async () => {} } as unknown as EncoderProcess
+    return {
+      hello: async () => ({}),
+      start,
+      [Symbol.asyncDispose]: async () => card.sessions.delete(start),
+    } as unknown as EncoderProcess
   }
   const keeper = new EncoderKeeper({
     config: { ...makeConfig(ENV, 2), gpu, verdict: { key: 'k', card: 'card', atUnixMs: 1, trials }, spawnEncoder },
@@ -53,7 +61,7 @@ async function openRoom(crashing: readonly string[]) {
   })
   keeper.start(NO_FAILURES)
   await settle()
-  return { keeper, tried, announced }
+  return { keeper, tried, announced, card }
 }
 
 test('a successor that crashes with zero copy gets its format by copying, and so do later encoders', async () => {
@@ -84,4 +92,22 @@ test('a format that crashes on both paths is withdrawn, and the running encoder 
     keeper.formats().map(({ format }) => format),
     ['h264', 'vp8'],
   )
+})
+
+test("on a card without a free session, H.264 takes the running encoder's, and keeps zero copy", async () => {
+  const { keeper, announced, card } = await openRoom([])
+  keeper.setFormat('h265')
+  await settle()
+  keeper.leavePredecessor()
+  card.limit = 1
+  keeper.setFormat('h264')
+  await settle()
+  assert.deepEqual(
+    announced.map(({ name, copies }) => [name, copies]),
+    ['vah264enc', 'vah265enc', 'vah264enc'].map((name) => [name, []]),
+  )
+  const running = keeper.process
+  keeper.setFormat('h265')
+  await settle()
+  assert.equal(keeper.process, running, 'an upgrade is not worth a pause')
 })

@@ -231,9 +231,9 @@ export class EncoderKeeper implements AsyncDisposable {
   }
 
   #onRefused(run: Run, error: unknown): void {
+    const code = codeOf(error)
     // The end of a process is an event of its own.
-    if (run !== this.#current || (error instanceof CommandError && error.code === 'gone')) return
-    const code = error instanceof CommandError || error instanceof NestriError ? error.code : 'failed'
+    if (run !== this.#current || code === 'gone') return
     if (run.plan?.isChosen === true && code === 'ERR_ENCODER_UNAVAILABLE') {
       this.#dropFormat(run.plan.format, messageOf(error))
       this.leave()
@@ -267,7 +267,7 @@ export class EncoderKeeper implements AsyncDisposable {
         setTimeout(() => this.#onSuccessorFailed(run, 'its encoder returns no frame'), OFFER_MS).unref()
         this.#takeOver(run)
       },
-      (error: unknown) => this.#onSuccessorFailed(run, messageOf(error)),
+      (error: unknown) => this.#onSuccessorFailed(run, messageOf(error), codeOf(error)),
     )
   }
 
@@ -300,11 +300,13 @@ export class EncoderKeeper implements AsyncDisposable {
     return Math.min(this.#options.bitrateKbps(), softwareMode?.videoMaxBitrateKbps ?? Infinity)
   }
 
-  #onSuccessorFailed(run: Run, reason: string): void {
+  #onSuccessorFailed(run: Run, reason: string, code = 'failed'): void {
     if (run !== this.#successor) return
     this.#successor = undefined
     this.#close(run)
-    if (run.request?.preference.frameMemory === 'DMABuf') {
+    // A process that finds no encoder has tried copying too.
+    const isRefused = code === 'ERR_ENCODER_UNAVAILABLE'
+    if (!isRefused && run.request?.preference.frameMemory === 'DMABuf') {
       this.#failures = { ...this.#failures, zeroCopyFailure: withoutDebugText(reason) }
       return this.#follow()
     }
@@ -312,8 +314,22 @@ export class EncoderKeeper implements AsyncDisposable {
     const running = this.#current?.started?.encoder
     // Only the mode was to change, so the running encoder is the best that there is.
     if (running === undefined || formatOf(running) === format) return this.#options.log.warn({ reason }, 'encoder kept')
+    if (isRefused && this.#needsRunningSession(format, running)) {
+      this.leave()
+      return this.start(this.#failures)
+    }
     this.#dropFormat(format, reason)
     this.#options.onEvent({ type: 'formats-changed' })
     this.#follow()
   }
+
+  /** A card's encoder sessions may be used up. A pause is better than H.264 on the CPU for the rest of the game. */
+  #needsRunningSession(format: VideoFormat, running: EncoderInfo): boolean {
+    const isOnCard = running.type === 'hardware' && this.#formats.typeOf(format) === 'hardware'
+    return isOnCard && format === 'h264' && format === this.#wanted
+  }
+}
+
+function codeOf(error: unknown): string {
+  return error instanceof CommandError || error instanceof NestriError ? error.code : 'failed'
 }
