@@ -62,6 +62,11 @@ test('pixel art keeps its size, and an emulated game its frame rate', () => {
   assert.equal(modeOf(specOf({}, on(MONITOR), 'GameCube')), '2560x1440@60')
 })
 
+test('a game that viewers stretch keeps its size, and so its bitrate', () => {
+  const room = { display: { ...display, widthPixels: 640, heightPixels: 400, aspectRatio: '4:3' } }
+  assert.equal(modeOf(specOf(room, on(MONITOR, DEFAULT_VIDEO_RULES.most))), undefined)
+})
+
 test("a game's own size keeps its shape and never shrinks", () => {
   const room = { display: { ...display, widthPixels: 800, heightPixels: 600 } }
   assert.equal(modeOf(specOf(room, on(MONITOR))), '1920x1440@144')

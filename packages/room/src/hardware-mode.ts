@@ -45,7 +45,8 @@ function matchedMode(
   { wanted, most }: NonNullable<Wish['hardwareVideo']>,
 ): VideoMode {
   const hasOwnSize = formatSize(game.display) !== formatSize(DEFAULTS.display)
-  const keepsSize = display.pixelArt === true || (hasOwnSize && pixelsOf(usual) >= pixelsOf(most))
+  const isScaledByViewers = display.pixelArt === true || Boolean(display.aspectRatio)
+  const keepsSize = isScaledByViewers || (hasOwnSize && pixelsOf(usual) >= pixelsOf(most))
   const keepsRate = isEmulated || display.refreshRateHz > 0 || game.display.framerate !== DEFAULTS.display.framerate
   const keepsBitrate = game.video.maxBitrateKbps !== DEFAULTS.video.maxBitrateKbps
   // A browser that saves power reports 30 Hz, which must not slow the game down.

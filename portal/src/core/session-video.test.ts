@@ -39,6 +39,12 @@ test("the host's default replaces that part of the screen, for found games only"
   assert.deepEqual(wantedWith({ widthPixels: 960, heightPixels: 540, framerate: 30 }, false), playerScreen)
 })
 
+test('a large screen does not raise a default bitrate that the host has set', () => {
+  const rules = { usual: { ...usual, maxKbps: 3_000 }, most }
+  const limitWith = (video: object) => started({ playerScreen, video }, true, rules).hardwareVideo?.most.maxKbps
+  assert.deepEqual([{}, { maxKbps: 9_000 }, { heightPixels: 1080 }].map(limitWith), [3_000, 9_000, 5_511])
+})
+
 test('a Moonlight app, and a page that reports no screen, get no mode for a hardware encoder', () => {
   const video = { widthPixels: 1920, heightPixels: 1080, framerate: 60, hasBars: true }
   for (const session of [{ video }, { video: {} }]) assert.equal(started(session, true).hardwareVideo, undefined)

@@ -27,7 +27,9 @@ function setHardwareVideo(session: SessionVideo, { usual, most }: VideoRules): v
     request.framerate ?? (usual.framerate === DEFAULT_MODE.framerate ? playerScreen?.framerate : undefined)
   if (size === undefined && framerate === undefined) return
   const { widthPixels, heightPixels } = size ?? {}
-  const maxKbps = boundVideo({ maxKbps: request.maxKbps ?? most.maxKbps }, { usual, most }).maxKbps
+  // A host's bitrate may be all that their upload carries, so a larger screen alone does not raise it.
+  const hasHostBitrate = usual.maxKbps !== DEFAULT_MODE.maxKbps
+  const { maxKbps } = boundVideo(hasHostBitrate ? request : { maxKbps: most.maxKbps, ...request }, { usual, most })
   session.hardwareVideo = {
     wanted: {
       ...(widthPixels && { widthPixels }),
