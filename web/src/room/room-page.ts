@@ -3,7 +3,7 @@
 // `#render` derives the view from that state.
 
 import type { IceServer, RelayToViewer, ViewerMessage } from '@nestri/protocol'
-import { nextGameStatus } from '@nestri/protocol/viewer'
+import { isSpectatorLink, nextGameStatus } from '@nestri/protocol/viewer'
 import type { Connection, GameStatus, Link, Refusal, SignalHandlers, SignalLink } from '@nestri/protocol/viewer'
 import { signalLinkOfPage } from './connect.ts'
 import { type DiagnosticsSource, roomDiagnostics } from './diagnostics.ts'
@@ -85,7 +85,7 @@ export class RoomPage {
     this.#signal.start()
     if (this.#isGamepad) keepAwake(signal)
     else this.#stats.start(signal)
-    if (!this.#isGamepad) this.#media.findDecoders()
+    if (!this.#isGamepad) this.#media.prepare({ isSpectator: isSpectatorLink(link) })
     addEventListener('resize', () => this.#render(), { signal })
     const timer = setInterval(() => this.#tick(), TICK_MS)
     visit?.signal.addEventListener('abort', () => {

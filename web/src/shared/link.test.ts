@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { readLink, roomOfToken } from '@nestri/protocol/viewer'
+import { isSpectatorLink, readLink, roomOfToken } from '@nestri/protocol/viewer'
 import { pastedHref, roomHref } from './link.ts'
 
 const TOKEN = `eyJhbGciOiJFZERTQSJ9.${btoa(JSON.stringify({ use: 'invite', room: 'games.doom' })).replace(/=+$/, '')}.c2ln`
@@ -34,4 +34,13 @@ test('links, tokens and names can be pasted; anything else is refused', () => {
 
 test('names of rooms are safe in an address', () => {
   assert.equal(roomHref('a.b-c', 'x.y'), '?room=a.b-c#token=x.y')
+})
+
+test('only a link that says so counts as a spectator before the relay has answered', () => {
+  const signed = (role: string) => `e30.${btoa(JSON.stringify({ room: 'demo', role })).replaceAll('=', '')}.x`
+  const watches = (rest: string) => isSpectatorLink(readLink(new URL(`https://relay.example/${rest}`)))
+  assert.equal(watches(`#token=${signed('spectator')}`), true)
+  assert.equal(watches('?room=demo&role=spectator'), true)
+  assert.equal(watches(`?role=spectator#token=${signed('player')}`), false)
+  assert.equal(watches('#AAAAAAAAAAAAAAAAAAAAAA'), false)
 })

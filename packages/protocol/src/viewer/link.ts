@@ -63,12 +63,21 @@ export function readLink(url: { hash: string; searchParams: Parameters }): Link 
 
 /** The room that a token is for. Read without verifying: the relay does that, the page only needs a name to ask for. */
 export function roomOfToken(token: string | undefined): string | undefined {
+  return cleanRoom(claimOf(token, 'room') ?? null)
+}
+
+/** Whether a link says that it only watches. It is not verified, so it may save work but never decides access. */
+export function isSpectatorLink({ token, role }: Link): boolean {
+  return (token === undefined ? role : claimOf(token, 'role')) === 'spectator'
+}
+
+function claimOf(token: string | undefined, name: string): string | undefined {
   const payload = token?.split('.')[1]
   if (payload === undefined) return undefined
   try {
     const claims: unknown = JSON.parse(atob(payload.replaceAll('-', '+').replaceAll('_', '/')))
-    if (typeof claims !== 'object' || claims === null || !('room' in claims)) return undefined
-    return typeof claims.room === 'string' ? cleanRoom(claims.room) : undefined
+    const value: unknown = typeof claims === 'object' && claims !== null ? Reflect.get(claims, name) : undefined
+    return typeof value === 'string' ? value : undefined
   } catch {
     return undefined
   }

@@ -78,8 +78,6 @@ export class MediaPath {
   constructor(options: MediaPathOptions) {
     this.#options = options
     this.decoders = new DecoderReport(options.send)
-    // It loads while the page connects to the relay.
-    void loadSoundWorker()
   }
 
   get state(): MediaState {
@@ -96,11 +94,15 @@ export class MediaPath {
     return [this.#next, this.#current].find((connection) => connection?.inputOpen === true)
   }
 
-  /** Asks the browser for its decoders. Call it while the socket opens, because the first call takes a moment. */
-  findDecoders(): void {
+  /**
+   * Asks the browser for its decoders, and loads the sound worker. Call it while the socket opens: both take a moment.
+   * A spectator uses no worker, and the relay ignores its hardware.
+   */
+  prepare({ isSpectator }: { isSpectator: boolean }): void {
+    if (!isSpectator) void loadSoundWorker()
     const claim = (): void => this.decoders.claim(knownDecoders())
     claim()
-    probeDecoders(claim)
+    if (!isSpectator) probeDecoders(claim)
   }
 
   forHello(): Pick<Person, 'decoders'> {
