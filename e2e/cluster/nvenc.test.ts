@@ -13,6 +13,7 @@ import '@nestri/testing/end-process'
 import type { Page } from 'playwright-core'
 import { openPage, SMALL_WINDOW } from '../support/browser.ts'
 import { viewerPlace } from '../support/cluster/place.ts'
+import { releasedDemoImage } from '../support/cluster/retroarch.ts'
 import { inRunner, linksOf, relayIs, relayObject, roomIs, roomObject } from '../support/cluster/rooms.ts'
 import { install, openNamespace, openSuite, step, type Suite } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
@@ -68,6 +69,10 @@ describe('a room on an NVIDIA node', () => {
   })
   after(async () => await stack.disposeAsync())
 
+  const hardwareMode = { widthPixels: 800, heightPixels: 450, framerate: 10, bitrateKbps: 900, maxBitrateKbps: 900 }
+  const kubectl = async (...args: string[]) => await suite.kubectl.run([...args, '-n', NAMESPACE])
+  const initContainersOf = async (room: string) =>
+    await kubectl('get', 'pod', `${room}-runner`, '-o', 'jsonpath={.spec.initContainers[*].name}')
   const wideTable = async () => await suite.kubectl.run(['get', 'nr', '-n', NAMESPACE, '-o', 'wide'])
 
   step('gets the GPU, plays through NVENC, and names the encoder', async () => {
@@ -107,10 +112,8 @@ describe('a room on an NVIDIA node', () => {
   })
 
   step('tries the card in an init container once, and later rooms take its hardware mode at once', async () => {
-    const hardwareMode = { widthPixels: 800, heightPixels: 450, framerate: 10, bitrateKbps: 900, maxBitrateKbps: 900 }
     const video = { matchDevice: true, hardwareMode }
     const spec = { flavor: 'demo', capture: 'auto', runner: { image }, gpu: { mode: 'exclusive' }, video }
-    const kubectl = async (...args: string[]) => await suite.kubectl.run([...args, '-n', NAMESPACE])
     const initContainers: string[] = []
     for (const [previous, name] of [
       [ROOM, 'first'],
@@ -119,14 +122,33 @@ describe('a room on an NVIDIA node', () => {
       await kubectl('delete', 'nr', previous, '--cascade=foreground')
       await suite.kubectl.applyObjects(NAMESPACE, roomObject(name, spec))
       await roomIs(suite, NAMESPACE, name, 'Streaming')
-      initContainers.push(
-        await kubectl('get', 'pod', `${name}-runner`, '-o', 'jsonpath={.spec.initContainers[*].name}'),
-      )
+      initContainers.push(await initContainersOf(name))
       assert.doesNotMatch(await kubectl('logs', `${name}-runner`, '-c', 'runner'), /tried the card's encoders/)
     }
     assert.deepEqual(initContainers, ['gpu-trial', ''])
     await page.goto((await linksOf(suite, NAMESPACE, 'second')).player)
     const hasWidth = async () => (await inboundStats(page))?.frameWidth === hardwareMode.widthPixels
     await waitFor(hasWidth, { what: 'the hardware mode', deadlineMs: 60_000 })
+  })
+
+  step("the last release's runner image plays a room that asks for a trial", async () => {
+    const runner = { image: await releasedDemoImage(suite) }
+    const video = { matchDevice: true, hardwareMode, preferredFormat: 'h265' }
+    const spec = {
+      flavor: 'demo',
+      capture: 'auto',
+      runner,
+      gpu: { mode: 'exclusive' },
+      video,
+      pipeline: { autoZeroCopy: true },
+    }
+    await kubectl('delete', 'nr', '--all', '--cascade=foreground')
+    await suite.kubectl.applyObjects(NAMESPACE, roomObject('released', spec))
+    await roomIs(suite, NAMESPACE, 'released', 'Streaming')
+    assert.equal(await initContainersOf('released'), 'gpu-trial')
+    await page.goto((await linksOf(suite, NAMESPACE, 'released')).player)
+    await showsPicture(page, 60_000)
+    await page.getByRole('button', { name: 'Play with sound' }).click()
+    await reacts(page, TURN, 60_000)
   })
 })

@@ -3,15 +3,15 @@
 
 import assert from 'node:assert/strict'
 import { after } from 'node:test'
-import { buildImages, loadBuilt, RELEASE } from '@nestri/deploy'
+import { RELEASE } from '@nestri/deploy'
 import { inboundStats } from '../support/browser.ts'
+import { releasedDemoImage } from '../support/cluster/retroarch.ts'
 import { inRunner, relayIs, relayObject, roomIs } from '../support/cluster/rooms.ts'
 import { openSuite, OPERATOR_NAMESPACE, step } from '../support/cluster/suite.ts'
 import { ROOT } from '../support/config.ts'
 import { reacts } from '../support/game-picture.ts'
 import { LIBRARY_NAMESPACE, openClusterSite } from '../support/library/cluster.ts'
 import { click, command, drawsGame, pressPlay, sees, signIn, until, urlOf } from '../support/library/pages.ts'
-import { LATEST_RELEASE } from '../support/versions.ts'
 
 const HERE = ['-n', LIBRARY_NAMESPACE]
 
@@ -55,16 +55,12 @@ step('Doom stops without its player, stays Ready, and continues', async () => {
 })
 
 step("the last release's runner image plays the same game file", async () => {
-  const built = await buildImages(`${ROOT}scripts/released-images.mjs`, [LATEST_RELEASE.commit], console.log)
-  const { 'runner-demo': image } = await loadBuilt(
-    { cluster, loadImages: async (files) => await cluster.loadImages(files) },
-    built.filter(({ name }) => name === 'runner-demo'),
-  )
+  const image = await releasedDemoImage(suite)
   const patch = JSON.stringify({ spec: { room: { runner: { image } } } })
   await kubectl.run(['patch', 'ng', 'freedoom', ...HERE, '--type=merge', '-p', patch])
   await pressPlay(host, 'Freedoom')
   await drawsGame(host)
   await reacts(host, { press: { key: 'ArrowLeft' }, back: 'never', times: 1, share: 0.05 }, 30_000)
-  assert.ok(image && (await kubectl.run(['get', 'pods', ...HERE, '-o', 'yaml'])).includes(image))
+  assert.ok((await kubectl.run(['get', 'pods', ...HERE, '-o', 'yaml'])).includes(image))
   await end()
 })

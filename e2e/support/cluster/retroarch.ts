@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import type { Cluster } from '@nestri/cluster'
 import { buildImages, loadBuilt } from '@nestri/deploy'
 import { ROOT } from '../config.ts'
+import { LATEST_RELEASE } from '../versions.ts'
 import type { Suite } from './suite.ts'
 
 /** As `withImages`. */
@@ -19,4 +20,13 @@ export async function withImages({ cluster, images }: Suite, names: readonly str
   const built = await buildImages(`${ROOT}scripts/images.mjs`, names, console.log)
   Object.assign(images, await loadBuilt({ cluster, loadImages: async (all) => await cluster.loadImages(all) }, built))
   return cluster
+}
+
+/** Loads the last release's `runner-demo`, and returns its name on the node. */
+export async function releasedDemoImage({ cluster }: Suite): Promise<string> {
+  assert.ok(cluster, 'this journey loads an image, so it needs a cluster of its own')
+  const built = await buildImages(`${ROOT}scripts/released-images.mjs`, [LATEST_RELEASE.commit], console.log)
+  const demo = built.filter(({ name }) => name === 'runner-demo')
+  const loaded = await loadBuilt({ cluster, loadImages: async (all) => await cluster.loadImages(all) }, demo)
+  return loaded['runner-demo'] ?? assert.fail('the release has no runner-demo')
 }
