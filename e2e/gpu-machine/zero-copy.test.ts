@@ -12,7 +12,7 @@ import type { Page } from 'playwright-core'
 import { parse } from 'yaml'
 import { PROJECT } from '../../scripts/images/inside.mjs'
 import { ROOT } from '../support/config.ts'
-import { readFrames, recordFrames } from '../support/index.ts'
+import { rowsNow } from '../support/frames.ts'
 import { type MachineCard, openMachineCard } from './machine-card.ts'
 import { CLOCK, type MachineRooms, startMachineRooms } from './machine-rooms.ts'
 
@@ -134,10 +134,11 @@ async function showClock(page: Page, first?: () => Promise<void>): Promise<void>
   const clock = rooms.machine.start([CLOCK, '--static', '--fps', SETTINGS.FRAMERATE], { env: { DISPLAY: ':0' } })
   try {
     await first?.()
-    await recordFrames(page)
     const times = new Set<number>()
     const hasRun = async (): Promise<boolean> => {
-      for (const { rows } of await readFrames(page)) if (rows[CLOCK_ROW] !== undefined) times.add(rows[CLOCK_ROW])
+      // A recording would follow one video element, which the page replaces if the pause makes it connect again.
+      const time = (await rowsNow(page))?.rows[CLOCK_ROW]
+      if (time !== undefined) times.add(time)
       return times.size >= CLOCK_FRAMES
     }
     await waitFor(hasRun, { what: 'a running clock', deadlineMs: RECOVERY_MS, everyMs: 500 })

@@ -64,7 +64,7 @@ export function glassToGlassMs(frames: readonly Frame[]): number[] {
 }
 
 /** The first rows of the picture that the page shows right now; undefined while it shows none. */
-async function rowsNow(page: Page): Promise<Omit<Frame, 'rtpTimestamp'> | undefined> {
+export async function rowsNow(page: Page): Promise<Omit<Frame, 'rtpTimestamp'> | undefined> {
   const seen = await page.evaluate(
     ({ cells, cellPx, rows }) => {
       const video = document.querySelector('video')

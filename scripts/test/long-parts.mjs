@@ -208,7 +208,12 @@ export const parts = [
   {
     name: 'zero-copy',
     group: 'gpu',
-    what: "labwc's frames reach NVENC and VA-API without a copy on the virtual GPU, and the trial catches failing drivers",
+    what: "labwc's frames reach NVENC and VA-API without a copy on the virtual GPU",
+  },
+  {
+    name: 'gpu-trial',
+    group: 'gpu',
+    what: "a card's trial catches drivers that fail on zero copy, on the virtual GPU",
   },
   {
     name: 'gpu-pod',

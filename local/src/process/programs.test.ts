@@ -14,8 +14,8 @@ test('a start gets the extra time that it has asked for meanwhile, and no more',
   let extraMs = 0
   const outcomes = Promise.all([
     withStartTimeout(slow.promise, 'slow', () => extraMs),
-    withStartTimeout(slow.promise, 'plain').catch(({ message }) => message),
-    withStartTimeout(hanging.promise, 'hanging', () => extraMs).catch(({ message }) => message),
+    withStartTimeout(slow.promise, 'plain').catch(({ message }: Error) => message),
+    withStartTimeout(hanging.promise, 'hanging', () => extraMs).catch(({ message }: Error) => message),
   ])
   extraMs = 60_000
   await pass(90_000)

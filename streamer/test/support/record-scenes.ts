@@ -99,7 +99,9 @@ function encoderNamed(name: string): NativeEncoder {
   const { candidates, rejected } = listCandidates((element) => addon.inspectElement(element), preference)
   const candidate = candidates.find((one) => one.name === name)
   if (candidate === undefined) throw new Error(`${name} is not offered: ${JSON.stringify(rejected)}`)
-  return describeEncoder(candidate, video).native
+  const { native } = describeEncoder(candidate, video)
+  // With a room's lowest quantizer, VA-API never refines the pointer's outline to what the comparison allows.
+  return { ...native, launch: native.launch.replace(/min-qp=\d+/, 'min-qp=1') }
 }
 
 async function openStream(
