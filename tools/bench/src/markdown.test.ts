@@ -107,7 +107,7 @@ test("no recorded time, rate or memory size has a target, except the budgets of 
 
 test('the committed pages and plots match the recorded results', async () => {
   for (const [file, text] of await render()) {
-    assert.ok((await readFile(file, 'utf8')) === text, `${file} is out of date: run node tools/bench/src/render.ts`)
+    assert.ok((await readFile(file, 'utf8')) === text, `${file} is out of date: run node --conditions=source tools/bench/src/render.ts`)
   }
 })
 

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the pages say about `npm run bench:starts`.
 
-import type { BenchText } from '../markdown.ts'
+import type { BenchText, Headline } from '../markdown.ts'
 
 const ROWS = {
   play: 'From Play to the first frame in which the game moves. The home exists.',
   ratio: 'Today’s divided by the release’s, in each pair.',
 }
+
+export const STARTS_HEADLINES: readonly Headline[] = ['starts', 'starts-cluster'].flatMap((bench) => [
+  { bench, row: 'play rom ours', label: 'From Play to the first moving frame of a ROM' },
+  { bench, row: 'play doom ours', label: 'The same for Doom' },
+])
 
 export const STARTS_TEXTS: readonly BenchText[] = [
   {
