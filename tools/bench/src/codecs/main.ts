@@ -7,6 +7,7 @@ import { waitFor } from '@nestri/runtime'
 import { inviteClaims } from '@nestri/testing'
 import { readOptions } from '../options.ts'
 import { type Row, valueRow } from '../report.ts'
+import { expectingRestarts } from '../support/restarts.ts'
 import { progress, runBench } from '../support/run-bench.ts'
 
 const ROOM = 'codecs'
@@ -39,7 +40,10 @@ async function measure(): Promise<number[]> {
   await new Promise((resolve) => socket.addEventListener('open', resolve))
   const decoders = { formats: ['vp8'], hardware: [] }
   const hello = JSON.stringify({ type: 'hello', version: SIGNALING_VERSION, room: ROOM, token, decoders })
-  return [await pauseAt(CODECS[0], () => socket.send(hello)), await pauseAt(CODECS[1], () => socket.close(1000))]
+  return await expectingRestarts(async () => [
+    await pauseAt(CODECS[0], () => socket.send(hello)),
+    await pauseAt(CODECS[1], () => socket.close(1000)),
+  ])
 }
 
 function rowsOf(turns: readonly number[][]): Row[] {
