@@ -90,7 +90,7 @@ test('every headline row is recorded', async () => {
   )
 })
 
-test("no recorded time, rate or memory size has a target, except the budgets of automatic states, the gateway and a phone's delay", async () => {
+test("no recorded time, rate or memory size has a target, except the budgets of automatic states, a change of codec, the gateway and a phone's delay", async () => {
   const absolute = new Set(['µs', 'ms', 's', 'ms/s', '1/s', '% of a core', 'MiB'])
   // The times of `lines` follow from the emulated line, and not from the machine.
   const reports = (await readReports(RESULTS)).filter(({ bench }) => bench !== 'lines')
@@ -101,13 +101,24 @@ test("no recorded time, rate or memory size has a target, except the budgets of 
     rows
       .filter(({ name, target }) => target !== null && !/^(sound-behind|home) /.test(`${name} `))
       .map(({ name }) => name),
-    ['delay game-boy', 'delay playstation', 'later-than-view', 'gateway-cpu', 'added delay'],
+    [
+      'delay game-boy',
+      'delay playstation',
+      'pause at change to vp8',
+      'pause at change to h264',
+      'later-than-view',
+      'gateway-cpu',
+      'added delay',
+    ],
   )
 })
 
 test('the committed pages and plots match the recorded results', async () => {
   for (const [file, text] of await render()) {
-    assert.ok((await readFile(file, 'utf8')) === text, `${file} is out of date: run node --conditions=source tools/bench/src/render.ts`)
+    assert.ok(
+      (await readFile(file, 'utf8')) === text,
+      `${file} is out of date: run node --conditions=source tools/bench/src/render.ts`,
+    )
   }
 })
 
