@@ -251,7 +251,8 @@ test('a state is not loaded into a changed or patched ROM, also if the player br
 
 for (const isChanged of [false, true]) {
   test(`the state of 0.2.0 ${isChanged ? 'is not loaded into a changed ROM' : 'continues'}`, async () => {
-    using player = new Player(EACH_FRAME.nothing)
+    // As in that home's settings. RetroArch 1.20 has another default.
+    using player = new Player(EACH_FRAME.nothing, { sort_savestates_enable: 'false' })
     const released = join(import.meta.dirname, '../../e2e/released/8462e14/library')
     const [from = '', to = ''] = [join(released, 'data/nestri/homes/ada'), player.home].map(
       (one) => `${one}/.config/retroarch`,
