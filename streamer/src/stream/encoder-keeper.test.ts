@@ -31,7 +31,7 @@ async function settle() {
 }
 
 /** A running room on a card that passed its trial. Its processes crash at the first frame of the paths in `crashing`. */
-async function openRoom(crashing: readonly string[]) {
+async function openRoom(crashing: readonly string[], env = {}) {
   const tried: string[] = []
   const announced: EncoderInfo[] = []
   const card = { sessions: new Set<unknown>(), limit: 8 }
@@ -49,11 +49,16 @@ async function openRoom(crashing: readonly string[]) {
     return {
       hello: async () => ({}),
       start,
-      [Symbol.asyncDispose]: async () => card.sessions.delete(start),
+      [Symbol.asyncDispose]: async () => await setImmediate().then(() => card.sessions.delete(start)),
     } as unknown as EncoderProcess
   }
   const keeper = new EncoderKeeper({
-    config: { ...makeConfig(ENV, 2), gpu, verdict: { key: 'k', card: 'card', atUnixMs: 1, trials }, spawnEncoder },
+    config: {
+      ...makeConfig({ ...ENV, ...env }, 2),
+      gpu,
+      verdict: { key: 'k', card: 'card', atUnixMs: 1, trials },
+      spawnEncoder,
+    },
     log: createLogger('test', 'silent'),
     args: [],
     bitrateKbps: () => 4_000,
@@ -110,4 +115,13 @@ test("on a card without a free session, H.264 takes the running encoder's, and k
   keeper.setFormat('h265')
   await settle()
   assert.equal(keeper.process, running, 'an upgrade is not worth a pause')
+})
+
+test('a room that requires the card never gives up its running encoder', async () => {
+  const { keeper, card } = await openRoom([], { VIDEO_CODEC: 'h265', NESTRI_ENCODER_FALLBACK: 'deny' })
+  const running = keeper.process
+  card.limit = 1
+  keeper.setFormat('h264')
+  await settle()
+  assert.equal(keeper.process, running)
 })

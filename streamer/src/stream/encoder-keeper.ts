@@ -5,7 +5,7 @@
 import { CommandError } from '@nestri/native'
 import { NestriError } from '@nestri/protocol'
 import type { EncoderInfo, FormatChoice, VideoFormat } from '@nestri/protocol'
-import { logFailure, messageOf } from '@nestri/runtime'
+import { logFailure, messageOf, withDeadline } from '@nestri/runtime'
 import type { Logger } from '@nestri/runtime'
 import type { EncoderEvent, SessionRequest, Started } from '../encoder/contract.ts'
 import { EncoderProcess } from '../encoder/encoder-process.ts'
@@ -25,6 +25,8 @@ import { layoutOf } from './video-layout.ts'
 const MAX_REASON_CHARS = 500
 /** How long a successor may take from its start to its first frame, which brings the offer. The relay waits 10 s in all. */
 const OFFER_MS = 5_000
+/** A process that has not ended by then hangs in its driver. */
+const CLOSE_MS = 3_000
 
 export interface KeeperOptions {
   config: StreamerConfig
@@ -86,12 +88,15 @@ export class EncoderKeeper implements AsyncDisposable {
     return this.#formats.list()
   }
 
-  /** Starts a process, when there is none. Its result is an event. */
-  start(failures: Failures): void {
+  /**
+   * Starts a process, when there is none. Its result is an event.
+   * @param sessionFreed awaited before it opens its encoder
+   */
+  start(failures: Failures, sessionFreed?: Promise<unknown>): void {
     this.#failures = { ...failures, zeroCopyFailure: failures.zeroCopyFailure || this.#failures.zeroCopyFailure }
     const run = this.#spawn()
     this.#current = run
-    this.#begin(run).then(
+    this.#begin(run, sessionFreed).then(
       (started) => {
         if (run !== this.#current) return
         this.#options.onEvent({ type: 'encoder-started', started })
@@ -152,10 +157,11 @@ export class EncoderKeeper implements AsyncDisposable {
     return run
   }
 
-  async #begin(run: Run): Promise<Started> {
+  async #begin(run: Run, sessionFreed?: Promise<unknown>): Promise<Started> {
     const { log } = this.#options
     const capabilities = await run.process.hello()
     log.info({ capabilities, pid: run.process.pid }, 'encoder process started')
+    await sessionFreed
     // As late as possible: the relay names its format while the process loads.
     const plan = this.#plan()
     run.plan = plan
@@ -316,7 +322,8 @@ export class EncoderKeeper implements AsyncDisposable {
     if (running === undefined || formatOf(running) === format) return this.#options.log.warn({ reason }, 'encoder kept')
     if (isRefused && this.#needsRunningSession(format, running)) {
       this.leave()
-      return this.start(this.#failures)
+      const closed = withDeadline(this.#closing, CLOSE_MS, 'its end')
+      return this.start(this.#failures, logFailure(closed, 'the previous encoder still runs'))
     }
     this.#dropFormat(format, reason)
     this.#options.onEvent({ type: 'formats-changed' })
@@ -326,7 +333,8 @@ export class EncoderKeeper implements AsyncDisposable {
   /** A card's encoder sessions may be used up. A pause is better than H.264 on the CPU for the rest of the game. */
   #needsRunningSession(format: VideoFormat, running: EncoderInfo): boolean {
     const isOnCard = running.type === 'hardware' && this.#formats.typeOf(format) === 'hardware'
-    return isOnCard && format === 'h264' && format === this.#wanted
+    // A room that requires the card would end if it got no session back.
+    return isOnCard && format === 'h264' && format === this.#wanted && !this.#formats.requiresHardware()
   }
 }
 

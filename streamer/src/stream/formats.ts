@@ -44,7 +44,7 @@ export class Formats {
       ...own,
       ...plain.filter(({ type }) => type === 'hardware'),
       ...proven,
-      ...plain.filter(({ type }) => type === 'software' && !this.#requiresHardware()),
+      ...plain.filter(({ type }) => type === 'software' && !this.requiresHardware()),
     ]
   }
 
@@ -80,8 +80,14 @@ export class Formats {
 
   /** No encoder that `preferenceFor` allows has started. */
   onFailed(format: VideoFormat): void {
-    const mayUseCpu = this.typeOf(format) === 'hardware' && !this.#requiresHardware() && format !== 'h264-high'
+    const mayUseCpu = this.typeOf(format) === 'hardware' && !this.requiresHardware() && format !== 'h264-high'
     this.#known.set(format, mayUseCpu ? 'software' : 'none')
+  }
+
+  /** Whether the room's settings rule out a software encoder. */
+  requiresHardware(): boolean {
+    const { zeroCopy, videoEncoderType, encoderFallback } = this.#settings
+    return zeroCopy || (videoEncoderType === 'hardware' && encoderFallback === 'deny')
   }
 
   #choices(formats: readonly VideoFormat[]): FormatChoice[] {
@@ -98,11 +104,6 @@ export class Formats {
     const own = this.own === 'vp8' ? undefined : this.#known.get(this.own)
     // NVENC also works without a render node, so a running encoder says more than the list of GPUs.
     return (own === undefined ? this.#hasGpu : own === 'hardware') ? 'hardware' : 'software'
-  }
-
-  #requiresHardware(): boolean {
-    const { zeroCopy, videoEncoderType, encoderFallback } = this.#settings
-    return zeroCopy || (videoEncoderType === 'hardware' && encoderFallback === 'deny')
   }
 
   #passedByCopying(format: VideoFormat): boolean {
