@@ -41,6 +41,8 @@ class SecondRendition::Pipeline final : private VideoEncoder::Owner {
         bitrateKbps_(encoder.bitrateKbps) {}
 
   ~Pipeline() override {
+    // A VA-API encoder that is stopped within a frame posts an error, which would count against the next pipeline.
+    gst_bus_set_flushing(GST_ELEMENT_BUS(pipeline_.get()), TRUE);
     stop_.request_stop();
     video_.interrupt();
     gst_element_set_state(pipeline_.get(), GST_STATE_NULL);
