@@ -154,6 +154,27 @@ moonlight:
     requests: {cpu: 200m, memory: 256Mi}
     limits: {memory: 1Gi}
 
+# A CronJob that backs up the library's namespace. See docs/cluster-backups.md.
+backup:
+  # When it runs, in cron's format, such as "0 5 * * *". Empty: never, and nothing gets its rights.
+  schedule: ""
+  # Of the schedule, such as Europe/Berlin. Empty: that of the control plane, which is usually UTC.
+  timeZone: ""
+  # A claim in the library's namespace that gets the files. No room, game or collection may use it.
+  existingClaim: ""
+  # How many of the newest backups stay. An older one also stays while it is the last whole backup of a home.
+  keep: 7
+  # A backup that takes longer is stopped, and counts as failed.
+  timeoutSeconds: 21600
+  # Empty: operator.nodeSelector.
+  nodeSelector: {}
+  # Empty: operator.tolerations.
+  tolerations: []
+  # Of its container.
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 512Mi}
+
 # A DaemonSet that keeps images on the game nodes, so that a start waits for no download.
 prepull:
   # Flavors whose runner images it keeps.
