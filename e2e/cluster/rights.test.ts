@@ -36,6 +36,7 @@ const RARE: readonly string[] = [
   'delete poddisruptionbudgets.policy',
   // The journey with a collection runs on a cluster of its own.
   'patch nestricollections/status.nestri.io',
+  'list limitranges',
   // A room cannot be scheduled because of its volume.
   'get persistentvolumes',
 ]

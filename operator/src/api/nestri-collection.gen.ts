@@ -81,8 +81,10 @@ export interface NestriCollectionSpecInput {
   groups?: string[]
   /** The volume that a player's first game creates. */
   home?: CollectionHome
-  /** Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. runner and sandbox apply to PC games only if programsPath equals path. */
+  /** Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. pod also applies to the scanner, and so does scheduling without scannerScheduling. runner and sandbox apply to PC games only if programsPath equals path. */
   room?: Record<string, unknown>
+  /** The scanner's own nodeSelector, tolerations and affinity. The scanner never ends, so keep it off a pool that should scale to zero; {} allows any node. */
+  scannerScheduling?: Record<string, unknown>
   /** Choices for single games and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
   overrides?: CollectionOverridesItem[]
 }
@@ -103,8 +105,10 @@ export interface NestriCollectionSpec {
   groups: string[]
   /** The volume that a player's first game creates. */
   home?: CollectionHome
-  /** Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. runner and sandbox apply to PC games only if programsPath equals path. */
+  /** Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. pod also applies to the scanner, and so does scheduling without scannerScheduling. runner and sandbox apply to PC games only if programsPath equals path. */
   room?: Record<string, unknown>
+  /** The scanner's own nodeSelector, tolerations and affinity. The scanner never ends, so keep it off a pool that should scale to zero; {} allows any node. */
+  scannerScheduling?: Record<string, unknown>
   /** Choices for single games and for folders. For each file the deepest path wins, and a person must pass the rule of every file that a game mounts. Range: at most 5000 items. Default: []. */
   overrides: CollectionOverridesItem[]
 }

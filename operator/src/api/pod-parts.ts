@@ -6,6 +6,8 @@ import { quantityValue } from '../kube/quantity.ts'
 type Texts = Readonly<Record<string, string>>
 type Quantities = Readonly<Record<string, string | number>>
 
+const ARCH_LABEL = 'kubernetes.io/arch'
+
 /** `spec.pod`. */
 interface PodOverrides {
   labels: Texts
@@ -38,7 +40,37 @@ export function podAccount(overrides: PodOverrides | undefined): object {
  * @param architecture of the images in the operator's configuration; empty = any
  */
 export function nodeSelectorOf(selector: Texts, image: string, architecture: string): Texts {
-  return image !== '' || architecture === '' ? selector : { 'kubernetes.io/arch': architecture, ...selector }
+  return image !== '' || architecture === '' ? selector : { [ARCH_LABEL]: architecture, ...selector }
+}
+
+/** The parts of core/v1 Affinity that are added to. */
+export interface Affinity {
+  nodeAffinity?: {
+    requiredDuringSchedulingIgnoredDuringExecution?: { nodeSelectorTerms?: { matchExpressions?: readonly object[] }[] }
+    preferredDuringSchedulingIgnoredDuringExecution?: object[]
+  }
+  podAffinity?: { preferredDuringSchedulingIgnoredDuringExecution?: object[] }
+  podAntiAffinity?: { preferredDuringSchedulingIgnoredDuringExecution?: object[] }
+}
+
+/** Adds requirements that every node of the pod must meet. */
+export function withRequirements(affinity: Affinity, required: readonly object[]): Affinity {
+  if (required.length === 0) return affinity
+  // Terms are alternatives, so each of them needs the requirements.
+  const terms = affinity.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [{}]
+  const nodeSelectorTerms = terms.map((term) => ({
+    ...term,
+    matchExpressions: [...(term.matchExpressions ?? []), ...required],
+  }))
+  return {
+    ...affinity,
+    nodeAffinity: { ...affinity.nodeAffinity, requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+  }
+}
+
+/** Keeps a pod on nodes of these architectures; empty = any. */
+export function withArchitectures(affinity: Affinity, values: readonly string[]): Affinity {
+  return withRequirements(affinity, values.length === 0 ? [] : [{ key: ARCH_LABEL, operator: 'In', values }])
 }
 
 /**

@@ -11,6 +11,8 @@ import type { NestriCollectionSpec } from '../api/nestri-collection.gen.ts'
 
 /** For the systems that `romRoom` does not know, which draw 3D on the CPU. An estimate. */
 const OTHER_SYSTEMS = { display: { widthPixels: 960, heightPixels: 720 }, requests: { cpu: '1500m', memory: '1Gi' } }
+/** A quota counts limits, and a room's usual 8 GiB would leave no place for a second player. */
+const ROM_MEMORY_LIMITS = { of2d: '2Gi', other: '4Gi' }
 /** An estimate for a small game with Wine, desktop and encoder. Its memory may grow to a room's usual limit. */
 const PC_REQUESTS = { cpu: '1500m', memory: '2Gi' }
 /** A NestriGame needs a command even if its problem refuses Play. */
@@ -59,12 +61,18 @@ export function gameSpec(spec: NestriCollectionSpec, rom: VolumeRom, overrides: 
 }
 
 function roomOfRom(spec: NestriCollectionSpec, rom: VolumeRom): Fields {
-  const { display, requests } = romRoom(rom.database, rom.core) ?? OTHER_SYSTEMS
+  const of2d = romRoom(rom.database, rom.core)
+  const { display, requests } = of2d ?? OTHER_SYSTEMS
+  // A collection that chooses its own memory may ask for more than this limit.
+  const choosesMemory = ['resources.requests.memory', 'resources.limits'].some(
+    (path) => valueAt(spec.room ?? {}, path) !== undefined,
+  )
+  const limits = { memory: of2d ? ROM_MEMORY_LIMITS.of2d : ROM_MEMORY_LIMITS.other }
   const defaults = {
     ...hardwareDefaults(spec.room),
     gpu: { mode: 'none' },
     display,
-    resources: { requests },
+    resources: { requests, ...(!choosesMemory && { limits }) },
     session: { seats: rom.seats, pauseWithoutPlayers: true },
     sandbox: { network: 'none' },
   }

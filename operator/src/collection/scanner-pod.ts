@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The pod that reads a collection's volume. It passes Pod Security `restricted`, and has no API token. Pure.
+// The pod that reads a collection's volume. Pure.
 
 import { hash } from 'node:crypto'
 import { MOUNT_PATH } from '@nestri/collections'
@@ -7,10 +7,12 @@ import { hashOf } from '@nestri/runtime'
 import { childMetadata, DIGEST_ANNOTATION, SCANNER_PORT } from '../api/collection.ts'
 import type { Collection } from '../api/collection.ts'
 import { MANAGED_BY } from '../api/labels.ts'
-import { nodeSelectorOf, podAccount, podMetadata } from '../api/pod-parts.ts'
+import { podMetadata } from '../api/pod-parts.ts'
 import type { Room } from '../api/room.ts'
+import { helperPodSpec } from '../helper-pods/helper-pod.ts'
+import { gamesPlacement } from '../helper-pods/placement.ts'
 import type { Applied } from '../kube/contract.ts'
-import { podUser } from '../room/children/shared-spec.ts'
+import type { LimitRange } from '../kube/objects.ts'
 import type { RoomConfig } from '../room/state/config.ts'
 
 /** The token admits to titles and covers only. It is in the pod, so that the next operator has it too. */
@@ -21,7 +23,7 @@ type RoomFields = { scheduling?: Partial<Room['spec']['scheduling']>; pod?: Room
 
 /** Changes when the pod has to be replaced. */
 export function scannerDigest(collection: Collection, config: RoomConfig): string {
-  const parts = [collection.metadata.uid, collection.spec.room?.['pod'], podSpec(collection, config, '')]
+  const parts = [collection.metadata.uid, collection.spec.room?.['pod'], podSpec(collection, config, '', [])]
   return hash('sha256', JSON.stringify(parts)).slice(0, 16)
 }
 
@@ -30,6 +32,7 @@ export function renderScannerPod(
   collection: Collection,
   config: RoomConfig,
   token: string,
+  limitRanges: readonly LimitRange[],
 ): Applied & { spec: object } {
   const { pod }: RoomFields = collection.spec.room ?? {}
   const metadata = childMetadata(collection, `${collection.metadata.name}-scanner-${hash('sha256', token).slice(0, 5)}`)
@@ -47,33 +50,28 @@ export function renderScannerPod(
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { ...metadata, ...podMetadata(pod, { labels, annotations }) },
-    spec: podSpec(collection, config, hashOf(token)),
+    spec: podSpec(collection, config, hashOf(token), limitRanges),
   }
 }
 
-function podSpec({ spec }: Collection, config: RoomConfig, tokenHash: string): object {
-  const { scheduling, pod }: RoomFields = spec.room ?? {}
+function podSpec(
+  { spec }: Collection,
+  config: RoomConfig,
+  tokenHash: string,
+  limitRanges: readonly LimitRange[],
+): object {
+  const { scheduling = {}, pod }: RoomFields = spec.room ?? {}
   const container = {
     name: 'scanner',
-    image: config.homeJobImage,
-    imagePullPolicy: config.imagePullPolicy,
     args: ['scan', MOUNT_PATH, tokenHash],
     ports: [{ name: 'scanner', containerPort: SCANNER_PORT }],
     startupProbe: { tcpSocket: { port: 'scanner' }, periodSeconds: 1, failureThreshold: 120 },
-    resources: { requests: { cpu: '10m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } },
-    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] }, readOnlyRootFilesystem: true },
     volumeMounts: [{ name: 'games', mountPath: MOUNT_PATH, readOnly: true }],
   }
+  const volumes = [{ name: 'games', persistentVolumeClaim: { claimName: spec.existingClaim, readOnly: true } }]
+  const placement = gamesPlacement(spec.scannerScheduling ?? scheduling, config)
   return {
     terminationGracePeriodSeconds: 2,
-    ...podAccount(pod),
-    enableServiceLinks: false,
-    imagePullSecrets: config.imagePullSecrets.map((name) => ({ name })),
-    nodeSelector: nodeSelectorOf(scheduling?.nodeSelector ?? {}, '', config.imageArchitecture),
-    tolerations: scheduling?.tolerations,
-    affinity: scheduling?.affinity,
-    securityContext: { ...podUser(config), seccompProfile: { type: 'RuntimeDefault' } },
-    containers: [container],
-    volumes: [{ name: 'games', persistentVolumeClaim: { claimName: spec.existingClaim, readOnly: true } }],
+    ...helperPodSpec({ config, limitRanges, container, volumes, placement, overrides: pod }),
   }
 }

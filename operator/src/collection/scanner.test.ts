@@ -13,15 +13,15 @@ import { CollectionScanner } from './scanner.ts'
 function cluster(signal: AbortSignal) {
   const [pods, events, scanner] = [[] as Pod[], [] as object[], new CollectionScanner()]
   const client = {
-    list: ({ kind }: ResourceType) => Promise.resolve(kind === 'Pod' ? pods : events),
+    list: ({ kind }: ResourceType) => Promise.resolve({ Pod: pods, Event: events }[kind] ?? []),
     create: (_: ResourceType, pod: Pod) => Promise.resolve(pods[pods.push(pod) - 1]),
     delete: (_: ResourceType, { name }: ObjectKey) => {
       for (const { metadata } of pods) if (metadata.name === name) metadata.deletionTimestamp = 'now'
     },
   } as unknown as KubeClient
-  const read = async (seconds: number, existingClaim = 'nas') => {
+  const read = async (seconds: number, existingClaim = 'nas', env = {}) => {
     const collection = {
-      metadata: { name: 'roms' },
+      metadata: { name: 'roms', namespace: 'play' },
       spec: { ...NESTRI_COLLECTION_DEFAULT_SPEC, existingClaim },
     } as Collection
     const clock = { ...systemClock, unixMs: () => seconds * 1_000 }
@@ -30,7 +30,7 @@ function cluster(signal: AbortSignal) {
       request: collection.spec,
       pods: [],
       client,
-      config: makeConfig({}, 'test').room,
+      config: makeConfig(env, 'test').room,
       clock,
       signal,
     })
@@ -65,4 +65,14 @@ test('pods that never end do not pile up', async (t) => {
   for (const claim of ['a', 'b', 'c']) await read(0, claim)
   assert.match(await read(0, 'd'), /earlier scanner pods do not end/)
   assert.equal(pods.length, 3)
+})
+
+test('stops the scanner of a claim that holds the backups, and starts no other', async (t) => {
+  const { pods, read } = cluster(t.signal)
+  await read(0)
+  assert.match(await read(1, 'nas', { NESTRI_BACKUP_CLAIM: 'play/nas' }), /nas cannot be used: it holds the backups/)
+  assert.deepEqual(
+    pods.map(({ metadata }) => metadata.deletionTimestamp),
+    ['now'],
+  )
 })

@@ -10,11 +10,13 @@ import { COLLECTION_LABEL, DIGEST_ANNOTATION } from '../api/collection.ts'
 import type { Collection } from '../api/collection.ts'
 import type { Finding } from '../api/conditions.ts'
 import { MANAGED_BY_SELECTOR } from '../api/labels.ts'
+import { limitRangesOf } from '../helper-pods/resources.ts'
 import type { KubeClient } from '../kube/contract.ts'
 import { isApiError } from '../kube/errors.ts'
 import { keyOf, resources } from '../kube/objects.ts'
 import type { Pod } from '../kube/objects.ts'
 import { podWarning } from '../kube/pod-events.ts'
+import { HOLDS_BACKUPS, isBackupClaim } from '../room/state/backup-claim.ts'
 import type { RoomConfig } from '../room/state/config.ts'
 import { isTerminal } from '../room/state/observed.ts'
 import { withProgramsInDoubt } from './programs.ts'
@@ -97,8 +99,9 @@ async function ensurePod({ collection, pods, client, config, signal }: ScannerPa
   const { name, namespace = '' } = collection.metadata
   const digest = scannerDigest(collection, config)
   const isStaying = ({ metadata }: Pod): boolean => metadata.deletionTimestamp === undefined
+  const isRefused = isBackupClaim(config, namespace, collection.spec.existingClaim)
   const isCurrent = (pod: Pod): boolean =>
-    isStaying(pod) && !isTerminal(pod) && pod.metadata.annotations?.[DIGEST_ANNOTATION] === digest
+    !isRefused && isStaying(pod) && !isTerminal(pod) && pod.metadata.annotations?.[DIGEST_ANNOTATION] === digest
   const labelSelector = `${MANAGED_BY_SELECTOR},${COLLECTION_LABEL}=${name}`
   // The cache may not have our last pod yet.
   const all = pods.some(isCurrent) ? pods : await client.list(resources.pods, { namespace, labelSelector, signal })
@@ -106,9 +109,11 @@ async function ensurePod({ collection, pods, client, config, signal }: ScannerPa
   for (const pod of all)
     if (pod !== current && isStaying(pod)) await client.delete(resources.pods, keyOf(pod), { signal })
   if (current !== undefined) return current
+  if (isRefused) return `spec.existingClaim=${collection.spec.existingClaim} cannot be used: ${HOLDS_BACKUPS}`
   if (all.length >= MAX_PODS) return 'earlier scanner pods do not end; check their nodes and mounts'
+  const limitRanges = await limitRangesOf(client, namespace, signal)
   try {
-    return await client.create(resources.pods, renderScannerPod(collection, config, randomUUID()), signal)
+    return await client.create(resources.pods, renderScannerPod(collection, config, randomUUID(), limitRanges), signal)
   } catch (error) {
     if (!isApiError(error)) throw error
     // The pod's random name would change the status at each attempt.

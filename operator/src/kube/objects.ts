@@ -8,6 +8,7 @@ import type {
   V1ConfigMap,
   V1Deployment,
   V1Lease,
+  V1LimitRange,
   V1NetworkPolicy,
   V1Node,
   V1ObjectMeta,
@@ -47,6 +48,7 @@ export type Deployment = Stored<V1Deployment>
 export type Event = Stored<EventsV1Event>
 export type LegacyEvent = Stored<CoreV1Event>
 export type Lease = Stored<V1Lease>
+export type LimitRange = Stored<V1LimitRange>
 export type NetworkPolicy = Stored<V1NetworkPolicy>
 export type Node = Stored<V1Node>
 export type PersistentVolume = Stored<V1PersistentVolume>
@@ -94,6 +96,7 @@ export interface Resources {
   readonly deployments: ResourceType<Deployment>
   readonly events: ResourceType<Event>
   readonly leases: ResourceType<Lease>
+  readonly limitRanges: ResourceType<LimitRange>
   readonly networkPolicies: ResourceType<NetworkPolicy>
   readonly nodes: ResourceType<Node>
   readonly persistentVolumeClaims: ResourceType<PersistentVolumeClaim>
@@ -110,6 +113,7 @@ export const resources: Resources = {
   deployments: resourceType('apps/v1', 'Deployment', 'deployments'),
   events: resourceType('events.k8s.io/v1', 'Event', 'events'),
   leases: resourceType('coordination.k8s.io/v1', 'Lease', 'leases'),
+  limitRanges: resourceType('v1', 'LimitRange', 'limitranges'),
   networkPolicies: resourceType('networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies'),
   nodes: resourceType('v1', 'Node', 'nodes', { namespaced: false }),
   persistentVolumeClaims: resourceType('v1', 'PersistentVolumeClaim', 'persistentvolumeclaims'),

@@ -12,14 +12,19 @@ import { MANAGED_BY_SELECTOR } from '../api/labels.ts'
 import { relayNames } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
 import type { Room } from '../api/room.ts'
-import type { Informer, ReconcileResult } from '../kube/contract.ts'
+import { limitRangesOf } from '../helper-pods/resources.ts'
+import type { ReconcileResult } from '../kube/contract.ts'
 import { createController } from '../kube/controller.ts'
 import type { Controller } from '../kube/controller.ts'
 import { isOwnedBy, keyOf, keyText, resources } from '../kube/objects.ts'
-import type { Node, PersistentVolumeClaim, Pod } from '../kube/objects.ts'
+import type { PersistentVolumeClaim, Pod } from '../kube/objects.ts'
 import { savesClaim } from '../room/children/references.ts'
 import { newClaim } from '../room/children/saves.ts'
+import { countHomes } from '../room/observe/count-homes.ts'
+import { VolumeTerms } from '../room/observe/volume-terms.ts'
+import { HOLDS_BACKUPS, isBackupClaim } from '../room/state/backup-claim.ts'
 import { INDEX } from '../room/state/informers.ts'
+import type { RoomInformers } from '../room/state/informers.ts'
 import { isTerminal } from '../room/state/observed.ts'
 import { homeJobName, renderHomeJobPod } from './home-job-pod.ts'
 import { homeRoom } from './home-room.ts'
@@ -32,7 +37,7 @@ const MAX_DETAIL_CHARS = 500
 const RETRY = { requeueAfterMs: 1_000 }
 
 /** Pods have HOME_JOB_INDEXERS. */
-type HomeOptions = LibraryOptions & { informers: { pods: Informer<Pod>; nodes: Informer<Node> } }
+type HomeOptions = LibraryOptions & { informers: Pick<RoomInformers, 'pods' | 'nodes' | 'claims'> }
 type Pass = HomeOptions & { relay: Relay; namespace: string; signal: AbortSignal }
 type Answer = Omit<HomeAnswer, 'id'>
 
@@ -134,10 +139,11 @@ async function begin(pass: Pass, request: HomeRequest): Promise<Answer> {
 }
 
 function requireOwnHome(
-  { informers, relay, namespace }: Pass,
+  { informers, config, relay, namespace }: Pass,
   name: string,
   claim: PersistentVolumeClaim | undefined,
 ): void {
+  if (isBackupClaim(config, namespace, name)) throw new Error(`the volume ${name} cannot be used: ${HOLDS_BACKUPS}`)
   const library = relay.metadata.name
   const isOtherRooms = (room: Room): boolean =>
     room.metadata.namespace === namespace &&
@@ -169,16 +175,12 @@ async function startPod(pass: Pass, request: HomeRequest, claim: PersistentVolum
   const room = homeRoom(relay, request.home, game ?? games[0])
   if (claim === undefined) await createClaim(pass, room, request.action === 'create' && game !== undefined)
   const gameTolerations = games.flatMap((one) => sessionSpec(one.spec).scheduling.tolerations)
-  const isBound = Boolean(claim?.spec?.volumeName)
-  const pod = renderHomeJobPod({
-    request,
-    relay,
-    room,
-    isBound,
-    gameTolerations,
-    nodes: [...informers.nodes.list()],
-    config,
-  })
+  const nodes = [...informers.nodes.list()]
+  const { storageClassName } = claim?.spec ?? room.spec.storage.home ?? {}
+  const homes = { claims: informers.claims.list(), nodes, volumes: new VolumeTerms(client), storageClassName }
+  const homeCounts = claim?.spec?.volumeName ? undefined : await countHomes(homes, signal)
+  const limitRanges = await limitRangesOf(client, namespace, signal)
+  const pod = renderHomeJobPod({ request, relay, room, claim, gameTolerations, nodes, homeCounts, limitRanges, config })
   return stateOf(await client.create(resources.pods, pod, signal))
 }
 

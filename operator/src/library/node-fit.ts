@@ -10,11 +10,11 @@ import { quantityValue } from '../kube/quantity.ts'
 import { requiredTerms } from '../room/children/affinity.ts'
 import { tolerations } from '../room/children/shared-spec.ts'
 import { isGpuOptional } from '../room/decide/optional-gpu.ts'
-import { GPU_VENDORS } from '../room/state/config.ts'
+import { gpuResourceNames } from '../room/state/config.ts'
 import type { RoomConfig } from '../room/state/config.ts'
 import { chooseGpu, isThere, resourceOf, vendorOptions } from '../room/state/gpu.ts'
 import type { ClusterGpus, Gpu } from '../room/state/gpu.ts'
-import { devicesOf, matchesTerms } from '../room/state/node-terms.ts'
+import { hasGpu, matchesTerms } from '../room/state/node-terms.ts'
 import { mayLandOn } from '../room/state/user-namespaces.ts'
 
 export interface Machines {
@@ -48,7 +48,7 @@ function misfit(room: Room, gpu: Gpu | undefined, machines: Machines): Finding |
   if (gpu !== undefined && !isThere(gpu, gpus)) return finding('PodScheduled', 'NoGPUNode', { wanted: resourceOf(gpu) })
   const options = gpu && [gpu, ...vendorOptions(room.spec, config.gpu, gpus)]
   const scheduling = schedulingOf(room, gpu, config)
-  const terms = requiredTerms(room)
+  const terms = requiredTerms(room, config)
   const needs: [lack: string, fits: (node: Node) => boolean][] = [
     [
       "spec.scheduling, taints or the images' architecture exclude all nodes",
@@ -70,20 +70,11 @@ function misfit(room: Room, gpu: Gpu | undefined, machines: Machines): Finding |
 /** Tolerates the taints of all GPU nodes: a runner without a GPU may follow its home there. */
 function schedulingOf(room: Room, gpu: Gpu | undefined, config: RoomConfig): Room['spec']['scheduling'] {
   const { scheduling, runner } = room.spec
-  const taints = GPU_VENDORS.flatMap((vendor) => [
-    ...config.gpu[vendor].resources,
-    ...config.gpu[vendor].sharedResources,
-  ])
+  const taints = gpuResourceNames(config)
   const homeNodes = { taints: gpu === undefined ? taints : [...taints, resourceOf(gpu)], preferred: [] }
   return {
     ...scheduling,
     nodeSelector: nodeSelectorOf(scheduling.nodeSelector, runner.image, config.imageArchitecture),
     tolerations: tolerations({ room, gpu: { kind: 'none' }, config, homeNodes }),
   }
-}
-
-/** Only the scheduler knows where the devices of a DRA driver are. */
-function hasGpu(node: Node, gpu: Gpu): boolean {
-  if (gpu.kind === 'resourceClaim') return true
-  return devicesOf(node, gpu.resource) >= gpu.count && matchesTerms(node, [{ matchExpressions: gpu.nodes }])
 }

@@ -8,6 +8,8 @@ export interface RelayConfig {
   imagePullPolicy: 'Always' | 'IfNotPresent' | 'Never'
   /** Processor that this image is built for; empty = any. */
   imageArchitecture: string
+  /** The same as a list; empty = any. */
+  imageArchitectures: readonly string[]
   /** Secrets with registry credentials in the relay's namespace. */
   imagePullSecrets: readonly string[]
   /** Leaves user and group ids to the platform, which has a range of them for each namespace. */
@@ -25,6 +27,7 @@ export interface RelayConfig {
 export const DEFAULT_RELAY_CONFIG: Omit<RelayConfig, 'image'> = {
   imagePullPolicy: 'IfNotPresent',
   imageArchitecture: '',
+  imageArchitectures: [],
   imagePullSecrets: [],
   platformIds: false,
   softWriteMs: 5_000,

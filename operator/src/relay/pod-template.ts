@@ -4,7 +4,7 @@
 
 import { formatEnv, relayEnv } from '@nestri/protocol'
 import { NESTRI_RELAY_DEFAULT_SPEC } from '../api/nestri-relay.gen.ts'
-import { limitsOf, nodeSelectorOf, podAccount, podMetadata } from '../api/pod-parts.ts'
+import { limitsOf, nodeSelectorOf, podAccount, podMetadata, withArchitectures } from '../api/pod-parts.ts'
 import { headlessHost, relayLabels, relayNames, relaySelector } from '../api/relay.ts'
 import type { Relay } from '../api/relay.ts'
 import { ENDPOINT_PORT_NAME, RELAY_CONTAINER } from '../relay-pods/pod-ref.ts'
@@ -34,6 +34,7 @@ export function podTemplate(relay: Relay, config: RelayConfig, ipv6: boolean): o
   const { spec, metadata } = relay
   const { scheduling } = spec
   const nodeSelector = nodeSelectorOf(scheduling.nodeSelector, spec.image, config.imageArchitecture)
+  const architectures = spec.image === '' ? config.imageArchitectures : []
   return {
     metadata: podMetadata(spec.pod, {
       labels: relayLabels(metadata.name),
@@ -55,7 +56,7 @@ export function podTemplate(relay: Relay, config: RelayConfig, ipv6: boolean): o
       }),
       ...(filled(nodeSelector) && { nodeSelector }),
       ...(scheduling.tolerations.length > 0 && { tolerations: scheduling.tolerations }),
-      affinity: { podAntiAffinity: zoneSpread(relay), ...scheduling.affinity },
+      affinity: withArchitectures({ podAntiAffinity: zoneSpread(relay), ...scheduling.affinity }, architectures),
       ...(scheduling.priorityClassName !== '' && { priorityClassName: scheduling.priorityClassName }),
       topologySpreadConstraints: [
         {

@@ -80,7 +80,11 @@ spec:
                 room:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  description: Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. scheduling and pod also apply to the scanner. runner and sandbox apply to PC games only if programsPath equals path.
+                  description: Fields of a NestriGame's room, which replace those chosen for each game. The flavor, the command and the mounts cannot be changed. pod also applies to the scanner, and so does scheduling without scannerScheduling. runner and sandbox apply to PC games only if programsPath equals path.
+                scannerScheduling:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "The scanner's own nodeSelector, tolerations and affinity. The scanner never ends, so keep it off a pool that should scale to zero; {} allows any node."
                 overrides:
                   type: array
                   maxItems: 5000

@@ -19,6 +19,8 @@ const podSettings = v.object({
   imagePullPolicy: v.picklist(['Always', 'IfNotPresent', 'Never']),
   imagePullSecrets: names,
   imageArchitecture: v.string(),
+  imageArchitectures: v.optional(names, []),
+  helperResources: v.optional(v.record(v.string(), v.string()), {}),
   platformIds: v.boolean(),
 })
 export const manifestSchema = v.object({

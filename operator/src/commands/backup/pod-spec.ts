@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// The pod through which a command reaches a volume. It passes Pod Security `restricted`, has no API token, and listens
-// on no port. Pure.
+// The pod through which a command reaches a volume. It listens on no port. Pure.
 
+import { operatorEnv } from '@nestri/protocol'
 import { sessionSpec } from '@nestri/room'
 import { HOME_LABEL, MANAGED_BY } from '../../api/labels.ts'
-import { podAccount, podMetadata } from '../../api/pod-parts.ts'
+import { podMetadata } from '../../api/pod-parts.ts'
 import { ROOMS } from '../../api/room.ts'
-import type { Deployment, Node, PersistentVolumeClaim } from '../../kube/objects.ts'
-import { placementOf } from '../../library/home-job-pod.ts'
+import { helperPodSpec, SHELL_RESOURCES } from '../../helper-pods/helper-pod.ts'
+import { volumePlacement } from '../../helper-pods/placement.ts'
+import type { Deployment, LimitRange, Node, PersistentVolumeClaim } from '../../kube/objects.ts'
 import { homeRoom } from '../../library/home-room.ts'
 import { savesClaim } from '../../room/children/references.ts'
-import { podUser } from '../../room/children/shared-spec.ts'
 import { DEFAULT_ROOM_CONFIG } from '../../room/state/config.ts'
+import type { HomeCounts } from '../../room/state/home-counts.ts'
 import type { PodSettings } from './format.ts'
 import { gamesIn, ofType } from './kinds.ts'
 import type { Saved } from './kinds.ts'
@@ -29,6 +30,9 @@ export interface PodContext {
   /** Their rooms and games say where volumes belong. */
   objects: readonly Saved[]
   nodes: Node[]
+  limitRanges: readonly LimitRange[]
+  /** For a claim without a volume. */
+  homeCounts?: HomeCounts | undefined
 }
 
 /** How the chart's Deployment of operator or portal runs their image. Without one, the defaults and no image. */
@@ -39,12 +43,17 @@ export function settingsOf(deployment: Deployment | undefined): PodSettings {
     nodeSelector,
     securityContext,
   } = deployment?.spec?.template.spec ?? {}
-  const { image = '', imagePullPolicy = 'IfNotPresent' } = { ...containers[0] }
+  const { image = '', imagePullPolicy = 'IfNotPresent', env = [] } = { ...containers[0] }
+  const listIn = (variable: string): string[] => env.find(({ name }) => name === variable)?.value?.split(',') ?? []
   return {
     homeJobImage: image,
     imagePullPolicy: imagePullPolicy as PodSettings['imagePullPolicy'],
     imagePullSecrets: imagePullSecrets.flatMap(({ name }) => name ?? []),
     imageArchitecture: nodeSelector?.['kubernetes.io/arch'] ?? '',
+    imageArchitectures: listIn(operatorEnv.imageArchitectures.name),
+    helperResources: Object.fromEntries(
+      listIn(operatorEnv.helperResources.name).map((item) => item.split('=') as [string, string]),
+    ),
     platformIds: securityContext !== undefined && securityContext.runAsUser === undefined,
   }
 }
@@ -54,7 +63,7 @@ export function settingsOf(deployment: Deployment | undefined): PodSettings {
  * @param nodeName of a game that has the volume mounted
  */
 export function renderVolumePod(context: PodContext, claim: PersistentVolumeClaim, nodeName?: string): Saved {
-  const { job, namespace, settings, objects, nodes } = context
+  const { job, namespace, settings, objects, nodes, limitRanges, homeCounts } = context
   const config = { ...DEFAULT_ROOM_CONFIG, ...settings }
   const { name: claimName, labels: claimLabels } = claim.metadata
   const games = gamesIn(objects)
@@ -66,16 +75,17 @@ export function renderVolumePod(context: PodContext, claim: PersistentVolumeClai
   const labels = { [NAME_LABEL]: job, ...(nodeName === undefined && { 'app.kubernetes.io/managed-by': MANAGED_BY }) }
   const container = {
     name: CONTAINER,
-    image: config.homeJobImage,
-    imagePullPolicy: config.imagePullPolicy,
     command: ['sh', '-c', `trap exit TERM; while sleep ${HEARTBEAT.periodSeconds} & wait; rm /tmp/alive; do :; done`],
-    resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '1', memory: '512Mi' } },
-    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] }, readOnlyRootFilesystem: true },
     volumeMounts: [
       { name: 'volume', mountPath: MOUNT_PATH, readOnly: job === 'nestri-backup' },
       { name: 'tmp', mountPath: '/tmp' },
     ],
   }
+  const volumes = [
+    { name: 'volume', persistentVolumeClaim: { claimName } },
+    { name: 'tmp', emptyDir: {} },
+  ]
+  const placement = volumePlacement({ room, claim, gameTolerations, nodes, homeCounts, config })
   return {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -88,17 +98,8 @@ export function renderVolumePod(context: PodContext, claim: PersistentVolumeClai
     spec: {
       restartPolicy: 'Never',
       terminationGracePeriodSeconds: 2,
-      ...podAccount(undefined),
-      enableServiceLinks: false,
-      imagePullSecrets: config.imagePullSecrets.map((name) => ({ name })),
-      ...placementOf({ room, isBound: Boolean(claim.spec?.volumeName), gameTolerations, nodes, config }),
       nodeName,
-      securityContext: { ...podUser(config), seccompProfile: { type: 'RuntimeDefault' } },
-      containers: [container],
-      volumes: [
-        { name: 'volume', persistentVolumeClaim: { claimName } },
-        { name: 'tmp', emptyDir: {} },
-      ],
+      ...helperPodSpec({ config, limitRanges, container, volumes, placement, resources: SHELL_RESOURCES }),
     },
   }
 }

@@ -2,10 +2,13 @@
 // Opens volumes one by one, each through a short-lived pod.
 
 import { pause, waitFor } from '@nestri/runtime'
+import { limitRangesOf } from '../../helper-pods/resources.ts'
 import { keyOf, resources, resourceType } from '../../kube/objects.ts'
 import type { KubeObject, PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
 import { podWarning } from '../../kube/pod-events.ts'
 import { execInPod } from '../../kube/user/pod-exec.ts'
+import { countHomes } from '../../room/observe/count-homes.ts'
+import { VolumeTerms } from '../../room/observe/volume-terms.ts'
 import { isTerminal } from '../../room/state/observed.ts'
 import type { Connection } from '../connect.ts'
 import type { PodSettings } from './format.ts'
@@ -54,9 +57,9 @@ export class VolumePods {
   readonly #connection: Connection
   readonly #context: PodContext
 
-  constructor(connection: Connection, context: Omit<PodContext, 'namespace' | 'nodes'>) {
+  constructor(connection: Connection, context: Omit<PodContext, 'namespace' | 'nodes' | 'limitRanges'>) {
     this.#connection = connection
-    this.#context = { ...context, namespace: connection.namespace, nodes: [] }
+    this.#context = { ...context, namespace: connection.namespace, nodes: [], limitRanges: [] }
   }
 
   /**
@@ -79,6 +82,7 @@ export class VolumePods {
         throw new Error(`you may not ${verb} pods${subresource && `/${subresource}`} in namespace ${namespace}`)
     }
     this.#context.nodes = (await listIfAllowed(this.#connection, resources.nodes)) ?? []
+    this.#context.limitRanges = await limitRangesOf(kube.client, namespace, signal)
     const areGone = async (): Promise<boolean> => {
       const pods = await kube.client.list(resources.pods, { namespace, labelSelector: `${NAME_LABEL}=${job}`, signal })
       // Two backups can run at once, but an earlier restore must not write any more.
@@ -112,6 +116,7 @@ export class VolumePods {
   async open(claim: PersistentVolumeClaim, nodeName?: string): Promise<OpenVolume> {
     const { kube, access, signal } = this.#connection
     await using stack = new AsyncDisposableStack()
+    if (!claim.spec?.volumeName) this.#context.homeCounts = await this.#countHomes(claim)
     const pod = await kube.client.create(resources.pods, this.render(claim, nodeName), signal)
     // If this fails, the pod ends by itself.
     stack.defer(async () => await kube.client.delete(resources.pods, keyOf(pod)).catch(() => undefined))
@@ -129,6 +134,17 @@ export class VolumePods {
     stack.use(setInterval(beat, (HEARTBEAT.periodSeconds * 1_000) / HEARTBEATS_PER_PERIOD))
     const opened = stack.move()
     return { shell, [Symbol.asyncDispose]: async () => await opened.disposeAsync() }
+  }
+
+  /** With the homes that this restore has placed so far. */
+  async #countHomes({ spec }: PersistentVolumeClaim): Promise<PodContext['homeCounts']> {
+    const { kube, namespace, signal } = this.#connection
+    const claims = await kube.client.list(resources.persistentVolumeClaims, { namespace, signal })
+    const volumes = new VolumeTerms(kube.client)
+    return await countHomes(
+      { claims, nodes: this.#context.nodes, volumes, storageClassName: spec?.storageClassName },
+      signal,
+    )
   }
 
   async #untilRunning(created: Pod, claim: string): Promise<void> {

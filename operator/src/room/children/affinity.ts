@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-// Affinity of the runner pod: what the room says, the nodes that its GPU needs, and its preferences: GPUs packed so that
-// whole nodes stay free, a new home on a GPU node, and otherwise the node of its relay. Pure.
+// Affinity of the runner pod: what the room says, the nodes that its image and its GPU need, and one preference. A new home
+// goes where there are fewest; else GPUs are packed or spread; else the runner goes to the node of its relay. Pure.
 
 import { GPU_LABEL } from '../../api/labels.ts'
+import { withArchitectures, withRequirements } from '../../api/pod-parts.ts'
+import type { Affinity } from '../../api/pod-parts.ts'
 import type { Room } from '../../api/room.ts'
 import type { RoomConfig } from '../state/config.ts'
-import type { GpuChoice, NodeRequirement } from '../state/gpu.ts'
+import type { GpuChoice } from '../state/gpu.ts'
 import { areNodeTerms } from '../state/node-terms.ts'
 import type { NodeTerm } from '../state/node-terms.ts'
 
-/** Lets a runner without a GPU use a home on a GPU node. */
+/** Lets a runner create a home on a fitting node, or follow one to a GPU node. */
 export interface HomeNodes {
-  /** Keys of the taints to tolerate. */
+  /** Keys of the taints that a runner without a GPU tolerates. */
   taints: readonly string[]
-  /** Host names of the nodes on which a new home should be. */
-  preferred: readonly string[]
+  /** Host names of the nodes for a new home, in ranks from best to worst. */
+  preferred: readonly (readonly string[])[]
 }
 
 interface Placed {
@@ -22,91 +24,64 @@ interface Placed {
   gpu: GpuChoice
   relayNode: string | undefined
   homeNodes?: HomeNodes | undefined
-  config: Pick<RoomConfig, 'gpuPlacement'>
-}
-
-/** The parts of core/v1 Affinity that are added to. */
-interface Affinity {
-  nodeAffinity?: {
-    requiredDuringSchedulingIgnoredDuringExecution?: { nodeSelectorTerms?: NodeTerm[] }
-    preferredDuringSchedulingIgnoredDuringExecution?: object[]
-  }
-  podAffinity?: { preferredDuringSchedulingIgnoredDuringExecution?: object[] }
+  config: Pick<RoomConfig, 'gpuPlacement' | 'imageArchitectures'>
 }
 
 const NEAR_RELAY_WEIGHT = 10
-const PACK_WEIGHT = 50
-const NEW_HOME_WEIGHT = 50
+const GPU_PODS_WEIGHT = 50
+/** By rank. The scheduler scales the best feasible node to full points, so only steep steps outweigh its other scores. */
+export const NEW_HOME_WEIGHTS: readonly number[] = [50, 16, 5, 1]
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname'
+/** Their programs are for PCs, whatever the image was built for. */
+const AMD64_FLAVORS: ReadonlySet<string> = new Set(['steam', 'windows'])
 
 /** The pod's affinity. */
-export function affinityOf(pod: Placed): object {
-  // The CRD keeps it as it is; the API server checks it with the pod.
-  const own = (pod.room.spec.scheduling.affinity ?? {}) as Affinity
-  const required = pod.gpu.kind === 'extendedResource' ? pod.gpu.nodes : []
-  const result: Affinity = { ...own }
-  const isPacked =
-    pod.gpu.kind !== 'none' && (pod.room.spec.gpu.mode === 'shared' || pod.config.gpuPlacement === 'pack')
-  // The scheduler scales node and pod affinity separately, so even a light preference for a node would cancel the packing.
-  const nodeAffinity = withNodes(own.nodeAffinity, required, isPacked ? [] : preferredNodes(pod))
-  if (nodeAffinity !== undefined) result.nodeAffinity = nodeAffinity
-  if (isPacked) result.podAffinity = packed(own.podAffinity)
-  return result
-}
-
-/** The node affinity that the room itself requires. An invalid one counts as none; the API server refuses its pod. */
-export function requiredTerms({ spec }: Room): NodeTerm[] {
-  const { nodeAffinity } = (spec.scheduling.affinity ?? {}) as Affinity
-  const terms = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
-  return areNodeTerms(terms) ? terms : []
-}
-
-function preferredNodes({ relayNode, homeNodes }: Placed): object[] {
-  const hosts = homeNodes?.preferred ?? []
-  const nearRelay = { matchFields: [{ key: 'metadata.name', operator: 'In', values: [relayNode] }] }
-  const withGpu = { matchExpressions: [{ key: HOSTNAME_LABEL, operator: 'In', values: hosts }] }
-  // Not both: all homes would gather on the relay's node, and compete for its GPUs.
-  if (hosts.length > 0) return [{ weight: NEW_HOME_WEIGHT, preference: withGpu }]
-  return relayNode === undefined ? [] : [{ weight: NEAR_RELAY_WEIGHT, preference: nearRelay }]
-}
-
-function withNodes(
-  own: Affinity['nodeAffinity'],
-  required: readonly NodeRequirement[],
-  preferred: readonly object[],
-): Affinity['nodeAffinity'] {
-  if (required.length === 0 && preferred.length === 0) return own
-  const result: NonNullable<Affinity['nodeAffinity']> = { ...own }
-  if (required.length > 0) {
-    // Terms are alternatives, so that each of them has to hold what the GPU needs.
-    const terms = own?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [{}]
-    result.requiredDuringSchedulingIgnoredDuringExecution = {
-      nodeSelectorTerms: terms.map((term) => ({
-        ...term,
-        matchExpressions: [...(term.matchExpressions ?? []), ...required],
-      })),
-    }
+export function affinityOf(pod: Placed): Affinity {
+  const { room, gpu, relayNode, homeNodes, config } = pod
+  const required = withRequirements(requiredAffinity(room, config), gpu.kind === 'extendedResource' ? gpu.nodes : [])
+  // Only one preference: the scheduler scales node and pod affinity separately, so even a light one would cancel the other.
+  const forHome = (homeNodes?.preferred ?? []).map((values, rank) => ({
+    weight: NEW_HOME_WEIGHTS[rank],
+    preference: { matchExpressions: [{ key: HOSTNAME_LABEL, operator: 'In', values }] },
+  }))
+  if (forHome.length > 0) return preferring(required, 'nodeAffinity', forHome)
+  if (gpu.kind !== 'none') {
+    const labelSelector = { matchLabels: { [GPU_LABEL]: 'true' } }
+    const podAffinityTerm = { topologyKey: HOSTNAME_LABEL, labelSelector, namespaceSelector: {} }
+    const kind = config.gpuPlacement === 'pack' ? 'podAffinity' : 'podAntiAffinity'
+    return preferring(required, kind, [{ weight: GPU_PODS_WEIGHT, podAffinityTerm }])
   }
-  if (preferred.length > 0) {
-    result.preferredDuringSchedulingIgnoredDuringExecution = [
-      ...(own?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
-      ...preferred,
-    ]
-  }
-  return result
+  if (relayNode === undefined) return required
+  const preference = { matchFields: [{ key: 'metadata.name', operator: 'In', values: [relayNode] }] }
+  return preferring(required, 'nodeAffinity', [{ weight: NEAR_RELAY_WEIGHT, preference }])
 }
 
-function packed(own: Affinity['podAffinity']): NonNullable<Affinity['podAffinity']> {
-  const term = {
-    topologyKey: HOSTNAME_LABEL,
-    labelSelector: { matchLabels: { [GPU_LABEL]: 'true' } },
-    namespaceSelector: {},
-  }
+/** The node affinity that the room and its image require. An invalid one counts as none; the API server refuses its pod. */
+export function requiredTerms(room: Room, config: Pick<RoomConfig, 'imageArchitectures'>): NodeTerm[] {
+  if (!areNodeTerms(termsOf(ownAffinity(room)) ?? [])) return []
+  return (termsOf(requiredAffinity(room, config)) ?? []) as NodeTerm[]
+}
+
+function termsOf({ nodeAffinity }: Affinity): unknown {
+  return nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
+}
+
+/** The CRD keeps it as it is; the API server checks it with the pod. */
+function ownAffinity({ spec }: Room): Affinity {
+  return spec.scheduling.affinity ?? {}
+}
+
+function requiredAffinity(room: Room, { imageArchitectures }: Pick<RoomConfig, 'imageArchitectures'>): Affinity {
+  const { flavor, runner } = room.spec
+  const isForPcs = AMD64_FLAVORS.has(flavor) && imageArchitectures.includes('amd64')
+  // Nothing is known of a room's own image.
+  return withArchitectures(ownAffinity(room), runner.image !== '' ? [] : isForPcs ? ['amd64'] : imageArchitectures)
+}
+
+function preferring(affinity: Affinity, kind: keyof Affinity, terms: readonly object[]): Affinity {
+  const own = affinity[kind]?.preferredDuringSchedulingIgnoredDuringExecution ?? []
   return {
-    ...own,
-    preferredDuringSchedulingIgnoredDuringExecution: [
-      ...(own?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
-      { weight: PACK_WEIGHT, podAffinityTerm: term },
-    ],
+    ...affinity,
+    [kind]: { ...affinity[kind], preferredDuringSchedulingIgnoredDuringExecution: [...own, ...terms] },
   }
 }

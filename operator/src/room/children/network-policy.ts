@@ -55,6 +55,8 @@ export function roomPolicy({ room, pod, relay, config }: RoomNetwork): Applied |
       egress: [
         { ...(network === 'none' && { to: ownNameServers(config) }), ports: udpAndTcp(53) },
         OPENSHIFT_DNS,
+        // A policy sees the pod's port, not that of its Service.
+        ...(config.dnsPort === 53 ? [] : [{ to: [inNamespace('kube-system')], ports: udpAndTcp(config.dnsPort) }]),
         ...(network === 'none' ? [] : toInternet(config.closedNetworks.map(maskedCidr))),
         ...(relayName === '' ? [] : [{ to: [relayPods] }]),
       ],

@@ -2,16 +2,26 @@
 // How a room and the objects around it refer to each other: its image, volume claim, GPU template and owner reference.
 // Pure.
 
+import { shippedCores } from '@nestri/protocol'
 import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import type { RoomConfig } from '../state/config.ts'
 import { claimDigest } from '../state/gpu.ts'
 import type { ClaimedGpu } from '../state/gpu.ts'
 
+const SHIPPED_CORES: ReadonlySet<string> = new Set(shippedCores().map(({ core }) => core.name))
+
 /** Image of the runner; undefined where neither the room nor the operator names one. */
 export function imageOf({ spec }: Room, config: RoomConfig): string | undefined {
-  const image = spec.runner.image || config.runnerImages[spec.flavor]
+  const image = spec.runner.image || (isPlainRom(spec) && config.romImage) || config.runnerImages[spec.flavor]
   return image === '' ? undefined : image
+}
+
+/** Whether the room starts a ROM as a collection does, and needs neither OpenGL nor a library of another core. */
+function isPlainRom({ flavor, gpu, runner }: Room['spec']): boolean {
+  const [program, , option, core = '', ...files] = runner.launchCommand
+  const isUsualCommand = program === 'retroarch' && option === '-L' && files.length === 1
+  return flavor === 'retroarch' && gpu.mode === 'none' && isUsualCommand && SHIPPED_CORES.has(core)
 }
 
 /** Reference by which the garbage collector knows that an object belongs to the room. */

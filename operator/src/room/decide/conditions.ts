@@ -10,6 +10,7 @@ import { childNames } from '../../api/room.ts'
 import type { Room } from '../../api/room.ts'
 import { hasPendingChange } from '../children/digests.ts'
 import { imageOf, savesClaim } from '../children/references.ts'
+import { HOLDS_BACKUPS, isBackupClaim } from '../state/backup-claim.ts'
 import { confinedCondition } from '../state/confinement.ts'
 import { hasLauncher, smallSizes, usesSandbox } from '../state/launchers.ts'
 import { isNewEpoch, ownPod, storedCondition } from '../state/observed.ts'
@@ -114,10 +115,21 @@ export function accepted({ room, config }: Pick<Observed, 'room' | 'config'>): F
   if (room.spec.runner.allowSandbox && config.sandboxSeccompProfile === '') {
     return condition(room, 'Accepted', 'NoSandboxProfile')
   }
+  const backups = claimsOf(room).find(({ value }) => isBackupClaim(config, room.metadata.namespace, value))
+  if (backups !== undefined) return condition(room, 'Accepted', 'InvalidSpec', { ...backups, expected: HOLDS_BACKUPS })
   const own = secretsOf(room).find(({ value }) => isOperatorsOwn(value))
   if (own === undefined) return condition(room, 'Accepted', 'Accepted')
   const expected = 'Secrets that the operator makes are given to no game and to no relay outside the cluster'
   return condition(room, 'Accepted', 'InvalidSpec', { ...own, expected })
+}
+
+/** The claims that the room's pod mounts, with the fields that choose them. */
+function claimsOf(room: Room): { field: string; value: string }[] {
+  const { home, library } = room.spec.storage
+  return [
+    { field: home ? 'spec.storage.home' : 'spec.storage.saves.existingClaim', value: savesClaim(room) ?? '' },
+    { field: 'spec.storage.library.existingClaim', value: library.existingClaim },
+  ]
 }
 
 /** The Secrets that a spec names. */
@@ -162,8 +174,9 @@ function relayAssigned(observed: Observed, relay: RoomRelay): Finding {
 }
 
 /** Whether the runner has its node. */
-function podScheduled(room: Room, { reason, values }: Placement): Finding {
-  return condition(room, 'PodScheduled', reason, values)
+function podScheduled(room: Room, { reason, values, note }: Placement): Finding {
+  const found = condition(room, 'PodScheduled', reason, values)
+  return note === undefined ? found : withSentence(found, note)
 }
 
 /** Whether the runner runs. */

@@ -11,7 +11,7 @@ import { planOf, planOfDeleted, planOfFailed, planOfSuspended } from './plan.ts'
 import type { Plan } from './plan.ts'
 import { relayPodFor } from './relay-pod.ts'
 import { annotationsOf, awaitedRelay } from './restore.ts'
-import { removalOfRestored, runnerOf, storedRunner } from './runner.ts'
+import { removalOfBackupReader, removalOfRestored, runnerOf, storedRunner } from './runner.ts'
 import type { RunnerInfo } from './runner.ts'
 import { withSigner } from './signer.ts'
 import { statusOf, suspendedStatus } from './status.ts'
@@ -26,7 +26,7 @@ export function decide(observed: Observed, wokenAt?: RelayView): Plan {
   if (room.metadata.deletionTimestamp !== undefined) return planOfDeleted(observed)
   const usable = awaitedRelay(observed) === undefined ? observed : { ...observed, relays: [] }
   const plan = withSigner(usable, decideSession(usable, wokenAt))
-  const deletePod = plan.deletePod ?? removalOfRestored(observed.pod)
+  const deletePod = plan.deletePod ?? removalOfRestored(observed.pod) ?? removalOfBackupReader(observed)
   return { ...plan, deletePod, annotations: annotationsOf(observed, plan.status) }
 }
 

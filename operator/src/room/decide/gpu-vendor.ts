@@ -89,7 +89,7 @@ export function supplyOf({ room, config, nodes, saves, gpuCounts }: Observed, gp
   // The devices of a DRA driver are not cached. One may be free as long as nobody waits for it.
   if (gpu.kind === 'resourceClaim') return { devices: 1, packing: 1, hasFree: gpuCounts.wanted(gpu.deviceClass) === 0 }
   const scheduling = { ...room.spec.scheduling, tolerations: tolerations({ room, gpu, config }) }
-  const constraints = [[{ matchExpressions: gpu.nodes }], requiredTerms(room), saves.volumeTerms ?? []]
+  const constraints = [[{ matchExpressions: gpu.nodes }], requiredTerms(room, config), saves.volumeTerms ?? []]
   const fits = (node: Node): boolean =>
     takesPods(node) && mayLandOn(scheduling, node) && constraints.every((terms) => matchesTerms(node, terms))
   const fitting = nodes()

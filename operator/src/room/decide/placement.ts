@@ -20,13 +20,15 @@ import { runnerURLOf } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import { awaitedClaim } from './restore.ts'
 import type { Runner } from './runner.ts'
-import { volumeConflict } from './volume-nodes.ts'
+import { volumeBinding, volumeConflict } from './volume-nodes.ts'
 
 /** Whether the runner has its node (`Scheduled`), or what it lacks for one. */
 export interface Placement {
   reason: ReasonOf<'PodScheduled'>
   /** For the sentence. */
   values?: ReasonValues
+  /** A further sentence. */
+  note?: string
   /** The GPU with which the pod can be made now. */
   gpu?: Exclude<GpuChoice, { kind: 'missing' }>
   /** Place among those that wait for a GPU. */
@@ -131,7 +133,11 @@ function beforeNode(observed: Observed, pod: Pod, sinceMs: number): Placement {
   if (message === undefined || gpuDeadlineMs(room, pod) !== undefined) return { reason: 'Scheduling' }
   const conflict = volumeConflict(observed, pod)
   if (conflict !== undefined) return { reason: 'VolumeOnOtherNode', values: conflict }
-  return isGpuTheCause(observed, pod, message) ? withoutGpu(observed, pod, sinceMs) : lackingBy(observed, message)
+  const found = isGpuTheCause(observed, pod, message)
+    ? withoutGpu(observed, pod, sinceMs)
+    : lackingBy(observed, message)
+  const binding = ['WaitingForGPU', 'Unschedulable'].includes(found.reason) ? volumeBinding(observed) : undefined
+  return binding === undefined ? found : { ...found, note: `${binding}, so other nodes do not help.` }
 }
 
 /** Every node without a GPU reports it as insufficient, even if those with a free one refuse the pod for another reason. */

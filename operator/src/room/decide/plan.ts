@@ -145,7 +145,7 @@ function newPodOf(observed: Observed, { relay, runner, placement }: Situation): 
   const { gpu } = placement
   const relayURL = runnerURLOf(relay)
   if (gpu === undefined || relayURL === undefined) return undefined
-  const homeNodes = gpu.kind === 'none' ? homeNodesOf(observed) : undefined
+  const homeNodes = homeNodesOf(observed, gpu.kind === 'none' ? undefined : gpu)
   return {
     ...(homeNodes && { homeNodes }),
     epoch: runner.epoch,

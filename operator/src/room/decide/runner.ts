@@ -10,6 +10,7 @@ import type { Room, RoomStatus } from '../../api/room.ts'
 import { isOwnedBy } from '../../kube/objects.ts'
 import type { Pod } from '../../kube/objects.ts'
 import { specDigest } from '../children/digests.ts'
+import { mountsBackups } from '../state/backup-claim.ts'
 import type { Gpu } from '../state/gpu.ts'
 import {
   epochOf,
@@ -207,6 +208,11 @@ export function removalOfRestored(pod: Pod | undefined): PodRemoval | undefined 
   if (pod.metadata.name !== childNames.pod(pod.metadata.labels?.[ROOM_LABEL] ?? '')) return undefined
   const restoresFiles = pod.spec?.initContainers?.some(({ name }) => name === VELERO_INIT_CONTAINER) === true
   return restoresFiles && pod.status?.phase === 'Pending' ? undefined : removalOf(pod)
+}
+
+/** How to delete a runner that has the claim with the backups mounted; undefined for any other pod. */
+export function removalOfBackupReader({ pod, config }: Observed): PodRemoval | undefined {
+  return pod !== undefined && mountsBackups(config, pod) ? removalOf(pod) : undefined
 }
 
 /** How to delete a pod; undefined where it is on its way already. */

@@ -19,6 +19,7 @@ import { hasRunner, isTerminal, storedSigner } from '../state/observed.ts'
 import type { Observed, PodRefusal, SavesInfo } from '../state/observed.ts'
 import { withSavedState } from '../state/saved-state.ts'
 import type { ClusterView, RelayPlacements } from './cluster.ts'
+import { countHomes } from './count-homes.ts'
 import { EarlierSigners } from './earlier-signers.ts'
 import { GpuUsage } from './gpu-usage.ts'
 import { Homes } from './homes.ts'
@@ -74,6 +75,8 @@ export class Observer {
     const pod = informers.pods.get({ namespace, name: childNames.pod(name) })
     const saves = await this.#saves(room, pod, signal)
     const volumeTerms = needsNode(room, pod) ? await this.#volumeTerms.of(saves.claim, signal) : undefined
+    const homeCounts = await this.#homeCounts(room, pod, saves, signal)
+    const ownClaim = informers.claims.get({ namespace, name: childNames.saves(name) })
     const slowStart = await this.#slowStarts.of(room, pod, signal)
     const relayRoom = relayRoomName({ namespace, name })
     const bound = relayPodOf(room)
@@ -86,11 +89,7 @@ export class Observer {
       pod,
       node: pod === undefined ? undefined : cluster.node(pod.spec?.nodeName ?? ''),
       hasUnreadyNode: cluster.hasUnreadyNode,
-      saves: {
-        ...saves,
-        volumeTerms,
-        ownClaim: informers.claims.get({ namespace, name: childNames.saves(name) }),
-      },
+      saves: { ...saves, volumeTerms, homeCounts, ownClaim },
       slowStart,
       homeUser: () => this.homes.otherUser(room),
       cluster: cluster.gpus,
@@ -167,6 +166,22 @@ export class Observer {
     }
     const shared = claim?.spec?.accessModes?.includes('ReadWriteMany') === true
     return { claim, usedBy: pod === undefined && !shared ? other?.metadata.name : undefined, leavingUser }
+  }
+
+  async #homeCounts(
+    room: Room,
+    pod: Pod | undefined,
+    { claim }: SavesInfo,
+    signal: AbortSignal,
+  ): Promise<SavesInfo['homeCounts']> {
+    const { claims, nodes } = this.#options.informers
+    const { home } = room.spec.storage
+    if (home === undefined || pod !== undefined || claim?.spec?.volumeName || !needsNode(room, pod)) return undefined
+    const { storageClassName } = claim?.spec ?? home
+    return await countHomes(
+      { claims: claims.list(), nodes: [...nodes.list()], volumes: this.#volumeTerms, storageClassName },
+      signal,
+    )
   }
 
   #ifLeaving(pod: Pod | undefined): SavesInfo['leavingUser'] {

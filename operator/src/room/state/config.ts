@@ -93,12 +93,20 @@ export interface RoomConfig {
   runnerImages: Readonly<Partial<Record<NestriRoomSpec['flavor'], string>>>
   /** Secrets with registry credentials in the room's namespace. */
   imagePullSecrets: readonly string[]
-  /** Of the pods that work on a home between its rooms. */
+  /** A smaller image for ROMs with a shipped core and no GPU; empty = that of the flavor. */
+  romImage: string
+  /** Of the helper pods. */
   homeJobImage: string
+  /** Replaces their resources, by names such as `requests.cpu`. */
+  helperResources: Readonly<Record<string, string>>
+  /** `namespace/name` of the claim with the backups, which have everybody's keys and saves; empty = there is none. */
+  backupClaim: string
   /** Pull policy of the images that `runnerImages` names. */
   imagePullPolicy: 'Always' | 'IfNotPresent' | 'Never'
   /** Processor that these images are built for; empty = any. */
   imageArchitecture: string
+  /** The same as a list; empty = any. */
+  imageArchitectures: readonly string[]
   /** Which runner pods get a user namespace of their own (`hostUsers: false`): all, none, or see user-namespaces.ts. */
   userNamespaces: 'auto' | 'true' | 'false'
   /** Leaves user and group ids to the platform, which has a range of them for each namespace. */
@@ -108,7 +116,7 @@ export interface RoomConfig {
   /** Extended resource that gives a pod /dev/uinput; empty = none. */
   inputResource: string
   gpu: GpuConfig
-  /** Whether runners with a GPU of their own fill one node after another. Shared GPUs are always packed. */
+  /** Whether runners with a GPU fill one node after another. */
   gpuPlacement: 'pack' | 'spread'
   /** Groups of /dev/dri on the nodes, added to those of pods with a GPU; empty where everybody may open it. */
   deviceGroups: readonly number[]
@@ -120,6 +128,8 @@ export interface RoomConfig {
   enforceSandbox: boolean
   /** Addresses of the name servers that pods use. */
   nameServers: readonly string[]
+  /** Port of the name server pods behind those addresses. */
+  dnsPort: number
   /** Time that a node may be not ready before its runner is replaced, in ms. */
   nodeLostMs: number
   /** Time that a relay pod may be not ready before the room moves to another one, in ms. */
@@ -137,9 +147,13 @@ export interface RoomConfig {
 export const DEFAULT_ROOM_CONFIG: RoomConfig = {
   runnerImages: {},
   imagePullSecrets: [],
+  romImage: '',
   homeJobImage: '',
+  helperResources: {},
+  backupClaim: '',
   imagePullPolicy: 'IfNotPresent',
   imageArchitecture: '',
+  imageArchitectures: [],
   userNamespaces: 'auto',
   platformIds: false,
   sandboxSeccompProfile: '',
@@ -151,10 +165,16 @@ export const DEFAULT_ROOM_CONFIG: RoomConfig = {
   closedNetworks: PRIVATE_NETWORKS,
   enforceSandbox: false,
   nameServers: [],
+  dnsPort: 53,
   nodeLostMs: 60_000,
   relayLostMs: 120_000,
   roamMs: 10_000,
   unreachableMs: 15_000,
   softWriteMs: 5_000,
   refusedRetryMs: 30_000,
+}
+
+/** The extended resources of all vendors' GPUs, whole and shared. GPU nodes are often tainted with these names. */
+export function gpuResourceNames({ gpu }: Pick<RoomConfig, 'gpu'>): string[] {
+  return GPU_VENDORS.flatMap((vendor) => [...gpu[vendor].resources, ...gpu[vendor].sharedResources])
 }

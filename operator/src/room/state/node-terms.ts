@@ -3,6 +3,7 @@
 
 import * as v from 'valibot'
 import type { Node } from '../../kube/objects.ts'
+import type { Gpu } from './gpu.ts'
 
 interface Requirement {
   key: string
@@ -43,6 +44,12 @@ export function devicesOf({ status }: Node, resource: string): number {
   const text = status?.allocatable?.[resource] ?? '0'
   // The API server writes 1000 as 1k.
   return Number.parseInt(text, 10) * (text.endsWith('k') ? 1000 : 1)
+}
+
+/** Whether a node has that GPU, free or not. Only the scheduler knows where the devices of a DRA driver are. */
+export function hasGpu(node: Node, gpu: Gpu): boolean {
+  if (gpu.kind === 'resourceClaim') return true
+  return devicesOf(node, gpu.resource) >= gpu.count && matchesTerms(node, [{ matchExpressions: gpu.nodes }])
 }
 
 function meets(value: string | undefined, { operator, values = [] }: Requirement): boolean {

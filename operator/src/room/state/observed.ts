@@ -13,6 +13,7 @@ import type { Node, PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
 import type { PodWarning } from '../../kube/pod-events.ts'
 import type { RoomConfig } from './config.ts'
 import type { ClusterGpus, Gpu } from './gpu.ts'
+import type { HomeCounts } from './home-counts.ts'
 import type { NodeTerm } from './node-terms.ts'
 import type { UserNamespaceNodes } from './user-namespaces.ts'
 
@@ -56,6 +57,8 @@ export interface SavesInfo {
   claim: PersistentVolumeClaim | undefined
   /** Node affinity of its volume, while the runner has no node; empty = every node reaches it, undefined = not known. */
   volumeTerms?: readonly NodeTerm[] | undefined
+  /** For a home without a volume, before its pod is made; undefined = homes are not on the nodes' own disks. */
+  homeCounts?: HomeCounts | undefined
   /** Another pod that uses it, where it can be mounted once. */
   usedBy: string | undefined
   /** Another room's pod that mounts it and is being deleted. */

@@ -9,7 +9,7 @@ import type { Node, Pod } from '../../../src/kube/objects.ts'
 import { renderPod } from '../../../src/room/children/pod.ts'
 import type { Observed } from '../../../src/room/state/observed.ts'
 import { condition, decide, reasons, stored } from '../../support/decisions.ts'
-import { NOW_MS, aPod, aRoom, merged, observed, running, unscheduled } from '../../support/room-fixtures.ts'
+import { CONFIG, NOW_MS, aPod, aRoom, merged, observed, running, unscheduled } from '../../support/room-fixtures.ts'
 
 const GPU = { gpu: { mode: 'exclusive' } } as const
 const HOME = { storage: { home: { name: 'ada', size: '20Gi' } } }
@@ -93,7 +93,10 @@ test('a home that keeps its room from the GPUs is named with its node', () => {
     /only on nvidia, but no node there is ready/,
   )
   assert.match(says({ saves: on('sold') }), /only on sold, but the cluster has no such node/)
-  assert.match(says({ saves: on('nvidia'), ...cluster({ busy: 'nvidia' }) }), /that fits is in use/)
+  assert.match(
+    says({ saves: on('nvidia'), ...cluster({ busy: 'nvidia' }) }),
+    /that fits is in use.* ada-home binds it to nvidia, so other nodes do not help\.$/,
+  )
   assert.match(says(cluster({ busy: 'amd' })), /ada-home, cannot be used yet/, 'the volume cannot be read')
 })
 
@@ -108,10 +111,72 @@ test('a free GPU on a node without spare CPU is not reported as in use', () => {
 
 test('a game without a GPU goes to a GPU node only to create its home there, or to follow it', () => {
   const seen = { ...cluster(), room: aRoom(HOME) }
-  assert.deepEqual(decide(seen).create?.homeNodes?.preferred, ['nvidia', 'amd'])
+  assert.deepEqual(decide(seen).create?.homeNodes?.preferred, [['nvidia', 'amd']])
   assert.ok(decide({ ...seen, saves: on('amd') }).create?.homeNodes?.taints.includes('amd.com/gpu'))
   assert.equal(decide({ ...seen, saves: { ...on('amd'), volumeTerms: [] } }).create?.homeNodes, undefined)
   assert.equal(decide(cluster()).create?.homeNodes, undefined)
+})
+
+/** The affinity of the pod that is made, as text. */
+function affinityText(seen: Partial<Observed> & Pick<Observed, 'room'>): string {
+  const { create } = decide(seen)
+  assert.ok(create)
+  const pod = renderPod({ ...create, room: seen.room, config: seen.config ?? CONFIG, access: '' })
+  return JSON.stringify((pod as Pod).spec?.affinity)
+}
+
+test('a new home on local storage goes to the node with the fewest homes for each GPU, instead of being packed', () => {
+  const nodes = Object.entries({ small: 2, large: 8, cordoned: 8, cpu: 0 }).map(([name, gpus]) =>
+    merged(cluster().nodes?.()[0] as Node, {
+      metadata: { name, labels: { 'kubernetes.io/hostname': name } },
+      spec: { unschedulable: name === 'cordoned' },
+      status: { allocatable: { 'nvidia.com/gpu': String(gpus) } },
+    }),
+  )
+  const seen = (counts?: object, mode: 'none' | 'exclusive' = 'exclusive') => ({
+    ...cluster(),
+    nodes: () => nodes,
+    room: aRoom({ ...HOME, gpu: { mode } }),
+    saves: { claim: undefined, usedBy: undefined, homeCounts: counts && new Map(Object.entries(counts)) },
+  })
+  for (const mode of ['none', 'exclusive'] as const) {
+    assert.deepEqual(decide(seen({ large: 2 }, mode)).create?.homeNodes?.preferred, [['large'], ['small']])
+    assert.deepEqual(decide(seen({ large: 4 }, mode)).create?.homeNodes?.preferred, [['small'], ['large']])
+  }
+  assert.doesNotMatch(affinityText(seen({ large: 4 })), /podAffinity/)
+  for (const unknown of [undefined, {}]) assert.match(affinityText(seen(unknown)), /^\{"podAffinity"/)
+})
+
+test("without GPU nodes, a new local home spreads instead of following the relay's node", () => {
+  const nodes = (cluster().nodes?.() ?? []).map((node) => ({ ...node, status: { ...node.status, allocatable: {} } }))
+  const seen = (homeCounts?: Map<string, number>) => ({
+    nodes: () => nodes,
+    room: aRoom(HOME),
+    saves: { claim: undefined, usedBy: undefined, homeCounts },
+  })
+  assert.match(affinityText(seen(new Map([['amd', 1]]))), /"weight":50,.*\["nvidia","cpu"\].*"weight":16,.*\["amd"\]/)
+  assert.match(affinityText(seen()), /relay-node-0/)
+})
+
+test('the placement spread keeps rooms apart, also on shared GPUs and near the relay', () => {
+  const config = { ...CONFIG, gpuPlacement: 'spread' } as const
+  for (const mode of ['exclusive', 'shared'] as const) {
+    const text = affinityText({ ...cluster(), config, room: aRoom({ gpu: { mode } }) })
+    assert.match(text, /^\{"podAntiAffinity"/)
+    assert.doesNotMatch(text, /relay-node/)
+  }
+})
+
+test("the chart's images keep to its architectures in every term, and Steam to amd64", () => {
+  const config = { ...CONFIG, imageArchitectures: ['amd64', 'arm64'] }
+  const term = (zone: string) => ({ matchExpressions: [{ key: 'zone', operator: 'In', values: [zone] }] })
+  const requiredDuringSchedulingIgnoredDuringExecution = { nodeSelectorTerms: [term('a'), term('b')] }
+  const scheduling = { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution } } }
+  const architecturesOf = (spec: Parameters<typeof aRoom>[0]) =>
+    affinityText({ config, room: aRoom(spec) }).match(/(?<=arch","operator":"In","values":).*?\]/g)
+  assert.deepEqual(architecturesOf({ scheduling }), ['["amd64","arm64"]', '["amd64","arm64"]'])
+  assert.deepEqual(architecturesOf({ flavor: 'steam' }), ['["amd64"]'])
+  assert.equal(architecturesOf({ runner: { image: 'example.org/mine:1' } }), null)
 })
 
 const AUTO = { gpu: { mode: 'auto' } } as const
