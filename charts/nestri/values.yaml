@@ -10,6 +10,8 @@ images:
   pullPolicy: IfNotPresent
   # CPU architecture that these images are built for, if your nodes have several kinds. Their pods stay on such nodes. Empty: any.
   architecture: ""
+  # The same as a list, such as [amd64, arm64] for images that have both. Steam and Windows games then stay on amd64.
+  architectures: []
   # Names of Secrets with registry credentials, for operator, relays and runners.
   pullSecrets: []
   # Whole image reference that replaces <registry>/<name>:<tag>.
@@ -17,6 +19,9 @@ images:
   relay: ""
   # The Moonlight gateway.
   gateway: ""
+  # A smaller image for the ROMs of collections that have a shipped core and no GPU: runner-roms, which is then taken from
+  # the registry above, or a whole reference. Empty: that of the flavor retroarch.
+  roms: ""
   # Image for each flavor of room. Empty: runner-<flavor>, and runner-common for custom.
   runners:
     demo: ""
@@ -66,6 +71,11 @@ runners:
   sandboxSeccompProfile: ""
   # Extended resource that gives a pod /dev/uinput; empty: none.
   inputResource: ""
+
+# The pods that scan a collection, work on a home, or read a volume for a backup. They fit themselves into a LimitRange.
+helperPods:
+  # Replaces their requests and limits of cpu and memory, and those of the pods of prepull and sandboxProfile.
+  resources: {}
 
 # The game library, where people sign in and press Play. Its relay needs spec.portal. See docs/library.md.
 portal:
@@ -177,7 +187,7 @@ backup:
 
 # A DaemonSet that keeps images on the game nodes, so that a start waits for no download.
 prepull:
-  # Flavors whose runner images it keeps.
+  # Flavors whose runner images it keeps. roms means images.roms.
   flavors: []
   # Further images. Each needs the program `sleep`.
   images: []
@@ -276,6 +286,8 @@ networkPolicy:
   rooms: false
   # Networks that games may not reach besides the private ones: public addresses of your nodes, pods and API server.
   closedNetworks: []
+  # Port on which the name server pods in kube-system listen, such as Gardener's 8053.
+  dnsPort: 53
 
 # HTTPS for the page of one relay, through an Ingress. Media does not go this way; see docs/networking.md, HTTPS.
 ingress:

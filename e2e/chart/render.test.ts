@@ -299,6 +299,44 @@ for (const program of HELMS) {
       assert.equal(operatorEnv(objects).get('NESTRI_IMAGE_ARCHITECTURE'), 'arm64')
     })
 
+    test('every pod keeps to images.architectures, beside its own affinity', async () => {
+      const term = 'operator.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms'
+      const set = [
+        'images.architectures={amd64,arm64},portal.enabled=true,moonlight.enabled=true,sandboxProfile.install=true',
+        'prepull.flavors={demo},spare.replicas=1,spare.resources.cpu=1',
+        ...[0, 1].map(
+          (at) => `${term}[${at}].matchExpressions[0].key=own,${term}[${at}].matchExpressions[0].operator=Exists`,
+        ),
+      ]
+      const objects = await render(helm, { set })
+      const required = '{"key":"kubernetes.io/arch","operator":"In","values":["amd64","arm64"]}'
+      const pods = objects.map((one) => JSON.stringify(one)).filter((text) => text.includes('"containers":'))
+      assert.equal(pods.length, 7)
+      for (const pod of pods) assert.ok(pod.includes(required), pod)
+      const terms = JSON.stringify(operatorTemplate(objects)).split(`{"key":"own","operator":"Exists"},${required}`)
+      assert.equal(terms.length - 1, 2)
+      assert.equal(operatorEnv(objects).get('NESTRI_IMAGE_ARCHITECTURES'), 'amd64,arm64')
+    })
+
+    test("the ROM image, the helpers' resources, the name servers' port and the backups' claim reach the operator", async () => {
+      const set = [
+        'images.registry=example.org/n,images.tag=1,images.roms=runner-roms,prepull.flavors={roms}',
+        'helperPods.resources.requests.cpu=50m,helperPods.resources.limits.cpu=1,networkPolicy.dnsPort=8053',
+        'backup.existingClaim=vault,operator.watchNamespaces={games}',
+      ]
+      const objects = await render(helm, { set })
+      assert.partialDeepStrictEqual(Object.fromEntries(operatorEnv(objects)), {
+        NESTRI_ROM_IMAGE: 'example.org/n/runner-roms:1',
+        NESTRI_HELPER_RESOURCES: 'limits.cpu=1,requests.cpu=50m',
+        NESTRI_DNS_PORT: '8053',
+        NESTRI_BACKUP_CLAIM: 'games/vault',
+      })
+      const prepull = JSON.stringify(objects.find(({ kind }) => kind === 'DaemonSet'))
+      assert.match(prepull, /runner-roms:1".*"requests":\{"cpu":"50m","memory":"4Mi"\}/)
+      const whole = await render(helm, { set: ['images.roms=example.org/mine:2'] })
+      assert.equal(operatorEnv(whole).get('NESTRI_ROM_IMAGE'), 'example.org/mine:2')
+    })
+
     test('gpu.placement reaches the operator', async () => {
       const env = operatorEnv(await render(helm, { set: ['gpu.placement=spread'] }))
       assert.equal(env.get('NESTRI_GPU_PLACEMENT'), 'spread')

@@ -66,6 +66,42 @@ Empty if the cluster lacks a kind of the Prometheus operator: (list $ "PodMonito
 {{- join "," $pairs }}
 {{- end }}
 
+{{- /* Empty if images.roms is. A bare name is taken from the registry. */ -}}
+{{- define "nestri.romImage" -}}
+{{- with .Values.images.roms }}{{ include "nestri.image" (dict "root" $ "name" . "override" (regexMatch "[/:@]" . | ternary . "")) }}{{ end }}
+{{- end }}
+
+{{- /* The resources of a pod that only sleeps, with those of helperPods: (list $ DEFAULTS) */ -}}
+{{- define "nestri.helperResources" -}}
+{{ merge (deepCopy (((first .).Values.helperPods).resources | default dict)) (last .) | toJson }}
+{{- end }}
+
+{{- /* What helper pods are made with. Backups read it from the Deployment of operator or portal. */ -}}
+{{- define "nestri.helperEnv" -}}
+{{- $resources := list }}
+{{- range $kind, $amounts := (.Values.helperPods).resources }}
+{{- range $name, $amount := $amounts }}{{ $resources = append $resources (printf "%s.%s=%v" $kind $name $amount) }}{{ end }}
+{{- end }}
+{{- range $variable, $items := dict "NESTRI_HELPER_RESOURCES" $resources "NESTRI_IMAGE_ARCHITECTURES" .Values.images.architectures }}
+{{- with $items }}
+- {name: {{ $variable }}, value: {{ join "," . | quote }}}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* The field `affinity`, with images.architectures added to each term: (list $ AFFINITY) */ -}}
+{{- define "nestri.affinity" -}}
+{{- $affinity := deepCopy (last . | default dict) }}
+{{- with (first .).Values.images.architectures }}
+{{- $required := dict "key" "kubernetes.io/arch" "operator" "In" "values" . }}
+{{- $field := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $terms := dig "nodeAffinity" $field "nodeSelectorTerms" (list (dict)) $affinity }}
+{{- range $terms }}{{ $_ := set . "matchExpressions" (append (.matchExpressions | default list) $required) }}{{ end }}
+{{- $affinity = merge $affinity (dict "nodeAffinity" (dict $field (dict "nodeSelectorTerms" $terms))) }}
+{{- end }}
+{{- with $affinity }}affinity: {{ toJson . }}{{ end }}
+{{- end }}
+
 {{- /* Named by its content, so that no room starts with an older profile and releases of two versions can share a node. */ -}}
 {{- define "nestri.sandboxProfileFile" -}}
 sandbox-{{ .Files.Get "files/seccomp/sandbox.json" | sha256sum | trunc 12 }}.json
@@ -100,7 +136,7 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{- /* Nodes for the operator's image. */ -}}
+{{- /* Nodes for the operator's image. The context may have an `affinity`. */ -}}
 {{- define "nestri.placement" -}}
 {{- $selector := merge (dict) .Values.operator.nodeSelector }}
 {{- with .Values.images.architecture }}{{ $selector = merge $selector (dict "kubernetes.io/arch" .) }}{{ end -}}
@@ -113,6 +149,7 @@ nodeSelector: {{ toJson $selector }}
 {{- if not (has . $named) }}{{ $tolerations = prepend $tolerations (dict "key" . "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 3) }}{{ end }}
 {{- end }}
 tolerations: {{ toJson $tolerations }}
+{{ include "nestri.affinity" (list . .affinity) }}
 {{- end }}
 
 {{- define "nestri.securityContext" -}}
@@ -159,6 +196,10 @@ seccompProfile: {type: RuntimeDefault}
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [get, list, watch, create, patch]
+# Helper pods are fitted into them.
+- apiGroups: [""]
+  resources: [limitranges]
+  verbs: [list]
 # By name only: the operator never lists or watches Secrets.
 - apiGroups: [""]
   resources: [secrets]

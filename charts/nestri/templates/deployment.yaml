@@ -32,10 +32,7 @@ spec:
       {{- end }}
       {{- include "nestri.pullSecrets" . | nindent 6 }}
       securityContext: {{- include "nestri.podSecurityContext" . | nindent 8 }}
-      {{- include "nestri.placement" . | nindent 6 }}
-      {{- with .Values.operator.affinity }}
-      affinity: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "nestri.placement" (dict "Values" .Values "affinity" .Values.operator.affinity) | nindent 6 }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -76,6 +73,16 @@ spec:
             {{- end }}
             {{- with .Values.images.architecture }}
             - {name: NESTRI_IMAGE_ARCHITECTURE, value: {{ quote . }}}
+            {{- end }}
+            {{- include "nestri.helperEnv" . | indent 12 }}
+            {{- with include "nestri.romImage" . }}
+            - {name: NESTRI_ROM_IMAGE, value: {{ quote . }}}
+            {{- end }}
+            {{- with (.Values.backup).existingClaim }}
+            - {name: NESTRI_BACKUP_CLAIM, value: {{ printf "%s/%s" (include "nestri.portalNamespace" $) . | quote }}}
+            {{- end }}
+            {{- if ne (int (.Values.networkPolicy.dnsPort | default 53)) 53 }}
+            - {name: NESTRI_DNS_PORT, value: {{ .Values.networkPolicy.dnsPort | quote }}}
             {{- end }}
             {{- if .Values.networkPolicy.rooms }}
             - {name: NESTRI_ROOM_NETWORK_POLICY, value: "true"}

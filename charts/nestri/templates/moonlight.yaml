@@ -146,6 +146,11 @@ spec:
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
     - to: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: openshift-dns}}}]
       ports: [{port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}]
+    {{- $dnsPort := int (.Values.networkPolicy.dnsPort | default 53) }}
+    {{- if ne $dnsPort 53 }}
+    - to: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: kube-system}}}]
+      ports: [{port: {{ $dnsPort }}, protocol: UDP}, {port: {{ $dnsPort }}, protocol: TCP}]
+    {{- end }}
     - to: [{podSelector: {matchLabels: {app.kubernetes.io/name: nestri-relay, nestri.io/relay: {{ quote $relay }}}}}]
 {{- end }}
 {{- if and .Values.metrics.relayPodMonitor.enabled (include "nestri.canMonitor" (list . "PodMonitor")) }}

@@ -93,6 +93,7 @@ spec:
             - {name: NESTRI_NAMESPACE, value: {{ quote $namespace }}}
             - {name: NESTRI_POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NESTRI_LEASE_NAME, value: {{ $relay }}-portal}
+            {{- include "nestri.helperEnv" . | indent 12 }}
             {{- $oidc := $portal.oidc | default dict }}
             {{- $proxy := $portal.proxy | default dict }}
             {{- range $variable, $value := dict "URL" $portal.url "PLAYER_GROUPS" $portal.playerGroups "HOST_GROUPS" $portal.hostGroups

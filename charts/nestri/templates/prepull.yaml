@@ -3,6 +3,9 @@
 {{- $pair := splitn "=" 2 . }}
 {{- if has $pair._0 (($.Values.prepull).flavors | default list) }}{{ $images = append $images $pair._1 }}{{ end }}
 {{- end }}
+{{- if has "roms" ((.Values.prepull).flavors | default list) }}
+{{- $images = append $images (include "nestri.romImage" . | required "prepull.flavors has roms, so images.roms must name an image") }}
+{{- end }}
 {{- if $images }}
 {{- $own := dict "app.kubernetes.io/name" "nestri-prepull" "app.kubernetes.io/instance" .Release.Name }}
 {{- $labels := merge (dict) $own (include "nestri.labels" . | fromYaml) }}
@@ -30,6 +33,7 @@ spec:
       securityContext: {{- include "nestri.podSecurityContext" . | nindent 8 }}
       nodeSelector: {{ toJson $nodes }}
       tolerations: {{ .Values.prepull.tolerations | default list | toJson }}
+      {{- include "nestri.affinity" (list . dict) | nindent 6 }}
       containers:
         {{- range $index, $image := uniq $images }}
         - name: image-{{ $index }}
@@ -37,6 +41,6 @@ spec:
           imagePullPolicy: {{ $.Values.images.pullPolicy }}
           command: [sleep, infinity]
           securityContext: {{- include "nestri.securityContext" $ | nindent 12 }}
-          resources: {requests: {cpu: 1m, memory: 4Mi}, limits: {cpu: 100m, memory: 32Mi}}
+          resources: {{ include "nestri.helperResources" (list $ (fromYaml "{requests: {cpu: 1m, memory: 4Mi}, limits: {cpu: 100m, memory: 32Mi}}")) }}
         {{- end }}
 {{- end }}

@@ -36,6 +36,7 @@ spec:
       terminationGracePeriodSeconds: 1
       {{- include "nestri.pullSecrets" . | nindent 6 }}
       nodeSelector: {{ toJson $nodes }}
+      {{- include "nestri.affinity" (list . dict) | nindent 6 }}
       # Nodes with GPUs are often tainted.
       tolerations: [{operator: Exists}]
       # The folder belongs to root.
@@ -50,9 +51,7 @@ spec:
           readinessProbe:
             exec: {command: [test, -f, /node/{{ $file }}]}
             periodSeconds: 30
-          resources:
-            requests: {cpu: 1m, memory: 8Mi}
-            limits: {memory: 32Mi}
+          resources: {{ include "nestri.helperResources" (list . (fromYaml "{requests: {cpu: 1m, memory: 8Mi}, limits: {memory: 32Mi}}")) }}
           volumeMounts:
             - {name: profile, mountPath: /profile, readOnly: true}
             - {name: node, mountPath: /node}

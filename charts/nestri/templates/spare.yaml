@@ -47,15 +47,13 @@ spec:
       securityContext: {{- include "nestri.podSecurityContext" . | nindent 8 }}
       nodeSelector: {{ toJson $nodes }}
       tolerations: {{ toJson $tolerations }}
-      {{- if ne (.Values.gpu.placement | default "pack") "spread" }}
-      affinity:
-        podAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            {{- range list (dict "nestri.io/gpu" "true") $own }}
-            - weight: 100
-              podAffinityTerm: {topologyKey: kubernetes.io/hostname, namespaceSelector: {}, labelSelector: {matchLabels: {{ toJson . }}}}
-            {{- end }}
+      {{- $packing := list }}
+      {{- range list (dict "nestri.io/gpu" "true") $own }}
+      {{- $term := dict "topologyKey" "kubernetes.io/hostname" "namespaceSelector" dict "labelSelector" (dict "matchLabels" .) }}
+      {{- $packing = append $packing (dict "weight" 100 "podAffinityTerm" $term) }}
       {{- end }}
+      {{- $packed := dict "podAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $packing) }}
+      {{- include "nestri.affinity" (list . (eq (.Values.gpu.placement | default "pack") "spread" | ternary dict $packed)) | nindent 6 }}
       containers:
         - name: placeholder
           image: {{ include "nestri.operatorImage" . }}
