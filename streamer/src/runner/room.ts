@@ -317,7 +317,7 @@ function makeSteps(options: StepOptions, reporter: GameReporter, mark: Mark, log
   const { settings, env, chosen } = options
   let drawing: Drawing | undefined
   const screen = new SharedScreen(settings.resolution)
-  const pauser = settings.pauseWithoutPlayers ? new GamePauser((isPaused) => reporter.onPaused(isPaused)) : undefined
+  const pauser = settings.pauseWithoutPlayers ? new GamePauser(reporter.onPaused.bind(reporter)) : undefined
   pauser?.setHeld(true)
   return [
     desktopStep(chosen.kinds, {

@@ -23,11 +23,3 @@ export function nextAudience(audience: Audience, event: SessionEvent): Audience 
   const others = audience.seats.filter(({ seat }) => seat !== message.seat)
   return { ...audience, seats: message.holder === null ? others : [...others, message] }
 }
-
-/** Whether a player is connected, with a visible page. A device that is only a gamepad also needs a screen to look at. */
-export function hasPlayer({ seats, isWatched }: Audience): boolean {
-  const isPresent = ({ connected, away }: SeatInfo): boolean => connected && away !== true
-  const screens = seats.filter(({ inputOnly }) => inputOnly !== true)
-  const isShown = screens.length === 0 ? isWatched : screens.some(isPresent)
-  return isShown && seats.some((seat) => isPresent(seat) && seat.screenOnly !== true)
-}

@@ -74,6 +74,8 @@ export const gameInfo = v.object({
   againInMs: counter,
   /** Its processes are stopped until a player returns. The state stays `playing`, since older relays know no other. */
   paused: v.exactOptional(v.boolean()),
+  /** With `paused`: its state was written for this pause, and the next start continues from it. */
+  saved: v.exactOptional(v.boolean()),
   /** Present until the game's first players have left. */
   resume: v.exactOptional(gameResume),
 })
@@ -162,6 +164,14 @@ export const seatInfo = v.object({
   ...seatTraits.entries,
 })
 export type SeatInfo = v.InferOutput<typeof seatInfo>
+
+/** Whether a player is connected, with a visible page. A device that is only a gamepad also needs a screen to look at. */
+export function hasPlayer({ seats, isWatched }: { seats: readonly SeatInfo[]; isWatched: boolean }): boolean {
+  const isPresent = ({ connected, away }: SeatInfo): boolean => connected && away !== true
+  const screens = seats.filter(({ inputOnly }) => inputOnly !== true)
+  const isShown = screens.length === 0 ? isWatched : screens.some(isPresent)
+  return isShown && seats.some((seat) => isPresent(seat) && seat.screenOnly !== true)
+}
 
 export const roomStates = ['waiting', 'live', 'ended'] as const
 /** `waiting`: no runner (yet, or lost); `live`: media flows; `ended`: closed for good. */

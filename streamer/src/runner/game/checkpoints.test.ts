@@ -28,16 +28,24 @@ test('asks once a minute while the game runs, and not while it is paused or afte
   assert.deepEqual(requestsAtMs, [FIRST_CHECKPOINT_MS, 65_000, 125_000, 1_060_000])
 })
 
+test('only a written checkpoint counts as stored', async (t) => {
+  const { checkpoints, ended } = open(t)
+  const requests = [checkpoints.write(), checkpoints.write(), checkpoints.write()]
+  for (const outcome of ['written', 'skipped']) checkpoints.takeAnswer(`nestri-checkpoint: ${outcome}`)
+  ended.abort()
+  assert.deepEqual(await Promise.all([...requests, checkpoints.write()]), [true, false, false, false])
+})
+
 test('a late answer does not count for the next request, and each cause is reported once', async (t) => {
   const { checkpoints, warnings } = open(t)
   checkpoints.setPaused(true)
   const overdue = checkpoints.write()
   t.mock.timers.tick(ANSWER_WITHIN_MS)
-  await overdue
+  assert.equal(await overdue, false)
   const failing = [checkpoints.write(), checkpoints.write()]
   assert.equal(checkpoints.takeAnswer('[INFO] some other line'), false)
   for (const outcome of ['written', 'disk full', 'disk full']) checkpoints.takeAnswer(`nestri-checkpoint: ${outcome}`)
-  await Promise.all(failing)
+  assert.deepEqual(await Promise.all(failing), [false, false])
   assert.deepEqual(
     warnings.map((warning) => warning.split(': ')[1]),
     ['no answer within 10 s', 'disk full'],

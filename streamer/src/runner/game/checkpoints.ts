@@ -52,9 +52,9 @@ export class Checkpoints {
     return outcome !== undefined
   }
 
-  /** Resolves when a checkpoint is on the disk, has failed, or is overdue. Never rejects. */
-  async write(): Promise<void> {
-    if (this.#send?.('checkpoint') !== true) return
+  /** Resolves with true when a checkpoint is on the disk, and with false if it is skipped, has failed or is overdue. */
+  async write(): Promise<boolean> {
+    if (this.#send?.('checkpoint') !== true) return false
     const { promise, resolve } = Promise.withResolvers<string>()
     this.#waiting.push(resolve)
     const overdue = setTimeout(resolve, ANSWER_WITHIN_MS, `no answer within ${ANSWER_WITHIN_MS / 1_000} s`)
@@ -63,6 +63,7 @@ export class Checkpoints {
     if (!NO_FAILURE.includes(outcome) && outcome !== this.#lastOutcome)
       this.#warn(`RetroArch wrote no automatic state, so a crash may lose progress: ${outcome}`)
     this.#lastOutcome = outcome
+    return outcome === 'written'
   }
 
   #schedule(afterMs: number): void {

@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
+import type { GameInfo } from '@nestri/protocol'
 import { nextAudience, NOBODY } from '../../stream/audience.ts'
 import type { SessionEvent } from '../../stream/session-types.ts'
 import { GamePauser, LOADING_MS, PAUSE_AFTER_MS } from './game-pauser.ts'
+import { GameReporter } from './game-reporter.ts'
 
 const WATCHED: SessionEvent = { type: 'relay-message', message: { type: 'watched', watched: true } }
 
@@ -86,14 +88,37 @@ test('a phone plays while a spectator shows the game', (t) => {
 test('a pause waits until the game has stored its progress, and is dropped if a player returns meanwhile', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] })
   for (const doesReturn of [false, true]) {
-    const [reports, stored] = [[] as boolean[], Promise.withResolvers<void>()]
+    const [reports, stored] = [[] as boolean[], Promise.withResolvers<boolean>()]
     const pauser = new GamePauser((paused) => void reports.push(paused))
     pauser.setGame({ setPaused: () => undefined, beforePause: () => stored.promise }, new AbortController().signal)
     t.mock.timers.tick(LOADING_MS)
     if (doesReturn) pauser.setAudience(nextAudience(NOBODY, seat(0)))
     assert.deepEqual(reports, [])
-    stored.resolve()
+    stored.resolve(true)
     await stored.promise
     assert.deepEqual(reports, doesReturn ? [] : [true])
+  }
+})
+
+test('the relay hears `saved` only during a pause whose state was written', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] })
+  for (const isWritten of [true, false, undefined]) {
+    const [reporter, reports] = [new GameReporter(), [] as GameInfo[]]
+    reporter.onChange({ step: 'game', state: 'ready', reason: '' })
+    reporter.onStream((info) => void reports.push(info))
+    const pauser = new GamePauser(reporter.onPaused.bind(reporter))
+    const states = isWritten !== undefined && { beforePause: () => Promise.resolve(isWritten) }
+    pauser.setGame({ setPaused: () => undefined, ...states }, new AbortController().signal)
+    t.mock.timers.tick(LOADING_MS)
+    await Promise.resolve()
+    pauser.setAudience(nextAudience(NOBODY, seat(0)))
+    assert.deepEqual(
+      reports.map(({ paused = false, saved = false }) => [paused, saved]),
+      [
+        [false, false],
+        [true, isWritten === true],
+        [false, false],
+      ],
+    )
   }
 })

@@ -2,7 +2,8 @@
 // `session.pauseWithoutPlayers`: decides when the game is paused. Until its first player comes, it also runs for
 // spectators.
 
-import { hasPlayer, NOBODY } from '../../stream/audience.ts'
+import { hasPlayer } from '@nestri/protocol'
+import { NOBODY } from '../../stream/audience.ts'
 import type { Audience } from '../../stream/audience.ts'
 
 /** Meanwhile the game reads the release of held keys, RetroArch writes its save, and a move to another relay ends. */
@@ -12,12 +13,12 @@ export const LOADING_MS = 10_000
 
 export interface Pausable {
   setPaused: (isPaused: boolean) => void
-  /** Lets the game store its progress. The pause begins when it resolves. */
-  beforePause?: () => Promise<void>
+  /** Lets the game store its progress. The pause begins when it resolves, with whether the progress is on disk. */
+  beforePause?: () => Promise<boolean>
 }
 
 export class GamePauser {
-  readonly #onChange: (isPaused: boolean) => void
+  readonly #onChange: (isPaused: boolean, isSaved: boolean) => void
   #audience = NOBODY
   #game: Pausable | undefined
   #wasPlayed = false
@@ -25,7 +26,7 @@ export class GamePauser {
   #isPaused = false
   #timer: NodeJS.Timeout | undefined
 
-  constructor(onChange: (isPaused: boolean) => void) {
+  constructor(onChange: (isPaused: boolean, isSaved: boolean) => void) {
     this.#onChange = onChange
   }
 
@@ -70,15 +71,15 @@ export class GamePauser {
 
   async #pause(): Promise<void> {
     const timer = this.#timer
-    if (this.#game?.beforePause !== undefined) await this.#game.beforePause()
+    const isSaved = this.#game?.beforePause !== undefined && (await this.#game.beforePause())
     // A player may have returned meanwhile.
-    if (this.#timer === timer) this.#set(true)
+    if (this.#timer === timer) this.#set(true, isSaved)
   }
 
-  #set(isPaused: boolean): void {
+  #set(isPaused: boolean, isSaved = false): void {
     if (isPaused === this.#isPaused) return
     this.#isPaused = isPaused
     this.#game?.setPaused(isPaused)
-    this.#onChange(isPaused)
+    this.#onChange(isPaused, isSaved)
   }
 }

@@ -2,8 +2,8 @@
 // Reports the game's state to the stream: each change as it happens, and the latest state to a stream that starts
 // later.
 
+import { hasPlayer } from '@nestri/protocol'
 import type { GameInfo, GameResume } from '@nestri/protocol'
-import { hasPlayer } from '../../stream/audience.ts'
 import type { Audience } from '../../stream/audience.ts'
 import { gameAt } from '../../stream/known-game.ts'
 import type { KnownGame } from '../../stream/known-game.ts'
@@ -26,10 +26,13 @@ export class GameReporter {
     this.#report()
   }
 
-  onPaused(isPaused: boolean): void {
+  onPaused(isPaused: boolean, isSaved: boolean): void {
     if (this.#known === undefined) return
-    const { paused: _, ...info } = this.#known.info
-    this.#known = { ...this.#known, info: { ...info, ...(isPaused && { paused: true }) } }
+    const { paused: _paused, saved: _saved, ...info } = this.#known.info
+    this.#known = {
+      ...this.#known,
+      info: { ...info, ...(isPaused && { paused: true }), ...(isSaved && { saved: true }) },
+    }
     this.#report()
   }
 
