@@ -698,7 +698,7 @@ spec:
                       type: string
                       enum: [Never, OnUpgrade, Always]
                       default: Never
-                      description: When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md.
+                      description: When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. A drain may always evict a paused ROM whose state is on a volume.
                 storage:
                   type: object
                   default: {}
@@ -1012,6 +1012,7 @@ spec:
                     cpuReason: {type: string, maxLength: 1024, description: "Why the CPU draws or encodes, also if that is intended; absent if the GPU does both."}
                     fallbackReason: {type: string, maxLength: 500, description: "Why the wanted encoder was not used."}
                 gameStarted: {type: boolean, description: "For a library's session: whether the game has shown its first window, or none is waited for. The condition Ready does not depend on it."}
+                savedPause: {type: boolean, description: "The game is paused with its state on a volume, so the runner may be evicted."}
                 gameOutput:
                   type: array
                   maxItems: 16

@@ -102,6 +102,8 @@ export type RoomStatus =
       position?: number
       latestUnixMs?: number
       graphics?: GraphicsView
+      /** The game is paused and has no runner. It starts again when a player connects. */
+      isEvicted?: true
     }
   | { step: 'ended'; reason: EndReason; detail?: string; hint?: string; output?: string[] }
 

@@ -47,6 +47,9 @@ export const ANNOTATIONS = {
   gpuTrial: 'nestri.io/gpu-trial',
 } as const
 
+/** Annotation of runner pods, `true` or absent: the game is paused, and its state is on a volume. */
+export const SAVED_PAUSE_ANNOTATION = 'nestri.io/saved-pause'
+
 /** Annotation of rooms: another value than the one before starts a suspended or failed room again. */
 export const RESUME_ANNOTATION = 'nestri.io/resume'
 

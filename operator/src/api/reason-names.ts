@@ -88,6 +88,7 @@ export interface RoomReasons {
     | 'SpectatorTimeout'
     | 'MaxDuration'
     | 'GameQuit'
+    | 'EvictedWhilePaused'
     | 'Preempted'
     | 'RunnerEnded'
   Ready: 'Ready' | 'Failed'

@@ -287,6 +287,12 @@ const catalogue: { [Type in ConditionType]: Record<RoomReasons[Type], ReasonInfo
       message: 'the runner had to make room for a pod of higher priority; saved games are kept',
       hint: 'To continue, run: kubectl annotate nr {room} -n {namespace} --overwrite nestri.io/resume="$(date +%s)".',
     },
+    EvictedWhilePaused: {
+      status: 'True',
+      message:
+        'the runner was removed while its game was paused; the game continues from its state when a player is back',
+      hint: '',
+    },
     RunnerEnded: {
       status: 'True',
       message: 'the runner ended normally: {detail}',

@@ -22,7 +22,7 @@ const ENDS: Partial<Record<string, EndReason>> = {
   GameQuit: 'quit',
   Preempted: 'host',
   RunnerEnded: 'quit',
-} satisfies Record<Exclude<ReasonOf<'Suspended'>, 'NotSuspended'>, EndReason>
+} satisfies Record<Exclude<ReasonOf<'Suspended'>, 'NotSuspended' | 'EvictedWhilePaused'>, EndReason>
 
 /** The steps between `node` and `game`. */
 const STEPS: Partial<Record<string, Exclude<Step, 'queue'>>> = {
@@ -49,6 +49,7 @@ export function statusOf({ status: { conditions, queue, gameStarted, gameOutput,
   const reasonOf = (type: string): string => conditionOf(conditions, type)?.reason ?? ''
   const reason = ENDS[reasonOf('Suspended')]
   if (reason !== undefined) return { step: 'ended', reason }
+  if (reasonOf('Suspended') === 'EvictedWhilePaused') return { step: 'ready', isEvicted: true }
   if (reasonOf('Ready') === 'Failed' || ['InvalidSpec', 'AdmissionRefused'].includes(reasonOf('PodScheduled')))
     return {
       step: 'ended',

@@ -85,7 +85,9 @@ function namesOf(pod: PodRooms | undefined): string[] {
 function digestOf(pod: PodRooms | undefined, name: string): string {
   const info = pod?.rooms.get(name)
   return JSON.stringify([
-    info === undefined ? null : { ...info, stats: info.stats && { game: info.stats.game?.state } },
+    info === undefined
+      ? null
+      : { ...info, stats: info.stats && { game: info.stats.game?.state, saved: info.stats.game?.saved } },
     pod?.refusals.get(name),
     pod?.removals.get(name),
   ])

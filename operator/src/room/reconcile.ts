@@ -34,6 +34,7 @@ import { foreign, inParallel, isManaged, isUnserved, ObstacleError, refusalOf } 
 import { decide } from './decide/decide.ts'
 import { planOfOrphanPod } from './decide/orphan-pod.ts'
 import type { NewPod, Plan } from './decide/plan.ts'
+import type { PodPatch } from './decide/saved-pause.ts'
 import { changeOf } from './decide/status.ts'
 import type { RelayPlacements } from './observe/cluster.ts'
 import type { Observer } from './observe/observe.ts'
@@ -45,7 +46,7 @@ import { GpuVerdicts } from './state/gpu-verdicts.ts'
 import { CLAIM_TEMPLATES } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
 import type { PodRefusal } from './state/observed.ts'
-import { WaitStatusSender, waitingFor, wokenAt } from './wait-status.ts'
+import { returnedAt, WaitStatusSender, waitingFor, wokenAt } from './wait-status.ts'
 import type { Waiting } from './wait-status.ts'
 
 export interface RoomReconcilerOptions {
@@ -72,10 +73,14 @@ interface Remembered {
   renewAtMs?: number | undefined
   /** When the children of a restored room are read again, in Unix ms. */
   restoreCheckMs?: number | undefined
+  /** Since when a player waits for an evicted game, in Unix ms. */
+  returnedAtMs?: number | undefined
 }
 
 /** A day: longer waits are cut, so that timers never overflow. */
 const LONGEST_WAIT_MS = 24 * 3_600_000
+/** A hidden page that connects again has a seat before it can say that it is hidden. */
+const RETURN_MS = 1_000
 
 export class RoomReconciler {
   readonly #options: RoomReconcilerOptions
@@ -135,16 +140,21 @@ export class RoomReconciler {
 
   async #decide(
     room: Room,
-    { refusal }: Remembered,
+    remembered: Remembered,
     { signal }: ReconcileContext,
   ): Promise<{ plan: Plan; waiting: readonly Waiting[] }> {
     const { observer, placements, clock, watcher } = this.#options
+    const { refusal } = remembered
     const leftMs = (refusal?.retryAtMs ?? 0) - clock.monotonicMs()
     const pendingRefusal = refusal && { ...refusal, retryAtMs: clock.unixMs() + leftMs }
     const observed = await observer.observe(room, pendingRefusal, signal)
     const { name, namespace = '' } = room.metadata
     const waiting = waitingFor(observed, watcher.locations(relayRoomName({ namespace, name })))
-    const plan = decide(observed, wokenAt(room, waiting))
+    const returned = returnedAt(room, waiting)
+    remembered.returnedAtMs = returned && (remembered.returnedAtMs ?? observed.nowMs)
+    const hasStayed = observed.nowMs - (remembered.returnedAtMs ?? Infinity) >= RETURN_MS
+    const plan = decide(observed, hasStayed ? returned : wokenAt(room, waiting))
+    if (returned !== undefined && !hasStayed) plan.wakeAtMs = earliest(plan.wakeAtMs, observed.nowMs + RETURN_MS)
     // At once: another room is decided on with the next tick.
     placements.give(room, plan.status)
     observer.homes.decided(room, plan)
@@ -183,6 +193,7 @@ export class RoomReconciler {
     if (written === 'gone') return undefined
     for (const event of plan.events) this.#options.recorder.record(room, event)
     if (plan.deletePod !== undefined) await this.#deletePod(keyOf(room), plan.deletePod, client, context)
+    if (plan.patchPod !== undefined) await this.#patchPod(keyOf(room), plan.patchPod, context)
     const made = await this.#make(room, plan, context)
     if (made !== 'done') return made === 'refused' ? 'refused' : undefined
     const { renewAtMs, restoreCheckMs } = this.#remember(room)
@@ -229,6 +240,16 @@ export class RoomReconciler {
     } catch (error) {
       // Another pod has the name by now; the cache will show it.
       if (!isConflict(error)) throw error
+    }
+  }
+
+  async #patchPod({ namespace, name }: ObjectKey, patch: PodPatch, { signal }: ReconcileContext): Promise<void> {
+    const key = { namespace, name: childNames.pod(name) }
+    try {
+      this.#pods.wrote(await this.#options.client.mergePatch(resources.pods, key, patch, signal))
+    } catch (error) {
+      // The pod has changed; the cache will show it.
+      if (!isConflict(error) && !isNotFound(error)) throw error
     }
   }
 

@@ -19,10 +19,11 @@ import { relayKeyOf, targetOf } from '../relay-pods/pod-ref.ts'
 import type { RelaySigners } from './children/access.ts'
 import { inParallel } from './children/writes.ts'
 import { isAsleep } from './decide/lifecycle.ts'
+import { isPlayerBack } from './decide/saved-pause.ts'
 import { relaysOfLinks } from './decide/signer.ts'
 import { INDEX } from './state/informers.ts'
 import type { RoomInformers } from './state/informers.ts'
-import { hasRunner } from './state/observed.ts'
+import { hasRunner, storedCondition } from './state/observed.ts'
 import type { Observed, RelayView } from './state/observed.ts'
 
 /** A relay pod with viewers who wait for a room. */
@@ -50,6 +51,15 @@ export function wokenAt(room: Room, waiting: readonly Waiting[]): RelayView | un
   return isAsleep(room) ? waiting.find(({ info }) => info.wake === true)?.relay : undefined
 }
 
+/** The relay at which a player is back for a game that was evicted while paused. That needs no press of Play. */
+export function returnedAt(room: Room, waiting: readonly Waiting[]): RelayView | undefined {
+  return isEvicted(room) ? waiting.find(({ info }) => isPlayerBack(info))?.relay : undefined
+}
+
+function isEvicted(room: Room): boolean {
+  return isAsleep(room) && storedCondition(room, 'Suspended')?.reason === 'EvictedWhilePaused'
+}
+
 /**
  * What the room waits for; undefined = for nothing, or not for long.
  * @param turnMs when the GPU is free at the latest for the room in this place, in Unix ms
@@ -66,6 +76,7 @@ export function waitStatusOf(
   switch (status.phase) {
     case 'Suspending':
     case 'Suspended':
+      if (isEvicted({ ...room, status })) return { state: 'pending', generation, cause: 'paused' }
       return { state: isAsleep({ ...room, status }) ? 'asleep' : 'suspended', generation }
     case 'Failed':
       return { state: 'failed', generation, ...because }

@@ -81,3 +81,11 @@ test('a friend who continues the game without its owner gets the usual five minu
   await report(false)
   assert.deepEqual([await endAfter(299), await endAfter(1)], [undefined, 'idle'])
 })
+
+test('a game that was evicted while paused stays paused, whatever its runner reported last', async () => {
+  const { world, report, endAfter } = await paused()
+  for (const room of world.rooms.keys()) world.rooms.set(room, { step: 'ready', isEvicted: true })
+  await report(false)
+  assert.deepEqual([await endAfter(3_599), await endAfter(1)], [undefined, 'idle'])
+  assert.equal(personOf(world.state.accounts, 'ada').played?.ms, 600_000)
+})

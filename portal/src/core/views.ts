@@ -131,7 +131,7 @@ function progressOf(
   if (position === 0) {
     const status = facts.rooms.get(session.room)
     if (status === undefined || status.step === 'ended') return { step: 'node' }
-    const { graphics: _graphics, hint: _hint, ...progress } = status
+    const { graphics: _graphics, hint: _hint, isEvicted: _isEvicted, ...progress } = status
     return progress
   }
   if (closing.some(({ person }) => person === session.person))

@@ -99,20 +99,22 @@ export class Library extends EventEmitter<Events> {
 
   facts(report: Facts['report'] = () => undefined): Facts {
     const { backend, now, random } = this.#options
+    const rooms = backend.rooms()
     return {
       ...{
         nowMs: now(),
         random,
         report,
         games: this.#games.of(backend.games(), this.#state.accounts),
-        rooms: backend.rooms(),
+        rooms,
         capacity: backend.capacity(),
       },
       pageSeenMs: (person) => this.pages.seenMs(person),
       passSeenMs: (id) => this.passes.seenMs(id),
       isPassConnected: (id) => this.passes.isHere(id),
       lastInputMs: (room) => this.inputs.lastMs(room),
-      isPaused: (room) => this.pauses.get(room),
+      // A relay keeps the last stats of a runner that is gone.
+      isPaused: (room) => 'isEvicted' in (rooms.get(room) ?? {}) || this.pauses.get(room),
       playerOf: (room, id) => this.reports.get(room)?.players.get(id),
       videoOf: (room) => this.reports.get(room) ?? {},
       isWithdrawing: (room) => this.#withdrawing.some((closing) => closing.room === room),

@@ -775,7 +775,7 @@ spec:
                             - OnUpgrade
                             - Always
                           default: Never
-                          description: When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md.
+                          description: When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. A drain may always evict a paused ROM whose state is on a volume.
                     storage:
                       type: object
                       default: {}

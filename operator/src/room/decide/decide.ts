@@ -13,6 +13,7 @@ import { relayPodFor } from './relay-pod.ts'
 import { annotationsOf, awaitedRelay } from './restore.ts'
 import { removalOfBackupReader, removalOfRestored, runnerOf, storedRunner } from './runner.ts'
 import type { RunnerInfo } from './runner.ts'
+import { isEvictedWhilePaused } from './saved-pause.ts'
 import { withSigner } from './signer.ts'
 import { statusOf, suspendedStatus } from './status.ts'
 import { streamOf } from './stream.ts'
@@ -40,6 +41,8 @@ function decideSession(observed: Observed, wokenAt: RelayView | undefined): Plan
     desired.session.epoch,
   )
   const runner = runnerOf(observed, desired.session, relay)
+  if (isEvictedWhilePaused(observed, runner))
+    return suspend(observed, { reason: 'EvictedWhilePaused', values: {} }, storedRunner(observed.room))
   const stream = streamOf(observed, relay, runner)
   const lifecycle = lifecycleOf(observed, runner, stream)
   if (lifecycle.kind === 'suspended') {

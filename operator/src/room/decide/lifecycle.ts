@@ -42,6 +42,7 @@ const ASLEEP: ReadonlySet<string> = new Set<ReasonOf<'Suspended'>>([
   'MaxDuration',
   'GameQuit',
   'Preempted',
+  'EvictedWhilePaused',
 ])
 
 /** Whether a room fell asleep by itself, so that its players may wake it; what its host has stopped stays as it is. */

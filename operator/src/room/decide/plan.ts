@@ -26,6 +26,8 @@ import { fallbackOf, runnerURLOf } from './relay-pod.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import { endOfPod } from './runner.ts'
 import type { PodRemoval, Runner } from './runner.ts'
+import { podPatchOf } from './saved-pause.ts'
+import type { PodPatch } from './saved-pause.ts'
 import { failedStatus } from './status.ts'
 import { homeNodesOf } from './volume-nodes.ts'
 
@@ -38,6 +40,8 @@ export interface Plan {
   /** The status that the room should have. */
   status: RoomStatus
   deletePod: PodRemoval | undefined
+  /** Changes whether drains may evict the running pod. */
+  patchPod?: PodPatch | undefined
   /** Tokens that have to be there; undefined = none. */
   access: Access | undefined
   /** The claim for saved games has to be made, or made larger. */
@@ -94,6 +98,7 @@ export function planOf(observed: Observed, situation: Situation, status: RoomSta
     retain: claimToRetain(observed),
     status,
     deletePod: runner.remove,
+    patchPod: podPatchOf(observed, runner, stream),
     access: create === undefined && observed.pod === undefined ? undefined : accessOf(relay, runner.epoch),
     saves: areSavesWanted(observed, create !== undefined || isYetToStart(runner)),
     networkPolicy: policyOf(observed, status, create !== undefined),

@@ -19,6 +19,7 @@ import { gameOutput, gameStarted } from './game-status.ts'
 import { resumeRequest } from './lifecycle.ts'
 import type { RoomRelay } from './relay-pod.ts'
 import type { RunnerInfo, Session } from './runner.ts'
+import { savedPause } from './saved-pause.ts'
 
 /** The status of a room that is meant to run. */
 export function statusOf(observed: Observed, situation: Situation, conditions: Conditions): RoomStatus {
@@ -34,6 +35,7 @@ export function statusOf(observed: Observed, situation: Situation, conditions: C
     gpu: runner.gpu,
     encoder,
     gameStarted: gameStarted(observed, runner, stream),
+    savedPause: savedPause(observed, runner),
     gameOutput: gameOutput(runner),
     queue: placement.queue,
     // What is meant to run: the pod itself comes and goes with every incarnation.

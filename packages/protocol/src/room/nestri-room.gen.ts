@@ -64,6 +64,8 @@ export interface NestriRoomStatus {
   encoder?: RoomStatusEncoder
   /** For a library's session: whether the game has shown its first window, or none is waited for. The condition Ready does not depend on it. */
   gameStarted?: boolean
+  /** The game is paused with its state on a volume, so the runner may be evicted. */
+  savedPause?: boolean
   /** The last lines of a game whose failure ended the runner. Range: at most 16 items. */
   gameOutput?: string[]
   /** Viewers in the room. */
@@ -373,7 +375,7 @@ export interface RoomStorageFoldersItemInput {
 
 /** What the cluster may do to a running room. */
 export interface RoomDisruptionInput {
-  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. Default: "Never". */
+  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. A drain may always evict a paused ROM whose state is on a volume. Default: "Never". */
   evictionSafe?: 'Never' | 'OnUpgrade' | 'Always'
 }
 
@@ -761,7 +763,7 @@ export interface RoomStorageFoldersItem {
 
 /** What the cluster may do to a running room. */
 export interface RoomDisruption {
-  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. Default: "Never". */
+  /** When the runner may be evicted. The autoscaler follows this; for drains you need a PodDisruptionBudget, see docs/operations.md. A drain may always evict a paused ROM whose state is on a volume. Default: "Never". */
   evictionSafe: 'Never' | 'OnUpgrade' | 'Always'
 }
 

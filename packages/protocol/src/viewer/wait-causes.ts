@@ -25,6 +25,7 @@ const WAIT_CAUSES = {
     text: "This game's files cannot be reached. Their storage may be switched off. Tell the host.",
   },
   'slow-storage': { heading: 'Waiting for storage', text: 'The storage that this game needs has not answered yet.' },
+  paused: { text: 'It continues when a player is back.' },
   saving: { text: 'Your last game is still saving.' },
   restoring: { text: 'Your saved games are being restored from a backup.' },
   'saves-unavailable': { heading: SAVES, text: 'The storage with your saved games cannot be reached. Tell the host.' },

@@ -17,6 +17,7 @@ export interface WaitMessage {
 export function formatWaitStatus(room: string, outlook: ViewerWaitStatus, mayWake: boolean): WaitMessage {
   const calm = { busy: false, wakes: false }
   const cause = causeText(outlook.cause)?.text
+  if (outlook.cause === 'paused') return { ...calm, title: 'The game is paused', text: cause ?? '' }
   switch (outlook.state) {
     case 'asleep':
       return asleepMessage(room, outlook, mayWake)
